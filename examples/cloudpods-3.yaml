@@ -22,7 +22,7 @@ spec:
 
   endpoints:
     # The gateways node1 and node2 hold the platform's address; whoever is the primary holds the database's.
-    - { name: platform, vip: 10.88.0.100, ports: [80, 443, 6443], names: [cloud.example.com] }
+    - { name: platform, vip: 10.88.0.100, by: platform, ports: [80, 443, 6443], names: [cloud.example.com] }
     - { name: database, vip: 10.88.0.101, names: [db.example.com] }
 
   database:
@@ -30,7 +30,7 @@ spec:
     schemas:
       - { name: cloudpods }
 
-  platform: { kind: cloudpods }             # installed by Cloudpods' own installer
+  platform: { kind: cloudpods, version: 3.11.9 }   # installed by ocboot: `quorate handover` writes its input
 
   services:
     # MinIO keeps the images and moves to another host when its own is lost.

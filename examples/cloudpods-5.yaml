@@ -23,7 +23,7 @@ spec:
     - { name: db2, address: 10.88.0.15, roles: [database] }
 
   endpoints:
-    - { name: platform, vip: 10.88.0.100, ports: [80, 443, 6443], names: [cloud.example.com] }
+    - { name: platform, vip: 10.88.0.100, by: platform, ports: [80, 443, 6443], names: [cloud.example.com] }
     - { name: database, vip: 10.88.0.101, names: [db.example.com] }
 
   database:
@@ -31,7 +31,7 @@ spec:
     schemas:
       - { name: cloudpods }
 
-  platform: { kind: cloudpods }             # installed by Cloudpods' own installer
+  platform: { kind: cloudpods, version: 3.11.9 }   # installed by ocboot: `quorate handover` writes its input
 
   services:
     # MinIO keeps the images and moves to another host when its own is lost.

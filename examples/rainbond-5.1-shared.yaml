@@ -27,6 +27,7 @@ spec:
     # Managers and gateways share hosts, so one virtual IP is enough for both. The names are those of /etc/hosts.
     - name: platform
       vip: 10.88.0.100
+      portsBy: platform
       ports: [80, 443, 6060, 7070, 8443]
       names:
         - kubeapi.goodrain.me

@@ -31,6 +31,7 @@ spec:
     # The managers' address: the region's API, websockets, and the names of /etc/hosts.
     - name: control
       vip: 10.88.0.101
+      portsBy: platform
       ports: [8443, 6060]
       names:
         - kubeapi.goodrain.me
@@ -40,7 +41,7 @@ spec:
         - maven.goodrain.me
         - region.goodrain.me
     # The gateways' address: applications.
-    - { name: platform, vip: 10.88.0.100, ports: [80, 443], names: [apps.example.com] }
+    - { name: platform, vip: 10.88.0.100, portsBy: platform, ports: [80, 443], names: [apps.example.com] }
 
   database:
     # Two masters behind a virtual IP of their own: their keeper's promise, not this file's.

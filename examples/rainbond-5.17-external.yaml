@@ -20,7 +20,7 @@ spec:
 
   endpoints:
     # An existing load balancer, which must reach every gateway on all of these ports.
-    - { name: platform, external: { address: 10.88.0.200 }, ports: [80, 443, 6060, 7070, 8443], names: [rainbond.example.com] }
+    - { name: platform, external: { address: 10.88.0.200 }, portsBy: platform, ports: [80, 443, 6060, 7070, 8443], names: [rainbond.example.com] }
 
   database:
     # MySQL 5.7 or 8.0, in the same local network; `quorate check --hosts` and `quorate apply` look whether it is.

@@ -1,8 +1,10 @@
 //! The questions that every component answers.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
 use model::{Cluster, Host, HostName};
+use serde::{Deserialize, Serialize};
 use wire::reach::Choice;
 use wire::{Fact, FactQuery, Facts, Fault, Note, Probe, ProbeReport, Resource};
 
@@ -17,7 +19,12 @@ pub struct At<'a> {
     pub facts: &'a Facts,
 }
 
-impl At<'_> {
+impl<'a> At<'a> {
+    /// What the host answered to a query.
+    pub fn fact(&self, query: &FactQuery) -> Option<&'a Fact> {
+        self.facts.answers.get(&query.key())
+    }
+
     /// The interface that carries the host's address; what a VIP is put on.
     pub fn interface(&self) -> Option<&str> {
         self.facts
@@ -184,6 +191,39 @@ pub struct Engine {
     pub noted: &'static [&'static str],
 }
 
+/// How much a finding matters; the gravest first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Severity {
+    /// Applying would fail, or break something.
+    Error,
+    /// It works, at a risk that the operator should have chosen.
+    Warning,
+    /// Something to know.
+    Info,
+}
+
+/// What a component finds on a host before anything is changed there.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Finding {
+    pub severity: Severity,
+    pub note: Note,
+    /// Every member would find the same: it is said once, and of no host.
+    pub of_cluster: bool,
+}
+
+/// How a group goes back to a snapshot of its data.
+#[derive(Clone, Copy)]
+pub struct Snapshots {
+    /// The members that have data, and whether they have a quorum.
+    pub members: fn(ClusterFacts<'_>) -> (Vec<HostName>, bool),
+    /// What hosts do, in this order, until the one with the snapshot in this file is the only one with data.
+    pub restore: fn(&Cluster, &HostName, &Path) -> Vec<HostWork>,
+}
+
+/// What one host does at a time.
+pub type HostWork = (HostName, Vec<Resource>);
+
 /// Who brings a component to a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Deployable {
@@ -228,6 +268,24 @@ pub trait Component: Sync {
         Vec::new()
     }
 
+    /// What preflight must know of a host besides, and no other run asks for.
+    fn checks(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+        let _ = (cluster, host);
+        Vec::new()
+    }
+
+    /// What the answers to [`Self::checks`] show.
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        let _ = at;
+        Vec::new()
+    }
+
+    /// The memory that the file gives it for a buffer pool, in MiB.
+    fn pool_mib(&self, cluster: &Cluster) -> Option<u32> {
+        let _ = cluster;
+        None
+    }
+
     /// Whether its configuration comes before that of all others on its host: who it is, and who is let in.
     fn prepares_host(&self) -> bool {
         false
@@ -260,6 +318,12 @@ pub trait Component: Sync {
         Membership::default()
     }
 
+    /// Why a cluster that runs cannot be brought from one file to the other, whatever its hosts say.
+    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        let _ = (before, after);
+        None
+    }
+
     /// How long a member may take from its start until it works, in seconds, where that is not what any unit may take.
     /// `start` is the answer of [`Self::membership`].
     fn start_limit(&self, view: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
@@ -277,6 +341,18 @@ pub trait Component: Sync {
     fn farewell(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         let _ = (cluster, leaving);
         vec![]
+    }
+
+    /// How it goes back to a snapshot, where it has any.
+    fn snapshots(&self) -> Option<Snapshots> {
+        None
+    }
+
+    /// After another component went back to a snapshot: whether a member still goes by what it had stored there before.
+    /// `None` where it stores nothing there that must be found out anew.
+    fn remembers(&self, view: ClusterFacts<'_>) -> Option<bool> {
+        let _ = view;
+        None
     }
 
     /// State inside the engine, made once for the cluster.

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use wire::engines::{DECLARED, First, Image, SETTINGS, Setup};
 use wire::{Resource, Touch, UnitEffect};
 
-use crate::identity;
+use crate::files;
 
 const WRITTEN: &str = "# Written by Quorate; changes made here are shown as drift and put back.";
 
@@ -92,7 +92,7 @@ pub fn inside(resources: Vec<Resource>, image: &Image) -> Vec<Resource> {
         if !packaged.setup.directories.is_empty() {
             // Those below /run are gone after each boot.
             let path = format!("{DECLARED}{name}.conf");
-            inside.push(identity::plain_file(&path, format!("{WRITTEN}\n{}", packaged.setup.directories), vec![]));
+            inside.push(files::plain_file(&path, format!("{WRITTEN}\n{}", packaged.setup.directories), vec![]));
         }
         inside.push(Resource::Package { name, image: Some(image.digest.clone()), newest: false, touches: vec![] });
         inside.extend(of_units(&packaged.units, &image.digest));
@@ -174,7 +174,7 @@ fn of_units(units: &BTreeMap<String, Option<String>>, digest: &str) -> Vec<Resou
         if let Some(text) = text {
             resources.push(file(format!("/etc/systemd/system/{unit}"), text.clone(), unit));
         }
-        resources.push(identity::directory(&directory, "root", "root", 0o755));
+        resources.push(files::directory(&directory, "root", "root", 0o755));
         let settings = wire::engines::settings(digest).join("\n");
         // Its programs are not where the host would look for them.
         let looked_for = text.as_ref().is_some_and(|text| text.contains("\nConditionFileIsExecutable=/usr/"));

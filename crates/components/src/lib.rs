@@ -10,6 +10,7 @@ mod balancer;
 mod component;
 mod etcd;
 mod external;
+mod files;
 mod firewall;
 mod galera;
 mod gateway;
@@ -36,22 +37,25 @@ mod vip;
 pub use agent::{CONFIGURATION as AGENT_CONFIGURATION, UNIT as AGENT_UNIT, config as agent_config};
 pub use backup::kept_in as backups_in;
 pub use component::{
-    Addresses, At, COPY_LIMIT, Caller, ClusterFacts, Component, Deployable, Engine, Membership, Metric, Once, Port,
-    Rollout, Start, Verdict, Watch, Words,
+    Addresses, At, COPY_LIMIT, Caller, ClusterFacts, Component, Deployable, Engine, Finding, Membership, Metric, Once,
+    Port, Rollout, Severity, Snapshots, Start, Verdict, Watch, Words,
 };
 pub use etcd::{
-    CLIENT_PORT as ETCD_CLIENT_PORT, DATA_DIR as ETCD_DATA, access as etcd_access,
-    access_of_agent as etcd_access_of_agent, environment as etcdctl_environment, go_back as etcd_goes_back,
-    standing as etcd_standing,
+    DATA_DIR as ETCD_DATA, SETTINGS as ETCD_SETTINGS, access as etcd_access, access_of_agent as etcd_access_of_agent,
+    environment as etcdctl_environment, own_address as etcd_own_address,
 };
 pub use external::version as external_version;
+pub use files::{directory, plain_file};
 pub use firewall::openings;
 pub use galera::answers_late;
 pub use galera::group::GROUP_PORT as GALERA_PORT;
 pub use leftovers::ID as LEFTOVERS;
 pub use mariadb::server;
 pub use names::HOSTS_FILE;
+pub use platform::handover::{Handover, Site, prepare as handover, queries as handover_queries};
+pub use platform::listeners::listener;
 pub use reach::{Published, published};
+pub use replication::replicas::Replicas;
 pub use rule::{Capability, Losses, Rule, quorum, succession};
 pub use settings::query as settings_query;
 pub use vip::{Held, UNIT as VIP_UNIT, held_while_deaf};
@@ -87,6 +91,7 @@ const OWN: &[&dyn Component] = &[
     &external::External,
     &leftovers::Leftovers,
     &firewall::Firewall,
+    &platform::listeners::Listeners,
 ];
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();
 
@@ -113,6 +118,11 @@ pub fn watched_outside(cluster: &Cluster) -> Vec<(String, &'static str)> {
 /// The texts of every component, and those that several share.
 pub fn words() -> impl Iterator<Item = Words> {
     std::iter::once(room::WORDS).chain(all().iter().map(|c| c.words()))
+}
+
+/// The components that run on a host.
+pub fn on<'a>(cluster: &'a Cluster, host: &'a Host) -> impl Iterator<Item = &'static dyn Component> + 'a {
+    all().iter().copied().filter(|c| c.hosts(cluster).iter().any(|h| h.name == host.name))
 }
 
 /// The component of that identifier.

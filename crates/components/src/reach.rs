@@ -2,7 +2,7 @@
 
 use std::net::SocketAddr;
 
-use model::{Cluster, Endpoint, EndpointKind, Host, HostName};
+use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner};
 use wire::reach::{Candidate, Choice};
 use wire::{AGENT_PORT, Probe, ProbeKind};
 
@@ -55,7 +55,7 @@ pub fn published(cluster: &Cluster) -> Vec<Published<'_>> {
 fn function(endpoint: &Endpoint, cluster: &Cluster, address: SocketAddr) -> ProbeKind {
     match behind(endpoint) {
         Capability::Database | Capability::Reads => ProbeKind::SqlGreeting { address },
-        _ if endpoint.name != model::PLATFORM => ProbeKind::Listens { address },
+        _ if endpoint.name != model::PLATFORM || endpoint.ports_by == Owner::Platform => ProbeKind::Listens { address },
         _ => ProbeKind::Http { address, path: "/healthz".to_owned(), contains: cluster.name.clone() },
     }
 }

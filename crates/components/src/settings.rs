@@ -6,7 +6,7 @@ use model::{Cluster, Database, Host};
 use wire::{FactQuery, Resource, Touch, UnitEffect};
 
 use crate::component::At;
-use crate::identity::directory;
+use crate::files::directory;
 use crate::mariadb::server::UNIT;
 
 const PATH: &str = "/etc/mysql/mariadb.conf.d/95-quorate-settings.cnf";

@@ -39,7 +39,7 @@ fn resources(cluster: &Cluster) -> Vec<(&'static str, Resource)> {
 
 #[test]
 fn a_database_on_one_host_has_a_name_and_no_balancer() {
-    let cluster = parse(CLOUDPODS_4);
+    let cluster = parse(&CLOUDPODS_4.replace(" by: platform,", ""));
     assert_eq!(hosts(&cluster, "mariadb"), "node4");
     assert_eq!(hosts(&cluster, "balancer"), "", "nothing stands between");
     assert_eq!(hosts(&cluster, "vip"), "node1 node2 node3", "the platform's address alone");
@@ -57,7 +57,7 @@ fn what_others_bring_is_never_deployed() {
         let cluster = parse(text);
         assert!(components::later(&cluster).is_empty());
         for component in components::all() {
-            let elsewhere = ["platform", "compute", "service", "outside"].contains(&component.id());
+            let elsewhere = ["platform", "compute", "service", "outside", "listeners"].contains(&component.id());
             for host in component.hosts(&cluster) {
                 let expected = if elsewhere { Deployable::Elsewhere } else { Deployable::Now };
                 assert_eq!(component.deployable(&cluster, host), expected, "{}", component.id());
@@ -70,14 +70,14 @@ fn what_others_bring_is_never_deployed() {
 
 #[test]
 fn kubernetes_comes_later() {
-    let cluster = parse(&CLOUDPODS_4.replace("kind: cloudpods }", "kind: kubernetes }"));
+    let cluster = parse(&CLOUDPODS_4.replace("cloudpods, version: 3.11.9", "kubernetes").replace(" by: platform,", ""));
     let later: Vec<_> = components::later(&cluster).iter().map(|(c, hosts)| (c.id(), hosts.len())).collect();
     assert_eq!(later, [("platform", 3), ("compute", 3)]);
 }
 
 #[test]
 fn the_primary_holds_the_address_of_a_replicated_database_itself() {
-    let cluster = parse(CLOUDPODS_5);
+    let cluster = parse(&CLOUDPODS_5.replace(" by: platform,", ""));
     assert_eq!(hosts(&cluster, "replication"), "db1 db2");
     assert_eq!(hosts(&cluster, "vip"), "node1 node2 node3");
     assert_eq!(

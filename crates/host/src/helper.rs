@@ -8,7 +8,6 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::{self, Read, Write};
-use std::net::{Ipv4Addr, SocketAddr};
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, mpsc};
@@ -237,8 +236,7 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
 fn snapshot(request: SnapshotRequest) -> Result<SnapshotReply, Error> {
     match request {
         SnapshotRequest::Take => {
-            let own = SocketAddr::from((Ipv4Addr::LOCALHOST, components::ETCD_CLIENT_PORT));
-            let client = etcd::Client::new(&components::etcd_access(&[own]));
+            let client = etcd::Client::new(&crate::etcd::own());
             etcd::snapshot::take(&client.map_err(|t| Error::Noted(Note::new("snapshot-failed").with("error", t)))?)
         }
         SnapshotRequest::Open { name, identity } => crate::backup::open_snapshot(&name, &identity),

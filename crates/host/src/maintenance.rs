@@ -1,7 +1,6 @@
 //! Which hosts are in maintenance: noted on every host, so that each agent knows whom to expect nothing of.
 
 use std::fs;
-use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -36,8 +35,7 @@ pub fn note(store: &Store, me: &str, list: &Maintenance) -> Result<(), Error> {
 }
 
 fn hand_on_etcd(me: &str) -> Result<(), Trouble> {
-    let own = SocketAddr::from((Ipv4Addr::LOCALHOST, components::ETCD_CLIENT_PORT));
-    let Ok(client) = Client::new(&components::etcd_access(&[own])) else { return Ok(()) };
+    let Ok(client) = Client::new(&crate::etcd::own()) else { return Ok(()) };
     let deadline = Instant::now() + HAND_ON;
     let status = client.status(deadline)?;
     if status.leader != status.member() {

@@ -9,7 +9,7 @@ use crate::error::Error;
 use crate::replication::piloted;
 use crate::resources::unit;
 use crate::store::{self, Before, Entry, Store};
-use crate::{command, faults, galera, image, journal};
+use crate::{command, engines, faults, image, journal};
 
 /// Directories that engines fill with data. They are kept unless the operator asks for their deletion.
 const DATA: [&str; 1] = [components::ETCD_DATA];
@@ -88,7 +88,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             if !now.exists {
                 return Ok(false);
             }
-            if !active && galera::waits_for_peers(name) {
+            if !active && engines::ignores_stop(name) {
                 unit::kill(name)?;
             } else if !active && now.active != "inactive" {
                 unit::systemctl("stop", name)?;

@@ -184,6 +184,8 @@ codes! {
     ENDPOINT_HOST_DATABASE = "endpoint-host-is-one-of-several" ["host", "endpoint"];
     UNKNOWN_THROUGH = "unknown-through" ["through", "nearest", "expected"];
     THROUGH_NOT_HERE = "through-not-here" ["through", "endpoint"];
+    OWNER_NOT_HERE = "owner-not-here" ["endpoint", "why"];
+    ETCD_PORT_TWICE = "etcd-port-twice" ["port"];
     ENDPOINT_NO_DATABASE = "endpoint-without-database" [];
     ENDPOINT_EXTERNAL_DATABASE = "endpoint-external-database" ["host"];
 }

@@ -13,6 +13,9 @@ pub struct Platform {
     pub kind: PlatformKind,
     /// Its major and minor version; `None` where the file does not say.
     pub version: Option<(u32, u32)>,
+    /// The third number of its version, which installers want to know.
+    #[serde(default)]
+    pub patch: Option<u32>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]

@@ -16,7 +16,7 @@ use serde::de::{IgnoredAny, MapAccess, SeqAccess, Visitor, value::MapAccessDeser
 use serde::{Deserialize, Deserializer};
 
 use crate::charset::Charset;
-use crate::types::{Firewall, OnReplicaLoss, Role, Through, Timing};
+use crate::types::{Firewall, OnReplicaLoss, Owner, Role, Through, Timing};
 use crate::yaml::At;
 
 pub(crate) use backup::*;
@@ -209,6 +209,14 @@ pub(crate) struct Endpoint {
     /// Ports that clients use. Default for platform: 80; for database and database-read: 3306.
     #[schemars(inner(range(min = 1, max = 65535)))]
     pub ports: Option<At<Vec<At<i64>>>>,
+    /// `platform`: its installer brings what moves the virtual IP and what listens at the ports, as Cloudpods' does.
+    /// Quorate keeps both free, counts on them and checks them. Default: `quorate`.
+    #[schemars(with = "Option<Owner>")]
+    pub by: Option<At<String>>,
+    /// `platform`: it listens at the ports itself, as Rainbond's gateway does, and Quorate moves the virtual IP to a host
+    /// where it answers. Default: as `by` says.
+    #[schemars(with = "Option<Owner>")]
+    pub ports_by: Option<At<String>>,
     /// DNS names that every host resolves to this endpoint.
     #[serde(default)]
     pub names: Vec<At<String>>,
@@ -236,6 +244,13 @@ pub(crate) struct DnsName {
 pub(crate) struct Etcd {
     /// Major and minor version: "3.4", which is Debian's own.
     pub version: Option<At<String>>,
+    /// Where members listen for clients: 2379, or 12379 where an endpoint is left to a platform that brings an etcd of its
+    /// own. It cannot be changed later.
+    #[schemars(range(min = 1, max = 65535))]
+    pub client_port: Option<At<i64>>,
+    /// Where they listen for each other: 2380, or 12380 beside such a platform. It cannot be changed later.
+    #[schemars(range(min = 1, max = 65535))]
+    pub peer_port: Option<At<i64>>,
 }
 
 /// The platform's database: exactly one of single, galera, replication and external.

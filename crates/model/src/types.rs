@@ -285,9 +285,39 @@ pub struct Endpoint {
     pub ports: Vec<u16>,
     /// Names that every host resolves to this endpoint.
     pub names: Vec<String>,
+    /// Who listens at these ports.
+    #[serde(default)]
+    pub ports_by: Owner,
+    /// Who moves the virtual IP; where that is the platform, the ports are its own too.
+    #[serde(default)]
+    pub address_by: Owner,
     /// No file asks for it: the address that the endpoint of this name had before, which answers until the names have moved.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub former: bool,
+}
+
+/// Who brings something about.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum Owner {
+    /// Quorate deploys it.
+    #[default]
+    Quorate,
+    /// The platform's installer does; Quorate leaves room for it, and checks it.
+    Platform,
+}
+
+impl Owner {
+    /// Every choice.
+    pub const ALL: [Self; 2] = [Self::Quorate, Self::Platform];
+
+    /// The choice as it is written in the file.
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Quorate => "quorate",
+            Self::Platform => "platform",
+        }
+    }
 }
 
 impl Endpoint {
@@ -339,6 +369,11 @@ impl Through {
         }
     }
 
+    /// Whether it can take clients in at a former address too; the others know one alone.
+    pub const fn serves_several_addresses(self) -> bool {
+        matches!(self, Self::Haproxy)
+    }
+
     /// The balancer that is written like this.
     pub fn from_word(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|t| t.word() == word)
@@ -362,7 +397,12 @@ pub struct Vip {
 pub struct Etcd {
     /// Major and minor version, such as "3.4".
     pub version: String,
+    pub client_port: u16,
+    pub peer_port: u16,
 }
+
+/// Where etcd listens for clients and for peers unless it is told otherwise.
+pub const ETCD_PORTS: [u16; 2] = [2379, 2380];
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Database {
@@ -616,6 +656,11 @@ impl Cluster {
         candidates.filter(|c| seen.insert(*c)).filter_map(|c| hosts.get(c).copied()).collect()
     }
 
+    /// The endpoints at whose ports the platform listens itself.
+    pub fn left_to_platform(&self) -> impl Iterator<Item = &Endpoint> {
+        self.endpoints.iter().filter(|e| e.ports_by == Owner::Platform)
+    }
+
     /// Hosts that run the platform's gateway.
     pub fn gateways(&self) -> Vec<&Host> {
         self.with_role(Role::Gateway)
@@ -635,3 +680,8 @@ pub const DATABASE_READ: &str = "database-read";
 pub const DATABASE_PORT: u16 = 3306;
 /// Where a server has connections that its clients cannot take: for its own agent, and for replicas.
 pub const REPLICATION_PORT: u16 = 3307;
+
+/// Schemas that every database server has.
+pub const SYSTEM_SCHEMAS: [&str; 4] = ["information_schema", "performance_schema", "mysql", "sys"];
+/// Quorate's own schema inside the database.
+pub const OWN_SCHEMA: &str = "quorate";

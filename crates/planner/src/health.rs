@@ -6,7 +6,7 @@ use components::{Capability, Losses, Rule};
 use model::{Cluster, HostName};
 use serde::Serialize;
 use wire::backup::{RESTORE_CUT_OFF, RESTORE_FAILED, RESTORE_REPLACED, RESTORE_UNDER_WAY};
-use wire::{HOLDS_UP, NOT_JOINED, Note, ProbeReport};
+use wire::{AWAITED, HOLDS_UP, NOT_JOINED, Note, ProbeReport};
 
 use crate::reached::{Finding, findings};
 
@@ -35,10 +35,15 @@ impl Snapshot<'_> {
         self.reports.get(host).is_some_and(|reports| {
             let mut of_component = reports.iter().filter(|r| r.component == component).peekable();
             match of_component.peek() {
-                Some(_) => of_component.all(|r| r.ok),
+                Some(_) => of_component.all(|r| r.ok && !(r.readings.contains_key(AWAITED) && self.installed(&r.name))),
                 None => !self.watched(component, host),
             }
         })
+    }
+
+    /// Whether another installer's server has been seen by this probe on any host: from then on, clients count on it.
+    pub(crate) fn installed(&self, probe: &str) -> bool {
+        self.reports.values().flatten().any(|r| r.name == probe && !r.readings.contains_key(AWAITED))
     }
 
     /// Whether something outside works: where it is looked at, any host that sees it work; of the rest nothing is known.
@@ -310,9 +315,5 @@ pub fn leads(reports: &[ProbeReport]) -> BTreeSet<String> {
 
 /// Every probe of a host, as its components define them.
 pub fn probes(cluster: &Cluster, host: &model::Host) -> Vec<wire::Probe> {
-    components::all()
-        .iter()
-        .filter(|c| c.hosts(cluster).iter().any(|h| h.name == host.name))
-        .flat_map(|c| c.probes(cluster, host))
-        .collect()
+    components::on(cluster, host).flat_map(|c| c.probes(cluster, host)).collect()
 }

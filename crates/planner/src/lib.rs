@@ -15,7 +15,6 @@ pub mod plan;
 pub mod preflight;
 mod reached;
 mod remarks;
-pub mod replicas;
 pub mod select;
 pub mod steps;
 pub mod tolerance;

@@ -4,7 +4,7 @@
 use std::net::IpAddr;
 
 use components::Addresses;
-use model::{Cluster, Endpoint, EndpointKind, Host, Through, Vip};
+use model::{Cluster, Endpoint, EndpointKind, Host, Owner, Through, Vip};
 use wire::Probe;
 
 use crate::select::Selection;
@@ -17,8 +17,9 @@ pub fn between(before: &Cluster, after: &Cluster) -> Option<Cluster> {
     for (endpoint, vip) in before.vips() {
         let Some(now) = after.endpoint(&endpoint.name) else { continue };
         let moves = matches!(&now.kind, EndpointKind::Vip(new) if new.address != vip.address);
-        // Other balancers know one address alone.
-        let serves_both = !matches!(now.through, Some(Through::Lvs | Through::Maxscale));
+        // What the platform makes of a second address is not known.
+        let ours = [endpoint, now].iter().all(|e| e.ports_by == Owner::Quorate);
+        let serves_both = ours && now.through.is_none_or(Through::serves_several_addresses);
         if !moves || !serves_both || wanted(after, vip.address) {
             continue;
         }

@@ -69,6 +69,18 @@ impl Health {
         self.owed = owed;
         self
     }
+
+    /// While a change has not ended, clients may be served as the file before it says: `before` is the health by that file.
+    #[must_use]
+    pub fn or_as_before(mut self, before: &Self) -> Self {
+        for lost in self.capabilities.iter_mut().filter(|c| c.state == State::Lost) {
+            if before.capabilities.iter().any(|c| c.capability == lost.capability && c.state != State::Lost) {
+                (lost.state, lost.margin, lost.notes) = (State::Degraded, Some(0), vec![Note::new("serves-as-before")]);
+            }
+        }
+        self.state = self.capabilities.iter().map(|c| c.state).fold(State::Degraded, State::max);
+        self
+    }
 }
 
 #[cfg(test)]

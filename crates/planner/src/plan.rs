@@ -105,11 +105,10 @@ pub enum ChangeKind {
 impl Step {
     /// Whether it only clears the way, so that what follows can be decided by another look.
     pub fn clears_the_way(&self) -> bool {
-        // What etcd tells of the database is known only when it works.
-        let of_etcd = |resource: &Resource| matches!(resource, Resource::EtcdMember { .. });
+        // What a group tells of other components is known only when it works.
         self.stage == Stage::Run
             && !self.resources.is_empty()
-            && (self.resources.iter().all(Resource::is_act) || self.resources.iter().any(of_etcd))
+            && (self.resources.iter().all(Resource::is_act) || self.resources.iter().any(Resource::changes_members))
     }
 }
 

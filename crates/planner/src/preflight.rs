@@ -9,7 +9,6 @@ mod disks;
 mod external;
 mod ports;
 mod room;
-mod tables;
 mod together;
 mod upgrade;
 mod versions;
@@ -18,6 +17,7 @@ mod whole;
 
 pub use backup::no_backups;
 pub use blocks::unended;
+pub use components::Severity;
 pub use room::Room;
 pub use upgrade::{distrusted, no_way_back, of_plan as upgrades_refused, outdated, refused as upgrade_refused};
 pub use versions::{of_image, offered, queries as offer, uninstallable};
@@ -30,18 +30,6 @@ use serde::{Deserialize, Serialize};
 use wire::{FactQuery, Facts, Note};
 
 use crate::select::Selection;
-
-/// How much a finding matters; the gravest first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum Severity {
-    /// Applying would fail, or break something.
-    Error,
-    /// It works, at a risk that the operator should have chosen.
-    Warning,
-    /// Something to know.
-    Info,
-}
 
 /// One thing that the operator should know before applying.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -108,7 +96,7 @@ pub fn preflight(
     versions::check(&mut check);
     whole::check(&mut check, None, &Selection::default());
     disks::check(&mut check);
-    tables::check(&mut check);
+    of_components(&mut check);
     ports::check(&mut check);
     together::identities(&mut check);
     together::clocks(&mut check, operator_clock);
@@ -118,6 +106,20 @@ pub fn preflight(
     let place = |f: &Finding| f.host.as_ref().map(|name| cluster.hosts.iter().position(|h| h.name == *name));
     check.findings.sort_by_key(|f| (f.severity, place(f)));
     check.findings
+}
+
+fn of_components(check: &mut Check<'_>) {
+    let cluster = check.cluster;
+    for (host, facts) in check.hosts() {
+        let at = components::At { cluster, host, facts };
+        for found in components::on(cluster, host).flat_map(|component| component.findings(at)) {
+            if found.of_cluster {
+                check.once(found.severity, found.note);
+            } else {
+                check.on(found.severity, host, found.note);
+            }
+        }
+    }
 }
 
 /// Hosts of the cluster as it was applied last at whose address the file has nobody.
@@ -189,7 +191,7 @@ pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     queries.push(ports::query(cluster, host));
     queries.extend(disks::queries(cluster, host));
     queries.extend(versions::queries(cluster, host));
-    queries.extend(tables::query(cluster, host));
+    queries.extend(components::on(cluster, host).flat_map(|c| c.checks(cluster, host)));
     queries.extend(upgrade::noted(cluster, host));
     queries
 }

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use components::{Published, behind, foundation, published};
-use model::{Capability, Endpoint, EndpointKind, HostName};
+use components::{Published, behind, foundation, listener, published};
+use model::{Capability, Endpoint, EndpointKind, HostName, Owner};
 use wire::{Note, ProbeReport};
 
 use crate::health::Snapshot;
@@ -23,11 +23,16 @@ pub(crate) enum Finding {
 /// tried.
 pub(crate) fn findings(seen: Snapshot<'_>, here: &[ProbeReport], capability: Capability) -> Vec<Finding> {
     let foundation = foundation(seen.cluster, capability);
-    let all = published(seen.cluster);
+    let mut all = published(seen.cluster);
     let mut endpoints: Vec<&Endpoint> = all.iter().map(|p| p.endpoint).collect();
     endpoints.dedup();
-    endpoints.retain(|e| foundation.contains(&behind(e)));
-    endpoints.into_iter().flat_map(|e| moving(seen, here, e, of_endpoint(seen, here, e, &all))).collect()
+    let expected = |e: &Endpoint, port| e.ports_by == Owner::Quorate || seen.installed(&listener(e, port));
+    let awaited = |e: &Endpoint| !e.ports.iter().any(|port| expected(e, *port));
+    all.retain(|p| expected(p.endpoint, p.address.port()));
+    endpoints.retain(|e| foundation.contains(&behind(e)) && !(e.address_by == Owner::Platform && awaited(e)));
+    let found = endpoints.into_iter().flat_map(|e| moving(seen, here, e, of_endpoint(seen, here, e, &all)));
+    let remarks = seen.cluster.left_to_platform().filter(|e| awaited(e) && !seen.reports.is_empty());
+    found.chain(remarks.map(|e| Finding::Remark(Note::new("platform-awaited").with("endpoint", &e.name)))).collect()
 }
 
 /// While an address moves, clients are served at the former one until the new one answers.

@@ -42,6 +42,8 @@ pub enum Command {
     Maintenance(MaintenanceArgs),
     /// Show what works, how many more hosts may fail, and what is wrong
     Status(StatusArgs),
+    /// Write the input of the platform's own installer, and say how to run it
+    Handover(HandoverArgs),
     /// Inject faults into the running cluster, and compare what happens with what was predicted
     Drill(DrillArgs),
     /// Run a command as root on a host: `quorate exec node1 mariadb`, `quorate exec node1 etcdctl member list`
@@ -150,12 +152,24 @@ pub struct FileArgs {
 }
 
 #[derive(Debug, Args)]
+pub struct HandoverArgs {
+    #[command(flatten)]
+    pub file: FileArgs,
+    /// Where the installer's files go; they hold passwords, and you alone can read them
+    #[arg(short, long, value_name = "DIRECTORY", default_value = "handover")]
+    pub output: PathBuf,
+}
+
+#[derive(Debug, Args)]
 pub struct CheckArgs {
     #[command(flatten)]
     pub file: FileArgs,
     /// Check the hosts too; nothing is changed on them
     #[arg(long)]
     pub hosts: bool,
+    /// Check for this image of the engines, or for `packages`, as `apply` takes it
+    #[arg(long, value_name = "IMAGE|packages")]
+    pub engines: Option<PathBuf>,
     /// Print JSON
     #[arg(long)]
     pub json: bool,

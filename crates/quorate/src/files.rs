@@ -89,6 +89,7 @@ fn text(
     };
     let text = decode(&bytes).map_err(|e| match e {
         NotText::OtherEncoding { line, encoding } => not_text("other", line, encoding),
+        NotText::Mixed { line, encoding } => not_text("mixed", line, encoding),
         NotText::WrongEncoding { line, encoding } => not_text("wrong", line, encoding),
         NotText::UnknownEncoding { encoding } => not_text("unknown", 1, &encoding),
         NotText::DamagedUtf16 => not_text("damaged", 1, "UTF-16"),

@@ -98,6 +98,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Node(args) => commands::node::run(args, texts),
         Command::Upgrade(args) => commands::upgrade::run(args, texts),
         Command::Maintenance(args) => commands::maintenance::run(&args, texts),
+        Command::Handover(args) => commands::handover::run(&args, texts),
         Command::Snapshot(args) => commands::snapshot::run(args.action, texts),
         Command::Lab(args) => commands::lab_with_file(args, texts),
         Command::Helper => Ok(host::helper::serve()),

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use components::Capability;
+use components::Replicas;
 use model::{Cluster, HostName};
 use planner::health::State;
-use planner::replicas::Replicas;
 use wire::replication::{Ask, NEEDED, RELIEF, Standing, Status, Told};
 use wire::{Note, Reply, Request};
 

@@ -9,7 +9,7 @@ use planner::guard::beside_maintenance;
 use planner::health::{leads, probes};
 use wire::maintenance::{Maintained, Maintenance};
 use wire::replication::RELIEF;
-use wire::{Note, ProbeKind, RELIEVABLE, Reply, Request};
+use wire::{Note, RELIEVABLE, Reply, Request};
 
 use crate::fleet::Fleet;
 use crate::observe::now_ms;
@@ -121,9 +121,7 @@ async fn relieved(cluster: &Cluster, fleet: &mut Fleet, hosts: &[HostName]) -> b
 /// What each host leads now; hosts that lead nothing are missing.
 pub async fn led(cluster: &Cluster, fleet: &mut Fleet) -> Led {
     let asked = |name: &HostName| {
-        let told = |probe: &wire::Probe| {
-            matches!(probe.kind, ProbeKind::Reached { .. } | ProbeKind::Holds { .. } | ProbeKind::Etcd { .. })
-        };
+        let told = |probe: &wire::Probe| probe.kind.tells_who_leads();
         Some(Request::Probe { probes: probes(cluster, cluster.host(name)?).into_iter().filter(told).collect() })
     };
     let answers = fleet.ask_all(ANSWER, asked).await;

@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use components::Replicas;
 use model::{Cluster, HostName};
 use planner::guard;
 use planner::health::{Snapshot, probes};
-use planner::replicas::Replicas;
 use tokio::sync::watch;
 use wire::replication::Ask;
 use wire::{Facts, Note, Probe, ProbeReport, Reply, Request};

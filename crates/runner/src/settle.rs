@@ -12,7 +12,7 @@ use wire::{LockRequest, Note, Request};
 use crate::apply::{ApplyOptions, tell};
 use crate::fleet::{Fleet, ask};
 use crate::lock::{grants, release};
-use crate::status::Sight;
+use crate::status::Probing;
 
 /// After this it is said what is waited for.
 const SETTLE_QUIETLY: Duration = Duration::from_secs(2);
@@ -35,22 +35,22 @@ pub struct Settle {
 /// Sees the cluster work, and gives up the lock with the last look.
 pub async fn settle(options: &ApplyOptions, fleet: &mut Fleet, token: u64, wanted: Settle) -> Health {
     let Settle { unchanged, patience, touched, moving } = wanted;
-    let sight = Sight { cluster: &options.cluster, moving: moving.as_ref() };
+    let probing = Probing { cluster: &options.cluster, moving: moving.as_ref() };
     let begun = Instant::now();
     let (mut deadline, mut copied) = (begun + patience, false);
     let (links, mut released, mut said) = (fleet.links.clone(), false, false);
     // A run that changed nothing needs a single look: the lock goes with it.
     let look = |finish: bool| {
-        let (links, sight) = (&links, &sight);
+        let (links, probing) = (&links, &probing);
         let request = move |name: &_| {
-            let probes = sight.probes(name)?;
+            let probes = probing.probes(name)?;
             Some(if finish {
                 Request::Finish { probes, lock: LockRequest::Release { token } }
             } else {
                 Request::Probe { probes }
             })
         };
-        async move { tokio::join!(ask(links, Duration::from_secs(10), request), sight.clients_here()) }
+        async move { tokio::join!(ask(links, Duration::from_secs(10), request), probing.clients_here()) }
     };
     let mut looks = FuturesUnordered::from_iter([look(unchanged)]);
     loop {
@@ -64,7 +64,7 @@ pub async fn settle(options: &ApplyOptions, fleet: &mut Fleet, token: u64, wante
         };
         fleet.miss(&answers);
         released |= unchanged && !grants(answers.clone()).is_empty();
-        let seen = sight.health(fleet, answers, &here);
+        let seen = probing.health(fleet, answers, &here);
         let part_works = touched
             .as_ref()
             .is_some_and(|t| seen.components.iter().filter(|c| t.contains(&c.component)).all(|c| c.healthy == c.total));

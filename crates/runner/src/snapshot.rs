@@ -1,4 +1,4 @@
-//! Snapshots of etcd: brought here from a host, and all members brought back to one.
+//! Snapshots of the group that has any: brought here from a host, and all members brought back to one.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use components::ClusterFacts;
-use model::{Cluster, DatabaseMode, HostName};
+use components::{ClusterFacts, Component, Snapshots};
+use model::{Cluster, HostName};
 use wire::snapshot::{SnapshotReply, SnapshotRequest};
-use wire::{Fact, FactQuery, Facts, Note, Reply, Request};
+use wire::{Facts, Note, Reply, Request};
 
 use crate::apply::FACTS_LIMIT;
 use crate::fleet::Fleet;
@@ -19,15 +19,15 @@ use crate::link::Link;
 use crate::lock::Held;
 use crate::{Error, observe};
 
-/// For etcd to give all that it has, or a host to open one from a store.
+/// For a member to give all that it has, or a host to open one from a store.
 const TAKE: Duration = Duration::from_secs(1800);
 /// For one piece.
 const PASS: Duration = Duration::from_secs(120);
 /// For a member to end, and to take in what a snapshot has.
 const RESTORE: Duration = Duration::from_secs(600);
-/// For agents to see that etcd has another history.
+/// For others to see that it has another history.
 const FORGETS: Duration = Duration::from_secs(30);
-const LOOK: Duration = Duration::from_millis(300);
+const PAUSE: Duration = Duration::from_millis(300);
 /// What is sent at once.
 const PIECE: u64 = 4 << 20;
 
@@ -44,9 +44,15 @@ fn odd(link: &Link) -> Error {
     Note::new("host-answer").with("host", &link.host).into()
 }
 
-/// The first member of etcd that was reached.
+/// The component that has snapshots.
+fn group() -> Result<(&'static dyn Component, Snapshots), Note> {
+    let found = components::all().iter().find_map(|component| Some((*component, component.snapshots()?)));
+    found.ok_or_else(|| Note::new("snapshot-no-member").with("hosts", "-"))
+}
+
+/// The first member that was reached.
 pub fn member(cluster: &Cluster, fleet: &Fleet) -> Result<Link, Error> {
-    let members = cluster.etcd_members();
+    let members = group()?.0.hosts(cluster);
     let reached = members.iter().find_map(|host| fleet.links.get(&host.name)).cloned();
     let names = || members.iter().map(|host| host.name.as_str()).collect::<Vec<_>>().join(", ");
     reached.ok_or_else(|| Note::new("snapshot-no-member").with("hosts", names()).into())
@@ -74,8 +80,8 @@ async fn pass_on(link: &Link, request: SnapshotRequest, to: &mut File, path: &Pa
     Ok(bytes)
 }
 
-/// How etcd stands before it goes back.
-pub struct Standing {
+/// The group before it goes back.
+pub struct Members {
     pub facts: BTreeMap<HostName, Facts>,
     pub works: bool,
     /// Members that have data.
@@ -84,17 +90,18 @@ pub struct Standing {
     pub absent: Vec<HostName>,
 }
 
-pub async fn standing(cluster: &Cluster, fleet: &mut Fleet) -> Standing {
+pub async fn members(cluster: &Cluster, fleet: &mut Fleet) -> Result<Members, Error> {
+    let (component, snapshots) = group()?;
     let facts = observe::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
-    let (with_data, works) = components::etcd_standing(ClusterFacts { cluster, facts: &facts, recover_with: None });
-    let members = cluster.etcd_members().into_iter().map(|host| host.name.clone());
+    let (with_data, works) = (snapshots.members)(ClusterFacts { cluster, facts: &facts, recover_with: None });
+    let members = component.hosts(cluster).into_iter().map(|host| host.name.clone());
     let absent = members.filter(|host| !facts.contains_key(host)).collect();
-    Standing { facts, works, with_data, absent }
+    Ok(Members { facts, works, with_data, absent })
 }
 
 /// Brings a snapshot to a member and makes that the only one with data; a run that lets the others join it has still to follow.
-/// Cut off, it can be begun again. The host whose word that run is to take for a replicated database, if any: who has every
-/// write is found out anew from all of its hosts, so none of them may be away.
+/// Cut off, it can be begun again. The host whose word that run is to take, if another component had stored something
+/// there: that is found out anew from all of its hosts, so none of them may be away.
 pub async fn restore(
     cluster: &Cluster,
     fleet: &mut Fleet,
@@ -107,13 +114,13 @@ pub async fn restore(
     let outcome = go_back(cluster, fleet, &link, from, held.token).await;
     let _ = ask(&link, SnapshotRequest::Drop, PASS).await;
     held.release().await;
-    let members = cluster.database_members();
-    let replicated = matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::Replication(_)))
-        && members.iter().all(|host| fleet.links.contains_key(&host.name));
-    if outcome.is_ok() && replicated {
+    let view = ClusterFacts { cluster, facts, recover_with: None };
+    let all_there = |c: &dyn Component| c.hosts(cluster).iter().all(|host| fleet.links.contains_key(&host.name));
+    let anew = components::all().iter().any(|c| c.remembers(view).is_some() && all_there(*c));
+    if outcome.is_ok() && anew {
         forgotten(cluster, fleet).await;
     }
-    outcome.map(|()| replicated.then_some(link.host))
+    outcome.map(|()| anew.then_some(link.host))
 }
 
 fn run() -> String {
@@ -122,12 +129,12 @@ fn run() -> String {
 
 async fn go_back(cluster: &Cluster, fleet: &Fleet, link: &Link, from: &Path, token: u64) -> Result<(), Error> {
     let snapshot = bring(link, from).await?;
-    for (step, (host, resources)) in components::etcd_goes_back(cluster, &link.host, &snapshot).into_iter().enumerate()
-    {
+    let (component, snapshots) = group()?;
+    for (step, (host, resources)) in (snapshots.restore)(cluster, &link.host, &snapshot).into_iter().enumerate() {
         let Some(link) = fleet.links.get(&host) else { continue };
-        let step_id = format!("etcd/{host}/restore");
+        let step_id = format!("{}/{host}/restore", component.id());
         let done = link.act(cluster, (token, &run()), step_id, resources, RESTORE).await;
-        // By the first one etcd only gets ready for it.
+        // By the first one the member only gets ready for it.
         done.map_err(
             |error| if step == 0 { error } else { Note::new("snapshot-cut-off").with("error", error).into() },
         )?;
@@ -135,27 +142,16 @@ async fn go_back(cluster: &Cluster, fleet: &Fleet, link: &Link, from: &Path, tok
     Ok(())
 }
 
-/// Waits until no agent goes by what etcd had before: who has every write of a replicated database is found out anew then.
+/// Waits until nobody goes by what the group had before.
 async fn forgotten(cluster: &Cluster, fleet: &mut Fleet) {
     let begun = Instant::now();
-    let asks = |host: &HostName| cluster.database_members().iter().any(|member| member.name == *host);
     while begun.elapsed() < FORGETS {
-        let query = FactQuery::Replication;
-        let request = || Request::Facts { queries: vec![query.clone()] };
-        let answers = fleet.ask_all(PASS, |host| asks(host).then(request)).await;
-        let knows = |answer: Result<Reply, Note>| match answer {
-            Ok(Reply::Facts(facts)) => match facts.answers.get(&query.key()) {
-                Some(Fact::Replication(facts)) => {
-                    !facts.agent.as_ref().is_some_and(|a| a.coordinated && a.record.is_none())
-                }
-                _ => false,
-            },
-            _ => false,
-        };
-        if !answers.into_values().any(knows) {
+        let facts = observe::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
+        let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
+        if components::all().iter().all(|c| c.remembers(view) != Some(true)) {
             return;
         }
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(PAUSE).await;
     }
 }
 

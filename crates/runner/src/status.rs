@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use model::{Cluster, HostName};
-use planner::health::{Health, Snapshot, health_from, probes};
+use planner::health::{Health, Snapshot, State, health_from, probes};
 use planner::moving::probes_of_former;
 use planner::owed::owed;
 use wire::engines::Image;
@@ -53,6 +53,8 @@ async fn all_kept(
 pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> Health {
     let (state, progress, maintained) = all_kept(fleet, limit).await;
     let moving = state.as_ref().and_then(|state| under_way(cluster, state, progress.values()));
+    let unchanged = |state: &&ClusterState| progress.values().all(|p| p.generation != Some(state.generation));
+    let before = state.as_ref().filter(unchanged).and_then(|state| model::parse(state.previous.as_ref()?).ok());
     let engines = state.as_ref().and_then(|state| state.engines.as_ref()).map(of_image);
     let rotating = state.as_ref().filter(|state| Phase::of(&state.secrets) != Phase::Settled);
     let rotating = rotating.map(|_| Note::new("authority-under-way"));
@@ -67,14 +69,19 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
         None if fleet.absent.is_empty() => vec![Note::new(NOT_DEPLOYED)],
         None => vec![],
     };
-    let sight = Sight { cluster, moving: moving.as_ref() };
-    let (mut answers, mut here) = sight.look(fleet, limit).await;
+    let probing = Probing { cluster, moving: moving.as_ref() };
+    let (mut answers, mut here) = probing.look(fleet, limit).await;
     if !late(&answers).is_empty() {
         // Everybody, since what the others said is a second old by now: two halves that were well at different moments do
         // not make a healthy cluster.
-        (answers, here) = sight.look(fleet, limit).await;
+        (answers, here) = probing.look(fleet, limit).await;
     }
-    let mut health = sight.health(fleet, answers, &here).owing(owed);
+    let mut health = probing.health(fleet, answers, &here).owing(owed);
+    if let Some(before) = before.filter(|_| health.state == State::Lost) {
+        let probing = Probing { cluster: &before, moving: None };
+        let (answers, here) = probing.look(fleet, limit).await;
+        health = health.or_as_before(&probing.health(fleet, answers, &here));
+    }
     health.remarks.extend(engines);
     health.remarks.extend(remarks(&maintained));
     health
@@ -105,14 +112,14 @@ fn of_image(image: &Image) -> Note {
     Note::new("status-engines").with("digest", digest).with("engines", engines.join(", "))
 }
 
-/// What one look at a cluster takes in.
-pub(crate) struct Sight<'a> {
+/// What one round of probes takes in.
+pub(crate) struct Probing<'a> {
     pub cluster: &'a Cluster,
     /// The same with the former addresses, while virtual IPs move.
     pub moving: Option<&'a Cluster>,
 }
 
-impl Sight<'_> {
+impl Probing<'_> {
     /// What a host is asked; `None` for one that is not in the file.
     pub fn probes(&self, host: &HostName) -> Option<Vec<Probe>> {
         let host = self.cluster.host(host)?;

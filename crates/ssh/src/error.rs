@@ -334,7 +334,9 @@ pub(crate) fn not_text(error: &textfile::NotText) -> Note {
     use textfile::NotText;
     let other = |line: usize, encoding: &str| Note::new("ssh-not-utf8").with("line", line).with("encoding", encoding);
     match error {
-        NotText::OtherEncoding { line, encoding } | NotText::WrongEncoding { line, encoding } => other(*line, encoding),
+        NotText::OtherEncoding { line, encoding }
+        | NotText::Mixed { line, encoding }
+        | NotText::WrongEncoding { line, encoding } => other(*line, encoding),
         NotText::UnknownEncoding { encoding } => other(1, encoding),
         NotText::Binary => Note::new("ssh-binary"),
         NotText::DamagedUtf16 => Note::new("ssh-damaged-utf16"),

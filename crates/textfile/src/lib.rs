@@ -10,6 +10,9 @@ pub enum NotText {
     /// Another encoding; the line, from 1, where the first character of it stands, and which one it probably is.
     #[error("line {line} is not in UTF-8 but probably in {encoding}: save the file as UTF-8")]
     OtherEncoding { line: usize, encoding: &'static str },
+    /// Saving it as UTF-8 would spoil the lines that are in UTF-8 already.
+    #[error("line {line} is probably in {encoding}, and other lines are in UTF-8: type that line again")]
+    Mixed { line: usize, encoding: &'static str },
     #[error("line {line} ends in the middle of a character: the file was cut off, so copy or save it again")]
     CutOff { line: usize },
     #[error("it is no text but a program's own format, perhaps compressed")]
@@ -41,9 +44,19 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
             Err(NotText::CutOff { line: line(bytes, error.valid_up_to()) })
         }
         Err(_) if bytes.contains(&0) => Err(NotText::Binary),
-        Err(error) => {
-            Err(NotText::OtherEncoding { line: line(bytes, error.valid_up_to()), encoding: probable(bytes).name() })
-        }
+        Err(error) => Err(other_encoding(bytes, line(bytes, error.valid_up_to()))),
+    }
+}
+
+fn other_encoding(bytes: &[u8], line: usize) -> NotText {
+    /// Fewer bytes of another encoding may be valid UTF-8 by chance.
+    const SURE: usize = 12;
+    let (valid, other): (Vec<_>, Vec<_>) =
+        bytes.split_inclusive(|b| *b == b'\n').partition(|l| str::from_utf8(l).is_ok());
+    if valid.iter().any(|line| line.iter().filter(|b| !b.is_ascii()).count() >= SURE) {
+        NotText::Mixed { line, encoding: probable(&other.concat()).name() }
+    } else {
+        NotText::OtherEncoding { line, encoding: probable(bytes).name() }
     }
 }
 
@@ -147,6 +160,8 @@ mod tests {
         let other = |encoding: &'static Encoding, text: &str| decode(&encoding.encode(text).0);
         let text = "name: demo\n# 集群文件：三台主机，每台都运行数据库\n";
         assert_eq!(other(encoding_rs::GBK, text), Err(NotText::OtherEncoding { line: 2, encoding: "GBK" }));
+        let pasted = [text.as_bytes(), &encoding_rs::GBK.encode(text).0].concat();
+        assert_eq!(decode(&pasted), Err(NotText::Mixed { line: 4, encoding: "GBK" }));
         let text = "name: demo\n\n# 叢集檔案：三台主機，每台都執行資料庫\n";
         assert_eq!(other(encoding_rs::BIG5, text), Err(NotText::OtherEncoding { line: 3, encoding: "Big5" }));
         assert_eq!(decode(b"\xff\xfe\0\0a\0\0\0"), Err(NotText::OtherEncoding { line: 1, encoding: "UTF-32" }));

@@ -45,6 +45,11 @@ pub enum ProbeKind {
     Http { address: SocketAddr, path: String, contains: String },
     /// Somebody listens there.
     Listens { address: SocketAddr },
+    /// Somebody else's server listens there, or has not been installed yet ([`AWAITED`]): the file `seen` is there once it
+    /// has listened. Who `notes` that makes the file.
+    Expected { address: SocketAddr, seen: PathBuf, notes: bool },
+    /// The interface that has this address is named in the file: never a failure, for that is not known.
+    Interface { address: IpAddr, named_in: PathBuf },
     /// The agent on this host answers.
     Agent { address: SocketAddr },
     /// HAProxy answers on its socket.
@@ -88,8 +93,18 @@ pub enum ProbeKind {
     Reached { agent: SocketAddr, choices: Vec<String> },
 }
 
+impl ProbeKind {
+    /// Whether its readings say what the host leads or holds.
+    pub fn tells_who_leads(&self) -> bool {
+        matches!(self, Self::Reached { .. } | Self::Holds { .. } | Self::Etcd { .. })
+    }
+}
+
 /// The reading of a member that serves: who is to belong to its cluster, and does not yet.
 pub const NOT_JOINED: &str = "notJoined";
+
+/// The reading of a port at which another installer's server has never listened.
+pub const AWAITED: &str = "awaited";
 
 /// The reading of a member that all others wait for: what rests on it does not work, however many are well.
 pub const HOLDS_UP: &str = "holdsUp";

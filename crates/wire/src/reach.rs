@@ -20,6 +20,9 @@ pub struct Choice {
     /// The virtual address that is the chosen one's, where keepalived moves it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<IpAddr>,
+    /// No verdict knows whether a candidate could answer: a port where nothing listens counts against it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub by_ports: bool,
     pub candidates: Vec<Candidate>,
 }
 

@@ -316,6 +316,11 @@ pub struct Grant {
     pub on: String,
 }
 
+impl Grant {
+    /// Privileges for an account that makes schemas and accounts itself. With them, the schema of `on` is a pattern.
+    pub const HANDS_ON: &str = "ALL PRIVILEGES, GRANT OPTION";
+}
+
 /// Stands where a secret comes in [`Resource::SecretFile`].
 pub const SECRET: &str = "@SECRET@";
 
@@ -398,6 +403,11 @@ impl Resource {
         };
         let idle = |change: &Change| change.aspect == "content" && at_once(&change.before) == at_once(&change.after);
         if !changes.is_empty() && !later.is_empty() && changes.iter().all(idle) { &[] } else { self.touches() }
+    }
+
+    /// Whether it changes who belongs to a group.
+    pub fn changes_members(&self) -> bool {
+        matches!(self, Self::EtcdMember { .. })
     }
 
     /// Whether it acts once and leaves no state to compare: such resources stand in steps, never in what a host must

@@ -32,7 +32,7 @@ pub fn judge(choice: &Choice, me: &str, told: &[ReachReport], resting: &BTreeSet
         |by: &ReachReport, of: &Candidate, door: usize| of.doors.get(door).and_then(|d| by.tried.get(d)) == Some(&true);
     let own = told.iter().find(|t| t.host == me);
     // Where nothing listens at the own address, others cannot tell a filter from that.
-    let listens = |door: &usize| own.is_some_and(|own| reaches(own, mine, *door));
+    let listens = |door: &usize| choice.by_ports || own.is_some_and(|own| reaches(own, mine, *door));
     // While a change is rolled out, the others may not know of a port yet.
     let tried = |door: &usize| {
         mine.doors.get(*door).is_some_and(|d| told.iter().any(|t| t.host != me && t.tried.contains_key(d)))

@@ -21,7 +21,7 @@ fn door(host: &str, port: u16) -> SocketAddr {
 fn choice(hosts: &[&str]) -> Choice {
     let candidate = |h: &&str| Candidate { host: (*h).to_owned(), doors: PORTS.map(|p| door(h, p)).into() };
     let candidates = hosts.iter().map(candidate).collect();
-    Choice { name: "vip-platform".into(), verdict: "gateway".into(), address: None, candidates }
+    Choice { name: "vip-platform".into(), verdict: "gateway".into(), address: None, by_ports: false, candidates }
 }
 
 /// What the agents of these hosts tell: each reaches everything but what `shut` says of it (who, whose, which port).
@@ -233,4 +233,12 @@ fn an_address_that_has_moved_is_left_alone_by_who_missed_that() {
     assert_eq!(outdated(&choice(old), "a", 3, &others), None, "as new as the others");
     assert_eq!(outdated(&choice(old), "a", 2, &[]), None, "nobody tells");
     assert_eq!(outdated(&Choice { address: None, ..choice(old) }, "a", 2, &others), None, "no address");
+}
+
+#[test]
+fn the_platforms_address_goes_where_it_listens_and_stays_where_it_listens_nowhere() {
+    let theirs = Choice { by_ports: true, ..choice(&HOSTS) };
+    let with = |listens: &[&str]| HOSTS.map(|me| judge(&theirs, me, &told(&HOSTS, &|_, of, _| !listens.contains(&of))));
+    assert_eq!(with(&[]), [Evidence::Reached, Evidence::Reached, Evidence::Reached]);
+    assert_eq!(with(&["c"]), [outdone("c"), outdone("c"), Evidence::Reached]);
 }

@@ -18,9 +18,11 @@ use crate::component::{
     unit_failures,
 };
 use crate::etcd;
+use crate::files::{directory, plain_file};
 use crate::galera;
-use crate::identity::{self, directory, plain_file};
+use crate::identity;
 use crate::mariadb::server;
+use crate::platform;
 use crate::reach::{self, ENDPOINT, published};
 use crate::render::render;
 use crate::replication::{self as replicated, membership as replication};
@@ -105,7 +107,7 @@ impl Component for Agent {
                     include_str!("quorate-agent.service.j2"),
                     context! {
                         replicated => replicated::of_agent(at).is_some(), data_dir => server::DATA,
-                        reset_s => RESET_S,
+                        reset_s => RESET_S, notes => platform::listeners::on(at.cluster, at.host).next().is_some(),
                     },
                 ),
             ),
@@ -193,9 +195,15 @@ fn configuration(at: At<'_>) -> String {
     let components: Vec<_> = crate::all().iter().filter(here).collect();
     let mut probes: BTreeMap<Option<Verdict>, Vec<Probe>> = BTreeMap::new();
     for (verdict, probe) in components.iter().flat_map(|c| c.watched(at.cluster, at.host)) {
-        // Whether others reach this host is found out by the agent itself, and what is in the database takes root to see.
-        let left_out =
-            matches!(probe.kind, ProbeKind::Reached { .. } | ProbeKind::Schemas { .. } | ProbeKind::CutOffLoads);
+        // Whether others reach this host is found out by the agent itself, what is in the database takes root to see,
+        // and a remark on its interface is no metric.
+        let left_out = matches!(
+            probe.kind,
+            ProbeKind::Reached { .. }
+                | ProbeKind::Schemas { .. }
+                | ProbeKind::CutOffLoads
+                | ProbeKind::Interface { .. }
+        );
         if probe.component != ENDPOINT && !left_out {
             probes.entry(verdict).or_default().push(probe);
         }
@@ -238,6 +246,6 @@ fn configuration(at: At<'_>) -> String {
 /// The way to etcd with the agent's certificate.
 pub(crate) fn etcd_access(cluster: &Cluster) -> config::Access {
     let (ca, certificate, key) = certificate();
-    let endpoints = cluster.etcd_members().iter().map(|h| SocketAddr::new(h.address, etcd::CLIENT_PORT)).collect();
+    let endpoints = cluster.etcd_members().iter().map(|h| etcd::client(cluster, h)).collect();
     config::Access { endpoints, ca, certificate, key }
 }

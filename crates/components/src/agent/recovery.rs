@@ -7,8 +7,8 @@ use wire::{Resource, Touch, UnitEffect};
 
 use super::{config, etcd_access};
 use crate::component::{At, Component};
+use crate::files::plain_file;
 use crate::galera;
-use crate::identity::plain_file;
 use crate::render::render;
 
 const UNIT: &str = "quorate-galera-recover.service";

@@ -14,8 +14,9 @@ use wire::resource::Certificate;
 use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{At, Caller, Component, Port, Rollout, Words, unit_failures};
+use crate::files::{directory, plain_file};
 use crate::galera::{self, group};
-use crate::identity::{self, directory, plain_file};
+use crate::identity;
 use crate::installed::Package;
 use crate::render::render;
 

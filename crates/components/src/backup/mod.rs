@@ -12,7 +12,7 @@ use wire::{FactQuery, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{At, Component, Words};
 use crate::etcd;
-use crate::identity::directory;
+use crate::files::directory;
 use crate::installed::Package;
 use crate::render::render;
 
@@ -194,7 +194,7 @@ fn configuration(at: At<'_>, settings: &Settings) -> String {
         },
         keep: Keep { daily: settings.daily, weekly: settings.weekly },
         interval_s: settings.schedule.interval_s(),
-        etcd: at.cluster.etcd_members().into_iter().map(etcd::client).collect(),
+        etcd: at.cluster.etcd_members().into_iter().map(|host| etcd::client(at.cluster, host)).collect(),
         makers: Backup.hosts(at.cluster).iter().map(|h| h.name.to_string()).collect(),
     };
     let text = serde_json::to_string_pretty(&config);

@@ -1,10 +1,10 @@
 //! What is known of etcd's members: by the file, by their disks, and by etcd itself.
 
-use model::{Host, HostName};
+use model::{Cluster, Host, HostName};
 use wire::facts::EtcdMember;
 use wire::{EtcdChange, Fact, Note, Resource};
 
-use super::{UNIT, client, data_look, members_look, peer_url};
+use super::{UNIT, client, data_query, members_query, peer_url};
 use crate::component::ClusterFacts;
 
 pub(super) struct Group<'a> {
@@ -37,8 +37,8 @@ pub(super) enum Case<'a> {
 impl<'a> Group<'a> {
     pub fn of(view: ClusterFacts<'a>) -> Self {
         let members = view.cluster.etcd_members();
-        let has_data = |h: &&Host| matches!(view.fact(&h.name, &data_look()), Some(Fact::Exists(true)));
-        let known = members.iter().find_map(|h| match view.fact(&h.name, &members_look(h)) {
+        let has_data = |h: &&Host| matches!(view.fact(&h.name, &data_query()), Some(Fact::Exists(true)));
+        let known = members.iter().find_map(|h| match view.fact(&h.name, &members_query(view.cluster, h)) {
             Some(Fact::EtcdMembers(Ok(known))) => Some(known.as_slice()),
             _ => None,
         });
@@ -55,12 +55,12 @@ impl<'a> Group<'a> {
     }
 
     pub fn case(&self, host: &Host) -> Case<'a> {
-        if let Some(refusal) = self.known.and_then(|known| other_identity(host, known)) {
+        if let Some(refusal) = self.known.and_then(|known| other_identity(self.view.cluster, host, known)) {
             return Case::Other(refusal);
         }
         let member = self.all().find(|m| is(m, host));
         // It has been let in, and has not come up yet.
-        let expected = self.all().any(|m| m.name.is_empty() && is_at(m, host));
+        let expected = self.all().any(|m| m.name.is_empty() && is_at(self.view.cluster, m, host));
         let has_data = self.populated.iter().any(|h| h.name == host.name);
         match self.known {
             _ if !self.reached(&host.name) => Case::Away,
@@ -78,14 +78,16 @@ impl<'a> Group<'a> {
 
     /// Members that the file does not name.
     pub fn strangers(&self) -> Vec<String> {
-        let named = |m: &&EtcdMember| self.members.iter().any(|h| is(m, h) || is_at(m, h));
+        let named = |m: &&EtcdMember| self.members.iter().any(|h| is(m, h) || is_at(self.view.cluster, m, h));
         self.all().filter(|m| !named(m) && !m.name.is_empty()).map(|m| m.name.clone()).collect()
     }
 
     /// etcd lets one in at a time: one that does not come, or is away, is in the way of others.
     pub fn in_the_way(&self) -> Vec<Resource> {
-        let comes = |m: &&EtcdMember| self.members.iter().any(|h| (is(m, h) || is_at(m, h)) && self.reached(&h.name));
-        let through: Vec<_> = self.populated.iter().map(|h| client(h)).collect();
+        let comes = |m: &&EtcdMember| {
+            self.members.iter().any(|h| (is(m, h) || is_at(self.view.cluster, m, h)) && self.reached(&h.name))
+        };
+        let through: Vec<_> = self.populated.iter().map(|h| client(self.view.cluster, h)).collect();
         let leaves = |m: &EtcdMember| {
             let change = EtcdChange::Leave { peer_url: m.peer_urls.first()?.clone() };
             Some(Resource::EtcdMember { member: m.name.clone(), through: through.clone(), change })
@@ -95,7 +97,7 @@ impl<'a> Group<'a> {
 
     /// In the order in which they join: who was let in before, and has no vote yet, comes first.
     pub fn in_order(&self) -> Vec<&'a Host> {
-        let let_in = |h: &&Host| self.all().any(|m| m.learner && (is(m, h) || is_at(m, h)));
+        let let_in = |h: &&Host| self.all().any(|m| m.learner && (is(m, h) || is_at(self.view.cluster, m, h)));
         let (first, then): (Vec<_>, Vec<_>) = self.members.iter().copied().partition(let_in);
         [first, then].concat()
     }
@@ -128,7 +130,8 @@ impl<'a> Group<'a> {
 
     /// What becomes of a host's member, with the word of the others that have data.
     pub fn change(&self, host: &Host, change: EtcdChange) -> Resource {
-        let through = self.populated.iter().filter(|h| h.name != host.name).map(|h| client(h)).collect();
+        let through =
+            self.populated.iter().filter(|h| h.name != host.name).map(|h| client(self.view.cluster, h)).collect();
         Resource::EtcdMember { member: host.name.to_string(), through, change }
     }
 }
@@ -137,17 +140,17 @@ fn is(member: &EtcdMember, host: &Host) -> bool {
     member.name == host.name.as_str()
 }
 
-fn is_at(member: &EtcdMember, host: &Host) -> bool {
-    member.peer_urls.contains(&peer_url(host))
+fn is_at(cluster: &Cluster, member: &EtcdMember, host: &Host) -> bool {
+    member.peer_urls.contains(&peer_url(cluster, host))
 }
 
 /// Why a host is not the member that the file takes it for.
-fn other_identity(host: &Host, known: &[EtcdMember]) -> Option<Note> {
+fn other_identity(cluster: &Cluster, host: &Host, known: &[EtcdMember]) -> Option<Note> {
     let note = match known.iter().find(|m| is(m, host)) {
-        Some(member) if is_at(member, host) => return None,
+        Some(member) if is_at(cluster, member, host) => return None,
         Some(member) => Note::new("etcd-member-moved").with("was", member.peer_urls.join(", ")),
         None => {
-            let here = known.iter().find(|m| is_at(m, host) && !m.name.is_empty())?;
+            let here = known.iter().find(|m| is_at(cluster, m, host) && !m.name.is_empty())?;
             Note::new("etcd-member-renamed").with("was", &here.name)
         }
     };

@@ -16,7 +16,7 @@ use wire::facts::EtcdMember;
 use wire::{EtcdChange, Fact, Note, Resource};
 
 use super::group::{Case, Group};
-use super::{CLIENT_PORT, DATA_DIR, ETCD_ALONE, ETCD_EXISTING, ETCD_NEW, FLAG, UNIT, peer_url, unit_look};
+use super::{DATA_DIR, ETCD_ALONE, ETCD_EXISTING, ETCD_NEW, FLAG, UNIT, peer_url, unit_query};
 use crate::component::{ClusterFacts, Membership, Start};
 
 /// Decides for every reached member how it starts.
@@ -80,7 +80,7 @@ fn join(group: &Group<'_>, host: &Host, former: Option<&EtcdMember>, after: Opti
         // A host that comes anew can as well come later; one that is there is repaired as far as it can be.
         return Err(if former.is_some() { Start::Waits(note) } else { Start::Refused(note) });
     }
-    let join = EtcdChange::Join { peer_url: peer_url(host), flag: FLAG.into() };
+    let join = EtcdChange::Join { peer_url: peer_url(group.view.cluster, host), flag: FLAG.into() };
     // One that ends and starts all the time would take for itself what the right start is told.
     let ended = Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false };
     Ok(Start::With { flags: vec![ended, group.change(host, join)], after: after.cloned().into_iter().collect() })
@@ -107,7 +107,7 @@ fn recover(view: ClusterFacts<'_>, survivor: &Host, members: &[&Host]) -> Member
         membership.starts.insert(host.name.clone(), Start::Waits(note));
     }
     let before = alone(view.cluster, survivor, ETCD_ALONE);
-    let runs = matches!(view.fact(&survivor.name, &unit_look()), Some(Fact::Unit(unit)) if unit.active == "active");
+    let runs = matches!(view.fact(&survivor.name, &unit_query()), Some(Fact::Unit(unit)) if unit.active == "active");
     if runs {
         membership.then.insert(survivor.name.clone(), [before, vec![unit(true)]].concat());
     } else {
@@ -130,7 +130,7 @@ fn alone(cluster: &Cluster, survivor: &Host, told: &str) -> Vec<Resource> {
     }
     // Who has every write of the database stands here too, and the last word on it may be lost. No agent may read that:
     // it goes before anybody but this host can ask.
-    let own = SocketAddr::from((Ipv4Addr::LOCALHOST, CLIENT_PORT));
+    let own = SocketAddr::from((Ipv4Addr::LOCALHOST, cluster.etcd.client_port));
     let change = EtcdChange::Forget { prefix: wire::replication::KEYS.to_owned() };
     vec![
         unit(false),
@@ -149,7 +149,7 @@ pub fn go_back(cluster: &Cluster, host: &HostName, snapshot: &Path) -> Vec<(Host
         |member: &Host, change| Resource::EtcdMember { member: member.name.to_string(), through: vec![], change };
     let aside = |member: &Host, restored| vec![unit(false), change(member, EtcdChange::SetAside { restored })];
     let Some(first) = members.iter().find(|member| member.name == *host) else { return vec![] };
-    let restore = EtcdChange::Restore { snapshot: snapshot.to_owned(), peer_url: peer_url(first) };
+    let restore = EtcdChange::Restore { snapshot: snapshot.to_owned(), peer_url: peer_url(cluster, first) };
     let mut steps = vec![(host.clone(), vec![change(first, restore)])];
     // None of them may go on with what it had beside the one that was restored.
     let others = members.iter().filter(|member| member.name != *host);
@@ -159,7 +159,7 @@ pub fn go_back(cluster: &Cluster, host: &HostName, snapshot: &Path) -> Vec<(Host
 }
 
 /// Those that have data, and whether etcd works.
-pub fn standing(view: ClusterFacts<'_>) -> (Vec<HostName>, bool) {
+pub fn with_data(view: ClusterFacts<'_>) -> (Vec<HostName>, bool) {
     let group = Group::of(view);
     // A member lists the others also when it has lost them.
     (group.populated.iter().map(|host| host.name.clone()).collect(), group.known.is_some() && group.agrees())

@@ -3,25 +3,25 @@
 mod group;
 mod membership;
 
-use std::net::SocketAddr;
+use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 
 use minijinja::context;
 use model::{Cluster, Host, HostName};
 use wire::resource::Certificate;
-use wire::{EtcdChange, FactQuery, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::agent_config::Access;
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Engine, Membership, Port, Rollout, Start, Verdict, Watch, Words, unit_failures,
+    At, Caller, ClusterFacts, Component, Engine, Membership, Port, Rollout, Snapshots, Start, Verdict, Watch, Words,
+    unit_failures,
 };
-use crate::identity::{self, directory, plain_file};
+use crate::files::{directory, plain_file};
+use crate::identity;
 use crate::installed::Package;
 use crate::render::render;
 use crate::rule::{Capability, Rule};
 use crate::{agent, room};
-
-pub use membership::{go_back, standing};
 
 pub struct Etcd;
 
@@ -29,8 +29,8 @@ pub(crate) const ID: &str = "etcd";
 const PACKAGE: &str = "etcd-server";
 const CLIENT: &str = "etcd-client";
 const UNIT: &str = "etcd.service";
-pub const CLIENT_PORT: u16 = 2379;
-const PEER_PORT: u16 = 2380;
+/// What it is started with.
+pub const SETTINGS: &str = "/etc/quorate/etcd/etcd.env";
 pub const DATA_DIR: &str = "/var/lib/etcd/quorate";
 const CERTIFICATES: &str = "/etc/quorate/etcd";
 const FLAG: &str = "/run/quorate/etcd-bootstrap.env";
@@ -57,8 +57,8 @@ impl Component for Etcd {
         cluster.etcd_members()
     }
 
-    fn queries(&self, _cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        vec![unit_look(), data_look(), members_look(host)]
+    fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+        vec![unit_query(), data_query(), members_query(cluster, host)]
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -66,7 +66,7 @@ impl Component for Etcd {
         // By address: a file whose hosts stand in another order changes nothing.
         let mut members = at.cluster.etcd_members();
         members.sort_by_key(|h| h.address);
-        let members: Vec<_> = members.iter().map(|h| format!("{}={}", h.name, peer_url(h))).collect();
+        let members: Vec<_> = members.iter().map(|h| format!("{}={}", h.name, peer_url(at.cluster, h))).collect();
         let guard = render(include_str!("quorate-data.conf.j2"), context! { data_dir => DATA_DIR, flag => FLAG });
         vec![
             Resource::package(PACKAGE),
@@ -89,14 +89,14 @@ impl Component for Etcd {
                 distrust: vec![],
             }),
             Resource::File {
-                path: "/etc/quorate/etcd/etcd.env".into(),
+                path: SETTINGS.into(),
                 content: render(
                     include_str!("etcd.env.j2"),
                     context! {
                         name => at.host.name.as_str(), address => at.host.address.to_string(),
                         token => at.cluster.name.as_str(), members => members.join(","),
                         data_dir => DATA_DIR, certificates => CERTIFICATES,
-                        client_port => CLIENT_PORT, peer_port => PEER_PORT,
+                        client_port => at.cluster.etcd.client_port, peer_port => at.cluster.etcd.peer_port,
                     },
                 ),
                 owner: "root".to_owned(),
@@ -142,6 +142,13 @@ impl Component for Etcd {
         membership::decide(view)
     }
 
+    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        let (was, wanted) = (&before.etcd, &after.etcd);
+        let moves = (was.client_port, was.peer_port) != (wanted.client_port, wanted.peer_port);
+        let note = || Note::new("etcd-ports-fixed").with("client", was.client_port).with("peer", was.peer_port);
+        (moves && !before.etcd_members().is_empty()).then(note)
+    }
+
     fn founds_alone(&self, flag: &Resource) -> bool {
         matches!(flag, Resource::Flag { content, .. } if content.starts_with(ETCD_ALONE))
     }
@@ -154,10 +161,14 @@ impl Component for Etcd {
     fn farewell(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         let members = cluster.etcd_members();
         let others = members.iter().filter(|h| h.name != *leaving).copied();
-        let (member, through) = (leaving.to_string(), others.map(client).collect());
+        let (member, through) = (leaving.to_string(), others.map(|h| client(cluster, h)).collect());
         let leaves = members.iter().find(|h| h.name == *leaving);
-        let change = leaves.map(|host| EtcdChange::Leave { peer_url: peer_url(host) });
+        let change = leaves.map(|host| EtcdChange::Leave { peer_url: peer_url(cluster, host) });
         change.map(|change| Resource::EtcdMember { member, through, change }).into_iter().collect()
+    }
+
+    fn snapshots(&self) -> Option<Snapshots> {
+        Some(Snapshots { members: membership::with_data, restore: membership::go_back })
     }
 
     fn data_unit(&self) -> Option<&'static str> {
@@ -186,7 +197,7 @@ impl Component for Etcd {
             component: ID.to_owned(),
             name: "member".to_owned(),
             kind: ProbeKind::Etcd {
-                address: SocketAddr::new(host.address, CLIENT_PORT),
+                address: client(cluster, host),
                 ca: certificate("ca.crt"),
                 certificate: certificate("member.crt"),
                 key: certificate("member.key"),
@@ -227,8 +238,8 @@ impl Component for Etcd {
         if cluster.etcd_members().is_empty() { vec![] } else { room::disk_watches(ID) }
     }
 
-    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        [CLIENT_PORT, PEER_PORT].map(|port| Port::Tcp(port, Caller::Peers)).to_vec()
+    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        [cluster.etcd.client_port, cluster.etcd.peer_port].map(|port| Port::Tcp(port, Caller::Peers)).to_vec()
     }
 
     fn processes(&self) -> &'static [&'static str] {
@@ -241,11 +252,11 @@ fn certificate(file: &str) -> PathBuf {
 }
 
 /// What `etcdctl` reads to find the member of its own host, for root.
-pub fn environment() -> Vec<(&'static str, String)> {
+pub fn environment(cluster: &Cluster) -> Vec<(&'static str, String)> {
     let file = |name: &str| certificate(name).display().to_string();
     vec![
         ("ETCDCTL_API", "3".to_owned()),
-        ("ETCDCTL_ENDPOINTS", format!("https://127.0.0.1:{CLIENT_PORT}")),
+        ("ETCDCTL_ENDPOINTS", format!("https://127.0.0.1:{}", cluster.etcd.client_port)),
         ("ETCDCTL_CACERT", file("ca.crt")),
         ("ETCDCTL_CERT", file("member.crt")),
         ("ETCDCTL_KEY", file("member.key")),
@@ -264,25 +275,32 @@ pub fn access_of_agent(endpoints: &[SocketAddr]) -> Access {
     Access { endpoints: endpoints.to_owned(), ca, certificate, key }
 }
 
-pub(crate) fn client(host: &Host) -> SocketAddr {
-    SocketAddr::new(host.address, CLIENT_PORT)
+/// Where the member of a host listens for the host itself, by the text of its [`SETTINGS`].
+pub fn own_address(settings: &str) -> SocketAddr {
+    let urls = settings.lines().find_map(|line| line.strip_prefix("ETCD_LISTEN_CLIENT_URLS="));
+    let port = urls.and_then(|urls| urls.rsplit_once(':')?.1.parse().ok());
+    (Ipv4Addr::LOCALHOST, port.unwrap_or(model::ETCD_PORTS[0])).into()
 }
 
-fn peer_url(host: &Host) -> String {
-    format!("https://{}", SocketAddr::new(host.address, PEER_PORT))
+pub(crate) fn client(cluster: &Cluster, host: &Host) -> SocketAddr {
+    SocketAddr::new(host.address, cluster.etcd.client_port)
 }
 
-fn unit_look() -> FactQuery {
+fn peer_url(cluster: &Cluster, host: &Host) -> String {
+    format!("https://{}", SocketAddr::new(host.address, cluster.etcd.peer_port))
+}
+
+fn unit_query() -> FactQuery {
     FactQuery::Unit(UNIT.to_owned())
 }
 
-fn data_look() -> FactQuery {
+fn data_query() -> FactQuery {
     FactQuery::Exists(PathBuf::from(DATA_DIR).join("member"))
 }
 
-fn members_look(host: &Host) -> FactQuery {
+fn members_query(cluster: &Cluster, host: &Host) -> FactQuery {
     FactQuery::EtcdMembers {
-        address: SocketAddr::new(host.address, CLIENT_PORT),
+        address: client(cluster, host),
         ca: certificate("ca.crt"),
         certificate: certificate("member.crt"),
         key: certificate("member.key"),

@@ -151,7 +151,7 @@ mod tests {
     fn each_platform_has_its_servers() {
         use PlatformKind::{Cloudpods, Kubernetes, Rainbond, Rancher};
         let of = |platform: Option<(PlatformKind, Option<(u32, u32)>)>, version: &str| {
-            let platform = platform.map(|(kind, version)| Platform { kind, version });
+            let platform = platform.map(|(kind, version)| Platform { kind, version, patch: None });
             match verdict(platform, Server::of(version, "").unwrap()) {
                 Verdict::Allowed => "allowed",
                 Verdict::Unnamed(_) => "unnamed",

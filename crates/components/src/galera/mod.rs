@@ -8,20 +8,21 @@ mod watching;
 use std::collections::BTreeMap;
 
 use minijinja::context;
-use model::{Charset, Cluster, DatabaseMode, Host, HostName};
+use model::{Charset, Cluster, DatabaseMode, Host, HostName, OWN_SCHEMA};
 use wire::reach::Choice;
 use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Engine, Membership, Once, Port, Rollout, Start, Verdict, Watch, Words,
-    unit_failures,
+    At, Caller, ClusterFacts, Component, Engine, Finding, Membership, Once, Port, Rollout, Start, Verdict, Watch,
+    Words, unit_failures,
 };
-use crate::identity::{directory, plain_file};
+use crate::files::{directory, plain_file};
 use crate::installed::Package;
 use crate::mariadb::server::{
     self, CERTIFICATES, DATA, PORT, UNIT, agent_accounts, application_accounts, certificate, of_server, server_ports,
     units, writer,
 };
+use crate::mariadb::tables::Tables;
 use crate::reach::candidates;
 use crate::render::render;
 use crate::rule::{Capability, Rule};
@@ -30,12 +31,11 @@ use crate::{arbitrator, maxscale, room};
 pub struct Galera;
 
 pub(crate) const ID: &str = "galera";
-/// Quorate's own schema inside the database.
-const ADMIN_SCHEMA: &str = "quorate";
 /// In which the members agree on one writer.
 const WRITER_TABLE: &str = "writer";
 /// The probe in which a member tells of itself and its group.
 const MEMBER: &str = "member";
+const NOT_COPIED: Tables = Tables { engines: "engine <> 'InnoDB'", note: || Note::new("preflight-tables-not-copied") };
 /// The server's settings as a member.
 const SETTINGS: &str = "/etc/mysql/mariadb.conf.d/90-quorate-galera.cnf";
 /// Tells one start of the unit something, and what tells it to lead.
@@ -71,6 +71,18 @@ impl Component for Galera {
 
     fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         vec![FactQuery::Galera, server::neighbours(cluster)]
+    }
+
+    fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![NOT_COPIED.query()]
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        NOT_COPIED.finding(at).into_iter().collect()
+    }
+
+    fn pool_mib(&self, cluster: &Cluster) -> Option<u32> {
+        Some(settings(cluster)?.buffer_pool_mib)
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -146,7 +158,7 @@ impl Component for Galera {
         let through = membership::spokesman(view)?;
         let mut resources = vec![
             Resource::SqlSchema {
-                name: ADMIN_SCHEMA.to_owned(),
+                name: OWN_SCHEMA.to_owned(),
                 charset: Charset::default().word().to_owned(),
                 collation: None,
                 held: false,
@@ -154,7 +166,7 @@ impl Component for Galera {
             Resource::SqlWriterTable,
         ];
         let grants =
-            vec![Grant { privileges: "SELECT, UPDATE".to_owned(), on: format!("{ADMIN_SCHEMA}.{WRITER_TABLE}") }];
+            vec![Grant { privileges: "SELECT, UPDATE".to_owned(), on: format!("{OWN_SCHEMA}.{WRITER_TABLE}") }];
         resources.extend(agent_accounts(&self.hosts(view.cluster), &grants));
         resources.extend(maxscale::account(view.cluster));
         resources.extend(application_accounts(view.cluster));

@@ -26,7 +26,7 @@ impl Component for Gateway {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        cluster.gateways()
+        if left_to_platform(cluster) { vec![] } else { cluster.gateways() }
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -74,6 +74,7 @@ impl Component for Gateway {
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         match cluster.endpoint(model::PLATFORM).map(|e| &e.kind) {
+            _ if left_to_platform(cluster) => return vec![],
             // With a virtual IP in front, the virtual IP says where a gateway is needed.
             Some(EndpointKind::Vip(_)) => return vec![],
             // Clients know one gateway alone.
@@ -118,6 +119,10 @@ impl Component for Gateway {
     fn processes(&self) -> &'static [&'static str] {
         &["nginx"]
     }
+}
+
+fn left_to_platform(cluster: &Cluster) -> bool {
+    cluster.left_to_platform().any(|endpoint| endpoint.name == model::PLATFORM)
 }
 
 fn ports(cluster: &Cluster) -> Vec<u16> {

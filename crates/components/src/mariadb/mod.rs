@@ -1,6 +1,7 @@
 //! MariaDB on a single host: for trials and for plans that say openly that the database survives nothing.
 
 pub mod server;
+pub(crate) mod tables;
 
 use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName};
@@ -9,8 +10,8 @@ use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, Unit
 use crate::component::{
     At, ClusterFacts, Component, Engine, Membership, Once, Port, Rollout, Start, Verdict, Watch, Words, unit_failures,
 };
+use crate::files::directory;
 use crate::galera;
-use crate::identity::directory;
 use crate::installed::Package;
 use crate::render::render;
 use crate::room;

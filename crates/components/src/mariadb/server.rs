@@ -5,12 +5,13 @@ use std::net::{Ipv4Addr, SocketAddr};
 
 use minijinja::context;
 use model::{AccountGrant, Cluster, DatabaseMode, Engines, Host};
+pub use model::{OWN_SCHEMA, SYSTEM_SCHEMAS};
 use wire::reach::{Candidate, Choice};
 use wire::resource::Certificate;
 use wire::{FactQuery, Grant, Probe, ProbeKind, Resource, SqlAuth, Touch, UnitEffect};
 
 use crate::component::{At, Caller, Engine, Port, Verdict};
-use crate::identity::plain_file;
+use crate::files::plain_file;
 use crate::installed::Package;
 use crate::render::render;
 use crate::{backup, identity, maxscale};
@@ -25,8 +26,6 @@ pub const SOCKET: &str = "/run/mysqld/mysqld.sock";
 pub const OPTION_FILES: [&str; 2] = ["/etc/my.cnf", "/etc/mysql/my.cnf"];
 /// Where its settings are written.
 pub const OPTIONS: &str = "/etc/mysql/mariadb.conf.d";
-/// Schemas that every server has.
-pub const SYSTEM_SCHEMAS: [&str; 4] = ["information_schema", "performance_schema", "mysql", "sys"];
 /// Settings that say how data are stored: over other data a server does not start with them, or finds no table.
 pub const OF_DATA: [&str; 3] = ["innodb_data_file_path", "innodb_page_size", "lower_case_table_names"];
 /// For the programs that Debian's own unit starts, such as the one that brings the server's own tables to a new version.
@@ -82,7 +81,7 @@ pub(crate) fn neighbours(cluster: &Cluster) -> FactQuery {
 /// The choice of the member that is written.
 pub(crate) fn writer(candidates: Vec<Candidate>) -> Option<Choice> {
     let (name, verdict) = ("writer".to_owned(), model::DATABASE.to_owned());
-    (candidates.len() > 1).then_some(Choice { name, verdict, address: None, candidates })
+    (candidates.len() > 1).then_some(Choice { name, verdict, address: None, by_ports: false, candidates })
 }
 
 /// Where a server is reached: by clients, unless a balancer stands in front of it, and by its own agent when they have taken
@@ -215,5 +214,6 @@ pub(crate) fn application_accounts(cluster: &Cluster) -> Vec<Resource> {
             within: within.clone(),
         }));
     }
+    resources.extend(crate::platform::installers_account(cluster));
     resources
 }

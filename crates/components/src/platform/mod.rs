@@ -3,10 +3,20 @@
 //! Cloudpods, Rainbond and Rancher have installers of their own, which run on the foundation that Quorate builds; for a
 //! later version, Kubernetes is Quorate's own business.
 
-use model::{Cluster, Host, PlatformKind, Role};
+mod cloudpods;
+pub(crate) mod handover;
+pub(crate) mod listeners;
+mod needs;
+mod rainbond;
+mod rancher;
 
-use crate::component::{Component, Deployable, Words};
+use model::{Cluster, Host, PlatformKind, Role};
+use wire::FactQuery;
+
+use crate::component::{At, Component, Deployable, Finding, Words};
 use crate::rule::{Capability, Rule};
+
+pub(crate) use cloudpods::account as installers_account;
 
 pub struct Platform;
 pub struct Compute;
@@ -43,6 +53,18 @@ impl Component for Platform {
         deployable(cluster)
     }
 
+    fn checks(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        needs::queries(cluster)
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        needs::findings(at)
+    }
+
+    fn logins(&self, cluster: &Cluster) -> Vec<&'static str> {
+        installers_account(cluster).map(|_| cloudpods::ACCOUNT).into_iter().collect()
+    }
+
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let up: Vec<_> = self.hosts(cluster).iter().map(|h| Rule::up(ID, &h.name)).collect();
         if up.is_empty() { vec![] } else { vec![(Capability::Control, Rule::Any(up))] }
@@ -76,6 +98,14 @@ impl Component for Compute {
 
     fn deployable(&self, cluster: &Cluster, _host: &Host) -> Deployable {
         deployable(cluster)
+    }
+
+    fn checks(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        needs::queries(cluster)
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        if at.host.roles.contains(&Role::Control) { vec![] } else { needs::findings(at) }
     }
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {

@@ -4,6 +4,7 @@
 //! agents' business (`crates/failover`).
 
 pub(crate) mod membership;
+pub(crate) mod replicas;
 mod watching;
 
 use std::collections::BTreeMap;
@@ -14,26 +15,29 @@ use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName, OnReplicaLoss, REPLICATION_PORT, Timing};
 use wire::reach::Choice;
 use wire::replication::ROLE_FILE;
-use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{AGENT_PORT, Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
-use crate::agent::{config, etcd_access};
+use crate::agent::{self, config, etcd_access};
 use crate::component::{
-    At, COPY_LIMIT, Caller, ClusterFacts, Component, Engine, Membership, Once, Port, Rollout, Start, Watch, Words,
+    At, COPY_LIMIT, Caller, ClusterFacts, Component, Engine, Finding, Membership, Once, Port, Rollout, Start, Watch,
+    Words,
 };
-use crate::identity::{directory, plain_file};
+use crate::files::{directory, plain_file};
 use crate::installed::Package;
 use crate::leftovers;
 use crate::mariadb::server::{self, DATA, PORT, SOCKET_UNIT, UNIT};
+use crate::mariadb::tables::Tables;
 use crate::reach::{ENDPOINT, candidates};
 use crate::render::render;
-use crate::room;
 use crate::rule::{Capability, Rule};
+use crate::{room, vip};
 
 pub struct Replication;
 
 pub(crate) const ID: &str = "replication";
 /// The probe in which a member tells of itself.
 const MEMBER: &str = "member";
+const EMPTIED: Tables = Tables { engines: "engine = 'MEMORY'", note: || Note::new("preflight-tables-emptied") };
 /// Where the agents give copies of the data to each other.
 const COPY_PORT: u16 = 9347;
 /// A week: a replica that was away longer copies everything.
@@ -92,6 +96,18 @@ impl Component for Replication {
             modules: ["nf_tables", "nft_reject_inet"].map(str::to_owned).to_vec(),
         };
         vec![FactQuery::Replication, server::neighbours(cluster), gate]
+    }
+
+    fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![EMPTIED.query()]
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        EMPTIED.finding(at).into_iter().collect()
+    }
+
+    fn pool_mib(&self, cluster: &Cluster) -> Option<u32> {
+        Some(settings(cluster)?.buffer_pool_mib)
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -160,6 +176,17 @@ impl Component for Replication {
         matches!(flag, Resource::Flag { path, .. } if path == Path::new(wire::replication::FOUND_FLAG))
     }
 
+    fn remembers(&self, view: ClusterFacts<'_>) -> Option<bool> {
+        // Who has every write stands in etcd.
+        let remembers = |host: &&Host| match view.fact(&host.name, &FactQuery::Replication) {
+            Some(Fact::Replication(facts)) => {
+                !facts.agent.as_ref().is_some_and(|agent| agent.coordinated && agent.record.is_none())
+            }
+            _ => false,
+        };
+        chosen(view.cluster).then(|| self.hosts(view.cluster).iter().any(remembers))
+    }
+
     fn once(&self, view: ClusterFacts<'_>) -> Option<Once> {
         self.hosts(view.cluster).first()?;
         let through = membership::spokesman(view)?;
@@ -204,6 +231,7 @@ impl Component for Replication {
         let mut probes = self.awaits(cluster, host);
         probes.extend([room::disk(ID, DATA), room::connections(ID)]);
         probes.extend(server::contents(ID, cluster));
+        probes.extend(address(cluster).map(|_| vip::interface(ID, host, agent::CONFIGURATION)));
         // At the former address, too, while it moves: clients are there until names point to the new one.
         probes.extend(held(cluster).map(|(endpoint, vip)| Probe {
             component: ENDPOINT.to_owned(),

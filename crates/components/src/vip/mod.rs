@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
 
 use minijinja::context;
-use model::{Cluster, Endpoint, Host, HostName, Through};
+use model::{Cluster, Endpoint, Host, HostName, Owner, Through};
 use serde::{Deserialize, Serialize};
 use wire::reach::Choice;
 use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
@@ -20,10 +20,12 @@ pub struct Vip;
 
 pub(crate) const ID: &str = "vip";
 pub const UNIT: &str = "keepalived.service";
+const SETTINGS: &str = "/etc/keepalived/keepalived.conf";
 
 /// The component that answers at an endpoint's address.
 fn service(endpoint: &Endpoint) -> &'static str {
     match (endpoint.through, behind(endpoint)) {
+        _ if endpoint.ports_by == Owner::Platform => platform::listeners::ID,
         (Some(Through::Lvs), _) => lvs::ID,
         (Some(Through::Maxscale), _) => maxscale::ID,
         (Some(Through::Haproxy), _) | (None, Capability::Database | Capability::Reads) => balancer::ID,
@@ -41,10 +43,11 @@ fn verdict(endpoint: &Endpoint) -> &'static str {
     }
 }
 
-/// The virtual IPs that keepalived moves: not that of a replicated database which its primary holds itself.
+/// The virtual IPs that keepalived moves: not that of a replicated database which its primary holds itself, nor the
+/// platform's own.
 fn moved(cluster: &Cluster) -> impl Iterator<Item = (&Endpoint, &model::Vip)> {
     let held = replication::address(cluster).map(|(e, _)| e.name.as_str());
-    cluster.vips().filter(move |(e, _)| held != Some(e.name.as_str()))
+    cluster.vips().filter(move |(e, _)| held != Some(e.name.as_str()) && e.address_by == Owner::Quorate)
 }
 
 /// Those that a host may hold.
@@ -81,6 +84,12 @@ fn running() -> Vec<Probe> {
         name: "keepalived".to_owned(),
         kind: ProbeKind::Unit { unit: UNIT.to_owned() },
     }]
+}
+
+/// Whether a component's configuration still names the interface that has the host's address.
+pub(crate) fn interface(component: &str, host: &Host, configuration: &str) -> Probe {
+    let kind = ProbeKind::Interface { address: host.address, named_in: configuration.into() };
+    Probe { component: component.to_owned(), name: "interface".to_owned(), kind }
 }
 
 /// The choice of the host that holds an endpoint's address: the name by which keepalived asks the agent.
@@ -135,7 +144,7 @@ impl Component for Vip {
         vec![
             Resource::package("keepalived"),
             Resource::File {
-                path: "/etc/keepalived/keepalived.conf".into(),
+                path: SETTINGS.into(),
                 content: render(
                     include_str!("keepalived.conf.j2"),
                     context! { host => at.host.name.as_str(), own => at.host.address.to_string(), interface, instances, scripts, program },
@@ -222,6 +231,7 @@ impl Component for Vip {
         let agent = SocketAddr::new(host.address, AGENT_PORT);
         let kind = ProbeKind::Reached { agent, choices };
         probes.push(Probe { component: ID.to_owned(), name: "reached".to_owned(), kind });
+        probes.push(interface(ID, host, SETTINGS));
         probes
     }
 
@@ -234,6 +244,7 @@ impl Component for Vip {
             name: choice(endpoint),
             verdict: verdict(endpoint).to_owned(),
             address: Some(vip.address),
+            by_ports: endpoint.ports_by == Owner::Platform,
             candidates: candidates(vip.candidates.iter().filter_map(|c| cluster.host(c)), &endpoint.ports),
         };
         moved(cluster).filter(|(e, _)| !e.former).map(choice).collect()
@@ -244,7 +255,9 @@ impl Component for Vip {
         let unreached = |p: &Published<'_>| {
             format!("max(quorate_probe_ok{{component=\"{ENDPOINT}\",name=\"{}\"}}) == 0", p.probe.name)
         };
-        let expression = published(cluster).iter().map(unreached).collect::<Vec<_>>().join(" or ");
+        // The platform's own ports are silent until it is installed, which their members know and this does not.
+        let ours = published(cluster).into_iter().filter(|p| p.endpoint.ports_by == Owner::Quorate);
+        let expression = ours.map(|p| unreached(&p)).collect::<Vec<_>>().join(" or ");
         if expression.is_empty() {
             vec![]
         } else {

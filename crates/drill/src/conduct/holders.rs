@@ -102,7 +102,8 @@ impl Sampled {
 
 fn probes(cluster: &Cluster) -> BTreeMap<HostName, Vec<Probe>> {
     let of = |host: &model::Host| {
-        let vips = cluster.vips().filter(|(_, v)| v.candidates.contains(&host.name));
+        let vips =
+            cluster.vips().filter(|(e, v)| e.address_by == model::Owner::Quorate && v.candidates.contains(&host.name));
         vips.map(|(endpoint, vip)| Probe {
             component: "vip".to_owned(),
             name: endpoint.name.clone(),

@@ -119,9 +119,9 @@ fn coordination(
 }
 
 fn ingress(cluster: &Cluster) -> Option<Ingress> {
-    let gateway = *cluster.gateways().first()?;
+    let gateway = components::by_id("gateway")?;
     let (address, path) =
-        components::by_id("gateway")?.probes(cluster, gateway).into_iter().find_map(|p| match p.kind {
+        gateway.probes(cluster, gateway.hosts(cluster).first()?).into_iter().find_map(|p| match p.kind {
             ProbeKind::Http { address, path, .. } => Some((address, path)),
             _ => None,
         })?;

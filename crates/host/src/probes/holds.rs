@@ -1,6 +1,7 @@
 //! Whether this host holds an address: asked of the kernel.
 
 use std::net::IpAddr;
+use std::path::Path;
 
 use wire::Note;
 
@@ -33,4 +34,16 @@ pub(super) fn address(address: IpAddr) -> ProbeResult {
             ..ProbeResult::default()
         },
     }
+}
+
+/// Virtual IPs are put on the interface that had the host's own address when they were configured. Installers move that
+/// address to a bridge (CP-3).
+pub(super) fn interface(own: IpAddr, named_in: &Path) -> ProbeResult {
+    let Some((interface, text)) = address(own).readings.remove("interface").zip(std::fs::read_to_string(named_in).ok())
+    else {
+        return ProbeResult::good();
+    };
+    let named = text.split(|c: char| c.is_whitespace() || c == '"').any(|word| word == interface);
+    let moved = || Note::new("interface-moved").with("address", own).with("interface", &interface);
+    ProbeResult { note: (!named).then(moved), ..ProbeResult::good() }
 }

@@ -4,6 +4,7 @@
 //! keep a report waiting.
 
 mod backups;
+mod expected;
 mod haproxy;
 mod holds;
 pub(crate) mod http;
@@ -81,6 +82,8 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Mariadb => mariadb::writable(),
         ProbeKind::Http { address, path, contains } => http::answers(*address, path, contains),
         ProbeKind::Listens { address } => listens(*address),
+        ProbeKind::Expected { address, seen, notes } => expected::listens(*address, seen, *notes),
+        ProbeKind::Interface { address, named_in } => holds::interface(*address, named_in),
         ProbeKind::Agent { address } => http::agent(*address),
         ProbeKind::HaproxyAlive { socket } => haproxy::alive(socket),
         ProbeKind::HaproxyWriter { socket, backend } => haproxy::writer(socket, backend),

@@ -109,8 +109,7 @@ pub fn apply(
         }
         let order: &[&str] = if switch && enabled { &["--no-reload", "--now", "enable"] } else { &["start"] };
         match ordered(order, "start", name) {
-            // The hosts recover their database by themselves, and have stopped this member for it.
-            Err(_) if crate::galera::is_held(name) && crate::galera::comes_back() => {}
+            Err(_) if crate::engines::starts_by_itself(name) => {}
             started => started?,
         }
     } else {

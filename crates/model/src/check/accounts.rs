@@ -6,7 +6,7 @@
 
 use std::net::Ipv4Addr;
 
-use super::database::{MAX_NAME, MAX_USER, SYSTEM_SCHEMAS, SYSTEM_USERS};
+use super::database::{MAX_NAME, MAX_USER, RESERVED_SCHEMAS, SYSTEM_USERS};
 use super::platform::unknown;
 use super::{Findings, names, ssh};
 use crate::types::{Account, AccountGrant, Schema};
@@ -136,7 +136,7 @@ fn grant(raw: &raw::Grant, schemas: &[Schema], found: &mut Findings) -> AccountG
     if raw.privileges.value.is_empty() {
         found.add(codes::PRIVILEGES_MISSING.at(raw.privileges.span).arg("on", &raw.on.value));
     }
-    let system = schema_of(&raw.on.value).is_some_and(|s| SYSTEM_SCHEMAS.contains(&s));
+    let system = schema_of(&raw.on.value).is_some_and(|s| RESERVED_SCHEMAS.contains(&s));
     let privileges = raw.privileges.value.iter().map(|p| privilege(p, level, system, &raw.on.value, found)).collect();
     AccountGrant { privileges, on: raw.on.value.clone() }
 }
@@ -159,7 +159,7 @@ fn object(on: &At<String>, schemas: &[Schema], found: &mut Findings) -> Option<L
         }
     };
     let schema = schema_of(&on.value).unwrap_or_default();
-    if !SYSTEM_SCHEMAS.contains(&schema) && !schemas.iter().any(|s| s.name == schema) {
+    if !RESERVED_SCHEMAS.contains(&schema) && !schemas.iter().any(|s| s.name == schema) {
         let known: Vec<&str> = schemas.iter().map(|s| s.name.as_str()).collect();
         let name = At { value: schema.to_owned(), span: on.span };
         unknown(codes::UNKNOWN_SCHEMA, "name", &name, &known, found);

@@ -10,6 +10,7 @@ use crate::types::{
     DATABASE_PORT, Database, DatabaseMode, Galera, HostName, OnReplicaLoss, Replication, Role, Schema, Timing,
     server_id,
 };
+use crate::types::{OWN_SCHEMA, SYSTEM_SCHEMAS};
 use crate::yaml::At;
 use crate::{codes, raw, suggest};
 
@@ -22,9 +23,12 @@ const MAX_LAG_S: u32 = 10;
 pub(super) const MAX_NAME: usize = 64;
 pub(super) const MAX_USER: usize = 80;
 /// What MariaDB keeps for itself, and Quorate.
-pub(super) const SYSTEM_SCHEMAS: [&str; 6] =
-    ["mysql", "sys", "information_schema", "performance_schema", "test", "quorate"];
-pub(super) const SYSTEM_USERS: [&str; 6] = ["root", "mysql", "mariadb", "public", "quorate", "quorate-maxscale"];
+pub(super) const RESERVED_SCHEMAS: [&str; 6] = {
+    let [a, b, c, d] = SYSTEM_SCHEMAS;
+    [a, b, c, d, "test", OWN_SCHEMA]
+};
+pub(super) const SYSTEM_USERS: [&str; 7] =
+    ["root", "mysql", "mariadb", "public", "quorate", "quorate-maxscale", "quorate-installer"];
 
 pub(super) fn check(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Database> {
     let raw = &at.value;
@@ -214,7 +218,7 @@ fn schema(raw: &raw::Schema, found: &mut Findings) -> Schema {
     }
     let user = raw.user.as_ref().unwrap_or(&raw.name);
     let reserved = |at: &At<String>, names: &[&str]| names.contains(&at.value.to_ascii_lowercase().as_str());
-    if reserved(&raw.name, &SYSTEM_SCHEMAS) {
+    if reserved(&raw.name, &RESERVED_SCHEMAS) {
         found.add(codes::RESERVED_DATABASE_NAME.at(raw.name.span).arg("name", &raw.name.value));
     } else if reserved(user, &SYSTEM_USERS) {
         found.add(codes::RESERVED_DATABASE_NAME.at(user.span).arg("name", &user.value));

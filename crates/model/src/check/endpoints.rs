@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use super::hosts::Checked as Host;
 use super::networks::Checked as Network;
-use super::{Findings, names, platform, vips};
+use super::{Findings, names, owners, platform, vips};
 use crate::problem::Code;
 use crate::types::{
     CONTROL, DATABASE, DATABASE_PORT, DATABASE_READ, Endpoint, EndpointKind, HostName, PLATFORM, REPLICATION_PORT,
@@ -32,6 +32,7 @@ pub(super) fn check(
         one_kind(raw, found);
         let through = through(raw, spec, found);
         let ports = ports(raw, found);
+        let (address_by, ports_by) = owners::check(raw, spec, found);
         if vips::held_by_primary(raw, spec) {
             primary(raw, hosts, found);
         }
@@ -57,7 +58,16 @@ pub(super) fn check(
         dns_names(raw, hosts, found);
         if let Some(kind) = kind {
             let names = raw.names.iter().map(|n| n.value.clone()).collect();
-            endpoints.push(Endpoint { name: raw.name.value.clone(), kind, through, ports, names, former: false });
+            endpoints.push(Endpoint {
+                name: raw.name.value.clone(),
+                kind,
+                through,
+                ports,
+                ports_by,
+                address_by,
+                names,
+                former: false,
+            });
         }
     }
     endpoints

@@ -12,6 +12,7 @@ mod endpoints;
 mod hosts;
 mod names;
 mod networks;
+mod owners;
 mod paths;
 mod platform;
 mod quorum;
@@ -23,7 +24,7 @@ mod vips;
 pub use names::is_database_name;
 
 use crate::problem::{Problem, Problems, Span};
-use crate::types::{Cluster, Engines, Etcd, Firewall};
+use crate::types::{Cluster, ETCD_PORTS, Engines, Etcd, Firewall, Owner};
 use crate::yaml::At;
 use crate::{codes, raw, suggest};
 
@@ -116,7 +117,9 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
     let endpoints = endpoints::check(spec, &networks, &hosts, &mut found);
     let firewall = database::choice("firewall", spec.firewall.as_ref(), &Firewall::ALL, Firewall::word, &mut found);
     let engines = spec.engines.as_ref().map(|at| engines(at, &mut found));
-    let etcd = etcd(spec.etcd.as_ref(), &mut found);
+    let brings_etcd = platform.is_some_and(|p| p.kind.uses_etcd());
+    let beside = brings_etcd && endpoints.iter().any(|e| e.ports_by == Owner::Platform);
+    let etcd = etcd(spec.etcd.as_ref(), beside, &mut found);
     if found.problems.is_empty() {
         let (hosts, respelled) = hosts::finish(hosts);
         Ok(Cluster {
@@ -169,7 +172,8 @@ fn engines(at: &At<raw::Engines>, found: &mut Findings) -> Engines {
     }
 }
 
-fn etcd(raw: Option<&raw::Etcd>, found: &mut Findings) -> Etcd {
+/// `beside`: the platform's installer is to find the usual ports free for its own etcd.
+fn etcd(raw: Option<&raw::Etcd>, beside: bool, found: &mut Findings) -> Etcd {
     let version = match raw.and_then(|e| e.version.as_ref()) {
         Some(at) if !ETCD_VERSIONS.contains(&at.value.as_str()) => {
             found.add(codes::ETCD_VERSION.at(at.span).arg("version", &at.value));
@@ -178,5 +182,12 @@ fn etcd(raw: Option<&raw::Etcd>, found: &mut Findings) -> Etcd {
         Some(at) => &at.value,
         None => ETCD_VERSION,
     };
-    Etcd { version: version.to_owned() }
+    let [client, peer] = ETCD_PORTS.map(|port| if beside { port + 10_000 } else { port });
+    let written = [raw.and_then(|e| e.client_port.as_ref()), raw.and_then(|e| e.peer_port.as_ref())];
+    let client_port = written[0].and_then(|at| found.port(at)).unwrap_or(client);
+    let peer_port = written[1].and_then(|at| found.port(at)).unwrap_or(peer);
+    if let Some(at) = written.into_iter().flatten().last().filter(|_| client_port == peer_port) {
+        found.add(codes::ETCD_PORT_TWICE.at(at.span).arg("port", client_port));
+    }
+    Etcd { version: version.to_owned(), client_port, peer_port }
 }

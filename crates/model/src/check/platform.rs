@@ -33,10 +33,11 @@ pub(super) fn check(spec: &raw::Spec, hosts: &[Checked<'_>], found: &mut Finding
         let finding = codes::PLATFORM_DATABASE_ALONE.at(word.span);
         found.add(finding.arg("kind", kind.word()).arg("version", "5.1"));
     }
-    Some(Platform { kind, version })
+    let patch = at.value.version.as_ref().and_then(|v| v.value.split('.').nth(2)?.parse().ok());
+    Some(Platform { kind, version, patch })
 }
 
-/// Major and minor version; what follows them makes no difference here.
+/// Major and minor version.
 fn version(kind: PlatformKind, at: &At<String>, found: &mut Findings) -> Option<(u32, u32)> {
     let mut numbers = at.value.trim_start_matches('v').split('.').map(str::parse::<u32>);
     let version = match (numbers.next(), numbers.next(), numbers.all(|n| n.is_ok())) {

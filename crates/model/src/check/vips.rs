@@ -5,9 +5,9 @@ use std::net::IpAddr;
 
 use ipnet::IpNet;
 
-use super::Findings;
 use super::hosts::Checked as Host;
 use super::networks::{self, Checked as Network};
+use super::{Findings, owners};
 use crate::problem::Span;
 use crate::types::{CONTROL, DATABASE, DATABASE_READ, HostName, PLATFORM, Role, Through, Vip};
 use crate::yaml::At;
@@ -21,7 +21,7 @@ pub(super) fn check(
     found: &mut Findings,
 ) -> BTreeMap<usize, Vip> {
     let mut seen: BTreeMap<IpAddr, (&raw::Endpoint, Span)> = BTreeMap::new();
-    let mut vrids = explicit_vrids(&spec.endpoints, found);
+    let mut vrids = explicit_vrids(spec, found);
     let mut vips = BTreeMap::new();
     for (index, raw) in spec.endpoints.iter().enumerate() {
         let Some(at) = &raw.vip else { continue };
@@ -53,7 +53,7 @@ pub(super) fn check(
             if sensible { candidates(raw, roles, network.map(|(n, _)| n), networks, hosts, found) } else { Vec::new() };
         let vrid = match raw.vrid.as_ref() {
             Some(v) => u8::try_from(v.value).ok(),
-            None => derived_vrid(raw, address, &mut vrids, found),
+            None => owners::installers_vrid(raw, spec).or_else(|| derived_vrid(raw, address, &mut vrids, found)),
         };
         if let (Some((network, cidr)), Some(vrid)) = (network, vrid) {
             let network = network.raw.name.value.clone();
@@ -251,10 +251,15 @@ fn default_candidates<'h, 'a>(
     Vec::new()
 }
 
-/// The VRIDs that the file names, each checked against the others.
-fn explicit_vrids(endpoints: &[raw::Endpoint], found: &mut Findings) -> BTreeSet<u8> {
+/// The VRIDs that the file names and those that an installer will take, each checked against the others.
+fn explicit_vrids(spec: &raw::Spec, found: &mut Findings) -> BTreeSet<u8> {
     let mut first: BTreeMap<u8, (&raw::Endpoint, Span)> = BTreeMap::new();
-    for raw in endpoints {
+    for raw in spec.endpoints.iter().filter(|raw| raw.vrid.is_none()) {
+        if let Some((vrid, at)) = owners::installers_vrid(raw, spec).zip(raw.vip.as_ref()) {
+            first.insert(vrid, (raw, at.span));
+        }
+    }
+    for raw in &spec.endpoints {
         let Some(at) = &raw.vrid else { continue };
         let Some(vrid) = u8::try_from(at.value).ok().filter(|v| *v > 0) else {
             found.add(codes::VRID_RANGE.at(at.span).arg("vrid", at.value));

@@ -16,7 +16,7 @@ pub(crate) struct Platform {
     /// what they stand on, and never deploys them.
     #[schemars(with = "PlatformKind")]
     pub kind: At<String>,
-    /// Its version, such as 5.1 or 5.17: what it asks of its database depends on it.
+    /// Its version, such as 5.17 or 3.11.9: what it asks of its database, and its installer's input, depend on it.
     pub version: Option<At<String>>,
 }
 

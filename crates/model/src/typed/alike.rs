@@ -62,10 +62,11 @@ impl<'a> Groups<'a> {
 
 /// The same for all names that differ in letter case, the width of their letters, how their accents are composed, a
 /// punctuation mark at their ends, what cannot be seen, zeros before a number, and in the space or hyphen that parts a word
-/// from its number, in a number's being written in Chinese, and in what was meant to stand behind them.
+/// from its number, in a number's being written in Chinese, in traditional characters, and in what was meant to stand
+/// behind them.
 fn folded(name: &str) -> String {
     let name = with_digits(without_tail(name));
-    let seen = name.chars().filter(|c| !is_invisible(*c)).map(|c| plain(c).unwrap_or(c));
+    let seen = name.chars().filter(|c| !is_invisible(*c)).map(|c| plain(c).unwrap_or(c)).map(simplified);
     let text = seen.nfkc().collect::<String>().to_lowercase().nfkc().collect::<String>();
     let mut folded = String::with_capacity(text.len());
     let mut parted = false;
@@ -89,6 +90,13 @@ fn folded(name: &str) -> String {
         folded.push(c);
     }
     folded
+}
+
+/// The simplified form of the characters that places in a data centre are named with.
+fn simplified(c: char) -> char {
+    const TRADITIONAL: &str = "機櫃樓層區號電間東網絡換組單數據災備華園廠棟倉側後邊線館";
+    const SIMPLIFIED: &str = "机柜楼层区号电间东网络换组单数据灾备华园厂栋仓侧后边线馆";
+    TRADITIONAL.chars().zip(SIMPLIFIED.chars()).find(|(traditional, _)| *traditional == c).map_or(c, |(_, s)| s)
 }
 
 /// Without a comment behind a wide number sign, or further entries behind a semicolon. `机柜 ＃1` is a name.
@@ -179,6 +187,7 @@ mod tests {
             ("机柜一", "机柜 一"),
             ("机柜一", "机柜⼀"),
             ("机柜一", "机柜1"),
+            ("东区机柜1", "東區機櫃一"),
             ("十号柜", "10号柜"),
             ("机柜十二", "机柜12"),
             ("机柜二十", "机柜20"),

@@ -41,17 +41,20 @@ impl<'a> Causes<'a> {
         // The reader notices a slip on the line where it is or on the next one that says something.
         let near = || lines.said(at).into_iter().chain(lines.said_before(at));
         let hyphen = || near().find_map(|line| missing_space(lines, line));
+        let colon = || near().find_map(|line| tight_colon(lines, line));
         if problem.code != "yaml-syntax" {
             let indent = self.odd_indent.get_or_init(|| lines.odd_indent(None));
             let placeholder = || placeholder(lines, at);
             let found = indent.clone().or_else(|| misaligned(lines, &problem)).or_else(hyphen).or_else(placeholder);
-            return found.unwrap_or(problem);
+            return found.or_else(|| tight_colon(lines, at)).unwrap_or(problem);
         }
         None.or_else(|| lines.odd_indent(Some(at)))
             .or_else(hyphen)
             .or_else(|| placeholder(lines, at))
             .or_else(|| near().find_map(|line| backslash(lines, line).or_else(|| sign(lines, line))))
             .or_else(|| near().find_map(|line| odd_character(lines, line)))
+            .or_else(|| near().find_map(|line| open_quote(lines, line)))
+            .or_else(colon)
             .unwrap_or(problem)
     }
 }
@@ -207,6 +210,44 @@ fn missing_space(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let rest = line[at..].strip_prefix('-')?;
     rest.starts_with(|c: char| c.is_alphabetic() || matches!(c, '"' | '\'' | '{' | '['))
         .then(|| codes::YAML_HYPHEN.at(Span { len: 1, ..lines.place(number, at) }))
+}
+
+/// `{rack:a}` instead of `{rack: a}`.
+fn tight_colon(lines: &Lines<'_>, number: usize) -> Option<Problem> {
+    let line = lines.get(number)?;
+    let mut open = Vec::new();
+    for (at, c) in line.char_indices() {
+        match c {
+            '"' | '\'' => return None,
+            '{' | '[' => open.push(c),
+            '}' | ']' => drop(open.pop()),
+            _ => {}
+        }
+        if !matches!(c, '{' | ',') || open.last() != Some(&'{') {
+            continue;
+        }
+        let entry = line[at + 1..].trim_start();
+        let rest = entry.trim_start_matches(|c: char| c.is_ascii_alphanumeric());
+        let value = rest.strip_prefix(':').filter(|_| rest.len() < entry.len());
+        if value.is_some_and(|value| value.starts_with(char::is_alphanumeric)) {
+            let place = Span { len: 1, ..lines.place(number, line.len() - rest.len()) };
+            return Some(codes::YAML_SYNTAX.at(place).arg("detail", "colon"));
+        }
+    }
+    None
+}
+
+/// A value in quotes that does not end on its line: the reader takes the next lines for a part of it.
+fn open_quote(lines: &Lines<'_>, number: usize) -> Option<Problem> {
+    lines.get(number)?;
+    // A number sign between quotes begins no comment.
+    let line = lines.0.get(number - 1)?.1;
+    line.match_indices(": ").find_map(|(colon, _)| {
+        let value = line[colon + 2..].trim_start();
+        let quote = value.chars().next().filter(|c| matches!(c, '"' | '\''))?;
+        let place = Span { len: 1, ..lines.place(number, line.len() - value.len()) };
+        (line.matches(quote).count() == 1).then(|| codes::YAML_SYNTAX.at(place).arg("detail", "quote-open"))
+    })
 }
 
 /// A backslash in double quotes that begins none of YAML's escapes, as in a path of Windows.

@@ -95,8 +95,8 @@ struct Tidy {
     steps: Vec<(usize, usize)>,
     /// The quote that a text began with, over several lines.
     quote: Option<char>,
-    /// Brackets and braces that are open.
-    depth: usize,
+    /// Brackets and braces that are open, and whether each was typed as a wide one.
+    open: Vec<bool>,
     /// Where the key of an entry would begin that is being read.
     key: Option<usize>,
     /// Whether a value may begin here.
@@ -164,7 +164,7 @@ impl Tidy {
                 self.text.push(' ');
                 self.steps.push((self.text.len(), self.read));
             }
-            self.follow(meant, if spaced { ' ' } else { next });
+            self.follow(meant, meant != c, if spaced { ' ' } else { next });
             before = meant;
         }
     }
@@ -189,10 +189,10 @@ impl Tidy {
         let sure = match meant {
             ' ' => latin(before) || latin(next),
             ':' => self.after_key(),
-            ',' => self.depth > 0 && latin(before),
+            ',' => !self.open.is_empty() && latin(before),
             '-' => (self.fresh && self.key.is_some() && next.is_whitespace()) || (word(before) && word(next)),
             '[' | '{' => self.fresh,
-            ']' | '}' => self.depth > 0 && latin(before),
+            ']' | '}' => self.open.last().is_some_and(|wide| *wide || latin(before)),
             '~' => self.fresh && plain(next) == Some('/'),
             '/' => latin(before) && latin(next),
             '.' | '_' => word(before) && word(next),
@@ -209,16 +209,16 @@ impl Tidy {
     }
 
     /// Keeps up with where in the file this is.
-    fn follow(&mut self, c: char, next: char) {
+    fn follow(&mut self, c: char, wide: bool, next: char) {
         let ends = next.is_whitespace();
         match c {
             '"' | '\'' if self.fresh => (self.quote, self.fresh) = (Some(c), false),
             '[' | '{' if self.fresh => {
-                self.depth += 1;
+                self.open.push(wide);
                 self.begin_entry();
             }
-            ']' | '}' if self.depth > 0 => (self.depth, self.fresh) = (self.depth - 1, false),
-            ',' if self.depth > 0 => self.begin_entry(),
+            ']' | '}' if self.open.pop().is_some() => self.fresh = false,
+            ',' if !self.open.is_empty() => self.begin_entry(),
             '-' if self.fresh && self.key.is_some() && ends => self.begin_entry(),
             ':' if ends => (self.key, self.fresh) = (None, true),
             _ if c.is_whitespace() => {}
@@ -258,6 +258,7 @@ mod tests {
             ("-　name：node2\n", "- name: node2\n"),
             ("roles: [control，gateway、database]\n", "roles: [control, gateway, database]\n"),
             ("roles: 【control，gateway】\n", "roles: [control, gateway]\n"),
+            ("failureDomain: ｛rack: 机柜｝\n", "failureDomain: {rack: 机柜}\n"),
             ("cidr: “10.88.0.0/24”\n", "cidr: '10.88.0.0/24'\n"),
             ("{ cidr: ‘10.88.0.0/24’, name: ＂lan＂ }\n", "{ cidr: '10.88.0.0/24', name: 'lan' }\n"),
             ("address: １０．８８。0.11\n", "address: 10.88.0.11\n"),

@@ -251,3 +251,23 @@ fn vrids_run_out() {
     assert_eq!(found.len(), 1, "{found:?}");
     assert!(found[0].ends_with("vrids-exhausted endpoint=e253"), "{found:?}");
 }
+
+#[test]
+fn what_is_left_to_the_platform() {
+    let platform = ("  endpoints:", "  platform: { kind: cloudpods }\n  endpoints:");
+    case(&[("0.100", "0.100, by: platform")], &["12:47 owner-not-here endpoint=platform why=installer"]);
+    case(&[platform, ("0.101", "0.101, by: platform")], &["14:47 owner-not-here endpoint=database why=balanced"]);
+    case(
+        &[platform, ("0.100", "0.100, by: platform, portsBy: quorate")],
+        &["13:47 owner-not-here endpoint=platform why=ports"],
+    );
+    case(&[("  endpoints:", "  etcd: { clientPort: 2380 }\n  endpoints:")], &["11:23 etcd-port-twice port=2380"]);
+    let ports = |more: &str| {
+        let text = BASE.replace(platform.0, platform.1).replace("0.100", &format!("0.100{more}"));
+        model::parse(&text).map(|cluster| [cluster.etcd.client_port, cluster.etcd.peer_port]).unwrap()
+    };
+    assert_eq!(
+        [ports(""), ports(", by: platform"), ports(", portsBy: platform")],
+        [[2379, 2380], [12379, 12380], [12379, 12380]]
+    );
+}

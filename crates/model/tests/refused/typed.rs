@@ -42,6 +42,8 @@ fn slips_of_yaml_are_named_at_their_place() {
     case(&[("    - { name: node1", "    -{ name: node1")], &["8:5 yaml-hyphen"]);
     case(&[("user: root", r#"keyFile: "C:\Users\me\id""#)], &["5:22 yaml-backslash"]);
     case(&[("{ user: root }", r"%USERPROFILE%\id")], &["5:8 yaml-sign sign=%"]);
+    case(&[("kind: Cluster", "kind: \"Cluster")], &["2:7 yaml-syntax detail=quote-open"]);
+    case(&[("{ user: root }", "{user:root}")], &["5:13 yaml-syntax detail=colon"]);
     case(&[("  hosts:\n", "  hosts:\n  ……\n")], &["8:3 odd-character character=ellipsis code=U+2026 meant=none"]);
 }
 

@@ -1,6 +1,6 @@
 //! What can be told of each host by itself.
 
-use model::{Cluster, DatabaseMode, Host};
+use model::{Cluster, Host};
 use wire::{Facts, Note};
 
 use super::{Check, Severity};
@@ -45,14 +45,7 @@ pub(super) fn check(check: &mut Check<'_>) {
 
 /// The servers reserve their pool at the start, and are killed once it is filled.
 fn buffer_pool(check: &mut Check<'_>, host: &Host, facts: &Facts) {
-    let pool = match check.cluster.database.as_ref().map(|d| &d.mode) {
-        Some(DatabaseMode::Galera(galera)) => galera.buffer_pool_mib,
-        Some(DatabaseMode::Replication(replication)) => replication.buffer_pool_mib,
-        _ => return,
-    };
-    if check.cluster.database_members().iter().all(|m| m.name != host.name) {
-        return;
-    }
+    let Some(pool) = components::on(check.cluster, host).find_map(|c| c.pool_mib(check.cluster)) else { return };
     let severity = match u64::from(pool) {
         // The host is too small for any pool, which was said.
         _ if facts.memory_mib < MEMORY_MIB.0 => return,
@@ -112,6 +105,5 @@ fn system(check: &mut Check<'_>, host: &Host, facts: &Facts) {
 }
 
 fn keeps_data(cluster: &Cluster, host: &Host) -> bool {
-    let members = [cluster.etcd_members(), cluster.database_members()].concat();
-    members.iter().any(|m| m.name == host.name)
+    components::on(cluster, host).any(|c| c.data_unit().is_some())
 }

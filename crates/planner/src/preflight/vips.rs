@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use model::{Cluster, Endpoint, Host, Vip};
+use model::{Cluster, Endpoint, Host, Owner, Vip};
 use wire::{Fact, FactQuery, Note};
 
 use super::{Check, Severity};
@@ -47,7 +47,10 @@ pub(super) fn addresses(check: &mut Check<'_>) {
             facts.interfaces.iter().find(carries).map(|i| (host, &i.name))
         });
         if let Some((host, interface)) = carried {
-            check.on(Severity::Error, host, note("preflight-vip-on-host").with("interface", interface));
+            // The platform may be there before Quorate is.
+            if endpoint.address_by == Owner::Quorate {
+                check.on(Severity::Error, host, note("preflight-vip-on-host").with("interface", interface));
+            }
             continue;
         }
         let answered = check.hosts().find_map(|(host, facts)| match facts.answers.get(&query) {
@@ -68,7 +71,12 @@ pub(super) fn vrids(check: &mut Check<'_>) {
             taken.extend(heard);
         }
     }
-    for (endpoint, vip) in check.cluster.vips().filter(|(_, v)| !may_be_ours(check, v)).collect::<Vec<_>>() {
+    for (endpoint, vip) in check
+        .cluster
+        .vips()
+        .filter(|(e, v)| e.address_by == Owner::Quorate && !may_be_ours(check, v))
+        .collect::<Vec<_>>()
+    {
         let network = check.cluster.networks.iter().find(|n| n.name == vip.network);
         let heard = check.hosts().any(|(host, facts)| {
             network.is_some_and(|n| n.cidr.contains(&host.address))

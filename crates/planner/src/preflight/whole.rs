@@ -26,6 +26,11 @@ fn newest<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<&'f wire::Cluste
 
 pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, selection: &Selection) {
     let applied = applied(check.facts.values());
+    let unchangeable = |before| components::all().iter().find_map(|c| c.unchangeable(before, check.cluster));
+    if let Some(note) = applied.as_ref().and_then(unchangeable) {
+        // The hosts were asked as the new file has it, so what else they seem to say is not true.
+        return check.over_all(Severity::Error, note);
+    }
     let view = ClusterFacts { cluster: check.cluster, facts: check.facts, recover_with };
     let exchanged = engines(check, view, applied.as_ref());
     let mut strangers = hosts_that_left(check, applied.as_ref());

@@ -95,21 +95,25 @@ impl Site {
                 self.carry_out(&cluster, &plan);
             }
             // Whoever was lost in the run before is there again in the next but one.
-            let back = round % 2 == 1;
-            let off: Vec<_> =
-                self.world.machines.iter().filter(|(_, m)| m.off && back).map(|(h, _)| h.clone()).collect();
-            for host in off {
-                self.world.machines.get_mut(&host).unwrap().off = false;
-                // Without data, or as one that was removed, it does not start.
-                let _ = self.world.start(&host, "", "");
-                // Debian enables the server with its package.
-                if self.world.machines[&host].made.contains_key("package:mariadb-server") {
-                    self.database.start(&host);
-                }
+            if round % 2 == 1 {
+                self.power_on();
             }
             self.wait(&cluster);
         }
         panic!("not as the file says after {ROUNDS} runs:\n{}\n{:#?}", self.log.join("\n"), self.database);
+    }
+
+    fn power_on(&mut self) {
+        let off: Vec<_> = self.world.machines.iter().filter(|(_, m)| m.off).map(|(h, _)| h.clone()).collect();
+        for host in off {
+            self.world.machines.get_mut(&host).unwrap().off = false;
+            // Without data, or as one that was removed, it does not start.
+            let _ = self.world.start(&host, "", "");
+            // Debian enables the server with its package.
+            if self.world.machines[&host].made.contains_key("package:mariadb-server") {
+                self.database.start(&host);
+            }
+        }
     }
 
     fn coordinated(&self) -> bool {
@@ -142,21 +146,56 @@ impl Site {
         self.world.machines.insert(host, crate::etcd::Machine::default());
     }
 
-    /// Takes hosts out as `runner::remove` does: another member lets each go, then it is cleared.
-    pub fn remove(&mut self, text: &str, leaving: &[&str]) {
+    /// Takes hosts out; where that is cut off, the same command is given again when everybody is back.
+    pub fn remove(&mut self, text: &str, leaving: &[&str], strike: Strike) {
         let cluster = model::parse(text).unwrap();
-        for name in leaving {
-            let host = HostName::from(*name);
-            for resource in components::all().iter().flat_map(|c| c.farewell(&cluster, &host)) {
-                self.effect(&cluster, &host, &resource).unwrap();
+        (self.moment, self.strike) = (0, Some(strike));
+        if self.take_out(&cluster, leaving).is_none() {
+            self.strike = None;
+            self.power_on();
+            self.wait(&cluster);
+            assert!(self.take_out(&cluster, leaving).is_some(), "it cannot be ended:\n{}", self.log.join("\n"));
+        }
+        self.applied.iter_mut().for_each(|(_, left)| left.extend(leaving.iter().map(|name| (*name).to_owned())));
+    }
+
+    /// As `runner::remove` does: another member lets each go, then it is cleared. `None`: it was cut off.
+    fn take_out(&mut self, cluster: &Cluster, leaving: &[&str]) -> Option<()> {
+        for host in leaving.iter().map(|name| HostName::from(*name)) {
+            self.moment_passes(cluster, &format!("the farewell of {host}"))?;
+            for resource in components::all().iter().flat_map(|c| c.farewell(cluster, &host)) {
+                self.effect(cluster, &host, &resource).ok()?;
                 self.world.sound();
+            }
+            self.moment_passes(cluster, &format!("{host} is cleared"))?;
+            if self.world.machines.get(&host).is_some_and(|machine| machine.off) {
+                return None;
             }
             self.database.stop(&host, true);
             self.database.servers.remove(&host);
             self.world.machines.remove(&host);
             self.tick(1);
-            self.applied.iter_mut().for_each(|(_, left)| left.push((*name).to_owned()));
         }
+        Some(())
+    }
+
+    /// The strike comes if this is its moment. `None`: the operator's program is gone.
+    fn moment_passes(&mut self, cluster: &Cluster, before: &str) -> Option<()> {
+        self.moment += 1;
+        self.longest = self.longest.max(self.moment);
+        match self.strike {
+            Some(Strike::Operator(moment)) if moment == self.moment => return None,
+            Some(Strike::Host(place, moment)) if moment == self.moment => {
+                let struck = cluster.hosts[place % cluster.hosts.len()].name.clone();
+                self.log.push(format!("  {struck} loses its power before {before}"));
+                if let Some(machine) = self.world.machines.get_mut(&struck) {
+                    (machine.off, machine.running, machine.flag) = (true, false, None);
+                    self.database.stop(&struck, false);
+                }
+            }
+            _ => {}
+        }
+        Some(())
     }
 
     fn facts(&self, cluster: &Cluster, host: &Host) -> Facts {
@@ -261,19 +300,8 @@ impl Site {
     /// `None`: the operator's program is gone.
     fn act(&mut self, cluster: &Cluster, step: &Step) -> Option<Refused> {
         for resource in &step.resources {
-            let counts = self.struck_in.is_empty() || self.struck_in.contains(&step.component.as_str());
-            self.moment += usize::from(counts);
-            self.longest = self.longest.max(self.moment);
-            match self.strike.filter(|_| counts) {
-                Some(Strike::Operator(moment)) if moment == self.moment => return None,
-                Some(Strike::Host(place, moment)) if moment == self.moment => {
-                    let struck = cluster.hosts[place % cluster.hosts.len()].name.clone();
-                    self.log.push(format!("  {struck} loses its power before {} of {}", resource.key(), step.id));
-                    let machine = self.world.machines.get_mut(&struck).unwrap();
-                    (machine.off, machine.running, machine.flag) = (true, false, None);
-                    self.database.stop(&struck, false);
-                }
-                _ => {}
+            if self.struck_in.is_empty() || self.struck_in.contains(&step.component.as_str()) {
+                self.moment_passes(cluster, &format!("{} of {}", resource.key(), step.id))?;
             }
             if self.world.machines[&step.host].off {
                 return Some(Err("the host is away".to_owned()));

@@ -70,13 +70,19 @@ fn names(hosts: &[u8]) -> Vec<String> {
 /// A life: 1 → 3 → 5 → 3 hosts, of which one was there at the founding, and then one of them gets new disks.
 const STAGES: [&[u8]; 5] = [&[1], &[1, 2, 3], &[1, 2, 3, 4, 5], &[3, 4, 5], &[3, 4, 5]];
 
+const LEAVING: [&str; 2] = ["n1", "n2"];
+
 fn next(mut site: Site, kind: Kind, stage: usize, strikes: &[Strike]) -> Site {
-    let hosts = STAGES[stage];
     match stage {
-        3 => site.remove(&file(kind, STAGES[2]), &["n1", "n2"]),
+        3 => site.remove(&file(kind, STAGES[2]), &LEAVING, Strike::Nothing),
         4 => site.wipe("n4"),
         _ => {}
     }
+    bring(site, kind, stage, strikes)
+}
+
+fn bring(mut site: Site, kind: Kind, stage: usize, strikes: &[Strike]) -> Site {
+    let hosts = STAGES[stage];
     site.log = vec![format!("{kind:?}, stage {stage}, {strikes:?}")];
     site.longest = 0;
     site.bring(&file(kind, hosts), strikes);
@@ -127,6 +133,22 @@ fn a_single_server_is_replicated_and_keeps_its_writes_through_any_one_loss() {
 #[test]
 fn a_replicated_database_is_founded_once_through_any_one_loss() {
     walk(Site::struck_in(&["replication"]), Kind::Replication, 1..2, 5);
+}
+
+#[test]
+fn a_removal_is_ended_after_any_one_loss_at_any_moment() {
+    for kind in [Kind::EtcdAlone, Kind::Galera, Kind::Replication] {
+        let grown = (0..3).fold(Site::default(), |site, stage| next(site, kind, stage, &[]));
+        for moment in 1..=2 * LEAVING.len() {
+            for strike in (0..STAGES[2].len()).map(|host| Strike::Host(host, moment)).chain([Strike::Operator(moment)])
+            {
+                let mut site = grown.clone();
+                site.log = vec![format!("{kind:?}, {strike:?}")];
+                site.remove(&file(kind, STAGES[2]), &LEAVING, strike);
+                bring(site, kind, 3, &[]);
+            }
+        }
+    }
 }
 
 fn strike() -> impl Strategy<Value = Strike> {

@@ -49,6 +49,7 @@ destroy-kept = kept: { $key }
 state-healthy = healthy
 state-degraded = degraded
 state-lost = down
+state-unknown = unknown
 state-unreachable = unreachable
 host-gone-for-good = If { $host } is gone for good, `quorate node replace --lost { $host } NAME=ADDRESS` lets another machine do its work.
 margin-of = { $now } of { $full }

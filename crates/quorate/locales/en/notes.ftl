@@ -9,8 +9,6 @@ note-preflight-disk-full = { $free } MiB are free under /var/lib, etcd and the d
 note-preflight-disk-tight = { $free } MiB are free under /var/lib: enough to start, but a database copy or etcd's history may fill it; have { $want } MiB or more
 note-preflight-memory-short = { $memory } MiB of memory, etcd and the database need at least { $need } MiB: the kernel would kill them; give the host more memory
 note-preflight-buffer-pool = `bufferPoolMib` is { $pool } MiB, and this host has { $memory } MiB of memory: the kernel would kill the database; leave a fifth of the memory to everything else
-note-preflight-tables-emptied = the rows of these tables are in memory only, so every restart and failover loses them, and a replica that has lost them stops at their next change: { $tables }; to keep them: `ALTER TABLE … ENGINE=InnoDB`
-note-preflight-tables-not-copied = the rows of these tables are on one database host only, because Galera copies tables of InnoDB alone: { $tables }; change each with `ALTER TABLE … ENGINE=InnoDB` on the host that has the rows
 note-preflight-memory-tight = { $memory } MiB of memory: enough for tests, but the database may be killed under load; have { $want } MiB or more
 note-preflight-hostname = the host's own name is { $hostname }: logs and prompts on it will show that name; set the file's name with `hostnamectl set-hostname`, or use the host's name in the file
 note-preflight-same-machine = { $hosts } are one and the same machine: if it fails, all of them fail at once; correct their addresses in the cluster file

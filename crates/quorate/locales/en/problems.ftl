@@ -681,3 +681,19 @@ problem-endpoint-without-database = There is an endpoint for the database, but n
 problem-endpoint-external-database = The database is managed externally, at { $host }, and needs no endpoint here.
     .reason = Quorate does not control its failover, so an address here would only be one more thing that can fail.
     .hint = Remove the endpoint, or write it as external: {"{ address: … }"}.
+
+problem-owner-not-here = `{ $endpoint }` cannot be left to the platform like this.
+    .reason = { $why ->
+        [installer] The file names no platform with an installer of its own.
+        [balanced] Quorate's own database or balancer answers there.
+       *[ports] The platform moves its address to hosts where it listens itself.
+    }
+    .hint = { $why ->
+        [installer] Write `platform` with the kind cloudpods, rainbond or rancher, or remove this key.
+        [balanced] Remove this key.
+       *[ports] Remove `portsBy`.
+    }
+
+problem-etcd-port-twice = etcd cannot listen for both clients and peers on port { $port }.
+    .reason = Each of them needs a port of its own.
+    .hint = Give `clientPort` and `peerPort` different numbers.

@@ -26,3 +26,8 @@ column-hosts = ON
 
 note-output-incomplete = standard output could not be written completely ({ $error }): what is there is incomplete; make room and run it again
 note-cluster-taken-back = { $cluster } is not deployed: it was removed with `quorate destroy`, run on this machine. To deploy it again, run `quorate apply` at a terminal, which asks you to compare the hosts' fingerprints, or with --accept-new-host-keys: { $keys }
+next-handover = Next: `quorate handover{ $file }` writes the input of the platform's installer, and says how to run it
+handover-written = Written, with passwords that you alone can read: { $files }
+note-handover-not-healthy = nothing is handed over while the cluster is not healthy: the platform would be installed on what does not work. Mend what is shown above, and run this again
+note-handover-file-differs = { $path } is there with other contents, and was left as it is; nothing was written. Remove it, or name another directory with --output
+note-handover-not-written = { $path } cannot be written: { $error }; name another directory with --output

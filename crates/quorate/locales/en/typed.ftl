@@ -101,6 +101,7 @@ note-file-too-large = { $path } has more than { $mib } MiB, the most that is rea
 note-file-is-no-page = `{ $path }` exists and is no page of a report: it was left as it is; name another file for the page
 note-file-not-text = { $path } { $why ->
         [other] is not in UTF-8 but probably in { $encoding } (line { $line }); save it as UTF-8
+        [mixed] is in UTF-8, but line { $line } is probably in { $encoding }; type that line again
         [wrong] says that it is in { $encoding }, and line { $line } is not; save it as UTF-8
         [unknown] says that it is in { $encoding }, which is not known; save it as UTF-8
         [damaged] is in UTF-16 and damaged; save it again, as UTF-8
@@ -111,3 +112,4 @@ note-file-not-text = { $path } { $why ->
 note-model-unreadable = { $path } cannot be read: { $error }; name a fault tree in the Open-PSA format
 note-predictions-unreadable = { $path } has no predictions that can be read: { $error }; take those that an earlier drill saved
 note-key-unreadable = { $path } cannot be read: { $error }; name the file that has the key of the backups
+key-public-missing = `keyFile: { $path }` names a public key, and this machine has no such file. Name the private key, usually the same path without its ending

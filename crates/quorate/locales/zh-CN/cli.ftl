@@ -49,6 +49,7 @@ destroy-kept = 保留：{ $key }
 state-healthy = 健康
 state-degraded = 降级
 state-lost = 不可用
+state-unknown = 未知
 state-unreachable = 联系不上
 host-gone-for-good = 如果 { $host } 已永久丢失，`quorate node replace --lost { $host } NAME=ADDRESS` 可由另一台机器接替它的工作。
 margin-of = { $now }（健康时 { $full }）

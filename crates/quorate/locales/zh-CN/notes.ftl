@@ -9,8 +9,6 @@ note-preflight-disk-full = /var/lib 仅剩 { $free } MiB，etcd 和数据库至�
 note-preflight-disk-tight = /var/lib 剩余 { $free } MiB：可以启动，但数据库全量同步或 etcd 历史数据可能将其写满；建议至少 { $want } MiB
 note-preflight-memory-short = 内存 { $memory } MiB，etcd 和数据库至少需要 { $need } MiB：进程会被内核杀死；请增加内存
 note-preflight-buffer-pool = `bufferPoolMib` 为 { $pool } MiB，而本机内存为 { $memory } MiB：数据库会被内核杀死；请为其他进程留出五分之一的内存
-note-preflight-tables-emptied = 这些表的行只在内存中，每次重启和故障切换都会丢失，丢失了它们的从库会在这些行下次被修改时停止复制：{ $tables }；要保留它们：`ALTER TABLE … ENGINE=InnoDB`
-note-preflight-tables-not-copied = 以下表的数据只在一台数据库主机上，因为 Galera 只复制 InnoDB 表：{ $tables }；请在有数据的主机上逐个执行 `ALTER TABLE … ENGINE=InnoDB`
 note-preflight-memory-tight = 内存 { $memory } MiB：测试足够，但负载高时数据库可能被杀死；建议至少 { $want } MiB
 note-preflight-hostname = 主机自称 { $hostname }：它的日志和提示符会显示这个名字；请用 `hostnamectl set-hostname` 改成集群文件里的名字，或在文件里改用主机的名字
 note-preflight-same-machine = { $hosts } 其实是同一台机器：它一旦故障，这些主机会同时故障；请更正集群文件中的地址

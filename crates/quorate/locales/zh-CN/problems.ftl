@@ -681,3 +681,19 @@ problem-endpoint-without-database = 有数据库的端点，却没有数据库�
 problem-endpoint-external-database = 数据库由外部管理，位于 { $host }，这里不需要端点。
     .reason = 它的故障切换不由 Quorate 掌握，这里的地址只会多一个可能的故障点。
     .hint = 请删除该端点，或写成 external: {"{ address: … }"}。
+
+problem-owner-not-here = `{ $endpoint }` 不能这样交给平台。
+    .reason = { $why ->
+        [installer] 文件没有指定自带安装程序的平台。
+        [balanced] 该端点由 Quorate 自己的数据库或负载均衡器应答。
+       *[ports] 平台会把地址迁移到它自己监听的主机上。
+    }
+    .hint = { $why ->
+        [installer] 请写上 `platform`（cloudpods、rainbond 或 rancher），或删除此键。
+        [balanced] 请删除此键。
+       *[ports] 请删除 `portsBy`。
+    }
+
+problem-etcd-port-twice = etcd 不能在同一个端口 { $port } 上同时监听客户端和其他成员。
+    .reason = 两者各需要一个端口。
+    .hint = 请为 `clientPort` 和 `peerPort` 指定不同的端口号。

@@ -26,3 +26,8 @@ column-hosts = 主机
 
 note-output-incomplete = 标准输出没有写完（{ $error }）：现有内容不完整；请腾出空间后重新执行
 note-cluster-taken-back = { $cluster } 没有部署：已在本机上用 `quorate destroy` 将其卸载。要重新部署，请在终端运行 `quorate apply` 并核对主机指纹，或加上 --accept-new-host-keys：{ $keys }
+next-handover = 下一步：`quorate handover{ $file }` 为平台的安装程序写好输入文件，并说明如何运行
+handover-written = 已写入（含密码，只有你能读取）：{ $files }
+note-handover-not-healthy = 集群不健康时不做交接：否则平台会装在不能正常工作的基础上。请先处理上面显示的问题，再重新运行
+note-handover-file-differs = { $path } 已存在且内容不同，未作改动；没有写入任何文件。请删除它，或用 --output 指定其他目录
+note-handover-not-written = 无法写入 { $path }：{ $error }；请用 --output 指定其他目录

@@ -101,6 +101,7 @@ note-file-too-large = { $path } 超过 { $mib } MiB，这类文件最多读取�
 note-file-is-no-page = `{ $path }` 已存在，且不是报告页面：未作改动；请为页面指定另一个文件
 note-file-not-text = { $path } { $why ->
         [other] 不是 UTF-8 编码，很可能是 { $encoding }（第 { $line } 行）；请另存为 UTF-8
+        [mixed] 是 UTF-8 编码，但第 { $line } 行很可能是 { $encoding }；请重新输入该行
         [wrong] 声明的编码是 { $encoding }，但第 { $line } 行不是；请另存为 UTF-8
         [unknown] 声明的编码 { $encoding } 无法识别；请另存为 UTF-8
         [damaged] 是 UTF-16 编码且已损坏；请重新保存为 UTF-8
@@ -111,3 +112,4 @@ note-file-not-text = { $path } { $why ->
 note-model-unreadable = 无法读取 { $path }：{ $error }；请指定 Open-PSA 格式的故障树
 note-predictions-unreadable = { $path } 中没有可读取的预测：{ $error }；请使用先前演练保存的预测
 note-key-unreadable = 无法读取 { $path }：{ $error }；请指定存放备份密钥的文件
+key-public-missing = `keyFile: { $path }` 指向公钥，而且本机没有这个文件。请指定私钥，通常是去掉扩展名的同一路径

@@ -40,6 +40,11 @@ pub fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let Some(report) = carry_out(args, Aim::default(), texts)? else { return Ok(ExitCode::from(exit::INTERRUPTED)) };
     if !json && report.complete() && !report.outcomes.is_empty() {
         render::next::step("next-apply", &file, texts);
+        if report.generation == 1
+            && report.health.capabilities.iter().any(|c| c.capability == model::Capability::Control)
+        {
+            render::next::step("next-handover", &file, texts);
+        }
     }
     Ok(ended(&report))
 }

@@ -1,11 +1,16 @@
 //! `quorate check`: the file, and with `--hosts` the preflight of the hosts.
 
+use std::collections::BTreeMap;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use model::{Cluster, Host, HostName};
 use planner::preflight::{self, Room, Severity};
+use runner::Fleet;
 use runner::engines::Source;
+use secret::Secret;
 use ssh::Limits;
+use wire::{FactQuery, Facts};
 
 use crate::args::CheckArgs;
 use crate::commands::engines;
@@ -30,7 +35,7 @@ pub fn run(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let mut context = Context::load(&args.file.file, texts)?;
     // An image that the file names is read as well; where it is somewhere else, hosts may have it all the same.
-    let source = engines::wanted(None, &args.file.file, &mut context.cluster, texts)?;
+    let source = engines::wanted(args.engines.as_deref(), &args.file.file, &mut context.cluster, texts)?;
     let (room, elsewhere) = match &source {
         Some(Source::Image(carried)) => (Some(Room { digest: &carried.image.digest, bytes: carried.bytes }), None),
         Some(Source::Elsewhere(note)) => (None, Some(note.clone())),
@@ -57,23 +62,15 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let passwords = context.passwords()?;
     let (runtime, mut fleet) = context.connect(&args.file, Limits::default(), texts)?;
     let cluster = &context.cluster;
-    let (seen, slow) = runtime.block_on(async {
-        // Clocks first: the slow looks of the second round would blur the measurement.
-        let seen = runner::observe::facts(cluster, &mut fleet, LIMIT, |_| vec![]).await;
-        let queries = |host: &_| {
-            let queries = preflight::queries(cluster, host).into_iter().chain(room.into_iter().flat_map(Room::queries));
-            queries.map(|query| runner::secrets::fill_query(query, &passwords)).collect()
-        };
-        let slow = runner::observe::facts(cluster, &mut fleet, LIMIT, queries).await;
-        (seen, slow)
-    });
-    let mut findings = preflight::preflight(cluster, &slow.facts, &fleet.absent, &seen.skew_ms);
+    let besides = |_: &_| room.into_iter().flat_map(Room::queries).collect();
+    let (facts, clocks) = runtime.block_on(ask_hosts(cluster, &mut fleet, &passwords, besides));
+    let mut findings = preflight::preflight(cluster, &facts, &fleet.absent, &clocks);
     if let Some(note) = elsewhere {
-        let held = slow.facts.values().any(|f| f.state.as_ref().is_some_and(|state| state.engines.is_some()));
+        let held = facts.values().any(|f| f.state.as_ref().is_some_and(|state| state.engines.is_some()));
         let severity = if held { Severity::Info } else { Severity::Error };
         findings.push(preflight::Finding { severity, host: None, note });
     }
-    findings.extend(room.into_iter().flat_map(|room| room.findings(&slow.facts)));
+    findings.extend(room.into_iter().flat_map(|room| room.findings(&facts)));
     findings.sort_by_key(|f| f.severity);
     let worst = findings.iter().map(|f| f.severity).min();
     if args.json {
@@ -85,4 +82,20 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         }
     }
     Ok(ExitCode::from(if worst == Some(Severity::Error) { exit::FAILED } else { exit::DONE }))
+}
+
+/// The hosts' answers to preflight's questions and to some more, and by how many milliseconds each one's clock is ahead.
+pub async fn ask_hosts(
+    cluster: &Cluster,
+    fleet: &mut Fleet,
+    passwords: &BTreeMap<String, Secret>,
+    besides: impl Fn(&Host) -> Vec<FactQuery>,
+) -> (BTreeMap<HostName, Facts>, BTreeMap<HostName, i64>) {
+    // Clocks first: the slow questions of the second round would blur the measurement.
+    let clocks = runner::observe::facts(cluster, fleet, LIMIT, |_| vec![]).await.skew_ms;
+    let queries = |host: &Host| {
+        let queries = preflight::queries(cluster, host).into_iter().chain(besides(host));
+        queries.map(|query| runner::secrets::fill_query(query, passwords)).collect()
+    };
+    (runner::observe::facts(cluster, fleet, LIMIT, queries).await.facts, clocks)
 }

@@ -33,9 +33,11 @@ pub fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         let mut exec = match &terminal {
             Some(_) => {
                 let kind = std::env::var("TERM").unwrap_or_else(|_| "xterm".to_owned());
-                session.exec_at_terminal(&command(target.sudo.as_ref(), &args.command), &kind, size()).await?
+                session
+                    .exec_at_terminal(&command(&context.cluster, target.sudo.as_ref(), &args.command), &kind, size())
+                    .await?
             }
-            None => session.exec_as_root(&command(None, &args.command)).await?,
+            None => session.exec_as_root(&command(&context.cluster, None, &args.command)).await?,
         };
         // When nobody reads any more, as behind `head`, the command is left, which ends it.
         let ended = if pass_on(&mut exec).await { exec.wait().await } else { Exit::Status(0) };
@@ -54,7 +56,7 @@ pub fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 }
 
 /// The command as root's shell gets it: its words as they are, and the engines' programs among those that are found.
-fn command(sudo: Option<&Sudo>, words: &[String]) -> String {
+fn command(cluster: &model::Cluster, sudo: Option<&Sudo>, words: &[String]) -> String {
     let quoted = |word: &str| format!("'{}'", word.replace('\'', r"'\''"));
     let shell = ["${SHELL:-sh}".to_owned()];
     let words: Vec<_> = match words {
@@ -64,7 +66,7 @@ fn command(sudo: Option<&Sudo>, words: &[String]) -> String {
         words => words.iter().map(|w| quoted(w)).collect(),
     };
     let settings: Vec<_> =
-        components::etcdctl_environment().into_iter().map(|(name, value)| format!("{name}={value}")).collect();
+        components::etcdctl_environment(cluster).into_iter().map(|(name, value)| format!("{name}={value}")).collect();
     let path = format!("PATH=\"$PATH:/usr/sbin:/sbin:{}\"", wire::engines::PROGRAMS);
     // Clients of the database take what is typed for what the locale says.
     let inner = format!("export {path} LANG=\"${{LANG:-C.UTF-8}}\" {}; exec {}", settings.join(" "), words.join(" "));
@@ -154,11 +156,12 @@ mod tests {
 
     #[test]
     fn words_arrive_as_they_were_typed() {
+        let cluster = model::parse(model::preset(model::Preset::Single)).unwrap();
         let words = ["mariadb", "-e", "SELECT 'a b'; $(reboot)"].map(str::to_owned);
         let inner = |command: String| command.strip_prefix("sh -c '").unwrap().replace(r"'\''", "'");
-        let typed = inner(command(None, &words));
+        let typed = inner(command(&cluster, None, &words));
         assert!(typed.ends_with(r"exec 'mariadb' '-e' 'SELECT '\''a b'\''; $(reboot)''"), "{typed}");
-        assert!(command(Some(&Sudo::NoPassword), &words).starts_with("sudo sh -c 'export PATH="));
-        assert!(command(None, &[]).ends_with("exec ${SHELL:-sh}'"));
+        assert!(command(&cluster, Some(&Sudo::NoPassword), &words).starts_with("sudo sh -c 'export PATH="));
+        assert!(command(&cluster, None, &[]).ends_with("exec ${SHELL:-sh}'"));
     }
 }

@@ -9,6 +9,7 @@ pub mod destroy;
 pub mod drill;
 pub mod engines;
 pub mod exec;
+pub mod handover;
 pub mod init;
 pub mod lab;
 pub mod maintenance;

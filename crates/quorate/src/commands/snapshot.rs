@@ -147,25 +147,25 @@ fn restore(from: &Path, file: FileArgs, replace: bool, yes: bool, texts: &Texts)
     running::is_applied(&context, &file, Limits::default(), texts)?;
     let (runtime, mut fleet) = context.connect(&file, Limits::default(), texts)?;
     let cluster = &context.cluster;
-    let standing = runtime.block_on(snapshot::standing(cluster, &mut fleet));
-    if standing.facts.values().all(|facts| facts.state.is_none()) {
+    let members = runtime.block_on(snapshot::members(cluster, &mut fleet))?;
+    if members.facts.values().all(|facts| facts.state.is_none()) {
         return Err(Failure::note(exit::USAGE, Note::new("snapshot-nothing-there")));
     }
     let named = |hosts: &[HostName]| hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ");
-    let present = [standing.with_data, standing.absent.clone()].concat();
+    let present = [members.with_data, members.absent.clone()].concat();
     if !present.is_empty() && !replace {
-        let code = if standing.works { "snapshot-etcd-works" } else { "snapshot-etcd-has-data" };
+        let code = if members.works { "snapshot-etcd-works" } else { "snapshot-etcd-has-data" };
         return Err(Failure::note(exit::USAGE, Note::new(code).with("hosts", named(&present))));
     }
     println!("{}", texts.get("snapshot-restore", &[("path", from.display().to_string())]));
-    if !standing.absent.is_empty() {
-        println!("{}", texts.get("snapshot-absent", &[("hosts", named(&standing.absent))]));
+    if !members.absent.is_empty() {
+        println!("{}", texts.get("snapshot-absent", &[("hosts", named(&members.absent))]));
     }
     let agreed = yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("apply-question")));
     if !agreed {
         return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
     }
-    let restored = snapshot::restore(cluster, &mut fleet, &standing.facts, from, context::holder());
+    let restored = snapshot::restore(cluster, &mut fleet, &members.facts, from, context::holder());
     let (stopper, stop) = tokio::sync::watch::channel(false);
     let listening = runtime.spawn(until_ctrl_c(stopper, texts.plain("snapshot-finishing")));
     let host = runtime.block_on(restored);

@@ -22,7 +22,7 @@ pub const LIMITS: Limits = Limits {
     keepalive_max: 2,
 };
 /// Probes bound themselves to about a second.
-const PROBES: Duration = Duration::from_millis(3000);
+pub const PROBES: Duration = Duration::from_millis(3000);
 const PAUSE: Duration = Duration::from_secs(2);
 
 /// One look at the cluster as it was applied last.

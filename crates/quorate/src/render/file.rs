@@ -161,12 +161,23 @@ pub fn warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
         }
         warnings.push(warning);
     }
+    warnings.extend(missing_public_key(cluster).map(|path| texts.get("key-public-missing", &[("path", path)])));
     let apart = cluster.kinds_apart();
     if !apart.is_empty() {
         let kinds = listed(apart.iter().map(|(kinds, host)| format!("{} ({host})", kinds.join(" + "))));
         warnings.push(texts.get("failure-domain-kinds", &[("kinds", kinds)]));
     }
     warnings
+}
+
+/// A public key stands for one that ssh-agent holds. One that is not even there was named in place of the private one.
+fn missing_public_key(cluster: &Cluster) -> Option<String> {
+    let public = cluster.hosts.iter().filter_map(|host| match &host.ssh.auth {
+        model::SshAuth::KeyFile(path) => path.extension()?.eq_ignore_ascii_case("pub").then_some(path),
+        _ => None,
+    });
+    let home = crate::context::home();
+    public.into_iter().find(|path| !runner::targets::expand(path, &home).exists()).map(|p| p.display().to_string())
 }
 
 /// Shows the warnings.

@@ -25,6 +25,12 @@ fn word(state: State, texts: &Texts) -> String {
     })
 }
 
+/// The same, but where no host could be asked nothing is known to be down.
+fn known(state: State, health: &Health, texts: &Texts) -> String {
+    let unasked = state == State::Lost && health.hosts.iter().all(|host| !host.reached);
+    if unasked { texts.plain("state-unknown") } else { word(state, texts) }
+}
+
 /// Prints a table whose rows are coloured by their state; the first row is the heading.
 fn print(rows: Vec<(Option<State>, Vec<String>)>) {
     let (states, cells): (Vec<_>, Vec<_>) = rows.into_iter().unzip();
@@ -56,7 +62,7 @@ fn capabilities(health: &Health, texts: &Texts) {
         let name = texts.plain(&format!("capability-{}", c.capability.id()));
         rows.push((
             Some(c.state),
-            vec![name, word(c.state, texts), margin, notes.join(&texts.plain("page-semicolon"))],
+            vec![name, known(c.state, health, texts), margin, notes.join(&texts.plain("page-semicolon"))],
         ));
     }
     print(rows);
@@ -136,7 +142,7 @@ fn remarks(health: &Health, texts: &Texts) {
 
 pub fn show(health: &Health, texts: &Texts) {
     let s = style(health.state);
-    println!("{BOLD}{}{BOLD:#}  {s}{}{s:#}", health.cluster, word(health.state, texts));
+    println!("{BOLD}{}{BOLD:#}  {s}{}{s:#}", health.cluster, known(health.state, health, texts));
     for note in &health.owed {
         println!("{WARN}!{WARN:#} {}", texts.note(note));
     }

@@ -120,7 +120,7 @@ fn the_primarys_port_is_shut(demo: &Demo) {
     let old = demo.primary();
     let shut = |host| drop_arriving(demo, host, "tcp dport 3306");
     shut(old);
-    eventually("clients are served by another host", LIMIT, || demo.silent_to_clients().is_empty());
+    eventually("clients are served by another host", LIMIT, || demo.silent_to_clients(&demo.cluster()).is_empty());
     assert_ne!(demo.primary(), old);
     HOSTS.into_iter().for_each(shut);
     eventually("a primary that serves nobody is no success", LIMIT, || {

@@ -23,6 +23,11 @@ impl Demo {
     }
 }
 
+/// An example in which Quorate's own gateway stands in for the platform, which is not installed here: drills need a page.
+pub fn with_gateway(example: &str) -> String {
+    example.replace(" by: platform,", "")
+}
+
 /// Hosts are lost one at a time, each as predicted: all of them, or so many.
 #[track_caller]
 pub fn lose_one_by_one<'h>(demo: &Demo, hold: &str, hosts: &[&'h str], few: usize) -> (Vec<&'h str>, Value) {
@@ -90,7 +95,7 @@ fn three_hosts_with_galera() {
 
 /// A rule that claims that one member of Galera is enough.
 fn lying_rule(demo: &Demo) {
-    let cluster = model::parse(&std::fs::read_to_string(demo.file()).unwrap()).unwrap();
+    let cluster = demo.cluster();
     let members = HOSTS.map(|h| Rule::up("galera", &h.into()));
     let rules = [(Capability::Database, Rule::Any(members.into()))];
     let pair = ["node1", "node2"].map(model::HostName::from);
@@ -125,7 +130,7 @@ fn lying_probe(demo: &Demo) {
 #[test]
 fn cloudpods_on_four_hosts() {
     let example = include_str!("../../../../examples/cloudpods-4.yaml");
-    let demo = Demo::with("e2e-drill-cp4", example, 4);
+    let demo = Demo::with("e2e-drill-cp4", &with_gateway(example), 4);
     demo.apply().expect(0);
     let (hosts, report) = lose_one_by_one(&demo, "10", &["node1", "node2", "node3"], 1);
     for host in hosts {

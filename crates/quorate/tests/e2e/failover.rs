@@ -11,7 +11,7 @@ use wire::Fault;
 use wire::fault::{Cut, Direction};
 
 use crate::cases::cases;
-use crate::drill::{assert_as_predicted, lose_one_by_one, said};
+use crate::drill::{assert_as_predicted, lose_one_by_one, said, with_gateway};
 use crate::room;
 use crate::support::{Demo, HOSTS, eventually};
 
@@ -45,7 +45,7 @@ impl Demo {
     /// caller, for the rules know whole hosts only.
     #[track_caller]
     fn cut_from(&self, what: &str, host: &str, from: Vec<IpAddr>, serves: bool) {
-        let cluster = model::parse(&std::fs::read_to_string(self.file()).unwrap()).unwrap();
+        let cluster = self.cluster();
         let cut = Cut { from, direction: Direction::Both, except_ssh_of: None };
         let strikes = vec![Strike { host: host.into(), how: How::Fault(Fault::Cut(cut)) }];
         let trial = Trial { name: format!("{host} from {what}"), strikes, losses: vec![], partition: None };
@@ -71,7 +71,7 @@ const PAUSES_MS: [(&str, f64); 2] = [("freeze replication REPLICA", 3000.0), ("k
 /// its replica's every way to fail.
 #[test]
 fn cloudpods_on_three_hosts() {
-    let demo = Demo::with("e2e-failover-cp2", CP3, 3);
+    let demo = Demo::with("e2e-failover-cp2", &with_gateway(CP3), 3);
     demo.apply().expect(0);
     let (hosts, report) = lose_one_by_one(&demo, HOLD, &HOSTS, 1);
     for host in hosts.into_iter().filter(|h| *h != "node3") {
@@ -109,7 +109,7 @@ fn cloudpods_on_three_hosts() {
 /// database's address it loses with its lease.
 #[test]
 fn hosts_that_hear_nobody() {
-    let demo = Demo::with("e2e-failover-deaf", CP3, 3);
+    let demo = Demo::with("e2e-failover-deaf", &with_gateway(CP3), 3);
     demo.apply().expect(0);
     for replica in cases([false, true], 1) {
         let (primary, other) = demo.pair();
@@ -125,7 +125,7 @@ fn hosts_that_hear_nobody() {
 /// etcd, or its clients, and everything else; and one that the operator makes primary for want of a better.
 #[test]
 fn cloudpods_on_five_hosts() {
-    let example = CP5.replace("db1", "node4").replace("db2", "node5");
+    let example = with_gateway(CP5).replace("db1", "node4").replace("db2", "node5");
     let mut demo = Demo::with("e2e-failover-cp5", &example, 5);
     demo.apply().expect(0);
     for (control, database) in cases([("node1", "node4"), ("node2", "node5")], 1) {
@@ -163,7 +163,7 @@ fn forced(demo: &mut Demo) {
 /// until there is room again and MariaDB has looked, which it does once a minute.
 #[test]
 fn full_disks() {
-    let demo = Demo::with_small_disks("e2e-failover-full", CP3, 3);
+    let demo = Demo::with_small_disks("e2e-failover-full", &with_gateway(CP3), 3);
     demo.apply().expect(0);
     for fault in cases(["fill replication PRIMARY", "fill replication REPLICA"], 1) {
         let (primary, replica) = demo.pair();

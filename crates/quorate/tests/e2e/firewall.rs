@@ -58,3 +58,42 @@ pub fn stays_open(demo: &Demo) {
     demo.sh("node2", "systemctl reload nftables");
     demo.status().expect(0);
 }
+
+/// ufw on one host and firewalld on another, each letting ssh in and no more.
+#[test]
+fn ufw_and_firewalld_are_named_opened_and_shut_again() {
+    let demo = Demo::fresh("e2e-firewalls");
+    std::thread::scope(|scope| {
+        scope.spawn(|| demo.install("node1", &["ufw", "netbase"]));
+        demo.install("node2", &["firewalld", "netbase"]);
+    });
+    demo.sh("node1", "ufw allow 22/tcp && ufw --force enable");
+    demo.sh("node2", "systemctl enable --now firewalld && firewall-cmd --state");
+    let rules = || {
+        (
+            demo.sh("node1", "ufw status"),
+            demo.sh("node2", "firewall-cmd --list-all; firewall-cmd --permanent --list-all"),
+        )
+    };
+    let before = rules();
+    let found = demo.run(&["check", "--hosts"]).expect(1).stdout;
+    assert!(found.contains("ufw refuses") && found.contains("firewalld refuses"), "{found}");
+
+    demo.edit("  networks:\n", "  firewall: managed\n  networks:\n");
+    demo.apply().expect(0);
+    demo.sh("node1", "ufw reload");
+    demo.sh("node2", "firewall-cmd --reload");
+    demo.whole_again("the openings outlast a reload");
+    demo.assert_converged();
+    demo.run(&["destroy", "--yes", "demo"]).expect(0);
+    assert_eq!(rules(), before);
+
+    // The operator types what was printed.
+    demo.edit("  firewall: managed\n", "");
+    for (host, program) in [("node1", "ufw allow "), ("node2", "firewall-cmd ")] {
+        let lines: Vec<_> = found.lines().map(str::trim).filter(|line| line.starts_with(program)).collect();
+        demo.sh(host, &format!("set -e\n{}", lines.join("\n")));
+    }
+    let found = demo.run(&["check", "--hosts"]).stdout;
+    assert!(!found.contains(" refuses "), "{found}");
+}

@@ -3,8 +3,12 @@
 //! What is proved here is proved by looking at the hosts, not by believing the program's own output.
 #![allow(clippy::disallowed_methods, clippy::unwrap_used, clippy::panic)]
 
+#[path = "../format_1/mod.rs"]
+mod format_1;
+
 mod by_hand;
 mod cases;
+mod debian;
 mod neighbour;
 mod s3_store;
 mod saved;
@@ -21,6 +25,7 @@ mod comes_back;
 mod deploy;
 mod drift;
 mod drill;
+mod earlier;
 mod events;
 mod evidence;
 mod external;
@@ -36,6 +41,7 @@ mod moves;
 mod operator;
 mod outage;
 mod packages;
+mod platform;
 mod power;
 mod proxy;
 mod replication;

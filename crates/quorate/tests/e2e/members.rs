@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use crate::cases::{cases, proof};
 use crate::drill::assert_as_predicted;
+use crate::kill_walk::{Point, again, stand_still};
 use crate::support::{Demo, HOSTS, eventually};
 use crate::writer::Writer;
 
@@ -138,7 +139,7 @@ fn a_host_that_lost_its_disks_is_taken_in_again() {
 /// What the smallest example promises: two more hosts, another word for the database, and clients notice a restart.
 #[test]
 fn a_single_host_becomes_three() {
-    let demo = Demo::deployed_as("e2e-grows", SINGLE, HOSTS.len());
+    let demo = Demo::deployed_as("e2e-grows", &SINGLE.replace("name: solo", "name: demo"), HOSTS.len());
     let writer = Writer::start(&demo);
     writer.write(20, Duration::from_secs(20));
     let host = |n: u8| {
@@ -146,7 +147,15 @@ fn a_single_host_becomes_three() {
     };
     demo.edit("  endpoints:\n", &format!("{}{}  endpoints:\n", host(2), host(3)));
     demo.edit("single: {}", "galera: {}");
-    demo.apply().expect(0);
+    // Cut off while it is the only member, the server serves, and `status` says so.
+    let mut operator = stand_still(&demo, "galera/node2/run", Point::Operator);
+    eventually("the database is not called down", Duration::from_secs(60), || {
+        demo.run(&["status"]).stdout.contains("serves as before the change")
+    });
+    operator.kill().unwrap();
+    operator.wait().unwrap();
+    writer.write(20, Duration::from_secs(20));
+    again(|| demo.apply());
     demo.assert_one_of_each();
     writer.write(20, Duration::from_secs(20));
     let written = writer.stop();
@@ -356,5 +365,40 @@ fn a_host_in_maintenance_leads_nothing() {
         let refused = demo.run(&["node", "drain", leader]).expect(code).stderr;
         assert!(refused.contains(said), "{refused}");
         ssh("start", unreached);
+    }
+}
+
+/// The address of the host that holds both virtual IPs goes to a bridge, as Cloudpods has it (CP-3); a host gets another role.
+#[test]
+fn another_interface_and_another_role_concern_one_host_alone() {
+    for example in cases([EXAMPLE, REPLICATION], 1) {
+        let demo = Demo::deployed_as("e2e-interface", example, HOSTS.len());
+        let writer = Writer::start(&demo);
+        let host = demo.holders(&HOSTS, &demo.database_vip())[0];
+        let (address, router) = (demo.lab.host(host).unwrap().address, demo.lab.operator());
+        demo.sh(
+            host,
+            &format!(
+                "ip link add br0 up type bridge && ip address flush dev host0 && ip link set host0 master br0 && \
+                 ip address add {address}/24 dev br0 && ip route replace default via {router}"
+            ),
+        );
+        eventually("status names the bridge", Duration::from_secs(30), || {
+            demo.run(&["status"]).stdout.contains("is on br0 now")
+        });
+        let concerns = |host: &str| {
+            let done = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
+            let steps = done["outcomes"].as_object().unwrap();
+            assert!(steps.keys().all(|step| step.contains(&format!("/{host}/"))), "{done}");
+        };
+        concerns(host);
+        assert!(demo.sh(host, "cat /etc/keepalived/keepalived.conf").contains("interface br0"));
+        demo.whole_again("all is healthy");
+        writer.write(20, Duration::from_secs(20));
+        writer.stop().assert_on(&demo, host);
+
+        let roles = |more: &str| format!("{}13, roles: [{more}", demo.prefix());
+        demo.edit(&roles(""), &roles("build, "));
+        concerns("node3");
     }
 }

@@ -12,12 +12,23 @@ DEBIAN_FRONTEND=noninteractive dpkg --purge $engines >/dev/null 2>&1
 rm -rf /var/lib/mysql /var/lib/etcd
 echo 'deb [trusted=yes] file:/srv/debian ./' > /etc/apt/sources.list";
 
+/// A service that runs a program which has been replaced since, and needrestart as Ubuntu has it: it asks nobody.
+const OUTDATED: &str = "set -e
+echo '$nrconf{restart} = q(a); $nrconf{kernelhints} = 0; $nrconf{ucodehints} = 0;' > /etc/needrestart/conf.d/ubuntu.conf
+cp /usr/bin/sleep /usr/bin/theirs
+printf '[Service]\\nType=exec\\nExecStart=/usr/bin/theirs infinity\\n' > /etc/systemd/system/theirs.service
+systemctl start theirs
+cp --remove-destination /usr/bin/sleep /usr/bin/theirs";
+
 #[test]
 fn what_is_missing_is_installed_and_starts_only_as_the_cluster_s() {
     let demo = Demo::fresh("e2e-packages");
     for host in HOSTS {
         demo.sh(host, BARE);
     }
+    demo.install("node3", &["needrestart"]);
+    demo.sh("node3", OUTDATED);
+    let theirs = demo.invocation("node3", "theirs");
     // No source has the package.
     demo.sh("node2", "mv /etc/apt/sources.list /root/");
     let ended = demo.run(&["apply", "--yes"]);
@@ -35,6 +46,9 @@ fn what_is_missing_is_installed_and_starts_only_as_the_cluster_s() {
         let enabled = demo.sh(host, "systemctl is-enabled etcd mariadb haproxy keepalived nginx");
         assert_eq!(enabled, "enabled\n".repeat(5), "{host}");
     }
+    assert_eq!(demo.invocation("node3", "theirs"), theirs, "needrestart was let loose");
+    demo.sh("node3", "DEBIAN_FRONTEND=noninteractive apt-get install --yes --reinstall nginx-light");
+    assert_ne!(demo.invocation("node3", "theirs"), theirs, "it restarts after anybody else's installation");
 }
 
 /// A machine with neither Rust nor this tree, and with nothing but the package, deploys another one.
@@ -62,7 +76,7 @@ fn the_package_has_all_that_an_operator_needs() {
     demo.sh("node2", &format!("dpkg --install /root/{}", name(package)));
     demo.sh("node2", &format!("sed -i 's,keyFile:.*,keyFile: /root/{},' /root/cluster.yaml", name(&key)));
     let said = demo.sh("node2", "quorate apply --yes --accept-new-host-keys /root/cluster.yaml 2>&1");
-    assert!(demo.silent_to_clients().is_empty(), "{said}");
+    assert!(demo.silent_to_clients(&demo.cluster()).is_empty(), "{said}");
     demo.sh("node2", "quorate survive /usr/share/quorate/examples/three-node.yaml");
     // Lab hosts leave documents out, as many small systems do.
     let files = demo.sh("node2", "dpkg --listfiles quorate");

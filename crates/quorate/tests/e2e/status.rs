@@ -276,7 +276,7 @@ fn alert(demo: &Demo, component: &str) -> Option<Level> {
         probes.peek().is_some() && probes.all(|l| l.ends_with(" 1"))
     };
     let working = scrape(demo).iter().filter(works).count();
-    let cluster = model::parse(&std::fs::read_to_string(demo.file()).unwrap()).unwrap();
+    let cluster = demo.cluster();
     let fires = |a: &Alert| a.component == component && a.fires(working);
     alerts(&cluster).iter().filter(|a| fires(a)).map(|a| a.level).max()
 }

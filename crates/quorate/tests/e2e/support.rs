@@ -195,10 +195,17 @@ impl Demo {
         command
     }
 
+    /// Whatever `status` calls healthy is tried by clients.
+    #[track_caller]
     pub fn run(&self, words: &[&str]) -> Ended {
         let line = words.join(" ");
         let ended: Ended = timed(&line, || self.command(words).output()).unwrap().into();
         *self.last.lock().unwrap() = format!("quorate {line}: exit {}\n{}{}", ended.code, ended.stdout, ended.stderr);
+        if words[0] == "status" && ended.code == 0 {
+            // It judges by the file that was applied last.
+            let differs = ended.stderr.contains("not the one that was applied last");
+            self.assert_served(&if differs { self.applied() } else { self.cluster() }, &ended);
+        }
         ended
     }
 
@@ -209,29 +216,62 @@ impl Demo {
     /// What it ends well with is seen by clients, too.
     #[track_caller]
     pub fn apply(&self) -> Ended {
-        self.believed(self.run(&["apply", "--yes"]))
-    }
-
-    /// Whatever is called healthy is tried by clients.
-    #[track_caller]
-    pub fn status(&self) -> Ended {
-        self.believed(self.run(&["status", "--json"]))
-    }
-
-    #[track_caller]
-    fn believed(&self, ended: Ended) -> Ended {
+        let ended = self.run(&["apply", "--yes"]);
         if ended.code == 0 {
-            let silent = self.silent_to_clients();
-            assert!(silent.is_empty(), "called healthy, and no answer from {silent:?}:\n{}", ended.stdout);
+            self.assert_served(&self.cluster(), &ended);
         }
         ended
     }
 
-    /// The published ports at which a client on this machine gets no answer: a page from the gateway, a greeting from the
-    /// database.
-    pub fn silent_to_clients(&self) -> Vec<String> {
-        let cluster = model::parse(&std::fs::read_to_string(self.file()).unwrap()).unwrap();
-        let places = cluster.endpoints.iter().filter_map(|endpoint| match &endpoint.kind {
+    #[track_caller]
+    pub fn status(&self) -> Ended {
+        self.run(&["status", "--json"])
+    }
+
+    pub fn cluster(&self) -> model::Cluster {
+        model::parse(&std::fs::read_to_string(self.file()).unwrap()).unwrap()
+    }
+
+    fn applied(&self) -> model::Cluster {
+        let kept = |host: &str| self.lab.exec(host, &["cat", "/var/lib/quorate/state.json"]).ok();
+        let states = self
+            .lab
+            .hosts()
+            .iter()
+            .filter_map(|host| kept(&host.name))
+            .filter_map(|kept| serde_json::from_str(&kept.stdout).ok());
+        let newest: wire::ClusterState = states.max_by_key(|state: &wire::ClusterState| state.generation).unwrap();
+        model::parse(&newest.file).unwrap()
+    }
+
+    #[track_caller]
+    fn assert_served(&self, cluster: &model::Cluster, ended: &Ended) {
+        let silent = self.silent_to_clients(cluster);
+        assert!(
+            silent.is_empty(),
+            "called healthy, and no answer from {silent:?}:
+{}",
+            ended.stdout
+        );
+    }
+
+    /// Where clients get no answer: one on this machine a page from the gateway and a greeting from the database, `etcdctl`
+    /// on a host a read that needs the quorum.
+    pub fn silent_to_clients(&self, cluster: &model::Cluster) -> Vec<String> {
+        let reads = |member: &&model::Host| {
+            let read = format!(
+                "PATH=$PATH:/opt/quorate/bin; {} get any",
+                ETCDCTL.replace("2379", &cluster.etcd.client_port.to_string())
+            );
+            let host = self.lab.hosts().iter().find(|host| member.address == host.address);
+            host.and_then(|host| self.lab.exec(&host.name, &["sh", "-c", &read]).ok())
+                .is_some_and(|read| read.code == 0)
+        };
+        let members = cluster.etcd_members();
+        let etcd = (!members.is_empty() && !members.iter().any(reads)).then(|| "etcd".to_owned());
+        // Whether the platform is installed yet, the test knows.
+        let ours = cluster.endpoints.iter().filter(|endpoint| endpoint.ports_by == model::Owner::Quorate);
+        let places = ours.filter_map(|endpoint| match &endpoint.kind {
             model::EndpointKind::Vip(vip) => Some((endpoint, vip.address)),
             model::EndpointKind::Host { host } => Some((endpoint, cluster.host(host)?.address)),
             _ => None,
@@ -241,7 +281,7 @@ impl Demo {
             let database = endpoint.name.starts_with(model::DATABASE);
             !answers((*address, *port).into(), database)
         });
-        silent.map(|(endpoint, address, port)| format!("{} at {address}:{port}", endpoint.name)).collect()
+        silent.map(|(endpoint, address, port)| format!("{} at {address}:{port}", endpoint.name)).chain(etcd).collect()
     }
 
     /// Runs a shell script as root on a host, from outside Quorate.

@@ -130,7 +130,7 @@ fn filtered_while_it_serves(demo: &Demo) {
         demo.sh(holder, FILTER);
         let begun = Instant::now();
         eventually("clients are served elsewhere", MOVED, || {
-            demo.silent_to_clients().is_empty() && !demo.holders(&HOSTS, vip).contains(&holder)
+            demo.silent_to_clients(&demo.cluster()).is_empty() && !demo.holders(&HOSTS, vip).contains(&holder)
         });
         println!("{vip} left {holder} {:?} after the filter came", begun.elapsed());
         demo.assert_both_vips_answer();

@@ -40,10 +40,34 @@ fn bash_completes_with_what_is_printed_for_it() {
     "#;
     let ended = place.shell(line);
     assert!(ended.stdout.contains("node1") && ended.stdout.contains("node2"), "{ended:?}");
-    for shell in ["zsh", "fish"] {
-        let script = place.run(&["completions", shell]);
-        assert!(script.code == 0 && script.stdout.contains("QUORATE_COMPLETE"), "{script:?}");
-    }
+}
+
+#[test]
+fn fish_completes_with_what_is_printed_for_it() {
+    let ended = Place::new().shell(
+        r#"mkdir bin && ln -s "$quorate" bin/quorate && PATH=$PWD/bin:$PATH
+           fish --no-config -c 'quorate completions fish | source; complete --do-complete "quorate plan --only no"'"#,
+    );
+    assert_eq!(names(&ended.stdout), ["node1", "node2", "node3"], "{ended:?}");
+}
+
+/// zsh completes only in its line editor, so one is typed into.
+#[test]
+fn zsh_completes_with_what_is_printed_for_it() {
+    let place = Place::new();
+    let typing = r#"
+        zmodload zsh/zpty
+        zpty shell zsh -f -i
+        zpty -w shell 'autoload compinit; compinit -u -D; source <(quorate completions zsh); print READY$?'
+        zpty -r shell said '*READY[0-9]*'
+        zpty -w shell $'quorate plan --only gal\t\C-aprint -r -- GOT$? \C-e END$?'
+        zpty -r shell said '*END[0-9]*'
+        print -r -- $said
+    "#;
+    std::fs::write(place.path().join("typing"), typing).unwrap();
+    let ended =
+        place.shell(r#"mkdir bin && ln -s "$quorate" bin/quorate && PATH=$PWD/bin:$PATH timeout 60 zsh -f typing"#);
+    assert!(ended.stdout.contains("GOT0 quorate plan --only galera END0"), "{ended:?}");
 }
 
 #[test]

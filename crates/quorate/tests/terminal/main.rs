@@ -2,7 +2,11 @@
 
 #![allow(clippy::disallowed_methods, clippy::unwrap_used, clippy::panic)]
 
+#[path = "../format_1/mod.rs"]
+mod format_1;
+
 mod completion;
+mod earlier;
 mod language;
 mod output;
 mod refused;

@@ -54,3 +54,11 @@ fn racks_that_are_respelled_are_named_once() {
     let said: serde_json::Value = serde_json::from_str(&place.run(&["check", "--json"]).stdout).unwrap();
     assert_eq!((&said["hosts"], said["warnings"].as_array().map(Vec::len)), (&93.into(), Some(1)));
 }
+
+#[test]
+fn a_public_key_that_is_not_there_is_named() {
+    let place = Place::new();
+    std::fs::write(place.path().join("cluster.yaml"), crate::run::EXAMPLE.replace("id_ed25519 ", "id.PUB ")).unwrap();
+    let checked = place.run(&["check"]);
+    assert!(checked.code == 0 && checked.stderr.contains("`keyFile: ~/.ssh/id.PUB` names a public key"), "{checked:?}");
+}

@@ -42,3 +42,4 @@ note-galera-holds-all-up = 该成员已在一次写入上停留 { $seconds } 秒
 note-galera-refuses-writes = 该成员的服务器设置了 { $variable }，因此不能接受写入：请用 `SET GLOBAL { $variable } = { $value }` 撤销
 note-galera-switched-off = 该服务器以 wsrep_on = OFF 运行：写入这里的内容不会到达其他成员。如果不是手工关闭的，请运行 `quorate apply`
 note-galera-was-switched-off = 该服务器的 wsrep_on 曾被关闭：即使重新打开，它也可能有其他成员没有的数据行。请先保存需要的行，再在其他成员运行时替换它的数据：停止 mariadb，删除 /var/lib/mysql/grastate.dat，再启动。如果期间没有任何写入，重新打开它并删除 { $path } 即可
+note-preflight-tables-not-copied = 以下表的数据只在一台数据库主机上，因为 Galera 只复制 InnoDB 表：{ $tables }；请在有数据的主机上逐个执行 `ALTER TABLE … ENGINE=InnoDB`

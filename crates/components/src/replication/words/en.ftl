@@ -44,3 +44,4 @@ note-replication-filtered = this replica has a filter ({ $filter }) that leaves 
 note-replication-was-filtered = this replica had a filter and may lack writes, however far its log goes: it is copied again as soon as there is a primary. If the last one is lost for good, `quorate db failover --force` prefers another replica
 note-replication-awaits-relief = { $host } is the synchronous replica; another one is taking its place
 note-replication-may-take-over = the server on { $host } was not stopped: it hears of no primary, and may be the only one that can take over. See `quorate db status`, and run the command again when there is a primary. If none comes, `quorate db failover --force` says what would be lost
+note-preflight-tables-emptied = the rows of these tables are in memory only, so every restart and failover loses them, and a replica that has lost them stops at their next change: { $tables }; to keep them: `ALTER TABLE … ENGINE=InnoDB`

@@ -44,3 +44,4 @@ note-replication-filtered = 该从库设置了复制过滤（{ $filter }），�
 note-replication-was-filtered = 该从库曾设置复制过滤，无论日志位置如何都可能缺少写入：有主库之后会立即重新复制。如果原主库已永久丢失，`quorate db failover --force` 会优先选择其他从库
 note-replication-awaits-relief = { $host } 是同步从库；另一个从库正在接替它
 note-replication-may-take-over = 没有停止 { $host } 上的服务器：它联系不到主库，而且可能是唯一能够接管的服务器。请查看 `quorate db status`，待有主库后再次运行该命令。如果始终没有主库，`quorate db failover --force` 会说明将丢失什么
+note-preflight-tables-emptied = 这些表的行只在内存中，每次重启和故障切换都会丢失，丢失了它们的从库会在这些行下次被修改时停止复制：{ $tables }；要保留它们：`ALTER TABLE … ENGINE=InnoDB`

@@ -21,3 +21,9 @@ pub(crate) use membership::change;
 pub(crate) use probe::{member, members};
 pub use trouble::Trouble;
 pub use txn::{Change, Compare, Swap, Txn};
+
+/// The way to this host's own member, for root.
+pub(crate) fn own() -> Access {
+    let settings = std::fs::read_to_string(components::ETCD_SETTINGS).unwrap_or_default();
+    components::etcd_access(&[components::etcd_own_address(&settings)])
+}

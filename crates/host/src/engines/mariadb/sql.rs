@@ -194,7 +194,11 @@ fn concerns(on: &str, schemas: &[String]) -> bool {
     };
     let schema = schema.replace('\u{0}', "`");
     let reaches = |name: &str| if rest == ".*" { like(&schema, name) } else { schema == name };
-    SYSTEM_SCHEMAS.into_iter().chain(["quorate"]).chain(schemas.iter().map(String::as_str)).any(reaches)
+    SYSTEM_SCHEMAS
+        .into_iter()
+        .chain([components::server::OWN_SCHEMA])
+        .chain(schemas.iter().map(String::as_str))
+        .any(reaches)
 }
 
 /// Whether a name fits a pattern of SQL's LIKE.
@@ -219,8 +223,9 @@ fn like(pattern: &str, name: &str) -> bool {
 /// What one line of SHOW GRANTS gives; `None` for the line that only says how the account logs in.
 pub fn parse_grant(line: &str) -> Option<(BTreeSet<String>, String)> {
     let (privileges, rest) = line.strip_prefix("GRANT ")?.split_once(" ON ")?;
-    let (on, _) = rest.split_once(" TO ")?;
-    (privileges != "USAGE").then(|| canonical(privileges, on))
+    let (on, to) = rest.split_once(" TO ")?;
+    let option = if to.ends_with(" WITH GRANT OPTION") { ", GRANT OPTION" } else { "" };
+    (privileges != "USAGE").then(|| canonical(&format!("{privileges}{option}"), on))
 }
 
 pub fn observe_account(
@@ -293,6 +298,10 @@ pub fn apply_account(
 
 /// On a table that an application or a restore has yet to make, the server grants nothing but together with CREATE.
 fn give(connection: &mut Conn, grant: &Grant, account: &str) -> Result<(), mysql::Error> {
+    if let Some(pattern) = grant.on.strip_suffix(".*").filter(|_| grant.privileges == Grant::HANDS_ON) {
+        return connection
+            .query_drop(format!("GRANT ALL PRIVILEGES ON {}.* TO {account} WITH GRANT OPTION", quote(pattern)));
+    }
     let (on, privileges) = (object(&grant.on), &grant.privileges);
     let creates = canonical(privileges, "").0.iter().any(|p| p == "CREATE" || p == "ALL PRIVILEGES");
     if let Some(table) = grant.on.rsplit_once('.').filter(|(_, table)| *table != "*" && !creates) {

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use components::Replicas;
 use model::{Cluster, HostName};
-use planner::replicas::Replicas;
 use runner::Fleet;
 use runner::backup::{For, host_for};
 use wire::Note;

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use clap::Args;
 use clap_complete::engine::ArgValueCandidates;
+use components::Replicas;
 use model::HostName;
-use planner::replicas::Replicas;
 use wire::Note;
 use wire::replication::{Ask, Standing};
 

@@ -141,8 +141,8 @@ fn names(load: &Load) -> (String, String) {
 fn wanted(args: &RestoreArgs) -> Result<Option<Load>, Note> {
     let wrong = |code: &str, value: &str| Note::new(code).with("value", value);
     let schema = |name: &str| {
-        let system = ["mysql", "sys", "information_schema", "performance_schema", "quorate"];
-        let fine = model::is_database_name(name, MAX_NAME) && !system.contains(&name.to_ascii_lowercase().as_str());
+        let system = model::SYSTEM_SCHEMAS.iter().chain([&model::OWN_SCHEMA]).any(|s| s.eq_ignore_ascii_case(name));
+        let fine = model::is_database_name(name, MAX_NAME) && !system;
         if fine { Ok(name.to_owned()) } else { Err(wrong("backup-bad-schema", name)) }
     };
     if args.table.len().max(args.schema.len()) > 1 && args.under.is_some() {

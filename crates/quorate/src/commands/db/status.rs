@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::Args;
-use planner::replicas::Replicas;
+use components::Replicas;
 use wire::replication::{Standing, Status};
 
 use super::Connected;

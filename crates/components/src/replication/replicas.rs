@@ -3,10 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use components::{Capability, Losses};
 use model::{Cluster, DatabaseMode, HostName, OnReplicaLoss};
 use wire::replication::{Standing, Status};
 use wire::{Note, replication::RecordSummary};
+
+use crate::rule::{Capability, Losses};
 
 /// A replica that is behind by less, in milliseconds, applies the rest while its lead is won.
 const AT_ONCE_MS: u64 = 2_000;
@@ -63,7 +64,7 @@ impl<'a> Replicas<'a> {
             return Note::new("db-fate-no-etcd");
         }
         let left = |_: &str, other: &HostName| other != host && !absent.contains_key(other);
-        let rules = components::capabilities(cluster);
+        let rules = crate::capabilities(cluster);
         let loses = rules.iter().any(|(c, rule)| *c == Capability::Coordination && !rule.holds(Losses::AtOnce, &left));
         if loses { Note::new("db-fate-loses-etcd") } else { self.fate(host) }
     }

@@ -127,7 +127,7 @@ fn orders_that_would_do_harm_are_refused() {
 
 #[test]
 fn a_replica_that_had_a_filter_is_the_last_choice() {
-    let cluster = model::parse(include_str!("../../../examples/replication.yaml")).unwrap();
+    let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
     let replica = |host: &str, position: &str, trouble| {
         let mut status = Status { coordinated: true, trouble, ..Status::default() };
         status.server.position = position.to_owned();
@@ -140,7 +140,7 @@ fn a_replica_that_had_a_filter_is_the_last_choice() {
 
 #[test]
 fn nobody_takes_over_without_etcds_quorum() {
-    let cluster = model::parse(include_str!("../../../examples/replication.yaml")).unwrap();
+    let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
     let if_lost = |coordinated, absent: &[&str]| {
         let record = RecordSummary { epoch: 1, primary: "node1".into(), sync: vec!["node2".into()] };
         let status = Status { standing: Standing::Primary, coordinated, record: Some(record), ..Status::default() };

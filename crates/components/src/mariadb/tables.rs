@@ -1,0 +1,43 @@
+//! Tables whose rows other hosts will not have: Galera copies those of InnoDB alone, and a restart empties those in memory,
+//! on one host at a time.
+
+use wire::{Fact, FactQuery, Note};
+
+use super::server::SYSTEM_SCHEMAS;
+use crate::component::{At, Finding, Severity};
+
+/// So many are named; one more says that there are more.
+const NAMED: usize = 5;
+
+/// The tables of some storage engines, and what to say of them.
+#[derive(Clone, Copy)]
+pub(crate) struct Tables {
+    /// A condition on `information_schema.tables`.
+    pub engines: &'static str,
+    pub note: fn() -> Note,
+}
+
+impl Tables {
+    pub fn query(self) -> FactQuery {
+        let statement = format!(
+            "SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables WHERE table_type = 'BASE TABLE' \
+             AND {} AND table_schema NOT IN ('{}') ORDER BY 1 LIMIT {}",
+            self.engines,
+            SYSTEM_SCHEMAS.join("', '"),
+            NAMED + 1
+        );
+        let run = ["mariadb", "--no-defaults", "--batch", "--skip-column-names", "--execute", &statement];
+        FactQuery::Printed(run.map(str::to_owned).to_vec())
+    }
+
+    pub fn finding(self, at: At<'_>) -> Option<Finding> {
+        // Where no server runs yet, there are none.
+        let Fact::Printed(Ok(printed)) = at.fact(&self.query())? else { return None };
+        let mut tables: Vec<_> = printed.lines().filter(|l| !l.is_empty()).collect();
+        if tables.len() > NAMED {
+            tables[NAMED] = "…";
+        }
+        let note = (self.note)().with("tables", tables.join(", "));
+        (!tables.is_empty()).then_some(Finding { severity: Severity::Warning, note, of_cluster: true })
+    }
+}

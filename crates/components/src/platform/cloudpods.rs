@@ -1,0 +1,84 @@
+//! Cloudpods by ocboot (CP-2 to CP-5, CP-12, CP-15): one file that names the first master, the others, and the workers.
+
+use minijinja::context;
+use model::{Cluster, EndpointKind, Host, Owner, Platform, PlatformKind, Role};
+use secret::Secret;
+use wire::{Grant, Note, Resource, SqlAuth};
+
+use super::handover::{Handover, Site, first, text};
+use crate::render::render;
+
+/// With which the installer makes a schema and an account for each of the platform's services.
+pub(super) const ACCOUNT: &str = "quorate-installer";
+const FILE: &str = "config.yml";
+/// Before it each master was installed by hand.
+const OLDEST: (u32, u32) = (3, 4);
+
+/// The guide gives the installer root (CP-9). This account may do everything inside schemas and hand that on, but has none of
+/// the privileges that write to a read-only server or change replication.
+pub(crate) fn account(cluster: &Cluster) -> Option<Resource> {
+    let wanted = cluster.platform?.kind == PlatformKind::Cloudpods && cluster.left_to_platform().next().is_some();
+    let grant = |privileges: &str, on: &str| Grant { privileges: privileges.to_owned(), on: on.to_owned() };
+    (wanted && !cluster.database_members().is_empty()).then(|| Resource::SqlAccount {
+        user: ACCOUNT.to_owned(),
+        host: "%".to_owned(),
+        auth: SqlAuth::Password { name: ACCOUNT.to_owned(), value: None },
+        grants: vec![grant("CREATE USER, RELOAD", "*.*"), grant(Grant::HANDS_ON, "%.*")],
+        within: None,
+    })
+}
+
+pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
+    let cluster = site.cluster;
+    let Some(((major, minor), patch)) = platform.version.filter(|version| *version >= OLDEST).zip(platform.patch)
+    else {
+        return Err(Note::new("handover-cloudpods-version"));
+    };
+    let endpoint = cluster.endpoint(model::CONTROL).map_or_else(|| site.endpoint(model::PLATFORM), Ok)?;
+    if endpoint.ports_by == Owner::Quorate {
+        return Err(Note::new("handover-cloudpods-endpoint").with("endpoint", &endpoint.name));
+    }
+    // Where the address is not its own, something else leads to the masters, and it starts no keepalived.
+    let moves = match &endpoint.kind {
+        EndpointKind::Vip(vip) if endpoint.address_by == Owner::Platform && vip.vrid == 0 => {
+            return Err(Note::new("handover-cloudpods-vrid").with("vip", vip.address));
+        }
+        EndpointKind::Vip(_) => endpoint.address_by == Owner::Platform,
+        _ => false,
+    };
+    let database = site.login(ACCOUNT)?;
+    let computes = |host: &Host| host.roles.contains(&Role::Compute);
+    let node = |host: &Host| {
+        let interface = site.at(host).and_then(|at| Some(at.interface()?.to_owned())).filter(|name| name != "br0");
+        let networks = interface.filter(|_| computes(host)).map(|name| text(format!("{name}/br0/{}", host.address)));
+        context! { address => text(host.address), user => text(&host.ssh.user), port => host.ssh.port, networks }
+    };
+    let (primary, masters) = (first(cluster)?, cluster.with_role(Role::Control).split_off(1));
+    if masters.iter().any(|host| computes(host)) && !masters.iter().all(|host| computes(host)) {
+        return Err(Note::new("handover-cloudpods-masters").with("first", &primary.name));
+    }
+    let workers = cluster.with_role(Role::Compute).into_iter().filter(|host| !host.roles.contains(&Role::Control));
+    let content = render(
+        include_str!("ocboot.yml.j2"),
+        context! {
+            cluster => cluster.name.as_str(), version => text(format!("v{major}.{minor}.{patch}")),
+            endpoint => text(site.address(endpoint)), moves => moves.to_string(), minio => (!masters.is_empty()).to_string(),
+            primary => node(primary), primary_computes => computes(primary).to_string(),
+            masters => masters.iter().map(|host| node(host)).collect::<Vec<_>>(),
+            masters_compute => masters.iter().any(|host| computes(host)).to_string(),
+            workers => workers.map(node).collect::<Vec<_>>(),
+            db_host => text(&database.host), db_port => text(database.port), db_user => text(database.user),
+            db_password => text(database.password.expose()),
+        },
+    );
+    let mut steps = vec![
+        Note::new("handover-cloudpods")
+            .with("host", &primary.name)
+            .with("lines", format!("./ocboot.py install {FILE}")),
+    ];
+    if cluster.hosts.iter().any(computes) {
+        steps.push(Note::new("handover-cloudpods-bridge"));
+    }
+    steps.push(Note::new("handover-cloudpods-after").with("address", site.address(endpoint)));
+    Ok(Handover { files: vec![(FILE, Secret::new(content))], steps })
+}

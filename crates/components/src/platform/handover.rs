@@ -1,0 +1,152 @@
+//! What a platform's installer is given: its input files, and the commands that are run with them.
+
+use std::collections::BTreeMap;
+
+use model::{Cluster, DatabaseMode, Endpoint, EndpointKind, Host, HostName, PlatformKind, Role};
+use secret::Secret;
+use wire::{Fact, FactQuery, Facts, Note};
+
+use super::{cloudpods, needs, rainbond, rancher};
+use crate::component::At;
+
+/// Everything for the installer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Handover {
+    /// By name. They hold passwords; the steps do not.
+    pub files: Vec<(&'static str, Secret)>,
+    /// What the operator does, in order; commands stand in the argument `lines`.
+    pub steps: Vec<Note>,
+}
+
+/// What is known beside the file.
+#[derive(Clone, Copy)]
+pub struct Site<'a> {
+    pub cluster: &'a Cluster,
+    /// By account.
+    pub passwords: &'a BTreeMap<String, Secret>,
+    /// With the answers to [`queries`].
+    pub facts: &'a BTreeMap<HostName, Facts>,
+}
+
+/// The input of the installer that the file names, or all that keeps it from working.
+pub fn prepare(site: Site<'_>) -> Result<Handover, Vec<Note>> {
+    let platform = site.cluster.platform.ok_or_else(|| vec![Note::new("handover-no-platform")])?;
+    let prepared = match platform.kind {
+        PlatformKind::Cloudpods => cloudpods::prepare(site, platform),
+        PlatformKind::Rainbond => rainbond::prepare(site, platform),
+        PlatformKind::Rancher => rancher::prepare(site, platform),
+        PlatformKind::Kubernetes => Err(Note::new("handover-no-platform")),
+    };
+    let mut obstacles = needs::overlaps(site.cluster);
+    match prepared {
+        Ok(mut handover) if obstacles.is_empty() => {
+            handover.steps.splice(..0, logins_missing(site));
+            return Ok(handover);
+        }
+        Ok(_) => {}
+        Err(note) => obstacles.push(note),
+    }
+    Err(obstacles)
+}
+
+/// What a host is asked beside preflight's questions: whether the installer will get from there to the others (CP-11).
+pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+    let asks = first(cluster).is_ok_and(|first| first.name == host.name);
+    if asks { entered(cluster).map(login).collect() } else { vec![] }
+}
+
+/// The hosts that the installer logs in to. Rancher's servers are started on each host by hand.
+fn entered(cluster: &Cluster) -> impl Iterator<Item = &Host> {
+    let by_ssh = cluster.platform.is_some_and(|platform| platform.kind != PlatformKind::Rancher);
+    cluster.hosts.iter().filter(move |host| by_ssh && needs::is_node(host))
+}
+
+fn destination(host: &Host) -> String {
+    format!("{}@{}", host.ssh.user, host.address)
+}
+
+fn login(host: &Host) -> FactQuery {
+    let (port, to) = (host.ssh.port.to_string(), destination(host));
+    let run = ["ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=3", "-p", &port, "--", &to, "true"];
+    FactQuery::Printed(run.map(str::to_owned).to_vec())
+}
+
+fn logins_missing(site: Site<'_>) -> Option<Note> {
+    let first = first(site.cluster).ok()?;
+    let refused =
+        |host: &&Host| site.at(first).is_some_and(|at| matches!(at.fact(&login(host)), Some(Fact::Printed(Err(_)))));
+    let copy =
+        |host: &Host| format!("ssh-copy-id -i ~/.ssh/id_rsa.pub -p {} {}", host.ssh.port, word(&destination(host)));
+    let copies: Vec<_> = entered(site.cluster).filter(refused).map(copy).collect();
+    let lines = format!("test -e ~/.ssh/id_rsa || ssh-keygen -t rsa -N '' -f ~/.ssh/id_rsa\n{}", copies.join("\n"));
+    (!copies.is_empty()).then(|| Note::new("handover-logins").with("host", &first.name).with("lines", lines))
+}
+
+/// The host on which the installer runs.
+pub(super) fn first(cluster: &Cluster) -> Result<&Host, Note> {
+    cluster
+        .hosts
+        .iter()
+        .find(|host| host.roles.contains(&Role::Control))
+        .ok_or_else(|| Note::new("handover-no-platform"))
+}
+
+/// How the platform logs in to its database.
+pub(super) struct Login<'a> {
+    pub host: String,
+    pub port: u16,
+    pub user: &'a str,
+    pub password: &'a Secret,
+}
+
+impl<'a> Site<'a> {
+    pub(super) fn at(self, host: &'a Host) -> Option<At<'a>> {
+        Some(At { cluster: self.cluster, host, facts: self.facts.get(&host.name)? })
+    }
+
+    /// The address or name at which clients reach an endpoint.
+    pub(super) fn address(self, endpoint: &Endpoint) -> String {
+        match &endpoint.kind {
+            EndpointKind::Vip(vip) => vip.address.to_string(),
+            EndpointKind::External { address: name } | EndpointKind::Dns { name } => name.clone(),
+            EndpointKind::Host { host } => {
+                self.cluster.host(host).map_or_else(|| host.to_string(), |h| h.address.to_string())
+            }
+        }
+    }
+
+    pub(super) fn endpoint(self, name: &str) -> Result<&'a Endpoint, Note> {
+        self.cluster.endpoint(name).ok_or_else(|| Note::new("handover-needs-endpoint").with("endpoint", name))
+    }
+
+    /// With this account of Quorate's database; an external one has one account for everything.
+    pub(super) fn login(self, account: &'a str) -> Result<Login<'a>, Note> {
+        let database = self.cluster.database.as_ref().ok_or_else(|| Note::new("handover-needs-database"))?;
+        let (host, port, user) = if let DatabaseMode::External { host, port, user, .. } = &database.mode {
+            (host.clone(), *port, user.as_str())
+        } else {
+            let endpoint = self.endpoint(model::DATABASE)?;
+            (self.address(endpoint), endpoint.ports.first().copied().unwrap_or(model::DATABASE_PORT), account)
+        };
+        let password = self.passwords.get(user).ok_or_else(|| Note::new("handover-no-password").with("user", user))?;
+        Ok(Login { host, port, user, password })
+    }
+
+    /// With the account that owns a schema.
+    pub(super) fn login_to(self, schema: &str) -> Result<Login<'a>, Note> {
+        let database = self.cluster.database.as_ref().ok_or_else(|| Note::new("handover-needs-database"))?;
+        let found = database.schemas.iter().find(|s| s.name == schema);
+        self.login(&found.ok_or_else(|| Note::new("handover-needs-schema").with("schema", schema))?.user)
+    }
+}
+
+/// A text as YAML reads it back, whatever is in it.
+pub(super) fn text(value: impl ToString) -> String {
+    serde_json::Value::String(value.to_string()).to_string()
+}
+
+/// A text as one word of a shell.
+pub(super) fn word(value: &str) -> String {
+    let plain = !value.is_empty() && value.chars().all(|c| c.is_ascii_alphanumeric() || "._-/:,@=".contains(c));
+    if plain { value.to_owned() } else { format!("'{}'", value.replace('\'', r"'\''")) }
+}

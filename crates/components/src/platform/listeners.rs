@@ -1,0 +1,115 @@
+//! The platform's own servers at the ports that the file leaves to it: never deployed, but counted on and checked.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::path::Path;
+
+use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner, Role};
+use wire::{AWAITED, Note, Probe, ProbeKind, ProbeReport};
+
+use crate::behind;
+use crate::component::{Component, Deployable, Verdict};
+use crate::reach::ENDPOINT;
+use crate::rule::{Capability, Rule};
+
+pub struct Listeners;
+
+pub(crate) const ID: &str = "listeners";
+/// Where the agent notes the ports that it has seen in use.
+const SEEN: &str = "/var/lib/quorate/seen";
+
+/// The name of the probe for one port of an endpoint.
+pub fn listener(endpoint: &Endpoint, port: u16) -> String {
+    format!("listens-{}-{port}", endpoint.name)
+}
+
+fn serves(endpoint: &Endpoint, host: &Host) -> bool {
+    match &endpoint.kind {
+        EndpointKind::Vip(vip) => vip.candidates.contains(&host.name),
+        EndpointKind::Host { host: only } => *only == host.name,
+        EndpointKind::External { .. } | EndpointKind::Dns { .. } => {
+            host.roles.contains(if behind(endpoint) == Capability::Control { &Role::Control } else { &Role::Gateway })
+        }
+    }
+}
+
+/// The endpoints that the platform serves on a host.
+pub(crate) fn on<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Endpoint> {
+    cluster.left_to_platform().filter(|endpoint| serves(endpoint, host))
+}
+
+fn expected(cluster: &Cluster, host: &Host, notes: bool) -> Vec<Probe> {
+    let probe = |endpoint: &Endpoint, port: u16| {
+        let (address, seen) = (SocketAddr::new(host.address, port), Path::new(SEEN).join(port.to_string()));
+        Probe {
+            component: ID.to_owned(),
+            name: listener(endpoint, port),
+            kind: ProbeKind::Expected { address, seen, notes },
+        }
+    };
+    on(cluster, host).flat_map(|endpoint| endpoint.ports.iter().map(move |port| probe(endpoint, *port))).collect()
+}
+
+impl Component for Listeners {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        cluster.hosts.iter().filter(|host| on(cluster, host).next().is_some()).collect()
+    }
+
+    fn deployable(&self, _cluster: &Cluster, _host: &Host) -> Deployable {
+        Deployable::Elsewhere
+    }
+
+    fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
+        // Where Quorate moves the address, the virtual IP says where they are needed.
+        let moved = |e: &&Endpoint| matches!(e.kind, EndpointKind::Vip(_)) && e.address_by == Owner::Quorate;
+        let rule = |endpoint: &Endpoint| {
+            let up: Vec<_> =
+                cluster.hosts.iter().filter(|h| serves(endpoint, h)).map(|h| Rule::up(ID, &h.name)).collect();
+            (!up.is_empty()).then(|| (behind(endpoint), Rule::Any(up)))
+        };
+        cluster.left_to_platform().filter(|e| !moved(e)).filter_map(rule).collect()
+    }
+
+    fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        let holds = |endpoint: &Endpoint| match &endpoint.kind {
+            EndpointKind::Vip(vip) if endpoint.address_by == Owner::Platform => Some(Probe {
+                component: ENDPOINT.to_owned(),
+                name: format!("holds-{}", endpoint.tag()),
+                kind: ProbeKind::Holds { address: vip.address },
+            }),
+            _ => None,
+        };
+        expected(cluster, host, false).into_iter().chain(on(cluster, host).filter_map(holds)).collect()
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+        // The platform needs its address in order to start, so any host may hold it, also where nothing listens. The agents
+        // compare who is reached, and leave it to the best.
+        let here = Probe {
+            component: ID.to_owned(),
+            name: "here".to_owned(),
+            kind: ProbeKind::Holds { address: host.address },
+        };
+        expected(cluster, host, true).into_iter().map(|probe| (None, probe)).chain([(Some(ID), here)]).collect()
+    }
+
+    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![]
+    }
+
+    fn together(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
+        let awaited = |report: &ProbeReport| report.readings.contains_key(AWAITED);
+        let elsewhere =
+            |r: &ProbeReport| reports.values().flatten().any(|other| other.name == r.name && !awaited(other));
+        let lacking = |(host, reports): (&HostName, &Vec<ProbeReport>)| {
+            let lacks = reports.iter().filter(|r| r.component == ID && awaited(r) && elsewhere(r));
+            let ports: Vec<_> = lacks.filter_map(|r| r.name.rsplit('-').next()).collect();
+            (!ports.is_empty()).then(|| (host.clone(), Note::new("listeners-not-yet").with("ports", ports.join(", "))))
+        };
+        reports.iter().filter_map(lacking).collect()
+    }
+}

@@ -1,0 +1,125 @@
+//! What a platform's installer wants of the hosts: its ports free, and what Kubernetes asks for.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use model::{Cluster, ETCD_PORTS, Host, PlatformKind, Role};
+use wire::{Fact, FactQuery, Note};
+
+use super::listeners;
+use crate::component::{At, Deployable, Finding, Port, Severity};
+use crate::{etcd, gateway};
+
+/// kube-apiserver, kube-controller-manager, kube-scheduler.
+const CONTROL_PLANE: [u16; 3] = [6443, 10257, 10259];
+const KUBELET: u16 = 10250;
+const WEB: [u16; 2] = [80, 443];
+/// Its WebSocket, console and API (R517-2).
+const RAINBOND: [u16; 3] = [6060, 7070, 8443];
+/// For people and agents, among the servers, for Prometheus (RA16-12, RA16-14).
+pub(super) const RANCHER: [u16; 3] = [8080, 9345, 9108];
+/// Without them containers have no files and no network.
+const MODULES: [&str; 2] = ["overlay", "br_netfilter"];
+
+/// The platform that an installer of its own brings.
+fn kind(cluster: &Cluster) -> Option<PlatformKind> {
+    cluster.platform.map(|platform| platform.kind).filter(|kind| *kind != PlatformKind::Kubernetes)
+}
+
+/// Whether the installer makes a host a node of its Kubernetes.
+pub(super) fn is_node(host: &Host) -> bool {
+    [Role::Control, Role::Gateway, Role::Compute, Role::Build].iter().any(|role| host.roles.contains(role))
+}
+
+/// The ports that the platform listens at on a host.
+fn ports(cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
+    let (control, gateway) = (host.roles.contains(&Role::Control), host.roles.contains(&Role::Gateway));
+    let kubernetes = [(is_node(host), &[KUBELET][..]), (control, &CONTROL_PLANE), (control, &ETCD_PORTS)];
+    let table: Vec<(bool, &[u16])> = match kind(cluster) {
+        Some(PlatformKind::Cloudpods) => [&kubernetes[..], &[(control, &WEB[..])]].concat(),
+        Some(PlatformKind::Rainbond) => {
+            [&kubernetes[..], &[(gateway, &WEB[..]), (gateway || control, &RAINBOND)]].concat()
+        }
+        Some(PlatformKind::Rancher) => vec![(control, &RANCHER)],
+        Some(PlatformKind::Kubernetes) | None => vec![],
+    };
+    let own = table.into_iter().filter(|(here, _)| *here).flat_map(|(_, ports)| ports);
+    own.chain(listeners::on(cluster, host).flat_map(|endpoint| &endpoint.ports)).copied().collect()
+}
+
+/// Quorate's own components on a host, each with a port that the platform wants there.
+fn shared(cluster: &Cluster, host: &Host) -> Vec<(&'static str, u16)> {
+    let theirs = ports(cluster, host);
+    let ours = crate::on(cluster, host).filter(|c| c.deployable(cluster, host) == Deployable::Now);
+    let ours = ours.flat_map(|c| c.ports(cluster, host).into_iter().map(move |port| (c.id(), port)));
+    ours.filter_map(|(id, port)| match port {
+        Port::Tcp(port, _) if theirs.contains(&port) => Some((id, port)),
+        _ => None,
+    })
+    .collect()
+}
+
+/// Where Quorate's own components are in the installer's way, by the file alone.
+pub(super) fn overlaps(cluster: &Cluster) -> Vec<Note> {
+    let mut found: BTreeMap<&str, BTreeSet<u16>> = BTreeMap::new();
+    for (id, port) in cluster.hosts.iter().flat_map(|host| shared(cluster, host)) {
+        found.entry(id).or_default().insert(port);
+    }
+    let note = |(id, ports): (&str, BTreeSet<u16>)| {
+        let note = match id {
+            etcd::ID => Note::new("platform-ports-etcd"),
+            gateway::ID => Note::new("platform-ports-gateway"),
+            _ => Note::new("platform-ports-shared").with("component", id),
+        };
+        note.with("ports", ports.iter().map(u16::to_string).collect::<Vec<_>>().join(", "))
+    };
+    found.into_iter().map(note).collect()
+}
+
+fn swaps() -> FactQuery {
+    FactQuery::File("/proc/swaps".into())
+}
+
+fn modules() -> FactQuery {
+    FactQuery::Kernel { oldest: (3, 10), modules: MODULES.map(str::to_owned).to_vec() }
+}
+
+pub(super) fn queries(cluster: &Cluster) -> Vec<FactQuery> {
+    if kind(cluster).is_some_and(PlatformKind::uses_etcd) { vec![swaps(), modules()] } else { vec![] }
+}
+
+pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
+    let mut notes = Vec::new();
+    // The first line is the heading.
+    if matches!(at.fact(&swaps()), Some(Fact::File(Some(text))) if text.lines().count() > 1) {
+        notes.push(Note::new("platform-swap").with("lines", "swapoff --all"));
+    }
+    if let Some(Fact::Obstacle(Some(_))) = at.fact(&modules()) {
+        notes.push(Note::new("platform-kernel").with("release", &at.facts.kernel).with("modules", MODULES.join(", ")));
+    }
+    notes.extend(taken(at));
+    let mut found: Vec<_> =
+        notes.into_iter().map(|note| Finding { severity: Severity::Warning, note, of_cluster: false }).collect();
+    if at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name) {
+        found.extend(overlaps(at.cluster).into_iter().map(|note| Finding {
+            severity: Severity::Warning,
+            note,
+            of_cluster: true,
+        }));
+    }
+    found
+}
+
+/// Who else listens where the platform is to. Where its kubelet or its containers are there, that is the platform itself.
+fn taken(at: At<'_>) -> Vec<Note> {
+    let listening = &at.facts.listening;
+    if listening.iter().any(|l| l.port == KUBELET || l.process == "docker-proxy") {
+        return vec![];
+    }
+    let (theirs, ours) = (ports(at.cluster, at.host), shared(at.cluster, at.host));
+    let others = listening.iter().filter(|l| theirs.contains(&l.port) && ours.iter().all(|(_, port)| *port != l.port));
+    let others: BTreeMap<u16, &str> = others.map(|l| (l.port, l.process.as_str())).collect();
+    others
+        .into_iter()
+        .map(|(port, process)| Note::new("platform-port-taken").with("port", port).with("process", process))
+        .collect()
+}

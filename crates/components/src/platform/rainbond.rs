@@ -1,0 +1,138 @@
+//! Rainbond: 5.1 by grctl (R51-10, R51-12, R51-15, R51-18), 5.17 by RKE and Helm (R517-1 to R517-12).
+
+use minijinja::context;
+use model::{Capability, DatabaseMode, Host, Platform, Role, ServicePlace, Storage};
+use secret::Secret;
+use wire::Note;
+
+use super::handover::{Handover, Login, Site, first, text, word};
+use super::needs::is_node;
+use crate::render::render;
+
+const PASSWORD: &str = "database-password";
+/// The last release of 5.17.
+const LATEST: u32 = 3;
+
+pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
+    match platform.version {
+        Some((5, 1)) => by_grctl(site),
+        Some((5, 17)) => by_helm(site, platform.patch.unwrap_or(LATEST)),
+        _ => Err(Note::new("handover-rainbond-version")),
+    }
+}
+
+/// The NFS server that somebody else keeps. The one that comes with the platform runs on one host (R517-6).
+fn storage(site: Site<'_>) -> Result<&str, Note> {
+    match &site.cluster.storage {
+        Some(Storage::External { address }) => Ok(address),
+        _ => Err(Note::new("handover-needs-storage")),
+    }
+}
+
+/// The words of an installer for the roles that a host has.
+fn roles(host: &Host, words: &[(&[Role], &'static str)]) -> Vec<&'static str> {
+    words
+        .iter()
+        .filter(|(roles, _)| roles.iter().any(|role| host.roles.contains(role)))
+        .map(|(_, word)| *word)
+        .collect()
+}
+
+fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
+    let cluster = site.cluster;
+    if !matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::External { .. })) {
+        return Err(Note::new("handover-rainbond-mysql"));
+    }
+    let (first, database, storage) = (first(cluster)?, site.login("")?, storage(site)?);
+    let gateway = site.address(site.endpoint(model::PLATFORM)?);
+    let manage = cluster.endpoint(model::CONTROL).map_or_else(|| gateway.clone(), |endpoint| site.address(endpoint));
+    let roles = |host: &Host| {
+        roles(host, &[(&[Role::Control], "manage"), (&[Role::Gateway], "gateway"), (&[Role::Compute], "compute")])
+            .join(",")
+    };
+    let init = [
+        format!("./grctl init --role {} --iip {} --eip {2} --vip {2}", roles(first), first.address, word(&gateway)),
+        format!(
+            "  --enable-exdb true --exdb-host {} --exdb-port {} --exdb-user {} --exdb-passwd \"$(cat {PASSWORD})\"",
+            word(&database.host),
+            database.port,
+            word(database.user)
+        ),
+        format!("  --storage nas --storage-args {}", word(&format!("{storage}:/ /grdata nfs vers=3,noatime 0 0"))),
+    ];
+    // Managers first, so that etcd never rests at two members. The guide names the public key for them by mistake.
+    let mut others: Vec<_> =
+        cluster.hosts.iter().filter(|host| host.name != first.name && !roles(host).is_empty()).collect();
+    others.sort_by_key(|host| !host.roles.contains(&Role::Control));
+    let add = |host: &&Host| {
+        format!("./grctl node add --iip {} --key /root/.ssh/id_rsa --role {} --install", host.address, roles(host))
+    };
+    let adds: Vec<_> = others.iter().map(add).chain(["./grctl cluster".to_owned()]).collect();
+    // The guide's statement has no WHERE, and changes every region.
+    let update = format!(
+        "UPDATE console.region_info SET url = 'https://{manage}:8443', wsurl = 'ws://{manage}:6060', tcpdomain = '{gateway}' \
+         WHERE url = 'https://{}:8443' OR url = 'https://region.goodrain.me:8443';",
+        first.address
+    );
+    let steps = vec![
+        Note::new("handover-grctl").with("host", &first.name).with("lines", init.join(" \\\n")),
+        Note::new("handover-grctl-add").with("lines", adds.join("\n")),
+        Note::new("handover-grctl-region").with("lines", update),
+    ];
+    Ok(Handover { files: vec![(PASSWORD, database.password.clone())], steps })
+}
+
+fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
+    let cluster = site.cluster;
+    let (first, endpoint) = (first(cluster)?, site.endpoint(model::PLATFORM)?);
+    let (region, console, storage) = (site.login_to("region")?, site.login_to("console")?, storage(site)?);
+    let node = |host: &Host| {
+        let words: [(&[Role], _); 3] = [
+            (&[Role::Control], "controlplane"),
+            (&[Role::Control], "etcd"),
+            (&[Role::Gateway, Role::Compute, Role::Build], "worker"),
+        ];
+        context! {
+            name => text(&host.name), address => text(host.address), outside => text(host.ssh_address()),
+            user => text(&host.ssh.user), port => text(host.ssh.port), roles => roles(host, &words).join(", "),
+        }
+    };
+    let nodes = |hosts: Vec<&Host>| hosts.into_iter().map(node).collect::<Vec<_>>();
+    let login = |login: &Login<'_>| {
+        context! { host => text(&login.host), port => login.port, user => text(login.user), password => text(login.password.expose()) }
+    };
+    let registry = cluster.services.iter().find_map(|service| match &service.place {
+        ServicePlace::External { address } if service.capability == Capability::Artifacts => Some(address),
+        _ => None,
+    });
+    let builders = [Role::Build, Role::Compute, Role::Gateway].map(|role| cluster.with_role(role));
+    let members = cluster
+        .with_role(Role::Control)
+        .into_iter()
+        .map(|host| std::net::SocketAddr::new(host.address, model::ETCD_PORTS[0]));
+    let values = context! {
+        cluster => cluster.name.as_str(), version => text(format!("v5.17.{patch}-release")),
+        endpoint => text(site.address(endpoint)), registry => registry.map(text),
+        nodes => nodes(cluster.hosts.iter().filter(|host| is_node(host)).collect()), gateways => nodes(cluster.gateways()),
+        builders => nodes(builders.into_iter().find(|hosts| !hosts.is_empty()).unwrap_or_default()),
+        members => members.map(text).collect::<Vec<_>>(), region => login(&region), console => login(&console),
+    };
+    let file = |template| Secret::new(render(template, values.clone()));
+    let files = vec![
+        ("cluster.yml", file(include_str!("rke.yml.j2"))),
+        ("values.yaml", file(include_str!("rainbond-values.yaml.j2"))),
+    ];
+    // The guide misspells one of these files, and names two directories for them.
+    let kubernetes = "rke up --config cluster.yml\nexport KUBECONFIG=$PWD/kube_config_cluster.yml\nkubectl create namespace rbd-system\n\
+        kubectl create secret generic rbd-etcd-secret -n rbd-system --from-file=ca-file=/etc/kubernetes/ssl/kube-ca.pem \\\n  \
+        --from-file=cert-file=/etc/kubernetes/ssl/kube-node.pem --from-file=key-file=/etc/kubernetes/ssl/kube-node-key.pem";
+    let mut steps = vec![
+        Note::new("handover-rke").with("host", &first.name).with("lines", kubernetes),
+        Note::new("handover-rainbond-storage").with("server", storage),
+    ];
+    steps.extend(registry.map(|address| Note::new("handover-rainbond-registry").with("registry", address)));
+    steps.extend((!cluster.database_members().is_empty()).then(|| Note::new("handover-rainbond-mariadb")));
+    let install = "helm install rainbond rainbond/rainbond-cluster -n rbd-system -f values.yaml";
+    steps.push(Note::new("handover-helm").with("lines", install));
+    Ok(Handover { files, steps })
+}

@@ -1,0 +1,155 @@
+//! What each platform's installer is given, and what keeps it from being given anything.
+
+#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
+
+use std::collections::BTreeMap;
+
+use components::{Handover, Site};
+use secret::Secret;
+use serde_json::{Value, json};
+use wire::{Facts, Interface};
+
+/// With everything that YAML or a shell would read differently.
+const PASSWORD: &str = "a\"b\\c #d: 'e' $f 密";
+
+fn example(name: &str, changes: &[(&str, &str)]) -> String {
+    let text = std::fs::read_to_string(format!("{}/../../examples/{name}.yaml", env!("CARGO_MANIFEST_DIR"))).unwrap();
+    changes.iter().fold(text, |text, (from, to)| {
+        assert!(text.contains(from), "{from}");
+        text.replace(from, to)
+    })
+}
+
+fn prepared(name: &str, changes: &[(&str, &str)]) -> Result<Handover, Vec<String>> {
+    let cluster = model::parse(&example(name, changes)).unwrap();
+    let logins =
+        cluster.database.iter().flat_map(|d| d.logins()).map(|(user, _)| user).chain(components::logins(&cluster));
+    let passwords = logins.map(|user| (user.to_owned(), Secret::new(PASSWORD.to_owned()))).collect();
+    let facts = |host: &model::Host| {
+        let interfaces = vec![Interface { name: "eth0".to_owned(), addresses: vec![(host.address, 24)] }];
+        (host.name.clone(), Facts { interfaces, ..Facts::default() })
+    };
+    let facts: BTreeMap<_, _> = cluster.hosts.iter().map(facts).collect();
+    let handover = components::handover(Site { cluster: &cluster, passwords: &passwords, facts: &facts });
+    let handover = handover.map_err(|notes| notes.iter().map(ToString::to_string).collect::<Vec<_>>())?;
+    assert!(handover.steps.iter().all(|step| !step.to_string().contains('密')), "steps are printed");
+    Ok(handover)
+}
+
+fn yaml(handover: &Handover, file: &str) -> Value {
+    serde_saphyr::from_str(handover.files.iter().find(|(name, _)| *name == file).unwrap().1.expose()).unwrap()
+}
+
+fn commands(handover: &Handover) -> String {
+    handover.steps.iter().filter_map(|step| step.args.get("lines")).map(|lines| format!("{lines}\n")).collect()
+}
+
+#[test]
+fn ocboot_gets_masters_workers_and_the_database_by_their_virtual_ips() {
+    let workers = "    - { name: node6, address: 10.88.0.16, roles: [compute] }\n\n  endpoints:";
+    let config = yaml(&prepared("cloudpods-5", &[("\n  endpoints:", workers)]).unwrap(), "config.yml");
+    let node = |n: u8| json!({ "hostname": format!("10.88.0.{n}"), "user": "root", "port": 22, "host_networks": format!("eth0/br0/10.88.0.{n}") });
+    let expected = json!({
+        "primary_master_node": {
+            "hostname": "10.88.0.11", "node_ip": "10.88.0.11", "user": "root", "port": 22, "host_networks": "eth0/br0/10.88.0.11",
+            "onecloud_version": "v3.11.9", "controlplane_host": "10.88.0.100", "controlplane_port": "6443",
+            "high_availability": true, "enable_minio": true, "as_host": true,
+            "db_host": "10.88.0.101", "db_port": "3306", "db_user": "quorate-installer", "db_password": PASSWORD,
+        },
+        "master_nodes": {
+            "controlplane_host": "10.88.0.100", "controlplane_port": "6443", "high_availability": true,
+            "as_controller": true, "as_host": true, "hosts": [node(12), node(13)],
+        },
+        "worker_nodes": { "controlplane_host": "10.88.0.100", "controlplane_port": "6443", "as_host": true, "hosts": [node(16)] },
+    });
+    assert_eq!(config, expected);
+    let single = yaml(&prepared("cloudpods-4", &[(" by: platform", " portsBy: platform")]).unwrap(), "config.yml");
+    let primary = &single["primary_master_node"];
+    assert_eq!((&primary["db_host"], &primary["high_availability"]), (&json!("10.88.0.14"), &json!(false)));
+}
+
+#[test]
+fn two_keepalived_never_share_a_router_id() {
+    // 10880100 % 255 is 15, which the database's address would have by its last number.
+    let text = example("cloudpods-5", &[("10.88.0.101", "10.88.0.15"), ("address: 10.88.0.15", "address: 10.88.0.25")]);
+    let vrids: Vec<_> = model::parse(&text).unwrap().vips().map(|(_, vip)| vip.vrid).collect();
+    assert_eq!(vrids, [15, 16]);
+    let named = model::parse(&text.replace("vip: 10.88.0.15,", "vip: 10.88.0.15, vrid: 15,")).unwrap_err();
+    assert_eq!(named.0[0].code, "duplicate-vrid");
+}
+
+#[test]
+fn rke_and_helm_get_the_hosts_and_what_is_outside() {
+    let handover = prepared("rainbond-5.17-external", &[]).unwrap();
+    let (rke, values) = (yaml(&handover, "cluster.yml"), yaml(&handover, "values.yaml"));
+    let first = json!({ "address": "10.88.0.11", "hostname_override": "node1", "user": "root", "port": "22", "role": ["controlplane", "etcd", "worker"] });
+    assert_eq!((&rke["nodes"][0], &rke["ingress"]["provider"]), (&first, &json!("none")));
+    let cluster = &values["Cluster"];
+    assert_eq!(cluster["etcd"]["endpoints"], json!(["10.88.0.11:2379", "10.88.0.12:2379", "10.88.0.13:2379"]));
+    let console = json!({ "enable": true, "host": "mysql.example.com", "port": 3306, "name": "console", "username": "rainbond", "password": PASSWORD });
+    assert_eq!((&cluster["uiDatabase"], &cluster["regionDatabase"]["name"]), (&console, &json!("region")));
+    assert_eq!(
+        (&cluster["gatewayIngressIPs"], &cluster["imageHub"]["domain"]),
+        (&json!("10.88.0.200"), &json!("registry.example.com"))
+    );
+    assert_eq!(cluster["nodesForGateway"].as_array().map(Vec::len), Some(3));
+    insta::assert_snapshot!(commands(&handover));
+}
+
+#[test]
+fn grctl_adds_managers_before_the_others() {
+    let nas = ("glusterfs: { replicas: 2 }", "external: { address: nas.example.com }");
+    let handover = prepared("rainbond-5.1-shared", &[nas, ("compute, storage", "compute")]).unwrap();
+    assert_eq!(handover.files[0].1.expose(), PASSWORD);
+    insta::assert_snapshot!(commands(&handover));
+}
+
+#[test]
+fn rancher_gets_its_database_by_name_and_its_password_from_a_file() {
+    let handover = prepared("rancher-1.6", &[]).unwrap();
+    assert!(handover.files[0].1.expose().ends_with(&format!("CATTLE_DB_CATTLE_PASSWORD={PASSWORD}\n")));
+    insta::assert_snapshot!(commands(&handover));
+}
+
+#[test]
+fn what_would_not_work_is_refused_with_all_its_reasons() {
+    let refused = |name, change| prepared(name, &[change]).unwrap_err();
+    assert_eq!(
+        refused("cloudpods-3", (" by: platform,", "")),
+        [
+            "platform-ports-etcd ports=2379, 2380",
+            "platform-ports-gateway ports=80, 443, 6443",
+            "handover-cloudpods-endpoint endpoint=platform"
+        ]
+    );
+    assert_eq!(refused("cloudpods-3", ("3.11.9", "3.11")), ["handover-cloudpods-version"]);
+    assert_eq!(refused("cloudpods-3", ("3.11.9", "3.3.1")), ["handover-cloudpods-version"]);
+    assert_eq!(refused("cloudpods-3", ("10.88.0.100", "10.88.0.85")), ["handover-cloudpods-vrid vip=10.88.0.85"]);
+    assert_eq!(
+        refused("rancher-1.6", ("kind: rancher", "kind: rancher, version: 1.6.10")),
+        ["handover-rancher-version oldest=1.6.11"]
+    );
+    assert_eq!(
+        refused("rainbond-5.17-external", ("{ name: console }, ", "")),
+        ["handover-needs-schema schema=console"]
+    );
+    assert_eq!(refused("rainbond-5.17", ("5.17 }", "5.17.1 }")), ["handover-needs-database"]);
+}
+
+/// The tables of both side by side.
+#[test]
+fn no_example_has_a_component_at_a_port_of_its_platform() {
+    for name in [
+        "cloudpods-3",
+        "cloudpods-4",
+        "cloudpods-5",
+        "rainbond-5.1-shared",
+        "rainbond-5.1-split",
+        "rainbond-5.17",
+        "rainbond-5.17-external",
+        "rancher-1.6",
+    ] {
+        let refusals = prepared(name, &[]).err().unwrap_or_default();
+        assert!(refusals.iter().all(|refusal| !refusal.starts_with("platform-ports")), "{name}: {refusals:?}");
+    }
+}

@@ -1,0 +1,45 @@
+//! A port at which another installer's server is to listen: silence is a failure only after it has been heard once.
+
+use std::net::SocketAddr;
+use std::path::Path;
+
+use wire::{AWAITED, Note};
+
+use super::{LIMIT, ProbeResult};
+
+pub(super) fn listens(address: SocketAddr, seen: &Path, notes: bool) -> ProbeResult {
+    // A whole connection would be a line in that server's log each time.
+    let listens = crate::knock(&[address].into(), LIMIT).into_values().any(|open| open);
+    match (listens, seen.exists()) {
+        (true, false) if notes => {
+            if let Err(error) = std::fs::File::create(seen) {
+                tracing::warn!(%error, path = %seen.display(), "cannot note that the platform listens");
+            }
+            ProbeResult::good()
+        }
+        (true, _) => ProbeResult::good(),
+        (false, false) => ProbeResult::good().reading(AWAITED, "yes"),
+        (false, true) => ProbeResult::bad(Note::new("listeners-silent").with("port", address.port())),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::TcpListener;
+
+    use super::*;
+
+    #[test]
+    fn silence_counts_once_it_has_listened() {
+        let directory = tempfile::tempdir().unwrap();
+        let seen = directory.path().join("seen");
+        let server = TcpListener::bind("127.0.0.1:0").unwrap();
+        let (open, closed) =
+            (server.local_addr().unwrap(), TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap());
+        assert_eq!(listens(closed, &seen, true), ProbeResult::good().reading(AWAITED, "yes"));
+        assert_eq!(listens(open, &seen, false), ProbeResult::good());
+        assert!(!seen.exists(), "`status` writes nothing");
+        assert_eq!(listens(open, &seen, true), ProbeResult::good());
+        assert!(!listens(closed, &seen, false).ok);
+    }
+}

@@ -1,0 +1,40 @@
+//! What a file leaves to the platform's installer: ports and addresses of endpoints, and with them etcd's usual ports.
+
+use std::net::Ipv4Addr;
+
+use super::{Findings, database};
+use crate::platform::PlatformKind;
+use crate::types::{DATABASE, DATABASE_READ, Owner};
+use crate::{codes, raw};
+
+/// Who moves an endpoint's address, and who listens at its ports.
+pub(super) fn check(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> (Owner, Owner) {
+    let address = database::choice("by", raw.by.as_ref(), &Owner::ALL, Owner::word, found);
+    let ports = database::choice("portsBy", raw.ports_by.as_ref(), &Owner::ALL, Owner::word, found);
+    let ports = if address == Owner::Platform { address } else { ports };
+    let Some(at) = [&raw.by, &raw.ports_by].into_iter().flatten().find(|at| at.value == Owner::Platform.word()) else {
+        return (address, ports);
+    };
+    let why = if spec.platform.is_none() || kind(spec) == Some(PlatformKind::Kubernetes) {
+        Some("installer")
+    } else if [DATABASE, DATABASE_READ].contains(&raw.name.value.as_str()) || raw.through.is_some() {
+        Some("balanced")
+    } else {
+        raw.ports_by.as_ref().filter(|ports| ports.value == Owner::Quorate.word()).map(|_| "ports")
+    };
+    if let Some(why) = why {
+        found.add(codes::OWNER_NOT_HERE.at(at.span).arg("endpoint", &raw.name.value).arg("why", why));
+    }
+    (address, ports)
+}
+
+fn kind(spec: &raw::Spec) -> Option<PlatformKind> {
+    PlatformKind::from_word(&spec.platform.as_ref()?.value.kind.value)
+}
+
+/// The VRID that Cloudpods' installer gives its own keepalived: the digits of the address as one number, modulo 255.
+pub(super) fn installers_vrid(raw: &raw::Endpoint, spec: &raw::Spec) -> Option<u8> {
+    raw.by.as_ref().filter(|by| by.value == Owner::Platform.word() && kind(spec) == Some(PlatformKind::Cloudpods))?;
+    let address: Ipv4Addr = raw.vip.as_ref()?.value.parse().ok()?;
+    u8::try_from(address.to_string().replace('.', "").parse::<u64>().ok()? % 255).ok()
+}

@@ -1,0 +1,95 @@
+//! `quorate handover`: the input of the platform's own installer, once the foundation is healthy (R51-16).
+
+use std::fs::{DirBuilder, OpenOptions};
+use std::io::{ErrorKind, Write};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::path::Path;
+use std::process::ExitCode;
+
+use components::{Handover, Site};
+use planner::health::State;
+use planner::preflight::{self, Finding, Severity};
+use ssh::Limits;
+use wire::Note;
+
+use crate::args::HandoverArgs;
+use crate::commands::{check, status};
+use crate::context::Context;
+use crate::failure::Failure;
+use crate::render::GOOD;
+use crate::text::Texts;
+use crate::{exit, render, running};
+
+pub fn run(args: &HandoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let context = Context::load(&args.file.file, texts)?;
+    if context.cluster.platform.is_none() {
+        return Err(Failure::note(exit::USAGE, Note::new("handover-no-platform")));
+    }
+    running::is_applied(&context, &args.file, Limits::default(), texts)?;
+    let (runtime, mut fleet) = context.connect(&args.file, Limits::default(), texts)?;
+    let cluster = &context.cluster;
+    let health = runtime.block_on(runner::status::status(cluster, &mut fleet, status::PROBES));
+    if health.state != State::Healthy {
+        render::status::show(&health, texts);
+        let code = if health.state == State::Lost { exit::LOST } else { exit::DEGRADED };
+        return Err(Failure::note(code, Note::new("handover-not-healthy")));
+    }
+    let passwords = runtime.block_on(runner::status::kept_secrets(&mut fleet))?.passwords;
+    let besides = |host: &_| components::handover_queries(cluster, host);
+    let (facts, clocks) = runtime.block_on(check::ask_hosts(cluster, &mut fleet, &passwords, besides));
+    let handover = components::handover(Site { cluster, passwords: &passwords, facts: &facts }).map_err(|notes| {
+        runner::Error::NotReady(
+            notes.into_iter().map(|note| Finding { severity: Severity::Error, host: None, note }).collect(),
+        )
+    })?;
+    let mut findings = preflight::preflight(cluster, &facts, &fleet.absent, &clocks);
+    findings.retain(|finding| finding.severity != Severity::Info);
+    if findings.iter().any(|finding| finding.severity == Severity::Error) {
+        return Err(runner::Error::NotReady(findings).into());
+    }
+    write(&args.output, &handover)?;
+    if !findings.is_empty() {
+        render::findings(cluster, &findings, texts);
+        println!();
+    }
+    let files: Vec<_> = handover.files.iter().map(|(name, _)| args.output.join(name).display().to_string()).collect();
+    println!("{GOOD}✔{GOOD:#} {}", texts.get("handover-written", &[("files", files.join(", "))]));
+    for (number, step) in (1..).zip(&handover.steps) {
+        println!("\n{number}. {}", texts.note(step));
+        render::lines(step);
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// For this account alone to read. What somebody has changed there since stays, and then nothing is written.
+fn write(directory: &Path, handover: &Handover) -> Result<(), Failure> {
+    let failed = |path: &Path, error: std::io::Error| {
+        Failure::note(exit::FAILED, Note::new("handover-not-written").with("path", path.display()).with("error", error))
+    };
+    let mut missing = Vec::new();
+    for (name, content) in &handover.files {
+        let (path, content) = (directory.join(name), content.expose().as_bytes());
+        match std::fs::read(&path) {
+            Ok(there) if there == content => {}
+            Ok(_) => {
+                return Err(Failure::note(
+                    exit::USAGE,
+                    Note::new("handover-file-differs").with("path", path.display()),
+                ));
+            }
+            Err(error) if error.kind() == ErrorKind::NotFound => missing.push((path, content)),
+            Err(error) => return Err(failed(&path, error)),
+        }
+    }
+    DirBuilder::new().recursive(true).mode(0o700).create(directory).map_err(|error| failed(directory, error))?;
+    for (path, content) in missing {
+        let mut file =
+            OpenOptions::new().write(true).create_new(true).mode(0o600).open(&path).map_err(|e| failed(&path, e))?;
+        if let Err(error) = file.write_all(content) {
+            // Half of it would be taken for somebody's own file the next time.
+            let _ = std::fs::remove_file(&path);
+            return Err(failed(&path, error));
+        }
+    }
+    Ok(())
+}

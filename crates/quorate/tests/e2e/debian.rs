@@ -1,0 +1,33 @@
+//! Packages that lab hosts do not have, fetched by this machine: they have no package source of their own.
+
+use std::process::Command;
+
+use crate::support::Demo;
+
+/// Reads a host's list of installed packages, and writes an archive with those that it lacks for the arguments.
+const FETCH: &str = r#"
+set -eu
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+mkdir "$work/partial"
+chmod 755 "$work"
+apt-cache show "$@" >/dev/null 2>&1 || apt-get -q update >&2
+apt-get -q -o Dir::State::status="$STATUS" -o Dir::Cache::archives="$work" -o Dir::Cache::pkgcache= -o Debug::NoLocking=1 \
+  install --download-only --no-install-recommends --yes "$@" >&2
+cd "$work"
+tar -c ./*.deb"#;
+
+impl Demo {
+    /// Installs packages on a host, with all that they need.
+    pub fn install(&self, host: &str, packages: &[&str]) {
+        let status = self.directory().join(format!("{host}.packages"));
+        std::fs::write(&status, self.sh(host, "cat /var/lib/dpkg/status")).unwrap();
+        let fetched =
+            Command::new("sh").args(["-c", FETCH, "fetch"]).args(packages).env("STATUS", status).output().unwrap();
+        assert!(fetched.status.success(), "{}", String::from_utf8_lossy(&fetched.stderr));
+        let install =
+            "cd $(mktemp -d) && tar -x && DEBIAN_FRONTEND=noninteractive dpkg --force-unsafe-io --install ./*.deb";
+        let done = self.lab.exec_with_stdin(host, &["sh", "-c", install], &fetched.stdout).unwrap();
+        assert_eq!(done.code, 0, "{host}: {}{}", done.stdout, done.stderr);
+    }
+}

@@ -1,0 +1,122 @@
+//! A foundation that leaves room for a platform's installer, and what `status` says before and after that has run. Servers
+//! that only listen stand in for the platform: its installer needs the internet.
+
+use std::net::TcpStream;
+use std::os::unix::fs::PermissionsExt;
+use std::time::Duration;
+
+use mysql::prelude::Queryable;
+
+use crate::support::{Demo, Ended, HOSTS, eventually};
+
+const CLOUDPODS: &str = include_str!("../../../../examples/cloudpods-3.yaml");
+const RAINBOND: &str = include_str!("../../../../examples/rainbond-5.17.yaml");
+const LIMIT: Duration = Duration::from_secs(60);
+
+/// Listens at all addresses of a host, as platforms do.
+fn install(demo: &Demo, host: &str, ports: &[u16]) {
+    for port in ports {
+        let server = format!("socat TCP-LISTEN:{port},fork,reuseaddr SYSTEM:hostname");
+        demo.sh(host, &format!("systemd-run --quiet --unit theirs-{port} --property Type=exec {server}"));
+    }
+}
+
+fn ingress(status: &Ended) -> String {
+    let health = status.json();
+    let found = health["capabilities"].as_array().unwrap().iter().find(|c| c["capability"] == "ingress").unwrap();
+    found["state"].as_str().unwrap().to_owned()
+}
+
+#[test]
+fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
+    let demo = Demo::with("e2e-cloudpods", CLOUDPODS, HOSTS.len());
+    let output = demo.directory().join("handover");
+    let handover = || demo.run(&["handover", "--output", output.to_str().unwrap()]);
+    assert!(handover().expect(4).stderr.contains("not healthy") && !output.exists());
+    let applied = demo.apply().expect(0).stdout;
+    assert!(applied.contains("quorate handover"), "{applied}");
+    for host in HOSTS {
+        let listening = demo.sh(host, "ss -Hltn");
+        for port in [80, 443, 2379, 2380, 6443, 10250] {
+            assert!(!listening.contains(&format!(":{port} ")), "{host}: {listening}");
+        }
+    }
+    assert_eq!(demo.holders(&HOSTS, &demo.platform_vip()), [""; 0]);
+
+    demo.whole_again("all is healthy");
+    let said = handover().expect(0).stdout;
+    let (file, password) = (output.join("config.yml"), demo.password("quorate-installer"));
+    assert!(
+        said.contains("./ocboot.py install config.yml") && said.contains("ssh-copy-id") && !said.contains(&password),
+        "{said}"
+    );
+    assert_eq!(file.metadata().unwrap().permissions().mode() & 0o777, 0o600);
+    let written = std::fs::read_to_string(&file).unwrap();
+    assert!(written.contains(&password) && written.contains(&format!("host0/br0/{}11", demo.prefix())), "{written}");
+    std::fs::write(&file, written + "# mine\n").unwrap();
+    assert!(handover().expect(2).stderr.contains("left as it is"));
+
+    // What its operator does for each service; but nothing that would write to a replica.
+    let at = |address: String| mysql::OptsBuilder::new().ip_or_hostname(Some(address)).prefer_socket(false);
+    let mut installer =
+        mysql::Conn::new(at(demo.database_vip()).user(Some("quorate-installer")).pass(Some(&password))).unwrap();
+    let makes = "CREATE DATABASE keystone; GRANT ALL ON keystone.* TO keystone@'%' IDENTIFIED BY 'theirs'; FLUSH PRIVILEGES; \
+                 SELECT User FROM mysql.user";
+    makes.split("; ").for_each(|statement| installer.query_drop(statement).unwrap());
+    assert!(installer.query_drop("SET GLOBAL read_only = 0").is_err());
+    let mut service = mysql::Conn::new(at(demo.database_vip()).user(Some("keystone")).pass(Some("theirs"))).unwrap();
+    service.query_drop("CREATE TABLE keystone.t (id INT PRIMARY KEY)").unwrap();
+    assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
+
+    // The platform comes, with an etcd of its own; from then on its silence is an outage.
+    HOSTS.into_iter().for_each(|host| install(&demo, host, &[80, 443, 2379, 2380, 6443]));
+    demo.sh("node1", &format!("ip address add {}/24 dev host0", demo.platform_vip()));
+    eventually("the agents have seen it", LIMIT, || {
+        HOSTS[..2].iter().all(|h| demo.sh(h, "ls /var/lib/quorate/seen") == "443\n6443\n80\n")
+    });
+    demo.whole_again("all is healthy with the platform");
+    assert!(!demo.run(&["status"]).stdout.contains("handover"));
+    HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl stop theirs-443")));
+    assert_eq!(ingress(&demo.status().expect(4)), "lost");
+
+    let snapshot = demo.directory().join("etcd.snapshot");
+    demo.run(&["snapshot", "save", snapshot.to_str().unwrap()]).expect(0);
+    demo.edit("  endpoints:\n", "  etcd: { clientPort: 22379 }\n  endpoints:\n");
+    assert!(demo.run(&["plan"]).expect(1).stderr.contains("clientPort: 12379, peerPort: 12380"));
+}
+
+/// A cluster that runs gives its gateway's ports to the platform, and keeps those of its etcd.
+#[test]
+fn the_virtual_ip_goes_where_rainbonds_gateway_listens() {
+    const PORTS: [u16; 5] = [80, 443, 6060, 7070, 8443];
+    let demo = Demo::with("e2e-rainbond", &RAINBOND.replace(" portsBy: platform,", ""), HOSTS.len());
+    demo.apply().expect(0);
+    demo.edit("vip: 10", "portsBy: platform, vip: 10");
+    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.contains("clientPort: 2379, peerPort: 2380"));
+    demo.edit("  endpoints:\n", "  etcd: { clientPort: 2379, peerPort: 2380 }\n  endpoints:\n");
+    demo.apply().expect(0);
+    let refused = demo.run(&["handover", "--output", demo.directory().to_str().unwrap()]).expect(1).stderr;
+    assert!(refused.contains("etcd of its own for ports 2379, 2380") && refused.contains("`database`"), "{refused}");
+
+    // The address is there before the platform is, and follows it.
+    let holders = || demo.holders(&HOSTS, &demo.platform_vip());
+    eventually("one host has the address", LIMIT, || holders().len() == 1);
+    let others: Vec<_> = HOSTS.into_iter().filter(|host| *host != holders()[0]).collect();
+    install(&demo, others[1], &PORTS);
+    eventually("the address is where the platform listens", LIMIT, || holders() == [others[1]]);
+    eventually("the others are named", LIMIT, || demo.run(&["status"]).stdout.contains("install it on this host too"));
+    HOSTS.into_iter().filter(|host| *host != others[1]).for_each(|host| install(&demo, host, &PORTS));
+    demo.whole_again("all is healthy");
+    let holder = holders()[0];
+    demo.sh(holder, "systemctl stop theirs-8443");
+    eventually("clients are served again", LIMIT, || {
+        TcpStream::connect_timeout(&format!("{}:8443", demo.platform_vip()).parse().unwrap(), Duration::from_secs(1))
+            .is_ok()
+    });
+    eventually("status says which port is silent", LIMIT, || {
+        let status = demo.run(&["status"]);
+        status.code == 3 && status.stdout.contains(&format!("{holder}: the platform no longer listens at port 8443"))
+    });
+    demo.run(&["destroy", "--yes", "rainbond"]).expect(0);
+    demo.sh("node1", "test ! -e /var/lib/quorate && systemctl is-active theirs-80");
+}

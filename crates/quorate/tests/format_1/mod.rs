@@ -1,0 +1,42 @@
+//! What the first program offered to scripts and to Prometheus: every later one offers it too.
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+/// The lines of one part of the record.
+pub fn offered(part: &str) -> Vec<&'static str> {
+    let heading = format!("[{part}]");
+    let lines = include_str!("offered.txt").lines().skip_while(|line| *line != heading).skip(1);
+    let lines: Vec<_> = lines.take_while(|line| !line.is_empty()).collect();
+    assert!(!lines.is_empty(), "nothing is recorded of {part}");
+    lines
+}
+
+#[track_caller]
+pub fn assert_still_offered(part: &str, now: &BTreeSet<String>) {
+    let gone: Vec<_> = offered(part).into_iter().filter(|line| !now.contains(*line)).collect();
+    assert!(gone.is_empty(), "{part} no longer has {gone:#?}");
+}
+
+/// Every key that was printed then is there, with a value of the same type.
+#[track_caller]
+pub fn assert_json(part: &str, json: &Value) {
+    let has = |line: &&str| line.split_once(' ').is_some_and(|(path, kind)| has(json, path, kind));
+    assert_still_offered(part, &offered(part).into_iter().filter(has).map(str::to_owned).collect());
+}
+
+fn has(json: &Value, path: &str, kind: &str) -> bool {
+    if let Some(rest) = path.strip_prefix("[]") {
+        let empty = |list: &[Value]| list.is_empty() && rest.is_empty();
+        return json.as_array().is_some_and(|list| empty(list) || list.iter().any(|element| has(element, rest, kind)));
+    }
+    let Some(path) = path.strip_prefix('.') else {
+        return matches!(
+            (json, kind),
+            (Value::Bool(_), "flag") | (Value::String(_), "text") | (Value::Number(_), "number")
+        );
+    };
+    let (key, rest) = path.split_at(path.find(['.', '[']).unwrap_or(path.len()));
+    json.as_object().is_some_and(|map| map.iter().any(|(k, value)| (key == "*" || k == key) && has(value, rest, kind)))
+}

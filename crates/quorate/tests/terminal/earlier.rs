@@ -1,0 +1,49 @@
+//! Scripts that were written for the first program go on working, as far as they need no hosts.
+
+use crate::format_1::{assert_json, assert_still_offered, offered};
+use crate::run::Place;
+
+#[test]
+fn every_command_has_its_flags() {
+    let place = Place::new();
+    for line in offered("flags") {
+        let (command, flags) = line.split_once('|').unwrap();
+        let words: Vec<_> = command.split_whitespace().chain(["--help"]).collect();
+        let help = place.run(&words);
+        assert_eq!(help.code, 0, "{help:?}");
+        let options: Vec<Vec<&str>> =
+            help.stdout.lines().map(|l| l.split([' ', ',']).filter(|w| !w.is_empty()).collect()).collect();
+        for flag in flags.split_whitespace() {
+            let defines = |words: &&Vec<&str>| {
+                let names = words.iter().take_while(|word| word.starts_with('-')).count();
+                let takes_value = words.get(names).is_some_and(|word| word.starts_with('<'));
+                words[..names].contains(&flag.trim_end_matches('=')) && takes_value == flag.ends_with('=')
+            };
+            assert!(options.iter().any(|words| defines(&words)), "{command} {flag}:\n{}", help.stdout);
+        }
+    }
+}
+
+#[test]
+fn what_is_printed_of_a_file_has_its_keys_and_alerts() {
+    let place = Place::new();
+    let lines: [(&str, &[&str]); 3] = [
+        ("check", &["check", "--json"]),
+        ("survive", &["survive", "--json"]),
+        ("survive-without", &["survive", "--json", "--without", "node1"]),
+    ];
+    for (part, words) in lines {
+        assert_json(part, &serde_json::from_str(&place.run(words).stdout).unwrap());
+    }
+    for (kind, example) in
+        [("galera", crate::run::EXAMPLE), ("replication", include_str!("../../../../examples/replication.yaml"))]
+    {
+        let backup = "    backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:";
+        std::fs::write(place.path().join("cluster.yaml"), example.replace("    schemas:", backup)).unwrap();
+        let rules = place.run(&["alerts"]).stdout;
+        let names = rules
+            .lines()
+            .filter_map(|line| Some(line.split_once("\"alert\": ")?.1.trim_matches(['"', ',']).to_owned()));
+        assert_still_offered(&format!("{kind} alerts"), &names.collect());
+    }
+}
