@@ -22,6 +22,7 @@ mod lvs;
 mod mariadb;
 mod maxscale;
 mod names;
+pub mod notify;
 mod outside;
 mod platform;
 mod reach;
@@ -92,6 +93,7 @@ const OWN: &[&dyn Component] = &[
     &leftovers::Leftovers,
     &firewall::Firewall,
     &platform::listeners::Listeners,
+    &notify::Notify,
 ];
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();
 

@@ -30,6 +30,7 @@ mod reboot;
 mod resources;
 mod store;
 mod systemd;
+pub mod web;
 mod withdraw;
 
 pub use disk::full;

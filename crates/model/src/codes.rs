@@ -185,6 +185,9 @@ codes! {
     UNKNOWN_THROUGH = "unknown-through" ["through", "nearest", "expected"];
     THROUGH_NOT_HERE = "through-not-here" ["through", "endpoint"];
     OWNER_NOT_HERE = "owner-not-here" ["endpoint", "why"];
+    NOTIFY_NOBODY = "notify-nobody" [];
+    BAD_MAILBOX = "bad-mailbox" ["address"];
+    MAIL_PASSWORD_IN_CLEAR = "mail-password-in-clear" [];
     ETCD_PORT_TWICE = "etcd-port-twice" ["port"];
     ENDPOINT_NO_DATABASE = "endpoint-without-database" [];
     ENDPOINT_EXTERNAL_DATABASE = "endpoint-external-database" ["host"];

@@ -9,7 +9,7 @@ use crate::typed::source::Source;
 const SOURCES: [&str; 3] = ["env", "file", "prompt"];
 
 /// What keys begin with whose values are secrets, in lower case.
-const WORDS: [&str; 8] = ["pass", "pwd", "accesskey", "secretkey", "token", "key-data", "密码", "口令"];
+const WORDS: [&str; 9] = ["pass", "pwd", "accesskey", "secret", "url", "token", "key-data", "密码", "口令"];
 
 /// The text with everything that looks like a secret replaced by `*`, byte for byte, so that positions still hold.
 #[must_use]
@@ -161,7 +161,7 @@ mod tests {
             ("    token: hunter2\n    client-key-data: aGk=\n", "    token: *******\n    client-key-data: ****\n"),
             ("密码: hunter2\n", "密码: *******\n"),
             ("密码说明\n", "密码说明\n"),
-            ("url: mysql://root:hunter2@db/x\n", "url: mysql://root:*******@db/x\n"),
+            ("dsn: mysql://root:hunter2@db/x\n", "dsn: mysql://root:*******@db/x\n"),
             ("url: https://example.com:80/a@b\n", "url: https://example.com:80/a@b\n"),
             ("# passwords come from files\n", "# passwords come from files\n"),
         ] {

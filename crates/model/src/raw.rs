@@ -7,6 +7,7 @@
 
 mod backup;
 mod engines;
+mod notify;
 mod platform;
 
 use std::collections::BTreeMap;
@@ -21,6 +22,7 @@ use crate::yaml::At;
 
 pub(crate) use backup::*;
 pub(crate) use engines::Engines;
+pub(crate) use notify::{Email, Notify};
 pub(crate) use platform::*;
 
 /// A Quorate cluster file.
@@ -82,6 +84,8 @@ pub(crate) struct Spec {
     /// Where the hosts have their engines from: `packages`, or an image of `quorate engines build` on this machine, for hosts
     /// that install nothing; its path begins at this file. Default: as they have them.
     pub engines: Option<At<Engines>>,
+    /// Who is told when something fails, by the hosts themselves.
+    pub notify: Option<At<Notify>>,
 }
 
 /// How to log in to a host.

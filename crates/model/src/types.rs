@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use crate::availability::{Availabilities, Availability};
 use crate::backup::Backup;
 use crate::charset::Charset;
+use crate::notify::Notify;
 use crate::platform::{Platform, Service, Storage};
 
 /// A host's name as the operator wrote it; unique in the cluster and a valid DNS label.
@@ -123,6 +124,8 @@ pub struct Cluster {
     /// `None`: hosts keep what they have, and new clusters get packages.
     #[serde(default)]
     pub engines: Option<Engines>,
+    #[serde(default)]
+    pub notify: Option<Notify>,
 }
 
 /// A failure domain of a host that looks like one that was written differently before, and is taken for it.
@@ -654,6 +657,11 @@ impl Cluster {
         let mut seen = BTreeSet::new();
         let candidates = self.balanced().flat_map(|(_, vip)| &vip.candidates);
         candidates.filter(|c| seen.insert(*c)).filter_map(|c| hosts.get(c).copied()).collect()
+    }
+
+    /// The secrets of the ways to people, by their names, with where the operator keeps them.
+    pub fn notify_secrets(&self) -> Vec<(String, &SecretSource)> {
+        self.notify.iter().flat_map(|notify| &notify.channels).flat_map(|channel| channel.secrets()).collect()
     }
 
     /// The endpoints at whose ports the platform listens itself.

@@ -56,6 +56,12 @@ pub enum Command {
     Secret(SecretArgs),
     /// Print Prometheus alerting rules for a cluster file
     Alerts(AlertsArgs),
+    /// Watch the cluster from a machine outside it, and send a message when no host answers any more
+    Watch {
+        /// The cluster file
+        #[arg(default_value = "cluster.yaml", value_name = "CLUSTER.YAML")]
+        file: PathBuf,
+    },
     /// Remove everything that `apply` made
     Destroy(DestroyArgs),
     /// Make an image with all engines, for hosts that install nothing
@@ -87,6 +93,12 @@ pub enum Command {
     /// Answer the local verdicts on a host
     #[command(hide = true)]
     Agent {
+        #[arg(long)]
+        config: PathBuf,
+    },
+    /// Tell people what has failed
+    #[command(hide = true)]
+    Notify {
         #[arg(long)]
         config: PathBuf,
     },

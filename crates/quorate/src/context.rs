@@ -160,7 +160,22 @@ impl Context {
                 passwords.insert(name.to_owned(), read_secret(source, &self.home())?);
             }
         }
+        passwords.extend(self.notify_secrets()?);
         Ok(passwords)
+    }
+
+    /// Of those, the secrets of the ways to people.
+    pub fn notify_secrets(&self) -> Result<BTreeMap<String, Secret>, Failure> {
+        let mut secrets = BTreeMap::new();
+        for (name, source) in self.cluster.notify_secrets() {
+            secrets.insert(name, read_secret(source, &self.home())?);
+        }
+        for channel in self.cluster.notify.iter().flat_map(|notify| &notify.channels) {
+            if secrets.get(&channel.url_name()).is_some_and(|url| !notify::is_url(url)) {
+                return Err(Failure::note(exit::USAGE, Note::new("notify-no-url").with("channel", channel.word())));
+            }
+        }
+        Ok(secrets)
     }
 
     fn home(&self) -> PathBuf {

@@ -120,6 +120,14 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
             agent::recover::run(&config).map_err(|e| Failure::plain(exit::FAILED, e.to_string()))?;
             Ok(ExitCode::SUCCESS)
         }
+        Command::Watch { file } => {
+            log();
+            commands::notify::watch(&file, texts)
+        }
+        Command::Notify { config } => {
+            log();
+            commands::notify::on_host(&config)
+        }
         Command::Verdict { name } => Ok(agent::ask(&name)),
     }
 }

@@ -8,6 +8,7 @@
 use components::{Component, Losses, Rule};
 use model::{Cluster, HostName};
 use serde::Serialize;
+use wire::Note;
 
 use crate::margin::margin;
 
@@ -47,6 +48,16 @@ impl Alert {
     /// Whether it fires with so many members working.
     pub fn fires(&self, working: usize) -> bool {
         working < self.below
+    }
+
+    /// What it means, for people.
+    pub fn note(&self) -> Note {
+        let note = match self.level {
+            Level::Reduced => Note::new("alert-reduced"),
+            Level::NoMargin => Note::new("alert-no-margin"),
+            Level::Lost => Note::new("alert-lost"),
+        };
+        note.with("component", self.component).with("below", self.below).with("total", self.total)
     }
 
     /// The name in Prometheus.

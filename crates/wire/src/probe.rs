@@ -46,10 +46,12 @@ pub enum ProbeKind {
     /// Somebody listens there.
     Listens { address: SocketAddr },
     /// Somebody else's server listens there, or has not been installed yet ([`AWAITED`]): the file `seen` is there once it
-    /// has listened. Who `notes` that makes the file.
-    Expected { address: SocketAddr, seen: PathBuf, notes: bool },
+    /// has listened. Who `notes` that makes the file. `ours` sees a server of Quorate's that has not left the port yet.
+    Expected { address: SocketAddr, seen: PathBuf, notes: bool, ours: Box<ProbeKind> },
     /// The interface that has this address is named in the file: never a failure, for that is not known.
     Interface { address: IpAddr, named_in: PathBuf },
+    /// A daemon has left no [`Note`] in this file, as it does for as long as something is wrong.
+    Noted { path: PathBuf },
     /// The agent on this host answers.
     Agent { address: SocketAddr },
     /// HAProxy answers on its socket.

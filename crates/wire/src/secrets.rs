@@ -71,7 +71,8 @@ impl Probe {
             | ProbeKind::Http { address: _, path: _, contains: _ }
             | ProbeKind::Agent { address: _ }
             | ProbeKind::Listens { address: _ }
-            | ProbeKind::Expected { address: _, seen: _, notes: _ }
+            | ProbeKind::Noted { path: _ }
+            | ProbeKind::Expected { address: _, seen: _, notes: _, ours: _ }
             | ProbeKind::Interface { address: _, named_in: _ }
             | ProbeKind::HaproxyAlive { socket: _ }
             | ProbeKind::HaproxyWriter { socket: _, backend: _ }

@@ -184,7 +184,7 @@ pub struct Recovery {
 }
 
 /// A configuration as its file holds it, by the names of its keys.
-pub(super) fn text(configuration: &impl Serialize) -> String {
+pub(crate) fn text(configuration: &impl Serialize) -> String {
     let text = serde_json::to_value(configuration).and_then(|value| serde_json::to_string_pretty(&value));
     text.map_or_else(|error| error.to_string(), |text| text + "\n")
 }

@@ -22,10 +22,10 @@ use crate::files::{directory, plain_file};
 use crate::galera;
 use crate::identity;
 use crate::mariadb::server;
-use crate::platform;
 use crate::reach::{self, ENDPOINT, published};
 use crate::render::render;
 use crate::replication::{self as replicated, membership as replication};
+use crate::{notify, platform};
 
 use config::Config;
 
@@ -83,6 +83,7 @@ impl Component for Agent {
         let recovers = recovery::runs(at.cluster, at.host);
         let mut program = restart();
         program.extend(recovers.then(recovery::touch));
+        program.extend(notify::touch(at.cluster, at.host));
         let mut resources = vec![
             Resource::User { name: server::AGENT_ACCOUNT.to_owned() },
             directory(CERTIFICATES, "root", server::AGENT_ACCOUNT, 0o750),
@@ -118,6 +119,7 @@ impl Component for Agent {
         if recovers {
             resources.extend(recovery::desired(at));
         }
+        resources.extend(notify::desired(at));
         resources
     }
 

@@ -95,11 +95,7 @@ impl Component for Gateway {
             .map(|port| Probe {
                 component: ID.to_owned(),
                 name: format!("http-{port}"),
-                kind: ProbeKind::Http {
-                    address: SocketAddr::new(host.address, port),
-                    path: "/healthz".to_owned(),
-                    contains: format!("{} {}", cluster.name, host.name),
-                },
+                kind: answers(cluster, host, port),
             })
             .collect()
     }
@@ -119,6 +115,12 @@ impl Component for Gateway {
     fn processes(&self) -> &'static [&'static str] {
         &["nginx"]
     }
+}
+
+/// Whether it is the gateway that answers at a port of a host.
+pub(crate) fn answers(cluster: &Cluster, host: &Host, port: u16) -> ProbeKind {
+    let (address, contains) = (SocketAddr::new(host.address, port), format!("{} {}", cluster.name, host.name));
+    ProbeKind::Http { address, path: "/healthz".to_owned(), contains }
 }
 
 fn left_to_platform(cluster: &Cluster) -> bool {

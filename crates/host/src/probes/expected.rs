@@ -7,10 +7,13 @@ use wire::{AWAITED, Note};
 
 use super::{LIMIT, ProbeResult};
 
-pub(super) fn listens(address: SocketAddr, seen: &Path, notes: bool) -> ProbeResult {
+pub(super) fn listens(address: SocketAddr, seen: &Path, notes: bool, is_ours: impl Fn() -> bool) -> ProbeResult {
     // A whole connection would be a line in that server's log each time.
-    let listens = crate::knock(&[address].into(), LIMIT).into_values().any(|open| open);
-    match (listens, seen.exists()) {
+    let open = || crate::knock(&[address].into(), LIMIT).into_values().any(|open| open);
+    let known = seen.exists();
+    // Ours may have ended just before it was asked.
+    let listens = open() && (known || (!is_ours() && open()));
+    match (listens, known) {
         (true, false) if notes => {
             if let Err(error) = std::fs::File::create(seen) {
                 tracing::warn!(%error, path = %seen.display(), "cannot note that the platform listens");
@@ -36,10 +39,11 @@ mod tests {
         let server = TcpListener::bind("127.0.0.1:0").unwrap();
         let (open, closed) =
             (server.local_addr().unwrap(), TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap());
-        assert_eq!(listens(closed, &seen, true), ProbeResult::good().reading(AWAITED, "yes"));
-        assert_eq!(listens(open, &seen, false), ProbeResult::good());
+        assert_eq!(listens(closed, &seen, true, || false), ProbeResult::good().reading(AWAITED, "yes"));
+        assert_eq!(listens(open, &seen, true, || true), ProbeResult::good().reading(AWAITED, "yes"));
+        assert_eq!(listens(open, &seen, false, || false), ProbeResult::good());
         assert!(!seen.exists(), "`status` writes nothing");
-        assert_eq!(listens(open, &seen, true), ProbeResult::good());
-        assert!(!listens(closed, &seen, false).ok);
+        assert_eq!(listens(open, &seen, true, || false), ProbeResult::good());
+        assert!(!listens(closed, &seen, false, || false).ok);
     }
 }

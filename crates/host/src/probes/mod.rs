@@ -69,6 +69,11 @@ fn listens(address: std::net::SocketAddr) -> ProbeResult {
     }
 }
 
+fn noted(path: &std::path::Path) -> ProbeResult {
+    let note = std::fs::read(path).ok().and_then(|text| serde_json::from_slice(&text).ok());
+    note.map_or_else(ProbeResult::good, ProbeResult::bad)
+}
+
 fn perform(kind: &ProbeKind) -> ProbeResult {
     match kind {
         ProbeKind::Unit { unit } => unit::active(unit),
@@ -82,8 +87,11 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Mariadb => mariadb::writable(),
         ProbeKind::Http { address, path, contains } => http::answers(*address, path, contains),
         ProbeKind::Listens { address } => listens(*address),
-        ProbeKind::Expected { address, seen, notes } => expected::listens(*address, seen, *notes),
+        ProbeKind::Expected { address, seen, notes, ours } => {
+            expected::listens(*address, seen, *notes, || perform(ours).ok)
+        }
         ProbeKind::Interface { address, named_in } => holds::interface(*address, named_in),
+        ProbeKind::Noted { path } => noted(path),
         ProbeKind::Agent { address } => http::agent(*address),
         ProbeKind::HaproxyAlive { socket } => haproxy::alive(socket),
         ProbeKind::HaproxyWriter { socket, backend } => haproxy::writer(socket, backend),

@@ -12,6 +12,7 @@ mod endpoints;
 mod hosts;
 mod names;
 mod networks;
+mod notify;
 mod owners;
 mod paths;
 mod platform;
@@ -117,6 +118,7 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
     let endpoints = endpoints::check(spec, &networks, &hosts, &mut found);
     let firewall = database::choice("firewall", spec.firewall.as_ref(), &Firewall::ALL, Firewall::word, &mut found);
     let engines = spec.engines.as_ref().map(|at| engines(at, &mut found));
+    let notify = spec.notify.as_ref().map(|at| notify::check(at, &mut found));
     let brings_etcd = platform.is_some_and(|p| p.kind.uses_etcd());
     let beside = brings_etcd && endpoints.iter().any(|e| e.ports_by == Owner::Platform);
     let etcd = etcd(spec.etcd.as_ref(), beside, &mut found);
@@ -136,6 +138,7 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
             availability,
             firewall,
             engines,
+            notify,
         })
     } else {
         found.problems.sort_by_key(|p| (p.span, p.code));

@@ -155,7 +155,7 @@ pub(super) fn secret(at: &At<raw::SecretSource>, found: &mut Findings) -> Option
     source("passwordFrom", at, found)
 }
 
-fn source(name: &str, at: &At<raw::SecretSource>, found: &mut Findings) -> Option<SecretSource> {
+pub(super) fn source(name: &str, at: &At<raw::SecretSource>, found: &mut Findings) -> Option<SecretSource> {
     let from = match &at.value {
         raw::SecretSource::Plain => {
             found.add(plain(name, at.span));

@@ -7,7 +7,7 @@ fn shape() {
     case(
         &[("networks:", "netwroks:")],
         &[
-            "6:3 unknown-key expected=ssh, networks, hosts, endpoints, etcd, database, storage, platform, services, availability, firewall, engines key=netwroks nearest=networks",
+            "6:3 unknown-key expected=ssh, networks, hosts, endpoints, etcd, database, storage, platform, services, availability, firewall, engines, notify key=netwroks nearest=networks",
         ],
     );
     case(
@@ -69,4 +69,22 @@ fn header() {
         &["1:13 api-version expected=quorate.dev/v1alpha1 found=apps/v1", "2:7 kind expected=Cluster found=Deployment"],
     );
     case(&[("name: demo", "name: Demo Cluster")], &["3:19 bad-name name=Demo Cluster what=cluster"]);
+}
+
+#[test]
+fn who_is_told() {
+    let with = |notify: &str| {
+        let text = format!("{}  notify: {notify}\n", crate::BASE);
+        let problems = model::parse(&text).err().map(|problems| problems.0).unwrap_or_default();
+        assert!(!format!("{problems:?}").contains("t0ken"), "{problems:?}");
+        problems.iter().map(|problem| problem.code).collect::<Vec<_>>()
+    };
+    let mail = |more: &str| format!("{{ email: {{ server: mail.example.com, from: q@example.com, {more} }} }}");
+    assert_eq!(with("{ language: zh-CN, dingtalk: { urlFrom: { env: A }, secretFrom: { env: B } } }"), [""; 0]);
+    assert_eq!(with(&mail("to: [a.b@Example.com], passwordFrom: { env: A }")), [""; 0]);
+    assert_eq!([with("{}"), with(&mail("to: []"))], [["notify-nobody"]; 2]);
+    assert_eq!(with(&mail("to: [\"a@example.com\\nBcc: b@example.com\"]")), ["bad-mailbox"]);
+    assert_eq!(with(&mail("to: [a@example.com], tls: none, passwordFrom: { env: A }")), ["mail-password-in-clear"]);
+    assert_eq!(with("{ wecom: { urlFrom: 'https://example.com/?key=t0ken' } }").len(), 1);
+    assert_eq!(with("{ wecom: { url: 'https://example.com/?key=t0ken' } }").len(), 1);
 }

@@ -74,9 +74,9 @@ capability-storage = storage
 capability-workloads = workloads
 hosts-not-ready = Nothing was changed: correct this first. `quorate check --hosts` shows everything, warnings too.
 
-alert-reduced = { $component }: at least one of { $total } members is down; redundancy is reduced
-alert-no-margin = { $component }: fewer than { $below } of { $total } members work; no redundancy is left, and the next failure takes the service down
-alert-lost = { $component }: { $below ->
+note-alert-reduced = { $component }: at least one of { $total } members is down; redundancy is reduced
+note-alert-no-margin = { $component }: fewer than { $below } of { $total } members work; no redundancy is left, and the next failure takes the service down
+note-alert-lost = { $component }: { $below ->
         [1] no member works
        *[other] fewer than { $below } of { $total } members work
     }; the service is down, and so is what depends on it

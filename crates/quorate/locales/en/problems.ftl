@@ -697,3 +697,15 @@ problem-owner-not-here = `{ $endpoint }` cannot be left to the platform like thi
 problem-etcd-port-twice = etcd cannot listen for both clients and peers on port { $port }.
     .reason = Each of them needs a port of its own.
     .hint = Give `clientPort` and `peerPort` different numbers.
+
+problem-notify-nobody = Nobody is named here who could be told.
+    .reason = A message needs somewhere to go.
+    .hint = Write webhook, dingtalk, feishu, wecom or email with an address, or remove `notify`.
+
+problem-bad-mailbox = `{ $address }` is not an e-mail address.
+    .reason = The mail server would refuse it.
+    .hint = Write one address without a name, such as ops@example.com; several stand in a list.
+
+problem-mail-password-in-clear = This password would travel unencrypted.
+    .reason = `tls` is none.
+    .hint = Write `tls: starttls` or `tls: implicit`, or remove `passwordFrom`.

@@ -9,4 +9,4 @@ note-reach-yields = other hosts do not get through to this one ({ $choice }), an
 note-port-silent = nobody listens at { $address } ({ $error })
 note-no-host-reached = no host can be reached from this machine, so nothing is known of the cluster, which may well be working: see below why
 note-held-up = all writes wait for { $host }: see below why
-note-serves-as-before = serves as before the change, which has not ended: run `quorate apply` again
+note-serves-as-before = serves as before the change, which has not ended; if no run is under way, run `quorate apply` again

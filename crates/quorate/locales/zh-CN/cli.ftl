@@ -74,9 +74,9 @@ capability-storage = 存储
 capability-workloads = 工作负载
 hosts-not-ready = 未做任何改动：请先解决以上问题。`quorate check --hosts` 会列出全部检查结果，包括警告。
 
-alert-reduced = { $component }：{ $total } 个成员中至少有一个故障；冗余降低
-alert-no-margin = { $component }：{ $total } 个成员中正常的不足 { $below } 个；已无冗余；再有一个成员故障，服务就会中断
-alert-lost = { $component }：{ $below ->
+note-alert-reduced = { $component }：{ $total } 个成员中至少有一个故障；冗余降低
+note-alert-no-margin = { $component }：{ $total } 个成员中正常的不足 { $below } 个；已无冗余；再有一个成员故障，服务就会中断
+note-alert-lost = { $component }：{ $below ->
         [1] 没有正常的成员
        *[other] { $total } 个成员中正常的不足 { $below } 个
     }；该服务及依赖它的功能已中断

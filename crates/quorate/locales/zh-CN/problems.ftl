@@ -697,3 +697,15 @@ problem-owner-not-here = `{ $endpoint }` 不能这样交给平台。
 problem-etcd-port-twice = etcd 不能在同一个端口 { $port } 上同时监听客户端和其他成员。
     .reason = 两者各需要一个端口。
     .hint = 请为 `clientPort` 和 `peerPort` 指定不同的端口号。
+
+problem-notify-nobody = 这里没有指定任何通知对象。
+    .reason = 消息需要有去处。
+    .hint = 请写上 webhook、dingtalk、feishu、wecom 或 email 及其地址，或删除 `notify`。
+
+problem-bad-mailbox = `{ $address }` 不是电子邮件地址。
+    .reason = 邮件服务器会拒绝它。
+    .hint = 请写一个不带姓名的地址，例如 ops@example.com；多个地址写成列表。
+
+problem-mail-password-in-clear = 这个密码会以明文传输。
+    .reason = `tls` 是 none。
+    .hint = 请写 `tls: starttls` 或 `tls: implicit`，或删除 `passwordFrom`。

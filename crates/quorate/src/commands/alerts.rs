@@ -28,16 +28,6 @@ fn document(cluster: &Cluster, texts: &Texts) -> serde_json::Value {
 }
 
 fn rule(alert: &Alert, cluster: &str, texts: &Texts) -> serde_json::Value {
-    let id = match alert.level {
-        Level::Reduced => "alert-reduced",
-        Level::NoMargin => "alert-no-margin",
-        Level::Lost => "alert-lost",
-    };
-    let arguments = [
-        ("component", texts.plain(&format!("component-{}", alert.component))),
-        ("below", alert.below.to_string()),
-        ("total", alert.total.to_string()),
-    ];
     let severity = match alert.level {
         Level::Reduced => "info",
         Level::NoMargin => "warning",
@@ -46,7 +36,7 @@ fn rule(alert: &Alert, cluster: &str, texts: &Texts) -> serde_json::Value {
     json!({
         "alert": alert.name(), "expr": of_cluster(&alert.expression(), cluster), "for": format!("{}s", alert.hold_s),
         "labels": { "cluster": cluster, "severity": severity },
-        "annotations": { "summary": texts.get(id, &arguments) },
+        "annotations": { "summary": texts.note(&alert.note()) },
     })
 }
 

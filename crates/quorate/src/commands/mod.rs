@@ -14,6 +14,7 @@ pub mod init;
 pub mod lab;
 pub mod maintenance;
 pub mod node;
+pub mod notify;
 pub mod plan;
 pub mod schema;
 pub mod secret;

@@ -38,6 +38,7 @@ mod lock;
 mod matrix;
 mod members;
 mod moves;
+mod notify;
 mod operator;
 mod outage;
 mod packages;

@@ -63,7 +63,7 @@ impl Store {
             takes: OnceLock::new(),
             credentials: rusty_s3::Credentials::new(access.expose(), secret.expose()),
             prefix,
-            agent: agent()?,
+            agent: agent(),
         })
     }
 

@@ -1,0 +1,128 @@
+//! The notifier: a small daemon on a few hosts that reads what the agents export, and tells people what has failed.
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+
+use minijinja::context;
+use model::{Cluster, Host, HostName, Role, Ssh, SshAuth};
+use serde::{Deserialize, Serialize};
+use wire::{Probe, ProbeKind, Resource, Touch, UnitEffect};
+
+use crate::agent::config;
+use crate::component::{At, Caller, Component, Port, Words};
+use crate::files::{directory, plain_file};
+use crate::render::render;
+
+pub struct Notify;
+
+const ID: &str = "notify";
+const UNIT: &str = "quorate-notify.service";
+/// Not the agent's: it alone reads the secrets.
+const ACCOUNT: &str = "quorate-notify";
+const CONFIGURATION: &str = "/etc/quorate/notify.json";
+const SECRETS: &str = "/etc/quorate/notify";
+/// Where notifiers tell each other what was sent.
+const PORT: u16 = 9348;
+/// Each of them asks every agent, so a large cluster has no more.
+const MOST: usize = 5;
+/// Its ledger of events.
+pub const LEDGER: &str = "/var/lib/quorate/notify/ledger.json";
+/// Holds a note for as long as a message is not taken.
+pub const TROUBLE: &str = "/var/lib/quorate/notify/trouble.json";
+
+/// What a notifier is told.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Config {
+    pub host: HostName,
+    pub cluster: Cluster,
+}
+
+/// The notifiers in the order in which they stand in for each other, each with where it answers.
+pub fn notifiers(cluster: &Cluster) -> Vec<(&Host, SocketAddr)> {
+    let mut hosts: Vec<_> = cluster.hosts.iter().filter(|_| cluster.notify.is_some()).collect();
+    hosts.sort_by_key(|host| !host.roles.contains(&Role::Control));
+    hosts.into_iter().take(MOST).map(|host| (host, SocketAddr::new(host.address, PORT))).collect()
+}
+
+/// The file with the secret of this name.
+pub fn secret_file(name: &str) -> PathBuf {
+    Path::new(SECRETS).join(name.rsplit('/').next().unwrap_or(name))
+}
+
+/// What must take up a new program on a host.
+pub(crate) fn touch(cluster: &Cluster, host: &Host) -> Option<Touch> {
+    let here = notifiers(cluster).iter().any(|(notifier, _)| notifier.name == host.name);
+    here.then(|| Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart })
+}
+
+/// The daemon with its configuration. It comes with the agent's work, which brings the program that both run.
+pub(crate) fn desired(at: At<'_>) -> Vec<Resource> {
+    let Some(touch) = touch(at.cluster, at.host) else { return vec![] };
+    let mut cluster = at.cluster.clone();
+    for host in &mut cluster.hosts {
+        // How the operator logs in is nothing to restart it for.
+        host.ssh =
+            Ssh { user: String::new(), port: 0, auth: SshAuth::UsualKeys, passphrase: None, sudo: None, bastion: None };
+    }
+    let secret = |(name, _): (String, _)| Resource::SecretFile {
+        path: secret_file(&name),
+        owner: "root".to_owned(),
+        group: ACCOUNT.to_owned(),
+        mode: 0o640,
+        secret: name,
+        around: None,
+        touches: vec![touch.clone()],
+        value: None,
+    };
+    let unit = render(
+        include_str!("quorate-notify.service.j2"),
+        context! { program => wire::PROGRAM, configuration => CONFIGURATION, account => ACCOUNT },
+    );
+    let mut resources = vec![Resource::User { name: ACCOUNT.to_owned() }, directory(SECRETS, "root", ACCOUNT, 0o750)];
+    resources.extend(at.cluster.notify_secrets().into_iter().map(secret));
+    resources.extend([
+        plain_file(CONFIGURATION, config::text(&Config { host: at.host.name.clone(), cluster }), vec![touch.clone()]),
+        plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, vec![touch.clone()]),
+        Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
+    ]);
+    resources
+}
+
+impl Component for Notify {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn words(&self) -> Words {
+        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        notifiers(cluster).into_iter().map(|(host, _)| host).collect()
+    }
+
+    fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        let probe = |name: &str, kind| Probe { component: ID.to_owned(), name: name.to_owned(), kind };
+        vec![
+            probe("runs", ProbeKind::Unit { unit: UNIT.to_owned() }),
+            probe("delivers", ProbeKind::Noted { path: TROUBLE.into() }),
+        ]
+    }
+
+    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        // Whether a message is taken is up to somebody else's server.
+        vec![]
+    }
+
+    fn counted(&self) -> bool {
+        false
+    }
+
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Tcp(PORT, Caller::Peers)]
+    }
+
+    fn processes(&self) -> &'static [&'static str] {
+        &["quorate"]
+    }
+}

@@ -1,0 +1,15 @@
+component-notify = notifications
+note-notify-not-taken = { $channel } has not taken a message, which is sent again until it does: { $error }
+note-notify-no-url = what `notify.{ $channel }.urlFrom` names is not a URL that begins with https:// or http://; nothing was done
+note-notify-nobody = the file names nobody to tell. Write `notify`, and apply the file
+note-notify-unreached = no notifier answers from this machine: { $hosts }. Apply the file first, and let this machine through their firewalls
+note-event-well = [{ $cluster }] all is well
+note-event-degraded = [{ $cluster }] degraded
+note-event-down = [{ $cluster }] DOWN
+note-event-first = Notifications are on: failures and recoveries are reported here.
+note-event-unreached = no host gets an answer at { $address }, of the endpoint { $endpoint }
+note-event-site = no host answers any more: { $hosts }. All of them have failed, or the network between them and the watcher
+note-event-site-back = [{ $cluster }] the hosts answer again
+note-event-silent = Hosts whose agent does not answer: { $hosts }
+note-event-seen = Seen from { $host } at { $time } UTC.
+watch-begins = Watching { $hosts }. If none of them answers any more, a message is sent from here. Ctrl-C ends this.

@@ -1,0 +1,15 @@
+component-notify = 通知
+note-notify-not-taken = { $channel } 没有接收消息，将持续重发直到成功：{ $error }
+note-notify-no-url = `notify.{ $channel }.urlFrom` 指向的内容不是以 https:// 或 http:// 开头的 URL；未做任何操作
+note-notify-nobody = 文件没有指定通知对象。请写上 `notify`，然后应用该文件
+note-notify-unreached = 从本机连不上任何通知服务：{ $hosts }。请先应用该文件，并在这些主机的防火墙上放行本机
+note-event-well = [{ $cluster }] 一切正常
+note-event-degraded = [{ $cluster }] 已降级
+note-event-down = [{ $cluster }] 不可用
+note-event-first = 通知已启用：故障和恢复都会发送到这里。
+note-event-unreached = 所有主机都连不上端点 { $endpoint } 的 { $address }
+note-event-site = 所有主机都不再应答：{ $hosts }。它们全部故障，或者它们与监视机之间的网络中断
+note-event-site-back = [{ $cluster }] 主机已恢复应答
+note-event-silent = agent 无应答的主机：{ $hosts }
+note-event-seen = 由 { $host } 于 { $time } UTC 观察到。
+watch-begins = 正在监视 { $hosts }。如果它们都不再应答，将从本机发送消息。按 Ctrl-C 结束。

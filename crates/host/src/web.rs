@@ -1,0 +1,90 @@
+//! The way to servers outside the cluster: the host's own resolver and authorities, and errors without secrets.
+
+use std::collections::BTreeSet;
+use std::io;
+use std::net::{IpAddr, SocketAddr};
+use std::time::Duration;
+
+use ureq::http::Uri;
+use ureq::tls::{Certificate, PemItem, RootCerts, TlsConfig, TlsProvider, parse_pem};
+use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
+use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
+
+use crate::command;
+
+const CONNECT: Duration = Duration::from_secs(5);
+/// The host's authorities, those that an operator added included: on Debian, and on RPM distributions.
+const AUTHORITIES: [&str; 2] = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"];
+
+/// Follows no redirect and uses no proxy. `answer`: until an answer begins; `whole`: for a request with all of it.
+pub fn client(answer: Duration, whole: Duration) -> ureq::Agent {
+    let config = ureq::Agent::config_builder()
+        .proxy(None)
+        .max_redirects(0)
+        .http_status_as_error(false)
+        .timeout_connect(Some(CONNECT))
+        .timeout_global(Some(whole))
+        .timeout_recv_response(Some(answer))
+        .user_agent("quorate");
+    let pem = AUTHORITIES.iter().find_map(|path| std::fs::read(path).ok()).unwrap_or_default();
+    let of = |item| match item {
+        Ok(PemItem::Certificate(certificate)) => Some(certificate),
+        _ => None,
+    };
+    let roots: Vec<Certificate<'static>> = parse_pem(&pem).filter_map(of).collect();
+    let tls = TlsConfig::builder().provider(TlsProvider::Rustls).root_certs(RootCerts::new_with_certs(&roots)).build();
+    ureq::Agent::with_parts(config.tls_config(tls).build(), DefaultConnector::default(), HostsResolver)
+}
+
+/// An error without the address that was asked: signatures and tokens stand in it.
+pub fn plain(error: ureq::Error) -> io::Error {
+    let stranger = |error: &rustls::Error| {
+        io::Error::other(format!(
+            "it cannot prove who it is: {error} (the authority of its certificate must be among this host's: put one of \
+             your own into /usr/local/share/ca-certificates as a .crt file and run update-ca-certificates)"
+        ))
+    };
+    match error {
+        ureq::Error::Io(error) => match error.get_ref().and_then(|e| e.downcast_ref::<rustls::Error>()) {
+            Some(error) => stranger(error),
+            None => error,
+        },
+        ureq::Error::Timeout(_) => io::Error::new(io::ErrorKind::TimedOut, "no answer in time"),
+        ureq::Error::HostNotFound => io::Error::other("its name is not known to this host's resolver"),
+        ureq::Error::ConnectionFailed => io::Error::other("no connection"),
+        ureq::Error::Rustls(error) => stranger(&error),
+        other => io::Error::other(other.to_string().split("://").next().unwrap_or_default().to_owned()),
+    }
+}
+
+/// Looks a name up as the host does. The C library's own look-up loads code at run time, which a static program should not.
+pub fn resolve(host: &str, port: u16) -> Vec<SocketAddr> {
+    // Such names are this host's, whatever its resolver knows (RFC 6761).
+    let host = if host.ends_with(".localhost") { "127.0.0.1" } else { host };
+    let addresses: Vec<IpAddr> = match host.parse() {
+        Ok(address) => vec![address],
+        Err(_) => command::run("getent", &["ahosts", host], CONNECT)
+            .map(|o| o.stdout.lines().filter_map(|l| l.split_whitespace().next()?.parse().ok()).collect())
+            .unwrap_or_default(),
+    };
+    let mut seen = BTreeSet::new();
+    addresses.into_iter().filter(|a| seen.insert(*a)).take(8).map(|address| SocketAddr::new(address, port)).collect()
+}
+
+#[derive(Debug)]
+struct HostsResolver;
+
+impl Resolver for HostsResolver {
+    fn resolve(
+        &self,
+        uri: &Uri,
+        _config: &ureq::config::Config,
+        _timeout: NextTimeout,
+    ) -> Result<ResolvedSocketAddrs, ureq::Error> {
+        let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
+        let port = uri.port_u16().unwrap_or(if uri.scheme_str() == Some("http") { 80 } else { 443 });
+        let mut found = self.empty();
+        resolve(host, port).into_iter().for_each(|address| found.push(address));
+        if found.is_empty() { Err(ureq::Error::HostNotFound) } else { Ok(found) }
+    }
+}

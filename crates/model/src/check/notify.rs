@@ -1,0 +1,64 @@
+//! Notifications: somebody to tell, and no password in the open.
+
+use super::{Findings, database, names, ssh};
+use crate::notify::{Channel, Email, Hook, MailTls, Notify};
+use crate::yaml::At;
+use crate::{codes, raw};
+
+pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
+    let raw = &at.value;
+    let plain = [(Hook::Webhook, &raw.webhook), (Hook::Wecom, &raw.wecom)];
+    let signed = [(Hook::Dingtalk, &raw.dingtalk), (Hook::Feishu, &raw.feishu)];
+    let plain = plain.into_iter().filter_map(|(kind, hook)| Some((kind, &hook.as_ref()?.url_from, None)));
+    let signed = signed
+        .into_iter()
+        .filter_map(|(kind, hook)| hook.as_ref().map(|h| (kind, &h.url_from, h.secret_from.as_ref())));
+    let hooks: Vec<_> = plain.chain(signed).collect();
+    if hooks.is_empty() && raw.email.is_none() {
+        found.add(codes::NOTIFY_NOBODY.at(at.span));
+    }
+    let mut channels = Vec::new();
+    for (kind, url, secret) in hooks {
+        let secret = secret.and_then(|at| ssh::source("secretFrom", at, found));
+        channels.extend(ssh::source("urlFrom", url, found).map(|url| Channel::Hook { kind, url, secret }));
+    }
+    channels.extend(raw.email.as_ref().map(|raw| Channel::Email(email(raw, found))));
+    let word = |chinese| if chinese { "zh-CN" } else { "en" };
+    Notify { chinese: database::choice("language", raw.language.as_ref(), &[false, true], word, found), channels }
+}
+
+fn email(raw: &raw::Email, found: &mut Findings) -> Email {
+    names::server(&raw.server, found);
+    ssh::hidden(raw.password.as_ref(), found);
+    let tls = database::choice("tls", raw.tls.as_ref(), &MailTls::ALL, MailTls::word, found);
+    let usual = match tls {
+        MailTls::Starttls => 587,
+        MailTls::Implicit => 465,
+        MailTls::None => 25,
+    };
+    if raw.to.value.is_empty() {
+        found.add(codes::NOTIFY_NOBODY.at(raw.to.span));
+    }
+    for at in raw.to.value.iter().chain([&raw.from]).filter(|at| !is_mailbox(&at.value)) {
+        found.add(codes::BAD_MAILBOX.at(at.span).arg("address", &at.value));
+    }
+    if let Some(at) = raw.password_from.as_ref().filter(|_| tls == MailTls::None) {
+        found.add(codes::MAIL_PASSWORD_IN_CLEAR.at(at.span));
+    }
+    let user = raw.user.as_ref().unwrap_or(&raw.from).value.clone();
+    Email {
+        server: raw.server.value.clone(),
+        port: raw.port.as_ref().and_then(|at| found.port(at)).unwrap_or(usual),
+        tls,
+        from: raw.from.value.clone(),
+        to: raw.to.value.iter().map(|at| at.value.clone()).collect(),
+        login: raw.password_from.as_ref().and_then(|at| ssh::secret(at, found)).map(|password| (user, password)),
+    }
+}
+
+fn is_mailbox(address: &str) -> bool {
+    let word = |word: &str| !word.is_empty() && word.chars().all(|c| c.is_ascii_alphanumeric() || "_%+-=".contains(c));
+    address
+        .split_once('@')
+        .is_some_and(|(local, domain)| local.split('.').all(word) && names::is_dns_name(&domain.to_ascii_lowercase()))
+}

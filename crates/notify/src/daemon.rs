@@ -1,0 +1,208 @@
+//! The notifier of a host. All of them watch; the first that answers enters events, and they send in turns.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::Write;
+use std::net::{SocketAddr, TcpListener};
+use std::path::Path;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+use std::{fs, io};
+
+use components::notify::{Config, LEDGER, TROUBLE, notifiers, secret_file};
+use model::{Cluster, HostName};
+use secret::Secret;
+use serde::Serialize;
+use survival::alerts::Alert;
+use wire::{AGENT_PORT, Note};
+
+use crate::Error;
+use crate::alarms::{Alarms, Metrics, Patience, alarms, silent};
+use crate::ledger::{Event, Ledger, State, TURN_S, has_turn};
+use crate::message::Words;
+use crate::peers::{self, side_by_side};
+use crate::send::Sender;
+
+/// Between two rounds.
+pub const EACH: Duration = Duration::from_secs(2);
+/// Seconds for which a cluster that was never well is taken to be in its first deployment.
+const DEPLOYING_S: u64 = 600;
+/// So many silent hosts are named.
+const NAMED: usize = 20;
+
+fn read(path: &Path) -> Result<String, Error> {
+    fs::read_to_string(path).map_err(|source| Error::Read { path: path.to_owned(), source })
+}
+
+/// What a host's notifier is told.
+pub fn configuration(path: &Path) -> Result<Config, Error> {
+    serde_json::from_str(&read(path)?).map_err(|error| Error::Read { path: path.to_owned(), source: error.into() })
+}
+
+/// Runs until the process is ended.
+pub fn run(config: &Config, words: Words<'_>) -> Result<(), Error> {
+    let cluster = &config.cluster;
+    let secret = |(name, _): (String, _)| Ok((name.clone(), Secret::new(read(&secret_file(&name))?)));
+    let secrets: BTreeMap<_, _> = cluster.notify_secrets().into_iter().map(secret).collect::<Result<_, Error>>()?;
+    let all: Vec<_> = notifiers(cluster).into_iter().map(|(host, address)| (host.name.clone(), address)).collect();
+    let address = all.iter().find(|(host, _)| *host == config.host).ok_or(Error::NotHere)?.1;
+    let listener = TcpListener::bind(address).map_err(|source| Error::Listen { address, source })?;
+    // One that is lost or damaged comes back from the others.
+    let ledger: Ledger = fs::read(LEDGER).ok().and_then(|text| serde_json::from_slice(&text).ok()).unwrap_or_default();
+    let shown = Arc::new(Mutex::new(ledger.clone()));
+    let served = Arc::clone(&shown);
+    std::thread::spawn(move || peers::serve(&listener, &served));
+    let mut notifier = Notifier {
+        host: &config.host,
+        all,
+        alerts: survival::alerts::alerts(cluster),
+        sender: Sender { cluster, secrets: &secrets, words },
+        started: Instant::now(),
+        patience: Patience::default(),
+        ledger,
+        shown,
+        tried: 0,
+        refused: BTreeMap::new(),
+    };
+    loop {
+        let begun = Instant::now();
+        notifier.round();
+        std::thread::sleep(EACH.saturating_sub(begun.elapsed()));
+    }
+}
+
+struct Notifier<'a> {
+    host: &'a HostName,
+    /// This one among them.
+    all: Vec<(HostName, SocketAddr)>,
+    alerts: Vec<Alert>,
+    sender: Sender<'a>,
+    started: Instant,
+    patience: Patience,
+    ledger: Ledger,
+    /// As the others get it, and as it is on the disk.
+    shown: Arc<Mutex<Ledger>>,
+    /// The last turn in which this one has sent.
+    tried: u64,
+    /// Why channels did not take a message then.
+    refused: BTreeMap<&'static str, Note>,
+}
+
+impl Notifier<'_> {
+    fn round(&mut self) {
+        let cluster = self.sender.cluster;
+        let of = |host: &model::Host| {
+            Some((host.name.clone(), Metrics::parse(&peers::metrics(SocketAddr::new(host.address, AGENT_PORT))?)))
+        };
+        let metrics: BTreeMap<_, _> = side_by_side(&cluster.hosts, of).into_iter().flatten().collect();
+        // Last, so that what another one has just sent is known.
+        let (place, of) = self.copy_ledgers();
+        let alarms = alarms(cluster, &self.alerts, &metrics);
+        if let Some(event) = self.event(&alarms, silent(cluster, &metrics)).filter(|_| place == 0) {
+            self.ledger.add(event);
+            self.keep();
+        }
+        let now_s = u64::try_from(host::now_ms() / 1000).unwrap_or_default();
+        if has_turn(place, of, now_s) && self.tried != now_s / TURN_S {
+            self.tried = now_s / TURN_S;
+            self.refused = self.sender.deliver(&mut self.ledger);
+        }
+        self.keep();
+        self.refused.retain(|channel, _| self.ledger.owed(channel).is_some());
+        match self.refused.values().next() {
+            Some(note) => save(TROUBLE, note),
+            None => drop(fs::remove_file(TROUBLE)),
+        }
+    }
+
+    /// This one's place among those that answer, and their number.
+    fn copy_ledgers(&mut self) -> (usize, usize) {
+        let me = self.host;
+        let ask = |(host, address): &(HostName, SocketAddr)| {
+            if host == me { Some(Ledger::default()) } else { peers::ledger(*address) }
+        };
+        let ledgers = side_by_side(&self.all, ask);
+        let place =
+            self.all.iter().zip(&ledgers).take_while(|((host, _), _)| host != me).filter(|(_, l)| l.is_some()).count();
+        let of = ledgers.iter().flatten().count();
+        ledgers.into_iter().flatten().for_each(|ledger| self.ledger.merge(ledger));
+        (place, of)
+    }
+
+    /// What people should be told now.
+    fn event(&mut self, alarms: &Alarms, mut silent: Vec<String>) -> Option<Event> {
+        let (running_s, last) = (self.started.elapsed().as_secs(), self.ledger.last());
+        let channels: BTreeSet<String> = self.sender.channels().map(|channel| channel.word().to_owned()).collect();
+        let news =
+            self.patience.is_news(alarms, &last.map(|event| event.alerts.clone()).unwrap_or_default(), running_s);
+        // A new channel gets a message at once, so that a wrong address shows before the first failure.
+        let first = last.is_none_or(|event| !channels.is_subset(&event.channels));
+        let due = match last {
+            None => alarms.is_empty() || running_s >= DEPLOYING_S,
+            Some(event) => news || (first && alarms.keys().eq(&event.alerts)),
+        };
+        let state = match alarms.values().map(|alarm| alarm.down).max() {
+            None => State::Healthy,
+            Some(false) => State::Degraded,
+            Some(true) => State::Lost,
+        };
+        let mut gravest_first: Vec<_> = alarms.values().collect();
+        gravest_first.sort_by_key(|alarm| !alarm.down);
+        let mut notes = vec![subject(self.sender.cluster, state)];
+        notes.extend(first.then(|| Note::new("event-first")));
+        if silent.len() > NAMED {
+            silent.splice(NAMED.., ["…".to_owned()]);
+        }
+        notes.extend((!silent.is_empty()).then(|| Note::new("event-silent").with("hosts", silent.join(", "))));
+        notes.extend(gravest_first.into_iter().map(|alarm| alarm.note.clone()));
+        due.then(|| Event::now(self.host.as_str(), state, alarms.keys().cloned().collect(), notes, channels))
+    }
+
+    fn keep(&self) {
+        let mut shown = self.shown.lock().unwrap_or_else(PoisonError::into_inner);
+        if *shown != self.ledger {
+            shown.clone_from(&self.ledger);
+            drop(shown);
+            save(LEDGER, &self.ledger);
+        }
+    }
+}
+
+pub fn subject(cluster: &Cluster, state: State) -> Note {
+    let note = match state {
+        State::Healthy => Note::new("event-well"),
+        State::Degraded => Note::new("event-degraded"),
+        State::Lost => Note::new("event-down"),
+    };
+    note.with("cluster", &cluster.name)
+}
+
+impl Event {
+    /// Not in a ledger yet.
+    pub fn now(
+        seen_from: &str,
+        state: State,
+        alerts: BTreeSet<String>,
+        notes: Vec<Note>,
+        channels: BTreeSet<String>,
+    ) -> Self {
+        let (seen_from, at_s) = (seen_from.to_owned(), host::now_ms() / 1000);
+        Self { number: 0, seen_from, at_s, state, alerts, notes, channels, owed: BTreeSet::new() }
+    }
+}
+
+/// As a whole or not at all. A full disk is just when people must be told, so that goes on without it.
+fn save(path: &str, content: &impl Serialize) {
+    let saved = || -> io::Result<()> {
+        let (text, beside) = (serde_json::to_vec(content)?, format!("{path}.new"));
+        if fs::read(path).is_ok_and(|there| there == text) {
+            return Ok(());
+        }
+        let mut file = fs::File::create(&beside)?;
+        file.write_all(&text)?;
+        file.sync_all()?;
+        fs::rename(beside, path)
+    };
+    if let Err(error) = saved() {
+        tracing::warn!(path, %error, "cannot write");
+    }
+}

@@ -1,0 +1,31 @@
+//! Tells people what has failed: one message for each event, from whichever host still can.
+//!
+//! It needs neither etcd nor the database, for it must work when they do not. [`alarms`] decides from the agents' metrics what
+//! is an event, by the alerts that Prometheus is given too. The [`ledger`] says which channel is still owed which event; the
+//! notifiers copy it from each other, and take turns to send. Both are without I/O.
+
+mod alarms;
+mod daemon;
+mod ledger;
+mod message;
+mod peers;
+mod send;
+mod watcher;
+
+use std::path::PathBuf;
+
+pub use daemon::{configuration, run};
+pub use message::Words;
+pub use send::is_url;
+pub use watcher::watch;
+
+/// Why a notifier cannot run.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    #[error("cannot read {}: {source}; `quorate apply` writes it", path.display())]
+    Read { path: PathBuf, source: std::io::Error },
+    #[error("cannot listen at {address}: {source}")]
+    Listen { address: std::net::SocketAddr, source: std::io::Error },
+    #[error("this host has no notifier by its configuration; `quorate apply` writes that anew")]
+    NotHere,
+}

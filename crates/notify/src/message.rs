@@ -1,0 +1,136 @@
+//! An event in words, and in the form that each kind of hook takes. No I/O.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use model::Hook;
+use ring::hmac;
+use secret::Secret;
+use serde_json::{Value, json};
+use wire::Note;
+
+use crate::ledger::Event;
+
+/// WeCom takes no more, in bytes.
+const LONGEST: usize = 2048;
+
+/// Puts a note into the language of the messages.
+pub type Words<'a> = &'a (dyn Fn(&Note) -> String + Sync);
+
+pub struct Message<'a> {
+    pub cluster: &'a str,
+    pub event: &'a Event,
+    pub subject: String,
+    /// With the subject as its first line.
+    pub text: String,
+}
+
+impl<'a> Message<'a> {
+    pub fn new(cluster: &'a str, event: &'a Event, words: Words<'_>) -> Self {
+        let at = time::OffsetDateTime::from_unix_timestamp(event.at_s).unwrap_or(time::OffsetDateTime::UNIX_EPOCH);
+        let time = format!("{} {:02}:{:02}:{:02}", at.date(), at.hour(), at.minute(), at.second());
+        let seen = Note::new("event-seen").with("host", &event.seen_from).with("time", time);
+        let lines: Vec<String> = event.notes.iter().chain([&seen]).map(words).collect();
+        Self { cluster, event, subject: lines.first().cloned().unwrap_or_default(), text: lines.join("\n") }
+    }
+
+    /// The same whoever sends it, and however often.
+    pub fn id(&self) -> String {
+        format!("{}.{}.{}.{}", self.event.number, self.event.at_s, self.event.seen_from, self.cluster)
+    }
+
+    /// What follows the hook's own query, and the body.
+    pub fn request(&self, kind: Hook, secret: Option<&Secret>, now_ms: i64) -> (String, Value) {
+        let short = &self.text[..self.text.floor_char_boundary(LONGEST)];
+        let sign = |key: &str, text: &str| {
+            STANDARD.encode(hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key.as_bytes()), text.as_bytes()))
+        };
+        let robot = json!({ "msgtype": "text", "text": { "content": short } });
+        match (kind, secret.map(Secret::expose)) {
+            (Hook::Webhook, _) => {
+                let Event { at_s, seen_from, state, alerts, .. } = self.event;
+                let body = json!({
+                    "id": self.id(), "cluster": self.cluster, "atS": at_s, "seenFrom": seen_from, "state": state,
+                    "alerts": alerts, "text": self.text,
+                });
+                (String::new(), body)
+            }
+            (Hook::Dingtalk, Some(secret)) => {
+                let signature = sign(secret, &format!("{now_ms}\n{secret}"));
+                let signature = signature.replace('+', "%2B").replace('/', "%2F").replace('=', "%3D");
+                (format!("timestamp={now_ms}&sign={signature}"), robot)
+            }
+            (Hook::Dingtalk | Hook::Wecom, _) => (String::new(), robot),
+            (Hook::Feishu, secret) => {
+                let mut body = json!({ "msg_type": "text", "content": { "text": short } });
+                if let Some(secret) = secret {
+                    let now_s = now_ms / 1000;
+                    body["timestamp"] = now_s.to_string().into();
+                    body["sign"] = sign(&format!("{now_s}\n{secret}"), "").into();
+                }
+                (String::new(), body)
+            }
+        }
+    }
+}
+
+/// Why a hook has not taken a message. The robots answer 200 whatever happens, and say it in the body.
+pub fn refusal(kind: Hook, status: u16, body: &str) -> Option<String> {
+    if !(200..300).contains(&status) {
+        return Some(format!("HTTP {status}"));
+    }
+    let (code, text) = match kind {
+        Hook::Webhook => return None,
+        Hook::Dingtalk | Hook::Wecom => ("errcode", "errmsg"),
+        Hook::Feishu => ("code", "msg"),
+    };
+    let answer: Value = serde_json::from_str(body).unwrap_or_default();
+    let said: String =
+        answer[text].as_str().unwrap_or_default().chars().filter(|c| !c.is_control()).take(200).collect();
+    match answer[code].as_i64() {
+        Some(0) => None,
+        Some(code) => Some(format!("{code} {said}")),
+        None => Some(format!("HTTP {status}, and no `{code}` in the answer")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ledger::State;
+
+    #[test]
+    fn each_robot_gets_its_own_form_and_signature() {
+        let notes = vec![Note::new("subject"), Note::new("long")];
+        let (alerts, channels, owed) = Default::default();
+        let event =
+            Event { number: 1, seen_from: "a".into(), at_s: 0, state: State::Lost, alerts, notes, channels, owed };
+        let message = Message::new("demo", &event, &|note| {
+            if note.code == "long" { "库".repeat(1000) } else { note.code.clone() }
+        });
+        let secret = Secret::new("SECabc".to_owned());
+        let request = |kind| message.request(kind, Some(&secret), 1_700_000_000_123);
+        // By `openssl dgst -sha256 -hmac`, as their documents describe it.
+        assert_eq!(
+            request(Hook::Dingtalk).0,
+            "timestamp=1700000000123&sign=IqXBU%2FaLfwMA3S%2FtDcfRmHx5vWHw9Y1aOgFLBr1Ti9w%3D"
+        );
+        assert_eq!(request(Hook::Feishu).1["sign"], "XprR1de+0SSBnwWyU/4k6x2TL+Q2SJlM5NNEdAv7MWg=");
+        let content = request(Hook::Wecom).1["text"]["content"].as_str().unwrap().to_owned();
+        assert!(content.starts_with("subject\n库") && content.len() <= LONGEST);
+        assert_eq!(request(Hook::Webhook).1["id"], "1.0.a.demo");
+    }
+
+    #[test]
+    fn a_robots_refusal_stands_in_its_answer() {
+        assert_eq!(refusal(Hook::Dingtalk, 200, r#"{"errcode":0,"errmsg":"ok"}"#), None);
+        assert_eq!(
+            refusal(Hook::Feishu, 200, r#"{"code":19021,"msg":"sign match fail"}"#).unwrap(),
+            "19021 sign match fail"
+        );
+        assert!(refusal(Hook::Wecom, 200, "<html>a portal</html>").is_some());
+        assert_eq!(
+            (refusal(Hook::Webhook, 204, ""), refusal(Hook::Webhook, 302, "")),
+            (None, Some("HTTP 302".to_owned()))
+        );
+    }
+}
