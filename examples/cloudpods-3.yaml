@@ -21,7 +21,7 @@ spec:
     - { name: node3, address: 10.88.0.13, roles: [control, compute] }
 
   endpoints:
-    # The gateways node1 and node2 hold the platform's address; whoever is the primary holds the database's.
+    # ocboot lets any master hold the platform's address, node3 too; whoever is the primary holds the database's.
     - { name: platform, vip: 10.88.0.100, by: platform, ports: [80, 443, 6443], names: [cloud.example.com] }
     - { name: database, vip: 10.88.0.101, names: [db.example.com] }
 

@@ -42,8 +42,9 @@ pub use component::{
     Port, Rollout, Severity, Snapshots, Start, Verdict, Watch, Words,
 };
 pub use etcd::{
-    DATA_DIR as ETCD_DATA, SETTINGS as ETCD_SETTINGS, access as etcd_access, access_of_agent as etcd_access_of_agent,
-    environment as etcdctl_environment, own_address as etcd_own_address,
+    DATA_DIRS as ETCD_DATA, SETTINGS as ETCD_SETTINGS, access as etcd_access, access_of_agent as etcd_access_of_agent,
+    data_dir as etcd_data, environment as etcdctl_environment, own_address as etcd_own_address,
+    own_data as etcd_own_data,
 };
 pub use external::version as external_version;
 pub use files::{directory, plain_file};
@@ -54,6 +55,7 @@ pub use leftovers::ID as LEFTOVERS;
 pub use mariadb::server;
 pub use names::HOSTS_FILE;
 pub use platform::handover::{Handover, Site, prepare as handover, queries as handover_queries};
+pub use platform::installers_login;
 pub use platform::listeners::listener;
 pub use reach::{Published, published};
 pub use replication::replicas::Replicas;

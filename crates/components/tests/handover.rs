@@ -53,17 +53,20 @@ fn ocboot_gets_masters_workers_and_the_database_by_their_virtual_ips() {
         "primary_master_node": {
             "hostname": "10.88.0.11", "node_ip": "10.88.0.11", "user": "root", "port": 22, "host_networks": "eth0/br0/10.88.0.11",
             "onecloud_version": "v3.11.9", "controlplane_host": "10.88.0.100", "controlplane_port": "6443",
-            "high_availability": true, "enable_minio": true, "as_host": true,
+            "high_availability": true, "enable_minio": true, "as_host": true, "as_host_on_vm": true,
             "db_host": "10.88.0.101", "db_port": "3306", "db_user": "quorate-installer", "db_password": PASSWORD,
         },
         "master_nodes": {
             "controlplane_host": "10.88.0.100", "controlplane_port": "6443", "high_availability": true,
-            "as_controller": true, "as_host": true, "hosts": [node(12), node(13)],
+            "as_controller": true, "as_host": true, "as_host_on_vm": true, "hosts": [node(12), node(13)],
         },
-        "worker_nodes": { "controlplane_host": "10.88.0.100", "controlplane_port": "6443", "as_host": true, "hosts": [node(16)] },
+        "worker_nodes": { "controlplane_host": "10.88.0.100", "controlplane_port": "6443", "as_host": true, "as_host_on_vm": true, "hosts": [node(16)] },
     });
     assert_eq!(config, expected);
-    let single = yaml(&prepared("cloudpods-4", &[(" by: platform", " portsBy: platform")]).unwrap(), "config.yml");
+    let single = prepared("cloudpods-4", &[(" by: platform", " portsBy: platform")]).unwrap();
+    let said: Vec<_> = single.steps.iter().map(|step| step.code.as_str()).collect();
+    assert_eq!(said[..3], ["handover-password", "handover-cloudpods", "handover-cloudpods-name"]);
+    let single = yaml(&single, "config.yml");
     let primary = &single["primary_master_node"];
     assert_eq!((&primary["db_host"], &primary["high_availability"]), (&json!("10.88.0.14"), &json!(false)));
 }
@@ -99,7 +102,11 @@ fn rke_and_helm_get_the_hosts_and_what_is_outside() {
 #[test]
 fn grctl_adds_managers_before_the_others() {
     let nas = ("glusterfs: { replicas: 2 }", "external: { address: nas.example.com }");
-    let handover = prepared("rainbond-5.1-shared", &[nas, ("compute, storage", "compute")]).unwrap();
+    let shared = [nas, ("compute, storage", "compute")];
+    let refused = prepared("rainbond-5.1-shared", &shared).unwrap_err();
+    assert_eq!(refused, ["handover-rainbond-etcd hosts=manage1, manage2, manage3"]);
+    let apart = ("\n  endpoints:", "    - { name: etcd1, address: 10.88.0.16, roles: [etcd] }\n\n  endpoints:");
+    let handover = prepared("rainbond-5.1-shared", &[shared[0], shared[1], apart]).unwrap();
     assert_eq!(handover.files[0].1.expose(), PASSWORD);
     insta::assert_snapshot!(commands(&handover));
 }
@@ -122,6 +129,7 @@ fn what_would_not_work_is_refused_with_all_its_reasons() {
             "handover-cloudpods-endpoint endpoint=platform"
         ]
     );
+    assert_eq!(refused("cloudpods-5", ("13, roles: [control, ", "13, roles: [etcd, ")), ["handover-cloudpods-two"]);
     assert_eq!(refused("cloudpods-3", ("3.11.9", "3.11")), ["handover-cloudpods-version"]);
     assert_eq!(refused("cloudpods-3", ("3.11.9", "3.3.1")), ["handover-cloudpods-version"]);
     assert_eq!(refused("cloudpods-3", ("10.88.0.100", "10.88.0.85")), ["handover-cloudpods-vrid vip=10.88.0.85"]);

@@ -12,7 +12,7 @@ use crate::store::{self, Before, Entry, Store};
 use crate::{command, engines, faults, image, journal};
 
 /// Directories that engines fill with data. They are kept unless the operator asks for their deletion.
-const DATA: [&str; 1] = [components::ETCD_DATA];
+const DATA: [&str; 2] = components::ETCD_DATA;
 
 /// Takes everything of the cluster back; what was removed and what was left, as resource keys.
 ///

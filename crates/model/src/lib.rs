@@ -72,6 +72,7 @@ pub fn parse(text: &str) -> Result<Cluster, Problems> {
     let mut found: Vec<Problem> = found.into_iter().map(in_the_file).collect();
     // One slip may have brought about several problems.
     found.dedup();
+    mask::mask_arguments(&mut found, text);
     Err(Problems(found))
 }
 

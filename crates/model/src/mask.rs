@@ -3,6 +3,7 @@
 //! A password in plain text is refused, but whoever shows the offending line would print it. This works on text, not
 //! on the parsed file, because it must also work where the file cannot be parsed.
 
+use crate::problem::Problem;
 use crate::typed::source::Source;
 
 /// Keys of the mapping that says where a secret comes from.
@@ -10,6 +11,9 @@ const SOURCES: [&str; 3] = ["env", "file", "prompt"];
 
 /// What keys begin with whose values are secrets, in lower case.
 const WORDS: [&str; 9] = ["pass", "pwd", "accesskey", "secret", "url", "token", "key-data", "密码", "口令"];
+
+/// And under `notify`, where robots and mailboxes have their own words for one.
+const TOLD: [&str; 6] = ["key", "sign", "code", "pasw", "加签", "授权码"];
 
 /// The text with everything that looks like a secret replaced by `*`, byte for byte, so that positions still hold.
 #[must_use]
@@ -29,6 +33,28 @@ pub fn mask_secrets(text: &str) -> String {
     masked
 }
 
+/// Takes out of the problems' own words what the lines beside them hide.
+pub(crate) fn mask_arguments(problems: &mut [Problem], text: &str) {
+    /// Bytes from a problem's place on in which what it quotes is looked for.
+    const NEAR: usize = 300;
+    let masked = mask_secrets(text);
+    for problem in problems {
+        let near = |text: &'_ str| {
+            let from = text.floor_char_boundary(problem.span.offset);
+            text[from..text.floor_char_boundary(from + NEAR)].to_owned()
+        };
+        let (written, shown) = (near(text), near(&masked));
+        let secret = |value: &str| {
+            let key =
+                written.split(value).skip(1).any(|rest| rest.trim_start_matches(char::is_alphabetic).starts_with(": "));
+            value.len() > 3 && !key && written.contains(value) && !shown.contains(value)
+        };
+        for value in problem.args.values_mut().filter(|value| secret(value.trim_end_matches('…'))) {
+            "***".clone_into(value);
+        }
+    }
+}
+
 fn mask(text: &str) -> String {
     let mut masked = String::with_capacity(text.len());
     // Lines that are indented deeper than this belong to a secret that began above.
@@ -36,6 +62,8 @@ fn mask(text: &str) -> String {
     // A password key with nothing behind it: the next line decides what follows.
     let mut open: Option<usize> = None;
     let mut pem = false;
+    // Lines that are indented deeper than this stand under `notify`.
+    let mut notify: Option<usize> = None;
     for line in text.split_inclusive('\n') {
         let indent = line.len() - line.trim_start_matches([' ', '-']).len();
         let blank = line.trim().is_empty();
@@ -55,13 +83,22 @@ fn mask(text: &str) -> String {
             continue;
         }
         let lower = line.to_ascii_lowercase();
+        let outside = !blank && !lower.trim_start().starts_with('#');
+        notify = notify
+            .filter(|at| indent > *at || !outside)
+            .or(lower.trim_start().starts_with("notify:").then_some(indent));
+        let words = [&WORDS[..], if notify.is_some() { &TOLD } else { &[] }].concat();
+        let secret_start = |from| secret_start(&lower, from, &words);
         let mut done = 0;
-        if let Some((start, end)) = in_address(line).filter(|_| secret_start(&lower, 0).is_none()) {
+        // A robot's URL is its password.
+        let hook = line.find("://").filter(|_| notify.is_some()).map(|at| (at + 3, line.len()));
+        let address = hook.filter(|(at, _)| secret_start(0).is_none_or(|start| start >= *at));
+        if let Some((start, end)) = address.or_else(|| in_address(line).filter(|_| secret_start(0).is_none())) {
             masked.push_str(&line[..start]);
             hide(&line[start..end], &mut masked);
             done = end;
         }
-        while let Some(start) = secret_start(&lower, done) {
+        while let Some(start) = secret_start(done) {
             masked.push_str(&line[done..start]);
             let end = start + secret_end(&line[start..]);
             hide(&line[start..end], &mut masked);
@@ -80,8 +117,8 @@ fn mask(text: &str) -> String {
 }
 
 /// Where the value of the next password key begins, unless it is the mapping that is asked for.
-fn secret_start(lower: &str, mut from: usize) -> Option<usize> {
-    while let Some(found) = WORDS.iter().filter_map(|word| lower[from..].find(word)).min() {
+fn secret_start(lower: &str, mut from: usize, words: &[&str]) -> Option<usize> {
+    while let Some(found) = words.iter().filter_map(|word| lower[from..].find(word)).min() {
         let key = from + found;
         let rest = lower[key..].trim_start_matches(|c: char| c.is_alphanumeric() || "_-".contains(c));
         from = lower.len() - rest.len();
@@ -135,6 +172,21 @@ mod tests {
     use super::mask_secrets;
 
     #[test]
+    fn no_problem_quotes_what_its_line_hides() {
+        for notify in [
+            "wecom: { urlFrom: { https://a.cn/send?key=SEKR3T } }",
+            "email: { server: a.cn, from: a@a.cn, to: [b@a.cn], password=SEKR3T }",
+            "email: { server: a.cn, from: a@a.cn, to: [b@a.cn], password: ab,SEKR3T }",
+            "email: { server: \"smtp://a:SEKR3T@a.cn\", from: a@a.cn, to: [b@a.cn] }",
+            "feishu: https://a.cn/hook/SEKR3T",
+        ] {
+            let text = format!("{}  notify:\n    {notify}\n", crate::preset(crate::Preset::ThreeNode));
+            let said = format!("{}\n{}", crate::parse(&text).unwrap_err(), mask_secrets(&text));
+            assert!(!said.contains("SEKR3T"), "{said}");
+        }
+    }
+
+    #[test]
     fn secrets_are_hidden_and_the_rest_is_kept() {
         for (text, shown) in [
             ("password: hunter2\nname: a\n", "password: *******\nname: a\n"),
@@ -162,7 +214,10 @@ mod tests {
             ("密码: hunter2\n", "密码: *******\n"),
             ("密码说明\n", "密码说明\n"),
             ("dsn: mysql://root:hunter2@db/x\n", "dsn: mysql://root:*******@db/x\n"),
-            ("url: https://example.com:80/a@b\n", "url: https://example.com:80/a@b\n"),
+            ("at: https://example.com:80/a@b\n", "at: https://example.com:80/a@b\n"),
+            ("notify:\n  lark: https://a/b\nat: http://c\n", "notify:\n  lark: https://***\nat: http://c\n"),
+            ("notify: { wecom: { key: a1 } }\nkey: b\n", "notify: { wecom: { key: ** * *\nkey: b\n"),
+            ("notify:\n  加签: a1\n  authCode: b2\n", "notify:\n  加签: **\n  authCode: **\n"),
             ("# passwords come from files\n", "# passwords come from files\n"),
         ] {
             assert_eq!(mask_secrets(text), shown);

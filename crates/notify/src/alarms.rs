@@ -8,6 +8,8 @@ use wire::Note;
 
 /// Seconds that a loss must last at least: longer than a failover, in which no member counts.
 const LOST_S: u64 = 15;
+/// And anything less.
+const REBOOT_S: u64 = 60;
 /// Seconds for which a failure must be over.
 const OVER_S: u64 = 30;
 
@@ -52,16 +54,22 @@ pub type Alarms = BTreeMap<String, Alarm>;
 /// from `metrics` did not answer.
 pub fn alarms(cluster: &Cluster, alerts: &[Alert], metrics: &BTreeMap<HostName, Metrics>) -> Alarms {
     let maintenance = metrics.values().any(|m| !m.maintained.is_empty());
+    // Nobody is woken for a night without backups.
+    let capabilities = components::capabilities(cluster);
+    let needed: BTreeSet<_> = capabilities.iter().flat_map(|(_, rule)| rule.leaves()).map(|(id, _)| id).collect();
+    let down = |alert: &Alert| alert.level == Level::Lost && needed.contains(alert.component);
     let fires = |alert: &&Alert| {
-        alert.fires(metrics.values().filter(|m| m.works(alert.component)).count())
-            && (alert.level == Level::Lost || !maintenance)
+        alert.fires(metrics.values().filter(|m| m.works(alert.component)).count()) && (down(alert) || !maintenance)
     };
     // They come mildest first, so the gravest stays.
     let gravest: BTreeMap<&str, &Alert> = alerts.iter().filter(fires).map(|alert| (alert.component, alert)).collect();
     let alarm = |alert: &Alert| Alarm {
-        down: alert.level == Level::Lost,
-        hold_s: alert.hold_s.max(LOST_S),
-        note: alert.note(),
+        down: down(alert),
+        hold_s: alert.hold_s.max(if down(alert) { LOST_S } else { REBOOT_S }),
+        note: match alert.level {
+            Level::Lost if !down(alert) => Note::new("event-stopped").with("component", alert.component),
+            _ => alert.note(),
+        },
     };
     let mut alarms: Alarms = gravest.into_values().map(|alert| (alert.name(), alarm(alert))).collect();
     for place in components::published(cluster).into_iter().filter(|p| p.endpoint.ports_by == Owner::Quorate) {
@@ -157,6 +165,14 @@ mod tests {
         let maintenance = "quorate_maintenance{host=\"node3\",cluster=\"demo\"} 1\n";
         assert!(with(2, "").contains_key("QuorateGaleraNoMargin") && with(2, maintenance).is_empty());
         assert_eq!(with(1, maintenance).keys().collect::<Vec<_>>(), ["QuorateEtcdLost", "QuorateGaleraLost"]);
+    }
+
+    #[test]
+    fn backups_that_stop_are_no_outage() {
+        let backup = "    backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:";
+        let cluster = model::parse(&model::preset(model::Preset::ThreeNode).replace("    schemas:", backup)).unwrap();
+        let alarms = alarms(&cluster, &survival::alerts::alerts(&cluster), &BTreeMap::new());
+        assert_eq!((alarms["QuorateBackupLost"].down, alarms["QuorateGaleraLost"].down), (false, true));
     }
 
     #[test]

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 use std::net::{SocketAddr, TcpListener};
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -26,6 +27,8 @@ use crate::send::Sender;
 pub const EACH: Duration = Duration::from_secs(2);
 /// Seconds for which a cluster that was never well is taken to be in its first deployment.
 const DEPLOYING_S: u64 = 600;
+/// Seconds after which every notifier is taken to have a secret that this one has got.
+const SPREAD_S: i64 = 10;
 /// So many silent hosts are named.
 const NAMED: usize = 20;
 
@@ -43,6 +46,7 @@ pub fn run(config: &Config, words: Words<'_>) -> Result<(), Error> {
     let cluster = &config.cluster;
     let secret = |(name, _): (String, _)| Ok((name.clone(), Secret::new(read(&secret_file(&name))?)));
     let secrets: BTreeMap<_, _> = cluster.notify_secrets().into_iter().map(secret).collect::<Result<_, Error>>()?;
+    let changed_s = secrets.keys().filter_map(|name| Some(fs::metadata(secret_file(name)).ok()?.mtime())).max();
     let all: Vec<_> = notifiers(cluster).into_iter().map(|(host, address)| (host.name.clone(), address)).collect();
     let address = all.iter().find(|(host, _)| *host == config.host).ok_or(Error::NotHere)?.1;
     let listener = TcpListener::bind(address).map_err(|source| Error::Listen { address, source })?;
@@ -57,6 +61,7 @@ pub fn run(config: &Config, words: Words<'_>) -> Result<(), Error> {
         alerts: survival::alerts::alerts(cluster),
         sender: Sender { cluster, secrets: &secrets, words },
         started: Instant::now(),
+        changed_s,
         patience: Patience::default(),
         ledger,
         shown,
@@ -77,6 +82,8 @@ struct Notifier<'a> {
     alerts: Vec<Alert>,
     sender: Sender<'a>,
     started: Instant,
+    /// When a URL or a password was written last, in seconds since 1970.
+    changed_s: Option<i64>,
     patience: Patience,
     ledger: Ledger,
     /// As the others get it, and as it is on the disk.
@@ -134,8 +141,14 @@ impl Notifier<'_> {
         let channels: BTreeSet<String> = self.sender.channels().map(|channel| channel.word().to_owned()).collect();
         let news =
             self.patience.is_news(alarms, &last.map(|event| event.alerts.clone()).unwrap_or_default(), running_s);
-        // A new channel gets a message at once, so that a wrong address shows before the first failure.
-        let first = last.is_none_or(|event| !channels.is_subset(&event.channels));
+        let mailed = self.sender.mailed();
+        // A new channel or URL gets a message at once, so that a wrong one shows before the first failure.
+        let untried = |event: &Event| {
+            self.changed_s
+                .is_some_and(|changed_s| event.at_s < changed_s && changed_s + SPREAD_S < host::now_ms() / 1000)
+        };
+        let first =
+            last.is_none_or(|event| !channels.is_subset(&event.channels) || event.mailed != mailed || untried(event));
         let due = match last {
             None => alarms.is_empty() || running_s >= DEPLOYING_S,
             Some(event) => news || (first && alarms.keys().eq(&event.alerts)),
@@ -154,7 +167,10 @@ impl Notifier<'_> {
         }
         notes.extend((!silent.is_empty()).then(|| Note::new("event-silent").with("hosts", silent.join(", "))));
         notes.extend(gravest_first.into_iter().map(|alarm| alarm.note.clone()));
-        due.then(|| Event::now(self.host.as_str(), state, alarms.keys().cloned().collect(), notes, channels))
+        due.then(|| Event {
+            mailed,
+            ..Event::now(self.host.as_str(), state, alarms.keys().cloned().collect(), notes, channels)
+        })
     }
 
     fn keep(&self) {
@@ -186,7 +202,7 @@ impl Event {
         channels: BTreeSet<String>,
     ) -> Self {
         let (seen_from, at_s) = (seen_from.to_owned(), host::now_ms() / 1000);
-        Self { number: 0, seen_from, at_s, state, alerts, notes, channels, owed: BTreeSet::new() }
+        Self { number: 0, seen_from, at_s, state, alerts, notes, channels, owed: BTreeSet::new(), mailed: 0 }
     }
 }
 

@@ -36,6 +36,9 @@ pub struct Event {
     /// The channels that there were, and those of them that have not taken it yet.
     pub channels: BTreeSet<String>,
     pub owed: BTreeSet<String>,
+    /// Tells apart where mails went, without naming anybody.
+    #[serde(default)]
+    pub mailed: u64,
 }
 
 impl Event {
@@ -97,7 +100,17 @@ mod tests {
     fn event(host: &str, at_s: i64) -> Event {
         let channels = ["email", "webhook"].map(str::to_owned).into();
         let (alerts, owed) = Default::default();
-        Event { number: 0, seen_from: host.to_owned(), at_s, state: State::Lost, alerts, notes: vec![], channels, owed }
+        Event {
+            number: 0,
+            seen_from: host.to_owned(),
+            at_s,
+            state: State::Lost,
+            alerts,
+            notes: vec![],
+            channels,
+            owed,
+            mailed: 0,
+        }
     }
 
     #[test]

@@ -35,7 +35,10 @@ impl<'a> Message<'a> {
 
     /// The same whoever sends it, and however often.
     pub fn id(&self) -> String {
-        format!("{}.{}.{}.{}", self.event.number, self.event.at_s, self.event.seen_from, self.cluster)
+        // It stands in a header of mails.
+        let from =
+            self.event.seen_from.split(|c: char| !c.is_ascii_alphanumeric() && c != '-').filter(|w| !w.is_empty());
+        format!("{}.{}.{}.{}", self.event.number, self.event.at_s, from.collect::<Vec<_>>().join("."), self.cluster)
     }
 
     /// What follows the hook's own query, and the body.
@@ -102,8 +105,17 @@ mod tests {
     fn each_robot_gets_its_own_form_and_signature() {
         let notes = vec![Note::new("subject"), Note::new("long")];
         let (alerts, channels, owed) = Default::default();
-        let event =
-            Event { number: 1, seen_from: "a".into(), at_s: 0, state: State::Lost, alerts, notes, channels, owed };
+        let event = Event {
+            number: 1,
+            seen_from: "a".into(),
+            at_s: 0,
+            state: State::Lost,
+            alerts,
+            notes,
+            channels,
+            owed,
+            mailed: 0,
+        };
         let message = Message::new("demo", &event, &|note| {
             if note.code == "long" { "库".repeat(1000) } else { note.code.clone() }
         });

@@ -1,6 +1,7 @@
 //! Handing messages to hooks and mail servers. No error names a URL, for tokens stand in them.
 
 use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::{Duration, Instant};
 
 use host::web;
@@ -23,8 +24,9 @@ const LONGEST_ANSWER: u64 = 64 << 10;
 
 /// Whether a hook can be asked at this address.
 pub fn is_url(url: &Secret) -> bool {
-    let uri = url.expose().trim().parse::<ureq::http::Uri>();
-    uri.is_ok_and(|uri| {
+    // What came along with it from a web page would become a part of the token.
+    let plain = Some(url.expose().trim()).filter(|url| url.is_ascii());
+    plain.and_then(|url| url.parse::<ureq::http::Uri>().ok()).is_some_and(|uri| {
         matches!(uri.scheme_str(), Some("http" | "https")) && uri.host().is_some_and(|host| !host.is_empty())
     })
 }
@@ -39,6 +41,17 @@ pub struct Sender<'a> {
 impl Sender<'_> {
     pub fn channels(&self) -> impl Iterator<Item = &Channel> {
         self.cluster.notify.iter().flat_map(|notify| &notify.channels)
+    }
+
+    /// A number that changes with the mail server or the recipients.
+    pub fn mailed(&self) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        for channel in self.channels() {
+            if let Channel::Email(email) = channel {
+                (&email.server, email.port, email.tls.word(), &email.from, &email.to).hash(&mut hasher);
+            }
+        }
+        hasher.finish()
     }
 
     /// Sends every channel what it is owed, side by side and the oldest first. Why a channel has not taken it, by its name.

@@ -41,6 +41,11 @@ pub fn watch(
     begins(&names);
     let sender = Sender { cluster, secrets, words };
     let (mut ledger, mut there, mut agreed, mut tried) = (Ledger::default(), true, Instant::now(), Instant::now());
+    // So that a way out that is shut from here shows before it is needed.
+    let channels = || sender.channels().map(|c| c.word().to_owned()).collect();
+    let greeting = vec![Note::new("event-watched").with("cluster", &cluster.name)];
+    ledger.add(Event::now(me, State::Healthy, [].into(), greeting, channels()));
+    sender.deliver(&mut ledger);
     loop {
         if answers() == there {
             agreed = Instant::now();
@@ -54,7 +59,7 @@ pub fn watch(
                 let gone = Note::new("event-site").with("hosts", &names);
                 (State::Lost, [ALERT.to_owned()].into(), vec![subject(cluster, State::Lost), gone])
             };
-            ledger.add(Event::now(me, state, alerts, notes, sender.channels().map(|c| c.word().to_owned()).collect()));
+            ledger.add(Event::now(me, state, alerts, notes, channels()));
         }
         if changes || tried.elapsed().as_secs() >= TURN_S {
             tried = Instant::now();

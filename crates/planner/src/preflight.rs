@@ -149,11 +149,19 @@ pub fn refusals(
     check.findings
 }
 
-/// Whether the file wants virtual IPs that the hosts of this cluster do not have yet. Then [`queries`] must be answered before
-/// [`taken`] can be.
-pub fn wants_addresses(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> bool {
+/// What the hosts must be asked before [`taken`] can be answered; nothing where the file wants no virtual IP and no port that
+/// they do not have yet.
+pub fn of_new(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> BTreeMap<HostName, Vec<FactQuery>> {
     let told = told(facts);
-    !told.is_empty() && !vips::new_ones(cluster, &told).is_empty()
+    let Some(applied) = told.first() else { return BTreeMap::new() };
+    let addresses = !vips::new_ones(cluster, &told).is_empty();
+    let of = |host: &Host| {
+        let mut queries = vips::queries(cluster, host);
+        queries.retain(|query| addresses && matches!(query, FactQuery::Answers(_)));
+        queries.extend((!ports::new_ones(cluster, host, applied).is_empty()).then(|| ports::query(cluster, host)));
+        (!queries.is_empty()).then(|| (host.name.clone(), queries))
+    };
+    cluster.hosts.iter().filter_map(of).collect()
 }
 
 /// What the hosts were last told to be, and before that.
@@ -161,10 +169,12 @@ fn told(facts: &BTreeMap<HostName, Facts>) -> Vec<Cluster> {
     applied(facts.values()).into_iter().chain(whole::before(facts.values())).collect()
 }
 
-/// Wanted virtual IPs that somebody else has.
+/// Wanted virtual IPs and ports that somebody else has.
 pub fn taken(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
     vips::addresses(&mut check);
+    ports::newly_taken(&mut check);
+    check.findings.retain(|f| f.severity == Severity::Error);
     check.findings
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use model::{BackupTo, Cluster, HostName};
+use model::{BackupTo, Cluster, HostName, Owner};
 use wire::Note;
 
 /// From the file that was applied last to this one.
@@ -18,6 +18,13 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
         if let Some(to) = now.filter(|now| *now != vip.address) {
             let note = Note::new("plan-address-moves").with("endpoint", &endpoint.name);
             remarks.push(note.with("from", vip.address).with("to", to));
+            remarks.extend(
+                before.platform.and(after.platform).map(|_| Note::new("plan-address-known").with("from", vip.address)),
+            );
+        }
+        let left = after.vips().any(|(e, v)| v.address == vip.address && e.address_by == Owner::Platform);
+        if left && endpoint.address_by == Owner::Quorate {
+            remarks.push(Note::new("plan-address-left").with("vip", vip.address));
         }
     }
     let closed = closed(before, after);
@@ -30,7 +37,11 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
         let names = Note::new("plan-schemas-empty").with("new", new.join(", "));
         remarks.push(names.with("old", schemas.join(", ")));
     }
-    let accounts = gone(before, after, |d| d.logins().into_iter().map(|(user, _)| user).collect());
+    let mut accounts = gone(before, after, |d| d.logins().into_iter().map(|(user, _)| user).collect());
+    accounts.extend(
+        components::installers_login(before)
+            .filter(|_| components::installers_login(after).is_none() && !after.database_members().is_empty()),
+    );
     if !schemas.is_empty() || !accounts.is_empty() {
         let statements = schemas.iter().map(|s| format!("DROP DATABASE `{s}`;"));
         let from = |user: &str| {
@@ -98,6 +109,18 @@ mod tests {
         let more = "  hosts:\n    - { name: node4, address: 10.88.0.14, roles: [gateway] }\n";
         assert_eq!(said(host, more), ["plan-hosts-added hosts=node4"]);
         assert_eq!(said(host, host), Vec::<String>::new());
+    }
+
+    #[test]
+    fn what_a_platform_gets_and_what_it_leaves_behind_is_named() {
+        let text = include_str!("../../../examples/cloudpods-3.yaml");
+        let changed = |from, to| model::parse(&text.replace(from, to)).unwrap();
+        let codes = |before, after| remarks(&before, &after).into_iter().map(|note| note.code).collect::<Vec<_>>();
+        let theirs = model::parse(text).unwrap();
+        assert_eq!(codes(changed(" by:", " portsBy:"), theirs.clone()), ["plan-address-left"]);
+        assert_eq!(codes(theirs.clone(), changed(".101", ".111")), ["plan-address-moves", "plan-address-known"]);
+        let stays = remarks(&theirs, &changed("kind: cloudpods, version: 3.11.9", "kind: rainbond"));
+        assert_eq!(stays[0].args["statements"], "DROP USER 'quorate-installer'@'%';");
     }
 
     #[test]

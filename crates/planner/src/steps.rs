@@ -44,7 +44,7 @@ pub fn plan(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
         if part.once {
             steps.extend(once(part, seen));
         } else {
-            let configure = configure(part, seen);
+            let configure = configure(part, seen, membership);
             let run = run(cluster, part, seen, configure.as_ref(), membership);
             steps.extend(configure);
             steps.extend(run);
@@ -95,10 +95,31 @@ fn step(part: &Part, stage: Stage, limit_s: u64) -> Step {
     }
 }
 
+/// Whether a change is made together with the restart that it needs, on one host after another.
+fn rolls(part: &Part, seen: Comparisons<'_>, membership: &Membership, resource: &Resource) -> bool {
+    let of = |resource: &Resource| difference(seen, &part.host, resource).map(|observed| &observed.difference);
+    let Resource::ServerSettings { touches, .. } = resource else {
+        return of(resource).is_some_and(|difference| resource.rolls(difference));
+    };
+    // Settings with which a server does not start must not wait on the other hosts for their next reboot. One that is down
+    // gets them at once: they may be its cure.
+    let runs = |unit: &Resource| match of(unit) {
+        Some(Difference::None | Difference::Left(_)) => true,
+        Some(Difference::Differs(changes)) => changes.iter().all(|change| change.aspect != "active"),
+        _ => false,
+    };
+    let touched = |unit: &&Resource| match unit {
+        Resource::Unit { name, .. } | Resource::Piloted { unit: name, .. } => touches.iter().any(|t| t.unit == *name),
+        _ => false,
+    };
+    matches!(membership.starts.get(&part.host), None | Some(Start::Plain))
+        && part.resources.iter().filter(touched).any(runs)
+}
+
 /// The changes of everything but units.
-fn configure(part: &Part, seen: Comparisons<'_>) -> Option<Step> {
+fn configure(part: &Part, seen: Comparisons<'_>, membership: &Membership) -> Option<Step> {
     let mut step = step(part, Stage::Configure, CONFIGURE_LIMIT);
-    let rolls = |r: &&Resource| difference(seen, &part.host, r).is_some_and(|d| r.rolls(&d.difference));
+    let rolls = |r: &&Resource| rolls(part, seen, membership, r);
     collect(&mut step, part.resources.iter().filter(|r| !r.is_unit() && !rolls(r)), &part.host, seen);
     (!step.resources.is_empty()).then_some(step)
 }
@@ -137,9 +158,9 @@ fn run(
     let start = membership.starts.get(&part.host);
     let mut step = step(part, Stage::Run, RUN_LIMIT);
     let mut comes_up = false;
-    // Newer programs come just before the restart that takes them up: the next host has them once this one works with them.
+    // Newer programs and settings come just before the restart that takes them up: the next host has them once this one works with them.
     let mut newer = self::step(part, Stage::Run, RUN_LIMIT);
-    let rolls = |r: &&Resource| difference(seen, &part.host, r).is_some_and(|d| r.rolls(&d.difference));
+    let rolls = |r: &&Resource| rolls(part, seen, membership, r);
     collect(&mut newer, part.resources.iter().filter(rolls), &part.host, seen);
     for resource in part.resources.iter().filter(|r| r.is_unit()) {
         let (name, active) = match resource {
@@ -154,12 +175,14 @@ fn run(
         step.resources.push(resource.clone());
         step.changes.push(change);
     }
+    if newer.resources.iter().any(|r| matches!(r, Resource::Package { .. })) {
+        step.limit_s = CONFIGURE_LIMIT;
+    }
     if !newer.resources.is_empty() {
         newer.resources.append(&mut step.resources);
         newer.changes.append(&mut step.changes);
         (step.resources, step.changes) = (newer.resources, newer.changes);
         step.disturbs = true;
-        step.limit_s = CONFIGURE_LIMIT;
     }
     if let (Some(Start::Clear(acts)), false) = (start, comes_up) {
         step.changes.extend(acts.iter().map(|act| of_act(act, ChangeKind::Stop)));

@@ -210,3 +210,18 @@ fn settings_by_which_the_data_were_written_stay() {
     assert_eq!(all(&after(&small, &other)), ["preflight-setting-fixed setting=lower_case_table_names"]);
     assert_eq!(all(&after(&other, &other)), [""; 0]);
 }
+
+#[test]
+fn settings_are_written_on_a_host_when_its_turn_has_come() {
+    const FILE: &str = "file:/etc/mysql/mariadb.conf.d/95-quorate-settings.cnf";
+    for (text, id) in [(THREE.to_owned(), "galera"), (THREE.replace("galera: {}", "replication: {}"), "replication")] {
+        let text = text.replace("    schemas:", "    settings: { tmpdir: /data }\n    schemas:");
+        let world = World::of(model::parse(&text).unwrap(), true);
+        let world =
+            ["node1", "node2", "node3"].iter().fold(world, |w, host| w.with(host, FILE, wire::Difference::Missing));
+        let steps = world.plan().steps;
+        let turn = |step: &planner::Step| step.component == id && step.disturbs && step.changes[0].key == FILE;
+        assert!(steps.len() == 3 && steps.iter().all(turn), "{:#?}", world.lines());
+        assert!(steps.windows(2).all(|pair| pair[1].needs.contains(&pair[0].id)));
+    }
+}

@@ -146,13 +146,9 @@ pub async fn possible(
     let refusals = |facts: &BTreeMap<HostName, Facts>| {
         preflight::refusals(&options.cluster, facts, options.recover_with.as_ref(), &options.selection)
     };
-    if preflight::wants_addresses(&options.cluster, &fleet_facts.facts) {
-        let queries = |host: &_| {
-            preflight::queries(&options.cluster, host)
-                .into_iter()
-                .filter(|l| matches!(l, FactQuery::Answers(_)))
-                .collect()
-        };
+    let of_new = preflight::of_new(&options.cluster, &fleet_facts.facts);
+    if !of_new.is_empty() {
+        let queries = |host: &model::Host| of_new.get(&host.name).cloned().unwrap_or_default();
         let found = observe::facts(&options.cluster, fleet, FACTS_LIMIT, queries).await;
         let taken = preflight::taken(&options.cluster, &found.facts);
         if !taken.is_empty() {

@@ -1,15 +1,16 @@
 //! Hosts that somebody works on: every host is told, and the agents of those hosts leave what they lead to others.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
-use model::{Cluster, HostName};
+use model::{Cluster, HostName, Owner};
 use planner::Plan;
 use planner::guard::beside_maintenance;
 use planner::health::{leads, probes};
 use wire::maintenance::{Maintained, Maintenance};
 use wire::replication::RELIEF;
-use wire::{Note, RELIEVABLE, Reply, Request};
+use wire::{Note, ProbeKind, RELIEVABLE, Reply, Request};
 
 use crate::fleet::Fleet;
 use crate::observe::now_ms;
@@ -118,10 +119,18 @@ async fn relieved(cluster: &Cluster, fleet: &mut Fleet, hosts: &[HostName]) -> b
     })
 }
 
+/// The virtual IPs that the platform moves: no host can be told to give one up.
+pub fn of_platform(cluster: &Cluster) -> impl Iterator<Item = IpAddr> {
+    cluster.vips().filter(|(endpoint, _)| endpoint.address_by == Owner::Platform).map(|(_, vip)| vip.address)
+}
+
 /// What each host leads now; hosts that lead nothing are missing.
 pub async fn led(cluster: &Cluster, fleet: &mut Fleet) -> Led {
     let asked = |name: &HostName| {
-        let told = |probe: &wire::Probe| probe.kind.tells_who_leads();
+        let told = |probe: &wire::Probe| match probe.kind {
+            ProbeKind::Holds { address } if of_platform(cluster).any(|theirs| theirs == address) => false,
+            _ => probe.kind.tells_who_leads(),
+        };
         Some(Request::Probe { probes: probes(cluster, cluster.host(name)?).into_iter().filter(told).collect() })
     };
     let answers = fleet.ask_all(ANSWER, asked).await;

@@ -92,7 +92,13 @@ pub enum ProbeKind {
     /// shell. Lines of the form `name=value` are readings.
     Prints { run: Vec<String>, text: String },
     /// This host leaves none of these choices to another one because nobody reaches it; asked of its agent.
-    Reached { agent: SocketAddr, choices: Vec<String> },
+    Reached {
+        agent: SocketAddr,
+        choices: Vec<String>,
+        /// By choice, ports of somebody else's server on this host. Where one is silent, that is why nobody gets through.
+        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+        theirs: BTreeMap<String, Vec<SocketAddr>>,
+    },
 }
 
 impl ProbeKind {

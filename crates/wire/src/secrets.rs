@@ -87,7 +87,7 @@ impl Probe {
             | ProbeKind::Names { addresses: _ }
             | ProbeKind::Schemas { names: _ }
             | ProbeKind::CutOffLoads
-            | ProbeKind::Reached { agent: _, choices: _ }
+            | ProbeKind::Reached { agent: _, choices: _, theirs: _ }
             | ProbeKind::Holds { address: _ } => false,
         }
     }

@@ -242,3 +242,25 @@ fn the_platforms_address_goes_where_it_listens_and_stays_where_it_listens_nowher
     assert_eq!(with(&[]), [Evidence::Reached, Evidence::Reached, Evidence::Reached]);
     assert_eq!(with(&["c"]), [outdone("c"), outdone("c"), Evidence::Reached]);
 }
+
+#[test]
+fn a_holder_that_is_reached_at_its_own_address_alone_is_barred_for_ever_longer() {
+    let place: SocketAddr = "10.0.0.100:80".parse().unwrap();
+    let choice = Choice { address: Some(place.ip()), ..choice(&HOSTS) };
+    let shut = |doors: &'static [&str], reach: [bool; 3]| {
+        let mut told = told(&HOSTS, &filtered(doors));
+        for (report, open) in told.iter_mut().zip(reach) {
+            report.tried.insert(place, open);
+        }
+        address_shut(&choice, "a", &told)
+    };
+    assert!(shut(&[], [true, false, false]) && !shut(&[], [true, false, true]));
+    assert!(!shut(&["a"], [true, false, false]), "packet filters that admit clients alone");
+    assert_eq!(instead(&choice, "a", &told(&["a", "c"], &filtered(&[]))), Some(outdone("c")));
+    assert_eq!(instead(&choice, "a", &told(&["a"], &filtered(&[]))), None);
+
+    let mut bar = Bar::default();
+    let is_shut = |second| (0..9).contains(&second) || (20..35).contains(&second) || (200..215).contains(&second);
+    let barred: Vec<u64> = (0..1000).filter(|s| bar.take(is_shut(*s), Duration::from_secs(*s))).collect();
+    assert_eq!(barred, (30..150).chain(210..690).collect::<Vec<_>>());
+}

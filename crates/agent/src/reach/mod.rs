@@ -111,7 +111,9 @@ impl Work {
             if returns {
                 resolve.stand();
             }
-            resolve.take(judge(choice, &self.me, &told, &resting), now);
+            let shut = choice.address.is_some_and(host::probes::holds) && judge::address_shut(choice, &self.me, &told);
+            let barred = resolve.bar.take(shut, now).then(|| judge::instead(choice, &self.me, &told)).flatten();
+            resolve.take(barred.unwrap_or_else(|| judge(choice, &self.me, &told, &resting)), now);
         }
         self.board.judge(self.judged());
         let places = self.places(&own, &told);

@@ -37,7 +37,7 @@ pub(super) enum Case<'a> {
 impl<'a> Group<'a> {
     pub fn of(view: ClusterFacts<'a>) -> Self {
         let members = view.cluster.etcd_members();
-        let has_data = |h: &&Host| matches!(view.fact(&h.name, &data_query()), Some(Fact::Exists(true)));
+        let has_data = |h: &&Host| matches!(view.fact(&h.name, &data_query(view.cluster)), Some(Fact::Exists(true)));
         let known = members.iter().find_map(|h| match view.fact(&h.name, &members_query(view.cluster, h)) {
             Some(Fact::EtcdMembers(Ok(known))) => Some(known.as_slice()),
             _ => None,

@@ -16,7 +16,7 @@ use wire::facts::EtcdMember;
 use wire::{EtcdChange, Fact, Note, Resource};
 
 use super::group::{Case, Group};
-use super::{DATA_DIR, ETCD_ALONE, ETCD_EXISTING, ETCD_NEW, FLAG, UNIT, peer_url, unit_query};
+use super::{ETCD_ALONE, ETCD_EXISTING, ETCD_NEW, FLAG, UNIT, data_dir, peer_url, unit_query};
 use crate::component::{ClusterFacts, Membership, Start};
 
 /// Decides for every reached member how it starts.
@@ -51,9 +51,9 @@ pub fn decide(view: ClusterFacts<'_>) -> Membership {
                 Err(start) => start,
             },
             // Perhaps only a filesystem that is not mounted: a new cluster beside it would be the second one.
-            Case::Emptied => {
-                Start::Refused(Note::new("etcd-data-gone").with("host", &host.name).with("path", DATA_DIR))
-            }
+            Case::Emptied => Start::Refused(
+                Note::new("etcd-data-gone").with("host", &host.name).with("path", data_dir(view.cluster)),
+            ),
             Case::Blank => found(&group, host),
         };
         if joining.last() == Some(&host.name) {

@@ -13,8 +13,8 @@ use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch
 
 use crate::agent_config::Access;
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Engine, Membership, Port, Rollout, Snapshots, Start, Verdict, Watch, Words,
-    unit_failures,
+    At, Caller, ClusterFacts, Component, Engine, Finding, Membership, Port, Rollout, Severity, Snapshots, Start,
+    Verdict, Watch, Words, unit_failures,
 };
 use crate::files::{directory, plain_file};
 use crate::identity;
@@ -31,7 +31,8 @@ const CLIENT: &str = "etcd-client";
 const UNIT: &str = "etcd.service";
 /// What it is started with.
 pub const SETTINGS: &str = "/etc/quorate/etcd/etcd.env";
-pub const DATA_DIR: &str = "/var/lib/etcd/quorate";
+/// Where its data are: as usual, and beside another etcd. kubeadm wants `/var/lib/etcd` empty, and its reset wipes it.
+pub const DATA_DIRS: [&str; 2] = ["/var/lib/etcd/quorate", "/var/lib/quorate-etcd/quorate"];
 const CERTIFICATES: &str = "/etc/quorate/etcd";
 const FLAG: &str = "/run/quorate/etcd-bootstrap.env";
 const ETCD_NEW: &str = "ETCD_INITIAL_CLUSTER_STATE=new";
@@ -58,7 +59,7 @@ impl Component for Etcd {
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        vec![unit_query(), data_query(), members_query(cluster, host)]
+        vec![unit_query(), data_query(cluster), members_query(cluster, host)]
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -67,13 +68,14 @@ impl Component for Etcd {
         let mut members = at.cluster.etcd_members();
         members.sort_by_key(|h| h.address);
         let members: Vec<_> = members.iter().map(|h| format!("{}={}", h.name, peer_url(at.cluster, h))).collect();
-        let guard = render(include_str!("quorate-data.conf.j2"), context! { data_dir => DATA_DIR, flag => FLAG });
+        let guard =
+            render(include_str!("quorate-data.conf.j2"), context! { data_dir => data_dir(at.cluster), flag => FLAG });
         vec![
             Resource::package(PACKAGE),
             // Restores snapshots, on a day when no package source may be there.
             Resource::package(CLIENT),
             // The package makes it once: a lost disk takes it along.
-            directory("/var/lib/etcd", "etcd", "etcd", 0o700),
+            directory(data_dir(at.cluster).trim_end_matches("/quorate"), "etcd", "etcd", 0o700),
             directory(CERTIFICATES, "root", "etcd", 0o750),
             Resource::Certificate(Certificate {
                 dir: CERTIFICATES.into(),
@@ -95,7 +97,7 @@ impl Component for Etcd {
                     context! {
                         name => at.host.name.as_str(), address => at.host.address.to_string(),
                         token => at.cluster.name.as_str(), members => members.join(","),
-                        data_dir => DATA_DIR, certificates => CERTIFICATES,
+                        data_dir => data_dir(at.cluster), certificates => CERTIFICATES,
                         client_port => at.cluster.etcd.client_port, peer_port => at.cluster.etcd.peer_port,
                     },
                 ),
@@ -140,6 +142,20 @@ impl Component for Etcd {
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         membership::decide(view)
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        let ours = [at.cluster.etcd.client_port, at.cluster.etcd.peer_port];
+        let others = crate::on(at.cluster, at.host).filter(|other| other.id() != ID);
+        let ports =
+            others.flat_map(|other| other.ports(at.cluster, at.host).into_iter().map(|port| (other.id(), port)));
+        let shared = |(other, port)| match port {
+            Port::Tcp(port, _) if ours.contains(&port) => {
+                Some(Note::new("etcd-port-shared").with("port", port).with("component", other))
+            }
+            _ => None,
+        };
+        ports.filter_map(shared).map(|note| Finding { severity: Severity::Error, note, of_cluster: true }).collect()
     }
 
     fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
@@ -188,8 +204,8 @@ impl Component for Etcd {
         vec![(Capability::Coordination, Rule::majority(up))]
     }
 
-    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
-        unit_failures(UNIT, Some(DATA_DIR))
+    fn failures(&self, cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+        unit_failures(UNIT, Some(data_dir(cluster)))
     }
 
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
@@ -204,7 +220,7 @@ impl Component for Etcd {
                 members: cluster.etcd_members().iter().map(|h| h.name.to_string()).collect(),
             },
         };
-        vec![member, room::disk(ID, DATA_DIR)]
+        vec![member, room::disk(ID, data_dir(cluster))]
     }
 
     fn awaits(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
@@ -275,6 +291,17 @@ pub fn access_of_agent(endpoints: &[SocketAddr]) -> Access {
     Access { endpoints: endpoints.to_owned(), ca, certificate, key }
 }
 
+/// Who leaves the usual port to another etcd leaves it the usual directory too; neither can change later.
+pub fn data_dir(cluster: &Cluster) -> &'static str {
+    DATA_DIRS[usize::from(cluster.etcd.client_port != model::ETCD_PORTS[0])]
+}
+
+/// Where the member of a host has its data, by the text of its [`SETTINGS`].
+pub fn own_data(settings: &str) -> &'static str {
+    let named = settings.lines().find_map(|line| line.strip_prefix("ETCD_DATA_DIR="));
+    DATA_DIRS.into_iter().find(|directory| Some(*directory) == named).unwrap_or(DATA_DIRS[0])
+}
+
 /// Where the member of a host listens for the host itself, by the text of its [`SETTINGS`].
 pub fn own_address(settings: &str) -> SocketAddr {
     let urls = settings.lines().find_map(|line| line.strip_prefix("ETCD_LISTEN_CLIENT_URLS="));
@@ -294,8 +321,8 @@ fn unit_query() -> FactQuery {
     FactQuery::Unit(UNIT.to_owned())
 }
 
-fn data_query() -> FactQuery {
-    FactQuery::Exists(PathBuf::from(DATA_DIR).join("member"))
+fn data_query(cluster: &Cluster) -> FactQuery {
+    FactQuery::Exists(PathBuf::from(data_dir(cluster)).join("member"))
 }
 
 fn members_query(cluster: &Cluster, host: &Host) -> FactQuery {

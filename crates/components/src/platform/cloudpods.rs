@@ -5,7 +5,7 @@ use model::{Cluster, EndpointKind, Host, Owner, Platform, PlatformKind, Role};
 use secret::Secret;
 use wire::{Grant, Note, Resource, SqlAuth};
 
-use super::handover::{Handover, Site, first, text};
+use super::handover::{Handover, Site, first, text, unquoted};
 use crate::render::render;
 
 /// With which the installer makes a schema and an account for each of the platform's services.
@@ -13,9 +13,11 @@ pub(super) const ACCOUNT: &str = "quorate-installer";
 const FILE: &str = "config.yml";
 /// Before it each master was installed by hand.
 const OLDEST: (u32, u32) = (3, 4);
+/// From it on ocboot installs k3s, and is started by a script.
+const K3S: (u32, u32) = (3, 11);
 
 /// The guide gives the installer root (CP-9). This account may do everything inside schemas and hand that on, but has none of
-/// the privileges that write to a read-only server or change replication.
+/// the privileges that write to a read-only server or change replication. ocadm looks for GRANT OPTION among the global ones.
 pub(crate) fn account(cluster: &Cluster) -> Option<Resource> {
     let wanted = cluster.platform?.kind == PlatformKind::Cloudpods && cluster.left_to_platform().next().is_some();
     let grant = |privileges: &str, on: &str| Grant { privileges: privileges.to_owned(), on: on.to_owned() };
@@ -23,7 +25,7 @@ pub(crate) fn account(cluster: &Cluster) -> Option<Resource> {
         user: ACCOUNT.to_owned(),
         host: "%".to_owned(),
         auth: SqlAuth::Password { name: ACCOUNT.to_owned(), value: None },
-        grants: vec![grant("CREATE USER, RELOAD", "*.*"), grant(Grant::HANDS_ON, "%.*")],
+        grants: vec![grant("CREATE USER, RELOAD, GRANT OPTION", "*.*"), grant(Grant::HANDS_ON, "%.*")],
         within: None,
     })
 }
@@ -54,6 +56,9 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
         context! { address => text(host.address), user => text(&host.ssh.user), port => host.ssh.port, networks }
     };
     let (primary, masters) = (first(cluster)?, cluster.with_role(Role::Control).split_off(1));
+    if masters.len() == 1 {
+        return Err(Note::new("handover-cloudpods-two"));
+    }
     if masters.iter().any(|host| computes(host)) && !masters.iter().all(|host| computes(host)) {
         return Err(Note::new("handover-cloudpods-masters").with("first", &primary.name));
     }
@@ -71,11 +76,13 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
             db_password => text(database.password.expose()),
         },
     );
-    let mut steps = vec![
-        Note::new("handover-cloudpods")
-            .with("host", &primary.name)
-            .with("lines", format!("./ocboot.py install {FILE}")),
-    ];
+    let k3s = (major, minor) >= K3S;
+    let install = format!("./ocboot.{} install {FILE}", if k3s { "sh" } else { "py" });
+    let mut steps: Vec<_> = unquoted(&database).into_iter().collect();
+    steps.push(Note::new("handover-cloudpods").with("host", &primary.name).with("lines", install));
+    if k3s && !moves && site.address(endpoint) != primary.address.to_string() {
+        steps.push(Note::new("handover-cloudpods-name").with("address", site.address(endpoint)));
+    }
     if cluster.hosts.iter().any(computes) {
         steps.push(Note::new("handover-cloudpods-bridge"));
     }

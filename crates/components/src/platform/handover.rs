@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use model::{Cluster, DatabaseMode, Endpoint, EndpointKind, Host, HostName, PlatformKind, Role};
+use model::{Cluster, DatabaseMode, Endpoint, EndpointKind, Firewall, Host, HostName, PlatformKind, Role};
 use secret::Secret;
 use wire::{Fact, FactQuery, Facts, Note};
 
@@ -30,23 +30,35 @@ pub struct Site<'a> {
 
 /// The input of the installer that the file names, or all that keeps it from working.
 pub fn prepare(site: Site<'_>) -> Result<Handover, Vec<Note>> {
-    let platform = site.cluster.platform.ok_or_else(|| vec![Note::new("handover-no-platform")])?;
-    let prepared = match platform.kind {
-        PlatformKind::Cloudpods => cloudpods::prepare(site, platform),
-        PlatformKind::Rainbond => rainbond::prepare(site, platform),
-        PlatformKind::Rancher => rancher::prepare(site, platform),
-        PlatformKind::Kubernetes => Err(Note::new("handover-no-platform")),
-    };
     let mut obstacles = needs::overlaps(site.cluster);
-    match prepared {
+    match for_installer(site) {
         Ok(mut handover) if obstacles.is_empty() => {
-            handover.steps.splice(..0, logins_missing(site));
+            let closed = (site.cluster.firewall == Firewall::Managed).then(|| Note::new("handover-firewall"));
+            handover.steps.splice(..0, logins_missing(site).into_iter().chain(closed));
             return Ok(handover);
         }
         Ok(_) => {}
         Err(note) => obstacles.push(note),
     }
     Err(obstacles)
+}
+
+fn for_installer(site: Site<'_>) -> Result<Handover, Note> {
+    match site.cluster.platform.map(|platform| (platform.kind, platform)) {
+        Some((PlatformKind::Cloudpods, platform)) => cloudpods::prepare(site, platform),
+        Some((PlatformKind::Rainbond, platform)) => rainbond::prepare(site, platform),
+        Some((PlatformKind::Rancher, platform)) => rancher::prepare(site, platform),
+        Some((PlatformKind::Kubernetes, _)) | None => Err(Note::new("handover-no-platform")),
+    }
+}
+
+/// What a file that makes room for an installer lacks for it: better said before anything is deployed.
+pub(super) fn lacks(cluster: &Cluster) -> Option<Note> {
+    cluster.left_to_platform().next()?;
+    let users = cluster.database.iter().flat_map(|d| d.logins()).map(|(user, _)| user).chain(crate::logins(cluster));
+    let passwords = users.map(|user| (user.to_owned(), Secret::new(String::new()))).collect();
+    let why = for_installer(Site { cluster, passwords: &passwords, facts: &BTreeMap::new() }).err()?;
+    Some(Note::new("platform-lacks").with_note("why", &why))
 }
 
 /// What a host is asked beside preflight's questions: whether the installer will get from there to the others (CP-11).
@@ -138,6 +150,12 @@ impl<'a> Site<'a> {
         let found = database.schemas.iter().find(|s| s.name == schema);
         self.login(&found.ok_or_else(|| Note::new("handover-needs-schema").with("schema", schema))?.user)
     }
+}
+
+/// ocboot, grctl and Rancher's image put the password into scripts as it is.
+pub(super) fn unquoted(login: &Login<'_>) -> Option<Note> {
+    let harmless = login.password.expose().chars().all(|c| c.is_ascii_alphanumeric() || "._-+=@%,".contains(c));
+    (!harmless).then(|| Note::new("handover-password").with("user", login.user))
 }
 
 /// A text as YAML reads it back, whatever is in it.

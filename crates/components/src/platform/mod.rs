@@ -24,6 +24,11 @@ pub struct Compute;
 pub(crate) const ID: &str = "platform";
 const COMPUTE: &str = "compute";
 
+/// The database account that is made for the platform's installer.
+pub fn installers_login(cluster: &Cluster) -> Option<&'static str> {
+    installers_account(cluster).map(|_| cloudpods::ACCOUNT)
+}
+
 fn deployable(cluster: &Cluster) -> Deployable {
     match cluster.platform.map(|p| p.kind) {
         Some(PlatformKind::Kubernetes) => Deployable::Later,
@@ -62,7 +67,7 @@ impl Component for Platform {
     }
 
     fn logins(&self, cluster: &Cluster) -> Vec<&'static str> {
-        installers_account(cluster).map(|_| cloudpods::ACCOUNT).into_iter().collect()
+        installers_login(cluster).into_iter().collect()
     }
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {

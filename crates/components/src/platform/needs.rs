@@ -15,6 +15,8 @@ const KUBELET: u16 = 10250;
 const WEB: [u16; 2] = [80, 443];
 /// Its WebSocket, console and API (R517-2).
 const RAINBOND: [u16; 3] = [6060, 7070, 8443];
+/// What the script of 5.1 wants free on a manager besides.
+const GRCTL: [u16; 4] = [53, 3306, 8888, 9999];
 /// For people and agents, among the servers, for Prometheus (RA16-12, RA16-14).
 pub(super) const RANCHER: [u16; 3] = [8080, 9345, 9108];
 /// Without them containers have no files and no network.
@@ -37,7 +39,8 @@ fn ports(cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
     let table: Vec<(bool, &[u16])> = match kind(cluster) {
         Some(PlatformKind::Cloudpods) => [&kubernetes[..], &[(control, &WEB[..])]].concat(),
         Some(PlatformKind::Rainbond) => {
-            [&kubernetes[..], &[(gateway, &WEB[..]), (gateway || control, &RAINBOND)]].concat()
+            let grctl = control && cluster.platform.is_some_and(|platform| platform.version == Some((5, 1)));
+            [&kubernetes[..], &[(gateway, &WEB[..]), (gateway || control, &RAINBOND), (grctl, &GRCTL)]].concat()
         }
         Some(PlatformKind::Rancher) => vec![(control, &RANCHER)],
         Some(PlatformKind::Kubernetes) | None => vec![],
@@ -100,7 +103,7 @@ pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
     let mut found: Vec<_> =
         notes.into_iter().map(|note| Finding { severity: Severity::Warning, note, of_cluster: false }).collect();
     if at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name) {
-        found.extend(overlaps(at.cluster).into_iter().map(|note| Finding {
+        found.extend(overlaps(at.cluster).into_iter().chain(super::handover::lacks(at.cluster)).map(|note| Finding {
             severity: Severity::Warning,
             note,
             of_cluster: true,

@@ -1,11 +1,13 @@
 //! Rainbond: 5.1 by grctl (R51-10, R51-12, R51-15, R51-18), 5.17 by RKE and Helm (R517-1 to R517-12).
 
+use std::net::SocketAddr;
+
 use minijinja::context;
 use model::{Capability, DatabaseMode, Host, Platform, Role, ServicePlace, Storage};
 use secret::Secret;
 use wire::Note;
 
-use super::handover::{Handover, Login, Site, first, text, word};
+use super::handover::{Handover, Login, Site, first, text, unquoted, word};
 use super::needs::is_node;
 use crate::render::render;
 
@@ -43,6 +45,10 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
     if !matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::External { .. })) {
         return Err(Note::new("handover-rainbond-mysql"));
     }
+    let shared: Vec<_> = cluster.etcd_members().into_iter().filter(|h| is_node(h)).map(|h| h.name.as_str()).collect();
+    if !shared.is_empty() {
+        return Err(Note::new("handover-rainbond-etcd").with("hosts", shared.join(", ")));
+    }
     let (first, database, storage) = (first(cluster)?, site.login("")?, storage(site)?);
     let gateway = site.address(site.endpoint(model::PLATFORM)?);
     let manage = cluster.endpoint(model::CONTROL).map_or_else(|| gateway.clone(), |endpoint| site.address(endpoint));
@@ -74,11 +80,16 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
          WHERE url = 'https://{}:8443' OR url = 'https://region.goodrain.me:8443';",
         first.address
     );
-    let steps = vec![
+    let members = cluster.with_role(Role::Control).into_iter();
+    let members: Vec<_> =
+        members.map(|host| format!("http://{}", SocketAddr::new(host.address, model::ETCD_PORTS[0]))).collect();
+    let steps = [
         Note::new("handover-grctl").with("host", &first.name).with("lines", init.join(" \\\n")),
         Note::new("handover-grctl-add").with("lines", adds.join("\n")),
         Note::new("handover-grctl-region").with("lines", update),
+        Note::new("handover-grctl-etcd").with("lines", members.join(",")),
     ];
+    let steps = unquoted(&database).into_iter().chain(steps).collect();
     Ok(Handover { files: vec![(PASSWORD, database.password.clone())], steps })
 }
 
@@ -106,10 +117,8 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
         _ => None,
     });
     let builders = [Role::Build, Role::Compute, Role::Gateway].map(|role| cluster.with_role(role));
-    let members = cluster
-        .with_role(Role::Control)
-        .into_iter()
-        .map(|host| std::net::SocketAddr::new(host.address, model::ETCD_PORTS[0]));
+    let members =
+        cluster.with_role(Role::Control).into_iter().map(|host| SocketAddr::new(host.address, model::ETCD_PORTS[0]));
     let values = context! {
         cluster => cluster.name.as_str(), version => text(format!("v5.17.{patch}-release")),
         endpoint => text(site.address(endpoint)), registry => registry.map(text),

@@ -6,7 +6,7 @@ use model::{Platform, Role};
 use secret::Secret;
 use wire::Note;
 
-use super::handover::{Handover, Site, word};
+use super::handover::{Handover, Site, unquoted, word};
 use super::needs::RANCHER;
 
 const FILE: &str = "rancher.env";
@@ -15,7 +15,7 @@ const SCHEMA: &str = "cattle";
 const LATEST: u32 = 30;
 /// The first one with `--db-strict-enforcing`, which Galera needs.
 const STRICT: u32 = 11;
-/// What its servers call the database: they take no address (RA16-13).
+/// What its servers call the database: the guide asks for a name (RA16-13).
 const NAME: &str = "cattledb";
 
 pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
@@ -56,6 +56,10 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     let environment =
         format!("JAVA_OPTS=-Xms4096m -Xmx4096m\nCATTLE_DB_CATTLE_PASSWORD={}\n", database.password.expose());
     let steps = cluster.with_role(Role::Control).into_iter().enumerate().map(step);
-    let steps = steps.chain([Note::new("handover-rancher-after").with("port", web)]).collect();
+    let steps = unquoted(&database)
+        .into_iter()
+        .chain(steps)
+        .chain([Note::new("handover-rancher-after").with("port", web)])
+        .collect();
     Ok(Handover { files: vec![(FILE, Secret::new(environment))], steps })
 }

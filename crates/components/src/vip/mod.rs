@@ -229,7 +229,9 @@ impl Component for Vip {
         // A host that leaves its addresses to others, as nobody reaches it, is no stand-in for them.
         let choices = of_host(cluster, host).iter().map(|(e, _)| choice(e)).collect();
         let agent = SocketAddr::new(host.address, AGENT_PORT);
-        let kind = ProbeKind::Reached { agent, choices };
+        let ports = |e: &Endpoint| e.ports.iter().map(|port| SocketAddr::new(host.address, *port)).collect();
+        let theirs = of_host(cluster, host).into_iter().filter(|(e, _)| e.ports_by == Owner::Platform);
+        let kind = ProbeKind::Reached { agent, choices, theirs: theirs.map(|(e, _)| (choice(e), ports(e))).collect() };
         probes.push(Probe { component: ID.to_owned(), name: "reached".to_owned(), kind });
         probes.push(interface(ID, host, SETTINGS));
         probes

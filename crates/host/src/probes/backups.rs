@@ -35,7 +35,10 @@ pub(super) fn fresh(
         None => status.gone.clone(),
     };
     let status = BackupStatus { gone, ..status };
-    judge(&status, interval_s, binlogs_every_s, time::OffsetDateTime::now_utc().unix_timestamp())
+    let seen = judge(&status, interval_s, binlogs_every_s, time::OffsetDateTime::now_utc().unix_timestamp());
+    let full = directory.filter(|d| is_seen(d) && crate::disk::full(d));
+    let full = full.map(|directory| Note::new("backup-place-full").with("directory", directory.display()));
+    ProbeResult { note: full.or(seen.note.clone()), ..seen }
 }
 
 fn is_seen(directory: &Path) -> bool {

@@ -109,6 +109,6 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Names { addresses } => names::lead_to(addresses),
         ProbeKind::Holds { address } => holds::address(*address),
         ProbeKind::Prints { run, text } => prints::expected(run, text),
-        ProbeKind::Reached { agent, choices } => reached::here(*agent, choices),
+        ProbeKind::Reached { agent, choices, theirs } => reached::here(*agent, choices, theirs),
     }
 }

@@ -27,6 +27,20 @@ pub(super) fn check(check: &mut Check<'_>) {
     }
 }
 
+/// The ports that a host of the cluster is to listen on from now on.
+pub(super) fn new_ones(cluster: &Cluster, host: &Host, before: &Cluster) -> BTreeMap<u16, BTreeSet<&'static str>> {
+    let Some(had) = before.host(&host.name).map(|was| needed(before, was)) else { return BTreeMap::new() };
+    needed(cluster, host).into_iter().filter(|(port, _)| !had.contains_key(port)).collect()
+}
+
+/// Strangers at those.
+pub(super) fn newly_taken(check: &mut Check<'_>) {
+    let Some(before) = super::applied(check.facts.values()) else { return };
+    for (host, facts) in check.hosts() {
+        taken(check, host, facts, &new_ones(check.cluster, host, &before));
+    }
+}
+
 /// The ports that the host's components listen on → the processes that may be found there.
 fn needed(cluster: &Cluster, host: &Host) -> BTreeMap<u16, BTreeSet<&'static str>> {
     let mut ports: BTreeMap<u16, BTreeSet<&'static str>> = BTreeMap::new();

@@ -28,8 +28,12 @@ fn may_be_ours(check: &Check<'_>, vip: &Vip) -> bool {
 /// Addresses that the hosts were not told to have, by the last file or the one before it, which some may still go by: who
 /// answers there is somebody else.
 pub(super) fn new_ones<'c>(cluster: &'c Cluster, told: &[Cluster]) -> Vec<(&'c Endpoint, &'c Vip)> {
-    let had = |vip: &Vip| told.iter().flat_map(Cluster::vips).any(|(_, before)| before.address == vip.address);
-    cluster.vips().filter(|(_, v)| !had(v)).collect()
+    let had = |endpoint: &Endpoint, vip: &Vip| {
+        let last = told.iter().flat_map(Cluster::vips).find(|(_, before)| before.address == vip.address);
+        // One that was the platform's must have been given up by it.
+        last.is_some_and(|(was, _)| was.address_by == Owner::Quorate || endpoint.address_by == Owner::Platform)
+    };
+    cluster.vips().filter(|(e, v)| !had(e, v)).collect()
 }
 
 /// Virtual IPs that somebody has already (CP-7).

@@ -183,5 +183,5 @@ help-node-reboot = 依次重启主机：先由其他主机接管，一切恢复�
 help-node-reboot--hosts = 主机名，例如 node4,node5
 help-node-reboot--yes = 不再询问
 help-handover = 为平台自己的安装程序写好输入文件，并说明如何运行
-help-handover--output = 安装程序的文件写到哪里；其中含有密码，只有你能读取
+help-handover--output = 安装程序的文件写到哪里；其中含有密码，只有您能读取
 help-watch = 从集群之外的机器监视集群，所有主机都不再应答时发送消息

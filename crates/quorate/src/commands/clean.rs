@@ -56,7 +56,10 @@ pub fn run(args: &CleanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     if withdrawn.is_empty() {
         println!("{}", texts.get("node-clean-nothing", &[("host", name.to_owned()), ("cluster", cluster)]));
         if args.delete_data {
-            println!("{}", texts.get("node-clean-data-stay", &[("path", components::ETCD_DATA.to_owned())]));
+            println!(
+                "{}",
+                texts.get("node-clean-data-stay", &[("path", components::etcd_data(&context.cluster).to_owned())])
+            );
         }
     }
     Ok(ExitCode::from(if show(&withdrawn, false, texts) { exit::DONE } else { exit::FAILED }))

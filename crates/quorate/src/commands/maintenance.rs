@@ -82,6 +82,9 @@ pub fn free(hosts: &[String], file: &FileArgs, quiet: bool, texts: &Texts) -> Re
         let note = Note::new("maintenance-unseen").with("host", host).with_note("why", &cause(why));
         return Err(Failure::note(exit::DEGRADED, note));
     }
+    for vip in runner::maintenance::of_platform(&context.cluster) {
+        eprintln!("{}", texts.get("maintenance-platform", &[("vip", vip.to_string())]));
+    }
     Ok(())
 }
 

@@ -98,6 +98,14 @@ fn each_event_is_told_once_by_whoever_is_left() {
         assert_eq!(found, "/etc/quorate/notify/webhook-url\n");
         assert_ne!(demo.try_sh(host, "runuser -u quorate -- cat /etc/quorate/notify/webhook-url").0, 0);
     }
+    // A new URL is tried.
+    std::fs::write(&url, std::fs::read_to_string(&url).unwrap().replace("/hook?", "/other?")).unwrap();
+    demo.apply().expect(0);
+    eventually("both have a second message", MINUTE, || events().len() == 2 && mail.taken().len() == 2);
+    // A sender that dies before the others know leaves a message that is sent twice, with one id.
+    let owes =
+        |host: &&str| demo.sh(host, "cat /var/lib/quorate/notify/ledger.json").matches("\"owed\":[]").count() != 2;
+    eventually("all know that it was sent", MINUTE, || !HOSTS.iter().any(owes));
     let mut watcher = Command::new(env!("CARGO_BIN_EXE_quorate"))
         .arg("watch")
         .arg(demo.file())
@@ -106,6 +114,7 @@ fn each_event_is_told_once_by_whoever_is_left() {
         .spawn()
         .unwrap();
 
+    eventually("the watcher has tried its ways", MINUTE, || events().len() == 3 && mail.taken().len() == 3);
     let begun = Instant::now();
     demo.lab.kill_all(&HOSTS[..2]).unwrap();
     let told = |count: usize| {
@@ -114,21 +123,21 @@ fn each_event_is_told_once_by_whoever_is_left() {
             std::thread::sleep(Duration::from_millis(200));
         }
     };
-    told(2);
+    told(4);
     println!("two of three: {:?}", begun.elapsed());
     demo.lab.kill("node3").unwrap();
-    told(3);
+    told(5);
     watcher.kill().unwrap();
     watcher.wait().unwrap();
 
     let (events, letters) = (events(), mail.taken());
     let states: Vec<_> = events.iter().map(|event| event["state"].as_str().unwrap()).collect();
-    assert_eq!((states, letters.len()), (vec!["healthy", "lost", "lost"], 3), "{events:#?}");
-    let text = events[1]["text"].as_str().unwrap();
+    assert_eq!((states, letters.len()), (vec!["healthy", "healthy", "healthy", "lost", "lost"], 5), "{events:#?}");
+    let text = events[3]["text"].as_str().unwrap();
     assert!(
-        text.contains("MariaDB Galera") && text.contains("node1, node2") && events[1]["seenFrom"] == "node3",
+        text.contains("MariaDB Galera") && text.contains("node1, node2") && events[3]["seenFrom"] == "node3",
         "{text}"
     );
-    assert_eq!(events[2]["alerts"][0], "QuorateSiteLost");
-    assert!(letters[1].contains("Subject: [demo] DOWN"), "{}", letters[1]);
+    assert_eq!(events[4]["alerts"][0], "QuorateSiteLost");
+    assert!(letters[3].contains("Subject: [demo] DOWN"), "{}", letters[3]);
 }

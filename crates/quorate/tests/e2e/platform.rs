@@ -17,7 +17,7 @@ const LIMIT: Duration = Duration::from_secs(60);
 fn install(demo: &Demo, host: &str, ports: &[u16]) {
     for port in ports {
         let server = format!("socat TCP-LISTEN:{port},fork,reuseaddr SYSTEM:hostname");
-        demo.sh(host, &format!("systemd-run --quiet --unit theirs-{port} --property Type=exec {server}"));
+        demo.sh(host, &format!("systemd-run --quiet --collect --unit theirs-{port} --property Type=exec {server}"));
     }
 }
 
@@ -40,6 +40,7 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
         for port in [80, 443, 2379, 2380, 6443, 10250] {
             assert!(!listening.contains(&format!(":{port} ")), "{host}: {listening}");
         }
+        assert_eq!(demo.sh(host, "ls -A /var/lib/etcd"), "", "kubeadm wants it empty");
     }
     assert_eq!(demo.holders(&HOSTS, &demo.platform_vip()), [""; 0]);
 
@@ -47,7 +48,7 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     let said = handover().expect(0).stdout;
     let (file, password) = (output.join("config.yml"), demo.password("quorate-installer"));
     assert!(
-        said.contains("./ocboot.py install config.yml") && said.contains("ssh-copy-id") && !said.contains(&password),
+        said.contains("./ocboot.sh install config.yml") && said.contains("ssh-copy-id") && !said.contains(&password),
         "{said}"
     );
     assert_eq!(file.metadata().unwrap().permissions().mode() & 0o777, 0o600);
@@ -63,24 +64,34 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     let makes = "CREATE DATABASE keystone; GRANT ALL ON keystone.* TO keystone@'%' IDENTIFIED BY 'theirs'; FLUSH PRIVILEGES; \
                  SELECT User FROM mysql.user";
     makes.split("; ").for_each(|statement| installer.query_drop(statement).unwrap());
+    assert!(installer.query_first::<String, _>("SHOW GRANTS").unwrap().unwrap().ends_with("WITH GRANT OPTION"));
+    assert!(installer.query_drop("GRANT READ_ONLY ADMIN ON *.* TO keystone@'%'").is_err());
     assert!(installer.query_drop("SET GLOBAL read_only = 0").is_err());
     let mut service = mysql::Conn::new(at(demo.database_vip()).user(Some("keystone")).pass(Some("theirs"))).unwrap();
     service.query_drop("CREATE TABLE keystone.t (id INT PRIMARY KEY)").unwrap();
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
 
-    // The platform comes, with an etcd of its own; from then on its silence is an outage.
+    // The platform comes, with an etcd of its own and its address on any master; from then on its silence is an outage.
     HOSTS.into_iter().for_each(|host| install(&demo, host, &[80, 443, 2379, 2380, 6443]));
-    demo.sh("node1", &format!("ip address add {}/24 dev host0", demo.platform_vip()));
+    demo.sh("node3", &format!("ip address add {}/24 dev host0", demo.platform_vip()));
     eventually("the agents have seen it", LIMIT, || {
-        HOSTS[..2].iter().all(|h| demo.sh(h, "ls /var/lib/quorate/seen") == "443\n6443\n80\n")
+        HOSTS.iter().all(|h| demo.sh(h, "ls /var/lib/quorate/seen") == "443\n6443\n80\n")
     });
     demo.whole_again("all is healthy with the platform");
     assert!(!demo.run(&["status"]).stdout.contains("handover"));
+    assert!(demo.run(&["maintenance", "enter", "node3"]).expect(0).stderr.contains("The platform moves"));
+    demo.run(&["maintenance", "exit", "node3"]).expect(0);
+    demo.edit(" by: platform", " portsBy: platform");
+    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.contains("not from Quorate"));
+    demo.edit(" portsBy: platform", " by: platform");
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl stop theirs-443")));
     assert_eq!(ingress(&demo.status().expect(4)), "lost");
 
+    HOSTS.into_iter().for_each(|host| install(&demo, host, &[443]));
     let snapshot = demo.directory().join("etcd.snapshot");
     demo.run(&["snapshot", "save", snapshot.to_str().unwrap()]).expect(0);
+    demo.run(&["snapshot", "restore", snapshot.to_str().unwrap(), "--replace", "--yes"]).expect(0);
+    demo.sh("node2", "test -d /var/lib/quorate-etcd/quorate.former-1 && test -z \"$(ls -A /var/lib/etcd)\"");
     demo.edit("  endpoints:\n", "  etcd: { clientPort: 22379 }\n  endpoints:\n");
     assert!(demo.run(&["plan"]).expect(1).stderr.contains("clientPort: 12379, peerPort: 12380"));
 }
@@ -105,8 +116,15 @@ fn the_virtual_ip_goes_where_rainbonds_gateway_listens() {
     install(&demo, others[1], &PORTS);
     eventually("the address is where the platform listens", LIMIT, || holders() == [others[1]]);
     eventually("the others are named", LIMIT, || demo.run(&["status"]).stdout.contains("install it on this host too"));
+    assert!(!demo.run(&["status"]).stdout.contains("packet filter"));
     HOSTS.into_iter().filter(|host| *host != others[1]).for_each(|host| install(&demo, host, &PORTS));
     demo.whole_again("all is healthy");
+
+    // Its ports are not taken back from under it.
+    demo.edit("portsBy: platform, vip", "vip");
+    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.contains("port 80 is taken by socat"));
+    demo.edit("vip: 10", "portsBy: platform, vip: 10");
+    assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
     let holder = holders()[0];
     demo.sh(holder, "systemctl stop theirs-8443");
     eventually("clients are served again", LIMIT, || {

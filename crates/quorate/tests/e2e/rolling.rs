@@ -73,6 +73,7 @@ fn a_change_that_needs_restarts_rolls_while_clients_write_and_stops_where_a_quor
     let mut demo = Demo::deployed("e2e-rolling");
     refused_setting(&demo);
     galera(&demo);
+    fatal_setting(&demo);
     etcd(&demo);
     guarded(&mut demo);
 }
@@ -122,6 +123,18 @@ fn galera(demo: &Demo) {
     }
     assert_eq!(before.1, others.map(|u| starts(demo, u)), "nothing else was restarted");
     demo.assert_one_of_each();
+    no_steps(demo);
+}
+
+/// One that the server knows and cannot start with stops the first host, and is on no other one.
+fn fatal_setting(demo: &Demo) {
+    let (sound, fatal) = ("long_query_time: 0.5 }", "long_query_time: 0.5, tmpdir: /nowhere }");
+    demo.edit(sound, fatal);
+    demo.apply().expect(1);
+    let has = |host: &&str| demo.try_sh(host, "grep -rq nowhere /etc/mysql").0 == 0;
+    assert_eq!(HOSTS.into_iter().filter(has).count(), 1);
+    demo.edit(fatal, sound);
+    demo.apply().expect(0);
     no_steps(demo);
 }
 

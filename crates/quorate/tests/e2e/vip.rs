@@ -26,8 +26,27 @@ fn a_killed_keepalived_leaves_no_address_behind() {
     moved_under_a_query(&demo);
     filtered_while_it_serves(&demo);
     filtered_everywhere(&demo);
+    filtered_at_the_address(&demo);
     moved(&demo);
     moved_while_a_host_was_away(&mut demo);
+}
+
+/// Its own address answers, so only holding the virtual one shows it.
+fn filtered_at_the_address(demo: &Demo) {
+    let vip = demo.database_vip();
+    let holder = demo.holders(&HOSTS, &vip)[0];
+    let rule = format!("iifname != lo ip daddr {vip} drop");
+    demo.sh(
+        holder,
+        &format!("nft 'table inet careful {{ chain input {{ type filter hook input priority 0; {rule}; }}; }}'"),
+    );
+    eventually(
+        "another host has it",
+        2 * MOVED,
+        || matches!(demo.holders(&HOSTS, &vip)[..], [other] if other != holder),
+    );
+    demo.sh(holder, &format!("{NO_FILTER}; systemctl restart quorate-agent"));
+    demo.whole_again("it may have the address again");
 }
 
 /// Asks for the database's greeting again and again, by name or address, and keeps the time of every answer.

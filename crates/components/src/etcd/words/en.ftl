@@ -24,3 +24,4 @@ note-etcd-recovery-follows = etcd goes on from { $host } first; then this host j
 note-plan-etcd-recovers = etcd will go on from the data of { $host } alone: what only the lost members had is gone. They must never come back with their old data
 note-etcd-join-needs-all = { $host } cannot join etcd now: etcd takes new members only while all present ones run, and { $absent } does not. Bring it back, or take it out for good: `quorate node remove --lost`, or `quorate node replace --lost`
 note-etcd-ports-fixed = etcd runs on ports { $client } and { $peer }, and they cannot be changed. Keep them: write `etcd: {"{"} clientPort: { $client }, peerPort: { $peer } {"}"}` under `spec`
+note-etcd-port-shared = etcd cannot listen at port { $port }, where { $component } does. Name another port under `etcd`

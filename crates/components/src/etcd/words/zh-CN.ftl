@@ -24,3 +24,4 @@ note-etcd-recovery-follows = 先由 { $host } 恢复 etcd，然后该主机加�
 note-plan-etcd-recovers = etcd 将只凭 { $host } 的数据继续：只有丢失的成员才有的内容已经没有了。它们绝不能带着旧数据回来
 note-etcd-join-needs-all = { $host } 现在不能加入 etcd：只有现有成员全部运行时 etcd 才接纳新成员，而 { $absent } 没有运行。请恢复它，或将其永久移出：`quorate node remove --lost`，或 `quorate node replace --lost`
 note-etcd-ports-fixed = etcd 正使用端口 { $client } 和 { $peer }，不能更改。请保留它们：在 `spec` 下写 `etcd: {"{"} clientPort: { $client }, peerPort: { $peer } {"}"}`
+note-etcd-port-shared = etcd 不能监听端口 { $port }，{ $component } 要使用它。请在 `etcd` 下指定其他端口

@@ -1,6 +1,6 @@
 component-notify = notifications
 note-notify-not-taken = { $channel } has not taken a message, which is sent again until it does: { $error }
-note-notify-no-url = what `notify.{ $channel }.urlFrom` names is not a URL that begins with https:// or http://; nothing was done
+note-notify-no-url = what `notify.{ $channel }.urlFrom` names is not a URL that begins with https:// or http://, or has invisible or full-width characters; nothing was done
 note-notify-nobody = the file names nobody to tell. Write `notify`, and apply the file
 note-notify-unreached = no notifier answers from this machine: { $hosts }. Apply the file first, and let this machine through their firewalls
 note-event-well = [{ $cluster }] all is well
@@ -13,3 +13,5 @@ note-event-site-back = [{ $cluster }] the hosts answer again
 note-event-silent = Hosts whose agent does not answer: { $hosts }
 note-event-seen = Seen from { $host } at { $time } UTC.
 watch-begins = Watching { $hosts }. If none of them answers any more, a message is sent from here. Ctrl-C ends this.
+note-event-stopped = { $component }: works on no host; clients are served without it
+note-event-watched = [{ $cluster }] is watched from outside

@@ -1,6 +1,6 @@
 component-notify = 通知
 note-notify-not-taken = { $channel } 没有接收消息，将持续重发直到成功：{ $error }
-note-notify-no-url = `notify.{ $channel }.urlFrom` 指向的内容不是以 https:// 或 http:// 开头的 URL；未做任何操作
+note-notify-no-url = `notify.{ $channel }.urlFrom` 指向的内容不是以 https:// 或 http:// 开头的 URL，或含有不可见字符、全角字符；未做任何操作
 note-notify-nobody = 文件没有指定通知对象。请写上 `notify`，然后应用该文件
 note-notify-unreached = 从本机连不上任何通知服务：{ $hosts }。请先应用该文件，并在这些主机的防火墙上放行本机
 note-event-well = [{ $cluster }] 一切正常
@@ -13,3 +13,5 @@ note-event-site-back = [{ $cluster }] 主机已恢复应答
 note-event-silent = agent 无应答的主机：{ $hosts }
 note-event-seen = 由 { $host } 于 { $time } UTC 观察到。
 watch-begins = 正在监视 { $hosts }。如果它们都不再应答，将从本机发送消息。按 Ctrl-C 结束。
+note-event-stopped = { $component }：没有任何主机在正常工作；客户端不受影响
+note-event-watched = [{ $cluster }] 已从外部开始监视

@@ -33,7 +33,7 @@ pub fn change(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result
         EtcdChange::Join { peer_url, flag } => {
             let me = |m: &&EtcdMember| m.name == name || m.peer_urls.contains(peer_url);
             let members = repeat(name, PATIENCE, || join(&client, peer_url, me))?;
-            set_aside(Path::new(components::ETCD_DATA))?;
+            set_aside(super::data())?;
             let others = members.iter().filter(|m| !me(m)).flat_map(addressed);
             let all: Vec<_> = others.chain([format!("{name}={peer_url}")]).collect();
             let told = format!("ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_INITIAL_CLUSTER={}\n", all.join(","));
@@ -48,7 +48,7 @@ pub fn change(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result
             }
         }),
         EtcdChange::Restore { snapshot, peer_url } => restore(name, snapshot, peer_url),
-        EtcdChange::SetAside { restored: false } => set_aside(Path::new(components::ETCD_DATA)),
+        EtcdChange::SetAside { restored: false } => set_aside(super::data()),
         EtcdChange::SetAside { restored: true } => take_up(),
         EtcdChange::Forget { prefix } => repeat(name, PATIENCE, || client.delete_all(prefix, soon())),
         EtcdChange::Leave { peer_url } => repeat(name, PATIENCE, || {

@@ -22,8 +22,16 @@ pub(crate) use probe::{member, members};
 pub use trouble::Trouble;
 pub use txn::{Change, Compare, Swap, Txn};
 
+fn settings() -> String {
+    std::fs::read_to_string(components::ETCD_SETTINGS).unwrap_or_default()
+}
+
 /// The way to this host's own member, for root.
 pub(crate) fn own() -> Access {
-    let settings = std::fs::read_to_string(components::ETCD_SETTINGS).unwrap_or_default();
-    components::etcd_access(&[components::etcd_own_address(&settings)])
+    components::etcd_access(&[components::etcd_own_address(&settings())])
+}
+
+/// Where that member has its data.
+fn data() -> &'static std::path::Path {
+    std::path::Path::new(components::etcd_own_data(&settings()))
 }

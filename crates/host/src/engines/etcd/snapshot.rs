@@ -165,7 +165,7 @@ pub fn forget_old() {
 
 /// Where what a snapshot has waits until it counts.
 fn restored() -> PathBuf {
-    Path::new(components::ETCD_DATA).with_extension("restored")
+    super::data().with_extension("restored")
 }
 
 /// Makes data for a member of this name that has what the snapshot has, and nobody beside it. Nothing else changes: whatever
@@ -191,7 +191,7 @@ pub fn restore(name: &str, snapshot: &Path, peer_url: &str) -> Result<(), Error>
 
 /// This member, which has ended, goes on with what was restored. What it had is kept beside its place.
 pub fn take_up() -> Result<(), Error> {
-    let data = Path::new(components::ETCD_DATA);
+    let data = super::data();
     set_aside(data)?;
     fs::rename(restored(), data).map_err(Error::file("cannot move etcd's data to", data))
 }
