@@ -9,6 +9,7 @@ use std::time::Duration;
 use wire::{Difference, UnitEffect, UnitFacts};
 
 use super::{change, differs};
+use crate::engines::mariadb;
 use crate::error::Error;
 use crate::store::{Before, Store};
 use crate::{command, systemd};
@@ -173,9 +174,12 @@ pub fn systemctl(verb: &str, name: &str) -> Result<(), Error> {
 
 fn ordered(order: &[&str], verb: &str, name: &str) -> Result<(), Error> {
     let Err(error) = command::succeed("systemctl", &[order, &[name]].concat(), START) else { return Ok(()) };
-    let log = command::run("journalctl", &["-u", name, "-n", "8", "--no-pager", "-o", "cat"], command::SHORT)
-        .map(|o| o.stdout.trim().replace('\n', "; "))
-        .unwrap_or_default();
+    let last_lines = || {
+        let read = command::run("journalctl", &["-u", name, "-n", "8", "--no-pager", "-o", "cat"], command::SHORT);
+        read.map(|o| o.stdout.trim().replace('\n', "; ")).unwrap_or_default()
+    };
+    // A database server's last lines are only what came of its first error.
+    let log = (name == mariadb::UNIT).then(|| mariadb::complaint(name)).flatten().unwrap_or_else(last_lines);
     let note =
         wire::Note::new("unit-failed").with("unit", name).with("verb", verb).with("log", log).with("error", error);
     Err(Error::Noted(note))

@@ -22,7 +22,7 @@ note-preflight-disk-filling = the disk under { $mount } is { $used } % full, { $
 }; free or add space
 note-database-connections-used-up = all connections of the database are taken: clients are refused; look for applications that do not return them, or raise `maxConnections`
 note-schemas-missing = the database lacks { $schemas }, which the cluster file names: if it was dropped, `quorate db restore` brings it back from a backup; `quorate apply` creates it again, empty
-note-database-connections-nearly = { $taken } of { $limit } connections of the database are taken: clients will soon be refused; look for applications that do not return them, or raise `maxConnections`
+note-database-connections-nearly = { $taken } of { $limit } connections of the database are taken: new clients wait or are refused, now or soon; look for applications that do not return them, or raise `maxConnections`
 note-preflight-setting-fixed = `{ $setting }` says how the database stores its data, so it cannot change over existing data. Put back what the cluster has; with another value, load a dump into a new cluster
 
 ## The image with all engines

@@ -125,7 +125,7 @@ note-guard-refused = { $component } on { $host } was not changed: while it resta
 
 ## What users of the platform notice
 
-note-endpoint-silent = { $holder } holds the virtual IP of { $endpoint }, but nothing answers there: a failover is in progress, or the service behind it is down
+note-endpoint-silent = { $holder } holds the virtual IP of { $endpoint }, but nothing answers there: a failover is in progress, or the service behind it is down or has no connection left
 
 ## Drills: faults that a host refuses, and what one left
 

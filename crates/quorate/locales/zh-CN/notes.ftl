@@ -125,7 +125,7 @@ note-guard-refused = 没有改动 { $host } 上的 { $component }：它重启期
 
 ## 平台用户的感受
 
-note-endpoint-silent = { $holder } 持有 { $endpoint } 的虚拟 IP，但没有应答：正在故障切换，或其后的服务已停止
+note-endpoint-silent = { $holder } 持有 { $endpoint } 的虚拟 IP，但没有应答：正在故障切换，或其后的服务已停止、连接已用尽
 
 ## 演练：主机拒绝注入的故障，以及演练留下的痕迹
 

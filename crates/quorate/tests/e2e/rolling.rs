@@ -130,7 +130,8 @@ fn galera(demo: &Demo) {
 fn fatal_setting(demo: &Demo) {
     let (sound, fatal) = ("long_query_time: 0.5 }", "long_query_time: 0.5, tmpdir: /nowhere }");
     demo.edit(sound, fatal);
-    demo.apply().expect(1);
+    let failed = demo.apply().expect(1);
+    assert!(failed.stderr.contains("/nowhere"), "{}", failed.stderr);
     let has = |host: &&str| demo.try_sh(host, "grep -rq nowhere /etc/mysql").0 == 0;
     assert_eq!(HOSTS.into_iter().filter(has).count(), 1);
     demo.edit(fatal, sound);
