@@ -21,7 +21,7 @@ deps: ## What the lab and the tests need from Debian
 demo: deps build ## Three lab hosts, deployed, proved and broken in front of you
 	demo/run
 
-test: ## Every promise once: decisions, transport, lab hosts, end to end, then a short fuzz; 40 minutes on two cores
+test: ## Every promise once: decisions, transport, lab hosts, end to end, then a short fuzz; 50 minutes on two cores
 	@scripts/deps qemu-system-x86
 	scripts/test
 
@@ -57,7 +57,9 @@ lint: lint-text ## Formatting, clippy, named proofs; licences and advisories whe
 	$(CARGO) clippy --workspace --all-targets --locked -- -D warnings
 
 lint-text: ## What of it needs no compiler
+	@scripts/deps pyflakes3
 	scripts/check-requirements
+	pyflakes3 $$(find bench -name .venv -prune -o -name '*.py' -print)
 	$(CARGO) fmt --all --check
 	@if $(CARGO) deny --version >/dev/null 2>&1; then $(CARGO) deny --locked check; \
 	else echo "lint: licences and advisories were not checked; 'cargo install --locked cargo-deny' makes it possible"; fi

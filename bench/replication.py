@@ -14,7 +14,7 @@ import time
 from pathlib import Path
 from statistics import median
 
-from measure import environment
+from measure.environment import enter
 from measure.cluster import DATABASE_VIP, cluster_file
 from measure.lab import Lab
 from measure.process import Failed, environment
@@ -139,7 +139,7 @@ def main() -> int:
     parser.add_argument("--timing", choices=["safe", "fast"], default="safe")
     parser.add_argument("--quorate", default=str(PROGRAM), metavar="PATH")
     chosen = parser.parse_args()
-    environment.enter()
+    enter()
     program = str(Path(chosen.quorate).absolute())
     seen: dict[str, list[float]] = {}
     with tempfile.TemporaryDirectory() as made, Lab(Path(program), "bench-replication", 3) as lab:
