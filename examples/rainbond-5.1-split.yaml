@@ -1,8 +1,7 @@
 # Rainbond 5.1 with a server for each role (完全拆分), after its guide for high availability.
 # The same claims as in rainbond-5.1-shared.yaml. Managers and gateways are apart, so each group has a virtual IP.
 #
-# `quorate apply` cannot deploy this yet: it needs GlusterFS, and a verdict on the managers for their own virtual IP.
-# `quorate survive` knows it already.
+# `quorate apply` cannot deploy this yet: it needs GlusterFS. `quorate survive` knows it already.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:

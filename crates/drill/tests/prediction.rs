@@ -8,9 +8,10 @@ use model::Cluster;
 
 const ALL: Means = Means { lab: true, power: true };
 
+/// With all its addresses Quorate's own, for drills send nothing to the platform's.
 fn example(name: &str) -> Cluster {
     let path = format!("{}/../../examples/{name}.yaml", env!("CARGO_MANIFEST_DIR"));
-    model::parse(&std::fs::read_to_string(path).unwrap()).unwrap()
+    model::parse(&std::fs::read_to_string(path).unwrap().replace(" by: platform,", "")).unwrap()
 }
 
 fn predicted(cluster: &Cluster, fault: &str) -> Prediction {

@@ -226,7 +226,9 @@ fn rainbond_5_1_with_split_roles() {
     }
     assert!(plan.works_without(Control, &["gateway1", "gateway2", "gateway3"]), "R51-17: managers have their own VIP");
     assert_eq!(plan.outside(Control), ["database: 10.88.0.201:3306"], "R51-5");
-    assert_eq!(plan.later(), "vip manage1,manage2,manage3; glusterfs storage1,storage2");
+    assert_eq!(plan.later(), "glusterfs storage1,storage2");
+    let ours = changed("rainbond-5.1-split", "      portsBy: platform\n", "");
+    assert_eq!(ours.later(), "vip manage1,manage2,manage3; glusterfs storage1,storage2");
 }
 
 #[test]

@@ -23,13 +23,8 @@ pub fn listener(endpoint: &Endpoint, port: u16) -> String {
     format!("listens-{}-{port}", endpoint.name)
 }
 
-fn serves(cluster: &Cluster, endpoint: &Endpoint, host: &Host) -> bool {
-    let cloudpods = cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Cloudpods);
+fn serves(endpoint: &Endpoint, host: &Host) -> bool {
     match &endpoint.kind {
-        // ocboot starts its keepalived on every master.
-        EndpointKind::Vip(_) if cloudpods && endpoint.address_by == Owner::Platform => {
-            host.roles.contains(&Role::Control)
-        }
         EndpointKind::Vip(vip) => vip.candidates.contains(&host.name),
         EndpointKind::Host { host: only } => *only == host.name,
         EndpointKind::External { .. } | EndpointKind::Dns { .. } => {
@@ -40,7 +35,10 @@ fn serves(cluster: &Cluster, endpoint: &Endpoint, host: &Host) -> bool {
 
 /// The endpoints that the platform serves on a host.
 pub(crate) fn on<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Endpoint> {
-    cluster.left_to_platform().filter(|endpoint| serves(cluster, endpoint, host))
+    // ocboot starts its keepalived on every master, so each is checked; counted on are those that the file names.
+    let cloudpods = cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Cloudpods);
+    let master = cloudpods && host.roles.contains(&Role::Control);
+    cluster.left_to_platform().filter(move |e| serves(e, host) || (master && e.address_by == Owner::Platform))
 }
 
 fn expected(cluster: &Cluster, host: &Host, notes: bool) -> Vec<Probe> {
@@ -73,7 +71,7 @@ impl Component for Listeners {
         let moved = |e: &&Endpoint| matches!(e.kind, EndpointKind::Vip(_)) && e.address_by == Owner::Quorate;
         let rule = |endpoint: &Endpoint| {
             let up: Vec<_> =
-                cluster.hosts.iter().filter(|h| serves(cluster, endpoint, h)).map(|h| Rule::up(ID, &h.name)).collect();
+                cluster.hosts.iter().filter(|h| serves(endpoint, h)).map(|h| Rule::up(ID, &h.name)).collect();
             (!up.is_empty()).then(|| (behind(endpoint), Rule::Any(up)))
         };
         cluster.left_to_platform().filter(|e| !moved(e)).filter_map(rule).collect()
