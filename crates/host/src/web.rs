@@ -36,14 +36,16 @@ pub fn client(answer: Duration, whole: Duration) -> ureq::Agent {
     ureq::Agent::with_parts(config.tls_config(tls).build(), DefaultConnector::default(), HostsResolver)
 }
 
+/// That a server's certificate was not taken, and what to do.
+pub fn stranger(error: impl std::fmt::Display) -> io::Error {
+    io::Error::other(format!(
+        "it cannot prove who it is: {error} (the authority of its certificate must be among this host's: put one of \
+         your own into /usr/local/share/ca-certificates as a .crt file and run update-ca-certificates)"
+    ))
+}
+
 /// An error without the address that was asked: signatures and tokens stand in it.
 pub fn plain(error: ureq::Error) -> io::Error {
-    let stranger = |error: &rustls::Error| {
-        io::Error::other(format!(
-            "it cannot prove who it is: {error} (the authority of its certificate must be among this host's: put one of \
-             your own into /usr/local/share/ca-certificates as a .crt file and run update-ca-certificates)"
-        ))
-    };
     match error {
         ureq::Error::Io(error) => match error.get_ref().and_then(|e| e.downcast_ref::<rustls::Error>()) {
             Some(error) => stranger(error),

@@ -76,6 +76,9 @@ impl MailTls {
 }
 
 impl Channel {
+    /// What the names of its secrets begin with.
+    pub const SECRETS: &str = "notify/";
+
     /// Its key in the file.
     pub const fn word(&self) -> &'static str {
         match self {
@@ -89,12 +92,12 @@ impl Channel {
 
     /// The name among the cluster's secrets of its address; no account can be called so.
     pub fn url_name(&self) -> String {
-        format!("notify/{}-url", self.word())
+        format!("{}{}-url", Self::SECRETS, self.word())
     }
 
     /// The same of its password, or of what it signs with.
     pub fn secret_name(&self) -> String {
-        format!("notify/{}-secret", self.word())
+        format!("{}{}-secret", Self::SECRETS, self.word())
     }
 
     /// Its secrets by their names, with where the operator keeps them.

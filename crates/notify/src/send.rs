@@ -85,7 +85,7 @@ impl Sender<'_> {
             Channel::Hook { kind, .. } => {
                 post(*kind, self.secrets.get(&channel.url_name()).ok_or("its URL is not known")?, secret, message)
             }
-            Channel::Email(email) => mail(email, secret, message).map_err(|error| error.to_string()),
+            Channel::Email(email) => mail(email, secret, message).map_err(|error| explained(error.to_string())),
         }
     }
 }
@@ -105,6 +105,11 @@ fn post(kind: Hook, url: &Secret, secret: Option<&Secret>, message: &Message<'_>
     let mut answer = request.send(body.to_string()).map_err(|error| web::plain(error).to_string())?;
     let text = answer.body_mut().with_config().limit(LONGEST_ANSWER).read_to_string().unwrap_or_default();
     refusal(kind, answer.status().as_u16(), &text).map_or(Ok(()), Err)
+}
+
+/// The mail library hands on only the words of a failed handshake.
+fn explained(error: String) -> String {
+    if error.contains("invalid peer certificate") { web::stranger(error).to_string() } else { error }
 }
 
 fn mail(email: &Email, password: Option<&Secret>, message: &Message<'_>) -> Result<(), Box<dyn std::error::Error>> {

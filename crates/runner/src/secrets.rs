@@ -34,10 +34,11 @@ pub fn generate(cluster: &Cluster, now: OffsetDateTime) -> Result<(ClusterSecret
 /// Adds what the file asks for and the secrets lack; a password that the operator gives replaces the one kept.
 pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMap<String, Secret>) {
     complete_backup(cluster, secrets, given);
-    secrets
-        .passwords
-        .retain(|name, _| !name.starts_with("notify/") || cluster.notify_secrets().iter().any(|(n, _)| n == name));
-    let wanted = cluster.notify_secrets().into_iter().filter_map(|(name, _)| given.get_key_value(&name));
+    let of_channels = cluster.notify_secrets();
+    let stays =
+        |name: &String| !name.starts_with(model::Channel::SECRETS) || of_channels.iter().any(|(n, _)| n == name);
+    secrets.passwords.retain(|name, _| stays(name));
+    let wanted = of_channels.into_iter().filter_map(|(name, _)| given.get_key_value(&name));
     secrets.passwords.extend(wanted.map(|(name, secret)| (name.clone(), secret.clone())));
     for user in components::logins(cluster) {
         secrets.passwords.entry(user.to_owned()).or_insert_with(password);

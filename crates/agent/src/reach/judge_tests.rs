@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use proptest::prelude::*;
 
 use super::*;
+use crate::reach::bar::{address_shut, instead};
 
 /// Nobody is in maintenance.
 fn judge(choice: &Choice, me: &str, told: &[ReachReport]) -> Evidence {

@@ -4,6 +4,7 @@
 //! behind the virtual addresses. It tells that to whoever asks, and asks the others itself, over connections that it opens:
 //! their answers come back through a packet filter that lets nothing else in. [`judge`] decides what follows.
 
+mod bar;
 mod judge;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -111,8 +112,8 @@ impl Work {
             if returns {
                 resolve.stand();
             }
-            let shut = choice.address.is_some_and(host::probes::holds) && judge::address_shut(choice, &self.me, &told);
-            let barred = resolve.bar.take(shut, now).then(|| judge::instead(choice, &self.me, &told)).flatten();
+            let shut = choice.address.is_some_and(host::probes::holds) && bar::address_shut(choice, &self.me, &told);
+            let barred = resolve.bar.take(shut, now).then(|| bar::instead(choice, &self.me, &told)).flatten();
             resolve.take(barred.unwrap_or_else(|| judge(choice, &self.me, &told, &resting)), now);
         }
         self.board.judge(self.judged());

@@ -12,7 +12,7 @@ use wire::{FactQuery, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{At, Component, Words};
 use crate::etcd;
-use crate::files::directory;
+use crate::files::{directory, plain_file};
 use crate::installed::Package;
 use crate::render::render;
 
@@ -66,7 +66,7 @@ impl Component for Backup {
         resources.push(directory(DIRECTORY, "root", "root", 0o700));
         // A directory that backups go to is the operator's: its mount, its owner. Only what is below it is ours.
         resources.push(Resource::BackupCredentials { path: CREDENTIALS.into(), credentials: None });
-        resources.push(file(CONFIG, configuration(at, settings), vec![]));
+        resources.push(plain_file(CONFIG, configuration(at, settings), vec![]));
         let works = [
             (
                 Work { unit: TAKE, word: "take", what: "a backup of the database", limit: "12h" },
@@ -161,21 +161,9 @@ impl Work {
         let path = |kind: &str| format!("/etc/systemd/system/{}.{kind}", self.unit);
         let restart = Touch { unit: format!("{}.timer", self.unit), effect: UnitEffect::Restart };
         [
-            file(&path("service"), render(include_str!("quorate-backup.service.j2"), service), vec![]),
-            file(&path("timer"), render(include_str!("quorate-backup.timer.j2"), timer), vec![restart]),
+            plain_file(&path("service"), render(include_str!("quorate-backup.service.j2"), service), vec![]),
+            plain_file(&path("timer"), render(include_str!("quorate-backup.timer.j2"), timer), vec![restart]),
         ]
-    }
-}
-
-fn file(path: &str, content: String, touches: Vec<Touch>) -> Resource {
-    Resource::File {
-        path: path.into(),
-        content,
-        owner: "root".to_owned(),
-        group: "root".to_owned(),
-        mode: 0o644,
-        touches,
-        later: vec![],
     }
 }
 
