@@ -18,8 +18,8 @@ use wire::message::Hold;
 use wire::replication::{Ask, Told};
 use wire::snapshot::{SnapshotReply, SnapshotRequest};
 use wire::{
-    Act, ActResult, Envelope, HostRecord, LockGrant, LockRequest, Note, Outcome, Probe, Reply, Request, STATE_DIR,
-    frame,
+    Act, ActResult, Envelope, HostRecord, LockGrant, LockRequest, Note, Outcome, Probe, Reply, Request, Resource,
+    STATE_DIR, frame,
 };
 
 use crate::error::Error;
@@ -302,7 +302,7 @@ fn perform(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<Stri
     lock::admit(store, act.token)?;
     journal::append(store, &act.run, &act.step, Outcome::Intent)?;
     hold(act, Hold::BeforeAction);
-    let outcome = apply_all(store, act, progress, changed);
+    let outcome = apply_all(store, act, progress, changed).map_err(|error| blame_settings(act, error));
     hold(act, Hold::BeforeResult);
     let entry = match &outcome {
         Ok(()) => Outcome::Done,
@@ -310,6 +310,16 @@ fn perform(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<Stri
     };
     journal::append(store, &act.run, &act.step, entry)?;
     outcome
+}
+
+/// A server that does not start with settings that came with this very step.
+fn blame_settings(act: &Act, error: Error) -> Error {
+    let why = error.note();
+    let new = act.resources.iter().any(|resource| matches!(resource, Resource::ServerSettings { .. }));
+    if new && ["unit-failed", "step-stuck"].contains(&why.code.as_str()) {
+        return Error::Noted(Note::new("settings-fatal").with_note("why", &why));
+    }
+    error
 }
 
 fn apply_all(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {

@@ -68,7 +68,7 @@ fn mask(text: &str) -> String {
         let indent = line.len() - line.trim_start_matches([' ', '-']).len();
         let blank = line.trim().is_empty();
         if !blank && let Some(key) = open.take() {
-            let source = SOURCES.iter().any(|s| line.trim_start().starts_with(s)) || line.trim_start().starts_with('{');
+            let source = is_source(line.trim_start()) || line.trim_start().starts_with('{');
             if indent > key && !source {
                 block = Some(key);
             }
@@ -125,13 +125,20 @@ fn secret_start(lower: &str, mut from: usize, words: &[&str]) -> Option<usize> {
         let Some(value) = rest.trim_start_matches(['"', '\'', ' ']).strip_prefix([':', '=']) else { continue };
         let value = value.trim_start_matches([' ', '\t']);
         let inside = value.strip_prefix('{').map(|v| v.trim_start_matches([' ', '"', '\'']).trim_end());
-        let source =
-            inside.is_some_and(|v| v.is_empty() || v.starts_with('}') || SOURCES.iter().any(|s| v.starts_with(s)));
-        if !source && !value.starts_with(['#', '*']) {
+        let source = inside.is_some_and(|v| v.is_empty() || v.starts_with('}') || is_source(v));
+        if !source && !value.starts_with("# ") && !value.starts_with('*') {
             return Some(lower.len() - value.len());
         }
     }
     None
+}
+
+/// Whether this says where a secret comes from. What is no name of a variable may be the secret.
+fn is_source(entry: &str) -> bool {
+    let name = entry.strip_prefix("env:").and_then(|rest| rest.split(['}', ',']).next()?.split(" #").next());
+    let odd =
+        |name: &str| !name.trim().trim_matches(['"', '\'']).chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+    SOURCES.iter().any(|source| entry.starts_with(source)) && !name.is_some_and(odd)
 }
 
 /// Where the password in `scheme://user:password@host` stands.
@@ -199,6 +206,9 @@ mod tests {
             ("password: \"one\n  two\"\nname: a\n", "password: ****\n  ****\nname: a\n"),
             ("s3: { secretKeyFrom: hunter2 }\n", "s3: { secretKeyFrom: ******* *\n"),
             ("accessKeyFrom: { env: A }\nsecretKey: b\n", "accessKeyFrom: { env: A }\nsecretKey: *\n"),
+            ("passwordFrom: { env: a! }\n", "passwordFrom: * **** ** *\n"),
+            ("passwordFrom:\n  env: a!\n", "passwordFrom:\n  **** **\n"),
+            ("password: #a\n", "password: **\n"),
             ("Passwd: é\n", "Passwd: **\n"),
             (
                 "keyFile: |\n  -----BEGIN X\n  abc\n  -----END X\nb: 1\n",

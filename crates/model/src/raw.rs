@@ -109,8 +109,10 @@ pub(crate) struct Ssh {
     /// A host that connections go through.
     pub bastion: Option<Bastion>,
     #[schemars(skip)]
+    #[serde(default, deserialize_with = "Hidden::there")]
     pub password: Option<At<Hidden>>,
     #[schemars(skip)]
+    #[serde(default, deserialize_with = "Hidden::there")]
     pub passphrase: Option<At<Hidden>>,
 }
 
@@ -121,6 +123,7 @@ pub(crate) struct Sudo {
     /// Where sudo's password comes from; without it, sudo must ask for none (NOPASSWD).
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
+    #[serde(default, deserialize_with = "Hidden::there")]
     pub password: Option<At<Hidden>>,
 }
 
@@ -142,8 +145,10 @@ pub(crate) struct Bastion {
     /// Where the bastion's password comes from, instead of a key.
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
+    #[serde(default, deserialize_with = "Hidden::there")]
     pub password: Option<At<Hidden>>,
     #[schemars(skip)]
+    #[serde(default, deserialize_with = "Hidden::there")]
     pub passphrase: Option<At<Hidden>>,
 }
 
@@ -361,6 +366,7 @@ pub(crate) struct ExternalDatabase {
     /// Where its password comes from.
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
+    #[serde(default, deserialize_with = "Hidden::there")]
     pub password: Option<At<Hidden>>,
 }
 
@@ -380,6 +386,7 @@ pub(crate) struct Schema {
     /// Where the account's password comes from; generated once for the cluster unless said otherwise.
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
+    #[serde(default, deserialize_with = "Hidden::there")]
     pub password: Option<At<Hidden>>,
 }
 
@@ -392,6 +399,7 @@ pub(crate) struct Account {
     /// Where its password comes from; generated once for the cluster unless said otherwise.
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
+    #[serde(default, deserialize_with = "Hidden::there")]
     pub password: Option<At<Hidden>>,
     /// From where it may log in: addresses, names, or patterns of them with %. From anywhere unless said otherwise.
     #[schemars(with = "Option<Vec<String>>", length(min = 1))]
@@ -415,6 +423,13 @@ pub(crate) struct Grant {
 /// Something that must not be read further, such as a password: its presence and position are all that is kept.
 #[derive(Debug)]
 pub(crate) struct Hidden;
+
+impl Hidden {
+    /// Also where YAML sees no value: in a password that begins with `!`, `&` or `#`.
+    fn there<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<At<Self>>, D::Error> {
+        At::deserialize(deserializer).map(Some)
+    }
+}
 
 impl<'de> Deserialize<'de> for Hidden {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {

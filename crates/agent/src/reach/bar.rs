@@ -1,6 +1,6 @@
 //! A virtual IP at which nobody reaches its holder, although that is reached at its own address. Pure.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use wire::reach::{Candidate, Choice, ReachReport};
@@ -8,9 +8,9 @@ use wire::reach::{Candidate, Choice, ReachReport};
 use super::judge::{Evidence, let_in};
 
 /// Whether others get through to a port at this host's own address, and nobody to that port at the virtual one, which it has.
-pub fn address_shut(choice: &Choice, me: &str, told: &[ReachReport]) -> bool {
+pub fn address_shut(choice: &Choice, address: IpAddr, me: &str, told: &[ReachReport]) -> bool {
     let shut = |door: &SocketAddr| {
-        let place = SocketAddr::new(choice.address?, door.port());
+        let place = SocketAddr::new(address, door.port());
         let tried =
             |others: bool| told.iter().filter(move |t| (t.host != me) == others).map(move |t| t.tried.get(&place));
         // Another's server may listen at the host's address alone, as it would on the next host.

@@ -253,7 +253,7 @@ fn a_holder_that_is_reached_at_its_own_address_alone_is_barred_for_ever_longer()
         for (report, open) in told.iter_mut().zip(reach) {
             report.tried.insert(place, open);
         }
-        address_shut(&choice, "a", &told)
+        address_shut(&choice, choice.address.unwrap(), "a", &told)
     };
     assert!(shut(&[], [true, false, false]) && !shut(&[], [true, false, true]));
     assert!(!shut(&["a"], [true, false, false]), "packet filters that admit clients alone");

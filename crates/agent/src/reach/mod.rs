@@ -54,6 +54,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
         me: config.host.clone(),
         mine: reach.choices_of(&config.host).into_iter().map(|c| (Resolve::new(&c), c)).collect(),
         outdated: None,
+        of_primary: config.replication.as_ref().and_then(|r| Some(r.vip.as_ref()?.address)),
         doors: reach.doors(),
         reach,
         board: Arc::clone(board),
@@ -84,6 +85,8 @@ struct Work {
     mine: Vec<(Resolve, Choice)>,
     /// The choices whose address is not this host's any more; `None` before anybody could tell.
     outdated: Option<BTreeMap<String, u64>>,
+    /// The virtual IP that a replicated database's primary holds itself.
+    of_primary: Option<IpAddr>,
     doors: BTreeSet<SocketAddr>,
     reach: Reach,
     board: Arc<Board>,
@@ -112,7 +115,8 @@ impl Work {
             if returns {
                 resolve.stand();
             }
-            let shut = choice.address.is_some_and(host::probes::holds) && bar::address_shut(choice, &self.me, &told);
+            let held = choice.address.or(self.of_primary).filter(|address| host::probes::holds(*address));
+            let shut = held.is_some_and(|address| bar::address_shut(choice, address, &self.me, &told));
             let barred = resolve.bar.take(shut, now).then(|| bar::instead(choice, &self.me, &told)).flatten();
             resolve.take(barred.unwrap_or_else(|| judge(choice, &self.me, &told, &resting)), now);
         }

@@ -187,8 +187,8 @@ fn etcd(raw: Option<&raw::Etcd>, beside: bool, found: &mut Findings) -> Etcd {
     };
     let [client, peer] = ETCD_PORTS.map(|port| if beside { port + 10_000 } else { port });
     let written = [raw.and_then(|e| e.client_port.as_ref()), raw.and_then(|e| e.peer_port.as_ref())];
-    let client_port = written[0].and_then(|at| found.port(at)).unwrap_or(client);
-    let peer_port = written[1].and_then(|at| found.port(at)).unwrap_or(peer);
+    let client_port = written[0].and_then(|at| found.number("clientPort", at, 1, u16::MAX.into())).unwrap_or(client);
+    let peer_port = written[1].and_then(|at| found.number("peerPort", at, 1, u16::MAX.into())).unwrap_or(peer);
     if let Some(at) = written.into_iter().flatten().last().filter(|_| client_port == peer_port) {
         found.add(codes::ETCD_PORT_TWICE.at(at.span).arg("port", client_port));
     }

@@ -193,15 +193,22 @@ fn is_env_name(text: &str) -> bool {
 }
 
 fn hidden_passphrase(at: Option<&At<Hidden>>, found: &mut Findings) {
-    if let Some(at) = at {
-        found.add(plain("passphrase", at.span));
-    }
+    refuse("passphrase", at, found);
 }
 
 /// Refuses a `password:` key.
 pub(super) fn hidden(at: Option<&At<Hidden>>, found: &mut Findings) {
-    if let Some(at) = at {
-        found.add(plain("password", at.span));
+    refuse("password", at, found);
+}
+
+fn refuse(key: &str, at: Option<&At<Hidden>>, found: &mut Findings) {
+    let empty = |at: &At<Hidden>| {
+        let line = found.text.lines().nth(at.span.line as usize - 1).unwrap_or_default();
+        let behind = line.split_once(&format!("{key}:")).map(|(_, rest)| rest.split(" # ").next().unwrap_or(rest));
+        behind.is_some_and(|rest| ["", "~", "null"].contains(&rest.trim()))
+    };
+    if let Some(at) = at.filter(|at| !empty(at)) {
+        found.add(plain(key, at.span));
     }
 }
 

@@ -65,5 +65,6 @@ pub(crate) struct Email {
     /// Where its password comes from; without it, nobody logs in.
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
+    #[serde(default, deserialize_with = "Hidden::there")]
     pub password: Option<At<Hidden>>,
 }

@@ -1,5 +1,7 @@
 //! Hosts, how they are reached, and what must not be written about it.
 
+use model::mask_secrets;
+
 use crate::{BASE, DATABASE, NODE1, case, findings};
 
 #[test]
@@ -105,4 +107,17 @@ fn nobody_is_there() {
     let endpoints = "  endpoints: [{ name: platform, vip: 10.88.0.100 }]\n";
     let expected = ["8:23 no-candidates endpoint=platform roles=gateway, control"];
     assert_eq!(findings(&format!("{none}{hosts}{endpoints}")), expected);
+}
+
+#[test]
+fn a_password_is_refused_also_where_yaml_sees_no_value() {
+    let with =
+        |value: &str| BASE.replace("ssh: { user: root }", &format!("ssh:\n    password:{value}\n    user: root"));
+    for value in [" !hunter2", " &hunter2", " #hunter2"] {
+        assert!(findings(&with(value)).concat().contains("plain-password"), "{value}");
+        assert!(!mask_secrets(&with(value)).contains("hunter2"), "{value}");
+    }
+    for nothing in ["", " ~", "  # none"] {
+        assert_eq!(findings(&with(nothing)), [""; 0], "{nothing}");
+    }
 }

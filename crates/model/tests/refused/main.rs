@@ -55,8 +55,7 @@ fn case(changes: &[(&str, &str)], expected: &[&str]) {
     assert_eq!(found, expected, "{text}");
     let shown = mask_secrets(&text);
     assert_eq!(shown.len(), text.len());
-    // A misplaced word behind `env:` is a word like any other; everything else that stands for a password is hidden.
-    assert!(!shown.contains("hunter2") || shown.contains("env: 'hunter2!'"), "a secret would be shown: {shown}");
+    assert!(!shown.contains("hunter2"), "a secret would be shown: {shown}");
 }
 
 const NODE1: &str = "{ name: node1, address: 10.88.0.11, roles: [control, gateway, database] }";

@@ -59,3 +59,6 @@ note-engines-damaged = the image arrived damaged; what was sent is removed: run 
 note-engines-not-here = the image of the engines is not on this host: run `quorate apply --engines IMAGE` with the image that the cluster uses
 note-engines-lack = the image has no { $package }: rebuild it with this version of Quorate
 note-engines-file-differs = { $path } names other engines: change its `engines:` too, or the next run goes back to them
+note-settings-no-directory = `{ $setting }` under `database.settings` names { $path }, and a database host has no such directory: the server would not start; nothing was changed. Make it on every database host, for the account mysql
+note-settings-no-room = `{ $setting }` under `database.settings` needs { $needed } MiB in { $directory }, and a database host has { $free } MiB free there: the server would not start; nothing was changed. Choose less, or make room
+note-settings-fatal = { $why }. This host alone has the new `database.settings`: correct them or take them back in the file, and apply it again

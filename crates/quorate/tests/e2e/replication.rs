@@ -165,6 +165,8 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     println!("restarts: {} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
     assert!(written.longest_gap < Duration::from_secs(10), "{:?}", written.longest_gap);
 
+    crate::vip::filtered_at_the_address(&demo);
+
     let (_, replica) = demo.pair();
     demo.run(&["node", "drain", &replica]).expect(0);
     let sync = demo.db_status()["record"]["sync"].to_string();

@@ -128,11 +128,14 @@ fn galera(demo: &Demo) {
 
 /// One that the server knows and cannot start with stops the first host, and is on no other one.
 fn fatal_setting(demo: &Demo) {
-    let (sound, fatal) = ("long_query_time: 0.5 }", "long_query_time: 0.5, tmpdir: /nowhere }");
-    demo.edit(sound, fatal);
+    let (sound, fatal) = ("long_query_time: 0.5 }", "long_query_time: 0.5, tmpdir: /proc }");
+    let has = |host: &&str| demo.try_sh(host, "grep -rqE 'tmpdir = /(proc|nowhere)' /etc/mysql").0 == 0;
+    demo.edit(sound, &fatal.replace("proc", "nowhere"));
+    assert!(demo.apply().expect(1).stderr.contains("no such directory"));
+    assert_eq!(HOSTS.into_iter().filter(has).count(), 0);
+    demo.edit("/nowhere", "/proc");
     let failed = demo.apply().expect(1);
-    assert!(failed.stderr.contains("/nowhere"), "{}", failed.stderr);
-    let has = |host: &&str| demo.try_sh(host, "grep -rq nowhere /etc/mysql").0 == 0;
+    assert!(failed.stderr.contains("/proc") && failed.stderr.contains("take them back"), "{}", failed.stderr);
     assert_eq!(HOSTS.into_iter().filter(has).count(), 1);
     demo.edit(fatal, sound);
     demo.apply().expect(0);

@@ -32,7 +32,7 @@ fn a_killed_keepalived_leaves_no_address_behind() {
 }
 
 /// Its own address answers, so only holding the virtual one shows it.
-fn filtered_at_the_address(demo: &Demo) {
+pub fn filtered_at_the_address(demo: &Demo) {
     let vip = demo.database_vip();
     let holder = demo.holders(&HOSTS, &vip)[0];
     let rule = format!("iifname != lo ip daddr {vip} drop");

@@ -136,6 +136,9 @@ impl Target {
         let note = Note::new("backup-target-failed").with("target", self.to_string());
         Error::Noted(match self.absent() {
             Some(absent) => note.with_note("error", &absent),
+            None if error.kind() == std::io::ErrorKind::StorageFull => {
+                Note::new("backup-place-full").with("directory", self.to_string())
+            }
             None => note.with("error", error),
         })
     }

@@ -22,8 +22,34 @@ pub fn refused(path: &Path, content: &str) -> Option<Note> {
     match understood(content) {
         Err(Error::Noted(note)) => Some(note),
         // Nobody is there who could say.
-        _ => None,
+        _ => lacks(content, Path::new(super::DATA)),
     }
+}
+
+/// What the host lacks for settings that the server understands: it would find that out only when it starts.
+fn lacks(content: &str, data: &Path) -> Option<Note> {
+    let of = |(name, value): (&str, &str)| match name {
+        "tmpdir" | "slave_load_tmpdir" | "secure_file_priv" => {
+            let missing = value.split(':').find(|path| path.starts_with('/') && !Path::new(path).is_dir())?;
+            Some(Note::new("settings-no-directory").with("setting", name).with("path", missing))
+        }
+        // The new log is written beside the old one.
+        "innodb_log_file_size" => {
+            let (wanted, free) = (bytes(value)?, crate::disk::under(data)?.free);
+            let same = fs::metadata(data.join("ib_logfile0")).is_ok_and(|log| log.len() == wanted);
+            let note = Note::new("settings-no-room").with("setting", name).with("directory", data.display());
+            (wanted > free && !same).then(|| note.with("needed", wanted >> 20).with("free", free >> 20))
+        }
+        _ => None,
+    };
+    content.lines().filter_map(|line| line.split_once(" = ")).find_map(of)
+}
+
+/// A size as option files have it, such as `2G`.
+fn bytes(size: &str) -> Option<u64> {
+    let digits = size.trim_end_matches(char::is_alphabetic);
+    let power = ["", "K", "M", "G", "T"].iter().position(|unit| unit.eq_ignore_ascii_case(&size[digits.len()..]))?;
+    digits.parse::<u64>().ok()?.checked_mul(1 << (10 * power))
 }
 
 /// Has the installed server read the settings, without starting it.
@@ -68,6 +94,14 @@ fn complaints(stderr: &str) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn what_only_a_start_would_show_is_said_before() {
+        let said = |content: &str| lacks(content, &std::env::temp_dir()).map(|note| note.code);
+        assert_eq!(said("[mariadbd]\ntmpdir = /:/nowhere\n").as_deref(), Some("settings-no-directory"));
+        assert_eq!(said("innodb_log_file_size = 9000t\n").as_deref(), Some("settings-no-room"));
+        assert_eq!(said("tmpdir = /\nsecure_file_priv = NULL\ninnodb_log_file_size = 1K\n"), None);
+    }
 
     #[test]
     fn only_what_is_about_settings_counts() {
