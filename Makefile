@@ -42,10 +42,11 @@ soak: deps build ## Break lab hosts at random for HOURS (1), again as SEED did; 
 	scripts/soak
 
 bench: build ## Deploying beside Ansible and pyinfra, reckoning beside SCRAM, growth, failover times, the cost of safety
-	@scripts/deps scram sysbench
+	@scripts/deps scram sysbench wrk
 	bench/run.py
 	bench/engines.py
 	bench/grow.py
+	bench/gateway.py
 	bench/open_psa.py
 	bench/survive.py
 	bench/failover.py
@@ -59,7 +60,7 @@ lint: lint-text ## Formatting, clippy, named proofs; licences and advisories whe
 lint-text: ## What of it needs no compiler
 	@scripts/deps pyflakes3
 	scripts/check-requirements
-	pyflakes3 $$(find bench -name .venv -prune -o -name '*.py' -print)
+	pyflakes3 $$(find bench crates -name .venv -prune -o -name '*.py' -print)
 	$(CARGO) fmt --all --check
 	@if $(CARGO) deny --version >/dev/null 2>&1; then $(CARGO) deny --locked check; \
 	else echo "lint: licences and advisories were not checked; 'cargo install --locked cargo-deny' makes it possible"; fi

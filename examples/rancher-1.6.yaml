@@ -3,8 +3,8 @@
 # on a database host and is then a single point of failure; what runs on the workers does not need any of this.
 # The remedy for MaxScale: `vip: 10.88.0.101, candidates: [db1, db2]` in place of `host: db1`.
 #
-# `quorate apply` cannot deploy this yet: it needs LVS. `quorate survive` knows it already. MaxScale it could, where a
-# package source of the operator's has its package.
+# MaxScale needs a package source of yours that has it; without one, write the remedy with `through: haproxy`. The gateways
+# are HAProxy in nginx' place. After `quorate apply`, `quorate handover` prints the commands that start Rancher.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -34,7 +34,11 @@ spec:
 
   endpoints:
     # Agents register to this name only, so servers come and go without touching them.
-    - { name: platform, vip: 10.88.0.100, through: lvs, ports: [80], names: [rancher.example.com] }
+    - name: platform
+      vip: 10.88.0.100
+      through: lvs
+      lvs: { scheduler: rr, persistenceSeconds: 3600 }
+      names: [rancher.example.com]
     # --db-host is a name, never an address.
     - { name: database, host: db1, through: maxscale, ports: [4105], names: [cattledb] }
 
@@ -45,3 +49,10 @@ spec:
     # MaxScale looks at the members, and at who may log in, with an account of its own that Quorate makes.
 
   platform: { kind: rancher }               # docker run rancher/server
+
+  services:
+    - name: rancher
+      role: control
+      ports: [9345]
+      health: { http: /ping }
+      publish: [{ port: 8080, protocol: websocket }]

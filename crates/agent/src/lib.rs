@@ -19,6 +19,7 @@ pub mod recover;
 pub mod replication;
 mod routes;
 mod server;
+mod servers;
 mod worker;
 
 use std::path::{Path, PathBuf};

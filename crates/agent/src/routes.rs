@@ -14,14 +14,15 @@ use serde_json::json;
 use crate::board::Board;
 use crate::metrics;
 
-/// `/healthz`, `/verdict/{name}`, `/primary`, `/replica?max_lag=SECONDS`, `/reach`, `/grant` and `/metrics`; anything else
-/// is not found.
+/// `/healthz`, `/verdict/{name}`, `/primary`, `/replica?max_lag=SECONDS`, `/server/{name}`, `/reach`, `/grant` and
+/// `/metrics`; anything else is not found.
 pub fn router(board: Arc<Board>) -> Router {
     Router::new()
         .route("/healthz", get(healthz))
         .route("/verdict/{name}", get(verdict))
         .route("/primary", get(primary))
         .route("/replica", get(replica))
+        .route("/server/{name}", get(crate::servers::state))
         .route("/reach", get(reach))
         .route("/grant", get(grant))
         .route("/metrics", get(metrics))

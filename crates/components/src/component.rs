@@ -162,6 +162,8 @@ pub struct Watch {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Port {
     Tcp(u16, Caller),
+    /// The same of somebody else's server: let through, and never wanted free.
+    Theirs(u16, Caller),
     /// What the other hosts that may hold a virtual IP say of it.
     Vrrp,
 }
@@ -250,6 +252,12 @@ pub trait Component: Sync {
 
     /// The hosts that it runs on; empty when the file has no use for it.
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host>;
+
+    /// What of it fails by itself and is counted by itself, by its name in rules and probes: `ID/NAME` where it is not one
+    /// whole.
+    fn parts<'c>(&self, cluster: &'c Cluster) -> Vec<(String, Vec<&'c Host>)> {
+        vec![(self.id().to_owned(), self.hosts(cluster))]
+    }
 
     /// Who brings it to a host of [`Self::hosts`].
     fn deployable(&self, cluster: &Cluster, host: &Host) -> Deployable {
@@ -385,6 +393,17 @@ pub trait Component: Sync {
         Rollout::Still
     }
 
+    /// Whether its files come together with the restart that takes them up, and are made what they were if that fails.
+    fn rolls_back(&self) -> bool {
+        false
+    }
+
+    /// What the version that runs on a host still reads, as keys of resources: no leftovers, whatever the file says.
+    fn in_use(&self, facts: &Facts) -> Vec<String> {
+        let _ = facts;
+        Vec::new()
+    }
+
     /// What it contributes to the rules of capabilities.
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let _ = cluster;
@@ -402,6 +421,12 @@ pub trait Component: Sync {
     fn failures(&self, cluster: &Cluster, host: &Host) -> Vec<Fault> {
         let _ = (cluster, host);
         Vec::new()
+    }
+
+    /// The same of one of its [parts](Self::parts).
+    fn failures_of(&self, part: &str, cluster: &Cluster, host: &Host) -> Vec<Fault> {
+        let _ = part;
+        self.failures(cluster, host)
     }
 
     /// How one sees that it works on a host.
@@ -432,8 +457,15 @@ pub trait Component: Sync {
         self.probes(cluster, host)
     }
 
-    /// What only the reports of all hosts together show, as a remark on one of them. Reports of every reached host.
+    /// What only the reports of all hosts together show, as a remark on one of them, which names its `part` where there
+    /// are several. Reports of every reached host.
     fn together(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
+        let _ = (cluster, reports);
+        Vec::new()
+    }
+
+    /// What the same reports show that is worth a word, and no fault.
+    fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
         let _ = (cluster, reports);
         Vec::new()
     }

@@ -83,12 +83,18 @@ pub fn packages() -> Vec<Package> {
 /// run in it.
 pub fn inside(resources: Vec<Resource>, image: &Image) -> Vec<Resource> {
     let mut inside: Vec<Resource> = Vec::new();
+    let keys: Vec<String> = resources.iter().map(Resource::key).collect();
     for resource in resources {
         let Resource::Package { name, .. } = resource else {
             inside.push(resource);
             continue;
         };
-        let packaged = image.packages.get(&name).cloned().unwrap_or_default();
+        let mut packaged = image.packages.get(&name).cloned().unwrap_or_default();
+        // Units of Quorate's own are there where they are asked for, and an image may be older than they are.
+        packaged.units.retain(|unit, _| !unit.starts_with("quorate-"));
+        let own = packages().into_iter().filter(|p| p.name == name).flat_map(|p| p.units);
+        let own = own.filter(|unit| unit.starts_with("quorate-") && keys.contains(&format!("unit:{unit}")));
+        packaged.units.extend(own.map(|unit| ((*unit).to_owned(), None)));
         if !packaged.setup.directories.is_empty() {
             // Those below /run are gone after each boot.
             let path = format!("{DECLARED}{name}.conf");

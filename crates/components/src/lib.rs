@@ -54,12 +54,14 @@ pub use galera::group::GROUP_PORT as GALERA_PORT;
 pub use leftovers::ID as LEFTOVERS;
 pub use mariadb::server;
 pub use names::HOSTS_FILE;
+pub use outside::export::{Balancer, export};
 pub use platform::handover::{Handover, Site, prepare as handover, queries as handover_queries};
 pub use platform::installers_login;
 pub use platform::listeners::listener;
 pub use reach::{Published, published};
 pub use replication::replicas::Replicas;
 pub use rule::{Capability, Losses, Rule, quorum, succession};
+pub use services::{ID as SERVICE, leaf as service_leaf};
 pub use settings::query as settings_query;
 pub use vip::{Held, UNIT as VIP_UNIT, held_while_deaf};
 
@@ -143,6 +145,17 @@ pub fn number(id: &str) -> usize {
 /// file names are `service/NAME`.
 pub fn of_leaf(leaf: &str) -> Option<&'static dyn Component> {
     by_id(leaf.split('/').next().unwrap_or(leaf))
+}
+
+/// Whether a leaf is the component, or a part of it.
+pub fn is_part(leaf: &str, component: &str) -> bool {
+    leaf.strip_prefix(component).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+/// The hosts that a component, or a part of one, runs on.
+pub fn hosts_of<'c>(cluster: &'c Cluster, leaf: &str) -> Vec<&'c Host> {
+    let mut parts = of_leaf(leaf).into_iter().flat_map(|component| component.parts(cluster));
+    parts.find(|(part, _)| part == leaf).map(|(_, hosts)| hosts).unwrap_or_default()
 }
 
 /// What the file asks for and this version cannot deploy yet, with the hosts; `apply` must not begin.

@@ -8,7 +8,7 @@ use wire::{AGENT_PORT, Probe, ProbeKind};
 
 use crate::agent::config::{Place, Reach, Witness};
 use crate::rule::Capability;
-use crate::{all, behind};
+use crate::{all, behind, gateway, lvs};
 
 /// So many agents tell each other what they reach, where there are no more candidates: a word each second to every host
 /// of a large cluster would cost more than it tells.
@@ -25,12 +25,17 @@ pub struct Published<'c> {
     pub probe: Probe,
 }
 
-/// Every port that the file publishes at an address of the cluster's own. What others keep is theirs to watch.
+/// Every port that the file publishes at an address of the cluster's own. What others keep is theirs to watch, unless
+/// services are published there.
 pub fn published(cluster: &Cluster) -> Vec<Published<'_>> {
     let address = |endpoint: &Endpoint| match &endpoint.kind {
         EndpointKind::Vip(vip) => Some(vip.address),
+        // Where it leads to Quorate's gateways, it is known what must answer.
+        EndpointKind::External { address } if endpoint.proxied => address.parse().ok(),
         // Of a control plane that another installer brings it is not known what it answers.
-        EndpointKind::Host { host } if behind(endpoint) != Capability::Control => cluster.host(host).map(|h| h.address),
+        EndpointKind::Host { host } if endpoint.proxied || behind(endpoint) != Capability::Control => {
+            cluster.host(host).map(|h| h.address)
+        }
         _ => None,
     };
     let places = cluster.endpoints.iter().filter_map(|e| Some((e, address(e)?)));
@@ -52,9 +57,10 @@ pub fn published(cluster: &Cluster) -> Vec<Published<'_>> {
 
 /// What is performed there: the database greets, the gateway answers. Of what operators run themselves nobody knows more
 /// than that it listens.
-fn function(endpoint: &Endpoint, cluster: &Cluster, address: SocketAddr) -> ProbeKind {
+pub(crate) fn function(endpoint: &Endpoint, cluster: &Cluster, address: SocketAddr) -> ProbeKind {
     match behind(endpoint) {
         Capability::Database | Capability::Reads => ProbeKind::SqlGreeting { address },
+        _ if gateway::proxy::serves(cluster, endpoint) => gateway::proxy::function(cluster, endpoint, address, None),
         _ if endpoint.name != model::PLATFORM || endpoint.ports_by == Owner::Platform => ProbeKind::Listens { address },
         _ => ProbeKind::Http { address, path: "/healthz".to_owned(), contains: cluster.name.clone() },
     }
@@ -90,6 +96,10 @@ pub(crate) fn of_agent(cluster: &Cluster, host: &Host) -> Option<Reach> {
         Some(Witness { host: h.to_string(), agent: SocketAddr::new(cluster.host(h)?.address, AGENT_PORT) })
     };
     let witnesses = witnesses.iter().filter_map(witness).collect();
-    let published = published.into_iter().map(|p| Place { name: p.probe.name, address: p.address }).collect();
+    let published = published
+        .into_iter()
+        .filter(|p| !lvs::blind(cluster, p.endpoint, host))
+        .map(|p| Place { name: p.probe.name, address: p.address })
+        .collect();
     Some(Reach { witnesses, choices, published })
 }

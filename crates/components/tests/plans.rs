@@ -130,3 +130,13 @@ fn leaves_lead_to_their_components() {
         }
     }
 }
+
+/// A name that is misspelt would order nothing.
+#[test]
+fn components_come_after_components_that_exist() {
+    for component in components::all() {
+        for id in [component.after(), component.after_everywhere(), component.after_configuring()].concat() {
+            assert!(components::by_id(id).is_some(), "{} comes after {id}", component.id());
+        }
+    }
+}

@@ -203,3 +203,42 @@ fn galera_behind_maxscale() {
         .find_map(|(_, r)| content(r).filter(|(p, _)| p.ends_with("maxscale.cnf")).map(|(_, c)| c.to_owned()));
     insta::assert_snapshot!(content.unwrap());
 }
+
+/// Of services, gateways and directors: the files that the other examples lack.
+#[test]
+fn services_and_what_stands_in_front_of_them() {
+    let (services, rancher) =
+        (include_str!("../../../examples/services.yaml"), include_str!("../../../examples/rancher-1.6.yaml"));
+    for (name, text, host, components) in [
+        ("server", services, 0, &["service", "gateway"][..]),
+        ("director", rancher, 0, &["lvs", "vip"]),
+        ("real-server", rancher, 2, &["gateway"]),
+    ] {
+        let cluster = model::parse(text).unwrap();
+        let mut all = String::new();
+        for (_, resource) in desired(&cluster, &cluster.hosts[host]).iter().filter(|(c, _)| components.contains(c)) {
+            writeln!(all, "==> {}\n{}", line(resource), content(resource).map_or("", |(_, text)| text)).unwrap();
+        }
+        insta::with_settings!({ snapshot_path => "snapshots/services", prepend_module_to_snapshot => false, omit_expression => true }, {
+            insta::assert_snapshot!(name, all);
+        });
+    }
+}
+
+#[test]
+fn an_existing_balancer_is_told_every_port_and_every_gateway() {
+    use components::{Balancer, export};
+    let text = include_str!("../../../examples/services.yaml");
+    assert_eq!(export(&model::parse(text).unwrap(), Balancer::F5).unwrap_err().code, "export-nothing");
+    let text = text.replace("vip: 10.88.0.100", "external: { address: 10.88.0.200 }");
+    let both = model::parse(&text.replace("vip: 10.88.0.101", "external: { address: 10.88.0.201 }")).unwrap();
+    assert_eq!(export(&both, Balancer::Nginx).unwrap_err().code, "export-needs-checks");
+    let all = [
+        export(&both, Balancer::Haproxy),
+        export(&model::parse(&text).unwrap(), Balancer::Nginx),
+        export(&both, Balancer::F5),
+    ];
+    insta::with_settings!({ snapshot_path => "snapshots/services", prepend_module_to_snapshot => false, omit_expression => true }, {
+        insta::assert_snapshot!("export", all.map(Result::unwrap).join("\n"));
+    });
+}

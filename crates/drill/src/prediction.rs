@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use components::{Capability, Held, Losses, Rule};
-use model::{Cluster, HostName};
+use model::{Cluster, HostName, Service};
 use serde::{Deserialize, Serialize};
 use survival::Lost;
 
@@ -85,12 +85,19 @@ const HEARD_MS: u64 = 3000;
 impl Prediction {
     /// What the rules say of a trial. `rules` are those of the cluster; a parameter so that a lie can be told, and caught.
     pub fn new(cluster: &Cluster, rules: &[(Capability, Rule)], trial: Trial) -> Self {
+        let used = crate::workload::service(cluster).map(|(service, _)| service);
         let capabilities = rules
             .iter()
-            .filter(|(c, _)| EXERCISED.contains(c))
+            .filter(|(c, _)| EXERCISED.contains(c) || used.is_some_and(|service| service.capability == *c))
             .map(|(capability, rule)| Promise {
                 capability: *capability,
-                expected: expected(cluster, *capability, rule, &trial),
+                expected: with_services(
+                    cluster,
+                    *capability,
+                    used,
+                    &trial,
+                    expected(cluster, *capability, rule, &trial),
+                ),
             })
             .collect();
         let holders =
@@ -103,6 +110,31 @@ impl Prediction {
     /// Whether some capability may be lost: such a trial is run only on the operator's word.
     pub fn expects_loss(&self) -> bool {
         self.capabilities.iter().any(|p| p.expected != Expected::Serves)
+    }
+}
+
+/// Of a capability that services give, clients see one page. It is gone with that service's servers; whether it misses the
+/// database or another service nobody knows.
+fn with_services(
+    cluster: &Cluster,
+    capability: Capability,
+    used: Option<&Service>,
+    trial: &Trial,
+    by_rules: Expected,
+) -> Expected {
+    if !cluster.services.iter().any(|service| service.capability == capability && service.health.is_some()) {
+        return by_rules;
+    }
+    let lost = Lost::new(cluster, &trial.losses);
+    let gone = |service: &Service| {
+        let leaf = components::service_leaf(&service.name);
+        service.capability == capability && !service.hosts().iter().any(|host| lost.leaves(&leaf, host))
+    };
+    match by_rules {
+        _ if used.is_some_and(gone) => Expected::Lost,
+        // The way to it may have an address that a deaf host keeps.
+        Expected::Serves if trial.deaf().next().is_none() && trial.partition.is_none() => Expected::Serves,
+        _ => Expected::Open,
     }
 }
 

@@ -77,7 +77,7 @@ impl Trial {
 
     /// The loss of one component on one host; `None` where nothing of it can be broken.
     pub fn of_component(cluster: &Cluster, component: &str, host: &Host) -> Option<Self> {
-        let failures = components::by_id(component)?.failures(cluster, host);
+        let failures = failures(cluster, component, host);
         Some(Self::of_fault(component, host, failures.into_iter().next()?))
     }
 
@@ -263,14 +263,21 @@ fn between(name: &str, near: &[&Host], far: &[&Host]) -> Trial {
     }
 }
 
+/// Everything that fails by itself, with its hosts.
+fn parts(cluster: &Cluster) -> impl Iterator<Item = (String, Vec<&Host>)> {
+    components::all().iter().flat_map(|c| c.parts(cluster))
+}
+
+fn failures(cluster: &Cluster, part: &str, host: &Host) -> Vec<Fault> {
+    let here = components::hosts_of(cluster, part).iter().any(|h| h.name == host.name);
+    components::of_leaf(part).filter(|_| here).map(|c| c.failures_of(part, cluster, host)).unwrap_or_default()
+}
+
 fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) -> Result<Trial, Misunderstood> {
-    let failures = |id: &str| {
-        let runs = components::by_id(id).filter(|c| c.hosts(cluster).iter().any(|h| h.name == host.name));
-        runs.map(|c| c.failures(cluster, host)).unwrap_or_default()
-    };
-    let known = failures(component);
+    let known = failures(cluster, component, host);
     if known.is_empty() {
-        let running: Vec<_> = components::all().iter().map(|c| c.id()).filter(|id| !failures(id).is_empty()).collect();
+        let running: Vec<_> =
+            parts(cluster).map(|(id, _)| id).filter(|id| !failures(cluster, id, host).is_empty()).collect();
         return Err(Misunderstood::Component {
             component: component.to_owned(),
             host: host.name.to_string(),
@@ -298,10 +305,8 @@ pub fn trials(cluster: &Cluster, order: usize, with_components: bool, means: Mea
     let mut trials: Vec<Trial> =
         hosts.iter().map(|h| Trial::of_hosts(cluster, std::slice::from_ref(*h), means)).collect();
     if with_components {
-        for component in components::all() {
-            trials.extend(
-                component.hosts(cluster).into_iter().filter_map(|h| Trial::of_component(cluster, component.id(), h)),
-            );
+        for (part, hosts) in parts(cluster) {
+            trials.extend(hosts.into_iter().filter_map(|h| Trial::of_component(cluster, &part, h)));
         }
     }
     if order >= 2 {

@@ -157,7 +157,9 @@ fn only_what_the_clients_can_ask_is_promised() {
         let prediction = predicted(&cluster, &format!("kill host {first}"));
         let rules = components::capabilities(&cluster);
         let promised: Vec<Capability> = prediction.capabilities.iter().map(|p| p.capability).collect();
-        let expected: Vec<Capability> = rules.iter().map(|(c, _)| *c).filter(|c| EXERCISED.contains(c)).collect();
+        // Rancher's servers have a page behind the gateways.
+        let used = |c: &Capability| EXERCISED.contains(c) || (name == "rancher-1.6" && *c == Capability::Control);
+        let expected: Vec<Capability> = rules.iter().map(|(c, _)| *c).filter(used).collect();
         assert_eq!(promised, expected, "{name}");
     }
 }
@@ -225,4 +227,13 @@ fn a_saved_prediction_is_read_back_as_it_was() {
             assert_eq!(serde_json::from_slice::<Prediction>(&saved).unwrap(), prediction);
         }
     }
+}
+
+#[test]
+fn a_service_is_lost_with_its_servers_and_may_miss_its_database() {
+    let cluster = example("services");
+    let of = |fault: &str| predicted(&cluster, fault).capabilities.remove(0).expected;
+    assert_eq!(of("stop service/shop node1"), Expected::Serves);
+    assert_eq!(of("stop service/shop node1 + stop service/shop node2 + freeze service/shop node3"), Expected::Lost);
+    assert_eq!(of("kill host node1 + kill host node2"), Expected::Open);
 }

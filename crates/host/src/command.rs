@@ -2,12 +2,16 @@
 #![allow(clippy::disallowed_methods, reason = "this crate is one of the two places where processes may be started")]
 
 use std::io::{Read, Write};
+use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use secret::Secret;
 
 use crate::error::Error;
+use crate::names;
+
+const NOBODY: u32 = 65_534;
 
 /// How long an ordinary command may take.
 pub const SHORT: Duration = Duration::from_secs(30);
@@ -27,24 +31,50 @@ pub fn engine(program: &str) -> Command {
 
 /// Runs a program to its end, or kills it at the deadline.
 pub fn run(program: &str, args: &[&str], limit: Duration) -> Result<Output, Error> {
-    fed(program, args, None, limit)
+    fed(program, args, None, None, limit)
 }
 
 /// The same for a list that begins with the program; `input` is what it reads.
 pub fn of_list(list: &[String], input: Option<&Secret>, limit: Duration) -> Result<Output, Error> {
+    listed(list, input, None, limit)
+}
+
+/// The same as the agent's account, also where root asks: for programs that others may be able to change.
+pub fn unprivileged(list: &[String], limit: Duration) -> Result<Output, Error> {
+    let number = |list| names::number(list, components::server::AGENT_ACCOUNT).unwrap_or(NOBODY);
+    listed(
+        list,
+        None,
+        rustix::process::geteuid().is_root().then(|| (number(names::ACCOUNTS), number(names::GROUPS))),
+        limit,
+    )
+}
+
+fn listed(list: &[String], input: Option<&Secret>, ids: Option<(u32, u32)>, limit: Duration) -> Result<Output, Error> {
     let Some((program, args)) = list.split_first() else {
         return Err(Error::Damaged("a command without a program".to_owned()));
     };
-    fed(program, &args.iter().map(String::as_str).collect::<Vec<_>>(), input, limit)
+    fed(program, &args.iter().map(String::as_str).collect::<Vec<_>>(), input, ids, limit)
 }
 
-fn fed(program: &str, args: &[&str], input: Option<&Secret>, limit: Duration) -> Result<Output, Error> {
+fn fed(
+    program: &str,
+    args: &[&str],
+    input: Option<&Secret>,
+    ids: Option<(u32, u32)>,
+    limit: Duration,
+) -> Result<Output, Error> {
     let failed = |outcome: String, message: String| Error::Command {
         program: std::iter::once(program).chain(args.iter().copied()).collect::<Vec<_>>().join(" "),
         outcome,
         message,
     };
-    let mut child = engine(program)
+    let mut command = engine(program);
+    if let Some((user, group)) = ids {
+        // A unit's hooks have the service's environment.
+        command.uid(user).gid(group).env_clear().env("PATH", "/usr/local/bin:/usr/bin:/bin").current_dir("/");
+    }
+    let mut child = command
         .args(args)
         .env("LC_ALL", "C")
         .env("DEBIAN_FRONTEND", "noninteractive")

@@ -23,6 +23,7 @@ use wire::{
 };
 
 use crate::error::Error;
+use crate::rollback::Former;
 use crate::store::Store;
 use crate::{
     agent, etcd, facts, faults, image, journal, lock, maintenance, probes, progress, reboot, resources, withdraw,
@@ -324,7 +325,11 @@ fn blame_settings(act: &Act, error: Error) -> Error {
 
 fn apply_all(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
     let mut left = BTreeMap::new();
-    let applied = apply_each(store, act, progress, changed, &mut left);
+    let former = act.rolls_back.then(|| Former::keep(act)).transpose()?;
+    let applied = match (apply_each(store, act, progress, changed, &mut left), former) {
+        (Err(error), Some(former)) => return Err(former.restore(store, &act.cluster, error)),
+        (applied, _) => applied,
+    };
     store.leave(left)?;
     applied?;
     await_all(&act.awaits, progress)

@@ -8,6 +8,7 @@ pub mod faults;
 pub mod helper;
 pub mod probes;
 pub mod processes;
+pub mod service;
 
 mod command;
 mod disk;
@@ -28,6 +29,7 @@ mod progress;
 mod queries;
 mod reboot;
 mod resources;
+mod rollback;
 mod store;
 mod systemd;
 pub mod web;

@@ -185,6 +185,16 @@ codes! {
     UNKNOWN_THROUGH = "unknown-through" ["through", "nearest", "expected"];
     THROUGH_NOT_HERE = "through-not-here" ["through", "endpoint"];
     OWNER_NOT_HERE = "owner-not-here" ["endpoint", "why"];
+    KEY_NEEDS = "key-needs" ["key", "needed"];
+    ONE_OF = "one-of" ["key", "keys"];
+    BAD_VALUE = "bad-value" ["what", "value"];
+    UNKNOWN_VARIABLE = "unknown-variable" ["name", "nearest"];
+    SECRET_IN_ARGUMENTS = "secret-in-arguments" [];
+    UNKNOWN_ENDPOINT = "unknown-endpoint" ["name", "nearest", "expected"];
+    NO_GATEWAY = "no-gateway" ["endpoint", "why"];
+    ROUTE_PORT = "route-port" ["endpoint", "free"];
+    DUPLICATE_ROUTE = "duplicate-route" ["service", "other"];
+    TLS_PORT = "tls-port" ["port"];
     NOTIFY_NOBODY = "notify-nobody" [];
     BAD_MAILBOX = "bad-mailbox" ["address"];
     MAIL_PASSWORD_IN_CLEAR = "mail-password-in-clear" [];

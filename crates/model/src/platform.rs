@@ -1,11 +1,8 @@
-//! What stands on the foundation and beside it: the platform, its own services, and shared storage.
+//! What stands on the foundation and beside it: the platform, and shared storage.
 //!
 //! Another installer brings most of it. The file names it all the same, for what users notice rests on it.
 
 use serde::{Deserialize, Serialize};
-
-use crate::capability::Capability;
-use crate::types::HostName;
 
 /// The platform that runs on the control hosts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,25 +62,6 @@ impl PlatformKind {
             Self::Rancher => false,
         }
     }
-}
-
-/// A service that another installer runs, or that somebody else keeps: never deployed, and relied upon.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Service {
-    /// Unique in the file; a DNS label.
-    pub name: String,
-    pub place: ServicePlace,
-    /// What does not work without it.
-    pub capability: Capability,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum ServicePlace {
-    /// On these hosts, of which `needs` suffice; 1 ≤ `needs` ≤ their number.
-    Hosts { hosts: Vec<HostName>, needs: usize },
-    /// Outside the cluster's hosts.
-    External { address: String },
 }
 
 /// Where shared files are kept.

@@ -7,8 +7,10 @@
 
 mod backup;
 mod engines;
+mod front;
 mod notify;
 mod platform;
+mod service;
 
 use std::collections::BTreeMap;
 
@@ -22,8 +24,10 @@ use crate::yaml::At;
 
 pub(crate) use backup::*;
 pub(crate) use engines::Engines;
+pub(crate) use front::{Lvs, Tls};
 pub(crate) use notify::{Email, Notify};
 pub(crate) use platform::*;
+pub(crate) use service::{Health, Route, Run, Service};
 
 /// A Quorate cluster file.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -71,8 +75,8 @@ pub(crate) struct Spec {
     pub storage: Option<At<Storage>>,
     /// The platform that runs on the control hosts.
     pub platform: Option<At<Platform>>,
-    /// Services that another installer runs on these hosts, or that somebody else keeps. Quorate never deploys them, and
-    /// counts on them when it says what is survived.
+    /// Servers that Quorate runs on these hosts and publishes through the gateways; also those that another installer runs
+    /// or somebody else keeps, which it counts on when it says what is survived.
     #[serde(default)]
     pub services: Vec<Service>,
     /// How often things fail and how long that lasts, where you know better than the defaults.
@@ -215,7 +219,7 @@ pub(crate) struct Endpoint {
     /// hosts where there is no gateway); for database and database-read: the balancer hosts (the database hosts where
     /// there is none, or where the primary holds the address itself); for control: the control hosts; through lvs: the balancer hosts.
     pub candidates: Option<At<Vec<At<String>>>>,
-    /// Ports that clients use. Default for platform: 80; for database and database-read: 3306.
+    /// Ports that clients use. Default for platform: 80, with tls 443 too; for database and database-read: 3306.
     #[schemars(inner(range(min = 1, max = 65535)))]
     pub ports: Option<At<Vec<At<i64>>>>,
     /// `platform`: its installer brings what moves the virtual IP and what listens at the ports, as Cloudpods' does.
@@ -226,6 +230,10 @@ pub(crate) struct Endpoint {
     /// where it answers. Default: as `by` says.
     #[schemars(with = "Option<Owner>")]
     pub ports_by: Option<At<String>>,
+    /// TLS at the gateways, with your certificate or one of the cluster's authority.
+    pub tls: Option<At<Tls>>,
+    /// Settings of the directors, where connections go through lvs.
+    pub lvs: Option<At<Lvs>>,
     /// DNS names that every host resolves to this endpoint.
     #[serde(default)]
     pub names: Vec<At<String>>,

@@ -14,8 +14,10 @@ use serde::{Deserialize, Serialize};
 use crate::availability::{Availabilities, Availability};
 use crate::backup::Backup;
 use crate::charset::Charset;
+use crate::front::{Lvs, Tls};
 use crate::notify::Notify;
-use crate::platform::{Platform, Service, Storage};
+use crate::platform::{Platform, Storage};
+use crate::service::Service;
 
 /// A host's name as the operator wrote it; unique in the cluster and a valid DNS label.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -113,7 +115,7 @@ pub struct Cluster {
     pub database: Option<Database>,
     pub storage: Option<Storage>,
     pub platform: Option<Platform>,
-    /// What others run or keep, in file order.
+    /// In file order.
     pub services: Vec<Service>,
     pub availability: Availabilities,
     /// Failure domains that are written in several ways, for a warning.
@@ -294,6 +296,14 @@ pub struct Endpoint {
     /// Who moves the virtual IP; where that is the platform, the ports are its own too.
     #[serde(default)]
     pub address_by: Owner,
+    /// Whether gateways pass its connections on: services are published at it, or it has TLS or directors.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub proxied: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls: Option<Tls>,
+    /// There where connections go through LVS.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lvs: Option<Lvs>,
     /// No file asks for it: the address that the endpoint of this name had before, which answers until the names have moved.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub former: bool,

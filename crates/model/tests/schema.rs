@@ -31,7 +31,7 @@ fn every_key_is_described_and_no_mapping_is_open() {
 fn alternatives_and_roles_are_spelt_out() {
     let schema = model::schema();
     assert_eq!(schema["properties"]["apiVersion"]["const"], "quorate.dev/v1alpha1");
-    for (what, alternatives) in [("Endpoint", 4), ("Database", 4), ("Storage", 3), ("Service", 2)] {
+    for (what, alternatives) in [("Endpoint", 4), ("Database", 4), ("Storage", 3), ("Service", 3), ("Run", 3)] {
         assert_eq!(schema["$defs"][what]["oneOf"].as_array().map(Vec::len), Some(alternatives), "{what}");
     }
     assert_eq!(schema["$defs"]["SecretSource"]["maxProperties"], 1);

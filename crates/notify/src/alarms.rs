@@ -57,17 +57,18 @@ pub fn alarms(cluster: &Cluster, alerts: &[Alert], metrics: &BTreeMap<HostName, 
     // Nobody is woken for a night without backups.
     let capabilities = components::capabilities(cluster);
     let needed: BTreeSet<_> = capabilities.iter().flat_map(|(_, rule)| rule.leaves()).map(|(id, _)| id).collect();
-    let down = |alert: &Alert| alert.level == Level::Lost && needed.contains(alert.component);
+    let down = |alert: &Alert| alert.level == Level::Lost && needed.contains(alert.component.as_str());
     let fires = |alert: &&Alert| {
-        alert.fires(metrics.values().filter(|m| m.works(alert.component)).count()) && (down(alert) || !maintenance)
+        alert.fires(metrics.values().filter(|m| m.works(&alert.component)).count()) && (down(alert) || !maintenance)
     };
     // They come mildest first, so the gravest stays.
-    let gravest: BTreeMap<&str, &Alert> = alerts.iter().filter(fires).map(|alert| (alert.component, alert)).collect();
+    let gravest: BTreeMap<&str, &Alert> =
+        alerts.iter().filter(fires).map(|alert| (alert.component.as_str(), alert)).collect();
     let alarm = |alert: &Alert| Alarm {
         down: down(alert),
         hold_s: alert.hold_s.max(if down(alert) { LOST_S } else { REBOOT_S }),
         note: match alert.level {
-            Level::Lost if !down(alert) => Note::new("event-stopped").with("component", alert.component),
+            Level::Lost if !down(alert) => Note::new("event-stopped").with("component", &alert.component),
             _ => alert.note(),
         },
     };

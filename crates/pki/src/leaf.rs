@@ -22,6 +22,31 @@ pub fn issue(
     subjects: &[String],
     now: OffsetDateTime,
 ) -> Result<Issued, Error> {
+    // Members of etcd and Galera are servers and clients of one another.
+    let both = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
+    issue_for(both, intermediate, common_name, subjects, now)
+}
+
+/// The same for a server that is nobody's client.
+///
+/// # Errors
+/// As of [`issue`].
+pub fn issue_server(
+    intermediate: &Intermediate,
+    common_name: &str,
+    subjects: &[String],
+    now: OffsetDateTime,
+) -> Result<Issued, Error> {
+    issue_for(vec![ExtendedKeyUsagePurpose::ServerAuth], intermediate, common_name, subjects, now)
+}
+
+fn issue_for(
+    purposes: Vec<ExtendedKeyUsagePurpose>,
+    intermediate: &Intermediate,
+    common_name: &str,
+    subjects: &[String],
+    now: OffsetDateTime,
+) -> Result<Issued, Error> {
     let signer = Signer::load("intermediate", &intermediate.certificate, &intermediate.key, now)?;
     let mut params = template::params(name::common_name(common_name)?, now, template::LEAF_DAYS, Some(signer.until))?;
     for subject in subjects {
@@ -33,8 +58,7 @@ pub fn issue(
     if params.subject_alt_names.is_empty() {
         return Err(Error::NoSubjects { common_name: common_name.to_owned() });
     }
-    // Members of etcd and Galera are servers and clients of one another.
-    params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
+    params.extended_key_usages = purposes;
     finish(&signer, intermediate, params)
 }
 

@@ -9,6 +9,7 @@
 
 mod authority;
 mod error;
+mod given;
 mod leaf;
 mod name;
 mod read;
@@ -17,6 +18,7 @@ mod template;
 
 pub use authority::{Intermediate, Root, new_intermediate, new_root};
 pub use error::Error;
-pub use leaf::{issue, issue_client};
+pub use given::{given, valid_until};
+pub use leaf::{issue, issue_client, issue_server};
 pub use read::{each, first};
 pub use renewal::{Reason, fits, intermediate_needs_renewal, needs_renewal};

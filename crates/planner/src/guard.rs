@@ -1,6 +1,6 @@
 //! The quorum guard: whether a disruptive step may happen now, decided from what the probes see now.
 
-use components::{Capability, Losses, Rule};
+use components::{Capability, Losses, Rule, is_part};
 use model::{Cluster, HostName};
 use wire::backup::RESTORE_UNDER_WAY;
 use wire::{BY_WAY_OF, Note, ProbeReport};
@@ -37,10 +37,12 @@ pub fn guard(seen: Snapshot<'_>, component: &str, host: &HostName) -> Result<(),
     }
     for (capability, rule) in components::capabilities(seen.cluster) {
         let mut guarded = vec![rule.clone()];
-        if keeps_data {
+        if keeps_data || components::by_id(component).is_some_and(|c| c.rolls_back()) {
             // A quorum is guarded by itself: what else the capability lacks at this moment, such as a balancer that is
             // being reloaded, may be there in the next.
-            guarded.extend(parts(&rule).into_iter().filter(|part| part.leaves().iter().any(|(c, _)| *c == component)));
+            guarded.extend(
+                parts(&rule).into_iter().filter(|part| part.leaves().iter().any(|(c, _)| is_part(c, component))),
+            );
         }
         let lost = guarded.iter().find(|rule| would_lose(seen, rule, component, host));
         if let Some(rule) = lost {
@@ -68,7 +70,7 @@ pub fn guard(seen: Snapshot<'_>, component: &str, host: &HostName) -> Result<(),
 pub fn doubts(seen: Snapshot<'_>, component: &str, host: &HostName) -> Option<Note> {
     data_unit(component)?;
     let now = |c: &str, h: &HostName| seen.up(c, h);
-    let at_best = |c: &str, h: &HostName| !(c == component && h == host);
+    let at_best = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
     let seems_lost = |part: &Rule| {
         part.leaves().iter().any(|(c, h)| *c == component && *h == host)
             && !part.as_settled(&now).holds(Losses::AtOnce, &now)
@@ -89,7 +91,7 @@ pub fn beside_maintenance(
     host: &HostName,
 ) -> Result<(), Note> {
     let stays = |_: &str, h: &HostName| !resting.contains(h);
-    let undisturbed = |c: &str, h: &HostName| !(c == component && h == host);
+    let undisturbed = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
     let relies = |(_, rule): &(Capability, Rule)| {
         let holds = |up: &dyn Fn(&str, &HostName) -> bool| rule.holds(Losses::AtOnce, up);
         holds(&stays) && holds(&undisturbed) && !holds(&|c, h| stays(c, h) && undisturbed(c, h))
@@ -156,8 +158,8 @@ fn parts(rule: &Rule) -> Vec<Rule> {
 /// Whether a rule that holds would not without the component on this host, though with all hosts there it would.
 fn would_lose(seen: Snapshot<'_>, rule: &Rule, component: &str, host: &HostName) -> bool {
     let now = |c: &str, h: &HostName| seen.up(c, h);
-    let then = |c: &str, h: &HostName| seen.up(c, h) && !(c == component && h == host);
-    let at_best = |c: &str, h: &HostName| !(c == component && h == host);
+    let then = |c: &str, h: &HostName| seen.up(c, h) && !(is_part(c, component) && h == host);
+    let at_best = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
     let settled = rule.as_settled(&now);
     let holds = |up: &dyn Fn(&str, &HostName) -> bool| settled.holds(Losses::AtOnce, up);
     holds(&now) && !holds(&then) && rule.holds(Losses::AtOnce, &at_best)

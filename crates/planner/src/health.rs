@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use components::{Capability, Losses, Rule};
+use components::{Capability, Component, Losses, Rule};
 use model::{Cluster, HostName};
 use serde::Serialize;
 use wire::backup::{RESTORE_CUT_OFF, RESTORE_FAILED, RESTORE_REPLACED, RESTORE_UNDER_WAY};
@@ -59,10 +59,15 @@ impl Snapshot<'_> {
     fn watched(&self, component: &str, host: &HostName) -> bool {
         let host = self.cluster.host(host);
         match (components::of_leaf(component), host) {
-            (Some(component), Some(host)) => !component.probes(self.cluster, host).is_empty(),
+            (Some(of), Some(host)) => probed(of, component, self.cluster, host),
             _ => true,
         }
     }
+}
+
+/// Whether a component, or this part of it, has probes on a host.
+fn probed(component: &dyn Component, leaf: &str, cluster: &Cluster, host: &model::Host) -> bool {
+    component.probes(cluster, host).iter().any(|probe| leaf == component.id() || probe.component == leaf)
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -130,7 +135,7 @@ impl Health {
     /// backup, which stays as it is until somebody makes another.
     pub fn settled(&self, cluster: &Cluster) -> bool {
         let stays = |c: &ComponentHealth| {
-            components::by_id(&c.component)
+            components::of_leaf(&c.component)
                 .is_some_and(|k| k.hosts(cluster).iter().all(|h| k.awaits(cluster, h).is_empty()))
         };
         let rests = |c: &ComponentHealth| {
@@ -147,7 +152,7 @@ impl Health {
     /// The same while hosts are away: everything that is reached works, and what the others would bring is not waited for.
     pub fn settled_without(&self, cluster: &Cluster, absent: &BTreeMap<HostName, Note>) -> bool {
         let away = |c: &ComponentHealth| {
-            let hosts = components::by_id(&c.component).map(|k| k.hosts(cluster)).unwrap_or_default();
+            let hosts = components::hosts_of(cluster, &c.component);
             hosts.iter().filter(|h| absent.contains_key(&h.name)).count()
         };
         !absent.is_empty()
@@ -181,18 +186,21 @@ pub fn health_from(seen: Snapshot<'_>, here: &[ProbeReport]) -> Health {
     remarks.extend(seen.reports.values().flatten().flat_map(of_loads));
     let components = components::all()
         .iter()
-        .filter_map(|component| {
+        .flat_map(|component| component.parts(seen.cluster).into_iter().map(move |part| (*component, part)))
+        .filter_map(|(component, (leaf, hosts))| {
             let together = component.together(seen.cluster, seen.reports);
-            let hosts = component.hosts(seen.cluster);
-            let probed: Vec<_> = hosts.iter().filter(|h| !component.probes(seen.cluster, h).is_empty()).collect();
+            let probed: Vec<_> = hosts.iter().filter(|h| probed(component, &leaf, seen.cluster, h)).collect();
+            let of_part = |(_, note): &(HostName, Note)| leaf == component.id() || note.args.get("part") == Some(&leaf);
+            let notes = probed.iter().flat_map(|h| notes_of(seen, &leaf, &h.name));
             (!probed.is_empty()).then(|| ComponentHealth {
-                component: component.id().to_owned(),
-                healthy: probed.iter().filter(|h| seen.up(component.id(), &h.name)).count(),
+                healthy: probed.iter().filter(|h| seen.up(&leaf, &h.name)).count(),
                 total: probed.len(),
-                notes: probed.iter().flat_map(|h| notes_of(seen, component.id(), &h.name)).chain(together).collect(),
+                notes: notes.chain(together.into_iter().filter(of_part)).collect(),
+                component: leaf.clone(),
             })
         })
         .collect::<Vec<_>>();
+    remarks.extend(components::all().iter().flat_map(|c| c.remarks(seen.cluster, seen.reports)));
     let hosts: Vec<_> = seen.cluster.hosts.iter().map(|host| host_health(seen, host, &components)).collect();
     let worst = capabilities.iter().map(|c| c.state).max().unwrap_or(State::Healthy);
     let any_wrong = hosts.iter().any(|h| h.state != State::Healthy);
@@ -284,8 +292,7 @@ fn host_health(seen: Snapshot<'_>, host: &model::Host, components: &[ComponentHe
     let mut notes: Vec<Note> = seen.absent.get(&host.name).cloned().into_iter().collect();
     notes.extend(components.iter().flat_map(|c| &c.notes).filter(|(h, _)| *h == host.name).map(|(_, n)| n.clone()));
     let failing = components.iter().any(|c| {
-        let runs_here =
-            components::by_id(&c.component).is_some_and(|k| k.hosts(seen.cluster).iter().any(|h| h.name == host.name));
+        let runs_here = components::hosts_of(seen.cluster, &c.component).iter().any(|h| h.name == host.name);
         runs_here && !seen.up(&c.component, &host.name)
     });
     let state = match (reached, failing || !notes.is_empty()) {

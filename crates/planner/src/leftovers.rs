@@ -14,7 +14,8 @@ use crate::plan::{ChangeKind, PlannedChange, Stage, Step};
 
 /// Kinds of things that stay: data, what others may have come to use, and the openings of a firewall, without which nobody
 /// would get in.
-const STAYING: [&str; 8] = ["schema:", "account:", "table:", "user:", "package:", "gate:", "address:", "openings:"];
+const STAYING: [&str; 9] =
+    ["containerImage:", "schema:", "account:", "table:", "user:", "package:", "gate:", "address:", "openings:"];
 /// Where units are described: what lies there goes with them.
 const UNITS: &str = "/etc/systemd/system/";
 /// Seconds: stopping units.
@@ -25,7 +26,8 @@ pub fn leftovers(parts: &[Part], facts: &BTreeMap<HostName, Facts>) -> BTreeMap<
     let mut leftovers = BTreeMap::new();
     for (host, facts) in facts {
         let wanted: Vec<&Resource> = parts.iter().filter(|p| p.host == *host).flat_map(|p| &p.resources).collect();
-        let keys: Vec<String> = wanted.iter().map(|r| r.key()).collect();
+        let in_use = parts.iter().filter(|p| p.host == *host).flat_map(|p| p.component.in_use(facts));
+        let keys: Vec<String> = wanted.iter().map(|r| r.key()).chain(in_use).collect();
         // A host that is to have packages again keeps what the image needs until it has them.
         let from_image = wanted.iter().any(|r| matches!(r, Resource::Package { image: Some(_), .. }));
         let certificates: Vec<String> = wanted

@@ -103,8 +103,17 @@ pub enum ChangeKind {
 }
 
 impl Step {
+    /// Whether the host goes back to what it had if the step fails.
+    pub fn rolls_back(&self) -> bool {
+        self.stage == Stage::Run && components::by_id(&self.component).is_some_and(|c| c.rolls_back())
+    }
+
     /// Whether it only clears the way, so that what follows can be decided by another look.
     pub fn clears_the_way(&self) -> bool {
+        // The files of the former version can go only now.
+        if self.rolls_back() && self.disturbs {
+            return true;
+        }
         // What a group tells of other components is known only when it works.
         self.stage == Stage::Run
             && !self.resources.is_empty()

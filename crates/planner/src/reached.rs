@@ -53,6 +53,12 @@ fn moving(seen: Snapshot<'_>, here: &[ProbeReport], endpoint: &Endpoint, found: 
 fn of_endpoint(seen: Snapshot<'_>, here: &[ProbeReport], endpoint: &Endpoint, all: &[Published<'_>]) -> Vec<Finding> {
     let holders = holders(seen, endpoint);
     let note = |code: &str| Note::new(code).with("endpoint", &endpoint.name);
+    if matches!(endpoint.kind, EndpointKind::External { .. }) {
+        // Some balancers do not serve their own backends, so one who gets an answer is enough.
+        let silent = |place: &&Published<'_>| fate(seen, here, &place.probe.name, &[]) == Fate::Silent;
+        let places = all.iter().filter(|p| p.endpoint.name == endpoint.name).filter(silent);
+        return places.map(|p| Finding::Lost(note("endpoint-external-silent").with("address", p.address))).collect();
+    }
     if holders.is_empty() {
         // Of one host's own address it is said elsewhere that the host is away.
         let EndpointKind::Vip(vip) = &endpoint.kind else { return vec![] };

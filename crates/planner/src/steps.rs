@@ -98,9 +98,10 @@ fn step(part: &Part, stage: Stage, limit_s: u64) -> Step {
 /// Whether a change is made together with the restart that it needs, on one host after another.
 fn rolls(part: &Part, seen: Comparisons<'_>, membership: &Membership, resource: &Resource) -> bool {
     let of = |resource: &Resource| difference(seen, &part.host, resource).map(|observed| &observed.difference);
-    let Resource::ServerSettings { touches, .. } = resource else {
+    if !(part.component.rolls_back() || matches!(resource, Resource::ServerSettings { .. })) {
         return of(resource).is_some_and(|difference| resource.rolls(difference));
-    };
+    }
+    let touches = resource.touches();
     // Settings with which a server does not start must not wait on the other hosts for their next reboot. One that is down
     // gets them at once: they may be its cure.
     let runs = |unit: &Resource| match of(unit) {
@@ -314,9 +315,11 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
                     let everywhere = component.is_some_and(|c| c.after_everywhere().contains(&other.as_str()));
                     let configured = component.is_some_and(|c| c.after_configuring().contains(&other.as_str()));
                     (same_host && *other == step.component && *stage == Stage::Configure)
+                        // What one host cannot get, such as an image, disturbs no other one.
+                        || (*other == step.component && *stage == Stage::Configure && step.rolls_back() && step.disturbs)
                         || (same_host && earlier)
                         || when_ready.is_some_and(|first| *stage == Stage::Configure || first.contains(&other.as_str()))
-                        || (everywhere && *stage == Stage::Run)
+                        || (everywhere && *stage != Stage::Configure)
                         || (same_host && other == LEFTOVERS && *stage == Stage::Configure)
                         || (same_host && configured && *stage == Stage::Configure)
                         || (*other == step.component && *stage == Stage::Run && starts_after.contains(host))

@@ -68,7 +68,8 @@ pub fn of_replacement(before: &Cluster, after: &Cluster, leaving: &HostName, abs
 fn is_of(step: &Step, component: &str, host: &HostName) -> bool {
     let unit = |id: &str| components::by_id(id).and_then(|c| c.data_unit());
     step.host == *host
-        && (step.component == component || unit(component).is_some_and(|u| Some(u) == unit(&step.component)))
+        && (components::is_part(component, &step.component)
+            || unit(component).is_some_and(|u| Some(u) == unit(&step.component)))
 }
 
 /// At most `limit`; `None` where it does not work.

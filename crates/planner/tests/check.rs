@@ -104,6 +104,7 @@ fn secrets_of_every_kind() {
         group: "root".into(),
         mode: 0o640,
         secret: "quorate-maxscale".into(),
+        pieces: vec![],
         around: None,
         touches: vec![],
         value: secret(),

@@ -7,7 +7,9 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 use clap_complete::engine::ArgValueCandidates;
 
 use crate::commands::db::DbArgs;
+use crate::commands::export::Export;
 use crate::commands::lab::LabArgs;
+use crate::commands::service::Hook;
 use crate::usage::complete;
 
 /// Plans, deploys, tests and operates a highly available cluster from one file
@@ -56,6 +58,9 @@ pub enum Command {
     Secret(SecretArgs),
     /// Print Prometheus alerting rules for a cluster file
     Alerts(AlertsArgs),
+    /// Print what others need for their own systems
+    #[command(subcommand)]
+    Export(Export),
     /// Watch the cluster from a machine outside it, and send a message when no host answers any more
     Watch {
         /// The cluster file
@@ -114,6 +119,9 @@ pub enum Command {
         #[arg(long)]
         config: PathBuf,
     },
+    /// Take a server out of the gateways, or into them: what a service's unit runs
+    #[command(hide = true, subcommand)]
+    Service(Hook),
     /// Ask the agent for a verdict
     #[command(hide = true)]
     Verdict { name: String },

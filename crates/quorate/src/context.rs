@@ -161,7 +161,28 @@ impl Context {
             }
         }
         passwords.extend(self.notify_secrets()?);
+        for (name, source) in self.cluster.service_secrets().filter_map(|(name, source)| Some((name, source?))) {
+            passwords.insert(name, read_secret(source, &self.home())?);
+        }
+        passwords.extend(self.certificates()?);
         Ok(passwords)
+    }
+
+    /// The operator's certificates for the gateways, with their keys.
+    fn certificates(&self) -> Result<Vec<(String, Secret)>, Failure> {
+        let mut secrets = Vec::new();
+        for endpoint in &self.cluster.endpoints {
+            let Some((certificate, key)) = endpoint.tls.as_ref().and_then(|tls| tls.files.as_ref()) else { continue };
+            let read = |path: &Path| files::saved(&runner::targets::expand(path, &self.home()), "tls-unreadable");
+            let given = pki::given(&read(certificate)?, &Secret::new(read(key)?), time::OffsetDateTime::now_utc());
+            let (chain, key) = given.map_err(|why| {
+                let note =
+                    Note::new("tls-refused").with("certificate", certificate.display()).with("key", key.display());
+                Failure::note(exit::USAGE, note.with_note("why", &why))
+            })?;
+            secrets.extend(endpoint.tls_secrets().into_iter().zip([Secret::new(chain), key]));
+        }
+        Ok(secrets)
     }
 
     /// Of those, the secrets of the ways to people.

@@ -91,6 +91,8 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Destroy(args) => commands::destroy::run(&args, texts),
         Command::Secret(args) => commands::secret::run(args, texts),
         Command::Alerts(args) => commands::alerts::run(&args, texts),
+        Command::Export(what) => commands::export::run(&what, texts),
+        Command::Service(hook) => commands::service::run(&hook),
         Command::Schema => commands::schema::run(),
         Command::Completions { shell } => usage::complete::register(shell),
         Command::Man { directory } => usage::man::write(&directory),

@@ -281,6 +281,7 @@ async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutco
         token: run.token,
         resources,
         awaits: step.awaits.clone(),
+        rolls_back: step.rolls_back(),
         timeout_ms: step.limit_s * 1000,
         hold: match held {
             Some(HoldPoint::Helper(hold)) => Some(hold),
@@ -291,6 +292,7 @@ async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutco
     let outcome = match telling_what_is_awaited(run, step, link, acted).await {
         Ok(Reply::Acted(result)) => match result.failure {
             None => StepOutcome::Done { changed: result.changed, took_ms: result.took_ms },
+            Some(note) if step.rolls_back() => StepOutcome::Failed(secrets::scrub(note, &run.secrets)),
             Some(note) => StepOutcome::Failed(note),
         },
         Ok(_) => StepOutcome::Failed(Note::new("host-answer").with("host", &step.host)),

@@ -135,6 +135,7 @@ impl Link {
             token,
             resources,
             awaits: vec![],
+            rolls_back: false,
             timeout_ms: u64::try_from(limit.as_millis()).unwrap_or(u64::MAX),
             hold: None,
         };

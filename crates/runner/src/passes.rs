@@ -53,6 +53,7 @@ impl Passes<'_> {
             self.outcomes.extend(done);
             let passes_on = self.failed(&Note::is_elsewhere);
             let waited = self.failed(&|note| note.code == "step-timeout") || passes_on;
+            let open = open && !self.failed(&Note::is_rollback);
             if pass == PASSES || !(progress || waited) || !open || *self.options.stop.borrow() {
                 break;
             }

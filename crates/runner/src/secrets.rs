@@ -8,6 +8,7 @@ use rand::RngExt;
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::backup::Credentials;
+use wire::service::{Escape, Piece};
 use wire::state::{BackupSecrets, ClusterSecrets};
 use wire::{ExternalServer, FactQuery, Note, Resource, SqlAuth};
 
@@ -40,6 +41,15 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMa
     secrets.passwords.retain(|name, _| stays(name));
     let wanted = of_channels.into_iter().filter_map(|(name, _)| given.get_key_value(&name));
     secrets.passwords.extend(wanted.map(|(name, secret)| (name.clone(), secret.clone())));
+    let own = cluster.endpoints.iter().filter(|e| e.tls.as_ref().is_some_and(|tls| tls.files.is_some()));
+    let own: Vec<String> = own.flat_map(model::Endpoint::tls_secrets).collect();
+    secrets.passwords.retain(|name, _| !name.starts_with(model::Endpoint::SECRETS) || own.contains(name));
+    let certificates = given.iter().filter(|(name, _)| name.starts_with(model::Endpoint::SECRETS));
+    secrets.passwords.extend(certificates.map(|(name, secret)| (name.clone(), secret.clone())));
+    for (name, _) in cluster.service_secrets() {
+        let secret = given.get(&name).or(secrets.passwords.get(&name)).cloned().unwrap_or_else(password);
+        secrets.passwords.insert(name, secret);
+    }
     for user in components::logins(cluster) {
         secrets.passwords.entry(user.to_owned()).or_insert_with(password);
     }
@@ -127,6 +137,13 @@ pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
     match &mut filled {
         Resource::Certificate(certificate) => certificate.root.clone_from(&secrets.root_certificate),
         Resource::BackupCredentials { credentials: filled, .. } => *filled = credentials(secrets),
+        Resource::SecretFile { pieces, value, .. } if !pieces.is_empty() => {
+            let text = |piece: &Piece| match piece {
+                Piece::Text(text) => Some(text.clone()),
+                Piece::Secret(name, escape) => Some(escape.of(secrets.passwords.get(name)?.expose())),
+            };
+            *value = pieces.iter().map(text).collect::<Option<String>>().map(Secret::new);
+        }
         Resource::SqlAccount { auth: SqlAuth::Password { name, value }, .. }
         | Resource::SecretFile { secret: name, value, .. } => {
             *value = secrets.passwords.get(name).cloned();
@@ -136,6 +153,16 @@ pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
         _ => {}
     }
     filled
+}
+
+/// A note without the cluster's passwords: a service that fails may print its own.
+pub fn scrub(mut note: Note, secrets: &ClusterSecrets) -> Note {
+    let passwords = secrets.passwords.values().map(Secret::expose).filter(|password| password.len() > 3);
+    for written in passwords.flat_map(|password| [Escape::None, Escape::Url].map(|escape| escape.of(password))) {
+        let texts = note.args.iter_mut().filter(|(name, _)| !name.ends_with(".code"));
+        texts.for_each(|(_, text)| *text = text.replace(&written, "***"));
+    }
+    note
 }
 
 /// A query as a host needs it: with the password of the database's account.
@@ -164,7 +191,8 @@ pub fn fill_and_issue(
             certificate: secrets.intermediate_certificate.clone(),
             key: secrets.intermediate_key.clone(),
         };
-        let issued = pki::issue(&intermediate, &certificate.common_name, &certificate.subjects, now)
+        let issue = if certificate.serves_only { pki::issue_server } else { pki::issue };
+        let issued = issue(&intermediate, &certificate.common_name, &certificate.subjects, now)
             .map_err(|e| Note::new("certificate-not-issued").with("error", e))?;
         certificate.issued = Some(issued);
     }

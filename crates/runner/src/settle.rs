@@ -65,9 +65,12 @@ pub async fn settle(options: &ApplyOptions, fleet: &mut Fleet, token: u64, wante
         fleet.miss(&answers);
         released |= unchanged && !grants(answers.clone()).is_empty();
         let seen = probing.health(fleet, answers, &here);
-        let part_works = touched
-            .as_ref()
-            .is_some_and(|t| seen.components.iter().filter(|c| t.contains(&c.component)).all(|c| c.healthy == c.total));
+        let part_works = touched.as_ref().is_some_and(|t| {
+            seen.components
+                .iter()
+                .filter(|c| t.iter().any(|id| components::is_part(&c.component, id)))
+                .all(|c| c.healthy == c.total)
+        });
         let works =
             seen.settled(&options.cluster) || seen.settled_without(&options.cluster, &fleet.absent) || part_works;
         // A new replica follows for a moment before it turns out to need a copy: no step waits for that.

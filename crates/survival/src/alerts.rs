@@ -36,7 +36,7 @@ impl Level {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Alert {
-    pub component: &'static str,
+    pub component: String,
     pub level: Level,
     pub below: usize,
     pub total: usize,
@@ -57,14 +57,17 @@ impl Alert {
             Level::NoMargin => Note::new("alert-no-margin"),
             Level::Lost => Note::new("alert-lost"),
         };
-        note.with("component", self.component).with("below", self.below).with("total", self.total)
+        note.with("component", &self.component).with("below", self.below).with("total", self.total)
     }
 
     /// The name in Prometheus.
     pub fn name(&self) -> String {
         let mut name = String::from("Quorate");
         name.extend(self.component.chars().take(1).flat_map(char::to_uppercase));
-        name.push_str(&self.component[1..]);
+        name.push_str(&self.component[1..].replace(['/', '-'], "_"));
+        if self.component.contains('/') {
+            name.push('_');
+        }
         name + self.level.id()
     }
 
@@ -111,25 +114,25 @@ pub fn of_cluster(expression: &str, cluster: &str) -> String {
 
 /// Every alert of a cluster, in the order of its components, mildest first.
 pub fn alerts(cluster: &Cluster) -> Vec<Alert> {
-    components::all().iter().flat_map(|c| of_component(cluster, *c)).collect()
+    components::all()
+        .iter()
+        .filter(|c| c.counted())
+        .flat_map(|c| c.parts(cluster).into_iter().flat_map(|part| of_part(cluster, *c, part)))
+        .collect()
 }
 
-fn of_component(cluster: &Cluster, component: &'static dyn Component) -> Vec<Alert> {
-    if !component.counted() {
-        return vec![];
-    }
-    let hosts: Vec<HostName> = component
-        .hosts(cluster)
+fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String, Vec<&model::Host>)) -> Vec<Alert> {
+    let hosts: Vec<HostName> = hosts
         .into_iter()
-        .filter(|h| !component.probes(cluster, h).is_empty())
+        .filter(|h| component.probes(cluster, h).iter().any(|p| leaf == component.id() || p.component == leaf))
         .map(|h| h.name.clone())
         .collect();
     let total = hosts.len();
     if total == 0 {
         return vec![];
     }
-    let needed = needed(cluster, component.id(), &hosts);
-    let alert = |level, below, hold_s| Alert { component: component.id(), level, below, total, hold_s };
+    let needed = needed(cluster, &leaf, &hosts);
+    let alert = |level, below, hold_s| Alert { component: leaf.clone(), level, below, total, hold_s };
     let mut alerts = Vec::new();
     // An arbitrator that is lost takes nothing away by itself.
     if needed > 0 {

@@ -227,7 +227,9 @@ fn rainbond_5_1_with_split_roles() {
     assert!(plan.works_without(Control, &["gateway1", "gateway2", "gateway3"]), "R51-17: managers have their own VIP");
     assert_eq!(plan.outside(Control), ["database: 10.88.0.201:3306"], "R51-5");
     assert_eq!(plan.later(), "glusterfs storage1,storage2");
-    let ours = changed("rainbond-5.1-split", "      portsBy: platform\n", "");
+    let unsaid = changed("rainbond-5.1-split", "      portsBy: platform\n", "");
+    assert_eq!(unsaid.later(), plan.later(), "the managers' address follows who listens");
+    let ours = changed("rainbond-5.1-split", "      portsBy: platform\n", "      portsBy: quorate\n");
     assert_eq!(ours.later(), "vip manage1,manage2,manage3; glusterfs storage1,storage2");
 }
 
@@ -341,7 +343,7 @@ fn rancher_1_6_with_one_maxscale() {
         (&["cattledb".to_owned()][..], &[4105][..]),
         "RA16-7, RA16-13"
     );
-    assert_eq!(plan.later(), "lvs lvs1,lvs2", "RA16-7: MaxScale where its package is");
+    assert_eq!(plan.later(), "", "RA16-7: MaxScale where its package is");
 }
 
 #[test]
@@ -350,7 +352,7 @@ fn rancher_1_6_with_a_maxscale_pair() {
     claim("RA16-8", &plan, Database, "1: db1+db2 db1+db3 db2+db3");
     settled("RA16-8", &plan, Database, "1: db1+db2 db1+db3 db2+db3");
     claim("RA16-8", &plan, Control, "1: lvs1+lvs2 nginx1+nginx2 server1+server2 db1+db2 db1+db3 db2+db3");
-    assert_eq!(plan.later(), "lvs lvs1,lvs2");
+    assert_eq!(plan.later(), "");
 }
 
 /// Two data hosts and a vote: it counts like a member's, so any two of the three in one moment are too many.
@@ -394,6 +396,11 @@ fn presets() {
 }
 
 /// An example that nobody holds to its promises would be prose again.
+#[test]
+fn a_service_goes_on_without_any_one_host() {
+    claim("services", &plan("services"), Control, "1: node1+node2 node1+node3 node2+node3");
+}
+
 #[test]
 fn no_example_is_forgotten() {
     let directory = format!("{}/../../examples", env!("CARGO_MANIFEST_DIR"));

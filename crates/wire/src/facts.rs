@@ -115,6 +115,8 @@ pub enum FactQuery {
     ServerSettings { path: PathBuf, content: String },
     /// Whether another database server, or its option files, are in the way of ours.
     OtherServer { from_image: bool },
+    /// Whether a server that passes its present check would fail this one.
+    ServiceCheck { name: String, check: crate::service::Check },
     /// Whether the kernel is of this version, as major and minor, or a later one, and has these modules.
     Kernel { oldest: (u32, u32), modules: Vec<String> },
     /// A database that somebody else keeps, as it is seen from this host, and these schemas in it.
@@ -142,6 +144,7 @@ impl FactQuery {
             Self::Disk(path) => format!("disk:{}", path.display()),
             Self::Printed(run) => format!("printed:{}", run.join(" ")),
             Self::ServerSettings { .. } => "serverSettings".to_owned(),
+            Self::ServiceCheck { name, .. } => format!("serviceCheck:{name}"),
             Self::OtherServer { .. } => "otherServer".to_owned(),
             Self::Kernel { oldest: (major, minor), modules } => format!("kernel:{major}.{minor}:{}", modules.join(",")),
             Self::External { server, .. } => format!("external:{}", server.place()),

@@ -21,6 +21,7 @@ pub mod reach;
 pub mod replication;
 pub mod resource;
 mod secrets;
+pub mod service;
 pub mod snapshot;
 pub mod state;
 
@@ -55,5 +56,7 @@ pub const GENERATION_FILE: &str = "generation";
 pub const ADDRESSES_FILE: &str = "generation-of-addresses";
 /// One-shot flags that must not outlive a reboot.
 pub const RUNTIME_DIR: &str = "/run/quorate";
+/// Where the agent notes what it has seen work of what others install.
+pub const SEEN_DIR: &str = "/var/lib/quorate/seen";
 /// Port of the agent's verdicts on every host.
 pub const AGENT_PORT: u16 = 9346;

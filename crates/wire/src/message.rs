@@ -129,6 +129,9 @@ pub struct Act {
     pub resources: Vec<Resource>,
     /// Functions that must be seen performed before the step counts as done.
     pub awaits: Vec<Probe>,
+    /// If it fails, its files are made what they were, and its units run with those again.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub rolls_back: bool,
     /// Milliseconds for the whole step.
     pub timeout_ms: u64,
     /// Where to stand still for a test that kills the helper from outside.

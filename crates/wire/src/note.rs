@@ -26,6 +26,11 @@ impl Note {
         self.code == "replication-not-primary-here"
     }
 
+    /// Whether a new version was tried and taken back: another try would only disturb again.
+    pub fn is_rollback(&self) -> bool {
+        self.code.starts_with("rollback-")
+    }
+
     /// The last line of Quorate's block in this file is missing.
     pub fn block_without_end(path: &std::path::Path, line: &str) -> Self {
         Self::new("block-without-end").with("path", path.display()).with("line", line)

@@ -88,6 +88,15 @@ pub enum ProbeKind {
     Names { addresses: BTreeMap<String, IpAddr> },
     /// Whether this host holds the address: never a failure, the holders are counted over all hosts.
     Holds { address: IpAddr },
+    /// This host has the address.
+    Has { address: IpAddr },
+    /// IPVS has a server behind each of these.
+    Director { services: Vec<SocketAddr> },
+    /// How long the certificate in this file is valid yet: never a failure, another host has the same.
+    Expiry { certificate: PathBuf },
+    /// The service's server passes [its own check](crate::service::Spec). One that somebody else starts is [`AWAITED`] until
+    /// it has once; who `notes` that makes a file.
+    Service { name: String, notes: bool },
     /// This program ends well and prints the text: for engines that bring a client of their own. An argument list, never a
     /// shell. Lines of the form `name=value` are readings.
     Prints { run: Vec<String>, text: String },

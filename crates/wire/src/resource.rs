@@ -28,6 +28,11 @@ pub enum Resource {
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         touches: Vec<Touch>,
     },
+    /// A container's image in podman's store, by its digest: loaded from an archive on the host, or pulled.
+    ContainerImage {
+        reference: String,
+        archive: Option<PathBuf>,
+    },
     /// A system account without login.
     User {
         name: String,
@@ -69,6 +74,9 @@ pub enum Resource {
         /// The whole file, with [`SECRET`] in the secret's place; `None`: it is the secret and nothing else.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         around: Option<String>,
+        /// Where there are any, they are the whole file, and `secret` only says what it is.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pieces: Vec<crate::service::Piece>,
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         touches: Vec<Touch>,
         /// Filled in on the way to a host; never part of a plan.
@@ -234,6 +242,9 @@ pub struct Certificate {
     /// Its program reads the certificate for each connection, and the root only when it starts.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub read_each_time: bool,
+    /// For a server that anybody may speak to: etcd and the database let nobody in by it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub serves_only: bool,
     /// What a root that is trusted no more needs instead, where that is more than a new certificate does.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub distrust: Vec<Touch>,
@@ -334,6 +345,7 @@ impl Resource {
     pub fn key(&self) -> String {
         match self {
             Self::Package { name, .. } => format!("package:{name}"),
+            Self::ContainerImage { reference, .. } => format!("containerImage:{reference}"),
             Self::User { name } => format!("user:{name}"),
             Self::Directory { path, .. } => format!("directory:{}", path.display()),
             Self::File { path, .. } | Self::ServerSettings { path, .. } => format!("file:{}", path.display()),

@@ -11,9 +11,17 @@ impl Resource {
     /// Whether a secret is in it, as on the way to a host.
     pub fn carries_secret(&self) -> bool {
         match self {
-            Self::SecretFile { value, path: _, owner: _, group: _, mode: _, secret: _, around: _, touches: _ } => {
-                value.is_some()
-            }
+            Self::SecretFile {
+                value,
+                path: _,
+                owner: _,
+                group: _,
+                mode: _,
+                secret: _,
+                around: _,
+                pieces: _,
+                touches: _,
+            } => value.is_some(),
             Self::Command { value, name: _, shows: _, wanted: _, sets: _, unsets: _, secret: _ } => value.is_some(),
             Self::BackupCredentials { credentials, path: _ } => credentials.is_some(),
             Self::Certificate(Certificate {
@@ -27,6 +35,7 @@ impl Resource {
                 root: _,
                 with_root: _,
                 read_each_time: _,
+                serves_only: _,
                 distrust: _,
             }) => issued.is_some(),
             Self::GaleraSeed { seed, member: _, members: _ } => seed.is_some(),
@@ -36,6 +45,7 @@ impl Resource {
                 SqlAuth::Socket | SqlAuth::Certificate => false,
             },
             Self::Package { name: _, image: _, newest: _, touches: _ }
+            | Self::ContainerImage { reference: _, archive: _ }
             | Self::User { name: _ }
             | Self::Directory { path: _, owner: _, group: _, mode: _ }
             | Self::File { path: _, content: _, owner: _, group: _, mode: _, touches: _, later: _ }
@@ -81,6 +91,10 @@ impl Probe {
             | ProbeKind::Backup { status: _, interval_s: _, directory: _, binlogs_every_s: _ }
             | ProbeKind::Firewall { openings: _ }
             | ProbeKind::Disk { directory: _ }
+            | ProbeKind::Service { name: _, notes: _ }
+            | ProbeKind::Director { services: _ }
+            | ProbeKind::Has { address: _ }
+            | ProbeKind::Expiry { certificate: _ }
             | ProbeKind::Connections
             | ProbeKind::Prints { run: _, text: _ }
             | ProbeKind::GaleraWritable

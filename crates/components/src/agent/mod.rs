@@ -25,7 +25,7 @@ use crate::mariadb::server;
 use crate::reach::{self, ENDPOINT, published};
 use crate::render::render;
 use crate::replication::{self as replicated, membership as replication};
-use crate::{notify, platform};
+use crate::{lvs, notify, platform, services};
 
 use config::Config;
 
@@ -81,6 +81,8 @@ impl Component for Agent {
         let restart = || vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
         let file = |path: &str, content: String| plain_file(path, content, restart());
         let recovers = recovery::runs(at.cluster, at.host);
+        let notes =
+            platform::listeners::on(at.cluster, at.host).next().is_some() || services::theirs(at.cluster, at.host);
         let mut program = restart();
         program.extend(recovers.then(recovery::touch));
         program.extend(notify::touch(at.cluster, at.host));
@@ -98,6 +100,7 @@ impl Component for Agent {
                 root: String::new(),
                 with_root: false,
                 read_each_time: false,
+                serves_only: false,
                 distrust: vec![],
             }),
             Resource::Program { touches: program },
@@ -108,7 +111,7 @@ impl Component for Agent {
                     include_str!("quorate-agent.service.j2"),
                     context! {
                         replicated => replicated::of_agent(at).is_some(), data_dir => server::DATA,
-                        reset_s => RESET_S, notes => platform::listeners::on(at.cluster, at.host).next().is_some(),
+                        reset_s => RESET_S, notes,
                     },
                 ),
             ),
@@ -144,7 +147,8 @@ impl Component for Agent {
         // Every host with an agent tries what clients use, under a name of its own: that nobody answers there is not the
         // fault of every agent.
         let mut probes = self.awaits(cluster, host);
-        probes.extend(published(cluster).into_iter().map(|p| p.probe));
+        probes
+            .extend(published(cluster).into_iter().filter(|p| !lvs::blind(cluster, p.endpoint, host)).map(|p| p.probe));
         // A member that refuses writes counts like one without its agent: as a vote, not as a writer.
         if galera::Galera.hosts(cluster).iter().any(|h| h.name == host.name) {
             probes.push(Probe {

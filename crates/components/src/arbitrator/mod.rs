@@ -81,6 +81,7 @@ impl Component for Arbitrator {
                 root: String::new(),
                 with_root: false,
                 read_each_time: false,
+                serves_only: false,
                 distrust: vec![],
             }),
             plain_file(&format!("{CERTIFICATES}/garbd.cnf"), configuration, again(UNIT)),

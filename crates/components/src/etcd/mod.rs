@@ -88,6 +88,7 @@ impl Component for Etcd {
                 root: String::new(),
                 with_root: false,
                 read_each_time: true,
+                serves_only: false,
                 distrust: vec![],
             }),
             Resource::File {

@@ -19,12 +19,14 @@ pub fn openings(cluster: &Cluster, host: &Host) -> Vec<Opening> {
     let mut vrrp = false;
     for component in crate::all() {
         let here = |hosts: Vec<&Host>| hosts.iter().any(|h| h.name == host.name);
-        if !here(component.hosts(cluster)) || component.deployable(cluster, host) != Deployable::Now {
+        if !here(component.hosts(cluster)) || component.deployable(cluster, host) == Deployable::Later {
             continue;
         }
         for port in component.ports(cluster, host) {
             match port {
-                Port::Tcp(port, caller) => drop(ports.entry(caller).or_default().insert(port)),
+                Port::Tcp(port, caller) | Port::Theirs(port, caller) => {
+                    ports.entry(caller).or_default().insert(port);
+                }
                 Port::Vrrp => vrrp = true,
             }
         }

@@ -1,20 +1,29 @@
-//! nginx as the platform's gateway. It serves a page that names the platform until servers stand behind it.
+//! The gateways, where clients come in: a [`proxy`] in front of the services, or a [`page`] while nothing is published.
 
-use std::net::SocketAddr;
+mod certificates;
+pub(crate) mod page;
+pub(crate) mod proxy;
 
-use minijinja::context;
 use model::{Cluster, EndpointKind, Host};
-use wire::{Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{Fault, Probe, ProbeKind, Resource};
 
-use crate::component::{Addresses, At, Caller, Component, Port, Rollout, Verdict, Words, unit_failures};
+use crate::component::{Addresses, At, Caller, Component, Metric, Port, Rollout, Verdict, Watch, Words, unit_failures};
 use crate::installed::Package;
-use crate::render::render;
 use crate::rule::{Capability, Rule};
+use crate::{behind, lvs, services};
 
 pub struct Gateway;
 
 pub(crate) const ID: &str = "gateway";
-const UNIT: &str = "nginx.service";
+
+/// The unit that serves, and the other one.
+fn units(cluster: &Cluster) -> [&'static str; 2] {
+    if proxy::chosen(cluster) { [proxy::UNIT, page::UNIT] } else { [page::UNIT, proxy::UNIT] }
+}
+
+fn probe(name: String, kind: ProbeKind) -> Probe {
+    Probe { component: ID.to_owned(), name, kind }
+}
 
 impl Component for Gateway {
     fn id(&self) -> &'static str {
@@ -26,42 +35,26 @@ impl Component for Gateway {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        if proxy::chosen(cluster) {
+            return cluster.hosts.iter().filter(|host| proxy::endpoints(cluster, host).next().is_some()).collect();
+        }
         if left_to_platform(cluster) { vec![] } else { cluster.gateways() }
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let mut addresses = vec![at.host.address];
-        addresses.extend(at.cluster.vips().filter(|(e, _)| e.name == model::PLATFORM).map(|(_, vip)| vip.address));
-        let listens: Vec<_> = addresses
-            .iter()
-            .flat_map(|a| ports(at.cluster).into_iter().map(move |p| SocketAddr::new(*a, p).to_string()))
-            .collect();
-        vec![
-            Resource::package("nginx-light"),
-            Resource::File {
-                path: "/etc/nginx/conf.d/quorate.conf".into(),
-                content: render(
-                    include_str!("nginx.conf.j2"),
-                    context! { cluster => at.cluster.name.as_str(), host => at.host.name.as_str(), listens },
-                ),
-                owner: "root".to_owned(),
-                group: "root".to_owned(),
-                mode: 0o644,
-                touches: vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
-                later: vec![],
-            },
-            Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
-        ]
+        let [serving, other] = units(at.cluster);
+        let mut resources = if proxy::chosen(at.cluster) { proxy::desired(at) } else { page::desired(at) };
+        resources.extend(lvs::real_server(at));
+        // It has the ports, and as a leftover it would go only after this one runs.
+        let former = Resource::Unit { name: other.to_owned(), enabled: false, active: false };
+        let ours = at.facts.owned.contains(&former.key()) && !services::runs(at.cluster, at.host, other);
+        resources.extend(ours.then_some(former));
+        resources.push(Resource::Unit { name: serving.to_owned(), enabled: true, active: true });
+        resources
     }
 
     fn packages(&self) -> Vec<Package> {
-        vec![Package {
-            units: &[UNIT],
-            accounts: "u www-data - \"Web server\" /var/www\n",
-            directories: "d /var/lib/nginx 0755 root root -\nd /var/log/nginx 0755 www-data root -\n",
-            configuration: &["nginx"],
-            ..Package::plain("nginx-light")
-        }]
+        vec![page::PACKAGE]
     }
 
     fn after(&self) -> &'static [&'static str] {
@@ -73,60 +66,70 @@ impl Component for Gateway {
     }
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        match cluster.endpoint(model::PLATFORM).map(|e| &e.kind) {
-            _ if left_to_platform(cluster) => return vec![],
+        let any = |hosts: Vec<&Host>| {
+            (!hosts.is_empty()).then(|| Rule::Any(hosts.iter().map(|h| Rule::up(ID, &h.name)).collect()))
+        };
+        let rule = |endpoint: &model::Endpoint| match &endpoint.kind {
             // With a virtual IP in front, the virtual IP says where a gateway is needed.
-            Some(EndpointKind::Vip(_)) => return vec![],
+            EndpointKind::Vip(_) => None,
             // Clients know one gateway alone.
-            Some(EndpointKind::Host { host }) => return vec![(Capability::Ingress, Rule::up(ID, host))],
-            Some(EndpointKind::External { .. } | EndpointKind::Dns { .. }) | None => {}
+            EndpointKind::Host { host } => Some(Rule::up(ID, host)),
+            EndpointKind::External { .. } | EndpointKind::Dns { .. } => any(cluster.gateways()),
+        };
+        if !proxy::chosen(cluster) && cluster.endpoint(model::PLATFORM).is_none() {
+            return any(cluster.gateways()).map(|rule| (Capability::Ingress, rule)).into_iter().collect();
         }
-        let up: Vec<_> = self.hosts(cluster).iter().map(|h| Rule::up(ID, &h.name)).collect();
-        if up.is_empty() { vec![] } else { vec![(Capability::Ingress, Rule::Any(up))] }
+        let served =
+            cluster.endpoints.iter().filter(|e| e.proxied || (e.name == model::PLATFORM && !left_to_platform(cluster)));
+        served.filter_map(|endpoint| Some((behind(endpoint), rule(endpoint)?))).collect()
     }
 
-    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
-        unit_failures(UNIT, None)
+    fn failures(&self, cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+        unit_failures(units(cluster)[0], None)
     }
 
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        ports(cluster)
+        if proxy::chosen(cluster) {
+            return proxy::probes(cluster, host);
+        }
+        page::ports(cluster)
             .into_iter()
-            .map(|port| Probe {
-                component: ID.to_owned(),
-                name: format!("http-{port}"),
-                kind: answers(cluster, host, port),
-            })
+            .map(|port| probe(format!("http-{port}"), page::answers(cluster, host, port)))
             .collect()
     }
 
     fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
-        self.probes(cluster, host).into_iter().map(|probe| (Some(ID), probe)).collect()
+        // A connection twice a second would be passed on to the servers, and fill their logs.
+        let quiet = self.probes(cluster, host).into_iter().filter(|p| !matches!(p.kind, ProbeKind::Listens { .. }));
+        quiet.map(|p| ((!matches!(p.kind, ProbeKind::Expiry { .. })).then_some(ID), p)).collect()
+    }
+
+    fn metrics(&self) -> &'static [Metric] {
+        &[certificates::LEFT]
+    }
+
+    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+        certificates::watch(cluster).into_iter().collect()
     }
 
     fn addresses(&self, _cluster: &Cluster) -> Addresses {
         Addresses { serves: true, leads: true, places: false }
     }
 
-    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        ports(cluster).into_iter().map(|port| Port::Tcp(port, Caller::Clients)).collect()
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        let ports = if proxy::chosen(cluster) {
+            proxy::ports(cluster, host).into_keys().collect()
+        } else {
+            page::ports(cluster)
+        };
+        ports.into_iter().map(|port| Port::Tcp(port, Caller::Clients)).collect()
     }
 
     fn processes(&self) -> &'static [&'static str] {
-        &["nginx"]
+        &["nginx", "haproxy"]
     }
-}
-
-/// Whether it is the gateway that answers at a port of a host.
-pub(crate) fn answers(cluster: &Cluster, host: &Host, port: u16) -> ProbeKind {
-    let (address, contains) = (SocketAddr::new(host.address, port), format!("{} {}", cluster.name, host.name));
-    ProbeKind::Http { address, path: "/healthz".to_owned(), contains }
 }
 
 fn left_to_platform(cluster: &Cluster) -> bool {
     cluster.left_to_platform().any(|endpoint| endpoint.name == model::PLATFORM)
-}
-
-fn ports(cluster: &Cluster) -> Vec<u16> {
-    cluster.endpoint(model::PLATFORM).map_or_else(|| vec![80], |e| e.ports.clone())
 }

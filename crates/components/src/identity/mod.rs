@@ -44,6 +44,7 @@ impl Component for Identity {
                 root: String::new(),
                 with_root: false,
                 read_each_time: false,
+                serves_only: false,
                 distrust: vec![],
             }),
         ]

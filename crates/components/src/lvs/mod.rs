@@ -1,19 +1,88 @@
 //! IPVS directors in front of the gateways (RA16-16): they hold the virtual IP and spread connections over all gateways
-//! that answer.
-//!
-//! Deployed by a later version.
+//! that answer, which reply to the clients directly. keepalived keeps their table, as a part of the virtual IP.
 
 use std::collections::BTreeSet;
+use std::net::SocketAddr;
 
-use model::{Cluster, Host, HostName, Through};
+use minijinja::{Value, context};
+use model::{Cluster, Endpoint, Host, HostName, Role, Vip};
+use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::component::{Component, Deployable, Words};
+use crate::component::{At, ClusterFacts, Component, Membership, Start, Verdict, Words};
+use crate::files::plain_file;
+use crate::gateway::proxy::{self, Speaks};
+use crate::installed::Package;
+use crate::render::render;
 use crate::rule::{Capability, Rule};
 use crate::{behind, gateway};
 
 pub struct Lvs;
 
 pub(crate) const ID: &str = "lvs";
+const DIRECTOR: &str = "quorate-director.service";
+const REAL_SERVER: &str = "quorate-real-server.service";
+
+fn directed(cluster: &Cluster) -> impl Iterator<Item = (&Endpoint, &Vip, &model::Lvs)> {
+    cluster.vips().filter_map(|(endpoint, vip)| Some((endpoint, vip, endpoint.lvs.as_ref()?)))
+}
+
+fn of_host<'c>(cluster: &'c Cluster, host: &Host) -> impl Iterator<Item = (&'c Endpoint, &'c Vip, &'c model::Lvs)> {
+    directed(cluster).filter(|(_, vip, _)| vip.candidates.contains(&host.name))
+}
+
+/// Whether a host learns nothing by trying an endpoint, and others can: a gateway behind directors answers itself.
+pub(crate) fn blind(cluster: &Cluster, endpoint: &Endpoint, host: &Host) -> bool {
+    endpoint.lvs.is_some() && host.roles.contains(&Role::Gateway) && cluster.gateways().len() < cluster.hosts.len()
+}
+
+/// What a director's keepalived is told.
+pub(crate) fn virtual_servers(cluster: &Cluster, host: &Host) -> Vec<Value> {
+    let of_endpoint = |(endpoint, vip, lvs): (&Endpoint, &Vip, &model::Lvs)| {
+        let checked = endpoint.ports.iter().map(|port| (proxy::speaks(cluster, endpoint, *port), *port)).min();
+        let check = match checked {
+            Some((Speaks::Http, _)) => "HTTP_GET",
+            Some((Speaks::Https, _)) => "SSL_GET",
+            _ => "TCP_CHECK",
+        };
+        let server =
+            |h: &Host| context! { address => h.address.to_string(), weight => lvs.weights.get(&h.name).unwrap_or(&1) };
+        let servers: Vec<_> = cluster.gateways().into_iter().map(server).collect();
+        let of_port = |port: &u16| {
+            context! {
+                address => vip.address.to_string(), port, service => SocketAddr::new(vip.address, *port).to_string(),
+                idle => proxy::idle_s(cluster), vrid => vip.vrid, scheduler => lvs.scheduler.word(), persistence => lvs.persistence_s,
+                sorry => lvs.sorry.map(|(address, quorum)| context! { address => address.to_string(), quorum }),
+                servers => servers.clone(), check, check_port => checked.map(|(_, port)| port), page => proxy::HEALTH,
+            }
+        };
+        endpoint.ports.iter().map(of_port).collect::<Vec<_>>()
+    };
+    of_host(cluster, host).flat_map(of_endpoint).collect()
+}
+
+fn unit(name: &str, text: String, effect: UnitEffect) -> [Resource; 2] {
+    let touch = Touch { unit: name.to_owned(), effect };
+    let file = plain_file(&format!("/etc/systemd/system/{name}"), text, vec![touch]);
+    [file, Resource::Unit { name: name.to_owned(), enabled: true, active: true }]
+}
+
+/// What a gateway needs behind directors (RA16-18): their addresses, of which it tells nobody. Forwarding stays as it is.
+pub(crate) fn real_server(at: At<'_>) -> Vec<Resource> {
+    let addresses: Vec<_> = directed(at.cluster).map(|(_, vip, _)| vip.address.to_string()).collect();
+    if addresses.is_empty() || !at.host.roles.contains(&Role::Gateway) {
+        return vec![];
+    }
+    let settings = include_str!("91-quorate-real-server.conf");
+    let live = settings.lines().filter(|l| !l.starts_with('#')).filter_map(|l| l.split_once(" = "));
+    let mut resources = vec![plain_file("/etc/sysctl.d/91-quorate-real-server.conf", settings.to_owned(), vec![])];
+    resources.extend(live.map(|(key, value)| Resource::Sysctl { key: key.to_owned(), value: value.to_owned() }));
+    resources.extend(unit(
+        REAL_SERVER,
+        render(include_str!("real-server.service.j2"), context! { addresses }),
+        UnitEffect::Reload,
+    ));
+    resources
+}
 
 impl Component for Lvs {
     fn id(&self) -> &'static str {
@@ -25,20 +94,60 @@ impl Component for Lvs {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        let directed = cluster.vips().filter(|(e, _)| e.through == Some(Through::Lvs));
-        let directors: BTreeSet<&HostName> = directed.flat_map(|(_, v)| &v.candidates).collect();
+        let directors: BTreeSet<&HostName> = directed(cluster).flat_map(|(_, vip, _)| &vip.candidates).collect();
         cluster.hosts.iter().filter(|h| directors.contains(&h.name)).collect()
     }
 
-    fn deployable(&self, _cluster: &Cluster, _host: &Host) -> Deployable {
-        Deployable::Later
+    fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+        let schedulers = of_host(cluster, host).map(|(_, _, lvs)| format!("ip_vs_{}", lvs.scheduler.word()));
+        vec![FactQuery::Kernel {
+            oldest: (3, 10),
+            modules: std::iter::once("ip_vs".to_owned()).chain(schedulers).collect(),
+        }]
+    }
+
+    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+        let both = self.hosts(view.cluster).into_iter().filter(|host| host.roles.contains(&Role::Gateway));
+        let starts = both.map(|host| (host.name.clone(), Start::Refused(Note::new("lvs-on-gateway")))).collect();
+        Membership { starts, ..Membership::default() }
+    }
+
+    fn desired(&self, _at: At<'_>) -> Vec<Resource> {
+        let unit = unit(DIRECTOR, include_str!("director.service").to_owned(), UnitEffect::Reload);
+        std::iter::once(Resource::package("ipvsadm")).chain(unit).collect()
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        vec![Package::plain("ipvsadm")]
     }
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         // Which director is needed where is said by the virtual IP; behind it, a gateway that fails its check is left
-        // out, so any one will do.
-        let any = || Rule::Any(cluster.gateways().iter().map(|h| Rule::up(gateway::ID, &h.name)).collect());
-        let directed = cluster.vips().filter(|(e, _)| e.through == Some(Through::Lvs));
-        directed.map(|(e, _)| (behind(e), any())).collect()
+        // out, so any one will do, unless a sorry server takes the place of too few.
+        let rule = |lvs: &model::Lvs| {
+            let of = cluster.gateways().iter().map(|h| Rule::up(gateway::ID, &h.name)).collect();
+            match lvs.sorry {
+                Some((_, k)) if k > 1 => Rule::AtLeast { k, of },
+                _ => Rule::Any(of),
+            }
+        };
+        directed(cluster).map(|(endpoint, _, lvs)| (behind(endpoint), rule(lvs))).collect()
+    }
+
+    fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        let of = |(e, vip, _): (&Endpoint, &Vip, _)| {
+            e.ports.iter().map(|p| SocketAddr::new(vip.address, *p)).collect::<Vec<_>>()
+        };
+        let kind = ProbeKind::Director { services: of_host(cluster, host).flat_map(of).collect() };
+        vec![Probe { component: ID.to_owned(), name: "forwards".to_owned(), kind }]
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+        self.probes(cluster, host).into_iter().map(|probe| (Some(ID), probe)).collect()
+    }
+
+    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        // The table comes with keepalived.
+        vec![]
     }
 }

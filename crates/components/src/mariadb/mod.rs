@@ -19,7 +19,7 @@ use crate::rule::{Capability, Rule};
 
 pub struct Mariadb;
 
-const ID: &str = "mariadb";
+pub(crate) const ID: &str = "mariadb";
 /// MariaDB's own limit.
 pub(crate) const MAX_CONNECTIONS: u32 = 151;
 

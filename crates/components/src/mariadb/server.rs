@@ -68,7 +68,7 @@ pub const ENGINE: Engine = Engine {
     noted: &["/var/lib/mysql/mysql_upgrade_info", "/var/lib/mysql/mariadb_upgrade_info"],
 };
 /// The operating system's and the database's account of the agent.
-pub(crate) const AGENT_ACCOUNT: &str = "quorate";
+pub const AGENT_ACCOUNT: &str = "quorate";
 /// Where the server's certificate lies.
 pub const CERTIFICATES: &str = "/etc/quorate/mariadb";
 pub(crate) const CERTIFICATE: &str = "server";
@@ -119,6 +119,7 @@ pub(crate) fn certificate(at: At<'_>, group: bool) -> Resource {
         root: String::new(),
         with_root: true,
         read_each_time: false,
+        serves_only: false,
         distrust: if group { vec![touch(UnitEffect::Restart)] } else { vec![] },
     })
 }

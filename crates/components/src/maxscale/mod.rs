@@ -105,6 +105,7 @@ impl Component for Maxscale {
                 group: GROUP.to_owned(),
                 mode: 0o640,
                 secret: ACCOUNT.to_owned(),
+                pieces: vec![],
                 around: Some(content),
                 touches: vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }],
                 value: None,

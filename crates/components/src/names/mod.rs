@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use minijinja::context;
-use model::{Cluster, EndpointKind, Host};
+use model::{Cluster, Endpoint, EndpointKind, Host};
 use wire::{Probe, ProbeKind, Resource};
 
 use crate::component::{Addresses, At, Component, Words};
@@ -16,6 +16,15 @@ pub const HOSTS_FILE: &str = "/etc/hosts";
 /// The name by which every host knows an endpoint, whatever further names the file gives it.
 pub fn endpoint_name(cluster: &Cluster, endpoint: &str) -> String {
     format!("{endpoint}.{}", cluster.name)
+}
+
+/// The address or name at which clients reach an endpoint.
+pub(crate) fn address(cluster: &Cluster, endpoint: &Endpoint) -> String {
+    match &endpoint.kind {
+        EndpointKind::Vip(vip) => vip.address.to_string(),
+        EndpointKind::External { address: name } | EndpointKind::Dns { name } => name.clone(),
+        EndpointKind::Host { host } => cluster.host(host).map_or_else(|| host.to_string(), |h| h.address.to_string()),
+    }
 }
 
 fn full_name(cluster: &Cluster, host: &Host) -> String {

@@ -64,12 +64,15 @@ pub(crate) fn desired(at: At<'_>) -> Vec<Resource> {
         host.ssh =
             Ssh { user: String::new(), port: 0, auth: SshAuth::UsualKeys, passphrase: None, sudo: None, bastion: None };
     }
+    // Everybody may read its configuration.
+    cluster.services.iter_mut().for_each(|service| service.run = None);
     let secret = |(name, _): (String, _)| Resource::SecretFile {
         path: secret_file(&name),
         owner: "root".to_owned(),
         group: ACCOUNT.to_owned(),
         mode: 0o640,
         secret: name,
+        pieces: vec![],
         around: None,
         touches: vec![touch.clone()],
         value: None,

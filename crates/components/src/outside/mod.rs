@@ -2,6 +2,8 @@
 //!
 //! It has no hosts; it stands in the rules so that nobody takes a plan for safer than what it leans on.
 
+pub(crate) mod export;
+
 use model::{Cluster, DatabaseMode, Endpoint, EndpointKind, Host, Storage};
 
 use crate::behind;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use model::{Cluster, DatabaseMode, Endpoint, EndpointKind, Firewall, Host, HostName, PlatformKind, Role};
+use model::{Cluster, DatabaseMode, Endpoint, Firewall, Host, HostName, PlatformKind, Role};
 use secret::Secret;
 use wire::{Fact, FactQuery, Facts, Note};
 
@@ -118,13 +118,7 @@ impl<'a> Site<'a> {
 
     /// The address or name at which clients reach an endpoint.
     pub(super) fn address(self, endpoint: &Endpoint) -> String {
-        match &endpoint.kind {
-            EndpointKind::Vip(vip) => vip.address.to_string(),
-            EndpointKind::External { address: name } | EndpointKind::Dns { name } => name.clone(),
-            EndpointKind::Host { host } => {
-                self.cluster.host(host).map_or_else(|| host.to_string(), |h| h.address.to_string())
-            }
-        }
+        crate::names::address(self.cluster, endpoint)
     }
 
     pub(super) fn endpoint(self, name: &str) -> Result<&'a Endpoint, Note> {

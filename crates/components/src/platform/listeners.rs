@@ -7,7 +7,7 @@ use std::path::Path;
 use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner, PlatformKind, Role};
 use wire::{AWAITED, Note, Probe, ProbeKind, ProbeReport};
 
-use crate::component::{Component, Deployable, Verdict};
+use crate::component::{Caller, Component, Deployable, Port, Verdict};
 use crate::reach::ENDPOINT;
 use crate::rule::{Capability, Rule};
 use crate::{behind, gateway};
@@ -15,8 +15,6 @@ use crate::{behind, gateway};
 pub struct Listeners;
 
 pub(crate) const ID: &str = "listeners";
-/// Where the agent notes the ports that it has seen in use.
-const SEEN: &str = "/var/lib/quorate/seen";
 
 /// The name of the probe for one port of an endpoint.
 pub fn listener(endpoint: &Endpoint, port: u16) -> String {
@@ -43,11 +41,16 @@ pub(crate) fn on<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item
 
 fn expected(cluster: &Cluster, host: &Host, notes: bool) -> Vec<Probe> {
     let probe = |endpoint: &Endpoint, port: u16| {
-        let (address, seen) = (SocketAddr::new(host.address, port), Path::new(SEEN).join(port.to_string()));
+        let (address, seen) = (SocketAddr::new(host.address, port), Path::new(wire::SEEN_DIR).join(port.to_string()));
         Probe {
             component: ID.to_owned(),
             name: listener(endpoint, port),
-            kind: ProbeKind::Expected { address, seen, notes, ours: Box::new(gateway::answers(cluster, host, port)) },
+            kind: ProbeKind::Expected {
+                address,
+                seen,
+                notes,
+                ours: Box::new(gateway::page::answers(cluster, host, port)),
+            },
         }
     };
     on(cluster, host).flat_map(|endpoint| endpoint.ports.iter().map(move |port| probe(endpoint, *port))).collect()
@@ -102,6 +105,13 @@ impl Component for Listeners {
 
     fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         vec![]
+    }
+
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        on(cluster, host)
+            .flat_map(|endpoint| &endpoint.ports)
+            .map(|port| Port::Theirs(*port, Caller::Clients))
+            .collect()
     }
 
     fn together(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {

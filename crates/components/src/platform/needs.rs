@@ -53,6 +53,8 @@ fn ports(cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
 fn shared(cluster: &Cluster, host: &Host) -> Vec<(&'static str, u16)> {
     let theirs = ports(cluster, host);
     let ours = crate::on(cluster, host).filter(|c| c.deployable(cluster, host) == Deployable::Now);
+    // A service may be the platform's own server.
+    let ours = ours.filter(|c| c.id() != crate::SERVICE);
     let ours = ours.flat_map(|c| c.ports(cluster, host).into_iter().map(move |port| (c.id(), port)));
     ours.filter_map(|(id, port)| match port {
         Port::Tcp(port, _) if theirs.contains(&port) => Some((id, port)),

@@ -1,16 +1,60 @@
-//! Services that another installer runs on the cluster's hosts, such as a platform's built-in registry: the file says
-//! where, and what does not work without them.
+//! The file's services. Those that it says how to run are run, one host after another and back if a version does not work;
+//! those of others are checked where it says how, and counted on in any case.
 
-use std::collections::BTreeSet;
+mod clashes;
+mod server;
+mod values;
 
-use model::{Cluster, Host, HostName, ServicePlace};
+use std::collections::{BTreeMap, BTreeSet};
 
-use crate::component::{Component, Deployable, Words};
+use model::{Cluster, Host, HostName, Program, Service, ServicePlace};
+use wire::service::{DIRECTORY, Spec, spec_file};
+use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
+
+use crate::component::{
+    At, Caller, ClusterFacts, Component, Deployable, Membership, Port, Rollout, Start, Verdict, Words, unit_failures,
+};
+use crate::files::directory;
 use crate::rule::{Capability, Rule};
+use crate::{balancer, behind, external, galera, leftovers, mariadb, maxscale, replication, vip};
+use values::Values;
 
 pub struct Services;
 
-const ID: &str = "service";
+pub const ID: &str = "service";
+
+/// A service's name in rules, probes, alerts and drills.
+pub fn leaf(name: &str) -> String {
+    format!("{ID}/{name}")
+}
+
+/// Those on a host that have a health check.
+fn checked<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Service> {
+    cluster.services.iter().filter(|service| service.health.is_some() && service.hosts().contains(&host.name))
+}
+
+/// Whether somebody else starts one of those.
+pub(crate) fn theirs(cluster: &Cluster, host: &Host) -> bool {
+    checked(cluster, host).any(|service| service.run.is_none())
+}
+
+/// Whether one of those is this unit.
+pub(crate) fn runs(cluster: &Cluster, host: &Host, unit: &str) -> bool {
+    checked(cluster, host).filter_map(server::unit).any(|own| own == unit)
+}
+
+fn probe(service: &Service, notes: bool) -> Probe {
+    let kind = ProbeKind::Service { name: service.name.clone(), notes };
+    Probe { component: leaf(&service.name), name: format!("serves-{}", service.name), kind }
+}
+
+/// The hosts on which a service that somebody else starts has never worked, and whether it has on any other.
+fn awaited<'r>(service: &Service, reports: &'r BTreeMap<HostName, Vec<ProbeReport>>) -> (Vec<&'r HostName>, bool) {
+    let leaf = leaf(&service.name);
+    let told = reports.iter().filter_map(|(host, reports)| Some((host, reports.iter().find(|r| r.component == leaf)?)));
+    let (not_yet, installed): (Vec<_>, Vec<_>) = told.partition(|(_, report)| report.readings.contains_key(AWAITED));
+    (not_yet.into_iter().map(|(host, _)| host).collect(), !installed.is_empty())
+}
 
 impl Component for Services {
     fn id(&self) -> &'static str {
@@ -22,23 +66,114 @@ impl Component for Services {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        let places = cluster.services.iter().filter_map(|s| match &s.place {
-            ServicePlace::Hosts { hosts, .. } => Some(hosts),
-            ServicePlace::External { .. } => None,
-        });
-        let named: BTreeSet<&HostName> = places.flatten().collect();
+        let named: BTreeSet<&HostName> = cluster.services.iter().flat_map(Service::hosts).collect();
         cluster.hosts.iter().filter(|h| named.contains(&h.name)).collect()
     }
 
-    fn deployable(&self, _cluster: &Cluster, _host: &Host) -> Deployable {
-        Deployable::Elsewhere
+    fn parts<'c>(&self, cluster: &'c Cluster) -> Vec<(String, Vec<&'c Host>)> {
+        let hosts = |service: &Service| {
+            let named: BTreeSet<&HostName> = service.hosts().iter().collect();
+            cluster.hosts.iter().filter(|h| named.contains(&h.name)).collect()
+        };
+        cluster.services.iter().map(|service| (leaf(&service.name), hosts(service))).collect()
+    }
+
+    fn deployable(&self, cluster: &Cluster, host: &Host) -> Deployable {
+        if checked(cluster, host).next().is_some() { Deployable::Now } else { Deployable::Elsewhere }
+    }
+
+    fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+        let of = |service: &Service| {
+            let spec = FactQuery::File(spec_file(&service.name));
+            match service.run.as_ref().map(|run| &run.program) {
+                Some(Program::Image { .. }) => std::iter::once(spec).chain(server::podman()).collect(),
+                Some(_) => vec![spec],
+                None => vec![FactQuery::ServiceCheck {
+                    name: service.name.clone(),
+                    check: server::check(Values { cluster, host, service }),
+                }],
+            }
+        };
+        checked(cluster, host).flat_map(of).collect()
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let At { cluster, host, .. } = at;
+        let mut resources = Vec::new();
+        for service in checked(cluster, host) {
+            let wanted = server::desired(at, Values { cluster, host, service });
+            for resource in std::iter::once(directory(DIRECTORY, "root", "root", 0o755)).chain(wanted) {
+                if !resources.contains(&resource) {
+                    resources.push(resource);
+                }
+            }
+        }
+        let units = checked(cluster, host).filter_map(server::unit);
+        resources.extend(units.map(|name| Resource::Unit { name, enabled: true, active: true }));
+        resources
+    }
+
+    fn in_use(&self, facts: &Facts) -> Vec<String> {
+        let spec = |fact: &Fact| match fact {
+            Fact::File(Some(text)) => serde_json::from_str::<Spec>(text).ok(),
+            _ => None,
+        };
+        facts
+            .answers
+            .values()
+            .filter_map(spec)
+            .flat_map(|spec| spec.files)
+            .map(|path| format!("file:{}", path.display()))
+            .collect()
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        &["names", "agent"]
+    }
+
+    fn after_everywhere(&self) -> &'static [&'static str] {
+        // Schemas and accounts are there and can be reached; a service that had the same port is gone.
+        &[galera::ID, mariadb::ID, replication::ID, external::ID, balancer::ID, maxscale::ID, vip::ID, leftovers::ID]
+    }
+
+    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+        let cluster = view.cluster;
+        let start = |host: &Host| {
+            let runs = || checked(cluster, host).filter(|service| service.run.is_some());
+            let new = runs().filter_map(server::unit).all(|unit| !view.came_up(&host.name, &unit));
+            // The first server makes its tables alone. Only earlier hosts are waited for, so no two wait for each other.
+            let earlier = cluster.hosts.iter().take_while(|other| other.name != host.name).map(|other| &other.name);
+            let first = |service: &Service| earlier.clone().find(|other| service.hosts().contains(other)).cloned();
+            let after: Vec<_> = runs().filter(|service| new && service.uses_database()).filter_map(first).collect();
+            match view.facts.get(&host.name).and_then(|facts| clashes::on(At { cluster, host, facts })) {
+                Some(note) => Start::Refused(note),
+                None if after.is_empty() => Start::Plain,
+                None => Start::With { flags: vec![], after },
+            }
+        };
+        let hosts = self.hosts(cluster).into_iter().filter(|host| checked(cluster, host).next().is_some());
+        Membership { starts: hosts.map(|host| (host.name.clone(), start(host))).collect(), ..Membership::default() }
+    }
+
+    fn start_limit(&self, view: ClusterFacts<'_>, host: &HostName, _start: &Start) -> Option<u64> {
+        // There and back, the former version with a time of its own.
+        let runs = checked(view.cluster, view.cluster.host(host)?).filter_map(|service| service.run.as_ref());
+        Some(runs.map(|run| 2 * u64::from(run.start_s + run.drain_s + 120)).sum::<u64>() + 300)
+    }
+
+    fn rollout(&self) -> Rollout {
+        Rollout::OneByOne
+    }
+
+    fn rolls_back(&self) -> bool {
+        true
     }
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let rule = |service: &model::Service| match &service.place {
             ServicePlace::Hosts { hosts, needs } => {
                 // Each service fails by itself, so each has leaves of its own.
-                let leaf = format!("{ID}/{}", service.name);
+                let leaf = leaf(&service.name);
                 let mut up: Vec<_> = hosts.iter().map(|h| Rule::up(&leaf, h)).collect();
                 match (up.len(), *needs) {
                     (1, _) => up.remove(0),
@@ -49,5 +184,53 @@ impl Component for Services {
             ServicePlace::External { address } => Rule::Outside(format!("{}: {address}", service.name)),
         };
         cluster.services.iter().map(|s| (s.capability, rule(s))).collect()
+    }
+
+    fn rests_on(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
+        let ways =
+            cluster.routes().filter_map(|(s, route)| Some((s.capability, behind(cluster.endpoint(&route.endpoint)?))));
+        let data = cluster.services.iter().filter(|s| s.uses_database()).map(|s| (s.capability, Capability::Database));
+        ways.chain(data).collect()
+    }
+
+    fn failures_of(&self, part: &str, cluster: &Cluster, host: &Host) -> Vec<Fault> {
+        let unit = checked(cluster, host).find(|service| leaf(&service.name) == part).and_then(server::unit);
+        unit.map(|unit| unit_failures(&unit, None)).unwrap_or_default()
+    }
+
+    fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        checked(cluster, host).map(|service| probe(service, false)).collect()
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+        checked(cluster, host).map(|service| (Some(ID), probe(service, true))).collect()
+    }
+
+    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        // A unit has started only when its check has passed, and another service on the host is not this step's fault.
+        vec![]
+    }
+
+    fn together(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
+        let of = |service: &Service| {
+            let (not_yet, installed) = awaited(service, reports);
+            let note = Note::new("service-not-yet").with("service", &service.name).with("part", leaf(&service.name));
+            not_yet.into_iter().filter(move |_| installed).map(move |host| (host.clone(), note.clone()))
+        };
+        cluster.services.iter().flat_map(of).collect()
+    }
+
+    fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+        let nowhere = |service: &&Service| matches!(awaited(service, reports), (hosts, false) if !hosts.is_empty());
+        cluster.services.iter().filter(nowhere).map(|s| Note::new("service-awaited").with("service", &s.name)).collect()
+    }
+
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        let of = |service: &Service| {
+            let caller = if service.routes.is_empty() { Caller::Clients } else { Caller::Peers };
+            let kind = if service.run.is_some() { Port::Tcp } else { Port::Theirs };
+            service.ports.iter().map(|port| kind(*port, caller)).collect::<Vec<_>>()
+        };
+        checked(cluster, host).flat_map(of).collect()
     }
 }

@@ -27,6 +27,7 @@ fn service(endpoint: &Endpoint) -> &'static str {
     match (endpoint.through, behind(endpoint)) {
         _ if endpoint.ports_by == Owner::Platform => platform::listeners::ID,
         (Some(Through::Lvs), _) => lvs::ID,
+        _ if endpoint.proxied => gateway::ID,
         (Some(Through::Maxscale), _) => maxscale::ID,
         (Some(Through::Haproxy), _) | (None, Capability::Database | Capability::Reads) => balancer::ID,
         (None, Capability::Control) => platform::ID,
@@ -92,6 +93,11 @@ pub(crate) fn interface(component: &str, host: &Host, configuration: &str) -> Pr
     Probe { component: component.to_owned(), name: "interface".to_owned(), kind }
 }
 
+/// Where others try a candidate. A director has no ports at its own address.
+fn ports(endpoint: &Endpoint) -> &[u16] {
+    if endpoint.lvs.is_some() { &[AGENT_PORT] } else { &endpoint.ports }
+}
+
 /// The choice of the host that holds an endpoint's address: the name by which keepalived asks the agent.
 fn choice(endpoint: &Endpoint) -> String {
     format!("{ID}-{}", endpoint.name)
@@ -140,14 +146,14 @@ impl Component for Vip {
         // Of a former address the same is asked as of the one that takes its place.
         let scripts: Vec<_> = mine.iter().filter(|(e, _)| !e.former).map(|(endpoint, _)| choice(endpoint)).collect();
         let addresses: Vec<_> = mine.iter().map(|(_, v)| format!("{}/{}", v.address, v.prefix)).collect();
-        let program = wire::PROGRAM;
+        let (program, directed) = (wire::PROGRAM, lvs::virtual_servers(at.cluster, at.host));
         vec![
             Resource::package("keepalived"),
             Resource::File {
                 path: SETTINGS.into(),
                 content: render(
                     include_str!("keepalived.conf.j2"),
-                    context! { host => at.host.name.as_str(), own => at.host.address.to_string(), interface, instances, scripts, program },
+                    context! { host => at.host.name.as_str(), own => at.host.address.to_string(), interface, instances, scripts, program, directed => directed.clone() },
                 ),
                 owner: "root".to_owned(),
                 group: "root".to_owned(),
@@ -163,7 +169,7 @@ impl Component for Vip {
             },
             Resource::File {
                 path: "/etc/systemd/system/keepalived.service.d/quorate.conf".into(),
-                content: render(include_str!("keepalived.service.j2"), context! { addresses, interface }),
+                content: render(include_str!("keepalived.service.j2"), context! { addresses, interface, directed }),
                 owner: "root".to_owned(),
                 group: "root".to_owned(),
                 mode: 0o644,
@@ -185,7 +191,7 @@ impl Component for Vip {
     }
 
     fn after(&self) -> &'static [&'static str] {
-        &["agent", "balancer", "gateway", "maxscale"]
+        &["agent", "balancer", "gateway", "maxscale", lvs::ID]
     }
 
     fn after_everywhere(&self) -> &'static [&'static str] {
@@ -247,7 +253,7 @@ impl Component for Vip {
             verdict: verdict(endpoint).to_owned(),
             address: Some(vip.address),
             by_ports: endpoint.ports_by == Owner::Platform,
-            candidates: candidates(vip.candidates.iter().filter_map(|c| cluster.host(c)), &endpoint.ports),
+            candidates: candidates(vip.candidates.iter().filter_map(|c| cluster.host(c)), ports(endpoint)),
         };
         moved(cluster).filter(|(e, _)| !e.former).map(choice).collect()
     }

@@ -400,7 +400,7 @@ fn asked(targets: &Targets) -> Vec<components::Capability> {
         Capability::Ingress => targets.ingress.is_some(),
         _ => false,
     };
-    EXERCISED.into_iter().filter(there).collect()
+    EXERCISED.into_iter().filter(there).chain(targets.service.iter().map(|(of, _)| *of)).collect()
 }
 
 /// What is not well, in a few words.

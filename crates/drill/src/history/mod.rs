@@ -67,8 +67,8 @@ impl Kind {
     pub fn of(capability: Capability) -> Self {
         match capability {
             Capability::Database => Self::WriteAnew,
-            Capability::Ingress => Self::Http,
-            _ => Self::Write,
+            Capability::Coordination => Self::Write,
+            _ => Self::Http,
         }
     }
 }

@@ -25,6 +25,7 @@ use recorder::Recorder;
 
 pub use error::Error;
 pub use pace::Pace;
+pub(crate) use targets::service;
 pub use targets::{Coordination, Database, Ingress, Targets};
 pub use traces::Traces;
 
@@ -58,7 +59,10 @@ impl Workload {
             work.extend(coordination::clients(&recorder, target, traces.prefix(), pace)?);
         }
         if let Some(target) = &targets.ingress {
-            work.push(probes::clients(&recorder, target, pace)?);
+            work.push(probes::clients(&recorder, ("platform", Capability::Ingress), target, pace)?);
+        }
+        if let Some((capability, target)) = &targets.service {
+            work.push(probes::clients(&recorder, ("service", *capability), target, pace)?);
         }
         let mut workload = Self { recorder, threads: Vec::new() };
         for (number, work) in work.into_iter().enumerate() {

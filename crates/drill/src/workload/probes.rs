@@ -19,20 +19,25 @@ use crate::history::{Act, Client, Kind, Operation, Outcome};
 /// No page that a probe reads is longer.
 const LONGEST: u64 = 64 * 1024;
 
-pub(super) fn clients(recorder: &Arc<Recorder>, target: &Ingress, pace: &Pace) -> Result<Work, Error> {
+pub(super) fn clients(
+    recorder: &Arc<Recorder>,
+    (name, capability): (&str, Capability),
+    target: &Ingress,
+    pace: &Pace,
+) -> Result<Work, Error> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Error::Thread)?;
-    let client = |name: &str, kind| {
+    let client = |what: &str, kind| {
         recorder.client(Client {
-            name: name.to_owned(),
-            capability: Capability::Ingress,
+            name: format!("{name}-{what}"),
+            capability,
             kind,
             member: None,
             interval: micros(pace.probe),
             patience: micros(pace.patience),
         })
     };
-    let page = client("platform-page", Kind::Http);
-    let connection = client("platform-connection", Kind::Connect);
+    let page = client("page", Kind::Http);
+    let connection = client("connection", Kind::Connect);
     let (recorder, target, interval, patience) =
         (Arc::clone(recorder), Arc::new(target.clone()), pace.probe, pace.patience);
     Ok(Box::new(move || {
@@ -94,6 +99,9 @@ async fn ask(target: &Ingress) -> Result<Option<String>, String> {
     let page = String::from_utf8_lossy(&page);
     let status = page.strip_prefix("HTTP/1.").and_then(|p| p.split(' ').nth(1)).unwrap_or("no status");
     let body = page.split_once("\r\n\r\n").map_or("", |(_, body)| body);
+    if target.expected.is_empty() && status.starts_with(['2', '3']) {
+        return Ok(None);
+    }
     if status != "200" {
         return Err(format!("answered with {status}"));
     }

@@ -2,7 +2,7 @@
 
 use std::net::{IpAddr, SocketAddr};
 
-use model::{Cluster, DATABASE_PORT, EndpointKind};
+use model::{Capability, Cluster, DATABASE_PORT, EndpointKind, Health, Protocol, Route, Service};
 use secret::Secret;
 use time::{Duration, OffsetDateTime};
 use wire::ProbeKind;
@@ -19,6 +19,8 @@ pub struct Targets {
     pub database: Option<Database>,
     pub coordination: Option<Coordination>,
     pub ingress: Option<Ingress>,
+    /// A service's page through the gateways, and what that stands for.
+    pub service: Option<(Capability, Ingress)>,
 }
 
 /// MariaDB, with an account that may make and drop tables in a schema.
@@ -54,7 +56,7 @@ pub struct Ingress {
     /// What stands in the header `Host`.
     pub host: String,
     pub path: String,
-    /// Text in the page; the word after it, if any, names the host that answered.
+    /// Text in the page; the word after it, if any, names the host that answered. Empty: any page that is no error.
     pub expected: String,
 }
 
@@ -64,10 +66,12 @@ impl Targets {
     /// # Errors
     /// When the account of the database has no password, or no certificate can be issued.
     pub fn of(cluster: &Cluster, secrets: &ClusterSecrets, now: OffsetDateTime) -> Result<Self, Error> {
+        let service = service(cluster).map(|(service, page)| (service.capability, page));
         Ok(Self {
             database: database(cluster, secrets)?,
             coordination: coordination(cluster, secrets, now)?,
-            ingress: ingress(cluster),
+            ingress: ingress(cluster).filter(|_| service.as_ref().is_none_or(|(of, _)| *of != Capability::Ingress)),
+            service,
         })
     }
 }
@@ -120,11 +124,12 @@ fn coordination(
 
 fn ingress(cluster: &Cluster) -> Option<Ingress> {
     let gateway = components::by_id("gateway")?;
-    let (address, path) =
-        gateway.probes(cluster, gateway.hosts(cluster).first()?).into_iter().find_map(|p| match p.kind {
-            ProbeKind::Http { address, path, .. } => Some((address, path)),
-            _ => None,
-        })?;
+    let host = gateway.hosts(cluster).into_iter().find(|host| host.roles.contains(&model::Role::Gateway))?;
+    let published = |port| cluster.endpoint(model::PLATFORM).is_none_or(|e| e.ports.contains(&port));
+    let (address, path) = gateway.probes(cluster, host).into_iter().find_map(|p| match p.kind {
+        ProbeKind::Http { address, path, .. } if published(address.port()) => Some((address, path)),
+        _ => None,
+    })?;
     Some(Ingress {
         address: address_of(cluster, model::PLATFORM).map_or(address, |a| SocketAddr::new(a, address.port())),
         host: cluster.endpoint(model::PLATFORM).and_then(|e| e.names.first()).unwrap_or(&cluster.name).clone(),
@@ -132,6 +137,22 @@ fn ingress(cluster: &Cluster) -> Option<Ingress> {
         // What every gateway's page begins with; the host's name follows.
         expected: cluster.name.clone(),
     })
+}
+
+/// The first service whose health page clients get over plain HTTP.
+pub(crate) fn service(cluster: &Cluster) -> Option<(&Service, Ingress)> {
+    let page = |service: &Service, route: &Route| {
+        let Some(Health::Http { port, path }) = &service.health else { return None };
+        let tls = cluster.endpoint(&route.endpoint)?.tls.as_ref();
+        let at = route.at.iter().find(|at| tls.is_none_or(|tls| !tls.redirect && !tls.ports.contains(at)))?;
+        let below = path.strip_prefix(&route.path).is_some_and(|rest| rest.is_empty() || rest.starts_with(['/', '?']));
+        let host = route.hosts.first().map_or_else(|| cluster.name.clone(), |host| host.replace('*', "drill"));
+        let address = SocketAddr::new(address_of(cluster, &route.endpoint)?, *at);
+        let own = ![Capability::Database, Capability::Coordination].contains(&service.capability);
+        let taken = own && below && route.port == *port && route.protocol != Protocol::Tcp;
+        taken.then(|| Ingress { address, host, path: path.clone(), expected: String::new() })
+    };
+    cluster.routes().find_map(|(service, route)| Some((service, page(service, route)?)))
 }
 
 /// Where an endpoint is, if the file says it as an address.

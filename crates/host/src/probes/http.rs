@@ -58,6 +58,22 @@ pub(super) fn answers(address: SocketAddr, path: &str, contains: &str) -> ProbeR
     }
 }
 
+/// Whether a page is there, whatever it says.
+pub(crate) fn healthy(address: SocketAddr, path: &str, host: Option<&str>) -> Result<(), Note> {
+    let url = format!("http://{address}{path}");
+    let mut request = client(straight(LIMIT).build()).get(&url).header("connection", "close");
+    if let Some(host) = host {
+        request = request.header("host", host);
+    }
+    let mut answer = request.call().map_err(|error| Note::new("http-silent").with("url", &url).with("error", error))?;
+    // A server that is hung up on in the middle writes that into its log.
+    let _ = answer.body_mut().with_config().limit(LONGEST).read_to_vec();
+    match answer.status().as_u16() {
+        ..400 => Ok(()),
+        status => Err(Note::new("http-status").with("url", url).with("status", status)),
+    }
+}
+
 pub(super) fn agent(address: SocketAddr) -> ProbeResult {
     match get(&format!("http://{address}/healthz")) {
         Err(error) => ProbeResult::bad(Note::new("agent-silent").with("address", address).with("error", error)),

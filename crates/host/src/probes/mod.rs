@@ -4,7 +4,9 @@
 //! keep a report waiting.
 
 mod backups;
+mod director;
 mod expected;
+mod expiry;
 mod haproxy;
 mod holds;
 pub(crate) mod http;
@@ -108,6 +110,11 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::CutOffLoads => crate::backup::loads_cut_off(),
         ProbeKind::Names { addresses } => names::lead_to(addresses),
         ProbeKind::Holds { address } => holds::address(*address),
+        ProbeKind::Has { address } if holds(*address) => ProbeResult::good(),
+        ProbeKind::Has { address } => ProbeResult::bad(Note::new("address-missing").with("address", address)),
+        ProbeKind::Director { services } => director::forwards(services),
+        ProbeKind::Expiry { certificate } => expiry::left(certificate),
+        ProbeKind::Service { name, notes } => crate::service::probe(name, *notes),
         ProbeKind::Prints { run, text } => prints::expected(run, text),
         ProbeKind::Reached { agent, choices, theirs } => reached::here(*agent, choices, theirs),
     }

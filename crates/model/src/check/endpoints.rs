@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use super::hosts::Checked as Host;
 use super::networks::Checked as Network;
-use super::{Findings, names, owners, platform, vips};
+use super::{Findings, front, names, owners, platform, routes, vips};
 use crate::problem::Code;
 use crate::types::{
     CONTROL, DATABASE, DATABASE_PORT, DATABASE_READ, Endpoint, EndpointKind, HostName, PLATFORM, REPLICATION_PORT,
@@ -32,7 +32,12 @@ pub(super) fn check(
         one_kind(raw, found);
         let through = through(raw, spec, found);
         let ports = ports(raw, found);
-        let (address_by, ports_by) = owners::check(raw, spec, found);
+        let tls = raw.tls.as_ref().map(|at| front::tls(at, &ports, found));
+        let lvs = front::lvs(raw, through, hosts, found);
+        let mut published = spec.services.iter().flat_map(|service| &service.publish);
+        let proxied =
+            tls.is_some() || lvs.is_some() || published.any(|at| routes::endpoint_of(&at.value) == raw.name.value);
+        let (address_by, ports_by) = owners::check(raw, spec, proxied, found);
         if vips::held_by_primary(raw, spec) {
             primary(raw, hosts, found);
         }
@@ -58,7 +63,7 @@ pub(super) fn check(
         dns_names(raw, hosts, found);
         if let Some(kind) = kind {
             let names = raw.names.iter().map(|n| n.value.clone()).collect();
-            endpoints.push(Endpoint {
+            let endpoint = Endpoint {
                 name: raw.name.value.clone(),
                 kind,
                 through,
@@ -66,8 +71,15 @@ pub(super) fn check(
                 ports_by,
                 address_by,
                 names,
+                proxied,
+                tls,
+                lvs,
                 former: false,
-            });
+            };
+            if let Some(at) = &raw.tls {
+                front::served(&endpoint, hosts, at.span, found);
+            }
+            endpoints.push(endpoint);
         }
     }
     endpoints
@@ -219,6 +231,7 @@ fn ports(raw: &raw::Endpoint, found: &mut Findings) -> Vec<u16> {
     let missing = |span| codes::PORTS_MISSING.at(span).arg("endpoint", &raw.name.value);
     let Some(list) = &raw.ports else {
         match raw.name.value.as_str() {
+            PLATFORM if raw.tls.is_some() => return vec![HTTP, front::HTTPS],
             PLATFORM => return vec![HTTP],
             DATABASE | DATABASE_READ => return vec![DATABASE_PORT],
             _ => found.add(missing(raw.name.span)),

@@ -4,16 +4,19 @@ use std::net::Ipv4Addr;
 
 use super::{Findings, database};
 use crate::platform::PlatformKind;
-use crate::types::{DATABASE, DATABASE_READ, Owner};
+use crate::types::{CONTROL, DATABASE, DATABASE_READ, Owner};
 use crate::{codes, raw};
 
 /// Who moves an endpoint's address, and who listens at its ports.
-pub(super) fn check(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> (Owner, Owner) {
+pub(super) fn check(raw: &raw::Endpoint, spec: &raw::Spec, proxied: bool, found: &mut Findings) -> (Owner, Owner) {
     let address = database::choice("by", raw.by.as_ref(), &Owner::ALL, Owner::word, found);
     let ports = database::choice("portsBy", raw.ports_by.as_ref(), &Owner::ALL, Owner::word, found);
     let ports = if address == Owner::Platform { address } else { ports };
     let Some(at) = [&raw.by, &raw.ports_by].into_iter().flatten().find(|at| at.value == Owner::Platform.word()) else {
-        return (address, ports);
+        // Where no gateway passes connections on, nothing of Quorate's could answer for the control plane.
+        let managers = raw.name.value == CONTROL && raw.vip.is_some() && raw.ports_by.is_none() && !proxied;
+        let theirs = managers && kind(spec) != Some(PlatformKind::Kubernetes);
+        return (address, if theirs { Owner::Platform } else { ports });
     };
     let why = if spec.platform.is_none() || kind(spec) == Some(PlatformKind::Kubernetes) {
         Some("installer")

@@ -1,13 +1,11 @@
-//! The platform and what others run beside it: known words, known hosts, and a database where one is needed.
+//! The platform: known words, known hosts, and a database where one is needed.
 
-use std::collections::BTreeSet;
-
+use super::Findings;
 use super::hosts::Checked;
-use super::{Findings, names};
 use crate::capability::Capability;
-use crate::platform::{Platform, PlatformKind, Service, ServicePlace};
+use crate::platform::{Platform, PlatformKind};
 use crate::problem::Code;
-use crate::types::{HostName, Role};
+use crate::types::Role;
 use crate::yaml::At;
 use crate::{codes, raw};
 
@@ -24,7 +22,7 @@ pub(super) fn check(spec: &raw::Spec, hosts: &[Checked<'_>], found: &mut Finding
         found.add(codes::PLATFORM_NO_CONTROL.at(word.span).arg("kind", kind.word()));
     }
     // A database inside the platform is one of its services: the plan then says openly where it is.
-    let among_services = spec.services.iter().any(|s| s.capability.value == Capability::Database.id());
+    let among_services = spec.services.iter().any(is_database);
     if kind.uses_database() && spec.database.is_none() && !among_services {
         found.add(codes::PLATFORM_NO_DATABASE.at(word.span).arg("kind", kind.word()));
     }
@@ -35,6 +33,10 @@ pub(super) fn check(spec: &raw::Spec, hosts: &[Checked<'_>], found: &mut Finding
     }
     let patch = at.value.version.as_ref().and_then(|v| v.value.split('.').nth(2)?.parse().ok());
     Some(Platform { kind, version, patch })
+}
+
+fn is_database(service: &raw::Service) -> bool {
+    service.capability.as_ref().is_some_and(|at| at.value == Capability::Database.id())
 }
 
 /// Major and minor version.
@@ -63,84 +65,12 @@ fn version(kind: PlatformKind, at: &At<String>, found: &mut Findings) -> Option<
 fn database_alone(spec: &raw::Spec, hosts: &[Checked<'_>]) -> bool {
     let several = hosts.iter().filter(|h| h.roles.contains(&Role::Control)).count() > 1;
     let single = spec.database.as_ref().is_some_and(|d| d.value.single.is_some());
-    let built_in = spec.services.iter().filter(|s| s.capability.value == Capability::Database.id()).any(|s| {
+    let built_in = spec.services.iter().filter(|s| is_database(s)).any(|s| {
         let places = s.hosts.as_ref().map_or(0, |h| h.value.len());
         let needs = s.needs.as_ref().map_or(1, |n| n.value);
         places > 0 && i64::try_from(places).is_ok_and(|places| places <= needs)
     });
     several && (single || (spec.database.is_none() && built_in))
-}
-
-pub(super) fn services(raw: &[raw::Service], hosts: &[Checked<'_>], found: &mut Findings) -> Vec<Service> {
-    names::unique("service", raw.iter().map(|s| &s.name), found);
-    let known: BTreeSet<&str> = hosts.iter().map(Checked::name).collect();
-    raw.iter().filter_map(|s| service(s, hosts, &known, found)).collect()
-}
-
-fn service(raw: &raw::Service, hosts: &[Checked<'_>], known: &BTreeSet<&str>, found: &mut Findings) -> Option<Service> {
-    names::label("service", &raw.name, found);
-    let capability = Capability::from_id(&raw.capability.value);
-    if capability.is_none() {
-        let words: Vec<&str> = Capability::ALL.into_iter().map(Capability::id).collect();
-        unknown(codes::UNKNOWN_CAPABILITY, "capability", &raw.capability, &words, found);
-    }
-    let place = place(raw, hosts, known, found);
-    Some(Service { name: raw.name.value.clone(), place: place?, capability: capability? })
-}
-
-fn place(
-    raw: &raw::Service,
-    hosts: &[Checked<'_>],
-    known: &BTreeSet<&str>,
-    found: &mut Findings,
-) -> Option<ServicePlace> {
-    let about = |code: Code, span| code.at(span).arg("service", &raw.name.value);
-    match (&raw.hosts, &raw.external) {
-        (Some(list), None) if !list.value.is_empty() => {
-            let named = named(raw, &list.value, hosts, known, found);
-            let most = i64::try_from(list.value.len()).unwrap_or(i64::MAX);
-            let needs = raw.needs.as_ref().map_or(Some(1), |n| found.number("needs", n, 1, most))?;
-            Some(ServicePlace::Hosts { hosts: named, needs })
-        }
-        (None, Some(external)) => {
-            names::server(&external.value.address, found);
-            if let Some(needs) = &raw.needs {
-                found.add(about(codes::NEEDS_WITHOUT_HOSTS, needs.span));
-            }
-            Some(ServicePlace::External { address: external.value.address.value.clone() })
-        }
-        (Some(list), None) => {
-            found.add(about(codes::SERVICE_PLACE_NONE, list.span));
-            None
-        }
-        (None, None) => {
-            found.add(about(codes::SERVICE_PLACE_NONE, raw.name.span));
-            None
-        }
-        (Some(_), Some(_)) => {
-            found.add(about(codes::SERVICE_PLACE_SEVERAL, raw.name.span));
-            None
-        }
-    }
-}
-
-fn named(
-    raw: &raw::Service,
-    list: &[At<String>],
-    hosts: &[Checked<'_>],
-    known: &BTreeSet<&str>,
-    found: &mut Findings,
-) -> Vec<HostName> {
-    let mut seen = BTreeSet::new();
-    for at in list {
-        if !seen.insert(at.value.as_str()) {
-            let finding = codes::DUPLICATE_SERVICE_HOST.at(at.span).arg("name", &at.value);
-            found.add(finding.arg("service", &raw.name.value));
-        } else if !known.contains(at.value.as_str()) {
-            host(at, hosts, found);
-        }
-    }
-    list.iter().map(|at| HostName::from(at.value.as_str())).collect()
 }
 
 /// The host of that name, or a finding.

@@ -188,7 +188,7 @@ pub(super) fn source(name: &str, at: &At<raw::SecretSource>, found: &mut Finding
     }
 }
 
-fn is_env_name(text: &str) -> bool {
+pub(super) fn is_env_name(text: &str) -> bool {
     text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_') && !text.starts_with(|c: char| c.is_ascii_digit())
 }
 

@@ -1,10 +1,9 @@
-//! The platform, its services, shared storage and availability, as they are written.
+//! The platform, shared storage and availability, as they are written.
 
 use schemars::JsonSchema;
 use serde::Deserialize;
 
 use super::External;
-use crate::capability::Capability;
 use crate::platform::PlatformKind;
 use crate::yaml::At;
 
@@ -18,26 +17,6 @@ pub(crate) struct Platform {
     pub kind: At<String>,
     /// Its version, such as 5.17 or 3.11.9: what it asks of its database, and its installer's input, depend on it.
     pub version: Option<At<String>>,
-}
-
-/// A service that others run: exactly one of hosts and external.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[schemars(extend("oneOf" = [{"required": ["hosts"]}, {"required": ["external"]}]))]
-pub(crate) struct Service {
-    /// The service's name: lower-case letters, digits and hyphens; unique among the services.
-    pub name: At<String>,
-    /// The hosts that it runs on.
-    #[schemars(with = "Option<Vec<String>>", length(min = 1))]
-    pub hosts: Option<At<Vec<At<String>>>>,
-    /// How many of the hosts suffice; 1 unless said otherwise.
-    #[schemars(range(min = 1))]
-    pub needs: Option<At<i64>>,
-    /// Where it is, when none of these hosts runs it.
-    pub external: Option<At<External>>,
-    /// What does not work without it.
-    #[schemars(with = "Capability")]
-    pub capability: At<String>,
 }
 
 /// Where shared files are kept: exactly one of glusterfs, nfs and external.

@@ -1,7 +1,7 @@
 //! The file's text as it was meant, and the way back to the places of the text as it is.
 //!
 //! Only what is beyond doubt is changed: what cannot be seen, spaces that look like spaces, and where an English keyboard
-//! would have typed a sign of YAML or an ASCII word. Text in quotes and words among Chinese ones stay as they are.
+//! would have typed a sign of YAML or an ASCII word. Text in quotes or blocks and words among Chinese ones stay as they are.
 
 use std::borrow::Cow;
 
@@ -25,8 +25,18 @@ impl<'a> Source<'a> {
         let mut tidy = Tidy::default();
         // Ctrl-Z is how old editors of Windows end a file.
         let end = text.trim_end_matches(|c: char| c == '\u{1a}' || c.is_ascii_whitespace()).len();
+        // What is indented deeper than this is the text of a file.
+        let mut block = None;
         for line in text[..end].split_inclusive('\n') {
+            let indent = line.len() - line.trim_start_matches(' ').len();
+            block = block.filter(|key| indent > *key || line.trim().is_empty());
+            if block.is_some() {
+                line.chars().for_each(|c| tidy.put(c, Some(c)));
+                continue;
+            }
+            let begins = tidy.text.len();
             tidy.line(line);
+            block = opens_block(&tidy.text[begins..]);
         }
         for c in text[end..].chars() {
             tidy.put(c, (c != '\u{1a}').then_some(c));
@@ -54,6 +64,14 @@ impl<'a> Source<'a> {
         let column = if inside { u32::try_from(column).unwrap_or(u32::MAX) } else { span.column };
         Span { offset, len: end - offset, line: span.line, column }
     }
+}
+
+/// Where the key stands, of a line that ends with `: |` or the like.
+fn opens_block(line: &str) -> Option<usize> {
+    let (key, style) = line.split(" #").next()?.trim_end().rsplit_once(": ")?;
+    let style = style.trim_start().strip_prefix(['|', '>'])?;
+    let opens = !key.trim_start().starts_with('#') && style.chars().all(|c| c.is_ascii_digit() || "+-".contains(c));
+    opens.then(|| key.len() - key.trim_start_matches([' ', '-']).len())
 }
 
 /// Text that was pasted from a page with the marks around its code: they become comments of the same length.

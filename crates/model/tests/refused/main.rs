@@ -5,6 +5,7 @@ mod endpoints;
 mod file;
 mod hosts;
 mod reckoned;
+mod services;
 mod typed;
 mod votes;
 
@@ -76,6 +77,7 @@ fn every_kind_of_problem_has_a_case_here() {
         include_str!("file.rs"),
         include_str!("hosts.rs"),
         include_str!("reckoned.rs"),
+        include_str!("services.rs"),
         include_str!("typed.rs"),
         include_str!("votes.rs"),
     );

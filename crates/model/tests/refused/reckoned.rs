@@ -102,7 +102,7 @@ fn services() {
         "{ name: hub, hosts: [node1], capability: artifacts }, { name: hub, hosts: [node2], capability: storage }",
         &["14:76 duplicate-name line=14 name=hub what=service"],
     );
-    judged("{ name: hub, hosts: [node1] }", &["14:27 missing-key key=capability"]);
+    judged("{ name: hub, hosts: [node1] }", &["14:22 missing-key key=capability"]);
 }
 
 #[test]

@@ -19,7 +19,12 @@ pub(super) fn check(check: &mut Check<'_>) {
             && let Some(was) = before.host(&host.name)
         {
             for (port, processes) in needed(before, was) {
-                ports.entry(port).or_default().extend(processes);
+                // Nobody knows what a service's processes are called.
+                if processes.is_empty() {
+                    ports.remove(&port);
+                } else {
+                    ports.entry(port).or_default().extend(processes);
+                }
             }
         }
         taken(check, host, facts, &ports);

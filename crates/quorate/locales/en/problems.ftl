@@ -145,6 +145,7 @@ problem-duplicate-name = The name `{ $name }` is taken by { $what ->
         [endpoint] another endpoint
         [schema] another schema
         [service] another service
+        [secret] another secret
         [databaseUser] another account or the owner of another schema
        *[dnsName] another endpoint
     }, on line { $line }.
@@ -709,3 +710,90 @@ problem-bad-mailbox = `{ $address }` is not an e-mail address.
 problem-mail-password-in-clear = This password would travel unencrypted.
     .reason = `tls` is none.
     .hint = Write `tls: starttls` or `tls: implicit`, or remove `passwordFrom`.
+
+problem-key-needs = `{ $key }` has a meaning only together with `{ $needed }`.
+    .reason = It would have no effect here.
+    .hint = Remove `{ $key }`, or write `{ $needed }`.
+
+problem-one-of = `{ $key }` takes one of these keys: { $keys }.
+    .reason = They exclude each other.
+    .hint = Write exactly one of them.
+
+problem-bad-value = { $what ->
+        [line] The value of `{ $value }` has a line break or another control character.
+       *[other] `{ $value }` cannot be used here.
+    }
+    .reason = { $what ->
+        [name] The name of a service that Quorate runs has at most 28 characters: its account is named after it.
+        [image] An image is pinned by its digest, so that all hosts run the same one.
+        [id] An image that is loaded from an archive is known by its id.
+        [program] A program is named by its absolute path, and no shell reads its arguments.
+        [file] A path is absolute, has letters, digits and ._-+@ alone, and lies outside Quorate's own directories, /run, /proc, /sys and /dev.
+        [volume] A volume is two absolute paths with a colon between them.
+        [path] A path begins with a slash, and has no spaces or quotes.
+        [host] It is no DNS name.
+        [line] A variable has one line.
+        [variable] The name of a variable has letters, digits and underscores, and no digit first.
+        [unit] It is no name of a service unit, or one of Quorate's own.
+       *[other] It has characters that such a name cannot have.
+    }
+    .hint = { $what ->
+        [name] Choose a shorter one.
+        [image] Write name@sha256:…, as `podman image inspect NAME` shows it under RepoDigests.
+        [id] Write sha256:…, as `podman images --no-trunc` or `docker images --no-trunc` shows it.
+        [program] Write a list, such as [/usr/bin/python3, -m, http.server].
+        [file] Write it like /etc/app/app.conf.
+        [volume] Write it like /srv/app:/var/lib/app, or /etc/ssl:/etc/ssl:ro.
+        [path] Write it like /api.
+        [host] Write it like app.example.com or "*.example.com", without a scheme or a port.
+        [line] Put longer texts under `files`.
+        [variable] Write it like JAVA_OPTS.
+        [unit] Write it like keystone.service.
+        [zone] Write it like Asia/Shanghai.
+        [package] Write the package's name alone, such as python3-flask.
+       *[other] Use letters, digits, hyphens and underscores.
+    }
+
+problem-unknown-variable = `{ $name }` is nothing that the cluster could fill in.
+    .reason = Between double braces stand: cluster, host.name, host.address, peers, endpoint.NAME, secret.NAME (listed under `secrets`), heapMib (with `memoryMib`); and with an endpoint `database` or an external one: database.host, database.port, database.SCHEMA.user, .password and .url.
+    .hint = { $nearest ->
+        [none] Write one of these, and close the braces. For two braces that are to stay, write four: {"{{{{"}.
+       *[other] Did you mean `{ $nearest }`?
+    }
+
+problem-secret-in-arguments = A secret stands among a program's arguments.
+    .reason = Everybody on a host can read them.
+    .hint = Hand it over under `env` or in one of the `files`.
+
+problem-unknown-endpoint = There is no endpoint `{ $name }`.
+    .reason = A service is published at one of the file's endpoints: { $expected }.
+    .hint = { $nearest ->
+        [none] Add it under `endpoints`, or name another one with `endpoint`.
+       *[other] Did you mean `{ $nearest }`?
+    }
+
+problem-no-gateway = No gateway of Quorate's answers at `{ $endpoint }`.
+    .reason = { $why ->
+        [database] The database answers there.
+        [platform] Its ports are left to the platform.
+       *[gateway] No host has the role gateway.
+    }
+    .hint = { $why ->
+        [gateway] Give that role to two hosts or more.
+       *[other] Use another endpoint.
+    }
+
+problem-route-port = `{ $endpoint }` has no such port for this route.
+    .reason = A route is taken at one of the endpoint's `ports`. A port serves either HTTP or one tcp route, and tcp is never behind `tls`.
+    .hint = { $free ->
+        [none] Add a port to the endpoint.
+       *[other] Add the port to the endpoint, or name one of these with `at`: { $free }.
+    }
+
+problem-duplicate-route = The same connections are published for `{ $other }` and for `{ $service }`.
+    .reason = A gateway passes each of them on to one service.
+    .hint = Tell the routes apart by `hosts`, `path` or `at`.
+
+problem-tls-port = The endpoint has no port { $port } for TLS.
+    .reason = TLS is spoken at some of the endpoint's `ports`: 443, unless `tls.ports` names others.
+    .hint = Add { $port } to the endpoint's `ports`.

@@ -66,7 +66,7 @@ problem-merge-conflict = Git has left two versions here, and nobody has chosen o
 
 problem-placeholder = Here is a placeholder, and no value.
     .reason = Quorate fills in no variables: the file must mean the same to everybody who reads it.
-    .hint = Write the value itself, or have the program that knows the variables make the file. Passwords come by `passwordFrom`.
+    .hint = Write the value itself, or have the program that knows the variables make the file. Passwords come by `passwordFrom`. Under a service's `run`, put a text that begins with braces in quotes.
 
 problem-not-decimal = `{ $written }` is not a number here.
     .reason = Some programs read it as { $meant }, others refuse it.

@@ -185,3 +185,6 @@ help-node-reboot--yes = 不再询问
 help-handover = 为平台自己的安装程序写好输入文件，并说明如何运行
 help-handover--output = 安装程序的文件写到哪里；其中含有密码，只有您能读取
 help-watch = 从集群之外的机器监视集群，所有主机都不再应答时发送消息
+help-export = 输出其他系统所需的内容
+help-export-balancer = 为文件中的外部端点输出您自己的负载均衡器的配置
+help-export-balancer--kind = 负载均衡器的种类

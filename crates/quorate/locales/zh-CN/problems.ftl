@@ -145,6 +145,7 @@ problem-duplicate-name = 名称 `{ $name }` 已被{ $what ->
         [endpoint] 另一个端点
         [schema] 另一个库
         [service] 另一个服务
+        [secret] 另一个机密
         [databaseUser] 另一个账号或另一个库的所有者
        *[dnsName] 另一个端点
     }占用，见第 { $line } 行。
@@ -709,3 +710,90 @@ problem-bad-mailbox = `{ $address }` 不是电子邮件地址。
 problem-mail-password-in-clear = 这个密码会以明文传输。
     .reason = `tls` 是 none。
     .hint = 请写 `tls: starttls` 或 `tls: implicit`，或删除 `passwordFrom`。
+
+problem-key-needs = `{ $key }` 只有与 `{ $needed }` 一起才有意义。
+    .reason = 写在这里不会起作用。
+    .hint = 请删除 `{ $key }`，或写上 `{ $needed }`。
+
+problem-one-of = `{ $key }` 只能使用这些键中的一个：{ $keys }。
+    .reason = 它们互相排斥。
+    .hint = 请只写其中一个。
+
+problem-bad-value = { $what ->
+        [line] `{ $value }` 的值含有换行或其他控制字符。
+       *[other] `{ $value }` 不能用在这里。
+    }
+    .reason = { $what ->
+        [name] 由 Quorate 运行的服务，名称最多 28 个字符：其账号以它命名。
+        [image] 镜像须用摘要固定，使所有主机运行同一个镜像。
+        [id] 从归档文件载入的镜像以其 ID 识别。
+        [program] 程序须写绝对路径，其参数不经过 shell。
+        [file] 路径须为绝对路径，只含字母、数字和 ._-+@，且不在 Quorate 自己的目录及 /run、/proc、/sys、/dev 之下。
+        [volume] 卷由两个绝对路径组成，中间用冒号分隔。
+        [path] 路径以斜杠开头，不含空格和引号。
+        [host] 这不是 DNS 名称。
+        [line] 变量的值只能有一行。
+        [variable] 变量名只有字母、数字和下划线，且不以数字开头。
+        [unit] 这不是服务单元的名称，或者是 Quorate 自己的单元。
+       *[other] 其中含有此类名称不能使用的字符。
+    }
+    .hint = { $what ->
+        [name] 请换一个短些的名称。
+        [image] 请写 name@sha256:…，即 `podman image inspect NAME` 中 RepoDigests 的值。
+        [id] 请写 sha256:…，即 `podman images --no-trunc` 或 `docker images --no-trunc` 显示的值。
+        [program] 请写成列表，例如 [/usr/bin/python3, -m, http.server]。
+        [file] 例如 /etc/app/app.conf。
+        [volume] 例如 /srv/app:/var/lib/app 或 /etc/ssl:/etc/ssl:ro。
+        [path] 例如 /api。
+        [host] 例如 app.example.com 或 "*.example.com"，不带协议和端口。
+        [line] 较长的文本请写在 `files` 下。
+        [variable] 例如 JAVA_OPTS。
+        [unit] 例如 keystone.service。
+        [zone] 例如 Asia/Shanghai。
+        [package] 请只写软件包名称，例如 python3-flask。
+       *[other] 请使用字母、数字、连字符和下划线。
+    }
+
+problem-unknown-variable = 集群无法填入 `{ $name }`。
+    .reason = 双花括号中可写：cluster、host.name、host.address、peers、endpoint.NAME、secret.NAME（须列在 `secrets` 下）、heapMib（须有 `memoryMib`）；有 `database` 端点或外部数据库时还有 database.host、database.port、database.SCHEMA.user、.password 和 .url。
+    .hint = { $nearest ->
+        [none] 请写其中之一，并闭合花括号。要保留两个花括号，请写四个：{"{{{{"}。
+       *[other] 是否想写 `{ $nearest }`？
+    }
+
+problem-secret-in-arguments = 程序的参数中含有机密。
+    .reason = 主机上的任何人都能读到参数。
+    .hint = 请通过 `env` 或 `files` 中的文件传递。
+
+problem-unknown-endpoint = 没有名为 `{ $name }` 的端点。
+    .reason = 服务须发布在文件中的某个端点上：{ $expected }。
+    .hint = { $nearest ->
+        [none] 请在 `endpoints` 下添加它，或用 `endpoint` 指定其他端点。
+       *[other] 是否想写 `{ $nearest }`？
+    }
+
+problem-no-gateway = `{ $endpoint }` 上没有 Quorate 的网关应答。
+    .reason = { $why ->
+        [database] 该端点由数据库应答。
+        [platform] 它的端口已交给平台。
+       *[gateway] 没有主机具有 gateway 角色。
+    }
+    .hint = { $why ->
+        [gateway] 请给至少两台主机加上该角色。
+       *[other] 请使用其他端点。
+    }
+
+problem-route-port = `{ $endpoint }` 没有可供这条路由使用的端口。
+    .reason = 路由使用端点 `ports` 中的端口。一个端口要么提供 HTTP，要么只给一条 tcp 路由；tcp 不经过 `tls`。
+    .hint = { $free ->
+        [none] 请给端点添加端口。
+       *[other] 请把该端口加到端点上，或用 `at` 指定以下之一：{ $free }。
+    }
+
+problem-duplicate-route = 同样的连接同时发布给了 `{ $other }` 和 `{ $service }`。
+    .reason = 网关只能把每个连接转给一个服务。
+    .hint = 请用 `hosts`、`path` 或 `at` 区分这些路由。
+
+problem-tls-port = 端点没有用于 TLS 的端口 { $port }。
+    .reason = TLS 使用端点 `ports` 中的部分端口：默认 443，或由 `tls.ports` 指定。
+    .hint = 请把 { $port } 加入端点的 `ports`。

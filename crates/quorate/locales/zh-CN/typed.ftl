@@ -66,7 +66,7 @@ problem-merge-conflict = 这里留有 Git 合并冲突，还没有选定版本�
 
 problem-placeholder = 这里是占位符，不是值。
     .reason = Quorate 不替换变量：文件对每个读者的含义必须相同。
-    .hint = 请直接写出值，或由认识这些变量的程序生成文件。密码请用 `passwordFrom` 指定来源。
+    .hint = 请直接写出值，或由认识这些变量的程序生成文件。密码请用 `passwordFrom` 指定来源。在服务的 `run` 下，以花括号开头的文本请加引号。
 
 problem-not-decimal = `{ $written }` 在这里不是数字。
     .reason = 有的程序把它读作 { $meant }，有的则拒绝。

@@ -100,7 +100,11 @@ fn services<'c>(components: impl IntoIterator<Item = &'c ComponentHealth>, healt
         rows.push((
             Some(condition(c)),
             vec![
-                texts.plain(&format!("component-{}", c.component)),
+                if c.component.contains('/') {
+                    c.component.clone()
+                } else {
+                    texts.plain(&format!("component-{}", c.component))
+                },
                 format!("{}/{}", c.healthy, c.total),
                 once(&c.notes, health, texts),
             ],

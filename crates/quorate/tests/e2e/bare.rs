@@ -78,6 +78,12 @@ fn hosts_that_install_nothing_get_everything_from_one_image() {
     demo.run(&["apply", "--yes", "--engines", image]).expect(0);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
     assert_eq!(demo.status().code, 0);
+    // The gateway in front of services comes out of the image too.
+    demo.edit("{ name: platform, vip", "{ name: platform, tls: { redirect: false }, vip");
+    demo.run(&["apply", "--yes"]).expect(0);
+    assert_eq!(crate::web::ask(&format!("{}:80", demo.platform_vip()), "GET /.quorate/healthz", "Host: a").0, 200);
+    demo.edit("tls: { redirect: false }, ", "");
+    demo.apply().expect(0);
     let primary = primary(&demo);
     sql(
         &demo,

@@ -106,7 +106,7 @@ impl Demo {
         Self::of_options(example, Options { release, ..options(name, hosts) })
     }
 
-    fn of_options(example: &str, options: Options) -> Self {
+    pub fn of_options(example: &str, options: Options) -> Self {
         let lab = timed("lab up", || LabGuard::up(options)).unwrap();
         let key = lab.key_file();
         Self::on_lab(lab, example, &key)

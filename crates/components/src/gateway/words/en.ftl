@@ -1,1 +1,10 @@
-component-gateway = nginx gateway
+component-gateway = gateway
+note-tls-unreadable = cannot read { $path }, which `tls` names: { $error }; nothing was changed. Its path begins where you run this command
+note-tls-refused = the gateways cannot use { $certificate } with { $key }: { $why }; nothing was changed
+note-tls-no-certificate = there is no certificate in PEM form in it; export it as PEM, as for nginx
+note-tls-not-valid = the certificate is valid from { $from } to { $until }; get a new one
+note-tls-no-key = there is no private key in PEM form without a passphrase; `openssl pkey` writes one
+note-tls-other-key = the key is not that of the first certificate; the server's own comes first, then its issuers
+note-tls-unusable = { $error }; use RSA with 2048 bits or more, P-256 or P-384
+note-tls-ends = the gateway's certificate ends on { $until }: put a new one where `tls` says, and run `quorate apply`
+watch-gateway-certificate = the gateways' certificate ends within 14 days: put a new one where `tls` says, and run `quorate apply`

@@ -1,1 +1,20 @@
-component-service = services of other installers
+component-service = services
+note-service-unwell = { $service } does not serve here: { $why }. The gateways send it nothing{ $unit ->
+        [none] {""}
+       *[other] ; see `journalctl -u { $unit }`
+    }
+note-service-port-silent = nothing listens at { $address }
+note-service-command-fails = `{ $command }` fails: { $said }
+note-service-out = it is starting or being drained
+note-service-missing = { $service } is not deployed here: run `quorate apply`
+note-service-ended = the server ended before its health check passed
+note-service-late = its health check did not pass within { $seconds } s (`startSeconds`): { $why }
+note-service-not-yet = { $service } works on other hosts and has never worked here: start it on this host too
+note-service-awaited = The service { $service } has not worked anywhere yet; until somebody has started it, it is not judged, and its clients get the maintenance page
+note-service-check-refused = { $service } works here by its present health check and not by the new one: { $why }. The gateways would take its servers out. Correct `health` or the port in `publish`
+note-service-clash = { $service } and { $other } both need { $what } here. Give the service another one, or other hosts
+note-rollback-done = the new version does not work: { $why }. The former one runs here again, and further hosts were left alone. Correct the file and apply it again
+note-rollback-failed = the new version does not work: { $why }. The former one was put back and does not work either: { $error }. Further hosts were left alone. Look at what both need, such as the database
+note-rollback-nothing = { $why }. systemd goes on trying, and the gateways send it nothing until it works. Correct the file and apply it again
+note-container-image-failed = cannot get the image { $image }: { $error }. No server was restarted. Check its digest, and that this host has the archive or reaches the registry
+note-container-image-other = the archive does not hold the image { $image }: { $said }. No server was restarted. Write the id that `podman images --no-trunc` shows on this host

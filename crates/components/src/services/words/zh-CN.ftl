@@ -1,1 +1,20 @@
-component-service = 其他安装程序部署的服务
+component-service = 服务
+note-service-unwell = { $service } 在此主机上不可用：{ $why }。网关不会向它转发{ $unit ->
+        [none] {""}
+       *[other] ；见 `journalctl -u { $unit }`
+    }
+note-service-port-silent = { $address } 上没有程序监听
+note-service-command-fails = `{ $command }` 失败：{ $said }
+note-service-out = 它正在启动或排空连接
+note-service-missing = { $service } 尚未部署到此主机：请运行 `quorate apply`
+note-service-ended = 服务进程在通过健康检查之前就退出了
+note-service-late = 健康检查未在 { $seconds } 秒（`startSeconds`）内通过：{ $why }
+note-service-not-yet = { $service } 在其他主机上正常，在此主机上却从未运行过：请在此主机上也启动它
+note-service-awaited = 服务 { $service } 尚未在任何主机上运行过；在有人启动它之前不对它作判断，其客户端会看到维护页面
+note-service-check-refused = { $service } 在此主机上能通过现有的健康检查，却通不过新的：{ $why }。网关会摘除它的服务器。请改正 `health` 或 `publish` 中的端口
+note-service-clash = { $service } 和 { $other } 在此主机上都需要 { $what }。请给该服务另选一个，或换用其他主机
+note-rollback-done = 新版本无法工作：{ $why }。此主机已恢复运行原版本，其余主机未被改动。请改正文件后再次 apply
+note-rollback-failed = 新版本无法工作：{ $why }。已换回原版本，但它也无法工作：{ $error }。其余主机未被改动。请检查两者共同依赖的内容，例如数据库
+note-rollback-nothing = { $why }。systemd 会继续重试，在它正常之前网关不会向它转发。请改正文件后再次 apply
+note-container-image-failed = 无法获取镜像 { $image }：{ $error }。没有重启任何服务进程。请检查摘要，以及此主机上是否有归档文件或能否访问镜像仓库
+note-container-image-other = 归档文件中没有镜像 { $image }：{ $said }。没有重启任何服务进程。请填写此主机上 `podman images --no-trunc` 显示的 ID

@@ -41,6 +41,10 @@ impl Component for Cache {
         ]
     }
 
+    fn packages(&self) -> Vec<components::installed::Package> {
+        vec![components::installed::Package { units: &[UNIT], ..components::installed::Package::plain("memcached") }]
+    }
+
     fn rollout(&self) -> Rollout {
         Rollout::OneByOne
     }

@@ -1,0 +1,92 @@
+#!/usr/bin/env python3
+"""Requests a second and their 99th percentile through Quorate's gateway, beside nginx as the Rancher guide configures it,
+on a host like it and in front of the same servers."""
+
+import argparse
+import json
+import re
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from statistics import median
+
+from measure.cluster import PLATFORM_VIP, cluster_file
+from measure.lab import Lab
+from measure.process import Failed, environment, measured
+from measure.report import keep
+
+PROGRAM = Path(__file__).resolve().parent.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
+SERVERS = ["node3", "node4"]
+GUIDE = """
+upstream servers { SERVERS keepalive 200; }
+map $http_upgrade $connection_upgrade { default Upgrade; '' close; }
+server {
+    listen 81;
+    location / {
+        proxy_set_header Host $host;
+        proxy_set_header X-Forwarded-Proto $scheme;
+        proxy_set_header X-Forwarded-Port $server_port;
+        proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;
+        proxy_pass http://servers;
+        proxy_http_version 1.1;
+        proxy_set_header Upgrade $http_upgrade;
+        proxy_set_header Connection $connection_upgrade;
+        proxy_read_timeout 900s;
+    }
+}
+"""
+# The guide's `close` undoes its own `keepalive`.
+TUNED = "server { listen 82; access_log off; " + GUIDE.split("listen 81;")[1].replace("$connection_upgrade", '""')
+
+
+def deploy(program: Path, lab: Lab, folder: Path) -> None:
+    document = json.loads(cluster_file(lab))
+    spec = document["spec"]
+    del spec["database"], spec["endpoints"][1]
+    for host, role in zip(spec["hosts"], ["gateway", "control", "compute", "compute"]):
+        host["roles"] = [role]
+    page = f'server {{ listen 8080; access_log off; return 200 "{"x" * 1000}"; }}'
+    run = {"unit": "nginx", "files": {"/etc/nginx/conf.d/page.conf": page}}
+    spec["services"] = [{"name": "page", "hosts": SERVERS, "publish": [{"port": 8080}], "run": run}]
+    file = folder / "cluster.yaml"
+    file.write_text(json.dumps(document, indent=2))
+    command = [str(program), "apply", str(file), "--yes", "--accept-new-host-keys"]
+    measured(command, env=environment(folder), cwd=folder, log=folder / "apply.log", limit=300).expect_success()
+    text = GUIDE.replace("SERVERS", " ".join(f"server {lab.hosts[host]}:8080;" for host in SERVERS)) + TUNED
+    done = lab.run("node2", "sh", "-c", 'printf %s "$1" > /etc/nginx/conf.d/guide.conf && systemctl start nginx', "-", text)
+    if done.returncode != 0:
+        raise Failed(f"nginx did not start: {done.stderr}")
+
+
+def load(address: str, seconds: int) -> tuple[float, float]:
+    """Requests a second, and the 99th percentile in milliseconds."""
+    command = ["wrk", "--threads", "1", "--connections", "32", "--duration", str(seconds), "--latency", f"http://{address}/"]
+    said = subprocess.run(command, capture_output=True, text=True, check=True).stdout
+    rate, p99 = re.search(r"Requests/sec:\s+(\S+)", said), re.search(r"99%\s+([\d.]+)(\w+)", said)
+    if not rate or not p99 or "Non-2xx" in said or "Socket errors" in said:
+        raise Failed(f"requests failed at {address}: {said}")
+    return float(rate[1]), float(p99[1]) * {"us": 0.001, "ms": 1, "s": 1000}[p99[2]]
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--seconds", type=int, default=4)
+    parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH")
+    chosen = parser.parse_args()
+    program = chosen.quorate.absolute()
+    with tempfile.TemporaryDirectory() as made, Lab(program, "bench-gateway", 4) as lab:
+        deploy(program, lab, Path(made))
+        nginx = lab.hosts["node2"]
+        places = {"Quorate": lab.address(PLATFORM_VIP), "the guide's nginx": f"{nginx}:81", "nginx tuned": f"{nginx}:82"}
+        rounds = [{name: load(address, chosen.seconds) for name, address in places.items()} for _ in range(chosen.rounds)]
+    middle = {name: [median(one[name][n] for one in rounds) for n in (0, 1)] for name in places}
+    for name, (rate, p99) in middle.items():
+        print(f"{name:<18} {rate:8.0f} requests/s  p99 {p99:5.1f} ms  Quorate: {middle['Quorate'][0] / rate:.2f} x (aim 0.98)")
+    keep("gateway", rounds)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

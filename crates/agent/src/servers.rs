@@ -1,0 +1,35 @@
+//! What a gateway is told of a server on this host, as HAProxy's `agent-check` reads it.
+//!
+//! That check takes the words that it knows out of the first line of any answer, so they stand in the status line and need
+//! no port of their own. Without any, and without an answer, the server stays as it is: an agent that is down costs nothing.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::extract::{Path, State};
+use axum::response::{IntoResponse, Response};
+use hyper::ext::ReasonPhrase;
+use wire::service::DRAINS;
+use wire::{AWAITED, ProbeReport};
+
+use crate::board::Board;
+
+/// Longer than a round in which another server hangs.
+const RECENT: Duration = Duration::from_secs(4);
+
+pub async fn state(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
+    let (reports, leaf) = (board.reports(components::SERVICE, RECENT), components::service_leaf(&name));
+    let words = words(reports.iter().find(|report| report.component == leaf));
+    let mut response = format!("{words}\n").into_response();
+    response.extensions_mut().insert(ReasonPhrase::from_static(words.as_bytes()));
+    response
+}
+
+fn words(report: Option<&ProbeReport>) -> &'static str {
+    match report {
+        None => "unknown",
+        Some(report) if report.readings.contains_key(DRAINS) => "drain",
+        Some(report) if report.ok && !report.readings.contains_key(AWAITED) => "up ready",
+        Some(_) => "down",
+    }
+}

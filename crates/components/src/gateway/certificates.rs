@@ -1,0 +1,104 @@
+//! What gateways show to clients: the operator's certificate, or one of the cluster's authority.
+
+use model::{Cluster, Endpoint};
+use wire::resource::Certificate;
+use wire::service::{Escape, Piece};
+use wire::{ProbeKind, Resource, Touch};
+
+use super::proxy::{self, DIRECTORY};
+use crate::component::{At, Metric, Watch};
+use crate::files::directory;
+use crate::names;
+
+pub(super) const LEFT: Metric = Metric {
+    name: "quorate_gateway_certificate_seconds",
+    help: "For how long the operator's certificate at this gateway is valid yet.",
+    reading: "secondsLeft",
+};
+
+fn is_given(endpoint: &Endpoint) -> bool {
+    endpoint.tls.as_ref().is_some_and(|tls| tls.files.is_some())
+}
+
+/// The file that HAProxy is told of. Of an issued one it finds the key beside it.
+pub(super) fn file(endpoint: &Endpoint) -> String {
+    if is_given(endpoint) {
+        format!("{DIRECTORY}/{}.pem", endpoint.name)
+    } else {
+        format!("{DIRECTORY}/issued/gateway.crt")
+    }
+}
+
+/// Without the key, for the agent.
+fn public(endpoint: &Endpoint) -> String {
+    format!("{DIRECTORY}/{}-public.pem", endpoint.name)
+}
+
+pub(super) fn probe(endpoint: &Endpoint) -> Option<ProbeKind> {
+    is_given(endpoint).then(|| ProbeKind::Expiry { certificate: public(endpoint).into() })
+}
+
+pub(super) fn watch(cluster: &Cluster) -> Option<Watch> {
+    let expression = format!("{} < 14 * 86400", LEFT.name);
+    cluster.endpoints.iter().any(is_given).then_some(Watch {
+        name: "certificate",
+        expression,
+        hold_s: 600,
+        critical: false,
+    })
+}
+
+pub(super) fn desired(at: At<'_>, reload: &Touch) -> Vec<Resource> {
+    let secured = proxy::endpoints(at.cluster, at.host).filter(|e| e.tls.is_some() && !e.former);
+    let (given, issued): (Vec<_>, Vec<_>) = secured.partition(|endpoint| is_given(endpoint));
+    let mut resources = Vec::new();
+    for endpoint in given {
+        let secrets = endpoint.tls_secrets();
+        let file = |path: String, mode, of: &[String], touches| Resource::SecretFile {
+            path: path.into(),
+            owner: "root".to_owned(),
+            group: "root".to_owned(),
+            mode,
+            secret: of.join(", "),
+            around: None,
+            pieces: of.iter().map(|name| Piece::Secret(name.clone(), Escape::None)).collect(),
+            touches,
+            value: None,
+        };
+        resources.push(file(self::file(endpoint), 0o600, &secrets, vec![reload.clone()]));
+        resources.push(file(public(endpoint), 0o644, &secrets[..1], vec![]));
+    }
+    if !issued.is_empty() {
+        let dir = format!("{DIRECTORY}/issued");
+        resources.push(directory(&dir, "root", "root", 0o700));
+        resources.push(Resource::Certificate(Certificate {
+            dir: dir.into(),
+            name: "gateway".to_owned(),
+            owner: "root".to_owned(),
+            common_name: format!("gateway.{}.{}", at.host.name, at.cluster.name),
+            subjects: subjects(at.cluster, &issued),
+            touches: vec![reload.clone()],
+            issued: None,
+            root: String::new(),
+            with_root: false,
+            read_each_time: false,
+            serves_only: true,
+            distrust: vec![],
+        }));
+    }
+    resources
+}
+
+/// All that clients may have asked for, but patterns.
+fn subjects(cluster: &Cluster, endpoints: &[&Endpoint]) -> Vec<String> {
+    let mut subjects = Vec::new();
+    for endpoint in endpoints {
+        subjects.extend([names::address(cluster, endpoint), names::endpoint_name(cluster, &endpoint.name)]);
+        subjects.extend(endpoint.names.iter().cloned());
+        let routes = cluster.routes().filter(|(_, route)| route.endpoint == endpoint.name);
+        subjects.extend(routes.flat_map(|(_, route)| &route.hosts).filter(|name| !name.starts_with('*')).cloned());
+    }
+    subjects.sort_unstable();
+    subjects.dedup();
+    subjects
+}

@@ -1,0 +1,47 @@
+//! nginx as the gateway of a cluster that publishes nothing: it serves a page that names the cluster.
+
+use std::net::SocketAddr;
+
+use minijinja::context;
+use model::{Cluster, Host};
+use wire::{ProbeKind, Resource, Touch, UnitEffect};
+
+use crate::component::At;
+use crate::files::plain_file;
+use crate::installed::Package;
+use crate::render::render;
+
+pub(super) const UNIT: &str = "nginx.service";
+
+pub(super) const PACKAGE: Package = Package {
+    units: &[UNIT],
+    accounts: "u www-data - \"Web server\" /var/www\n",
+    directories: "d /var/lib/nginx 0755 root root -\nd /var/log/nginx 0755 www-data root -\n",
+    configuration: &["nginx"],
+    ..Package::plain("nginx-light")
+};
+
+pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
+    let mut addresses = vec![at.host.address];
+    addresses.extend(at.cluster.vips().filter(|(e, _)| e.name == model::PLATFORM).map(|(_, vip)| vip.address));
+    let listens: Vec<_> = addresses
+        .iter()
+        .flat_map(|a| ports(at.cluster).into_iter().map(move |p| SocketAddr::new(*a, p).to_string()))
+        .collect();
+    let content = render(
+        include_str!("nginx.conf.j2"),
+        context! { cluster => at.cluster.name.as_str(), host => at.host.name.as_str(), listens },
+    );
+    let reload = Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload };
+    vec![Resource::package(PACKAGE.name), plain_file("/etc/nginx/conf.d/quorate.conf", content, vec![reload])]
+}
+
+/// Whether it is this page that answers at a port of a host.
+pub(crate) fn answers(cluster: &Cluster, host: &Host, port: u16) -> ProbeKind {
+    let (address, contains) = (SocketAddr::new(host.address, port), format!("{} {}", cluster.name, host.name));
+    ProbeKind::Http { address, path: "/healthz".to_owned(), contains }
+}
+
+pub(super) fn ports(cluster: &Cluster) -> Vec<u16> {
+    cluster.endpoint(model::PLATFORM).map_or_else(|| vec![80], |e| e.ports.clone())
+}

@@ -1,0 +1,199 @@
+//! HAProxy as the gateway in front of services. It checks its servers while it runs, so they come and go without a reload,
+//! and no process stays behind for the WebSockets to the others.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+
+use minijinja::{Value, context};
+use model::{Cluster, Endpoint, EndpointKind, Host, Owner, Protocol, Role, Route, Service};
+use wire::{AGENT_PORT, Probe, ProbeKind, Resource, Touch, UnitEffect};
+
+use super::{certificates, probe};
+use crate::component::At;
+use crate::files::{directory, plain_file};
+use crate::mariadb::server::AGENT_ACCOUNT;
+use crate::render::render;
+
+/// Not the database's balancer, which ends its sessions with each reload.
+pub(crate) const UNIT: &str = "quorate-gateway.service";
+pub(super) const DIRECTORY: &str = "/etc/quorate/gateway";
+const SOCKET: &str = "/run/haproxy/quorate-gateway.sock";
+/// Names cluster and host. No service would want it.
+pub(crate) const HEALTH: &str = "/.quorate/healthz";
+
+pub(super) fn chosen(cluster: &Cluster) -> bool {
+    cluster.endpoints.iter().any(|endpoint| endpoint.proxied)
+}
+
+/// Whether it is what answers at an endpoint.
+pub(crate) fn serves(cluster: &Cluster, endpoint: &Endpoint) -> bool {
+    endpoint.proxied || (endpoint.name == model::PLATFORM && endpoint.ports_by == Owner::Quorate && chosen(cluster))
+}
+
+/// Those that a host answers at.
+pub(crate) fn endpoints<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Endpoint> {
+    let here = |endpoint: &&Endpoint| match &endpoint.kind {
+        _ if endpoint.name == model::PLATFORM || endpoint.lvs.is_some() => host.roles.contains(&Role::Gateway),
+        EndpointKind::Vip(vip) => vip.candidates.contains(&host.name),
+        EndpointKind::Host { host: only } => *only == host.name,
+        EndpointKind::External { .. } | EndpointKind::Dns { .. } => host.roles.contains(&Role::Gateway),
+    };
+    cluster.endpoints.iter().filter(|endpoint| serves(cluster, endpoint)).filter(here)
+}
+
+/// The ports at the host's own address, each with the endpoint that answers there: the first that has no other address,
+/// or else the first.
+pub(super) fn ports<'c>(cluster: &'c Cluster, host: &'c Host) -> BTreeMap<u16, &'c Endpoint> {
+    let mut all: Vec<_> = endpoints(cluster, host).filter(|endpoint| !endpoint.former).collect();
+    all.sort_by_key(|endpoint| matches!(endpoint.kind, EndpointKind::Vip(_)));
+    all.into_iter().rev().flat_map(|endpoint| endpoint.ports.iter().map(move |port| (*port, endpoint))).collect()
+}
+
+/// Seconds for which whoever stands in front of the gateways must remember an idle connection.
+pub(crate) fn idle_s(cluster: &Cluster) -> u32 {
+    cluster.routes().map(|(_, route)| route.timeout_s + 60).fold(3600, u32::max)
+}
+
+/// What is spoken at a port.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Speaks {
+    Http,
+    Https,
+    Tcp,
+}
+
+pub(crate) fn speaks(cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Speaks {
+    if endpoint.tls.as_ref().is_some_and(|tls| tls.ports.contains(&port)) {
+        Speaks::Https
+    } else if routes(cluster, endpoint, port).iter().any(|(_, _, route)| route.protocol == Protocol::Tcp) {
+        Speaks::Tcp
+    } else {
+        Speaks::Http
+    }
+}
+
+/// How one sees that a gateway answers at an address: this host's, or any.
+pub(crate) fn function(cluster: &Cluster, endpoint: &Endpoint, address: SocketAddr, host: Option<&Host>) -> ProbeKind {
+    let contains = host.map_or_else(|| cluster.name.clone(), |host| format!("{} {}", cluster.name, host.name));
+    match speaks(cluster, endpoint, address.port()) {
+        Speaks::Http => ProbeKind::Http { address, path: HEALTH.to_owned(), contains },
+        Speaks::Https | Speaks::Tcp => ProbeKind::Listens { address },
+    }
+}
+
+pub(super) fn probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
+    let mut probes = vec![probe("alive".to_owned(), ProbeKind::HaproxyAlive { socket: SOCKET.into() })];
+    for (port, endpoint) in ports(cluster, host) {
+        let kind = function(cluster, endpoint, SocketAddr::new(host.address, port), Some(host));
+        probes.push(probe(format!("http-{port}"), kind));
+    }
+    for endpoint in endpoints(cluster, host).filter(|endpoint| !endpoint.former) {
+        probes.extend(certificates::probe(endpoint).map(|kind| probe(format!("certificate-{}", endpoint.name), kind)));
+        if let (EndpointKind::Vip(vip), Some(_)) = (&endpoint.kind, &endpoint.lvs) {
+            probes.push(probe(format!("has-{}", endpoint.name), ProbeKind::Has { address: vip.address }));
+        }
+    }
+    probes
+}
+
+/// The routes that are taken at a port, each with the name of its backend.
+fn routes<'c>(cluster: &'c Cluster, endpoint: &Endpoint, port: u16) -> Vec<(String, &'c Service, &'c Route)> {
+    let numbered =
+        |s: &'c Service| s.routes.iter().zip(1..).map(move |(route, n)| (format!("{}.{n}", s.name), s, route));
+    let all = cluster.services.iter().flat_map(numbered);
+    all.filter(|(_, _, route)| route.endpoint == endpoint.name && route.at.contains(&port)).collect()
+}
+
+/// Which backend a request goes to: a name before a pattern before any, then the longest path.
+fn choices(routes: &[(String, &Service, &Route)]) -> Vec<Value> {
+    let mut choices = Vec::new();
+    for (backend, _, route) in routes {
+        let any = [String::new()];
+        for name in if route.hosts.is_empty() { &any[..] } else { &route.hosts } {
+            let host = match name.strip_prefix('*') {
+                _ if name.is_empty() => String::new(),
+                Some(end) => format!(" {{ var(txn.host) -m end {end} }}"),
+                None => format!(" {{ var(txn.host) -m str {name} }}"),
+            };
+            let path = &route.path;
+            let when = match path.as_str() {
+                "" => host,
+                _ => format!("{host} {{ path {path} }} ||{host} {{ path_beg {path}/ }}"),
+            };
+            let when = if when.is_empty() { when } else { format!(" if{when}") };
+            choices.push((
+                (name.starts_with('*') || name.is_empty(), Reverse(name.len()), Reverse(path.len())),
+                backend,
+                when,
+            ));
+        }
+    }
+    choices.sort();
+    choices.into_iter().map(|(_, backend, when)| context! { backend, when }).collect()
+}
+
+fn frontend(at: At<'_>, endpoint: &Endpoint, port: u16) -> Value {
+    let own = ports(at.cluster, at.host).get(&port).is_some_and(|first| first.name == endpoint.name);
+    let vips = at.cluster.vips().filter(|(e, _)| e.name == endpoint.name).map(|(_, vip)| vip.address);
+    let binds = own.then_some(at.host.address).into_iter().chain(vips);
+    let binds: Vec<_> = binds.map(|address| SocketAddr::new(address, port).to_string()).collect();
+    let (routes, speaks) = (routes(at.cluster, endpoint, port), speaks(at.cluster, endpoint, port));
+    let redirect =
+        endpoint.tls.as_ref().filter(|tls| tls.redirect && speaks == Speaks::Http).and_then(|tls| tls.ports.first());
+    context! {
+        name => format!("{}:{port}", endpoint.name), binds, tcp => speaks == Speaks::Tcp, choices => choices(&routes),
+        certificate => (speaks == Speaks::Https).then(|| certificates::file(endpoint)),
+        redirect => redirect.is_some(),
+        redirect_port => redirect.filter(|port| **port != 443).map(|port| format!(":{port}")).unwrap_or_default(),
+        behind_another => matches!(endpoint.kind, EndpointKind::External { .. }),
+        timeout => routes.iter().map(|(_, _, route)| route.timeout_s).max().unwrap_or(60),
+    }
+}
+
+fn backend(cluster: &Cluster, name: &str, service: &Service, route: &Route) -> Value {
+    let server =
+        |h: &Host| context! { name => h.name.as_str(), address => SocketAddr::new(h.address, route.port).to_string() };
+    let servers: Vec<_> = service.hosts().iter().filter_map(|host| cluster.host(host)).map(server).collect();
+    let balance = match route.protocol {
+        _ if route.sticky => "source",
+        Protocol::Http => "roundrobin",
+        Protocol::Websocket | Protocol::Tcp => "leastconn",
+    };
+    context! {
+        name, service => service.name.as_str(), servers, balance, tcp => route.protocol == Protocol::Tcp,
+        timeout => route.timeout_s, most => route.max_body_mib.map(|mib| u64::from(mib) << 20),
+    }
+}
+
+pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
+    let (mut frontends, mut backends) = (Vec::new(), BTreeMap::new());
+    for endpoint in endpoints(at.cluster, at.host).filter(|endpoint| !endpoint.former) {
+        for port in &endpoint.ports {
+            frontends.push(frontend(at, endpoint, *port));
+            for (name, service, route) in routes(at.cluster, endpoint, *port) {
+                backends.insert(name.clone(), backend(at.cluster, &name, service, route));
+            }
+        }
+    }
+    let backends: Vec<_> = backends.into_values().collect();
+    let content = render(
+        include_str!("gateway.cfg.j2"),
+        context! {
+            cluster => at.cluster.name.as_str(), host => at.host.name.as_str(), frontends, backends,
+            socket => SOCKET, group => AGENT_ACCOUNT, agent_port => AGENT_PORT, health => HEALTH,
+        },
+    );
+    let touch = |effect| Touch { unit: UNIT.to_owned(), effect };
+    let path = format!("{DIRECTORY}/haproxy.cfg");
+    let unit = render(include_str!("quorate-gateway.service.j2"), context! { configuration => path.as_str() });
+    let mut resources = vec![
+        Resource::package("haproxy"),
+        Resource::User { name: AGENT_ACCOUNT.to_owned() },
+        directory(DIRECTORY, "root", "root", 0o755),
+    ];
+    resources.extend(certificates::desired(at, &touch(UnitEffect::Reload)));
+    resources.push(plain_file(&path, content, vec![touch(UnitEffect::Reload)]));
+    resources.push(plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, vec![touch(UnitEffect::Restart)]));
+    resources
+}

@@ -1,0 +1,41 @@
+//! What a service wants of a host that something else has there already.
+
+use std::collections::BTreeMap;
+
+use wire::{Fault, Note, Resource};
+
+use super::{ID, checked, server};
+use crate::component::{At, Port};
+
+/// The first port, unit or file that is wanted twice.
+pub(super) fn on(at: At<'_>) -> Option<Note> {
+    let At { cluster, host, .. } = at;
+    let mut taken: BTreeMap<String, String> = BTreeMap::new();
+    for component in crate::on(cluster, host).filter(|c| c.id() != ID) {
+        let ports = component.ports(cluster, host).into_iter().filter_map(|port| match port {
+            Port::Tcp(port, _) => Some(format!("tcp/{port}")),
+            Port::Theirs(..) | Port::Vrrp => None,
+        });
+        let units = component.failures(cluster, host).into_iter().filter_map(|fault| match fault {
+            Fault::Kill { unit } => Some(unit),
+            _ => None,
+        });
+        let files = component.desired(at).into_iter().filter_map(|resource| match resource {
+            Resource::File { path, .. } | Resource::Block { path, .. } | Resource::ServerSettings { path, .. } => {
+                Some(path.display().to_string())
+            }
+            _ => None,
+        });
+        taken.extend(ports.chain(units).chain(files).map(|what| (what, component.id().to_owned())));
+    }
+    checked(cluster, host).find_map(|service| {
+        let files =
+            service.run.iter().flat_map(|run| run.files.keys().map(move |path| server::on_host(service, run, path)));
+        let ports = service.ports.iter().map(|port| format!("tcp/{port}"));
+        let mut wanted = ports.chain(server::unit(service)).chain(files.map(|path| path.display().to_string()));
+        wanted.find_map(|what| {
+            let other = taken.insert(what.clone(), service.name.clone())?;
+            Some(Note::new("service-clash").with("service", &service.name).with("other", other).with("what", what))
+        })
+    })
+}

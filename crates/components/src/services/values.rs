@@ -1,0 +1,93 @@
+//! What `{{ name }}` stands for on one host.
+
+use model::{Cluster, DatabaseMode, Host, Part, Service, Template, Variable};
+use wire::service::{Escape, Piece};
+
+use crate::names;
+
+/// Where services find the database: by a name, which outlasts a change of its address (RA16-13).
+pub(super) fn database(cluster: &Cluster) -> Option<(String, u16)> {
+    if let DatabaseMode::External { host, port, .. } = &cluster.database.as_ref()?.mode {
+        return Some((host.clone(), *port));
+    }
+    let endpoint = cluster.endpoint(model::DATABASE)?;
+    Some((name_of(cluster, endpoint), *endpoint.ports.first()?))
+}
+
+/// As it stands before a port.
+pub(super) fn authority((host, port): &(String, u16)) -> String {
+    if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
+}
+
+fn name_of(cluster: &Cluster, endpoint: &model::Endpoint) -> String {
+    let address = names::address(cluster, endpoint);
+    let ours = || endpoint.names.first().cloned().unwrap_or_else(|| names::endpoint_name(cluster, &endpoint.name));
+    if address.parse::<std::net::IpAddr>().is_ok() { ours() } else { address }
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Values<'a> {
+    pub cluster: &'a Cluster,
+    pub host: &'a Host,
+    pub service: &'a Service,
+}
+
+impl Values<'_> {
+    /// With the names of its secrets in their places.
+    pub fn pieces(self, template: &Template, escape: Escape) -> Vec<Piece> {
+        let pieces = template.0.iter().flat_map(|part| match part {
+            Part::Text(text) => vec![Piece::Text(text.clone())],
+            Part::Variable(variable) => self.of(variable),
+        });
+        let escaped = |piece| match piece {
+            Piece::Text(text) => Piece::Text(escape.of(&text)),
+            Piece::Secret(name, Escape::None) => Piece::Secret(name, escape),
+            in_url @ Piece::Secret(..) => in_url,
+        };
+        pieces.map(escaped).collect()
+    }
+
+    /// Of one without secrets.
+    pub fn text(self, template: &Template) -> String {
+        let text = |piece| if let Piece::Text(text) = piece { text } else { String::new() };
+        self.pieces(template, Escape::None).into_iter().map(text).collect()
+    }
+
+    /// The account that owns a schema; an external database has one for all.
+    fn user(self, schema: &str) -> String {
+        let user = self.cluster.database.as_ref().and_then(|database| match &database.mode {
+            DatabaseMode::External { user, .. } => Some(user),
+            _ => database.schemas.iter().find(|s| s.name == schema).map(|s| &s.user),
+        });
+        user.cloned().unwrap_or_default()
+    }
+
+    fn of(self, variable: &Variable) -> Vec<Piece> {
+        let Self { cluster, host, service } = self;
+        let database = database(cluster).unwrap_or_default();
+        let text = match variable {
+            Variable::Cluster => cluster.name.clone(),
+            Variable::HostName => host.name.to_string(),
+            Variable::HostAddress => host.address.to_string(),
+            Variable::Peers => {
+                let peers = service.hosts().iter().filter_map(|host| cluster.host(host));
+                peers.map(|host| host.address.to_string()).collect::<Vec<_>>().join(",")
+            }
+            Variable::HeapMib => (service.run.as_ref().and_then(|run| run.memory_mib).unwrap_or(0) * 3 / 4).to_string(),
+            Variable::Endpoint(name) => cluster.endpoint(name).map(|e| name_of(cluster, e)).unwrap_or_default(),
+            Variable::DatabaseHost => database.0,
+            Variable::DatabasePort => database.1.to_string(),
+            Variable::DatabaseUser(schema) => self.user(schema),
+            Variable::DatabasePassword(schema) => return vec![Piece::Secret(self.user(schema), Escape::None)],
+            Variable::Secret(name) => return vec![Piece::Secret(service.secret(name), Escape::None)],
+            Variable::DatabaseUrl(schema) => {
+                return vec![
+                    Piece::Text(format!("{}:", Escape::Url.of(&self.user(schema)))),
+                    Piece::Secret(self.user(schema), Escape::Url),
+                    Piece::Text(format!("@{}/{}", authority(&database), Escape::Url.of(schema))),
+                ];
+            }
+        };
+        vec![Piece::Text(text)]
+    }
+}

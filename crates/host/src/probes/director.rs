@@ -1,0 +1,36 @@
+//! Whether IPVS passes connections on: read from the kernel's own table.
+
+use std::net::{IpAddr, SocketAddr};
+
+use wire::Note;
+
+use super::ProbeResult;
+
+pub(super) fn forwards(services: &[SocketAddr]) -> ProbeResult {
+    let table = std::fs::read_to_string("/proc/net/ip_vs").unwrap_or_default();
+    let empty = services.iter().find(|service| servers(&table, **service) == 0);
+    empty.map_or_else(ProbeResult::good, |address| ProbeResult::bad(Note::new("lvs-empty").with("address", address)))
+}
+
+fn servers(table: &str, service: SocketAddr) -> usize {
+    let address = match service.ip() {
+        IpAddr::V4(v4) => format!("{:08X}", u32::from(v4)),
+        IpAddr::V6(v6) => format!("[{}]", v6.segments().map(|segment| format!("{segment:04x}")).join(":")),
+    };
+    let head = format!("TCP  {address}:{:04X} ", service.port());
+    let below = table.lines().skip_while(|line| !line.starts_with(&head)).skip(1);
+    below.take_while(|line| line.trim_start().starts_with("->")).count()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn servers_are_counted_by_service() {
+        let table = "  -> RemoteAddress:Port Forward\nTCP  0A580064:01BB rr \nTCP  0A580064:0050 rr persistent 3600\n  \
+                     -> 0A580015:0050      Route   1\n  -> 0A580016:0050      Route   1\n";
+        let count = |port| servers(table, SocketAddr::from(([10, 88, 0, 100], port)));
+        assert_eq!([count(80), count(443), count(81)], [2, 0, 0]);
+    }
+}

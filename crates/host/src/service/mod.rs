@@ -1,0 +1,99 @@
+//! A service's server on this host: whether it works, and whether the gateways may send it anything.
+//!
+//! A server is out from before its start until its check has passed, and again from before its stop: its unit says so
+//! ([`hooks`]), whoever starts and stops it.
+
+pub mod hooks;
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use wire::service::{Check, DRAINS, Spec, spec_file};
+use wire::{AWAITED, Note, SEEN_DIR};
+
+use crate::command;
+use crate::probes::{LIMIT, ProbeResult, http, unit};
+
+/// Holds `NAME.json` of the version that was started last, and `NAME.out`.
+const RUNTIME: &str = "/run/quorate-services";
+/// So long a server that worked may be too slow for its check. Under load all are at once, and none would be left.
+const SLOW: Duration = Duration::from_secs(3);
+
+static PASSED: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
+
+fn runtime(name: &str, ending: &str) -> PathBuf {
+    Path::new(RUNTIME).join(format!("{name}.{ending}"))
+}
+
+fn read(path: &Path) -> Option<Spec> {
+    serde_json::from_slice(&fs::read(path).ok()?).ok()
+}
+
+/// Of the version that runs, although the next one may have been written.
+fn spec(name: &str) -> Option<Spec> {
+    let written = read(&spec_file(name))?;
+    written.unit.as_ref().and_then(|_| read(&runtime(name, "json"))).or(Some(written))
+}
+
+/// Why not, if it does not pass.
+fn passes(check: &Check, of: Option<&str>) -> Result<(), Note> {
+    let seen = match check {
+        Check::Http { address, path, host } => return http::healthy(*address, path, host.as_deref()),
+        // A whole connection would be a line in the server's log each time.
+        Check::Tcp(address) if crate::knock(&[*address].into(), LIMIT).into_values().any(|open| open) => return Ok(()),
+        Check::Tcp(address) => return Err(Note::new("service-port-silent").with("address", address)),
+        Check::Command(run) => {
+            let said = match command::unprivileged(run, LIMIT) {
+                Ok(output) if output.success => return Ok(()),
+                Ok(output) => command::tame(&(output.stderr + &output.stdout)),
+                Err(error) => error.to_string(),
+            };
+            return Err(Note::new("service-command-fails").with("command", run.join(" ")).with("said", said));
+        }
+        Check::Runs => of.map(unit::active),
+    };
+    seen.and_then(|seen| seen.note).map_or(Ok(()), Err)
+}
+
+pub(crate) fn probe(name: &str, notes: bool) -> ProbeResult {
+    let Some(spec) = spec(name) else { return ProbeResult::bad(Note::new("service-missing").with("service", name)) };
+    let begun = Instant::now();
+    let passed = passes(&spec.check, spec.unit.as_deref());
+    let unwell = |why: &Note| {
+        let log = spec.unit.as_deref().unwrap_or("none");
+        ProbeResult::bad(Note::new("service-unwell").with("service", name).with("unit", log).with_note("why", why))
+    };
+    if spec.unit.is_some() && runtime(name, "out").exists() {
+        return unwell(&passed.err().unwrap_or_else(|| Note::new("service-out"))).reading(DRAINS, "yes");
+    }
+    let seen = Path::new(SEEN_DIR).join(format!("service-{name}"));
+    let awaited = spec.unit.is_none() && !seen.exists();
+    let mut last = PASSED.lock().unwrap_or_else(PoisonError::into_inner);
+    match passed {
+        Ok(()) => {
+            last.insert(name.to_owned(), Instant::now());
+            if awaited
+                && notes
+                && let Err(error) = fs::File::create(&seen)
+            {
+                tracing::warn!(%error, path = %seen.display(), "cannot note that the service has worked");
+            }
+            ProbeResult::good()
+        }
+        Err(_) if awaited => ProbeResult::good().reading(AWAITED, "yes"),
+        Err(_) if begun.elapsed() > LIMIT / 2 && last.get(name).is_some_and(|at| at.elapsed() < SLOW) => {
+            ProbeResult::good()
+        }
+        Err(why) => unwell(&why),
+    }
+}
+
+/// Why a server that somebody else starts must not get this check: it would be taken out, and all others with it.
+pub(crate) fn refuses(name: &str, check: &Check) -> Option<Note> {
+    let present = spec(name).filter(|present| present.check != *check)?;
+    passes(&present.check, present.unit.as_deref()).ok()?;
+    Some(Note::new("service-check-refused").with("service", name).with_note("why", &passes(check, None).err()?))
+}

@@ -1,0 +1,91 @@
+//! TLS and directors of an endpoint, and whether gateways can serve it at all.
+
+use std::net::IpAddr;
+
+use super::hosts::Checked as Host;
+use super::platform::unknown;
+use super::services::{count, only_with};
+use super::{Findings, database, paths};
+use crate::front::{Lvs, Scheduler, Tls};
+use crate::problem::Span;
+use crate::types::{DATABASE, DATABASE_READ, Endpoint, EndpointKind, Owner, PLATFORM, Role, Through};
+use crate::yaml::At;
+use crate::{codes, raw};
+
+pub(super) const HTTPS: u16 = 443;
+
+/// Whether a gateway of Quorate's can answer at an endpoint; a finding where not.
+pub(super) fn served(endpoint: &Endpoint, hosts: &[Host<'_>], span: Span, found: &mut Findings) -> bool {
+    let own_hosts = matches!(endpoint.kind, EndpointKind::Vip(_) | EndpointKind::Host { .. })
+        && endpoint.name != PLATFORM
+        && endpoint.lvs.is_none();
+    let why = if [DATABASE, DATABASE_READ].contains(&endpoint.name.as_str()) {
+        "database"
+    } else if endpoint.ports_by == Owner::Platform {
+        "platform"
+    } else if !own_hosts && !hosts.iter().any(|h| h.roles.contains(&Role::Gateway) || h.roles_unclear) {
+        "gateway"
+    } else {
+        return true;
+    };
+    found.add(codes::NO_GATEWAY.at(Span { len: 0, ..span }).arg("endpoint", &endpoint.name).arg("why", why));
+    false
+}
+
+pub(super) fn tls(at: &At<raw::Tls>, of_endpoint: &[u16], found: &mut Findings) -> Tls {
+    let raw = &at.value;
+    let ports: Vec<u16> = raw.ports.iter().flat_map(|at| &at.value).filter_map(|at| found.port(at)).collect();
+    let ports = if ports.is_empty() { vec![HTTPS] } else { ports };
+    if let Some(port) = ports.iter().find(|port| !of_endpoint.contains(port)) {
+        found.add(codes::TLS_PORT.at(Span { len: 0, ..at.span }).arg("port", port));
+    }
+    let files = match (&raw.certificate_file, &raw.key_file) {
+        (Some(certificate), Some(key)) => Some((paths::here(certificate, found), paths::here(key, found))),
+        (certificate, key) => {
+            only_with("keyFile", [("certificateFile", certificate.as_ref().map(|at| at.span))], found);
+            only_with("certificateFile", [("keyFile", key.as_ref().map(|at| at.span))], found);
+            None
+        }
+    };
+    Tls { ports, files, redirect: raw.redirect.unwrap_or(true) }
+}
+
+pub(super) fn lvs(
+    raw: &raw::Endpoint,
+    through: Option<Through>,
+    hosts: &[Host<'_>],
+    found: &mut Findings,
+) -> Option<Lvs> {
+    if through != Some(Through::Lvs) {
+        only_with("through: lvs", [("lvs", raw.lvs.as_ref().map(|at| at.span))], found);
+        return None;
+    }
+    let Some(raw) = raw.lvs.as_ref().map(|at| &at.value) else { return Some(Lvs::default()) };
+    let gateways: Vec<&str> = hosts.iter().filter(|h| h.roles.contains(&Role::Gateway)).map(Host::name).collect();
+    let weight = |(name, at): (&String, &At<i64>)| {
+        if !gateways.contains(&name.as_str()) {
+            unknown(codes::UNKNOWN_HOST, "name", &At { value: name.clone(), span: at.span }, &gateways, found);
+        }
+        Some((name.as_str().into(), found.number("weight", at, 1, u16::MAX.into())?))
+    };
+    let weights = raw.weights.iter().filter_map(weight).collect();
+    let quorum = [("quorum", raw.quorum.as_ref().map(|at| at.span))];
+    if raw.sorry_server.is_none() {
+        only_with("sorryServer", quorum, found);
+    } else if let Some(at) = raw.quorum.as_ref().filter(|_| !raw.weights.is_empty()) {
+        // keepalived would count weights, not gateways.
+        found.add(codes::ONE_OF.at(at.span).arg("key", "lvs").arg("keys", "quorum, weights"));
+    }
+    let quorum = raw.quorum.as_ref().and_then(|at| found.number("quorum", at, 1, count(&gateways).max(1)));
+    let sorry = raw.sorry_server.as_ref().and_then(|at| {
+        let wrong = |_: &_| found.add(codes::BAD_ADDRESS.at(at.span).arg("address", &at.value));
+        at.value.parse::<IpAddr>().inspect_err(wrong).ok()
+    });
+    let persistence = raw.persistence_seconds.as_ref();
+    Some(Lvs {
+        scheduler: database::choice("scheduler", raw.scheduler.as_ref(), &Scheduler::ALL, Scheduler::word, found),
+        persistence_s: persistence.and_then(|at| found.number("persistenceSeconds", at, 0, 2_678_400)).unwrap_or(0),
+        weights,
+        sorry: sorry.map(|address| (address, quorum.unwrap_or(1))),
+    })
+}

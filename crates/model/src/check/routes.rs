@@ -1,0 +1,111 @@
+//! What is published: at an endpoint that Quorate serves, at ports that it has, and no request for two services.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::platform::unknown;
+use super::services::{Around, made_of, only_with, value};
+use super::{Findings, database, front, names};
+use crate::problem::Span;
+use crate::service::{Protocol, Route};
+use crate::types::{Endpoint, PLATFORM};
+use crate::yaml::At;
+use crate::{codes, raw};
+
+/// The guide's (RA16-19): Rancher's agents are silent for minutes.
+const TIMEOUT_S: u32 = 900;
+
+/// The routes so far.
+pub(super) struct Table<'a> {
+    around: Around<'a>,
+    /// Ports of endpoints whose connections are passed on as they are.
+    tcp: BTreeSet<(&'a str, i64)>,
+    /// Endpoint, port, name and path → the service.
+    taken: BTreeMap<(String, u16, String, String), String>,
+}
+
+pub(super) fn endpoint_of(raw: &raw::Route) -> &str {
+    raw.endpoint.as_ref().map_or(PLATFORM, |at| &at.value)
+}
+
+impl<'a> Table<'a> {
+    pub(super) fn new(around: Around<'a>) -> Self {
+        let all = around.spec.services.iter().flat_map(|service| &service.publish).map(|at| &at.value);
+        let tcp = all.filter(|raw| raw.protocol.as_ref().is_some_and(|at| at.value == Protocol::Tcp.word()));
+        let tcp = tcp.map(|raw| (endpoint_of(raw), raw.at.as_ref().unwrap_or(&raw.port).value)).collect();
+        Self { around, tcp, taken: BTreeMap::new() }
+    }
+
+    pub(super) fn add(&mut self, service: &str, at: &At<raw::Route>, found: &mut Findings) -> Option<Route> {
+        let (raw, span) = (&at.value, Span { len: 0, ..at.span });
+        let protocol = database::choice("protocol", raw.protocol.as_ref(), &Protocol::ALL, Protocol::word, found);
+        if protocol == Protocol::Tcp {
+            let keys = [
+                ("hosts", raw.hosts.as_ref().map(|at| at.span)),
+                ("path", raw.path.as_ref().map(|at| at.span)),
+                ("maxBodyMib", raw.max_body_mib.as_ref().map(|at| at.span)),
+            ];
+            only_with("protocol: http", keys, found);
+        }
+        let name = |at: &At<String>| {
+            let name = at.value.to_ascii_lowercase();
+            value("host", &name, at.span, names::is_dns_name(name.strip_prefix("*.").unwrap_or(&name)), found)
+        };
+        let hosts: Vec<String> = raw.hosts.iter().flat_map(|at| &at.value).map(name).collect();
+        let path = raw.path.as_ref().map_or_else(String::new, |at| {
+            let fine = at.value.starts_with('/') && made_of(&at.value, "/._~-");
+            value("path", &at.value, at.span, fine, found).trim_end_matches('/').to_owned()
+        });
+        let mut number = |key, at: &Option<At<i64>>, max| at.as_ref().and_then(|at| found.number(key, at, 1, max));
+        let timeout_s = number("timeoutSeconds", &raw.timeout_seconds, 604_800).unwrap_or(TIMEOUT_S);
+        let max_body_mib = number("maxBodyMib", &raw.max_body_mib, 1 << 20);
+        let port = found.port(&raw.port)?;
+        let endpoint = self.endpoint(raw, span, found)?;
+        let at = self.ports(raw, protocol, endpoint, span, found)?;
+        let names = if hosts.is_empty() { vec![String::new()] } else { hosts.clone() };
+        let keys = at.iter().flat_map(|port| names.iter().map(move |name| (*port, name.clone())));
+        let mut others = keys.filter_map(|(port, name)| {
+            self.taken.insert((endpoint.name.clone(), port, name, path.clone()), service.to_owned())
+        });
+        if let Some(other) = others.next() {
+            found.add(codes::DUPLICATE_ROUTE.at(span).arg("service", service).arg("other", other));
+        }
+        let (endpoint, sticky) = (endpoint.name.clone(), raw.sticky);
+        Some(Route { endpoint, protocol, port, at, hosts, path, timeout_s, max_body_mib, sticky })
+    }
+
+    fn endpoint(&self, raw: &raw::Route, span: Span, found: &mut Findings) -> Option<&'a Endpoint> {
+        let name = At { value: endpoint_of(raw).to_owned(), span: raw.endpoint.as_ref().map_or(span, |at| at.span) };
+        let written: Vec<&str> = self.around.spec.endpoints.iter().map(|e| e.name.value.as_str()).collect();
+        if !written.contains(&name.value.as_str()) {
+            unknown(codes::UNKNOWN_ENDPOINT, "name", &name, &written, found);
+        }
+        let endpoint = self.around.endpoints.iter().find(|endpoint| endpoint.name == name.value)?;
+        front::served(endpoint, self.around.hosts, name.span, found).then_some(endpoint)
+    }
+
+    /// Those of the endpoint at which a route is taken.
+    fn ports(
+        &self,
+        raw: &raw::Route,
+        protocol: Protocol,
+        endpoint: &Endpoint,
+        span: Span,
+        found: &mut Findings,
+    ) -> Option<Vec<u16>> {
+        let tcp = protocol == Protocol::Tcp;
+        let fits = |port: &u16| match &endpoint.tls {
+            Some(tls) if tls.ports.contains(port) => !tcp,
+            _ => tcp || !self.tcp.contains(&(endpoint.name.as_str(), i64::from(*port))),
+        };
+        let free: Vec<u16> = endpoint.ports.iter().copied().filter(fits).collect();
+        let wanted = raw.at.as_ref().or(tcp.then_some(&raw.port));
+        let chosen: Vec<u16> =
+            free.iter().copied().filter(|p| wanted.is_none_or(|at| at.value == i64::from(*p))).collect();
+        if chosen.is_empty() && !endpoint.ports.is_empty() {
+            let free = free.iter().map(u16::to_string).collect::<Vec<_>>().join(", ");
+            let finding = codes::ROUTE_PORT.at(wanted.map_or(span, |at| at.span)).arg("endpoint", &endpoint.name);
+            found.add(finding.arg("free", if free.is_empty() { "none" } else { &free }));
+        }
+        Some(chosen).filter(|chosen| !chosen.is_empty())
+    }
+}

@@ -1,0 +1,170 @@
+//! How a service is run: one program, names that the cluster knows, and no secret where others would read it.
+
+use std::collections::BTreeMap;
+
+use super::services::{Around, made_of, only_with, value};
+use super::{Findings, names, ssh};
+use crate::problem::Span;
+use crate::service::{Program, Run};
+use crate::template::{Template, Variable};
+use crate::types::{DATABASE, DatabaseMode};
+use crate::yaml::At;
+use crate::{codes, raw};
+
+/// With `svc-` before it, the longest name of an account.
+const MAX_NAME: usize = 28;
+/// Quorate's own, and what would not outlast a boot.
+const RESERVED: [&str; 7] =
+    ["/etc/quorate/", "/var/lib/quorate/", "/usr/local/lib/quorate/", "/run/", "/proc/", "/sys/", "/dev/"];
+
+/// What `{{ name }}` may stand for in one service.
+struct Known {
+    variables: BTreeMap<String, Variable>,
+    /// A part of the file could not be read: what is missing here may be there.
+    incomplete: bool,
+}
+
+pub(super) fn check(name: &At<String>, at: &At<raw::Run>, around: Around<'_>, found: &mut Findings) -> Option<Run> {
+    let raw = &at.value;
+    value("name", &name.value, name.span, name.value.len() <= MAX_NAME, found);
+    let known = Known::new(raw, around);
+    let mut number = |key, at: &Option<At<i64>>, min, max| at.as_ref().and_then(|at| found.number(key, at, min, max));
+    let memory_mib = number("memoryMib", &raw.memory_mib, 16, 1 << 24);
+    let start_s = number("startSeconds", &raw.start_seconds, 1, 3000).unwrap_or(60);
+    let drain_s = number("drainSeconds", &raw.drain_seconds, 0, 600).unwrap_or(10);
+    let mut word = |what, at: &At<String>, signs| {
+        let fine = made_of(&at.value, signs) && !at.value.starts_with(['-', '.', '/']);
+        value(what, &at.value, at.span, fine, found)
+    };
+    let packages = raw.packages.iter().map(|at| word("package", at, "+-.")).collect();
+    let user = raw.user.as_ref().map(|at| word("user", at, if raw.image.is_some() { "_-.:" } else { "_-." }));
+    let time_zone = raw.time_zone.as_ref().map(|at| word("zone", at, "_-+/"));
+    let mut env = BTreeMap::new();
+    for (key, at) in &raw.env {
+        let key = value("variable", key, at.span, made_of(key, "_") && ssh::is_env_name(key), found);
+        value("line", &key, at.span, !at.value.contains(char::is_control), found);
+        env.insert(key, known.template(at, found));
+    }
+    let mut files = BTreeMap::new();
+    for (path, at) in &raw.files {
+        let free = raw.image.is_some() || !RESERVED.iter().any(|reserved| path.starts_with(reserved));
+        files.insert(value("file", path, at.span, is_path(path) && free, found), known.template(at, found));
+    }
+    names::unique("secret", raw.secrets.iter().map(|secret| &secret.name), found);
+    let mut secrets = BTreeMap::new();
+    for secret in &raw.secrets {
+        ssh::hidden(secret.password.as_ref(), found);
+        let name = value("secret", &secret.name.value, secret.name.span, made_of(&secret.name.value, "_-"), found);
+        secrets.insert(name, secret.password_from.as_ref().and_then(|at| ssh::secret(at, found)));
+    }
+    let program = program(at, &known, found)?;
+    Some(Run { program, packages, env, files, secrets, memory_mib, user, time_zone, start_s, drain_s })
+}
+
+/// Absolute and plain: it stands in units and in podman's options.
+fn is_path(path: &str) -> bool {
+    let name = |name: &str| made_of(name, "._-+@") && name != "." && name != "..";
+    path.strip_prefix('/').is_some_and(|rest| rest.split('/').all(name))
+}
+
+fn program(at: &At<raw::Run>, known: &Known, found: &mut Findings) -> Option<Program> {
+    let raw = &at.value;
+    if raw.image.is_none() {
+        let lists =
+            [("args", &raw.args), ("volumes", &raw.volumes)].map(|(key, at)| (key, at.as_ref().map(|at| at.span)));
+        only_with("image", lists.into_iter().chain([("archive", raw.archive.as_ref().map(|at| at.span))]), found);
+    }
+    match (&raw.image, &raw.unit, &raw.command) {
+        (Some(image), None, None) => Some(container(image, raw, known, found)),
+        (None, Some(unit), None) => {
+            let name = unit.value.strip_suffix(".service").unwrap_or(&unit.value);
+            let fine = made_of(name, "_-.@") && !name.starts_with('-') && !name.starts_with("quorate-");
+            Some(Program::Unit(value("unit", name, unit.span, fine, found) + ".service"))
+        }
+        (None, None, Some(command)) => {
+            let program = command.value.first().map_or("", |word| word.value.as_str());
+            value("program", program, command.span, is_path(program), found);
+            Some(Program::Command(known.arguments(&command.value, found)))
+        }
+        _ => {
+            found.add(
+                codes::ONE_OF.at(Span { len: 0, ..at.span }).arg("key", "run").arg("keys", "image, unit, command"),
+            );
+            None
+        }
+    }
+}
+
+fn container(image: &At<String>, raw: &raw::Run, known: &Known, found: &mut Findings) -> Program {
+    let is_digest = |text: &str| {
+        text.strip_prefix("sha256:").is_some_and(|hex| hex.len() == 64 && hex.chars().all(|c| c.is_ascii_hexdigit()))
+    };
+    let pinned = |(name, digest): (&str, &str)| made_of(name, "._-/:") && !name.starts_with('-') && is_digest(digest);
+    // An image that is loaded has lost the digest that a registry knew it by.
+    let fine = is_digest(&image.value) || (raw.archive.is_none() && image.value.split_once('@').is_some_and(pinned));
+    let reference = value(if raw.archive.is_some() { "id" } else { "image" }, &image.value, image.span, fine, found);
+    let archive = raw.archive.as_ref().map(|at| value("file", &at.value, at.span, is_path(&at.value), found).into());
+    let volume = |at: &At<String>| {
+        let paths = at.value.strip_suffix(":ro").unwrap_or(&at.value).split_once(':');
+        value("volume", &at.value, at.span, paths.is_some_and(|(host, inside)| is_path(host) && is_path(inside)), found)
+    };
+    let volumes = raw.volumes.iter().flat_map(|at| &at.value).map(volume).collect();
+    let args = raw.args.as_ref().map(|at| known.arguments(&at.value, found)).unwrap_or_default();
+    Program::Image { reference, archive, args, volumes }
+}
+
+impl Known {
+    fn new(raw: &raw::Run, around: Around<'_>) -> Self {
+        let mut variables = BTreeMap::new();
+        let mut add = |name: &str, variable| drop(variables.insert(name.to_owned(), variable));
+        add("cluster", Variable::Cluster);
+        add("host.name", Variable::HostName);
+        add("host.address", Variable::HostAddress);
+        add("peers", Variable::Peers);
+        if raw.memory_mib.is_some() {
+            add("heapMib", Variable::HeapMib);
+        }
+        for name in around.spec.endpoints.iter().map(|endpoint| &endpoint.name.value) {
+            add(&format!("endpoint.{name}"), Variable::Endpoint(name.clone()));
+        }
+        for name in raw.secrets.iter().map(|secret| &secret.name.value) {
+            add(&format!("secret.{name}"), Variable::Secret(name.clone()));
+        }
+        let has_endpoint = around.spec.endpoints.iter().any(|endpoint| endpoint.name.value == DATABASE);
+        if let Some(database) =
+            around.database.filter(|d| has_endpoint || matches!(d.mode, DatabaseMode::External { .. }))
+        {
+            add("database.host", Variable::DatabaseHost);
+            add("database.port", Variable::DatabasePort);
+            for name in database.schemas.iter().map(|schema| &schema.name) {
+                add(&format!("database.{name}.user"), Variable::DatabaseUser(name.clone()));
+                add(&format!("database.{name}.password"), Variable::DatabasePassword(name.clone()));
+                add(&format!("database.{name}.url"), Variable::DatabaseUrl(name.clone()));
+            }
+        }
+        Self { variables, incomplete: around.spec.database.is_some() && around.database.is_none() }
+    }
+
+    fn template(&self, at: &At<String>, found: &mut Findings) -> Template {
+        Template::parse(&at.value, |name| self.variables.get(name).cloned()).unwrap_or_else(|name| {
+            if !self.incomplete {
+                let nearest = found.nearest(name, self.variables.keys().map(String::as_str));
+                let finding = codes::UNKNOWN_VARIABLE.at(Span { len: 0, ..at.span });
+                found.add(finding.arg("name", name).arg("nearest", nearest));
+            }
+            Template::default()
+        })
+    }
+
+    /// Everybody on a host reads them.
+    fn arguments(&self, list: &[At<String>], found: &mut Findings) -> Vec<Template> {
+        let argument = |at: &At<String>| {
+            let template = self.template(at, found);
+            if template.variables().any(Variable::is_secret) {
+                found.add(codes::SECRET_IN_ARGUMENTS.at(Span { len: 0, ..at.span }));
+            }
+            template
+        };
+        list.iter().map(argument).collect()
+    }
+}

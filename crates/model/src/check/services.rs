@@ -1,0 +1,208 @@
+//! Services: where they are, and how one sees that they work. What Quorate runs is in [`super::run`], what is published in
+//! [`super::routes`].
+
+use std::collections::BTreeSet;
+
+use super::hosts::Checked;
+use super::platform::{host, unknown};
+use super::{Findings, names, routes, run};
+use crate::capability::Capability;
+use crate::problem::{Code, Span};
+use crate::service::{Health, Service, ServicePlace};
+use crate::types::{Database, Endpoint, HostName, Role};
+use crate::yaml::At;
+use crate::{codes, raw};
+
+/// What the rest of the file has, as far as it could be read.
+#[derive(Clone, Copy)]
+pub(super) struct Around<'a> {
+    pub spec: &'a raw::Spec,
+    pub hosts: &'a [Checked<'a>],
+    pub endpoints: &'a [Endpoint],
+    pub database: Option<&'a Database>,
+}
+
+pub(super) fn check(around: Around<'_>, found: &mut Findings) -> Vec<Service> {
+    let raw = &around.spec.services;
+    names::unique("service", raw.iter().map(|s| &s.name), found);
+    let known: BTreeSet<&str> = around.hosts.iter().map(Checked::name).collect();
+    let mut routes = routes::Table::new(around);
+    raw.iter().filter_map(|raw| service(raw, around, &known, &mut routes, found)).collect()
+}
+
+fn service(
+    raw: &raw::Service,
+    around: Around<'_>,
+    known: &BTreeSet<&str>,
+    routes: &mut routes::Table<'_>,
+    found: &mut Findings,
+) -> Option<Service> {
+    names::label("service", &raw.name, found);
+    let keys = [
+        ("run", raw.run.as_ref().map(|at| at.span)),
+        ("ports", raw.ports.as_ref().map(|at| at.span)),
+        ("health", raw.health.as_ref().map(|at| at.span)),
+        ("publish", raw.publish.first().map(|at| at.span)),
+    ];
+    if raw.external.is_some() {
+        only_with("hosts", keys, found);
+    }
+    let capability = capability(raw, keys.iter().any(|(_, span)| span.is_some()), found);
+    let place = place(raw, around.hosts, known, found);
+    let routes: Vec<_> = raw.publish.iter().filter_map(|at| routes.add(&raw.name.value, at, found)).collect();
+    let further = raw.ports.iter().flat_map(|at| &at.value).filter_map(|at| found.port(at));
+    let mut ports: Vec<u16> = routes.iter().map(|route| route.port).chain(further).collect();
+    let health = match &raw.health {
+        Some(at) => health(at, ports.first().copied(), !raw.publish.is_empty(), found),
+        None => ports.first().map(|&port| Health::Tcp { port }).or(raw.run.as_ref().map(|_| Health::Runs)),
+    };
+    if let Some(Health::Http { port, .. } | Health::Tcp { port }) = health {
+        ports.push(port);
+    }
+    ports.sort_unstable();
+    ports.dedup();
+    let run = raw.run.as_ref().and_then(|at| run::check(&raw.name, at, around, found));
+    Some(Service { name: raw.name.value.clone(), place: place?, capability: capability?, run, health, ports, routes })
+}
+
+/// Refuses those of these keys that are written: they need another one.
+pub(super) fn only_with(
+    needed: &str,
+    keys: impl IntoIterator<Item = (&'static str, Option<Span>)>,
+    found: &mut Findings,
+) {
+    for (key, span) in keys.into_iter().filter_map(|(key, span)| Some((key, span?))) {
+        found.add(codes::KEY_NEEDS.at(Span { len: 0, ..span }).arg("key", key).arg("needed", needed));
+    }
+}
+
+/// Refuses a value that is not `fine`; `what` is a word by which the texts say what would be.
+pub(super) fn value(what: &str, text: &str, span: Span, fine: bool, found: &mut Findings) -> String {
+    if !fine {
+        found.add(codes::BAD_VALUE.at(Span { len: 0, ..span }).arg("what", what).arg("value", text));
+    }
+    text.to_owned()
+}
+
+/// Whether a text has something, and nothing but letters, digits and these signs.
+pub(super) fn made_of(text: &str, signs: &str) -> bool {
+    !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || signs.contains(c))
+}
+
+fn capability(raw: &raw::Service, checked: bool, found: &mut Findings) -> Option<Capability> {
+    let Some(at) = &raw.capability else {
+        if !checked {
+            found.add(codes::MISSING_KEY.at(raw.name.span).arg("key", "capability"));
+        }
+        return Some(Capability::Control);
+    };
+    let capability = Capability::from_id(&at.value);
+    if capability.is_none() {
+        unknown(codes::UNKNOWN_CAPABILITY, "capability", at, &Capability::ALL.map(Capability::id), found);
+    }
+    capability
+}
+
+/// `published`: a first port is written, though it may be wrong.
+fn health(at: &At<raw::Health>, first: Option<u16>, published: bool, found: &mut Findings) -> Option<Health> {
+    let raw = &at.value;
+    if let Some(command) = &raw.command {
+        if raw.http.is_some() || raw.port.is_some() {
+            found.add(codes::ONE_OF.at(at.span).arg("key", "health").arg("keys", "http, port, command"));
+        }
+        let program = command.value.first().map_or("", |word| word.value.as_str());
+        value("program", program, command.span, program.starts_with('/'), found);
+        return Some(Health::Command(command.value.iter().map(|word| word.value.clone()).collect()));
+    }
+    if raw.port.is_none() && first.is_none() && !published {
+        found.add(codes::MISSING_KEY.at(at.span).arg("key", "port"));
+    }
+    let port = raw.port.as_ref().map_or(first, |at| found.port(at))?;
+    Some(raw.http.as_ref().map_or(Health::Tcp { port }, |path| {
+        let fine = path.value.starts_with('/') && made_of(&path.value, "/._~-?=&%+,:");
+        Health::Http { port, path: value("path", &path.value, path.span, fine, found) }
+    }))
+}
+
+fn place(
+    raw: &raw::Service,
+    hosts: &[Checked<'_>],
+    known: &BTreeSet<&str>,
+    found: &mut Findings,
+) -> Option<ServicePlace> {
+    let about = |code: Code, span| code.at(span).arg("service", &raw.name.value);
+    if raw.role.is_none() {
+        only_with("role", [("replicas", raw.replicas.as_ref().map(|at| at.span))], found);
+    }
+    let (chosen, span) = match (&raw.hosts, &raw.role, &raw.external) {
+        (Some(list), None, None) => (named(raw, &list.value, hosts, known, found), list.span),
+        (None, Some(role), None) => (of_role(role, raw.replicas.as_ref(), hosts, found)?, role.span),
+        (None, None, None) => (vec![], raw.name.span),
+        (None, None, Some(external)) => {
+            names::server(&external.value.address, found);
+            if let Some(needs) = &raw.needs {
+                found.add(about(codes::NEEDS_WITHOUT_HOSTS, needs.span));
+            }
+            return Some(ServicePlace::External { address: external.value.address.value.clone() });
+        }
+        (Some(list), Some(_), None) => {
+            found.add(codes::ONE_OF.at(list.span).arg("key", &raw.name.value).arg("keys", "hosts, role"));
+            return None;
+        }
+        (.., Some(_)) => {
+            found.add(about(codes::SERVICE_PLACE_SEVERAL, raw.name.span));
+            return None;
+        }
+    };
+    if chosen.is_empty() {
+        found.add(about(codes::SERVICE_PLACE_NONE, span));
+        return None;
+    }
+    let needs = raw.needs.as_ref().map_or(Some(1), |n| found.number("needs", n, 1, count(&chosen)))?;
+    Some(ServicePlace::Hosts { hosts: chosen, needs })
+}
+
+pub(super) fn count<T>(all: &[T]) -> i64 {
+    i64::try_from(all.len()).unwrap_or(i64::MAX)
+}
+
+fn of_role(
+    at: &At<String>,
+    replicas: Option<&At<i64>>,
+    hosts: &[Checked<'_>],
+    found: &mut Findings,
+) -> Option<Vec<HostName>> {
+    let Some(role) = Role::from_word(&at.value) else {
+        let words = Role::ALL.map(Role::word);
+        let finding = codes::UNKNOWN_CHOICE.at(at.span).arg("key", "role").arg("value", &at.value);
+        found.add(finding.arg("nearest", found.nearest(&at.value, words)).arg("expected", words.join(", ")));
+        return None;
+    };
+    let mut with: Vec<HostName> = hosts.iter().filter(|h| h.roles.contains(&role)).map(|h| h.name().into()).collect();
+    if hosts.iter().any(|h| h.roles_unclear) {
+        return None;
+    }
+    if let Some(replicas) = replicas.filter(|_| !with.is_empty()) {
+        with.truncate(found.number("replicas", replicas, 1, count(&with))?);
+    }
+    Some(with)
+}
+
+fn named(
+    raw: &raw::Service,
+    list: &[At<String>],
+    hosts: &[Checked<'_>],
+    known: &BTreeSet<&str>,
+    found: &mut Findings,
+) -> Vec<HostName> {
+    let mut seen = BTreeSet::new();
+    for at in list {
+        if !seen.insert(at.value.as_str()) {
+            let finding = codes::DUPLICATE_SERVICE_HOST.at(at.span).arg("name", &at.value);
+            found.add(finding.arg("service", &raw.name.value));
+        } else if !known.contains(at.value.as_str()) {
+            host(at, hosts, found);
+        }
+    }
+    list.iter().map(|at| HostName::from(at.value.as_str())).collect()
+}

@@ -1,0 +1,155 @@
+//! Services, as they are written.
+
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+use super::{External, Hidden, Scalar, SecretSource};
+use crate::capability::Capability;
+use crate::service::Protocol;
+use crate::types::Role;
+use crate::yaml::At;
+
+/// A service: exactly one of hosts, role and external.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(extend("oneOf" = [{"required": ["hosts"]}, {"required": ["role"]}, {"required": ["external"]}]))]
+pub(crate) struct Service {
+    /// The service's name: lower-case letters, digits and hyphens; unique among the services.
+    pub name: At<String>,
+    /// The hosts that it runs on.
+    #[schemars(with = "Option<Vec<String>>", length(min = 1))]
+    pub hosts: Option<At<Vec<At<String>>>>,
+    /// It runs on the hosts with this role.
+    #[schemars(with = "Option<Role>")]
+    pub role: Option<At<String>>,
+    /// On so many of those alone, the first in the file.
+    #[schemars(range(min = 1))]
+    pub replicas: Option<At<i64>>,
+    /// How many of the hosts suffice; 1 unless said otherwise.
+    #[schemars(range(min = 1))]
+    pub needs: Option<At<i64>>,
+    /// Where it is, when none of these hosts runs it.
+    pub external: Option<At<External>>,
+    /// What does not work without it. Default for one that is run, checked or published: control.
+    #[schemars(with = "Option<Capability>")]
+    pub capability: Option<At<String>>,
+    /// How Quorate runs it. Without this, somebody else does.
+    pub run: Option<At<Run>>,
+    /// Further TCP ports at which it listens, beside those of `publish` and `health`.
+    #[schemars(inner(range(min = 1, max = 65535)))]
+    pub ports: Option<At<Vec<At<i64>>>>,
+    /// How one sees that a server works. Default: its first port accepts a connection.
+    pub health: Option<At<Health>>,
+    /// What the gateways pass on to it.
+    #[serde(default)]
+    pub publish: Vec<At<Route>>,
+}
+
+/// How Quorate runs a service: exactly one of image, unit and command. In args, command, env and files, {{ name }} stands
+/// for what the cluster knows.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(extend("oneOf" = [{"required": ["image"]}, {"required": ["unit"]}, {"required": ["command"]}]))]
+pub(crate) struct Run {
+    /// A container, run by podman in the host's network: name@sha256:… from a registry, or an image's id, sha256:….
+    pub image: Option<At<String>>,
+    /// A file on each host from which the image of that id is loaded.
+    pub archive: Option<At<String>>,
+    /// The container's arguments.
+    #[schemars(with = "Option<Vec<Scalar>>")]
+    pub args: Option<At<Vec<At<String>>>>,
+    /// The container's volumes, as /on/the/host:/inside, or with :ro behind that.
+    pub volumes: Option<At<Vec<At<String>>>>,
+    /// A systemd unit that a package brings.
+    pub unit: Option<At<String>>,
+    /// A program by its absolute path, and its arguments; no shell reads them.
+    #[schemars(with = "Option<Vec<Scalar>>")]
+    pub command: Option<At<Vec<At<String>>>>,
+    /// Packages of the distribution that are installed first.
+    #[serde(default)]
+    pub packages: Vec<At<String>>,
+    /// Its environment; only root and the service can read it.
+    #[serde(default)]
+    #[schemars(with = "BTreeMap<String, Scalar>")]
+    pub env: BTreeMap<String, At<String>>,
+    /// Files by their absolute paths, with their text.
+    #[serde(default)]
+    pub files: BTreeMap<String, At<String>>,
+    /// Secrets of its own, for {{ secret.NAME }}.
+    #[serde(default)]
+    pub secrets: Vec<ServiceSecret>,
+    /// The most memory that it may use, in MiB; {{ heapMib }} is three quarters of it.
+    #[schemars(range(min = 16, max = 16_777_216))]
+    pub memory_mib: Option<At<i64>>,
+    /// The account that it runs as. Default for a command: one of its own; for a container: the image's. Of a unit: the
+    /// account that may read its files with secrets.
+    #[schemars(with = "Option<Scalar>")]
+    pub user: Option<At<String>>,
+    /// Such as Asia/Shanghai. Default: the host's.
+    pub time_zone: Option<At<String>>,
+    /// Seconds from its start until its health check must pass; 60 unless said otherwise.
+    #[schemars(range(min = 1, max = 3000))]
+    pub start_seconds: Option<At<i64>>,
+    /// Seconds for which its connections are waited for before it is stopped; 10 unless said otherwise.
+    #[schemars(range(min = 0, max = 600))]
+    pub drain_seconds: Option<At<i64>>,
+}
+
+/// A secret of a service.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct ServiceSecret {
+    /// Its name in {{ secret.NAME }}.
+    pub name: At<String>,
+    /// Where it comes from; generated once for the cluster unless said otherwise.
+    pub password_from: Option<At<SecretSource>>,
+    #[schemars(skip)]
+    #[serde(default, deserialize_with = "Hidden::there")]
+    pub password: Option<At<Hidden>>,
+}
+
+/// A health check: a page, a port or a command. It must end within a second.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct Health {
+    /// The path of a page that answers with a status below 400.
+    pub http: Option<At<String>>,
+    /// The port of that page, or by itself a port that accepts a connection. Default: the service's first.
+    #[schemars(range(min = 1, max = 65535))]
+    pub port: Option<At<i64>>,
+    /// A program on the host and its arguments, which ends with 0. It runs without privileges, twice a second.
+    #[schemars(with = "Option<Vec<Scalar>>")]
+    pub command: Option<At<Vec<At<String>>>>,
+}
+
+/// What an endpoint passes on to a service.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct Route {
+    /// The endpoint's name; platform unless said otherwise.
+    pub endpoint: Option<At<String>>,
+    /// The port at which the service listens.
+    #[schemars(range(min = 1, max = 65535))]
+    pub port: At<i64>,
+    /// `http` (the default), `websocket` or `tcp`.
+    #[schemars(with = "Option<Protocol>")]
+    pub protocol: Option<At<String>>,
+    /// The port of the endpoint. Default for tcp: the same as the service's; otherwise all that tcp leaves.
+    #[schemars(range(min = 1, max = 65535))]
+    pub at: Option<At<i64>>,
+    /// Names that clients ask for, such as a.example.com or "*.example.com". Default: any.
+    pub hosts: Option<At<Vec<At<String>>>>,
+    /// This path and those below it. Default: all.
+    pub path: Option<At<String>>,
+    /// Seconds for which a server or a WebSocket may be silent; 900 unless said otherwise.
+    #[schemars(range(min = 1, max = 604_800))]
+    pub timeout_seconds: Option<At<i64>>,
+    /// Requests that announce a longer body are refused, in MiB. Default: none is.
+    #[schemars(range(min = 1, max = 1_048_576))]
+    pub max_body_mib: Option<At<i64>>,
+    /// Whether a client stays with one server, by its address.
+    #[serde(default)]
+    pub sticky: bool,
+}

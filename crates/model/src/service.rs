@@ -1,0 +1,177 @@
+//! Services: servers on the cluster's hosts that Quorate runs, or checks and publishes, or only counts on.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use serde::{Deserialize, Serialize};
+
+use crate::capability::Capability;
+use crate::template::{Template, Variable};
+use crate::types::{Cluster, HostName, SecretSource};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Service {
+    /// Unique in the file; a DNS label.
+    pub name: String,
+    pub place: ServicePlace,
+    /// What does not work without it.
+    pub capability: Capability,
+    /// `None`: somebody else starts it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub run: Option<Run>,
+    /// `None`: it is only counted on. Whatever is run or published has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub health: Option<Health>,
+    /// Where it listens, those of its routes and its health check among them; sorted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ports: Vec<u16>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub routes: Vec<Route>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum ServicePlace {
+    /// On these hosts, of which `needs` suffice; 1 ≤ `needs` ≤ their number.
+    Hosts { hosts: Vec<HostName>, needs: usize },
+    /// Outside the cluster's hosts.
+    External { address: String },
+}
+
+/// How Quorate runs a service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Run {
+    pub program: Program,
+    /// Of the distribution, installed first.
+    pub packages: Vec<String>,
+    pub env: BTreeMap<String, Template>,
+    /// By their absolute paths, as the service sees them.
+    pub files: BTreeMap<String, Template>,
+    /// Its own secrets by their names; those without a source are generated.
+    pub secrets: BTreeMap<String, Option<SecretSource>>,
+    pub memory_mib: Option<u32>,
+    pub user: Option<String>,
+    pub time_zone: Option<String>,
+    /// From its start until its health check must pass.
+    pub start_s: u32,
+    /// How long its connections are waited for before it is stopped.
+    pub drain_s: u32,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Program {
+    /// A container. `reference` ends in a digest; `archive` lies on the hosts; volumes are `host:container[:ro]`.
+    Image { reference: String, archive: Option<PathBuf>, args: Vec<Template>, volumes: Vec<String> },
+    /// A unit that a package brings.
+    Unit(String),
+    /// A program by its absolute path, and its arguments.
+    Command(Vec<Template>),
+}
+
+/// How one sees that a server works.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Health {
+    Http {
+        port: u16,
+        path: String,
+    },
+    Tcp {
+        port: u16,
+    },
+    Command(Vec<String>),
+    /// Its unit is active; of one that listens nowhere no more is known.
+    Runs,
+}
+
+/// What an endpoint passes on to a service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Route {
+    pub endpoint: String,
+    pub protocol: Protocol,
+    /// The service's.
+    pub port: u16,
+    /// The endpoint's; never empty, and one alone for TCP.
+    pub at: Vec<u16>,
+    /// Names that clients ask for, such as `a.example.com` or `*.example.com`; empty: any.
+    pub hosts: Vec<String>,
+    /// Without a slash at its end, so empty for all paths.
+    pub path: String,
+    /// How long a server may be silent.
+    pub timeout_s: u32,
+    pub max_body_mib: Option<u32>,
+    /// A client's address decides on the server.
+    pub sticky: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum Protocol {
+    /// Requests go to the servers in turn; they may become WebSockets.
+    #[default]
+    Http,
+    /// The same, but to the server with the fewest connections.
+    Websocket,
+    /// Connections are passed on as they are.
+    Tcp,
+}
+
+impl Protocol {
+    /// Every choice.
+    pub const ALL: [Self; 3] = [Self::Http, Self::Websocket, Self::Tcp];
+
+    /// The choice as it is written in the file.
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Http => "http",
+            Self::Websocket => "websocket",
+            Self::Tcp => "tcp",
+        }
+    }
+}
+
+impl Service {
+    /// Those of the cluster that it runs on.
+    pub fn hosts(&self) -> &[HostName] {
+        match &self.place {
+            ServicePlace::Hosts { hosts, .. } => hosts,
+            ServicePlace::External { .. } => &[],
+        }
+    }
+
+    /// The name among the cluster's secrets of one of its own; no account can be called so.
+    pub fn secret(&self, name: &str) -> String {
+        format!("service/{}/{name}", self.name)
+    }
+
+    /// Whether it is told how to reach the database.
+    pub fn uses_database(&self) -> bool {
+        self.run.iter().flat_map(Run::templates).flat_map(Template::variables).any(Variable::is_of_database)
+    }
+}
+
+impl Run {
+    fn templates(&self) -> impl Iterator<Item = &Template> {
+        let args = match &self.program {
+            Program::Image { args, .. } | Program::Command(args) => args.as_slice(),
+            Program::Unit(_) => &[],
+        };
+        args.iter().chain(self.env.values()).chain(self.files.values())
+    }
+}
+
+impl Cluster {
+    /// The services' own secrets by their names, with where the operator keeps those that are not generated.
+    pub fn service_secrets(&self) -> impl Iterator<Item = (String, Option<&SecretSource>)> {
+        self.services.iter().flat_map(|service| {
+            let secrets = service.run.iter().flat_map(|run| &run.secrets);
+            secrets.map(|(name, source)| (service.secret(name), source.as_ref()))
+        })
+    }
+
+    /// Every route, with its service.
+    pub fn routes(&self) -> impl Iterator<Item = (&Service, &Route)> {
+        self.services.iter().flat_map(|service| service.routes.iter().map(move |route| (service, route)))
+    }
+}

@@ -1,0 +1,62 @@
+//! Services that are run and published, and what stands in front of them.
+
+use crate::{BASE, PLATFORM, findings};
+
+const COMMAND: &str = "run: { command: [/bin/web] }";
+
+/// What is found, without the places.
+fn found(platform: &str, services: &[&str]) -> String {
+    let services: String =
+        services.iter().zip('a'..).map(|(s, name)| format!("    - {{ name: {name}, {s} }}\n")).collect();
+    let base = BASE.replace(PLATFORM, &format!("{{ name: platform, vip: 10.88.0.100{platform} }}"));
+    let text = format!("{}  services:\n{services}", base.replace("galera: {}", "galera: {}, schemas: [{ name: app }]"));
+    findings(&text).iter().filter_map(|finding| Some(finding.split_once(' ')?.1)).collect::<Vec<_>>().join("; ")
+}
+
+#[test]
+fn what_is_run() {
+    for (run, expected) in [
+        ("command: [/bin/web], env: { A: '{{ database.app.url }}', B: 1 }", ""),
+        ("command: [web]", "bad-value value=web what=program"),
+        ("image: 'web:latest'", "bad-value value=web:latest what=image"),
+        ("unit: quorate-agent", "bad-value value=quorate-agent what=unit"),
+        ("unit: a, files: { /etc/a/../quorate/x: '' }", "bad-value value=/etc/a/../quorate/x what=file"),
+        ("unit: a, env: { A: \"1\\nB=2\" }", "bad-value value=A what=line"),
+        ("unit: a, command: [/bin/web]", "one-of key=run keys=image, unit, command"),
+        ("unit: a, args: [b]", "key-needs key=args needed=image"),
+        ("unit: a, env: { A: '{{ host.adress }}' }", "unknown-variable name=host.adress nearest=host.address"),
+        ("command: [/bin/web, '-p{{ database.app.password }}']", "secret-in-arguments"),
+    ] {
+        assert_eq!(found("", &[&format!("role: control, run: {{ {run} }}")]), expected, "{run}");
+    }
+    assert_eq!(found("", &[&format!("role: compute, {COMMAND}")]), "service-place-missing service=a");
+    assert_eq!(found("", &[&format!("external: {{ address: a.cn }}, {COMMAND}")]), "key-needs key=run needed=hosts");
+    assert_eq!(found("", &["role: control"]), "missing-key key=capability");
+}
+
+#[test]
+fn what_is_published() {
+    let published = |platform, routes: &[&str]| {
+        let services: Vec<_> =
+            routes.iter().map(|route| format!("role: control, publish: [{{ port: 81{route} }}]")).collect();
+        found(platform, &services.iter().map(String::as_str).collect::<Vec<_>>())
+    };
+    assert_eq!(published(", tls: {}", &["", ", path: /b/", ", hosts: ['*.A.cn']"]), "");
+    assert_eq!(published("", &[", path: /", ""]), "duplicate-route other=a service=b");
+    assert_eq!(published("", &[", protocol: tcp"]), "route-port endpoint=platform free=80");
+    assert_eq!(published("", &[", protocol: tcp, at: 80", ""]), "route-port endpoint=platform free=none");
+    assert_eq!(published("", &[", endpoint: database"]), "no-gateway endpoint=database why=database");
+    assert!(published("", &[", endpoint: platfrom"]).starts_with("unknown-endpoint"));
+    assert_eq!(published("", &[", path: '/a b'"]), "bad-value value=/a b what=path");
+    assert_eq!(published(", ports: [80], tls: {}", &[""]), "tls-port port=443");
+    assert_eq!(published(", lvs: {}", &[""]), "key-needs key=lvs needed=through: lvs");
+}
+
+#[test]
+fn the_text_of_a_file_stays_as_it_was_typed() {
+    let text = "it's 标题：“a”，b\u{3000}\n  ＃ c\n";
+    let lines: String = text.lines().map(|line| format!("            {line}\n")).collect();
+    let run = format!("      run:\n        files:\n          /etc/a: |\n{lines}        unit： a\n");
+    let cluster = model::parse(&format!("{BASE}  services:\n    - name: a\n      role: control\n{run}")).unwrap();
+    assert_eq!(cluster.services[0].run.as_ref().unwrap().files["/etc/a"].0, [model::Part::Text(text.to_owned())]);
+}

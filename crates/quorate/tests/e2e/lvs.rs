@@ -1,0 +1,84 @@
+//! The Rancher guide's way to the servers: directors, gateways behind them, servers behind those. The directors are emulated
+//! machines, for IPVS.
+
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+use lab::Options;
+
+use crate::support::{Demo, eventually, options};
+use crate::web::{HOST, WebSocket, ask, server, told};
+
+const DIRECTORS: [&str; 2] = ["node4", "node5"];
+const LIMIT: Duration = Duration::from_secs(90);
+const FILE: &str = r#"apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  ssh: { keyFile: ~/.ssh/id_ed25519 }
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: node1, address: 10.88.0.11, roles: [gateway] }
+    - { name: node2, address: 10.88.0.12, roles: [gateway] }
+    - { name: node3, address: 10.88.0.13, roles: [control] }
+    - { name: node4, address: 10.88.0.14, roles: [balancer] }
+    - { name: node5, address: 10.88.0.15, roles: [balancer] }
+  endpoints:
+    - { name: platform, vip: 10.88.0.100, through: lvs, lvs: { scheduler: rr, persistenceSeconds: 3600 } }
+  services:
+    - name: web
+      role: control
+      publish: [{ port: 8080, protocol: websocket }]
+      run:
+        command: [/usr/bin/python3, /opt/web/server.py, 8080]
+        env: { HOST: "{{ host.name }}", VERSION: one }
+        files:
+"#;
+
+#[test]
+fn directors_and_gateways_are_lost_and_clients_go_on() {
+    let options = Options { vms: DIRECTORS.map(str::to_owned).into(), ..options("e2e-lvs", 5) };
+    let mut demo = Demo::of_options(&(FILE.to_owned() + &server()), options);
+    // Emulated, it needs longer to start than a probe may take.
+    DIRECTORS.iter().for_each(|director| drop(demo.sh(director, "rm /usr/sbin/nft")));
+    let forwarding = demo.sh("node1", "sysctl net.ipv4.ip_forward");
+    demo.apply().expect(0);
+    let (vip, address) = (demo.platform_vip(), format!("{}:80", demo.platform_vip()));
+    assert_eq!(told(&address)["x-forwarded-for"], format!("{}1", demo.prefix()), "the client's own address arrives");
+    assert_eq!(demo.sh("node1", "sysctl net.ipv4.ip_forward"), forwarding);
+    let answers = demo.sh("node3", &format!("arping -b -c 2 -I host0 {vip} | grep -o '\\[.*\\]' | sort -u"));
+    assert_eq!(answers.lines().count(), 1, "one director alone answers for the address: {answers}");
+
+    // The client stays with its gateway, until that is gone.
+    let gateway = || ask(&address, "GET /.quorate/healthz", HOST).1.trim().replace("demo ", "");
+    let used: BTreeSet<_> = (0..10).map(|_| gateway()).collect();
+    let [first] = &used.into_iter().collect::<Vec<_>>()[..] else { panic!("no persistence") };
+    let other = if first == "node1" { "node2" } else { "node1" };
+    demo.lab.kill(first).unwrap();
+    let killed = Instant::now();
+    eventually("the other gateway answers", LIMIT, || gateway() == other);
+    println!("a killed gateway cost {:?}", killed.elapsed());
+    assert!(killed.elapsed() < Duration::from_secs(4), "{:?}", killed.elapsed());
+    demo.lab.start(first).unwrap();
+    demo.whole_again("the gateway is back, with the address on lo");
+
+    // Connections outlast their director.
+    let mut socket = WebSocket::open(&address);
+    let [holder] = demo.holders(&DIRECTORS, &vip)[..] else { panic!("not one holder") };
+    let standby = DIRECTORS.into_iter().find(|director| *director != holder).unwrap();
+    let known = |demo: &Demo, socket: &mut WebSocket, director| {
+        let table = format!("ipvsadm -Lnc | grep ESTABLISHED | grep -F {}", socket.address());
+        eventually("the standby knows the connection", LIMIT, || {
+            socket.echoes() && demo.try_sh(director, &table).0 == 0
+        });
+    };
+    known(&demo, &mut socket, standby);
+    demo.sh(holder, "systemctl kill --signal=KILL keepalived");
+    eventually("the standby has the address", LIMIT, || demo.holders(&DIRECTORS, &vip) == [standby]);
+    assert!(socket.echoes());
+    demo.whole_again("the director is back");
+    known(&demo, &mut socket, holder);
+    demo.lab.kill(standby).unwrap();
+    eventually("clients are served by the other one", LIMIT, || ask(&address, "GET /", HOST).0 == 200);
+    assert!(socket.echoes());
+}

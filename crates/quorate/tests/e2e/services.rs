@@ -1,0 +1,288 @@
+//! Services behind the gateways: run, published, replaced under load, and taken back when they do not work.
+
+use std::collections::BTreeSet;
+use std::process::Command;
+use std::time::Duration;
+
+use serde_json::json;
+
+use crate::cases::proof;
+use crate::support::{Demo, HOSTS, eventually};
+use crate::web::{HOST, Load, WebSocket, ask, server, told};
+
+const LIMIT: Duration = Duration::from_secs(30);
+const UNIT: &str = "quorate-service-web";
+const WEB: &str = r#"  services:
+    - name: web
+      role: control
+      health: { http: /ping }
+      publish:
+        - { port: 8080, hosts: [platform.example.com], maxBodyMib: 1 }
+        - { port: 8080, hosts: [platform.example.com], path: /ws, protocol: websocket }
+      run:
+        command: [/usr/bin/python3, /opt/web/server.py, 8080, "100% $HOME; \"{{ host.name }}\""]
+        env: { HOST: "{{ host.name }}", VERSION: one, URL: "mysql://{{ database.platform.url }}", ODD: 'a\ "$b" 你好' }
+        timeZone: Asia/Shanghai
+        startSeconds: 8
+        drainSeconds: 4
+        files:
+          /etc/web/client.cnf: |
+            [client]
+            host = {{ database.host }}
+            user = {{ database.platform.user }}
+            password = {{ database.platform.password }}
+"#;
+
+impl Demo {
+    fn append(&self, text: &str) {
+        std::fs::write(self.file(), std::fs::read_to_string(self.file()).unwrap() + text).unwrap();
+    }
+
+    #[track_caller]
+    fn nothing_to_do(&self) {
+        assert_eq!(self.run(&["plan", "--json"]).expect(0).json()["steps"], json!([]));
+    }
+}
+
+/// What the servers that answer say of one thing.
+fn all(address: &str, what: &str) -> BTreeSet<String> {
+    (0..9).map(|_| told(address)[what].as_str().unwrap().to_owned()).collect()
+}
+
+#[test]
+fn a_service_is_published_and_replaced_without_a_failed_request() {
+    let demo = Demo::deployed("e2e-service");
+    let address = format!("{}:80", demo.platform_vip());
+    demo.append(&(WEB.to_owned() + &server()));
+    let said = demo.apply().expect(0).stdout;
+    demo.nothing_to_do();
+    published(&demo, &address);
+    let password = demo.password("platform");
+    let readable = "cat /proc/[0-9]*/cmdline; systemctl show 'quorate-*'; find /etc /run /opt -type f -perm -o=r -size -99k | xargs cat";
+    assert!(!(said + &demo.try_sh("node1", &format!("({readable}) | tr -cd '[:print:]'")).1).contains(&password));
+
+    let load = Load::start(&address, "POST");
+    demo.edit("VERSION: one", "VERSION: two");
+    demo.edit("/opt/web/server.py", "/opt/web/second.py");
+    demo.apply().expect(0);
+    assert_eq!(all(&address, "VERSION"), ["two".to_owned()].into());
+    demo.sh("node3", "test ! -e /opt/web/server.py");
+    rolled_back(&demo, &password);
+    load.assert_none_failed();
+    assert_eq!(all(&address, "VERSION"), ["two".to_owned()].into());
+
+    servers_come_and_go(&demo, &address);
+    let report = demo.drill_for("5", &["--fault", "stop service/web node2"]).expect(0).json();
+    let promised = &report["trials"][0]["prediction"]["capabilities"][0];
+    assert_eq!(*promised, json!({ "capability": "control", "expected": "serves" }));
+
+    HOSTS.iter().for_each(|host| drop(demo.sh(host, &format!("systemctl stop --no-block {UNIT}"))));
+    eventually("the maintenance page is shown", LIMIT, || ask(&address, "GET /", HOST).1.contains("服务暂时不可用"));
+    assert!(demo.run(&["status"]).expect(4).stdout.contains("web does not serve here"));
+    demo.run(&["destroy", "--yes", "demo"]).expect(0);
+    assert_eq!(demo.sh("node1", "ls /etc/systemd/system | grep quorate; ss -Hltn sport 80 or sport 8080"), "");
+}
+
+fn published(demo: &Demo, address: &str) {
+    assert_eq!(all(address, "HOST"), HOSTS.map(str::to_owned).into());
+    let seen = told(address);
+    assert_eq!(seen["argv"][0], format!("100% $HOME; \"{}\"", seen["HOST"].as_str().unwrap()));
+    assert_eq!([&seen["ODD"], &seen["TZ"]], [r#"a\ "$b" 你好"#, "Asia/Shanghai"]);
+    assert_eq!([&seen["x-forwarded-for"], &seen["x-forwarded-proto"]], [&format!("{}1", demo.prefix()), "http"]);
+    assert_eq!(ask(address, "GET /", "Host: other.example.com").0, 404);
+    assert_eq!(ask(address, "POST /", &format!("{HOST}\r\nContent-Length: 2000000")).0, 413);
+    assert_eq!(demo.sh("node1", "mariadb -NBe 'SELECT COUNT(*) FROM platform.starts'").trim(), "3");
+}
+
+/// A version that ends at once, and one whose health check never passes: the first host alone is tried.
+fn rolled_back(demo: &Demo, password: &str) {
+    let others = || ["node2", "node3"].map(|host| demo.invocation(host, UNIT));
+    let before = others();
+    for (sound, wrong, words) in [
+        ("VERSION: two", "VERSION: broken", "cannot make sense of mysql://platform:***@"),
+        ("http: /ping", "http: /missing", "404"),
+    ] {
+        demo.edit(sound, wrong);
+        let failed = demo.apply().expect(1);
+        let said = failed.stdout + &failed.stderr;
+        assert!(
+            said.contains(words) && said.contains("The former one runs here again") && !said.contains(password),
+            "{said}"
+        );
+        demo.edit(wrong, sound);
+    }
+    demo.apply().expect(0);
+    assert_eq!(others(), before);
+}
+
+fn servers_come_and_go(demo: &Demo, address: &str) {
+    let mut sockets: Vec<_> = (0..750).map(|_| WebSocket::open(address)).collect();
+    let gateways = || HOSTS.map(|host| demo.sh(host, "pgrep -f gateway/haproxy.cf[g]"));
+    let (before, load) = (gateways(), Load::start(address, "GET"));
+    for _ in 0..if proof() { 20 } else { 2 } {
+        let killed = demo.invocation("node1", UNIT);
+        demo.sh("node1", &format!("systemctl kill --signal=KILL {UNIT}"));
+        eventually("it is back", LIMIT, || {
+            demo.invocation("node1", UNIT) != killed
+                && demo.try_sh("node1", &format!("systemctl is-active {UNIT}")).0 == 0
+        });
+    }
+    load.assert_none_failed();
+    assert!(all(address, "HOST").contains("node1"));
+    assert_eq!(gateways(), before, "no process of a gateway has come or gone");
+    // A reload leaves them, too.
+    demo.edit("maxBodyMib: 1", "maxBodyMib: 2");
+    demo.apply().expect(0);
+    if proof() {
+        std::thread::sleep(Duration::from_secs(14 * 60));
+    }
+    sockets.retain(|socket| socket.host != "node1");
+    assert!(sockets.len() >= 490 && sockets.iter_mut().all(WebSocket::echoes), "{}", sockets.len());
+}
+
+const OTHERS: &str = r#"apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  ssh: { keyFile: ~/.ssh/id_ed25519 }
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: node1, address: 10.88.0.11, roles: [control, gateway] }
+    - { name: node2, address: 10.88.0.12, roles: [control, gateway] }
+    - { name: node3, address: 10.88.0.13, roles: [control] }
+  endpoints:
+    - { name: platform, vip: 10.88.0.100, names: [platform.example.com], tls: { redirect: false } }
+    - { name: control, vip: 10.88.0.102, ports: [6443] }
+  services:
+    - name: box
+      hosts: [node3]
+      health: { http: /box/ }
+      publish: [{ port: 8081, path: /box }]
+      run:
+        image: IMAGE
+        archive: /srv/box.tar
+        args: [/bin/busybox, sh, -c, 'trap exit TERM; echo "$TOKEN" > /data/token; /bin/busybox httpd -f -p 8081 -h /www & wait']
+        volumes: ["/srv/box:/data"]
+        env: { TOKEN: "{{ secret.token }}" }
+        secrets: [{ name: token }]
+        memoryMib: 64
+        files:
+          /www/box/index.html: |
+            标题：“{{ heapMib }}” it's
+    - name: site
+      hosts: [node3]
+      publish: [{ port: 8082 }]
+      health: { command: [/bin/sh, -c, 'test "$(id -un)" = quorate && pgrep -x nginx'] }
+      run:
+        packages: [nginx-light]
+        unit: nginx
+        files:
+          /etc/nginx/conf.d/site.conf: 'server { listen 8082; return 200 "site $http_x_forwarded_proto"; }'
+    - name: api
+      role: control
+      publish: [{ endpoint: control, protocol: tcp, at: 6443, port: 16443 }]
+"#;
+
+/// A lab host's root is an overlay already, and it has no keyrings.
+const IMAGE: &str = r#"set -e
+printf '[storage]\ndriver="vfs"\nrunroot="/run/containers/storage"\ngraphroot="/var/lib/containers/storage"\n' > /etc/containers/storage.conf
+printf '[containers]\nkeyring=false\n' > /etc/containers/containers.conf
+rm -rf /var/lib/containers/storage
+id=$(tar -C / -c bin/busybox | podman import --quiet - box)
+podman save --quiet --output /srv/box.tar box; podman rmi box > /dev/null; echo "$id""#;
+
+#[test]
+fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
+    let demo = Demo::with("e2e-services", OTHERS, HOSTS.len());
+    demo.install("node3", &["podman", "busybox-static", "nginx-light"]);
+    let image = demo.sh("node3", IMAGE);
+    demo.edit("IMAGE", image.trim());
+    let apply = || demo.run(&["apply", "--yes"]);
+    assert!(apply().expect(0).stdout.contains("api has not worked anywhere yet"));
+    demo.nothing_to_do();
+    let address = format!("{}:80", demo.platform_vip());
+    assert_eq!(ask(&address, "GET /box/", HOST), (200, "标题：“48” it's\n".to_owned()));
+    assert_eq!(ask(&address, "GET /boxes", HOST).1, "site http");
+    assert_eq!(demo.sh("node3", "cat /srv/box/token").trim(), demo.password("service/box/token"));
+    demo.sh("node3", "grep -q quorate-service-box /proc/$(pgrep -f '^/bin/busybox httpd')/cgroup");
+
+    // Nothing that runs is touched by these.
+    let running = demo.invocation("node3", "quorate-service-box");
+    demo.sh("node3", "systemd-run --quiet socat TCP-LISTEN:8083,fork,reuseaddr SYSTEM:true");
+    let other = format!("sha256:{}", "0".repeat(64));
+    for (sound, wrong, said) in [
+        (image.trim(), other.as_str(), "does not hold the image"),
+        ("port: 8082", "port: 8083", "port 8083 is taken by socat"),
+        ("/etc/nginx/conf.d/site.conf", "/etc/hosts", "site and names both need /etc/hosts"),
+        ("port: 8082", "port: 9346", "site and agent both need tcp/9346"),
+    ] {
+        demo.edit(sound, wrong);
+        let failed = apply().expect(1);
+        assert!((failed.stdout.clone() + &failed.stderr).contains(said), "{failed:?}");
+        demo.edit(wrong, sound);
+    }
+    assert_eq!(demo.invocation("node3", "quorate-service-box"), running);
+    demo.edit("memoryMib: 64", "memoryMib: 128");
+    apply().expect(0);
+    assert!(ask(&address, "GET /box/", HOST).1.contains("96"));
+
+    managers(&demo);
+    tls(&demo);
+
+    // Without anything to publish, the gateways serve their page again.
+    let text = std::fs::read_to_string(demo.file()).unwrap();
+    let lines = text.split("    - { name: control").next().unwrap().lines();
+    std::fs::write(
+        demo.file(),
+        lines
+            .map(|line| line.split_once(", tls").map_or(format!("{line}\n"), |(kept, _)| format!("{kept} }}\n")))
+            .collect::<String>(),
+    )
+    .unwrap();
+    demo.apply().expect(0);
+    demo.nothing_to_do();
+    assert_eq!(demo.sh("node3", "podman ps --quiet; ss -Hltn sport 8081 or sport 8082 or sport 6443"), "");
+}
+
+/// Somebody else starts them; one address leads to all.
+fn managers(demo: &Demo) {
+    for host in HOSTS {
+        demo.sh(host, "systemd-run --quiet --unit api socat TCP-LISTEN:16443,fork,reuseaddr SYSTEM:hostname");
+    }
+    let answering = || {
+        let each = format!("for i in $(seq 9); do socat -u TCP:{}102:6443 -; done | sort -u | xargs", demo.prefix());
+        demo.try_sh("node3", &each).1
+    };
+    eventually("all answer", LIMIT, || answering() == "node1 node2 node3\n");
+    demo.edit("port: 16443", "port: 16444");
+    assert!(demo.run(&["plan"]).expect(1).stderr.contains("not by the new one"));
+    demo.edit("port: 16444", "port: 16443");
+    demo.sh("node1", "systemctl stop api");
+    assert_eq!(answering(), "node2 node3\n");
+    assert!(demo.run(&["status"]).expect(3).stdout.contains("api does not serve here"));
+    demo.sh("node1", "systemd-run --quiet --collect socat TCP-LISTEN:16443,fork,reuseaddr SYSTEM:hostname");
+}
+
+fn tls(demo: &Demo) {
+    let client = |options: &str| {
+        let connect =
+            format!("-connect {}:443 -verify_hostname platform.example.com -verify_return_error", demo.platform_vip());
+        demo.sh("node1", &format!("printf 'GET / HTTP/1.0\\r\\n\\r\\n' | timeout 2 openssl s_client -ign_eof {connect} {options} 2>&1 | tr -cd '[:print:]'"))
+    };
+    let authority = "-CAfile /etc/quorate/agent/ca.crt";
+    assert!(client(authority).contains("site https"), "{}", client(authority));
+    assert!(client(&format!("{authority} -alpn h2")).contains("ALPN protocol: h2"));
+    let purposes = demo.sh("node1", "openssl x509 -noout -purpose -in /etc/quorate/gateway/issued/gateway.crt");
+    assert!(purposes.contains("SSL client : No"), "{purposes}");
+
+    let make = "for n in own other; do openssl req -x509 -newkey rsa:2048 -nodes -days 5 -subj /CN=platform.example.com -keyout $n.key -out $n.crt; done";
+    assert!(Command::new("sh").args(["-ec", make]).current_dir(demo.directory()).output().unwrap().status.success());
+    let directory = demo.directory().display();
+    demo.edit("redirect: false", &format!("certificateFile: {directory}/own.crt, keyFile: {directory}/other.key"));
+    assert!(demo.run(&["apply", "--yes"]).expect(2).stderr.contains("not that of the first certificate"));
+    demo.edit("other.key", "own.key");
+    demo.run(&["apply", "--yes"]);
+    assert!(client("-CAfile /etc/quorate/gateway/platform-public.pem").contains("site https"));
+    assert_eq!(ask(&format!("{}:80", demo.platform_vip()), "POST /", HOST).0, 308);
+    assert!(demo.run(&["status"]).stdout.contains("certificate ends on"));
+}

@@ -1,0 +1,79 @@
+//! What a host knows of a service: it comes and goes with each version, so that servers are judged by their own check.
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+
+/// Holds `NAME.json`, and `NAME/` with what root alone may read.
+pub const DIRECTORY: &str = "/etc/quorate/services";
+/// The reading of a server that starts or stops: gateways leave it its connections, and give it no new ones.
+pub const DRAINS: &str = "drains";
+
+pub fn spec_file(name: &str) -> PathBuf {
+    Path::new(DIRECTORY).join(format!("{name}.json"))
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Spec {
+    /// `None`: somebody else starts it.
+    pub unit: Option<String>,
+    pub check: Check,
+    /// From its start until the check must pass.
+    pub start_s: u32,
+    /// `host:port` of the database that it needs.
+    pub database: Option<String>,
+    /// The files that this version reads.
+    pub files: Vec<PathBuf>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Check {
+    /// A status below 400. `host`: the name that clients ask for.
+    Http {
+        address: SocketAddr,
+        path: String,
+        host: Option<String>,
+    },
+    Tcp(SocketAddr),
+    /// An argument list, never a shell.
+    Command(Vec<String>),
+    /// The unit is active.
+    Runs,
+}
+
+/// Of a file that holds several secrets.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Piece {
+    Text(String),
+    /// By its name among the cluster's.
+    Secret(String, Escape),
+}
+
+/// How a text is written so that it stays text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Escape {
+    None,
+    /// As a part of a URL.
+    Url,
+    /// Between double quotes in one of systemd's environment files.
+    Quoted,
+}
+
+impl Escape {
+    pub fn of(self, text: &str) -> String {
+        let percent = |b: u8| match b {
+            b if b.is_ascii_alphanumeric() || b"-._~".contains(&b) => char::from(b).to_string(),
+            b => format!("%{b:02X}"),
+        };
+        match self {
+            Self::None => text.to_owned(),
+            Self::Url => text.bytes().map(percent).collect(),
+            Self::Quoted => ['\\', '"', '$', '`'].iter().fold(text.to_owned(), |t, c| t.replace(*c, &format!("\\{c}"))),
+        }
+    }
+}
