@@ -23,6 +23,7 @@ pub fn router(board: Arc<Board>) -> Router {
         .route("/primary", get(primary))
         .route("/replica", get(replica))
         .route("/server/{name}", get(crate::servers::state))
+        .route("/server/{name}/last-resort", get(crate::servers::last_resort))
         .route("/reach", get(reach))
         .route("/grant", get(grant))
         .route("/metrics", get(metrics))

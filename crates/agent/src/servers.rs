@@ -9,7 +9,7 @@ use std::time::Duration;
 use axum::extract::{Path, State};
 use axum::response::{IntoResponse, Response};
 use hyper::ext::ReasonPhrase;
-use wire::service::DRAINS;
+use wire::service::{DRAINS, SLOW};
 use wire::{AWAITED, ProbeReport};
 
 use crate::board::Board;
@@ -18,18 +18,26 @@ use crate::board::Board;
 const RECENT: Duration = Duration::from_secs(4);
 
 pub async fn state(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
-    let (reports, leaf) = (board.reports(components::SERVICE, RECENT), components::service_leaf(&name));
-    let words = words(reports.iter().find(|report| report.component == leaf));
+    answer(&board, &name, |report| match report {
+        report if report.readings.contains_key(DRAINS) => "drain",
+        report if serves(report) => "up ready",
+        _ => "down",
+    })
+}
+
+/// Whether it is better than none. The last server is slow because it has all the load, and must not be taken out for that.
+pub async fn last_resort(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
+    answer(&board, &name, |report| if serves(report) || report.readings.contains_key(SLOW) { "ready" } else { "drain" })
+}
+
+fn serves(report: &ProbeReport) -> bool {
+    report.ok && !report.readings.contains_key(AWAITED)
+}
+
+fn answer(board: &Board, name: &str, words: fn(&ProbeReport) -> &'static str) -> Response {
+    let (reports, leaf) = (board.reports(components::SERVICE, RECENT), components::service_leaf(name));
+    let words = reports.iter().find(|report| report.component == leaf).map_or("unknown", words);
     let mut response = format!("{words}\n").into_response();
     response.extensions_mut().insert(ReasonPhrase::from_static(words.as_bytes()));
     response
-}
-
-fn words(report: Option<&ProbeReport>) -> &'static str {
-    match report {
-        None => "unknown",
-        Some(report) if report.readings.contains_key(DRAINS) => "drain",
-        Some(report) if report.ok && !report.readings.contains_key(AWAITED) => "up ready",
-        Some(_) => "down",
-    }
 }

@@ -320,6 +320,11 @@ pub trait Component: Sync {
         &[]
     }
 
+    /// Components whose new version works on every host before this one, where it runs already, is told of it.
+    fn after_replacing(&self) -> &'static [&'static str] {
+        &[]
+    }
+
     /// How members come, where that cannot be read from the file.
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         let _ = view;

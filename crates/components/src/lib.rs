@@ -61,7 +61,7 @@ pub use platform::listeners::listener;
 pub use reach::{Published, published};
 pub use replication::replicas::Replicas;
 pub use rule::{Capability, Losses, Rule, quorum, succession};
-pub use services::{ID as SERVICE, leaf as service_leaf};
+pub use services::{ID as SERVICE, leaf as service_leaf, runs as service_runs};
 pub use settings::query as settings_query;
 pub use vip::{Held, UNIT as VIP_UNIT, held_while_deaf};
 

@@ -135,7 +135,14 @@ fn leaves_lead_to_their_components() {
 #[test]
 fn components_come_after_components_that_exist() {
     for component in components::all() {
-        for id in [component.after(), component.after_everywhere(), component.after_configuring()].concat() {
+        for id in [
+            component.after(),
+            component.after_everywhere(),
+            component.after_configuring(),
+            component.after_replacing(),
+        ]
+        .concat()
+        {
             assert!(components::by_id(id).is_some(), "{} comes after {id}", component.id());
         }
     }

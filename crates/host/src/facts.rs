@@ -127,10 +127,9 @@ fn listening() -> Vec<Listening> {
     let owners = socket_owners();
     sockets
         .into_iter()
-        .map(|(address, port, inode)| Listening {
-            address,
-            port,
-            process: owners.get(&inode).cloned().unwrap_or_default(),
+        .map(|(address, port, inode)| {
+            let (process, unit) = owners.get(&inode).cloned().unwrap_or_default();
+            Listening { address, port, process, unit }
         })
         .collect()
 }
@@ -150,7 +149,8 @@ fn socket_address(text: &str, v6: bool) -> Option<(IpAddr, u16)> {
     Some((v6.to_ipv4_mapped().map_or(v6.into(), IpAddr::from), port))
 }
 
-fn socket_owners() -> HashMap<String, String> {
+/// Name and unit of a process, by the sockets that it has.
+fn socket_owners() -> HashMap<String, (String, String)> {
     let mut owners = HashMap::new();
     for process in fs::read_dir("/proc").into_iter().flatten().flatten() {
         if !process.file_name().to_string_lossy().bytes().all(|b| b.is_ascii_digit()) {
@@ -164,7 +164,9 @@ fn socket_owners() -> HashMap<String, String> {
                 // Under its bare name it would pass for the engine that a component is to take over.
                 let pid = process.file_name().to_string_lossy().into_owned();
                 let name = if neighbours::is_another(&process.path()) { format!("{name}[{pid}]") } else { name };
-                owners.insert(inode.to_owned(), name);
+                let groups = fs::read_to_string(process.path().join("cgroup")).unwrap_or_default();
+                let unit = groups.split(['/', '\n']).rfind(|group| group.ends_with(".service")).unwrap_or_default();
+                owners.insert(inode.to_owned(), (name, unit.to_owned()));
             }
         }
     }

@@ -23,7 +23,7 @@ use wire::{
 };
 
 use crate::error::Error;
-use crate::rollback::Former;
+use crate::rollback::{self, Former};
 use crate::store::Store;
 use crate::{
     agent, etcd, facts, faults, image, journal, lock, maintenance, probes, progress, reboot, resources, withdraw,
@@ -325,10 +325,18 @@ fn blame_settings(act: &Act, error: Error) -> Error {
 
 fn apply_all(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
     let mut left = BTreeMap::new();
-    let former = act.rolls_back.then(|| Former::keep(act)).transpose()?;
-    let applied = match (apply_each(store, act, progress, changed, &mut left), former) {
-        (Err(error), Some(former)) => return Err(former.restore(store, &act.cluster, error)),
-        (applied, _) => applied,
+    let applied = if act.rolls_back {
+        // One that fails is no reason to leave the others undone.
+        let mut apply = |part: Act| {
+            let (former, mut done) = (Former::keep(&part)?, BTreeMap::new());
+            apply_each(store, &part, progress, changed, &mut done)
+                .map_err(|error| former.restore(store, &act.cluster, error))?;
+            left.append(&mut done);
+            Ok(())
+        };
+        rollback::by_unit(act).into_iter().map(&mut apply).collect::<Vec<_>>().into_iter().collect()
+    } else {
+        apply_each(store, act, progress, changed, &mut left)
     };
     store.leave(left)?;
     applied?;

@@ -42,7 +42,9 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::Printed(run) => Fact::Printed(printed(run)),
         FactQuery::ServerSettings { path, content } => Fact::ServerSettings(mariadb::settings::refused(path, content)),
         FactQuery::OtherServer { from_image } => Fact::Obstacle(mariadb::neighbours::in_the_way(*from_image)),
-        FactQuery::ServiceCheck { name, check } => Fact::Obstacle(crate::service::refuses(name, check)),
+        FactQuery::ServiceCheck { name, check, published } => {
+            Fact::Obstacle(crate::service::refuses(name, check, published))
+        }
         FactQuery::Kernel { oldest, modules } => Fact::Obstacle(kernel::lacks(*oldest, modules)),
         FactQuery::Vrids => Fact::Vrids(network::vrids().unwrap_or_default()),
     }

@@ -26,6 +26,17 @@ fn units(act: &Act) -> impl Iterator<Item = &str> {
     })
 }
 
+/// The step in parts: each unit with the files that it takes up.
+pub fn by_unit(act: &Act) -> Vec<Act> {
+    let part = |name: &str| {
+        let key = format!("unit:{name}");
+        let of_it =
+            |resource: &&Resource| resource.key() == key || resource.touches().iter().any(|touch| touch.unit == name);
+        Act { resources: act.resources.iter().filter(of_it).cloned().collect(), ..act.clone() }
+    };
+    units(act).map(part).collect()
+}
+
 impl<'a> Former<'a> {
     /// Before the step. A unit that is starting again and again is stopped: it would go on with what it has read.
     pub fn keep(act: &'a Act) -> Result<Self, Error> {
@@ -90,11 +101,18 @@ impl<'a> Former<'a> {
 
 /// What the unit's own processes wrote in the last start, without systemd's lines about it.
 fn last_words(unit: &str) -> Option<String> {
-    let id = fs::read_link(format!("/run/systemd/units/invocation:{unit}")).ok();
-    let of =
-        id.map_or_else(|| format!("_SYSTEMD_UNIT={unit}"), |id| format!("_SYSTEMD_INVOCATION_ID={}", id.display()));
     let _ = command::run("journalctl", &["--sync"], command::SHORT);
-    let read = command::run("journalctl", &[&of, "-n", "8", "--no-pager", "-o", "cat"], command::SHORT).ok()?;
-    let lines: Vec<_> = read.stdout.lines().map(command::tame).collect();
+    let of = format!("_SYSTEMD_UNIT={unit}");
+    let read = command::run("journalctl", &[&of, "-n", "40", "--no-pager", "-o", "json"], command::SHORT).ok()?;
+    let entries: Vec<serde_json::Value> =
+        read.stdout.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
+    let start = &entries.last()?["_SYSTEMD_INVOCATION_ID"];
+    let said = entries
+        .iter()
+        .filter(|entry| entry["_SYSTEMD_INVOCATION_ID"] == *start)
+        .filter_map(|entry| entry["MESSAGE"].as_str());
+    let mut lines: Vec<_> = said.map(command::tame).collect();
+    lines.dedup();
+    let lines = &lines[lines.len().saturating_sub(8)..];
     (!lines.is_empty()).then(|| lines.join("; "))
 }

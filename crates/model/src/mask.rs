@@ -38,7 +38,10 @@ pub(crate) fn mask_arguments(problems: &mut [Problem], text: &str) {
     /// Bytes from a problem's place on in which what it quotes is looked for.
     const NEAR: usize = 300;
     let masked = mask_secrets(text);
-    for problem in problems {
+    // What is nearly a variable's name is no secret.
+    let slip =
+        |p: &Problem| p.code == crate::codes::UNKNOWN_VARIABLE.id && p.args.get("nearest").is_some_and(|n| n != "none");
+    for problem in problems.iter_mut().filter(|problem| !slip(problem)) {
         let near = |text: &'_ str| {
             let from = text.floor_char_boundary(problem.span.offset);
             text[from..text.floor_char_boundary(from + NEAR)].to_owned()

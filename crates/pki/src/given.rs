@@ -1,7 +1,9 @@
 //! Certificates that the operator brings for the gateways.
 
+use rustls::client::verify_server_name;
 use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
+use rustls::server::ParsedCertificate;
 use rustls::sign::CertifiedKey;
 use secret::Secret;
 use time::OffsetDateTime;
@@ -26,6 +28,16 @@ pub fn given(certificates: &str, key: &Secret, now: OffsetDateTime) -> Result<(S
         Err(rustls::Error::InconsistentKeys(_)) => Err(Note::new("tls-other-key")),
         Err(error) => Err(Note::new("tls-unusable").with("error", error)),
     }
+}
+
+/// Whether a client that asks for this name takes the first certificate of a text.
+pub fn covers(pem: &str, name: &str) -> bool {
+    let Some(Ok(der)) = CertificateDer::pem_slice_iter(pem.as_bytes()).next() else { return false };
+    let asked = ServerName::try_from(name.replace('*', "any"));
+    ParsedCertificate::try_from(&der)
+        .ok()
+        .zip(asked.ok())
+        .is_some_and(|(leaf, name)| verify_server_name(&leaf, &name).is_ok())
 }
 
 /// When the first certificate of a text ends.
@@ -62,6 +74,7 @@ mod tests {
         let (one, other) = (issue(), issue());
         let both = format!("Bag Attributes\n{}{}", one.key.expose(), one.chain).replace('\n', "\r\n");
         assert_eq!(given(&both, &Secret::new(both.clone()), now), Ok((one.chain.clone(), one.key.clone())));
+        assert!(covers(&one.chain, "a.example.com") && !covers(&one.chain, "b.example.com"));
         let refused = |chain: &str, key: &Secret, now| given(chain, key, now).unwrap_err().code;
         assert_eq!(refused(&one.chain, &other.key, now), "tls-other-key");
         assert_eq!(refused(&one.chain, &one.key, now + time::Duration::days(400)), "tls-not-valid");

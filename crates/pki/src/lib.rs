@@ -18,7 +18,7 @@ mod template;
 
 pub use authority::{Intermediate, Root, new_intermediate, new_root};
 pub use error::Error;
-pub use given::{given, valid_until};
+pub use given::{covers, given, valid_until};
 pub use leaf::{issue, issue_client, issue_server};
 pub use read::{each, first};
 pub use renewal::{Reason, fits, intermediate_needs_renewal, needs_renewal};

@@ -27,6 +27,17 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
             remarks.push(Note::new("plan-address-left").with("vip", vip.address));
         }
     }
+    for was in before.services.iter().filter(|service| service.run.is_some()) {
+        let kept = |now: &model::Service| {
+            was.routes.iter().all(|route| now.ports.contains(&route.port)) || now.routes.is_empty()
+        };
+        let note = match after.services.iter().find(|now| now.name == was.name) {
+            None => Note::new("plan-service-removed"),
+            Some(now) if !kept(now) => Note::new("plan-service-port"),
+            Some(_) => continue,
+        };
+        remarks.push(note.with("service", &was.name));
+    }
     let closed = closed(before, after);
     if !closed.is_empty() {
         remarks.push(Note::new("plan-ports-close").with("ports", closed.join(", ")));

@@ -1,6 +1,6 @@
 //! Desired and observed in, steps out.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use components::{ClusterFacts, LEFTOVERS, Membership, Rollout, Start};
 use model::{Cluster, HostName};
@@ -53,6 +53,7 @@ pub fn plan(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     let leftovers = leftovers::leftovers(&parts, seen.facts);
     steps.extend(leftovers::steps(&leftovers));
     connect(&mut steps, &memberships);
+    follow_replacements(&mut steps);
     let mut remarks = applied(seen.facts.values()).map(|before| remarks(&before, cluster)).unwrap_or_default();
     remarks.extend(memberships.values().flat_map(|m| m.remarks.clone()));
     remarks.extend(connections_end(&steps, &memberships));
@@ -335,6 +336,31 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
         needs.sort_unstable();
         needs.dedup();
         step.needs = needs;
+    }
+}
+
+/// Lets what is only reloaded wait for the versions that it leads to, unless those wait for it.
+fn follow_replacements(steps: &mut [Step]) {
+    for at in 0..steps.len() {
+        let step = &steps[at];
+        let followed = components::by_id(&step.component).map(|c| c.after_replacing()).unwrap_or_default();
+        let reloads = |run: &Step| {
+            run.needs.contains(&step.id)
+                && run.component == step.component
+                && run.changes.iter().all(|c| c.kind == ChangeKind::Reload)
+        };
+        if followed.is_empty() || step.stage != Stage::Configure || !steps.iter().any(reloads) {
+            continue;
+        }
+        let mut waiting = BTreeSet::from([&step.id]);
+        while let Some(next) =
+            steps.iter().find(|s| !waiting.contains(&s.id) && s.needs.iter().any(|n| waiting.contains(n)))
+        {
+            waiting.insert(&next.id);
+        }
+        let replaces = |s: &&Step| s.disturbs && followed.contains(&s.component.as_str()) && !waiting.contains(&s.id);
+        let needs: Vec<_> = steps.iter().filter(replaces).map(|s| s.id.clone()).collect();
+        steps[at].needs.extend(needs);
     }
 }
 

@@ -90,7 +90,7 @@ fn external() -> ExternalFacts {
 }
 
 fn listening(address: &str, port: u16, process: &str) -> Listening {
-    Listening { address: address.parse().unwrap(), port, process: process.to_owned() }
+    Listening { address: address.parse().unwrap(), port, process: process.to_owned(), unit: String::new() }
 }
 
 fn line(finding: &Finding) -> String {

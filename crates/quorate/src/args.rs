@@ -655,7 +655,7 @@ pub struct SecretArgs {
 #[derive(Debug, Args)]
 #[group(required = true, multiple = true)]
 pub struct RotateArgs {
-    /// A database account that gets a new password; may be given several times
+    /// A database account, or service/NAME/SECRET, that gets a new password; may be given several times
     #[arg(long, value_name = "NAME")]
     pub account: Vec<String>,
     /// Encrypt backups to a new key from now on; the old one is kept, and still opens those made before
@@ -669,7 +669,7 @@ pub struct RotateArgs {
 
 #[derive(Debug, Subcommand)]
 pub enum SecretAction {
-    /// Print the password of a database account
+    /// Print the password of a database account, or the secret service/NAME/SECRET
     Show {
         /// The account
         name: String,

@@ -98,6 +98,13 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         }
     }
     secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);
+    if let Renew::Passwords(accounts) = &options.renew
+        && options.cluster.database.iter().flat_map(|d| d.logins()).any(|(user, _)| accounts.iter().any(|a| a == user))
+    {
+        let using = options.cluster.services.iter().filter(|service| service.uses_database());
+        notes.extend(using.map(|service| Note::new("plan-service-password").with("service", &service.name)));
+    }
+    notes.extend(secrets::other_names(&options.cluster, &options.passwords));
     Ok(Intended { state, new, root, notes })
 }
 

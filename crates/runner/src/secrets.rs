@@ -1,6 +1,6 @@
 //! The cluster's secrets: made once, filled into resources on their way to a host, never part of a plan.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
 use model::{Cluster, DatabaseMode};
@@ -68,6 +68,20 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMa
             }
         }
     }
+}
+
+/// Names of endpoints that the operator's certificates are not for. No refusal: some may be for the hosts alone.
+pub fn other_names(cluster: &Cluster, given: &BTreeMap<String, Secret>) -> Vec<Note> {
+    let of = |endpoint: &model::Endpoint| {
+        let certificate = given.get(&endpoint.tls_secrets()[0])?;
+        let routed =
+            cluster.routes().filter(|(_, route)| route.endpoint == endpoint.name).flat_map(|(_, route)| &route.hosts);
+        let names: BTreeSet<&str> = endpoint.names.iter().chain(routed).map(String::as_str).collect();
+        let lacking: Vec<_> = names.into_iter().filter(|name| !pki::covers(certificate.expose(), name)).collect();
+        (!lacking.is_empty())
+            .then(|| Note::new("plan-tls-names").with("endpoint", &endpoint.name).with("names", lacking.join(", ")))
+    };
+    cluster.endpoints.iter().filter_map(of).collect()
 }
 
 /// Under which names [`complete`] is given the keys of an S3-compatible store; no account can be called so.

@@ -73,6 +73,9 @@ pub struct Listening {
     pub port: u16,
     /// Empty when it could not be found out.
     pub process: String,
+    /// The one that the process belongs to; empty likewise.
+    #[serde(default)]
+    pub unit: String,
 }
 
 /// One thing that a component wants to know of a host before it can say what the host must look like.
@@ -115,8 +118,8 @@ pub enum FactQuery {
     ServerSettings { path: PathBuf, content: String },
     /// Whether another database server, or its option files, are in the way of ours.
     OtherServer { from_image: bool },
-    /// Whether a server that passes its present check would fail this one.
-    ServiceCheck { name: String, check: crate::service::Check },
+    /// Whether a server that passes its present check would fail this one, or does not listen there.
+    ServiceCheck { name: String, check: crate::service::Check, published: Vec<std::net::SocketAddr> },
     /// Whether the kernel is of this version, as major and minor, or a later one, and has these modules.
     Kernel { oldest: (u32, u32), modules: Vec<String> },
     /// A database that somebody else keeps, as it is seen from this host, and these schemas in it.

@@ -60,6 +60,8 @@ pub enum ProbeKind {
     HaproxyWriter { socket: PathBuf, backend: String },
     /// HAProxy's own view over its socket: some server of the backend takes connections.
     HaproxyReader { socket: PathBuf, backend: String },
+    /// HAProxy's own view over its socket, of the backends in which no server takes connections ([`EMPTY`]): never a failure.
+    HaproxyBackends { socket: PathBuf },
     /// A database that somebody else keeps lets the account log in and takes writes; the file holds the password.
     External { server: ExternalServer, password_file: PathBuf },
     /// A MariaDB server greets at this address.
@@ -122,6 +124,9 @@ pub const NOT_JOINED: &str = "notJoined";
 
 /// The reading of a port at which another installer's server has never listened.
 pub const AWAITED: &str = "awaited";
+
+/// The reading of a gateway that names its backends without a server, with spaces between them.
+pub const EMPTY: &str = "empty";
 
 /// The reading of a member that all others wait for: what rests on it does not work, however many are well.
 pub const HOLDS_UP: &str = "holdsUp";

@@ -85,6 +85,7 @@ impl Probe {
             | ProbeKind::Expected { address: _, seen: _, notes: _, ours: _ }
             | ProbeKind::Interface { address: _, named_in: _ }
             | ProbeKind::HaproxyAlive { socket: _ }
+            | ProbeKind::HaproxyBackends { socket: _ }
             | ProbeKind::HaproxyWriter { socket: _, backend: _ }
             | ProbeKind::HaproxyReader { socket: _, backend: _ }
             | ProbeKind::SqlGreeting { address: _ }

@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 pub const DIRECTORY: &str = "/etc/quorate/services";
 /// The reading of a server that starts or stops: gateways leave it its connections, and give it no new ones.
 pub const DRAINS: &str = "drains";
+/// The reading of a server that takes too long for its check: it still serves where no other one does.
+pub const SLOW: &str = "slow";
 
 pub fn spec_file(name: &str) -> PathBuf {
     Path::new(DIRECTORY).join(format!("{name}.json"))
@@ -20,6 +22,8 @@ pub struct Spec {
     /// `None`: somebody else starts it.
     pub unit: Option<String>,
     pub check: Check,
+    /// Where the gateways come: a server that does not listen there has not started.
+    pub published: Vec<SocketAddr>,
     /// From its start until the check must pass.
     pub start_s: u32,
     /// `host:port` of the database that it needs.

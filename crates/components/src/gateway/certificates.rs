@@ -3,7 +3,7 @@
 use model::{Cluster, Endpoint};
 use wire::resource::Certificate;
 use wire::service::{Escape, Piece};
-use wire::{ProbeKind, Resource, Touch};
+use wire::{Note, ProbeKind, ProbeReport, Resource, Touch};
 
 use super::proxy::{self, DIRECTORY};
 use crate::component::{At, Metric, Watch};
@@ -15,6 +15,9 @@ pub(super) const LEFT: Metric = Metric {
     help: "For how long the operator's certificate at this gateway is valid yet.",
     reading: "secondsLeft",
 };
+
+/// Time enough to order another one.
+const SOON_S: u64 = 14 * 86_400;
 
 fn is_given(endpoint: &Endpoint) -> bool {
     endpoint.tls.as_ref().is_some_and(|tls| tls.files.is_some())
@@ -39,13 +42,19 @@ pub(super) fn probe(endpoint: &Endpoint) -> Option<ProbeKind> {
 }
 
 pub(super) fn watch(cluster: &Cluster) -> Option<Watch> {
-    let expression = format!("{} < 14 * 86400", LEFT.name);
+    let expression = format!("{} < {SOON_S}", LEFT.name);
     cluster.endpoints.iter().any(is_given).then_some(Watch {
         name: "certificate",
         expression,
         hold_s: 600,
         critical: false,
     })
+}
+
+/// A word on one that ends soon, and no more: no run could mend it.
+pub(super) fn ending(report: &ProbeReport) -> Option<Note> {
+    let left_s: u64 = report.readings.get(LEFT.reading)?.parse().ok()?;
+    (left_s < SOON_S).then_some(Note::new("tls-ends").with("until", report.readings.get("until")?))
 }
 
 pub(super) fn desired(at: At<'_>, reload: &Touch) -> Vec<Resource> {

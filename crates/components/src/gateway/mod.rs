@@ -4,8 +4,10 @@ mod certificates;
 pub(crate) mod page;
 pub(crate) mod proxy;
 
-use model::{Cluster, EndpointKind, Host};
-use wire::{Fault, Probe, ProbeKind, Resource};
+use std::collections::BTreeMap;
+
+use model::{Cluster, EndpointKind, Host, HostName};
+use wire::{Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 use crate::component::{Addresses, At, Caller, Component, Metric, Port, Rollout, Verdict, Watch, Words, unit_failures};
 use crate::installed::Package;
@@ -61,6 +63,11 @@ impl Component for Gateway {
         &["kernel"]
     }
 
+    fn after_replacing(&self) -> &'static [&'static str] {
+        // A version that is rolled back keeps its routes.
+        &[services::ID]
+    }
+
     fn rollout(&self) -> Rollout {
         Rollout::OneByOne
     }
@@ -100,12 +107,19 @@ impl Component for Gateway {
 
     fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
         // A connection twice a second would be passed on to the servers, and fill their logs.
-        let quiet = self.probes(cluster, host).into_iter().filter(|p| !matches!(p.kind, ProbeKind::Listens { .. }));
+        let quiet = self
+            .probes(cluster, host)
+            .into_iter()
+            .filter(|p| !matches!(p.kind, ProbeKind::Listens { .. } | ProbeKind::HaproxyBackends { .. }));
         quiet.map(|p| ((!matches!(p.kind, ProbeKind::Expiry { .. })).then_some(ID), p)).collect()
     }
 
     fn metrics(&self) -> &'static [Metric] {
         &[certificates::LEFT]
+    }
+
+    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+        reports.values().flatten().filter_map(certificates::ending).collect()
     }
 
     fn watches(&self, cluster: &Cluster) -> Vec<Watch> {

@@ -84,6 +84,7 @@ pub(crate) fn function(cluster: &Cluster, endpoint: &Endpoint, address: SocketAd
 
 pub(super) fn probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
     let mut probes = vec![probe("alive".to_owned(), ProbeKind::HaproxyAlive { socket: SOCKET.into() })];
+    probes.push(probe("backends".to_owned(), ProbeKind::HaproxyBackends { socket: SOCKET.into() }));
     for (port, endpoint) in ports(cluster, host) {
         let kind = function(cluster, endpoint, SocketAddr::new(host.address, port), Some(host));
         probes.push(probe(format!("http-{port}"), kind));
@@ -95,6 +96,12 @@ pub(super) fn probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
         }
     }
     probes
+}
+
+/// Whether a gateway's report names a backend of this service among those without a server.
+pub(crate) fn lacks_servers(report: &wire::ProbeReport, service: &Service) -> bool {
+    let mut empty = report.readings.get(wire::EMPTY).into_iter().flat_map(|backends| backends.split(' '));
+    empty.any(|backend| backend.split_once('.').is_some_and(|(name, _)| name == service.name))
 }
 
 /// The routes that are taken at a port, each with the name of its backend.

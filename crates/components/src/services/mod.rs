@@ -15,6 +15,7 @@ use crate::component::{
     At, Caller, ClusterFacts, Component, Deployable, Membership, Port, Rollout, Start, Verdict, Words, unit_failures,
 };
 use crate::files::directory;
+use crate::gateway::proxy;
 use crate::rule::{Capability, Rule};
 use crate::{balancer, behind, external, galera, leftovers, mariadb, maxscale, replication, vip};
 use values::Values;
@@ -39,7 +40,7 @@ pub(crate) fn theirs(cluster: &Cluster, host: &Host) -> bool {
 }
 
 /// Whether one of those is this unit.
-pub(crate) fn runs(cluster: &Cluster, host: &Host, unit: &str) -> bool {
+pub fn runs(cluster: &Cluster, host: &Host, unit: &str) -> bool {
     checked(cluster, host).filter_map(server::unit).any(|own| own == unit)
 }
 
@@ -88,10 +89,14 @@ impl Component for Services {
             match service.run.as_ref().map(|run| &run.program) {
                 Some(Program::Image { .. }) => std::iter::once(spec).chain(server::podman()).collect(),
                 Some(_) => vec![spec],
-                None => vec![FactQuery::ServiceCheck {
-                    name: service.name.clone(),
-                    check: server::check(Values { cluster, host, service }),
-                }],
+                None => {
+                    let of = Values { cluster, host, service };
+                    vec![FactQuery::ServiceCheck {
+                        name: service.name.clone(),
+                        check: server::check(of),
+                        published: server::published(of),
+                    }]
+                }
             }
         };
         checked(cluster, host).flat_map(of).collect()
@@ -217,7 +222,16 @@ impl Component for Services {
             let note = Note::new("service-not-yet").with("service", &service.name).with("part", leaf(&service.name));
             not_yet.into_iter().filter(move |_| installed).map(move |host| (host.clone(), note.clone()))
         };
-        cluster.services.iter().flat_map(of).collect()
+        let cut_off = |service: &Service| {
+            let leaf = leaf(&service.name);
+            let works =
+                reports.values().flatten().any(|r| r.component == leaf && r.ok && !r.readings.contains_key(AWAITED));
+            let lacking =
+                reports.iter().filter(|(_, reports)| works && reports.iter().any(|r| proxy::lacks_servers(r, service)));
+            let note = Note::new("service-not-reached").with("service", &service.name).with("part", &leaf);
+            lacking.map(|(host, _)| (host.clone(), note.clone())).collect::<Vec<_>>()
+        };
+        cluster.services.iter().flat_map(|service| of(service).chain(cut_off(service))).collect()
     }
 
     fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {

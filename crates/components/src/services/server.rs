@@ -44,6 +44,11 @@ pub(super) fn check(of: Values<'_>) -> Check {
     }
 }
 
+pub(super) fn published(of: Values<'_>) -> Vec<SocketAddr> {
+    let ports: std::collections::BTreeSet<_> = of.service.routes.iter().map(|route| route.port).collect();
+    ports.into_iter().map(|port| SocketAddr::new(of.host.address, port)).collect()
+}
+
 /// Where a file of the service lies on the host. A container's are in a directory of root's, whoever may read them inside.
 pub(super) fn on_host(service: &Service, run: &Run, path: &str) -> PathBuf {
     match run.program {
@@ -60,6 +65,7 @@ pub(super) fn desired(at: At<'_>, of: Values<'_>) -> Vec<Resource> {
     let spec = Spec {
         unit: unit(service),
         check: check(of),
+        published: published(of),
         start_s: service.run.as_ref().map_or(0, |run| run.start_s),
         database: values::database(of.cluster).filter(|_| service.uses_database()).as_ref().map(values::authority),
         files: files.collect(),
@@ -92,11 +98,12 @@ fn prerequisites(at: At<'_>, service: &Service, run: &Run) -> Vec<Resource> {
     resources
 }
 
-fn environment_file(service: &Service) -> String {
-    format!("{DIRECTORY}/{}/env", service.name)
+/// Of the variables without secrets, which plans show, and of those with.
+fn environment_files(service: &Service) -> [String; 2] {
+    ["env", "secrets"].map(|name| format!("{DIRECTORY}/{}/{name}", service.name))
 }
 
-/// None of them is ever shown: what a host has there may hold secrets, although what is wanted does not.
+/// Its own files count as secret: what a host has there may hold secrets, although what is wanted does not.
 fn files(of: Values<'_>, run: &Run, restart: &[Touch]) -> Vec<Resource> {
     let file = |path: PathBuf, (owner, group, mode): (&str, &str, u32), mut pieces: Vec<Piece>| {
         // An empty file has a piece too.
@@ -117,13 +124,19 @@ fn files(of: Values<'_>, run: &Run, restart: &[Touch]) -> Vec<Resource> {
     let container = matches!(run.program, Program::Image { .. });
     // podman takes each line as it stands.
     let (quote, escape) = if container { ("", Escape::None) } else { ("\"", Escape::Quoted) };
-    let mut environment = Vec::new();
+    let (mut plain, mut secrets) = (String::new(), Vec::new());
     for (name, value) in &run.env {
-        environment.push(Piece::Text(format!("{name}={quote}")));
-        environment.extend(of.pieces(value, escape));
-        environment.push(Piece::Text(format!("{quote}\n")));
+        if value.variables().any(model::Variable::is_secret) {
+            secrets.push(Piece::Text(format!("{name}={quote}")));
+            secrets.extend(of.pieces(value, escape));
+            secrets.push(Piece::Text(format!("{quote}\n")));
+        } else {
+            plain += &format!("{name}={quote}{}{quote}\n", escape.of(&of.text(value)));
+        }
     }
-    let mut resources = vec![file(environment_file(of.service).into(), ("root", "root", 0o600), environment)];
+    let [shown, hidden] = environment_files(of.service);
+    let mut resources =
+        vec![plain_file(&shown, plain, restart.to_vec()), file(hidden.into(), ("root", "root", 0o600), secrets)];
     let account = account(of.service, run);
     for (path, text) in &run.files {
         let readers = match (&account, &run.user) {
@@ -160,7 +173,7 @@ fn command(of: Values<'_>, run: &Run) -> Vec<String> {
                   --log-driver=none --cap-drop=MKNOD --security-opt=no-new-privileges";
     let mut words: Vec<String> = podman.split(' ').map(str::to_owned).collect();
     words.push(format!("--name=quorate-{}", of.service.name));
-    words.push(format!("--env-file={}", environment_file(of.service)));
+    words.extend(environment_files(of.service).map(|path| format!("--env-file={path}")));
     words.push(format!("--tz={}", run.time_zone.as_deref().unwrap_or("local")));
     words.extend(run.user.iter().map(|user| format!("--user={user}")));
     words.extend(volumes.iter().map(|volume| format!("--volume={volume}")));
@@ -185,7 +198,7 @@ fn units(of: Values<'_>, run: &Run, unit: &str, restart: &[Touch]) -> Vec<Resour
     let published: Vec<_> = service.routes.iter().map(|route| route.port).collect();
     let values = context! {
         name => service.name.as_str(), kind, unit, drain => drain.as_str(), volumes, published, program => wire::PROGRAM,
-        agent => crate::AGENT_UNIT, environment => environment_file(service), memory => run.memory_mib,
+        agent => crate::AGENT_UNIT, environment => environment_files(service).to_vec(), memory => run.memory_mib,
         command => command(of, run).iter().map(|text| word(text)).collect::<Vec<_>>().join(" "),
         user => account(service, run).or(run.user.clone()), zone => run.time_zone.as_deref(),
         privileged_port => service.ports.iter().any(|port| *port < 1024), start_s => run.start_s, drain_s => run.drain_s,

@@ -62,7 +62,9 @@ impl Workload {
             work.push(probes::clients(&recorder, ("platform", Capability::Ingress), target, pace)?);
         }
         if let Some((capability, target)) = &targets.service {
-            work.push(probes::clients(&recorder, ("service", *capability), target, pace)?);
+            // A server's page costs more than a gateway's.
+            let pace = Pace { probe: 5 * pace.probe, ..pace.clone() };
+            work.push(probes::clients(&recorder, ("service", *capability), target, &pace)?);
         }
         let mut workload = Self { recorder, threads: Vec::new() };
         for (number, work) in work.into_iter().enumerate() {

@@ -45,6 +45,14 @@ pub(super) fn reader(socket: &Path, backend: &str) -> ProbeResult {
     }
 }
 
+pub(super) fn empty(socket: &Path) -> ProbeResult {
+    let table = ask(socket, "show stat").unwrap_or_default();
+    let backends = table.lines().filter_map(|line| Some(line.split_once(",BACKEND,")?.0));
+    let empty: Vec<_> =
+        backends.filter(|backend| !servers(backend, &table).iter().any(|s| s.up() && !s.backup)).collect();
+    ProbeResult::good().reading(wire::EMPTY, empty.join(" "))
+}
+
 fn judge_reader(backend: &str, table: &str) -> ProbeResult {
     let servers = servers(backend, table);
     let up = |backup: bool| servers.iter().filter(move |s| s.backup == backup && s.up()).map(|s| s.name);

@@ -65,12 +65,13 @@ pub(crate) fn healthy(address: SocketAddr, path: &str, host: Option<&str>) -> Re
     if let Some(host) = host {
         request = request.header("host", host);
     }
-    let mut answer = request.call().map_err(|error| Note::new("http-silent").with("url", &url).with("error", error))?;
+    let mut answer =
+        request.call().map_err(|error| Note::new("service-page-silent").with("url", &url).with("error", error))?;
     // A server that is hung up on in the middle writes that into its log.
     let _ = answer.body_mut().with_config().limit(LONGEST).read_to_vec();
     match answer.status().as_u16() {
         ..400 => Ok(()),
-        status => Err(Note::new("http-status").with("url", url).with("status", status)),
+        status => Err(Note::new("service-page-status").with("url", url).with("status", status)),
     }
 }
 

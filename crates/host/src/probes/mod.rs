@@ -96,6 +96,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Noted { path } => noted(path),
         ProbeKind::Agent { address } => http::agent(*address),
         ProbeKind::HaproxyAlive { socket } => haproxy::alive(socket),
+        ProbeKind::HaproxyBackends { socket } => haproxy::empty(socket),
         ProbeKind::HaproxyWriter { socket, backend } => haproxy::writer(socket, backend),
         ProbeKind::HaproxyReader { socket, backend } => haproxy::reader(socket, backend),
         ProbeKind::External { server, password_file } => external_probe::writable(server, password_file),

@@ -1,5 +1,6 @@
 //! Whole files and directories, with owner and mode.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::Path;
@@ -7,6 +8,7 @@ use std::path::Path;
 use nix::unistd::{Gid, Uid};
 use secret::Secret;
 use wire::Difference;
+use wire::service::Piece;
 
 use super::{change, differs};
 use crate::error::Error;
@@ -55,10 +57,10 @@ pub fn observe(path: &Path, content: &str, owner: &str, group: &str, mode: u32) 
     Ok(differs(changes))
 }
 
-/// Compares a file that holds a secret: neither what it holds nor what it must is ever shown.
+/// Compares a file that holds a secret: of what it holds and what it must, no more is shown than the cluster file has.
 pub fn observe_secret(
     path: &Path,
-    secret: Option<&Secret>,
+    (secret, pieces): (Option<&Secret>, &[Piece]),
     owner: &str,
     group: &str,
     mode: u32,
@@ -68,10 +70,25 @@ pub fn observe_secret(
     let present = String::from_utf8(present).ok().map(Secret::new);
     let mut changes = Vec::new();
     if present.as_ref() != secret {
-        changes.push(change("content", "another", "the cluster's"));
+        let shown = present.as_ref().zip(secret).and_then(|(present, wanted)| masked(present, wanted, pieces));
+        let (before, after) = shown.unwrap_or_else(|| ("another".to_owned(), "the cluster's".to_owned()));
+        changes.push(change("content", before, after));
     }
     changes.extend(attributes(&metadata, owner, group, mode));
     Ok(differs(changes))
+}
+
+/// Both texts for a diff. A line that is not wanted any more is not shown: it may hold a former secret.
+fn masked(present: &Secret, wanted: &Secret, pieces: &[Piece]) -> Option<(String, String)> {
+    let after: String = pieces.iter().map(|piece| if let Piece::Text(text) = piece { text } else { "***" }).collect();
+    let (lines, shown) = (wanted.expose().lines(), after.lines());
+    if pieces.is_empty() || lines.clone().count() != shown.clone().count() {
+        return None;
+    }
+    let known: BTreeMap<&str, &str> = lines.zip(shown).collect();
+    let before =
+        present.expose().lines().flat_map(|line| [known.get(line).copied().unwrap_or("(not shown)"), "\n"]).collect();
+    Some((before, after))
 }
 
 pub fn observe_directory(path: &Path, owner: &str, group: &str, mode: u32) -> Result<Difference, Error> {
@@ -169,4 +186,23 @@ pub fn write_flag(path: &Path, content: &str) -> Result<(), Error> {
         fs::create_dir_all(parent).map_err(Error::file("cannot make the directory", parent))?;
     }
     store::replace(path, content.as_bytes(), 0o644)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_diff_shows_neither_the_secret_nor_a_former_one() {
+        let secret = |text: &str| Secret::new(text.to_owned());
+        let pieces = [
+            Piece::Text("a\nkey=".into()),
+            Piece::Secret("key".into(), wire::service::Escape::None),
+            Piece::Text("\nb\n".into()),
+        ];
+        let before = |present| masked(&secret(present), &secret("a\nkey=new\nb\n"), &pieces).unwrap();
+        assert_eq!(before("a\nkey=old\n"), ("a\n(not shown)\n".to_owned(), "a\nkey=***\nb\n".to_owned()));
+        assert_eq!(before("key=new\n").0, "key=***\n");
+        assert_eq!(masked(&secret("old"), &secret("new"), &[]), None);
+    }
 }

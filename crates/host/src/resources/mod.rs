@@ -57,9 +57,9 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
         | Resource::GaleraLead { .. }
         | Resource::EtcdMember { .. }
         | Resource::TakeBack { .. } => Ok(Difference::Missing),
-        Resource::SecretFile { path, owner, group, mode, around, value, .. } => {
+        Resource::SecretFile { path, owner, group, mode, around, pieces, value, .. } => {
             let content = value.as_ref().map(|secret| with_secret(around.as_deref(), secret));
-            file::observe_secret(path, content.as_ref(), owner, group, *mode)
+            file::observe_secret(path, (content.as_ref(), pieces), owner, group, *mode)
         }
         Resource::SqlSchema { name, charset, collation, held } => {
             sql::observe_schema(name, charset, collation.as_deref(), *held)

@@ -8,7 +8,7 @@ use std::{fs, thread};
 use wire::Note;
 use wire::service::{Check, spec_file};
 
-use super::{passes, read, runtime, spec};
+use super::{passes, read, ready, runtime, spec};
 use crate::error::Error;
 use crate::probes::LIMIT;
 use crate::resources::file::write_flag;
@@ -60,7 +60,7 @@ pub fn started(name: &str) -> Result<(), Error> {
         until(STAYS, ended);
     } else {
         until(Duration::from_secs(spec.start_s.into()), || {
-            passed = passes(&spec.check, None);
+            passed = ready(&spec.check, &spec.published);
             passed.is_ok() || ended()
         });
     }

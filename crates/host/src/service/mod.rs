@@ -7,11 +7,12 @@ pub mod hooks;
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use wire::service::{Check, DRAINS, Spec, spec_file};
+use wire::service::{Check, DRAINS, SLOW, Spec, spec_file};
 use wire::{AWAITED, Note, SEEN_DIR};
 
 use crate::command;
@@ -19,10 +20,13 @@ use crate::probes::{LIMIT, ProbeResult, http, unit};
 
 /// Holds `NAME.json` of the version that was started last, and `NAME.out`.
 const RUNTIME: &str = "/run/quorate-services";
-/// So long a server that worked may be too slow for its check. Under load all are at once, and none would be left.
-const SLOW: Duration = Duration::from_secs(3);
+/// So long the agent overlooks that a server is too slow for its check.
+const OVERLOOKED: Duration = Duration::from_secs(2);
+/// After so long it is taken to hang, and its clients are sent away.
+const HANGS: Duration = Duration::from_secs(30);
 
-static PASSED: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
+/// Since when each has been too slow.
+static SLOW_SINCE: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
 
 fn runtime(name: &str, ending: &str) -> PathBuf {
     Path::new(RUNTIME).join(format!("{name}.{ending}"))
@@ -58,6 +62,12 @@ fn passes(check: &Check, of: Option<&str>) -> Result<(), Note> {
     seen.and_then(|seen| seen.note).map_or(Ok(()), Err)
 }
 
+/// The same, and it listens where the gateways come.
+fn ready(check: &Check, published: &[SocketAddr]) -> Result<(), Note> {
+    passes(check, None)?;
+    published.iter().try_for_each(|address| passes(&Check::Tcp(*address), None))
+}
+
 pub(crate) fn probe(name: &str, notes: bool) -> ProbeResult {
     let Some(spec) = spec(name) else { return ProbeResult::bad(Note::new("service-missing").with("service", name)) };
     let begun = Instant::now();
@@ -71,10 +81,9 @@ pub(crate) fn probe(name: &str, notes: bool) -> ProbeResult {
     }
     let seen = Path::new(SEEN_DIR).join(format!("service-{name}"));
     let awaited = spec.unit.is_none() && !seen.exists();
-    let mut last = PASSED.lock().unwrap_or_else(PoisonError::into_inner);
+    let slow = slow_for(name, passed.is_err() && begun.elapsed() > LIMIT * 9 / 10);
     match passed {
         Ok(()) => {
-            last.insert(name.to_owned(), Instant::now());
             if awaited
                 && notes
                 && let Err(error) = fs::File::create(&seen)
@@ -84,16 +93,26 @@ pub(crate) fn probe(name: &str, notes: bool) -> ProbeResult {
             ProbeResult::good()
         }
         Err(_) if awaited => ProbeResult::good().reading(AWAITED, "yes"),
-        Err(_) if begun.elapsed() > LIMIT / 2 && last.get(name).is_some_and(|at| at.elapsed() < SLOW) => {
-            ProbeResult::good()
-        }
-        Err(why) => unwell(&why),
+        Err(why) => match slow {
+            Some(since) if notes && since < OVERLOOKED => ProbeResult::good(),
+            Some(since) if since < HANGS => unwell(&why).reading(SLOW, "yes").reading(DRAINS, "yes"),
+            Some(_) => unwell(&why).reading(SLOW, "yes"),
+            None => unwell(&why),
+        },
     }
 }
 
+fn slow_for(name: &str, slow: bool) -> Option<Duration> {
+    let mut since = SLOW_SINCE.lock().unwrap_or_else(PoisonError::into_inner);
+    if !slow {
+        since.remove(name);
+    }
+    slow.then(|| since.entry(name.to_owned()).or_insert_with(Instant::now).elapsed())
+}
+
 /// Why a server that somebody else starts must not get this check: it would be taken out, and all others with it.
-pub(crate) fn refuses(name: &str, check: &Check) -> Option<Note> {
-    let present = spec(name).filter(|present| present.check != *check)?;
+pub(crate) fn refuses(name: &str, check: &Check, published: &[SocketAddr]) -> Option<Note> {
+    let present = spec(name).filter(|present| present.check != *check || present.published != published)?;
     passes(&present.check, present.unit.as_deref()).ok()?;
-    Some(Note::new("service-check-refused").with("service", name).with_note("why", &passes(check, None).err()?))
+    Some(Note::new("service-check-refused").with("service", name).with_note("why", &ready(check, published).err()?))
 }

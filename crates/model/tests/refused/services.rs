@@ -25,6 +25,10 @@ fn what_is_run() {
         ("unit: a, command: [/bin/web]", "one-of key=run keys=image, unit, command"),
         ("unit: a, args: [b]", "key-needs key=args needed=image"),
         ("unit: a, env: { A: '{{ host.adress }}' }", "unknown-variable name=host.adress nearest=host.address"),
+        (
+            "unit: a, env: { TOKEN: '{{ secret.tokn }}' }, secrets: [{ name: token }]",
+            "unknown-variable name=secret.tokn nearest=secret.token",
+        ),
         ("command: [/bin/web, '-p{{ database.app.password }}']", "secret-in-arguments"),
     ] {
         assert_eq!(found("", &[&format!("role: control, run: {{ {run} }}")]), expected, "{run}");

@@ -19,12 +19,7 @@ pub(super) fn check(check: &mut Check<'_>) {
             && let Some(was) = before.host(&host.name)
         {
             for (port, processes) in needed(before, was) {
-                // Nobody knows what a service's processes are called.
-                if processes.is_empty() {
-                    ports.remove(&port);
-                } else {
-                    ports.entry(port).or_default().extend(processes);
-                }
+                ports.entry(port).or_default().extend(processes);
             }
         }
         taken(check, host, facts, &ports);
@@ -69,6 +64,11 @@ fn taken(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BTreeMap<u16
     for listening in facts.listening.iter().filter(|l| in_the_way(check.cluster, host, l)) {
         let Some(expected) = ports.get(&listening.port) else { continue };
         let process = listening.process.as_str();
+        // Nobody knows what a service's processes are called.
+        let named = || components::service_runs(check.cluster, host, &listening.unit);
+        if expected.is_empty() && (facts.owned.contains(&format!("unit:{}", listening.unit)) || named()) {
+            continue;
+        }
         if expected.contains(process) {
             engines.entry(process).or_default().insert(listening.port);
         } else if facts.root && !(process.is_empty() && check.is_ours(facts)) {

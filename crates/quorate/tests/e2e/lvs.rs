@@ -68,7 +68,7 @@ fn directors_and_gateways_are_lost_and_clients_go_on() {
     let standby = DIRECTORS.into_iter().find(|director| *director != holder).unwrap();
     let known = |demo: &Demo, socket: &mut WebSocket, director| {
         let table = format!("ipvsadm -Lnc | grep ESTABLISHED | grep -F {}", socket.address());
-        eventually("the standby knows the connection", LIMIT, || {
+        eventually("the standby knows the connection", LIMIT / 4, || {
             socket.echoes() && demo.try_sh(director, &table).0 == 0
         });
     };

@@ -20,7 +20,7 @@ class Handler(BaseHTTPRequestHandler):
         if self.headers["Upgrade"] == "websocket":
             self.echo()
             return
-        if self.path == "/slow":
+        if self.path == "/slow" or (self.path == "/ping" and os.path.exists("busy")):
             time.sleep(2)
         told = {name: os.environ.get(name) for name in ("HOST", "VERSION", "ODD", "TZ")}
         told.update((name.lower(), value) for name, value in self.headers.items())

@@ -23,7 +23,7 @@ const WEB: &str = r#"  services:
         command: [/usr/bin/python3, /opt/web/server.py, 8080, "100% $HOME; \"{{ host.name }}\""]
         env: { HOST: "{{ host.name }}", VERSION: one, URL: "mysql://{{ database.platform.url }}", ODD: 'a\ "$b" 你好' }
         timeZone: Asia/Shanghai
-        startSeconds: 8
+        startSeconds: 6
         drainSeconds: 4
         files:
           /etc/web/client.cnf: |
@@ -71,6 +71,7 @@ fn a_service_is_published_and_replaced_without_a_failed_request() {
     load.assert_none_failed();
     assert_eq!(all(&address, "VERSION"), ["two".to_owned()].into());
 
+    slow_servers(&demo, &address);
     servers_come_and_go(&demo, &address);
     let report = demo.drill_for("5", &["--fault", "stop service/web node2"]).expect(0).json();
     let promised = &report["trials"][0]["prediction"]["capabilities"][0];
@@ -101,6 +102,11 @@ fn rolled_back(demo: &Demo, password: &str) {
     for (sound, wrong, words) in [
         ("VERSION: two", "VERSION: broken", "cannot make sense of mysql://platform:***@"),
         ("http: /ping", "http: /missing", "404"),
+        (
+            "{ port: 8080, hosts: [platform.example.com], path",
+            "{ port: 8090, hosts: [platform.example.com], path",
+            "nothing listens at",
+        ),
     ] {
         demo.edit(sound, wrong);
         let failed = demo.apply().expect(1);
@@ -111,8 +117,23 @@ fn rolled_back(demo: &Demo, password: &str) {
         );
         demo.edit(wrong, sound);
     }
+    demo.sh("node1", "! grep 8090 /etc/quorate/gateway/haproxy.cfg");
     demo.apply().expect(0);
     assert_eq!(others(), before);
+}
+
+/// One that is too slow for its check gets nothing new, unless all are; no request is cut for that.
+fn slow_servers(demo: &Demo, address: &str) {
+    let load = Load::start(address, "POST");
+    let busy = |host: &str, how: &str| drop(demo.sh(host, &format!("{how} /var/lib/quorate-services/web/busy")));
+    busy("node1", "touch");
+    eventually("the others take its requests", LIMIT, || !all(address, "HOST").contains("node1"));
+    HOSTS.iter().for_each(|host| busy(host, "touch"));
+    eventually("all are asked again", LIMIT, || all(address, "HOST").len() == HOSTS.len());
+    HOSTS.iter().for_each(|host| busy(host, "rm"));
+    demo.whole_again("all are quick again");
+    std::thread::sleep(Duration::from_secs(2));
+    load.assert_none_failed();
 }
 
 fn servers_come_and_go(demo: &Demo, address: &str) {
@@ -197,6 +218,8 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     demo.install("node3", &["podman", "busybox-static", "nginx-light"]);
     let image = demo.sh("node3", IMAGE);
     demo.edit("IMAGE", image.trim());
+    // As a package leaves it: started, at the port that the file names.
+    demo.sh("node3", "echo 'server { listen 8082; }' > /etc/nginx/conf.d/site.conf; systemctl start nginx");
     let apply = || demo.run(&["apply", "--yes"]);
     assert!(apply().expect(0).stdout.contains("api has not worked anywhere yet"));
     demo.nothing_to_do();
@@ -222,9 +245,21 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
         demo.edit(wrong, sound);
     }
     assert_eq!(demo.invocation("node3", "quorate-service-box"), running);
+    // A version that does not work keeps no other service from its own, and its port is taken back with it.
     demo.edit("memoryMib: 64", "memoryMib: 128");
+    demo.edit("unit: nginx", "unit: nginx\n        startSeconds: 2");
+    demo.edit("port: 8082", "port: 8084");
+    assert!(apply().expect(1).stdout.contains("site moves to another port"));
+    assert!(ask(&address, "GET /box/", HOST).1.contains("96") && ask(&address, "GET /", HOST).0 == 200);
+    demo.edit("\n        startSeconds: 2", "");
+    demo.edit("port: 8084", "port: 8082");
     apply().expect(0);
-    assert!(ask(&address, "GET /box/", HOST).1.contains("96"));
+    demo.sh(
+        "node3",
+        "nft 'table inet shut { chain input { type filter hook input priority 0; iif != lo tcp dport 8082 drop; }; }'",
+    );
+    eventually("status says so", LIMIT, || demo.run(&["status"]).stdout.contains("reaches no server of site"));
+    demo.sh("node3", "nft delete table inet shut");
 
     managers(&demo);
     tls(&demo);
@@ -241,7 +276,14 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     .unwrap();
     demo.apply().expect(0);
     demo.nothing_to_do();
-    assert_eq!(demo.sh("node3", "podman ps --quiet; ss -Hltn sport 8081 or sport 8082 or sport 6443"), "");
+    assert_eq!(
+        demo.sh(
+            "node3",
+            "podman ps --quiet; ss -Hltn sport 8081 or sport 6443; systemctl --failed --no-legend 'quorate-*' nginx*"
+        ),
+        ""
+    );
+    assert_eq!(demo.sh("node3", "cat /etc/nginx/conf.d/site.conf"), "server { listen 8082; }\n", "as it was found");
 }
 
 /// Somebody else starts them; one address leads to all.
@@ -281,7 +323,11 @@ fn tls(demo: &Demo) {
     demo.edit("redirect: false", &format!("certificateFile: {directory}/own.crt, keyFile: {directory}/other.key"));
     assert!(demo.run(&["apply", "--yes"]).expect(2).stderr.contains("not that of the first certificate"));
     demo.edit("other.key", "own.key");
-    demo.run(&["apply", "--yes"]);
+    let applied = demo.run(&["apply", "--yes"]).expect(0);
+    assert!(
+        (applied.stdout + &applied.stderr).contains("is not for platform.example.com"),
+        "its subject alone names it"
+    );
     assert!(client("-CAfile /etc/quorate/gateway/platform-public.pem").contains("site https"));
     assert_eq!(ask(&format!("{}:80", demo.platform_vip()), "POST /", HOST).0, 308);
     assert!(demo.run(&["status"]).stdout.contains("certificate ends on"));

@@ -279,6 +279,12 @@ impl Demo {
         let ports = places.flat_map(|(endpoint, address)| endpoint.ports.iter().map(move |p| (endpoint, address, *p)));
         let silent = ports.filter(|(endpoint, address, port)| {
             let database = endpoint.name.starts_with(model::DATABASE);
+            let tcp = |r: &model::Route| r.endpoint == endpoint.name && r.protocol == model::Protocol::Tcp;
+            let tls = endpoint.tls.as_ref().is_some_and(|tls| tls.redirect || tls.ports.contains(port));
+            // What is spoken there, the test knows.
+            if tls || cluster.routes().any(|(_, route)| tcp(route)) {
+                return TcpStream::connect_timeout(&(*address, *port).into(), Duration::from_secs(2)).is_err();
+            }
             !answers((*address, *port).into(), database)
         });
         silent.map(|(endpoint, address, port)| format!("{} at {address}:{port}", endpoint.name)).chain(etcd).collect()

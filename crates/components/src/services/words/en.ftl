@@ -1,5 +1,5 @@
 component-service = services
-note-service-unwell = { $service } does not serve here: { $why }. The gateways send it nothing{ $unit ->
+note-service-unwell = { $service } does not serve here: { $why }. The gateways avoid it{ $unit ->
         [none] {""}
        *[other] ; see `journalctl -u { $unit }`
     }
@@ -18,3 +18,10 @@ note-rollback-failed = the new version does not work: { $why }. The former one w
 note-rollback-nothing = { $why }. systemd goes on trying, and the gateways send it nothing until it works. Correct the file and apply it again
 note-container-image-failed = cannot get the image { $image }: { $error }. No server was restarted. Check its digest, and that this host has the archive or reaches the registry
 note-container-image-other = the archive does not hold the image { $image }: { $said }. No server was restarted. Write the id that `podman images --no-trunc` shows on this host
+note-service-not-reached = this gateway reaches no server of { $service }, although some work: its clients get the maintenance page. Look for a packet filter in front of them, and run `quorate apply` if a change of its port was not completed
+note-plan-service-port = { $service } moves to another port: its clients get the maintenance page from the last restart until the gateways have followed
+note-plan-service-removed = { $service } is stopped and no longer published. Its data and secrets stay; a service of another name gets neither
+note-plan-tls-names = the certificate of { $endpoint } is not for { $names }: clients that ask for that will refuse it
+note-service-page-silent = { $url } does not answer ({ $error })
+note-service-page-status = { $url } answers with { $status }
+note-plan-service-password = if { $service } logs in with this account, each of its servers is refused new connections to the database from the change of the password until its own restart

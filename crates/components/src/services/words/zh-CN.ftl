@@ -1,5 +1,5 @@
 component-service = 服务
-note-service-unwell = { $service } 在此主机上不可用：{ $why }。网关不会向它转发{ $unit ->
+note-service-unwell = { $service } 在此主机上不可用：{ $why }。网关会避开它{ $unit ->
         [none] {""}
        *[other] ；见 `journalctl -u { $unit }`
     }
@@ -18,3 +18,10 @@ note-rollback-failed = 新版本无法工作：{ $why }。已换回原版本，�
 note-rollback-nothing = { $why }。systemd 会继续重试，在它正常之前网关不会向它转发。请改正文件后再次 apply
 note-container-image-failed = 无法获取镜像 { $image }：{ $error }。没有重启任何服务进程。请检查摘要，以及此主机上是否有归档文件或能否访问镜像仓库
 note-container-image-other = 归档文件中没有镜像 { $image }：{ $said }。没有重启任何服务进程。请填写此主机上 `podman images --no-trunc` 显示的 ID
+note-service-not-reached = 此网关连不上 { $service } 的任何实例，尽管有实例正常：其客户端会看到维护页面。请检查这些实例前面的包过滤规则；若端口变更尚未完成，请运行 `quorate apply`
+note-plan-service-port = { $service } 将改用其他端口：从最后一次重启到网关完成切换期间，其客户端会看到维护页面
+note-plan-service-removed = { $service } 将被停止且不再发布。它的数据和密钥保留；改了名称的服务不会沿用它们
+note-plan-tls-names = { $endpoint } 的证书不包含 { $names }：用该名称访问的客户端会拒绝此证书
+note-service-page-silent = { $url } 没有应答（{ $error }）
+note-service-page-status = { $url } 返回 { $status }
+note-plan-service-password = 如果 { $service } 使用此账号登录，从密码更改到各实例重启之前，它们新建的数据库连接会被拒绝
