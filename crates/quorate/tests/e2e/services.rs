@@ -279,7 +279,7 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     assert_eq!(
         demo.sh(
             "node3",
-            "podman ps --quiet; ss -Hltn sport 8081 or sport 6443; systemctl --failed --no-legend 'quorate-*' nginx*"
+            "podman ps --quiet; ss -Hltn sport 8081 or sport 6443; systemctl list-units --failed --no-legend 'quorate-*' 'nginx*'"
         ),
         ""
     );
