@@ -9,11 +9,12 @@ const FETCH: &str = r#"
 set -eu
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-mkdir "$work/partial"
+mkdir -p "$work/partial" "$work/lists/partial"
 chmod 755 "$work"
-apt-cache show "$@" >/dev/null 2>&1 || apt-get -q update >&2
-apt-get -q -o Dir::State::status="$STATUS" -o Dir::Cache::archives="$work" -o Dir::Cache::pkgcache= -o Debug::NoLocking=1 \
-  install --download-only --no-install-recommends --yes "$@" >&2
+# With lists of its own: the machine's may be empty, or be written by another test.
+apt="apt-get -q -o Dir::State::lists=$work/lists -o Dir::Cache::archives=$work -o Dir::Cache::pkgcache= -o Debug::NoLocking=1"
+$apt update >&2
+$apt -o Dir::State::status="$STATUS" install --download-only --no-install-recommends --yes "$@" >&2
 cd "$work"
 tar -c ./*.deb"#;
 
