@@ -15,6 +15,13 @@ pub fn plain_file(path: &str, content: String, touches: Vec<Touch>) -> Resource 
     }
 }
 
+/// Kernel settings: the file that keeps them over a reboot, and each of them from now on.
+pub(crate) fn kernel_settings(path: &str, settings: &str) -> Vec<Resource> {
+    let live = settings.lines().filter(|l| !l.starts_with('#')).filter_map(|l| l.split_once(" = "));
+    let live = live.map(|(key, value)| Resource::Sysctl { key: key.to_owned(), value: value.to_owned() });
+    std::iter::once(plain_file(path, settings.to_owned(), vec![])).chain(live).collect()
+}
+
 /// A directory resource.
 pub fn directory(path: &str, owner: &str, group: &str, mode: u32) -> Resource {
     Resource::Directory { path: path.into(), owner: owner.to_owned(), group: group.to_owned(), mode }

@@ -11,6 +11,7 @@ mod charset;
 mod check;
 mod codes;
 pub mod edit;
+mod endpoint;
 mod front;
 mod keys;
 mod mask;

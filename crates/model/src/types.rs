@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use crate::availability::{Availabilities, Availability};
 use crate::backup::Backup;
 use crate::charset::Charset;
-use crate::front::{Lvs, Tls};
+pub use crate::endpoint::{Endpoint, EndpointKind, Owner, Through, Vip};
 use crate::notify::Notify;
 use crate::platform::{Platform, Storage};
 use crate::service::Service;
@@ -277,133 +277,6 @@ pub enum SecretSource {
     File(PathBuf),
     /// Ask at the terminal, with this text.
     Prompt(String),
-}
-
-/// A stable endpoint: what clients are given instead of a host's name.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Endpoint {
-    pub name: String,
-    pub kind: EndpointKind,
-    /// What connections go through in front of what answers; `None`: the usual (HAProxy in front of the database).
-    pub through: Option<Through>,
-    /// Ports that clients use; never empty.
-    pub ports: Vec<u16>,
-    /// Names that every host resolves to this endpoint.
-    pub names: Vec<String>,
-    /// Who listens at these ports.
-    #[serde(default)]
-    pub ports_by: Owner,
-    /// Who moves the virtual IP; where that is the platform, the ports are its own too.
-    #[serde(default)]
-    pub address_by: Owner,
-    /// Whether gateways pass its connections on: services are published at it, or it has TLS or directors.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub proxied: bool,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub tls: Option<Tls>,
-    /// There where connections go through LVS.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub lvs: Option<Lvs>,
-    /// No file asks for it: the address that the endpoint of this name had before, which answers until the names have moved.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub former: bool,
-}
-
-/// Who brings something about.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
-#[serde(rename_all = "camelCase")]
-pub enum Owner {
-    /// Quorate deploys it.
-    #[default]
-    Quorate,
-    /// The platform's installer does; Quorate leaves room for it, and checks it.
-    Platform,
-}
-
-impl Owner {
-    /// Every choice.
-    pub const ALL: [Self; 2] = [Self::Quorate, Self::Platform];
-
-    /// The choice as it is written in the file.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Quorate => "quorate",
-            Self::Platform => "platform",
-        }
-    }
-}
-
-impl Endpoint {
-    /// Tells the endpoint from its former address, where both answer.
-    pub fn tag(&self) -> String {
-        if self.former { format!("{}-former", self.name) } else { self.name.clone() }
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum EndpointKind {
-    Vip(Vip),
-    /// An existing load balancer or address outside Quorate's care.
-    External {
-        address: String,
-    },
-    /// A DNS name outside Quorate's care.
-    Dns {
-        name: String,
-    },
-    /// The address of one host: a name that clients can keep, and nothing that could take over.
-    Host {
-        host: HostName,
-    },
-}
-
-/// A balancer in front of an endpoint's servers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
-#[serde(rename_all = "camelCase")]
-pub enum Through {
-    /// IPVS directors, which hold the virtual IP and spread connections over all gateways.
-    Lvs,
-    /// MaxScale in front of Galera.
-    Maxscale,
-    /// HAProxy: what stands in front of Galera anyway, and of a replicated database's primary where it is asked for.
-    Haproxy,
-}
-
-impl Through {
-    /// Every balancer that can be chosen.
-    pub const ALL: [Self; 3] = [Self::Lvs, Self::Maxscale, Self::Haproxy];
-
-    /// The balancer as it is written in the file.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Lvs => "lvs",
-            Self::Maxscale => "maxscale",
-            Self::Haproxy => "haproxy",
-        }
-    }
-
-    /// Whether it can take clients in at a former address too; the others know one alone.
-    pub const fn serves_several_addresses(self) -> bool {
-        matches!(self, Self::Haproxy)
-    }
-
-    /// The balancer that is written like this.
-    pub fn from_word(word: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|t| t.word() == word)
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Vip {
-    pub address: IpAddr,
-    /// The network that contains the address.
-    pub network: String,
-    /// Prefix length of that network.
-    pub prefix: u8,
-    /// 1..=255, unique in the file; chosen from the address when the file names none.
-    pub vrid: u8,
-    /// Hosts that may hold the address, most preferred first; at least one.
-    pub candidates: Vec<HostName>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

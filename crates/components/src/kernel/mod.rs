@@ -4,6 +4,7 @@ use model::{Cluster, Host};
 use wire::Resource;
 
 use crate::component::{Addresses, At, Component, Words};
+use crate::files::kernel_settings;
 
 pub struct Kernel;
 
@@ -21,20 +22,7 @@ impl Component for Kernel {
     }
 
     fn desired(&self, _at: At<'_>) -> Vec<Resource> {
-        let settings = include_str!("90-quorate.conf");
-        let mut resources = vec![Resource::File {
-            path: "/etc/sysctl.d/90-quorate.conf".into(),
-            content: settings.to_owned(),
-            owner: "root".to_owned(),
-            group: "root".to_owned(),
-            mode: 0o644,
-            touches: vec![],
-            later: vec![],
-        }];
-        // What the file keeps over a reboot holds from now on.
-        let live = settings.lines().filter(|l| !l.starts_with('#')).filter_map(|l| l.split_once(" = "));
-        resources.extend(live.map(|(key, value)| Resource::Sysctl { key: key.to_owned(), value: value.to_owned() }));
-        resources
+        kernel_settings("/etc/sysctl.d/90-quorate.conf", include_str!("90-quorate.conf"))
     }
 
     fn addresses(&self, _cluster: &Cluster) -> Addresses {

@@ -9,7 +9,7 @@ use model::{Cluster, Endpoint, Host, HostName, Role, Vip};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{At, ClusterFacts, Component, Membership, Start, Verdict, Words};
-use crate::files::plain_file;
+use crate::files::{kernel_settings, plain_file};
 use crate::gateway::proxy::{self, Speaks};
 use crate::installed::Package;
 use crate::render::render;
@@ -72,10 +72,8 @@ pub(crate) fn real_server(at: At<'_>) -> Vec<Resource> {
     if addresses.is_empty() || !at.host.roles.contains(&Role::Gateway) {
         return vec![];
     }
-    let settings = include_str!("91-quorate-real-server.conf");
-    let live = settings.lines().filter(|l| !l.starts_with('#')).filter_map(|l| l.split_once(" = "));
-    let mut resources = vec![plain_file("/etc/sysctl.d/91-quorate-real-server.conf", settings.to_owned(), vec![])];
-    resources.extend(live.map(|(key, value)| Resource::Sysctl { key: key.to_owned(), value: value.to_owned() }));
+    let mut resources =
+        kernel_settings("/etc/sysctl.d/91-quorate-real-server.conf", include_str!("91-quorate-real-server.conf"));
     resources.extend(unit(
         REAL_SERVER,
         render(include_str!("real-server.service.j2"), context! { addresses }),
