@@ -58,10 +58,10 @@ pub use outside::export::{Balancer, export};
 pub use platform::handover::{Handover, Site, prepare as handover, queries as handover_queries};
 pub use platform::installers_login;
 pub use platform::listeners::listener;
-pub use reach::{Published, published};
+pub use reach::{Published, gateways_of, published, used_by_hosts};
 pub use replication::replicas::Replicas;
 pub use rule::{Capability, Losses, Rule, quorum, succession};
-pub use services::{ID as SERVICE, leaf as service_leaf, runs as service_runs};
+pub use services::{ID as SERVICE, leaf as service_leaf, routes_cut_off, runs as service_runs};
 pub use settings::query as settings_query;
 pub use vip::{Held, UNIT as VIP_UNIT, held_while_deaf};
 

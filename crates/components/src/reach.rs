@@ -2,7 +2,7 @@
 
 use std::net::SocketAddr;
 
-use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner};
+use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner, Role};
 use wire::reach::{Candidate, Choice};
 use wire::{AGENT_PORT, Probe, ProbeKind};
 
@@ -64,6 +64,22 @@ pub(crate) fn function(endpoint: &Endpoint, cluster: &Cluster, address: SocketAd
         _ if endpoint.name != model::PLATFORM || endpoint.ports_by == Owner::Platform => ProbeKind::Listens { address },
         _ => ProbeKind::Http { address, path: "/healthz".to_owned(), contains: cluster.name.clone() },
     }
+}
+
+/// Whether an endpoint serves its purpose when the cluster's hosts alone reach it: what the file puts on them are its clients.
+pub fn used_by_hosts(cluster: &Cluster, endpoint: &Endpoint) -> bool {
+    let workloads = cluster.platform.is_some() || !cluster.with_role(Role::Compute).is_empty();
+    match behind(endpoint) {
+        Capability::Database | Capability::Reads => workloads || cluster.services.iter().any(|s| !s.hosts().is_empty()),
+        Capability::Control => workloads,
+        _ => false,
+    }
+}
+
+/// The hosts whose gateway answers at an endpoint.
+pub fn gateways_of<'c>(cluster: &'c Cluster, endpoint: &'c Endpoint) -> impl Iterator<Item = &'c HostName> {
+    let answers = |host: &&Host| gateway::proxy::endpoints(cluster, host).any(|e| e.name == endpoint.name);
+    cluster.hosts.iter().filter(answers).map(|host| &host.name)
 }
 
 /// Candidates with the ports at which others try each of them.

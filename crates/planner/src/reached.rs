@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use components::{Published, behind, foundation, listener, published};
-use model::{Capability, Endpoint, EndpointKind, HostName, Owner};
-use wire::{Note, ProbeReport};
+use components::{Published, behind, foundation, gateways_of, listener, published, routes_cut_off};
+use model::{Capability, Endpoint, EndpointKind, HostName, Owner, Service};
+use wire::{HOSTS_ONLY, Note, ProbeReport};
 
 use crate::health::Snapshot;
 
@@ -31,8 +31,32 @@ pub(crate) fn findings(seen: Snapshot<'_>, here: &[ProbeReport], capability: Cap
     all.retain(|p| expected(p.endpoint, p.address.port()));
     endpoints.retain(|e| foundation.contains(&behind(e)) && !(e.address_by == Owner::Platform && awaited(e)));
     let found = endpoints.into_iter().flat_map(|e| moving(seen, here, e, of_endpoint(seen, here, e, &all)));
+    let services = seen.cluster.services.iter().filter(|service| foundation.contains(&service.capability));
+    let found = found.chain(services.filter_map(|service| of_service(seen, service)));
     let remarks = seen.cluster.left_to_platform().filter(|e| awaited(e) && !seen.reports.is_empty());
     found.chain(remarks.map(|e| Finding::Remark(Note::new("platform-awaited").with("endpoint", &e.name)))).collect()
+}
+
+/// A service whose servers work is lost where the gateways that clients come to reach none of them.
+fn of_service(seen: Snapshot<'_>, service: &Service) -> Option<Finding> {
+    let cut_off = |(route, lacking): (&model::Route, Vec<&HostName>)| {
+        let endpoint = seen.cluster.endpoint(&route.endpoint)?;
+        let spread =
+            endpoint.lvs.is_some() || !matches!(endpoint.kind, EndpointKind::Vip(_) | EndpointKind::Host { .. });
+        let gateways: Vec<String> = match spread {
+            true => gateways_of(seen.cluster, endpoint)
+                .filter(|h| seen.reports.contains_key(h))
+                .map(HostName::to_string)
+                .collect(),
+            false => holders(seen, endpoint),
+        };
+        let all = !gateways.is_empty() && gateways.iter().all(|gateway| lacking.iter().any(|h| h.as_str() == gateway));
+        all.then_some(gateways)
+    };
+    let routes: Vec<_> = routes_cut_off(service, seen.reports).into_iter().map(cut_off).collect();
+    let gateways = routes.iter().flatten().next()?.join(", ");
+    let note = Note::new("service-cut-off").with("service", &service.name).with("hosts", gateways);
+    Some(if routes.iter().all(Option::is_some) { Finding::Lost(note) } else { Finding::Wrong(note) })
 }
 
 /// While an address moves, clients are served at the former one until the new one answers.
@@ -82,7 +106,11 @@ fn of_endpoint(seen: Snapshot<'_>, here: &[ProbeReport], endpoint: &Endpoint, al
     // Ports with the same fate are said once.
     let mut ports: BTreeMap<Fate, Vec<String>> = BTreeMap::new();
     for place in all.iter().filter(|p| p.endpoint.tag() == endpoint.tag()) {
-        ports.entry(fate(seen, here, &place.probe.name, &holders)).or_default().push(place.address.port().to_string());
+        let fate = match fate(seen, here, &place.probe.name, &holders) {
+            Fate::NotFromHere => hosts_only(seen, place, &holders).map_or(Fate::NotFromHere, Fate::HostsOnly),
+            fate => fate,
+        };
+        ports.entry(fate).or_default().push(place.address.port().to_string());
     }
     let holder = holders.join(", ");
     findings.extend(ports.into_iter().filter_map(|(fate, ports)| {
@@ -93,10 +121,22 @@ fn of_endpoint(seen: Snapshot<'_>, here: &[ProbeReport], endpoint: &Endpoint, al
             Fate::Shut => Finding::Lost(at("endpoint-shut")),
             Fate::Unreached(by) => Finding::Lost(at("endpoint-unreached").with("hosts", by.join(", "))),
             Fate::Missed(by) => Finding::Wrong(at("endpoint-missed").with("hosts", by.join(", "))),
+            Fate::HostsOnly(lines) => Finding::Lost(at("endpoint-hosts-only").with("lines", lines)),
             Fate::NotFromHere => Finding::Remark(at("endpoint-not-from-here")),
         })
     }));
     findings
+}
+
+/// The lines that would let clients in, where the holders' filters let in the hosts alone and these are no clients.
+fn hosts_only(seen: Snapshot<'_>, place: &Published<'_>, holders: &[String]) -> Option<String> {
+    if components::used_by_hosts(seen.cluster, place.endpoint) {
+        return None;
+    }
+    let reading = format!("{HOSTS_ONLY}{}", place.address.port());
+    let lines =
+        |host: &String| seen.reports.get(&HostName::from(host.as_str()))?.iter().find_map(|r| r.readings.get(&reading));
+    holders.iter().map(lines).collect::<Option<Vec<_>>>()?.first().map(|lines| (*lines).clone())
 }
 
 /// Who has the endpoint's address now.
@@ -123,6 +163,8 @@ enum Fate {
     Unreached(Vec<String>),
     /// These hosts get none.
     Missed(Vec<String>),
+    /// The hosts get one, and the holder's filter lets nobody else in; what opens it.
+    HostsOnly(String),
     NotFromHere,
 }
 

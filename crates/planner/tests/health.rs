@@ -260,6 +260,52 @@ fn the_operators_machine_is_one_client_more() {
     assert_eq!(line(Probed::well(Preset::Single), false), words(State::Healthy, "", alone));
 }
 
+fn state_of(health: &Health, capability: &str) -> (State, String) {
+    let found = health.capabilities.iter().find(|c| c.capability.id() == capability).unwrap();
+    (found.state, found.notes.iter().map(|n| n.code.as_str()).collect::<Vec<_>>().join(" "))
+}
+
+/// The hosts get their answers, the operator's machine gets none, and the rules on node1 say that nobody else would.
+#[test]
+fn a_filter_that_lets_in_the_hosts_alone_loses_what_is_not_for_them() {
+    let judged = |text: &str, filtering: &str| {
+        let cluster = model::parse(text).unwrap();
+        let mut probed = Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() };
+        let firewall =
+            probed.reports.get_mut(&filtering.into()).unwrap().iter_mut().find(|r| r.name == "lets-in").unwrap();
+        firewall.readings.extend([80, 3306].map(|port| (format!("{}{port}", wire::HOSTS_ONLY), "nft …".to_owned())));
+        let refused = |p: components::Published<'_>| ProbeReport { name: p.probe.name, ok: false, ..firewall.clone() };
+        let here: Vec<_> = components::published(&probed.cluster).into_iter().map(refused).collect();
+        let health = planner::health::health_from(probed.seen(), &here);
+        ["ingress", "database"].map(|capability| state_of(&health, capability))
+    };
+    let (lost, well) = ((State::Lost, "endpoint-hosts-only".to_owned()), (State::Healthy, String::new()));
+    let text = model::preset(Preset::ThreeNode);
+    assert_eq!(judged(text, "node1"), [lost.clone(), lost.clone()]);
+    assert_eq!(judged(text, "node2"), [well.clone(), well.clone()], "it holds no address");
+    assert_eq!(
+        judged(&text.replace("[control,", "[compute, control,"), "node1"),
+        [lost, well],
+        "hosts use the database"
+    );
+}
+
+#[test]
+fn a_service_is_lost_where_the_gateway_of_its_clients_reaches_no_server() {
+    let judged = |gateways: &[&str]| {
+        let cluster = model::parse(include_str!("../../../examples/services.yaml")).unwrap();
+        let mut probed = Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() };
+        for host in gateways {
+            let backends = probed.reports.get_mut(&(*host).into()).unwrap().iter_mut().find(|r| r.name == "backends");
+            backends.unwrap().readings.insert(wire::EMPTY.to_owned(), "other.1 shop.1".to_owned());
+        }
+        let health = probed.health();
+        (health.state, state_of(&health, "control"), state_of(&health, "ingress").0)
+    };
+    assert_eq!(judged(&["node1"]), (State::Lost, (State::Lost, "service-cut-off".to_owned()), State::Healthy));
+    assert_eq!(judged(&["node2", "node3"]), (State::Degraded, (State::Healthy, String::new()), State::Healthy));
+}
+
 /// A run was cut off between the two addresses of the database: clients are served at the former one.
 #[test]
 fn an_address_on_its_way_is_lost_only_when_the_former_one_is() {

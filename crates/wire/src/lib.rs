@@ -34,7 +34,9 @@ pub use firewall::{Inlet, Opening, Refusal};
 pub use lock::{LockGrant, LockHolder, LockRequest};
 pub use message::{Act, ActResult, Envelope, Reply, Request};
 pub use note::Note;
-pub use probe::{AWAITED, BY_WAY_OF, EMPTY, HOLDS_UP, NOT_JOINED, Probe, ProbeKind, ProbeReport, RELIEVABLE};
+pub use probe::{
+    AWAITED, BY_WAY_OF, EMPTY, HOLDS_UP, HOSTS_ONLY, NOT_JOINED, Probe, ProbeKind, ProbeReport, RELIEVABLE,
+};
 pub use resource::{
     Change, Comparison, Difference, EtcdChange, GaleraSeed, Grant, Resource, SqlAuth, Touch, UnitEffect,
 };

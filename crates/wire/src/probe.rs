@@ -76,8 +76,13 @@ pub enum ProbeKind {
         #[serde(default)]
         binlogs_every_s: Option<u64>,
     },
-    /// The host's firewall refuses none of these.
-    Firewall { openings: Vec<Opening> },
+    /// The host's firewall refuses none of these. Ports for clients at which it lets nobody in but the cluster's hosts and
+    /// these virtual IPs are readings ([`HOSTS_ONLY`]).
+    Firewall {
+        openings: Vec<Opening>,
+        #[serde(default)]
+        vips: Vec<IpAddr>,
+    },
     /// There is room where an engine keeps its data.
     Disk { directory: PathBuf },
     /// How many of the local MariaDB's connections are taken: never a failure, those that are open go on.
@@ -127,6 +132,9 @@ pub const AWAITED: &str = "awaited";
 
 /// The reading of a gateway that names its backends without a server, with spaces between them.
 pub const EMPTY: &str = "empty";
+
+/// With a port behind it, the reading of a firewall that lets nobody in there but the cluster's hosts: the lines that open it.
+pub const HOSTS_ONLY: &str = "hostsOnly:";
 
 /// The reading of a member that all others wait for: what rests on it does not work, however many are well.
 pub const HOLDS_UP: &str = "holdsUp";

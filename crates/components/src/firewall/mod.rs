@@ -77,7 +77,8 @@ impl Component for Firewall {
     }
 
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let kind = ProbeKind::Firewall { openings: openings(cluster, host) };
+        let vips = cluster.vips().map(|(_, vip)| vip.address).collect();
+        let kind = ProbeKind::Firewall { openings: openings(cluster, host), vips };
         vec![Probe { component: ID.to_owned(), name: "lets-in".to_owned(), kind }]
     }
 

@@ -98,16 +98,19 @@ pub(super) fn probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
     probes
 }
 
-/// Whether a gateway's report names a backend of this service among those without a server.
-pub(crate) fn lacks_servers(report: &wire::ProbeReport, service: &Service) -> bool {
+/// Whether a gateway's report names the backend of a service's route, counted from 1, among those without a server.
+pub(crate) fn lacks_servers(report: &wire::ProbeReport, service: &Service, route: usize) -> bool {
     let mut empty = report.readings.get(wire::EMPTY).into_iter().flat_map(|backends| backends.split(' '));
-    empty.any(|backend| backend.split_once('.').is_some_and(|(name, _)| name == service.name))
+    empty.any(|backend| backend == backend_name(service, route))
+}
+
+fn backend_name(service: &Service, route: usize) -> String {
+    format!("{}.{route}", service.name)
 }
 
 /// The routes that are taken at a port, each with the name of its backend.
 fn routes<'c>(cluster: &'c Cluster, endpoint: &Endpoint, port: u16) -> Vec<(String, &'c Service, &'c Route)> {
-    let numbered =
-        |s: &'c Service| s.routes.iter().zip(1..).map(move |(route, n)| (format!("{}.{n}", s.name), s, route));
+    let numbered = |s: &'c Service| s.routes.iter().zip(1..).map(move |(route, n)| (backend_name(s, n), s, route));
     let all = cluster.services.iter().flat_map(numbered);
     all.filter(|(_, _, route)| route.endpoint == endpoint.name && route.at.contains(&port)).collect()
 }

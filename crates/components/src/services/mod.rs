@@ -7,7 +7,7 @@ mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use model::{Cluster, Host, HostName, Program, Service, ServicePlace};
+use model::{Cluster, Host, HostName, Program, Route, Service, ServicePlace};
 use wire::service::{DIRECTORY, Spec, spec_file};
 use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
@@ -55,6 +55,20 @@ fn awaited<'r>(service: &Service, reports: &'r BTreeMap<HostName, Vec<ProbeRepor
     let told = reports.iter().filter_map(|(host, reports)| Some((host, reports.iter().find(|r| r.component == leaf)?)));
     let (not_yet, installed): (Vec<_>, Vec<_>) = told.partition(|(_, report)| report.readings.contains_key(AWAITED));
     (not_yet.into_iter().map(|(host, _)| host).collect(), !installed.is_empty())
+}
+
+/// Each route of a service with the hosts whose gateway reaches none of its servers, although some work.
+pub fn routes_cut_off<'s, 'r>(
+    service: &'s Service,
+    reports: &'r BTreeMap<HostName, Vec<ProbeReport>>,
+) -> Vec<(&'s Route, Vec<&'r HostName>)> {
+    let leaf = leaf(&service.name);
+    let works = reports.values().flatten().any(|r| r.component == leaf && r.ok && !r.readings.contains_key(AWAITED));
+    let lacking = |route: usize| {
+        let lacks = |reports: &[ProbeReport]| works && reports.iter().any(|r| proxy::lacks_servers(r, service, route));
+        reports.iter().filter(|(_, reports)| lacks(reports)).map(|(host, _)| host).collect()
+    };
+    service.routes.iter().zip(1..).map(|(route, n)| (route, lacking(n))).collect()
 }
 
 impl Component for Services {
@@ -223,13 +237,11 @@ impl Component for Services {
             not_yet.into_iter().filter(move |_| installed).map(move |host| (host.clone(), note.clone()))
         };
         let cut_off = |service: &Service| {
-            let leaf = leaf(&service.name);
-            let works =
-                reports.values().flatten().any(|r| r.component == leaf && r.ok && !r.readings.contains_key(AWAITED));
-            let lacking =
-                reports.iter().filter(|(_, reports)| works && reports.iter().any(|r| proxy::lacks_servers(r, service)));
-            let note = Note::new("service-not-reached").with("service", &service.name).with("part", &leaf);
-            lacking.map(|(host, _)| (host.clone(), note.clone())).collect::<Vec<_>>()
+            let lacking: BTreeSet<_> =
+                routes_cut_off(service, reports).into_iter().flat_map(|(_, hosts)| hosts).collect();
+            let note =
+                Note::new("service-not-reached").with("service", &service.name).with("part", leaf(&service.name));
+            lacking.into_iter().map(|host| (host.clone(), note.clone())).collect::<Vec<_>>()
         };
         cluster.services.iter().flat_map(|service| of(service).chain(cut_off(service))).collect()
     }

@@ -8,12 +8,14 @@ mod iptables;
 mod keepers;
 mod manage;
 mod nft;
+mod outsiders;
 mod rules;
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use wire::{Inlet, Note, Opening, Refusal};
+use wire::facts::Interface;
+use wire::{HOSTS_ONLY, Inlet, Note, Opening, Refusal};
 
 pub use manage::{apply, observe, take_back};
 
@@ -32,21 +34,34 @@ struct Shut {
 
 /// Asks the kernel what it refuses of these; `None`: nothing.
 pub fn refusal(openings: &[Opening]) -> Option<Refusal> {
-    let shut = look(openings)?;
-    Some(Refusal {
+    look(openings).map(told)
+}
+
+fn told(shut: Shut) -> Refusal {
+    Refusal {
         by: shut.keeper.name().to_owned(),
         lines: shut.keeper.lines(&shut.refused, &shut.place),
         manageable: manage::possible(&shut),
         refused: shut.refused,
-    })
+    }
 }
 
-/// The same as a probe.
-pub fn lets_in(openings: &[Opening]) -> ProbeResult {
-    refusal(openings).map_or_else(ProbeResult::good, |refusal| {
+/// The same as a probe, which also tells where the hosts are let in and no client.
+pub fn lets_in(openings: &[Opening], vips: &[IpAddr]) -> ProbeResult {
+    let (tables, interfaces) = (tables(), crate::facts::interfaces());
+    let own = addresses(&interfaces);
+    let in_zone = |shut| with_zone(shut, &interfaces, openings);
+    let mut seen = shut(&tables, &own, openings).map(in_zone).map(told).map_or_else(ProbeResult::good, |refusal| {
         let note = Note::new("firewall-refuses").with("by", &refusal.by).with("what", refusal.what());
         ProbeResult::bad(note.with("lines", refusal.lines.join("\n")))
-    })
+    });
+    let inside = openings.iter().flat_map(|o| &o.from).chain(vips).chain(&own).copied().collect();
+    for (port, shut) in outsiders::shut_out(&tables, &inside, openings) {
+        let shut = in_zone(shut);
+        let lines = shut.keeper.lines(&shut.refused, &shut.place);
+        seen = seen.reading(&format!("{HOSTS_ONLY}{port}"), lines.join("\n"));
+    }
+    seen
 }
 
 /// What is refused, for a message.
@@ -56,8 +71,15 @@ fn named(shut: &Shut) -> String {
 
 fn look(openings: &[Opening]) -> Option<Shut> {
     let interfaces = crate::facts::interfaces();
-    let own = interfaces.iter().flat_map(|i| &i.addresses).map(|(address, _)| *address).collect();
-    let mut shut = shut(&tables(), &own, openings)?;
+    Some(with_zone(shut(&tables(), &addresses(&interfaces), openings)?, &interfaces, openings))
+}
+
+fn addresses(interfaces: &[Interface]) -> BTreeSet<IpAddr> {
+    interfaces.iter().flat_map(|i| &i.addresses).map(|(address, _)| *address).collect()
+}
+
+/// firewalld is opened in the zone of the interface by which the other hosts come.
+fn with_zone(mut shut: Shut, interfaces: &[Interface], openings: &[Opening]) -> Shut {
     if shut.keeper == Keeper::Firewalld {
         let peers = |a: &IpAddr| openings.iter().any(|o| o.from.contains(a));
         let of_peers = interfaces.iter().find(|i| i.addresses.iter().any(|(a, _)| peers(a)));
@@ -66,7 +88,7 @@ fn look(openings: &[Opening]) -> Option<Shut> {
             asked.ok().map(|o| o.stdout.trim().to_owned()).filter(|zone| !zone.is_empty())
         });
     }
-    Some(shut)
+    shut
 }
 
 /// Rules that decide what arrives. Those that iptables keeps are asked of it: nft does not understand all of them.
@@ -83,9 +105,13 @@ fn tables() -> Vec<Table> {
     tables
 }
 
+/// Clients come by the kind of address that the hosts have.
+fn comes_by_v6(openings: &[Opening]) -> bool {
+    openings.iter().flat_map(|o| &o.from).any(IpAddr::is_ipv6)
+}
+
 fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Option<Shut> {
-    // Clients come by the kind of address that the hosts have.
-    let v6 = openings.iter().flat_map(|o| &o.from).any(IpAddr::is_ipv6);
+    let v6 = comes_by_v6(openings);
     let mut place = Place::default();
     let mut keeper = None;
     // Of several firewalls the first is named; once it is open, the next.

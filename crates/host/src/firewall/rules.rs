@@ -71,6 +71,14 @@ pub enum Test {
 }
 
 impl Test {
+    fn networks(&self) -> &[IpNet] {
+        match self {
+            Self::Source { nets, .. } => nets,
+            Self::Not(test) => test.networks(),
+            _ => &[],
+        }
+    }
+
     fn of(&self, packet: &Packet) -> Answer {
         match self {
             Self::Source { nets, .. } if nets.iter().any(|net| net.addr().is_ipv6() != packet.v6) => Answer::No,
@@ -158,6 +166,11 @@ enum Fate {
 const DEPTH: usize = 17;
 
 impl Table {
+    /// Those by which its rules tell senders apart.
+    pub fn networks(&self) -> impl Iterator<Item = IpNet> {
+        self.chains.values().flatten().flat_map(|rule| &rule.tests).flat_map(Test::networks).copied()
+    }
+
     /// The first chain that surely refuses the packet.
     pub fn refuses(&self, packet: &Packet) -> Option<&str> {
         if self.v6.is_some_and(|v6| v6 != packet.v6) {

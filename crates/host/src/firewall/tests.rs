@@ -153,3 +153,28 @@ fn the_lines_open_what_is_refused() {
         "iptables -I INPUT -s 10.0.0.1,10.0.0.2 -p tcp -m multiport --dports 2379,2380 -j ACCEPT"
     );
 }
+
+#[test]
+fn rules_that_let_in_the_hosts_and_nobody_else_are_known() {
+    let hosts = ["10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.9"].map(|a| a.parse().unwrap()).into();
+    let lines = |source: &str| {
+        let from = r#"{"match": {"op": "==", "left": {"payload": {"protocol": "ip", "field": "saddr"}}, "right": "#;
+        let rules = rule("input", &format!(r#"{from}{source}}}}}, {{"accept": null}}"#));
+        let shut = outsiders::shut_out(&nft::tables(&DROPS.replace("RULES", &rules)), &hosts, &needed());
+        shut.iter().flat_map(|(_, shut)| shut.keeper.lines(&shut.refused, &shut.place)).collect::<Vec<_>>().join("; ")
+    };
+    for only_hosts in [
+        r#"{"set": ["10.0.0.1", "10.0.0.2", "10.0.0.9"]}"#,
+        r#"{"range": ["10.0.0.1", "10.0.0.3"]}"#,
+        r#"{"set": ["10.0.0.2", {"prefix": {"addr": "127.0.0.0", "len": 8}}]}"#,
+    ] {
+        assert!(lines(only_hosts).contains("input tcp dport { 80 } accept"), "{only_hosts}: {}", lines(only_hosts));
+    }
+    for others_too in [
+        r#"{"set": ["10.0.0.2", "192.168.7.7"]}"#,
+        r#"{"range": ["10.0.0.1", "10.0.0.4"]}"#,
+        r#"{"prefix": {"addr": "10.0.0.0", "len": 24}}"#,
+    ] {
+        assert_eq!(lines(others_too), "", "{others_too}");
+    }
+}

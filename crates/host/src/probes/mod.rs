@@ -104,7 +104,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Backup { status, interval_s, directory, binlogs_every_s } => {
             backups::fresh(status, *interval_s, directory.as_deref(), *binlogs_every_s)
         }
-        ProbeKind::Firewall { openings } => crate::firewall::lets_in(openings),
+        ProbeKind::Firewall { openings, vips } => crate::firewall::lets_in(openings, vips),
         ProbeKind::Disk { directory } => crate::disk::has_room(directory),
         ProbeKind::Connections => connections::taken(),
         ProbeKind::Schemas { names } => schemas::there(names),

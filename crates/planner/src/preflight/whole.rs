@@ -100,7 +100,12 @@ fn settings(check: &mut Check<'_>, selection: &Selection) {
         if let Some(Fact::ServerSettings(Some(note))) = query
             && engines.iter().any(here)
         {
-            check.once(Severity::Error, note.clone());
+            // What the server makes of a setting is the same everywhere; directories and room are each host's own.
+            if note.code == "settings-refused" {
+                check.once(Severity::Error, note.clone());
+            } else {
+                check.on(Severity::Error, host, note.clone());
+            }
         }
     }
 }

@@ -66,6 +66,13 @@ fn capabilities(health: &Health, texts: &Texts) {
         ));
     }
     print(rows);
+    // Several capabilities may rest on one address.
+    let with_commands: BTreeSet<&Note> = health.capabilities.iter().flat_map(|c| &c.notes).collect();
+    for note in with_commands.into_iter().filter(|note| note.args.contains_key("lines")) {
+        let holder = note.args.get("holder").cloned().unwrap_or_default();
+        println!("\n{}", texts.get("commands-for", &[("host", holder)]));
+        super::lines(note);
+    }
 }
 
 /// What hosts have to say, once for all that say the same but for their own name and address.

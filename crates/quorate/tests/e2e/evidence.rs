@@ -4,9 +4,15 @@
 use std::fs::{self, File};
 use std::path::Path;
 use std::process::Command;
-use std::sync::PoisonError;
+use std::sync::{PoisonError, mpsc};
+use std::time::Duration;
 
-use crate::support::Demo;
+use crate::support::{Demo, Ended};
+
+const APPLY_LIMIT: Duration = Duration::from_secs(600);
+/// The units that are starting or stopping, with their last words.
+const DOING: &str = "for unit in $(systemctl list-jobs --no-legend | awk '{print $2}'); do \
+                     journalctl --unit $unit --lines 15 --output short --no-hostname | cut -c 8-200; done";
 
 impl Drop for Demo {
     fn drop(&mut self) {
@@ -22,6 +28,27 @@ impl Drop for Demo {
 }
 
 impl Demo {
+    /// Runs the program. An `apply` that does not end fails the test with what it said and what the hosts are doing: the test
+    /// runner's own limit would leave no word of either.
+    pub fn to_its_end(&self, words: &[&str]) -> Ended {
+        let child = self.spawn(words);
+        if words[0] != "apply" {
+            return child.wait_with_output().unwrap().into();
+        }
+        let (pid, (done, ended)) = (child.id().to_string(), mpsc::channel());
+        std::thread::spawn(move || done.send(child.wait_with_output()));
+        if let Ok(output) = ended.recv_timeout(APPLY_LIMIT) {
+            return output.unwrap().into();
+        }
+        Command::new("kill").args(["-KILL", &pid]).status().unwrap();
+        let said: Ended = ended.recv().unwrap().unwrap().into();
+        for host in self.lab.hosts() {
+            let doing = self.lab.exec(&host.name, &["sh", "-c", DOING]).map(|output| output.stdout);
+            eprintln!("{}:\n{}", host.name, doing.unwrap_or_else(|error| error.to_string()));
+        }
+        panic!("`{}` did not end within {APPLY_LIMIT:?}:\n{}{}", words.join(" "), said.stdout, said.stderr);
+    }
+
     fn keep_journals(&self, to: &Path) -> Result<(), Box<dyn std::error::Error>> {
         fs::create_dir_all(to)?;
         fs::write(to.join("last-command.log"), &*self.last.lock().unwrap_or_else(PoisonError::into_inner))?;

@@ -57,6 +57,19 @@ pub fn stays_open(demo: &Demo) {
     assert!(shut.contains("node2: nftables refuses 2380"), "{shut}");
     demo.sh("node2", "systemctl reload nftables");
     demo.status().expect(0);
+
+    // The hosts reach each other and every address, and no client gets in.
+    let hosts = HOSTS.map(|host| demo.lab.host(host).unwrap().address.to_string()).join(", ");
+    let shut_out = format!(
+        "nft 'insert rule inet filter input iif != lo tcp dport {{ 80, 3306 }} ip saddr != {{ {hosts} }} drop'"
+    );
+    HOSTS.into_iter().for_each(|host| drop(demo.sh(host, &shut_out)));
+    let lost = demo.run(&["status"]).expect(4).stdout;
+    assert!(lost.contains("no client reaches platform") && lost.contains("no client reaches database"), "{lost}");
+    let lines: Vec<_> = lost.lines().map(str::trim).filter(|line| line.starts_with("nft '")).collect();
+    HOSTS.into_iter().for_each(|host| drop(demo.sh(host, &format!("set -e\n{}", lines.join("\n")))));
+    demo.status().expect(0);
+    HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl reload nftables")));
 }
 
 /// ufw on one host and firewalld on another, each letting ssh in and no more.

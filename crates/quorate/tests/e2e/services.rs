@@ -258,7 +258,14 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
         "node3",
         "nft 'table inet shut { chain input { type filter hook input priority 0; iif != lo tcp dport 8082 drop; }; }'",
     );
-    eventually("status says so", LIMIT, || demo.run(&["status"]).stdout.contains("reaches no server of site"));
+    eventually("status says so", LIMIT, || {
+        let seen = demo.run(&["status"]);
+        seen.stdout.contains("reaches no server of site") && (seen.code == 4) == (ask(&address, "GET /", HOST).0 == 503)
+    });
+    // No gateway gets through, not the one on the server's own host either.
+    demo.sh("node3", "nft add rule inet shut input tcp dport 8082 drop");
+    eventually("the service is down", LIMIT, || demo.run(&["status"]).stdout.contains("clients do not get to site"));
+    assert_eq!((demo.status().code, ask(&address, "GET /", HOST).0), (4, 503));
     demo.sh("node3", "nft delete table inet shut");
 
     managers(&demo);

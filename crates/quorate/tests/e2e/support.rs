@@ -199,7 +199,7 @@ impl Demo {
     #[track_caller]
     pub fn run(&self, words: &[&str]) -> Ended {
         let line = words.join(" ");
-        let ended: Ended = timed(&line, || self.command(words).output()).unwrap().into();
+        let ended: Ended = timed(&line, || self.to_its_end(words));
         *self.last.lock().unwrap() = format!("quorate {line}: exit {}\n{}{}", ended.code, ended.stdout, ended.stderr);
         if words[0] == "status" && ended.code == 0 {
             // It judges by the file that was applied last.

@@ -25,3 +25,4 @@ note-plan-tls-names = the certificate of { $endpoint } is not for { $names }: cl
 note-service-page-silent = { $url } does not answer ({ $error })
 note-service-page-status = { $url } answers with { $status }
 note-plan-service-password = if { $service } logs in with this account, each of its servers is refused new connections to the database from the change of the password until its own restart
+note-service-cut-off = clients do not get to { $service }: they come to the gateway on { $hosts }, which reaches none of its servers

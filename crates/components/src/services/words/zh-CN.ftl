@@ -25,3 +25,4 @@ note-plan-tls-names = { $endpoint } 的证书不包含 { $names }：用该名称
 note-service-page-silent = { $url } 没有应答（{ $error }）
 note-service-page-status = { $url } 返回 { $status }
 note-plan-service-password = 如果 { $service } 使用此账号登录，从密码更改到各实例重启之前，它们新建的数据库连接会被拒绝
+note-service-cut-off = 客户端访问不到 { $service }：它们连到 { $hosts } 上的网关，而该网关连不上它的任何实例
