@@ -229,13 +229,13 @@ impl Recovery {
 }
 
 fn positioned(position: &GaleraPosition) -> Position {
-    // Every member of the file has been in the group: where that is not so, its coming is the operator's business.
     Position {
         uuid: position.uuid.clone(),
         seqno: position.seqno,
         formed: position.formed,
         given_up: position.given_up,
-        known: true,
+        // A new member that dies during its first copy takes the quorum along, and has nothing that anybody must wait for.
+        known: position.formed || galera::has_come_up(),
     }
 }
 

@@ -100,9 +100,16 @@ fn join(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Starts {
     // A copy that was cut off looks like foreign data; it can only be on a host that was made a member.
     let settings = format!("file:{SETTINGS}");
     let ours = |host: &Host| view.facts.get(&host.name).is_some_and(|f| f.owned.contains(&settings));
-    let start = |member: &(&Host, &GaleraPosition)| match foreign(member) {
+    // New members come one after another: each has a vote before it has any data, and gives up at the first stall of its copy.
+    let mut coming: Vec<HostName> = vec![];
+    let mut start = |member: &(&Host, &GaleraPosition)| match foreign(member) {
         Some(note) if !ours(member.0) => Start::Refused(note),
-        _ => Start::Plain,
+        _ if member.1.formed || member.1.primary => Start::Plain,
+        _ => {
+            let after = coming.clone();
+            coming.push(member.0.name.clone());
+            if after.is_empty() { Start::Plain } else { Start::With { flags: vec![], after } }
+        }
     };
     reached.iter().map(|member| (member.0.name.clone(), start(member))).collect()
 }

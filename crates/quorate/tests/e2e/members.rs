@@ -166,6 +166,39 @@ fn a_single_host_becomes_three() {
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
 }
 
+/// The only member with data is half of two. It loses its quorum with the joiner, and the third host has never been a member.
+#[test]
+fn a_new_member_that_dies_during_its_copy_stops_the_database_only_for_a_while() {
+    let demo = Demo::deployed_as("e2e-joiner-dies", &SINGLE.replace("name: solo", "name: demo"), HOSTS.len());
+    let writer = Writer::start(&demo);
+    let host = |n: u8| {
+        format!("    - {{ name: node{n}, address: {}1{n}, roles: [control, gateway, database] }}\n", demo.prefix())
+    };
+    demo.edit("  endpoints:\n", &format!("{}{}  endpoints:\n", host(2), host(3)));
+    demo.edit("single: {}", "galera: {}");
+    let mut operator = stand_still(&demo, "galera/node2/run", Point::Operator);
+    let runs = |host: &&str| {
+        demo.try_sh(host, "systemctl is-active --quiet etcd && systemctl is-active quorate-galera-recover").0 == 0
+    };
+    eventually("all else is done", Duration::from_secs(120), || {
+        HOSTS.iter().all(runs) && demo.steps_under_way(operator.id()) == 1
+    });
+    operator.kill().unwrap();
+    operator.wait().unwrap();
+    demo.sh("node2", "systemctl start --no-block mariadb");
+    eventually("it is in the group", Duration::from_secs(60), || demo.galera("node1").1 == "2");
+    demo.sh("node2", "systemctl kill --signal=KILL mariadb; rm -f /var/lib/mysql/gvwstate.dat");
+    let primary =
+        || demo.try_sh("node1", "mariadb -NBe \"show status like 'wsrep_cluster_status'\" | cut -f2").1 == "Primary\n";
+    eventually("the quorum is lost", Duration::from_secs(30), || !primary());
+    eventually("it comes back by itself", Duration::from_secs(180), primary);
+    again(|| demo.apply());
+    demo.assert_one_of_each();
+    writer.write(20, Duration::from_secs(20));
+    let written = writer.stop();
+    HOSTS.into_iter().for_each(|host| written.assert_on(&demo, host));
+}
+
 /// One server with data of its own, which nobody declared, becomes a primary with two replicas.
 #[test]
 fn a_single_database_is_replicated_with_all_that_it_has() {

@@ -9,7 +9,7 @@ mod status;
 pub mod writer;
 
 pub use hindrance::{note_switched_off, was_switched_off};
-pub use recovery::{Doing, doing, group, hold, join, lead, position, rejoin, say};
+pub use recovery::{Doing, doing, group, has_come_up, hold, join, lead, position, rejoin, say};
 pub use status::{Membership, Status, silent};
 
 pub(crate) use arbitrator::counted;

@@ -116,6 +116,12 @@ pub fn group() -> GaleraPosition {
     GaleraPosition { uuid, given_up, formed: bootstrap::formed(), ..GaleraPosition::default() }
 }
 
+/// Whether the server has ever been seen to work on this host. Where that cannot be read, it may have.
+pub fn has_come_up() -> bool {
+    let manifest = store::Store::new(wire::STATE_DIR).manifest().ok().flatten();
+    manifest.is_none_or(|manifest| manifest.came_up.contains(UNIT))
+}
+
 /// Ends the server and forgets its saved view, so that it can only join or be told to lead; its position.
 pub fn hold() -> Result<GaleraPosition, Error> {
     // Whoever waits for the start that ends now should know why.
