@@ -47,6 +47,7 @@ bench: build ## Deploying beside Ansible and pyinfra, reckoning beside SCRAM, gr
 	bench/engines.py
 	bench/grow.py
 	bench/gateway.py
+	bench/storage.py
 	bench/open_psa.py
 	bench/survive.py
 	bench/failover.py

@@ -3,7 +3,7 @@
 # more; storage on two or more; and a database outside, because the built-in one stays on the first manage node and
 # takes the management of the cluster with it.
 #
-# `quorate apply` cannot deploy this yet: it needs GlusterFS. `quorate survive` knows it already.
+# Each storage host needs a filesystem of its own at /srv/glusterfs.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -42,7 +42,8 @@ spec:
     external: { host: 10.88.0.201, user: rainbond, passwordFrom: { env: RAINBOND_DB_PASSWORD } }
 
   storage:
-    glusterfs: { replicas: 2 }              # /grdata on manage and compute hosts; either storage host may be lost
+    # Mounted at /grdata on manage and compute hosts. Either storage host may be lost: manage1 becomes their arbiter.
+    glusterfs: { replicas: 2 }
 
   platform: { kind: rainbond, version: 5.1 } # installed by grctl
 

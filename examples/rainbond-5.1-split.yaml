@@ -1,7 +1,7 @@
 # Rainbond 5.1 with a server for each role (完全拆分), after its guide for high availability.
 # The same claims as in rainbond-5.1-shared.yaml. Managers and gateways are apart, so each group has a virtual IP.
 #
-# `quorate apply` cannot deploy this yet: it needs GlusterFS. `quorate survive` knows it already.
+# Each storage host needs a filesystem of its own at /srv/glusterfs.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -47,7 +47,8 @@ spec:
     external: { host: 10.88.0.201, user: rainbond, passwordFrom: { env: RAINBOND_DB_PASSWORD } }
 
   storage:
-    glusterfs: { replicas: 2 }              # /grdata on manage and compute hosts; either storage host may be lost
+    # Mounted at /grdata on manage and compute hosts. Either storage host may be lost: manage1 becomes their arbiter.
+    glusterfs: { replicas: 2 }
 
   platform: { kind: rainbond, version: 5.1 } # installed by grctl
 

@@ -63,6 +63,7 @@ pub use replication::replicas::Replicas;
 pub use rule::{Capability, Losses, Rule, quorum, succession};
 pub use services::{ID as SERVICE, leaf as service_leaf, routes_cut_off, runs as service_runs};
 pub use settings::query as settings_query;
+pub use storage::{MOUNT, VERDICT as STORAGE_VERDICT};
 pub use vip::{Held, UNIT as VIP_UNIT, held_while_deaf};
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -87,7 +88,7 @@ const OWN: &[&dyn Component] = &[
     &arbitrator::Arbitrator,
     &maxscale::Maxscale,
     &lvs::Lvs,
-    &storage::Glusterfs,
+    &storage::Bricks,
     &storage::Nfs,
     &platform::Platform,
     &platform::Compute,
@@ -98,6 +99,7 @@ const OWN: &[&dyn Component] = &[
     &firewall::Firewall,
     &platform::listeners::Listeners,
     &notify::Notify,
+    &storage::Mounts,
 ];
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();
 

@@ -242,3 +242,21 @@ fn an_existing_balancer_is_told_every_port_and_every_gateway() {
         insta::assert_snapshot!("export", all.map(Result::unwrap).join("\n"));
     });
 }
+
+#[test]
+fn bricks_and_mounts() {
+    let text = include_str!("../../../examples/rainbond-5.1-shared.yaml");
+    let plain = text.replace("{ replicas: 2 }", "{ arbiters: [], tls: false }");
+    for (name, text, host, component) in
+        [("arbiter", text, 0, "glusterfs"), ("mount", text, 3, "mount"), ("alone-without-tls", &plain, 3, "glusterfs")]
+    {
+        let cluster = model::parse(text).unwrap();
+        let mut all = String::new();
+        for (_, resource) in desired(&cluster, &cluster.hosts[host]).iter().filter(|(c, _)| *c == component) {
+            writeln!(all, "==> {}\n{}", line(resource), content(resource).map_or("", |(_, text)| text)).unwrap();
+        }
+        insta::with_settings!({ snapshot_path => "snapshots/storage", prepend_module_to_snapshot => false, omit_expression => true }, {
+            insta::assert_snapshot!(name, all);
+        });
+    }
+}

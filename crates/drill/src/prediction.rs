@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use components::{Capability, Held, Losses, Rule};
-use model::{Cluster, HostName, Service};
+use model::{Cluster, Host, HostName, Service};
 use serde::{Deserialize, Serialize};
 use survival::Lost;
 
@@ -86,9 +86,13 @@ impl Prediction {
     /// What the rules say of a trial. `rules` are those of the cluster; a parameter so that a lie can be told, and caught.
     pub fn new(cluster: &Cluster, rules: &[(Capability, Rule)], trial: Trial) -> Self {
         let used = crate::workload::service(cluster).map(|(service, _)| service);
+        let mounted = crate::workload::storage(cluster);
+        let written = |c: &Capability| *c == Capability::Storage && !mounted.is_empty();
         let capabilities = rules
             .iter()
-            .filter(|(c, _)| EXERCISED.contains(c) || used.is_some_and(|service| service.capability == *c))
+            .filter(|(c, _)| {
+                EXERCISED.contains(c) || written(c) || used.is_some_and(|service| service.capability == *c)
+            })
             .map(|(capability, rule)| Promise {
                 capability: *capability,
                 expected: with_services(
@@ -96,7 +100,10 @@ impl Prediction {
                     *capability,
                     used,
                     &trial,
-                    expected(cluster, *capability, rule, &trial),
+                    match expected(cluster, *capability, rule, &trial) {
+                        by_rules if written(capability) => as_told_by(cluster, &mounted, &trial, by_rules),
+                        by_rules => by_rules,
+                    },
                 ),
             })
             .collect();
@@ -135,6 +142,17 @@ fn with_services(
         // The way to it may have an address that a deaf host keeps.
         Expected::Serves if trial.deaf().next().is_none() && trial.partition.is_none() => Expected::Serves,
         _ => Expected::Open,
+    }
+}
+
+/// The storage's clients are on the hosts, on both sides of a cut, and their agents speak for them.
+fn as_told_by(cluster: &Cluster, mounted: &[&Host], trial: &Trial, by_rules: Expected) -> Expected {
+    let lost = Lost::new(cluster, &trial.losses);
+    let tells = |host: &&Host| ["agent", components::MOUNT].iter().all(|component| lost.leaves(component, &host.name));
+    match by_rules {
+        Expected::Lost if trial.partition.is_some() => Expected::Open,
+        Expected::Serves if !mounted.iter().any(tells) => Expected::Open,
+        by_rules => by_rules,
     }
 }
 

@@ -158,9 +158,30 @@ fn only_what_the_clients_can_ask_is_promised() {
         let rules = components::capabilities(&cluster);
         let promised: Vec<Capability> = prediction.capabilities.iter().map(|p| p.capability).collect();
         // Rancher's servers have a page behind the gateways.
-        let used = |c: &Capability| EXERCISED.contains(c) || (name == "rancher-1.6" && *c == Capability::Control);
+        let further = [("rancher-1.6", Capability::Control), ("rainbond-5.1-split", Capability::Storage)];
+        let used = |c: &Capability| EXERCISED.contains(c) || further.contains(&(name, *c));
         let expected: Vec<Capability> = rules.iter().map(|(c, _)| *c).filter(used).collect();
         assert_eq!(promised, expected, "{name}");
+    }
+}
+
+#[test]
+fn shared_files_are_written_while_two_of_three_bricks_are_there() {
+    let cluster = example("rainbond-5.1-split");
+    for (fault, expected) in [
+        ("kill host storage1", Expected::Serves),
+        ("fill glusterfs storage2 + stop mount compute1", Expected::Serves),
+        ("cut storage1 from storage2", Expected::Serves),
+        ("kill host storage1 + freeze glusterfs manage1", Expected::Lost),
+        // Its clients are on both sides.
+        ("cut storage1,manage1 from storage2,manage2,manage3", Expected::Open),
+    ] {
+        let promises = predicted(&cluster, fault).capabilities;
+        assert_eq!(
+            promises.into_iter().find(|p| p.capability == Capability::Storage).unwrap().expected,
+            expected,
+            "{fault}"
+        );
     }
 }
 

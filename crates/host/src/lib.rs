@@ -36,7 +36,7 @@ pub mod web;
 mod withdraw;
 
 pub use disk::full;
-pub use engines::{etcd, galera, mariadb, replication};
+pub use engines::{etcd, galera, glusterfs, mariadb, replication};
 pub use error::Error;
 pub use journal::now_ms;
 pub use knock::knock;

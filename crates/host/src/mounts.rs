@@ -1,7 +1,23 @@
-//! What should be mounted on this host and is not.
+//! What is mounted on this host, and what should be and is not.
 
 use std::fs;
 use std::path::{Path, PathBuf};
+
+pub(crate) struct Mount {
+    /// The directory of the filesystem that is seen there.
+    pub root: PathBuf,
+    pub point: PathBuf,
+    pub source: String,
+}
+
+pub(crate) fn all() -> Vec<Mount> {
+    let mount = |line: &str| {
+        let (place, filesystem) = line.split_once(" - ")?;
+        let mut paths = place.split(' ').skip(3).map(unescaped);
+        Some(Mount { root: paths.next()?, point: paths.next()?, source: filesystem.split(' ').nth(1)?.to_owned() })
+    };
+    String::from_utf8_lossy(&fs::read("/proc/self/mountinfo").unwrap_or_default()).lines().filter_map(mount).collect()
+}
 
 /// The filesystem that should be mounted above the directory, or at it, and is not.
 pub(crate) fn unmounted(directory: &Path) -> Option<PathBuf> {

@@ -8,7 +8,9 @@ use std::{fs, thread};
 use wire::{Fact, FactQuery};
 
 use crate::mariadb::{self, external};
-use crate::{command, disk, etcd, firewall, galera, kernel, network, reboot, replication, resources, systemd};
+use crate::{
+    command, disk, etcd, firewall, galera, glusterfs, kernel, network, reboot, replication, resources, systemd,
+};
 
 /// Answers all queries, at the same time.
 pub fn answer_all(queries: &[FactQuery]) -> BTreeMap<String, Fact> {
@@ -46,6 +48,8 @@ fn answer(query: &FactQuery) -> Fact {
             Fact::Obstacle(crate::service::refuses(name, check, published))
         }
         FactQuery::Kernel { oldest, modules } => Fact::Obstacle(kernel::lacks(*oldest, modules)),
+        FactQuery::Brick(directory) => Fact::Brick(glusterfs::brick::facts(directory)),
+        FactQuery::MountPoint(path) => Fact::Obstacle(glusterfs::mount::in_the_way(path)),
         FactQuery::Vrids => Fact::Vrids(network::vrids().unwrap_or_default()),
     }
 }

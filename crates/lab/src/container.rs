@@ -53,6 +53,9 @@ exit "$code"
 ' launch "$@"
 "#;
 
+/// Shared storage is mounted through it.
+const FUSE: &str = "/dev/fuse";
+
 /// Joins the cgroup given first and becomes the command after it.
 const VISIT: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec "$@""#;
 
@@ -88,6 +91,9 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     command.arg(format!("--network-bridge={}", names.bridge()));
     command.args(["--register=no", "--keep-unit", "--link-journal=no", "--console=pipe"]);
     command.args(["--resolv-conf=off", "--timezone=off"]);
+    if Path::new(FUSE).exists() {
+        command.arg(format!("--bind={FUSE}"));
+    }
     // Debian keeps /tmp on the disk.
     command.env("SYSTEMD_NSPAWN_TMPFS_TMP", "0").env_remove("NOTIFY_SOCKET");
     command.current_dir("/").stdin(Stdio::null()).stdout(log).stderr(errors);

@@ -138,6 +138,12 @@ codes! {
     STORAGE_KIND_SEVERAL = "storage-kind-several" ["kinds"];
     GLUSTERFS_FEW = "glusterfs-too-few" ["count"];
     GLUSTERFS_REPLICAS = "glusterfs-replicas" ["count", "replicas"];
+    ARBITERS_COUNT = "arbiters-count" ["count", "pairs"];
+    ARBITER_HOST = "arbiter-host" ["name", "nearest"];
+    MOUNT_NOWHERE = "mount-nowhere" [];
+    MOUNT_TWICE = "mount-twice" ["host", "other"];
+    MOUNT_IN_BRICK = "mount-in-brick" ["path", "directory"];
+    SERVICE_UNMOUNTED = "service-without-mount" ["service", "host"];
     NFS_COUNT = "nfs-count" ["count"];
 
     // The platform and its services.

@@ -1,4 +1,4 @@
-//! What stands on the foundation and beside it: the platform, and shared storage.
+//! The platform that stands on the foundation.
 //!
 //! Another installer brings most of it. The file names it all the same, for what users notice rests on it.
 
@@ -62,16 +62,4 @@ impl PlatformKind {
             Self::Rancher => false,
         }
     }
-}
-
-/// Where shared files are kept.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum Storage {
-    /// On all hosts with the role `storage`, whose number `replicas` divides; 2 or more.
-    Glusterfs { replicas: usize },
-    /// One NFS server, on the only host with the role `storage`.
-    Nfs,
-    /// Storage that somebody else keeps.
-    External { address: String },
 }

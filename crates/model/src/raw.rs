@@ -11,6 +11,7 @@ mod front;
 mod notify;
 mod platform;
 mod service;
+mod storage;
 
 use std::collections::BTreeMap;
 
@@ -28,6 +29,7 @@ pub(crate) use front::{Lvs, Tls};
 pub(crate) use notify::{Email, Notify};
 pub(crate) use platform::*;
 pub(crate) use service::{Health, Route, Run, Service};
+pub(crate) use storage::{Glusterfs, Mount, Storage};
 
 /// A Quorate cluster file.
 #[derive(Debug, Deserialize, JsonSchema)]

@@ -56,6 +56,9 @@ pub struct Run {
     pub start_s: u32,
     /// How long its connections are waited for before it is stopped.
     pub drain_s: u32,
+    /// It needs the shared storage, which all its hosts mount.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub storage: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -143,6 +146,11 @@ impl Service {
     /// The name among the cluster's secrets of one of its own; no account can be called so.
     pub fn secret(&self, name: &str) -> String {
         format!("service/{}/{name}", self.name)
+    }
+
+    /// Whether it needs the shared storage.
+    pub fn uses_storage(&self) -> bool {
+        self.run.as_ref().is_some_and(|run| run.storage)
     }
 
     /// Whether it is told how to reach the database.

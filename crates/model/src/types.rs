@@ -16,8 +16,9 @@ use crate::backup::Backup;
 use crate::charset::Charset;
 pub use crate::endpoint::{Endpoint, EndpointKind, Owner, Through, Vip};
 use crate::notify::Notify;
-use crate::platform::{Platform, Storage};
+use crate::platform::Platform;
 use crate::service::Service;
+use crate::storage::{Glusterfs, Storage};
 
 /// A host's name as the operator wrote it; unique in the cluster and a valid DNS label.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -507,6 +508,14 @@ impl Cluster {
     pub fn arbitrator(&self) -> Option<&Host> {
         match self.database.as_ref().map(|d| &d.mode) {
             Some(DatabaseMode::Galera(galera)) => self.host(galera.arbitrator.as_ref()?),
+            _ => None,
+        }
+    }
+
+    /// The shared storage, where it is GlusterFS.
+    pub fn glusterfs(&self) -> Option<&Glusterfs> {
+        match &self.storage {
+            Some(Storage::Glusterfs(volume)) => Some(volume),
             _ => None,
         }
     }

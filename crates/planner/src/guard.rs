@@ -108,7 +108,10 @@ pub fn without(seen: Snapshot<'_>, hosts: &[HostName]) -> Result<(), Note> {
     let then = |c: &str, h: &HostName| !hosts.contains(h) && seen.up(c, h) && has_a_way(seen, c, h);
     let lost = |(_, rule): &(Capability, Rule)| {
         let settled = rule.as_settled(&now);
-        settled.holds(Losses::AtOnce, &now) && !settled.holds(Losses::AtOnce, &then)
+        let needed = |(c, h): &(&str, &HostName)| hosts.contains(h) && seen.runs(c, h);
+        settled.holds(Losses::AtOnce, &|c, h| seen.runs(c, h))
+            && !settled.holds(Losses::AtOnce, &then)
+            && rule.leaves().iter().any(needed)
     };
     let lost: Vec<_> = components::capabilities(seen.cluster).into_iter().filter(lost).collect();
     if lost.is_empty() {
@@ -162,5 +165,6 @@ fn would_lose(seen: Snapshot<'_>, rule: &Rule, component: &str, host: &HostName)
     let at_best = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
     let settled = rule.as_settled(&now);
     let holds = |up: &dyn Fn(&str, &HostName) -> bool| settled.holds(Losses::AtOnce, up);
-    holds(&now) && !holds(&then) && rule.holds(Losses::AtOnce, &at_best)
+    // Copies that are behind each other still serve together.
+    holds(&|c, h| seen.runs(c, h)) && !holds(&then) && rule.holds(Losses::AtOnce, &at_best)
 }

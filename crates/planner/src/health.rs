@@ -6,7 +6,7 @@ use components::{Capability, Component, Losses, Rule};
 use model::{Cluster, HostName};
 use serde::Serialize;
 use wire::backup::{RESTORE_CUT_OFF, RESTORE_FAILED, RESTORE_REPLACED, RESTORE_UNDER_WAY};
-use wire::{AWAITED, HOLDS_UP, NOT_JOINED, Note, ProbeReport};
+use wire::{AWAITED, BEHIND, COPY, HOLDS_UP, NOT_JOINED, Note, ProbeReport};
 
 use crate::reached::{Finding, findings};
 
@@ -29,9 +29,23 @@ pub struct Snapshot<'a> {
 }
 
 impl Snapshot<'_> {
+    /// Whether a component works on a host, and could stand in for another one.
+    pub fn up(&self, component: &str, host: &HostName) -> bool {
+        self.runs(component, host) && !self.behind(component, host)
+    }
+
+    /// Whether others say that its copy of the data misses writes.
+    fn behind(&self, component: &str, host: &HostName) -> bool {
+        let mut own = self.reports.get(host).into_iter().flatten();
+        let mut named =
+            self.reports.values().flatten().filter_map(|r| r.readings.get(BEHIND)).flat_map(|all| all.split(' '));
+        own.any(|r| r.component == component && r.readings.contains_key(COPY))
+            && named.any(|name| name == host.as_str())
+    }
+
     /// Whether a component works on a host: it was reached, and every probe of the component there was well. Of what
     /// nobody looks at, such as what another installer brought, no more can be said than that its host is there.
-    pub fn up(&self, component: &str, host: &HostName) -> bool {
+    pub fn runs(&self, component: &str, host: &HostName) -> bool {
         self.reports.get(host).is_some_and(|reports| {
             let mut of_component = reports.iter().filter(|r| r.component == component).peekable();
             match of_component.peek() {
@@ -228,6 +242,10 @@ fn capability(
         r.ok && r.readings.contains_key(NOT_JOINED) && leaves.iter().all(|(component, _)| *component == r.component)
     };
     let joining = !now.works && seen.reports.values().flatten().any(fewer);
+    // Copies that each lack something else: while all of them run, every file has a current one.
+    let all_run = |component: &str| leaves.iter().all(|(c, h)| *c != component || seen.runs(c, h));
+    let together = |c: &str, h: &HostName| seen.up(c, h) || (seen.runs(c, h) && all_run(c));
+    let joining = joining || (!now.works && settled.holds_with(Losses::AtOnce, &together, &outside));
     let mut works = joining || (now.works && settled.holds_with(Losses::AtOnce, &up, &outside));
     let lost = rule.outside().into_iter().filter(|what| !outside(what));
     notes.extend(lost.map(|what| Note::new("outside-lost").with("what", what)));

@@ -74,7 +74,7 @@ pub fn steps(leftovers: &BTreeMap<HostName, Vec<String>>) -> Vec<Step> {
 
 fn goes_with_units(key: &str) -> bool {
     let path = key.split_once(':').map_or("", |(_, name)| name);
-    key.starts_with("unit:") || path.starts_with(UNITS)
+    key.starts_with("unit:") || key.starts_with("mountPoint:") || path.starts_with(UNITS)
 }
 
 fn step(host: &HostName, stage: Stage, keys: Vec<String>) -> Step {

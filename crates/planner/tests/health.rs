@@ -306,6 +306,40 @@ fn a_service_is_lost_where_the_gateway_of_its_clients_reaches_no_server() {
     assert_eq!(judged(&["node2", "node3"]), (State::Degraded, (State::Healthy, String::new()), State::Healthy));
 }
 
+#[test]
+fn a_brick_that_lacks_writes_stands_in_for_nobody() {
+    // Who says of whom that it is behind.
+    let probed = |told: &[(&str, &str)]| {
+        let cluster = model::parse(include_str!("../../../examples/rainbond-5.1-split.yaml")).unwrap();
+        let mut reports = well(&cluster);
+        for (host, reports) in &mut reports {
+            let behind = told.iter().find(|(teller, _)| *teller == host.as_str()).map_or("", |(_, behind)| behind);
+            let readings = [(wire::COPY, "yes"), (wire::BEHIND, behind), ("unhealed", "3")]
+                .map(|(k, v)| (k.to_owned(), v.to_owned()));
+            reports.iter_mut().filter(|r| r.name == "brick").for_each(|r| r.readings.extend(readings.clone()));
+        }
+        Probed { cluster, reports, absent: BTreeMap::new() }
+    };
+    let judged = |probed: Probed| {
+        let health = probed.health();
+        let storage = health.capabilities.iter().find(|c| c.capability.id() == "storage").unwrap();
+        let restarts = ["storage1", "storage2"].map(|host| probed.guard("glusterfs", host) == "go on");
+        let stops = ["storage2", "gateway1"].map(|host| planner::guard::without(probed.seen(), &[host.into()]).is_ok());
+        (storage.state, storage.margin, restarts, stops)
+    };
+    assert_eq!(judged(probed(&[])), (State::Healthy, Some(1), [true, true], [true, true]));
+    let one = [("storage2", "storage1"), ("manage1", "storage1")];
+    assert_eq!(judged(probed(&one)), (State::Degraded, Some(0), [true, false], [false, true]));
+    assert_eq!(probed(&one).health().unsettled().unwrap().1.to_string(), "brick-behind files=3");
+    assert_eq!(
+        judged(probed(&one).without("storage2")).0,
+        State::Lost,
+        "the arbiter knows what the one that is left lacks"
+    );
+    let both = [("manage1", "storage1 storage2")];
+    assert_eq!(judged(probed(&both)), (State::Degraded, Some(0), [false, false], [false, true]));
+}
+
 /// A run was cut off between the two addresses of the database: clients are served at the former one.
 #[test]
 fn an_address_on_its_way_is_lost_only_when_the_former_one_is() {

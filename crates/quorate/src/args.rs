@@ -122,6 +122,9 @@ pub enum Command {
     /// Take a server out of the gateways, or into them: what a service's unit runs
     #[command(hide = true, subcommand)]
     Service(Hook),
+    /// Look after this host's brick and mount of the shared storage: what their units run
+    #[command(hide = true, subcommand)]
+    Storage(crate::commands::storage::Work),
     /// Ask the agent for a verdict
     #[command(hide = true)]
     Verdict { name: String },
@@ -588,9 +591,9 @@ pub struct DrillArgs {
     /// Use this seed: the same seed draws the same faults
     #[arg(long, value_name = "NUMBER", requires = "soak")]
     pub seed: Option<u64>,
-    /// Seconds for which a fault lasts
-    #[arg(long, default_value_t = 15, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(5..=600))]
-    pub hold: u64,
+    /// Seconds for which a fault lasts: 15 unless said otherwise, 20 with shared storage
+    #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(5..=600))]
+    pub hold: Option<u64>,
     /// Write a self-contained page for the browser
     #[arg(long, value_name = "FILE.HTML")]
     pub html: Option<PathBuf>,

@@ -93,6 +93,10 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Alerts(args) => commands::alerts::run(&args, texts),
         Command::Export(what) => commands::export::run(&what, texts),
         Command::Service(hook) => commands::service::run(&hook),
+        Command::Storage(work) => {
+            log();
+            commands::storage::run(&work)
+        }
         Command::Schema => commands::schema::run(),
         Command::Completions { shell } => usage::complete::register(shell),
         Command::Man { directory } => usage::man::write(&directory),

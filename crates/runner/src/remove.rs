@@ -57,6 +57,10 @@ pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeM
     if let Some((capability, _)) = components::capabilities(before).into_iter().find(gone) {
         return Err(Note::new("remove-last").with("capability", capability.id()).into());
     }
+    // The run that follows would refuse it too, when the hosts are gone.
+    if let Some(note) = components::all().iter().find_map(|component| component.unchangeable(before, after)) {
+        return Err(note.into());
+    }
     let reports = reports(before, fleet).await;
     guard::shrinks(Snapshot { cluster: before, reports: &reports, absent: &fleet.absent, moving: None }, after)?;
     Ok(facts)

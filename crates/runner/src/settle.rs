@@ -37,7 +37,7 @@ pub async fn settle(options: &ApplyOptions, fleet: &mut Fleet, token: u64, wante
     let Settle { unchanged, patience, touched, moving } = wanted;
     let probing = Probing { cluster: &options.cluster, moving: moving.as_ref() };
     let begun = Instant::now();
-    let (mut deadline, mut copied) = (begun + patience, false);
+    let (mut deadline, mut copied, mut healed) = (begun + patience, false, None);
     let (links, mut released, mut said) = (fleet.links.clone(), false, false);
     // A run that changed nothing needs a single look: the lock goes with it.
     let look = |finish: bool| {
@@ -74,7 +74,12 @@ pub async fn settle(options: &ApplyOptions, fleet: &mut Fleet, token: u64, wante
         let works =
             seen.settled(&options.cluster) || seen.settled_without(&options.cluster, &fleet.absent) || part_works;
         // A new replica follows for a moment before it turns out to need a copy: no step waits for that.
-        if let Some(host) = copying(&seen).filter(|_| !works && begun.elapsed().as_secs() < components::COPY_LIMIT) {
+        let heals =
+            healing(&seen).filter(|(_, left)| !unchanged && healed.replace(left.clone()).as_ref() != Some(left));
+        if let Some(host) = copying(&seen)
+            .or(heals.map(|(host, _)| host))
+            .filter(|_| !works && begun.elapsed().as_secs() < components::COPY_LIMIT)
+        {
             deadline = Instant::now() + patience;
             said = true;
             if !std::mem::replace(&mut copied, true) {
@@ -108,4 +113,9 @@ pub async fn settle(options: &ApplyOptions, fleet: &mut Fleet, token: u64, wante
 fn copying(seen: &Health) -> Option<&HostName> {
     let mut notes = seen.components.iter().flat_map(|component| &component.notes);
     notes.find(|(_, note)| note.code == wire::replication::COPYING).map(|(host, _)| host)
+}
+
+/// A copy that is being healed, and how far that is. It is waited for as long as it gets on.
+fn healing(seen: &Health) -> Option<&(HostName, Note)> {
+    seen.components.iter().flat_map(|component| &component.notes).find(|(_, note)| note.code == wire::storage::HEALING)
 }

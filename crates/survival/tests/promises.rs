@@ -203,11 +203,13 @@ fn rainbond_5_1_with_shared_roles() {
     claim("R51-1", &plan, Coordination, "1: manage1+manage2 manage1+manage3 manage2+manage3");
     claim("R51-2", &plan, Ingress, "2: manage1+manage2+manage3");
     claim("R51-3", &plan, Workloads, "1: compute1+compute2");
-    claim("R51-4", &plan, Storage, "1: compute1+compute2");
+    claim("R51-4", &plan, Storage, "1: manage1+compute1 manage1+compute2 compute1+compute2");
+    let alone = changed("rainbond-5.1-shared", "{ replicas: 2 }", "{ replicas: 2, arbiters: [] }");
+    claim("R51-4 without an arbiter", &alone, Storage, "1: compute1+compute2");
     assert_eq!(plan.outside(Control), ["database: 10.88.0.201:3306"], "R51-5: the database's HA is its keeper's");
     assert_eq!(plan.cluster.vips().count(), 1, "R51-17: one VIP where managers and gateways share hosts");
     assert_eq!(plan.cluster.endpoint("platform").unwrap().names.len(), 6, "R51-19: six names on the VIP");
-    assert_eq!(plan.later(), "glusterfs compute1,compute2");
+    assert_eq!(plan.later(), "");
 }
 
 #[test]
@@ -218,7 +220,7 @@ fn rainbond_5_1_with_split_roles() {
     claim("R51-1", &plan, Coordination, &format!("1: {managers}"));
     claim("R51-2", &plan, Ingress, "2: gateway1+gateway2+gateway3");
     claim("R51-3", &plan, Workloads, "1: compute1+compute2");
-    claim("R51-4", &plan, Storage, "1: storage1+storage2");
+    claim("R51-4", &plan, Storage, "1: manage1+storage1 manage1+storage2 storage1+storage2");
     for host in plan.hosts() {
         for capability in [Control, Ingress, Storage, Workloads, Coordination] {
             assert!(plan.works_without(capability, &[host]), "R51-6: {} without {host}", capability.id());
@@ -226,11 +228,11 @@ fn rainbond_5_1_with_split_roles() {
     }
     assert!(plan.works_without(Control, &["gateway1", "gateway2", "gateway3"]), "R51-17: managers have their own VIP");
     assert_eq!(plan.outside(Control), ["database: 10.88.0.201:3306"], "R51-5");
-    assert_eq!(plan.later(), "glusterfs storage1,storage2");
+    assert_eq!(plan.later(), "");
     let unsaid = changed("rainbond-5.1-split", "      portsBy: platform\n", "");
     assert_eq!(unsaid.later(), plan.later(), "the managers' address follows who listens");
     let ours = changed("rainbond-5.1-split", "      portsBy: platform\n", "      portsBy: quorate\n");
-    assert_eq!(ours.later(), "vip manage1,manage2,manage3; glusterfs storage1,storage2");
+    assert_eq!(ours.later(), "vip manage1,manage2,manage3");
 }
 
 #[test]

@@ -122,6 +122,10 @@ pub enum FactQuery {
     ServiceCheck { name: String, check: crate::service::Check, published: Vec<std::net::SocketAddr> },
     /// Whether the kernel is of this version, as major and minor, or a later one, and has these modules.
     Kernel { oldest: (u32, u32), modules: Vec<String> },
+    /// What is in the directory of a brick of GlusterFS.
+    Brick(PathBuf),
+    /// Whether the shared storage would hide something there.
+    MountPoint(PathBuf),
     /// A database that somebody else keeps, as it is seen from this host, and these schemas in it.
     External { server: ExternalServer, schemas: Vec<String> },
 }
@@ -142,6 +146,8 @@ impl FactQuery {
             Self::Replication => "replication".to_owned(),
             Self::EtcdMembers { address, .. } => format!("etcdMembers:{address}"),
             Self::Answers(address) => format!("answers:{address}"),
+            Self::Brick(path) => format!("brick:{}", path.display()),
+            Self::MountPoint(path) => format!("mountPoint:{}", path.display()),
             Self::Vrids => "vrids".to_owned(),
             Self::Firewall(_) => "firewall".to_owned(),
             Self::Disk(path) => format!("disk:{}", path.display()),
@@ -171,6 +177,7 @@ pub enum Fact {
     },
     /// Name → version.
     Packages(BTreeMap<String, String>),
+    Brick(crate::storage::BrickFacts),
     Galera(GaleraPosition),
     Replication(Box<ReplicaFacts>),
     /// Name → client URLs, empty for a member that never started. `Err` text when nobody answered.

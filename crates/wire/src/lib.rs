@@ -24,6 +24,7 @@ mod secrets;
 pub mod service;
 pub mod snapshot;
 pub mod state;
+pub mod storage;
 
 pub use backup::{BackupReply, BackupRequest};
 pub use disk::Disk;
@@ -35,7 +36,8 @@ pub use lock::{LockGrant, LockHolder, LockRequest};
 pub use message::{Act, ActResult, Envelope, Reply, Request};
 pub use note::Note;
 pub use probe::{
-    AWAITED, BY_WAY_OF, EMPTY, HOLDS_UP, HOSTS_ONLY, NOT_JOINED, Probe, ProbeKind, ProbeReport, RELIEVABLE,
+    AWAITED, BEHIND, BY_WAY_OF, COPY, EMPTY, HOLDS_UP, HOSTS_ONLY, NOT_JOINED, Probe, ProbeKind, ProbeReport,
+    RELIEVABLE,
 };
 pub use resource::{
     Change, Comparison, Difference, EtcdChange, GaleraSeed, Grant, Resource, SqlAuth, Touch, UnitEffect,

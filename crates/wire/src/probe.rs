@@ -104,6 +104,11 @@ pub enum ProbeKind {
     /// The service's server passes [its own check](crate::service::Spec). One that somebody else starts is [`AWAITED`] until
     /// it has once; who `notes` that makes a file.
     Service { name: String, notes: bool },
+    /// The brick is served. It names those that lack what it has ([`BEHIND`]).
+    Brick,
+    /// A write through the mount of the shared storage has just been acknowledged. It names the bricks that it is not connected
+    /// to ([`BEHIND`]).
+    Mount,
     /// This program ends well and prints the text: for engines that bring a client of their own. An argument list, never a
     /// shell. Lines of the form `name=value` are readings.
     Prints { run: Vec<String>, text: String },
@@ -135,6 +140,12 @@ pub const EMPTY: &str = "empty";
 
 /// With a port behind it, the reading of a firewall that lets nobody in there but the cluster's hosts: the lines that open it.
 pub const HOSTS_ONLY: &str = "hostsOnly:";
+
+/// The reading of a member that cannot tell by itself whether its data are current: others do, by [`BEHIND`].
+pub const COPY: &str = "copy";
+
+/// The reading that names the hosts whose [`COPY`] misses writes, with spaces between them.
+pub const BEHIND: &str = "behind";
 
 /// The reading of a member that all others wait for: what rests on it does not work, however many are well.
 pub const HOLDS_UP: &str = "holdsUp";

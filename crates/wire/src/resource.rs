@@ -161,6 +161,12 @@ pub enum Resource {
         through: Vec<SocketAddr>,
         change: EtcdChange,
     },
+    /// An empty directory that nobody can write into while nothing is mounted there.
+    MountPoint {
+        path: PathBuf,
+    },
+    /// Makes an empty directory a brick of GlusterFS.
+    NewBrick(crate::storage::NewBrick),
     /// A database (schema) with its character set.
     SqlSchema {
         name: String,
@@ -359,6 +365,8 @@ impl Resource {
             Self::Flag { path, .. } => format!("flag:{}", path.display()),
             Self::Kill { unit } => format!("kill:{unit}"),
             Self::GaleraSeed { member, .. } => format!("galeraSeed:{member}"),
+            Self::MountPoint { path } => format!("mountPoint:{}", path.display()),
+            Self::NewBrick(brick) => format!("newBrick:{}", brick.directory.display()),
             Self::GaleraLead { member } => format!("galeraLead:{member}"),
             Self::EtcdMember { member, change, .. } => match change {
                 EtcdChange::Join { .. } => format!("etcdJoin:{member}"),
@@ -431,6 +439,7 @@ impl Resource {
                 | Self::Kill { .. }
                 | Self::GaleraSeed { .. }
                 | Self::GaleraLead { .. }
+                | Self::NewBrick(_)
                 | Self::EtcdMember { .. }
                 | Self::TakeBack { .. }
         )

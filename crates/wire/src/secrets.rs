@@ -6,6 +6,7 @@
 use crate::external::ExternalServer;
 use crate::probe::{Probe, ProbeKind};
 use crate::resource::{Certificate, Resource, SqlAuth};
+use crate::storage::NewBrick;
 
 impl Resource {
     /// Whether a secret is in it, as on the way to a host.
@@ -57,6 +58,8 @@ impl Resource {
             | Self::Piloted { unit: _, address: _ }
             | Self::Flag { path: _, content: _ }
             | Self::Kill { unit: _ }
+            | Self::MountPoint { path: _ }
+            | Self::NewBrick(NewBrick { directory: _, place: _, subvolume: _, sources: _ })
             | Self::TakeBack { key: _ }
             | Self::GaleraLead { member: _ }
             | Self::EtcdMember { member: _, through: _, change: _ }
@@ -97,6 +100,8 @@ impl Probe {
             | ProbeKind::Has { address: _ }
             | ProbeKind::Expiry { certificate: _ }
             | ProbeKind::Connections
+            | ProbeKind::Brick
+            | ProbeKind::Mount
             | ProbeKind::Prints { run: _, text: _ }
             | ProbeKind::GaleraWritable
             | ProbeKind::Names { addresses: _ }

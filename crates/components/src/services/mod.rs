@@ -17,7 +17,7 @@ use crate::component::{
 use crate::files::directory;
 use crate::gateway::proxy;
 use crate::rule::{Capability, Rule};
-use crate::{balancer, behind, external, galera, leftovers, mariadb, maxscale, replication, vip};
+use crate::{MOUNT, balancer, behind, external, galera, leftovers, mariadb, maxscale, replication, vip};
 use values::Values;
 
 pub struct Services;
@@ -147,7 +147,7 @@ impl Component for Services {
     }
 
     fn after(&self) -> &'static [&'static str] {
-        &["names", "agent"]
+        &["names", "agent", MOUNT]
     }
 
     fn after_everywhere(&self) -> &'static [&'static str] {
@@ -193,7 +193,11 @@ impl Component for Services {
             ServicePlace::Hosts { hosts, needs } => {
                 // Each service fails by itself, so each has leaves of its own.
                 let leaf = leaf(&service.name);
-                let mut up: Vec<_> = hosts.iter().map(|h| Rule::up(&leaf, h)).collect();
+                let serves = |host| match service.uses_storage() {
+                    true => Rule::All(vec![Rule::up(&leaf, host), Rule::up(MOUNT, host)]),
+                    false => Rule::up(&leaf, host),
+                };
+                let mut up: Vec<_> = hosts.iter().map(serves).collect();
                 match (up.len(), *needs) {
                     (1, _) => up.remove(0),
                     (_, 1) => Rule::Any(up),
@@ -209,7 +213,8 @@ impl Component for Services {
         let ways =
             cluster.routes().filter_map(|(s, route)| Some((s.capability, behind(cluster.endpoint(&route.endpoint)?))));
         let data = cluster.services.iter().filter(|s| s.uses_database()).map(|s| (s.capability, Capability::Database));
-        ways.chain(data).collect()
+        let files = cluster.services.iter().filter(|s| s.uses_storage()).map(|s| (s.capability, Capability::Storage));
+        ways.chain(data).chain(files).collect()
     }
 
     fn failures_of(&self, part: &str, cluster: &Cluster, host: &Host) -> Vec<Fault> {

@@ -202,6 +202,7 @@ fn units(of: Values<'_>, run: &Run, unit: &str, restart: &[Touch]) -> Vec<Resour
         command => command(of, run).iter().map(|text| word(text)).collect::<Vec<_>>().join(" "),
         user => account(service, run).or(run.user.clone()), zone => run.time_zone.as_deref(),
         privileged_port => service.ports.iter().any(|port| *port < 1024), start_s => run.start_s, drain_s => run.drain_s,
+        mount => run.storage.then_some(wire::storage::MOUNT_UNIT),
     };
     let mut resources =
         vec![plain_file(&format!("{UNITS}/{drain}"), render(include_str!("drain.service.j2"), values.clone()), vec![])];

@@ -1,47 +1,23 @@
-//! Shared storage: GlusterFS or one NFS server. Both are deployed by a later version.
+//! Shared storage: the bricks of GlusterFS, and the mounts through which hosts use them. One NFS server is only calculated with.
+//!
+//! There is no glusterd. What it would write is written here, and what it would start are units.
+
+mod bricks;
+mod membership;
+mod mounts;
+mod volume;
 
 use model::{Cluster, Host, Role, Storage};
 
-use crate::component::{Component, Deployable, Words};
+use crate::component::{Component, Deployable};
 use crate::rule::{Capability, Rule};
 
-pub struct Glusterfs;
+pub use bricks::Bricks;
+pub use mounts::{ID as MOUNT, Mounts, VERDICT};
+
 pub struct Nfs;
 
-const GLUSTERFS: &str = "glusterfs";
 const NFS: &str = "nfs";
-
-impl Component for Glusterfs {
-    fn id(&self) -> &'static str {
-        GLUSTERFS
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
-    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        match cluster.storage {
-            Some(Storage::Glusterfs { .. }) => cluster.with_role(Role::Storage),
-            _ => vec![],
-        }
-    }
-
-    fn deployable(&self, _cluster: &Cluster, _host: &Host) -> Deployable {
-        Deployable::Later
-    }
-
-    fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        let Some(Storage::Glusterfs { replicas }) = cluster.storage else { return vec![] };
-        let up: Vec<Rule> = self.hosts(cluster).iter().map(|h| Rule::up(GLUSTERFS, &h.name)).collect();
-        // A new file goes, by its name, to one of the sets of replicas: each of them must be writable. Three copies and
-        // more need more than half, whatever was lost before. Two copies go on with either one, as R51-4 asks; the price
-        // is that a cut between them leaves both sides writing.
-        let writable =
-            |set: &[Rule]| if set.len() > 2 { Rule::majority(set.to_vec()) } else { Rule::Any(set.to_vec()) };
-        up.chunks(replicas).map(|set| (Capability::Storage, writable(set))).collect()
-    }
-}
 
 impl Component for Nfs {
     fn id(&self) -> &'static str {

@@ -400,7 +400,8 @@ fn asked(targets: &Targets) -> Vec<components::Capability> {
         Capability::Ingress => targets.ingress.is_some(),
         _ => false,
     };
-    EXERCISED.into_iter().filter(there).chain(targets.service.iter().map(|(of, _)| *of)).collect()
+    let storage = (!targets.storage.is_empty()).then_some(Capability::Storage);
+    EXERCISED.into_iter().filter(there).chain(targets.service.iter().map(|(of, _)| *of)).chain(storage).collect()
 }
 
 /// What is not well, in a few words.

@@ -25,8 +25,8 @@ use recorder::Recorder;
 
 pub use error::Error;
 pub use pace::Pace;
-pub(crate) use targets::service;
 pub use targets::{Coordination, Database, Ingress, Targets};
+pub(crate) use targets::{service, storage};
 pub use traces::Traces;
 
 /// Clients at work, until they are stopped.
@@ -65,6 +65,10 @@ impl Workload {
             // A server's page costs more than a gateway's.
             let pace = Pace { probe: 5 * pace.probe, ..pace.clone() };
             work.push(probes::clients(&recorder, ("service", *capability), target, &pace)?);
+        }
+        if !targets.storage.is_empty() {
+            let pace = Pace { probe: 10 * pace.probe, ..pace.clone() };
+            work.push(probes::any(&recorder, ("storage-write", Capability::Storage), &targets.storage, &pace)?);
         }
         let mut workload = Self { recorder, threads: Vec::new() };
         for (number, work) in work.into_iter().enumerate() {

@@ -57,6 +57,37 @@ pub(super) fn clients(
     }))
 }
 
+/// One client that asks for several pages at once, and is served by the first that comes.
+pub(super) fn any(
+    recorder: &Arc<Recorder>,
+    (name, capability): (&str, Capability),
+    targets: &[Ingress],
+    pace: &Pace,
+) -> Result<Work, Error> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Error::Thread)?;
+    let (interval, patience) = (pace.probe, pace.patience);
+    let client = recorder.client(Client {
+        name: name.to_owned(),
+        capability,
+        kind: Kind::Http,
+        member: None,
+        interval: micros(interval),
+        patience: micros(patience),
+    });
+    let first = |targets: Vec<Ingress>| async move {
+        let mut asked: JoinSet<_> = targets.into_iter().map(|target| async move { ask(&target).await }).collect();
+        let mut answer = Err(String::new());
+        while answer.is_err()
+            && let Some(Ok(next)) = asked.join_next().await
+        {
+            answer = next;
+        }
+        answer
+    };
+    let (recorder, targets) = (Arc::clone(recorder), targets.to_vec());
+    Ok(Box::new(move || runtime.block_on(each(&recorder, client, interval, patience, || first(targets.clone())))))
+}
+
 /// Sends one probe after the other until the workload stops, and waits for the last ones.
 async fn each<F>(recorder: &Arc<Recorder>, client: u16, interval: Duration, patience: Duration, probe: impl Fn() -> F)
 where

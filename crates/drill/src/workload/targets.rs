@@ -2,7 +2,7 @@
 
 use std::net::{IpAddr, SocketAddr};
 
-use model::{Capability, Cluster, DATABASE_PORT, EndpointKind, Health, Protocol, Route, Service};
+use model::{Capability, Cluster, DATABASE_PORT, EndpointKind, Health, Host, Protocol, Route, Service};
 use secret::Secret;
 use time::{Duration, OffsetDateTime};
 use wire::ProbeKind;
@@ -13,6 +13,9 @@ use super::Error;
 /// For longer than any drill, and not much.
 const CERTIFICATE_LIFE: Duration = Duration::hours(24);
 
+/// So many hosts are asked of the shared storage.
+const MOUNTS: usize = 8;
+
 /// What there is to be used; what is `None` is not.
 #[derive(Clone, Debug, Default)]
 pub struct Targets {
@@ -21,6 +24,8 @@ pub struct Targets {
     pub ingress: Option<Ingress>,
     /// A service's page through the gateways, and what that stands for.
     pub service: Option<(Capability, Ingress)>,
+    /// What the agents of hosts that mount the shared storage say of their last write through it. One is enough.
+    pub storage: Vec<Ingress>,
 }
 
 /// MariaDB, with an account that may make and drop tables in a schema.
@@ -72,6 +77,7 @@ impl Targets {
             coordination: coordination(cluster, secrets, now)?,
             ingress: ingress(cluster).filter(|_| service.as_ref().is_none_or(|(of, _)| *of != Capability::Ingress)),
             service,
+            storage: storage(cluster).into_iter().map(|host| verdict(host, components::STORAGE_VERDICT)).collect(),
         })
     }
 }
@@ -137,6 +143,17 @@ fn ingress(cluster: &Cluster) -> Option<Ingress> {
         // What every gateway's page begins with; the host's name follows.
         expected: cluster.name.clone(),
     })
+}
+
+/// The hosts that are asked whether they can write a shared file, unless a service's page stands for that.
+pub(crate) fn storage(cluster: &Cluster) -> Vec<&Host> {
+    let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Storage);
+    components::hosts_of(cluster, components::MOUNT).into_iter().filter(|_| !by_page).take(MOUNTS).collect()
+}
+
+fn verdict(host: &Host, name: &str) -> Ingress {
+    let (address, path) = (SocketAddr::new(host.address, wire::AGENT_PORT), format!("/verdict/{name}"));
+    Ingress { address, host: host.name.to_string(), path, expected: String::new() }
 }
 
 /// The first service whose health page clients get over plain HTTP.

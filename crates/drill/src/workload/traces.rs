@@ -39,7 +39,11 @@ impl Traces {
         if drill.is_empty() || drill.len() > 40 || !drill.bytes().all(fits) {
             return Err(Error::Name(drill.to_owned()));
         }
-        if targets.database.is_none() && targets.coordination.is_none() && targets.ingress.is_none() {
+        if targets.database.is_none()
+            && targets.coordination.is_none()
+            && targets.ingress.is_none()
+            && targets.storage.is_empty()
+        {
             return Err(Error::NoTargets);
         }
         let (table, prefix) = (format!("{TABLES}{drill}"), format!("{KEYS}{drill}/"));

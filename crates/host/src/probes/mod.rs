@@ -22,7 +22,7 @@ use std::time::Duration;
 use wire::{Note, Probe, ProbeKind, ProbeReport};
 
 use crate::mariadb::{connections, external_probe, greeting, schemas};
-use crate::{etcd, galera, mariadb, replication};
+use crate::{etcd, galera, glusterfs, mariadb, replication};
 
 pub use holds::holds;
 pub use rounds::Rounds;
@@ -116,6 +116,8 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Director { services } => director::forwards(services),
         ProbeKind::Expiry { certificate } => expiry::left(certificate),
         ProbeKind::Service { name, notes } => crate::service::probe(name, *notes),
+        ProbeKind::Brick => glusterfs::healing::probe(),
+        ProbeKind::Mount => glusterfs::writing::probe(),
         ProbeKind::Prints { run, text } => prints::expected(run, text),
         ProbeKind::Reached { agent, choices, theirs } => reached::here(*agent, choices, theirs),
     }

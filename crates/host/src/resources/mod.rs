@@ -26,7 +26,7 @@ use crate::error::Error;
 use crate::mariadb::{external, settings, sql};
 use crate::replication::piloted;
 use crate::store::{Before, Store, hex};
-use crate::{etcd, firewall, galera, image, systemd, withdraw};
+use crate::{etcd, firewall, galera, glusterfs, image, systemd, withdraw};
 
 pub use block::remove as remove_block;
 pub(crate) use block::{holds as holds_block, put as put_block};
@@ -49,12 +49,14 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
         Resource::Sysctl { key, value } => kernel::observe(key, value),
         Resource::Certificate(certificate) => certificate::observe(certificate),
         Resource::Program { .. } => program::observe(),
+        Resource::MountPoint { path } => Ok(glusterfs::mount::observe(path)),
         Resource::Unit { name, enabled, active } => unit::compare(store, name, &systemd::unit(name), *enabled, *active),
         Resource::Piloted { unit, .. } => piloted::observe(store, unit),
         Resource::Flag { .. }
         | Resource::Kill { .. }
         | Resource::GaleraSeed { .. }
         | Resource::GaleraLead { .. }
+        | Resource::NewBrick(_)
         | Resource::EtcdMember { .. }
         | Resource::TakeBack { .. } => Ok(Difference::Missing),
         Resource::SecretFile { path, owner, group, mode, around, pieces, value, .. } => {
@@ -197,6 +199,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         Resource::Sysctl { key, value } => kernel::apply(store, cluster, key, value),
         Resource::Certificate(certificate) => certificate::apply(store, cluster, certificate),
         Resource::Program { .. } => program::apply(store, cluster),
+        Resource::MountPoint { path } => glusterfs::mount::apply(store, cluster, path),
         Resource::Unit { name, enabled, active } => {
             unit::apply(store, cluster, (name, shown.take()), *enabled, *active)
         }
@@ -205,6 +208,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         | Resource::Kill { .. }
         | Resource::GaleraSeed { .. }
         | Resource::GaleraLead { .. }
+        | Resource::NewBrick(_)
         | Resource::EtcdMember { .. }
         | Resource::TakeBack { .. } => act(resource),
         Resource::SecretFile { path, owner, group, mode, secret, around, value, .. } => {
@@ -255,6 +259,7 @@ fn act(resource: &Resource) -> Result<(), Error> {
         Resource::Kill { unit } => unit::kill(unit),
         Resource::GaleraSeed { member, members, seed } => galera::seed(member, members, seed.as_ref()),
         Resource::GaleraLead { .. } => galera::mark_leader(),
+        Resource::NewBrick(brick) => glusterfs::brick::prepare(brick),
         Resource::EtcdMember { member, through, change } => etcd::change(member, through, change),
         _ => Ok(()),
     }

@@ -31,6 +31,14 @@ impl Checked<'_> {
         roles.iter().any(|r| self.roles.contains(r))
     }
 
+    /// How many failure domains it has in common with another host.
+    pub(super) fn shared_domains(&self, other: &Self) -> usize {
+        let same = |(kind, name): &(&String, &At<String>)| {
+            other.raw.failure_domain.get(*kind).is_some_and(|theirs| theirs.value == name.value)
+        };
+        self.raw.failure_domain.iter().filter(same).count()
+    }
+
     fn finish(self, domains: BTreeMap<String, String>) -> Option<Host> {
         Some(Host {
             name: HostName(self.raw.name.value.clone()),
@@ -49,6 +57,17 @@ pub(super) fn finish(hosts: Vec<Checked<'_>>) -> (Vec<Host>, Vec<Respelled>) {
     let raw: Vec<&raw::Host> = hosts.iter().map(|host| host.raw).collect();
     let (domains, respelled) = domains::settle(&raw);
     (hosts.into_iter().zip(domains).filter_map(|(host, domains)| host.finish(domains)).collect(), respelled)
+}
+
+pub(super) fn role(at: &At<String>, found: &mut Findings) -> Option<Role> {
+    let role = Role::from_word(&at.value);
+    if role.is_none() {
+        let words = || Role::ALL.into_iter().map(Role::word);
+        let finding = codes::UNKNOWN_ROLE.at(at.span).arg("role", &at.value);
+        let finding = finding.arg("nearest", suggest::nearest(&at.value, words()).unwrap_or("none"));
+        found.add(finding.arg("expected", words().collect::<Vec<_>>().join(", ")));
+    }
+    role
 }
 
 pub(super) fn check<'a>(
@@ -126,12 +145,8 @@ fn roles(raw: &raw::Host, found: &mut Findings) -> (BTreeSet<Role>, bool) {
         found.add(codes::NO_ROLES.at(raw.roles.span).arg("host", &raw.name.value));
     }
     for at in &raw.roles.value {
-        let Some(role) = Role::from_word(&at.value) else {
+        let Some(role) = role(at, found) else {
             unclear = true;
-            let words = || Role::ALL.into_iter().map(Role::word);
-            let finding = codes::UNKNOWN_ROLE.at(at.span).arg("role", &at.value);
-            let finding = finding.arg("nearest", suggest::nearest(&at.value, words()).unwrap_or("none"));
-            found.add(finding.arg("expected", words().collect::<Vec<_>>().join(", ")));
             continue;
         };
         if !roles.insert(role) {

@@ -115,12 +115,15 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
     let hosts = hosts::check(&spec.hosts, spec.ssh.as_ref(), &networks, &mut found);
     quorum::check(&spec.hosts, spec.database.as_ref(), &hosts, &mut found);
     let database = spec.database.as_ref().and_then(|d| database::check(d, &hosts, &mut found));
-    let storage = spec.storage.as_ref().and_then(|s| storage::check(s, &hosts, &mut found));
     let platform = platform::check(spec, &hosts, &mut found);
+    let storage = spec.storage.as_ref().and_then(|s| storage::check(s, &hosts, platform, &mut found));
     let availability = spec.availability.as_ref().map(|a| availability::for_all(a, &mut found)).unwrap_or_default();
     let endpoints = endpoints::check(spec, &networks, &hosts, &mut found);
     let around = services::Around { spec, hosts: &hosts, endpoints: &endpoints, database: database.as_ref() };
-    let services = services::check(around, &mut found);
+    let mut services = services::check(around, &mut found);
+    if storage.is_some() == spec.storage.is_some() {
+        storage::users(&mut services, &spec.services, storage.as_ref(), &mut found);
+    }
     let firewall = database::choice("firewall", spec.firewall.as_ref(), &Firewall::ALL, Firewall::word, &mut found);
     let engines = spec.engines.as_ref().map(|at| engines(at, &mut found));
     let notify = spec.notify.as_ref().map(|at| notify::check(at, &mut found));

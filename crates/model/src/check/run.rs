@@ -58,11 +58,12 @@ pub(super) fn check(name: &At<String>, at: &At<raw::Run>, around: Around<'_>, fo
         secrets.insert(name, secret.password_from.as_ref().and_then(|at| ssh::secret(at, found)));
     }
     let program = program(at, &known, found)?;
-    Some(Run { program, packages, env, files, secrets, memory_mib, user, time_zone, start_s, drain_s })
+    let storage = raw.storage.as_ref().is_some_and(|at| at.value);
+    Some(Run { program, packages, env, files, secrets, memory_mib, user, time_zone, start_s, drain_s, storage })
 }
 
 /// Absolute and plain: it stands in units and in podman's options.
-fn is_path(path: &str) -> bool {
+pub(super) fn is_path(path: &str) -> bool {
     let name = |name: &str| made_of(name, "._-+@") && name != "." && name != "..";
     path.strip_prefix('/').is_some_and(|rest| rest.split('/').all(name))
 }

@@ -1,18 +1,47 @@
-//! Shared storage: one kind, and the hosts that it needs.
+//! Shared storage: one kind, the hosts that it needs, and where it is mounted.
 
-use super::Findings;
-use super::hosts::Checked;
-use super::names;
-use crate::platform::Storage;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use super::hosts::{self, Checked};
+use super::run::is_path;
+use super::services::{count, only_with, value};
+use super::{Findings, names};
+use crate::platform::{Platform, PlatformKind};
 use crate::problem::Problem;
-use crate::types::Role;
+use crate::service::{Program, Service};
+use crate::storage::{Glusterfs, Mount, ReplicaSet, Storage};
+use crate::types::{HostName, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
 
 /// More copies make every write slower and nothing safer.
 const MAX_REPLICAS: i64 = 9;
+const DIRECTORY: &str = "/srv/glusterfs";
+/// What a host needs to start, and what Quorate needs to mount anything.
+const RESERVED: [&str; 12] = [
+    "/bin",
+    "/boot",
+    "/dev",
+    "/etc",
+    "/lib",
+    "/proc",
+    "/run",
+    "/sbin",
+    "/sys",
+    "/usr",
+    "/var/lib/mysql",
+    "/var/lib/quorate",
+];
+/// So many hosts are looked at for each arbiter.
+const CANDIDATES: usize = 64;
 
-pub(super) fn check(at: &At<raw::Storage>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Storage> {
+pub(super) fn check(
+    at: &At<raw::Storage>,
+    hosts: &[Checked<'_>],
+    platform: Option<Platform>,
+    found: &mut Findings,
+) -> Option<Storage> {
     let raw = &at.value;
     let kinds =
         [("glusterfs", raw.glusterfs.is_some()), ("nfs", raw.nfs.is_some()), ("external", raw.external.is_some())];
@@ -21,12 +50,20 @@ pub(super) fn check(at: &At<raw::Storage>, hosts: &[Checked<'_>], found: &mut Fi
         found.add(codes::STORAGE_KIND_SEVERAL.at(at.span).arg("kinds", given.join(", ")));
         return None;
     }
+    if raw.glusterfs.is_none() {
+        only_with("glusterfs", [("mounts", raw.mounts.as_ref().map(|at| at.span))], found);
+    }
     if let Some(external) = &raw.external {
         names::server(&external.value.address, found);
         return Some(Storage::External { address: external.value.address.value.clone() });
     }
     if let Some(glusterfs) = &raw.glusterfs {
-        return self::glusterfs(glusterfs, hosts, found);
+        let volume = self::glusterfs(glusterfs, hosts, found)?;
+        let mounts = match &raw.mounts {
+            Some(at) => mounts(at, &volume.directory, hosts, found),
+            None => vec![usual_mount(hosts, platform)],
+        };
+        return Some(Storage::Glusterfs(Glusterfs { mounts, ..volume }));
     }
     let Some(nfs) = &raw.nfs else {
         let empty = found.without_value(at.span, &["glusterfs", "nfs"]);
@@ -40,7 +77,7 @@ pub(super) fn check(at: &At<raw::Storage>, hosts: &[Checked<'_>], found: &mut Fi
     Some(Storage::Nfs)
 }
 
-fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Storage> {
+fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Glusterfs> {
     let asked = match &at.value.replicas {
         Some(replicas) => Some(found.number::<usize>("replicas", replicas, 2, MAX_REPLICAS)?),
         None => None,
@@ -58,7 +95,128 @@ fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[Checked<'_>], found: &mut Finding
         found.add(counted(codes::GLUSTERFS_REPLICAS.at(span), &members).arg("replicas", replicas));
         return None;
     }
-    Some(Storage::Glusterfs { replicas })
+    let raw = &at.value;
+    let groups: Vec<_> = members.chunks(replicas).collect();
+    let arbiters = match &raw.arbiters {
+        Some(at) => named_arbiters(at, replicas, groups.len(), hosts, found),
+        None if replicas == 2 => arbiters(&groups, hosts),
+        None => vec![],
+    };
+    let mut arbiters = arbiters.into_iter();
+    let set =
+        |group: &&[&Checked<'_>]| ReplicaSet { copies: names_of(group.iter().copied()), arbiter: arbiters.next() };
+    Some(Glusterfs {
+        replicas,
+        sets: groups.iter().map(set).collect(),
+        may_split: raw.arbiters.as_ref().is_some_and(|at| at.value.is_empty()),
+        directory: raw.directory.as_ref().map_or_else(|| DIRECTORY.to_owned(), |at| directory(at, found)),
+        system_disk: raw.system_disk.as_ref().is_some_and(|at| at.value),
+        tls: raw.tls.as_ref().is_none_or(|at| at.value),
+        mounts: vec![],
+    })
+}
+
+fn names_of<'h>(hosts: impl Iterator<Item = &'h Checked<'h>>) -> Vec<HostName> {
+    hosts.map(|host| host.name().into()).collect()
+}
+
+/// For each pair a host without a brick: one that fails apart from both, then one that manages the cluster and is least
+/// likely to leave it, then the first. None where there are too few.
+fn arbiters(pairs: &[&[&Checked<'_>]], hosts: &[Checked<'_>]) -> Vec<HostName> {
+    let mut free: Vec<_> = hosts.iter().filter(|host| !host.roles.contains(&Role::Storage)).collect();
+    free.sort_by_key(|host| !host.roles.contains(&Role::Control));
+    free.reverse();
+    let choose = |pair: &&[&Checked<'_>]| {
+        let shared = |host: &Checked<'_>| pair.iter().map(|other| host.shared_domains(other)).sum::<usize>();
+        let (place, _) = free.iter().enumerate().rev().take(CANDIDATES).min_by_key(|(_, host)| shared(host))?;
+        Some(free.remove(place).name().into())
+    };
+    pairs.iter().map(choose).collect::<Option<_>>().unwrap_or_default()
+}
+
+fn named_arbiters(
+    at: &At<Vec<At<String>>>,
+    replicas: usize,
+    pairs: usize,
+    hosts: &[Checked<'_>],
+    found: &mut Findings,
+) -> Vec<HostName> {
+    if replicas != 2 {
+        only_with("replicas: 2", [("arbiters", Some(at.span))], found);
+    } else if !at.value.is_empty() && at.value.len() != pairs {
+        found.add(codes::ARBITERS_COUNT.at(at.span).arg("count", count(&at.value)).arg("pairs", pairs));
+    }
+    names::unique("host", &at.value, found);
+    let free: BTreeSet<&str> = hosts.iter().filter(|h| !h.roles.contains(&Role::Storage)).map(Checked::name).collect();
+    for name in at.value.iter().filter(|name| !free.contains(name.value.as_str())) {
+        let nearest = found.nearest(&name.value, free.iter().copied());
+        found.add(codes::ARBITER_HOST.at(name.span).arg("name", &name.value).arg("nearest", nearest));
+    }
+    at.value.iter().map(|name| name.value.as_str().into()).collect()
+}
+
+fn nested(one: &str, other: &str) -> bool {
+    Path::new(one).starts_with(other) || Path::new(other).starts_with(one)
+}
+
+fn directory(at: &At<String>, found: &mut Findings) -> String {
+    let path = at.value.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(&at.value);
+    value("directory", path, at.span, is_path(path) && !RESERVED.iter().any(|reserved| nested(path, reserved)), found)
+}
+
+fn usual_mount(hosts: &[Checked<'_>], platform: Option<Platform>) -> Mount {
+    let (path, roles): (_, &[Role]) = match platform.map(|platform| platform.kind) {
+        Some(PlatformKind::Rainbond) => ("/grdata", &[Role::Control, Role::Compute]),
+        _ => ("/shared", &[Role::Storage]),
+    };
+    Mount { path: path.to_owned(), hosts: names_of(hosts.iter().filter(|host| host.has_any(roles))) }
+}
+
+fn mounts(at: &At<Vec<raw::Mount>>, bricks: &str, hosts: &[Checked<'_>], found: &mut Findings) -> Vec<Mount> {
+    if at.value.is_empty() {
+        found.add(codes::MOUNT_NOWHERE.at(at.span));
+    }
+    let mut taken: BTreeMap<&str, String> = BTreeMap::new();
+    let mut mounts = Vec::new();
+    for raw in &at.value {
+        let path = directory(&raw.path, found);
+        if nested(&path, bricks) {
+            found.add(codes::MOUNT_IN_BRICK.at(raw.path.span).arg("path", &path).arg("directory", bricks));
+        }
+        let roles: Vec<_> = raw.roles.iter().flat_map(|at| &at.value).map(|at| hosts::role(at, found)).collect();
+        let Some(roles) = roles.into_iter().collect::<Option<Vec<_>>>() else { continue };
+        let here: Vec<_> = hosts.iter().filter(|host| raw.roles.is_none() || host.has_any(&roles)).collect();
+        if here.is_empty() {
+            found.add(codes::MOUNT_NOWHERE.at(raw.roles.as_ref().map_or(raw.path.span, |at| at.span)));
+        }
+        if let Some((host, other)) = here.iter().find_map(|host| taken.get_key_value(host.name())) {
+            found.add(codes::MOUNT_TWICE.at(raw.path.span).arg("host", host).arg("other", other));
+        }
+        taken.extend(here.iter().map(|host| (host.name(), path.clone())));
+        mounts.push(Mount { path, hosts: names_of(here.into_iter()) });
+    }
+    mounts
+}
+
+/// Notes the services whose containers have a volume in the shared storage, and refuses those that want it where it is not.
+pub(super) fn users(services: &mut [Service], raw: &[raw::Service], storage: Option<&Storage>, found: &mut Findings) {
+    let mounts = match storage {
+        Some(Storage::Glusterfs(volume)) => volume.mounts.as_slice(),
+        _ => &[],
+    };
+    let mounted: BTreeSet<&HostName> = mounts.iter().flat_map(|mount| &mount.hosts).collect();
+    for service in services {
+        let lacking = service.hosts().iter().find(|host| !mounted.contains(host)).cloned();
+        let Some(run) = &mut service.run else { continue };
+        if let Program::Image { volumes, .. } = &run.program {
+            let shared = |path: &str| mounts.iter().any(|mount| Path::new(path).starts_with(&mount.path));
+            run.storage |= volumes.iter().filter_map(|volume| volume.split(':').next()).any(shared);
+        }
+        let written = || raw.iter().find(|raw| raw.name.value == service.name);
+        if let Some((host, raw)) = lacking.filter(|_| run.storage).and_then(|host| Some((host, written()?))) {
+            found.add(codes::SERVICE_UNMOUNTED.at(raw.name.span).arg("service", &service.name).arg("host", host));
+        }
+    }
 }
 
 /// The hosts with the role storage; `None` where the roles could not be read.

@@ -1,9 +1,8 @@
-//! The platform, shared storage and availability, as they are written.
+//! The platform and availability, as they are written.
 
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use super::External;
 use crate::platform::PlatformKind;
 use crate::yaml::At;
 
@@ -18,34 +17,6 @@ pub(crate) struct Platform {
     /// Its version, such as 5.17 or 3.11.9: what it asks of its database, and its installer's input, depend on it.
     pub version: Option<At<String>>,
 }
-
-/// Where shared files are kept: exactly one of glusterfs, nfs and external.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[schemars(extend("oneOf" = [{"required": ["glusterfs"]}, {"required": ["nfs"]}, {"required": ["external"]}]))]
-pub(crate) struct Storage {
-    /// GlusterFS on all hosts with the role storage, two or more. Deployed by a later version.
-    pub glusterfs: Option<At<Glusterfs>>,
-    /// One NFS server on the only host with the role storage. Survives nothing. Deployed by a later version.
-    pub nfs: Option<At<Nfs>>,
-    /// Storage that somebody else keeps.
-    pub external: Option<At<External>>,
-}
-
-/// GlusterFS.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub(crate) struct Glusterfs {
-    /// On how many hosts each file is kept; the number of storage hosts must be a multiple. Default: 3 where that fits,
-    /// otherwise 2.
-    #[schemars(range(min = 2, max = 9))]
-    pub replicas: Option<At<i64>>,
-}
-
-/// One NFS server.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub(crate) struct Nfs {}
 
 /// How often something fails and how long that lasts.
 #[derive(Debug, Deserialize, JsonSchema)]

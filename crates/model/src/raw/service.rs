@@ -95,6 +95,8 @@ pub(crate) struct Run {
     /// Seconds for which its connections are waited for before it is stopped; 10 unless said otherwise.
     #[schemars(range(min = 0, max = 600))]
     pub drain_seconds: Option<At<i64>>,
+    /// Whether it needs the shared storage, and waits for it. A container with a volume there does.
+    pub storage: Option<At<bool>>,
 }
 
 /// A secret of a service.

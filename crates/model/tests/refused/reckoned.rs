@@ -30,8 +30,38 @@ fn storage() {
     );
     case(
         &[with("  storage: { ceph: {} }\n  database: {")],
-        &["14:14 unknown-key expected=glusterfs, nfs, external key=ceph nearest=none"],
+        &["14:14 unknown-key expected=glusterfs, nfs, external, mounts key=ceph nearest=none"],
     );
+}
+
+#[test]
+fn arbiters_bricks_and_mounts() {
+    let two = "    - { name: s1, address: 10.88.0.21, roles: [storage] }\n    - { name: s2, address: 10.88.0.22, roles: [storage] }\n";
+    let found = |storage: &str| {
+        let text = BASE.replace("  endpoints:", &format!("{two}  endpoints:")) + &format!("  storage: {storage}\n");
+        findings(&text).iter().map(|finding| finding.split_once(' ').unwrap().1).collect::<Vec<_>>().join("; ")
+    };
+    let service =
+        "{ glusterfs: {} }\n  services: [{ name: a, hosts: [s1, node2], run: { command: [/bin/a], storage: true } }]";
+    for (storage, expected) in [
+        ("{ glusterfs: { arbiters: [node2], directory: /data/, tls: false }, mounts: [{ path: /mnt/files }] }", ""),
+        ("{ glusterfs: { arbiters: [node1, node2] } }", "arbiters-count count=2 pairs=1"),
+        ("{ glusterfs: { arbiters: [s1] } }", "arbiter-host name=s1 nearest=none"),
+        ("{ glusterfs: { directory: /var } }", "bad-value value=/var what=directory"),
+        ("{ glusterfs: {}, mounts: [] }", "mount-nowhere"),
+        ("{ glusterfs: {}, mounts: [{ path: /a, roles: [compute] }] }", "mount-nowhere"),
+        ("{ glusterfs: {}, mounts: [{ path: /a, roles: [storage] }, { path: /b }] }", "mount-twice host=s1 other=/a"),
+        ("{ glusterfs: {}, mounts: [{ path: /srv }] }", "mount-in-brick directory=/srv/glusterfs path=/srv"),
+        ("{ glusterfs: {}, mounts: [{ path: '/a b' }] }", "bad-value value=/a b what=directory"),
+        (
+            "{ glusterfs: {}, mounts: [{ path: / }] }",
+            "bad-value value=/ what=directory; mount-in-brick directory=/srv/glusterfs path=/",
+        ),
+        ("{ external: { address: nas }, mounts: [{ path: /a }] }", "key-needs key=mounts needed=glusterfs"),
+        (service, "service-without-mount host=node2 service=a"),
+    ] {
+        assert_eq!(found(storage), expected, "{storage}");
+    }
 }
 
 #[test]

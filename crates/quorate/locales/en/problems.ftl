@@ -491,6 +491,33 @@ problem-glusterfs-replicas = { $count } storage hosts cannot be divided into gro
     .reason = Each file is kept on all hosts of one group, so the number of hosts must be a multiple of the replicas.
     .hint = Change the number of hosts with the role storage, or `replicas`; left out, it is 3 where that fits and otherwise 2.
 
+problem-arbiters-count = The number of arbiters is { $count }, and the number of pairs of storage hosts is { $pairs }.
+    .reason = Each pair has an arbiter of its own.
+    .hint = Name one host for each pair, or leave `arbiters` out: Quorate then chooses them.
+
+problem-arbiter-host = `{ $name }` cannot be an arbiter.
+    .reason = An arbiter is a host of this file without the role storage: it decides between two copies when one is lost.
+    .hint = { $nearest ->
+        [none] Name such a host, or leave `arbiters` out: Quorate then chooses.
+       *[other] Did you mean `{ $nearest }`?
+    }
+
+problem-mount-nowhere = No host would mount the shared storage here.
+    .reason = A mount is made on the hosts that have one of its roles.
+    .hint = Write it like mounts: [{"{ path: /grdata, roles: [control, compute] }"}], with roles that hosts of this file have.
+
+problem-mount-twice = { $host } mounts the shared storage at { $other } already.
+    .reason = Every mount shows the same files, so a host has one.
+    .hint = Use directories below one mount, or give the mounts roles that no host has together.
+
+problem-mount-in-brick = The mount { $path } and the bricks' directory { $directory } lie inside each other.
+    .reason = A brick is GlusterFS's own store. Programs use the files through the mount alone.
+    .hint = Choose a path beside it, such as /shared.
+
+problem-service-without-mount = { $service } needs the shared storage, and { $host } does not mount it.
+    .reason = It would write to that host's own disk, where no other host sees it.
+    .hint = Write `storage.glusterfs`, with a role of { $host } under `storage.mounts`.
+
 problem-nfs-count = An NFS server runs on exactly one host with the role storage; there are { $count }.
     .reason = It must be clear which host keeps the files.
     .hint = Give exactly one host the role storage, or write glusterfs: {"{}"} for two or more.
@@ -729,6 +756,7 @@ problem-bad-value = { $what ->
         [id] An image that is loaded from an archive is known by its id.
         [program] A program is named by its absolute path, and no shell reads its arguments.
         [file] A path is absolute, has letters, digits and ._-+@ alone, and lies outside Quorate's own directories, /run, /proc, /sys and /dev.
+        [directory] A directory is absolute, has letters, digits and ._-+@ alone, and is apart from those of the system, of Quorate and of the database.
         [volume] A volume is two absolute paths with a colon between them.
         [path] A path begins with a slash, and has no spaces or quotes.
         [host] It is no DNS name.
@@ -743,6 +771,7 @@ problem-bad-value = { $what ->
         [id] Write sha256:…, as `podman images --no-trunc` or `docker images --no-trunc` shows it.
         [program] Write a list, such as [/usr/bin/python3, -m, http.server].
         [file] Write it like /etc/app/app.conf.
+        [directory] Write it like /srv/files.
         [volume] Write it like /srv/app:/var/lib/app, or /etc/ssl:/etc/ssl:ro.
         [path] Write it like /api.
         [host] Write it like app.example.com or "*.example.com", without a scheme or a port.

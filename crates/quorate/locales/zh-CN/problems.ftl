@@ -491,6 +491,33 @@ problem-glusterfs-replicas = { $count } 台存储主机不能分成每组 { $rep
     .reason = 每个文件保存在同一组的所有主机上，因此主机数必须是副本数的整数倍。
     .hint = 请更改角色为 storage 的主机数或 `replicas`；省略时，能整除则为 3，否则为 2。
 
+problem-arbiters-count = 仲裁节点有 { $count } 个，而存储主机有 { $pairs } 对。
+    .reason = 每一对存储主机各有一个仲裁节点。
+    .hint = 请为每一对指定一台主机，或省略 `arbiters`，由 Quorate 选择。
+
+problem-arbiter-host = `{ $name }` 不能作为仲裁节点。
+    .reason = 仲裁节点须是本文件中没有 storage 角色的主机：一份副本丢失时，由它在两份副本之间裁决。
+    .hint = { $nearest ->
+        [none] 请指定这样一台主机，或省略 `arbiters`，由 Quorate 选择。
+       *[other] 是否想写 `{ $nearest }`？
+    }
+
+problem-mount-nowhere = 没有主机会在此处挂载共享存储。
+    .reason = 挂载只在具有所列角色之一的主机上进行。
+    .hint = 例如 mounts: [{"{ path: /grdata, roles: [control, compute] }"}]，角色须是本文件中的主机所具有的。
+
+problem-mount-twice = { $host } 已在 { $other } 挂载共享存储。
+    .reason = 每个挂载点显示的都是同一批文件，因此每台主机只有一个。
+    .hint = 请使用同一挂载点下的不同目录，或为各挂载点指定不会同时出现在一台主机上的角色。
+
+problem-mount-in-brick = 挂载点 { $path } 与 brick 目录 { $directory } 互相包含。
+    .reason = brick 是 GlusterFS 自己的存放处。程序只能通过挂载点使用文件。
+    .hint = 请选择它之外的路径，例如 /shared。
+
+problem-service-without-mount = { $service } 需要共享存储，而 { $host } 没有挂载它。
+    .reason = 它会写到该主机自己的磁盘上，其他主机看不到。
+    .hint = 请配置 `storage.glusterfs`，并在 `storage.mounts` 中写上 { $host } 的某个角色。
+
 problem-nfs-count = NFS 服务器运行在恰好一台角色为 storage 的主机上，现在有 { $count } 台。
     .reason = 必须明确文件存放在哪台主机上。
     .hint = 请只给一台主机 storage 角色；两台或更多时请写 glusterfs: {"{}"}。
@@ -729,6 +756,7 @@ problem-bad-value = { $what ->
         [id] 从归档文件载入的镜像以其 ID 识别。
         [program] 程序须写绝对路径，其参数不经过 shell。
         [file] 路径须为绝对路径，只含字母、数字和 ._-+@，且不在 Quorate 自己的目录及 /run、/proc、/sys、/dev 之下。
+        [directory] 目录须为绝对路径，只含字母、数字和 ._-+@，且与系统、Quorate 和数据库的目录互不包含。
         [volume] 卷由两个绝对路径组成，中间用冒号分隔。
         [path] 路径以斜杠开头，不含空格和引号。
         [host] 这不是 DNS 名称。
@@ -743,6 +771,7 @@ problem-bad-value = { $what ->
         [id] 请写 sha256:…，即 `podman images --no-trunc` 或 `docker images --no-trunc` 显示的值。
         [program] 请写成列表，例如 [/usr/bin/python3, -m, http.server]。
         [file] 例如 /etc/app/app.conf。
+        [directory] 例如 /srv/files。
         [volume] 例如 /srv/app:/var/lib/app 或 /etc/ssl:/etc/ssl:ro。
         [path] 例如 /api。
         [host] 例如 app.example.com 或 "*.example.com"，不带协议和端口。

@@ -62,7 +62,8 @@ pub fn ended(report: &Report) -> ExitCode {
 /// The host of `--recover-with`, if it can have such data.
 pub fn recovered(host: Option<&str>, cluster: &Cluster) -> Result<Option<HostName>, Failure> {
     let Some(host) = host else { return Ok(None) };
-    let members = [cluster.database_members(), cluster.etcd_members()].concat();
+    let members =
+        [cluster.database_members(), cluster.etcd_members(), cluster.with_role(model::Role::Storage)].concat();
     if members.iter().any(|member| member.name.as_str() == host) {
         return Ok(Some(HostName::from(host)));
     }

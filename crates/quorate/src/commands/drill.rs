@@ -53,7 +53,7 @@ pub fn run(args: &DrillArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 
     let stop = Arc::new(AtomicBool::new(false));
     let _listener = stop_on_ctrl_c(&stop, texts.plain("drill-stopping"))?;
-    let hold_ms = args.hold * 1000;
+    let hold_ms = hold_s(&context.cluster, args) * 1000;
     runner::journal::write_private(&directory.join("predictions.json"), &saved)?;
     let reach = Reach { context: &context, file: &args.file, texts };
     let conductor = Conductor {
@@ -96,6 +96,11 @@ fn finish(report: &Report, args: &DrillArgs, directory: &Path, texts: &Texts) ->
     Ok(ExitCode::from(if report.passed() { exit::DONE } else { exit::FAILED }))
 }
 
+/// Failovers must be over before the time that is judged.
+fn hold_s(cluster: &Cluster, args: &DrillArgs) -> u64 {
+    args.hold.unwrap_or(if cluster.glusterfs().is_some() { 20 } else { 15 })
+}
+
 /// What is tried, and what is not because it is predicted to end badly.
 fn planned(cluster: &Cluster, args: &DrillArgs, means: Means) -> Result<(Vec<Prediction>, Vec<NotTested>), Failure> {
     let why = || Note::new("drill-expects-loss");
@@ -117,7 +122,7 @@ fn planned(cluster: &Cluster, args: &DrillArgs, means: Means) -> Result<(Vec<Pre
         let seed = args.seed.unwrap_or_else(|| OffsetDateTime::now_utc().unix_timestamp().unsigned_abs());
         eprintln!("--soak {minutes} --seed {seed}");
         // More than fit in: each takes at least as long as its fault.
-        let count = usize::try_from(u64::from(minutes) * 60 / args.hold).unwrap_or(0) + 1;
+        let count = usize::try_from(u64::from(minutes) * 60 / hold_s(cluster, args)).unwrap_or(0) + 1;
         drill::soak(cluster, seed, count, means)
     } else if args.fault.is_empty() {
         drill::trials(cluster, usize::from(args.order), !args.hosts_only, means)

@@ -22,6 +22,7 @@ pub mod secret;
 pub mod service;
 pub mod snapshot;
 pub mod status;
+pub mod storage;
 pub mod survive;
 pub mod upgrade;
 

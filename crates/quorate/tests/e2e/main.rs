@@ -56,6 +56,7 @@ mod services;
 mod snapshots;
 mod soak;
 mod status;
+mod storage;
 mod survive;
 mod total_loss;
 mod upgrade;

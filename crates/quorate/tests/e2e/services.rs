@@ -34,12 +34,12 @@ const WEB: &str = r#"  services:
 "#;
 
 impl Demo {
-    fn append(&self, text: &str) {
+    pub fn append(&self, text: &str) {
         std::fs::write(self.file(), std::fs::read_to_string(self.file()).unwrap() + text).unwrap();
     }
 
     #[track_caller]
-    fn nothing_to_do(&self) {
+    pub fn nothing_to_do(&self) {
         assert_eq!(self.run(&["plan", "--json"]).expect(0).json()["steps"], json!([]));
     }
 }

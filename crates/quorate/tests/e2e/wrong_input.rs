@@ -208,10 +208,12 @@ fn hosts_that_cannot_be_worked_on_are_named_and_nothing_is_done() {
 fn what_cannot_be_deployed_yet_is_refused_before_anything_is_touched() {
     let directory = tempfile::tempdir().unwrap();
     let file = include_str!("../../../../examples/rainbond-5.1-split.yaml");
+    let file =
+        file.replace("glusterfs: { replicas: 2 }", "nfs: {}").replace("42, roles: [storage]", "42, roles: [compute]");
     std::fs::write(directory.path().join("cluster.yaml"), file).unwrap();
     run(directory.path(), &["check"]).expect(0);
     let ended = run(directory.path(), &["apply", "--yes"]).expect(1);
-    assert!(ended.stderr.contains("GlusterFS") && ended.stderr.contains("(storage1, storage2)"), "{}", ended.stderr);
+    assert!(ended.stderr.contains("NFS server") && ended.stderr.contains("(storage1)"), "{}", ended.stderr);
     assert!(!directory.path().join("state").exists(), "nothing was begun");
     let chinese = run(directory.path(), &["--lang", "zh-CN", "apply", "--yes"]).expect(1);
     assert!(chinese.stderr.contains("尚不能部署"), "{}", chinese.stderr);

@@ -1,2 +1,42 @@
 component-glusterfs = GlusterFS
+component-mount = mount of the shared storage
 component-nfs = NFS server
+note-glusterfs-no-arbiter = two copies need a third host as their arbiter, and the file has too few hosts without the role storage. Add one; it keeps no content. Or write `arbiters: []` under `storage.glusterfs`: then both sides of a cut go on writing, a file that both change can be read by nobody until you choose a copy, and a host that was away serves old content while it is alone
+note-glusterfs-not-in-image = the image of the engines does not have GlusterFS: install the package { $package } on this host
+note-glusterfs-no-fuse = this host has no /dev/fuse, through which GlusterFS is mounted: load the kernel's module with `modprobe fuse`
+note-glusterfs-key-fixed = `{ $key }` under `storage.glusterfs` cannot change over existing files; nothing was changed. Put back what the cluster has
+note-glusterfs-places-fixed = the bricks of GlusterFS keep their number and order; nothing was changed. The storage hosts are { $copies }, in this order. Where they are, and another arbiter would be chosen, write `arbiters: { $arbiters }` under `storage.glusterfs`. `quorate node replace` gives a host's place to a new one
+note-brick-unmounted = { $mount } should be mounted here and is not, and this host's brick lies on it. Mount it; on an empty disk `quorate apply` copies the files from the other hosts
+note-brick-on-system-disk = { $directory } is on the disk of the system or of the database, which the shared files could fill. Mount a filesystem of its own there, or write `systemDisk: true` under `storage.glusterfs`
+note-brick-of-another = { $path } has files, and is not this host's brick ({ $wanted }){ $found ->
+        [none] {""}
+       *[other] : it was { $found }
+    }. Nothing was changed. Put the hosts into their former order, or move the directory aside
+note-brick-outdated = { $path } has files from a time when this host was a brick before, and nobody knows what they lack. Nothing was changed. Move the directory aside: the files are then copied from the other hosts
+note-brick-needs-all = an empty brick starts only when all hosts of its replica set answer, for { $absent } may have the files: bring it back, or replace it with `quorate node replace`
+note-bricks-lost = the files of the shared storage are on none of { $hosts }: their disks were replaced, or are not mounted at { $directory }. Bring one back. If all are lost for good, move what an arbiter has there aside, and begin without files: `quorate apply --recover-with { $host }`
+note-brick-not-prepared = { $directory } holds no brick: its disk is not mounted, or was replaced. Mount it, or run `quorate apply` to copy the files from the other hosts
+note-brick-not-noted = the other bricks could not be told that this one is empty ({ $why }), so it was not started: see `quorate status`, and run `quorate apply` again
+note-brick-starting = this brick has just started, and the mounts are connecting to it
+note-brick-behind = this brick lacks changes of { $files } or more files, which are being copied to it: until then it stands in for no other one. If the number does not fall, see `journalctl -u quorate-brick-heal` on the other storage hosts
+note-brick-unreached = the mounts on { $hosts } are not connected to this brick, so it misses their writes. If this lasts, look for a packet filter (port { $port }) and see `journalctl -u quorate-brick` here
+note-brick-split-brain = split-brain: the copies of { $count } files were changed apart, and they cannot be read ({ $files }). Save both copies of each from { $path } on the storage hosts; then keep the newer one, with its name for FILE
+note-brick-unaided = { $unit } does not run: { $task ->
+        [heal] what other bricks miss may not be copied to them
+       *[other] no alert tells of healing or of a split-brain
+    }. Run `quorate apply`
+note-mount-hides = { $path } has files, which the mount would hide: move them aside, and copy them in when it is mounted
+note-mount-taken = { $path } cannot be the mount point, because of { $other }: it is a link or a file, or something is mounted there already. Remove or unmount that, or choose another path
+note-mount-not-sealed = { $path } cannot be made immutable ({ $error }), so programs would write into it while nothing is mounted. Choose a path on ext4, XFS or Btrfs
+note-mount-missing = the shared storage is not mounted here: see `journalctl -u quorate-mount`, or run `quorate apply`
+note-mount-fails = the shared storage cannot be written here ({ $error }): too few bricks are reached, or their disks are full
+note-mount-hangs = the shared storage has not answered here for { $seconds } s. After the loss of a brick's host that ends within 15 s; otherwise see `journalctl -u quorate-mount`
+note-mount-outdated = the mount has not taken up the present bricks and certificates yet. If this lasts, run `systemctl reload quorate-mount` here
+note-plan-arbiter = { $host } is the arbiter of { $copies }: it keeps the names of the shared files and no content, and decides which copy is current
+note-plan-brick-copies = the brick on { $host } is empty and gets all files from the others; until it has them, it stands in for none of them
+note-plan-remount = the shared storage is mounted anew on { $hosts }: programs and containers that use it must be restarted, but for the services of this file
+watch-glusterfs-disk-filling = { watch-disk-filling }
+watch-glusterfs-disk-full = { watch-disk-full }
+watch-glusterfs-healing = a brick of the shared storage has lacked changes for ten minutes, and stands in for no other one: `quorate status` says which, and why
+watch-glusterfs-split-brain = copies of shared files were changed apart, and these files cannot be read: `quorate status` names them, and how to choose a copy
+watch-mount-brick-unreached = a host's mount is not connected to a brick of the shared storage, which misses its writes: `quorate status` says which

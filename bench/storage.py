@@ -1,0 +1,116 @@
+#!/usr/bin/env python3
+"""Throughput, small files and the pause after a host's loss through Quorate's mount, beside a volume that glusterd serves from
+the same hosts with its defaults."""
+
+import argparse
+import json
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+from statistics import median
+
+from measure.cluster import cluster_file
+from measure.lab import Lab
+from measure.process import Failed, environment, measured
+from measure.report import keep
+
+PROGRAM = Path(__file__).resolve().parent.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
+BRICKS = ["node1", "node2", "node3"]
+MOUNTS = {"Quorate": "/shared", "by hand": "/by-hand"}
+MIB = 256
+FILES = 500
+WRITER = """
+import os, sys, time
+file, longest = os.open(sys.argv[1] + "/pause", os.O_WRONLY | os.O_CREAT), 0.0
+while longest < 2:
+    begun = time.monotonic()
+    os.write(file, b"x")
+    os.fsync(file)
+    longest = time.monotonic() - begun
+    time.sleep(0.05)
+open("/run/pause-" + sys.argv[1][1:], "w").write(str(longest))
+"""
+
+
+def sh(lab: Lab, host: str, script: str, *arguments: str) -> str:
+    done = lab.run(host, "sh", "-ec", script, "-", *arguments, limit=300)
+    if done.returncode != 0:
+        raise Failed(f"{host}: {script}: {done.stderr}")
+    return done.stdout
+
+
+def deploy(program: Path, lab: Lab, folder: Path, tls: bool) -> None:
+    document = json.loads(cluster_file(lab))
+    spec = document["spec"]
+    del spec["database"], spec["endpoints"]
+    for host, role in zip(spec["hosts"], ["storage", "storage", "control", "compute"]):
+        host["roles"] = [role]
+    spec["storage"] = {"glusterfs": {"systemDisk": True, "tls": tls}, "mounts": [{"path": MOUNTS["Quorate"]}]}
+    file = folder / "cluster.yaml"
+    file.write_text(json.dumps(document, indent=2))
+    command = [str(program), "apply", str(file), "--yes", "--accept-new-host-keys"]
+    measured(command, env=environment(folder), cwd=folder, log=folder / "apply.log", limit=300).expect_success()
+
+    first, second, third = (lab.hosts[host] for host in BRICKS)
+    for host in BRICKS:
+        sh(lab, host, "systemctl start glusterd")
+    sh(lab, "node1", f"""gluster peer probe {second}; gluster peer probe {third}; sleep 2
+        gluster volume create hand replica 3 arbiter 1 {first}:/srv/hand {second}:/srv/hand {third}:/srv/hand force
+        gluster volume start hand""")
+    for host in ["node3", "node4"]:
+        sh(lab, host, f"mkdir /by-hand; mount -t glusterfs -o backup-volfile-servers={third} {second}:/hand /by-hand")
+
+
+def one_round(lab: Lab, mount: str) -> dict[str, float]:
+    """Each per second. Another host reads than has written."""
+    def rate(amount: int, host: str, script: str) -> float:
+        begun = time.monotonic()
+        sh(lab, host, f"cd {mount}; {script}")
+        return amount / (time.monotonic() - begun)
+
+    rates = {
+        "MiB written": rate(MIB, "node4", f"dd if=/dev/zero of=large bs=1M count={MIB} conv=fsync"),
+        "MiB read": rate(MIB, "node3", "dd if=large of=/dev/null bs=1M"),
+        "files made": rate(FILES, "node4", f"mkdir small; for n in $(seq {FILES}); do printf %4096s > small/$n; done"),
+        "files read": rate(FILES, "node3", "cat small/* > /dev/null"),
+    }
+    sh(lab, "node4", f"rm -r {mount}/large {mount}/small")
+    return rates
+
+
+def pauses(lab: Lab) -> dict[str, float]:
+    """Seconds for which one flushed write waits when a host with a copy is switched off."""
+    for mount in MOUNTS.values():
+        sh(lab, "node4", 'systemd-run --quiet python3 -c "$1" "$2"', WRITER, mount)
+    time.sleep(3)
+    subprocess.run([lab.program, "lab", "kill", "--name", lab.name, "node1"], capture_output=True, check=True)
+    wait = 'until [ -s "$1" ]; do sleep 1; done; cat "$1"'
+    return {name: float(sh(lab, "node4", wait, f"/run/pause-{mount[1:]}")) for name, mount in MOUNTS.items()}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH")
+    chosen = parser.parse_args()
+    program, results = chosen.quorate.absolute(), {}
+    for tls in (False, True):
+        with tempfile.TemporaryDirectory() as made, Lab(program, "bench-storage", 4) as lab:
+            deploy(program, lab, Path(made), tls)
+            rounds = [{name: one_round(lab, mount) for name, mount in MOUNTS.items()} for _ in range(chosen.rounds)]
+            results["tls" if tls else "plain"] = rounds
+            for what in rounds[0]["Quorate"]:
+                ours, theirs = (median(one[name][what] for one in rounds) for name in MOUNTS)
+                print(f"tls: {tls!s:<6}{what:<12}{ours:7.0f}/s  by hand {theirs:7.0f}/s  {ours / theirs:.2f} x (aim 0.95)")
+            if tls:
+                waited = pauses(lab)
+                ours, theirs = waited.values()
+                print(f"pause after a host's loss {ours:.1f} s  by hand {theirs:.1f} s  {ours / theirs:.2f} x (aim 0.25)")
+    keep("storage", {**results, "pause": waited})
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

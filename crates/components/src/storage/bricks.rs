@@ -1,0 +1,197 @@
+//! GlusterFS's bricks: every host of a replica set has all its files, or as the arbiter their names alone.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+
+use minijinja::context;
+use model::{Cluster, Host, HostName, ReplicaSet};
+use wire::storage::{BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT, DATA, HEAL_UNIT, JOIN, VOLUME};
+use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+
+use super::volume::{self, Client, PORT};
+use super::{MOUNT, membership};
+use crate::component::{
+    At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Watch, Words, unit_failures,
+};
+use crate::files::plain_file;
+use crate::render::render;
+use crate::room;
+use crate::rule::{Capability, Rule};
+
+pub struct Bricks;
+
+pub(super) const ID: &str = "glusterfs";
+
+const METRICS: &[Metric] = &[
+    Metric {
+        name: "quorate_storage_unhealed_files",
+        help: "Files of which another brick lacks what this one has.",
+        reading: "unhealed",
+    },
+    Metric {
+        name: "quorate_storage_split_brain_files",
+        help: "Files whose copies were changed apart from each other.",
+        reading: "splitBrain",
+    },
+];
+
+fn probe(name: &str, kind: ProbeKind) -> Probe {
+    Probe { component: ID.to_owned(), name: name.to_owned(), kind }
+}
+
+impl Component for Bricks {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn words(&self) -> Words {
+        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        cluster.glusterfs().map(|volume| volume::hosts(cluster, volume.bricks())).unwrap_or_default()
+    }
+
+    fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        cluster.glusterfs().map(membership::query).into_iter().chain([volume::installed(), volume::fuse()]).collect()
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let Some(volume) = at.cluster.glusterfs() else { return vec![] };
+        let touch = |unit: &str, effect| Touch { unit: unit.to_owned(), effect };
+        // The self-heal daemon starts anew for a reload, which no client notices: it must learn of a new brick just when no
+        // other one can be spared.
+        let (restart, reload) = (touch(BRICK_UNIT, UnitEffect::Restart), touch(HEAL_UNIT, UnitEffect::Reload));
+        let watch = touch(BRICK_WATCH_UNIT, UnitEffect::Reload);
+        let brick = context! {
+            data => format!("{}/{DATA}", volume.directory), address => at.host.address.to_string(), certificate => CERTIFICATE,
+            arbiter => volume.sets.iter().any(|set| set.arbiter.as_ref() == Some(&at.host.name)),
+            networks => at.cluster.networks.iter().map(|network| network.cidr.to_string()).collect::<Vec<_>>(),
+        };
+        let file = |name: &str, content, touches| plain_file(&format!("{BRICK_DIR}/{name}"), content, touches);
+        let client = |kind| volume::client(at, volume, BRICK_DIR, kind);
+        let mut resources = volume::basics(at, volume, BRICK_DIR, vec![restart.clone(), reload.clone()]);
+        resources.extend([
+            file(
+                "brick.vol",
+                volume::file(include_str!("brick.vol.j2"), at, volume, BRICK_DIR, brick),
+                vec![restart.clone()],
+            ),
+            file("heal.vol", client(Client::Heal), vec![reload.clone()]),
+            file(JOIN, client(Client::Join), vec![]),
+            file(CLIENT, client(Client::Files), vec![]),
+        ]);
+        let values = context! {
+            program => wire::PROGRAM, dir => BRICK_DIR, directory => volume.directory.as_str(), volume => VOLUME,
+            brick => BRICK_UNIT, what => "brick",
+        };
+        let units = [
+            (restart, include_str!("quorate-brick.service.j2")),
+            (reload, include_str!("quorate-brick-heal.service.j2")),
+            (watch, include_str!("watch.service.j2")),
+        ];
+        resources.extend(units.iter().map(|(touch, template)| {
+            plain_file(
+                &format!("/etc/systemd/system/{}", touch.unit),
+                render(template, values.clone()),
+                vec![touch.clone()],
+            )
+        }));
+        resources.extend(units.map(|(touch, _)| Resource::Unit { name: touch.unit, enabled: true, active: true }));
+        resources
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        // The agent's work brings the program that the units run.
+        &["identity", "agent"]
+    }
+
+    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+        membership::decide(view)
+    }
+
+    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        membership::unchangeable(before, after)
+    }
+
+    fn data_unit(&self) -> Option<&'static str> {
+        Some(BRICK_UNIT)
+    }
+
+    fn rollout(&self) -> Rollout {
+        Rollout::OneByOne
+    }
+
+    fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
+        // A new file goes, by its name, to one of the sets: each of them must be writable. Two copies without an arbiter go on
+        // with either one; the price is that a cut between them leaves both sides writing.
+        let writable = |set: &ReplicaSet| {
+            let up = set.bricks().map(|host| Rule::up(ID, host)).collect();
+            (Capability::Storage, if volume::quorum(set) == 1 { Rule::Any(up) } else { Rule::majority(up) })
+        };
+        cluster.glusterfs().iter().flat_map(|volume| &volume.sets).map(writable).collect()
+    }
+
+    fn failures(&self, cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+        unit_failures(BRICK_UNIT, cluster.glusterfs().map(|volume| volume.directory.as_str()))
+    }
+
+    fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        let disk = cluster.glusterfs().map(|volume| room::disk(ID, &volume.directory));
+        std::iter::once(probe("brick", ProbeKind::Brick)).chain(disk).collect()
+    }
+
+    fn awaits(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        // Healing takes as long as there are files, and the guard waits for it.
+        vec![probe("listens", ProbeKind::Listens { address: SocketAddr::new(host.address, PORT) })]
+    }
+
+    fn together(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
+        let of = |(host, own): (&HostName, &Vec<ProbeReport>)| {
+            // Why it does not run is said by itself.
+            own.iter().any(|r| r.component == ID).then_some(())?;
+            own.iter().filter(|r| r.component == ID).all(|r| r.ok).then_some(())?;
+            let names =
+                |r: &ProbeReport| r.readings.get(BEHIND).is_some_and(|all| all.split(' ').any(|h| h == host.as_str()));
+            let told_by = |component: &'static str| {
+                let all = reports.iter().flat_map(|(other, reports)| reports.iter().map(move |r| (other, r)));
+                all.filter(move |(_, r)| r.component == component && names(r))
+            };
+            let cut_off: Vec<_> = told_by(MOUNT).map(|(other, _)| other.as_str()).collect();
+            let files = told_by(ID).filter_map(|(_, r)| r.readings.get("unhealed")?.parse::<u64>().ok()).max();
+            let note = match files {
+                _ if !cut_off.is_empty() => {
+                    Note::new("brick-unreached").with("hosts", cut_off.join(", ")).with("port", PORT)
+                }
+                Some(files) => Note::new(wire::storage::HEALING).with("files", files),
+                None => return None,
+            };
+            Some((host.clone(), note))
+        };
+        reports.iter().filter_map(of).collect()
+    }
+
+    fn metrics(&self) -> &'static [Metric] {
+        METRICS
+    }
+
+    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+        if cluster.glusterfs().is_none() {
+            return vec![];
+        }
+        let any = |metric: &Metric| format!("{} > 0", metric.name);
+        let own = [
+            Watch { name: "healing", expression: any(&METRICS[0]), hold_s: 600, critical: false },
+            Watch { name: "split-brain", expression: any(&METRICS[1]), hold_s: 5, critical: true },
+        ];
+        room::disk_watches(ID).into_iter().chain(own).collect()
+    }
+
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Tcp(PORT, Caller::Peers)]
+    }
+
+    fn processes(&self) -> &'static [&'static str] {
+        &["glusterfsd"]
+    }
+}

@@ -1,0 +1,162 @@
+//! Which directory may be served as a brick, and how an empty one comes into its replica set.
+//!
+//! GlusterFS takes a brick for current unless another one has noted that it is not. So an empty brick starts only after those
+//! with the files have noted that, and a brick with files of unknown age never.
+
+use model::{Cluster, Glusterfs, HostName, ReplicaSet};
+use wire::storage::{BRICK_DIR, BRICK_UNIT, BrickFacts, DATA, NewBrick, subvolume};
+use wire::{Fact, FactQuery, Note, Resource};
+
+use super::volume;
+use crate::component::{At, ClusterFacts, Membership, Start};
+
+pub(super) fn query(volume: &Glusterfs) -> FactQuery {
+    FactQuery::Brick(volume.directory.clone().into())
+}
+
+/// A host of a replica set that was reached.
+struct Member<'a> {
+    at: At<'a>,
+    brick: &'a BrickFacts,
+    place: usize,
+    arbiter: bool,
+    /// It has been told to be a brick of this cluster.
+    configured: bool,
+    has_served: bool,
+}
+
+impl Member<'_> {
+    fn name(&self) -> &HostName {
+        &self.at.host.name
+    }
+
+    fn is_source(&self) -> bool {
+        self.brick.prepared && self.brick.filled && !self.arbiter
+    }
+}
+
+pub(super) fn decide(view: ClusterFacts<'_>) -> Membership {
+    let Some(volume) = view.cluster.glusterfs() else { return Membership::default() };
+    let mut membership = Membership::default();
+    for (number, set) in volume.sets.iter().enumerate() {
+        let member = |(place, host): (usize, &HostName)| {
+            let at = At { cluster: view.cluster, host: view.cluster.host(host)?, facts: view.facts.get(host)? };
+            let Some(Fact::Brick(brick)) = at.fact(&query(volume)) else { return None };
+            let configured = at.facts.owned.contains(&format!("directory:{BRICK_DIR}"));
+            let arbiter = set.arbiter.as_ref() == Some(host);
+            Some(Member { at, brick, place, arbiter, configured, has_served: view.came_up(host, BRICK_UNIT) })
+        };
+        let members: Vec<_> = (number * set.bricks().count()..).zip(set.bricks()).filter_map(member).collect();
+        for member in &members {
+            let start = match unfit(volume, member, &members) {
+                // Mending the rest of a cluster must not wait for a disk.
+                Some(note) if member.has_served && !member.brick.prepared => Start::Waits(note),
+                Some(note) => Start::Refused(note),
+                None if member.brick.prepared && member.brick.filled => Start::Plain,
+                None => empty(view, volume, set, member, &members),
+            };
+            if matches!(&start, Start::With { after, .. } if !after.is_empty()) {
+                membership.remarks.push(Note::new("plan-brick-copies").with("host", member.name()));
+            }
+            membership.starts.insert(member.name().clone(), start);
+        }
+        if let Some(arbiter) = members.iter().find(|m| m.arbiter && !m.has_served) {
+            let note = Note::new("plan-arbiter").with("host", arbiter.name());
+            membership.remarks.push(note.with("copies", listed(set.copies.iter())));
+        }
+    }
+    membership
+}
+
+fn listed<'h>(hosts: impl Iterator<Item = &'h HostName>) -> String {
+    hosts.map(HostName::as_str).collect::<Vec<_>>().join(", ")
+}
+
+/// What a brick's directory says of it.
+fn label(volume: &Glusterfs, member: &Member<'_>) -> String {
+    let (cluster, bricks) = (&member.at.cluster.name, volume.bricks().count());
+    format!("cluster {cluster}, brick {} of {bricks}, {} copies", member.place + 1, volume.replicas)
+}
+
+/// Why a host cannot serve its directory, whatever the others do.
+fn unfit(volume: &Glusterfs, member: &Member<'_>, members: &[Member<'_>]) -> Option<Note> {
+    let (brick, directory) = (member.brick, &volume.directory);
+    let data = |code: &str| Note::new(code).with("path", format!("{directory}/{DATA}"));
+    let label = label(volume, member);
+    if volume.replicas == 2 && !volume.may_split && volume.sets.iter().any(|set| set.arbiter.is_none()) {
+        Some(Note::new("glusterfs-no-arbiter"))
+    } else if let Some(mount) = &brick.unmounted {
+        Some(Note::new("brick-unmounted").with("mount", mount.display()))
+    } else if brick.filled && !(brick.prepared && brick.place.as_ref() == Some(&label)) {
+        Some(data("brick-of-another").with("found", brick.place.as_deref().unwrap_or("none")).with("wanted", label))
+    } else if brick.filled && !member.configured && members.iter().any(|other| other.configured && other.has_served) {
+        Some(data("brick-outdated"))
+    } else if brick.system_disk && !brick.prepared && !member.arbiter && !volume.system_disk {
+        Some(Note::new("brick-on-system-disk").with("directory", directory))
+    } else {
+        volume::lacks(member.at)
+    }
+}
+
+/// How a brick without files starts.
+fn empty(
+    view: ClusterFacts<'_>,
+    volume: &Glusterfs,
+    set: &ReplicaSet,
+    member: &Member<'_>,
+    members: &[Member<'_>],
+) -> Start {
+    let absent: Vec<_> = set.bricks().filter(|host| members.iter().all(|m| m.name() != *host)).collect();
+    if !absent.is_empty() {
+        // One that was prepared has been noted by the others, if they had anything.
+        let note = Note::new("brick-needs-all").with("absent", listed(absent.into_iter()));
+        return if member.brick.prepared { Start::Plain } else { Start::Waits(note) };
+    }
+    let start = |sources: Vec<&Member<'_>>| {
+        let brick = NewBrick {
+            directory: volume.directory.clone().into(),
+            place: label(volume, member),
+            subvolume: subvolume(member.place),
+            sources: sources.iter().map(|source| subvolume(source.place)).collect(),
+        };
+        Start::With {
+            flags: vec![Resource::NewBrick(brick)],
+            after: sources.iter().map(|s| s.name().clone()).collect(),
+        }
+    };
+    if member.brick.prepared && member.brick.place == Some(label(volume, member)) {
+        return Start::Plain;
+    }
+    if members.iter().any(Member::is_source) {
+        return start(members.iter().filter(|m| m.brick.prepared && m.brick.filled).collect());
+    }
+    let lost = members.iter().any(|m| m.brick.filled || (m.has_served && !m.brick.prepared));
+    let given_up =
+        view.recover_with.is_some_and(|host| set.copies.contains(host)) && members.iter().all(|m| !m.brick.filled);
+    if lost && !given_up {
+        let note =
+            Note::new("bricks-lost").with("hosts", listed(set.copies.iter())).with("directory", &volume.directory);
+        return Start::Waits(note.with("host", set.copies.first().map_or("", HostName::as_str)));
+    }
+    start(vec![])
+}
+
+pub(super) fn unchangeable(before: &Cluster, after: &Cluster) -> Option<Note> {
+    let (was, is) = (before.glusterfs()?, after.glusterfs()?);
+    let fixed = [
+        ("replicas", was.replicas != is.replicas),
+        ("directory", was.directory != is.directory),
+        ("tls", was.tls != is.tls),
+    ];
+    if let Some((key, _)) = fixed.into_iter().find(|(_, differs)| *differs) {
+        return Some(Note::new("glusterfs-key-fixed").with("key", key));
+    }
+    // Only a host that has left gives its place to another one, which has had none.
+    let moved = |(old, new): (&HostName, &HostName)| {
+        old != new && (after.host(old).is_some() || was.bricks().any(|b| b == new))
+    };
+    let other = was.bricks().count() != is.bricks().count() || was.bricks().zip(is.bricks()).any(moved);
+    let arbiters = listed(was.sets.iter().filter_map(|set| set.arbiter.as_ref()));
+    let copies = listed(was.sets.iter().flat_map(|set| &set.copies));
+    other.then(|| Note::new("glusterfs-places-fixed").with("copies", copies).with("arbiters", format!("[{arbiters}]")))
+}

@@ -1,0 +1,134 @@
+//! What bricks and mounts have in common: the package, the certificate, and the volume files of GlusterFS.
+
+use std::collections::BTreeSet;
+
+use minijinja::{Value, context};
+use model::{Cluster, Engines, Glusterfs, Host, HostName, ReplicaSet};
+use wire::resource::Certificate;
+use wire::storage::{CERTIFICATE, GRAPH, VOLUME, VOLUME_ID, WATCH, Watch, subvolume};
+use wire::{Fact, FactQuery, Note, Resource, Touch};
+
+use crate::agent::config;
+use crate::component::At;
+use crate::files::{directory, plain_file};
+use crate::identity;
+use crate::render::render;
+
+/// The first after those of glusterd, and below those that the kernel gives to connections.
+pub(super) const PORT: u16 = 24009;
+/// Brings the bricks' program too.
+const PACKAGE: &str = "glusterfs-client";
+const PROGRAM: &str = "/usr/sbin/glusterfs";
+/// Seconds without an answer after which clients go on without a brick. GlusterFS's own 42 stop all writers for a minute.
+const PING_TIMEOUT: u32 = 5;
+/// So many mounts together write no more than once in this time to see that they can.
+const WRITE_MS: u64 = 50;
+
+pub(super) fn installed() -> FactQuery {
+    FactQuery::Exists(PROGRAM.into())
+}
+
+pub(super) fn fuse() -> FactQuery {
+    FactQuery::Exists("/dev/fuse".into())
+}
+
+/// Why GlusterFS cannot run on a host.
+pub(super) fn lacks(at: At<'_>) -> Option<Note> {
+    let missing = |query| at.fact(&query) == Some(&Fact::Exists(false));
+    if missing(installed()) && matches!(at.cluster.engines, Some(Engines::Image { .. })) {
+        return Some(Note::new("glusterfs-not-in-image").with("package", PACKAGE));
+    }
+    missing(fuse()).then(|| Note::new("glusterfs-no-fuse"))
+}
+
+/// The hosts of these names, in the order of the file.
+pub(super) fn hosts<'c>(cluster: &'c Cluster, names: impl Iterator<Item = &'c HostName>) -> Vec<&'c Host> {
+    let names: BTreeSet<_> = names.collect();
+    cluster.hosts.iter().filter(|host| names.contains(&host.name)).collect()
+}
+
+/// Where a host has its brick: its replica set, and its place in the volume.
+pub(super) fn place<'v>(volume: &'v Glusterfs, host: &HostName) -> Option<(&'v ReplicaSet, usize)> {
+    let place = volume.bricks().position(|brick| brick == host)?;
+    Some((volume.sets.get(place / volume.sets.first()?.bricks().count())?, place))
+}
+
+/// How many bricks of a set must take a write.
+pub(super) fn quorum(set: &ReplicaSet) -> usize {
+    match set.bricks().count() {
+        2 => 1,
+        bricks => bricks / 2 + 1,
+    }
+}
+
+/// What bricks and mounts both need, in their directory.
+pub(super) fn basics(at: At<'_>, volume: &Glusterfs, dir: &str, touches: Vec<Touch>) -> Vec<Resource> {
+    let mounted: usize = volume.mounts.iter().map(|mount| mount.hosts.len()).sum();
+    let watch = Watch {
+        host: at.host.name.to_string(),
+        bricks: volume.bricks().map(HostName::to_string).collect(),
+        directory: volume.directory.clone().into(),
+        every_ms: (mounted as u64 * WRITE_MS).max(1000),
+    };
+    let certificate = || Certificate {
+        dir: dir.into(),
+        name: CERTIFICATE.to_owned(),
+        owner: "root".to_owned(),
+        common_name: format!("{}.{CERTIFICATE}", at.host.name),
+        subjects: identity::subjects(at),
+        touches,
+        issued: None,
+        root: String::new(),
+        with_root: false,
+        read_each_time: false,
+        serves_only: false,
+        distrust: vec![],
+    };
+    // A host without a package source may have it all the same.
+    let package = (at.fact(&installed()) != Some(&Fact::Exists(true))).then(|| Resource::package(PACKAGE));
+    let mut resources: Vec<_> = package.into_iter().collect();
+    resources.push(directory(dir, "root", "root", 0o755));
+    resources.extend(volume.tls.then(certificate).map(Resource::Certificate));
+    resources.push(plain_file(&format!("{dir}/{WATCH}"), config::text(&watch), vec![]));
+    resources
+}
+
+/// A volume file of a host whose certificate is in this directory.
+pub(super) fn file(template: &str, at: At<'_>, volume: &Glusterfs, dir: &str, more: Value) -> String {
+    let family = if at.host.address.is_ipv6() { "inet6" } else { "inet" };
+    let transport =
+        render(include_str!("transport.vol.j2"), context! { tls => volume.tls, dir, name => CERTIFICATE, family });
+    let node = place(volume, &at.host.name).map(|(_, place)| format!("{}{place:012x}", &VOLUME_ID[..24]));
+    let transport = transport.trim_end();
+    let values = context! { volume => VOLUME, id => VOLUME_ID, port => PORT, tls => volume.tls, transport, node, more };
+    render(template, values)
+}
+
+/// What a client is there for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Client {
+    Files,
+    /// The self-heal daemon of this host's replica set.
+    Heal,
+    /// See [`wire::storage::JOIN`].
+    Join,
+}
+
+pub(super) fn client(at: At<'_>, volume: &Glusterfs, dir: &str, kind: Client) -> String {
+    let brick = |(place, host): (usize, &HostName)| {
+        Some(
+            context! { name => subvolume(place), host => host.as_str(), address => at.cluster.host(host)?.address.to_string() },
+        )
+    };
+    let set = |(number, set): (usize, &ReplicaSet)| {
+        let places = number * set.bricks().count()..;
+        let bricks: Vec<_> = places.zip(set.bricks()).filter_map(brick).collect();
+        let name = format!("{VOLUME}-replicate-{number}");
+        context! { name, bricks, arbiter => set.arbiter.is_some(), quorum => quorum(set) }
+    };
+    let wanted = |(_, set): &(usize, &ReplicaSet)| kind == Client::Files || set.bricks().any(|b| *b == at.host.name);
+    let sets: Vec<_> = volume.sets.iter().enumerate().filter(wanted).map(set).collect();
+    let (heal, join) = (kind == Client::Heal, kind == Client::Join);
+    let more = context! { sets, heal, join, graph => GRAPH, ping_timeout => PING_TIMEOUT };
+    file(include_str!("client.vol.j2"), at, volume, dir, more)
+}

@@ -1,0 +1,144 @@
+//! Which directories are served as bricks of GlusterFS, and which changes of the file a volume goes along with.
+
+#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
+
+use components::{ClusterFacts, Component, Start};
+use model::{Cluster, HostName};
+use wire::storage::{BRICK_DIR, BRICK_UNIT, BrickFacts};
+use wire::{Fact, Facts, Resource};
+
+const FILE: &str = "
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: a, address: 10.88.0.11, roles: [storage], failureDomain: { rack: r1 } }
+    - { name: b, address: 10.88.0.12, roles: [storage], failureDomain: { rack: r2 } }
+    - { name: near, address: 10.88.0.13, roles: [control], failureDomain: { rack: r1 } }
+    - { name: c, address: 10.88.0.14, roles: [compute], failureDomain: { rack: r3 } }
+  storage: { glusterfs: {} }
+";
+
+fn bricks() -> &'static dyn Component {
+    components::by_id("glusterfs").unwrap()
+}
+
+fn cluster(from: &str, to: &str) -> Cluster {
+    assert!(FILE.contains(from), "{from}");
+    model::parse(&FILE.replace(from, to)).unwrap()
+}
+
+/// A host in one word.
+fn facts(place: usize, word: &str) -> Option<Facts> {
+    let label = |place: usize| Some(format!("cluster demo, brick {} of 3, 2 copies", place + 1));
+    let whole = BrickFacts { place: label(place), prepared: true, filled: true, ..BrickFacts::default() };
+    let (brick, served) = match word {
+        "away" => return None,
+        "new" => (BrickFacts::default(), false),
+        "new-on-system-disk" => (BrickFacts { system_disk: true, ..BrickFacts::default() }, false),
+        "prepared" => (BrickFacts { filled: false, ..whole }, true),
+        "whole" => (whole, true),
+        "left-behind" => (whole, false),
+        "of-other-place" => (BrickFacts { place: label(place + 1), ..whole }, false),
+        "foreign" => (BrickFacts { filled: true, ..BrickFacts::default() }, false),
+        "emptied" => (BrickFacts::default(), true),
+        "unmounted" => (BrickFacts { unmounted: Some("/srv".into()), ..BrickFacts::default() }, true),
+        other => panic!("{other}"),
+    };
+    Some(Facts {
+        answers: [("brick:/srv/glusterfs".to_owned(), Fact::Brick(brick))].into(),
+        owned: served.then(|| format!("directory:{BRICK_DIR}")).into_iter().collect(),
+        came_up: served.then(|| BRICK_UNIT.to_owned()).into_iter().collect(),
+        ..Facts::default()
+    })
+}
+
+/// How a, b and their arbiter start.
+fn starts(cluster: &Cluster, words: &str, recover_with: Option<&str>) -> String {
+    let hosts = ["a", "b", "c"].into_iter().zip(words.split(' ')).enumerate();
+    let facts = hosts.filter_map(|(place, (host, word))| Some((host.into(), facts(place, word)?))).collect();
+    let recover_with = recover_with.map(HostName::from);
+    let membership = bricks().membership(ClusterFacts { cluster, facts: &facts, recover_with: recover_with.as_ref() });
+    let word = |start: &Start| match start {
+        Start::Plain => "plain".to_owned(),
+        Start::With { flags, after } => {
+            let [Resource::NewBrick(brick)] = flags.as_slice() else { panic!("{flags:?}") };
+            assert_eq!(brick.sources.len(), after.len(), "those that must note it run first");
+            format!("new({})", after.iter().map(HostName::as_str).collect::<String>())
+        }
+        Start::Waits(note) => format!("waits:{}", note.code),
+        Start::Refused(note) => format!("refused:{}", note.code),
+        Start::Clear(acts) => panic!("{acts:?}"),
+    };
+    membership.starts.values().map(word).collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn no_brick_is_served_that_the_others_would_take_for_current_and_is_not() {
+    let cluster = cluster("", "");
+    for (hosts, expected) in [
+        ("new new new", "new() new() new()"),
+        ("prepared new new", "plain new() new()"),
+        ("new away new", "waits:brick-needs-all waits:brick-needs-all"),
+        ("new-on-system-disk new new-on-system-disk", "refused:brick-on-system-disk new() new()"),
+        ("whole away whole", "plain plain"),
+        ("whole emptied whole", "plain new(ac) plain"),
+        ("whole new new", "plain new(a) new(a)"),
+        ("whole emptied away", "plain waits:brick-needs-all"),
+        ("whole unmounted whole", "plain waits:brick-unmounted plain"),
+        ("whole left-behind whole", "plain refused:brick-outdated plain"),
+        ("left-behind left-behind left-behind", "plain plain plain"),
+        ("of-other-place left-behind left-behind", "refused:brick-of-another plain plain"),
+        ("foreign new new", "refused:brick-of-another waits:bricks-lost waits:bricks-lost"),
+        ("emptied emptied whole", "waits:bricks-lost waits:bricks-lost plain"),
+        ("emptied emptied emptied", "waits:bricks-lost waits:bricks-lost waits:bricks-lost"),
+    ] {
+        assert_eq!(starts(&cluster, hosts, None), expected, "{hosts}");
+    }
+    assert_eq!(starts(&cluster, "emptied emptied emptied", Some("a")), "new() new() new()");
+    assert_eq!(
+        starts(&cluster, "emptied whole whole", Some("a")),
+        "new(bc) plain plain",
+        "no word costs files that are there"
+    );
+}
+
+#[test]
+fn two_copies_without_an_arbiter_take_the_operators_word() {
+    let two: Vec<_> = FILE.lines().filter(|line| !line.contains("name: near") && !line.contains("name: c,")).collect();
+    let two = two.join("\n").replace("a, address: 10.88.0.11, roles: [", "a, address: 10.88.0.11, roles: [control, ");
+    let refused = "refused:glusterfs-no-arbiter refused:glusterfs-no-arbiter";
+    assert_eq!(starts(&model::parse(&two).unwrap(), "new new", None), refused);
+    let agreed = two.replace("glusterfs: {}", "glusterfs: { arbiters: [] }");
+    assert_eq!(starts(&model::parse(&agreed).unwrap(), "new new", None), "new() new()");
+}
+
+#[test]
+fn only_a_host_that_has_left_gives_up_its_place() {
+    let before = cluster("", "");
+    assert_eq!(before.glusterfs().unwrap().sets[0].arbiter, Some("c".into()), "the one that fails apart from both");
+    let a = "    - { name: a, address: 10.88.0.11, roles: [storage], failureDomain: { rack: r1 } }\n";
+    let last = "  storage:";
+    let swapped = model::parse(&FILE.replace(a, "").replace(last, &format!("{a}{last}"))).unwrap();
+    let more = "    - { name: d, address: 10.88.0.15, roles: [storage] }\n    - { name: e, address: 10.88.0.16, roles: [storage] }\n";
+    for (after, expected) in [
+        (cluster("name: b, address: 10.88.0.12", "name: b2, address: 10.88.0.22"), ""),
+        (cluster("name: c, address: 10.88.0.14", "name: c2, address: 10.88.0.24"), ""),
+        (cluster("glusterfs: {}", "glusterfs: { arbiters: [c] }, mounts: [{ path: /files }]"), ""),
+        (cluster("glusterfs: {}", "glusterfs: { arbiters: [near] }"), "glusterfs-places-fixed"),
+        (cluster("glusterfs: {}", "glusterfs: { arbiters: [] }"), "glusterfs-places-fixed"),
+        (cluster(last, &format!("{more}{last}")), "glusterfs-places-fixed"),
+        (swapped, "glusterfs-places-fixed"),
+        (cluster("glusterfs: {}", "glusterfs: { directory: /data }"), "glusterfs-key-fixed"),
+        (cluster("glusterfs: {}", "glusterfs: { tls: false }"), "glusterfs-key-fixed"),
+    ] {
+        assert_eq!(
+            bricks().unchangeable(&before, &after).map(|note| note.code).unwrap_or_default(),
+            expected,
+            "{:?}",
+            after.storage
+        );
+    }
+}

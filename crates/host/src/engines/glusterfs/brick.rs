@@ -1,0 +1,132 @@
+//! A brick's directory: what is in it, and making an empty one part of the volume.
+
+use std::fs::{self, DirBuilder};
+use std::os::unix::fs::DirBuilderExt;
+use std::path::Path;
+use std::process::Stdio;
+use std::time::{Duration, Instant};
+
+use nix::mount::{MntFlags, umount2};
+use rustix::fs::{XattrFlags, getxattr, setxattr};
+use wire::Note;
+use wire::storage::{BRICK_DIR, BrickFacts, DATA, JOIN, NewBrick, PLACE, VOLUME_ID};
+
+use super::connected;
+use crate::command::Running;
+use crate::error::Error;
+use crate::{mounts, queries, store};
+
+const ID: &str = "trusted.glusterfs.volume-id";
+/// What GlusterFS keeps in a brick for itself begins so.
+const OWN: &str = ".glusterfs";
+/// Only a client that says it is this one may call a brick empty, as glusterd's does in `replace-brick`.
+const REPLACING: &str = "--client-pid=-12";
+const JOIN_POINT: &str = "/run/quorate/brick-join";
+const JOIN_LIMIT: Duration = Duration::from_secs(30);
+
+fn volume_id() -> [u8; 16] {
+    u128::from_str_radix(&VOLUME_ID.replace('-', ""), 16).unwrap_or_default().to_be_bytes()
+}
+
+fn prepared(data: &Path) -> bool {
+    let mut id = [0; 16];
+    getxattr(data, ID, &mut id).is_ok() && id == volume_id()
+}
+
+/// A directory that cannot be read is not taken for empty.
+fn filled(data: &Path) -> bool {
+    let own = |name: &str| name.starts_with(OWN) || name == "lost+found";
+    match fs::read_dir(data) {
+        Ok(mut entries) => entries.any(|entry| !entry.is_ok_and(|entry| own(&entry.file_name().to_string_lossy()))),
+        Err(error) => error.kind() != std::io::ErrorKind::NotFound,
+    }
+}
+
+pub fn facts(directory: &Path) -> BrickFacts {
+    let data = directory.join(DATA);
+    BrickFacts {
+        place: fs::read_to_string(directory.join(PLACE)).ok().map(|place| crate::command::tame(&place)),
+        prepared: prepared(&data),
+        filled: filled(&data),
+        system_disk: queries::own_disk(&data),
+        unmounted: mounts::unmounted(&data),
+    }
+}
+
+/// Before each start of its unit.
+pub fn starting(directory: &Path) -> Result<(), Error> {
+    let note = || Error::Noted(Note::new("brick-not-prepared").with("directory", directory.display()));
+    prepared(&directory.join(DATA)).then_some(()).ok_or_else(note)
+}
+
+/// What lets it start comes last: cut off before that, nothing was done.
+pub fn prepare(brick: &NewBrick) -> Result<(), Error> {
+    let data = brick.directory.join(DATA);
+    if filled(&data) {
+        let note = Note::new("brick-of-another").with("path", data.display());
+        return Err(Error::Noted(note.with("wanted", &brick.place).with("found", "none")));
+    }
+    if !brick.sources.is_empty() {
+        call_empty(brick).map_err(|why| Error::Noted(Note::new("brick-not-noted").with("why", why)))?;
+    }
+    let make = |path: &Path, mode| {
+        DirBuilder::new().recursive(true).mode(mode).create(path).map_err(Error::file("cannot make", path))
+    };
+    make(&data, 0o755)?;
+    make(&data.join(OWN).join("indices"), 0o700)?;
+    store::replace(&brick.directory.join(PLACE), format!("{}\n", brick.place).as_bytes(), 0o644)?;
+    setxattr(&data, ID, &volume_id(), XattrFlags::empty())
+        .map_err(|e| Error::file("cannot set an attribute of", &data)(e.into()))?;
+    fs::File::open(&data).and_then(|data| data.sync_all()).map_err(Error::file("cannot write", &data))
+}
+
+/// Has every brick with the files note that this one lacks them all.
+fn call_empty(brick: &NewBrick) -> Result<(), String> {
+    let point = Path::new(JOIN_POINT);
+    // A helper that was killed here has left it mounted.
+    let _ = umount2(point, MntFlags::MNT_DETACH);
+    DirBuilder::new().recursive(true).create(point).map_err(|e| e.to_string())?;
+    let volfile = format!("--volfile={BRICK_DIR}/{JOIN}");
+    let args = ["--no-daemon", "--log-file=-", "--log-level=ERROR", REPLACING, &volfile, JOIN_POINT];
+    let client =
+        Running::start("/usr/sbin/glusterfs", &args, &[], Stdio::null(), Stdio::null()).map_err(|e| e.to_string())?;
+    let missing = || brick.sources.iter().find(|source| connected(point, source) != Some(true));
+    let deadline = Instant::now() + JOIN_LIMIT;
+    while missing().is_some() && Instant::now() < deadline {
+        std::thread::sleep(Duration::from_millis(100));
+    }
+    let all_there = || missing().map_or(Ok(()), |source| Err(format!("no connection to {source}")));
+    let mark = || setxattr(point, "trusted.replace-brick", brick.subvolume.as_bytes(), XattrFlags::empty());
+    // It is noted by those that are connected, however few.
+    let noted = all_there().and_then(|()| mark().map_err(|e| e.to_string())).and_then(|()| all_there());
+    let _ = umount2(point, MntFlags::MNT_DETACH);
+    drop(client);
+    let _ = fs::remove_dir(point);
+    noted
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_directory_without_anybodys_files_becomes_a_brick() {
+        let directory = tempfile::tempdir().unwrap();
+        let (place, subvolume) = ("cluster demo, brick 1 of 3, 3 copies".to_owned(), wire::storage::subvolume(0));
+        let brick =
+            NewBrick { directory: directory.path().to_owned(), place: place.clone(), subvolume, sources: vec![] };
+        let seen = || {
+            let facts = facts(directory.path());
+            (facts.place, facts.prepared, facts.filled)
+        };
+        assert_eq!(seen(), (None, false, false));
+        assert!(starting(directory.path()).is_err());
+        fs::create_dir_all(directory.path().join(DATA).join("theirs")).unwrap();
+        assert_eq!(prepare(&brick).unwrap_err().note().code, "brick-of-another");
+        assert_eq!(seen(), (None, false, true));
+        fs::remove_dir(directory.path().join(DATA).join("theirs")).unwrap();
+        prepare(&brick).unwrap();
+        assert_eq!(seen(), (Some(place), true, false));
+        starting(directory.path()).unwrap();
+    }
+}

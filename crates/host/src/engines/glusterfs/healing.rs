@@ -1,0 +1,201 @@
+//! What a brick has noted of the others: which of them lack changes, of how many files, and where nobody can say which copy is
+//! right.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use rustix::fs::lgetxattr;
+use serde::{Deserialize, Serialize};
+use wire::storage::{BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT, DATA, HEAL_UNIT, VOLUME, Watch, subvolume};
+use wire::{BEHIND, COPY, Note};
+
+use super::{ROUND, handles, publish, read, superseded, told};
+use crate::error::Error;
+use crate::probes::{ProbeResult, unit};
+use crate::{clock, command};
+
+const SEEN: &str = "/run/quorate-brick/seen.json";
+/// Files are counted up to here each second, and of so many it is read who lacks them.
+const COUNTED: usize = 20_000;
+const SAMPLE: usize = 200;
+/// Clients try a brick every three seconds; their watchers tell a second later.
+const CONNECTING: Duration = Duration::from_secs(5);
+/// After so long the watcher's word is no longer of now.
+const FRESH: Duration = Duration::from_secs(5);
+/// So long files must have waited for healing before GlusterFS is asked about them, which locks each one.
+const SPLIT_EVERY: Duration = Duration::from_secs(10);
+const SPLIT_LIMIT: Duration = Duration::from_secs(120);
+/// Where distributions have GlusterFS's own judge of copies.
+const JUDGES: [&str; 2] = ["/usr/libexec/glusterfs/glfsheal", "/usr/lib/x86_64-linux-gnu/glusterfs/glfsheal"];
+const MEND_EVERY: Duration = Duration::from_secs(3);
+const NAMED: usize = 5;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct Seen {
+    at: Duration,
+    unhealed: usize,
+    behind: BTreeSet<String>,
+    split: usize,
+}
+
+fn look(watch: &Watch) -> Seen {
+    let own = watch.directory.join(DATA).join(".glusterfs");
+    let entries = fs::read_dir(own.join("indices/xattrop")).into_iter().flatten().flatten();
+    // The others are links to this one.
+    let files =
+        entries.filter_map(|entry| entry.file_name().into_string().ok()).filter(|name| !name.starts_with("xattrop-"));
+    let files: Vec<_> = files.take(COUNTED).collect();
+    let mut behind = BTreeSet::new();
+    for id in files.iter().take(SAMPLE) {
+        let (Some(first), Some(second)) = (id.get(..2), id.get(2..4)) else { continue };
+        let file = own.join(first).join(second).join(id);
+        // A directory is a link there, and a link is itself.
+        let link =
+            fs::symlink_metadata(&file).is_ok_and(|m| std::os::unix::fs::MetadataExt::nlink(&m) == 1 && m.is_symlink());
+        let file = if link { file.join(".") } else { file };
+        let lacks = |place: &usize| {
+            let mut changes = [0; 12];
+            lgetxattr(&file, format!("trusted.afr.{}", subvolume(*place)), &mut changes).is_ok() && changes != [0; 12]
+        };
+        behind.extend((0..watch.bricks.len()).filter(lacks).map(|place| watch.bricks[place].clone()));
+    }
+    Seen { at: clock::now(), unhealed: if behind.is_empty() { 0 } else { files.len() }, behind, split: 0 }
+}
+
+fn judge() -> &'static str {
+    JUDGES.into_iter().find(|path| Path::new(path).exists()).unwrap_or(JUDGES[0])
+}
+
+/// The files in what `glfsheal … split-brain-info` prints, brick by brick.
+fn split_files(printed: &str) -> BTreeSet<String> {
+    printed.lines().filter(|line| line.starts_with(['/', '<'])).map(command::tame).collect()
+}
+
+/// Their names are for root alone.
+fn split_list() -> std::path::PathBuf {
+    Path::new(SEEN).with_file_name("split-brain")
+}
+
+fn find_split(seen: &Mutex<Seen>) {
+    let lock = || seen.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut waited = false;
+    loop {
+        std::thread::sleep(SPLIT_EVERY);
+        let waiting = lock().unhealed > 0;
+        if std::mem::replace(&mut waited, waiting) && waiting {
+            let volfile = format!("{BRICK_DIR}/{CLIENT}");
+            let Ok(output) =
+                command::run(judge(), &[VOLUME, "split-brain-info", "--nolog", "volfile-path", &volfile], SPLIT_LIMIT)
+            else {
+                continue;
+            };
+            let files = split_files(&output.stdout);
+            let named = files.iter().take(NAMED).cloned().collect::<Vec<_>>().join(", ");
+            let _ = crate::store::replace(&split_list(), named.as_bytes(), 0o600);
+            lock().split = files.len();
+        }
+    }
+}
+
+/// Runs until the program is replaced.
+pub fn watch() -> Result<(), Error> {
+    let seen = Arc::new(Mutex::new(Seen::default()));
+    let shared = Arc::clone(&seen);
+    std::thread::spawn(move || find_split(&shared));
+    let data = told(BRICK_DIR)?.directory.join(DATA);
+    let mended = data.clone();
+    std::thread::spawn(move || {
+        loop {
+            handles::mend_if_due(&mended);
+            std::thread::sleep(MEND_EVERY);
+        }
+    });
+    while !superseded() {
+        handles::note_if_full(&data);
+        let now = look(&told(BRICK_DIR)?);
+        {
+            let mut seen = seen.lock().unwrap_or_else(PoisonError::into_inner);
+            *seen = Seen { split: seen.split.min(now.unhealed), ..now };
+            publish(SEEN, &*seen)?;
+        }
+        std::thread::sleep(ROUND);
+    }
+    Ok(())
+}
+
+fn has_just_started() -> bool {
+    let noted = fs::symlink_metadata(format!("/run/systemd/units/invocation:{BRICK_UNIT}")).and_then(|m| m.modified());
+    noted.is_ok_and(|since| since.elapsed().is_ok_and(|age| age < CONNECTING))
+}
+
+pub fn probe() -> ProbeResult {
+    let told = told(BRICK_DIR).ok();
+    let watched = read::<Seen>(Path::new(SEEN)).filter(|seen| clock::now().saturating_sub(seen.at) < FRESH);
+    let split = watched.as_ref().map_or(0, |seen| seen.split);
+    // The guard is told what is, and not what was a second ago.
+    let seen = told.as_ref().filter(|_| rustix::process::geteuid().is_root()).map(look).or(watched).unwrap_or_default();
+    let directory = told.map(|told| told.directory).unwrap_or_default();
+    let runs = unit::active(BRICK_UNIT);
+    let mut helpers = [(HEAL_UNIT, "heal"), (BRICK_WATCH_UNIT, "watch")].into_iter();
+    let remark = |note| ProbeResult { note: Some(note), ..ProbeResult::good() };
+    let result = if !runs.ok {
+        let lost = rustix::process::geteuid().is_root().then(|| super::brick::starting(&directory).err()).flatten();
+        lost.map_or(runs, |error| ProbeResult::bad(error.note()))
+    } else if has_just_started() {
+        ProbeResult::bad(Note::new("brick-starting"))
+    } else if split > 0 && seen.unhealed > 0 {
+        let keep = format!("{} {VOLUME} latest-mtime FILE volfile-path {BRICK_DIR}/{CLIENT}", judge());
+        let note = Note::new("brick-split-brain").with("count", split).with("path", directory.join(DATA).display());
+        remark(note.with("files", fs::read_to_string(split_list()).unwrap_or_default()).with("lines", keep))
+    } else if let Some((unit, task)) = helpers.find(|(unit, _)| !unit::active(unit).ok) {
+        remark(Note::new("brick-unaided").with("unit", unit).with("task", task))
+    } else {
+        ProbeResult::good()
+    };
+    let behind = seen.behind.into_iter().collect::<Vec<_>>().join(" ");
+    result.reading(COPY, "yes").reading(BEHIND, behind).reading("unhealed", seen.unhealed).reading("splitBrain", split)
+}
+
+#[cfg(test)]
+mod tests {
+    use rustix::fs::{XattrFlags, setxattr};
+
+    use super::*;
+
+    #[test]
+    fn who_lacks_changes_is_read_from_files_and_directories() {
+        let directory = tempfile::tempdir().unwrap();
+        let (data, bricks) = (directory.path().join(DATA), ["a", "b", "c"].map(str::to_owned).to_vec());
+        let watch = Watch { host: "a".to_owned(), bricks, directory: directory.path().to_owned(), every_ms: 1000 };
+        let index = data.join(".glusterfs/indices/xattrop");
+        for made in [&index, &data.join(".glusterfs/ab/cd"), &data.join("folder")] {
+            fs::create_dir_all(made).unwrap();
+        }
+        fs::write(data.join("file"), "").unwrap();
+        fs::hard_link(data.join("file"), data.join(".glusterfs/ab/cd/abcd1")).unwrap();
+        std::os::unix::fs::symlink("../../../folder", data.join(".glusterfs/ab/cd/abcd2")).unwrap();
+        for name in ["xattrop-0", "abcd1", "abcd2"] {
+            fs::write(index.join(name), "").unwrap();
+        }
+        let note = |name: &str, place: usize, changes: u8| {
+            let counters = [0, 0, 0, changes, 0, 0, 0, 0, 0, 0, 0, 0];
+            setxattr(data.join(name), format!("trusted.afr.{}", subvolume(place)), &counters, XattrFlags::empty())
+                .unwrap();
+            let seen = look(&watch);
+            (seen.unhealed, seen.behind.into_iter().collect::<String>())
+        };
+        assert_eq!(note("file", 1, 0), (0, String::new()), "healed, and not struck out yet");
+        assert_eq!(note("file", 1, 3), (2, "b".to_owned()));
+        assert_eq!(note("folder", 2, 1), (2, "bc".to_owned()));
+    }
+
+    #[test]
+    fn a_file_that_both_bricks_name_is_one() {
+        let brick =
+            "Brick 10.0.0.1:brick\n/a\u{1b}[2J\n<gfid:1>\nStatus: Connected\nNumber of entries in split-brain: 2\n\n";
+        assert_eq!(split_files(&brick.repeat(2)), ["/a [2J".to_owned(), "<gfid:1>".to_owned()].into());
+    }
+}

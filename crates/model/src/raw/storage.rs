@@ -1,0 +1,59 @@
+//! Shared storage, as it is written.
+
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+use super::External;
+use crate::types::Role;
+use crate::yaml::At;
+
+/// Where shared files are kept: exactly one of glusterfs, nfs and external.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(extend("oneOf" = [{"required": ["glusterfs"]}, {"required": ["nfs"]}, {"required": ["external"]}]))]
+pub(crate) struct Storage {
+    /// GlusterFS on all hosts with the role storage, two or more.
+    pub glusterfs: Option<At<Glusterfs>>,
+    /// One NFS server on the only host with the role storage. Survives nothing. Deployed by a later version.
+    pub nfs: Option<At<Nfs>>,
+    /// Storage that somebody else keeps.
+    pub external: Option<At<External>>,
+    /// Where hosts see the files of GlusterFS. Default: /grdata on control and compute hosts with Rainbond, otherwise
+    /// /shared on the storage hosts.
+    pub mounts: Option<At<Vec<Mount>>>,
+}
+
+/// GlusterFS.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct Glusterfs {
+    /// On how many hosts each file is kept; the number of storage hosts must be a multiple. Default: 3 where that fits,
+    /// otherwise 2.
+    #[schemars(range(min = 2, max = 9))]
+    pub replicas: Option<At<i64>>,
+    /// With two replicas: for each pair of storage hosts a further host, which keeps no content and decides which copy is
+    /// current. Chosen by Quorate unless said otherwise. An empty list does without, at the risk of a split-brain.
+    pub arbiters: Option<At<Vec<At<String>>>>,
+    /// Where each host keeps its brick, on a filesystem of its own; /srv/glusterfs unless said otherwise.
+    pub directory: Option<At<String>>,
+    /// Whether the copies may lie on the disk of the system or of the database, and fill it.
+    pub system_disk: Option<At<bool>>,
+    /// Whether hosts prove who they are and encrypt what they send; they do unless said otherwise.
+    pub tls: Option<At<bool>>,
+}
+
+/// A place at which hosts see the shared files.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct Mount {
+    /// An empty directory, or none yet, such as /grdata.
+    pub path: At<String>,
+    /// On the hosts with one of these roles; on all unless said otherwise.
+    #[schemars(with = "Option<Vec<Role>>")]
+    pub roles: Option<At<Vec<At<String>>>>,
+}
+
+/// One NFS server.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct Nfs {}

@@ -1,0 +1,71 @@
+//! Shared storage: where its files are kept, and where hosts see them.
+
+use serde::{Deserialize, Serialize};
+
+use crate::types::HostName;
+
+/// Where shared files are kept.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Storage {
+    Glusterfs(Glusterfs),
+    /// One NFS server, on the only host with the role `storage`.
+    Nfs,
+    /// Storage that somebody else keeps.
+    External {
+        address: String,
+    },
+}
+
+/// One volume on all hosts with the role `storage`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Glusterfs {
+    /// Copies of each file; 2 or more.
+    pub replicas: usize,
+    /// A file is kept by one of them. All have an arbiter, or none.
+    pub sets: Vec<ReplicaSet>,
+    /// The operator's word that two copies do without an arbiter.
+    pub may_split: bool,
+    /// Where each host has its brick.
+    pub directory: String,
+    /// The operator's word that copies may lie on the disk of the system.
+    pub system_disk: bool,
+    pub tls: bool,
+    /// No host is in two of them.
+    pub mounts: Vec<Mount>,
+}
+
+/// Hosts that keep the same files.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReplicaSet {
+    pub copies: Vec<HostName>,
+    /// Keeps their names and which copy is current, and no content.
+    pub arbiter: Option<HostName>,
+}
+
+/// Where hosts see the shared files.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Mount {
+    pub path: String,
+    pub hosts: Vec<HostName>,
+}
+
+impl ReplicaSet {
+    /// The hosts with a brick, the arbiter last.
+    pub fn bricks(&self) -> impl Iterator<Item = &HostName> {
+        self.copies.iter().chain(&self.arbiter)
+    }
+}
+
+impl Glusterfs {
+    /// The hosts with a brick. A brick is known to the others by its place in this order.
+    pub fn bricks(&self) -> impl Iterator<Item = &HostName> {
+        self.sets.iter().flat_map(ReplicaSet::bricks)
+    }
+
+    /// Where a host sees the files.
+    pub fn mount_on(&self, host: &HostName) -> Option<&str> {
+        self.mounts.iter().find(|mount| mount.hosts.contains(host)).map(|mount| mount.path.as_str())
+    }
+}

@@ -1,0 +1,62 @@
+"""A user of the shared storage on a lab host: `write DIRECTORY` until it is ended, or `check DIRECTORY` what a writer has logged.
+
+A writer makes and flushes one file after another, and reads the other writers' files. The first one to come keeps a lock, for
+which the others go on asking.
+"""
+
+import fcntl
+import hashlib
+import os
+import random
+import socket
+import sys
+import time
+from pathlib import Path
+
+
+def content(name: str) -> bytes:
+    digest = hashlib.sha256(name.encode()).digest()
+    return digest * (1 + digest[0] * 8)
+
+
+def flushed(path: Path, data: bytes) -> None:
+    with open(path, "wb") as file:
+        file.write(data)
+        file.flush()
+        os.fsync(file.fileno())
+
+
+def write(directory: Path) -> None:
+    me = socket.gethostname()
+    lock = open(directory / "lock", "a")
+    held, number, last = False, 0, time.monotonic()
+    while True:
+        number += 1
+        name = f"{me}-{number}"
+        try:
+            flushed(directory / f".{name}", content(name))
+            os.rename(directory / f".{name}", directory / name)
+            print("wrote", name, round(time.monotonic() - last, 1), flush=True)
+            last = time.monotonic()
+            other = random.choice([entry for entry in os.listdir(directory) if entry.startswith("node")])
+            if (directory / other).read_bytes() != content(other):
+                print("wrong", other, flush=True)
+            if not held:
+                fcntl.lockf(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                held = True
+                print("locked", flush=True)
+        except BlockingIOError:
+            pass
+        except OSError as error:
+            print("failed", error, flush=True)
+        time.sleep(0.2)
+
+
+def check(directory: Path) -> None:
+    for line in sys.stdin:
+        if line.startswith("wrote "):
+            name = line.split()[1]
+            assert (directory / name).read_bytes() == content(name), name
+
+
+{"write": write, "check": check}[sys.argv[1]](Path(sys.argv[2]))

@@ -1,0 +1,342 @@
+//! Shared storage: what was flushed is there whichever host is lost, old content is never served, and mounts come back by
+//! themselves.
+
+use std::time::Duration;
+
+use lab::{Cut, Options};
+use serde_json::{Value, json};
+
+use crate::cases::{cases, proof};
+use crate::drill::assert_as_predicted;
+use crate::support::{Demo, eventually, options};
+
+const FILE: &str = "\
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  ssh: { user: root, keyFile: ~/.ssh/id_ed25519 }
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: node1, address: 10.88.0.11, roles: [storage] }
+    - { name: node2, address: 10.88.0.12, roles: [storage] }
+    - { name: node3, address: 10.88.0.13, roles: [compute] }
+    - { name: node4, address: 10.88.0.14, roles: [control] }
+  storage:
+    glusterfs: { replicas: 2, arbiters: [node3] }
+    mounts: [{ path: /grdata }]
+";
+const ALL: [&str; 4] = ["node1", "node2", "node3", "node4"];
+const BRICKS: [&str; 3] = ["node1", "node2", "node3"];
+const BRICK: &str = "/srv/glusterfs/brick";
+const LIMIT: Duration = Duration::from_secs(60);
+const HEALING: Duration = Duration::from_secs(120);
+/// Seconds for which writers may wait after the loss of a host.
+const PAUSE: f64 = 15.0;
+
+fn fresh(name: &str, file: &str, hosts: usize) -> Demo {
+    let filesystems = vec!["/srv/glusterfs=2G".parse().unwrap()];
+    // The image of the engines has no GlusterFS.
+    let demo = Demo::of_options(file, Options { filesystems, bare: false, ..options(name, hosts) });
+    for host in demo.lab.hosts() {
+        demo.lab.exec_with_stdin(&host.name, &["sh", "-c", "cat > /srv/files.py"], include_bytes!("files.py")).unwrap();
+    }
+    demo
+}
+
+/// Writers, readers and askers for one lock on all hosts; the last host has the lock.
+struct Users {
+    directory: String,
+    hosts: Vec<&'static str>,
+}
+
+impl Users {
+    fn start(demo: &Demo, name: &str, hosts: &[&'static str]) -> Self {
+        let users = Self { directory: format!("/grdata/{name}"), hosts: hosts.iter().rev().copied().collect() };
+        demo.sh(users.hosts[0], &format!("mkdir {}", users.directory));
+        let start = "rm -f /srv/log; systemd-run --quiet --collect --unit files -p StandardOutput=append:/srv/log python3 /srv/files.py";
+        for host in &users.hosts {
+            demo.sh(host, &format!("{start} write {}", users.directory));
+            eventually("the lock is taken", LIMIT, || demo.sh(users.hosts[0], "cat /srv/log").contains("locked"));
+        }
+        users.go_on(demo, "");
+        users
+    }
+
+    /// Waits for some more writes on every host but this one.
+    fn go_on(&self, demo: &Demo, but: &str) {
+        let written = |host: &str| demo.sh(host, "cat /srv/log").matches("wrote").count();
+        let before: Vec<_> = self.hosts.iter().filter(|host| **host != but).map(|host| (host, written(host))).collect();
+        eventually("files are written", LIMIT, || before.iter().all(|(host, count)| written(host) >= count + 5));
+    }
+
+    /// Nobody but those on the host that was lost has noticed more than a pause.
+    fn stop(self, demo: &Demo, lost: &str) {
+        self.hosts.iter().rev().for_each(|host| drop(demo.try_sh(host, "systemctl stop files")));
+        let logs: Vec<_> = self.hosts.iter().map(|host| (*host, demo.sh(host, "cat /srv/log"))).collect();
+        for (host, log) in &logs {
+            assert!(!log.contains("wrong") && log.contains("locked") == (*host == self.hosts[0]), "{host}: {log}");
+            let waited = log.lines().filter_map(|line| line.strip_prefix("wrote ")?.split(' ').nth(1)?.parse().ok());
+            let longest = waited.fold(0.0, f64::max);
+            println!("{host} waited {longest} s at most");
+            assert!(*host == lost || (longest <= PAUSE && !log.contains("failed")), "{host}: {log}");
+            let check = ["python3", "/srv/files.py", "check", &self.directory];
+            let checked = demo.lab.exec_with_stdin(self.hosts[0], &check, log.as_bytes()).unwrap();
+            assert_eq!(checked.code, 0, "{host}: {}", checked.stderr);
+        }
+    }
+}
+
+impl Demo {
+    /// The state and the failure tolerance.
+    fn storage(&self) -> (Value, Value) {
+        let status = self.status().json();
+        let storage = status["capabilities"].as_array().unwrap().iter().find(|c| c["capability"] == "storage").unwrap();
+        (storage["state"].clone(), storage["margin"].clone())
+    }
+
+    #[track_caller]
+    fn healed(&self, copies: [&str; 2]) {
+        eventually("all is healed", HEALING, || self.status().code == 0);
+        let sums = format!("cd {BRICK} && find * -type f -exec sha256sum {{}} + | sort");
+        let [one, other] = copies.map(|host| self.sh(host, &sums));
+        assert!(one == other && !one.is_empty(), "{one}\n{other}");
+    }
+
+    #[track_caller]
+    fn refuses(&self, said: &str) {
+        let refused = self.apply().expect(1);
+        assert!(refused.stderr.contains(said), "{refused:?}");
+    }
+}
+
+#[test]
+fn what_was_flushed_outlives_any_host_and_nothing_old_is_served() {
+    let mut demo = fresh("e2e-storage", FILE, ALL.len());
+    demo.sh("node4", "mkdir /grdata; touch /grdata/theirs");
+    demo.refuses("node4: /grdata has files");
+    demo.sh("node4", "rm /grdata/theirs");
+    demo.edit("replicas: 2,", "replicas: 2, directory: /srv/other,");
+    demo.refuses("node2: /srv/other is on the disk of the system");
+    demo.edit(" directory: /srv/other,", "");
+    assert_eq!(demo.try_sh("node1", "ls -d /etc/quorate /grdata").1, "", "something was begun");
+    demo.apply().expect(0);
+    demo.nothing_to_do();
+    assert_eq!(demo.sh("node4", "findmnt -no PROPAGATION /grdata").trim(), "shared", "RA16-23");
+
+    let faults = ["kill", "cut", "pause", "fill"].into_iter().flat_map(|fault| BRICKS.map(|host| (fault, host)));
+    for (fault, host) in cases(faults, 2) {
+        println!("{fault} {host}");
+        let users = Users::start(&demo, &format!("{fault}-{host}"), &ALL);
+        match fault {
+            "kill" => demo.lab.kill(host).unwrap(),
+            "cut" => demo.lab.cut(Cut::Host(host.to_owned())).unwrap(),
+            "pause" => demo.lab.pause(host).unwrap(),
+            _ => drop(demo.try_sh(host, "cd /srv/glusterfs; fallocate -l 2G full; cat /dev/zero >> full")),
+        }
+        users.go_on(&demo, host);
+        eventually("no further host may fail", LIMIT, || demo.storage() == (json!("degraded"), json!(0)));
+        users.go_on(&demo, host);
+        match fault {
+            "kill" => demo.lab.start(host).unwrap(),
+            "cut" => demo.lab.heal().unwrap(),
+            "pause" => demo.lab.resume(host).unwrap(),
+            _ => drop(demo.sh(host, "rm /srv/glusterfs/full")),
+        }
+        users.go_on(&demo, host);
+        users.stop(&demo, host);
+        demo.healed(["node1", "node2"]);
+    }
+    a_copy_that_is_behind_is_left_alone(&mut demo);
+}
+
+/// node1 misses much, and node2 is lost before it has handed that over.
+fn a_copy_that_is_behind_is_left_alone(demo: &mut Demo) {
+    demo.sh("node4", "echo old > /grdata/big; sync /grdata/big");
+    demo.lab.kill("node1").unwrap();
+    let write = format!(
+        "head -c {}M /dev/urandom | tee /grdata/big | sha256sum; sync /grdata/big",
+        if proof() { 1024 } else { 64 }
+    );
+    let sum = demo.sh("node4", &write);
+    // However fast this machine is, healing does not end.
+    ["node2", "node3"].into_iter().for_each(|host| drop(demo.sh(host, "systemctl stop quorate-brick-heal")));
+    let upper = demo.lab.journal("node1").unwrap().ancestors().nth(3).unwrap().to_owned();
+    let wanted = upper.join("etc/systemd/system/multi-user.target.wants/quorate-brick-heal.service");
+    std::fs::remove_file(wanted).unwrap();
+    demo.lab.start("node1").unwrap();
+    eventually("it is known to be behind", LIMIT, || demo.run(&["status"]).stdout.contains("this brick lacks changes"));
+    assert_eq!(demo.storage(), (json!("degraded"), json!(0)));
+    assert_ne!(demo.run(&["node", "ok-to-stop", "node2"]).code, 0);
+    demo.lab.kill("node2").unwrap();
+    for host in ["node1", "node3", "node4"] {
+        let (code, read) = demo.try_sh(host, "dd if=/grdata/big iflag=direct bs=1M count=1");
+        assert!(code != 0 && read.is_empty(), "{host} was served {} bytes", read.len());
+    }
+    assert_eq!(demo.storage().0, "lost");
+    demo.lab.start("node2").unwrap();
+    demo.run(&["apply", "--yes"]);
+    demo.healed(["node1", "node2"]);
+    assert_eq!(demo.sh("node1", "sha256sum < /grdata/big"), sum);
+}
+
+const SERVICE: &str = "  services:
+    - name: notes
+      hosts: [node3, node4]
+      run: { command: [/bin/sh, -c, 'cat /grdata/note > /var/lib/quorate-services/notes/read && exec sleep infinity'], storage: true }
+";
+
+#[test]
+fn disks_hosts_and_authorities_are_replaced_under_open_files() {
+    let mut demo = fresh("e2e-bricks", FILE, 5);
+    demo.apply().expect(0);
+    demo.sh("node4", "echo kept > /grdata/note");
+    demo.append(SERVICE);
+    demo.apply().expect(0);
+
+    // Nothing is written beneath, whoever ends the mount.
+    demo.sh("node1", "systemctl stop quorate-mount; ! touch /grdata/beneath; systemctl start quorate-mount");
+    let before = demo.invocation("node4", "quorate-service-notes");
+    demo.sh("node4", "systemctl kill --signal=KILL quorate-mount");
+    eventually("the service has the new mount", LIMIT, || {
+        demo.invocation("node4", "quorate-service-notes") != before && demo.status().code == 0
+    });
+
+    let mut copies = ["node1", "node2"];
+    for change in cases(["disk", "host", "authorities"], 1) {
+        println!("{change}");
+        let users = Users::start(&demo, change, &["node1", "node3", "node4"]);
+        let mounted = demo.invocation("node4", "quorate-mount");
+        match change {
+            "disk" => {
+                demo.sh(
+                    "node2",
+                    "systemctl stop quorate-brick; rm -r /srv/glusterfs/*; ! systemctl start quorate-brick",
+                );
+                assert!(demo.run(&["status"]).expect(3).stdout.contains("holds no brick"));
+                assert!(demo.run(&["apply", "--yes"]).stdout.contains("the brick on node2 is empty"));
+            }
+            "host" => {
+                demo.lab.kill("node2").unwrap();
+                let successor = format!("node5={}15", demo.prefix());
+                demo.run(&["node", "replace", "node2", &successor, "--yes", "--lost", "--keep-authorities"]).expect(0);
+                copies[1] = "node5";
+            }
+            _ => drop(demo.run(&["secret", "rotate", "--authorities", "--yes"]).expect(0)),
+        }
+        users.go_on(&demo, "");
+        assert_eq!(demo.invocation("node4", "quorate-mount"), mounted);
+        // A lock is kept by the bricks, and goes when each of them has restarted.
+        if change == "authorities" {
+            users.hosts[1..]
+                .iter()
+                .for_each(|host| drop(demo.sh(host, "systemctl stop files; sed -i /locked/d /srv/log")));
+        }
+        users.stop(&demo, "");
+        demo.healed(copies);
+        demo.nothing_to_do();
+    }
+
+    // The hosts that use it come first, and boot to their end all the same.
+    demo.sh("node4", "rm /var/lib/quorate-services/notes/read");
+    demo.lab.kill_all(&[copies[0], copies[1], "node3", "node4"]).unwrap();
+    demo.lab.start_all(&["node3", "node4"]).unwrap();
+    eventually("it is mounted", LIMIT, || demo.try_sh("node4", "systemctl is-active quorate-mount").0 == 0);
+    assert_eq!(
+        demo.sh("node4", "! touch /grdata/early; systemctl show --value -p SubState quorate-service-notes").trim(),
+        "start-pre"
+    );
+    assert_eq!(demo.storage().0, "lost");
+    demo.lab.start_all(&copies).unwrap();
+    demo.healed(copies);
+    assert_eq!(demo.sh("node4", "cat /var/lib/quorate-services/notes/read"), "kept\n");
+
+    demo.run(&["destroy", "--yes", "demo"]).expect(0);
+    assert_eq!(demo.try_sh("node1", "ls -d /grdata /etc/quorate; pgrep gluster").1, "");
+    demo.apply().expect(0);
+    assert_eq!(demo.sh("node3", "cat /grdata/note"), "kept\n", "the files outlive their cluster");
+}
+
+/// Writers on both sides of a cut change the same file.
+#[test]
+fn only_two_copies_without_an_arbiter_part_ways() {
+    for (arbiters, parts) in cases([("[node3]", false), ("[]", true)], 1) {
+        let mut demo = fresh("e2e-split-brain", &FILE.replace("[node3] }", &format!("{arbiters} }}")), ALL.len());
+        demo.apply().expect(0);
+        demo.sh("node1", "echo before > /grdata/file; sync /grdata/file");
+        let side = |hosts: &[&str]| hosts.iter().map(|host| (*host).to_owned()).collect();
+        demo.lab.cut(Cut::Between(side(&["node1"]), side(&ALL[1..]))).unwrap();
+        let writes =
+            |host: &str| demo.try_sh(host, &format!("echo {host} | dd of=/grdata/file conv=notrunc,fsync")).0 == 0;
+        eventually("the greater side goes on", LIMIT, || writes("node2"));
+        eventually("the other one has noticed", LIMIT, || {
+            demo.try_sh("node1", "ss -Htn state established dport :24009 | wc -l").1 == "2\n"
+        });
+        assert_eq!(writes("node1"), parts);
+        demo.lab.heal().unwrap();
+        if parts {
+            let mut said = String::new();
+            eventually("the file is named", HEALING, || {
+                said = demo.run(&["status"]).stdout;
+                said.contains("split-brain") && said.contains("(/file)")
+            });
+            assert_ne!(demo.try_sh("node4", "cat /grdata/file").0, 0);
+            let repair = said.lines().find(|line| line.contains("latest-mtime")).unwrap();
+            demo.sh("node1", &repair.replace("FILE", "/file"));
+        }
+        demo.healed(["node1", "node2"]);
+        assert!(demo.sh("node4", "cat /grdata/file").starts_with(if parts { "node1" } else { "node2" }));
+    }
+}
+
+#[test]
+fn rainbonds_files_are_deployed_whole_and_drilled() {
+    let examples = [
+        include_str!("../../../../examples/rainbond-5.1-shared.yaml"),
+        include_str!("../../../../examples/rainbond-5.1-split.yaml"),
+    ];
+    for example in cases(examples, 1) {
+        // The lab's names and addresses, and one host more for the database's keeper.
+        let hosts = model::parse(example).unwrap().hosts;
+        let mut file = example.replace("env: RAINBOND_DB_PASSWORD", "file: PASSWORD");
+        for (host, n) in hosts.iter().zip(1..) {
+            file = file
+                .replace(host.name.as_str(), &format!("node{n}"))
+                .replace(&format!("{},", host.address), &format!("10.88.0.{},", 10 + n));
+        }
+        let keeper = hosts.len() + 1;
+        let demo = fresh("e2e-rainbond", &file.replace("10.88.0.201", &format!("10.88.0.{}", 10 + keeper)), keeper);
+        let password = demo.directory().join("password");
+        std::fs::write(&password, "of-the-keeper").unwrap();
+        demo.edit("PASSWORD", password.to_str().unwrap());
+        let serve = "printf '[mysqld]\\nbind-address = 0.0.0.0\\nversion = 5.7.44\\n' > /etc/mysql/mariadb.conf.d/99-keeper.cnf; \
+                     systemctl start mariadb; mariadb -e \"GRANT ALL ON *.* TO rainbond IDENTIFIED BY 'of-the-keeper'\"";
+        demo.sh(&format!("node{keeper}"), serve);
+        demo.apply().expect(0);
+        demo.nothing_to_do();
+
+        let cluster = demo.cluster();
+        let volume = cluster.glusterfs().unwrap();
+        let mounted: Vec<_> = volume.mounts[0].hosts.iter().map(model::HostName::as_str).collect();
+        assert_eq!(mounted.len(), 5, "R51-9: managers and compute hosts");
+        mounted.iter().for_each(|host| drop(demo.sh(host, &format!("echo {host} > /grdata/{host}"))));
+        mounted
+            .iter()
+            .for_each(|host| assert_eq!(demo.sh(host, "cat /grdata/node*").lines().collect::<Vec<_>>(), mounted));
+
+        let [a, b, arbiter] = volume.bricks().collect::<Vec<_>>()[..] else { panic!("{volume:?}") };
+        let faults = [
+            format!("kill host {a}"),
+            format!("cut host {arbiter}"),
+            format!("freeze glusterfs {b}"),
+            format!("fill glusterfs {a}"),
+            format!("kill host {a} + stop glusterfs {arbiter}"),
+        ];
+        let faults = cases(faults, 1);
+        let words: Vec<_> = faults.iter().flat_map(|fault| ["--fault", fault]).chain(["--expect-loss"]).collect();
+        for trial in assert_as_predicted(&demo.drill_for("20", &words), faults.len())["trials"].as_array().unwrap() {
+            let seen = trial["observation"]["capabilities"].as_array().unwrap();
+            assert!(seen.iter().any(|c| c["capability"] == "storage"), "{seen:?}");
+        }
+    }
+}

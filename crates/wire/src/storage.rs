@@ -1,0 +1,83 @@
+//! What the operator's program, the hosts and their units must agree on of GlusterFS: names, places, and what a brick tells of
+//! itself.
+
+use std::path::PathBuf;
+
+use serde::{Deserialize, Serialize};
+
+pub const VOLUME: &str = "shared";
+/// GlusterFS serves no directory without it, so a brick whose disk is missing does not start. Whose brick it is stands in
+/// [`PLACE`].
+pub const VOLUME_ID: &str = "71756f72-6174-4573-8861-726564000001";
+/// In a brick's directory: the files, and whose they are.
+pub const DATA: &str = "brick";
+pub const PLACE: &str = "place";
+
+pub const BRICK_UNIT: &str = "quorate-brick.service";
+pub const HEAL_UNIT: &str = "quorate-brick-heal.service";
+pub const BRICK_WATCH_UNIT: &str = "quorate-brick-watch.service";
+pub const MOUNT_UNIT: &str = "quorate-mount.service";
+pub const MOUNT_WATCH_UNIT: &str = "quorate-mount-watch.service";
+
+/// A host's configuration as a brick, and as a client.
+pub const BRICK_DIR: &str = "/etc/quorate/brick";
+pub const MOUNT_DIR: &str = "/etc/quorate/mount";
+/// In both: the volume as clients see it, a [`Watch`], and the stem of the certificate.
+pub const CLIENT: &str = "client.vol";
+pub const WATCH: &str = "watch.json";
+pub const CERTIFICATE: &str = "storage";
+/// In a brick's: its replica set without a quorum, through which the others are told that this brick is new.
+pub const JOIN: &str = "join.vol";
+/// In the name of one of a client's translators. A client that is mounted takes up certificates only with a new graph, so what
+/// takes this place changes with them.
+pub const GRAPH: &str = "graph-unnamed";
+/// At which a mount gets its volume file.
+pub const SOCKET: &str = "/run/quorate-mount/volfile.sock";
+
+/// The note of a brick that is being healed, with how much is left.
+pub const HEALING: &str = "brick-behind";
+
+/// The name by which the brick at this place is known to clients, and in what other bricks note of it.
+pub fn subvolume(place: usize) -> String {
+    format!("{VOLUME}-client-{place}")
+}
+
+/// What the watcher of a brick or a mount is told.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Watch {
+    pub host: String,
+    /// The hosts with a brick, by their places.
+    pub bricks: Vec<String>,
+    pub directory: PathBuf,
+    /// Milliseconds from one write through a mount to the next.
+    pub every_ms: u64,
+}
+
+/// What is in a brick's directory.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct BrickFacts {
+    /// What stands in [`PLACE`].
+    pub place: Option<String>,
+    /// GlusterFS would serve it.
+    pub prepared: bool,
+    /// There are files in it.
+    pub filled: bool,
+    /// It is on the disk of the system or of the database.
+    pub system_disk: bool,
+    /// The filesystem that should be mounted there, and is not.
+    pub unmounted: Option<PathBuf>,
+}
+
+/// An empty brick that is to be served.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct NewBrick {
+    pub directory: PathBuf,
+    /// For [`PLACE`].
+    pub place: String,
+    pub subvolume: String,
+    /// The subvolumes that have the files, and must note first that this one lacks them all; none in a new volume.
+    pub sources: Vec<String>,
+}
