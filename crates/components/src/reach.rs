@@ -69,8 +69,11 @@ pub(crate) fn function(endpoint: &Endpoint, cluster: &Cluster, address: SocketAd
 /// Whether an endpoint serves its purpose when the cluster's hosts alone reach it: what the file puts on them are its clients.
 pub fn used_by_hosts(cluster: &Cluster, endpoint: &Endpoint) -> bool {
     let workloads = cluster.platform.is_some() || !cluster.with_role(Role::Compute).is_empty();
+    // What others start is told of the database by them.
+    let may_ask =
+        |service: &model::Service| service.uses_database() || (service.run.is_none() && !service.hosts().is_empty());
     match behind(endpoint) {
-        Capability::Database | Capability::Reads => workloads || cluster.services.iter().any(|s| !s.hosts().is_empty()),
+        Capability::Database | Capability::Reads => workloads || cluster.services.iter().any(may_ask),
         Capability::Control => workloads,
         _ => false,
     }

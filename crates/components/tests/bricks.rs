@@ -40,6 +40,10 @@ fn facts(place: usize, word: &str) -> Option<Facts> {
         "new-on-system-disk" => (BrickFacts { system_disk: true, ..BrickFacts::default() }, false),
         "prepared" => (BrickFacts { filled: false, ..whole }, true),
         "whole" => (whole, true),
+        "knows-of-a-later-a" => {
+            (BrickFacts { generations: [("shared-client-0".to_owned(), 1)].into(), ..whole }, false)
+        }
+        "later" => (BrickFacts { generation: 1, ..whole }, false),
         "left-behind" => (whole, false),
         "of-other-place" => (BrickFacts { place: label(place + 1), ..whole }, false),
         "foreign" => (BrickFacts { filled: true, ..BrickFacts::default() }, false),
@@ -90,6 +94,8 @@ fn no_brick_is_served_that_the_others_would_take_for_current_and_is_not() {
         ("whole unmounted whole", "plain waits:brick-unmounted plain"),
         ("whole left-behind whole", "plain refused:brick-outdated plain"),
         ("left-behind left-behind left-behind", "plain plain plain"),
+        ("left-behind knows-of-a-later-a left-behind", "refused:brick-outdated plain plain"),
+        ("later knows-of-a-later-a left-behind", "plain plain plain"),
         ("of-other-place left-behind left-behind", "refused:brick-of-another plain plain"),
         ("foreign new new", "refused:brick-of-another waits:bricks-lost waits:bricks-lost"),
         ("emptied emptied whole", "waits:bricks-lost waits:bricks-lost plain"),

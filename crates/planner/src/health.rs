@@ -256,6 +256,7 @@ fn capability(
             notes.push(Note::new("held-up").with("host", host));
         }
     }
+    let mut most = if joining { 0 } else { now.survives.unwrap_or(MARGIN_LIMIT) };
     for finding in findings(seen, here, capability) {
         match finding {
             Finding::Lost(note) => {
@@ -263,6 +264,7 @@ fn capability(
                 notes.push(note);
             }
             Finding::Wrong(note) => notes.push(note),
+            Finding::Tolerates(hosts) => most = most.min(hosts),
             Finding::Remark(note) => {
                 remarks.insert(note);
             }
@@ -272,7 +274,7 @@ fn capability(
         // Whatever runs there, nobody here can know; a cause would be made up.
         notes = vec![Note::new("no-host-reached")];
     }
-    let margin = works.then(|| if joining { 0 } else { now.survives.unwrap_or(MARGIN_LIMIT) });
+    let margin = works.then_some(most);
     let full_margin = full.works.then_some(full.survives.unwrap_or(MARGIN_LIMIT));
     let state = match (works, margin < full_margin || !notes.is_empty()) {
         (false, _) => State::Lost,

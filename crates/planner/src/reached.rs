@@ -15,6 +15,8 @@ pub(crate) enum Finding {
     Lost(Note),
     /// Some do not, or it is to be looked at.
     Wrong(Note),
+    /// So many further hosts may fail at most until nobody gets one.
+    Tolerates(usize),
     /// Only the operator's machine does not: it may be in another network.
     Remark(Note),
 }
@@ -112,6 +114,7 @@ fn of_endpoint(seen: Snapshot<'_>, here: &[ProbeReport], endpoint: &Endpoint, al
         };
         ports.entry(fate).or_default().push(place.address.port().to_string());
     }
+    findings.extend(of_standbys(seen, here, endpoint, all, &holders));
     let holder = holders.join(", ");
     findings.extend(ports.into_iter().filter_map(|(fate, ports)| {
         let at = |code: &str| note(code).with("holder", &holder).with("ports", ports.join(", "));
@@ -125,6 +128,42 @@ fn of_endpoint(seen: Snapshot<'_>, here: &[ProbeReport], endpoint: &Endpoint, al
             Fate::NotFromHere => Finding::Remark(at("endpoint-not-from-here")),
         })
     }));
+    findings
+}
+
+/// Hosts that may get a virtual IP, and would let no client in there. Nobody can try that before they have it.
+fn of_standbys(
+    seen: Snapshot<'_>,
+    here: &[ProbeReport],
+    endpoint: &Endpoint,
+    all: &[Published<'_>],
+    holders: &[String],
+) -> Vec<Finding> {
+    let EndpointKind::Vip(vip) = &endpoint.kind else { return vec![] };
+    let places = || all.iter().filter(|p| p.endpoint.tag() == endpoint.tag());
+    // Whoever gets in past such rules is on one of the hosts, and so may the clients be.
+    let within = |place: &Published<'_>| {
+        hosts_only(seen, place, holders).is_some() && here.iter().any(|r| r.name == place.probe.name && r.ok)
+    };
+    if here.is_empty() || places().any(within) {
+        return vec![];
+    }
+    let standbys: Vec<_> = vip
+        .candidates
+        .iter()
+        .filter(|h| seen.reports.contains_key(h))
+        .map(HostName::to_string)
+        .filter(|h| !holders.contains(h))
+        .collect();
+    let shut = |host: &String| {
+        let lines: Vec<_> = places().filter_map(|place| hosts_only(seen, place, std::slice::from_ref(host))).collect();
+        let note = Note::new("endpoint-standby-hosts-only").with("endpoint", &endpoint.name).with("holder", host);
+        (!lines.is_empty()).then(|| Finding::Wrong(note.with("lines", lines.join("\n"))))
+    };
+    let mut findings: Vec<_> = standbys.iter().filter_map(shut).collect();
+    if !findings.is_empty() {
+        findings.push(Finding::Tolerates(standbys.len() - findings.len()));
+    }
     findings
 }
 

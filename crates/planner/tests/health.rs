@@ -282,7 +282,11 @@ fn a_filter_that_lets_in_the_hosts_alone_loses_what_is_not_for_them() {
     let (lost, well) = ((State::Lost, "endpoint-hosts-only".to_owned()), (State::Healthy, String::new()));
     let text = model::preset(Preset::ThreeNode);
     assert_eq!(judged(text, "node1"), [lost.clone(), lost.clone()]);
-    assert_eq!(judged(text, "node2"), [well.clone(), well.clone()], "it holds no address");
+    let standby = (State::Degraded, "endpoint-standby-hosts-only".to_owned());
+    assert_eq!(judged(text, "node2"), [standby.clone(), standby], "it holds no address");
+    let services = include_str!("../../../examples/services.yaml");
+    assert_eq!(judged(services, "node1")[1], well);
+    assert_eq!(judged(&services.replace("{{ database.shop.url }}", ""), "node1")[1], lost, "no service uses it");
     assert_eq!(
         judged(&text.replace("[control,", "[compute, control,"), "node1"),
         [lost, well],

@@ -59,7 +59,7 @@ impl Resource {
             | Self::Flag { path: _, content: _ }
             | Self::Kill { unit: _ }
             | Self::MountPoint { path: _ }
-            | Self::NewBrick(NewBrick { directory: _, place: _, subvolume: _, sources: _ })
+            | Self::NewBrick(NewBrick { directory: _, place: _, subvolume: _, generation: _, sources: _ })
             | Self::TakeBack { key: _ }
             | Self::GaleraLead { member: _ }
             | Self::EtcdMember { member: _, through: _, change: _ }

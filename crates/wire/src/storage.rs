@@ -1,6 +1,7 @@
 //! What the operator's program, the hosts and their units must agree on of GlusterFS: names, places, and what a brick tells of
 //! itself.
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
@@ -64,6 +65,10 @@ pub struct BrickFacts {
     pub prepared: bool,
     /// There are files in it.
     pub filled: bool,
+    /// How many bricks have had its place before it.
+    pub generation: u64,
+    /// The same of the latest brick that it knows of at each place, by subvolume.
+    pub generations: BTreeMap<String, u64>,
     /// It is on the disk of the system or of the database.
     pub system_disk: bool,
     /// The filesystem that should be mounted there, and is not.
@@ -78,6 +83,8 @@ pub struct NewBrick {
     /// For [`PLACE`].
     pub place: String,
     pub subvolume: String,
+    /// See [`BrickFacts::generation`].
+    pub generation: u64,
     /// The subvolumes that have the files, and must note first that this one lacks them all; none in a new volume.
     pub sources: Vec<String>,
 }

@@ -78,19 +78,27 @@ fn label(volume: &Glusterfs, member: &Member<'_>) -> String {
     format!("cluster {cluster}, brick {} of {bricks}, {} copies", member.place + 1, volume.replicas)
 }
 
+/// The generation of the latest brick that anybody knows of at a member's place.
+fn latest(member: &Member<'_>, members: &[Member<'_>]) -> u64 {
+    members.iter().filter_map(|other| other.brick.generations.get(&subvolume(member.place))).copied().max().unwrap_or(0)
+}
+
 /// Why a host cannot serve its directory, whatever the others do.
 fn unfit(volume: &Glusterfs, member: &Member<'_>, members: &[Member<'_>]) -> Option<Note> {
     let (brick, directory) = (member.brick, &volume.directory);
     let data = |code: &str| Note::new(code).with("path", format!("{directory}/{DATA}"));
     let label = label(volume, member);
+    let newcomer = !member.configured && members.iter().any(|other| other.configured && other.has_served);
     if volume.replicas == 2 && !volume.may_split && volume.sets.iter().any(|set| set.arbiter.is_none()) {
         Some(Note::new("glusterfs-no-arbiter"))
     } else if let Some(mount) = &brick.unmounted {
         Some(Note::new("brick-unmounted").with("mount", mount.display()))
     } else if brick.filled && !(brick.prepared && brick.place.as_ref() == Some(&label)) {
         Some(data("brick-of-another").with("found", brick.place.as_deref().unwrap_or("none")).with("wanted", label))
-    } else if brick.filled && !member.configured && members.iter().any(|other| other.configured && other.has_served) {
+    } else if brick.filled && (brick.generation < latest(member, members) || newcomer) {
         Some(data("brick-outdated"))
+    } else if brick.system_disk && !brick.prepared && !member.arbiter && !volume.system_disk && member.has_served {
+        Some(Note::new("brick-unmounted").with("mount", directory))
     } else if brick.system_disk && !brick.prepared && !member.arbiter && !volume.system_disk {
         Some(Note::new("brick-on-system-disk").with("directory", directory))
     } else {
@@ -117,6 +125,7 @@ fn empty(
             directory: volume.directory.clone().into(),
             place: label(volume, member),
             subvolume: subvolume(member.place),
+            generation: if sources.is_empty() { 0 } else { latest(member, members) + 1 },
             sources: sources.iter().map(|source| subvolume(source.place)).collect(),
         };
         Start::With {
@@ -124,7 +133,10 @@ fn empty(
             after: sources.iter().map(|s| s.name().clone()).collect(),
         }
     };
-    if member.brick.prepared && member.brick.place == Some(label(volume, member)) {
+    if member.brick.prepared
+        && member.brick.place == Some(label(volume, member))
+        && member.brick.generation >= latest(member, members)
+    {
         return Start::Plain;
     }
     if members.iter().any(Member::is_source) {
@@ -143,13 +155,11 @@ fn empty(
 
 pub(super) fn unchangeable(before: &Cluster, after: &Cluster) -> Option<Note> {
     let (was, is) = (before.glusterfs()?, after.glusterfs()?);
-    let fixed = [
-        ("replicas", was.replicas != is.replicas),
-        ("directory", was.directory != is.directory),
-        ("tls", was.tls != is.tls),
-    ];
-    if let Some((key, _)) = fixed.into_iter().find(|(_, differs)| *differs) {
-        return Some(Note::new("glusterfs-key-fixed").with("key", key));
+    let keys = |of: &Glusterfs| {
+        [("replicas", of.replicas.to_string()), ("directory", of.directory.clone()), ("tls", of.tls.to_string())]
+    };
+    if let Some(((key, value), _)) = keys(was).into_iter().zip(keys(is)).find(|(was, is)| was != is) {
+        return Some(Note::new("glusterfs-key-fixed").with("key", key).with("value", value));
     }
     // Only a host that has left gives its place to another one, which has had none.
     let moved = |(old, new): (&HostName, &HostName)| {
@@ -158,5 +168,6 @@ pub(super) fn unchangeable(before: &Cluster, after: &Cluster) -> Option<Note> {
     let other = was.bricks().count() != is.bricks().count() || was.bricks().zip(is.bricks()).any(moved);
     let arbiters = listed(was.sets.iter().filter_map(|set| set.arbiter.as_ref()));
     let copies = listed(was.sets.iter().flat_map(|set| &set.copies));
-    other.then(|| Note::new("glusterfs-places-fixed").with("copies", copies).with("arbiters", format!("[{arbiters}]")))
+    let arbiters = if arbiters.is_empty() { "none".to_owned() } else { arbiters };
+    other.then(|| Note::new("glusterfs-places-fixed").with("copies", copies).with("arbiters", arbiters))
 }

@@ -19,7 +19,7 @@ use crate::{codes, raw};
 const MAX_REPLICAS: i64 = 9;
 const DIRECTORY: &str = "/srv/glusterfs";
 /// What a host needs to start, and what Quorate needs to mount anything.
-const RESERVED: [&str; 12] = [
+const RESERVED: [&str; 15] = [
     "/bin",
     "/boot",
     "/dev",
@@ -29,9 +29,12 @@ const RESERVED: [&str; 12] = [
     "/run",
     "/sbin",
     "/sys",
+    "/tmp",
     "/usr",
+    "/var/lib/etcd",
     "/var/lib/mysql",
     "/var/lib/quorate",
+    "/var/tmp",
 ];
 /// So many hosts are looked at for each arbiter.
 const CANDIDATES: usize = 64;

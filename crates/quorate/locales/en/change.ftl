@@ -10,7 +10,7 @@ note-preflight-engine-exchanged = the database runs as { $was ->
     [mariadb] a single server
    *[other] { $now }
 }: its data would not be migrated. Restore the mode that the cluster has. To change it, dump the file's own schemas, run `quorate destroy --delete-data`, then on each database host `mv /var/lib/mysql /var/lib/mysql.old && mariadb-install-db --user=mysql`, apply the new file and load the dump on the host that writes; the accounts have new passwords then
-note-preflight-data-unwanted = { $unit } has served data on this host, but the file no longer asks for it here: a member cannot leave alone while its host stays. Put back what asked for it (the host's role, or the section `database`); or take the host out with `quorate node remove`, and add it again with its other roles
+note-preflight-data-unwanted = { $unit } has served data on this host, but the file no longer asks for it here: a member cannot leave alone while its host stays. Put back what asked for it (the host's role, or the section `database` or `storage`); or take the host out with `quorate node remove`, and add it again with its other roles
 note-preflight-data-of-former = { $unit } is still here from when this host was a member: it was given up since. First clean it: `quorate node clean { $host }={ $address }`
 file-differs = This file is not the one that was applied last (configuration revision { $generation }). The cluster is judged by the applied file; `quorate plan` shows what this one would change.
 note-file-not-applied = this file is not the one that was applied last (configuration revision { $generation }), so its predictions do not hold for the running cluster: run `quorate apply` first, or drill with the file that was applied
@@ -56,7 +56,7 @@ note-settling = waiting at most { $seconds } s until everything works{ $host ->
 
 ## Hosts that come and leave
 
-node-remove = { $hosts } will leave the cluster: what is led there passes to other hosts, then everything that `apply` made there is stopped and removed. Data of the database stay on its disk.
+node-remove = { $hosts } will leave the cluster: what is led there passes to other hosts, then everything that `apply` made there is stopped and removed. Data of the database and shared files stay on its disk.
 node-remove-lost = { $hosts } will count as lost for good. Make sure that it is never switched on again as it is: it would still take itself for a part of the cluster, and might answer at its addresses. Wipe it first.
 node-successor = { $host } ({ $address }) takes its place.
 node-lost-then = Then the certificate authorities are replaced on all hosts, and the members of etcd and Galera restart, one at a time (`--keep-authorities` leaves them).
@@ -75,7 +75,7 @@ note-remove-no-heir = { $host } leads the database, and no other host could take
 note-node-unknown = { $host } is not a host of the cluster; its hosts are { $hosts }
 note-clean-belongs = { $host } ({ $address }) belongs to the cluster: `quorate node remove { $host }` takes it out; if it is gone for good, `quorate node replace --lost { $host } NAME=ADDRESS` puts another one in its place
 note-clean-nobody-tells = Too few control hosts can be reached to tell whether { $host } still belongs to the cluster. Bring most of them back, then run the same command again. Nothing was changed
-node-clean = Everything that the cluster { $cluster } left on { $host } will be stopped and removed. Data of the database stay on its disk.
+node-clean = Everything that the cluster { $cluster } left on { $host } will be stopped and removed. Data of the database and shared files stay on its disk.
 node-clean-nothing = { $host } has nothing of the cluster { $cluster }.
 node-clean-data-stay = No data were deleted: nothing there tells any more whose they are. If { $path } is still there, remove it by hand.
 note-node-role = “{ $role }” is no role; there are { $roles }

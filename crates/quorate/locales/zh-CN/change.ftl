@@ -10,7 +10,7 @@ note-preflight-engine-exchanged = 数据库目前为{ $was ->
     [mariadb] 单台服务器
    *[other] {" "}{ $now }
 }：数据不会随之迁移。请改回集群现有的方式；如需更换，请先导出文件中列出的库，运行 `quorate destroy --delete-data`，再在每台数据库主机上执行 `mv /var/lib/mysql /var/lib/mysql.old && mariadb-install-db --user=mysql`，部署新文件后在负责写入的主机上重新导入；账号此时使用新密码
-note-preflight-data-unwanted = { $unit } 曾在这台主机上提供数据，而文件不再要求它在此运行：主机保留时不能单独移除其中的成员。请恢复文件中对它的要求（主机的角色，或 `database` 部分）；或者用 `quorate node remove` 移出该主机，再以其余角色重新加入
+note-preflight-data-unwanted = { $unit } 曾在这台主机上提供数据，而文件不再要求它在此运行：主机保留时不能单独移除其中的成员。请恢复文件中对它的要求（主机的角色，或 `database`、`storage` 部分）；或者用 `quorate node remove` 移出该主机，再以其余角色重新加入
 note-preflight-data-of-former = 这台主机上还留有它作为成员时的 { $unit }，此后它已被放弃。请先清理：`quorate node clean { $host }={ $address }`
 file-differs = 该文件不是最近部署的文件（配置版本 { $generation }）。以下按已部署的文件判断；`quorate plan` 可查看该文件会带来的改动。
 note-file-not-applied = 该文件不是最近部署的文件（配置版本 { $generation }），由它得出的预测不适用于运行中的集群：请先运行 `quorate apply`，或使用已部署的文件进行演练
@@ -53,7 +53,7 @@ note-settling = 最多等待 { $seconds } 秒，直到一切正常{ $host ->
 
 ## 主机的加入与移出
 
-node-remove = { $hosts } 将离开集群：由它主导的服务先移交给其他主机，然后停止并移除 `apply` 在其上创建的全部内容。数据库的数据保留在磁盘上。
+node-remove = { $hosts } 将离开集群：由它主导的服务先移交给其他主机，然后停止并移除 `apply` 在其上创建的全部内容。数据库的数据和共享文件保留在磁盘上。
 node-remove-lost = { $hosts } 将被视为永久丢失。请确保它不会再以现有状态开机：它仍会认为自己属于集群，并可能在其地址上应答。请先清空它。
 node-successor = { $host }（{ $address }）接替它的工作。
 node-lost-then = 随后在所有主机上更换证书颁发机构，etcd 和 Galera 的成员滚动重启（`--keep-authorities` 则不更换）。

@@ -38,9 +38,9 @@ def write(directory: Path) -> None:
             os.rename(directory / f".{name}", directory / name)
             print("wrote", name, round(time.monotonic() - last, 1), flush=True)
             last = time.monotonic()
-            other = random.choice([entry for entry in os.listdir(directory) if entry.startswith("node")])
-            if (directory / other).read_bytes() != content(other):
-                print("wrong", other, flush=True)
+            other = directory / f"node{random.randint(1, 4)}-{random.randint(1, number)}"
+            if other.exists() and other.read_bytes() != content(other.name):
+                print("wrong", other.name, flush=True)
             if not held:
                 fcntl.lockf(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 held = True
@@ -49,7 +49,7 @@ def write(directory: Path) -> None:
             pass
         except OSError as error:
             print("failed", error, flush=True)
-        time.sleep(0.2)
+        time.sleep(0.3)
 
 
 def check(directory: Path) -> None:

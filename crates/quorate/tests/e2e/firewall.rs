@@ -66,8 +66,15 @@ pub fn stays_open(demo: &Demo) {
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, &shut_out)));
     let lost = demo.run(&["status"]).expect(4).stdout;
     assert!(lost.contains("no client reaches platform") && lost.contains("no client reaches database"), "{lost}");
-    let lines: Vec<_> = lost.lines().map(str::trim).filter(|line| line.starts_with("nft '")).collect();
-    HOSTS.into_iter().for_each(|host| drop(demo.sh(host, &format!("set -e\n{}", lines.join("\n")))));
+    // Each host's lines stand below its name.
+    let mut host = "";
+    for line in lost.lines().map(str::trim) {
+        match HOSTS.into_iter().find(|host| line.starts_with("To open") && line.contains(host)) {
+            Some(named) => host = named,
+            None if line.starts_with("nft '") => drop(demo.sh(host, line)),
+            None => {}
+        }
+    }
     demo.status().expect(0);
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl reload nftables")));
 }

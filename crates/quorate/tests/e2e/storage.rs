@@ -211,10 +211,15 @@ fn disks_hosts_and_authorities_are_replaced_under_open_files() {
             "disk" => {
                 demo.sh(
                     "node2",
-                    "systemctl stop quorate-brick; rm -r /srv/glusterfs/*; ! systemctl start quorate-brick",
+                    "systemctl stop quorate-brick; mkdir /srv/glusterfs/.old; mv /srv/glusterfs/* /srv/glusterfs/.old; ! systemctl start quorate-brick",
                 );
                 assert!(demo.run(&["status"]).expect(3).stdout.contains("holds no brick"));
                 assert!(demo.run(&["apply", "--yes"]).stdout.contains("the brick on node2 is empty"));
+                // The old disk is put back.
+                let swap = "systemctl stop quorate-brick; cd /srv/glusterfs; mkdir .new; mv * .new; mv .old/* .; rmdir .old; mv .new .old";
+                demo.sh("node2", &format!("{swap}; ! systemctl start quorate-brick"));
+                demo.refuses("is a brick that another host or disk has replaced");
+                demo.sh("node2", &format!("{swap}; systemctl start quorate-brick"));
             }
             "host" => {
                 demo.lab.kill("node2").unwrap();
@@ -251,7 +256,7 @@ fn disks_hosts_and_authorities_are_replaced_under_open_files() {
     demo.healed(copies);
     assert_eq!(demo.sh("node4", "cat /var/lib/quorate-services/notes/read"), "kept\n");
 
-    demo.run(&["destroy", "--yes", "demo"]).expect(0);
+    assert!(demo.run(&["destroy", "--yes", "demo"]).expect(0).stdout.contains(BRICK), "what stays is named");
     assert_eq!(demo.try_sh("node1", "ls -d /grdata /etc/quorate; pgrep gluster").1, "");
     demo.apply().expect(0);
     assert_eq!(demo.sh("node3", "cat /grdata/note"), "kept\n", "the files outlive their cluster");
@@ -281,8 +286,8 @@ fn only_two_copies_without_an_arbiter_part_ways() {
                 said.contains("split-brain") && said.contains("(/file)")
             });
             assert_ne!(demo.try_sh("node4", "cat /grdata/file").0, 0);
-            let repair = said.lines().find(|line| line.contains("latest-mtime")).unwrap();
-            demo.sh("node1", &repair.replace("FILE", "/file"));
+            let repair = said.split('`').find(|part| part.contains("source-brick")).unwrap();
+            demo.sh("node1", &repair.replace("FILE", "/file").replace("ADDRESS", &format!("{}11", demo.prefix())));
         }
         demo.healed(["node1", "node2"]);
         assert!(demo.sh("node4", "cat /grdata/file").starts_with(if parts { "node1" } else { "node2" }));

@@ -57,4 +57,4 @@ note-backup-none-yet = there is no backup yet: `quorate db backup` makes one now
 note-backup-none-before = no backup ended before that moment, so it cannot be restored; the first one ended at { $first }
 note-backup-replica-behind = no backup was made: the replica on this host does not catch up with the primary, so the backup would lack writes. Earlier backups are kept. `quorate status` says what holds the replica up; then run the same command again, or `quorate db backup` for a scheduled one
 note-backup-failed-last = the last scheduled backup failed ({ $at }); `quorate db backup` makes up for it. The cause then: { $error }
-note-backup-place-full = { $directory } is full: neither backups nor binary logs can be stored. Make room there, or keep fewer backups
+note-backup-place-full = { $directory } is full, or nearly: backups and binary logs may not fit. Make room there, or grow its filesystem. A lower `keep` removes only backups that are older than six hours

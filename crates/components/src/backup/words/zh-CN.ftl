@@ -57,4 +57,4 @@ note-backup-none-yet = 还没有备份：`quorate db backup` 可立即制作一�
 note-backup-none-before = 该时刻之前没有已完成的备份，因此无法恢复；最早的备份完成于 { $first }
 note-backup-replica-behind = 未制作备份：此主机上的从库追不上主库，备份会缺少写入。此前的备份仍然保留。`quorate status` 会说明从库受阻的原因；解决后请重新执行同一命令；若是定时备份，请执行 `quorate db backup`
 note-backup-failed-last = 上一次定时备份失败（{ $at }）；可用 `quorate db backup` 补做。当时的原因：{ $error }
-note-backup-place-full = { $directory } 已满：备份和二进制日志都无法保存。请腾出空间，或减少保留的备份数量
+note-backup-place-full = { $directory } 已满或将满：备份和二进制日志可能放不下。请腾出空间，或扩大其文件系统。调低 `keep` 只会删除六小时之前的备份

@@ -4,23 +4,26 @@ component-nfs = NFS server
 note-glusterfs-no-arbiter = two copies need a third host as their arbiter, and the file has too few hosts without the role storage. Add one; it keeps no content. Or write `arbiters: []` under `storage.glusterfs`: then both sides of a cut go on writing, a file that both change can be read by nobody until you choose a copy, and a host that was away serves old content while it is alone
 note-glusterfs-not-in-image = the image of the engines does not have GlusterFS: install the package { $package } on this host
 note-glusterfs-no-fuse = this host has no /dev/fuse, through which GlusterFS is mounted: load the kernel's module with `modprobe fuse`
-note-glusterfs-key-fixed = `{ $key }` under `storage.glusterfs` cannot change over existing files; nothing was changed. Put back what the cluster has
-note-glusterfs-places-fixed = the bricks of GlusterFS keep their number and order; nothing was changed. The storage hosts are { $copies }, in this order. Where they are, and another arbiter would be chosen, write `arbiters: { $arbiters }` under `storage.glusterfs`. `quorate node replace` gives a host's place to a new one
+note-glusterfs-key-fixed = `{ $key }` under `storage.glusterfs` cannot change over existing files; nothing was changed. Put back `{ $key }: { $value }`
+note-glusterfs-places-fixed = the bricks of GlusterFS keep their number and order; nothing was changed. Put back the storage hosts { $copies }, in this order{ $arbiters ->
+        [none] , without an arbiter
+       *[other] , and keep their arbiters with `arbiters: [{ $arbiters }]` under `storage.glusterfs`
+    }. `quorate node replace` gives a host's place to a new one
 note-brick-unmounted = { $mount } should be mounted here and is not, and this host's brick lies on it. Mount it; on an empty disk `quorate apply` copies the files from the other hosts
 note-brick-on-system-disk = { $directory } is on the disk of the system or of the database, which the shared files could fill. Mount a filesystem of its own there, or write `systemDisk: true` under `storage.glusterfs`
 note-brick-of-another = { $path } has files, and is not this host's brick ({ $wanted }){ $found ->
         [none] {""}
        *[other] : it was { $found }
     }. Nothing was changed. Put the hosts into their former order, or move the directory aside
-note-brick-outdated = { $path } has files from a time when this host was a brick before, and nobody knows what they lack. Nothing was changed. Move the directory aside: the files are then copied from the other hosts
+note-brick-outdated = { $path } is a brick that another host or disk has replaced since, and nobody knows what its files lack. Nothing was changed. Use the one that replaced it; or move the directory aside, and the files are copied from the other hosts
 note-brick-needs-all = an empty brick starts only when all hosts of its replica set answer, for { $absent } may have the files: bring it back, or replace it with `quorate node replace`
 note-bricks-lost = the files of the shared storage are on none of { $hosts }: their disks were replaced, or are not mounted at { $directory }. Bring one back. If all are lost for good, move what an arbiter has there aside, and begin without files: `quorate apply --recover-with { $host }`
-note-brick-not-prepared = { $directory } holds no brick: its disk is not mounted, or was replaced. Mount it, or run `quorate apply` to copy the files from the other hosts
+note-brick-not-prepared = { $directory } holds no brick: its disk is not mounted, or was replaced. Mount it; if it is empty, `quorate apply` then copies the files from the other hosts
 note-brick-not-noted = the other bricks could not be told that this one is empty ({ $why }), so it was not started: see `quorate status`, and run `quorate apply` again
 note-brick-starting = this brick has just started, and the mounts are connecting to it
 note-brick-behind = this brick lacks changes of { $files } or more files, which are being copied to it: until then it stands in for no other one. If the number does not fall, see `journalctl -u quorate-brick-heal` on the other storage hosts
 note-brick-unreached = the mounts on { $hosts } are not connected to this brick, so it misses their writes. If this lasts, look for a packet filter (port { $port }) and see `journalctl -u quorate-brick` here
-note-brick-split-brain = split-brain: the copies of { $count } files were changed apart, and they cannot be read ({ $files }). Save both copies of each from { $path } on the storage hosts; then keep the newer one, with its name for FILE
+note-brick-split-brain = split-brain: the copies of { $count } files were changed apart, and they cannot be read ({ $files }). Save both copies of each from { $path } on the storage hosts; then run this here for each, with the address of the host whose copy is to stay: `{ $command }`
 note-brick-unaided = { $unit } does not run: { $task ->
         [heal] what other bricks miss may not be copied to them
        *[other] no alert tells of healing or of a split-brain

@@ -4,23 +4,26 @@ component-nfs = NFS 服务器
 note-glusterfs-no-arbiter = 两份副本需要第三台主机作为仲裁节点，而文件中没有 storage 角色的主机不够。请添加一台，它不保存文件内容。或在 `storage.glusterfs` 下写 `arbiters: []`：这样网络分区时两边都会继续写入，两边都改过的文件在您选定副本之前无法读取，而离开过的主机单独运行时会提供旧内容
 note-glusterfs-not-in-image = 引擎镜像中没有 GlusterFS：请在此主机上安装软件包 { $package }
 note-glusterfs-no-fuse = 此主机没有挂载 GlusterFS 所需的 /dev/fuse：请用 `modprobe fuse` 加载内核模块
-note-glusterfs-key-fixed = 已有文件时，`storage.glusterfs` 下的 `{ $key }` 不能更改；未做任何更改。请改回集群现有的值
-note-glusterfs-places-fixed = GlusterFS 的 brick 数量和顺序不能改变；未做任何更改。存储主机依次为 { $copies }。若它们未变而仲裁节点会被改选，请在 `storage.glusterfs` 下写 `arbiters: { $arbiters }`。`quorate node replace` 可以让新主机接替某台主机的位置
+note-glusterfs-key-fixed = 已有文件时，`storage.glusterfs` 下的 `{ $key }` 不能更改；未做任何更改。请改回 `{ $key }: { $value }`
+note-glusterfs-places-fixed = GlusterFS 的 brick 数量和顺序不能改变；未做任何更改。请把存储主机依次改回 { $copies }{ $arbiters ->
+        [none] ，且不用仲裁节点
+       *[other] ，并在 `storage.glusterfs` 下写 `arbiters: [{ $arbiters }]` 以保留其仲裁节点
+    }。`quorate node replace` 可以让新主机接替某台主机的位置
 note-brick-unmounted = { $mount } 应当挂载却未挂载，而此主机的 brick 在其上。请挂载它；若是空盘，`quorate apply` 会从其他主机复制文件
 note-brick-on-system-disk = { $directory } 位于系统盘或数据库所在的磁盘上，共享文件可能把它写满。请在该处挂载独立的文件系统，或在 `storage.glusterfs` 下写 `systemDisk: true`
 note-brick-of-another = { $path } 中有文件，但不是此主机的 brick（{ $wanted }）{ $found ->
         [none] {""}
        *[other] ：它曾是 { $found }
     }。未做任何更改。请恢复主机原来的顺序，或把该目录移走
-note-brick-outdated = { $path } 中是此主机以前作为 brick 时留下的文件，无法知道它们缺少什么。未做任何更改。请把该目录移走，之后文件会从其他主机复制过来
+note-brick-outdated = { $path } 是已被别的主机或磁盘取代的 brick，无法知道其中的文件缺少什么。未做任何更改。请使用取代它的那一个；或把该目录移走，之后文件会从其他主机复制过来
 note-brick-needs-all = 空的 brick 只有在同组所有主机都应答时才会启动，因为文件可能在 { $absent } 上：请恢复它，或用 `quorate node replace` 替换它
 note-bricks-lost = { $hosts } 上都没有共享存储的文件：它们的磁盘被更换，或未挂载到 { $directory }。请恢复其中一块。若全部永久丢失，请把仲裁节点在该处的内容移走，从空存储重新开始：`quorate apply --recover-with { $host }`
-note-brick-not-prepared = { $directory } 中没有 brick：其磁盘未挂载或已被更换。请挂载它，或运行 `quorate apply` 从其他主机复制文件
+note-brick-not-prepared = { $directory } 中没有 brick：其磁盘未挂载或已被更换。请挂载它；若是空盘，再运行 `quorate apply` 从其他主机复制文件
 note-brick-not-noted = 无法告知其他 brick 此 brick 为空（{ $why }），因此未启动它：请查看 `quorate status`，然后再次运行 `quorate apply`
 note-brick-starting = 此 brick 刚刚启动，各挂载正在连接它
 note-brick-behind = 此 brick 缺少至少 { $files } 个文件的更改，正在向它复制：完成之前它不能顶替其他 brick。若数量不减少，请在其他存储主机上查看 `journalctl -u quorate-brick-heal`
 note-brick-unreached = { $hosts } 上的挂载没有连接到此 brick，它收不到这些主机的写入。若持续如此，请检查包过滤规则（端口 { $port }），并在此查看 `journalctl -u quorate-brick`
-note-brick-split-brain = 脑裂：{ $count } 个文件的副本被分别修改，现在无法读取（{ $files }）。请先从各存储主机的 { $path } 保存每个文件的两份副本，再保留较新的一份，把 FILE 换成文件名
+note-brick-split-brain = 脑裂：{ $count } 个文件的副本被分别修改，现在无法读取（{ $files }）。请先从各存储主机的 { $path } 保存每个文件的两份副本，再在此为每个文件运行以下命令，ADDRESS 为要保留其副本的主机的地址：`{ $command }`
 note-brick-unaided = { $unit } 未运行：{ $task ->
         [heal] 其他 brick 缺少的内容可能不会被复制过去
        *[other] 修复和脑裂不会触发告警

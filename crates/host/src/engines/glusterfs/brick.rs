@@ -1,5 +1,6 @@
 //! A brick's directory: what is in it, and making an empty one part of the volume.
 
+use std::collections::BTreeMap;
 use std::fs::{self, DirBuilder};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
@@ -7,7 +8,7 @@ use std::process::Stdio;
 use std::time::{Duration, Instant};
 
 use nix::mount::{MntFlags, umount2};
-use rustix::fs::{XattrFlags, getxattr, setxattr};
+use rustix::fs::{XattrFlags, getxattr, listxattr, setxattr};
 use wire::Note;
 use wire::storage::{BRICK_DIR, BrickFacts, DATA, JOIN, NewBrick, PLACE, VOLUME_ID};
 
@@ -17,6 +18,11 @@ use crate::error::Error;
 use crate::{mounts, queries, store};
 
 const ID: &str = "trusted.glusterfs.volume-id";
+/// With a subvolume behind it, at the top of the volume: the generation of the latest brick at that place.
+const LATEST: &str = "trusted.quorate.";
+/// Beside a brick its own generation, and on the system's disk that of the last one that was made on this host.
+const GENERATION: &str = "generation";
+const LAST_MADE: &str = "/var/lib/quorate/brick-generation";
 /// What GlusterFS keeps in a brick for itself begins so.
 const OWN: &str = ".glusterfs";
 /// Only a client that says it is this one may call a brick empty, as glusterd's does in `replace-brick`.
@@ -42,21 +48,48 @@ fn filled(data: &Path) -> bool {
     }
 }
 
+fn number(path: &Path) -> u64 {
+    fs::read_to_string(path).ok().and_then(|text| text.trim().parse().ok()).unwrap_or(0)
+}
+
+fn generations(data: &Path) -> BTreeMap<String, u64> {
+    let mut names = vec![0; 64 << 10];
+    let length = listxattr(data, &mut names[..]).unwrap_or(0);
+    let of = |name: &str| {
+        let (subvolume, mut value) = (name.strip_prefix(LATEST)?, [0; 8]);
+        getxattr(data, name, &mut value).ok().map(|_| (subvolume.to_owned(), u64::from_be_bytes(value)))
+    };
+    String::from_utf8_lossy(&names[..length]).split('\0').filter_map(of).collect()
+}
+
 pub fn facts(directory: &Path) -> BrickFacts {
     let data = directory.join(DATA);
     BrickFacts {
         place: fs::read_to_string(directory.join(PLACE)).ok().map(|place| crate::command::tame(&place)),
         prepared: prepared(&data),
         filled: filled(&data),
+        generation: number(&directory.join(GENERATION)),
+        generations: generations(&data),
         system_disk: queries::own_disk(&data),
         unmounted: mounts::unmounted(&data),
     }
 }
 
+/// Where this host has shared files.
+pub fn data() -> Option<std::path::PathBuf> {
+    super::told(BRICK_DIR).ok().map(|told| told.directory.join(DATA)).filter(|data| filled(data))
+}
+
 /// Before each start of its unit.
 pub fn starting(directory: &Path) -> Result<(), Error> {
-    let note = || Error::Noted(Note::new("brick-not-prepared").with("directory", directory.display()));
-    prepared(&directory.join(DATA)).then_some(()).ok_or_else(note)
+    if !prepared(&directory.join(DATA)) {
+        return Err(Error::Noted(Note::new("brick-not-prepared").with("directory", directory.display())));
+    }
+    // A disk that was replaced, and has been put back.
+    if number(&directory.join(GENERATION)) < number(Path::new(LAST_MADE)) {
+        return Err(Error::Noted(Note::new("brick-outdated").with("path", directory.join(DATA).display())));
+    }
+    Ok(())
 }
 
 /// What lets it start comes last: cut off before that, nothing was done.
@@ -75,6 +108,11 @@ pub fn prepare(brick: &NewBrick) -> Result<(), Error> {
     make(&data, 0o755)?;
     make(&data.join(OWN).join("indices"), 0o700)?;
     store::replace(&brick.directory.join(PLACE), format!("{}\n", brick.place).as_bytes(), 0o644)?;
+    let generation = format!("{}\n", brick.generation);
+    store::replace(&brick.directory.join(GENERATION), generation.as_bytes(), 0o644)?;
+    if brick.generation != number(Path::new(LAST_MADE)) {
+        store::replace(Path::new(LAST_MADE), generation.as_bytes(), 0o644)?;
+    }
     setxattr(&data, ID, &volume_id(), XattrFlags::empty())
         .map_err(|e| Error::file("cannot set an attribute of", &data)(e.into()))?;
     fs::File::open(&data).and_then(|data| data.sync_all()).map_err(Error::file("cannot write", &data))
@@ -96,7 +134,11 @@ fn call_empty(brick: &NewBrick) -> Result<(), String> {
         std::thread::sleep(Duration::from_millis(100));
     }
     let all_there = || missing().map_or(Ok(()), |source| Err(format!("no connection to {source}")));
-    let mark = || setxattr(point, "trusted.replace-brick", brick.subvolume.as_bytes(), XattrFlags::empty());
+    let set = |name: &str, value: &[u8]| setxattr(point, name, value, XattrFlags::empty());
+    let mark = || {
+        set(&format!("{LATEST}{}", brick.subvolume), &brick.generation.to_be_bytes())?;
+        set("trusted.replace-brick", brick.subvolume.as_bytes())
+    };
     // It is noted by those that are connected, however few.
     let noted = all_there().and_then(|()| mark().map_err(|e| e.to_string())).and_then(|()| all_there());
     let _ = umount2(point, MntFlags::MNT_DETACH);
@@ -113,8 +155,13 @@ mod tests {
     fn only_a_directory_without_anybodys_files_becomes_a_brick() {
         let directory = tempfile::tempdir().unwrap();
         let (place, subvolume) = ("cluster demo, brick 1 of 3, 3 copies".to_owned(), wire::storage::subvolume(0));
-        let brick =
-            NewBrick { directory: directory.path().to_owned(), place: place.clone(), subvolume, sources: vec![] };
+        let brick = NewBrick {
+            directory: directory.path().to_owned(),
+            place: place.clone(),
+            subvolume,
+            generation: 0,
+            sources: vec![],
+        };
         let seen = || {
             let facts = facts(directory.path());
             (facts.place, facts.prepared, facts.filled)

@@ -25,7 +25,7 @@ const SAMPLE: usize = 200;
 const CONNECTING: Duration = Duration::from_secs(5);
 /// After so long the watcher's word is no longer of now.
 const FRESH: Duration = Duration::from_secs(5);
-/// So long files must have waited for healing before GlusterFS is asked about them, which locks each one.
+/// So long healing must have got no further before GlusterFS is asked about the files, which locks each one.
 const SPLIT_EVERY: Duration = Duration::from_secs(10);
 const SPLIT_LIMIT: Duration = Duration::from_secs(120);
 /// Where distributions have GlusterFS's own judge of copies.
@@ -81,11 +81,12 @@ fn split_list() -> std::path::PathBuf {
 
 fn find_split(seen: &Mutex<Seen>) {
     let lock = || seen.lock().unwrap_or_else(PoisonError::into_inner);
-    let mut waited = false;
+    let mut before = 0;
     loop {
         std::thread::sleep(SPLIT_EVERY);
-        let waiting = lock().unhealed > 0;
-        if std::mem::replace(&mut waited, waiting) && waiting {
+        let waiting = lock().unhealed;
+        if (1..=waiting).contains(&std::mem::replace(&mut before, waiting)) {
+            let begun = clock::now();
             let volfile = format!("{BRICK_DIR}/{CLIENT}");
             let Ok(output) =
                 command::run(judge(), &[VOLUME, "split-brain-info", "--nolog", "volfile-path", &volfile], SPLIT_LIMIT)
@@ -96,6 +97,8 @@ fn find_split(seen: &Mutex<Seen>) {
             let named = files.iter().take(NAMED).cloned().collect::<Vec<_>>().join(", ");
             let _ = crate::store::replace(&split_list(), named.as_bytes(), 0o600);
             lock().split = files.len();
+            // A tenth of the time at most: while a host is away, nothing gets further.
+            std::thread::sleep(clock::now().saturating_sub(begun) * 9);
         }
     }
 }
@@ -147,9 +150,9 @@ pub fn probe() -> ProbeResult {
     } else if has_just_started() {
         ProbeResult::bad(Note::new("brick-starting"))
     } else if split > 0 && seen.unhealed > 0 {
-        let keep = format!("{} {VOLUME} latest-mtime FILE volfile-path {BRICK_DIR}/{CLIENT}", judge());
+        let keep = format!("{} {VOLUME} source-brick ADDRESS:brick FILE volfile-path {BRICK_DIR}/{CLIENT}", judge());
         let note = Note::new("brick-split-brain").with("count", split).with("path", directory.join(DATA).display());
-        remark(note.with("files", fs::read_to_string(split_list()).unwrap_or_default()).with("lines", keep))
+        remark(note.with("files", fs::read_to_string(split_list()).unwrap_or_default()).with("command", keep))
     } else if let Some((unit, task)) = helpers.find(|(unit, _)| !unit::active(unit).ok) {
         remark(Note::new("brick-unaided").with("unit", unit).with("task", task))
     } else {

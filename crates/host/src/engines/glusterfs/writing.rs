@@ -1,8 +1,8 @@
 //! Whether a shared file can be written on this host: its watcher writes one, again and again, and says how that ended.
 
-use std::fs::{DirBuilder, File};
+use std::fs::File;
 use std::io;
-use std::os::unix::fs::{DirBuilderExt, FileExt};
+use std::os::unix::fs::{FileExt, OpenOptionsExt};
 use std::path::Path;
 use std::time::Duration;
 
@@ -17,8 +17,9 @@ use crate::probes::{ProbeResult, unit};
 use crate::{clock, command};
 
 const SEEN: &str = "/run/quorate-mount/seen.json";
-/// In the volume: a file for each host.
-const OWN: &str = ".quorate";
+/// At the top of the volume, with the host's name behind it. In no directory of their own: hosts that make the same one in the
+/// same moment can leave it with a split-brain.
+const OWN: &str = ".quorate-";
 /// So long a look may take, beside the time between two, before the mount counts as one that hangs.
 const PATIENCE: Duration = Duration::from_secs(2);
 /// After a failure: what waits for the storage goes on as soon as it is there.
@@ -36,9 +37,12 @@ struct Seen {
 }
 
 fn write(mount: &Path, host: &str) -> io::Result<()> {
-    let open = || File::options().write(true).create(true).truncate(false).open(mount.join(OWN).join(host));
-    let file = open()
-        .or_else(|_| DirBuilder::new().recursive(true).mode(0o700).create(mount.join(OWN)).and_then(|()| open()))?;
+    let file = File::options()
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .mode(0o600)
+        .open(mount.join(format!("{OWN}{host}")))?;
     file.write_all_at(format!("{:20}\n", crate::now_ms()).as_bytes(), 0)?;
     file.sync_data()
 }
