@@ -105,13 +105,15 @@ pub fn beside_maintenance(
 /// Refuses to do without these hosts where something works now, and would not without them.
 pub fn without(seen: Snapshot<'_>, hosts: &[HostName]) -> Result<(), Note> {
     let now = |c: &str, h: &HostName| seen.up(c, h);
-    let then = |c: &str, h: &HostName| !hosts.contains(h) && seen.up(c, h) && has_a_way(seen, c, h);
     let lost = |(_, rule): &(Capability, Rule)| {
         let settled = rule.as_settled(&now);
-        let needed = |(c, h): &(&str, &HostName)| hosts.contains(h) && seen.runs(c, h);
-        settled.holds(Losses::AtOnce, &|c, h| seen.runs(c, h))
-            && !settled.holds(Losses::AtOnce, &then)
-            && rule.leaves().iter().any(needed)
+        // Copies that are behind each other still serve together, until one of them goes.
+        let leaves = rule.leaves();
+        let touched = |component: &str| leaves.iter().any(|(c, h)| *c == component && hosts.contains(h));
+        let then = |c: &str, h: &HostName| {
+            !hosts.contains(h) && has_a_way(seen, c, h) && if touched(c) { seen.up(c, h) } else { seen.runs(c, h) }
+        };
+        settled.holds(Losses::AtOnce, &|c, h| seen.runs(c, h)) && !settled.holds(Losses::AtOnce, &then)
     };
     let lost: Vec<_> = components::capabilities(seen.cluster).into_iter().filter(lost).collect();
     if lost.is_empty() {
@@ -138,7 +140,8 @@ pub fn shrinks(seen: Snapshot<'_>, after: &Cluster) -> Result<(), Note> {
     let up = |c: &str, h: &HostName| seen.up(c, h);
     let now = components::capabilities(seen.cluster);
     let works = |capability: &Capability| {
-        now.iter().any(|(c, rule)| c == capability && rule.as_settled(&up).holds(Losses::AtOnce, &up))
+        now.iter()
+            .any(|(c, rule)| c == capability && rule.as_settled(&up).holds(Losses::AtOnce, &|c, h| seen.runs(c, h)))
     };
     let lost =
         components::capabilities(after).into_iter().find(|(c, rule)| works(c) && !rule.holds(Losses::AtOnce, &up));
@@ -161,10 +164,10 @@ fn parts(rule: &Rule) -> Vec<Rule> {
 /// Whether a rule that holds would not without the component on this host, though with all hosts there it would.
 fn would_lose(seen: Snapshot<'_>, rule: &Rule, component: &str, host: &HostName) -> bool {
     let now = |c: &str, h: &HostName| seen.up(c, h);
-    let then = |c: &str, h: &HostName| seen.up(c, h) && !(is_part(c, component) && h == host);
+    let then = |c: &str, h: &HostName| if is_part(c, component) { h != host && seen.up(c, h) } else { seen.runs(c, h) };
     let at_best = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
     let settled = rule.as_settled(&now);
     let holds = |up: &dyn Fn(&str, &HostName) -> bool| settled.holds(Losses::AtOnce, up);
-    // Copies that are behind each other still serve together.
+    // Copies that are behind each other still serve together, until one of them goes.
     holds(&|c, h| seen.runs(c, h)) && !holds(&then) && rule.holds(Losses::AtOnce, &at_best)
 }

@@ -341,6 +341,7 @@ fn a_brick_that_lacks_writes_stands_in_for_nobody() {
         "the arbiter knows what the one that is left lacks"
     );
     let both = [("manage1", "storage1 storage2")];
+    assert_eq!(probed(&both).guard("etcd", "manage2"), "go on", "a split-brain holds up nothing else");
     assert_eq!(judged(probed(&both)), (State::Degraded, Some(0), [false, false], [false, true]));
 }
 
