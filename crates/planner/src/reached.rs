@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use components::{Published, behind, foundation, gateways_of, listener, published, routes_cut_off};
+use components::{MOUNT, Published, behind, foundation, gateways_of, listener, published, routes_cut_off};
 use model::{Capability, Endpoint, EndpointKind, HostName, Owner, Service};
 use wire::{HOSTS_ONLY, Note, ProbeReport};
 
@@ -35,8 +35,16 @@ pub(crate) fn findings(seen: Snapshot<'_>, here: &[ProbeReport], capability: Cap
     let found = endpoints.into_iter().flat_map(|e| moving(seen, here, e, of_endpoint(seen, here, e, &all)));
     let services = seen.cluster.services.iter().filter(|service| foundation.contains(&service.capability));
     let found = found.chain(services.filter_map(|service| of_service(seen, service)));
+    let found = found.chain(foundation.contains(&Capability::Storage).then(|| of_mounts(seen)).flatten());
     let remarks = seen.cluster.left_to_platform().filter(|e| awaited(e) && !seen.reports.is_empty());
     found.chain(remarks.map(|e| Finding::Remark(Note::new("platform-awaited").with("endpoint", &e.name)))).collect()
+}
+
+/// The shared storage is lost where no host can write it, whatever its bricks say.
+fn of_mounts(seen: Snapshot<'_>) -> Option<Finding> {
+    let mounts = components::hosts_of(seen.cluster, MOUNT);
+    let none = !mounts.is_empty() && !mounts.iter().any(|host| seen.runs(MOUNT, &host.name));
+    none.then(|| Finding::Lost(Note::new("mounts-all-fail")))
 }
 
 /// A service whose servers work is lost where the gateways that clients come to reach none of them.

@@ -311,6 +311,20 @@ fn a_service_is_lost_where_the_gateway_of_its_clients_reaches_no_server() {
 }
 
 #[test]
+fn storage_that_no_host_can_write_is_lost_however_many_mount_it() {
+    let text = include_str!("../../../examples/rainbond-5.1-split.yaml");
+    let cluster = model::parse(&text.replace("{ replicas: 2 }", "{}\n    mounts: [{ path: /grdata }]")).unwrap();
+    let hosts: Vec<_> = cluster.hosts.iter().map(|host| host.name.to_string()).collect();
+    let probed = Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() };
+    let but_one = hosts[1..].iter().fold(probed, |probed, host| probed.failing("mount", host));
+    assert_eq!(state_of(&but_one.health(), "storage").0, State::Healthy);
+    assert_eq!(
+        state_of(&but_one.failing("mount", &hosts[0]).health(), "storage"),
+        (State::Lost, "mounts-all-fail".to_owned())
+    );
+}
+
+#[test]
 fn a_brick_that_lacks_writes_stands_in_for_nobody() {
     // Who says of whom that it is behind.
     let probed = |told: &[(&str, &str)]| {

@@ -20,6 +20,10 @@ pub const ID: &str = "mount";
 /// Whether a shared file can be written on a host.
 pub const VERDICT: Verdict = "storage";
 
+/// That more mounts than these all fail by themselves changes no figure, and would make the fault tree of a large cluster too
+/// large to calculate. `status` sees it all the same.
+const COUNTED: usize = 8;
+
 const UNREACHED: Metric = Metric {
     name: "quorate_storage_unreached_bricks",
     help: "Bricks that this host's mount is not connected to.",
@@ -103,7 +107,11 @@ impl Component for Mounts {
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let mounted: Vec<_> = self.hosts(cluster).iter().map(|host| Rule::up(ID, &host.name)).collect();
-        if mounted.is_empty() { vec![] } else { vec![(Capability::Storage, Rule::Any(mounted))] }
+        (1..=COUNTED)
+            .contains(&mounted.len())
+            .then_some((Capability::Storage, Rule::Any(mounted)))
+            .into_iter()
+            .collect()
     }
 
     fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {

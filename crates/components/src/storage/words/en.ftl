@@ -33,6 +33,7 @@ note-mount-taken = { $path } cannot be the mount point, because of { $other }: i
 note-mount-not-sealed = { $path } cannot be made immutable ({ $error }), so programs would write into it while nothing is mounted. Choose a path on ext4, XFS or Btrfs
 note-mount-missing = the shared storage is not mounted here: see `journalctl -u quorate-mount`, or run `quorate apply`
 note-mount-fails = the shared storage cannot be written here ({ $error }): too few bricks are reached, or their disks are full
+note-mounts-all-fail = no host can write a shared file
 note-mount-hangs = the shared storage has not answered here for { $seconds } s. After the loss of a brick's host that ends within 15 s; otherwise see `journalctl -u quorate-mount`
 note-mount-outdated = the mount has not taken up the present bricks and certificates yet. If this lasts, run `systemctl reload quorate-mount` here
 note-plan-arbiter = { $host } is the arbiter of { $copies }: it keeps the names of the shared files and no content, and decides which copy is current

@@ -33,6 +33,7 @@ note-mount-taken = 由于 { $other }，{ $path } 不能作为挂载点：它是�
 note-mount-not-sealed = 无法把 { $path } 设为不可变（{ $error }），未挂载时程序会写入其中。请选择 ext4、XFS 或 Btrfs 上的路径
 note-mount-missing = 共享存储未在此挂载：请查看 `journalctl -u quorate-mount`，或运行 `quorate apply`
 note-mount-fails = 在此无法写入共享存储（{ $error }）：连得上的 brick 太少，或其磁盘已满
+note-mounts-all-fail = 没有主机能写入共享文件
 note-mount-hangs = 共享存储在此已有 { $seconds } 秒没有应答。若是某个 brick 的主机丢失，15 秒内会恢复；否则请查看 `journalctl -u quorate-mount`
 note-mount-outdated = 挂载尚未采用当前的 brick 和证书。若持续如此，请在此运行 `systemctl reload quorate-mount`
 note-plan-arbiter = { $host } 是 { $copies } 的仲裁节点：它只保存共享文件的名称而不保存内容，并裁决哪份副本是最新的
