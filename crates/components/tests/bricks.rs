@@ -43,6 +43,9 @@ fn facts(place: usize, word: &str) -> Option<Facts> {
         "knows-of-a-later-a" => {
             (BrickFacts { generations: [("shared-client-0".to_owned(), 1)].into(), ..whole }, false)
         }
+        "serves-beside-a-later-a" => {
+            (BrickFacts { generations: [("shared-client-0".to_owned(), 1)].into(), ..whole }, true)
+        }
         "later" => (BrickFacts { generation: 1, ..whole }, false),
         "left-behind" => (whole, false),
         "of-other-place" => (BrickFacts { place: label(place + 1), ..whole }, false),
@@ -85,6 +88,8 @@ fn no_brick_is_served_that_the_others_would_take_for_current_and_is_not() {
     for (hosts, expected) in [
         ("new new new", "new() new() new()"),
         ("prepared new new", "plain new() new()"),
+        ("prepared away whole", "plain plain"),
+        ("prepared serves-beside-a-later-a away", "waits:brick-needs-all plain"),
         ("new away new", "waits:brick-needs-all waits:brick-needs-all"),
         ("new-on-system-disk new new-on-system-disk", "refused:brick-on-system-disk new() new()"),
         ("whole away whole", "plain plain"),

@@ -10,7 +10,6 @@ use std::path::PathBuf;
 
 use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName};
-use wire::resource::Certificate;
 use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{
@@ -89,20 +88,13 @@ impl Component for Agent {
         let mut resources = vec![
             Resource::User { name: server::AGENT_ACCOUNT.to_owned() },
             directory(CERTIFICATES, "root", server::AGENT_ACCOUNT, 0o750),
-            Resource::Certificate(Certificate {
-                dir: CERTIFICATES.into(),
-                name: "agent".to_owned(),
-                owner: server::AGENT_ACCOUNT.to_owned(),
-                common_name: format!("agent.{}.{}", at.host.name, at.cluster.name),
-                subjects: identity::subjects(at),
-                touches: restart(),
-                issued: None,
-                root: String::new(),
-                with_root: false,
-                read_each_time: false,
-                serves_only: false,
-                distrust: vec![],
-            }),
+            Resource::Certificate(identity::certificate(
+                at,
+                (CERTIFICATES, "agent"),
+                server::AGENT_ACCOUNT,
+                format!("agent.{}.{}", at.host.name, at.cluster.name),
+                restart(),
+            )),
             Resource::Program { touches: program },
             file(CONFIGURATION, configuration(at)),
             file(

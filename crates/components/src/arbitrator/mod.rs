@@ -10,7 +10,6 @@ use std::net::SocketAddr;
 
 use minijinja::context;
 use model::{Cluster, Host};
-use wire::resource::Certificate;
 use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{At, Caller, Component, Port, Rollout, Words, unit_failures};
@@ -70,20 +69,13 @@ impl Component for Arbitrator {
             Resource::package("galera-arbitrator-4"),
             Resource::User { name: ACCOUNT.to_owned() },
             directory(CERTIFICATES, "root", ACCOUNT, 0o750),
-            Resource::Certificate(Certificate {
-                dir: CERTIFICATES.into(),
-                name: CERTIFICATE.to_owned(),
-                owner: ACCOUNT.to_owned(),
-                common_name: format!("{}.{}", at.host.name, at.cluster.name),
-                subjects: identity::subjects(at),
-                touches: again(UNIT),
-                issued: None,
-                root: String::new(),
-                with_root: false,
-                read_each_time: false,
-                serves_only: false,
-                distrust: vec![],
-            }),
+            Resource::Certificate(identity::certificate(
+                at,
+                (CERTIFICATES, CERTIFICATE),
+                ACCOUNT,
+                format!("{}.{}", at.host.name, at.cluster.name),
+                again(UNIT),
+            )),
             plain_file(&format!("{CERTIFICATES}/garbd.cnf"), configuration, again(UNIT)),
             plain_file(&path(UNIT), unit(include_str!("quorate-arbitrator.service.j2")), again(UNIT)),
             plain_file(&path(&end), unit(include_str!("quorate-arbitrator-alone.service.j2")), vec![]),

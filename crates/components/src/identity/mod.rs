@@ -1,8 +1,8 @@
 //! Each host's own certificate, by which the others know it, and Quorate's directories.
 
 use model::{Cluster, Host};
-use wire::Resource;
 use wire::resource::Certificate;
+use wire::{Resource, Touch};
 
 use crate::component::{At, Component, Words};
 use crate::files::directory;
@@ -33,21 +33,38 @@ impl Component for Identity {
         vec![
             directory(wire::CONFIG_DIR, "root", "root", 0o755),
             directory(DIR, "root", "root", 0o755),
-            Resource::Certificate(Certificate {
-                dir: DIR.into(),
-                name: "host".to_owned(),
-                owner: "root".to_owned(),
-                common_name: format!("{}.{}", at.host.name, at.cluster.name),
-                subjects: subjects(at),
-                touches: vec![],
-                issued: None,
-                root: String::new(),
-                with_root: false,
-                read_each_time: false,
-                serves_only: false,
-                distrust: vec![],
-            }),
+            Resource::Certificate(certificate(
+                at,
+                (DIR, "host"),
+                "root",
+                format!("{}.{}", at.host.name, at.cluster.name),
+                vec![],
+            )),
         ]
+    }
+}
+
+/// A certificate of this host for a program that reads it when it starts, by its directory and stem.
+pub fn certificate(
+    at: At<'_>,
+    (dir, name): (&str, &str),
+    owner: &str,
+    common_name: String,
+    touches: Vec<Touch>,
+) -> Certificate {
+    Certificate {
+        dir: dir.into(),
+        name: name.to_owned(),
+        owner: owner.to_owned(),
+        common_name,
+        subjects: subjects(at),
+        touches,
+        issued: None,
+        root: String::new(),
+        with_root: false,
+        read_each_time: false,
+        serves_only: false,
+        distrust: vec![],
     }
 }
 

@@ -97,10 +97,11 @@ fn unfit(volume: &Glusterfs, member: &Member<'_>, members: &[Member<'_>]) -> Opt
         Some(data("brick-of-another").with("found", brick.place.as_deref().unwrap_or("none")).with("wanted", label))
     } else if brick.filled && (brick.generation < latest(member, members) || newcomer) {
         Some(data("brick-outdated"))
-    } else if brick.system_disk && !brick.prepared && !member.arbiter && !volume.system_disk && member.has_served {
-        Some(Note::new("brick-unmounted").with("mount", directory))
     } else if brick.system_disk && !brick.prepared && !member.arbiter && !volume.system_disk {
-        Some(Note::new("brick-on-system-disk").with("directory", directory))
+        Some(match member.has_served {
+            true => Note::new("brick-unmounted").with("mount", directory),
+            false => Note::new("brick-on-system-disk").with("directory", directory),
+        })
     } else {
         volume::lacks(member.at)
     }
@@ -114,11 +115,14 @@ fn empty(
     member: &Member<'_>,
     members: &[Member<'_>],
 ) -> Start {
+    // One that was prepared for this place has been noted by the others, if they had anything.
+    let brick = member.brick;
+    if brick.prepared && brick.place == Some(label(volume, member)) && brick.generation >= latest(member, members) {
+        return Start::Plain;
+    }
     let absent: Vec<_> = set.bricks().filter(|host| members.iter().all(|m| m.name() != *host)).collect();
     if !absent.is_empty() {
-        // One that was prepared has been noted by the others, if they had anything.
-        let note = Note::new("brick-needs-all").with("absent", listed(absent.into_iter()));
-        return if member.brick.prepared { Start::Plain } else { Start::Waits(note) };
+        return Start::Waits(Note::new("brick-needs-all").with("absent", listed(absent.into_iter())));
     }
     let start = |sources: Vec<&Member<'_>>| {
         let brick = NewBrick {
@@ -133,12 +137,6 @@ fn empty(
             after: sources.iter().map(|s| s.name().clone()).collect(),
         }
     };
-    if member.brick.prepared
-        && member.brick.place == Some(label(volume, member))
-        && member.brick.generation >= latest(member, members)
-    {
-        return Start::Plain;
-    }
     if members.iter().any(Member::is_source) {
         return start(members.iter().filter(|m| m.brick.prepared && m.brick.filled).collect());
     }

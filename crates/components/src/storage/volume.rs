@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use minijinja::{Value, context};
 use model::{Cluster, Engines, Glusterfs, Host, HostName, ReplicaSet};
-use wire::resource::Certificate;
 use wire::storage::{CERTIFICATE, GRAPH, VOLUME, VOLUME_ID, WATCH, Watch, subvolume};
 use wire::{Fact, FactQuery, Note, Resource, Touch};
 
@@ -70,20 +69,8 @@ pub(super) fn basics(at: At<'_>, volume: &Glusterfs, dir: &str, touches: Vec<Tou
         directory: volume.directory.clone().into(),
         every_ms: (mounted as u64 * WRITE_MS).max(1000),
     };
-    let certificate = || Certificate {
-        dir: dir.into(),
-        name: CERTIFICATE.to_owned(),
-        owner: "root".to_owned(),
-        common_name: format!("{}.{CERTIFICATE}", at.host.name),
-        subjects: identity::subjects(at),
-        touches,
-        issued: None,
-        root: String::new(),
-        with_root: false,
-        read_each_time: false,
-        serves_only: false,
-        distrust: vec![],
-    };
+    let certificate =
+        || identity::certificate(at, (dir, CERTIFICATE), "root", format!("{}.{CERTIFICATE}", at.host.name), touches);
     // A host without a package source may have it all the same.
     let package = (at.fact(&installed()) != Some(&Fact::Exists(true))).then(|| Resource::package(PACKAGE));
     let mut resources: Vec<_> = package.into_iter().collect();

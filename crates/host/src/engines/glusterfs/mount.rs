@@ -5,11 +5,11 @@
 use std::fs::{self, File};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use nix::mount::{MntFlags, umount2};
 use rustix::fs::{IFlags, ioctl_getflags, ioctl_setflags};
-use wire::storage::{SOCKET, VOLUME};
+use wire::storage::{MOUNT_WATCH_UNIT, SOCKET, VOLUME};
 use wire::{Difference, Note};
 
 use super::volfile;
@@ -18,6 +18,8 @@ use crate::mounts;
 use crate::store::{Before, Store};
 
 const PAUSE: Duration = Duration::from_millis(20);
+/// Less than the unit's own limit, which would not say what was waited for.
+const WATCHER: Duration = Duration::from_secs(25);
 
 /// Where the storage is mounted.
 pub(super) fn mounted() -> Option<PathBuf> {
@@ -96,11 +98,15 @@ pub fn take_back(path: &Path, made: bool) -> bool {
     !is_ours(path) && seal(path, false).is_ok() && (!made || fs::remove_dir(path).is_ok())
 }
 
-/// Before each start of the client, which ends at once if nobody gives it its volume file. The unit's limit ends the wait.
+/// Before each start of the client, which ends at once if nobody gives it its volume file.
 pub fn starting(path: &Path) -> Result<(), Error> {
     stopped();
     make(path)?;
+    let begun = Instant::now();
     while UnixStream::connect(SOCKET).is_err() {
+        if begun.elapsed() > WATCHER {
+            return Err(Error::Damaged(format!("{MOUNT_WATCH_UNIT} does not answer; see its journal")));
+        }
         std::thread::sleep(PAUSE);
     }
     volfile::renew()

@@ -101,6 +101,11 @@ fn judge(seen: Option<Seen>, now: Duration, graph: Option<String>) -> ProbeResul
 
 /// Before a service that needs the storage. Its unit's limit ends the wait.
 pub fn wait() {
+    if !probe().ok {
+        tracing::warn!(
+            "waiting until the shared storage can be written on this host; `quorate status` says why it cannot"
+        );
+    }
     while !probe().ok {
         std::thread::sleep(AGAIN);
     }
