@@ -21,6 +21,8 @@ pub struct Coordinator {
     pub index: u64,
     /// Whether it shares its host with a server of the database.
     pub database: bool,
+    /// Whether its host is drained or in maintenance.
+    pub rests: bool,
 }
 
 /// To which member this host's one should hand etcd's lead on. `primary_for`: how long this host has been a primary with
@@ -37,7 +39,7 @@ pub fn successor<'o>(
     if others.iter().any(|other| other.leader != own.id) {
         return None;
     }
-    let ready = others.into_iter().filter(|other| other.index + BEHIND >= own.index);
+    let ready = others.into_iter().filter(|other| !other.rests && other.index + BEHIND >= own.index);
     // A host that may become the primary would have to hand it on again; among equals the first in the file.
     ready.min_by_key(|other| other.database).map(|other| other.id.as_str())
 }
@@ -47,7 +49,7 @@ mod tests {
     use super::*;
 
     fn member(id: &str, index: u64, database: bool) -> Coordinator {
-        Coordinator { id: id.into(), leader: "1".into(), index, database }
+        Coordinator { id: id.into(), leader: "1".into(), index, database, rests: false }
     }
 
     const LONG: Option<Duration> = Some(SETTLED);
@@ -63,6 +65,14 @@ mod tests {
         assert_eq!(of(&[database(), Some(member("3", 399, false))]).as_deref(), Some("2"));
         assert_eq!(of(&[Some(member("2", 399, true))]), None);
         assert_eq!(of(&[]), None);
+    }
+
+    #[test]
+    fn a_drained_host_is_not_given_back_what_it_has_handed_on() {
+        let own = member("1", 500, true);
+        let drained = || Some(Coordinator { rests: true, ..member("2", 500, false) });
+        assert_eq!(successor(LONG, &own, &[drained(), Some(member("3", 500, true))]), Some("3"));
+        assert_eq!(successor(LONG, &own, &[drained()]), None);
     }
 
     #[test]

@@ -5,14 +5,17 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use wire::STATE_DIR;
+use wire::facts::EtcdMember;
 use wire::maintenance::{FILE, Maintenance};
 
 use crate::error::Error;
-use crate::etcd::{Client, Trouble};
+use crate::etcd::{Access, Client, Trouble};
 use crate::store::{Store, replace};
 
 /// For etcd to change its leader.
 const HAND_ON: Duration = Duration::from_secs(5);
+/// For another member to say that it is there.
+const ANSWER: Duration = Duration::from_millis(500);
 
 /// The list that was noted here last.
 pub fn maintained() -> Maintenance {
@@ -26,7 +29,7 @@ pub fn note(store: &Store, me: &str, list: &Maintenance) -> Result<(), Error> {
     // The agent has an account of its own.
     replace(&store.root().join(FILE), &text, 0o644)?;
     if list.has(me)
-        && let Err(trouble) = hand_on_etcd(me)
+        && let Err(trouble) = hand_on_etcd(list)
     {
         // The others elect one by themselves when it stops.
         tracing::warn!(?trouble, "etcd's lead stays here");
@@ -34,13 +37,41 @@ pub fn note(store: &Store, me: &str, list: &Maintenance) -> Result<(), Error> {
     Ok(())
 }
 
-fn hand_on_etcd(me: &str) -> Result<(), Trouble> {
+fn hand_on_etcd(list: &Maintenance) -> Result<(), Trouble> {
     let Ok(client) = Client::new(&crate::etcd::own()) else { return Ok(()) };
     let deadline = Instant::now() + HAND_ON;
     let status = client.status(deadline)?;
     if status.leader != status.member() {
         return Ok(());
     }
-    let heir = client.members(deadline)?.into_iter().find(|m| m.name != me && !m.learner && !m.client_urls.is_empty());
+    let heir = heirs(client.members(deadline)?, list).find(answers);
     heir.map_or(Ok(()), |heir| client.hand_on(&heir.id, deadline))
+}
+
+/// The members that may lead.
+fn heirs(members: Vec<EtcdMember>, list: &Maintenance) -> impl Iterator<Item = EtcdMember> {
+    members.into_iter().filter(|member| !list.has(&member.name) && !member.learner)
+}
+
+/// etcd takes no writes while it waits for a member that is gone to take the lead.
+fn answers(member: &EtcdMember) -> bool {
+    let endpoints = member.client_urls.iter().filter_map(|url| url.strip_prefix("https://")?.parse().ok()).collect();
+    let client = Client::new(&Access { endpoints, ..crate::etcd::own() });
+    client.and_then(|client| client.status(Instant::now() + ANSWER)).is_ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::maintenance::Maintained;
+
+    use super::*;
+
+    #[test]
+    fn the_lead_of_etcd_goes_to_no_learner_and_to_no_host_that_is_drained_too() {
+        let member = |(name, learner): (&str, bool)| EtcdMember { name: name.into(), learner, ..EtcdMember::default() };
+        let members = [("node1", false), ("node2", false), ("node3", true), ("node4", false)].map(member);
+        let drained = |host: &str| Maintained { host: host.into(), since_ms: 0, by: String::new(), quiet: false };
+        let list = Maintenance { changed_ms: 1, hosts: ["node1", "node2"].map(drained).into() };
+        assert_eq!(heirs(members.into(), &list).map(|heir| heir.name).collect::<Vec<_>>(), ["node4"]);
+    }
 }

@@ -105,7 +105,19 @@ pub async fn until_free(
             return left;
         }
         tokio::time::sleep(PAUSE).await;
+        remind(fleet, &left).await;
     }
+}
+
+/// What a host hands on as it is told may have been on its way to it just then, or have found no taker.
+async fn remind(fleet: &mut Fleet, left: &Led) {
+    if left.is_empty() {
+        return;
+    }
+    let list = latest(fleet).await;
+    let request =
+        |me: &HostName| left.contains_key(me).then(|| Request::Maintenance { me: me.to_string(), list: list.clone() });
+    fleet.ask_all(ANSWER, request).await;
 }
 
 /// Whether none of these hosts has a task left that another one is about to take.

@@ -206,7 +206,7 @@ pub struct UnitFacts {
     pub active: String,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EtcdMember {
     pub id: String,
     pub name: String,

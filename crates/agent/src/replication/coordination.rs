@@ -8,7 +8,9 @@ use failover::coordination::{Coordinator, successor};
 use host::clock;
 use host::etcd::{Access, Client, Trouble};
 use host::replication::Site;
+use wire::maintenance::Maintenance;
 
+use crate::board::Board;
 use crate::{Error, worker};
 
 /// Between two questions to the own member.
@@ -24,7 +26,7 @@ const HAND_ON: Duration = Duration::from_secs(6);
 pub type Settled = Arc<Mutex<Option<Duration>>>;
 
 /// Starts looking, where this host has a member of etcd.
-pub fn start(access: Access, site: &Site, settled: Settled) -> Result<(), Error> {
+pub fn start(access: Access, site: &Site, settled: Settled, board: Arc<Board>) -> Result<(), Error> {
     let own = site.addresses.get(&site.me).copied();
     let Some(place) = access.endpoints.iter().position(|e| Some(e.ip()) == own) else { return Ok(()) };
     let databases: Vec<IpAddr> = site.addresses.values().copied().collect();
@@ -34,7 +36,7 @@ pub fn start(access: Access, site: &Site, settled: Settled) -> Result<(), Error>
             std::thread::sleep(EACH);
             let since = *settled.lock().unwrap_or_else(PoisonError::into_inner);
             let Some(since) = since else { continue };
-            match member.look(clock::now().saturating_sub(since)) {
+            match member.look(clock::now().saturating_sub(since), &board.maintained()) {
                 Ok(false) => {}
                 Ok(true) => std::thread::sleep(REST),
                 Err(trouble) => {
@@ -56,7 +58,7 @@ struct Members {
 
 impl Members {
     /// Hands the lead on, if that is to be done; whether it did.
-    fn look(&mut self, primary_for: Duration) -> Result<bool, Trouble> {
+    fn look(&mut self, primary_for: Duration, listed: &Maintenance) -> Result<bool, Trouble> {
         let Some(endpoint) = self.access.endpoints.get(self.place).copied() else { return Ok(false) };
         let client = match self.own.take() {
             Some(client) => client,
@@ -64,7 +66,7 @@ impl Members {
         };
         // One that does not answer does not lead for long.
         let Ok(own) = self.ask(&client, endpoint) else { return Ok(false) };
-        let others = if own.leader == own.id { self.others() } else { vec![] };
+        let others = if own.leader == own.id { self.others(&resting(&client, listed)?) } else { vec![] };
         let Some(to) = successor(Some(primary_for), &own, &others) else {
             self.own = Some(client);
             return Ok(false);
@@ -74,9 +76,10 @@ impl Members {
         Ok(true)
     }
 
-    fn others(&self) -> Vec<Option<Coordinator>> {
+    fn others(&self, resting: &[String]) -> Vec<Option<Coordinator>> {
         let elsewhere = self.access.endpoints.iter().enumerate().filter(|(place, _)| *place != self.place);
-        elsewhere.map(|(_, e)| self.client(*e).and_then(|client| self.ask(&client, *e)).ok()).collect()
+        let others = elsewhere.map(|(_, e)| self.client(*e).and_then(|client| self.ask(&client, *e)).ok());
+        others.map(|other| other.map(|other| Coordinator { rests: resting.contains(&other.id), ..other })).collect()
     }
 
     fn client(&self, endpoint: SocketAddr) -> Result<Client, Trouble> {
@@ -90,6 +93,16 @@ impl Members {
             leader: status.leader.clone(),
             index: status.raft_index.parse().unwrap_or(0),
             database: self.databases.contains(&endpoint.ip()),
+            rests: false,
         })
     }
+}
+
+/// The members on hosts that are drained or in maintenance.
+fn resting(client: &Client, listed: &Maintenance) -> Result<Vec<String>, Trouble> {
+    if listed.hosts.is_empty() {
+        return Ok(vec![]);
+    }
+    let members = client.members(Instant::now() + ASK)?;
+    Ok(members.into_iter().filter(|member| listed.has(&member.name)).map(|member| member.id).collect())
 }

@@ -105,7 +105,7 @@ impl Driver {
         watch::process(&site, look_pace.clone())?;
         canary::start(site.clone(), Arc::clone(&canary))?;
         let settled = Settled::default();
-        coordination::start(config.etcd.clone(), &site, Arc::clone(&settled))?;
+        coordination::start(config.etcd.clone(), &site, Arc::clone(&settled), Arc::clone(board))?;
         let leads = Leads::default();
         events::start(Arc::clone(&leads), host::replication::rest)?;
         socket::start(inbox.clone())?;

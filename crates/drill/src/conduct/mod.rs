@@ -85,6 +85,8 @@ const STEADY: Duration = Duration::from_secs(2);
 const STEADY_LIMIT: Duration = Duration::from_secs(60);
 /// Nothing good for so long: it does not serve.
 const SILENT: Duration = Duration::from_secs(1);
+/// A pause that begins so shortly before the time that is judged is one like any in it.
+const JUST_BEFORE_US: u64 = 3_000_000;
 /// The clients go on for so long when everything is whole again.
 const AFTERWARDS: Duration = Duration::from_secs(2);
 
@@ -312,12 +314,13 @@ impl Conductor<'_> {
         loop {
             let now = workload.now();
             // Broken further than was promised: it is known now, and the cluster is not left so for longer than needed.
+            let since = judged.saturating_sub(JUST_BEFORE_US).max(injected);
             let worse = now > judged + 1_000_000
-                && asked.iter().any(|c| promised(c) && !workload.serves(*c, Duration::from_micros(now - judged)));
+                && asked.iter().any(|c| promised(c) && !workload.serves(*c, Duration::from_micros(now - since)));
             if now >= end && !self.stopped() && !worse && once_more {
                 once_more = false;
                 let history = workload.snapshot();
-                if asked.iter().any(|c| promised(c) && seen::faltered(&history, *c, judged, end)) {
+                if asked.iter().any(|c| promised(c) && seen::faltered(&history, *c, since, judged..end)) {
                     judged = end;
                     end += self.settings.judged_ms * 1000;
                     continue;

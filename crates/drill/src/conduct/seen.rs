@@ -1,5 +1,7 @@
 //! From what the clients wrote down to what was observed. Pure.
 
+use std::ops::Range;
+
 use components::Capability;
 
 use crate::checker::{Findings, tally};
@@ -47,11 +49,14 @@ pub fn capabilities(
         .collect()
 }
 
-/// Whether a capability served as the span began, and failed an operation later in it.
-pub fn faltered(history: &History, capability: Capability, from: u64, until: u64) -> bool {
-    let spans = |o: &&Operation| (from..until).contains(&o.sent) && o.outcome != Outcome::Unsent;
-    let asked = || history.speaking(capability).filter(spans);
-    asked().min_by_key(|o| o.sent).is_some_and(|first| first.good()) && asked().any(|o| o.failed())
+/// Whether a capability served as the span began or at some time `since`, and failed an operation in the span.
+pub fn faltered(history: &History, capability: Capability, since: u64, span: Range<u64>) -> bool {
+    let sent = |within: Range<u64>| {
+        history.speaking(capability).filter(move |o| within.contains(&o.sent) && o.outcome != Outcome::Unsent)
+    };
+    let served = sent(since..span.start).any(Operation::good)
+        || sent(span.clone()).min_by_key(|o| o.sent).is_some_and(Operation::good);
+    served && sent(span).any(Operation::failed)
 }
 
 /// What became of the data, in words that name the values.
@@ -169,11 +174,22 @@ mod tests {
         let of = |outcomes: [fn() -> Outcome; 3]| {
             let operations = outcomes.iter().zip([2_000, 2_400, 2_800]);
             let history = history(operations.map(|(o, at)| operation(PAGE, at, at + 10, o())).collect());
-            faltered(&history, Capability::Ingress, SPAN.judged, SPAN.undone)
+            faltered(&history, Capability::Ingress, SPAN.judged, SPAN.judged..SPAN.undone)
         };
         assert!(of([good, bad, good]) && of([good, good, bad]));
         assert!(!of([good, good, good]) && !of([bad, good, good]) && !of([bad, bad, bad]));
         assert!(!of([|| Outcome::Unsent, bad, good]));
+    }
+
+    #[test]
+    fn a_pause_may_begin_just_before_the_time_that_is_judged() {
+        let of = |last_good| {
+            let before = operation(PAGE, last_good, last_good + 10, good());
+            let history =
+                history(vec![before, operation(PAGE, 2_000, 2_010, bad()), operation(PAGE, 2_400, 2_410, good())]);
+            faltered(&history, Capability::Ingress, 1_500, SPAN.judged..SPAN.undone)
+        };
+        assert!(of(1_600) && !of(1_400));
     }
 
     #[test]

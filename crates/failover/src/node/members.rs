@@ -12,6 +12,8 @@ use crate::{Action, Amendment, Member, OnReplicaLoss, Position, Record, Report, 
 
 /// A host that did not manage to become synchronous is not asked again before this.
 const AGAIN: Duration = Duration::from_secs(4);
+/// For a host that is asked to connect as one that acknowledges; no commit waits meanwhile.
+const CONNECT: Duration = Duration::from_secs(5);
 /// A host that is asked to become synchronous has received what was written this long ago, or up to twice as long. One
 /// that lags more would keep commits waiting until it has caught up; of one that does not, its word is half a second
 /// late, however much is written meanwhile.
@@ -86,6 +88,7 @@ impl Node {
         let in_vain = lead.asked.as_ref().is_some_and(|(_, asked)| {
             lead.stalled.is_some_and(|(since, _)| over(*asked, since))
                 || lead.alone.is_some_and(|since| over(*asked, since))
+                || (!up.semi_primary && now.saturating_sub(*asked) >= CONNECT)
         });
         if in_vain {
             // Where nobody can write without one, a pause would spare nobody anything.

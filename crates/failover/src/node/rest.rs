@@ -41,6 +41,10 @@ impl Node {
             // A server that misses one look is the same one at the next.
             return self.up().is_none_or(|up| up.instance == named.instance).then_some(Needed::ToTakeOver);
         }
+        // Whoever asked for it may have put it on the record since that was read.
+        if view.leader.is_some() && !self.primary_lives(now, record, view) {
+            return Some(Needed::ToTakeOver);
+        }
         // Right after a switchover the others have not turned to the new primary yet.
         let follows = |report: &Report| report.source.is_some() && report.sql;
         let relieves = |host: &String| {

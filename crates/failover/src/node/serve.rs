@@ -232,11 +232,12 @@ impl Node {
             return true;
         }
         let Phase::Lead(lead) = &self.phase else { return false };
-        // Only while a host is about to become synchronous, and only once it has connected to acknowledge.
-        let ready = |host: &String| {
-            view.report(host).is_some_and(|r| r.semi && r.io)
-                && (up.semi_primary || self.admitted.as_ref().is_some_and(|a| a.what.contains(host)))
-        };
+        // Only while a host is about to become synchronous, and only once it has connected to acknowledge. Its report is
+        // a promise that comes before that, and what it receives in between it never acknowledges.
+        let connected =
+            |host: &String| up.acknowledging > 0 && self.admitted.as_ref().is_some_and(|a| a.what.contains(host));
+        let ready =
+            |host: &String| view.report(host).is_some_and(|r| r.semi && r.io) && (up.semi_primary || connected(host));
         now >= lead.no_adding_before && record.wanted.as_ref().is_some_and(ready)
     }
 }

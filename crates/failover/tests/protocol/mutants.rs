@@ -145,18 +145,18 @@ pub fn does(broken: Breakage, node: &Node, actions: &mut Vec<Action>) {
 
 /// Each broken rule: the check that must fail, the number of hosts, and seeds whose faults show it.
 const CASES: &[(Breakage, &str, usize, &[u64])] = &[
-    (Breakage::ReceivesOn, "I2", 2, &[11006, 15964]),
-    (Breakage::DoesNotDrain, "I2", 2, &[396, 474, 781]),
-    (Breakage::SameAfterRestart, "I2", 2, &[20, 22, 33]),
-    (Breakage::SameAfterPurge, "I2", 2, &[3, 150, 153]),
-    (Breakage::DegradesFirst, "I2", 2, &[3, 37, 44]),
-    (Breakage::AdmitsAll, "I2", 3, &[180, 301, 456]),
-    (Breakage::AcknowledgesUntold, "I2", 3, &[43, 73, 79]),
+    (Breakage::ReceivesOn, "I2", 2, &[1940]),
+    (Breakage::DoesNotDrain, "I2", 2, &[261, 396, 474]),
+    (Breakage::SameAfterRestart, "I2", 2, &[27, 33, 54]),
+    (Breakage::SameAfterPurge, "I2", 2, &[21, 153, 163]),
+    (Breakage::DegradesFirst, "I2", 2, &[70, 106, 177]),
+    (Breakage::AdmitsAll, "I2", 3, &[129, 130, 183]),
+    (Breakage::AcknowledgesUntold, "I2", 3, &[140, 150, 163]),
     (Breakage::OpensForLong, "I1", 2, &[50, 145, 180]),
-    (Breakage::IgnoresOther, "I2", 3, &[525, 1600, 1909]),
-    (Breakage::AnybodyLeads, "I2", 3, &[6, 15, 21]),
-    (Breakage::AddsEarly, "I2", 2, &[3, 6, 11]),
-    (Breakage::ConfirmsEarly, "I2", 2, &[3, 6, 11]),
+    (Breakage::IgnoresOther, "I2", 3, &[525, 1980, 3675]),
+    (Breakage::AnybodyLeads, "I2", 3, &[11, 25, 41]),
+    (Breakage::AddsEarly, "I2", 2, &[2, 3, 9]),
+    (Breakage::ConfirmsEarly, "I2", 2, &[11, 19, 35]),
 ];
 
 /// The first seeds, of so many, that show a break.

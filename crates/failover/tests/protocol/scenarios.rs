@@ -431,6 +431,29 @@ fn a_host_that_stands_still_is_asked_once() {
     }
 }
 
+/// What it received before, it would never acknowledge: writes would pause each time that a replica comes back.
+#[test]
+fn commits_wait_for_a_host_only_when_it_has_connected_to_acknowledge() {
+    let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
+    let plan: Plan = [(100, cut(1, &[0])), (6_000, join(1, &[0]))]
+        .into_iter()
+        .flat_map(|(at, faults)| faults.into_iter().map(move |(when, fault)| (ms(at + when), fault)))
+        .collect();
+    for seed in 0..20 {
+        let mut simulation = Simulation::new(founded(setup), seed, false);
+        let (mut waited, mut begun) = (true, vec![]);
+        let ended = simulation.run(ms(30_000), &plan, |world| {
+            let waits = world.hosts[0].process.as_ref().is_some_and(|p| p.semi_primary);
+            if !std::mem::replace(&mut waited, waits) && waits {
+                begun.push(world.streams.iter().any(|s| s.from == 0 && s.source_end && s.semi));
+            }
+            false
+        });
+        assert!(ended.is_ok(), "nothing is lost");
+        assert_eq!(begun, [true], "seed {seed}");
+    }
+}
+
 /// A host hears nobody, and is heard.
 pub fn deaf(host: usize, hosts: usize) -> Vec<Fault> {
     (0..=hosts).filter(|end| *end != host).map(|end| Cut(end, host)).collect()

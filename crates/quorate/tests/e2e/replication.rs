@@ -30,16 +30,23 @@ impl Demo {
     /// The primary's agent hands etcd's lead on, wherever it comes from: lost together, they cost more time.
     #[track_caller]
     fn etcds_leader_leaves_the_primarys_host(&self) {
-        let status = |host: &str| self.etcdctl(host, "endpoint status");
-        let leads = |host: &str| status(host).contains(", true, ");
         let primary = self.primary();
-        let member = status(primary).split(", ").nth(1).unwrap().to_owned();
+        self.give_etcds_lead_to(primary);
+        eventually("etcd's leader has left the primary's host", 2 * LIMIT, || !self.leads_etcd(primary));
+    }
+
+    fn leads_etcd(&self, host: &str) -> bool {
+        self.etcdctl(host, "endpoint status").contains(", true, ")
+    }
+
+    #[track_caller]
+    fn give_etcds_lead_to(&self, host: &str) {
+        let member = self.etcdctl(host, "endpoint status").split(", ").nth(1).unwrap().to_owned();
         // It may be on its way, or be handed on before etcdctl has seen it arrive.
-        eventually("etcd's leader is on the primary's host", LIMIT, || {
+        eventually("etcd's leader is where it was sent", LIMIT, || {
             let moves = |leader| self.try_sh(leader, &format!("{ETCDCTL} move-leader {member}")).0 == 0;
-            HOSTS.into_iter().find(|h| leads(h)).is_some_and(|leader| leader == primary || moves(leader))
+            HOSTS.into_iter().find(|h| self.leads_etcd(h)).is_some_and(|leader| leader == host || moves(leader))
         });
-        eventually("etcd's leader has left the primary's host", 2 * LIMIT, || !leads(primary));
     }
 
     /// The lead is handed over. A client that still takes the old host for the holder of the address is refused at once,
@@ -168,9 +175,12 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     crate::vip::filtered_at_the_address(&demo);
 
     let (_, replica) = demo.pair();
+    demo.give_etcds_lead_to(&replica);
     demo.run(&["node", "drain", &replica]).expect(0);
     let sync = demo.db_status()["record"]["sync"].to_string();
     assert!(!sync.contains(&replica), "a drained host confirms writes: {sync}");
+    demo.etcds_leader_leaves_the_primarys_host();
+    assert!(!demo.leads_etcd(&replica), "a drained host was given etcd's lead");
 
     // What was made is taken back, the address and the gate included; the data stay.
     demo.sh("node1", "mount --bind /var/lib/quorate /var/lib/quorate");
