@@ -164,6 +164,8 @@ pub enum Port {
     Tcp(u16, Caller),
     /// The same of somebody else's server: let through, and never wanted free.
     Theirs(u16, Caller),
+    /// The cluster's hosts send to it.
+    Udp(u16),
     /// What the other hosts that may hold a virtual IP say of it.
     Vrrp,
 }
@@ -294,7 +296,8 @@ pub trait Component: Sync {
         None
     }
 
-    /// Whether its configuration comes before that of all others on its host: who it is, and who is let in.
+    /// Whether its configuration comes before that of all others on its host: who it is, and who is let in. What it
+    /// runs works before its host is given a certificate.
     fn prepares_host(&self) -> bool {
         false
     }
@@ -377,6 +380,12 @@ pub trait Component: Sync {
     /// Accounts of the database that it logs in with by a password, which is made up: each is a secret of the cluster by its
     /// own name.
     fn logins(&self, cluster: &Cluster) -> Vec<&'static str> {
+        let _ = cluster;
+        vec![]
+    }
+
+    /// Further secrets of its own that are made up, by their names, which have a slash.
+    fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
         let _ = cluster;
         vec![]
     }

@@ -33,6 +33,7 @@ mod rule;
 mod services;
 mod settings;
 mod storage;
+mod time;
 mod vip;
 
 pub use agent::{CONFIGURATION as AGENT_CONFIGURATION, UNIT as AGENT_UNIT, config as agent_config};
@@ -56,14 +57,15 @@ pub use mariadb::server;
 pub use names::HOSTS_FILE;
 pub use outside::export::{Balancer, export};
 pub use platform::handover::{Handover, Site, prepare as handover, queries as handover_queries};
-pub use platform::installers_login;
 pub use platform::listeners::listener;
+pub use platform::{inspection, installers_login};
 pub use reach::{Published, gateways_of, published, used_by_hosts};
 pub use replication::replicas::Replicas;
 pub use rule::{Capability, Losses, Rule, quorum, succession};
 pub use services::{ID as SERVICE, leaf as service_leaf, routes_cut_off, runs as service_runs};
 pub use settings::query as settings_query;
 pub use storage::{MOUNT, VERDICT as STORAGE_VERDICT};
+pub use time::ID as TIME;
 pub use vip::{Held, UNIT as VIP_UNIT, held_while_deaf};
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -100,6 +102,7 @@ const OWN: &[&dyn Component] = &[
     &platform::listeners::Listeners,
     &notify::Notify,
     &storage::Mounts,
+    &time::Time,
 ];
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();
 
@@ -175,12 +178,18 @@ pub fn logins(cluster: &Cluster) -> Vec<&'static str> {
     all().iter().flat_map(|c| c.logins(cluster)).collect()
 }
 
+/// All secrets that are made up for components, by their names.
+pub fn secrets(cluster: &Cluster) -> Vec<&'static str> {
+    all().iter().flat_map(|c| c.logins(cluster).into_iter().chain(c.secrets(cluster))).collect()
+}
+
 /// What users of an endpoint come for.
 pub fn behind(endpoint: &Endpoint) -> Capability {
     match endpoint.name.as_str() {
         model::DATABASE => Capability::Database,
         model::DATABASE_READ => Capability::Reads,
         model::CONTROL => Capability::Control,
+        model::BOOTSTRAP if endpoint.ports_by == model::Owner::Platform => Capability::Artifacts,
         _ => Capability::Ingress,
     }
 }

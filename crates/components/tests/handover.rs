@@ -161,3 +161,52 @@ fn no_example_has_a_component_at_a_port_of_its_platform() {
         assert!(refusals.iter().all(|refusal| !refusal.starts_with("platform-ports")), "{name}: {refusals:?}");
     }
 }
+
+#[test]
+fn dces_two_files_mirror_each_other() {
+    let odd = ("/home/offline", "\"/home/离线 'v1' #2\"");
+    let handover =
+        prepared("dce-5", &[odd, ("vip: 10.88.0.102,", "vip: 10.88.0.102, ports: [5443, 8082, 9002],")]).unwrap();
+    let (primary, mut standby) = (yaml(&handover, "clusterConfig.yaml"), yaml(&handover, "clusterConfig-standby.yaml"));
+    let node = |n: u8| json!({ "nodeName": format!("node{n}"), "ip": format!("10.88.0.1{n}"), "ansibleUser": "root", "ansibleSSHPort": "22" });
+    let expected = json!({
+        "clusterName": "dce", "bootstrapNode": "bootstrap.example.com",
+        "tinderKind": { "registryPort": 5443, "chartmuseumPort": 8082, "minioServerPort": 9002, "minioConsolePort": 9003 },
+        "loadBalancer": { "type": "metallb", "istioGatewayVip": "10.88.0.100/32", "insightVip": "10.88.0.101/32" },
+        "privateKeyPath": "/root/.ssh/id_rsa", "masterNodes": [node(1), node(2), node(3)], "fullPackagePath": "/home/离线 'v1' #2",
+        "osRepos": { "type": "builtin", "isoPath": "/home/system.iso", "osPackagePath": "/home/os-pkgs.tar.gz" },
+        "imagesAndCharts": { "type": "builtin", "additionalSSLSubjectAltName": "10.88.0.14" },
+        "binaries": { "type": "builtin" }, "kubeanConfig": "etcd_deployment_type: kubeadm",
+    });
+    assert_eq!((&primary["apiVersion"], &primary["spec"]), (&json!("provision.daocloud.io/v1alpha3"), &expected));
+    let mut swap =
+        |pointer: &str, value: &str| standby.pointer_mut(pointer).map(|was| std::mem::replace(was, json!(value)));
+    assert_eq!(swap("/spec/bootstrapNode", "bootstrap.example.com"), Some(json!("10.88.0.11")));
+    assert_eq!(
+        swap("/spec/imagesAndCharts/additionalSSLSubjectAltName", "10.88.0.14"),
+        Some(json!("bootstrap.example.com"))
+    );
+    assert_eq!(standby, primary, "nothing else differs");
+    insta::assert_snapshot!(commands(&handover));
+}
+
+#[test]
+fn dce_by_dns_alone_or_with_something_missing() {
+    let dns = ("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: seed.example.com }");
+    let alone = [dns, ("compute, bootstrap", "compute"), ("    - { name: insight", "    # { name: insight")];
+    let handover = prepared("dce-5", &alone).unwrap();
+    let said: Vec<_> = handover.steps.iter().map(|step| step.code.as_str()).collect();
+    assert_eq!((handover.files.len(), said), (1, vec!["handover-dce-dns", "handover-dce", "handover-dce-upgrade"]));
+    let spec = &yaml(&handover, "clusterConfig.yaml")["spec"];
+    assert_eq!(
+        (&spec["bootstrapNode"], &spec["loadBalancer"]),
+        (&json!("seed.example.com"), &json!({ "type": "NodePort" }))
+    );
+    for (change, why) in [
+        (("roles: [bootstrap]", "roles: [compute, bootstrap]"), "handover-dce-primary host=node4"),
+        (("12, roles: [control, compute", "12, roles: [control, compute, bootstrap"), "handover-dce-hosts"),
+        (("address: 10.88.0.101", "address: insight.example.com"), "handover-dce-metallb"),
+    ] {
+        assert_eq!(prepared("dce-5", &[change]).unwrap_err(), [why]);
+    }
+}

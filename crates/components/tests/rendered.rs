@@ -134,6 +134,13 @@ fn the_primary_holds_the_address_itself_and_replicas_are_read_from_beside_it() {
 }
 
 #[test]
+fn dce_with_time_servers() {
+    let text = include_str!("../../../examples/dce-5.yaml")
+        .replace("time: {}", "time: { servers: [ntp.example.com, 192.0.2.1] }");
+    snapshots(&model::parse(&text).unwrap(), "dce");
+}
+
+#[test]
 fn galera_with_an_arbitrator() {
     let text = include_str!("../../../examples/galera-arbitrator.yaml");
     snapshots(&model::parse(text).unwrap(), "galera-arbitrator");

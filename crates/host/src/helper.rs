@@ -174,6 +174,7 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             let (state, progress) = (store.state()?, progress::look(store)?);
             Reply::Kept(Box::new(HostRecord { state, progress, maintenance: maintenance::maintained() }))
         }
+        Request::Sql(statement) => Reply::Rows(crate::mariadb::external::statement(&statement)?),
         Request::Reboot => {
             reboot::begin()?;
             Reply::Noted

@@ -50,13 +50,15 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::Kernel { oldest, modules } => Fact::Obstacle(kernel::lacks(*oldest, modules)),
         FactQuery::Brick(directory) => Fact::Brick(glusterfs::brick::facts(directory)),
         FactQuery::MountPoint(path) => Fact::Obstacle(glusterfs::mount::in_the_way(path)),
+        FactQuery::Page(url) => Fact::Page(crate::web::page(url).map_err(|error| error.to_string())),
         FactQuery::Vrids => Fact::Vrids(network::vrids().unwrap_or_default()),
     }
 }
 
 fn printed(run: &[String]) -> Result<String, String> {
     let output = command::of_list(run, None, command::SHORT).map_err(|e| e.to_string())?;
-    if output.success { Ok(output.stdout) } else { Err(command::tame(&output.stderr)) }
+    let last_words = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
+    if output.success { Ok(output.stdout) } else { Err(command::tame(last_words)) }
 }
 
 /// Whether what lies in a directory is on the disk of the system or of the database. Of one that is not there yet the

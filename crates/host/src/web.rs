@@ -1,7 +1,7 @@
 //! The way to servers outside the cluster: the host's own resolver and authorities, and errors without secrets.
 
 use std::collections::BTreeSet;
-use std::io;
+use std::io::{self, Read};
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
@@ -13,6 +13,8 @@ use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
 use crate::command;
 
 const CONNECT: Duration = Duration::from_secs(5);
+/// For a platform's health page.
+const PAGE: Duration = Duration::from_secs(2);
 /// The host's authorities, those that an operator added included: on Debian, and on RPM distributions.
 const AUTHORITIES: [&str; 2] = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"];
 
@@ -34,6 +36,23 @@ pub fn client(answer: Duration, whole: Duration) -> ureq::Agent {
     let roots: Vec<Certificate<'static>> = parse_pem(&pem).filter_map(of).collect();
     let tls = TlsConfig::builder().provider(TlsProvider::Rustls).root_certs(RootCerts::new_with_certs(&roots)).build();
     ureq::Agent::with_parts(config.tls_config(tls).build(), DefaultConnector::default(), HostsResolver)
+}
+
+/// The status of a page, and how it begins. Platforms sign their own certificates, and nothing is sent but the URL, so any
+/// certificate will do.
+pub(crate) fn page(url: &str) -> io::Result<(u16, String)> {
+    let tls = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
+    let config = crate::probes::http::straight(PAGE).tls_config(tls).build();
+    let client = ureq::Agent::with_parts(config, DefaultConnector::default(), HostsResolver);
+    let mut answer = client.get(url).call().map_err(|error| match error {
+        ureq::Error::Io(error) => error,
+        ureq::Error::Rustls(error) => io::Error::other(error),
+        other => plain(other),
+    })?;
+    let mut body = Vec::new();
+    // A server that is hung up on in the middle writes that into its log.
+    let _ = answer.body_mut().as_reader().take(1 << 16).read_to_end(&mut body);
+    Ok((answer.status().as_u16(), command::tame(&String::from_utf8_lossy(&body))))
 }
 
 /// That a server's certificate was not taken, and what to do.

@@ -149,6 +149,9 @@ codes! {
     // The platform and its services.
     UNKNOWN_PLATFORM = "unknown-platform" ["kind", "nearest", "expected"];
     PLATFORM_NO_CONTROL = "platform-without-control" ["kind"];
+    PLATFORM_OFFLINE = "platform-offline" ["kind"];
+    BOOTSTRAP_PORTS = "bootstrap-ports" [];
+    PLATFORM_PATH = "platform-path" ["key"];
     PLATFORM_VERSION = "platform-version" ["kind", "version", "expected"];
     PLATFORM_DATABASE_ALONE = "platform-database-alone" ["kind", "version"];
     PLATFORM_NO_DATABASE = "platform-without-database" ["kind"];
@@ -201,6 +204,8 @@ codes! {
     ROUTE_PORT = "route-port" ["endpoint", "free"];
     DUPLICATE_ROUTE = "duplicate-route" ["service", "other"];
     TLS_PORT = "tls-port" ["port"];
+    TIME_SERVER = "time-server" ["server"];
+    TIME_SERVER_INSIDE = "time-server-inside" ["server"];
     NOTIFY_NOBODY = "notify-nobody" [];
     BAD_MAILBOX = "bad-mailbox" ["address"];
     MAIL_PASSWORD_IN_CLEAR = "mail-password-in-clear" [];

@@ -15,6 +15,14 @@ pub struct Platform {
     pub patch: Option<u32>,
 }
 
+/// Where DCE's installer finds what it installs, on each bootstrap host.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Offline {
+    pub directory: String,
+    pub iso: String,
+    pub packages: String,
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum PlatformKind {
@@ -26,11 +34,13 @@ pub enum PlatformKind {
     Rancher,
     /// Kubernetes alone.
     Kubernetes,
+    /// DaoCloud Enterprise 5, with the Kubernetes and the bootstrap hosts that its installer brings.
+    Dce,
 }
 
 impl PlatformKind {
     /// Every kind, in the order of the documentation.
-    pub const ALL: [Self; 4] = [Self::Cloudpods, Self::Rainbond, Self::Rancher, Self::Kubernetes];
+    pub const ALL: [Self; 5] = [Self::Cloudpods, Self::Rainbond, Self::Rancher, Self::Kubernetes, Self::Dce];
 
     /// The kind as it is written in the file.
     pub const fn word(self) -> &'static str {
@@ -39,6 +49,7 @@ impl PlatformKind {
             Self::Rainbond => "rainbond",
             Self::Rancher => "rancher",
             Self::Kubernetes => "kubernetes",
+            Self::Dce => "dce",
         }
     }
 
@@ -51,15 +62,22 @@ impl PlatformKind {
     pub const fn uses_database(self) -> bool {
         match self {
             Self::Cloudpods | Self::Rainbond | Self::Rancher => true,
-            Self::Kubernetes => false,
+            Self::Kubernetes | Self::Dce => false,
         }
     }
 
     /// Whether its control plane keeps its state in etcd.
     pub const fn uses_etcd(self) -> bool {
         match self {
-            Self::Cloudpods | Self::Rainbond | Self::Kubernetes => true,
+            Self::Cloudpods | Self::Rainbond | Self::Kubernetes | Self::Dce => true,
             Self::Rancher => false,
         }
     }
+}
+
+/// From those of the endpoint `bootstrap`: the ports of images, charts and files, and that of the console of the files' server.
+pub fn bootstrap_ports(ports: &[u16]) -> Option<[u16; 4]> {
+    let [images, charts, files] = *ports else { return None };
+    let console = files.checked_add(1).filter(|console| !ports.contains(console))?;
+    Some([images, charts, files, console])
 }

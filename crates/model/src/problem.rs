@@ -25,7 +25,7 @@ impl Span {
 }
 
 /// Values of the file that are shown are cut to this many characters: a message is no place for a megabyte.
-const MAX_ARG_CHARS: usize = 120;
+const MAX_ARG_CHARS: usize = 160;
 
 /// A kind of problem.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -12,6 +12,7 @@ mod notify;
 mod platform;
 mod service;
 mod storage;
+mod time;
 
 use std::collections::BTreeMap;
 
@@ -30,6 +31,7 @@ pub(crate) use notify::{Email, Notify};
 pub(crate) use platform::*;
 pub(crate) use service::{Health, Route, Run, Service};
 pub(crate) use storage::{Glusterfs, Mount, Storage};
+pub(crate) use time::Time;
 
 /// A Quorate cluster file.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -92,6 +94,10 @@ pub(crate) struct Spec {
     pub engines: Option<At<Engines>>,
     /// Who is told when something fails, by the hosts themselves.
     pub notify: Option<At<Notify>>,
+    /// Quorate keeps the hosts' clocks together; `time: {}` where the site has no NTP server. Default: you do.
+    #[serde(default, deserialize_with = "Time::there")]
+    #[schemars(with = "Option<Time>")]
+    pub time: Option<Time>,
 }
 
 /// How to log in to a host.
@@ -196,8 +202,8 @@ pub(crate) struct Host {
 #[schemars(extend("oneOf" = [{"required": ["vip"]}, {"required": ["external"]}, {"required": ["dns"]}, {"required": ["host"]}]))]
 pub(crate) struct Endpoint {
     /// `platform` stands in front of the gateways, `database` in front of the database, `database-read` in front of a
-    /// replicated database's replicas, `control` in front of the control plane where it has an address of its own; others
-    /// are yours.
+    /// replicated database's replicas, `control` in front of the control plane where it has an address of its own,
+    /// `bootstrap` in front of DCE's bootstrap hosts; others are yours.
     pub name: At<String>,
     /// A virtual IP that keepalived moves between the candidates; idle, inside one of the networks.
     pub vip: Option<At<String>>,

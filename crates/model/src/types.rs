@@ -16,9 +16,10 @@ use crate::backup::Backup;
 use crate::charset::Charset;
 pub use crate::endpoint::{Endpoint, EndpointKind, Owner, Through, Vip};
 use crate::notify::Notify;
-use crate::platform::Platform;
+use crate::platform::{Offline, Platform};
 use crate::service::Service;
 use crate::storage::{Glusterfs, Storage};
+use crate::time::Time;
 
 /// A host's name as the operator wrote it; unique in the cluster and a valid DNS label.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -129,6 +130,11 @@ pub struct Cluster {
     pub engines: Option<Engines>,
     #[serde(default)]
     pub notify: Option<Notify>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time: Option<Time>,
+    /// Of the platform's installer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub offline: Option<Offline>,
 }
 
 /// A failure domain of a host that looks like one that was written differently before, and is taken for it.
@@ -571,6 +577,10 @@ impl Cluster {
 pub const PLATFORM: &str = "platform";
 /// The endpoint in front of the control plane, where it has one of its own.
 pub const CONTROL: &str = "control";
+/// The endpoint in front of DCE's bootstrap hosts.
+pub const BOOTSTRAP: &str = "bootstrap";
+/// Its ports unless said otherwise, in this order: images, charts, files.
+pub const BOOTSTRAP_PORTS: [u16; 3] = [443, 8081, 9000];
 /// The endpoint in front of the database.
 pub const DATABASE: &str = "database";
 /// The endpoint in front of a replicated database's replicas, for those who only read.

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use components::inspection::Check;
 use components::{Capability, Component, Losses, Rule};
 use model::{Cluster, HostName};
 use serde::Serialize;
@@ -101,6 +102,9 @@ pub struct Health {
     pub capabilities: Vec<CapabilityHealth>,
     pub components: Vec<ComponentHealth>,
     pub hosts: Vec<HostHealth>,
+    /// What an installed platform says of itself, and what of it hangs on one host; for `status` alone.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub platform: Vec<Check>,
     /// What is worth a word and no fault of the cluster's.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub remarks: Vec<Note>,
@@ -145,6 +149,24 @@ pub struct HostHealth {
 }
 
 impl Health {
+    /// The same with what was seen of the platform.
+    #[must_use]
+    pub fn with_platform(mut self, platform: Vec<Check>) -> Self {
+        if platform.iter().any(|check| !check.notes.is_empty()) {
+            self.state = self.state.max(State::Degraded);
+            // Its installer has begun, and more is judged than this says.
+            self.remarks.retain(|note| note.code != "platform-awaited");
+        }
+        for (capability, why) in platform.iter().filter_map(|check| check.outage.clone()) {
+            self.state = State::Lost;
+            if let Some(lost) = self.capabilities.iter_mut().find(|c| c.capability == capability) {
+                (lost.state, lost.margin) = (State::Lost, None);
+                lost.notes.push(why);
+            }
+        }
+        Self { platform, ..self }
+    }
+
     /// Whether a run that has ended need not wait any longer: all is well, but for what no step waits for, such as the last
     /// backup, which stays as it is until somebody makes another.
     pub fn settled(&self, cluster: &Cluster) -> bool {
@@ -220,7 +242,16 @@ pub fn health_from(seen: Snapshot<'_>, here: &[ProbeReport]) -> Health {
     let any_wrong = hosts.iter().any(|h| h.state != State::Healthy);
     let state = if worst == State::Healthy && any_wrong { State::Degraded } else { worst };
     let remarks = remarks.into_iter().collect();
-    Health { cluster: seen.cluster.name.clone(), state, capabilities, components, hosts, remarks, owed: vec![] }
+    Health {
+        cluster: seen.cluster.name.clone(),
+        state,
+        capabilities,
+        components,
+        hosts,
+        platform: vec![],
+        remarks,
+        owed: vec![],
+    }
 }
 
 fn capability(

@@ -103,6 +103,11 @@ pub enum ChangeKind {
 }
 
 impl Step {
+    /// Whether a certificate is issued for it.
+    pub fn signs(&self) -> bool {
+        self.resources.iter().any(|resource| matches!(resource, Resource::Certificate(_)))
+    }
+
     /// Whether the host goes back to what it had if the step fails.
     pub fn rolls_back(&self) -> bool {
         self.stage == Stage::Run && components::by_id(&self.component).is_some_and(|c| c.rolls_back())

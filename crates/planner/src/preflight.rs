@@ -5,6 +5,7 @@
 mod alone;
 mod backup;
 mod blocks;
+mod clocks;
 mod disks;
 mod external;
 mod ports;
@@ -17,6 +18,7 @@ mod whole;
 
 pub use backup::no_backups;
 pub use blocks::unended;
+pub use clocks::{outvoted, unsignable};
 pub use components::Severity;
 pub use room::Room;
 pub use upgrade::{distrusted, no_way_back, of_plan as upgrades_refused, outdated, refused as upgrade_refused};
@@ -99,7 +101,7 @@ pub fn preflight(
     of_components(&mut check);
     ports::check(&mut check);
     together::identities(&mut check);
-    together::clocks(&mut check, operator_clock);
+    clocks::check(&mut check, operator_clock);
     external::check(&mut check);
     vips::addresses(&mut check);
     vips::vrids(&mut check);

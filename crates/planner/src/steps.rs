@@ -297,14 +297,18 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
         let founds = |host: &HostName| matches!(start(host), Some(Start::With { after, .. }) if after.is_empty());
         let founder = founds(&step.host);
         let when_ready = memberships.get(step.component.as_str()).and_then(|m| m.when_ready);
+        let first = |id: &str| components::by_id(id).is_some_and(|c| c.prepares_host());
+        let signs = step.signs();
         for (id, other, host, stage, _) in &all {
             let same_host = *host == step.host;
             let wanted = match step.stage {
                 Stage::Configure => {
                     // Certificates and accounts of a host come after its identity, and all of it after its firewall lets the
                     // others in: whoever started before would wait for them in vain.
-                    let first = |id: &str| components::by_id(id).is_some_and(|c| c.prepares_host());
-                    same_host && first(other) && !first(&step.component) && *stage == Stage::Configure
+                    // A certificate means nothing by a clock that is not set yet.
+                    same_host
+                        && first(other)
+                        && if *stage == Stage::Configure { !first(&step.component) } else { signs }
                 }
                 // What takes the place of a leftover unit runs first.
                 Stage::Run if step.component == LEFTOVERS => {
@@ -321,7 +325,7 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
                         || (same_host && earlier)
                         || when_ready.is_some_and(|first| *stage == Stage::Configure || first.contains(&other.as_str()))
                         || (everywhere && *stage != Stage::Configure)
-                        || (same_host && other == LEFTOVERS && *stage == Stage::Configure)
+                        || (same_host && other == LEFTOVERS && *stage == Stage::Configure && !first(&step.component))
                         || (same_host && configured && *stage == Stage::Configure)
                         || (*other == step.component && *stage == Stage::Run && starts_after.contains(host))
                         || (*other == step.component && *stage == Stage::Configure && founder && founds(host))

@@ -426,6 +426,34 @@ fn clocks() {
     assert_eq!(found([3_600_000, 3_600_000, 3_600_000]), none);
     assert_eq!(found([-300_000, -300_000, -300_000]).len(), 3);
     assert_eq!(found([-300_000, -300_000, -300_000])[0], "Error node1 preflight-clock-behind seconds=300");
+    assert_eq!(found([YEAR_MS; 3])[0], "Error node1 preflight-clock-ahead days=365");
+}
+
+const YEAR_MS: i64 = 365 * 86_400_000;
+
+#[test]
+fn clocks_that_quorate_keeps_are_set_but_for_their_sources() {
+    let mut cluster = cluster();
+    cluster.time = Some(model::Time { servers: vec![] });
+    cluster.hosts[2].roles.remove(&model::Role::Control);
+    let facts = sound(&cluster);
+    let ahead = |clocks: [i64; 3]| cluster.hosts.iter().map(|h| h.name.clone()).zip(clocks).collect();
+    let found = |clocks| {
+        let found = preflight(&cluster, &facts, &BTreeMap::new(), &ahead(clocks));
+        found.iter().map(line).filter(|line| line.contains("clock")).collect::<Vec<_>>()
+    };
+    assert_eq!(found([0, 0, 100]), [""; 0]);
+    assert_eq!(
+        found([-9_000, 0, -YEAR_MS]),
+        ["Info - preflight-clocks-set clocks=node1 -9000 ms, node3 -31536000000 ms"]
+    );
+    assert_eq!(
+        found([0, 8 * 3_600_000, 0]),
+        ["Error - preflight-sources-apart apart=28800000 clocks=node1 -28800000 ms"]
+    );
+    assert_eq!(found([-YEAR_MS, 0, 0])[1], "Error node1 preflight-clock-behind seconds=31536000");
+    let outvoted = |clocks| planner::preflight::outvoted(&cluster, &ahead(clocks)).len();
+    assert_eq!([outvoted([-YEAR_MS; 3]), outvoted([0, YEAR_MS, YEAR_MS])], [2, 0]);
 }
 
 #[test]

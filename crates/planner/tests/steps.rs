@@ -484,3 +484,43 @@ fn a_selection_keeps_the_turns() {
     assert_eq!(only(&["etcd"], &[(1, 3)]), [""; 0]);
     assert_eq!(only(&["etcd"], &[(4, 4)]).len(), 6);
 }
+
+#[test]
+fn nothing_is_signed_for_a_host_before_its_clock_agrees() {
+    let mut cluster = common::cluster(Preset::ThreeNode);
+    cluster.time = Some(model::Time { servers: vec![] });
+    cluster.firewall = model::Firewall::Managed;
+    let plan = World::of(cluster.clone(), false).plan();
+    assert_eq!(planner::check::check(&plan).len(), 0);
+    let signing: Vec<_> = plan.steps.iter().filter(|step| step.signs()).collect();
+    assert!(signing.iter().any(|step| step.component == "etcd"));
+    for step in signing {
+        assert!(step.needs.contains(&format!("time/{}/run", step.host)), "{}: {:?}", step.id, step.needs);
+    }
+    assert_eq!(
+        needs(&plan, "time/node2/run"),
+        ["firewall/node2/configure", "time/node1/configure", "time/node2/configure", "time/node3/configure"]
+    );
+
+    // A source is set by nobody.
+    let ahead = [("node1".into(), -86_400_000), ("node2".into(), 0)].into();
+    let refused = planner::preflight::unsignable(&cluster, &plan, &ahead);
+    assert_eq!(
+        refused.iter().map(|found| found.note.to_string()).collect::<Vec<_>>(),
+        ["preflight-clock-behind seconds=86400"]
+    );
+    assert_eq!(planner::preflight::unsignable(&cluster, &World::of(cluster.clone(), true).plan(), &ahead), []);
+}
+
+#[test]
+fn no_time_service_is_removed_for_chrony() {
+    let mut cluster = common::cluster(Preset::ThreeNode);
+    cluster.time = Some(model::Time { servers: vec![] });
+    let time = components::by_id(components::TIME).unwrap();
+    let query =
+        time.queries(&cluster, &cluster.hosts[1]).into_iter().find(|q| matches!(q, FactQuery::Packages(_))).unwrap();
+    let installed = Fact::Packages([("systemd-timesyncd".to_owned(), "252".to_owned())].into());
+    let world = World::of(cluster, false).looking("node2", &query, installed);
+    let refused = planner::preflight::refusals(&world.cluster, &world.facts, None, &Selection::default());
+    assert_eq!(refused.iter().map(|found| found.note.code.as_str()).collect::<Vec<_>>(), ["time-rival"]);
+}

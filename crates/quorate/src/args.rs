@@ -181,6 +181,12 @@ pub struct HandoverArgs {
     /// Where the installer's files go; they hold passwords, and you alone can read them
     #[arg(short, long, value_name = "DIRECTORY", default_value = "handover")]
     pub output: PathBuf,
+    /// After Rainbond is installed: point its region records at the endpoints instead of one host; writes no files
+    #[arg(long, conflicts_with = "output")]
+    pub update_region: bool,
+    /// Do not ask
+    #[arg(short, long, requires = "update_region")]
+    pub yes: bool,
 }
 
 #[derive(Debug, Args)]

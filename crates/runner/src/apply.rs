@@ -113,7 +113,7 @@ pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan
     let (plan, _) =
         observe::compare(&options.cluster, fleet, &fleet_facts.facts, &state, options.wanted(&state), None).await;
     checked(&plan)?;
-    installable(&plan, &fleet_facts)?;
+    installable(options, &plan, &state, &fleet_facts)?;
     let mut plan = select(plan, &options.selection);
     plan.remarks.extend(notes);
     announce(options, &mut plan, &fleet_facts);
@@ -133,8 +133,21 @@ fn announce(options: &ApplyOptions, plan: &mut Plan, seen: &observe::FleetFacts)
 }
 
 /// Refuses a plan that hosts cannot carry out, before anything is written.
-fn installable(plan: &Plan, seen: &observe::FleetFacts) -> Result<(), Error> {
-    match [preflight::uninstallable(plan, &seen.facts), preflight::unended(plan)].concat() {
+fn installable(
+    options: &ApplyOptions,
+    plan: &Plan,
+    state: &ClusterState,
+    seen: &observe::FleetFacts,
+) -> Result<(), Error> {
+    let known = |kept: &ClusterState| {
+        (&kept.secrets.intermediate_certificate, &kept.secrets.next_authority)
+            == (&state.secrets.intermediate_certificate, &state.secrets.next_authority)
+    };
+    let mut clocks = preflight::unsignable(&options.cluster, plan, &seen.skew_ms);
+    if clocks.is_empty() && !seen.facts.values().filter_map(|f| f.state.as_ref()).any(known) {
+        clocks = preflight::outvoted(&options.cluster, &seen.skew_ms);
+    }
+    match [preflight::uninstallable(plan, &seen.facts), preflight::unended(plan), clocks].concat() {
         none if none.is_empty() => Ok(()),
         refusals => Err(Error::NotReady(refusals)),
     }
@@ -256,7 +269,7 @@ async fn locked(
 ) -> Result<Report, Error> {
     let Locked { state, root, token, keepers, keeper } = locked;
     checked(&full)?;
-    installable(&full, fleet_facts)?;
+    installable(options, &full, &state, fleet_facts)?;
     let leftovers = full.leftovers.clone();
     let (mut plan, partly) = selected(full, &options.selection);
     announce(options, &mut plan, fleet_facts);

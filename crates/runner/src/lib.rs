@@ -22,6 +22,7 @@ pub mod maintenance;
 mod moving;
 pub mod observe;
 mod passes;
+pub mod platform;
 mod progress;
 pub mod remove;
 pub mod renew;

@@ -50,8 +50,8 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMa
         let secret = given.get(&name).or(secrets.passwords.get(&name)).cloned().unwrap_or_else(password);
         secrets.passwords.insert(name, secret);
     }
-    for user in components::logins(cluster) {
-        secrets.passwords.entry(user.to_owned()).or_insert_with(password);
+    for name in components::secrets(cluster) {
+        secrets.passwords.entry(name.to_owned()).or_insert_with(password);
     }
     let Some(database) = &cluster.database else { return };
     for (user, _) in database.logins() {

@@ -133,6 +133,14 @@ fn cloudpods_on_three_hosts() {
 }
 
 #[test]
+fn dce_with_a_standby_for_its_bootstrap_host() {
+    let plan = plan("dce-5");
+    claim("DCE-1", &plan, Artifacts, "1: node4+node1");
+    claim("DCE-15", &plan, Coordination, "1: node1+node2 node1+node3 node2+node3");
+    assert_eq!(plan.later(), "", "it can be deployed today");
+}
+
+#[test]
 fn cloudpods_on_four_hosts() {
     let plan = plan("cloudpods-4");
     assert_eq!(plan.cluster.vips().count(), 1, "CP-4: one VIP");

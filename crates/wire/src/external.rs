@@ -66,3 +66,20 @@ pub enum ExternalTrouble {
     /// Anything else.
     Refused(String),
 }
+
+/// One statement for a database, over TCP.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Statement {
+    pub server: ExternalServer,
+    /// With a question mark for each value.
+    pub text: String,
+    pub values: Vec<String>,
+}
+
+/// What came of it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Rows {
+    /// Of text alone; NULL is empty.
+    pub rows: Vec<Vec<String>>,
+    pub changed: u64,
+}

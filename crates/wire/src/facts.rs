@@ -126,6 +126,8 @@ pub enum FactQuery {
     Brick(PathBuf),
     /// Whether the shared storage would hide something there.
     MountPoint(PathBuf),
+    /// What somebody else's web server answers at this URL, whoever has signed its certificate.
+    Page(String),
     /// A database that somebody else keeps, as it is seen from this host, and these schemas in it.
     External { server: ExternalServer, schemas: Vec<String> },
 }
@@ -148,6 +150,7 @@ impl FactQuery {
             Self::Answers(address) => format!("answers:{address}"),
             Self::Brick(path) => format!("brick:{}", path.display()),
             Self::MountPoint(path) => format!("mountPoint:{}", path.display()),
+            Self::Page(url) => format!("page:{url}"),
             Self::Vrids => "vrids".to_owned(),
             Self::Firewall(_) => "firewall".to_owned(),
             Self::Disk(path) => format!("disk:{}", path.display()),
@@ -191,6 +194,8 @@ pub enum Fact {
     Disk(Option<Disk>),
     /// `Err`: it could not be run or ended with a failure; its last words.
     Printed(Result<String, String>),
+    /// The status and the beginning of the body; `Err`: why there is no answer.
+    Page(Result<(u16, String), String>),
     External(Result<Box<ExternalFacts>, ExternalTrouble>),
     /// Why not; `None` where it takes them, or is not installed yet.
     ServerSettings(Option<Note>),

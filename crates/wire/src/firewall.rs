@@ -19,6 +19,7 @@ pub struct Opening {
 pub enum Inlet {
     /// New connections to these ports.
     Tcp(BTreeSet<u16>),
+    Udp(BTreeSet<u16>),
     /// What the holders of virtual IPs tell each other (IP protocol 112).
     Vrrp,
 }
@@ -48,16 +49,17 @@ impl Refusal {
     }
 }
 
-/// The ports and protocols of openings, for a message: `2379, 2380, VRRP`.
+/// The ports and protocols of openings, for a message: `2379, 2380, 123/udp, VRRP`.
 pub fn what(openings: &[Opening]) -> String {
-    let mut ports = BTreeSet::new();
+    let (mut ports, mut udp) = (BTreeSet::new(), BTreeSet::<u16>::new());
     let mut vrrp = false;
     for opening in openings {
         match &opening.what {
             Inlet::Tcp(more) => ports.extend(more),
+            Inlet::Udp(more) => udp.extend(more),
             Inlet::Vrrp => vrrp = true,
         }
     }
-    let ports = ports.iter().map(u16::to_string);
+    let ports = ports.iter().map(u16::to_string).chain(udp.iter().map(|port| format!("{port}/udp")));
     ports.chain(vrrp.then(|| "VRRP".to_owned())).collect::<Vec<_>>().join(", ")
 }

@@ -112,6 +112,8 @@ pub enum Request {
         me: String,
         list: Maintenance,
     },
+    /// Read or change a platform's own records.
+    Sql(crate::external::Statement),
     /// Start the whole host anew, a second from now.
     Reboot,
     /// Answers at once: keeps the connection known to be alive.
@@ -183,6 +185,8 @@ pub enum Reply {
         bytes: u64,
         whole: bool,
     },
+    /// `None`: there is no such table.
+    Rows(Option<crate::external::Rows>),
     Pong,
     /// The request was not carried out.
     Refused(Note),

@@ -109,6 +109,9 @@ pub enum ProbeKind {
     /// A write through the mount of the shared storage has just been acknowledged. It names the bricks that it is not connected
     /// to ([`BEHIND`]).
     Mount,
+    /// The host's own NTP server has a time, and the host's clock agrees with most of those that answer, these sources
+    /// among them.
+    Clock { own: SocketAddr, sources: Vec<SocketAddr> },
     /// This program ends well and prints the text: for engines that bring a client of their own. An argument list, never a
     /// shell. Lines of the form `name=value` are readings.
     Prints { run: Vec<String>, text: String },
@@ -153,6 +156,11 @@ pub const HOLDS_UP: &str = "holdsUp";
 pub const BY_WAY_OF: &str = "byWayOf";
 /// The reading of a member that leads nothing, and has a task that another one takes over when its host is drained.
 pub const RELIEVABLE: &str = "relievable";
+
+/// The reading of a clock: how many servers lie between it and a reference.
+pub const STRATUM: &str = "stratum";
+/// The same: by how many seconds it is ahead.
+pub const CLOCK_AHEAD: &str = "clockAhead";
 
 /// What a probe saw.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

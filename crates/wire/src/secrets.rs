@@ -102,6 +102,7 @@ impl Probe {
             | ProbeKind::Connections
             | ProbeKind::Brick
             | ProbeKind::Mount
+            | ProbeKind::Clock { own: _, sources: _ }
             | ProbeKind::Prints { run: _, text: _ }
             | ProbeKind::GaleraWritable
             | ProbeKind::Names { addresses: _ }

@@ -108,10 +108,10 @@ pub fn verdict(platform: Option<Platform>, server: Server) -> Verdict {
         (Some(PlatformKind::Cloudpods), MariaDb) if version >= (5, 5) => Allowed,
         (Some(PlatformKind::Cloudpods), MySql) if [(5, 7), (8, 0)].contains(&version) => Allowed,
         (Some(PlatformKind::Cloudpods), _) => Unnamed(CLOUDPODS),
-        (Some(PlatformKind::Kubernetes) | None, MySql) if version >= (5, 6) => Allowed,
-        (Some(PlatformKind::Kubernetes) | None, MariaDb) if version.0 >= 10 => Allowed,
-        (Some(PlatformKind::Kubernetes) | None, MySql | MariaDb) => Refused(ANY),
-        (Some(PlatformKind::Kubernetes) | None, Lookalike(_)) => Unnamed(ANY),
+        (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, MySql) if version >= (5, 6) => Allowed,
+        (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, MariaDb) if version.0 >= 10 => Allowed,
+        (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, MySql | MariaDb) => Refused(ANY),
+        (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, Lookalike(_)) => Unnamed(ANY),
     }
 }
 

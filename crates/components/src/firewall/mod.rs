@@ -16,7 +16,7 @@ pub(crate) const ID: &str = "firewall";
 /// What must get through to a host.
 pub fn openings(cluster: &Cluster, host: &Host) -> Vec<Opening> {
     let mut ports: BTreeMap<Caller, BTreeSet<u16>> = BTreeMap::new();
-    let mut vrrp = false;
+    let (mut udp, mut vrrp) = (BTreeSet::new(), false);
     for component in crate::all() {
         let here = |hosts: Vec<&Host>| hosts.iter().any(|h| h.name == host.name);
         if !here(component.hosts(cluster)) || component.deployable(cluster, host) == Deployable::Later {
@@ -27,6 +27,7 @@ pub fn openings(cluster: &Cluster, host: &Host) -> Vec<Opening> {
                 Port::Tcp(port, caller) | Port::Theirs(port, caller) => {
                     ports.entry(caller).or_default().insert(port);
                 }
+                Port::Udp(port) => udp.extend([port]),
                 Port::Vrrp => vrrp = true,
             }
         }
@@ -46,6 +47,9 @@ pub fn openings(cluster: &Cluster, host: &Host) -> Vec<Opening> {
         if !ports.is_empty() {
             openings.push(Opening { what: Inlet::Tcp(ports), from });
         }
+    }
+    if !udp.is_empty() {
+        openings.push(Opening { what: Inlet::Udp(udp), from: cluster.hosts.iter().map(|h| h.address).collect() });
     }
     if vrrp {
         let others = cluster.hosts.iter().filter(|h| h.name != host.name).map(|h| h.address).collect();
@@ -105,6 +109,7 @@ mod tests {
                 let from: Vec<_> = o.from.iter().map(|a| a.to_string().replace("10.88.0.", "")).collect();
                 match o.what {
                     Inlet::Tcp(ports) => format!("{ports:?} from {}", from.join(" ")),
+                    Inlet::Udp(ports) => format!("udp {ports:?} from {}", from.join(" ")),
                     Inlet::Vrrp => format!("vrrp from {}", from.join(" ")),
                 }
             })

@@ -6,13 +6,13 @@ use model::{Cluster, DatabaseMode, Endpoint, Firewall, Host, HostName, PlatformK
 use secret::Secret;
 use wire::{Fact, FactQuery, Facts, Note};
 
-use super::{cloudpods, needs, rainbond, rancher};
+use super::{cloudpods, dce, needs, rainbond, rancher};
 use crate::component::At;
 
 /// Everything for the installer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Handover {
-    /// By name. They hold passwords; the steps do not.
+    /// By name. They may hold passwords; the steps do not.
     pub files: Vec<(&'static str, Secret)>,
     /// What the operator does, in order; commands stand in the argument `lines`.
     pub steps: Vec<Note>,
@@ -48,6 +48,7 @@ fn for_installer(site: Site<'_>) -> Result<Handover, Note> {
         Some((PlatformKind::Cloudpods, platform)) => cloudpods::prepare(site, platform),
         Some((PlatformKind::Rainbond, platform)) => rainbond::prepare(site, platform),
         Some((PlatformKind::Rancher, platform)) => rancher::prepare(site, platform),
+        Some((PlatformKind::Dce, _)) => dce::prepare(site),
         Some((PlatformKind::Kubernetes, _)) | None => Err(Note::new("handover-no-platform")),
     }
 }
@@ -96,11 +97,11 @@ fn logins_missing(site: Site<'_>) -> Option<Note> {
 
 /// The host on which the installer runs.
 pub(super) fn first(cluster: &Cluster) -> Result<&Host, Note> {
-    cluster
-        .hosts
-        .iter()
-        .find(|host| host.roles.contains(&Role::Control))
-        .ok_or_else(|| Note::new("handover-no-platform"))
+    let (role, lacks) = match cluster.platform.map(|platform| platform.kind) {
+        Some(PlatformKind::Dce) => (Role::Bootstrap, "handover-dce-hosts"),
+        _ => (Role::Control, "handover-no-platform"),
+    };
+    cluster.hosts.iter().find(|host| host.roles.contains(&role)).ok_or_else(|| Note::new(lacks))
 }
 
 /// How the platform logs in to its database.

@@ -25,9 +25,11 @@ fn serves(endpoint: &Endpoint, host: &Host) -> bool {
     match &endpoint.kind {
         EndpointKind::Vip(vip) => vip.candidates.contains(&host.name),
         EndpointKind::Host { host: only } => *only == host.name,
-        EndpointKind::External { .. } | EndpointKind::Dns { .. } => {
-            host.roles.contains(if behind(endpoint) == Capability::Control { &Role::Control } else { &Role::Gateway })
-        }
+        EndpointKind::External { .. } | EndpointKind::Dns { .. } => host.roles.contains(match behind(endpoint) {
+            Capability::Control => &Role::Control,
+            Capability::Artifacts => &Role::Bootstrap,
+            _ => &Role::Gateway,
+        }),
     }
 }
 

@@ -1,10 +1,12 @@
 //! The platform itself: its console and API on the control hosts, and the workloads on the compute hosts.
 //!
-//! Cloudpods, Rainbond and Rancher have installers of their own, which run on the foundation that Quorate builds; for a
+//! Cloudpods, Rainbond, Rancher and DCE have installers of their own, which run on the foundation that Quorate builds; for a
 //! later version, Kubernetes is Quorate's own business.
 
 mod cloudpods;
+mod dce;
 pub(crate) mod handover;
+pub mod inspection;
 pub(crate) mod listeners;
 mod needs;
 mod rainbond;
@@ -32,7 +34,9 @@ pub fn installers_login(cluster: &Cluster) -> Option<&'static str> {
 fn deployable(cluster: &Cluster) -> Deployable {
     match cluster.platform.map(|p| p.kind) {
         Some(PlatformKind::Kubernetes) => Deployable::Later,
-        Some(PlatformKind::Cloudpods | PlatformKind::Rainbond | PlatformKind::Rancher) | None => Deployable::Elsewhere,
+        Some(PlatformKind::Cloudpods | PlatformKind::Rainbond | PlatformKind::Rancher | PlatformKind::Dce) | None => {
+            Deployable::Elsewhere
+        }
     }
 }
 

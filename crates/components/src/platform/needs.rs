@@ -13,8 +13,10 @@ use crate::{etcd, gateway};
 const CONTROL_PLANE: [u16; 3] = [6443, 10257, 10259];
 const KUBELET: u16 = 10250;
 const WEB: [u16; 2] = [80, 443];
+/// Rainbond's.
+pub(super) const CONSOLE: u16 = 7070;
 /// Its WebSocket, console and API (R517-2).
-const RAINBOND: [u16; 3] = [6060, 7070, 8443];
+const RAINBOND: [u16; 3] = [6060, CONSOLE, 8443];
 /// What the script of 5.1 wants free on a manager besides.
 const GRCTL: [u16; 4] = [53, 3306, 8888, 9999];
 /// For people and agents, among the servers, for Prometheus (RA16-12, RA16-14).
@@ -42,6 +44,7 @@ fn ports(cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
             let grctl = control && cluster.platform.is_some_and(|platform| platform.version == Some((5, 1)));
             [&kubernetes[..], &[(gateway, &WEB[..]), (gateway || control, &RAINBOND), (grctl, &GRCTL)]].concat()
         }
+        Some(PlatformKind::Dce) => kubernetes.into(),
         Some(PlatformKind::Rancher) => vec![(control, &RANCHER)],
         Some(PlatformKind::Kubernetes) | None => vec![],
     };
@@ -84,12 +87,16 @@ fn swaps() -> FactQuery {
     FactQuery::File("/proc/swaps".into())
 }
 
+fn forwarding() -> FactQuery {
+    FactQuery::File("/proc/sys/net/ipv4/ip_forward".into())
+}
+
 fn modules() -> FactQuery {
     FactQuery::Kernel { oldest: (3, 10), modules: MODULES.map(str::to_owned).to_vec() }
 }
 
 pub(super) fn queries(cluster: &Cluster) -> Vec<FactQuery> {
-    if kind(cluster).is_some_and(PlatformKind::uses_etcd) { vec![swaps(), modules()] } else { vec![] }
+    if kind(cluster).is_some_and(PlatformKind::uses_etcd) { vec![swaps(), forwarding(), modules()] } else { vec![] }
 }
 
 pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
@@ -97,6 +104,12 @@ pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
     // The first line is the heading.
     if matches!(at.fact(&swaps()), Some(Fact::File(Some(text))) if text.lines().count() > 1) {
         notes.push(Note::new("platform-swap").with("lines", "swapoff --all"));
+    }
+    // Not Quorate's to set: `destroy` would take it back from under the platform.
+    if matches!(at.fact(&forwarding()), Some(Fact::File(Some(text))) if text.trim() == "0") {
+        let lines =
+            "echo 'net.ipv4.ip_forward = 1' > /etc/sysctl.d/80-forward.conf && sysctl -p /etc/sysctl.d/80-forward.conf";
+        notes.push(Note::new("platform-forwarding").with("lines", lines));
     }
     if let Some(Fact::Obstacle(Some(_))) = at.fact(&modules()) {
         notes.push(Note::new("platform-kernel").with("release", &at.facts.kernel).with("modules", MODULES.join(", ")));

@@ -51,7 +51,6 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
     }
     let (first, database, storage) = (first(cluster)?, site.login("")?, storage(site)?);
     let gateway = site.address(site.endpoint(model::PLATFORM)?);
-    let manage = cluster.endpoint(model::CONTROL).map_or_else(|| gateway.clone(), |endpoint| site.address(endpoint));
     let roles = |host: &Host| {
         roles(host, &[(&[Role::Control], "manage"), (&[Role::Gateway], "gateway"), (&[Role::Compute], "compute")])
             .join(",")
@@ -74,19 +73,13 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
         format!("./grctl node add --iip {} --key /root/.ssh/id_rsa --role {} --install", host.address, roles(host))
     };
     let adds: Vec<_> = others.iter().map(add).chain(["./grctl cluster".to_owned()]).collect();
-    // The guide's statement has no WHERE, and changes every region.
-    let update = format!(
-        "UPDATE console.region_info SET url = 'https://{manage}:8443', wsurl = 'ws://{manage}:6060', tcpdomain = '{gateway}' \
-         WHERE url = 'https://{}:8443' OR url = 'https://region.goodrain.me:8443';",
-        first.address
-    );
     let members = cluster.with_role(Role::Control).into_iter();
     let members: Vec<_> =
         members.map(|host| format!("http://{}", SocketAddr::new(host.address, model::ETCD_PORTS[0]))).collect();
     let steps = [
         Note::new("handover-grctl").with("host", &first.name).with("lines", init.join(" \\\n")),
         Note::new("handover-grctl-add").with("lines", adds.join("\n")),
-        Note::new("handover-grctl-region").with("lines", update),
+        Note::new("handover-grctl-region").with("lines", "quorate handover --update-region"),
         Note::new("handover-grctl-etcd").with("lines", members.join(",")),
     ];
     let steps = unquoted(&database).into_iter().chain(steps).collect();

@@ -14,7 +14,7 @@ pub(super) fn on(at: At<'_>) -> Option<Note> {
     for component in crate::on(cluster, host).filter(|c| c.id() != ID) {
         let ports = component.ports(cluster, host).into_iter().filter_map(|port| match port {
             Port::Tcp(port, _) => Some(format!("tcp/{port}")),
-            Port::Theirs(..) | Port::Vrrp => None,
+            Port::Theirs(..) | Port::Udp(_) | Port::Vrrp => None,
         });
         let units = component.failures(cluster, host).into_iter().filter_map(|fault| match fault {
             Fault::Kill { unit } => Some(unit),

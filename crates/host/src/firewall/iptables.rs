@@ -1,6 +1,6 @@
 //! The rules of ufw and of whoever else speaks iptables, as `iptables-save` tells them.
 
-use super::rules::{Rule, TCP, Table, Test, Then, VRRP};
+use super::rules::{Rule, TCP, Table, Test, Then, UDP, VRRP};
 
 /// The filter's table, if it has a say in what arrives for the host.
 pub fn table(listing: &str, v6: bool) -> Option<Table> {
@@ -52,8 +52,8 @@ fn rule(text: &str) -> Rule {
             }
             // Each module's own words say what it asks; one that has none here is not known.
             "-m" => match value() {
-                "tcp" | "multiport" | "conntrack" | "state" | "comment" => continue,
-                "udp" | "icmp" | "icmp6" => Test::Protocol(vec![]),
+                "tcp" | "udp" | "multiport" | "conntrack" | "state" | "comment" => continue,
+                "icmp" | "icmp6" => Test::Protocol(vec![]),
                 _ => Test::Unknown,
             },
             "--comment" => {
@@ -64,12 +64,15 @@ fn rule(text: &str) -> Rule {
             "-i" => Test::Interface(vec![value().to_owned()]),
             "-p" => Test::Protocol(match value() {
                 "tcp" => vec![TCP],
+                "udp" => vec![UDP],
                 "vrrp" => vec![VRRP],
-                "all" => vec![TCP, VRRP],
+                "all" => vec![TCP, UDP, VRRP],
                 other => other.parse::<u8>().into_iter().collect(),
             }),
             "--state" | "--ctstate" => Test::State(value().split(',').any(|s| s == "NEW")),
-            "--dport" | "--dports" => ports(value()).map_or(Test::Unknown, |ranges| Test::Port { ranges, not }),
+            "--dport" | "--dports" => {
+                ports(value()).map_or(Test::Unknown, |ranges| Test::Port { of: None, ranges, not })
+            }
             _ => {
                 while words.peek().is_some_and(|w| !w.starts_with('-') && *w != "!") {
                     words.next();

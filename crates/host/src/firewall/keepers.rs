@@ -74,6 +74,7 @@ pub fn insertions(openings: &[Opening], chains: &BTreeSet<(String, String)>) -> 
         for opening in openings {
             let what = match &opening.what {
                 Inlet::Tcp(ports) => format!("tcp dport {{ {} }}", listed(ports, ", ")),
+                Inlet::Udp(ports) => format!("udp dport {{ {} }}", listed(ports, ", ")),
                 Inlet::Vrrp => format!("meta l4proto {VRRP}"),
             };
             for from in kinds(&opening.from) {
@@ -95,6 +96,7 @@ pub fn insertions(openings: &[Opening], chains: &BTreeSet<(String, String)>) -> 
 pub fn ufw(openings: &[Opening]) -> Vec<Vec<String>> {
     let rule = |from: &str, what: &Inlet| match what {
         Inlet::Tcp(ports) => format!("allow proto tcp from {from} to any port {}", listed(ports, ",")),
+        Inlet::Udp(ports) => format!("allow proto udp from {from} to any port {}", listed(ports, ",")),
         Inlet::Vrrp => format!("allow proto vrrp from {from}"),
     };
     let lines = each_source(openings, |from, what| rule(&from.map_or("any".to_owned(), |a| a.to_string()), what));
@@ -110,6 +112,7 @@ pub fn rich_rules(openings: &[Opening]) -> Vec<String> {
         });
         let whats: Vec<String> = match what {
             Inlet::Tcp(ports) => ports.iter().map(|p| format!("port port=\"{p}\" protocol=\"tcp\"")).collect(),
+            Inlet::Udp(ports) => ports.iter().map(|p| format!("port port=\"{p}\" protocol=\"udp\"")).collect(),
             Inlet::Vrrp => vec!["protocol value=\"vrrp\"".to_owned()],
         };
         whats.iter().map(|what| format!("rule {from}{what} accept")).collect::<Vec<_>>().join("\n")
@@ -122,6 +125,7 @@ fn iptables(openings: &[Opening]) -> Vec<String> {
     for opening in openings {
         let what = match &opening.what {
             Inlet::Tcp(ports) => format!("-p tcp -m multiport --dports {}", listed(ports, ",")),
+            Inlet::Udp(ports) => format!("-p udp -m multiport --dports {}", listed(ports, ",")),
             Inlet::Vrrp => format!("-p {VRRP}"),
         };
         for from in kinds(&opening.from) {

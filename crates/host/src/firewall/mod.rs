@@ -22,7 +22,7 @@ pub use manage::{apply, observe, take_back};
 use crate::command::{self, SHORT};
 use crate::probes::ProbeResult;
 use keepers::{Keeper, Place};
-use rules::{Packet, Table};
+use rules::{Packet, TCP, Table, UDP, VRRP};
 
 /// What a firewall refuses, and where.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -115,8 +115,8 @@ fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Optio
     let mut place = Place::default();
     let mut keeper = None;
     // Of several firewalls the first is named; once it is open, the next.
-    let mut refuses = |source: Option<IpAddr>, port: Option<u16>| {
-        let packet = Packet { source, local: source.is_some_and(|s| own.contains(&s)), v6, port };
+    let mut refuses = |source: Option<IpAddr>, protocol: u8, port: Option<u16>| {
+        let packet = Packet { source, local: source.is_some_and(|s| own.contains(&s)), v6, protocol, port };
         let mut refused = false;
         for table in tables {
             if let Some(chain) = table.refuses(&packet)
@@ -132,22 +132,25 @@ fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Optio
     for opening in openings {
         // Those who are let in need no line.
         let mut from = BTreeSet::new();
-        let mut refuses_any = |port: Option<u16>| {
-            let mut refused = opening.from.is_empty() && refuses(None, port);
+        let mut refuses_any = |protocol: u8, port: Option<u16>| {
+            let mut refused = opening.from.is_empty() && refuses(None, protocol, port);
             for source in &opening.from {
-                if refuses(Some(*source), port) {
+                if refuses(Some(*source), protocol, port) {
                     from.insert(*source);
                     refused = true;
                 }
             }
             refused
         };
+        let mut of_ports = |protocol: u8, ports: &BTreeSet<u16>| {
+            let ports: BTreeSet<u16> =
+                ports.iter().copied().filter(|port| refuses_any(protocol, Some(*port))).collect();
+            (!ports.is_empty()).then_some(ports)
+        };
         let what = match &opening.what {
-            Inlet::Tcp(ports) => {
-                let ports: BTreeSet<u16> = ports.iter().copied().filter(|port| refuses_any(Some(*port))).collect();
-                (!ports.is_empty()).then_some(Inlet::Tcp(ports))
-            }
-            Inlet::Vrrp => refuses_any(None).then_some(Inlet::Vrrp),
+            Inlet::Tcp(ports) => of_ports(TCP, ports).map(Inlet::Tcp),
+            Inlet::Udp(ports) => of_ports(UDP, ports).map(Inlet::Udp),
+            Inlet::Vrrp => refuses_any(VRRP, None).then_some(Inlet::Vrrp),
         };
         refused.extend(what.map(|what| Opening { what, from }));
     }

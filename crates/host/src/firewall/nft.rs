@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use ipnet::IpNet;
 use serde_json::Value;
 
-use super::rules::{Rule, TCP, Table, Test, Then, VRRP};
+use super::rules::{Rule, TCP, Table, Test, Then, UDP, VRRP};
 
 /// Tables that Quorate makes: the gate in front of a database, and the faults of drills.
 const OURS: &str = "quorate";
@@ -110,8 +110,9 @@ fn test<'v>(left: &Value, right: &Value, not: bool, set: &dyn Fn(&str) -> Option
     let words = || values.iter().filter_map(|v| v.as_str());
     let payload =
         |protocol: &str, field: &str| left["payload"]["protocol"] == protocol && left["payload"]["field"] == field;
-    let test = if payload("tcp", "dport") || payload("th", "dport") {
-        values.iter().map(|v| range(v)).collect::<Option<Vec<_>>>().map(|ranges| Test::Port { ranges, not })
+    let ports = [("tcp", Some(TCP)), ("udp", Some(UDP)), ("th", None)].into_iter().find(|(p, _)| payload(p, "dport"));
+    let test = if let Some((_, of)) = ports {
+        values.iter().map(|v| range(v)).collect::<Option<Vec<_>>>().map(|ranges| Test::Port { of, ranges, not })
     } else if payload("ip", "saddr") || payload("ip6", "saddr") {
         values.iter().map(|v| networks(v)).collect::<Option<Vec<_>>>().map(|n| Test::Source { nets: n.concat(), not })
     } else if payload("ip", "protocol") || payload("ip6", "nexthdr") || left["meta"]["key"] == "l4proto" {
@@ -125,7 +126,10 @@ fn test<'v>(left: &Value, right: &Value, not: bool, set: &dyn Fn(&str) -> Option
     } else if left["ct"]["key"] == "status" {
         // Of a connection that was sent on from elsewhere.
         Some(Test::State(false))
-    } else if ["icmp", "icmpv6", "udp", "sctp", "dccp"].iter().any(|p| left["payload"]["protocol"] == *p) {
+    } else if left["payload"]["protocol"] == "udp" {
+        // Whatever else it asks of such a packet, it is about no other.
+        return Test::UnknownOf(UDP);
+    } else if ["icmp", "icmpv6", "sctp", "dccp"].iter().any(|p| left["payload"]["protocol"] == *p) {
         return Test::Protocol(vec![]);
     } else {
         None
@@ -166,6 +170,7 @@ fn networks(value: &Value) -> Option<Vec<IpNet>> {
 fn protocol(value: &Value) -> Option<u8> {
     match value.as_str() {
         Some("tcp") => Some(TCP),
+        Some("udp") => Some(UDP),
         Some("vrrp") => Some(VRRP),
         _ => value.as_u64().and_then(|n| u8::try_from(n).ok()),
     }

@@ -8,7 +8,7 @@ use ipnet::IpNet;
 use wire::{Inlet, Opening};
 
 use super::keepers::{Keeper, Place};
-use super::rules::{Packet, Table};
+use super::rules::{Packet, TCP, Table};
 use super::{Shut, comes_by_v6};
 
 /// Each source is tried against all rules. Who keeps longer lists is accused of nothing.
@@ -20,7 +20,7 @@ pub(super) fn shut_out(tables: &[Table], inside: &BTreeSet<IpAddr>, openings: &[
     let shut = |port: u16| {
         let (mut keeper, mut place) = (None, Place::default());
         for source in &sources {
-            let packet = Packet { source: Some(*source), local: false, v6, port: Some(port) };
+            let packet = Packet { source: Some(*source), local: false, v6, protocol: TCP, port: Some(port) };
             let (table, chain) = tables.iter().find_map(|table| Some((table, table.refuses(&packet)?)))?;
             if *keeper.get_or_insert(Keeper::of(table)) == Keeper::of(table) {
                 place.chains.insert((table.name.clone(), chain.to_owned()));
@@ -31,7 +31,7 @@ pub(super) fn shut_out(tables: &[Table], inside: &BTreeSet<IpAddr>, openings: &[
     };
     let for_clients = openings.iter().filter(|o| o.from.is_empty()).filter_map(|o| match &o.what {
         Inlet::Tcp(ports) => Some(ports),
-        Inlet::Vrrp => None,
+        Inlet::Udp(_) | Inlet::Vrrp => None,
     });
     if sources.len() > SOURCES { vec![] } else { for_clients.flatten().copied().filter_map(shut).collect() }
 }

@@ -16,17 +16,13 @@ pub struct Packet {
     /// The host itself sends it to itself.
     pub local: bool,
     pub v6: bool,
-    /// TCP's port; `None` for VRRP.
+    pub protocol: u8,
+    /// `None` for VRRP.
     pub port: Option<u16>,
 }
 
-impl Packet {
-    fn protocol(&self) -> u8 {
-        if self.port.is_some() { TCP } else { VRRP }
-    }
-}
-
 pub const TCP: u8 = 6;
+pub const UDP: u8 = 17;
 pub const VRRP: u8 = 112;
 
 /// Whether a rule is about the packet.
@@ -53,6 +49,8 @@ pub enum Test {
     },
     /// Whether it goes to these ports, or to others; never of what has no port.
     Port {
+        /// `None`: of any protocol.
+        of: Option<u8>,
         ranges: Vec<(u16, u16)>,
         not: bool,
     },
@@ -65,6 +63,8 @@ pub enum Test {
     Family {
         v6: bool,
     },
+    /// Something that is not known, of this protocol alone.
+    UnknownOf(u8),
     /// Whatever else.
     Unknown,
     Not(Box<Test>),
@@ -87,11 +87,12 @@ impl Test {
                 None if nets.iter().any(|net| net.prefix_len() == 0) => (!not).into(),
                 None => Answer::Unknown,
             },
-            Self::Port { ranges, not } => {
+            Self::Port { of: Some(protocol), .. } if *protocol != packet.protocol => Answer::No,
+            Self::Port { ranges, not, .. } => {
                 let among = |port| ranges.iter().any(|(from, to)| (*from..=*to).contains(&port));
                 packet.port.is_some_and(|port| among(port) != *not).into()
             }
-            Self::Protocol(numbers) => numbers.contains(&packet.protocol()).into(),
+            Self::Protocol(numbers) => numbers.contains(&packet.protocol).into(),
             Self::Interface(names) => match (names.iter().any(|n| n == "lo"), names.len()) {
                 (true, 1) => packet.local.into(),
                 (true, _) if packet.local => Answer::Yes,
@@ -100,7 +101,8 @@ impl Test {
             },
             Self::State(new) => (*new).into(),
             Self::Family { v6 } => (*v6 == packet.v6).into(),
-            Self::Unknown => Answer::Unknown,
+            Self::UnknownOf(protocol) if *protocol != packet.protocol => Answer::No,
+            Self::UnknownOf(_) | Self::Unknown => Answer::Unknown,
             Self::Not(test) => match test.of(packet) {
                 Answer::Yes => Answer::No,
                 Answer::No => Answer::Yes,

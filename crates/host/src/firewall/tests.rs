@@ -178,3 +178,27 @@ fn rules_that_let_in_the_hosts_and_nobody_else_are_known() {
         assert_eq!(lines(others_too), "", "{others_too}");
     }
 }
+
+#[test]
+fn a_port_of_udp_is_not_that_of_tcp() {
+    let ntp = [Opening { what: Inlet::Udp([123].into()), from: ["10.0.0.2".parse().unwrap()].into() }];
+    let lines = |tables: &[Table]| {
+        shut(tables, &BTreeSet::new(), &ntp).map(|shut| shut.keeper.lines(&shut.refused, &shut.place))
+    };
+    let by_nft = |protocol: &str| {
+        let port = format!(
+            r#"{{"match": {{"op": "==", "left": {{"payload": {{"protocol": "{protocol}", "field": "dport"}}}}, "right": 123}}}}"#
+        );
+        lines(&nft::tables(&DROPS.replace("RULES", &rule("input", &format!(r#"{port}, {{"accept": null}}"#)))))
+    };
+    let opens =
+        "nft 'insert rule inet filter input ip saddr { 10.0.0.2 } udp dport { 123 } accept comment \"quorate\"'";
+    assert_eq!([by_nft("tcp"), by_nft("udp"), by_nft("th")], [Some(vec![opens.to_owned()]), None, None]);
+    let by_iptables = |protocol: &str| {
+        let saved =
+            format!("*filter\n:INPUT DROP [0:0]\n-A INPUT -p {protocol} -m {protocol} --dport 123 -j ACCEPT\nCOMMIT\n");
+        lines(&[iptables::table(&saved, false).unwrap()])
+    };
+    let opens = "iptables -I INPUT -s 10.0.0.2 -p udp -m multiport --dports 123 -j ACCEPT";
+    assert_eq!([by_iptables("tcp"), by_iptables("udp")], [Some(vec![opens.to_owned()]), None]);
+}

@@ -4,6 +4,7 @@
 //! keep a report waiting.
 
 mod backups;
+mod clock;
 mod director;
 mod expected;
 mod expiry;
@@ -118,6 +119,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Service { name, notes } => crate::service::probe(name, *notes),
         ProbeKind::Brick => glusterfs::healing::probe(),
         ProbeKind::Mount => glusterfs::writing::probe(),
+        ProbeKind::Clock { own, sources } => clock::agrees(*own, sources),
         ProbeKind::Prints { run, text } => prints::expected(run, text),
         ProbeKind::Reached { agent, choices, theirs } => reached::here(*agent, choices, theirs),
     }

@@ -6,10 +6,11 @@ use std::net::IpAddr;
 use super::hosts::Checked as Host;
 use super::networks::Checked as Network;
 use super::{Findings, front, names, owners, platform, routes, vips};
+use crate::platform::bootstrap_ports;
 use crate::problem::Code;
 use crate::types::{
-    CONTROL, DATABASE, DATABASE_PORT, DATABASE_READ, Endpoint, EndpointKind, HostName, PLATFORM, REPLICATION_PORT,
-    Role, Through,
+    BOOTSTRAP_PORTS, CONTROL, DATABASE, DATABASE_PORT, DATABASE_READ, Endpoint, EndpointKind, HostName, PLATFORM,
+    REPLICATION_PORT, Role, Through,
 };
 use crate::yaml::At;
 use crate::{codes, raw};
@@ -31,7 +32,7 @@ pub(super) fn check(
         names::label("endpoint", &raw.name, found);
         one_kind(raw, found);
         let through = through(raw, spec, found);
-        let ports = ports(raw, found);
+        let ports = ports(raw, spec, found);
         let tls = raw.tls.as_ref().map(|at| front::tls(at, &ports, found));
         let lvs = front::lvs(raw, through, hosts, found);
         let mut published = spec.services.iter().flat_map(|service| &service.publish);
@@ -160,6 +161,7 @@ fn one_host(raw: &raw::Endpoint, at: &At<String>, spec: &raw::Spec, hosts: &[Hos
         CONTROL => &[Role::Control],
         DATABASE if through => &[Role::Balancer, Role::Database],
         DATABASE | DATABASE_READ => &[Role::Database],
+        _ if owners::is_bootstrap(raw, spec) => &[Role::Bootstrap],
         _ => &[],
     };
     let Some(host) = platform::host(at, hosts, found) else { return };
@@ -227,13 +229,14 @@ fn direct_port(raw: &raw::Endpoint, found: &mut Findings) {
     }
 }
 
-fn ports(raw: &raw::Endpoint, found: &mut Findings) -> Vec<u16> {
+fn ports(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Vec<u16> {
     let missing = |span| codes::PORTS_MISSING.at(span).arg("endpoint", &raw.name.value);
     let Some(list) = &raw.ports else {
         match raw.name.value.as_str() {
             PLATFORM if raw.tls.is_some() => return vec![HTTP, front::HTTPS],
             PLATFORM => return vec![HTTP],
             DATABASE | DATABASE_READ => return vec![DATABASE_PORT],
+            _ if owners::is_bootstrap(raw, spec) => return BOOTSTRAP_PORTS.into(),
             _ => found.add(missing(raw.name.span)),
         }
         return Vec::new();
@@ -249,6 +252,10 @@ fn ports(raw: &raw::Endpoint, found: &mut Findings) -> Vec<u16> {
         } else {
             ports.push(port);
         }
+    }
+    let whole = !ports.is_empty() && ports.len() == list.value.len();
+    if whole && owners::is_bootstrap(raw, spec) && bootstrap_ports(&ports).is_none() {
+        found.add(codes::BOOTSTRAP_PORTS.at(list.span));
     }
     ports
 }

@@ -24,6 +24,7 @@ mod services;
 mod settings;
 mod ssh;
 mod storage;
+mod time;
 mod vips;
 
 pub use names::is_database_name;
@@ -127,6 +128,8 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
     let firewall = database::choice("firewall", spec.firewall.as_ref(), &Firewall::ALL, Firewall::word, &mut found);
     let engines = spec.engines.as_ref().map(|at| engines(at, &mut found));
     let notify = spec.notify.as_ref().map(|at| notify::check(at, &mut found));
+    let time = spec.time.as_ref().map(|raw| time::check(raw, file, &mut found));
+    let offline = platform::offline(spec, &mut found);
     let brings_etcd = platform.is_some_and(|p| p.kind.uses_etcd());
     let beside = brings_etcd && endpoints.iter().any(|e| e.ports_by == Owner::Platform);
     let etcd = etcd(spec.etcd.as_ref(), beside, &mut found);
@@ -147,6 +150,8 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
             firewall,
             engines,
             notify,
+            time,
+            offline,
         })
     } else {
         found.problems.sort_by_key(|p| (p.span, p.code));

@@ -4,7 +4,7 @@ use std::net::Ipv4Addr;
 
 use super::{Findings, database};
 use crate::platform::PlatformKind;
-use crate::types::{CONTROL, DATABASE, DATABASE_READ, Owner};
+use crate::types::{BOOTSTRAP, CONTROL, DATABASE, DATABASE_READ, Owner};
 use crate::{codes, raw};
 
 /// Who moves an endpoint's address, and who listens at its ports.
@@ -15,7 +15,7 @@ pub(super) fn check(raw: &raw::Endpoint, spec: &raw::Spec, proxied: bool, found:
     let Some(at) = [&raw.by, &raw.ports_by].into_iter().flatten().find(|at| at.value == Owner::Platform.word()) else {
         // Where no gateway passes connections on, nothing of Quorate's could answer for the control plane.
         let managers = raw.name.value == CONTROL && raw.vip.is_some() && raw.ports_by.is_none() && !proxied;
-        let theirs = managers && kind(spec) != Some(PlatformKind::Kubernetes);
+        let theirs = (managers && kind(spec) != Some(PlatformKind::Kubernetes)) || is_bootstrap(raw, spec);
         return (address, if theirs { Owner::Platform } else { ports });
     };
     let why = if spec.platform.is_none() || kind(spec) == Some(PlatformKind::Kubernetes) {
@@ -29,6 +29,12 @@ pub(super) fn check(raw: &raw::Endpoint, spec: &raw::Spec, proxied: bool, found:
         found.add(codes::OWNER_NOT_HERE.at(at.span).arg("endpoint", &raw.name.value).arg("why", why));
     }
     (address, ports)
+}
+
+/// Whether it leads to DCE's bootstrap hosts.
+pub(super) fn is_bootstrap(raw: &raw::Endpoint, spec: &raw::Spec) -> bool {
+    // A kind that is misspelt is a finding of its own.
+    raw.name.value == BOOTSTRAP && spec.platform.is_some() && kind(spec).is_none_or(|kind| kind == PlatformKind::Dce)
 }
 
 fn kind(spec: &raw::Spec) -> Option<PlatformKind> {

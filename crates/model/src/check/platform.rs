@@ -3,7 +3,7 @@
 use super::Findings;
 use super::hosts::Checked;
 use crate::capability::Capability;
-use crate::platform::{Platform, PlatformKind};
+use crate::platform::{Offline, Platform, PlatformKind};
 use crate::problem::Code;
 use crate::types::Role;
 use crate::yaml::At;
@@ -35,6 +35,26 @@ pub(super) fn check(spec: &raw::Spec, hosts: &[Checked<'_>], found: &mut Finding
     Some(Platform { kind, version, patch })
 }
 
+pub(super) fn offline(spec: &raw::Spec, found: &mut Findings) -> Option<Offline> {
+    let platform = &spec.platform.as_ref()?.value;
+    let at = platform.offline.as_ref()?;
+    if PlatformKind::from_word(&platform.kind.value)? != PlatformKind::Dce {
+        found.add(codes::PLATFORM_OFFLINE.at(at.span).arg("kind", &platform.kind.value));
+    }
+    let mut path = |key: &str, at: &At<String>| {
+        if !at.value.starts_with('/') || at.value.contains(|c: char| c.is_control() || c == '\\') {
+            found.add(codes::PLATFORM_PATH.at(at.span).arg("key", key));
+        }
+        at.value.clone()
+    };
+    let raw::Offline { directory, iso, packages } = &at.value;
+    Some(Offline {
+        directory: path("directory", directory),
+        iso: path("iso", iso),
+        packages: path("packages", packages),
+    })
+}
+
 fn is_database(service: &raw::Service) -> bool {
     service.capability.as_ref().is_some_and(|at| at.value == Capability::Database.id())
 }
@@ -48,12 +68,15 @@ fn version(kind: PlatformKind, at: &At<String>, found: &mut Findings) -> Option<
     };
     // What is known of the others' later versions fits them; Rancher 2 stands on Kubernetes and has no database.
     let version = version.filter(|v| kind != PlatformKind::Rancher || *v == (1, 6));
+    // The versions of DCE 5's installer begin with 0.
+    let version = version.filter(|v| kind != PlatformKind::Dce || [0, 5].contains(&v.0));
     if version.is_none() {
         let expected = match kind {
             PlatformKind::Rancher => "1.6",
             PlatformKind::Rainbond => "5.1, 5.17",
             PlatformKind::Cloudpods => "3.11",
             PlatformKind::Kubernetes => "1.31",
+            PlatformKind::Dce => "5.0",
         };
         let finding = codes::PLATFORM_VERSION.at(at.span).arg("kind", kind.word());
         found.add(finding.arg("version", &at.value).arg("expected", expected));

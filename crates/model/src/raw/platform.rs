@@ -10,12 +10,26 @@ use crate::yaml::At;
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Platform {
-    /// cloudpods, rainbond, rancher (1.6) or kubernetes. The first three have installers of their own: Quorate builds
+    /// cloudpods, rainbond, rancher (1.6), dce or kubernetes. The first four have installers of their own: Quorate builds
     /// what they stand on, and never deploys them.
     #[schemars(with = "PlatformKind")]
     pub kind: At<String>,
     /// Its version, such as 5.17 or 3.11.9: what it asks of its database, and its installer's input, depend on it.
     pub version: Option<At<String>>,
+    /// For dce: where its installer finds what it installs, on each bootstrap host.
+    pub offline: Option<At<Offline>>,
+}
+
+/// Where DCE's installer finds what it installs, on each bootstrap host.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct Offline {
+    /// The unpacked offline package, with dce5-installer in it.
+    pub directory: At<String>,
+    /// The ISO image of the hosts' distribution.
+    pub iso: At<String>,
+    /// DCE's archive of packages for that distribution (os-pkgs).
+    pub packages: At<String>,
 }
 
 /// How often something fails and how long that lasts.

@@ -4,8 +4,9 @@ use crate::problem::{Problem, Span};
 use crate::{codes, yaml};
 
 /// What `apiVersion` holds in files that also describe clusters.
-const API_VERSIONS: [(&str, &str); 7] = [
+const API_VERSIONS: [(&str, &str); 8] = [
     ("rainbond.io", "Rainbond"),
+    ("provision.daocloud.io", "DCE"),
     ("k0sctl.", "k0sctl"),
     ("kubekey.", "KubeKey"),
     ("kubeadm.", "kubeadm"),

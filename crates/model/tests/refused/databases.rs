@@ -179,7 +179,7 @@ fn schemas_and_accounts() {
         "SELCT",
         "cattle.*",
         &[
-            "14:102 unknown-privilege expected=ALL, SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, REFERENCES, INDEX, ALTER, CREATE VIEW, SHOW VIEW, TRIGGER, CREATE TEM… nearest=SELECT privilege=SELCT",
+            "14:102 unknown-privilege expected=ALL, SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, REFERENCES, INDEX, ALTER, CREATE VIEW, SHOW VIEW, TRIGGER, CREATE TEMPORARY TABLES, LOCK TABLES, EXECUTE, CRE… nearest=SELECT privilege=SELCT",
         ],
     );
     case(

@@ -70,7 +70,9 @@ fn platforms() {
     case(&[with("  platform: { kind: cloudpods }\n  database: {")], &[]);
     case(
         &[with("  platform: { kind: cloudpod }\n  database: {")],
-        &["14:21 unknown-platform expected=cloudpods, rainbond, rancher, kubernetes kind=cloudpod nearest=cloudpods"],
+        &[
+            "14:21 unknown-platform expected=cloudpods, rainbond, rancher, kubernetes, dce kind=cloudpod nearest=cloudpods",
+        ],
     );
     case(&[with("  platform: cloudpods\n  database: {")], &["14:13 wrong-type expected=mapping meant=none"]);
     let platform = |platform: &str, expected: &[&str]| {
@@ -158,4 +160,42 @@ fn availabilities() {
     );
     let for_all = "  availability: { outside: { mtbfHours: 1, mttrHours: 2 } }\n  database: {";
     case(&[("  database: {", for_all)], &["14:55 repair-too-long mtbf=1 mttr=2"]);
+}
+
+#[test]
+fn time_servers_are_outside() {
+    let file = |time: &str| format!("{BASE}  time: {time}\n");
+    let servers = |time: &str| model::parse(&file(time)).unwrap().time.unwrap().servers;
+    assert_eq!([servers("{}"), servers("\n    # servers: [a.example.com]")], [[""; 0]; 2]);
+    assert_eq!(
+        servers("{ servers: [NTP.example.com., 10.88.0.1, ntp.example.com] }"),
+        ["ntp.example.com", "10.88.0.1"]
+    );
+    let refused = |server: &str| findings(&file(&format!("{{ servers: [{server}] }}"))).concat();
+    for own in ["node2", "node2.demo", "10.88.0.12", "10.88.0.100", "localhost", "127.0.0.1"] {
+        assert!(refused(own).ends_with(&format!(" time-server-inside server={own}")), "{own}");
+    }
+    for wrong in ["10.88.0.256", "10.88.0", "pool", "a.example.com iburst", "\"a.example.com\\nallow all\""] {
+        assert!(refused(wrong).contains(" time-server server="), "{wrong}");
+    }
+}
+
+#[test]
+fn dce_is_told_full_paths_and_three_ports() {
+    let with = |kind: &str, iso: &str| {
+        findings(&format!(
+            "{BASE}  platform: {{ kind: {kind}, offline: {{ directory: /o, iso: {iso}, packages: /p }} }}\n"
+        ))
+    };
+    assert_eq!(with("dce", "'/离线 包/a.iso'"), [""; 0]);
+    for wrong in ["~/a.iso", r"D:\a.iso", r"/home\a.iso", "'http://a.example.com/a.iso'"] {
+        assert!(with("dce", wrong)[0].contains(" platform-path key=iso"), "{wrong}");
+    }
+    assert!(with("rancher", "/a.iso")[0].contains(" platform-offline kind=rancher"));
+    let example = include_str!("../../../../examples/dce-5.yaml");
+    for wrong in ["[443]", "[443, 9001, 9000]", "[443, 8081, 65535]"] {
+        let found = findings(&example.replace("vip: 10.88.0.102,", &format!("vip: 10.88.0.102, ports: {wrong},")));
+        assert!(found.concat().ends_with(" bootstrap-ports"), "{found:?}");
+    }
+    assert_eq!(findings(&example.replace("kind: dce", "kind: daocloud")).len(), 1, "one mistake");
 }

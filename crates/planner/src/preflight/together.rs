@@ -1,4 +1,4 @@
-//! What can be told only of the hosts together: that each is another machine, and that their clocks agree.
+//! What can be told only of the hosts together: that each is another machine.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -7,13 +7,6 @@ use model::HostName;
 use wire::{Facts, Note};
 
 use super::{Check, Severity};
-
-/// How far two hosts' clocks may be apart, in ms: etcd warns from one second on, and what happened first on which
-/// host can no longer be told.
-const SKEW_WARNING: i64 = 500;
-const SKEW_ERROR: i64 = 2_000;
-/// How far a host may be behind the operator, in ms. A certificate is valid from five minutes before it is issued.
-const BEHIND_OPERATOR: i64 = 4 * 60_000;
 
 /// Two entries of the file that lead to one machine, and machines that share what must be unique.
 pub(super) fn identities(check: &mut Check<'_>) {
@@ -74,32 +67,4 @@ fn addresses(check: &Check<'_>, facts: &Facts) -> Vec<String> {
 
 fn names(hosts: &[&HostName]) -> String {
     hosts.iter().map(|h| h.as_str()).collect::<Vec<_>>().join(", ")
-}
-
-/// Clocks that disagree with each other, or are too far behind the machine that dates the certificates.
-pub(super) fn clocks(check: &mut Check<'_>, ahead: &BTreeMap<HostName, i64>) {
-    let clocks: Vec<_> = check.hosts().filter_map(|(h, _)| ahead.get(&h.name).map(|ms| (h, *ms))).collect();
-    let mut sorted: Vec<i64> = clocks.iter().map(|(_, ms)| *ms).collect();
-    sorted.sort_unstable();
-    // Measured from the middle one: with one clock wrong among many, that one is named and not all others.
-    let Some(&middle) = sorted.get(sorted.len() / 2) else { return };
-    let apart = sorted.last().map_or(0, |last| last - sorted[0]);
-    if apart > SKEW_WARNING {
-        let off: Vec<_> = clocks
-            .iter()
-            .map(|(host, ms)| (host, ms - middle))
-            .filter(|(_, off)| off.abs() > SKEW_WARNING / 2)
-            .map(|(host, off)| format!("{} {off:+} ms", host.name))
-            .collect();
-        let severity = if apart > SKEW_ERROR { Severity::Error } else { Severity::Warning };
-        check.over_all(
-            severity,
-            Note::new("preflight-clocks-apart").with("apart", apart).with("clocks", off.join(", ")),
-        );
-    }
-    for (host, ms) in clocks {
-        if ms < -BEHIND_OPERATOR {
-            check.on(Severity::Error, host, Note::new("preflight-clock-behind").with("seconds", -ms / 1000));
-        }
-    }
 }

@@ -166,6 +166,7 @@ fn facts(cluster: &Cluster, host: &Host, settled: bool) -> Facts {
             FactQuery::ServerSettings { .. } => Fact::ServerSettings(None),
             FactQuery::OtherServer { .. } | FactQuery::Kernel { .. } => Fact::Obstacle(None),
             FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(Err("nobody answers".to_owned())),
+            FactQuery::Packages(_) => Fact::Packages(BTreeMap::new()),
             other => panic!("what does a host answer to {other:?}?"),
         };
         (query.key(), fact)

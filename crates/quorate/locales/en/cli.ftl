@@ -59,6 +59,7 @@ column-state = STATE
 column-margin = FAILURE TOLERANCE
 column-message = MESSAGE
 column-service = COMPONENT
+column-platform = PLATFORM
 column-healthy = HEALTHY
 column-node = HOST
 column-address = ADDRESS

@@ -535,6 +535,26 @@ problem-platform-without-control = No host runs the control plane of { $kind }.
     .reason = Console and API run on the hosts with the role control.
     .hint = Give one host or more the role control, or remove spec.platform.
 
+problem-platform-offline = `offline` has a meaning only for dce, and this platform is { $kind }.
+    .reason = Other installers are not told where their packages lie.
+    .hint = Remove `offline`.
+
+problem-platform-path = `{ $key }` is not a full path on a Linux host.
+    .reason = The installer reads it on each bootstrap host, not on this machine.
+    .hint = Copy it to those hosts, and write its path there from the root, such as /home/offline.
+
+problem-bootstrap-ports = The endpoint `bootstrap` needs three ports, and the one after the third free.
+    .reason = They are those of images, charts and files, in this order; the files' console takes the next one.
+    .hint = Leave `ports` out for 443, 8081 and 9000, or write three such as [5443, 8081, 9000].
+
+problem-time-server = `{ $server }` is not a time server's name or address.
+    .reason = Each entry is one server, without a port and without chrony's words such as pool or iburst.
+    .hint = Write for instance `servers: [ntp.example.com, 192.0.2.1]`.
+
+problem-time-server-inside = `{ $server }` is this cluster itself, not a time server outside it.
+    .reason = All hosts take their time from the control hosts anyway.
+    .hint = Remove it from `servers`; `time: {"{}"}` needs no server.
+
 problem-platform-version = `{ $version }` is not a version of { $kind } that is known here.
     .reason = What the platform asks of its database depends on its version.
     .hint = Write major and minor version, such as { $expected }.

@@ -59,6 +59,7 @@ column-state = 状态
 column-margin = 可容忍故障数
 column-message = 说明
 column-service = 组件
+column-platform = 平台
 column-healthy = 健康/总数
 column-node = 主机
 column-address = 地址

@@ -535,6 +535,26 @@ problem-platform-without-control = 没有主机运行 { $kind } 的控制平面�
     .reason = 控制台和 API 运行在角色为 control 的主机上。
     .hint = 请给一台或更多主机 control 角色，或删除 spec.platform。
 
+problem-platform-offline = `offline` 只对 dce 有意义，而此平台是 { $kind }。
+    .reason = 其他安装程序不需要知道离线包的位置。
+    .hint = 请删除 `offline`。
+
+problem-platform-path = `{ $key }` 不是 Linux 主机上的完整路径。
+    .reason = 安装程序在每台火种主机上读取它，而不是在本机上。
+    .hint = 请把它复制到这些主机，并从根目录写出它在那里的路径，例如 /home/offline。
+
+problem-bootstrap-ports = 端点 `bootstrap` 需要三个端口，且第三个端口的下一个端口须空闲。
+    .reason = 它们依次用于镜像、Chart 和文件；文件服务的控制台占用下一个端口。
+    .hint = 省略 `ports` 即使用 443、8081 和 9000，或写三个端口，例如 [5443, 8081, 9000]。
+
+problem-time-server = `{ $server }` 不是时间服务器的名称或地址。
+    .reason = 每一项是一个服务器，不带端口，也不带 pool、iburst 这类 chrony 的关键字。
+    .hint = 例如写 `servers: [ntp.example.com, 192.0.2.1]`。
+
+problem-time-server-inside = `{ $server }` 是本集群自己，而不是集群之外的时间服务器。
+    .reason = 所有主机本来就从控制主机获取时间。
+    .hint = 请把它从 `servers` 中删除；`time: {"{}"}` 不需要任何服务器。
+
 problem-platform-version = `{ $version }` 不是这里已知的 { $kind } 版本。
     .reason = 平台对数据库的要求取决于它的版本。
     .hint = 请写主、次版本号，例如 { $expected }。

@@ -1,20 +1,23 @@
 //! `quorate handover`: the input of the platform's own installer, once the foundation is healthy (R51-16).
 
 use std::fs::{DirBuilder, OpenOptions};
-use std::io::{ErrorKind, Write};
+use std::io::{ErrorKind, IsTerminal, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::Path;
 use std::process::ExitCode;
 
 use components::{Handover, Site};
+use model::Cluster;
 use planner::health::State;
 use planner::preflight::{self, Finding, Severity};
+use runner::Fleet;
+use runner::platform::Regions;
 use ssh::Limits;
 use wire::Note;
 
 use crate::args::HandoverArgs;
 use crate::commands::{check, status};
-use crate::context::Context;
+use crate::context::{self, Context};
 use crate::failure::Failure;
 use crate::render::GOOD;
 use crate::text::Texts;
@@ -33,6 +36,9 @@ pub fn run(args: &HandoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         render::status::show(&health, texts);
         let code = if health.state == State::Lost { exit::LOST } else { exit::DEGRADED };
         return Err(Failure::note(code, Note::new("handover-not-healthy")));
+    }
+    if args.update_region {
+        return runtime.block_on(update_region(cluster, &mut fleet, args.yes, texts));
     }
     let passwords = runtime.block_on(runner::status::kept_secrets(&mut fleet))?.passwords;
     let besides = |host: &_| components::handover_queries(cluster, host);
@@ -58,6 +64,26 @@ pub fn run(args: &HandoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         println!("\n{number}. {}", texts.note(step));
         render::lines(step);
     }
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn update_region(cluster: &Cluster, fleet: &mut Fleet, yes: bool, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (regions, tied) = Regions::tied(cluster, fleet).await?;
+    if tied.is_empty() {
+        println!("{}", texts.plain("region-nothing"));
+        return Ok(ExitCode::SUCCESS);
+    }
+    for note in tied.iter().map(|tied| tied.note("region-tied")) {
+        println!("{}", texts.note(&note));
+        render::lines(&note);
+    }
+    if !(yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("db-go-on")))) {
+        return Err(Failure::note(exit::USAGE, Note::new("region-declined")));
+    }
+    for tied in &tied {
+        regions.update(fleet, tied).await?;
+    }
+    println!("{GOOD}✔{GOOD:#} {}", texts.plain("region-updated"));
     Ok(ExitCode::SUCCESS)
 }
 

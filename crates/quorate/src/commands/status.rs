@@ -27,15 +27,21 @@ const PAUSE: Duration = Duration::from_secs(2);
 
 /// One look at the cluster as it was applied last.
 pub fn look(file: &FileArgs, texts: &Texts) -> Result<Health, Failure> {
+    look_at(file, false, texts)
+}
+
+fn look_at(file: &FileArgs, platform: bool, texts: &Texts) -> Result<Health, Failure> {
     let context = Context::load(&file.file, texts)?;
     let (context, runtime, mut fleet) = running::connect_to(Who::Any, context, file, LIMITS, texts)?;
-    Ok(runtime.block_on(runner::status::status(&context.cluster, &mut fleet, PROBES)))
+    let health = runtime.block_on(runner::status::status(&context.cluster, &mut fleet, PROBES));
+    let checks = platform.then(|| runtime.block_on(runner::platform::checks(&context.cluster, &mut fleet)));
+    Ok(health.with_platform(checks.unwrap_or_default()))
 }
 
 pub fn run(args: &StatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let watching = args.watch && !args.json;
     loop {
-        let health = look(&args.file, texts)?;
+        let health = look_at(&args.file, true, texts)?;
         if args.json {
             println!("{}", render::status::json(&health, texts));
         } else {

@@ -124,6 +124,28 @@ fn services<'c>(components: impl IntoIterator<Item = &'c ComponentHealth>, healt
     }
 }
 
+/// What an installed platform says of itself. Each note has a line of its own: they tell what to write where.
+fn platform(health: &Health, texts: &Texts) {
+    let mut rows = vec![(None, ["column-platform", "column-healthy"].map(|c| texts.plain(c)).to_vec())];
+    for check in &health.platform {
+        let state = if check.notes.is_empty() { State::Healthy } else { State::Degraded };
+        let name = texts.plain(&format!("check-{}", check.check));
+        let count =
+            if check.total == 0 { texts.plain("check-unasked") } else { format!("{}/{}", check.healthy, check.total) };
+        rows.push((Some(state), vec![name, count]));
+    }
+    print(rows);
+    let notes: Vec<_> = health.platform.iter().flat_map(|check| &check.notes).collect();
+    for (at, (_, note)) in
+        notes.iter().enumerate().filter(|(at, (_, note))| notes[..*at].iter().all(|(_, n)| n != note))
+    {
+        let hosts: Vec<_> = notes[at..].iter().filter(|(_, n)| n == note).map(|(host, _)| host.as_str()).collect();
+        println!("{WARN}!{WARN:#} {}: {}", hosts.join(", "), texts.note(note));
+        super::lines(note);
+    }
+    println!();
+}
+
 fn condition(component: &ComponentHealth) -> State {
     match component.healthy {
         all if all == component.total && component.notes.is_empty() => State::Healthy,
@@ -166,6 +188,9 @@ pub fn show(health: &Health, texts: &Texts) {
     println!();
     services(&health.components, health, texts);
     println!();
+    if !health.platform.is_empty() {
+        platform(health, texts);
+    }
 
     let mut rows = vec![(
         None,

@@ -58,6 +58,7 @@ mod soak;
 mod status;
 mod storage;
 mod survive;
+mod time;
 mod total_loss;
 mod upgrade;
 mod vip;

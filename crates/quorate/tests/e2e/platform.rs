@@ -11,6 +11,7 @@ use crate::support::{Demo, Ended, HOSTS, eventually};
 
 const CLOUDPODS: &str = include_str!("../../../../examples/cloudpods-3.yaml");
 const RAINBOND: &str = include_str!("../../../../examples/rainbond-5.17.yaml");
+const DCE: &str = include_str!("../../../../examples/dce-5.yaml");
 const LIMIT: Duration = Duration::from_secs(60);
 
 /// Listens at all addresses of a host, as platforms do.
@@ -137,4 +138,106 @@ fn the_virtual_ip_goes_where_rainbonds_gateway_listens() {
     });
     demo.run(&["destroy", "--yes", "rainbond"]).expect(0);
     demo.sh("node1", "test ! -e /var/lib/quorate && systemctl is-active theirs-80");
+}
+
+/// Answers everything with 200, with TLS at 443.
+const PAGES: &str = "import http.server, ssl, sys
+class Page(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(200)
+        self.send_header('Content-Length', '0')
+        self.end_headers()
+server = http.server.ThreadingHTTPServer(('', int(sys.argv[1])), Page)
+if sys.argv[1] == '443':
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain('/etc/quorate/pki/host.crt', '/etc/quorate/pki/host.key')
+    server.socket = tls.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
+server.serve_forever()
+";
+
+fn serve_pages(demo: &Demo, host: &str, ports: &[u16]) {
+    demo.sh(host, &format!("cat > /root/pages.py <<'END'\n{PAGES}END"));
+    for port in ports {
+        demo.sh(host, &format!("systemd-run --quiet --collect --unit theirs-{port} python3 /root/pages.py {port}"));
+    }
+}
+
+/// The checks of the platform, each as `id healthy/total`.
+fn checks(demo: &Demo) -> Vec<String> {
+    let line = |c: &serde_json::Value| format!("{} {}/{}", c["check"].as_str().unwrap(), c["healthy"], c["total"]);
+    demo.status().json()["platform"].as_array().into_iter().flatten().map(line).collect()
+}
+
+#[test]
+fn dces_standby_takes_the_name_over() {
+    const PORTS: [u16; 3] = [443, 8081, 9000];
+    let mut demo = Demo::with("e2e-dce", DCE, 4);
+    demo.apply().expect(0);
+    demo.whole_again("all is healthy");
+    assert_eq!(
+        demo.sh("node4", "chronyc -c -n tracking").split(',').nth(1).map(|to| to.starts_with(&demo.prefix())),
+        Some(true)
+    );
+    let output = demo.directory().join("handover");
+    let said = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
+    assert!(said.contains("As root on node4") && said.contains("clusterConfig-standby.yaml -m"), "{said}");
+    assert!(output.join("clusterConfig.yaml").exists() && checks(&demo).is_empty());
+
+    serve_pages(&demo, "node4", &PORTS);
+    serve_pages(&demo, "node1", &PORTS[..2]);
+    let holders = |demo: &Demo, hosts: &[&'static str]| demo.holders(hosts, &format!("{}102", demo.prefix()));
+    eventually("the standby's files are missed", LIMIT, || checks(&demo) == ["sources 8/9"]);
+    assert_eq!(holders(&demo, &["node4", "node1"]), ["node4"]);
+    serve_pages(&demo, "node1", &PORTS[2..]);
+    demo.whole_again("both serve");
+
+    demo.lab.kill("node4").unwrap();
+    eventually("the name leads to the standby", LIMIT, || checks(&demo) == ["sources 6/9"]);
+    assert_eq!(holders(&demo, &["node1"]), ["node1"]);
+}
+
+#[test]
+fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_mended() {
+    let database = "  database: { single: {}, schemas: [{ name: console }, { name: region }] }\n  platform:";
+    let example = RAINBOND
+        .replace("    - { name: mysql, hosts: [node2], capability: database }\n", "")
+        .replace("12, roles: [control,", "12, roles: [database, control,")
+        .replace("  endpoints:\n", "  endpoints:\n    - { name: database, host: node2 }\n");
+    let demo = Demo::with("e2e-region", &example.replace("  platform:", database), HOSTS.len());
+    demo.apply().expect(0);
+    demo.whole_again("all is healthy");
+    assert!(demo.run(&["handover", "--update-region"]).expect(1).stderr.contains("Install Rainbond first"));
+
+    let (first, vip) = (format!("{}11", demo.prefix()), demo.platform_vip());
+    let sql = |statements: &str| demo.sh("node2", &format!("mariadb -NB console <<'END'\n{statements}\nEND"));
+    sql(&format!(
+        "CREATE TABLE region_info (region_name varchar(64), url varchar(256), wsurl varchar(256), tcpdomain varchar(256));
+         INSERT INTO region_info VALUES ('it''s', 'https://{first}:8443', 'ws://{first}:6060', '{first}'), ('other', 'https://{first}1:8443', '', NULL);"
+    ));
+    HOSTS.into_iter().for_each(|host| serve_pages(&demo, host, &[80, 443, 6060, 7070, 8443]));
+    demo.sh("node1", "mkdir /etc/kubernetes && touch /etc/kubernetes/admin.conf");
+    demo.sh(
+        "node3",
+        &format!("mkdir /etc/kubernetes && echo '    server: https://{first}:6443' > /etc/kubernetes/kubelet.conf"),
+    );
+    eventually("the platform is seen", LIMIT, || {
+        checks(&demo) == ["api 0/0", "pages 1/1", "addresses 0/1", "regions 1/2"]
+    });
+    let said = demo.run(&["status"]).expect(3).stdout;
+    assert!(
+        said.contains("node3: the kubelet knows only node1's") && said.contains("WHERE region_name = 'it''s' AND"),
+        "{said}"
+    );
+
+    let before = sql("SELECT * FROM region_info");
+    assert!(demo.run(&["handover", "--update-region"]).expect(2).stdout.contains("UPDATE console.region_info"));
+    assert_eq!(sql("SELECT * FROM region_info"), before);
+    eventually("the foundation is healthy", LIMIT, || demo.run(&["handover", "--update-region", "--yes"]).code == 0);
+    let after = format!("it's\thttps://{vip}:8443\tws://{vip}:6060\t{vip}\nother\thttps://{first}1:8443\t\tNULL\n");
+    assert_eq!(sql("SELECT * FROM region_info"), after);
+    demo.sh("node3", &format!("sed -i s/{first}/{vip}/ /etc/kubernetes/kubelet.conf"));
+    demo.whole_again("nothing hangs on one host");
+
+    demo.sh("node1", "printf '#!/bin/sh\\nexec sleep 9\\n' > /usr/bin/kubectl && chmod +x /usr/bin/kubectl");
+    assert!(demo.run(&["status"]).expect(4).stdout.contains("API answers on no control host"));
 }

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use mysql::prelude::Queryable;
 use mysql::{Conn, DriverError, OptsBuilder, SslOpts};
 use secret::Secret;
+use wire::external::{Rows, Statement};
 use wire::{Difference, ExternalFacts, ExternalServer, ExternalTrouble, Grant, SchemaFacts};
 
 use super::{first, found, rows, sql, takes_writes};
@@ -25,6 +26,8 @@ const SAMPLES: usize = 5;
 const DENIED: [u16; 4] = [1044, 1045, 1698, 3118];
 /// "Host is not allowed to connect", and the same after too many errors from it.
 const NOT_FROM_HERE: [u16; 2] = [1129, 1130];
+/// No such schema, no such table.
+const NO_TABLE: [u16; 2] = [1049, 1146];
 
 /// Servers that this process has found without encryption. Asking costs each of them a login that is broken off, which
 /// it would write into its log at every look of the agent.
@@ -148,6 +151,21 @@ pub fn observe_schema(server: &ExternalServer, name: &str) -> Result<Difference,
 pub fn apply_schema(server: &ExternalServer, name: &str, charset: &str, collation: Option<&str>) -> Result<(), Error> {
     let (mut connection, _) = connect(server, LIMIT).map_err(|t| refused(server, &t))?;
     connection.query_drop(sql::create_schema(name, charset, collation)).map_err(|e| refused(server, &trouble(e)))
+}
+
+/// Carries one statement out; `None`: its table is not there.
+pub fn statement(Statement { server, text, values }: &Statement) -> Result<Option<Rows>, Error> {
+    let (mut connection, _) = connect(server, LIMIT).map_err(|t| refused(server, &t))?;
+    let text_of = |value| mysql::from_value_opt::<String>(value).unwrap_or_default();
+    match connection.exec_opt::<mysql::Row, _, _>(text, values.clone()) {
+        Ok(rows) => {
+            let rows =
+                rows.into_iter().flatten().map(|row| row.unwrap_raw().into_iter().flatten().map(text_of).collect());
+            Ok(Some(Rows { rows: rows.collect(), changed: connection.affected_rows() }))
+        }
+        Err(mysql::Error::MySqlError(e)) if NO_TABLE.contains(&e.code) => Ok(None),
+        Err(error) => Err(refused(server, &trouble(error))),
+    }
 }
 
 fn refused(server: &ExternalServer, trouble: &ExternalTrouble) -> Error {

@@ -1,0 +1,96 @@
+//! DCE 5 (DCE-5 to DCE-10, DCE-15): two files that mirror each other, for the bootstrap host and for its standby.
+
+use std::net::IpAddr;
+
+use minijinja::context;
+use model::{Cluster, Endpoint, EndpointKind, Host, Role};
+use secret::Secret;
+use wire::Note;
+
+use super::handover::{Handover, Site, first, text, word};
+use super::needs::is_node;
+use crate::render::render;
+
+const FILE: &str = "clusterConfig.yaml";
+const STANDBY_FILE: &str = "clusterConfig-standby.yaml";
+/// The endpoint at which other clusters hand in their metrics and logs.
+pub(super) const INSIGHT: &str = "insight";
+
+/// The name by which every host finds the bootstrap host that serves.
+pub(super) fn name(cluster: &Cluster, endpoint: &Endpoint) -> String {
+    match &endpoint.kind {
+        EndpointKind::Dns { name } => name.clone(),
+        EndpointKind::External { address } if address.parse::<IpAddr>().is_err() => address.clone(),
+        _ => endpoint.names.first().cloned().unwrap_or_else(|| crate::names::endpoint_name(cluster, &endpoint.name)),
+    }
+}
+
+/// An address that MetalLB is to answer at.
+fn announced(cluster: &Cluster, endpoint: &str) -> Option<String> {
+    let EndpointKind::External { address } = &cluster.endpoint(endpoint)?.kind else { return None };
+    let address: IpAddr = address.parse().ok()?;
+    Some(text(format!("{address}/{}", if address.is_ipv4() { 32 } else { 128 })))
+}
+
+pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
+    let cluster = site.cluster;
+    let (primary, pair) = (first(cluster)?, cluster.with_role(Role::Bootstrap));
+    if pair.len() > 2 {
+        return Err(Note::new("handover-dce-hosts"));
+    }
+    if is_node(primary) {
+        return Err(Note::new("handover-dce-primary").with("host", &primary.name));
+    }
+    let endpoint = site.endpoint(model::BOOTSTRAP)?;
+    let [images, charts, files, console] = model::bootstrap_ports(&endpoint.ports).unwrap_or_default();
+    let offline = cluster.offline.as_ref().ok_or_else(|| Note::new("handover-dce-offline"))?;
+    let balancer = announced(cluster, model::PLATFORM).zip(announced(cluster, INSIGHT));
+    if balancer.is_none() && cluster.endpoint(INSIGHT).is_some() {
+        return Err(Note::new("handover-dce-metallb"));
+    }
+    let node = |host: &Host| {
+        context! { name => text(&host.name), address => text(host.address), user => text(&host.ssh.user), port => text(host.ssh.port) }
+    };
+    let (masters, workers): (Vec<&Host>, Vec<&Host>) =
+        cluster.hosts.iter().filter(|host| is_node(host)).partition(|host| host.roles.contains(&Role::Control));
+    let nodes = |hosts: &[&Host]| hosts.iter().map(|host| node(host)).collect::<Vec<_>>();
+    let file = |host: &Host, known_as: String, also: String| {
+        let values = context! {
+            cluster => text(&cluster.name), host => host.name.as_str(), known_as => text(known_as), also => text(also),
+            images, charts, files, console, balancer => balancer.clone(), masters => nodes(&masters), workers => nodes(&workers),
+            directory => text(&offline.directory), iso => text(&offline.iso), packages => text(&offline.packages),
+        };
+        Secret::new(render(include_str!("dce.yaml.j2"), values))
+    };
+    let name = name(cluster, endpoint);
+    let mut files = vec![(FILE, file(primary, name.clone(), primary.address.to_string()))];
+    let directory = word(&offline.directory);
+    let install =
+        |file: &str| format!("{directory}/dce5-installer cluster-create -c {file} -m {directory}/sample/manifest.yaml");
+    let mut steps = Vec::new();
+    if matches!(endpoint.kind, EndpointKind::Dns { .. }) {
+        steps.push(Note::new("handover-dce-dns").with("name", &name).with("address", primary.address));
+    }
+    steps.push(Note::new("handover-dce").with("host", &primary.name).with("lines", install(FILE)));
+    let mut upgrades = format!("{} -u tinder", install(FILE));
+    if let Some(standby) = pair.get(1) {
+        files.push((STANDBY_FILE, file(standby, standby.address.to_string(), name.clone())));
+        let (iso, packages) = (word(&offline.iso), word(&offline.packages));
+        let sum = format!(
+            "find {directory} {iso} {packages} -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum"
+        );
+        steps.insert(
+            0,
+            Note::new("handover-dce-copy")
+                .with("host", &primary.name)
+                .with("standby", &standby.name)
+                .with("lines", sum),
+        );
+        // Without these steps named it would install the cluster a second time.
+        let only = format!("{} -j 1,2,3,4,5", install(STANDBY_FILE));
+        steps.push(Note::new("handover-dce-standby").with("host", &standby.name).with("lines", only));
+        upgrades += &format!("\n{} -u tinder", install(STANDBY_FILE));
+    }
+    steps.push(Note::new("handover-dce-upgrade").with("host", &primary.name).with("lines", upgrades));
+    Ok(Handover { files, steps })
+}

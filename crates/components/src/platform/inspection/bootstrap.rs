@@ -1,0 +1,42 @@
+//! Where DNS leads to DCE's bootstrap hosts: every host resolves the name, by DNS, to the first of them (DCE-1, DCE-3, DCE-4).
+
+use std::net::IpAddr;
+
+use model::{Cluster, EndpointKind, Host, PlatformKind, Role};
+use wire::{FactQuery, Note};
+
+use super::{Check, is, printed, reached, run, tied};
+use crate::component::ClusterFacts;
+
+fn name(cluster: &Cluster) -> Option<&str> {
+    let EndpointKind::Dns { name } = &cluster.endpoint(model::BOOTSTRAP)?.kind else { return None };
+    is(cluster, PlatformKind::Dce).then_some(name)
+}
+
+fn query(name: &str) -> FactQuery {
+    run(&["getent", "ahosts", name])
+}
+
+pub(super) fn queries(view: ClusterFacts<'_>, _host: &Host) -> Vec<FactQuery> {
+    name(view.cluster).map(query).into_iter().collect()
+}
+
+pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
+    let (name, pair) = (name(view.cluster)?, view.cluster.with_role(Role::Bootstrap));
+    let primary = pair.first()?;
+    let wrong = |host: &Host| {
+        let found = printed(view, host, &query(name))?.as_ref().ok();
+        let found = found.and_then(|text| text.split_whitespace().next()?.parse::<IpAddr>().ok());
+        let note = match found {
+            _ if tied::in_hosts_file(view, host, name).is_some() => Note::new("platform-name-pinned"),
+            Some(address) if address == primary.address => return Some(None),
+            Some(address) if pair.iter().any(|standby| standby.address == address) => {
+                Note::new("platform-name-standby")
+            }
+            Some(address) => Note::new("platform-name-elsewhere").with("found", address),
+            None => Note::new("platform-name-unknown"),
+        };
+        Some(Some((host.name.clone(), note.with("name", name).with("address", primary.address))))
+    };
+    Check::of("name", reached(view).filter_map(wrong))
+}

@@ -1,0 +1,71 @@
+//! The tables of `grctl cluster` in Rainbond 5.1: every service whole, no message, every node running (R51-25).
+
+use model::{Cluster, Host, HostName, PlatformKind};
+use wire::{FactQuery, Note};
+
+use super::{Check, exists, failed, has, is, is_manager, led_to, plain, printed, reached, run};
+use crate::component::ClusterFacts;
+
+const PROGRAM: &str = "/usr/local/bin/grctl";
+
+pub(super) fn is_used(cluster: &Cluster) -> bool {
+    is(cluster, PlatformKind::Rainbond) && cluster.platform.is_some_and(|platform| platform.version == Some((5, 1)))
+}
+
+pub(super) fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+    (is_used(cluster) && is_manager(host)).then(|| exists(PROGRAM)).into_iter().collect()
+}
+
+fn query() -> FactQuery {
+    run(&[PROGRAM, "cluster"])
+}
+
+pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
+    (has(view, host, PROGRAM) && super::is_installed(view)).then(query).into_iter().collect()
+}
+
+pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
+    let of = |host: &Host| {
+        Some(match printed(view, host, &query())? {
+            Ok(text) => Some(rows(view.cluster, &host.name, text))
+                .filter(|rows| !rows.is_empty())
+                .ok_or_else(|| (host.name.clone(), failed("grctl cluster", &plain(text)))),
+            Err(said) => Err((host.name.clone(), failed("grctl cluster", said))),
+        })
+    };
+    let (tables, failures): (Vec<_>, Vec<_>) = reached(view).filter_map(of).partition(Result::is_ok);
+    let table = tables.into_iter().flatten().next().unwrap_or_default();
+    Check::of("grctl", table.into_iter().chain(failures.into_iter().map(Result::err)))
+}
+
+/// What is wrong in each row of the two tables.
+fn rows(cluster: &Cluster, asked: &HostName, text: &str) -> Vec<Option<(HostName, Note)>> {
+    let text = uncoloured(text);
+    let row = |line: &str| {
+        let cells: Vec<&str> = line.trim().strip_prefix('|')?.strip_suffix('|')?.split('|').map(str::trim).collect();
+        match cells[..] {
+            ["Service" | "Uid", ..] => None,
+            [_, address, name, _, .., status] if address.parse::<std::net::IpAddr>().is_ok() => {
+                let host = led_to(cluster, address).map_or(asked, |host| &host.name).clone();
+                let note = Note::new("platform-grctl-node").with("node", plain(name)).with("said", plain(status));
+                Some((!["running", "running(unschedulable)"].contains(&status)).then_some((host, note)))
+            }
+            [service, count, ref message @ ..] => {
+                let whole =
+                    count.split_once('/').map_or(count != "unavailable" && count != "unhealthy", |(up, all)| up == all);
+                let said = plain(&format!("{count} {}", message.join("|")));
+                let note = Note::new("platform-grctl-service").with("service", plain(service)).with("said", said);
+                Some((!whole || !message.concat().is_empty()).then(|| (asked.clone(), note)))
+            }
+            _ => None,
+        }
+    };
+    text.lines().filter_map(row).collect()
+}
+
+/// It colours its cells also where no terminal reads them.
+fn uncoloured(text: &str) -> String {
+    let mut parts = text.split("\x1b[");
+    let first = parts.next().unwrap_or_default();
+    std::iter::once(first).chain(parts.map(|part| part.split_once('m').map_or(part, |(_, rest)| rest))).collect()
+}

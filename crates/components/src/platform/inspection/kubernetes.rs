@@ -1,0 +1,129 @@
+//! Kubernetes' nodes, asked for with kubectl on every control host that has one (CP-14).
+
+use model::{Capability, Cluster, Host};
+use serde::Deserialize;
+use wire::{FactQuery, Note};
+
+use super::{Check, exists, failed, has, is_manager, plain, platform, printed, reached, run};
+use crate::component::ClusterFacts;
+use crate::platform::needs::is_node;
+
+/// Of kubeadm and kubespray, k3s, Rainbond 5.1, RKE.
+const ACCESS: [&str; 4] = [
+    "/etc/kubernetes/admin.conf",
+    "/etc/rancher/k3s/k3s.yaml",
+    "/opt/rainbond/etc/kubernetes/kubecfg/admin.kubeconfig",
+    "/etc/kubernetes/ssl/kubecfg-kube-node.yaml",
+];
+const KUBECTL: [&str; 2] = ["/usr/local/bin/kubectl", "/usr/bin/kubectl"];
+/// Asked for by its path, kubectl writes no cache on the host.
+const NODES: &str = "/api/v1/nodes?limit=500";
+const SILENT: &str = "platform-api-silent";
+
+#[derive(Deserialize)]
+struct Nodes {
+    metadata: Metadata,
+    items: Vec<Node>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Metadata {
+    name: String,
+    /// Not empty where the list goes on.
+    r#continue: String,
+}
+
+#[derive(Deserialize)]
+struct Node {
+    metadata: Metadata,
+    #[serde(default)]
+    status: Status,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Status {
+    addresses: Vec<Address>,
+    conditions: Vec<Condition>,
+}
+
+#[derive(Deserialize)]
+struct Address {
+    address: String,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Condition {
+    r#type: String,
+    status: String,
+    message: String,
+}
+
+impl Node {
+    fn is(&self, host: &Host) -> bool {
+        let address = host.address.to_string();
+        [host.name.as_str(), &address].contains(&self.metadata.name.as_str())
+            || self.status.addresses.iter().any(|own| own.address == address)
+    }
+
+    fn unready(&self) -> Option<Note> {
+        let ready = self.status.conditions.iter().find(|condition| condition.r#type == "Ready");
+        let said = ready.map_or_else(|| "-".to_owned(), |ready| plain(&ready.message));
+        ready.is_none_or(|ready| ready.status != "True").then(|| Note::new("platform-node-unready").with("said", said))
+    }
+}
+
+pub(super) fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+    let brings = platform(cluster).is_some_and(|platform| platform.kind.uses_etcd());
+    ACCESS.iter().chain(&KUBECTL).filter(|_| brings && is_manager(host)).map(|path| exists(path)).collect()
+}
+
+pub(super) fn is_installed(view: ClusterFacts<'_>) -> bool {
+    reached(view).any(|host| ACCESS.iter().any(|path| has(view, host, path)))
+}
+
+fn query(view: ClusterFacts<'_>, host: &Host) -> Option<FactQuery> {
+    let first = |paths: &[&'static str]| paths.iter().copied().find(|path| has(view, host, path));
+    Some(run(&[first(&KUBECTL)?, "--kubeconfig", first(&ACCESS)?, "get", "--raw", NODES]))
+}
+
+pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
+    query(view, host).into_iter().collect()
+}
+
+/// What each host that was asked was told.
+fn lists(view: ClusterFacts<'_>) -> impl Iterator<Item = (&Host, Result<Nodes, Note>)> {
+    reached(view).filter_map(move |host| {
+        let list = match printed(view, host, &query(view, host)?)? {
+            Ok(text) => serde_json::from_str(text).map_err(|_| failed("kubectl", &plain(text))),
+            Err(said) if said.is_empty() => Err(Note::new(SILENT)),
+            Err(said) => Err(failed("kubectl", said)),
+        };
+        Some((host, list))
+    })
+}
+
+pub(super) fn api(view: ClusterFacts<'_>) -> Option<Check> {
+    let unasked =
+        || is_installed(view).then(|| Check { check: "api", healthy: 0, total: 0, notes: vec![], outage: None });
+    let Some(check) = Check::of("api", lists(view).map(|(host, list)| Some((host.name.clone(), list.err()?)))) else {
+        return unasked();
+    };
+    // A refusal may be due to the host's own kubeconfig, and a closed port is seen without kubectl.
+    let silent = check.healthy == 0 && check.notes.iter().all(|(_, note)| note.code == SILENT);
+    Some(Check { outage: silent.then(|| (Capability::Control, Note::new("platform-api-down"))), ..check })
+}
+
+pub(super) fn nodes(view: ClusterFacts<'_>) -> Option<Check> {
+    let nodes = lists(view).find_map(|(_, list)| list.ok())?;
+    let wrong = |host: &Host| {
+        let note = match nodes.items.iter().find(|node| node.is(host)) {
+            Some(node) => node.unready(),
+            None => nodes.metadata.r#continue.is_empty().then(|| Note::new("platform-node-missing")),
+        };
+        Some((host.name.clone(), note?))
+    };
+    Check::of("nodes", view.cluster.hosts.iter().filter(|host| is_node(host)).map(wrong))
+}

@@ -1,0 +1,134 @@
+//! Addresses in the platform's own files that lead to one host where several could answer (R51-19 to R51-23, CP-15).
+
+use std::net::SocketAddr;
+
+use model::{Cluster, ETCD_PORTS, Host, PlatformKind, Role};
+use wire::{Fact, FactQuery, Note};
+
+use super::{
+    Check, endpoints, exists, grctl, has, host_of, is, is_manager, led_to, plain, printed, reached, run, with_host,
+};
+use crate::component::ClusterFacts;
+use crate::names::HOSTS_FILE;
+
+const KUBELET: &str = "/etc/kubernetes/kubelet.conf";
+/// By which Rainbond's hosts find its API, its images and its builders' sources.
+const NAMES: [&str; 6] = [
+    "goodrain.me",
+    "kubeapi.goodrain.me",
+    "region.goodrain.me",
+    "repo.goodrain.me",
+    "lang.goodrain.me",
+    "maven.goodrain.me",
+];
+const CALICO: &str = "/opt/rainbond/etc/cni/10-calico.conf";
+/// The files of Rainbond 5.1 that list etcd's members, each with what stands before the list.
+const LISTS: [(&str, &str); 3] = [
+    ("/opt/rainbond/scripts/start-etcd-proxy.sh", "--endpoints"),
+    ("/opt/rainbond/scripts/start-node.sh", "--etcd"),
+    (CALICO, "etcd_endpoints"),
+];
+
+fn hosts_file() -> FactQuery {
+    FactQuery::File(HOSTS_FILE.into())
+}
+
+pub(super) fn present(cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+    let lists = LISTS.iter().filter(|_| grctl::is_used(cluster)).map(|(path, _)| FactQuery::File(path.into()));
+    lists.chain([exists(KUBELET), hosts_file()]).collect()
+}
+
+/// The file may have a key in it, which stays on its host.
+fn api_server() -> FactQuery {
+    run(&["sed", "-n", "s/^ *server: *//p", KUBELET])
+}
+
+pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
+    has(view, host, KUBELET).then(api_server).into_iter().collect()
+}
+
+fn text<'f>(view: ClusterFacts<'f>, host: &Host, query: &FactQuery) -> Option<&'f str> {
+    let Fact::File(text) = view.fact(&host.name, query)? else { return None };
+    text.as_deref()
+}
+
+/// The address that a host's own file gives a name.
+pub(super) fn in_hosts_file<'f>(view: ClusterFacts<'f>, host: &Host, name: &str) -> Option<&'f str> {
+    text(view, host, &hosts_file())?.lines().find_map(|line| {
+        let mut words = line.split('#').next()?.split_whitespace();
+        words.next().filter(|_| words.any(|word| word.eq_ignore_ascii_case(name)))
+    })
+}
+
+/// The one other host that a URL leads to from here.
+fn other<'c>(view: ClusterFacts<'c>, host: &Host, url: &str) -> Option<&'c Host> {
+    let to = led_to(view.cluster, in_hosts_file(view, host, host_of(url)).unwrap_or(url))?;
+    (to.name != host.name).then_some(to)
+}
+
+/// The entries of the list behind a key, in a script or in JSON.
+fn list<'t>(text: &'t str, key: &str) -> Option<Vec<&'t str>> {
+    let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
+    let mut after = lines.flat_map(|line| line.split(key).skip(1));
+    let rest =
+        after.find(|rest| rest.starts_with(['=', '"', ' ']))?.trim_start_matches(['=', '"', '\'', ':', ' ', '\\']);
+    let list = rest.split(['"', '\'', ' ', '\\']).next()?;
+    // What a script fills in is not known.
+    (!list.contains('$')).then(|| list.split(',').collect())
+}
+
+fn of_list(cluster: &Cluster, (path, key): (&str, &str), entries: &[&str]) -> Option<Note> {
+    let managers = cluster.with_role(Role::Control);
+    let named =
+        |manager: &&Host| entries.iter().any(|url| led_to(cluster, url).is_some_and(|to| to.name == manager.name));
+    let missing: Vec<_> =
+        managers.iter().filter(|manager| !named(manager)).map(|manager| manager.name.as_str()).collect();
+    let local = entries.iter().all(|url| ["127.0.0.1", "localhost"].contains(&host_of(url)));
+    let note = if !missing.is_empty() && !local {
+        Note::new("platform-list-short").with("missing", missing.join(", "))
+    } else if path == CALICO && entries.iter().any(|url| !url.contains("://")) {
+        Note::new("platform-list-scheme")
+    } else {
+        return None;
+    };
+    let all: Vec<_> =
+        managers.iter().map(|host| format!("http://{}", SocketAddr::new(host.address, ETCD_PORTS[0]))).collect();
+    Some(note.with("path", path).with("key", key).with("list", all.join(",")))
+}
+
+/// What is wrong with each address of a host that was looked at.
+fn of_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
+    let (cluster, (managers, gateways)) = (view.cluster, endpoints(view.cluster));
+    let tied = |code: &str, to: &Host, instead: &Option<String>| {
+        Note::new(code).with("to", &to.name).with("instead", instead.as_deref().unwrap_or("-"))
+    };
+    let mut found = Vec::new();
+    if let Some(Ok(url)) = printed(view, host, &api_server()) {
+        let url = plain(url).replace('"', "");
+        let instead = managers.as_ref().map(|managers| with_host(&url, managers));
+        found.push(other(view, host, &url).map(|to| tied("platform-kubelet-tied", to, &instead).with("path", KUBELET)));
+    }
+    if is(cluster, PlatformKind::Rainbond) {
+        let instead = if grctl::is_used(cluster) { &managers } else { &gateways };
+        let listed: Vec<_> = NAMES.into_iter().filter(|name| in_hosts_file(view, host, name).is_some()).collect();
+        let to_one: Vec<_> = listed.iter().filter_map(|name| Some((*name, other(view, host, name)?))).collect();
+        let names = to_one.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(" ");
+        let note = to_one.first().map(|(_, to)| tied("platform-names-tied", to, instead).with("names", names));
+        found.extend((!listed.is_empty()).then_some(note));
+    }
+    for (path, key) in LISTS {
+        let entries = text(view, host, &FactQuery::File(path.into())).and_then(|text| list(text, key));
+        found.extend(entries.map(|entries| of_list(cluster, (path, key), &entries)));
+    }
+    found
+}
+
+pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
+    // With one manager there is nothing better.
+    view.cluster.hosts.iter().filter(|host| is_manager(host)).nth(1)?;
+    let of = |host: &Host| {
+        let name = host.name.clone();
+        of_host(view, host).into_iter().map(move |note| Some((name.clone(), note?)))
+    };
+    Check::of("addresses", reached(view).flat_map(of).collect::<Vec<_>>())
+}

@@ -1,0 +1,228 @@
+//! chrony on every host. A few hosts are the site's sources: they follow servers outside while one answers, and each other
+//! otherwise (chrony's orphan mode). All others follow them, so the hosts agree whatever happens outside.
+
+use std::collections::BTreeMap;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+
+use minijinja::context;
+use model::{Cluster, Engines, Host, HostName};
+use wire::probe::{CLOCK_AHEAD, STRATUM};
+use wire::service::{Escape, Piece};
+use wire::{Fact, FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+
+use crate::component::{At, ClusterFacts, Component, Finding, Membership, Metric, Port, Severity, Start, Watch, Words};
+use crate::files::{directory, plain_file};
+use crate::installed::{self, Package};
+use crate::render::render;
+
+pub struct Time;
+
+pub const ID: &str = "time";
+const UNIT: &str = "quorate-time.service";
+const PORT: u16 = 123;
+/// AppArmor lets chronyd read nothing elsewhere.
+const DIRECTORY: &str = "/etc/chrony";
+const ACCOUNT: &str = "_chrony";
+/// With which the hosts prove to each other whose time it is.
+const KEY: &str = "time/key";
+/// Of a source that follows no server. Servers from this stratum on are ignored, and sites often give their own one 10.
+const ORPHAN: u8 = 13;
+const STRATUM_METRIC: &str = "quorate_clock_stratum";
+/// Time services that a distribution starts by itself.
+const USUAL: [&str; 2] = ["chrony.service", "systemd-timesyncd.service"];
+/// Packages that apt would remove for chrony.
+const RIVALS: [&str; 4] = ["systemd-timesyncd", "ntpsec", "ntp", "openntpd"];
+
+const PACKAGE: Package = Package {
+    units: &[UNIT],
+    accounts: "u _chrony - \"Chrony daemon\" /var/lib/chrony\n",
+    directories: "d /var/lib/chrony 0750 _chrony _chrony\n",
+    ..Package::plain("chrony")
+};
+
+fn container() -> FactQuery {
+    FactQuery::Exists("/run/systemd/container".into())
+}
+
+/// A container has its machine's clock, which is not its own to set.
+fn is_container(at: At<'_>) -> bool {
+    at.fact(&container()) == Some(&Fact::Exists(true))
+}
+
+fn rivals() -> FactQuery {
+    FactQuery::Packages(RIVALS.map(str::to_owned).into())
+}
+
+fn is_source(cluster: &Cluster, host: &Host) -> bool {
+    cluster.time_sources().iter().any(|source| source.name == host.name)
+}
+
+/// The sources that a host asks.
+fn others(cluster: &Cluster, host: &Host) -> Vec<IpAddr> {
+    cluster.time_sources().into_iter().filter(|source| source.name != host.name).map(|source| source.address).collect()
+}
+
+/// Where a host's own chronyd answers.
+fn own(cluster: &Cluster, host: &Host) -> IpAddr {
+    if is_source(cluster, host) { host.address } else { Ipv4Addr::LOCALHOST.into() }
+}
+
+fn servers(cluster: &Cluster) -> &[String] {
+    cluster.time.as_ref().map_or(&[], |time| &time.servers)
+}
+
+impl Component for Time {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn words(&self) -> Words {
+        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        cluster.hosts.iter().filter(|_| cluster.time.is_some()).collect()
+    }
+
+    fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![container(), rivals()]
+    }
+
+    fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        USUAL.map(|unit| FactQuery::Unit(unit.to_owned())).into()
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        let runs = |unit: &&str| matches!(at.fact(&FactQuery::Unit((*unit).to_owned())), Some(Fact::Unit(unit)) if unit.active == "active");
+        let replaced = USUAL.into_iter().find(runs).filter(|_| servers(at.cluster).is_empty());
+        let replaced = replaced.map(|unit| (Severity::Warning, Note::new("time-replaces").with("unit", unit)));
+        let shared = is_container(at).then(|| (Severity::Info, Note::new("time-container")));
+        replaced
+            .into_iter()
+            .chain(shared)
+            .map(|(severity, note)| Finding { severity, note, of_cluster: false })
+            .collect()
+    }
+
+    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+        let refused = |host: &Host| {
+            let from_image = match &view.cluster.engines {
+                Some(engines) => matches!(engines, Engines::Image { .. }),
+                None => installed::is_inside(&view.facts.get(&host.name)?.owned),
+            };
+            let Fact::Packages(installed) = view.fact(&host.name, &rivals())? else { return None };
+            let note = Note::new("time-rival").with("package", installed.keys().next().filter(|_| !from_image)?);
+            Some(Start::Refused(note.with("lines", "apt-get install chrony")))
+        };
+        // Not one by one: clocks run on meanwhile, and with a new key a host gets the time only when its sources have that too.
+        let start = |host: &Host| {
+            let sources = view.cluster.time_sources().into_iter().map(|source| source.name.clone());
+            let after = sources.filter(|_| !is_source(view.cluster, host)).collect();
+            (host.name.clone(), refused(host).unwrap_or(Start::With { flags: vec![], after }))
+        };
+        Membership { starts: self.hosts(view.cluster).into_iter().map(start).collect(), ..Membership::default() }
+    }
+
+    fn prepares_host(&self) -> bool {
+        true
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        &[crate::firewall::ID]
+    }
+
+    fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
+        cluster.time.iter().map(|_| KEY).collect()
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let (cluster, source) = (at.cluster, is_source(at.cluster, at.host));
+        let restart = || vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
+        let mut networks: Vec<_> = cluster.networks.iter().map(|network| network.cidr.to_string()).collect();
+        networks.retain(|_| source);
+        let text = |template: &str, first: bool| {
+            let values = context! {
+                first, source, networks => networks.clone(), directory => DIRECTORY, account => ACCOUNT, orphan => ORPHAN, container => is_container(at),
+                servers => if source { servers(cluster).to_vec() } else { vec![] }, own => own(cluster, at.host).to_string(),
+                others => others(cluster, at.host).iter().map(IpAddr::to_string).collect::<Vec<_>>(),
+            };
+            render(template, values)
+        };
+        let path = |name: &str| format!("{DIRECTORY}/{name}");
+        let key = Resource::SecretFile {
+            path: path("quorate.keys").into(),
+            owner: "root".to_owned(),
+            group: ACCOUNT.to_owned(),
+            mode: 0o640,
+            secret: KEY.to_owned(),
+            around: None,
+            pieces: vec![
+                Piece::Text("1 SHA256 ASCII:".to_owned()),
+                Piece::Secret(KEY.to_owned(), Escape::None),
+                Piece::Text("\n".to_owned()),
+            ],
+            touches: restart(),
+            value: None,
+        };
+        let settings = include_str!("chrony.conf.j2");
+        let mut resources = vec![
+            Resource::package(PACKAGE.name),
+            directory(DIRECTORY, "root", "root", 0o755),
+            key,
+            plain_file(&path("quorate.conf"), text(settings, false), restart()),
+            plain_file(&path("quorate-start.conf"), text(settings, true), vec![]),
+            plain_file(
+                &format!("/etc/systemd/system/{UNIT}"),
+                text(include_str!("quorate-time.service.j2"), false),
+                restart(),
+            ),
+        ];
+        resources.extend(USUAL.map(|unit| Resource::Unit { name: unit.to_owned(), enabled: false, active: false }));
+        resources.push(Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true });
+        resources
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        vec![PACKAGE]
+    }
+
+    fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        let at = |address| SocketAddr::new(address, PORT);
+        let kind = ProbeKind::Clock {
+            own: at(own(cluster, host)),
+            sources: others(cluster, host).into_iter().map(at).collect(),
+        };
+        vec![Probe { component: ID.to_owned(), name: "agrees".to_owned(), kind }]
+    }
+
+    fn metrics(&self) -> &'static [Metric] {
+        &[
+            Metric {
+                name: "quorate_clock_ahead_seconds",
+                help: "By how much the host's clock is ahead of the site's sources of time.",
+                reading: CLOCK_AHEAD,
+            },
+            Metric {
+                name: STRATUM_METRIC,
+                help: "How many NTP servers lie between the host and a reference.",
+                reading: STRATUM,
+            },
+        ]
+    }
+
+    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+        let expression = format!("min({STRATUM_METRIC}) >= {ORPHAN}");
+        let alone = Watch { name: "alone", expression, hold_s: 3600, critical: false };
+        (!servers(cluster).is_empty()).then_some(alone).into_iter().collect()
+    }
+
+    fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+        let best = reports.values().flatten().filter_map(|r| r.readings.get(STRATUM)?.parse::<u8>().ok()).min();
+        let alone = !servers(cluster).is_empty() && best.is_some_and(|stratum| stratum >= ORPHAN);
+        alone.then(|| Note::new("time-alone").with("servers", servers(cluster).join(", "))).into_iter().collect()
+    }
+
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        is_source(cluster, host).then_some(Port::Udp(PORT)).into_iter().collect()
+    }
+}

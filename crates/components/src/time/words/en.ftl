@@ -1,0 +1,10 @@
+component-time = time (chrony)
+note-time-silent = chrony does not answer ({ $error }), so this clock will drift. See `journalctl -u quorate-time`; `quorate apply` starts it again
+note-time-no-source = chrony has no time from the control hosts yet. If that lasts, see that UDP port 123 of the control hosts is reached from here
+note-time-ahead = the clock is { $seconds } s ahead of the site's time. `systemctl restart quorate-time` sets it at once
+note-time-behind = the clock is { $seconds } s behind the site's time. `systemctl restart quorate-time` sets it at once
+note-time-alone = No time server outside is followed ({ $servers }): the hosts' clocks agree, and drift together. `chronyc sources` on a control host tells whether they answer
+watch-time-alone = no time server outside has been followed for an hour, and the hosts' clocks drift together; see `chronyc sources` on a control host
+note-time-rival = { $package } keeps the time here, and Quorate removes no package. Put chrony in its place, or take `time` out of the file:
+note-time-replaces = { $unit } will be stopped, and its servers no longer asked. Name them under `time.servers`, or the site keeps a time of its own
+note-time-container = this host is a container, whose clock is its machine's: chrony measures it and cannot set it

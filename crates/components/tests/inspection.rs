@@ -1,0 +1,210 @@
+//! What `status` makes of an installed platform's files, programs and pages.
+
+#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
+
+use std::collections::BTreeMap;
+
+use components::ClusterFacts;
+use components::inspection::{self, region};
+use model::{Cluster, HostName};
+use serde_json::json;
+use wire::external::Rows;
+use wire::{Fact, FactQuery, Facts};
+
+const CLOUDPODS: &str = include_str!("../../../examples/cloudpods-3.yaml");
+const RAINBOND: &str = include_str!("../../../examples/rainbond-5.1-shared.yaml");
+const RANCHER: &str = include_str!("../../../examples/rancher-1.6.yaml");
+const DCE: &str = include_str!("../../../examples/dce-5.yaml");
+
+/// What hosts have, print and serve: the host or `*`, a part of the question, and the answer. The first that fits counts;
+/// answers that begin with `!` are failures, and those of pages begin with their status.
+type World<'w> = [(&'w str, &'w str, &'w str)];
+
+fn answer(world: &World<'_>, host: &HostName, query: &FactQuery) -> Fact {
+    let fits = |(on, part, _): &&(&str, &str, &str)| ["*", host.as_str()].contains(on) && query.key().contains(part);
+    let found = world.iter().find(fits).map(|(.., answer)| (*answer).to_owned());
+    let said = found.clone().ok_or_else(|| "refused".to_owned()).and_then(|text| match text.strip_prefix('!') {
+        Some(words) => Err(words.to_owned()),
+        None => Ok(text),
+    });
+    match query {
+        FactQuery::Exists(_) => Fact::Exists(found.is_some()),
+        FactQuery::File(_) => Fact::File(found),
+        FactQuery::Printed(_) => Fact::Printed(said),
+        FactQuery::Page(_) => Fact::Page(said.map(|text| (text[..3].parse().unwrap(), text[3..].trim().to_owned()))),
+        other => panic!("{other:?}"),
+    }
+}
+
+/// Each check with its numbers, and below it the notes.
+fn seen(file: &str, world: &World<'_>) -> Vec<String> {
+    let cluster = &model::parse(file).unwrap();
+    let mut facts: BTreeMap<HostName, Facts> = BTreeMap::new();
+    for round in 0..2 {
+        let before = facts.clone();
+        for host in &cluster.hosts {
+            let view = ClusterFacts { cluster, facts: &before, recover_with: None };
+            let queries = if round == 0 { inspection::present(cluster, host) } else { inspection::queries(view, host) };
+            let answers = queries.iter().map(|query| (query.key(), answer(world, &host.name, query)));
+            facts.entry(host.name.clone()).or_default().answers.extend(answers);
+        }
+    }
+    let lines = |check: inspection::Check| {
+        let notes = check.notes.into_iter().map(|(host, note)| format!("{host} {note}"));
+        std::iter::once(format!("{} {}/{}", check.check, check.healthy, check.total))
+            .chain(check.outage.map(|(_, why)| why.code))
+            .chain(notes)
+    };
+    inspection::checks(ClusterFacts { cluster, facts: &facts, recover_with: None })
+        .into_iter()
+        .flat_map(lines)
+        .collect()
+}
+
+fn nodes(ready: &[&str]) -> String {
+    let node = |(n, ready): (usize, &&str)| {
+        let conditions = json!([{ "type": "DiskPressure", "status": "False" }, { "type": "Ready", "status": ready, "message": "said\u{1b}" }]);
+        let addresses = json!([{ "type": "InternalIP", "address": format!("10.88.0.1{}", n + 1) }]);
+        json!({ "metadata": { "name": format!("k{n}") }, "status": { "addresses": addresses, "conditions": conditions } })
+    };
+    json!({ "metadata": { "resourceVersion": "7" }, "items": ready.iter().enumerate().map(node).collect::<Vec<_>>() })
+        .to_string()
+}
+
+#[test]
+fn nothing_is_said_of_a_platform_that_is_not_installed() {
+    for file in [CLOUDPODS, RAINBOND, RANCHER, DCE] {
+        assert_eq!(seen(file, &[("*", "exists:/usr/", ""), ("*", "page:", "404")]), [""; 0]);
+    }
+    assert_eq!(seen(RANCHER, &[("*", "page:", "200 somebody else")]), [""; 0]);
+}
+
+#[test]
+fn nodes_pages_and_kubelets_of_cloudpods() {
+    let (well, ill) = (nodes(&["True"; 3]), nodes(&["True", "Unknown"]));
+    let installed = [
+        ("*", "exists:/etc/kubernetes/", ""),
+        ("*", "exists:/usr/bin/kubectl", ""),
+        ("*", "get --raw", &*well),
+        ("*", "sed", "https://10.88.0.100:6443\n"),
+        ("*", "page:https://10.88.0.100/", "302"),
+    ];
+    assert_eq!(seen(CLOUDPODS, &installed), ["api 3/3", "nodes 3/3", "pages 1/1", "addresses 3/3"]);
+    let all_fail = |said| seen(CLOUDPODS, &[&[("*", "get --raw", said)], &installed[..]].concat());
+    assert_eq!(all_fail("!")[..2], ["api 0/3", "platform-api-down"]);
+    assert_eq!(all_fail("!Forbidden")[..2], ["api 0/3", "node1 platform-program-fails program=kubectl said=Forbidden"]);
+    let wrong = [
+        ("node1", "get --raw", "!"),
+        ("*", "get --raw", &*ill),
+        ("node3", "file:/etc/hosts", "10.88.0.12 x # api\n10.88.0.11 api\n"),
+        ("node3", "sed", "https://api:6443\n"),
+        ("*", "sed", "https://10.88.0.12:6443\n"),
+        ("*", "page:", "502"),
+    ];
+    let tied = "platform-kubelet-tied instead=https://10.88.0.100:6443 path=/etc/kubernetes/kubelet.conf";
+    let expected = [
+        "api 2/3",
+        "node1 platform-api-silent",
+        "nodes 1/3",
+        "node2 platform-node-unready said=said",
+        "node3 platform-node-missing",
+        "pages 0/1",
+        "node1 platform-page-status status=502 url=https://10.88.0.100/",
+        "addresses 1/3",
+        &format!("node1 {tied} to=node2"),
+        &format!("node3 {tied} to=node1"),
+    ];
+    assert_eq!(seen(CLOUDPODS, &[&wrong[..], &installed].concat()), expected);
+}
+
+#[test]
+fn grctls_tables_and_the_lists_of_etcd() {
+    let tables = |api: &str, status: &str| {
+        format!(
+            "CPU\t3/48\n+--+\n| Service | HealthyQuantity/Total | Message |\n| \x1b[0;33;33mClusterStatus\x1b[0m | \x1b[0;32;32mhealthy\x1b[0m | |\n\
+             | rbd-api | {api} |\n+--+\n| Uid | IP | HostName | NodeRole | Status |\n| 9-a | 10.88.0.12 | m2 | manage | \x1b[0;32;32m {status} \x1b[0m |\n"
+        )
+    };
+    let (well, ill) =
+        (tables("\x1b[0;32;32m3/3 \x1b[0m |", "running"), tables(" 2/3 | m2:refused/", "running(unhealth)"));
+    let all = "http://10.88.0.11:2379,http://10.88.0.12:2379,http://10.88.0.13:2379";
+    let node = format!("# --etcd=old\nNODE_OPTS=\"--etcd-timeout=3 --etcd=\"{all}\" --hostIP=10.88.0.11\"\n");
+    let installed = [
+        ("*", "exists:/opt/rainbond/", ""),
+        ("*", "exists:/usr/local/bin/grctl", ""),
+        ("*", "grctl cluster", &*well),
+        ("manage1", "start-node.sh", &*node),
+        ("manage1", "10-calico.conf", "{ \"etcd_endpoints\": \"http://127.0.0.1:2379\" }"),
+        ("manage1", "file:/etc/hosts", "10.88.0.100 goodrain.me\n"),
+    ];
+    assert_eq!(seen(RAINBOND, &installed), ["api 0/0", "grctl 3/3", "addresses 3/3"]);
+    let wrong = [
+        ("manage1", "grctl cluster", "The current cluster api server is not working properly."),
+        ("*", "grctl cluster", &*ill),
+        ("manage2", "start-etcd-proxy.sh", "grpc-proxy start \\\n--endpoints=http://10.88.0.11:2379 \\\n"),
+        (
+            "manage2",
+            "10-calico.conf",
+            "\"etcd_endpoints\": \"http://10.88.0.11:2379,10.88.0.12:2379,10.88.0.13:2379\",",
+        ),
+        (
+            "manage2",
+            "file:/etc/hosts",
+            "10.88.0.11 goodrain.me repo.goodrain.me\n10.88.0.100 goodrain.me lang.goodrain.me\n",
+        ),
+    ];
+    insta::assert_snapshot!(seen(RAINBOND, &[&wrong[..], &installed].concat()).join("\n"));
+}
+
+#[test]
+fn each_server_of_rancher_is_pinged() {
+    let cluster = model::parse(RANCHER).unwrap();
+    let servers = cluster.with_role(model::Role::Control);
+    let url = format!("http://{}:8080/ping", servers[0].address);
+    let said = seen(RANCHER, &[("*", &url, "200 pong")]);
+    assert_eq!(said[0], format!("pages 1/{}", servers.len()));
+    assert!(said[1].starts_with(&format!("{} platform-page-silent", servers[1].name)), "{said:?}");
+}
+
+#[test]
+fn both_bootstrap_hosts_serve_and_dns_leads_to_the_first() {
+    let file = DCE.replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: seed.example.com }");
+    let world = [
+        ("*", "page:http://10.88.0.11:8081/", "503"),
+        ("*", "/v2/", "401"),
+        ("*", "page:http:", "200"),
+        ("node1", "getent", "10.88.0.11 STREAM seed.example.com\n"),
+        ("node2", "getent", "!"),
+        ("node3", "file:/etc/hosts", "10.88.0.14 SEED.example.com\n"),
+        ("*", "getent", "10.88.0.14 STREAM seed.example.com\n"),
+    ];
+    let about = "address=10.88.0.14 name=seed.example.com";
+    let expected = [
+        "sources 8/9",
+        "node1 platform-page-status status=503 url=http://10.88.0.11:8081/health",
+        "name 1/4",
+        &format!("node1 platform-name-standby {about}"),
+        &format!("node2 platform-name-unknown {about}"),
+        &format!("node3 platform-name-pinned {about}"),
+    ];
+    assert_eq!(seen(&file, &world), expected);
+    let unserved = [&[("*", "page:https://seed.example.com", "500")], &world[..]].concat();
+    assert_eq!(seen(&file, &unserved)[..2], ["sources 7/9", "platform-sources-down"]);
+}
+
+#[test]
+fn only_the_addresses_of_this_clusters_region_change() {
+    let cluster: Cluster = model::parse(RAINBOND).unwrap();
+    let rows = [
+        ["it's? \\", "https://region.goodrain.me:8443", "ws://10.88.0.11:6060", "10.88.0.11"],
+        ["other", "https://10.88.0.111:8443", "ws://10.99.0.11:6060", ""],
+    ];
+    let listed = Rows { rows: rows.map(|row| row.map(str::to_owned).into()).into(), changed: 0 };
+    let typed: Vec<_> =
+        region::tied(&cluster, &listed).iter().map(|tied| tied.note("").args["lines"].clone()).collect();
+    let expected = "UPDATE console.region_info SET wsurl = 'ws://10.88.0.100:6060', tcpdomain = '10.88.0.100' \
+                    WHERE region_name = 'it''s? \\\\' AND wsurl = 'ws://10.88.0.11:6060' AND tcpdomain = '10.88.0.11';";
+    assert_eq!(typed, [expected]);
+    let check = region::check(&cluster, &"manage1".into(), Ok(&listed)).unwrap();
+    assert_eq!((check.healthy, check.total), (1, 2));
+}

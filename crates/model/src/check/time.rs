@@ -1,0 +1,34 @@
+//! The clocks: servers that can be asked, and that are not the cluster's own.
+
+use std::net::IpAddr;
+
+use super::{Findings, names};
+use crate::time::Time;
+use crate::{codes, raw};
+
+/// What stands around a server in the files of chrony and ntpd.
+const WORDS: [&str; 5] = ["server", "pool", "peer", "iburst", "prefer"];
+
+pub(super) fn check(raw: &raw::Time, file: &raw::File, found: &mut Findings) -> Time {
+    let (spec, cluster) = (&file.spec, &file.metadata.name.value);
+    let mut servers = Vec::new();
+    for at in &raw.servers {
+        let server = at.value.trim().trim_end_matches('.').to_ascii_lowercase();
+        let address = server.parse::<IpAddr>().ok();
+        let hosts = spec.hosts.value.iter().flat_map(|host| [&host.name, &host.address]);
+        let mut own = hosts.chain(spec.endpoints.iter().flat_map(|endpoint| &endpoint.vip));
+        // A mistyped address would pass for a name.
+        let is_name = names::is_dns_name(&server) && server.contains(|c: char| c.is_ascii_alphabetic());
+        if address.is_some_and(|a| a.is_loopback() || a.is_unspecified())
+            || names::is_local(&server)
+            || own.any(|own| own.value == server || server == format!("{}.{cluster}", own.value))
+        {
+            found.add(codes::TIME_SERVER_INSIDE.at(at.span).arg("server", &at.value));
+        } else if address.is_none() && (!is_name || WORDS.contains(&server.as_str())) {
+            found.add(codes::TIME_SERVER.at(at.span).arg("server", &at.value));
+        } else if !servers.contains(&server) {
+            servers.push(server);
+        }
+    }
+    Time { servers }
+}

@@ -1,0 +1,86 @@
+//! Clocks: those of the hosts must agree with each other, and with that of the machine that dates the certificates.
+
+use std::collections::BTreeMap;
+
+use model::{Cluster, Host, HostName};
+use wire::Note;
+
+use super::{Check, Finding, Severity};
+use crate::plan::{Plan, Stage};
+
+/// How far two hosts' clocks may be apart, in ms: etcd warns from one second on, and what happened first on which
+/// host can no longer be told.
+const SKEW_WARNING: i64 = 500;
+const SKEW_ERROR: i64 = 2_000;
+/// How far a host may be behind the operator, in ms. A certificate is valid from five minutes before it is issued.
+const BEHIND_OPERATOR: i64 = 4 * 60_000;
+/// How far ahead: for that host, certificates end so much sooner.
+const AHEAD_OF_OPERATOR: i64 = 7 * 86_400_000;
+/// How far the sources of time may be apart for chrony to bring them together.
+const SOURCES_APART: i64 = 900_000;
+
+/// `ahead`: by how many milliseconds each host's clock is ahead of the operator's.
+pub(super) fn check(check: &mut Check<'_>, ahead: &BTreeMap<HostName, i64>) {
+    let cluster = check.cluster;
+    let clocks = check.hosts().filter_map(|(h, _)| ahead.get(&h.name).map(|ms| (h, *ms)));
+    let (set, trusted): (Vec<_>, Vec<_>) = clocks.partition(|(host, _)| follows(cluster, host));
+    let mut sorted: Vec<i64> = trusted.iter().map(|(_, ms)| *ms).collect();
+    sorted.sort_unstable();
+    // Measured from the middle one: with one clock wrong among many, that one is named and not all others.
+    let Some(&middle) = sorted.get(sorted.len() / 2) else { return };
+    let apart = sorted.last().map_or(0, |last| last - sorted[0]);
+    let off = |clocks: &[(&Host, i64)]| {
+        let off = clocks.iter().map(|(host, ms)| (host, ms - middle)).filter(|(_, off)| off.abs() > SKEW_WARNING / 2);
+        off.map(|(host, off)| format!("{} {off:+} ms", host.name)).collect::<Vec<_>>().join(", ")
+    };
+    let found = |code: &str| Note::new(code).with("apart", apart).with("clocks", off(&trusted));
+    if cluster.time.is_none() && apart > SKEW_WARNING {
+        check.over_all(
+            if apart > SKEW_ERROR { Severity::Error } else { Severity::Warning },
+            found("preflight-clocks-apart"),
+        );
+    } else if apart > SOURCES_APART {
+        check.over_all(Severity::Error, found("preflight-sources-apart"));
+    } else if let clocks = off(&[&trusted[..], &set].concat())
+        && cluster.time.is_some()
+        && !clocks.is_empty()
+    {
+        check.over_all(Severity::Info, Note::new("preflight-clocks-set").with("clocks", clocks));
+    }
+    check.findings.extend(trusted.into_iter().filter_map(|(host, ms)| wrong(&host.name, ms)));
+}
+
+/// Whether a host's clock is set by others.
+fn follows(cluster: &Cluster, host: &Host) -> bool {
+    cluster.time.is_some() && cluster.time_sources().iter().all(|source| source.name != host.name)
+}
+
+fn wrong(host: &HostName, ahead: i64) -> Option<Finding> {
+    let note = if ahead < -BEHIND_OPERATOR {
+        Note::new("preflight-clock-behind").with("seconds", -ahead / 1000)
+    } else if ahead > AHEAD_OF_OPERATOR {
+        Note::new("preflight-clock-ahead").with("days", ahead / 86_400_000)
+    } else {
+        return None;
+    };
+    Some(Finding { severity: Severity::Error, host: Some(host.clone()), note })
+}
+
+/// The hosts that would not take what this plan has signed for them.
+pub fn unsignable(cluster: &Cluster, plan: &Plan, ahead: &BTreeMap<HostName, i64>) -> Vec<Finding> {
+    let of = |host: &Host| {
+        let steps = || plan.steps.iter().filter(|step| step.host == host.name);
+        let sets = steps().any(|step| step.component == components::TIME && step.stage == Stage::Run);
+        let judged = steps().any(|step| step.signs()) && !(sets && follows(cluster, host));
+        wrong(&host.name, *ahead.get(&host.name).filter(|_| judged)?)
+    };
+    cluster.hosts.iter().filter_map(of).collect()
+}
+
+/// Where it is the operator's clock that is wrong, for most hosts say so. By that clock authorities would be renewed.
+pub fn outvoted(cluster: &Cluster, ahead: &BTreeMap<HostName, i64>) -> Vec<Finding> {
+    let trusted = cluster.hosts.iter().filter(|host| !follows(cluster, host));
+    let ahead: Vec<_> = trusted.filter_map(|host| ahead.get_key_value(&host.name)).collect();
+    let found: Vec<_> = ahead.iter().filter_map(|(host, ms)| wrong(host, **ms)).collect();
+    if found.len() * 2 > ahead.len() { found } else { vec![] }
+}

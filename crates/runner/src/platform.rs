@@ -1,0 +1,83 @@
+//! A platform that another installer has brought: asking the hosts about it, and changing its records.
+
+use std::time::Duration;
+
+use components::ClusterFacts;
+use components::inspection::region::{self, Tied};
+use components::inspection::{self, Check};
+use model::{Cluster, HostName, Role};
+use wire::external::{ExternalServer, Rows, Statement};
+use wire::{Note, Reply, Request};
+
+use crate::fleet::Fleet;
+use crate::status::kept_secrets;
+use crate::{Error, observe};
+
+/// The platform's programs get three seconds, and its database as many for each wait.
+const LIMIT: Duration = Duration::from_secs(8);
+
+/// Empty where there is none, or it is not installed.
+pub async fn checks(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
+    if inspection::platform(cluster).is_none() {
+        return vec![];
+    }
+    let mut facts = observe::facts(cluster, fleet, LIMIT, |host| inspection::present(cluster, host)).await.facts;
+    let first = ClusterFacts { cluster, facts: &facts, recover_with: None };
+    for (host, more) in observe::facts(cluster, fleet, LIMIT, |host| inspection::queries(first, host)).await.facts {
+        facts.entry(host).or_default().answers.extend(more.answers);
+    }
+    let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
+    let mut checks = inspection::checks(view);
+    if inspection::is_installed(view)
+        && let Some((Regions { through, .. }, listed)) = Regions::read(cluster, fleet).await
+        && let Some(listed) = listed.transpose()
+    {
+        checks.extend(region::check(cluster, &through, listed.as_ref()));
+    }
+    checks
+}
+
+/// The way to Rainbond's records of its regions.
+pub struct Regions {
+    /// A host from which the database lets its account in.
+    through: HostName,
+    server: ExternalServer,
+}
+
+impl Regions {
+    async fn read(cluster: &Cluster, fleet: &mut Fleet) -> Option<(Self, Result<Option<Rows>, Note>)> {
+        let listing = region::listing(cluster, &kept_secrets(fleet).await.ok()?.passwords)?;
+        let through = cluster.with_role(Role::Control).into_iter().find(|host| fleet.links.contains_key(&host.name))?;
+        let regions = Self { through: through.name.clone(), server: listing.server.clone() };
+        let listed = regions.ask(fleet, listing).await;
+        Some((regions, listed))
+    }
+
+    /// Those that lead to one host.
+    pub async fn tied(cluster: &Cluster, fleet: &mut Fleet) -> Result<(Self, Vec<Tied>), Error> {
+        let none = || Note::new("region-none");
+        let (regions, listed) = Self::read(cluster, fleet).await.ok_or_else(none)?;
+        Ok((regions, region::tied(cluster, &listed?.ok_or_else(none)?)))
+    }
+
+    /// Points one of them at the endpoints.
+    pub async fn update(&self, fleet: &mut Fleet, tied: &Tied) -> Result<(), Error> {
+        match self.ask(fleet, tied.update(self.server.clone())).await? {
+            Some(Rows { changed: 1.., .. }) => Ok(()),
+            _ => {
+                let mut note = tied.note("region-changed");
+                note.args.remove("lines");
+                Err(note.into())
+            }
+        }
+    }
+
+    async fn ask(&self, fleet: &mut Fleet, statement: Statement) -> Result<Option<Rows>, Note> {
+        let request = |host: &HostName| (*host == self.through).then(|| Request::Sql(statement.clone()));
+        match fleet.ask_all(LIMIT, request).await.remove(&self.through) {
+            Some(Ok(Reply::Rows(rows))) => Ok(rows),
+            Some(Err(note) | Ok(Reply::Refused(note))) => Err(note),
+            _ => Err(Note::new("host-absent").with("host", &self.through)),
+        }
+    }
+}
