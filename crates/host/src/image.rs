@@ -27,7 +27,8 @@ use crate::store::{self, Before, Store, hex};
 
 /// Which package comes from which image.
 const TAKEN: &str = "engines.json";
-const TOOLS: [&str; 10] = [
+const TOOLS: [&str; 11] = [
+    "chronyc",
     "etcdctl",
     "mariabackup",
     "mariadb",

@@ -9,10 +9,10 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use wire::Note;
 use wire::probe::{CLOCK_AHEAD, STRATUM};
 
-use super::ProbeResult;
+use super::{LIMIT, ProbeResult};
 
-/// For a server on the same network.
-const ANSWER: Duration = Duration::from_millis(500);
+/// For a source: one that is gone would hold up every report.
+const ANSWER: Duration = Duration::from_millis(300);
 /// Seconds; etcd warns from one on.
 const OFF: f64 = 0.5;
 /// Seconds from 1900 to 1970.
@@ -26,14 +26,14 @@ const SECOND: f64 = 4_294_967_296.0;
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Told {
     stratum: u8,
-    /// Seconds by which this host's clock is ahead of it.
+    /// Seconds by which this host's clock is ahead of it, at least.
     ahead: f64,
 }
 
 pub(super) fn agrees(own: SocketAddr, sources: &[SocketAddr]) -> ProbeResult {
     let (own, others) = std::thread::scope(|scope| {
-        let asked: Vec<_> = sources.iter().map(|source| scope.spawn(|| ask(*source))).collect();
-        (ask(own), asked.into_iter().filter_map(|thread| thread.join().ok()?.ok()?).collect())
+        let asked: Vec<_> = sources.iter().map(|source| scope.spawn(|| ask(*source, ANSWER))).collect();
+        (ask(own, LIMIT), asked.into_iter().filter_map(|thread| thread.join().ok()?.ok()?).collect())
     });
     judge(own, others)
 }
@@ -56,11 +56,11 @@ fn judge(own: io::Result<Option<Told>>, mut all: Vec<Told>) -> ProbeResult {
 }
 
 /// `None`: it answers, and has no time itself.
-fn ask(server: SocketAddr) -> io::Result<Option<Told>> {
+fn ask(server: SocketAddr, limit: Duration) -> io::Result<Option<Told>> {
     let any: IpAddr = if server.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
     let socket = UdpSocket::bind((any, 0))?;
     socket.connect(server)?;
-    socket.set_read_timeout(Some(ANSWER))?;
+    socket.set_read_timeout(Some(limit))?;
     let sent = now();
     let mut packet = [0; 48];
     packet[0] = QUESTION;
@@ -77,7 +77,8 @@ fn told(packet: &[u8; 48], sent: u64, back: u64) -> Option<Told> {
     let (leap, stratum) = (packet[0] >> 6, packet[1]);
     // Differences hold beyond 2036, when the seconds begin anew.
     let after = |ours: u64, theirs: u64| ours.wrapping_sub(theirs).cast_signed() as f64 / SECOND;
-    let ahead = f64::midpoint(after(sent, stamp(32)?), after(back, stamp(40)?));
+    // The truth lies between these two. The mildest is taken, for a busy host may have read the answer late.
+    let ahead = after(sent, stamp(32)?).max(0.0).min(after(back, stamp(40)?));
     (leap != 3 && stratum != 0 && stamp(24)? == sent).then_some(Told { stratum, ahead })
 }
 
@@ -108,6 +109,13 @@ mod tests {
 
     fn said(own: SocketAddr, sources: &[SocketAddr]) -> String {
         agrees(own, sources).note.map(|note| note.code).unwrap_or_default()
+    }
+
+    #[test]
+    fn an_answer_that_is_read_late_says_nothing_against_the_clock() {
+        let (sent, mut packet) = (now(), [0x24; 48]);
+        packet[24..].copy_from_slice(&[sent.to_be_bytes(); 3].concat());
+        assert_eq!(told(&packet, sent, sent + (5 << 32)).map(|told| told.ahead), Some(0.0));
     }
 
     #[test]

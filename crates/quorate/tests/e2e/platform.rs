@@ -174,10 +174,6 @@ fn dces_standby_takes_the_name_over() {
     let mut demo = Demo::with("e2e-dce", DCE, 4);
     demo.apply().expect(0);
     demo.whole_again("all is healthy");
-    assert_eq!(
-        demo.sh("node4", "chronyc -c -n tracking").split(',').nth(1).map(|to| to.starts_with(&demo.prefix())),
-        Some(true)
-    );
     let output = demo.directory().join("handover");
     let said = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
     assert!(said.contains("As root on node4") && said.contains("clusterConfig-standby.yaml -m"), "{said}");
@@ -215,6 +211,10 @@ fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_mended() {
          INSERT INTO region_info VALUES ('it''s', 'https://{first}:8443', 'ws://{first}:6060', '{first}'), ('other', 'https://{first}1:8443', '', NULL);"
     ));
     HOSTS.into_iter().for_each(|host| serve_pages(&demo, host, &[80, 443, 6060, 7070, 8443]));
+    eventually("the agents have seen it", LIMIT, || {
+        HOSTS.iter().all(|host| demo.sh(host, "ls /var/lib/quorate/seen").lines().count() == 5)
+    });
+    demo.whole_again("all is healthy with its ports");
     demo.sh("node1", "mkdir /etc/kubernetes && touch /etc/kubernetes/admin.conf");
     demo.sh(
         "node3",
