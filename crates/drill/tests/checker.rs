@@ -233,6 +233,14 @@ fn clients_of_one_member_say_nothing_of_the_service() {
 }
 
 #[test]
+fn what_fails_after_the_end_counts_only_where_nothing_was_served() {
+    let counted = |operations| tally(&of(operations), Capability::Ingress, 0, 1000);
+    assert_eq!(counted(vec![probe(0, 10, ok("")), probe(900, 1400, no())]), Tally { good: 1, failed: 0 });
+    assert_eq!(counted(vec![probe(0, 10, ok("")), probe(400, 900, no())]), Tally { good: 1, failed: 1 });
+    assert_eq!(counted(vec![probe(900, 1400, no())]), Tally { good: 0, failed: 1 });
+}
+
+#[test]
 fn one_silence_is_one_failure_and_a_refusal_always_is() {
     let failed = |operations: &[(u64, u64)]| {
         let history = of(operations.iter().map(|(sent, ended)| probe(*sent, *ended, no())).collect());

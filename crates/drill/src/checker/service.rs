@@ -89,8 +89,8 @@ pub struct Tally {
 }
 
 /// Counts the operations that were sent from `from` on and before `until`, by the clients that say whether the
-/// capability serves. One that succeeded only after `until` is none of them: it may have waited for what came then. Both
-/// numbers 0: nothing asked it.
+/// capability serves. One that succeeded only after `until` is none of them: it may have waited for what came then. One
+/// that failed only then may have failed of it, and counts only where nothing was served. Both numbers 0: nothing asked it.
 ///
 /// What was asked while a question waited that failed in the end, and failed too, met the same silence and counts with it
 /// as one: clients ask again before they know, so one moment of silence is always several questions. Refusals come at once
@@ -101,6 +101,7 @@ pub fn tally(history: &History, capability: Capability, from: u64, until: u64) -
         .filter(|o| (from..until).contains(&o.sent))
         .filter(|o| o.failed() || (o.good() && o.ended < until))
         .partition(|o| o.good());
+    failed.retain(|o| o.ended < until || good.is_empty());
     failed.sort_by_key(|o| o.sent);
     let (mut silences, mut over) = (0, None);
     for operation in failed {

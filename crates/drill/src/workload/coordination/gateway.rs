@@ -16,6 +16,8 @@ use crate::history::Value;
 const PAGE: usize = 2000;
 /// An answer with so many keys is far smaller.
 const LONGEST: u64 = 4 << 20;
+/// A call that found no connection counts as so many that had no answer.
+const GONE: u32 = 3;
 
 /// Why a call failed.
 #[derive(Debug, PartialEq, Eq)]
@@ -34,11 +36,13 @@ impl Trouble {
     }
 }
 
-/// A client that asks one member after the other: the next one after each failure, and never the same thing twice.
+/// A client that asks one member after the other: another one after each failure, and never the same thing twice.
 pub(in super::super) struct Gateway {
     agent: ureq::Agent,
     members: Vec<(String, SocketAddr)>,
     turn: usize,
+    /// Of each member: how many calls have failed since it last answered.
+    doubts: Vec<u32>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -60,7 +64,7 @@ impl Gateway {
         let certificates = |pem: &str| transport::certificates(pem.as_bytes()).map_err(Error::Certificate);
         let key = transport::private_key(target.key.expose().as_bytes()).map_err(Error::Certificate)?;
         let agent = transport::connect(&certificates(&target.ca)?, &certificates(&target.certificate)?, key, patience);
-        Ok(Self { agent, members: members.to_vec(), turn: 0 })
+        Ok(Self { agent, members: members.to_vec(), turn: 0, doubts: vec![0; members.len()] })
     }
 
     /// The host of the member that is asked next.
@@ -141,10 +145,24 @@ impl Gateway {
             return Err(Trouble::NotSent("there is no member to ask".to_owned()));
         };
         let answer = self.answer(&format!("https://{address}/v3/kv/{call}"), body);
-        if answer.is_err() {
-            self.turn = (self.turn + 1) % self.members.len();
-        }
+        self.note(answer.as_ref().err());
         answer
+    }
+
+    /// etcd's own clients send nothing to a member that is gone. Taking it in turn would add its silence to every slow
+    /// answer of the member before it.
+    fn note(&mut self, trouble: Option<&Trouble>) {
+        let doubt = &mut self.doubts[self.turn];
+        *doubt = match trouble {
+            None => 0,
+            Some(Trouble::Unknown(_)) => doubt.saturating_add(1),
+            Some(Trouble::NotSent(_)) => doubt.saturating_add(GONE),
+        };
+        if trouble.is_none() {
+            return;
+        }
+        let others = (1..self.members.len()).map(|step| (self.turn + step) % self.members.len());
+        self.turn = others.min_by_key(|member| self.doubts[*member]).unwrap_or(self.turn);
     }
 
     fn answer(&self, url: &str, body: &Json) -> Result<Json, Trouble> {
@@ -220,6 +238,19 @@ mod tests {
         // All keys of one writer, and of all writers, end before this.
         assert!(name < after(&writer("q/d1/", 3)) && writer("q/d1/", 4) >= after(&writer("q/d1/", 3)));
         assert!(name < after("q/d1/") && *"q/d10/" >= *after("q/d1/"));
+    }
+
+    #[test]
+    fn a_member_that_is_gone_is_asked_only_when_the_others_fail_as_often() {
+        let members = ["a", "b", "c"].map(|name| (name.to_owned(), ([127, 0, 0, 1], 1).into())).to_vec();
+        let mut gateway = Gateway { agent: ureq::Agent::new_with_defaults(), members, turn: 0, doubts: vec![0; 3] };
+        let (gone, slow) = (Some(&Trouble::NotSent(String::new())), Some(&Trouble::Unknown(String::new())));
+        let asked = [gone, slow, None, slow, slow, slow, slow, slow, slow, None].map(|trouble| {
+            let member = gateway.member().unwrap();
+            gateway.note(trouble);
+            member
+        });
+        assert_eq!(asked.concat(), "abccbcbcab");
     }
 
     #[test]
