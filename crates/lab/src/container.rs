@@ -25,12 +25,13 @@ set -eu
 mkdir -p /run/systemd/nspawn
 mount -t tmpfs -o mode=0755 tmpfs /run/systemd/nspawn
 mount -t overlay overlay -o "$1" "$2"
-shift 2
+images=$3
+shift 3
 # Image, where it is mounted, and the directory of the host in which it appears.
 while [ "$1" != -- ]; do
   # A host that has just died may not have let go of it yet.
   tries=0
-  until mount -o loop "$1" "$2"; do
+  until mount -o "$images" "$1" "$2"; do
     tries=$((tries + 1))
     [ "$tries" -lt 50 ]
     sleep 0.1
@@ -69,8 +70,10 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     let joined = cgroup.create()?;
     // With redirect_dir a rename of a directory works as on a plain disk.
     let below = state.saved.iter().map(|saved| Disk::of(saved, host.index).upper).chain([state.root.clone()]);
+    let (flushes, images) = if state.volatile { (",volatile", "loop,nobarrier") } else { ("", "loop") };
+    disk.trust()?;
     let overlay = format!(
-        "lowerdir={},upperdir={},workdir={},redirect_dir=on,index=off",
+        "lowerdir={},upperdir={},workdir={},redirect_dir=on,index=off{flushes}",
         below.map(|dir| dir.display().to_string()).collect::<Vec<_>>().join(":"),
         disk.upper.display(),
         disk.work.display()
@@ -78,7 +81,7 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     let log = File::options().create(true).append(true).open(&disk.console).doing("cannot open", &disk.console)?;
     let errors = log.try_clone().doing("cannot open", &disk.console)?;
     let mut command = program("sh");
-    command.args(["-c", LAUNCH, "launch"]).args(joined).arg("--").arg(overlay).arg(&disk.mount);
+    command.args(["-c", LAUNCH, "launch"]).args(joined).arg("--").arg(overlay).arg(&disk.mount).arg(images);
     for (number, filesystem) in state.filesystems.iter().enumerate() {
         let (image, at) = disk.filesystem(number);
         let inside = filesystem.path.strip_prefix("/").unwrap_or(&filesystem.path);

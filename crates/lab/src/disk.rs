@@ -1,10 +1,10 @@
 //! What distinguishes one host's disk from another's: its name, address, machine-id, keys.
 //!
 //! A host's disk is an overlay whose upper directory is an ordinary directory on the machine's disk: an fsync in a
-//! host is an fsync of the machine, and a killed host finds its files again. The overlay is mounted in the host's own
-//! mount namespace, so it ends with the host and no crash can leave a mount behind; these files are therefore written
-//! into the upper directory before the host starts. A directory with a filesystem of limited size is an ext4 image
-//! beside it, mounted in the same namespace.
+//! host is an fsync of the machine, unless the lab is volatile, and a killed host finds its files again. The overlay is
+//! mounted in the host's own mount namespace, so it ends with the host and no crash can leave a mount behind; these files
+//! are therefore written into the upper directory before the host starts. A directory with a filesystem of limited size is
+//! an ext4 image beside it, mounted in the same namespace.
 
 use std::fs;
 use std::io::Write;
@@ -45,6 +45,13 @@ impl Disk {
     /// Makes an empty one.
     pub fn create(&self) -> Result<()> {
         [&self.upper, &self.work, &self.mount].into_iter().try_for_each(|dir| make_dir(dir, 0o755))
+    }
+
+    /// The kernel refuses an overlay that was mounted volatile before, for the machine may have crashed since. A lab
+    /// does not outlive its machine.
+    pub fn trust(&self) -> Result<()> {
+        let mark = self.work.join("work/incompat");
+        if mark.exists() { fs::remove_dir_all(&mark).doing("cannot remove", &mark) } else { Ok(()) }
     }
 
     /// For the filesystem with this number: its image, and where that is mounted in the host's own mount namespace

@@ -91,6 +91,9 @@ pub struct Options {
     pub release: Release,
     /// Hosts with systemd and sshd, and neither engines nor a package manager.
     pub bare: bool,
+    /// A flush in a container returns at once, so that no host waits for what others have written to the machine's one
+    /// disk. A killed container loses nothing either way; a crash of the machine spoils the lab. Not for measurements.
+    pub volatile: bool,
     /// How long every host may take until it answers on SSH.
     pub deadline: Duration,
 }
@@ -131,6 +134,7 @@ impl Options {
             vms: Vec::new(),
             release: Release::default(),
             bare: false,
+            volatile: false,
             // 30 hosts took 7 s on two busy cores; a slow disk after a fresh build of the root may multiply that.
             deadline: Duration::from_secs(120),
         }

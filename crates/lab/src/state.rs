@@ -68,6 +68,9 @@ pub struct State {
     /// Where disks are kept that the hosts' own lie over.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub saved: Option<PathBuf>,
+    /// See [`crate::Options::volatile`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub volatile: bool,
 }
 
 impl State {

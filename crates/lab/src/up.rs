@@ -92,6 +92,7 @@ impl Lab {
                 Hosts::Saved(dir) => Some(dir.clone()),
                 _ => None,
             },
+            volatile: options.volatile,
         };
         let names = Names::new(&site.state, &options.name);
         make_dir(&dir, 0o700)?;

@@ -264,6 +264,20 @@ fn a_lab_goes_on_from_what_was_saved() {
 }
 
 #[test]
+fn a_volatile_host_that_is_killed_finds_its_files_again() {
+    let (_dir, site) = site();
+    let filesystems = vec!["/mnt=32".parse().unwrap()];
+    let mut lab = LabGuard::up(Options { volatile: true, filesystems, ..options(&site, "volatile", 1) }).unwrap();
+    let sh = |lab: &Lab, script: &str| lab.exec("node1", &["sh", "-c", script]).unwrap().stdout;
+    sh(&lab, "echo kept | tee /root/word /mnt/word");
+    lab.kill_all(&["node1"]).unwrap();
+    lab.start_all(&["node1"]).unwrap();
+    assert_eq!(sh(&lab, "cat /root/word /mnt/word"), "kept\nkept\n");
+    assert!(sh(&lab, "findmnt -no OPTIONS /").contains("volatile"));
+    assert!(sh(&lab, "findmnt -no OPTIONS /mnt").contains("nobarrier"));
+}
+
+#[test]
 fn what_a_killed_process_left_is_removed() {
     let _alone = sweeping();
     let (_dir, site) = site();

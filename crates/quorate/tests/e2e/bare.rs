@@ -38,7 +38,7 @@ pub fn image() -> PathBuf {
 
 /// On another Debian than the image's, with another C library.
 fn hosts(name: &str, example: &str) -> Demo {
-    let options = Options { bare: true, release: Release::Trixie, ..Options::new(name, HOSTS.len()) };
+    let options = Options { bare: true, release: Release::Trixie, ..crate::support::options(name, HOSTS.len()) };
     let lab = timed("lab up", || LabGuard::up(options)).unwrap();
     let key = lab.key_file();
     Demo::on_lab(lab, example, &key)

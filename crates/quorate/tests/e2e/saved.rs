@@ -58,7 +58,7 @@ fn saved(kind: &Path) -> Vec<PathBuf> {
 
 /// A lab from this place, unless another test has its network now.
 fn go_on(name: &str, example: &str, place: &Path) -> Option<Demo> {
-    let options = Options { hosts: Hosts::Saved(place.to_owned()), ..Options::new(name, 0) };
+    let options = Options { hosts: Hosts::Saved(place.to_owned()), volatile: true, ..Options::new(name, 0) };
     let lab = match timed("lab up, saved", || LabGuard::up(options)) {
         Err(Error::SubnetTaken { .. }) => return None,
         other => other.unwrap(),

@@ -32,7 +32,7 @@ pub fn on_bare_hosts() -> bool {
 
 /// For a lab with so many hosts.
 pub fn options(name: &str, hosts: usize) -> Options {
-    Options { bare: on_bare_hosts(), ..Options::new(name, hosts) }
+    Options { bare: on_bare_hosts(), volatile: true, ..Options::new(name, hosts) }
 }
 
 /// Three hosts, nothing deployed yet.
