@@ -3,8 +3,8 @@
 use std::fmt::Write;
 
 use components::agent_config::Metric;
-use wire::ProbeReport;
 use wire::maintenance::Maintained;
+use wire::{AWAITED, ProbeReport};
 
 use crate::board::{Answer, Board, Verdict};
 
@@ -57,6 +57,13 @@ pub fn render(board: &Board) -> String {
     head(&mut text, "quorate_verdict_age_milliseconds", "Age of the look that a verdict rests on.", "gauge");
     for (name, verdict, _) in &all {
         sample(&mut text, "quorate_verdict_age_milliseconds", &[("name", name)], verdict.age_ms);
+    }
+    let awaited = all.iter().flat_map(|(_, _, answer)| &answer.reports).filter(|r| r.readings.contains_key(AWAITED));
+    for (place, report) in awaited.enumerate() {
+        if place == 0 {
+            head(&mut text, "quorate_probe_awaited", "A server that others install has never worked here.", "gauge");
+        }
+        sample(&mut text, "quorate_probe_awaited", &[("component", &report.component), ("name", &report.name)], 1);
     }
     for (metric, help) in [
         ("quorate_probe_ok", "Whether a probe saw its function performed."),

@@ -123,7 +123,8 @@ pub fn external_query(cluster: &Cluster, host: &Host) -> Option<wire::FactQuery>
 
 /// The events outside the cluster that are looked at all the same, each with the component whose probes see it.
 pub fn watched_outside(cluster: &Cluster) -> Vec<(String, &'static str)> {
-    outside::database(cluster).map(|event| (event, external::ID)).into_iter().collect()
+    let storage = outside::storage(cluster).filter(|_| cluster.export().is_some()).map(|event| (event, MOUNT));
+    outside::database(cluster).map(|event| (event, external::ID)).into_iter().chain(storage).collect()
 }
 
 /// The texts of every component, and those that several share.

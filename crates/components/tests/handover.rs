@@ -108,6 +108,8 @@ fn grctl_adds_managers_before_the_others() {
     let apart = ("\n  endpoints:", "    - { name: etcd1, address: 10.88.0.16, roles: [etcd] }\n\n  endpoints:");
     let handover = prepared("rainbond-5.1-shared", &[shared[0], shared[1], apart]).unwrap();
     assert_eq!(handover.files[0].1.expose(), PASSWORD);
+    let refused = prepared("rainbond-5.1-shared", &[shared[0], shared[1], apart, ("user: root", "user: ops")]);
+    assert_eq!(refused.unwrap_err(), ["handover-grctl-login host=manage1"]);
     insta::assert_snapshot!(commands(&handover));
 }
 
@@ -209,4 +211,25 @@ fn dce_by_dns_alone_or_with_something_missing() {
     ] {
         assert_eq!(prepared("dce-5", &[change]).unwrap_err(), [why]);
     }
+}
+
+#[test]
+fn pods_and_services_get_other_addresses_where_the_hosts_have_the_usual_ones() {
+    let ocboot = yaml(&prepared("cloudpods-3", &[("10.88.", "10.100.")]).unwrap(), "config.yml");
+    let primary = &ocboot["primary_master_node"];
+    assert_eq!([&primary["pod_network_cidr"], &primary["service_cidr"]], ["10.240.0.0/16", "10.241.0.0/16"]);
+    assert_eq!([&primary["enable_hugepage"], &ocboot["master_nodes"]["enable_hugepage"]], [false, false]);
+    let wide = ("10.88.0.0/24", "10.0.0.0/8");
+    let rke = &yaml(&prepared("rainbond-5.17-external", &[wide]).unwrap(), "cluster.yml")["services"];
+    let ranges = json!({ "cluster_cidr": "172.24.0.0/16", "service_cluster_ip_range": "172.25.0.0/16" });
+    assert_eq!((&rke["kube-controller"], &rke["kubelet"]["cluster_dns_server"]), (&ranges, &json!("172.25.0.10")));
+    let dce = yaml(&prepared("dce-5", &[("10.88.", "10.233.")]).unwrap(), "clusterConfig.yaml");
+    assert_eq!(dce["spec"]["network"]["clusterCIDR"], "10.240.0.0/16");
+}
+
+#[test]
+fn rainbond_is_given_the_export_that_was_checked() {
+    let export = ("nas.example.com }", "nas.example.com, export: /rbd, version: 4.1, options: [noresvport] }");
+    let said = commands(&prepared("rainbond-5.17-external", &[export]).unwrap());
+    assert!(said.contains("nfs.path=/rbd --set 'nfs.mountOptions={vers=4.1,noatime,noresvport}'"), "{said}");
 }

@@ -190,6 +190,8 @@ fn both_bootstrap_hosts_serve_and_dns_leads_to_the_first() {
     assert_eq!(seen(&file, &world), expected);
     let unserved = [&[("*", "page:https://seed.example.com", "500")], &world[..]].concat();
     assert_eq!(seen(&file, &unserved)[..2], ["sources 7/9", "platform-sources-down"]);
+    let unknown = [&[("*", "page:https://seed.example.com", "404")], &world[..]].concat();
+    assert!(!seen(&file, &unknown).contains(&"platform-sources-down".to_owned()));
 }
 
 #[test]

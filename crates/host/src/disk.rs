@@ -14,13 +14,23 @@ const MIB: u64 = 1 << 20;
 pub fn under(directory: &Path) -> Option<Disk> {
     // Inside a directory that is its engine's alone others see what that lies on.
     let seen = directory.ancestors().map(rustix::fs::statvfs).find(|seen| !matches!(seen, Err(Errno::ACCESS)))?.ok()?;
-    Some(Disk {
-        mount: mount(&fs::canonicalize(directory).unwrap_or_else(|_| directory.to_owned())),
+    let mount = mount(&fs::canonicalize(directory).unwrap_or_else(|_| directory.to_owned()));
+    Some(Disk { logs: logs(directory), ..sizes(mount, &seen) })
+}
+
+/// The filesystem that is mounted there, with one question to it.
+pub fn room(mount: &Path) -> Option<Disk> {
+    Some(sizes(mount.to_owned(), &rustix::fs::statvfs(mount).ok()?))
+}
+
+fn sizes(mount: PathBuf, seen: &rustix::fs::StatVfs) -> Disk {
+    Disk {
+        mount,
         // What is kept back for root is not there for engines; df reckons so too.
         size: (seen.f_blocks.saturating_sub(seen.f_bfree) + seen.f_bavail).saturating_mul(seen.f_frsize),
         free: seen.f_bavail.saturating_mul(seen.f_frsize),
-        logs: logs(directory),
-    })
+        logs: 0,
+    }
 }
 
 /// Whether an engine can go on writing there. Before it has a directory that is no question.
@@ -33,7 +43,7 @@ pub fn full(directory: &Path) -> bool {
     rustix::fs::statvfs(directory).is_ok_and(|disk| disk.f_bavail.saturating_mul(disk.f_frsize) < wire::disk::ROOM)
 }
 
-fn judge(directory: &Path, disk: &Disk) -> ProbeResult {
+pub fn judge(directory: &Path, disk: &Disk) -> ProbeResult {
     let note = |code: &str| {
         let note = Note::new(code).with("directory", directory.display()).with("mount", disk.mount.display());
         let logs = if disk.logs < MIB { "none".to_owned() } else { (disk.logs / MIB).to_string() };

@@ -9,6 +9,7 @@ pub mod helper;
 pub mod probes;
 pub mod processes;
 pub mod service;
+pub mod storage;
 
 mod command;
 mod disk;
@@ -36,7 +37,7 @@ pub mod web;
 mod withdraw;
 
 pub use disk::full;
-pub use engines::{etcd, galera, glusterfs, mariadb, replication};
+pub use engines::{etcd, galera, glusterfs, mariadb, nfs, replication};
 pub use error::Error;
 pub use journal::now_ms;
 pub use knock::knock;

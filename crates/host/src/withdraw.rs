@@ -138,7 +138,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             }
             Ok(true)
         }
-        ("mountPoint", before) => Ok(engines::glusterfs::mount::take_back(Path::new(name), *before == Before::Nothing)),
+        ("mountPoint", before) => Ok(crate::storage::point::take_back(Path::new(name), *before == Before::Nothing)),
         ("openings", _) => crate::firewall::take_back(store),
         // Without the agent it would stay shut.
         ("gate", Before::Nothing) => {

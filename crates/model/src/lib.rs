@@ -45,7 +45,7 @@ pub use preset::{Preset, preset, preset_in_chinese};
 pub use problem::{Code, Problem, Problems, Span};
 pub use schema::schema;
 pub use service::{Health, Program, Protocol, Route, Run, Service, ServicePlace};
-pub use storage::{Glusterfs, Mount, ReplicaSet, Storage};
+pub use storage::{Export, Glusterfs, Mount, NfsVersion, ReplicaSet, Storage};
 pub use template::{Part, Template, Variable};
 pub use time::Time;
 pub use types::*;

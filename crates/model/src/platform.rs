@@ -15,6 +15,18 @@ pub struct Platform {
     pub patch: Option<u32>,
 }
 
+impl Platform {
+    /// Whether an installer of its own brings it.
+    pub fn has_installer(self) -> bool {
+        self.kind != PlatformKind::Kubernetes
+    }
+
+    /// Whether that is grctl, of Rainbond 5.1.
+    pub fn by_grctl(self) -> bool {
+        self.kind == PlatformKind::Rainbond && self.version == Some((5, 1))
+    }
+}
+
 /// Where DCE's installer finds what it installs, on each bootstrap host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Offline {

@@ -14,7 +14,69 @@ pub enum Storage {
     /// Storage that somebody else keeps.
     External {
         address: String,
+        /// `None`: it is only calculated with.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        export: Option<Export>,
     },
+}
+
+/// A directory of somebody else's NFS server, which the hosts mount.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Export {
+    pub path: String,
+    pub version: NfsVersion,
+    /// For the kernel's client, beside Quorate's own.
+    pub options: Vec<String>,
+    /// No host is in two of them.
+    pub mounts: Vec<Mount>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum NfsVersion {
+    #[serde(rename = "3")]
+    V3,
+    /// The latest minor version that the server has.
+    #[default]
+    #[serde(rename = "4")]
+    V4,
+    #[serde(rename = "4.0")]
+    V40,
+    #[serde(rename = "4.1")]
+    V41,
+    #[serde(rename = "4.2")]
+    V42,
+}
+
+impl NfsVersion {
+    pub const ALL: [Self; 5] = [Self::V3, Self::V4, Self::V40, Self::V41, Self::V42];
+
+    /// As it is written in the file, and in the options of a mount.
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::V3 => "3",
+            Self::V4 => "4",
+            Self::V40 => "4.0",
+            Self::V41 => "4.1",
+            Self::V42 => "4.2",
+        }
+    }
+}
+
+impl Storage {
+    /// Where hosts see the files.
+    pub fn mounts(&self) -> &[Mount] {
+        match self {
+            Self::Glusterfs(Glusterfs { mounts, .. }) | Self::External { export: Some(Export { mounts, .. }), .. } => {
+                mounts
+            }
+            Self::External { export: None, .. } | Self::Nfs => &[],
+        }
+    }
+
+    /// Where this host does.
+    pub fn mount_on(&self, host: &HostName) -> Option<&str> {
+        self.mounts().iter().find(|mount| mount.hosts.contains(host)).map(|mount| mount.path.as_str())
+    }
 }
 
 /// One volume on all hosts with the role `storage`.
@@ -62,10 +124,5 @@ impl Glusterfs {
     /// The hosts with a brick. A brick is known to the others by its place in this order.
     pub fn bricks(&self) -> impl Iterator<Item = &HostName> {
         self.sets.iter().flat_map(ReplicaSet::bricks)
-    }
-
-    /// Where a host sees the files.
-    pub fn mount_on(&self, host: &HostName) -> Option<&str> {
-        self.mounts.iter().find(|mount| mount.hosts.contains(host)).map(|mount| mount.path.as_str())
     }
 }

@@ -526,6 +526,12 @@ impl Cluster {
         }
     }
 
+    /// Somebody else's NFS server, with the directory of it that the hosts mount.
+    pub fn export(&self) -> Option<(&str, &crate::Export)> {
+        let Some(Storage::External { address, export }) = &self.storage else { return None };
+        Some((address, export.as_ref()?))
+    }
+
     /// The endpoint of that name.
     pub fn endpoint(&self, name: &str) -> Option<&Endpoint> {
         self.endpoints.iter().find(|e| e.name == name)

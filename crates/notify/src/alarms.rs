@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use components::Published;
 use model::{Cluster, HostName, Owner};
 use survival::alerts::{Alert, Level};
 use wire::Note;
@@ -18,6 +19,8 @@ const OVER_S: u64 = 30;
 pub struct Metrics {
     /// Component, name, and whether it is well.
     probes: Vec<(String, String, bool)>,
+    /// The names of those whose server is not installed yet.
+    awaited: BTreeSet<String>,
     maintained: BTreeSet<String>,
 }
 
@@ -29,8 +32,13 @@ impl Metrics {
         let probe = |line| Some((label(line, "component")?, label(line, "name")?, line.ends_with(" 1")));
         Self {
             probes: of("quorate_probe_ok{").filter_map(probe).collect(),
+            awaited: of("quorate_probe_awaited{").filter_map(|line| label(line, "name")).collect(),
             maintained: of("quorate_maintenance{").filter_map(|line| label(line, "host")).collect(),
         }
+    }
+
+    fn has_worked(&self, probe: &str) -> bool {
+        self.probes.iter().any(|(_, name, _)| name == probe) && !self.awaited.contains(probe)
     }
 
     fn works(&self, component: &str) -> bool {
@@ -73,7 +81,11 @@ pub fn alarms(cluster: &Cluster, alerts: &[Alert], metrics: &BTreeMap<HostName, 
         },
     };
     let mut alarms: Alarms = gravest.into_values().map(|alert| (alert.name(), alarm(alert))).collect();
-    for place in components::published(cluster).into_iter().filter(|p| p.endpoint.ports_by == Owner::Quorate) {
+    let expected = |place: &Published<'_>| {
+        let listener = components::listener(place.endpoint, place.address.port());
+        place.endpoint.ports_by == Owner::Quorate || metrics.values().any(|m| m.has_worked(&listener))
+    };
+    for place in components::published(cluster).into_iter().filter(expected) {
         let mut tried =
             metrics.values().flat_map(|m| &m.probes).filter(|(_, name, _)| *name == place.probe.name).peekable();
         if tried.peek().is_some() && tried.all(|(.., ok)| !ok) {
@@ -180,5 +192,19 @@ mod tests {
     fn a_port_that_nobody_reaches_is_an_outage() {
         let unreached = with(3, "quorate_probe_ok{component=\"endpoint\",name=\"reach-database-3306\"} 0\n");
         assert!(unreached["QuorateUnreached:10.88.0.101:3306"].down);
+    }
+
+    #[test]
+    fn a_port_of_the_platform_is_missed_once_it_has_listened() {
+        let cluster = model::parse(include_str!("../../../examples/cloudpods-3.yaml")).unwrap();
+        let missed = |more: &str| {
+            let text = "quorate_probe_ok{component=\"endpoint\",name=\"reach-platform-80\"} 0\n\
+                        quorate_probe_ok{component=\"listeners\",name=\"listens-platform-80\"} 1\n";
+            let metrics = [("node1".into(), Metrics::parse(&format!("{text}{more}")))].into();
+            alarms(&cluster, &[], &metrics).contains_key("QuorateUnreached:10.88.0.100:80")
+        };
+        assert!(
+            missed("") && !missed("quorate_probe_awaited{component=\"listeners\",name=\"listens-platform-80\"} 1\n")
+        );
     }
 }

@@ -91,7 +91,7 @@ struct Notifier<'a> {
     /// The last turn in which this one has sent.
     tried: u64,
     /// Why channels did not take a message then.
-    refused: BTreeMap<&'static str, Note>,
+    refused: BTreeMap<&'static str, String>,
 }
 
 impl Notifier<'_> {
@@ -115,9 +115,12 @@ impl Notifier<'_> {
         }
         self.keep();
         self.refused.retain(|channel, _| self.ledger.owed(channel).is_some());
-        match self.refused.values().next() {
-            Some(note) => save(TROUBLE, note),
-            None => drop(fs::remove_file(TROUBLE)),
+        if self.refused.is_empty() {
+            let _ = fs::remove_file(TROUBLE);
+        } else {
+            let channels = self.refused.keys().copied().collect::<Vec<_>>().join(", ");
+            let errors = self.refused.values().map(String::as_str).collect::<Vec<_>>().join("; ");
+            save(TROUBLE, &Note::new("notify-not-taken").with("channel", channels).with("error", errors));
         }
     }
 

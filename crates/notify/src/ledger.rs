@@ -79,6 +79,11 @@ impl Ledger {
         self.events.iter().find(|event| event.owed.contains(channel))
     }
 
+    /// The latest one, if it is owed another one before that.
+    pub fn latest_owed(&self, channel: &str) -> Option<&Event> {
+        self.events.iter().filter(|event| event.owed.contains(channel)).skip(1).last()
+    }
+
     /// The channel has taken that event.
     pub fn taken(&mut self, channel: &str) {
         self.events.iter_mut().any(|event| event.owed.remove(channel));

@@ -11,15 +11,16 @@ use lettre::transport::smtp::client::{SmtpConnection, TlsParameters};
 use lettre::transport::smtp::extension::ClientId;
 use model::{Channel, Cluster, Email, Hook, MailTls};
 use secret::Secret;
-use wire::Note;
 
-use crate::ledger::Ledger;
+use crate::ledger::{Event, Ledger};
 use crate::message::{Message, Words, refusal};
 
 /// For one message: it must be over within its sender's turn.
 const LIMIT: Duration = Duration::from_secs(6);
 /// For as long further messages of a backlog are begun.
 const BACKLOG: Duration = Duration::from_millis(500);
+/// And the latest one, in the place of one that was refused.
+const INSTEAD: Duration = Duration::from_secs(2);
 const LONGEST_ANSWER: u64 = 64 << 10;
 
 /// Whether a hook can be asked at this address.
@@ -29,6 +30,19 @@ pub fn is_url(url: &Secret) -> bool {
     plain.and_then(|url| url.parse::<ureq::http::Uri>().ok()).is_some_and(|uri| {
         matches!(uri.scheme_str(), Some("http" | "https")) && uri.host().is_some_and(|host| !host.is_empty())
     })
+}
+
+/// Why a message was not taken.
+struct NotTaken {
+    why: String,
+    /// The channel has read it and does not want it: a keyword that it lacks, a word that is forbidden.
+    refused: bool,
+}
+
+impl<T: ToString> From<T> for NotTaken {
+    fn from(why: T) -> Self {
+        Self { why: why.to_string(), refused: false }
+    }
 }
 
 /// The channels of a cluster, with their secrets by name.
@@ -55,15 +69,24 @@ impl Sender<'_> {
     }
 
     /// Sends every channel what it is owed, side by side and the oldest first. Why a channel has not taken it, by its name.
-    pub fn deliver(&self, ledger: &mut Ledger) -> BTreeMap<&'static str, Note> {
+    pub fn deliver(&self, ledger: &mut Ledger) -> BTreeMap<&'static str, String> {
         let (before, begun) = (&ledger.clone(), Instant::now());
         let to = |channel: &Channel| {
             let mut own = before.clone();
+            let send = |event: &Event| self.send(channel, &Message::new(&self.cluster.name, event, self.words));
             while let Some(event) = own.owed(channel.word()).filter(|_| begun.elapsed() < BACKLOG) {
-                if let Err(error) = self.send(channel, &Message::new(&self.cluster.name, event, self.words)) {
+                if let Err(NotTaken { why: error, refused }) = send(event) {
+                    // One that is never taken must not hide an outage, and the latest names all that is wrong.
+                    let latest = own.latest_owed(channel.word()).filter(|_| refused && begun.elapsed() < INSTEAD);
+                    if latest.is_some_and(|latest| send(latest).is_ok()) {
+                        tracing::warn!(channel = channel.word(), %error, "a message was refused; the latest was taken instead");
+                        while own.owed(channel.word()).is_some() {
+                            own.taken(channel.word());
+                        }
+                        break;
+                    }
                     tracing::warn!(channel = channel.word(), %error, "a message was not taken, and is sent again");
-                    let note = Note::new("notify-not-taken").with("channel", channel.word()).with("error", error);
-                    return (own, Some((channel.word(), note)));
+                    return (own, Some((channel.word(), error)));
                 }
                 tracing::info!(channel = channel.word(), event = event.number, "a message was taken");
                 own.taken(channel.word());
@@ -79,18 +102,18 @@ impl Sender<'_> {
         refused
     }
 
-    fn send(&self, channel: &Channel, message: &Message<'_>) -> Result<(), String> {
+    fn send(&self, channel: &Channel, message: &Message<'_>) -> Result<(), NotTaken> {
         let secret = self.secrets.get(&channel.secret_name());
         match channel {
             Channel::Hook { kind, .. } => {
                 post(*kind, self.secrets.get(&channel.url_name()).ok_or("its URL is not known")?, secret, message)
             }
-            Channel::Email(email) => mail(email, secret, message).map_err(|error| explained(error.to_string())),
+            Channel::Email(email) => mail(email, secret, message).map_err(|error| explained(error.to_string()).into()),
         }
     }
 }
 
-fn post(kind: Hook, url: &Secret, secret: Option<&Secret>, message: &Message<'_>) -> Result<(), String> {
+fn post(kind: Hook, url: &Secret, secret: Option<&Secret>, message: &Message<'_>) -> Result<(), NotTaken> {
     let (query, body) = message.request(kind, secret, host::now_ms());
     let url = url.expose().trim();
     let joint = if query.is_empty() {
@@ -104,7 +127,9 @@ fn post(kind: Hook, url: &Secret, secret: Option<&Secret>, message: &Message<'_>
         web::client(LIMIT, LIMIT).post(format!("{url}{joint}{query}")).content_type("application/json; charset=utf-8");
     let mut answer = request.send(body.to_string()).map_err(|error| web::plain(error).to_string())?;
     let text = answer.body_mut().with_config().limit(LONGEST_ANSWER).read_to_string().unwrap_or_default();
-    refusal(kind, answer.status().as_u16(), &text).map_or(Ok(()), Err)
+    let status = answer.status().as_u16();
+    refusal(kind, status, &text)
+        .map_or(Ok(()), |why| Err(NotTaken { why, refused: !matches!(status, 408 | 429 | 500..) }))
 }
 
 /// The mail library hands on only the words of a failed handshake.
@@ -137,4 +162,45 @@ fn mail(email: &Email, password: Option<&Secret>, message: &Message<'_>) -> Resu
     // It has the letter, however it takes leave.
     let _ = server.quit();
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{Read, Write};
+    use std::net::TcpListener;
+
+    use super::*;
+    use crate::ledger::State;
+
+    /// What a webhook is still owed of three events, if it answers the first with this status and takes the others.
+    fn owed_after(status: u16) -> Option<u64> {
+        let server = TcpListener::bind("127.0.0.1:0").unwrap();
+        let url = Secret::new(format!("http://{}/", server.local_addr().unwrap()));
+        std::thread::spawn(move || {
+            for mut client in server.incoming().flatten() {
+                let (mut request, mut piece) = (String::new(), [0; 4096]);
+                while !request.ends_with('}') {
+                    let read = client.read(&mut piece).unwrap();
+                    request += &String::from_utf8_lossy(&piece[..read]);
+                }
+                let status = if request.contains("first") { status } else { 200 };
+                write!(client, "HTTP/1.1 {status} -\r\nContent-Length: 0\r\nConnection: close\r\n\r\n").unwrap();
+            }
+        });
+        let file =
+            format!("{}  notify: {{ webhook: {{ urlFrom: {{ env: URL }} }} }}\n", model::preset(model::Preset::Single));
+        let cluster = model::parse(&file).unwrap();
+        let secrets = cluster.notify_secrets().into_iter().map(|(name, _)| (name, url.clone())).collect();
+        let mut ledger = Ledger::default();
+        for word in ["first", "second", "third"] {
+            ledger.add(Event::now(word, State::Lost, [].into(), vec![], ["webhook".to_owned()].into()));
+        }
+        Sender { cluster: &cluster, secrets: &secrets, words: &wire::Note::to_string }.deliver(&mut ledger);
+        ledger.owed("webhook").map(|event| event.number)
+    }
+
+    #[test]
+    fn a_message_that_is_refused_holds_no_later_one_back_but_a_busy_channel_gets_all() {
+        assert_eq!([400, 429, 503].map(owed_after), [None, Some(1), Some(1)]);
+    }
 }

@@ -126,6 +126,8 @@ pub enum FactQuery {
     Brick(PathBuf),
     /// Whether the shared storage would hide something there.
     MountPoint(PathBuf),
+    /// What somebody else's NFS server does for this host.
+    Export(crate::nfs::Examination),
     /// What somebody else's web server answers at this URL, whoever has signed its certificate.
     Page(String),
     /// A database that somebody else keeps, as it is seen from this host, and these schemas in it.
@@ -150,6 +152,7 @@ impl FactQuery {
             Self::Answers(address) => format!("answers:{address}"),
             Self::Brick(path) => format!("brick:{}", path.display()),
             Self::MountPoint(path) => format!("mountPoint:{}", path.display()),
+            Self::Export(_) => "export".to_owned(),
             Self::Page(url) => format!("page:{url}"),
             Self::Vrids => "vrids".to_owned(),
             Self::Firewall(_) => "firewall".to_owned(),
@@ -181,6 +184,8 @@ pub enum Fact {
     /// Name → version.
     Packages(BTreeMap<String, String>),
     Brick(crate::storage::BrickFacts),
+    /// `None`: the host has been told to mount it already, and its probe says how it is.
+    Export(Option<crate::nfs::Examined>),
     Galera(GaleraPosition),
     Replication(Box<ReplicaFacts>),
     /// Name → client URLs, empty for a member that never started. `Err` text when nobody answered.

@@ -15,6 +15,7 @@ pub mod frame;
 pub mod lock;
 pub mod maintenance;
 pub mod message;
+pub mod nfs;
 pub mod note;
 pub mod probe;
 pub mod reach;

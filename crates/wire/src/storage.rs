@@ -48,7 +48,7 @@ pub fn subvolume(place: usize) -> String {
 #[serde(rename_all = "camelCase")]
 pub struct Watch {
     pub host: String,
-    /// The hosts with a brick, by their places.
+    /// The hosts with a brick, by their places; none where the storage is somebody else's.
     pub bricks: Vec<String>,
     pub directory: PathBuf,
     /// Milliseconds from one write through a mount to the next.

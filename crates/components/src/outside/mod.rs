@@ -32,9 +32,7 @@ impl Component for Outside {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let mut found: Vec<(Capability, String)> = Vec::new();
         found.extend(database(cluster).map(|what| (Capability::Database, what)));
-        if let Some(Storage::External { address }) = &cluster.storage {
-            found.push((Capability::Storage, format!("storage: {address}")));
-        }
+        found.extend(storage(cluster).map(|what| (Capability::Storage, what)));
         for endpoint in &cluster.endpoints {
             let further = of_endpoint(endpoint).map(|what| (behind(endpoint), what));
             // The endpoint of an external database may say again what the database says.
@@ -50,6 +48,12 @@ pub(crate) fn database(cluster: &Cluster) -> Option<String> {
         Some(DatabaseMode::External { host, port, .. }) => Some(format!("database: {host}:{port}")),
         _ => None,
     }
+}
+
+/// The external storage, likewise.
+pub(crate) fn storage(cluster: &Cluster) -> Option<String> {
+    let Some(Storage::External { address, .. }) = &cluster.storage else { return None };
+    Some(format!("storage: {address}"))
 }
 
 /// Who must do their part so that clients find the endpoint.

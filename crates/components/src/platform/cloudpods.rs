@@ -6,6 +6,7 @@ use secret::Secret;
 use wire::{Grant, Note, Resource, SqlAuth};
 
 use super::handover::{Handover, Site, first, text, unquoted};
+use super::ranges;
 use crate::render::render;
 
 /// With which the installer makes a schema and an account for each of the platform's services.
@@ -63,6 +64,8 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
         return Err(Note::new("handover-cloudpods-masters").with("first", &primary.name));
     }
     let workers = cluster.with_role(Role::Compute).into_iter().filter(|host| !host.roles.contains(&Role::Control));
+    let workers: Vec<_> = workers.collect();
+    let has_database = |host: &Host| cluster.database_members().iter().any(|member| member.name == host.name);
     let content = render(
         include_str!("ocboot.yml.j2"),
         context! {
@@ -71,8 +74,10 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
             primary => node(primary), primary_computes => computes(primary).to_string(),
             masters => masters.iter().map(|host| node(host)).collect::<Vec<_>>(),
             masters_compute => masters.iter().any(|host| computes(host)).to_string(),
-            workers => workers.map(node).collect::<Vec<_>>(),
+            workers => workers.iter().map(|host| node(host)).collect::<Vec<_>>(),
             db_host => text(&database.host), db_port => text(database.port), db_user => text(database.user),
+            ranges => ranges::instead_of(ranges::OCBOOT, cluster), primary_database => has_database(primary),
+            masters_database => masters.iter().any(|host| has_database(host)), workers_database => workers.iter().any(|host| has_database(host)),
             db_password => text(database.password.expose()),
         },
     );
@@ -83,6 +88,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     if k3s && !moves && site.address(endpoint) != primary.address.to_string() {
         steps.push(Note::new("handover-cloudpods-name").with("address", site.address(endpoint)));
     }
+    steps.extend(k3s.then(|| Note::new("handover-cloudpods-token")));
     if cluster.hosts.iter().any(computes) {
         steps.push(Note::new("handover-cloudpods-bridge"));
     }

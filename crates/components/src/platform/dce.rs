@@ -9,6 +9,7 @@ use wire::Note;
 
 use super::handover::{Handover, Site, first, text, word};
 use super::needs::is_node;
+use super::ranges;
 use crate::render::render;
 
 const FILE: &str = "clusterConfig.yaml";
@@ -38,7 +39,7 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
     if pair.len() > 2 {
         return Err(Note::new("handover-dce-hosts"));
     }
-    if is_node(primary) {
+    if is_node(cluster, primary) {
         return Err(Note::new("handover-dce-primary").with("host", &primary.name));
     }
     let endpoint = site.endpoint(model::BOOTSTRAP)?;
@@ -51,13 +52,17 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
     let node = |host: &Host| {
         context! { name => text(&host.name), address => text(host.address), user => text(&host.ssh.user), port => text(host.ssh.port) }
     };
-    let (masters, workers): (Vec<&Host>, Vec<&Host>) =
-        cluster.hosts.iter().filter(|host| is_node(host)).partition(|host| host.roles.contains(&Role::Control));
+    let (masters, workers): (Vec<&Host>, Vec<&Host>) = cluster
+        .hosts
+        .iter()
+        .filter(|host| is_node(cluster, host))
+        .partition(|host| host.roles.contains(&Role::Control));
     let nodes = |hosts: &[&Host]| hosts.iter().map(|host| node(host)).collect::<Vec<_>>();
     let file = |host: &Host, known_as: String, also: String| {
         let values = context! {
             cluster => text(&cluster.name), host => host.name.as_str(), known_as => text(known_as), also => text(also),
             images, charts, files, console, balancer => balancer.clone(), masters => nodes(&masters), workers => nodes(&workers),
+            ranges => ranges::instead_of(ranges::DCE, cluster),
             directory => text(&offline.directory), iso => text(&offline.iso), packages => text(&offline.packages),
         };
         Secret::new(render(include_str!("dce.yaml.j2"), values))

@@ -55,7 +55,10 @@ fn for_installer(site: Site<'_>) -> Result<Handover, Note> {
 
 /// What a file that makes room for an installer lacks for it: better said before anything is deployed.
 pub(super) fn lacks(cluster: &Cluster) -> Option<Note> {
-    cluster.left_to_platform().next()?;
+    // Rancher needs no endpoint of its own.
+    if cluster.left_to_platform().next().is_none() && cluster.platform?.kind != PlatformKind::Rancher {
+        return None;
+    }
     let users = cluster.database.iter().flat_map(|d| d.logins()).map(|(user, _)| user).chain(crate::logins(cluster));
     let passwords = users.map(|user| (user.to_owned(), Secret::new(String::new()))).collect();
     let why = for_installer(Site { cluster, passwords: &passwords, facts: &BTreeMap::new() }).err()?;
@@ -71,7 +74,7 @@ pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
 /// The hosts that the installer logs in to. Rancher's servers are started on each host by hand.
 fn entered(cluster: &Cluster) -> impl Iterator<Item = &Host> {
     let by_ssh = cluster.platform.is_some_and(|platform| platform.kind != PlatformKind::Rancher);
-    cluster.hosts.iter().filter(move |host| by_ssh && needs::is_node(host))
+    cluster.hosts.iter().filter(move |host| by_ssh && needs::is_node(cluster, host))
 }
 
 fn destination(host: &Host) -> String {

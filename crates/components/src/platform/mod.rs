@@ -11,6 +11,7 @@ pub(crate) mod listeners;
 mod needs;
 mod rainbond;
 mod rancher;
+mod ranges;
 
 use model::{Cluster, Host, PlatformKind, Role};
 use wire::FactQuery;
@@ -76,7 +77,12 @@ impl Component for Platform {
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let up: Vec<_> = self.hosts(cluster).iter().map(|h| Rule::up(ID, &h.name)).collect();
-        if up.is_empty() { vec![] } else { vec![(Capability::Control, Rule::Any(up))] }
+        if up.is_empty() {
+            return vec![];
+        }
+        // An installer puts a member of its own etcd on each of them.
+        let own_etcd = cluster.platform.is_some_and(|platform| platform.has_installer() && platform.kind.uses_etcd());
+        vec![(Capability::Control, if own_etcd { Rule::majority(up) } else { Rule::Any(up) })]
     }
 
     fn rests_on(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
@@ -89,7 +95,7 @@ impl Component for Platform {
         if platform.kind.uses_database() {
             lower.push(Capability::Database);
         }
-        if platform.kind.uses_etcd() {
+        if platform.kind.uses_etcd() && !platform.has_installer() {
             lower.push(Capability::Coordination);
         }
         lower.into_iter().map(|l| (Capability::Control, l)).collect()

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use model::{Cluster, ETCD_PORTS, Host, PlatformKind, Role};
+use model::{Cluster, ETCD_PORTS, Host, Platform, PlatformKind, Role};
 use wire::{Fact, FactQuery, Note};
 
 use super::listeners;
@@ -26,22 +26,27 @@ const MODULES: [&str; 2] = ["overlay", "br_netfilter"];
 
 /// The platform that an installer of its own brings.
 fn kind(cluster: &Cluster) -> Option<PlatformKind> {
-    cluster.platform.map(|platform| platform.kind).filter(|kind| *kind != PlatformKind::Kubernetes)
+    super::inspection::platform(cluster).map(|platform| platform.kind)
 }
 
 /// Whether the installer makes a host a node of its Kubernetes.
-pub(super) fn is_node(host: &Host) -> bool {
-    [Role::Control, Role::Gateway, Role::Compute, Role::Build].iter().any(|role| host.roles.contains(role))
+pub(super) fn is_node(cluster: &Cluster, host: &Host) -> bool {
+    let roles: &[Role] = match cluster.platform {
+        Some(Platform { kind: PlatformKind::Cloudpods, .. }) => &[Role::Control, Role::Compute],
+        Some(platform) if platform.by_grctl() => &[Role::Control, Role::Gateway, Role::Compute],
+        _ => &[Role::Control, Role::Gateway, Role::Compute, Role::Build],
+    };
+    roles.iter().any(|role| host.roles.contains(role))
 }
 
 /// The ports that the platform listens at on a host.
 fn ports(cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
     let (control, gateway) = (host.roles.contains(&Role::Control), host.roles.contains(&Role::Gateway));
-    let kubernetes = [(is_node(host), &[KUBELET][..]), (control, &CONTROL_PLANE), (control, &ETCD_PORTS)];
+    let kubernetes = [(is_node(cluster, host), &[KUBELET][..]), (control, &CONTROL_PLANE), (control, &ETCD_PORTS)];
     let table: Vec<(bool, &[u16])> = match kind(cluster) {
         Some(PlatformKind::Cloudpods) => [&kubernetes[..], &[(control, &WEB[..])]].concat(),
         Some(PlatformKind::Rainbond) => {
-            let grctl = control && cluster.platform.is_some_and(|platform| platform.version == Some((5, 1)));
+            let grctl = control && cluster.platform.is_some_and(Platform::by_grctl);
             [&kubernetes[..], &[(gateway, &WEB[..]), (gateway || control, &RAINBOND), (grctl, &GRCTL)]].concat()
         }
         Some(PlatformKind::Dce) => kubernetes.into(),
@@ -127,14 +132,16 @@ pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
     found
 }
 
-/// Who else listens where the platform is to. Where its kubelet or its containers are there, that is the platform itself.
+/// Who else listens where the platform is to. Where its kubelet is there, that is the platform itself, and so are
+/// Docker's ports with Rancher.
 fn taken(at: At<'_>) -> Vec<Note> {
     let listening = &at.facts.listening;
-    if listening.iter().any(|l| l.port == KUBELET || l.process == "docker-proxy") {
+    if listening.iter().any(|l| l.port == KUBELET && (l.process == "kubelet" || l.process.starts_with("k3s"))) {
         return vec![];
     }
     let (theirs, ours) = (ports(at.cluster, at.host), shared(at.cluster, at.host));
     let others = listening.iter().filter(|l| theirs.contains(&l.port) && ours.iter().all(|(_, port)| *port != l.port));
+    let others = others.filter(|l| l.process != "docker-proxy" || kind(at.cluster) != Some(PlatformKind::Rancher));
     let others: BTreeMap<u16, &str> = others.map(|l| (l.port, l.process.as_str())).collect();
     others
         .into_iter()

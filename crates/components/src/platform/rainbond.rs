@@ -6,12 +6,16 @@ use minijinja::context;
 use model::{Capability, DatabaseMode, Host, Platform, Role, ServicePlace, Storage};
 use secret::Secret;
 use wire::Note;
+use wire::nfs::Export;
 
 use super::handover::{Handover, Login, Site, first, text, unquoted, word};
 use super::needs::is_node;
+use super::ranges;
 use crate::render::render;
 
 const PASSWORD: &str = "database-password";
+/// Its storage class is `nfs-client`, as the guide wants it (R517-8).
+const PROVISIONER: &str = "nfs-subdir-external-provisioner";
 /// The last release of 5.17.
 const LATEST: u32 = 3;
 
@@ -24,11 +28,22 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
 }
 
 /// The NFS server that somebody else keeps. The one that comes with the platform runs on one host (R517-6).
-fn storage(site: Site<'_>) -> Result<&str, Note> {
-    match &site.cluster.storage {
-        Some(Storage::External { address }) => Ok(address),
-        _ => Err(Note::new("handover-needs-storage")),
-    }
+fn storage(site: Site<'_>) -> Result<Export, Note> {
+    let Some(Storage::External { address, .. }) = &site.cluster.storage else {
+        return Err(Note::new("handover-needs-storage"));
+    };
+    let guides = || Export { server: address.clone(), path: "/".to_owned(), version: "3".to_owned(), options: vec![] };
+    Ok(crate::storage::export_of(site.cluster).unwrap_or_else(guides))
+}
+
+/// What the platform mounts it with.
+fn options(export: &Export) -> String {
+    [format!("vers={}", export.version), "noatime".to_owned()]
+        .iter()
+        .chain(&export.options)
+        .cloned()
+        .collect::<Vec<_>>()
+        .join(",")
 }
 
 /// The words of an installer for the roles that a host has.
@@ -45,9 +60,14 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
     if !matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::External { .. })) {
         return Err(Note::new("handover-rainbond-mysql"));
     }
-    let shared: Vec<_> = cluster.etcd_members().into_iter().filter(|h| is_node(h)).map(|h| h.name.as_str()).collect();
+    let shared: Vec<_> =
+        cluster.etcd_members().into_iter().filter(|h| is_node(cluster, h)).map(|h| h.name.as_str()).collect();
     if !shared.is_empty() {
         return Err(Note::new("handover-rainbond-etcd").with("hosts", shared.join(", ")));
+    }
+    if let Some(host) = cluster.hosts.iter().find(|h| is_node(cluster, h) && (h.ssh.user != "root" || h.ssh.port != 22))
+    {
+        return Err(Note::new("handover-grctl-login").with("host", &host.name));
     }
     let (first, database, storage) = (first(cluster)?, site.login("")?, storage(site)?);
     let gateway = site.address(site.endpoint(model::PLATFORM)?);
@@ -63,7 +83,10 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
             database.port,
             word(database.user)
         ),
-        format!("  --storage nas --storage-args {}", word(&format!("{storage}:/ /grdata nfs vers=3,noatime 0 0"))),
+        format!(
+            "  --storage nas --storage-args {}",
+            word(&format!("{} /grdata nfs {} 0 0", storage.source(), options(&storage)))
+        ),
     ];
     // Managers first, so that etcd never rests at two members. The guide names the public key for them by mistake.
     let mut others: Vec<_> =
@@ -115,8 +138,9 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     let values = context! {
         cluster => cluster.name.as_str(), version => text(format!("v5.17.{patch}-release")),
         endpoint => text(site.address(endpoint)), registry => registry.map(text),
-        nodes => nodes(cluster.hosts.iter().filter(|host| is_node(host)).collect()), gateways => nodes(cluster.gateways()),
+        nodes => nodes(cluster.hosts.iter().filter(|host| is_node(cluster, host)).collect()), gateways => nodes(cluster.gateways()),
         builders => nodes(builders.into_iter().find(|hosts| !hosts.is_empty()).unwrap_or_default()),
+        ranges => ranges::instead_of(ranges::RKE, cluster),
         members => members.map(text).collect::<Vec<_>>(), region => login(&region), console => login(&console),
     };
     let file = |template| Secret::new(render(template, values.clone()));
@@ -128,9 +152,15 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     let kubernetes = "rke up --config cluster.yml\nexport KUBECONFIG=$PWD/kube_config_cluster.yml\nkubectl create namespace rbd-system\n\
         kubectl create secret generic rbd-etcd-secret -n rbd-system --from-file=ca-file=/etc/kubernetes/ssl/kube-ca.pem \\\n  \
         --from-file=cert-file=/etc/kubernetes/ssl/kube-node.pem --from-file=key-file=/etc/kubernetes/ssl/kube-node-key.pem";
+    let provisioner = format!(
+        "helm install nfs {PROVISIONER}/{PROVISIONER} -n kube-system \\\n  --set-literal {} --set-literal {} --set {}",
+        word(&format!("nfs.server={}", storage.server)),
+        word(&format!("nfs.path={}", storage.path)),
+        word(&format!("nfs.mountOptions={{{}}}", options(&storage))),
+    );
     let mut steps = vec![
         Note::new("handover-rke").with("host", &first.name).with("lines", kubernetes),
-        Note::new("handover-rainbond-storage").with("server", storage),
+        Note::new("handover-rainbond-storage").with("chart", PROVISIONER).with("lines", provisioner),
     ];
     steps.extend(registry.map(|address| Note::new("handover-rainbond-registry").with("registry", address)));
     steps.extend((!cluster.database_members().is_empty()).then(|| Note::new("handover-rainbond-mariadb")));

@@ -1,8 +1,10 @@
-//! Shared storage: the bricks of GlusterFS, and the mounts through which hosts use them. One NFS server is only calculated with.
+//! Shared storage: the bricks of GlusterFS, and the mounts through which hosts use them or somebody else's export. An NFS
+//! server of the cluster's own is only calculated with.
 //!
 //! There is no glusterd. What it would write is written here, and what it would start are units.
 
 mod bricks;
+mod export;
 mod membership;
 mod mounts;
 mod volume;
@@ -13,6 +15,7 @@ use crate::component::{Component, Deployable};
 use crate::rule::{Capability, Rule};
 
 pub use bricks::Bricks;
+pub(crate) use export::of as export_of;
 pub use mounts::{ID as MOUNT, Mounts, VERDICT};
 
 pub struct Nfs;

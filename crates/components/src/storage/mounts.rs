@@ -1,17 +1,19 @@
 //! The shared storage as the programs of a host see it: one mount, and a watcher that writes through it.
 
 use minijinja::context;
-use model::{Cluster, Host};
-use wire::storage::{BRICK_UNIT, CLIENT, MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, SOCKET, VOLUME};
+use model::{Cluster, Glusterfs, Host, HostName, Storage};
+use wire::storage::{BRICK_UNIT, CLIENT, MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, SOCKET, VOLUME, WATCH};
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use super::bricks;
 use super::volume::{self, Client};
+use super::{bricks, export};
+use crate::agent::config;
 use crate::component::{
-    At, ClusterFacts, Component, Membership, Metric, Rollout, Start, Verdict, Watch, unit_failures,
+    At, ClusterFacts, Component, Finding, Membership, Metric, Rollout, Severity, Start, Verdict, Watch, unit_failures,
 };
 use crate::files::plain_file;
 use crate::render::render;
+use crate::room;
 use crate::rule::{Capability, Rule};
 
 pub struct Mounts;
@@ -23,6 +25,8 @@ pub const VERDICT: Verdict = "storage";
 /// That more mounts than these all fail by themselves changes no figure, and would make the fault tree of a large cluster too
 /// large to calculate. `status` sees it all the same.
 const COUNTED: usize = 8;
+/// So many mounts together write no more than once in this time to see that they can.
+const WRITE_MS: u64 = 50;
 
 const UNREACHED: Metric = Metric {
     name: "quorate_storage_unreached_bricks",
@@ -31,7 +35,54 @@ const UNREACHED: Metric = Metric {
 };
 
 fn path<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c str> {
-    cluster.glusterfs()?.mount_on(&host.name)
+    cluster.storage.as_ref()?.mount_on(&host.name)
+}
+
+fn names(cluster: &Cluster) -> impl Iterator<Item = &HostName> {
+    cluster.storage.iter().flat_map(Storage::mounts).flat_map(|mount| &mount.hosts)
+}
+
+fn touch(unit: &str, effect: UnitEffect) -> Vec<Touch> {
+    vec![Touch { unit: unit.to_owned(), effect }]
+}
+
+/// What the watcher with this directory is told.
+pub(super) fn watch(at: At<'_>, dir: &str) -> Resource {
+    let volume = at.cluster.glusterfs();
+    let watch = wire::storage::Watch {
+        host: at.host.name.to_string(),
+        bricks: volume.iter().flat_map(|volume| volume.bricks()).map(HostName::to_string).collect(),
+        directory: volume.map(|volume| volume.directory.clone()).unwrap_or_default().into(),
+        every_ms: (names(at.cluster).count() as u64 * WRITE_MS).max(1000),
+    };
+    plain_file(&format!("{dir}/{WATCH}"), config::text(&watch), vec![])
+}
+
+pub(super) fn watcher() -> Resource {
+    let unit = render(include_str!("watch.service.j2"), context! { program => wire::PROGRAM, what => "mount" });
+    plain_file(&format!("/etc/systemd/system/{MOUNT_WATCH_UNIT}"), unit, touch(MOUNT_WATCH_UNIT, UnitEffect::Reload))
+}
+
+fn of_volume(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
+    let values = context! {
+        program => wire::PROGRAM, path, volume => VOLUME, socket => SOCKET, watch => MOUNT_WATCH_UNIT, brick => BRICK_UNIT,
+    };
+    let unit = render(include_str!("quorate-mount.service.j2"), values);
+    let client = volume::client(at, volume, MOUNT_DIR, Client::Files);
+    let mut resources = volume::basics(at, volume, MOUNT_DIR, touch(MOUNT_UNIT, UnitEffect::Reload));
+    resources.extend([
+        plain_file(&format!("{MOUNT_DIR}/{CLIENT}"), client, touch(MOUNT_UNIT, UnitEffect::Reload)),
+        Resource::MountPoint { path: path.into() },
+        watcher(),
+        plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, touch(MOUNT_UNIT, UnitEffect::Restart)),
+    ]);
+    resources
+}
+
+/// Why a host cannot mount it.
+fn obstacle(at: At<'_>) -> Option<Note> {
+    let refused = export::findings(at).into_iter().find(|finding| finding.severity == Severity::Error);
+    refused.map(|finding| finding.note).or_else(|| volume::lacks(at))
 }
 
 impl Component for Mounts {
@@ -40,33 +91,25 @@ impl Component for Mounts {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        let mounts = cluster.glusterfs().into_iter().flat_map(|volume| &volume.mounts);
-        volume::hosts(cluster, mounts.flat_map(|mount| &mount.hosts))
+        volume::hosts(cluster, names(cluster))
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         let point = path(cluster, host).map(|path| FactQuery::MountPoint(path.into()));
-        point.into_iter().chain([volume::installed(), volume::fuse()]).collect()
+        let client = export::queries(cluster, host).unwrap_or_else(|| [volume::installed(), volume::fuse()]);
+        point.into_iter().chain(client).collect()
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        export::findings(at)
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let (Some(volume), Some(path)) = (at.cluster.glusterfs(), path(at.cluster, at.host)) else { return vec![] };
-        let touch = |unit: &str, effect| vec![Touch { unit: unit.to_owned(), effect }];
-        let values = context! {
-            program => wire::PROGRAM, path, volume => VOLUME, socket => SOCKET, watch => MOUNT_WATCH_UNIT, brick => BRICK_UNIT,
-            what => "mount",
+        let mut resources = match (path(at.cluster, at.host), at.cluster.glusterfs(), export::of(at.cluster)) {
+            (Some(path), Some(volume), _) => of_volume(at, volume, path),
+            (Some(path), _, Some(export)) => export::desired(at, &export, path),
+            _ => return vec![],
         };
-        let unit = |name: &str, template, effect| {
-            plain_file(&format!("/etc/systemd/system/{name}"), render(template, values.clone()), touch(name, effect))
-        };
-        let client = volume::client(at, volume, MOUNT_DIR, Client::Files);
-        let mut resources = volume::basics(at, volume, MOUNT_DIR, touch(MOUNT_UNIT, UnitEffect::Reload));
-        resources.extend([
-            plain_file(&format!("{MOUNT_DIR}/{CLIENT}"), client, touch(MOUNT_UNIT, UnitEffect::Reload)),
-            Resource::MountPoint { path: path.into() },
-            unit(MOUNT_WATCH_UNIT, include_str!("watch.service.j2"), UnitEffect::Reload),
-            unit(MOUNT_UNIT, include_str!("quorate-mount.service.j2"), UnitEffect::Restart),
-        ]);
         let runs = |name: &str| Resource::Unit { name: name.to_owned(), enabled: true, active: true };
         resources.extend([MOUNT_WATCH_UNIT, MOUNT_UNIT].map(runs));
         resources
@@ -88,16 +131,22 @@ impl Component for Mounts {
             .filter_map(|host| Some(At { cluster, host, facts: view.facts.get(&host.name)? }));
         let mut membership = Membership::default();
         let before = view.facts.values().filter_map(|facts| facts.state.as_ref()).max_by_key(|state| state.generation);
-        let before = before.filter(|_| cluster.glusterfs().is_some()).and_then(|state| model::parse(&state.file).ok());
+        let before =
+            before.filter(|_| names(cluster).next().is_some()).and_then(|state| model::parse(&state.file).ok());
+        let same = before.as_ref().is_some_and(|before| export::of(before) == export::of(cluster));
         let mut moved = Vec::new();
         for at in reached {
-            membership.starts.extend(volume::lacks(at).map(|note| (at.host.name.clone(), Start::Refused(note))));
+            membership.starts.extend(obstacle(at).map(|note| (at.host.name.clone(), Start::Refused(note))));
             let was = before.as_ref().and_then(|before| path(before, at.host));
-            moved.extend(was.filter(|was| Some(*was) != path(cluster, at.host)).map(|_| at.host.name.as_str()));
+            moved
+                .extend(was.filter(|was| !same || Some(*was) != path(cluster, at.host)).map(|_| at.host.name.as_str()));
         }
         membership
             .remarks
             .extend((!moved.is_empty()).then(|| Note::new("plan-remount").with("hosts", moved.join(", "))));
+        let source = |cluster: &Cluster| export::of(cluster).map(|export| export.source());
+        let former = before.as_ref().and_then(source).filter(|former| Some(former) != source(cluster).as_ref());
+        membership.remarks.extend(former.map(|former| Note::new("plan-export-left").with("export", former)));
         membership
     }
 
@@ -114,8 +163,11 @@ impl Component for Mounts {
             .collect()
     }
 
-    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
-        unit_failures(MOUNT_UNIT, None)
+    fn failures(&self, cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+        let mut failures = unit_failures(MOUNT_UNIT, None);
+        // The client of NFS is the kernel, which goes on beside a process that is frozen.
+        failures.retain(|fault| cluster.export().is_none() || !matches!(fault, Fault::Freeze { .. }));
+        failures
     }
 
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
@@ -131,6 +183,9 @@ impl Component for Mounts {
     }
 
     fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+        if cluster.export().is_some() {
+            return room::disk_watches(ID);
+        }
         let expression = format!("{} > 0", UNREACHED.name);
         cluster
             .glusterfs()

@@ -4,12 +4,11 @@ use std::collections::BTreeSet;
 
 use minijinja::{Value, context};
 use model::{Cluster, Engines, Glusterfs, Host, HostName, ReplicaSet};
-use wire::storage::{CERTIFICATE, GRAPH, VOLUME, VOLUME_ID, WATCH, Watch, subvolume};
+use wire::storage::{CERTIFICATE, GRAPH, VOLUME, VOLUME_ID, subvolume};
 use wire::{Fact, FactQuery, Note, Resource, Touch};
 
-use crate::agent::config;
 use crate::component::At;
-use crate::files::{directory, plain_file};
+use crate::files::directory;
 use crate::identity;
 use crate::render::render;
 
@@ -20,8 +19,6 @@ const PACKAGE: &str = "glusterfs-client";
 const PROGRAM: &str = "/usr/sbin/glusterfs";
 /// Seconds without an answer after which clients go on without a brick. GlusterFS's own 42 stop all writers for a minute.
 const PING_TIMEOUT: u32 = 5;
-/// So many mounts together write no more than once in this time to see that they can.
-const WRITE_MS: u64 = 50;
 
 pub(super) fn installed() -> FactQuery {
     FactQuery::Exists(PROGRAM.into())
@@ -62,13 +59,6 @@ pub(super) fn quorum(set: &ReplicaSet) -> usize {
 
 /// What bricks and mounts both need, in their directory.
 pub(super) fn basics(at: At<'_>, volume: &Glusterfs, dir: &str, touches: Vec<Touch>) -> Vec<Resource> {
-    let mounted: usize = volume.mounts.iter().map(|mount| mount.hosts.len()).sum();
-    let watch = Watch {
-        host: at.host.name.to_string(),
-        bricks: volume.bricks().map(HostName::to_string).collect(),
-        directory: volume.directory.clone().into(),
-        every_ms: (mounted as u64 * WRITE_MS).max(1000),
-    };
     let certificate =
         || identity::certificate(at, (dir, CERTIFICATE), "root", format!("{}.{CERTIFICATE}", at.host.name), touches);
     // A host without a package source may have it all the same.
@@ -76,7 +66,7 @@ pub(super) fn basics(at: At<'_>, volume: &Glusterfs, dir: &str, touches: Vec<Tou
     let mut resources: Vec<_> = package.into_iter().collect();
     resources.push(directory(dir, "root", "root", 0o755));
     resources.extend(volume.tls.then(certificate).map(Resource::Certificate));
-    resources.push(plain_file(&format!("{dir}/{WATCH}"), config::text(&watch), vec![]));
+    resources.push(super::mounts::watch(at, dir));
     resources
 }
 

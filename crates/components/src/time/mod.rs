@@ -30,6 +30,8 @@ const ORPHAN: u8 = 13;
 const STRATUM_METRIC: &str = "quorate_clock_stratum";
 /// Time services that a distribution starts by itself.
 const USUAL: [&str; 2] = ["chrony.service", "systemd-timesyncd.service"];
+/// Further ones, which somebody has chosen. They end when ours starts.
+const OTHERS: [&str; 5] = ["chronyd.service", "ntp.service", "ntpd.service", "ntpsec.service", "openntpd.service"];
 /// Packages that apt would remove for chrony.
 const RIVALS: [&str; 4] = ["systemd-timesyncd", "ntpsec", "ntp", "openntpd"];
 
@@ -39,6 +41,10 @@ const PACKAGE: Package = Package {
     directories: "d /var/lib/chrony 0750 _chrony _chrony\n",
     ..Package::plain("chrony")
 };
+
+fn replaced() -> impl Iterator<Item = &'static str> {
+    USUAL.into_iter().chain(OTHERS)
+}
 
 fn container() -> FactQuery {
     FactQuery::Exists("/run/systemd/container".into())
@@ -89,12 +95,12 @@ impl Component for Time {
     }
 
     fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        USUAL.map(|unit| FactQuery::Unit(unit.to_owned())).into()
+        replaced().map(|unit| FactQuery::Unit(unit.to_owned())).collect()
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
         let runs = |unit: &&str| matches!(at.fact(&FactQuery::Unit((*unit).to_owned())), Some(Fact::Unit(unit)) if unit.active == "active");
-        let replaced = USUAL.into_iter().find(runs).filter(|_| servers(at.cluster).is_empty());
+        let replaced = replaced().find(runs).filter(|_| servers(at.cluster).is_empty());
         let replaced = replaced.map(|unit| (Severity::Warning, Note::new("time-replaces").with("unit", unit)));
         let shared = is_container(at).then(|| (Severity::Info, Note::new("time-container")));
         replaced
@@ -144,6 +150,7 @@ impl Component for Time {
             let values = context! {
                 first, source, networks => networks.clone(), directory => DIRECTORY, account => ACCOUNT, orphan => ORPHAN, container => is_container(at),
                 servers => if source { servers(cluster).to_vec() } else { vec![] }, own => own(cluster, at.host).to_string(),
+                replaced => replaced().collect::<Vec<_>>().join(" "),
                 others => others(cluster, at.host).iter().map(IpAddr::to_string).collect::<Vec<_>>(),
             };
             render(template, values)

@@ -5,6 +5,7 @@ pub mod etcd;
 pub mod galera;
 pub mod glusterfs;
 pub mod mariadb;
+pub mod nfs;
 pub mod replication;
 
 /// Whether a unit that did not start was stopped by its hosts' own recovery, and has been started by that since.

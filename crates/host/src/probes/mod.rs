@@ -118,7 +118,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Expiry { certificate } => expiry::left(certificate),
         ProbeKind::Service { name, notes } => crate::service::probe(name, *notes),
         ProbeKind::Brick => glusterfs::healing::probe(),
-        ProbeKind::Mount => glusterfs::writing::probe(),
+        ProbeKind::Mount => crate::storage::writing::probe(),
         ProbeKind::Clock { own, sources } => clock::agrees(*own, sources),
         ProbeKind::Prints { run, text } => prints::expected(run, text),
         ProbeKind::Reached { agent, choices, theirs } => reached::here(*agent, choices, theirs),

@@ -49,7 +49,7 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
         Resource::Sysctl { key, value } => kernel::observe(key, value),
         Resource::Certificate(certificate) => certificate::observe(certificate),
         Resource::Program { .. } => program::observe(),
-        Resource::MountPoint { path } => Ok(glusterfs::mount::observe(path)),
+        Resource::MountPoint { path } => Ok(crate::storage::point::observe(path)),
         Resource::Unit { name, enabled, active } => unit::compare(store, name, &systemd::unit(name), *enabled, *active),
         Resource::Piloted { unit, .. } => piloted::observe(store, unit),
         Resource::Flag { .. }
@@ -199,7 +199,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         Resource::Sysctl { key, value } => kernel::apply(store, cluster, key, value),
         Resource::Certificate(certificate) => certificate::apply(store, cluster, certificate),
         Resource::Program { .. } => program::apply(store, cluster),
-        Resource::MountPoint { path } => glusterfs::mount::apply(store, cluster, path),
+        Resource::MountPoint { path } => crate::storage::point::apply(store, cluster, path),
         Resource::Unit { name, enabled, active } => {
             unit::apply(store, cluster, (name, shown.take()), *enabled, *active)
         }

@@ -6,9 +6,10 @@ use crate::yaml::At;
 use crate::{codes, raw};
 
 pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
-    let raw = &at.value;
-    let plain = [(Hook::Webhook, &raw.webhook), (Hook::Wecom, &raw.wecom)];
-    let signed = [(Hook::Dingtalk, &raw.dingtalk), (Hook::Feishu, &raw.feishu)];
+    // All by name: a channel that is added and not read here would be accepted and never told.
+    let raw @ raw::Notify { language: _, email: _, webhook, wecom, dingtalk, feishu } = &at.value;
+    let plain = [(Hook::Webhook, webhook), (Hook::Wecom, wecom)];
+    let signed = [(Hook::Dingtalk, dingtalk), (Hook::Feishu, feishu)];
     let plain = plain.into_iter().filter_map(|(kind, hook)| Some((kind, &hook.as_ref()?.url_from, None)));
     let signed = signed
         .into_iter()

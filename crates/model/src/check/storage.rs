@@ -5,12 +5,12 @@ use std::path::Path;
 
 use super::hosts::{self, Checked};
 use super::run::is_path;
-use super::services::{count, only_with, value};
-use super::{Findings, names};
+use super::services::{count, made_of, only_with, value};
+use super::{Findings, database, names};
 use crate::platform::{Platform, PlatformKind};
 use crate::problem::Problem;
 use crate::service::{Program, Service};
-use crate::storage::{Glusterfs, Mount, ReplicaSet, Storage};
+use crate::storage::{Export, Glusterfs, Mount, NfsVersion, ReplicaSet, Storage};
 use crate::types::{HostName, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
@@ -38,6 +38,10 @@ const RESERVED: [&str; 15] = [
 ];
 /// So many hosts are looked at for each arbiter.
 const CANDIDATES: usize = 64;
+/// Options of an NFS mount that cost no write and no lock: those without a value, and those with one.
+const FLAGS: [&str; 4] = ["hard", "noac", "noresvport", "resvport"];
+const VALUED: [&str; 9] =
+    ["actimeo", "lookupcache", "mountport", "nconnect", "port", "retrans", "rsize", "timeo", "wsize"];
 
 pub(super) fn check(
     at: &At<raw::Storage>,
@@ -53,18 +57,23 @@ pub(super) fn check(
         found.add(codes::STORAGE_KIND_SEVERAL.at(at.span).arg("kinds", given.join(", ")));
         return None;
     }
-    if raw.glusterfs.is_none() {
-        only_with("glusterfs", [("mounts", raw.mounts.as_ref().map(|at| at.span))], found);
+    if raw.glusterfs.is_none() && raw.external.as_ref().is_none_or(|at| at.value.export.is_none()) {
+        let needed = if raw.external.is_some() { "export" } else { "glusterfs" };
+        only_with(needed, [("mounts", raw.mounts.as_ref().map(|at| at.span))], found);
     }
-    if let Some(external) = &raw.external {
-        names::server(&external.value.address, found);
-        return Some(Storage::External { address: external.value.address.value.clone() });
+    if let Some(At { value: external, .. }) = &raw.external {
+        names::server(&external.address, found);
+        let export = export(external, found).map(|export| {
+            let usual = || vec![usual_mount(hosts, platform, &Role::ALL)];
+            Export { mounts: raw.mounts.as_ref().map_or_else(usual, |at| mounts(at, None, hosts, found)), ..export }
+        });
+        return Some(Storage::External { address: external.address.value.clone(), export });
     }
     if let Some(glusterfs) = &raw.glusterfs {
         let volume = self::glusterfs(glusterfs, hosts, found)?;
         let mounts = match &raw.mounts {
-            Some(at) => mounts(at, &volume.directory, hosts, found),
-            None => vec![usual_mount(hosts, platform)],
+            Some(at) => mounts(at, Some(&volume.directory), hosts, found),
+            None => vec![usual_mount(hosts, platform, &[Role::Storage])],
         };
         return Some(Storage::Glusterfs(Glusterfs { mounts, ..volume }));
     }
@@ -78,6 +87,31 @@ pub(super) fn check(
         found.add(counted(codes::NFS_COUNT.at(nfs.span), &members));
     }
     Some(Storage::Nfs)
+}
+
+fn export(raw: &raw::ExternalStorage, found: &mut Findings) -> Option<Export> {
+    let Some(at) = &raw.export else {
+        let spans = [raw.version.as_ref().map(|at| at.span), raw.options.as_ref().map(|at| at.span)];
+        only_with("export", ["version", "options"].into_iter().zip(spans), found);
+        return None;
+    };
+    let path = at.value.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(&at.value);
+    // A NAS names its shares as its keeper likes.
+    let fine = path.starts_with('/') && !path.chars().any(|c| c.is_control() || c.is_whitespace());
+    let option = |at: &At<String>| {
+        let fine = match at.value.split_once('=') {
+            Some(("port", port)) => port.parse::<u16>().is_ok_and(|port| port > 0),
+            Some((name, value)) => VALUED.contains(&name) && made_of(value, ""),
+            None => FLAGS.contains(&at.value.as_str()),
+        };
+        value("option", &at.value, at.span, fine, found)
+    };
+    Some(Export {
+        options: raw.options.iter().flat_map(|at| &at.value).map(option).collect(),
+        path: value("export", path, at.span, fine, found),
+        version: database::choice("version", raw.version.as_ref(), &NfsVersion::ALL, NfsVersion::word, found),
+        mounts: vec![],
+    })
 }
 
 fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Glusterfs> {
@@ -167,15 +201,15 @@ fn directory(at: &At<String>, found: &mut Findings) -> String {
     value("directory", path, at.span, is_path(path) && !RESERVED.iter().any(|reserved| nested(path, reserved)), found)
 }
 
-fn usual_mount(hosts: &[Checked<'_>], platform: Option<Platform>) -> Mount {
+fn usual_mount(hosts: &[Checked<'_>], platform: Option<Platform>, otherwise: &[Role]) -> Mount {
     let (path, roles): (_, &[Role]) = match platform.map(|platform| platform.kind) {
         Some(PlatformKind::Rainbond) => ("/grdata", &[Role::Control, Role::Compute]),
-        _ => ("/shared", &[Role::Storage]),
+        _ => ("/shared", otherwise),
     };
     Mount { path: path.to_owned(), hosts: names_of(hosts.iter().filter(|host| host.has_any(roles))) }
 }
 
-fn mounts(at: &At<Vec<raw::Mount>>, bricks: &str, hosts: &[Checked<'_>], found: &mut Findings) -> Vec<Mount> {
+fn mounts(at: &At<Vec<raw::Mount>>, bricks: Option<&str>, hosts: &[Checked<'_>], found: &mut Findings) -> Vec<Mount> {
     if at.value.is_empty() {
         found.add(codes::MOUNT_NOWHERE.at(at.span));
     }
@@ -183,7 +217,7 @@ fn mounts(at: &At<Vec<raw::Mount>>, bricks: &str, hosts: &[Checked<'_>], found: 
     let mut mounts = Vec::new();
     for raw in &at.value {
         let path = directory(&raw.path, found);
-        if nested(&path, bricks) {
+        if let Some(bricks) = bricks.filter(|bricks| nested(&path, bricks)) {
             found.add(codes::MOUNT_IN_BRICK.at(raw.path.span).arg("path", &path).arg("directory", bricks));
         }
         let roles: Vec<_> = raw.roles.iter().flat_map(|at| &at.value).map(|at| hosts::role(at, found)).collect();
@@ -203,10 +237,7 @@ fn mounts(at: &At<Vec<raw::Mount>>, bricks: &str, hosts: &[Checked<'_>], found: 
 
 /// Notes the services whose containers have a volume in the shared storage, and refuses those that want it where it is not.
 pub(super) fn users(services: &mut [Service], raw: &[raw::Service], storage: Option<&Storage>, found: &mut Findings) {
-    let mounts = match storage {
-        Some(Storage::Glusterfs(volume)) => volume.mounts.as_slice(),
-        _ => &[],
-    };
+    let mounts = storage.map_or(&[][..], Storage::mounts);
     let mounted: BTreeSet<&HostName> = mounts.iter().flat_map(|mount| &mount.hosts).collect();
     for service in services {
         let lacking = service.hosts().iter().find(|host| !mounted.contains(host)).cloned();

@@ -3,7 +3,6 @@
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use super::External;
 use crate::types::Role;
 use crate::yaml::At;
 
@@ -17,9 +16,9 @@ pub(crate) struct Storage {
     /// One NFS server on the only host with the role storage. Survives nothing. Deployed by a later version.
     pub nfs: Option<At<Nfs>>,
     /// Storage that somebody else keeps.
-    pub external: Option<At<External>>,
-    /// Where hosts see the files of GlusterFS. Default: /grdata on control and compute hosts with Rainbond, otherwise
-    /// /shared on the storage hosts.
+    pub external: Option<At<ExternalStorage>>,
+    /// Where hosts see the files of GlusterFS or of an export. Default: /grdata on control and compute hosts with Rainbond,
+    /// otherwise /shared on the storage hosts, or an export on all hosts.
     pub mounts: Option<At<Vec<Mount>>>,
 }
 
@@ -40,6 +39,22 @@ pub(crate) struct Glusterfs {
     pub system_disk: Option<At<bool>>,
     /// Whether hosts prove who they are and encrypt what they send; they do unless said otherwise.
     pub tls: Option<At<bool>>,
+}
+
+/// Somebody else's NFS server or NAS.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct ExternalStorage {
+    /// Its address or name.
+    pub address: At<String>,
+    /// The directory that it exports, such as /data. With it the server is checked, mounted and watched; without, it is
+    /// only calculated with.
+    pub export: Option<At<String>>,
+    /// Of NFS: 3, 4.0, 4.1 or 4.2; the latest of version 4 that the server has unless said otherwise.
+    #[schemars(extend("type" = ["string", "number", "null"]))]
+    pub version: Option<At<String>>,
+    /// Further options of the mount, such as noresvport or rsize=1048576.
+    pub options: Option<At<Vec<At<String>>>>,
 }
 
 /// A place at which hosts see the shared files.

@@ -57,7 +57,19 @@ fn arbiters_bricks_and_mounts() {
             "{ glusterfs: {}, mounts: [{ path: / }] }",
             "bad-value value=/ what=directory; mount-in-brick directory=/srv/glusterfs path=/",
         ),
-        ("{ external: { address: nas }, mounts: [{ path: /a }] }", "key-needs key=mounts needed=glusterfs"),
+        ("{ external: { address: nas }, mounts: [{ path: /a }] }", "key-needs key=mounts needed=export"),
+        ("{ external: { address: nas, version: 3 } }", "key-needs key=version needed=export"),
+        ("{ external: { address: nas, export: /卷1/数据/, version: 4.0 }, mounts: [{ path: /a }] }", ""),
+        ("{ external: { address: nas, export: /, version: 3, options: [noresvport, port=2050] } }", ""),
+        ("{ external: { address: nas, export: 'nas:/data' } }", "bad-value value=nas:/data what=export"),
+        (
+            "{ external: { address: nas, export: /, options: [soft, 'rsize=1,nolock', port=x] } }",
+            "bad-value value=soft what=option; bad-value value=rsize=1,nolock what=option; bad-value value=port=x what=option",
+        ),
+        (
+            "{ external: { address: nas, export: /, version: 2 } }",
+            "unknown-choice expected=3, 4, 4.0, 4.1, 4.2 key=version nearest=3 value=2",
+        ),
         (service, "service-without-mount host=node2 service=a"),
     ] {
         assert_eq!(found(storage), expected, "{storage}");

@@ -13,7 +13,7 @@ note-preflight-engine-exchanged = the database runs as { $was ->
 note-preflight-data-unwanted = { $unit } has served data on this host, but the file no longer asks for it here: a member cannot leave alone while its host stays. Put back what asked for it (the host's role, or the section `database` or `storage`); or take the host out with `quorate node remove`, and add it again with its other roles
 note-preflight-data-of-former = { $unit } is still here from when this host was a member: it was given up since. First clean it: `quorate node clean { $host }={ $address }`
 file-differs = This file is not the one that was applied last (configuration revision { $generation }). The cluster is judged by the applied file; `quorate plan` shows what this one would change.
-note-file-not-applied = this file is not the one that was applied last (configuration revision { $generation }), so its predictions do not hold for the running cluster: run `quorate apply` first, or drill with the file that was applied
+note-file-not-applied = this file is not the one that was applied last (configuration revision { $generation }), so it does not describe the running cluster: run `quorate apply` first, or name the file that was applied
 
 ## What hosts still lack of the file that was applied last
 

@@ -737,7 +737,7 @@ problem-owner-not-here = `{ $endpoint }` cannot be left to the platform like thi
        *[ports] The platform moves its address to hosts where it listens itself.
     }
     .hint = { $why ->
-        [installer] Write `platform` with the kind cloudpods, rainbond or rancher, or remove this key.
+        [installer] Write `platform` with the kind cloudpods, rainbond, rancher or dce, or remove this key.
         [balanced] Remove this key.
        *[ports] Remove `portsBy`.
     }
@@ -777,6 +777,8 @@ problem-bad-value = { $what ->
         [program] A program is named by its absolute path, and no shell reads its arguments.
         [file] A path is absolute, has letters, digits and ._-+@ alone, and lies outside Quorate's own directories, /run, /proc, /sys and /dev.
         [directory] A directory is absolute, has letters, digits and ._-+@ alone, and is apart from those of the system, of Quorate and of the database.
+        [export] An export is the absolute path of a directory on the server, without spaces.
+        [option] A mount is always hard and takes its locks at the server, so that nothing is lost.
         [volume] A volume is two absolute paths with a colon between them.
         [path] A path begins with a slash, and has no spaces or quotes.
         [host] It is no DNS name.
@@ -792,6 +794,8 @@ problem-bad-value = { $what ->
         [program] Write a list, such as [/usr/bin/python3, -m, http.server].
         [file] Write it like /etc/app/app.conf.
         [directory] Write it like /srv/files.
+        [export] Write it like /data; the server stands under `address`.
+        [option] Leave it out. Known are hard, noac, noresvport, resvport, and with a value actimeo, lookupcache, mountport, nconnect, port, retrans, rsize, timeo, wsize.
         [volume] Write it like /srv/app:/var/lib/app, or /etc/ssl:/etc/ssl:ro.
         [path] Write it like /api.
         [host] Write it like app.example.com or "*.example.com", without a scheme or a port.

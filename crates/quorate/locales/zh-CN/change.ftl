@@ -13,7 +13,7 @@ note-preflight-engine-exchanged = 数据库目前为{ $was ->
 note-preflight-data-unwanted = { $unit } 曾在这台主机上提供数据，而文件不再要求它在此运行：主机保留时不能单独移除其中的成员。请恢复文件中对它的要求（主机的角色，或 `database`、`storage` 部分）；或者用 `quorate node remove` 移出该主机，再以其余角色重新加入
 note-preflight-data-of-former = 这台主机上还留有它作为成员时的 { $unit }，此后它已被放弃。请先清理：`quorate node clean { $host }={ $address }`
 file-differs = 该文件不是最近部署的文件（配置版本 { $generation }）。以下按已部署的文件判断；`quorate plan` 可查看该文件会带来的改动。
-note-file-not-applied = 该文件不是最近部署的文件（配置版本 { $generation }），由它得出的预测不适用于运行中的集群：请先运行 `quorate apply`，或使用已部署的文件进行演练
+note-file-not-applied = 该文件不是最近部署的文件（配置版本 { $generation }），与运行中的集群不符：请先运行 `quorate apply`，或改用已部署的文件
 
 ## 主机尚缺少最近应用的文件中的哪些内容
 

@@ -737,7 +737,7 @@ problem-owner-not-here = `{ $endpoint }` 不能这样交给平台。
        *[ports] 平台会把地址迁移到它自己监听的主机上。
     }
     .hint = { $why ->
-        [installer] 请写上 `platform`（cloudpods、rainbond 或 rancher），或删除此键。
+        [installer] 请写上 `platform`（cloudpods、rainbond、rancher 或 dce），或删除此键。
         [balanced] 请删除此键。
        *[ports] 请删除 `portsBy`。
     }
@@ -777,6 +777,8 @@ problem-bad-value = { $what ->
         [program] 程序须写绝对路径，其参数不经过 shell。
         [file] 路径须为绝对路径，只含字母、数字和 ._-+@，且不在 Quorate 自己的目录及 /run、/proc、/sys、/dev 之下。
         [directory] 目录须为绝对路径，只含字母、数字和 ._-+@，且与系统、Quorate 和数据库的目录互不包含。
+        [export] export 是服务器上某个目录的绝对路径，不含空格。
+        [option] 挂载总是 hard 方式，锁总在服务器上获取，以免丢失数据。
         [volume] 卷由两个绝对路径组成，中间用冒号分隔。
         [path] 路径以斜杠开头，不含空格和引号。
         [host] 这不是 DNS 名称。
@@ -792,6 +794,8 @@ problem-bad-value = { $what ->
         [program] 请写成列表，例如 [/usr/bin/python3, -m, http.server]。
         [file] 例如 /etc/app/app.conf。
         [directory] 例如 /srv/files。
+        [export] 例如 /data；服务器写在 `address` 中。
+        [option] 请去掉它。可用的有 hard、noac、noresvport、resvport，以及带值的 actimeo、lookupcache、mountport、nconnect、port、retrans、rsize、timeo、wsize。
         [volume] 例如 /srv/app:/var/lib/app 或 /etc/ssl:/etc/ssl:ro。
         [path] 例如 /api。
         [host] 例如 app.example.com 或 "*.example.com"，不带协议和端口。

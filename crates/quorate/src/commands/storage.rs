@@ -4,7 +4,9 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Subcommand;
-use host::glusterfs::{brick, healing, mount, writing};
+use host::glusterfs::{brick, client, healing};
+use host::nfs;
+use host::storage::{point, writing};
 
 use crate::exit;
 use crate::failure::Failure;
@@ -24,6 +26,12 @@ pub enum Work {
     #[command(hide = true)]
     MountStopped,
     #[command(hide = true)]
+    Examine { examination: String },
+    #[command(hide = true)]
+    KeepExport { path: PathBuf },
+    #[command(hide = true)]
+    ExportTried,
+    #[command(hide = true)]
     WatchMount,
     #[command(hide = true)]
     Wait,
@@ -34,10 +42,13 @@ pub fn run(work: &Work) -> Result<ExitCode, Failure> {
     match work {
         Work::BrickStarting { directory } => brick::starting(directory).map_err(failed)?,
         Work::WatchBrick => healing::watch().map_err(failed)?,
-        Work::MountStarting { path } => mount::starting(path).map_err(failed)?,
-        Work::MountStarted => mount::started(),
-        Work::MountReloading => mount::reloading().map_err(failed)?,
-        Work::MountStopped => mount::stopped(),
+        Work::MountStarting { path } => client::starting(path).map_err(failed)?,
+        Work::MountStarted => client::started(),
+        Work::MountReloading => client::reloading().map_err(failed)?,
+        Work::MountStopped => point::unmount(),
+        Work::Examine { examination } => println!("{}", nfs::examine::answer(examination).map_err(failed)?),
+        Work::KeepExport { path } => nfs::mount::keep(path).map_err(failed)?,
+        Work::ExportTried => nfs::mount::tried(),
         Work::WatchMount => writing::watch().map_err(failed)?,
         Work::Wait => writing::wait(),
     }

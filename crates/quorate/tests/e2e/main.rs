@@ -40,6 +40,7 @@ mod lvs;
 mod matrix;
 mod members;
 mod moves;
+mod nfs;
 mod notify;
 mod operator;
 mod outage;

@@ -1,15 +1,15 @@
 //! The tables of `grctl cluster` in Rainbond 5.1: every service whole, no message, every node running (R51-25).
 
-use model::{Cluster, Host, HostName, PlatformKind};
+use model::{Cluster, Host, HostName, Platform};
 use wire::{FactQuery, Note};
 
-use super::{Check, exists, failed, has, is, is_manager, led_to, plain, printed, reached, run};
+use super::{Check, exists, failed, has, is_manager, led_to, plain, printed, reached, run};
 use crate::component::ClusterFacts;
 
 const PROGRAM: &str = "/usr/local/bin/grctl";
 
 pub(super) fn is_used(cluster: &Cluster) -> bool {
-    is(cluster, PlatformKind::Rainbond) && cluster.platform.is_some_and(|platform| platform.version == Some((5, 1)))
+    cluster.platform.is_some_and(Platform::by_grctl)
 }
 
 pub(super) fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {

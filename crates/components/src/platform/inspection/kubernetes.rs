@@ -125,5 +125,5 @@ pub(super) fn nodes(view: ClusterFacts<'_>) -> Option<Check> {
         };
         Some((host.name.clone(), note?))
     };
-    Check::of("nodes", view.cluster.hosts.iter().filter(|host| is_node(host)).map(wrong))
+    Check::of("nodes", view.cluster.hosts.iter().filter(|host| is_node(view.cluster, host)).map(wrong))
 }

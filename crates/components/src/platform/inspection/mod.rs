@@ -42,7 +42,7 @@ impl Check {
 
 /// The platform that another installer brings.
 pub fn platform(cluster: &Cluster) -> Option<Platform> {
-    cluster.platform.filter(|platform| platform.kind != PlatformKind::Kubernetes)
+    cluster.platform.filter(|platform| platform.has_installer())
 }
 
 fn is(cluster: &Cluster, kind: PlatformKind) -> bool {

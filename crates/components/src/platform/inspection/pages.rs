@@ -94,6 +94,8 @@ pub(super) fn of_bootstrap(view: ClusterFacts<'_>) -> Option<Check> {
     let name = dce::name(view.cluster, view.cluster.endpoint(model::BOOTSTRAP)?);
     let by_name = |(_, note): &(HostName, Note)| note.args.get("url").is_some_and(|url| host_of(url) == name);
     let outage = (Capability::Artifacts, Note::new("platform-sources-down").with("name", &name));
-    let outage = check.notes.iter().any(by_name).then_some(outage);
+    // A server that does not know a page has answered all the same.
+    let serves = |note: &Note| note.args.get("status").is_some_and(|status| status.starts_with('4'));
+    let outage = check.notes.iter().filter(|(_, note)| !serves(note)).any(by_name).then_some(outage);
     (check.healthy > 0 || super::is_installed(view)).then_some(Check { outage, ..check })
 }

@@ -77,7 +77,7 @@ pub fn facts(directory: &Path) -> BrickFacts {
 
 /// Where this host has shared files.
 pub fn data() -> Option<std::path::PathBuf> {
-    super::told(BRICK_DIR).ok().map(|told| told.directory.join(DATA)).filter(|data| filled(data))
+    crate::storage::told(BRICK_DIR).ok().map(|told| told.directory.join(DATA)).filter(|data| filled(data))
 }
 
 /// Before each start of its unit.

@@ -12,9 +12,10 @@ use serde::{Deserialize, Serialize};
 use wire::storage::{BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT, DATA, HEAL_UNIT, VOLUME, Watch, subvolume};
 use wire::{BEHIND, COPY, Note};
 
-use super::{ROUND, handles, publish, read, superseded, told};
+use super::handles;
 use crate::error::Error;
 use crate::probes::{ProbeResult, unit};
+use crate::storage::{ROUND, publish, read, superseded, told};
 use crate::{clock, command};
 
 const SEEN: &str = "/run/quorate-brick/seen.json";

@@ -36,13 +36,13 @@ pub(super) fn renew() -> Result<(), Error> {
 }
 
 /// The translator that a client has once it has taken up what is served.
-pub(super) fn graph() -> Option<String> {
+pub(crate) fn graph() -> Option<String> {
     let text = fs::read_to_string(SERVED).ok()?;
     text.lines().filter_map(|line| line.strip_prefix("volume ")).find(|name| name.starts_with(NAME)).map(str::to_owned)
 }
 
 /// Serves on threads of its own from now on.
-pub(super) fn serve() -> Result<(), Error> {
+pub(crate) fn serve() -> Result<(), Error> {
     let _ = fs::remove_file(SOCKET);
     let listener = UnixListener::bind(SOCKET).map_err(Error::file("cannot listen at", SOCKET))?;
     fs::set_permissions(SOCKET, fs::Permissions::from_mode(0o600)).map_err(Error::file("cannot protect", SOCKET))?;

@@ -1,12 +1,11 @@
 //! `quorate handover`: the input of the platform's own installer, once the foundation is healthy (R51-16).
 
-use std::fs::{DirBuilder, OpenOptions};
-use std::io::{ErrorKind, IsTerminal, Write};
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
-use std::path::Path;
+mod files;
+
+use std::io::IsTerminal;
 use std::process::ExitCode;
 
-use components::{Handover, Site};
+use components::Site;
 use model::Cluster;
 use planner::health::State;
 use planner::preflight::{self, Finding, Severity};
@@ -53,7 +52,7 @@ pub fn run(args: &HandoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     if findings.iter().any(|finding| finding.severity == Severity::Error) {
         return Err(runner::Error::NotReady(findings).into());
     }
-    write(&args.output, &handover)?;
+    files::write(&args.output, &handover.files)?;
     if !findings.is_empty() {
         render::findings(cluster, &findings, texts);
         println!();
@@ -85,37 +84,4 @@ async fn update_region(cluster: &Cluster, fleet: &mut Fleet, yes: bool, texts: &
     }
     println!("{GOOD}✔{GOOD:#} {}", texts.plain("region-updated"));
     Ok(ExitCode::SUCCESS)
-}
-
-/// For this account alone to read. What somebody has changed there since stays, and then nothing is written.
-fn write(directory: &Path, handover: &Handover) -> Result<(), Failure> {
-    let failed = |path: &Path, error: std::io::Error| {
-        Failure::note(exit::FAILED, Note::new("handover-not-written").with("path", path.display()).with("error", error))
-    };
-    let mut missing = Vec::new();
-    for (name, content) in &handover.files {
-        let (path, content) = (directory.join(name), content.expose().as_bytes());
-        match std::fs::read(&path) {
-            Ok(there) if there == content => {}
-            Ok(_) => {
-                return Err(Failure::note(
-                    exit::USAGE,
-                    Note::new("handover-file-differs").with("path", path.display()),
-                ));
-            }
-            Err(error) if error.kind() == ErrorKind::NotFound => missing.push((path, content)),
-            Err(error) => return Err(failed(&path, error)),
-        }
-    }
-    DirBuilder::new().recursive(true).mode(0o700).create(directory).map_err(|error| failed(directory, error))?;
-    for (path, content) in missing {
-        let mut file =
-            OpenOptions::new().write(true).create_new(true).mode(0o600).open(&path).map_err(|e| failed(&path, e))?;
-        if let Err(error) = file.write_all(content) {
-            // Half of it would be taken for somebody's own file the next time.
-            let _ = std::fs::remove_file(&path);
-            return Err(failed(&path, error));
-        }
-    }
-    Ok(())
 }

@@ -1,37 +1,32 @@
-//! The mount point, and what the mount's unit runs around GlusterFS's client.
+//! The mount point: empty and immutable, so that nothing is hidden there and nothing written while it is not mounted.
 //!
 //! Nothing here touches a path at which the storage is mounted: that could wait for ever.
 
 use std::fs::{self, File};
-use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use nix::mount::{MntFlags, umount2};
 use rustix::fs::{IFlags, ioctl_getflags, ioctl_setflags};
-use wire::storage::{MOUNT_WATCH_UNIT, SOCKET, VOLUME};
 use wire::{Difference, Note};
 
-use super::volfile;
 use crate::error::Error;
-use crate::mounts;
 use crate::store::{Before, Store};
+use crate::{glusterfs, mounts, nfs};
 
-const PAUSE: Duration = Duration::from_millis(20);
-/// Less than the unit's own limit, which would not say what was waited for.
-const WATCHER: Duration = Duration::from_secs(25);
+pub(crate) const PAUSE: Duration = Duration::from_millis(20);
 
 /// Where the storage is mounted.
-pub(super) fn mounted() -> Option<PathBuf> {
-    let source = format!("{SOCKET}:{VOLUME}");
-    mounts::all()
-        .into_iter()
-        .find(|mount| mount.source == source && mount.root == Path::new("/"))
-        .map(|mount| mount.point)
+pub(crate) fn mounted() -> Option<PathBuf> {
+    let attempt = nfs::mount::attempt();
+    let ours = |mount: &mounts::Mount| {
+        glusterfs::client::has_made(mount) || attempt.as_ref().is_some_and(|attempt| attempt.has_made(mount))
+    };
+    mounts::all().into_iter().find(ours).map(|mount| mount.point)
 }
 
 /// A path as the kernel names it among its mounts.
-fn resolved(path: &Path) -> PathBuf {
+pub(crate) fn resolved(path: &Path) -> PathBuf {
     let parent = path.parent().and_then(|parent| fs::canonicalize(parent).ok());
     parent.zip(path.file_name()).map_or_else(|| path.to_owned(), |(parent, name)| parent.join(name))
 }
@@ -84,7 +79,7 @@ pub fn apply(store: &Store, cluster: &str, path: &Path) -> Result<(), Error> {
     make(path)
 }
 
-fn make(path: &Path) -> Result<(), Error> {
+pub(crate) fn make(path: &Path) -> Result<(), Error> {
     if let Some(note) = in_the_way(path) {
         return Err(Error::Noted(note));
     }
@@ -98,34 +93,10 @@ pub fn take_back(path: &Path, made: bool) -> bool {
     !is_ours(path) && seal(path, false).is_ok() && (!made || fs::remove_dir(path).is_ok())
 }
 
-/// Before each start of the client, which ends at once if nobody gives it its volume file.
-pub fn starting(path: &Path) -> Result<(), Error> {
-    stopped();
-    make(path)?;
-    let begun = Instant::now();
-    while UnixStream::connect(SOCKET).is_err() {
-        if begun.elapsed() > WATCHER {
-            return Err(Error::Damaged(format!("{MOUNT_WATCH_UNIT} does not answer; see its journal")));
-        }
-        std::thread::sleep(PAUSE);
-    }
-    volfile::renew()
-}
-
-/// What comes after the unit finds it mounted.
-pub fn started() {
-    while mounted().is_none() {
-        std::thread::sleep(PAUSE);
-    }
-}
-
-pub fn reloading() -> Result<(), Error> {
-    volfile::renew()
-}
-
-/// A client that was killed leaves a mount in which nothing works.
-pub fn stopped() {
+/// Whoever has files open there keeps them. A client that was killed leaves a mount in which nothing works.
+pub fn unmount() {
     while mounted().is_some_and(|point| umount2(&point, MntFlags::MNT_DETACH).is_ok()) {}
+    nfs::mount::forget();
 }
 
 #[cfg(test)]

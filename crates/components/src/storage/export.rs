@@ -1,0 +1,98 @@
+//! Somebody else's NFS server under the mounts: what each host is told of it, and whether it will do (R517-7).
+
+use minijinja::context;
+use model::{Cluster, Host, PlatformKind};
+use wire::nfs::{CONFIGURATION, Examination, Export, Locks, STATD};
+use wire::storage::{MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT};
+use wire::{Fact, FactQuery, Note, Resource, Touch, UnitEffect};
+
+use super::mounts;
+use crate::agent::config;
+use crate::component::{At, Finding, Severity};
+use crate::files::{directory, plain_file};
+use crate::render::render;
+
+/// Brings the locks of version 3.
+const PACKAGE: &str = "nfs-common";
+/// Microseconds. To open, write and close one small file takes four round trips or more.
+const ROUND_TRIP_US: u64 = 5_000;
+
+pub(crate) fn of(cluster: &Cluster) -> Option<Export> {
+    let (server, model::Export { path, version, options, .. }) = cluster.export()?;
+    Some(Export {
+        server: server.to_owned(),
+        path: path.clone(),
+        version: version.word().to_owned(),
+        options: options.clone(),
+    })
+}
+
+/// The first two hosts that mount it try each other's locks.
+fn examination(cluster: &Cluster, host: &Host) -> Option<Examination> {
+    let pair: Vec<_> = cluster.storage.as_ref()?.mounts().iter().flat_map(|mount| &mount.hosts).take(2).collect();
+    let partner = pair.iter().find(|other| ***other != host.name).filter(|_| pair.contains(&&host.name));
+    Some(Examination { export: of(cluster)?, host: host.name.to_string(), partner: partner.map(ToString::to_string) })
+}
+
+fn statd() -> FactQuery {
+    FactQuery::Exists("/usr/sbin/rpc.statd".into())
+}
+
+pub(super) fn queries(cluster: &Cluster, host: &Host) -> Option<[FactQuery; 2]> {
+    Some([FactQuery::Export(examination(cluster, host)?), statd()])
+}
+
+pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
+    let Some(asked) = examination(at.cluster, at.host) else { return vec![] };
+    let finding = |severity, note, of_cluster| Finding { severity, note, of_cluster };
+    let found = match at.fact(&FactQuery::Export(asked.clone())) {
+        Some(Fact::Export(Some(Ok(found)))) => found,
+        Some(Fact::Export(Some(Err(note)))) => return vec![finding(Severity::Error, note.clone(), false)],
+        _ => return vec![],
+    };
+    let note = |code: &str| Note::new(code).with("export", asked.export.source());
+    let mut all = vec![finding(Severity::Info, note("export-mounts").with("version", &found.version), true)];
+    if !found.root_stays {
+        let needed = at.cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Rainbond);
+        all.push(finding(if needed { Severity::Error } else { Severity::Warning }, note("export-squashes"), false));
+    }
+    all.extend(match (&found.locks, &asked.partner) {
+        (Locks::Refused(error), _) => {
+            Some(finding(Severity::Error, note("export-no-locks").with("error", error), false))
+        }
+        (Locks::Doubled, _) => Some(finding(Severity::Error, note("export-locks-doubled"), true)),
+        (Locks::Exclusive, _) => Some(finding(Severity::Info, note("export-locks"), true)),
+        (Locks::Untried, _) => Some(finding(Severity::Warning, note("export-locks-untried").with("unit", STATD), true)),
+        (Locks::Granted, Some(partner)) => {
+            Some(finding(Severity::Info, note("export-locks-alone").with("partner", partner), false))
+        }
+        (Locks::Granted, None) => None,
+    });
+    // Some servers do not tell their size.
+    if found.disk.size > 0 && found.disk.tight() {
+        all.push(finding(Severity::Warning, note("export-filling").with("used", found.disk.used_percent()), true));
+    }
+    if found.round_trip_us > ROUND_TRIP_US {
+        all.push(finding(Severity::Warning, note("export-far").with("ms", found.round_trip_us / 1000), false));
+    }
+    all
+}
+
+/// All but the two units' states.
+pub(super) fn desired(at: At<'_>, export: &Export, path: &str) -> Vec<Resource> {
+    let restart = |unit: &str| Touch { unit: unit.to_owned(), effect: UnitEffect::Restart };
+    let old = export.needs_statd();
+    let values = context! { program => wire::PROGRAM, path, watch => MOUNT_WATCH_UNIT, statd => old.then_some(STATD) };
+    let unit = render(include_str!("export.service.j2"), values);
+    let package = (old && at.fact(&statd()) != Some(&Fact::Exists(true))).then(|| Resource::package(PACKAGE));
+    let own = [
+        directory(MOUNT_DIR, "root", "root", 0o755),
+        mounts::watch(at, MOUNT_DIR),
+        // The watcher may be waiting for the former server, for ever.
+        plain_file(CONFIGURATION, config::text(export), vec![restart(MOUNT_UNIT), restart(MOUNT_WATCH_UNIT)]),
+        Resource::MountPoint { path: path.into() },
+        mounts::watcher(),
+        plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, vec![restart(MOUNT_UNIT)]),
+    ];
+    package.into_iter().chain(own).collect()
+}

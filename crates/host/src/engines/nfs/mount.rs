@@ -1,0 +1,93 @@
+//! What the mount's unit runs: it mounts the export as soon as the server lets it, and again if somebody unmounts it.
+//!
+//! The mount is hard, so what programs write waits for a server that is away, and is not lost. Nothing here touches it.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use serde::{Deserialize, Serialize};
+use wire::Note;
+use wire::nfs::{CONFIGURATION, Export};
+
+use crate::error::Error;
+use crate::mounts::Mount;
+use crate::storage::point::{self, PAUSE};
+use crate::storage::{ROUND, configured, publish, read};
+
+const DIRECTORY: &str = "/run/quorate-mount";
+const ATTEMPT: &str = "/run/quorate-mount/attempt.json";
+/// What starts after the mount waits so long for a server that accepts connections and says nothing.
+const BOOT: Duration = Duration::from_secs(10);
+
+/// Noted before the kernel is asked. Others, a kubelet among them, mount the same export elsewhere, and the file may name
+/// another one by the time that this is to go.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Attempt {
+    pub source: String,
+    /// `None` while something else is in the way there.
+    point: Option<PathBuf>,
+    /// Why the last one failed.
+    pub failure: Option<Note>,
+}
+
+impl Attempt {
+    /// The kernel may spell the path on the server otherwise.
+    pub fn has_made(&self, mount: &Mount) -> bool {
+        let server = |source: &str| source.split_once(":/").map(|(server, _)| server.to_owned());
+        self.point.as_ref() == Some(&mount.point) && server(&mount.source) == server(&self.source)
+    }
+}
+
+pub(crate) fn attempt() -> Option<Attempt> {
+    read(Path::new(ATTEMPT))
+}
+
+pub(crate) fn forget() {
+    let _ = fs::remove_file(ATTEMPT);
+}
+
+/// Runs until it is stopped.
+pub fn keep(path: &Path) -> Result<(), Error> {
+    let export: Export = configured(Path::new(CONFIGURATION))?;
+    fs::create_dir_all(DIRECTORY).map_err(Error::file("cannot make", Path::new(DIRECTORY)))?;
+    let mut last = Attempt { source: export.source(), point: None, failure: None };
+    loop {
+        if point::mounted().is_none() {
+            let made = point::make(path).map_err(|error| error.note());
+            last.point = made.is_ok().then(|| point::resolved(path));
+            publish(ATTEMPT, &last)?;
+            let failure = made.and_then(|()| super::attach(&export, path, &[])).err();
+            if let Some(failure) = failure.as_ref().filter(|_| failure != last.failure) {
+                tracing::warn!("not mounted, and tried again every second: {failure}");
+            }
+            last.failure = failure;
+            publish(ATTEMPT, &last)?;
+        }
+        std::thread::sleep(ROUND);
+    }
+}
+
+/// What comes after the unit finds it mounted, where the server allows that. No boot waits for one that does not.
+pub fn tried() {
+    let begun = Instant::now();
+    while point::mounted().is_none() && attempt().is_none_or(|it| it.failure.is_none()) && begun.elapsed() < BOOT {
+        std::thread::sleep(PAUSE);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_mount_at_its_own_place_from_its_own_server_is_ours() {
+        let attempt = Attempt { source: "nas:/a/./b".to_owned(), point: Some("/grdata".into()), failure: None };
+        let mount =
+            |source: &str, point: &str| Mount { root: "/".into(), point: point.into(), source: source.to_owned() };
+        assert!(attempt.has_made(&mount("nas:/a/b", "/grdata")));
+        assert!(!attempt.has_made(&mount("nas:/a/b", "/var/lib/kubelet/pods/1")));
+        assert!(!attempt.has_made(&mount("other:/a/b", "/grdata")) && !attempt.has_made(&mount("/dev/sdb", "/grdata")));
+        assert!(!Attempt { point: None, ..attempt }.has_made(&mount("nas:/a/b", "/grdata")));
+    }
+}

@@ -1,0 +1,179 @@
+//! Whether a shared file can be written on this host: its watcher writes one, again and again, and says how that ended.
+
+use std::fs::{File, TryLockError};
+use std::io;
+use std::os::unix::fs::{FileExt, OpenOptionsExt};
+use std::path::Path;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use wire::storage::{MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, Watch};
+use wire::{BEHIND, Disk, Note};
+
+use super::point::mounted;
+use super::{ROUND, publish, read, superseded, told};
+use crate::error::Error;
+use crate::glusterfs::client;
+use crate::probes::{ProbeResult, unit};
+use crate::{clock, command, disk, nfs};
+
+const SEEN: &str = "/run/quorate-mount/seen.json";
+/// At the top of the volume, with the host's name behind it. In no directory of their own: hosts that make the same one in the
+/// same moment can leave it with a split-brain.
+pub(crate) const OWN: &str = ".quorate-";
+/// So long a look may take, beside the time between two, before the mount counts as one that hangs.
+const PATIENCE: Duration = Duration::from_secs(2);
+/// After a failure: what waits for the storage goes on as soon as it is there.
+const AGAIN: Duration = Duration::from_millis(200);
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct Seen {
+    /// When the look ended.
+    at: Duration,
+    /// Why nothing can be written.
+    failure: Option<Note>,
+    unreached: Vec<String>,
+    /// See [`client::graph`]: the one that GlusterFS's client was seen to have.
+    graph: Option<String>,
+    /// Of somebody else's server: bricks look at their own.
+    #[serde(default)]
+    disk: Option<Disk>,
+}
+
+fn write(mount: &Path, host: &str) -> io::Result<File> {
+    let file = File::options()
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .mode(0o600)
+        .open(mount.join(format!("{OWN}{host}")))?;
+    file.write_all_at(format!("{:20}\n", crate::now_ms()).as_bytes(), 0)?;
+    file.sync_data().map(|()| file)
+}
+
+fn failed(note: Note) -> Seen {
+    Seen { at: clock::now(), failure: Some(note), ..Seen::default() }
+}
+
+fn fails(code: &str, error: &io::Error) -> Seen {
+    failed(Note::new(code).with("error", command::tame(&error.to_string())))
+}
+
+/// `due`: whether it is time for a write.
+fn of_volume(watch: &Watch, due: bool) -> Seen {
+    let Some(mount) = mounted() else { return failed(Note::new("mount-missing")) };
+    if let Some(Err(error)) = due.then(|| write(&mount, &watch.host)) {
+        return fails("mount-fails", &error);
+    }
+    let (unreached, graph) = (client::unreached(&mount, &watch.bricks), client::taken_up(&mount));
+    Seen { at: clock::now(), unreached, graph, ..Seen::default() }
+}
+
+fn of_export(watch: &Watch, due: bool) -> Seen {
+    let Some(mount) = mounted() else {
+        let failure = nfs::mount::attempt().and_then(|attempt| attempt.failure);
+        return failed(failure.unwrap_or_else(|| Note::new("mount-missing")));
+    };
+    match due.then(|| write(&mount, &watch.host).map(|file| file.try_lock())) {
+        Some(Err(error)) => fails("export-fails", &error),
+        Some(Ok(Err(TryLockError::Error(error)))) => fails("export-no-locks", &error),
+        // One that is taken is this host's own from before a crash.
+        _ => {
+            // Some servers do not tell their size.
+            let disk = disk::room(&mount).filter(|disk| disk.size > 0);
+            Seen { disk, at: clock::now(), ..Seen::default() }
+        }
+    }
+}
+
+/// Runs until the program is replaced.
+pub fn watch() -> Result<(), Error> {
+    let mut serves = false;
+    let mut next = Duration::ZERO;
+    while !superseded() {
+        let watch = told(MOUNT_DIR)?;
+        let gluster = !watch.bricks.is_empty();
+        if gluster && !std::mem::replace(&mut serves, true) {
+            client::serve()?;
+        }
+        let due = clock::now() >= next;
+        let seen = if gluster { of_volume(&watch, due) } else { of_export(&watch, due) };
+        publish(SEEN, &seen)?;
+        if due && seen.failure.is_none() {
+            next = seen.at + Duration::from_millis(watch.every_ms);
+        }
+        std::thread::sleep(if seen.failure.is_some() || (gluster && seen.graph.is_none()) { AGAIN } else { ROUND });
+    }
+    Ok(())
+}
+
+pub fn probe() -> ProbeResult {
+    if let Some(stopped) = [MOUNT_UNIT, MOUNT_WATCH_UNIT].into_iter().map(unit::active).find(|runs| !runs.ok) {
+        return stopped;
+    }
+    judge(read(Path::new(SEEN)), clock::now(), client::graph(), nfs::mount::attempt().map(|attempt| attempt.source))
+}
+
+/// `export`: of somebody else's server.
+fn judge(seen: Option<Seen>, now: Duration, graph: Option<String>, export: Option<String>) -> ProbeResult {
+    let Some(seen) = seen else { return ProbeResult::bad(Note::new("mount-missing")) };
+    let silent = now.saturating_sub(seen.at);
+    if silent > ROUND + PATIENCE {
+        let hangs = export.map_or(Note::new("mount-hangs"), |export| Note::new("export-hangs").with("export", export));
+        ProbeResult::bad(hangs.with("seconds", silent.as_secs()))
+    } else if let Some(failure) = seen.failure {
+        ProbeResult::bad(failure)
+    } else if let Some(disk) = seen.disk {
+        disk::judge(&disk.mount, &disk)
+    } else if seen.graph != graph {
+        ProbeResult::bad(Note::new("mount-outdated"))
+    } else {
+        ProbeResult::good().reading("unreached", seen.unreached.len()).reading(BEHIND, seen.unreached.join(" "))
+    }
+}
+
+/// Before a service that needs the storage. Its unit's limit ends the wait.
+pub fn wait() {
+    if !probe().ok {
+        tracing::warn!(
+            "waiting until the shared storage can be written on this host; `quorate status` says why it cannot"
+        );
+    }
+    while !probe().ok {
+        std::thread::sleep(AGAIN);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_recent_write_through_the_present_graph_counts() {
+        let graph = || Some("graph-1".to_owned());
+        let well =
+            Seen { at: Duration::from_secs(100), unreached: vec!["b".to_owned()], graph: graph(), ..Seen::default() };
+        let judged = |seen: &Seen, now: u64| {
+            let result = judge(Some(seen.clone()), Duration::from_secs(now), graph(), None);
+            result.note.map_or_else(|| result.readings[BEHIND].clone(), |note| note.to_string())
+        };
+        assert_eq!(judged(&well, 102), "b");
+        assert_eq!(judged(&well, 104), "mount-hangs seconds=4");
+        assert_eq!(judged(&Seen { graph: Some("graph-0".to_owned()), ..well.clone() }, 100), "mount-outdated");
+        assert_eq!(judged(&Seen { failure: Some(Note::new("mount-fails")), ..well }, 100), "mount-fails");
+    }
+
+    #[test]
+    fn an_export_is_named_when_it_hangs_and_when_it_fills_up() {
+        let said = |free: u64, now: u64| {
+            let disk = Some(Disk { size: 100 << 30, free, ..Disk::default() });
+            let seen = Seen { at: Duration::from_secs(100), disk, ..Seen::default() };
+            let result = judge(Some(seen), Duration::from_secs(now), None, Some("nas:/data".to_owned()));
+            (result.ok, result.note.map(|note| note.code).unwrap_or_default())
+        };
+        assert_eq!(said(50 << 30, 101), (true, String::new()));
+        assert_eq!(said(5 << 30, 101), (true, "disk-filling".to_owned()));
+        assert_eq!(said(0, 101), (false, "disk-full".to_owned()));
+        assert_eq!(said(50 << 30, 104), (false, "export-hangs".to_owned()));
+    }
+}

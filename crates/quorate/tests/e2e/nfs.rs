@@ -1,0 +1,128 @@
+//! Somebody else's NFS server: what will not do is refused before anything is changed, and one that goes away stops no host.
+//!
+//! The kernel's client and server run on emulated hosts, which are left to `make proof`.
+
+use std::time::Duration;
+
+use lab::Options;
+
+use crate::support::{Demo, eventually, options};
+
+const FILE: &str = "\
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  ssh: { user: root, keyFile: ~/.ssh/id_ed25519 }
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: node1, address: 10.88.0.11, roles: [control] }
+    - { name: node2, address: 10.88.0.12, roles: [compute] }
+    - { name: node3, address: 10.88.0.13, roles: [compute] }
+  storage:
+    external: { address: 10.88.0.14, export: /srv/a }
+    mounts: [{ path: /grdata, roles: [compute] }]
+";
+const CLIENTS: [&str; 2] = ["node2", "node3"];
+const NAS: &str = "node4";
+
+#[track_caller]
+fn refused(demo: &Demo, words: &str) {
+    let said = demo.apply().expect(1).stderr;
+    assert!(said.contains(words), "{said}");
+}
+
+#[test]
+fn a_server_that_does_not_answer_is_refused_also_for_a_cluster_that_runs() {
+    let demo = Demo::with("e2e-nfs-silent", FILE, 4);
+    refused(&demo, "does not answer at TCP port 2049");
+    demo.sh("node2", "test ! -e /etc/quorate && test ! -e /grdata");
+
+    let mounted = std::fs::read(demo.file()).unwrap();
+    demo.edit(", export: /srv/a }\n    mounts: [{ path: /grdata, roles: [compute] }]", " }");
+    demo.apply().expect(0);
+    std::fs::write(demo.file(), mounted).unwrap();
+    refused(&demo, "does not answer at TCP port 2049");
+    demo.sh("node2", "test ! -e /etc/quorate/mount && test ! -e /grdata");
+}
+
+mod emulated {
+    use super::*;
+
+    const LIMIT: Duration = Duration::from_secs(180);
+    /// With the shortest times that the kernel takes: every start of the server begins with so long a wait.
+    const SERVE: &str = "modprobe nfsd && mkdir -p /srv/a /srv/b && sysctl -qw fs.nfs.nlm_grace_period=5 && \
+                         printf '[nfsd]\\ngrace-time=10\\nlease-time=10\\n' > /etc/nfs.conf && systemctl restart nfs-server";
+
+    fn export(demo: &Demo, options: &str) {
+        let lines = format!("/srv/a *(no_subtree_check,{options})\\n/srv/b *(no_subtree_check,{options})\\n");
+        demo.sh(NAS, &format!("printf '{lines}' > /etc/exports && exportfs -r"));
+    }
+
+    fn well(demo: &Demo, what: &str) {
+        eventually(what, LIMIT, || demo.status().code == 0);
+    }
+
+    fn says(demo: &Demo, words: &str) {
+        eventually(words, LIMIT, || demo.run(&["status"]).stdout.contains(words));
+    }
+
+    #[test]
+    fn an_export_is_checked_mounted_and_watched_and_stops_no_host_when_it_is_gone() {
+        let vms = [CLIENTS[0], CLIENTS[1], NAS].map(str::to_owned).into();
+        // An emulated host begins with a clock that is seconds off.
+        let file = format!("{FILE}  time: {{}}\n");
+        let mut demo = Demo::of_options(&file, Options { vms, bare: false, ..options("e2e-nfs", 4) });
+        demo.install(NAS, &["nfs-kernel-server"]);
+        // Emulated, it needs longer to start than a probe may take.
+        CLIENTS.iter().for_each(|host| drop(demo.sh(host, "rm /usr/sbin/nft")));
+        demo.sh(NAS, SERVE);
+        refused(&demo, "/srv/a is not exported to this host");
+        export(&demo, "rw,root_squash");
+        refused(&demo, "root cannot write");
+        demo.sh(NAS, "chmod 777 /srv/a");
+        assert!(demo.run(&["check", "--hosts"]).expect(0).stdout.contains("takes root for another account"));
+        export(&demo, "rw,no_root_squash");
+        let checked = demo.run(&["check", "--hosts"]).expect(0).stdout;
+        assert!(checked.contains("by NFS 4.2") && checked.contains("lock keeps another one out"), "{checked}");
+        assert_eq!(demo.sh(NAS, "ls -A /srv/a"), "");
+        demo.sh("node2", "test ! -e /etc/quorate && ! grep ' nfs' /proc/mounts");
+
+        demo.apply().expect(0);
+        demo.assert_converged();
+        demo.sh("node2", "echo one > /grdata/word && sync /grdata/word");
+        assert_eq!(demo.sh("node3", "cat /grdata/word"), "one\n");
+        demo.sh("node3", "umount -l /grdata");
+        eventually("it is mounted again", LIMIT, || demo.try_sh("node3", "test -e /grdata/word").0 == 0);
+
+        // A write waits for the server, and nothing else does.
+        demo.lab.pause(NAS).unwrap();
+        demo.sh("node2", "systemd-run --quiet sh -c 'echo two > /grdata/late && sync /grdata/late'");
+        says(&demo, "has not answered here");
+        demo.sh("node2", "timeout 60 systemctl restart quorate-agent");
+        demo.lab.kill("node3").unwrap();
+        demo.lab.start("node3").unwrap();
+        says(&demo, "does not answer at TCP port 2049");
+        demo.sh(
+            "node3",
+            "systemctl is-system-running --wait; systemctl is-active multi-user.target && ! touch /grdata/lost",
+        );
+        demo.lab.resume(NAS).unwrap();
+        well(&demo, "both hosts write again");
+        eventually("the write has arrived", LIMIT, || demo.try_sh("node3", "grep two /grdata/late").0 == 0);
+
+        // To another export, by version 3 where the server has no other.
+        demo.sh(NAS, "echo vers4=n >> /etc/nfs.conf && systemctl restart nfs-server");
+        demo.edit("/srv/a }", "/srv/b }");
+        refused(&demo, "write `version: 3`");
+        CLIENTS.iter().for_each(|host| demo.install(host, &["nfs-common"]));
+        demo.edit("/srv/b }", "/srv/b, version: 3 }");
+        assert!(demo.run(&["plan"]).stdout.contains("/srv/a stay there"));
+        demo.apply().expect(0);
+        demo.sh("node2", "grep '/srv/b /grdata nfs .*vers=3,.*hard,.*local_lock=none' /proc/mounts");
+
+        demo.run(&["destroy", "--yes"]).expect(0);
+        demo.sh("node2", "! grep ' nfs ' /proc/mounts && test ! -e /grdata");
+        assert_eq!(demo.sh(NAS, "cat /srv/a/word"), "one\n");
+    }
+}
