@@ -2,6 +2,7 @@
 //! No I/O of its own: the host reads and writes, and asks here.
 
 pub mod age;
+pub mod files;
 mod freshness;
 mod keep;
 mod moment;

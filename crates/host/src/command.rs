@@ -161,6 +161,18 @@ impl Running {
         stdin: Stdio,
         stdout: Stdio,
     ) -> Result<Self, Error> {
+        Self::heard_by(last_words, program, args, environment, stdin, stdout)
+    }
+
+    /// The same, and `hear` says what of its complaints is kept.
+    pub fn heard_by(
+        hear: fn(std::process::ChildStderr) -> Vec<String>,
+        program: &str,
+        args: &[&str],
+        environment: &[(&str, &str)],
+        stdin: Stdio,
+        stdout: Stdio,
+    ) -> Result<Self, Error> {
         let mut child = engine(program)
             .args(args)
             .env("LC_ALL", "C")
@@ -174,7 +186,7 @@ impl Running {
                 outcome: "could not be started".to_owned(),
                 message: e.to_string(),
             })?;
-        let errors = child.stderr.take().map(|pipe| std::thread::spawn(move || last_words(pipe)));
+        let errors = child.stderr.take().map(|pipe| std::thread::spawn(move || hear(pipe)));
         Ok(Self { name: program.to_owned(), child, errors })
     }
 
@@ -187,18 +199,23 @@ impl Running {
     }
 
     /// Waits for the end; a failure carries the last words.
-    pub fn end(mut self) -> Result<(), Error> {
-        drop(self.child.stdin.take());
-        let status = self.child.wait();
-        let words = self.errors.take().and_then(|e| e.join().ok()).unwrap_or_default();
-        match status {
-            Ok(status) if status.success() => Ok(()),
-            outcome => Err(Error::Command {
-                program: self.name.clone(),
+    pub fn end(self) -> Result<(), Error> {
+        let program = self.name.clone();
+        match self.outcome() {
+            (Ok(status), _) if status.success() => Ok(()),
+            (outcome, words) => Err(Error::Command {
+                program,
                 outcome: outcome.map_or_else(|e| e.to_string(), |s| format!("failed ({s})")),
                 message: told(&words),
             }),
         }
+    }
+
+    /// Waits for the end; with what it has complained of.
+    pub fn outcome(mut self) -> (std::io::Result<std::process::ExitStatus>, Vec<String>) {
+        drop(self.child.stdin.take());
+        let status = self.child.wait();
+        (status, self.errors.take().and_then(|e| e.join().ok()).unwrap_or_default())
     }
 }
 

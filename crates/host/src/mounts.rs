@@ -7,6 +7,8 @@ pub(crate) struct Mount {
     /// The directory of the filesystem that is seen there.
     pub root: PathBuf,
     pub point: PathBuf,
+    /// The filesystem's type.
+    pub kind: String,
     pub source: String,
 }
 
@@ -14,7 +16,8 @@ pub(crate) fn all() -> Vec<Mount> {
     let mount = |line: &str| {
         let (place, filesystem) = line.split_once(" - ")?;
         let mut paths = place.split(' ').skip(3).map(unescaped);
-        Some(Mount { root: paths.next()?, point: paths.next()?, source: filesystem.split(' ').nth(1)?.to_owned() })
+        let mut words = filesystem.split(' ').map(str::to_owned);
+        Some(Mount { root: paths.next()?, point: paths.next()?, kind: words.next()?, source: words.next()? })
     };
     String::from_utf8_lossy(&fs::read("/proc/self/mountinfo").unwrap_or_default()).lines().filter_map(mount).collect()
 }

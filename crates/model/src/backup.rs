@@ -16,6 +16,9 @@ pub struct Backup {
     pub weekly: u32,
     /// Minutes between two times that binary logs are brought over: what is lost with a host between backups.
     pub binlog_every: u32,
+    /// The hosts that back the shared files up too, in the order in which they come forward.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub files: Vec<HostName>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -143,6 +143,7 @@ codes! {
     MOUNT_NOWHERE = "mount-nowhere" [];
     MOUNT_TWICE = "mount-twice" ["host", "other"];
     MOUNT_IN_BRICK = "mount-in-brick" ["path", "directory"];
+    BACKUP_UNMOUNTED = "backup-without-mount" ["hosts"];
     SERVICE_UNMOUNTED = "service-without-mount" ["service", "host"];
     NFS_COUNT = "nfs-count" ["count"];
 

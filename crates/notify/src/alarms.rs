@@ -81,9 +81,11 @@ pub fn alarms(cluster: &Cluster, alerts: &[Alert], metrics: &BTreeMap<HostName, 
         },
     };
     let mut alarms: Alarms = gravest.into_values().map(|alert| (alert.name(), alarm(alert))).collect();
-    let expected = |place: &Published<'_>| {
-        let listener = components::listener(place.endpoint, place.address.port());
-        place.endpoint.ports_by == Owner::Quorate || metrics.values().any(|m| m.has_worked(&listener))
+    // Another program at one of its ports is not the platform yet.
+    let expected = |Published { endpoint, address, .. }: &Published<'_>| {
+        let worked = |port: &&u16| metrics.values().any(|m| m.has_worked(&components::listener(endpoint, **port)));
+        let installed = || 2 * endpoint.ports.iter().filter(worked).count() > endpoint.ports.len();
+        endpoint.ports_by == Owner::Quorate || (worked(&&address.port()) && installed())
     };
     for place in components::published(cluster).into_iter().filter(expected) {
         let mut tried =
@@ -197,14 +199,21 @@ mod tests {
     #[test]
     fn a_port_of_the_platform_is_missed_once_it_has_listened() {
         let cluster = model::parse(include_str!("../../../examples/cloudpods-3.yaml")).unwrap();
-        let missed = |more: &str| {
-            let text = "quorate_probe_ok{component=\"endpoint\",name=\"reach-platform-80\"} 0\n\
-                        quorate_probe_ok{component=\"listeners\",name=\"listens-platform-80\"} 1\n";
-            let metrics = [("node1".into(), Metrics::parse(&format!("{text}{more}")))].into();
-            alarms(&cluster, &[], &metrics).contains_key("QuorateUnreached:10.88.0.100:80")
+        let missed = |awaited: &[u16]| {
+            let line = |metric: &str, port: &u16| {
+                format!("quorate_probe_{metric}{{component=\"listeners\",name=\"listens-platform-{port}\"}} 1\n")
+            };
+            let mut text = "quorate_probe_ok{component=\"endpoint\",name=\"reach-platform-80\"} 0\n".to_owned();
+            text.extend(
+                [80, 443, 6443]
+                    .iter()
+                    .map(|port| line("ok", port))
+                    .chain(awaited.iter().map(|port| line("awaited", port))),
+            );
+            alarms(&cluster, &[], &[("node1".into(), Metrics::parse(&text))].into())
+                .contains_key("QuorateUnreached:10.88.0.100:80")
         };
-        assert!(
-            missed("") && !missed("quorate_probe_awaited{component=\"listeners\",name=\"listens-platform-80\"} 1\n")
-        );
+        assert!(missed(&[]) && missed(&[443]));
+        assert!(!missed(&[80]) && !missed(&[443, 6443]), "not yet; a stranger");
     }
 }

@@ -54,6 +54,9 @@ pub enum Command {
     Db(DbArgs),
     /// Save etcd's data in a file, or go back to what a file has
     Snapshot(SnapshotArgs),
+    /// Back the shared files up, and restore them
+    #[command(subcommand)]
+    Storage(crate::commands::storage::Work),
     /// Show generated passwords, and rotate secrets
     Secret(SecretArgs),
     /// Print Prometheus alerting rules for a cluster file
@@ -122,9 +125,6 @@ pub enum Command {
     /// Take a server out of the gateways, or into them: what a service's unit runs
     #[command(hide = true, subcommand)]
     Service(Hook),
-    /// Look after this host's brick and mount of the shared storage: what their units run
-    #[command(hide = true, subcommand)]
-    Storage(crate::commands::storage::Work),
     /// Ask the agent for a verdict
     #[command(hide = true)]
     Verdict { name: String },
@@ -141,6 +141,8 @@ pub enum Shell {
 /// What a host's timers do for its backups.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub enum BackupWork {
+    /// Back the shared files up, if that is due
+    Files,
     /// Make a backup, if it is this host's turn
     Take,
     /// Bring binary logs over

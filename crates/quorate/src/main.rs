@@ -95,7 +95,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Service(hook) => commands::service::run(&hook),
         Command::Storage(work) => {
             log();
-            commands::storage::run(&work)
+            commands::storage::run(&work, texts)
         }
         Command::Schema => commands::schema::run(),
         Command::Completions { shell } => usage::complete::register(shell),
@@ -120,6 +120,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
             Ok(ExitCode::SUCCESS)
         }
         Command::Backup { work: BackupWork::Take } => Ok(host::backup::take_here()),
+        Command::Backup { work: BackupWork::Files } => Ok(host::backup::files_here()),
         Command::Backup { work: BackupWork::Ship } => Ok(host::backup::ship_here()),
         Command::GaleraRecover { config } => {
             log();

@@ -27,6 +27,12 @@ pub fn makers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
     Ok(hosts.into_iter().map(|h| h.name.clone()).collect())
 }
 
+/// The same for the shared files.
+pub fn makers_of_files(cluster: &Cluster) -> Result<&[HostName], Error> {
+    let hosts = cluster.database.as_ref().and_then(|d| d.backup.as_ref()).map(|backup| backup.files.as_slice());
+    hosts.filter(|hosts| !hosts.is_empty()).ok_or_else(|| Note::new("files-not-asked-for").into())
+}
+
 /// What work should go to a host that does what.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum For {
@@ -37,10 +43,18 @@ pub enum For {
     /// The one that clients write to; or any other that passes writes on to it, if that one does not reach the
     /// backups.
     Writing,
+    /// One that has the shared files.
+    Files,
 }
 
 /// The host for a piece of work.
 pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result<Link, Error> {
+    if work == For::Files {
+        let makers = makers_of_files(cluster)?;
+        let hosts = makers.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ");
+        let reached = makers.iter().find_map(|maker| fleet.links.get(maker));
+        return reached.cloned().ok_or_else(|| Note::new("files-hosts-down").with("hosts", hosts).into());
+    }
     let makers = makers(cluster)?;
     let absent = |fleet: &Fleet| Error::from(why_nobody(cluster, &makers, fleet));
     if work == For::Reading {

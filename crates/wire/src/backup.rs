@@ -22,6 +22,9 @@ pub struct BackupConfig {
     /// Where etcd answers, whose snapshots go to the same place.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub etcd: Vec<SocketAddr>,
+    /// Those of the makers that back the shared files up too, in the order in which they come forward.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub files: Vec<String>,
 }
 
 /// Where [`BackupConfig`] lies.
@@ -176,6 +179,12 @@ pub struct BackupStatus {
     /// When the latest snapshot of etcd was taken, or the first one was asked for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub etcd_s: Option<i64>,
+    /// When the latest verified backup of the shared files was begun, or the first one was asked for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub files_s: Option<i64>,
+    /// The same as `failed`, of these.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub files_failed: Option<FailedBackup>,
     /// Why the last attempt failed.
     #[serde(default)]
     pub trouble: Option<crate::Note>,
@@ -281,6 +290,18 @@ pub enum BackupRequest {
         #[serde(default)]
         lead: bool,
     },
+    /// Back the shared files up, and verify that with this key.
+    TakeFiles {
+        identity: Secret,
+    },
+    ListFiles,
+    /// Unpack a backup of them, or these paths of it, into a new directory at the top of the shared storage.
+    RestoreFiles {
+        backup: String,
+        identity: Secret,
+        paths: Vec<String>,
+        under: String,
+    },
     /// What is under way.
     Progress,
 }
@@ -309,6 +330,16 @@ pub enum BackupReply {
         own_disk: bool,
     },
     Restored(Restored),
+    /// All backups of the shared files, oldest first; or the one that was just made.
+    Files {
+        backups: Vec<ListedFiles>,
+        own_disk: bool,
+    },
+    FilesRestored {
+        path: PathBuf,
+        /// See [`FilesVerified::missed`].
+        missed: u64,
+    },
     Progress {
         stage: String,
         bytes: u64,
@@ -317,6 +348,33 @@ pub enum BackupReply {
         total: Option<u64>,
     },
 }
+
+/// A backup of the shared files.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ListedFiles {
+    pub name: String,
+    /// Seconds since 1970.
+    pub begun_s: i64,
+    /// Another cluster of this name made it.
+    pub of_another: bool,
+    /// `None`: it was never read back.
+    pub verified: Option<FilesVerified>,
+}
+
+/// What a backup of the shared files held when it was read back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FilesVerified {
+    /// Files, directories and links.
+    pub entries: u64,
+    /// Before compression.
+    pub bytes: u64,
+    /// Paths that were moved or removed while it was made; [`MISSED`] names them.
+    pub missed: u64,
+}
+
+/// At the top of every backup of the shared files.
+pub const MISSED: &str = ".quorate.missed";
 
 /// A snapshot of etcd that lies beside the backups.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -67,18 +67,25 @@ impl Component for Backup {
         // A directory that backups go to is the operator's: its mount, its owner. Only what is below it is ours.
         resources.push(Resource::BackupCredentials { path: CREDENTIALS.into(), credentials: None });
         resources.push(plain_file(CONFIG, configuration(at, settings), vec![]));
-        let works = [
-            (
-                Work { unit: TAKE, word: "take", what: "a backup of the database", limit: "12h" },
-                format!("OnCalendar={}", settings.schedule.on_calendar()),
-            ),
+        let scheduled = format!("OnCalendar={}", settings.schedule.on_calendar());
+        let mut works = vec![
+            (Work { unit: TAKE, word: "take", what: "a backup of the database", limit: "12h" }, scheduled.clone()),
             (
                 Work { unit: SHIP, word: "ship", what: "the database's binary logs, brought over", limit: "6h" },
                 every(settings.binlog_every),
             ),
         ];
+        if settings.files.contains(&at.host.name) {
+            works.push((
+                Work { unit: FILES, word: "files", what: "a backup of the shared files", limit: "24h" },
+                scheduled,
+            ));
+        }
+        let mount = at.cluster.storage.as_ref().and_then(|storage| storage.mount_on(&at.host.name));
         for (work, when) in &works {
-            resources.extend(work.files(when, &settings.to));
+            let reads = mount.filter(|_| work.unit == FILES).map(Path::new);
+            let uses: Vec<_> = kept_in(at.cluster, at.host).into_iter().chain(reads).collect();
+            resources.extend(work.files(when, &uses));
         }
         let timer = |work: &Work| Resource::Unit { name: format!("{}.timer", work.unit), enabled: true, active: true };
         resources.extend(works.iter().map(|(work, _)| timer(work)));
@@ -122,6 +129,7 @@ fn probe(cluster: &Cluster, settings: &Settings) -> Probe {
 
 const TAKE: &str = "quorate-backup";
 const SHIP: &str = "quorate-binlogs";
+const FILES: &str = "quorate-backup-files";
 
 /// When a timer goes off each so many minutes. The calendar knows only what divides an hour or a day; the rest is counted
 /// from one time to the next.
@@ -144,19 +152,17 @@ struct Work {
 }
 
 impl Work {
-    fn files(&self, when: &str, to: &BackupTo) -> [Resource; 2] {
+    /// `uses`: the directories of others that it reads or writes.
+    fn files(&self, when: &str, uses: &[&Path]) -> [Resource; 2] {
         let description = format!("Quorate: {}", self.what);
         // What is hidden from the service is no place for its backups.
-        let below = |roots: &[&str]| match to {
-            BackupTo::Directory { path, .. } => roots.iter().any(|root| path.starts_with(root)),
-            BackupTo::S3 { .. } => false,
-        };
+        let below = |roots: &[&str]| uses.iter().any(|path| roots.iter().any(|root| path.starts_with(root)));
         let service = context! {
             description => &description, program => wire::PROGRAM, work => self.word, limit => self.limit,
             homes => below(&["/home", "/root"]), temporary => below(&["/var/tmp"]),
         };
         // Shipping comes again in a few minutes by itself.
-        let persistent = if self.unit == TAKE { "yes" } else { "no" };
+        let persistent = if self.unit == SHIP { "no" } else { "yes" };
         let timer = context! { description => &description, when => when, persistent => persistent };
         let path = |kind: &str| format!("/etc/systemd/system/{}.{kind}", self.unit);
         let restart = Touch { unit: format!("{}.timer", self.unit), effect: UnitEffect::Restart };
@@ -183,6 +189,7 @@ fn configuration(at: At<'_>, settings: &Settings) -> String {
         keep: Keep { daily: settings.daily, weekly: settings.weekly },
         interval_s: settings.schedule.interval_s(),
         etcd: at.cluster.etcd_members().into_iter().map(|host| etcd::client(at.cluster, host)).collect(),
+        files: settings.files.iter().map(ToString::to_string).collect(),
         makers: Backup.hosts(at.cluster).iter().map(|h| h.name.to_string()).collect(),
     };
     let text = serde_json::to_string_pretty(&config);

@@ -83,7 +83,7 @@ impl Component for Bricks {
         ]);
         let values = context! {
             program => wire::PROGRAM, dir => BRICK_DIR, directory => volume.directory.as_str(), volume => VOLUME,
-            brick => BRICK_UNIT, what => "brick",
+            brick => BRICK_UNIT, what => "brick", part_of => None::<&str>,
         };
         let units = [
             (restart, include_str!("quorate-brick.service.j2")),

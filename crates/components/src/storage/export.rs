@@ -80,7 +80,7 @@ pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
 
 /// All but the two units' states.
 pub(super) fn desired(at: At<'_>, export: &Export, path: &str) -> Vec<Resource> {
-    let restart = |unit: &str| Touch { unit: unit.to_owned(), effect: UnitEffect::Restart };
+    let restart = || vec![Touch { unit: MOUNT_UNIT.to_owned(), effect: UnitEffect::Restart }];
     let old = export.needs_statd();
     let values = context! { program => wire::PROGRAM, path, watch => MOUNT_WATCH_UNIT, statd => old.then_some(STATD) };
     let unit = render(include_str!("export.service.j2"), values);
@@ -88,11 +88,10 @@ pub(super) fn desired(at: At<'_>, export: &Export, path: &str) -> Vec<Resource> 
     let own = [
         directory(MOUNT_DIR, "root", "root", 0o755),
         mounts::watch(at, MOUNT_DIR),
-        // The watcher may be waiting for the former server, for ever.
-        plain_file(CONFIGURATION, config::text(export), vec![restart(MOUNT_UNIT), restart(MOUNT_WATCH_UNIT)]),
+        plain_file(CONFIGURATION, config::text(export), restart()),
         Resource::MountPoint { path: path.into() },
-        mounts::watcher(),
-        plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, vec![restart(MOUNT_UNIT)]),
+        mounts::watcher(Some(MOUNT_UNIT)),
+        plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, restart()),
     ];
     package.into_iter().chain(own).collect()
 }

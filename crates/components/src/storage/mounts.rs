@@ -58,8 +58,10 @@ pub(super) fn watch(at: At<'_>, dir: &str) -> Resource {
     plain_file(&format!("{dir}/{WATCH}"), config::text(&watch), vec![])
 }
 
-pub(super) fn watcher() -> Resource {
-    let unit = render(include_str!("watch.service.j2"), context! { program => wire::PROGRAM, what => "mount" });
+/// `part_of`: the unit with which it ends and starts.
+pub(super) fn watcher(part_of: Option<&str>) -> Resource {
+    let unit =
+        render(include_str!("watch.service.j2"), context! { program => wire::PROGRAM, what => "mount", part_of });
     plain_file(&format!("/etc/systemd/system/{MOUNT_WATCH_UNIT}"), unit, touch(MOUNT_WATCH_UNIT, UnitEffect::Reload))
 }
 
@@ -73,7 +75,7 @@ fn of_volume(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
     resources.extend([
         plain_file(&format!("{MOUNT_DIR}/{CLIENT}"), client, touch(MOUNT_UNIT, UnitEffect::Reload)),
         Resource::MountPoint { path: path.into() },
-        watcher(),
+        watcher(None),
         plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, touch(MOUNT_UNIT, UnitEffect::Restart)),
     ]);
     resources

@@ -125,6 +125,11 @@ pub(super) fn awaited_turn() -> Result<OwnedFd, Error> {
     awaited("backup.lock")
 }
 
+/// The same for the shared files, whose backup does not wait for the database's.
+pub(super) fn files_turn() -> Result<OwnedFd, Error> {
+    locked("files.lock", FlockOperation::NonBlockingLockExclusive)?.ok_or_else(|| Note::new("backup-busy").into_error())
+}
+
 /// The same for shipping logs and snapshots, which takes a moment.
 pub(super) fn shipping() -> Result<OwnedFd, Error> {
     awaited("ship.lock")

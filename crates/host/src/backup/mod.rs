@@ -10,6 +10,7 @@ mod check;
 mod code;
 mod contents;
 mod context;
+mod files;
 mod floats;
 mod grants;
 mod keys;
@@ -29,6 +30,7 @@ mod staged;
 mod status;
 mod tables;
 mod take;
+mod tar;
 mod target;
 mod timers;
 mod whose;
@@ -42,7 +44,7 @@ pub(crate) use ship::closed;
 pub use snapshots::open as open_snapshot;
 pub(crate) use staged::{seen as loads_cut_off, under_way as load_under_way};
 pub(crate) use target::absent;
-pub use timers::{ship_here, take_here};
+pub use timers::{files_here, ship_here, take_here};
 
 use context::Context;
 
@@ -85,6 +87,20 @@ pub fn answer(request: BackupRequest, alone: &dyn Fn() -> bool) -> Result<Backup
                 Some(load) => outcome::noted(&load::name(load), alone, work)?,
                 None => work()?,
             })
+        }
+        BackupRequest::TakeFiles { identity } => {
+            let _turn = context::files_turn()?;
+            let backups = vec![files::take(&context, Some(&identity))?];
+            status::update(&context, |_| ())?;
+            BackupReply::Files { backups, own_disk: context.target.own_disk() }
+        }
+        BackupRequest::ListFiles => {
+            BackupReply::Files { backups: files::listed(&context)?, own_disk: context.target.own_disk() }
+        }
+        BackupRequest::RestoreFiles { backup, identity, paths, under } => {
+            let _turn = context::files_turn()?;
+            let (path, missed) = files::restore(&context, &backup, &identity, &paths, &under)?;
+            BackupReply::FilesRestored { path, missed }
         }
         // Answered above, before anything is read.
         BackupRequest::Progress => progress::read(),

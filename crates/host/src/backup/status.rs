@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use wire::backup::{BackupRecord, BackupStatus, FailedBackup, STATUS};
 
 use super::context::{self, Context};
+use super::files;
 use super::take::now_s;
 use crate::error::Error;
 use crate::store;
@@ -64,6 +65,13 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
     if let Ok(logs) = context.binlogs() {
         let spans = context.own(false).spans(&logs);
         status.binlogs_s = spans.iter().filter(|s| !s.of_another).map(|s| s.to_s).max().or(status.binlogs_s);
+    }
+    if context.config.files.is_empty() {
+        (status.files_s, status.files_failed) = (None, None);
+    } else if let Ok(present) = files::present(context) {
+        let latest_s = present.latest_verified(files::own(context)).map(|backup| backup.taken_s);
+        status.files_s = latest_s.or(status.files_s).or(Some(now_s()));
+        status.files_failed.take_if(|failed| latest_s >= Some(failed.at_s));
     }
     status.gone = context.target.absent();
     status.place = context.target.place().or(status.place);

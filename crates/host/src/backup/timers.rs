@@ -1,20 +1,24 @@
-//! What the host's timers start: `quorate backup take` and `quorate backup ship`.
+//! What the host's timers start: `quorate backup take`, `ship` and `files`.
 
 use std::io::{self, Write};
 use std::process::ExitCode;
+use std::time::{Duration, Instant};
 
 use secret::Secret;
 use wire::STATE_DIR;
+use wire::backup::FailedBackup;
 
 use super::catch_up::catch_up;
 use super::context::{self, Context};
 use super::take::{self, now_s};
-use super::{live, ship, snapshots, status};
+use super::{files, live, ship, snapshots, status};
 use crate::error::Error;
 use crate::store::Store;
 
 /// A backup that nobody has restored for so long is restored by any host that has the key.
 const UNVERIFIED_S: i64 = 30 * 60;
+/// For the host before this one to begin, and for a mount after a boot.
+const FILES_WAIT: Duration = Duration::from_secs(120);
 const NOT_DUE: &str = "none is due: the latest was begun less than half a period ago. `quorate db backup` makes one";
 
 /// A scheduled backup: made by the first host whose turn it is.
@@ -66,6 +70,35 @@ pub fn ship_here() -> ExitCode {
             || "the server writes no binary logs".to_owned(),
             |at_s| format!("binary logs are there until {}", backup::stamp(at_s)),
         ))
+    })
+}
+
+/// A scheduled backup of the shared files, likewise.
+pub fn files_here() -> ExitCode {
+    told(|| {
+        let context = Context::load()?;
+        let before = context.config.files.iter().take_while(|host| **host != context.config.host);
+        before.for_each(|_| std::thread::sleep(FILES_WAIT));
+        let begun = Instant::now();
+        while !crate::storage::writing::probe().ok && begun.elapsed() < FILES_WAIT {
+            std::thread::sleep(Duration::from_secs(1));
+        }
+        let take = || {
+            if !files::present(&context)?.is_due(files::own(&context), context.config.interval_s, now_s()) {
+                return Ok("none is due. `quorate storage backup` makes one".to_owned());
+            }
+            let _turn = context::files_turn()?;
+            let made = files::take(&context, identity()?.as_ref())?;
+            Ok(format!(
+                "{} made, {}",
+                made.name,
+                if made.verified.is_some() { "and read back" } else { "not read back" }
+            ))
+        };
+        let taken: Result<_, Error> = take();
+        let failed = taken.as_ref().err().map(|error| FailedBackup { at_s: now_s(), why: error.note() });
+        let _ = status::update(&context, |status| status.files_failed = failed.or(status.files_failed.take()));
+        taken
     })
 }
 

@@ -52,6 +52,7 @@ fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, n
     let late = binlogs_every_s.and_then(|every_s| binlogs_late(status, every_s, now_s));
     let late_since = |last_s| backup::snapshot::late(last_s, binlogs_every_s.unwrap_or_default(), now_s);
     let snapshots = status.etcd_s.and_then(late_since);
+    let files = status.files_s.filter(|last_s| backup::files::late(*last_s, interval_s, now_s));
     let mut seen = match freshness(status, interval_s, now_s) {
         _ if status.gone.is_some() => ProbeResult { note: status.gone.clone(), ..ProbeResult::default() },
         Freshness::Fresh if late.is_some() => {
@@ -64,9 +65,16 @@ fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, n
             let note = Note::new("snapshots-late").with("at", stamp(at_s)).with("hours", (now_s - at_s) / 3600);
             ProbeResult::bad(note.with("error", why))
         }
+        Freshness::Fresh if files.is_some() => {
+            let note = Note::new("files-late").with("at", stamp(files.unwrap_or_default()));
+            ProbeResult::bad(note.with("error", said(status.files_failed.as_ref().map(|f| &f.why))))
+        }
         Freshness::Fresh => {
             let failed =
                 failed.map(|f| Note::new("backup-failed-last").with("at", stamp(f.at_s)).with_note("error", &f.why));
+            let of_files = status.files_failed.as_ref();
+            let failed = failed
+                .or(of_files.map(|f| Note::new("files-failed").with("at", stamp(f.at_s)).with_note("error", &f.why)));
             // A transfer that met a restart of the server is made up for by the next one.
             let passing = status.first_trouble && binlogs_every_s.is_some_and(|every_s| every_s <= SOON_S);
             ProbeResult { note: status.trouble.clone().filter(|_| !passing).or(failed), ..ProbeResult::good() }
@@ -84,7 +92,7 @@ fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, n
         ),
     };
     let readings = [("latest", status.latest_s), ("verified", status.verified_s), ("binlogs", status.binlogs_s)];
-    for (name, at_s) in readings.into_iter().chain([("etcd", status.etcd_s)]) {
+    for (name, at_s) in readings.into_iter().chain([("etcd", status.etcd_s), ("files", status.files_s)]) {
         if let Some(at_s) = at_s {
             seen = seen.reading(name, stamp(at_s));
         }
@@ -110,6 +118,9 @@ mod tests {
         assert_eq!(code(&BackupStatus { etcd_s: Some(1000 - 3 * 3600), ..fresh.clone() }), "");
         assert_eq!(code(&BackupStatus { etcd_s: Some(999 - 3 * 3600), ..fresh.clone() }), "snapshots-late");
         let failed = Some(wire::backup::FailedBackup { at_s: 950, why: Note::new("x") });
+        assert_eq!(code(&BackupStatus { files_s: Some(1000 - 2 * 86_400), ..fresh.clone() }), "");
+        assert_eq!(code(&BackupStatus { files_s: Some(999 - 2 * 86_400), ..fresh.clone() }), "files-late");
+        assert_eq!(code(&BackupStatus { files_failed: failed.clone(), ..fresh.clone() }), "files-failed");
         assert_eq!(code(&BackupStatus { failed, ..fresh.clone() }), "backup-failed-last");
         let troubled = BackupStatus { verified_s: Some(900), trouble: Some(Note::new("x")), ..base };
         let once = BackupStatus { first_trouble: true, ..troubled.clone() };

@@ -35,7 +35,7 @@ pub(super) fn check(raw: &raw::Backup, hosts: &[Checked<'_>], found: &mut Findin
     let daily = number("daily", keep.and_then(|k| k.daily.as_ref()), DAILY, 0, 366);
     let weekly = number("weekly", keep.and_then(|k| k.weekly.as_ref()), WEEKLY, 0, 520);
     let binlog_every = number("binlogEvery", raw.binlog_every.as_ref(), BINLOG_EVERY, 1, 1440);
-    Some(Backup { to: to?, schedule: schedule?, daily, weekly, binlog_every })
+    Some(Backup { files: vec![], to: to?, schedule: schedule?, daily, weekly, binlog_every })
 }
 
 fn to(at: &At<raw::BackupTo>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<BackupTo> {

@@ -115,9 +115,12 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
     let networks = networks::check(&spec.networks, &mut found);
     let hosts = hosts::check(&spec.hosts, spec.ssh.as_ref(), &networks, &mut found);
     quorum::check(&spec.hosts, spec.database.as_ref(), &hosts, &mut found);
-    let database = spec.database.as_ref().and_then(|d| database::check(d, &hosts, &mut found));
+    let mut database = spec.database.as_ref().and_then(|d| database::check(d, &hosts, &mut found));
     let platform = platform::check(spec, &hosts, &mut found);
     let storage = spec.storage.as_ref().and_then(|s| storage::check(s, &hosts, platform, &mut found));
+    if let Some((raw, storage)) = spec.storage.as_ref().zip(storage.as_ref()) {
+        storage::backups(&raw.value, storage, &hosts, database.as_mut(), &mut found);
+    }
     let availability = spec.availability.as_ref().map(|a| availability::for_all(a, &mut found)).unwrap_or_default();
     let endpoints = endpoints::check(spec, &networks, &hosts, &mut found);
     let around = services::Around { spec, hosts: &hosts, endpoints: &endpoints, database: database.as_ref() };

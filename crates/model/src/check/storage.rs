@@ -5,13 +5,14 @@ use std::path::Path;
 
 use super::hosts::{self, Checked};
 use super::run::is_path;
-use super::services::{count, made_of, only_with, value};
+use super::services::{count, only_with, value};
 use super::{Findings, database, names};
+use crate::backup::BackupTo;
 use crate::platform::{Platform, PlatformKind};
 use crate::problem::Problem;
 use crate::service::{Program, Service};
 use crate::storage::{Export, Glusterfs, Mount, NfsVersion, ReplicaSet, Storage};
-use crate::types::{HostName, Role};
+use crate::types::{Database, HostName, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
 
@@ -38,10 +39,6 @@ const RESERVED: [&str; 15] = [
 ];
 /// So many hosts are looked at for each arbiter.
 const CANDIDATES: usize = 64;
-/// Options of an NFS mount that cost no write and no lock: those without a value, and those with one.
-const FLAGS: [&str; 4] = ["hard", "noac", "noresvport", "resvport"];
-const VALUED: [&str; 9] =
-    ["actimeo", "lookupcache", "mountport", "nconnect", "port", "retrans", "rsize", "timeo", "wsize"];
 
 pub(super) fn check(
     at: &At<raw::Storage>,
@@ -89,6 +86,23 @@ pub(super) fn check(
     Some(Storage::Nfs)
 }
 
+/// One of an NFS mount that the kernel takes, and that costs no write and no lock.
+fn is_option(option: &str) -> bool {
+    let Some((name, value)) = option.split_once('=') else {
+        return ["hard", "noac", "noresvport", "resvport"].contains(&option);
+    };
+    let range = match name {
+        "lookupcache" => return ["all", "none", "pos", "positive"].contains(&value),
+        "actimeo" => 0..=86_400,
+        "nconnect" => 1..=16,
+        "mountport" | "port" | "retrans" | "timeo" => 1..=65_535,
+        "rsize" | "wsize" => 1024..=1 << 24,
+        _ => return false,
+    };
+    // The kernel reads a number with a zero before it as octal.
+    value.parse::<u32>().is_ok_and(|number| range.contains(&number) && number.to_string() == value)
+}
+
 fn export(raw: &raw::ExternalStorage, found: &mut Findings) -> Option<Export> {
     let Some(at) = &raw.export else {
         let spans = [raw.version.as_ref().map(|at| at.span), raw.options.as_ref().map(|at| at.span)];
@@ -98,13 +112,11 @@ fn export(raw: &raw::ExternalStorage, found: &mut Findings) -> Option<Export> {
     let path = at.value.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(&at.value);
     // A NAS names its shares as its keeper likes.
     let fine = path.starts_with('/') && !path.chars().any(|c| c.is_control() || c.is_whitespace());
+    let mut named = BTreeSet::new();
     let option = |at: &At<String>| {
-        let fine = match at.value.split_once('=') {
-            Some(("port", port)) => port.parse::<u16>().is_ok_and(|port| port > 0),
-            Some((name, value)) => VALUED.contains(&name) && made_of(value, ""),
-            None => FLAGS.contains(&at.value.as_str()),
-        };
-        value("option", &at.value, at.span, fine, found)
+        let name = at.value.split('=').next().unwrap_or_default().to_owned();
+        let what = if name.ends_with("vers") { "vers" } else { "option" };
+        value(what, &at.value, at.span, is_option(&at.value) && named.insert(name), found)
     };
     Some(Export {
         options: raw.options.iter().flat_map(|at| &at.value).map(option).collect(),
@@ -250,6 +262,34 @@ pub(super) fn users(services: &mut [Service], raw: &[raw::Service], storage: Opt
         if let Some((host, raw)) = lacking.filter(|_| run.storage).and_then(|host| Some((host, written()?))) {
             found.add(codes::SERVICE_UNMOUNTED.at(raw.name.span).arg("service", &service.name).arg("host", host));
         }
+    }
+}
+
+/// Notes the hosts that back the files up: those that make the database's backups and mount them.
+pub(super) fn backups(
+    raw: &raw::Storage,
+    storage: &Storage,
+    hosts: &[Checked<'_>],
+    database: Option<&mut Database>,
+    found: &mut Findings,
+) {
+    // Where something else is wrong, that may be why there is no such host.
+    let Some(at) = raw.backup.as_ref().filter(|at| at.value && found.problems.is_empty()) else { return };
+    let Some(backup) = database.and_then(|database| database.backup.as_mut()) else {
+        return only_with("database.backup", [("backup", Some(at.span))], found);
+    };
+    let makes = |host: &&Checked<'_>| match &backup.to {
+        BackupTo::Directory { host: only, .. } => only.as_str() == host.name(),
+        BackupTo::S3 { .. } => host.roles.contains(&Role::Database),
+    };
+    let mut makers: Vec<_> = hosts.iter().filter(makes).collect();
+    // Only these have the key, without which a backup is not verified.
+    makers.sort_by_key(|host| !host.roles.contains(&Role::Control));
+    let makers = names_of(makers.into_iter());
+    backup.files = makers.iter().filter(|host| storage.mount_on(host).is_some()).cloned().collect();
+    if backup.files.is_empty() {
+        let makers: Vec<_> = makers.iter().map(HostName::as_str).collect();
+        found.add(codes::BACKUP_UNMOUNTED.at(at.span).arg("hosts", makers.join(", ")));
     }
 }
 

@@ -20,6 +20,8 @@ pub(crate) struct Storage {
     /// Where hosts see the files of GlusterFS or of an export. Default: /grdata on control and compute hosts with Rainbond,
     /// otherwise /shared on the storage hosts, or an export on all hosts.
     pub mounts: Option<At<Vec<Mount>>>,
+    /// Whether the shared files are backed up, to where database.backup says. A host that makes those must mount them.
+    pub backup: Option<At<bool>>,
 }
 
 /// GlusterFS.

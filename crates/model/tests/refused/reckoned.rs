@@ -30,8 +30,21 @@ fn storage() {
     );
     case(
         &[with("  storage: { ceph: {} }\n  database: {")],
-        &["14:14 unknown-key expected=glusterfs, nfs, external, mounts key=ceph nearest=none"],
+        &["14:14 unknown-key expected=glusterfs, nfs, external, mounts, backup key=ceph nearest=none"],
     );
+}
+
+#[test]
+fn shared_files_are_backed_up_by_a_host_that_has_them_and_the_databases_backups() {
+    let found = |backup: &str, export: &str| {
+        let storage = format!("  storage: {{ external: {{ address: nas{export} }}, backup: true }}\n");
+        let text = BASE.replace("  database: {", &format!("{storage}  database: {{{backup}"));
+        findings(&text).iter().map(|finding| finding.split_once(' ').unwrap().1).collect::<Vec<_>>().join("; ")
+    };
+    let backup = " backup: { to: { directory: { path: /mnt/backup, host: node1 } } },";
+    assert_eq!(found(backup, ", export: /"), "");
+    assert_eq!(found(backup, ""), "backup-without-mount hosts=node1");
+    assert_eq!(found("", ", export: /"), "key-needs key=backup needed=database.backup");
 }
 
 #[test]
@@ -61,6 +74,10 @@ fn arbiters_bricks_and_mounts() {
         ("{ external: { address: nas, version: 3 } }", "key-needs key=version needed=export"),
         ("{ external: { address: nas, export: /卷1/数据/, version: 4.0 }, mounts: [{ path: /a }] }", ""),
         ("{ external: { address: nas, export: /, version: 3, options: [noresvport, port=2050] } }", ""),
+        (
+            "{ external: { address: nas, export: /, options: [vers=3, rsize=1M, timeo=0, port=1, port=2] } }",
+            "bad-value value=vers=3 what=vers; bad-value value=rsize=1M what=option; bad-value value=timeo=0 what=option; bad-value value=port=2 what=option",
+        ),
         ("{ external: { address: nas, export: 'nas:/data' } }", "bad-value value=nas:/data what=export"),
         (
             "{ external: { address: nas, export: /, options: [soft, 'rsize=1,nolock', port=x] } }",

@@ -36,7 +36,7 @@ restore-column-rows = ROWS
 restore-as-backed-up = as it was backed up
 restore-done = { $backup } was restored on { $host } in { $seconds } s, { counted-tables-present } intact, and the scratch instance was removed; last transaction: { $gtid }
 restore-replayed = { counted-binlogs-applied } applied; the last transaction is of { $at }
-backup-goes-on = { $host } goes on by itself, and does all that it was asked for. Press Ctrl-C again to leave it to that; `quorate status` shows how the database is.
+backup-goes-on = { $host } goes on by itself, and does all that it was asked for. Press Ctrl-C again to leave it to that; `quorate status` shows how the cluster is.
 restore-needs-lead = { $host } must be the primary to load, and this command makes it the primary and switches back. Let it finish. Press Ctrl-C again to leave all the same: then nothing may be loaded, or { $host } stays the primary; see `quorate db status`.
 restore-saved = everything as it was until now is in { $backup }
 restore-loaded = loaded into the live database as { $schema }
@@ -46,3 +46,9 @@ restore-replace-warning =
     { $backup } is restored beside the live database ({ $until }), and everything live is backed up again. Then what the restored backup has as { $schema } replaces what is live as { $under }, and the latter is DROPPED.
     Until then applications see { $under } as it is, and afterwards the restored one, never a mixture. What they write to it meanwhile is only in the new backup and the binary logs after it: stop them first.
 restore-question = Continue? (yes/no)
+files-list-empty = There is no backup of the shared files yet. `quorate storage backup` makes one now.
+files-verified = read back whole; files and directories: { $entries }
+files-restored = { $backup } is in { $path }, as { $host } sees it. No other file was changed: move back what you need, and remove the rest
+files-of-another = This is the latest backup of this cluster. The latest one of an earlier cluster of its name is { $name }.
+files-missed = paths that were moved or removed meanwhile, and may be missing: { $count }
+files-restored-missed = Paths were moved or removed while this backup was made ({ $count }); { $list } names them. They are missing with all below them, or have zeros for content: take them from another backup.

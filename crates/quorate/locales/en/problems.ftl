@@ -514,6 +514,10 @@ problem-mount-in-brick = The mount { $path } and the bricks' directory { $direct
     .reason = A brick is GlusterFS's own store. Programs use the files through the mount alone.
     .hint = Choose a path beside it, such as /shared.
 
+problem-backup-without-mount = The shared storage is not mounted on { $hosts }.
+    .reason = The shared files are backed up by a host that makes the database's backups.
+    .hint = Add a role of that host under `storage.mounts`.
+
 problem-service-without-mount = { $service } needs the shared storage, and { $host } does not mount it.
     .reason = It would write to that host's own disk, where no other host sees it.
     .hint = Write `storage.glusterfs`, with a role of { $host } under `storage.mounts`.
@@ -778,7 +782,8 @@ problem-bad-value = { $what ->
         [file] A path is absolute, has letters, digits and ._-+@ alone, and lies outside Quorate's own directories, /run, /proc, /sys and /dev.
         [directory] A directory is absolute, has letters, digits and ._-+@ alone, and is apart from those of the system, of Quorate and of the database.
         [export] An export is the absolute path of a directory on the server, without spaces.
-        [option] A mount is always hard and takes its locks at the server, so that nothing is lost.
+        [option] It is unknown, named twice, or has a value that the kernel refuses. A mount is always hard, by TCP, and takes its locks at the server.
+        [vers] The version of NFS has a key of its own.
         [volume] A volume is two absolute paths with a colon between them.
         [path] A path begins with a slash, and has no spaces or quotes.
         [host] It is no DNS name.
@@ -795,7 +800,8 @@ problem-bad-value = { $what ->
         [file] Write it like /etc/app/app.conf.
         [directory] Write it like /srv/files.
         [export] Write it like /data; the server stands under `address`.
-        [option] Leave it out. Known are hard, noac, noresvport, resvport, and with a value actimeo, lookupcache, mountport, nconnect, port, retrans, rsize, timeo, wsize.
+        [option] Correct it, or leave it out. Known are noac, noresvport, resvport, lookupcache, and with a whole number actimeo, mountport, nconnect (up to 16), port, retrans, rsize, timeo, wsize.
+        [vers] Write it like `version: 4.1`, beside `export`.
         [volume] Write it like /srv/app:/var/lib/app, or /etc/ssl:/etc/ssl:ro.
         [path] Write it like /api.
         [host] Write it like app.example.com or "*.example.com", without a scheme or a port.

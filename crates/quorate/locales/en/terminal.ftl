@@ -32,5 +32,5 @@ region-nothing = No region record leads to a single host of this cluster.
 region-updated = The records lead to the endpoints now.
 note-region-declined = nothing was changed. Answer with y, or give --yes
 note-handover-not-healthy = nothing is handed over while the cluster is not healthy: the platform would be installed on what does not work. Mend what is shown above, and run this again
-note-handover-file-differs = { $path } is there with other contents, and was left as it is; nothing was written. Remove it, or name another directory with --output
+note-handover-file-differs = { $path } was edited or is not from here, and was left as it is; nothing was written. Move it aside, or name another directory with --output
 note-handover-not-written = { $path } cannot be written: { $error }; name another directory with --output

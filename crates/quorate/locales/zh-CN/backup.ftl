@@ -36,7 +36,7 @@ restore-column-rows = 行
 restore-as-backed-up = 即备份时的状态
 restore-done = { $backup } 已在 { $host } 上恢复，用时 { $seconds } 秒，{ $tables } 张表完好，临时实例已清除；最后的事务：{ $gtid }
 restore-replayed = 应用了 { $of } 的 { $binlogs } 个二进制日志；最后的事务时间为 { $at }
-backup-goes-on = { $host } 会自行继续，并完成所要求的全部内容。再按一次 Ctrl-C 即可离开；数据库的状况见 `quorate status`。
+backup-goes-on = { $host } 会自行继续，并完成所要求的全部内容。再按一次 Ctrl-C 即可离开；集群的状况见 `quorate status`。
 restore-needs-lead = { $host } 必须担任主库才能载入，由本命令负责切换过去再切换回来，请等待它完成。再按一次 Ctrl-C 将直接离开：数据可能不会载入，或 { $host } 继续担任主库；请查看 `quorate db status`。
 restore-saved = 在此之前的全部数据保存在 { $backup }
 restore-loaded = 已以 { $schema } 之名载入线上数据库
@@ -46,3 +46,9 @@ restore-replace-warning =
     { $backup } 将恢复到线上数据库旁边（{ $until }），并对全部线上数据重新备份一次。随后，所恢复备份中的 { $schema } 取代线上的库 { $under }，后者被**删除**。
     在此之前应用看到的是原来的 { $under }，之后是恢复后的，绝不会混杂。其间写入的内容只留在那次新备份及其后的二进制日志中：请先停止应用。
 restore-question = 继续吗？（yes/no）
+files-list-empty = 还没有共享文件的备份。`quorate storage backup` 可立即备份。
+files-verified = 已完整读回；文件和目录数：{ $entries }
+files-restored = { $backup } 已恢复到 { $path }（{ $host } 上的路径）。其他文件均未改动：请把需要的移回原处，再删除其余内容
+files-of-another = 这是本集群最新的备份。此前同名集群的最新备份是 { $name }。
+files-missed = 备份期间被移动或删除、可能缺失的路径数：{ $count }
+files-restored-missed = 制作该备份期间有路径被移动或删除（{ $count } 个），见 { $list }。它们及其下的内容缺失，或内容全为零：请从其他备份中取回。

@@ -514,6 +514,10 @@ problem-mount-in-brick = 挂载点 { $path } 与 brick 目录 { $directory } 互
     .reason = brick 是 GlusterFS 自己的存放处。程序只能通过挂载点使用文件。
     .hint = 请选择它之外的路径，例如 /shared。
 
+problem-backup-without-mount = { $hosts } 上没有挂载共享存储。
+    .reason = 共享文件由负责数据库备份的主机来备份。
+    .hint = 请在 `storage.mounts` 下加入该主机的某个角色。
+
 problem-service-without-mount = { $service } 需要共享存储，而 { $host } 没有挂载它。
     .reason = 它会写到该主机自己的磁盘上，其他主机看不到。
     .hint = 请配置 `storage.glusterfs`，并在 `storage.mounts` 中写上 { $host } 的某个角色。
@@ -778,7 +782,8 @@ problem-bad-value = { $what ->
         [file] 路径须为绝对路径，只含字母、数字和 ._-+@，且不在 Quorate 自己的目录及 /run、/proc、/sys、/dev 之下。
         [directory] 目录须为绝对路径，只含字母、数字和 ._-+@，且与系统、Quorate 和数据库的目录互不包含。
         [export] export 是服务器上某个目录的绝对路径，不含空格。
-        [option] 挂载总是 hard 方式，锁总在服务器上获取，以免丢失数据。
+        [option] 该选项未知、重复，或其值会被内核拒绝。挂载总是 hard 方式，使用 TCP，锁总在服务器上获取。
+        [vers] NFS 版本有专门的键。
         [volume] 卷由两个绝对路径组成，中间用冒号分隔。
         [path] 路径以斜杠开头，不含空格和引号。
         [host] 这不是 DNS 名称。
@@ -795,7 +800,8 @@ problem-bad-value = { $what ->
         [file] 例如 /etc/app/app.conf。
         [directory] 例如 /srv/files。
         [export] 例如 /data；服务器写在 `address` 中。
-        [option] 请去掉它。可用的有 hard、noac、noresvport、resvport，以及带值的 actimeo、lookupcache、mountport、nconnect、port、retrans、rsize、timeo、wsize。
+        [option] 请修正或去掉它。可用的有 noac、noresvport、resvport、lookupcache，以及取整数值的 actimeo、mountport、nconnect（最大 16）、port、retrans、rsize、timeo、wsize。
+        [vers] 请在 `export` 旁边写成 `version: 4.1`。
         [volume] 例如 /srv/app:/var/lib/app 或 /etc/ssl:/etc/ssl:ro。
         [path] 例如 /api。
         [host] 例如 app.example.com 或 "*.example.com"，不带协议和端口。

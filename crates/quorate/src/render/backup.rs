@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use model::HostName;
 use tokio::signal::unix::{SignalKind, signal};
-use wire::backup::{BinlogSpan, ListedBackup, ListedSnapshot, Restored};
+use wire::backup::{BinlogSpan, ListedBackup, ListedFiles, ListedSnapshot, Restored};
 
 use super::{BOLD, DIM, GOOD, WARN, clock, table};
 use crate::exit;
@@ -33,6 +33,38 @@ fn age(seconds: i64, texts: &Texts) -> String {
         s => ("age-days", s / 86_400),
     };
     texts.get(id, &[("value", value.max(0).to_string())])
+}
+
+/// Backups of the shared files.
+pub fn files(backups: &[ListedFiles], now_s: i64, texts: &Texts) {
+    if backups.is_empty() {
+        return println!("{}", texts.plain("files-list-empty"));
+    }
+    let mut rows =
+        vec![["name", "age", "size", "verified"].map(|c| texts.plain(&format!("backup-column-{c}"))).to_vec()];
+    for backup in backups {
+        let (bytes, verified) = match backup.verified {
+            Some(seen) => (size(seen.bytes), texts.get("files-verified", &[("entries", seen.entries.to_string())])),
+            None => ("-".to_owned(), texts.plain("backup-verified-never")),
+        };
+        let missed = backup.verified.filter(|seen| seen.missed > 0);
+        let missed = missed.map(|seen| texts.get("files-missed", &[("count", seen.missed.to_string())]));
+        let said: Vec<_> = [verified]
+            .into_iter()
+            .chain(missed)
+            .chain(backup.of_another.then(|| texts.plain("backup-of-another")))
+            .collect();
+        rows.push(vec![
+            backup.name.clone(),
+            age(now_s - backup.begun_s, texts),
+            bytes,
+            said.join(&texts.plain("page-semicolon")),
+        ]);
+    }
+    for (index, line) in table(&rows).iter().enumerate() {
+        let style = if index == 0 { DIM } else { anstyle::Style::new() };
+        println!("{style}{line}{style:#}");
+    }
 }
 
 /// Every backup, oldest first.

@@ -32,6 +32,7 @@ mod evidence;
 mod external;
 mod failover;
 mod faults;
+mod files_backup;
 mod firewall;
 mod kill_walk;
 mod load;

@@ -89,7 +89,7 @@ mod emulated {
         demo.sh("node2", "test ! -e /etc/quorate && ! grep ' nfs' /proc/mounts");
 
         demo.apply().expect(0);
-        demo.assert_converged();
+        assert!(demo.run(&["plan"]).expect(0).stdout.contains("nothing to change"));
         demo.sh("node2", "echo one > /grdata/word && sync /grdata/word");
         assert_eq!(demo.sh("node3", "cat /grdata/word"), "one\n");
         demo.sh("node3", "umount -l /grdata");
@@ -111,7 +111,13 @@ mod emulated {
         well(&demo, "both hosts write again");
         eventually("the write has arrived", LIMIT, || demo.try_sh("node3", "grep two /grdata/late").0 == 0);
 
-        // To another export, by version 3 where the server has no other.
+        // From a server that is gone for good to another one, which has version 3 alone.
+        let [old, new] = ["14", "15"].map(|last| demo.prefix() + last);
+        let drops = format!(
+            "add table inet t; add chain inet t i {{ type filter hook input priority 0; }}; add rule inet t i ip daddr {old} tcp dport 2049 drop"
+        );
+        demo.sh(NAS, &format!("ip address add {new}/32 dev host0 && nft '{drops}'"));
+        demo.edit(&old, &new);
         demo.sh(NAS, "echo vers4=n >> /etc/nfs.conf && systemctl restart nfs-server");
         demo.edit("/srv/a }", "/srv/b }");
         refused(&demo, "write `version: 3`");
@@ -121,7 +127,7 @@ mod emulated {
         demo.apply().expect(0);
         demo.sh("node2", "grep '/srv/b /grdata nfs .*vers=3,.*hard,.*local_lock=none' /proc/mounts");
 
-        demo.run(&["destroy", "--yes"]).expect(0);
+        demo.run(&["destroy", "--yes", "demo"]).expect(0);
         demo.sh("node2", "! grep ' nfs ' /proc/mounts && test ! -e /grdata");
         assert_eq!(demo.sh(NAS, "cat /srv/a/word"), "one\n");
     }

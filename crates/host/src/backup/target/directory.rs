@@ -19,6 +19,10 @@ pub struct Directory {
     known: bool,
 }
 
+fn partial(path: &Path) -> PathBuf {
+    path.with_file_name(format!("{PARTIAL}{}", path.file_name().unwrap_or_default().to_string_lossy()))
+}
+
 impl Directory {
     pub fn new(root: PathBuf, known: bool) -> Self {
         Self { root, known }
@@ -71,10 +75,14 @@ impl Directory {
         // The directory itself is the operator's or another resource's; only what is below it is made here.
         self.there()?;
         fs::DirBuilder::new().recursive(true).mode(0o700).create(parent)?;
-        let name = path.file_name().map(|n| n.to_string_lossy().into_owned()).unwrap_or_default();
-        let partial = parent.join(format!("{PARTIAL}{name}"));
+        let partial = partial(&path);
         let file = fs::OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(&partial)?;
         Ok(Box::new(Writing { file, partial, path, finished: false }))
+    }
+
+    /// Of a writer that was killed.
+    pub fn abandon(&self, name: &str) {
+        let _ = fs::remove_file(partial(&self.root.join(name)));
     }
 
     pub fn remove(&self, name: &str) -> io::Result<()> {

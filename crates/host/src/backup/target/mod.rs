@@ -91,11 +91,19 @@ impl Target {
         .map_err(|e| self.failed(&e))
     }
 
+    /// Takes back what was written of an object that will never be finished. A store's are [forgotten](Self::forget_lost).
+    pub fn abandon(&self, name: &str) {
+        if let Self::Directory(d) = self {
+            d.abandon(name);
+        }
+    }
+
     /// Takes back what this host began to write long ago and never ended.
     pub fn forget_lost(&self, host: &str, now_s: i64) {
         let own = |name: &str| {
             BackupName::of_object(name).is_some_and(|(backup, _)| backup.host == host)
                 || Binlog::of_object(name).is_some_and(|log| log.host == host)
+                || backup::files::of_object(name).is_some_and(|(files, _)| files.host == host)
         };
         let outcome = match self {
             Self::Directory(_) => Ok(()),

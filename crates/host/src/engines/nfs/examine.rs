@@ -58,7 +58,7 @@ fn examined(Examination { export, host, partner }: &Examination) -> Examined {
     let none = None::<&str>;
     unshare(CloneFlags::CLONE_NEWNS)
         .and_then(|()| mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_PRIVATE, none))
-        .map_err(|error| super::refusal(export, error))?;
+        .map_err(|error| Note::new("export-not-mounted").with("export", export.source()).with("error", error.desc()))?;
     let place = Path::new(PLACE);
     let locking = !export.needs_statd() || systemd::unit(STATD).active == "active";
     let options = [&BRIEFLY[..], if locking { &[] } else { &["nolock"] }].concat();

@@ -72,7 +72,7 @@ fn options(export: &Export, version: &str, (server, own): (IpAddr, IpAddr), furt
 fn refusal(export: &Export, error: Errno) -> Note {
     let note = match error {
         Errno::ENODEV => return Note::new("export-no-client"),
-        Errno::EACCES | Errno::ENOENT | Errno::ENOTDIR => Note::new("export-denied"),
+        Errno::EACCES | Errno::EPERM | Errno::ENOENT | Errno::ENOTDIR => Note::new("export-denied"),
         Errno::EPROTONOSUPPORT => Note::new("export-version").with("version", &export.version),
         _ => Note::new("export-not-mounted").with("error", error.desc()),
     };

@@ -32,10 +32,9 @@ pub(crate) struct Attempt {
 }
 
 impl Attempt {
-    /// The kernel may spell the path on the server otherwise.
+    /// Not by its source: the kernel shows that of whoever has mounted the export first, by whatever name.
     pub fn has_made(&self, mount: &Mount) -> bool {
-        let server = |source: &str| source.split_once(":/").map(|(server, _)| server.to_owned());
-        self.point.as_ref() == Some(&mount.point) && server(&mount.source) == server(&self.source)
+        self.point.as_ref() == Some(&mount.point) && ["nfs", "nfs4"].contains(&mount.kind.as_str())
     }
 }
 
@@ -81,13 +80,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_mount_at_its_own_place_from_its_own_server_is_ours() {
-        let attempt = Attempt { source: "nas:/a/./b".to_owned(), point: Some("/grdata".into()), failure: None };
-        let mount =
-            |source: &str, point: &str| Mount { root: "/".into(), point: point.into(), source: source.to_owned() };
-        assert!(attempt.has_made(&mount("nas:/a/b", "/grdata")));
-        assert!(!attempt.has_made(&mount("nas:/a/b", "/var/lib/kubelet/pods/1")));
-        assert!(!attempt.has_made(&mount("other:/a/b", "/grdata")) && !attempt.has_made(&mount("/dev/sdb", "/grdata")));
-        assert!(!Attempt { point: None, ..attempt }.has_made(&mount("nas:/a/b", "/grdata")));
+    fn only_an_nfs_mount_at_its_own_place_is_ours() {
+        let attempt = Attempt { source: "nas:/a".to_owned(), point: Some("/grdata".into()), failure: None };
+        let mount = |kind: &str, point: &str| Mount {
+            root: "/".into(),
+            point: point.into(),
+            kind: kind.to_owned(),
+            source: "10.0.0.5:/a".to_owned(),
+        };
+        assert!(attempt.has_made(&mount("nfs4", "/grdata")));
+        assert!(
+            !attempt.has_made(&mount("nfs4", "/var/lib/kubelet/pods/1"))
+                && !attempt.has_made(&mount("ext4", "/grdata"))
+        );
+        assert!(!Attempt { point: None, ..attempt }.has_made(&mount("nfs4", "/grdata")));
     }
 }

@@ -95,7 +95,7 @@ impl Connected {
         let progress = BackupProgress::new(texts);
         let outcome = self.runtime.block_on(async {
             let link = host_for(cluster, fleet, work).await?;
-            let lasts = !matches!(request, BackupRequest::List);
+            let lasts = !matches!(request, BackupRequest::List | BackupRequest::ListFiles);
             let work = ask(&link, request, |stage, bytes, total| progress.show(&link.host, stage, bytes, total));
             let reply = tokio::select! {
                 reply = work => reply?,
@@ -128,17 +128,17 @@ pub struct Target {
 }
 
 /// Backups that are lost together with what they are of.
-fn warn_of_own_disk(own_disk: bool, host: &model::HostName, texts: &Texts) {
+pub fn warn_of_own_disk(own_disk: bool, host: &model::HostName, texts: &Texts) {
     if own_disk {
         eprintln!("{WARN}{}{WARN:#}", texts.get("backup-own-disk", &[("host", host.to_string())]));
     }
 }
 
-pub(super) fn odd(host: &model::HostName) -> Failure {
+pub fn odd(host: &model::HostName) -> Failure {
     Failure::note(exit::FAILED, Note::new("host-odd-answer").with("host", host))
 }
 
-fn usage(error: runner::Error) -> Failure {
+pub fn usage(error: runner::Error) -> Failure {
     let mut failure = Failure::from(error);
     failure.code = exit::USAGE;
     failure

@@ -1,4 +1,6 @@
-//! `quorate storage`: what the units of a brick and of a mount run.
+//! `quorate storage`: backups of the shared files; and, hidden, what the units of a brick and of a mount run.
+
+mod backup;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -10,9 +12,14 @@ use host::storage::{point, writing};
 
 use crate::exit;
 use crate::failure::Failure;
+use crate::text::Texts;
 
 #[derive(Debug, Subcommand)]
 pub enum Work {
+    /// Back the shared files up now and verify that, or list their backups
+    Backup(backup::BackupArgs),
+    /// Unpack a backup of the shared files into a new directory among them
+    Restore(backup::RestoreArgs),
     #[command(hide = true)]
     BrickStarting { directory: PathBuf },
     #[command(hide = true)]
@@ -37,9 +44,11 @@ pub enum Work {
     Wait,
 }
 
-pub fn run(work: &Work) -> Result<ExitCode, Failure> {
+pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
     let failed = |error: host::Error| Failure::note(exit::FAILED, error.note());
     match work {
+        Work::Backup(args) => backup::take(args, texts)?,
+        Work::Restore(args) => backup::restore(args, texts)?,
         Work::BrickStarting { directory } => brick::starting(directory).map_err(failed)?,
         Work::WatchBrick => healing::watch().map_err(failed)?,
         Work::MountStarting { path } => client::starting(path).map_err(failed)?,

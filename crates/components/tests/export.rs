@@ -1,0 +1,93 @@
+//! Which NFS servers will do, by what the hosts found there; and what a host is told of one.
+
+#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
+
+use components::{At, ClusterFacts, Component, Start};
+use model::Cluster;
+use wire::nfs::{Examined, Found, Locks};
+use wire::{Disk, Fact, FactQuery, Facts, Note, Resource};
+
+const FILE: &str = "
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: a, address: 10.88.0.11, roles: [control] }
+    - { name: b, address: 10.88.0.12, roles: [compute] }
+    - { name: c, address: 10.88.0.13, roles: [compute] }
+  storage: { external: { address: nas, export: /data } }
+";
+
+fn mounts() -> &'static dyn Component {
+    components::by_id(components::MOUNT).unwrap()
+}
+
+fn well() -> Found {
+    let disk = Disk { size: 100 << 30, free: 50 << 30, ..Disk::default() };
+    Found { version: "4.1".to_owned(), root_stays: true, locks: Locks::Exclusive, disk, round_trip_us: 400 }
+}
+
+/// What is said beside that it can be mounted, and whether the host is refused.
+fn said(cluster: &Cluster, examined: Option<Examined>) -> (String, bool) {
+    let host = &cluster.hosts[0];
+    let facts = Facts { answers: [("export".to_owned(), Fact::Export(examined))].into(), ..Facts::default() };
+    let findings = mounts().findings(At { cluster, host, facts: &facts }).into_iter();
+    let words: Vec<_> = findings
+        .filter(|f| f.note.code != "export-mounts")
+        .map(|f| format!("{:?} {}", f.severity, f.note.code))
+        .collect();
+    let facts = [(host.name.clone(), facts)].into();
+    let starts = mounts().membership(ClusterFacts { cluster, facts: &facts, recover_with: None }).starts;
+    (words.join(", "), matches!(starts.get(&host.name), Some(Start::Refused(_))))
+}
+
+#[test]
+fn a_server_is_refused_for_what_loses_data_and_warned_of_for_the_rest() {
+    let cluster = model::parse(FILE).unwrap();
+    let tight = Disk { size: 100 << 30, free: 1 << 30, ..Disk::default() };
+    for (found, words, refused) in [
+        (well(), "Info export-locks", false),
+        (Found { root_stays: false, ..well() }, "Warning export-squashes, Info export-locks", false),
+        (Found { locks: Locks::Doubled, ..well() }, "Error export-locks-doubled", true),
+        (Found { locks: Locks::Refused(String::new()), ..well() }, "Error export-no-locks", true),
+        (Found { locks: Locks::Granted, ..well() }, "Info export-locks-alone", false),
+        (Found { locks: Locks::Untried, ..well() }, "Warning export-locks-untried", false),
+        (
+            Found { disk: tight, round_trip_us: 9000, ..well() },
+            "Info export-locks, Warning export-filling, Warning export-far",
+            false,
+        ),
+        (Found { disk: Disk::default(), ..well() }, "Info export-locks", false),
+    ] {
+        assert_eq!(said(&cluster, Some(Ok(found))), (words.to_owned(), refused));
+    }
+    assert_eq!(said(&cluster, Some(Err(Note::new("export-denied")))), ("Error export-denied".to_owned(), true));
+    assert_eq!(said(&cluster, None), (String::new(), false), "one that is in use holds no other work up");
+    let rainbond = include_str!("../../../examples/rainbond-5.17-external.yaml");
+    let rainbond = model::parse(&rainbond.replace("nas.example.com", "nas.example.com, export: /")).unwrap();
+    assert!(said(&rainbond, Some(Ok(Found { root_stays: false, ..well() }))).1, "R517-7");
+}
+
+#[test]
+fn the_first_two_hosts_try_each_others_locks() {
+    let cluster = model::parse(FILE).unwrap();
+    let partner = |host| {
+        mounts().queries(&cluster, host).into_iter().find_map(|query| match query {
+            FactQuery::Export(examination) => examination.partner,
+            _ => None,
+        })
+    };
+    assert_eq!(cluster.hosts.iter().map(partner).collect::<Vec<_>>(), [Some("b".into()), Some("a".into()), None]);
+}
+
+#[test]
+fn only_version_3_needs_a_package_and_statd() {
+    let needs = |file: &str| {
+        let cluster = model::parse(file).unwrap();
+        let desired = mounts().desired(At { cluster: &cluster, host: &cluster.hosts[0], facts: &Facts::default() });
+        (desired.contains(&Resource::package("nfs-common")), format!("{desired:?}").contains("Wants=rpc-statd.service"))
+    };
+    assert_eq!((needs(FILE), needs(&FILE.replace("/data", "/data, version: 3"))), ((false, false), (true, true)));
+}

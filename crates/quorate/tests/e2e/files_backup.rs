@@ -1,0 +1,103 @@
+//! Shared files come back from a backup as they were, beside those that are live, and never from a forged one.
+
+use std::time::Duration;
+
+use crate::support::{Demo, eventually, options};
+
+const FILE: &str = "\
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  ssh: { user: root, keyFile: ~/.ssh/id_ed25519 }
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: node1, address: 10.88.0.11, roles: [control, database] }
+    - { name: node2, address: 10.88.0.12, roles: [storage] }
+    - { name: node3, address: 10.88.0.13, roles: [storage] }
+  database:
+    single: {}
+    schemas: [{ name: app }]
+  storage:
+    glusterfs: { replicas: 2 }
+    mounts: [{ path: /grdata }]
+    backup: true
+";
+const MAKE: &str = "cd /grdata && mkdir -p 'app/上传 [1]' other && head -c 3M /dev/urandom > 'app/上传 [1]/-a\\b' && \
+                    chown 1234:99 'app/上传 [1]/-a\\b' && chmod 4750 'app/上传 [1]/-a\\b' && echo one > other/f && \
+                    ln other/f other/hard && ln -s /etc/passwd other/soft && touch other/.quorate-mine && \
+                    python3 -c 'import os; os.setxattr(\"other/f\", \"user.k\", b\"v\")'";
+const LIMIT: Duration = Duration::from_secs(60);
+const TARGET: &str = "/srv/backup/demo/files";
+
+/// All that is known of the files in a directory.
+fn described(demo: &Demo, directory: &str) -> String {
+    let each = "find app other -printf '%p %y %U:%G %m %l\\n' -type f -printf '%n %Ts\\n' -exec sha256sum {} + | sort";
+    demo.sh(
+        "node3",
+        &format!("cd {directory} && {each} && python3 -c 'import os; print(os.getxattr(\"other/f\", \"user.k\"))'"),
+    )
+}
+
+/// They fail no backup, and those beside them are whole in it.
+fn while_files_are_replaced(demo: &Demo) {
+    let all = "for n in $(seq 30); do yes | head -c 200000 > new && mv new f$n; done";
+    eventually("the storage is back", LIMIT, || demo.status().code == 0);
+    demo.sh(
+        "node2",
+        &format!("mkdir /grdata/live && cd /grdata/live && {all} && for n in $(seq 30); do echo $n > still$n; done"),
+    );
+    let again = format!("while :; do {all}; done").replace('$', "$$");
+    demo.sh("node2", &format!("systemd-run --quiet --unit live --working-directory /grdata/live sh -c '{again}'"));
+    demo.run(&["storage", "backup"]).expect(0);
+    demo.sh("node2", "systemctl stop live");
+    demo.run(&["storage", "restore", "latest", "--path", "live", "--as", "busy"]).expect(0);
+    assert_eq!(demo.sh("node1", "cat /grdata/busy/live/still* | sort -n"), demo.sh("node1", "seq 30"));
+}
+
+#[test]
+fn shared_files_come_back_as_they_were() {
+    let filesystems = vec!["/srv/glusterfs=256M".parse().unwrap()];
+    let demo = Demo::of_options(FILE, lab::Options { filesystems, bare: false, ..options("e2e-files-backup", 3) });
+    demo.sh("node1", "mkdir /srv/backup");
+    demo.add_backups("    single: {}\n", "    single: {}\n    backup: { to: { directory: { path: /srv/backup } } }\n");
+    demo.apply().expect(0);
+    demo.sh("node2", MAKE);
+    let before = described(&demo, "/grdata");
+
+    demo.sh("node1", "systemctl start quorate-backup-files && systemctl start quorate-backup-files");
+    let listed = demo.run(&["storage", "backup", "--list", "--json"]).expect(0).json();
+    let [first] = listed["backups"].as_array().unwrap().as_slice() else { panic!("one was due: {listed:#}") };
+    assert_eq!([&first["verified"]["entries"], &first["verified"]["missed"]], [8 + 3, 0], "with a file of each host");
+    let first = first["name"].as_str().unwrap();
+
+    demo.sh("node2", "rm -r /grdata/app && echo two > /grdata/other/f");
+    assert!(demo.run(&["storage", "backup"]).expect(0).stdout.contains("read back whole"));
+    let restore = |words: &[&str]| demo.run(&[&["storage", "restore"], words].concat());
+    restore(&[first]).expect(0);
+    assert_eq!(described(&demo, &format!("/grdata/restored-{first}")), before);
+    assert_eq!(demo.sh("node3", "cat /grdata/other/f"), "two\n");
+    assert!(restore(&["latest", "--as", "other"]).expect(1).stderr.contains("left as it is"));
+    restore(&[first, "--path", "/grdata/app/上传 [1]/-a\\b", "--as", "part"]).expect(0);
+    assert_eq!(demo.sh("node1", "cd /grdata/part && find . -type f"), "./app/上传 [1]/-a\\b\n");
+    assert!(restore(&["latest", "--path", "app"]).expect(1).stderr.contains("the backup has no app"));
+
+    demo.sh(
+        "node1",
+        &format!("dd if=/dev/zero of=$(echo {TARGET}/{first}*.age) bs=1 seek=2000000 count=16 conv=notrunc"),
+    );
+    restore(&[first, "--as", "forged"]).expect(1);
+    assert_eq!(demo.sh("node1", "ls -A /grdata | grep -v '^.quorate-'"), format!("other\npart\nrestored-{first}\n"));
+
+    demo.sh("node1", "fallocate -l $(($(df --output=avail -B1 /grdata | tail -1) - 20000000)) /grdata/large");
+    assert!(restore(&["latest", "--path", "other"]).expect(1).stderr.contains("nothing was written"));
+    demo.sh("node1", "rm /grdata/large");
+
+    // The empty directory beneath the mount is no backup.
+    demo.sh("node1", "systemctl stop quorate-mount");
+    assert!(demo.run(&["storage", "backup"]).expect(1).stderr.contains("cannot be read here"));
+    demo.sh("node1", "systemctl start quorate-mount");
+    assert_eq!(demo.sh("node1", &format!("ls -A {TARGET} | wc -l")), "4\n");
+    while_files_are_replaced(&demo);
+    eventually("all is well", LIMIT, || demo.status().code == 0);
+}
