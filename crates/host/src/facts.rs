@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::fs;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::net::IpAddr;
 
 use wire::facts::Listening;
 use wire::{FactQuery, Facts, Interface, PROTOCOL};
@@ -10,7 +10,7 @@ use wire::{FactQuery, Facts, Interface, PROTOCOL};
 use crate::error::Error;
 use crate::mariadb::neighbours;
 use crate::store::Store;
-use crate::{journal, lock, progress, queries};
+use crate::{journal, lock, network, progress, queries};
 
 /// Gathers the facts; the queries run at the same time.
 pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
@@ -112,41 +112,12 @@ fn selinux() -> String {
 }
 
 fn listening() -> Vec<Listening> {
-    let mut sockets = Vec::new();
-    for (path, v6) in [("/proc/net/tcp", false), ("/proc/net/tcp6", true)] {
-        for line in text(path).lines().skip(1) {
-            let fields: Vec<_> = line.split_whitespace().collect();
-            // Field 3 is the state (0A: listening), field 9 the inode.
-            if let (Some(local), Some(&"0A"), Some(inode)) = (fields.get(1), fields.get(3), fields.get(9))
-                && let Some((address, port)) = socket_address(local, v6)
-            {
-                sockets.push((address, port, (*inode).to_owned()));
-            }
-        }
-    }
-    let owners = socket_owners();
-    sockets
-        .into_iter()
-        .map(|(address, port, inode)| {
-            let (process, unit) = owners.get(&inode).cloned().unwrap_or_default();
-            Listening { address, port, process, unit }
-        })
-        .collect()
-}
-
-fn socket_address(text: &str, v6: bool) -> Option<(IpAddr, u16)> {
-    let (address, port) = text.split_once(':')?;
-    let port = u16::from_str_radix(port, 16).ok()?;
-    if !v6 {
-        return Some((Ipv4Addr::from(u32::from_str_radix(address, 16).ok()?.swap_bytes()).into(), port));
-    }
-    let mut bytes = [0u8; 16];
-    for (word, chunk) in bytes.chunks_mut(4).enumerate() {
-        let value = u32::from_str_radix(address.get(word * 8..word * 8 + 8)?, 16).ok()?;
-        chunk.copy_from_slice(&value.to_le_bytes());
-    }
-    let v6 = Ipv6Addr::from(bytes);
-    Some((v6.to_ipv4_mapped().map_or(v6.into(), IpAddr::from), port))
+    let (sockets, owners) = (network::sockets(network::LISTEN), socket_owners());
+    let listening = |socket: network::Socket| {
+        let (process, unit) = owners.get(&socket.inode).cloned().unwrap_or_default();
+        Listening { address: socket.local.ip(), port: socket.local.port(), process, unit }
+    };
+    sockets.into_iter().map(listening).collect()
 }
 
 /// Name and unit of a process, by the sockets that it has.
@@ -176,16 +147,6 @@ fn socket_owners() -> HashMap<String, (String, String)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn proc_net_addresses_are_read() {
-        assert_eq!(socket_address("0100007F:0CEA", false), Some((Ipv4Addr::LOCALHOST.into(), 3306)));
-        assert_eq!(
-            socket_address("00000000000000000000000001000000:0050", true),
-            Some((Ipv6Addr::LOCALHOST.into(), 80))
-        );
-        assert_eq!(socket_address("rubbish", false), None);
-    }
 
     #[test]
     fn this_machine_has_a_loopback_interface() {

@@ -1,6 +1,6 @@
 //! What this host's network shows: who listens here, who answers for an address, and which routers speak VRRP.
 
-use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::time::{Duration, Instant};
 use std::{fs, thread};
 
@@ -10,16 +10,48 @@ use crate::error::Error;
 /// How long VRRP advertisements are listened for: a little more than the usual interval of one second.
 const VRRP_LISTEN: Duration = Duration::from_millis(1100);
 
+/// States of a TCP socket, as the kernel's table has them.
+pub(crate) const ESTABLISHED: &str = "01";
+pub(crate) const LISTEN: &str = "0A";
+
+pub(crate) struct Socket {
+    pub local: SocketAddr,
+    pub peer: SocketAddr,
+    pub inode: String,
+}
+
+/// This host's TCP sockets in a state.
+pub(crate) fn sockets(state: &str) -> Vec<Socket> {
+    let of_table = |(path, v6)| {
+        let socket = |line: &str| {
+            let fields: Vec<_> = line.split_whitespace().collect();
+            let [_, local, peer, its_state, _, _, _, _, _, inode, ..] = fields[..] else { return None };
+            (its_state == state).then_some(())?;
+            Some(Socket { local: socket_address(local, v6)?, peer: socket_address(peer, v6)?, inode: inode.to_owned() })
+        };
+        fs::read_to_string(path).unwrap_or_default().lines().filter_map(socket).collect::<Vec<_>>()
+    };
+    [("/proc/net/tcp", false), ("/proc/net/tcp6", true)].into_iter().flat_map(of_table).collect()
+}
+
+fn socket_address(text: &str, v6: bool) -> Option<SocketAddr> {
+    let (address, port) = text.split_once(':')?;
+    let port = u16::from_str_radix(port, 16).ok()?;
+    if !v6 {
+        return Some(SocketAddr::new(Ipv4Addr::from(u32::from_str_radix(address, 16).ok()?.swap_bytes()).into(), port));
+    }
+    let mut bytes = [0u8; 16];
+    for (word, chunk) in bytes.chunks_mut(4).enumerate() {
+        let value = u32::from_str_radix(address.get(word * 8..word * 8 + 8)?, 16).ok()?;
+        chunk.copy_from_slice(&value.to_le_bytes());
+    }
+    let v6 = Ipv6Addr::from(bytes);
+    Some(SocketAddr::new(v6.to_ipv4_mapped().map_or(v6.into(), IpAddr::from), port))
+}
+
 /// Whether anything on this host accepts connections to a TCP port.
 pub fn listens(port: u16) -> bool {
-    const LISTEN: &str = "0A";
-    let local = format!(":{port:04X}");
-    ["/proc/net/tcp", "/proc/net/tcp6"].iter().flat_map(fs::read_to_string).any(|table| {
-        table.lines().any(|line| {
-            let mut fields = line.split_whitespace().skip(1);
-            fields.next().is_some_and(|l| l.ends_with(&local)) && fields.nth(1) == Some(LISTEN)
-        })
-    })
+    sockets(LISTEN).iter().any(|socket| socket.local.port() == port)
 }
 
 /// The hardware address that answers for an address on this host's segment, if any does.
@@ -58,8 +90,8 @@ pub fn vrids() -> Option<Vec<u8>> {
     let _ = ipproto::ICMP;
     let protocol = Protocol::from_raw(std::num::NonZeroU32::new(VRRP)?);
     let raw = socket(AddressFamily::INET, SocketType::RAW, Some(protocol)).ok()?;
-    let group = std::net::Ipv4Addr::new(224, 0, 0, 18);
-    let _ = sockopt::set_ip_add_membership(&raw, &group, &std::net::Ipv4Addr::UNSPECIFIED);
+    let group = Ipv4Addr::new(224, 0, 0, 18);
+    let _ = sockopt::set_ip_add_membership(&raw, &group, &Ipv4Addr::UNSPECIFIED);
     sockopt::set_socket_timeout(&raw, sockopt::Timeout::Recv, Some(Duration::from_millis(100))).ok()?;
     let deadline = Instant::now() + VRRP_LISTEN;
     let mut heard = Vec::new();
@@ -75,4 +107,19 @@ pub fn vrids() -> Option<Vec<u8>> {
     heard.sort_unstable();
     heard.dedup();
     Some(heard)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn proc_net_addresses_are_read() {
+        assert_eq!(socket_address("0100007F:0CEA", false), Some(SocketAddr::new(Ipv4Addr::LOCALHOST.into(), 3306)));
+        assert_eq!(
+            socket_address("00000000000000000000000001000000:0050", true),
+            Some(SocketAddr::new(Ipv6Addr::LOCALHOST.into(), 80))
+        );
+        assert_eq!(socket_address("rubbish", false), None);
+    }
 }

@@ -14,6 +14,9 @@ pub const VOLUME_ID: &str = "71756f72-6174-4573-8861-726564000001";
 pub const DATA: &str = "brick";
 pub const PLACE: &str = "place";
 
+/// The first after those of glusterd, and below those that the kernel gives to connections.
+pub const PORT: u16 = 24009;
+
 pub const BRICK_UNIT: &str = "quorate-brick.service";
 pub const HEAL_UNIT: &str = "quorate-brick-heal.service";
 pub const BRICK_WATCH_UNIT: &str = "quorate-brick-watch.service";
@@ -29,11 +32,11 @@ pub const WATCH: &str = "watch.json";
 pub const CERTIFICATE: &str = "storage";
 /// In a brick's: its replica set without a quorum, through which the others are told that this brick is new.
 pub const JOIN: &str = "join.vol";
-/// In the name of one of a client's translators. A client that is mounted takes up certificates only with a new graph, so what
-/// takes this place changes with them.
-pub const GRAPH: &str = "graph-unnamed";
-/// At which a mount gets its volume file.
-pub const SOCKET: &str = "/run/quorate-mount/volfile.sock";
+/// What a mount is called among those of its host, behind `glusterfs:`.
+pub const SOURCE: &str = "quorate/shared";
+/// In a mount's: the lines of /etc/hosts with the [`name`] of each brick, and what marks them there.
+pub const NAMES: &str = "hosts";
+pub const NAMES_MARKER: &str = "shared storage";
 
 /// The note of a brick that is being healed, with how much is left.
 pub const HEALING: &str = "brick-behind";
@@ -41,6 +44,11 @@ pub const HEALING: &str = "brick-behind";
 /// The name by which the brick at this place is known to clients, and in what other bricks note of it.
 pub fn subvolume(place: usize) -> String {
     format!("{VOLUME}-client-{place}")
+}
+
+/// The name under which mounts look up the brick at this place, in a domain for which no name server answers.
+pub fn name(place: usize) -> String {
+    format!("brick-{}.quorate.invalid", place + 1)
 }
 
 /// What the watcher of a brick or a mount is told.

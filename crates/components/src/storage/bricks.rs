@@ -5,10 +5,12 @@ use std::net::SocketAddr;
 
 use minijinja::context;
 use model::{Cluster, Host, HostName, ReplicaSet};
-use wire::storage::{BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT, DATA, HEAL_UNIT, JOIN, VOLUME};
+use wire::storage::{
+    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT, DATA, HEAL_UNIT, JOIN, PORT, VOLUME,
+};
 use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
-use super::volume::{self, Client, PORT};
+use super::volume::{self, Client};
 use super::{MOUNT, membership};
 use crate::component::{
     At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Watch, Words, unit_failures,

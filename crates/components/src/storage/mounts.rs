@@ -2,7 +2,7 @@
 
 use minijinja::context;
 use model::{Cluster, Glusterfs, Host, HostName, Storage};
-use wire::storage::{BRICK_UNIT, CLIENT, MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, SOCKET, VOLUME, WATCH};
+use wire::storage::{BRICK_UNIT, CLIENT, MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, NAMES, NAMES_MARKER, SOURCE, WATCH};
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::volume::{self, Client};
@@ -12,6 +12,7 @@ use crate::component::{
     At, ClusterFacts, Component, Finding, Membership, Metric, Rollout, Severity, Start, Verdict, Watch, unit_failures,
 };
 use crate::files::plain_file;
+use crate::names::HOSTS_FILE;
 use crate::render::render;
 use crate::room;
 use crate::rule::{Capability, Rule};
@@ -67,13 +68,18 @@ pub(super) fn watcher(part_of: Option<&str>) -> Resource {
 
 fn of_volume(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
     let values = context! {
-        program => wire::PROGRAM, path, volume => VOLUME, socket => SOCKET, watch => MOUNT_WATCH_UNIT, brick => BRICK_UNIT,
+        program => wire::PROGRAM, path, source => SOURCE, volfile => format!("{MOUNT_DIR}/{CLIENT}"), watch => MOUNT_WATCH_UNIT, brick => BRICK_UNIT,
     };
     let unit = render(include_str!("quorate-mount.service.j2"), values);
-    let client = volume::client(at, volume, MOUNT_DIR, Client::Files);
-    let mut resources = volume::basics(at, volume, MOUNT_DIR, touch(MOUNT_UNIT, UnitEffect::Reload));
+    let (client, names) = (volume::client(at, volume, MOUNT_DIR, Client::Mount), volume::names(at.cluster, volume));
+    // The client reads its certificates for each connection. Its volume file changes only with a release, which is not worth
+    // anybody's open files: it counts from the next mount.
+    let mut resources = volume::basics(at, volume, MOUNT_DIR, vec![]);
     resources.extend([
-        plain_file(&format!("{MOUNT_DIR}/{CLIENT}"), client, touch(MOUNT_UNIT, UnitEffect::Reload)),
+        plain_file(&format!("{MOUNT_DIR}/{CLIENT}"), client, vec![]),
+        Resource::Block { path: HOSTS_FILE.into(), marker: NAMES_MARKER.to_owned(), content: names.clone() },
+        // Made later, so taken back sooner: the watcher would put the block back from it.
+        plain_file(&format!("{MOUNT_DIR}/{NAMES}"), names, touch(MOUNT_UNIT, UnitEffect::Reload)),
         Resource::MountPoint { path: path.into() },
         watcher(None),
         plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, touch(MOUNT_UNIT, UnitEffect::Restart)),

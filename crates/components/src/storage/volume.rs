@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use minijinja::{Value, context};
 use model::{Cluster, Engines, Glusterfs, Host, HostName, ReplicaSet};
-use wire::storage::{CERTIFICATE, GRAPH, VOLUME, VOLUME_ID, subvolume};
+use wire::storage::{CERTIFICATE, PORT, VOLUME, VOLUME_ID, name, subvolume};
 use wire::{Fact, FactQuery, Note, Resource, Touch};
 
 use crate::component::At;
@@ -12,8 +12,6 @@ use crate::files::directory;
 use crate::identity;
 use crate::render::render;
 
-/// The first after those of glusterd, and below those that the kernel gives to connections.
-pub(super) const PORT: u16 = 24009;
 /// Brings the bricks' program too.
 const PACKAGE: &str = "glusterfs-client";
 const PROGRAM: &str = "/usr/sbin/glusterfs";
@@ -85,6 +83,8 @@ pub(super) fn file(template: &str, at: At<'_>, volume: &Glusterfs, dir: &str, mo
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Client {
     Files,
+    /// The same for a mount, which outlives the hosts of its bricks and knows them by [`names`].
+    Mount,
     /// The self-heal daemon of this host's replica set.
     Heal,
     /// See [`wire::storage::JOIN`].
@@ -93,9 +93,11 @@ pub(super) enum Client {
 
 pub(super) fn client(at: At<'_>, volume: &Glusterfs, dir: &str, kind: Client) -> String {
     let brick = |(place, host): (usize, &HostName)| {
-        Some(
-            context! { name => subvolume(place), host => host.as_str(), address => at.cluster.host(host)?.address.to_string() },
-        )
+        let (host, address) = match kind {
+            Client::Mount => (None, name(place)),
+            _ => (Some(host.as_str()), at.cluster.host(host)?.address.to_string()),
+        };
+        Some(context! { name => subvolume(place), host, address })
     };
     let set = |(number, set): (usize, &ReplicaSet)| {
         let places = number * set.bricks().count()..;
@@ -103,9 +105,15 @@ pub(super) fn client(at: At<'_>, volume: &Glusterfs, dir: &str, kind: Client) ->
         let name = format!("{VOLUME}-replicate-{number}");
         context! { name, bricks, arbiter => set.arbiter.is_some(), quorum => quorum(set) }
     };
-    let wanted = |(_, set): &(usize, &ReplicaSet)| kind == Client::Files || set.bricks().any(|b| *b == at.host.name);
-    let sets: Vec<_> = volume.sets.iter().enumerate().filter(wanted).map(set).collect();
     let (heal, join) = (kind == Client::Heal, kind == Client::Join);
-    let more = context! { sets, heal, join, graph => GRAPH, ping_timeout => PING_TIMEOUT };
+    let wanted = |(_, set): &(usize, &ReplicaSet)| !(heal || join) || set.bricks().any(|b| *b == at.host.name);
+    let sets: Vec<_> = volume.sets.iter().enumerate().filter(wanted).map(set).collect();
+    let more = context! { sets, heal, join, ping_timeout => PING_TIMEOUT };
     file(include_str!("client.vol.j2"), at, volume, dir, more)
+}
+
+/// Lines for /etc/hosts.
+pub(super) fn names(cluster: &Cluster, volume: &Glusterfs) -> String {
+    let line = |(place, host)| Some(format!("{} {}\n", cluster.host(host)?.address, name(place)));
+    volume.bricks().enumerate().filter_map(line).collect()
 }

@@ -3,12 +3,15 @@
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
+use std::time::{Duration, Instant};
 
 use wire::{Change, Difference, Note};
 
 use super::{change, differs};
 use crate::error::Error;
 use crate::store::{self, Before, Store};
+
+const TURN: Duration = Duration::from_secs(10);
 
 fn begin(marker: &str) -> String {
     format!("# quorate {marker}: begin. Changes between these two lines are put back.")
@@ -76,12 +79,34 @@ pub fn apply(store: &Store, cluster: &str, path: &Path, marker: &str, content: &
 
 /// Writes the block, for whoever keeps its own record of it.
 pub fn put(path: &Path, marker: &str, content: &str) -> Result<(), Error> {
+    let _turn = turn(path);
     let (rest, _) = read(path, marker)?;
     write(path, &joined(&rest, marker, content))
 }
 
+/// Writes the block if the file has none; whether it did.
+pub fn restore(path: &Path, marker: &str, content: &str) -> Result<bool, Error> {
+    if read(path, marker)?.1.is_some() {
+        return Ok(false);
+    }
+    let _turn = turn(path);
+    let (rest, None) = read(path, marker)? else { return Ok(false) };
+    write(path, &joined(&rest, marker, content)).map(|()| true)
+}
+
+/// Blocks of one file are written side by side, and each write replaces the file: so its directory is locked. Any account could
+/// keep that lock, so the wait for it ends.
+fn turn(path: &Path) -> Option<fs::File> {
+    let (directory, begun) = (fs::File::open(path.parent()?).ok()?, Instant::now());
+    while matches!(directory.try_lock(), Err(fs::TryLockError::WouldBlock)) && begun.elapsed() < TURN {
+        std::thread::sleep(Duration::from_millis(2));
+    }
+    Some(directory)
+}
+
 /// Takes the block out and leaves the rest as it is.
 pub fn remove(path: &Path, marker: &str) -> Result<(), Error> {
+    let _turn = turn(path);
     let (rest, block) = read(path, marker)?;
     if block.is_some() { write(path, &rest) } else { Ok(()) }
 }
@@ -113,6 +138,21 @@ mod tests {
         let open = format!("{}\n10.0.0.1 a\n192.0.2.1 theirs\n", begin("demo"));
         assert_eq!(split(&open, "demo"), None);
         assert_eq!(split(&joined(&open, "demo", "10.0.0.1 a\n"), "demo"), None);
+    }
+
+    #[test]
+    fn blocks_that_are_written_side_by_side_all_stay() {
+        let directory = tempfile::tempdir().unwrap();
+        let (path, markers) = (directory.path().join("hosts"), ["a", "b", "c", "d", "e", "f"]);
+        fs::write(&path, "").unwrap();
+        std::thread::scope(|scope| {
+            for marker in markers {
+                let path = &path;
+                scope.spawn(move || put(path, marker, "first\n").unwrap());
+            }
+        });
+        assert!(!restore(&path, "a", "second\n").unwrap() && restore(&path, "g", "first\n").unwrap());
+        assert!(markers.iter().chain(&["g"]).all(|marker| holds(&path, marker, "first\n")));
     }
 
     #[test]

@@ -13,7 +13,7 @@ use wire::{BEHIND, Disk, Note};
 use super::point::mounted;
 use super::{ROUND, publish, read, superseded, told};
 use crate::error::Error;
-use crate::glusterfs::client;
+use crate::glusterfs::{client, names};
 use crate::probes::{ProbeResult, unit};
 use crate::{clock, command, disk, nfs};
 
@@ -33,8 +33,6 @@ struct Seen {
     /// Why nothing can be written.
     failure: Option<Note>,
     unreached: Vec<String>,
-    /// See [`client::graph`]: the one that GlusterFS's client was seen to have.
-    graph: Option<String>,
     /// Of somebody else's server: bricks look at their own.
     #[serde(default)]
     disk: Option<Disk>,
@@ -61,12 +59,13 @@ fn fails(code: &str, error: &io::Error) -> Seen {
 
 /// `due`: whether it is time for a write.
 fn of_volume(watch: &Watch, due: bool) -> Seen {
+    names::keep();
     let Some(mount) = mounted() else { return failed(Note::new("mount-missing")) };
     if let Some(Err(error)) = due.then(|| write(&mount, &watch.host)) {
         return fails("mount-fails", &error);
     }
-    let (unreached, graph) = (client::unreached(&mount, &watch.bricks), client::taken_up(&mount));
-    Seen { at: clock::now(), unreached, graph, ..Seen::default() }
+    let unreached = client::unreached(&mount, &watch.bricks);
+    Seen { at: clock::now(), unreached, ..Seen::default() }
 }
 
 fn of_export(watch: &Watch, due: bool) -> Seen {
@@ -88,21 +87,16 @@ fn of_export(watch: &Watch, due: bool) -> Seen {
 
 /// Runs until the program is replaced.
 pub fn watch() -> Result<(), Error> {
-    let mut serves = false;
     let mut next = Duration::ZERO;
     while !superseded() {
         let watch = told(MOUNT_DIR)?;
-        let gluster = !watch.bricks.is_empty();
-        if gluster && !std::mem::replace(&mut serves, true) {
-            client::serve()?;
-        }
         let due = clock::now() >= next;
-        let seen = if gluster { of_volume(&watch, due) } else { of_export(&watch, due) };
+        let seen = if watch.bricks.is_empty() { of_export(&watch, due) } else { of_volume(&watch, due) };
         publish(SEEN, &seen)?;
         if due && seen.failure.is_none() {
             next = seen.at + Duration::from_millis(watch.every_ms);
         }
-        std::thread::sleep(if seen.failure.is_some() || (gluster && seen.graph.is_none()) { AGAIN } else { ROUND });
+        std::thread::sleep(if seen.failure.is_some() { AGAIN } else { ROUND });
     }
     Ok(())
 }
@@ -111,11 +105,11 @@ pub fn probe() -> ProbeResult {
     if let Some(stopped) = [MOUNT_UNIT, MOUNT_WATCH_UNIT].into_iter().map(unit::active).find(|runs| !runs.ok) {
         return stopped;
     }
-    judge(read(Path::new(SEEN)), clock::now(), client::graph(), nfs::mount::attempt().map(|attempt| attempt.source))
+    judge(read(Path::new(SEEN)), clock::now(), nfs::mount::attempt().map(|attempt| attempt.source))
 }
 
 /// `export`: of somebody else's server.
-fn judge(seen: Option<Seen>, now: Duration, graph: Option<String>, export: Option<String>) -> ProbeResult {
+fn judge(seen: Option<Seen>, now: Duration, export: Option<String>) -> ProbeResult {
     let Some(seen) = seen else { return ProbeResult::bad(Note::new("mount-missing")) };
     let silent = now.saturating_sub(seen.at);
     if silent > ROUND + PATIENCE {
@@ -125,8 +119,6 @@ fn judge(seen: Option<Seen>, now: Duration, graph: Option<String>, export: Optio
         ProbeResult::bad(failure)
     } else if let Some(disk) = seen.disk {
         disk::judge(&disk.mount, &disk)
-    } else if seen.graph != graph {
-        ProbeResult::bad(Note::new("mount-outdated"))
     } else {
         ProbeResult::good().reading("unreached", seen.unreached.len()).reading(BEHIND, seen.unreached.join(" "))
     }
@@ -149,17 +141,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_recent_write_through_the_present_graph_counts() {
-        let graph = || Some("graph-1".to_owned());
-        let well =
-            Seen { at: Duration::from_secs(100), unreached: vec!["b".to_owned()], graph: graph(), ..Seen::default() };
+    fn only_a_recent_write_counts() {
+        let well = Seen { at: Duration::from_secs(100), unreached: vec!["b".to_owned()], ..Seen::default() };
         let judged = |seen: &Seen, now: u64| {
-            let result = judge(Some(seen.clone()), Duration::from_secs(now), graph(), None);
+            let result = judge(Some(seen.clone()), Duration::from_secs(now), None);
             result.note.map_or_else(|| result.readings[BEHIND].clone(), |note| note.to_string())
         };
         assert_eq!(judged(&well, 102), "b");
         assert_eq!(judged(&well, 104), "mount-hangs seconds=4");
-        assert_eq!(judged(&Seen { graph: Some("graph-0".to_owned()), ..well.clone() }, 100), "mount-outdated");
         assert_eq!(judged(&Seen { failure: Some(Note::new("mount-fails")), ..well }, 100), "mount-fails");
     }
 
@@ -168,7 +157,7 @@ mod tests {
         let said = |free: u64, now: u64| {
             let disk = Some(Disk { size: 100 << 30, free, ..Disk::default() });
             let seen = Seen { at: Duration::from_secs(100), disk, ..Seen::default() };
-            let result = judge(Some(seen), Duration::from_secs(now), None, Some("nas:/data".to_owned()));
+            let result = judge(Some(seen), Duration::from_secs(now), Some("nas:/data".to_owned()));
             (result.ok, result.note.map(|note| note.code).unwrap_or_default())
         };
         assert_eq!(said(50 << 30, 101), (true, String::new()));

@@ -202,6 +202,10 @@ fn disks_hosts_and_authorities_are_replaced_under_open_files() {
         demo.invocation("node4", "quorate-service-notes") != before && demo.status().code == 0
     });
 
+    // As cloud-init does. Without the names no brick would be found again.
+    demo.sh("node3", "sed -i '/shared storage: begin/,/shared storage: end/d' /etc/hosts");
+    eventually("the bricks have names", LIMIT, || demo.try_sh("node3", "getent hosts brick-1.quorate.invalid").0 == 0);
+
     let mut copies = ["node1", "node2"];
     for change in cases(["disk", "host", "authorities"], 1) {
         println!("{change}");
@@ -231,6 +235,7 @@ fn disks_hosts_and_authorities_are_replaced_under_open_files() {
         }
         users.go_on(&demo, "");
         assert_eq!(demo.invocation("node4", "quorate-mount"), mounted);
+        assert_eq!(demo.sh("node4", "ls /grdata/.meta/graphs | wc -l"), "2\n", "a second graph can crash the client");
         // A lock is kept by the bricks, and goes when each of them has restarted.
         if change == "authorities" {
             users.hosts[1..]
@@ -257,7 +262,7 @@ fn disks_hosts_and_authorities_are_replaced_under_open_files() {
     assert_eq!(demo.sh("node4", "cat /var/lib/quorate-services/notes/read"), "kept\n");
 
     assert!(demo.run(&["destroy", "--yes", "demo"]).expect(0).stdout.contains(BRICK), "what stays is named");
-    assert_eq!(demo.try_sh("node1", "ls -d /grdata /etc/quorate; pgrep gluster").1, "");
+    assert_eq!(demo.try_sh("node1", "ls -d /grdata /etc/quorate; pgrep gluster; grep brick /etc/hosts").1, "");
     demo.apply().expect(0);
     assert_eq!(demo.sh("node3", "cat /grdata/note"), "kept\n", "the files outlive their cluster");
 }

@@ -35,7 +35,6 @@ note-mount-missing = the shared storage is not mounted here: see `journalctl -u 
 note-mount-fails = the shared storage cannot be written here ({ $error }): too few bricks are reached, or their disks are full
 note-mounts-all-fail = no host can write a shared file
 note-mount-hangs = the shared storage has not answered here for { $seconds } s. After the loss of a brick's host that ends within 15 s; otherwise see `journalctl -u quorate-mount`
-note-mount-outdated = the mount has not taken up the present bricks and certificates yet. If this lasts, run `systemctl reload quorate-mount` here
 note-plan-arbiter = { $host } is the arbiter of { $copies }: it keeps the names of the shared files and no content, and decides which copy is current
 note-plan-brick-copies = the brick on { $host } is empty and gets all files from the others; until it has them, it stands in for none of them
 note-plan-remount = the shared storage is mounted anew on { $hosts }: programs and containers that use it must be restarted, but for the services of this file

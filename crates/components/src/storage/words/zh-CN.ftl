@@ -35,7 +35,6 @@ note-mount-missing = 共享存储未在此挂载：请查看 `journalctl -u quor
 note-mount-fails = 在此无法写入共享存储（{ $error }）：连得上的 brick 太少，或其磁盘已满
 note-mounts-all-fail = 没有主机能写入共享文件
 note-mount-hangs = 共享存储在此已有 { $seconds } 秒没有应答。若是某个 brick 的主机丢失，15 秒内会恢复；否则请查看 `journalctl -u quorate-mount`
-note-mount-outdated = 挂载尚未采用当前的 brick 和证书。若持续如此，请在此运行 `systemctl reload quorate-mount`
 note-plan-arbiter = { $host } 是 { $copies } 的仲裁节点：它只保存共享文件的名称而不保存内容，并裁决哪份副本是最新的
 note-plan-brick-copies = { $host } 上的 brick 为空，将从其他 brick 获得全部文件；完成之前它不能顶替其他 brick
 note-plan-remount = 共享存储将在 { $hosts } 上重新挂载：除本文件中的服务外，使用它的程序和容器须重新启动

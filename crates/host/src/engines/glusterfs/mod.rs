@@ -4,7 +4,7 @@ pub mod brick;
 pub mod client;
 mod handles;
 pub mod healing;
-mod volfile;
+pub mod names;
 
 use std::fs;
 use std::path::Path;

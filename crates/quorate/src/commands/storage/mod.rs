@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Subcommand;
-use host::glusterfs::{brick, client, healing};
+use host::glusterfs::{brick, client, healing, names};
 use host::nfs;
 use host::storage::{point, writing};
 
@@ -29,7 +29,7 @@ pub enum Work {
     #[command(hide = true)]
     MountStarted,
     #[command(hide = true)]
-    MountReloading,
+    MountReloading { client: i32 },
     #[command(hide = true)]
     MountStopped,
     #[command(hide = true)]
@@ -53,7 +53,7 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
         Work::WatchBrick => healing::watch().map_err(failed)?,
         Work::MountStarting { path } => client::starting(path).map_err(failed)?,
         Work::MountStarted => client::started(),
-        Work::MountReloading => client::reloading().map_err(failed)?,
+        Work::MountReloading { client } => names::changed(*client).map_err(failed)?,
         Work::MountStopped => point::unmount(),
         Work::Examine { examination } => println!("{}", nfs::examine::answer(examination).map_err(failed)?),
         Work::KeepExport { path } => nfs::mount::keep(path).map_err(failed)?,
