@@ -2,6 +2,8 @@
 
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
 
+mod installers;
+
 use std::collections::BTreeMap;
 
 use components::{Handover, Site};
@@ -33,6 +35,9 @@ fn prepared(name: &str, changes: &[(&str, &str)]) -> Result<Handover, Vec<String
     let handover = components::handover(Site { cluster: &cluster, passwords: &passwords, facts: &facts });
     let handover = handover.map_err(|notes| notes.iter().map(ToString::to_string).collect::<Vec<_>>())?;
     assert!(handover.steps.iter().all(|step| !step.to_string().contains('密')), "steps are printed");
+    for (file, text) in &handover.files {
+        assert_eq!(installers::faults(file, text.expose()), [""; 0], "{file} of {name}");
+    }
     Ok(handover)
 }
 
@@ -218,7 +223,8 @@ fn pods_and_services_get_other_addresses_where_the_hosts_have_the_usual_ones() {
     let ocboot = yaml(&prepared("cloudpods-3", &[("10.88.", "10.100.")]).unwrap(), "config.yml");
     let primary = &ocboot["primary_master_node"];
     assert_eq!([&primary["pod_network_cidr"], &primary["service_cidr"]], ["10.240.0.0/16", "10.241.0.0/16"]);
-    assert_eq!([&primary["enable_hugepage"], &ocboot["master_nodes"]["enable_hugepage"]], [false, false]);
+    let [with_database, without] = [0, 1].map(|n| &ocboot["master_nodes"]["hosts"][n]["enable_hugepage"]);
+    assert_eq!([&primary["enable_hugepage"], with_database, without], [&json!(false), &json!(false), &Value::Null]);
     let wide = ("10.88.0.0/24", "10.0.0.0/8");
     let rke = &yaml(&prepared("rainbond-5.17-external", &[wide]).unwrap(), "cluster.yml")["services"];
     let ranges = json!({ "cluster_cidr": "172.24.0.0/16", "service_cluster_ip_range": "172.25.0.0/16" });

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use components::Published;
 use model::{Cluster, HostName, Owner};
-use survival::alerts::{Alert, Level};
+use survival::alerts::Alert;
 use wire::Note;
 
 /// Seconds that a loss must last at least: longer than a failover, in which no member counts.
@@ -62,23 +62,16 @@ pub type Alarms = BTreeMap<String, Alarm>;
 /// from `metrics` did not answer.
 pub fn alarms(cluster: &Cluster, alerts: &[Alert], metrics: &BTreeMap<HostName, Metrics>) -> Alarms {
     let maintenance = metrics.values().any(|m| !m.maintained.is_empty());
-    // Nobody is woken for a night without backups.
-    let capabilities = components::capabilities(cluster);
-    let needed: BTreeSet<_> = capabilities.iter().flat_map(|(_, rule)| rule.leaves()).map(|(id, _)| id).collect();
-    let down = |alert: &Alert| alert.level == Level::Lost && needed.contains(alert.component.as_str());
     let fires = |alert: &&Alert| {
-        alert.fires(metrics.values().filter(|m| m.works(&alert.component)).count()) && (down(alert) || !maintenance)
+        alert.fires(metrics.values().filter(|m| m.works(&alert.component)).count()) && (alert.outage || !maintenance)
     };
     // They come mildest first, so the gravest stays.
     let gravest: BTreeMap<&str, &Alert> =
         alerts.iter().filter(fires).map(|alert| (alert.component.as_str(), alert)).collect();
     let alarm = |alert: &Alert| Alarm {
-        down: down(alert),
-        hold_s: alert.hold_s.max(if down(alert) { LOST_S } else { REBOOT_S }),
-        note: match alert.level {
-            Level::Lost if !down(alert) => Note::new("event-stopped").with("component", &alert.component),
-            _ => alert.note(),
-        },
+        down: alert.outage,
+        hold_s: alert.hold_s.max(if alert.outage { LOST_S } else { REBOOT_S }),
+        note: alert.note(),
     };
     let mut alarms: Alarms = gravest.into_values().map(|alert| (alert.name(), alarm(alert))).collect();
     // Another program at one of its ports is not the platform yet.

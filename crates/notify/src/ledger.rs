@@ -79,9 +79,13 @@ impl Ledger {
         self.events.iter().find(|event| event.owed.contains(channel))
     }
 
-    /// The latest one, if it is owed another one before that.
-    pub fn latest_owed(&self, channel: &str) -> Option<&Event> {
-        self.events.iter().filter(|event| event.owed.contains(channel)).skip(1).last()
+    /// The latest event in the place of all that a channel is owed, if there are others: it says how many.
+    pub fn instead(&self, channel: &str) -> Option<Event> {
+        let (before, latest) =
+            self.events.iter().filter(|event| event.owed.contains(channel)).enumerate().skip(1).last()?;
+        let mut latest = latest.clone();
+        latest.notes.push(Note::new("event-dropped").with("count", before));
+        Some(latest)
     }
 
     /// The channel has taken that event.
@@ -137,6 +141,16 @@ mod tests {
             std::iter::from_fn(next).collect::<Vec<_>>()
         };
         assert_eq!((sent("email"), sent("webhook")), (vec![5], vec![5, 6]));
+    }
+
+    #[test]
+    fn a_message_in_the_place_of_others_says_how_many_they_were() {
+        let mut ledger = Ledger::default();
+        (1..=3).for_each(|at_s| ledger.add(event("a", at_s)));
+        let said = |ledger: &Ledger| ledger.instead("email").map(|event| (event.at_s, event.notes[0].to_string()));
+        assert_eq!(said(&ledger), Some((3, "event-dropped count=2".to_owned())));
+        (1..=2).for_each(|_| ledger.taken("email"));
+        assert_eq!(said(&ledger), None);
     }
 
     #[test]

@@ -77,8 +77,8 @@ impl Sender<'_> {
             while let Some(event) = own.owed(channel.word()).filter(|_| begun.elapsed() < BACKLOG) {
                 if let Err(NotTaken { why: error, refused }) = send(event) {
                     // One that is never taken must not hide an outage, and the latest names all that is wrong.
-                    let latest = own.latest_owed(channel.word()).filter(|_| refused && begun.elapsed() < INSTEAD);
-                    if latest.is_some_and(|latest| send(latest).is_ok()) {
+                    let latest = own.instead(channel.word()).filter(|_| refused && begun.elapsed() < INSTEAD);
+                    if latest.is_some_and(|latest| send(&latest).is_ok()) {
                         tracing::warn!(channel = channel.word(), %error, "a message was refused; the latest was taken instead");
                         while own.owed(channel.word()).is_some() {
                             own.taken(channel.word());

@@ -42,6 +42,9 @@ pub struct Alert {
     pub total: usize,
     /// Seconds that it must last: a failover is no reason to wake anybody.
     pub hold_s: u64,
+    /// Whether clients lose a capability when it fires: they are served without backups, or with clocks left alone.
+    #[serde(skip)]
+    pub outage: bool,
 }
 
 impl Alert {
@@ -55,7 +58,8 @@ impl Alert {
         let note = match self.level {
             Level::Reduced => Note::new("alert-reduced"),
             Level::NoMargin => Note::new("alert-no-margin"),
-            Level::Lost => Note::new("alert-lost"),
+            Level::Lost if self.outage => Note::new("alert-lost"),
+            Level::Lost => Note::new("alert-stopped"),
         };
         note.with("component", &self.component).with("below", self.below).with("total", self.total)
     }
@@ -131,8 +135,12 @@ fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String,
     if total == 0 {
         return vec![];
     }
-    let needed = needed(cluster, &leaf, &hosts);
-    let alert = |level, below, hold_s| Alert { component: leaf.clone(), level, below, total, hold_s };
+    let for_clients = needed(cluster, &leaf, &hosts);
+    let needed = for_clients.unwrap_or(1);
+    let alert = |level, below, hold_s| {
+        let outage = level == Level::Lost && for_clients.is_some();
+        Alert { component: leaf.clone(), level, below, total, hold_s, outage }
+    };
     let mut alerts = Vec::new();
     // An arbitrator that is lost takes nothing away by itself.
     if needed > 0 {
@@ -149,9 +157,8 @@ fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String,
     alerts
 }
 
-/// How many members of a component must work, whichever they are, for every capability that rests on it; one, where none
-/// does.
-fn needed(cluster: &Cluster, id: &str, hosts: &[HostName]) -> usize {
+/// How many members of a component must work, whichever they are, for every capability that rests on it, if any does.
+fn needed(cluster: &Cluster, id: &str, hosts: &[HostName]) -> Option<usize> {
     components::capabilities(cluster)
         .iter()
         .filter(|(_, rule)| rule.leaves().iter().any(|(c, _)| *c == id))
@@ -161,7 +168,6 @@ fn needed(cluster: &Cluster, id: &str, hosts: &[HostName]) -> usize {
                 - margin(&alone, hosts, Losses::AtOnce, &|_, _| true, hosts.len()).survives.unwrap_or(hosts.len())
         })
         .max()
-        .unwrap_or(1)
 }
 
 /// The rule as far as it rests on one component: all others are taken to work.
@@ -222,6 +228,14 @@ mod tests {
         let of = |id: &str| alerts(&cluster).into_iter().filter(|a| a.component == id).collect::<Vec<_>>();
         assert_eq!(levels(&of("galera")), [Some(Lost), Some(NoMargin), None]);
         assert_eq!(levels(&of("arbitrator")), [Some(NoMargin), None]);
+    }
+
+    #[test]
+    fn only_what_clients_need_is_called_down() {
+        let file = format!("{}  time: {{}}\n", model::preset(model::Preset::ThreeNode));
+        let all = alerts(&model::parse(&file).unwrap());
+        let said = |name: &str| all.iter().find(|alert| alert.name() == name).unwrap().note().code;
+        assert_eq!(["QuorateEtcdLost", "QuorateTimeLost"].map(said), ["alert-lost", "alert-stopped"]);
     }
 
     #[test]

@@ -8,7 +8,7 @@ use minijinja::{Value, context};
 use model::{Cluster, Endpoint, Host, HostName, Role, Vip};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::component::{At, ClusterFacts, Component, Membership, Start, Verdict, Words};
+use crate::component::{At, ClusterFacts, Component, Membership, Port, Start, Verdict, Words};
 use crate::files::{kernel_settings, plain_file};
 use crate::gateway::proxy::{self, Speaks};
 use crate::installed::Package;
@@ -21,6 +21,8 @@ pub struct Lvs;
 pub(crate) const ID: &str = "lvs";
 const DIRECTOR: &str = "quorate-director.service";
 const REAL_SERVER: &str = "quorate-real-server.service";
+/// At which the kernel of a director hears of the other's connections.
+const SYNC_PORT: u16 = 8848;
 
 fn directed(cluster: &Cluster) -> impl Iterator<Item = (&Endpoint, &Vip, &model::Lvs)> {
     cluster.vips().filter_map(|(endpoint, vip)| Some((endpoint, vip, endpoint.lvs.as_ref()?)))
@@ -142,6 +144,10 @@ impl Component for Lvs {
 
     fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
         self.probes(cluster, host).into_iter().map(|probe| (Some(ID), probe)).collect()
+    }
+
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Udp(SYNC_PORT)]
     }
 
     fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {

@@ -3,10 +3,11 @@
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host, Owner, Platform, PlatformKind, Role};
 use secret::Secret;
-use wire::{Grant, Note, Resource, SqlAuth};
+use wire::{Fact, FactQuery, Grant, Note, Resource, SqlAuth};
 
 use super::handover::{Handover, Site, first, text, unquoted};
 use super::ranges;
+use crate::component::At;
 use crate::render::render;
 
 /// With which the installer makes a schema and an account for each of the platform's services.
@@ -16,6 +17,34 @@ const FILE: &str = "config.yml";
 const OLDEST: (u32, u32) = (3, 4);
 /// From it on ocboot installs k3s, and is started by a script.
 const K3S: (u32, u32) = (3, 11);
+/// Of every host of its file: processors, and MiB that it rounds up to 6 GiB.
+const PROCESSORS: u32 = 4;
+const MEMORY_MIB: u64 = 5581;
+
+pub(super) fn processors() -> FactQuery {
+    FactQuery::File("/sys/devices/system/cpu/online".into())
+}
+
+/// Of the kernel's list, such as `0-3,8`.
+fn counted(list: &str) -> Option<u32> {
+    let of_range = |range: &str| {
+        let (first, last) = range.split_once('-').unwrap_or((range, range));
+        last.parse::<u32>().ok()?.checked_add(1)?.checked_sub(first.parse().ok()?)
+    };
+    list.trim().split(',').map(of_range).sum()
+}
+
+/// For what ocboot's own checks would end the installation on a host.
+pub(super) fn objections(at: At<'_>) -> Vec<Note> {
+    let Some(Fact::File(Some(list))) = at.fact(&processors()) else { return vec![] };
+    let (processors, mib) = (counted(list).unwrap_or(PROCESSORS), at.facts.memory_mib);
+    let small = (processors < PROCESSORS || mib < MEMORY_MIB)
+        .then(|| Note::new("platform-cloudpods-small").with("processors", processors).with("mib", mib));
+    let unnamed = at.facts.hostname.starts_with("localhost").then(|| {
+        Note::new("platform-cloudpods-localhost").with("lines", format!("hostnamectl set-hostname {}", at.host.name))
+    });
+    small.into_iter().chain(unnamed).collect()
+}
 
 /// The guide gives the installer root (CP-9). This account may do everything inside schemas and hand that on, but has none of
 /// the privileges that write to a read-only server or change replication. ocadm looks for GRANT OPTION among the global ones.
@@ -54,7 +83,8 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     let node = |host: &Host| {
         let interface = site.at(host).and_then(|at| Some(at.interface()?.to_owned())).filter(|name| name != "br0");
         let networks = interface.filter(|_| computes(host)).map(|name| text(format!("{name}/br0/{}", host.address)));
-        context! { address => text(host.address), user => text(&host.ssh.user), port => host.ssh.port, networks }
+        let database = cluster.database_members().iter().any(|member| member.name == host.name);
+        context! { address => text(host.address), user => text(&host.ssh.user), port => host.ssh.port, networks, database }
     };
     let (primary, masters) = (first(cluster)?, cluster.with_role(Role::Control).split_off(1));
     if masters.len() == 1 {
@@ -65,7 +95,6 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     }
     let workers = cluster.with_role(Role::Compute).into_iter().filter(|host| !host.roles.contains(&Role::Control));
     let workers: Vec<_> = workers.collect();
-    let has_database = |host: &Host| cluster.database_members().iter().any(|member| member.name == host.name);
     let content = render(
         include_str!("ocboot.yml.j2"),
         context! {
@@ -76,8 +105,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
             masters_compute => masters.iter().any(|host| computes(host)).to_string(),
             workers => workers.iter().map(|host| node(host)).collect::<Vec<_>>(),
             db_host => text(&database.host), db_port => text(database.port), db_user => text(database.user),
-            ranges => ranges::instead_of(ranges::OCBOOT, cluster), primary_database => has_database(primary),
-            masters_database => masters.iter().any(|host| has_database(host)), workers_database => workers.iter().any(|host| has_database(host)),
+            ranges => ranges::instead_of(ranges::OCBOOT, cluster),
             db_password => text(database.password.expose()),
         },
     );
@@ -94,4 +122,24 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     }
     steps.push(Note::new("handover-cloudpods-after").with("address", site.address(endpoint)));
     Ok(Handover { files: vec![(FILE, Secret::new(content))], steps })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn ocboot_wants_four_processors_six_gib_and_a_name() {
+        let cluster = model::parse(include_str!("../../../../examples/cloudpods-3.yaml")).unwrap();
+        let said = |list: &str, memory_mib, hostname: &str| {
+            let answers = [(processors().key(), Fact::File(Some(list.to_owned())))].into();
+            let facts = wire::Facts { answers, memory_mib, hostname: hostname.to_owned(), ..wire::Facts::default() };
+            let notes = objections(At { cluster: &cluster, host: &cluster.hosts[0], facts: &facts });
+            notes.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
+        };
+        assert_eq!(said("0-1,4,6\n", 5600, "node1"), "");
+        assert_eq!(said("0-2\n", 8000, "node1"), "platform-cloudpods-small mib=8000 processors=3");
+        assert_eq!(said("0-7\n", 3900, "node1"), "platform-cloudpods-small mib=3900 processors=8");
+        assert!(said("0-7\n", 8000, "localhost.localdomain").contains("set-hostname node1"));
+    }
 }

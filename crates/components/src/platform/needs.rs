@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use model::{Cluster, ETCD_PORTS, Host, Platform, PlatformKind, Role};
 use wire::{Fact, FactQuery, Note};
 
-use super::listeners;
+use super::inspection::platform;
+use super::{cloudpods, listeners};
 use crate::component::{At, Deployable, Finding, Port, Severity};
 use crate::{etcd, gateway};
 
@@ -24,11 +25,6 @@ pub(super) const RANCHER: [u16; 3] = [8080, 9345, 9108];
 /// Without them containers have no files and no network.
 const MODULES: [&str; 2] = ["overlay", "br_netfilter"];
 
-/// The platform that an installer of its own brings.
-fn kind(cluster: &Cluster) -> Option<PlatformKind> {
-    super::inspection::platform(cluster).map(|platform| platform.kind)
-}
-
 /// Whether the installer makes a host a node of its Kubernetes.
 pub(super) fn is_node(cluster: &Cluster, host: &Host) -> bool {
     let roles: &[Role] = match cluster.platform {
@@ -43,7 +39,7 @@ pub(super) fn is_node(cluster: &Cluster, host: &Host) -> bool {
 fn ports(cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
     let (control, gateway) = (host.roles.contains(&Role::Control), host.roles.contains(&Role::Gateway));
     let kubernetes = [(is_node(cluster, host), &[KUBELET][..]), (control, &CONTROL_PLANE), (control, &ETCD_PORTS)];
-    let table: Vec<(bool, &[u16])> = match kind(cluster) {
+    let table: Vec<(bool, &[u16])> = match platform(cluster).map(|platform| platform.kind) {
         Some(PlatformKind::Cloudpods) => [&kubernetes[..], &[(control, &WEB[..])]].concat(),
         Some(PlatformKind::Rainbond) => {
             let grctl = control && cluster.platform.is_some_and(Platform::by_grctl);
@@ -101,7 +97,11 @@ fn modules() -> FactQuery {
 }
 
 pub(super) fn queries(cluster: &Cluster) -> Vec<FactQuery> {
-    if kind(cluster).is_some_and(PlatformKind::uses_etcd) { vec![swaps(), forwarding(), modules()] } else { vec![] }
+    let Some(kind) = platform(cluster).map(|platform| platform.kind).filter(|kind| kind.uses_etcd()) else {
+        return vec![];
+    };
+    let processors = (kind == PlatformKind::Cloudpods).then(cloudpods::processors);
+    [swaps(), forwarding(), modules()].into_iter().chain(processors).collect()
 }
 
 pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
@@ -119,6 +119,7 @@ pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
     if let Some(Fact::Obstacle(Some(_))) = at.fact(&modules()) {
         notes.push(Note::new("platform-kernel").with("release", &at.facts.kernel).with("modules", MODULES.join(", ")));
     }
+    notes.extend(cloudpods::objections(at).into_iter().filter(|_| is_node(at.cluster, at.host)));
     notes.extend(taken(at));
     let mut found: Vec<_> =
         notes.into_iter().map(|note| Finding { severity: Severity::Warning, note, of_cluster: false }).collect();
@@ -141,7 +142,8 @@ fn taken(at: At<'_>) -> Vec<Note> {
     }
     let (theirs, ours) = (ports(at.cluster, at.host), shared(at.cluster, at.host));
     let others = listening.iter().filter(|l| theirs.contains(&l.port) && ours.iter().all(|(_, port)| *port != l.port));
-    let others = others.filter(|l| l.process != "docker-proxy" || kind(at.cluster) != Some(PlatformKind::Rancher));
+    let rancher = platform(at.cluster).is_some_and(|platform| platform.kind == PlatformKind::Rancher);
+    let others = others.filter(|l| l.process != "docker-proxy" || !rancher);
     let others: BTreeMap<u16, &str> = others.map(|l| (l.port, l.process.as_str())).collect();
     others
         .into_iter()

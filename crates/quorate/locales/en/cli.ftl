@@ -77,6 +77,7 @@ hosts-not-ready = Nothing was changed: correct this first. `quorate check --host
 
 note-alert-reduced = { $component }: at least one of { $total } members is down; redundancy is reduced
 note-alert-no-margin = { $component }: fewer than { $below } of { $total } members work; no redundancy is left, and the next failure takes the service down
+note-alert-stopped = { $component }: works on no host; clients are served without it
 note-alert-lost = { $component }: { $below ->
         [1] no member works
        *[other] fewer than { $below } of { $total } members work

@@ -81,6 +81,7 @@ note-plan-unreadable = { $path } is not a saved plan: { $error }; make one with 
 note-plan-outdated = the hosts or the file have changed since the plan was saved; nothing was done: check `quorate plan` and save it again
 note-apply-declined = nothing was done: the plan was not confirmed (use --yes where nobody can answer)
 note-not-deployable-yet = the file asks for what this version cannot deploy yet: { $what }. `apply` changes nothing as long as it does; `survive` already includes it. Take it out of the file, or wait for the release that supports it
+note-destroy-yes-file = nothing was done: here --yes takes the cluster's name. Write `quorate destroy { $file } --yes NAME`
 note-destroy-declined = nothing was done: to remove { $cluster }, type its name, or give it as --yes { $cluster }
 note-selection-unknown = `{ $name }` is no component, host, step or step number of this cluster; components in the order of their numbers: { $components }; hosts: { $hosts }
 note-host-keys-unknown = these hosts are seen for the first time and nobody can be asked: { $keys }; compare the fingerprints and run at a terminal, or use --accept-new-host-keys

@@ -77,6 +77,7 @@ hosts-not-ready = 未做任何改动：请先解决以上问题。`quorate check
 
 note-alert-reduced = { $component }：{ $total } 个成员中至少有一个故障；冗余降低
 note-alert-no-margin = { $component }：{ $total } 个成员中正常的不足 { $below } 个；已无冗余；再有一个成员故障，服务就会中断
+note-alert-stopped = { $component }：没有任何主机在正常工作；客户端不受影响
 note-alert-lost = { $component }：{ $below ->
         [1] 没有正常的成员
        *[other] { $total } 个成员中正常的不足 { $below } 个

@@ -81,6 +81,7 @@ note-plan-unreadable = { $path } 不是保存的计划：{ $error }；请用 `qu
 note-plan-outdated = 计划保存之后主机或文件已有变化；未做任何操作：请重新查看 `quorate plan` 并保存
 note-apply-declined = 未做任何操作：计划没有得到确认（无人应答时请用 --yes）
 note-not-deployable-yet = 文件要求部署本版本尚不能部署的组件：{ $what }。只要文件中还有它们，`apply` 就不会改动任何东西；`survive` 已将它们计算在内。请从文件中去掉，或等待支持它们的版本
+note-destroy-yes-file = 未做任何操作：这里的 --yes 需要集群的名称。请写成 `quorate destroy { $file } --yes 名称`
 note-destroy-declined = 未做任何操作：要卸载 { $cluster }，请输入它的名称，或使用 --yes { $cluster }
 note-selection-unknown = `{ $name }` 不是本集群的组件、主机、步骤或步骤编号；组件（按编号顺序）：{ $components }；主机：{ $hosts }
 note-host-keys-unknown = 以下主机是第一次连接，且无人可确认：{ $keys }；请核对指纹后在终端运行，或使用 --accept-new-host-keys

@@ -36,6 +36,10 @@ pub fn show(withdrawn: &Withdrawn, json: bool, texts: &Texts) -> bool {
 }
 
 pub fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    // Elsewhere `--yes` takes nothing, and no cluster's name has a dot.
+    if let Some(file) = args.yes.as_ref().filter(|given| given.contains('.')) {
+        return Err(Failure::note(exit::USAGE, Note::new("destroy-yes-file").with("file", file)));
+    }
     let context = Context::load(&args.file.file, texts)?;
     let name = &context.cluster.name;
     let typed = match &args.yes {

@@ -35,6 +35,7 @@ mod faults;
 mod files_backup;
 mod firewall;
 mod kill_walk;
+mod kubeadm;
 mod load;
 mod lock;
 mod lvs;

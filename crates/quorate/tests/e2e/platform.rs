@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use mysql::prelude::Queryable;
 
+use crate::cases::proof;
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
 const CLOUDPODS: &str = include_str!("../../../../examples/cloudpods-3.yaml");
@@ -44,6 +45,9 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
         assert_eq!(demo.sh(host, "ls -A /var/lib/etcd"), "", "kubeadm wants it empty");
     }
     assert_eq!(demo.holders(&HOSTS, &demo.platform_vip()), [""; 0]);
+    if proof() {
+        demo.assert_kubeadm_is_content("node1");
+    }
 
     demo.whole_again("all is healthy");
     let said = handover().expect(0).stdout;

@@ -110,7 +110,7 @@ fn wrong_words_are_refused_and_chinese_is_spoken() {
     let file = directory.path().join("cluster.yaml");
     std::fs::write(&file, EXAMPLE).unwrap();
     std::fs::write(directory.path().join("broken.json"), "{").unwrap();
-    let cases: [(&[&str], &str); 15] = [
+    let cases: [(&[&str], &str); 16] = [
         (&["check", "missing.yaml"], "missing.yaml"),
         (&["check", "."], "."),
         (&["apply", "-j", "x", "--yes"], "3+"),
@@ -123,6 +123,7 @@ fn wrong_words_are_refused_and_chinese_is_spoken() {
         (&["apply", "--plan", "missing.json"], "missing.json"),
         (&["apply", "--plan", "broken.json"], "broken.json"),
         (&["apply", "--from-generation", "x"], "from-generation"),
+        (&["destroy", "--yes", "other.yaml"], "other.yaml --yes NAME"),
         (&["applly"], "apply"),
         (&["plan", "--bogus"], "--bogus"),
         (&["init", "-o", "cluster.yaml"], "cluster.yaml"),

@@ -10,6 +10,8 @@ note-platform-ports-shared = the platform wants ports { $ports }, where { $compo
 note-platform-port-taken = the platform's installer wants port { $port }, where { $process } listens. Unless that is the platform itself, stop it before the installer runs
 note-platform-swap = swap is on, and the platform's kubelet does not start with it. Remove it from /etc/fstab, and switch it off:
 note-platform-kernel = the platform's containers need Linux 3.10 or later with the modules { $modules }; { $release } is not such a kernel
+note-platform-cloudpods-small = ocboot stops at a host with fewer than 4 processors or 6 GB of memory; this one has { $processors } and { $mib } MiB. For a trial, run ocboot with IGNORE_ALL_CHECKS=true
+note-platform-cloudpods-localhost = ocboot stops at a host that calls itself localhost. Give it a name:
 note-handover-no-platform = the file names no platform with an installer of its own. Write `platform` with the kind cloudpods, rainbond, rancher or dce
 note-handover-needs-endpoint = the installer needs the endpoint `{ $endpoint }`. Add it under `endpoints`, and apply the file
 note-handover-needs-database = the database that comes with the platform runs on one host. Write a `database` into the file, and apply it

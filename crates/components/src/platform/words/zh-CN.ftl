@@ -10,6 +10,8 @@ note-platform-ports-shared = 平台需要端口 { $ports }，而 { $component } 
 note-platform-port-taken = 平台的安装程序需要端口 { $port }，而 { $process } 在监听它。除非它就是平台本身，否则请在安装前停止它
 note-platform-swap = swap 已开启，平台的 kubelet 因此无法启动。请从 /etc/fstab 中删除，并关闭它：
 note-platform-kernel = 平台的容器需要 Linux 3.10 或更高版本以及模块 { $modules }；内核 { $release } 不满足要求
+note-platform-cloudpods-small = 主机的处理器少于 4 个或内存少于 6 GB 时 ocboot 会中止；此主机有 { $processors } 个处理器和 { $mib } MiB 内存。仅作试用时，可带上 IGNORE_ALL_CHECKS=true 运行 ocboot
+note-platform-cloudpods-localhost = 主机名为 localhost 时 ocboot 会中止。请给它命名：
 note-handover-no-platform = 文件没有指定自带安装程序的平台。请写上 `platform`（cloudpods、rainbond、rancher 或 dce）
 note-handover-needs-endpoint = 安装程序需要端点 `{ $endpoint }`。请在 `endpoints` 下添加，然后应用该文件
 note-handover-needs-database = 平台自带的数据库只运行在一台主机上。请在文件中写上 `database`，然后应用该文件

@@ -1,0 +1,51 @@
+//! The types that the installers give to their input, as read from their sources: a key that one of them does not know is
+//! ignored without a word.
+//!
+//! Each file here mirrors an input. A key with `!` is required, a list has one item for all, and a leaf names what it may be:
+//! `text`, `number`, `flag`, `any`, or the values themselves.
+
+use serde_json::Value;
+
+/// What is wrong with a file of this name; nothing with one that is no YAML.
+pub fn faults(file: &str, text: &str) -> Vec<String> {
+    let types = match file {
+        "config.yml" => include_str!("ocboot.yaml"),
+        "cluster.yml" => include_str!("rke.yaml"),
+        "values.yaml" => include_str!("rainbond-chart.yaml"),
+        "clusterConfig.yaml" | "clusterConfig-standby.yaml" => include_str!("dce.yaml"),
+        "database-password" | "rancher.env" => return vec![],
+        _ => panic!("no installer is known to read {file}"),
+    };
+    compared(&serde_saphyr::from_str(types).unwrap(), &serde_saphyr::from_str(text).unwrap(), "")
+}
+
+fn compared(wanted: &Value, found: &Value, path: &str) -> Vec<String> {
+    let fits = |kind: &str| match kind {
+        "any" => true,
+        "text" => found.is_string(),
+        "number" => found.is_number(),
+        "flag" => found.is_boolean(),
+        value => found == value,
+    };
+    match (wanted, found) {
+        (Value::String(kinds), _) if kinds.split(" | ").any(fits) => vec![],
+        (Value::Array(item), Value::Array(items)) => items.iter().flat_map(|it| compared(&item[0], it, path)).collect(),
+        (Value::Object(keys), Value::Object(given)) => {
+            let missing = keys.keys().filter_map(|key| key.strip_suffix('!')).filter(|key| !given.contains_key(*key));
+            let each = given.iter().flat_map(|(key, value)| match keys.get(key).or(keys.get(&format!("{key}!"))) {
+                Some(wanted) => compared(wanted, value, &format!("{path}.{key}")),
+                None => vec![format!("{path}.{key} is not read")],
+            });
+            missing.map(|key| format!("{path}.{key} is missing")).chain(each).collect()
+        }
+        _ => vec![format!("{path} is {found}")],
+    }
+}
+
+#[test]
+fn a_key_that_is_missing_unknown_or_of_another_type_is_found() {
+    assert_eq!(
+        faults("cluster.yml", "nodes: [{ address: a, port: 22, role: [etcd, master], ip: b }]"),
+        [".nodes.user is missing", ".nodes.ip is not read", ".nodes.port is 22", ".nodes.role is \"master\""]
+    );
+}
