@@ -359,6 +359,12 @@ pub trait Component: Sync {
         vec![]
     }
 
+    /// What the others try before a member counts as lost, where one that goes on would spoil what its successor has.
+    fn sign_of_life(&self, cluster: &Cluster, lost: &Host) -> Option<Probe> {
+        let _ = (cluster, lost);
+        None
+    }
+
     /// How it goes back to a snapshot, where it has any.
     fn snapshots(&self) -> Option<Snapshots> {
         None

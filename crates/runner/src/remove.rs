@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use components::Replicas;
-use model::{Cluster, HostName};
+use model::{Cluster, Host, HostName};
 use planner::guard;
 use planner::health::{Snapshot, probes};
 use tokio::sync::watch;
@@ -52,6 +52,9 @@ pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeM
         }
         _ => {}
     }
+    for host in silent.into_iter().filter_map(|host| before.host(host)) {
+        gone_for_the_others(before, host, fleet).await?;
+    }
     let stays = components::capabilities(after);
     let gone = |(capability, _): &(_, _)| !stays.iter().any(|(stays, _)| stays == capability);
     if let Some((capability, _)) = components::capabilities(before).into_iter().find(gone) {
@@ -64,6 +67,23 @@ pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeM
     let reports = reports(before, fleet).await;
     guard::shrinks(Snapshot { cluster: before, reports: &reports, absent: &fleet.absent, moving: None }, after)?;
     Ok(facts)
+}
+
+/// A host that this machine cannot log in to may serve the other hosts all the same.
+async fn gone_for_the_others(cluster: &Cluster, lost: &Host, fleet: &mut Fleet) -> Result<(), Note> {
+    let probes: Vec<_> = components::on(cluster, lost).filter_map(|it| it.sign_of_life(cluster, lost)).collect();
+    if probes.is_empty() {
+        return Ok(());
+    }
+    for (witness, answer) in fleet.ask_all(PROBES, |_| Some(Request::Probe { probes: probes.clone() })).await {
+        if let Ok(Reply::Probed(reports)) = answer
+            && let Some(ProbeReport { component, .. }) = reports.iter().find(|report| report.ok)
+        {
+            let note = Note::new("remove-host-serves").with("host", &lost.name);
+            return Err(note.with("component", component).with("witness", witness));
+        }
+    }
+    Ok(())
 }
 
 /// Refuses where something that works now would not, if these hosts were switched off.

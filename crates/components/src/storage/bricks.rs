@@ -41,6 +41,10 @@ fn probe(name: &str, kind: ProbeKind) -> Probe {
     Probe { component: ID.to_owned(), name: name.to_owned(), kind }
 }
 
+fn listens(host: &Host) -> Probe {
+    probe("listens", ProbeKind::Listens { address: SocketAddr::new(host.address, PORT) })
+}
+
 impl Component for Bricks {
     fn id(&self) -> &'static str {
         ID
@@ -145,7 +149,12 @@ impl Component for Bricks {
 
     fn awaits(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
         // Healing takes as long as there are files, and the guard waits for it.
-        vec![probe("listens", ProbeKind::Listens { address: SocketAddr::new(host.address, PORT) })]
+        vec![listens(host)]
+    }
+
+    fn sign_of_life(&self, _cluster: &Cluster, lost: &Host) -> Option<Probe> {
+        // It would be healed in its successor's stead, for the others know both by the same place.
+        Some(listens(lost))
     }
 
     fn together(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {

@@ -68,7 +68,8 @@ pub(super) fn watcher(part_of: Option<&str>) -> Resource {
 
 fn of_volume(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
     let values = context! {
-        program => wire::PROGRAM, path, source => SOURCE, volfile => format!("{MOUNT_DIR}/{CLIENT}"), watch => MOUNT_WATCH_UNIT, brick => BRICK_UNIT,
+        program => wire::PROGRAM, path, source => SOURCE, volfile => format!("{MOUNT_DIR}/{CLIENT}"),
+        watch => MOUNT_WATCH_UNIT, brick => BRICK_UNIT,
     };
     let unit = render(include_str!("quorate-mount.service.j2"), values);
     let (client, names) = (volume::client(at, volume, MOUNT_DIR, Client::Mount), volume::names(at.cluster, volume));
@@ -152,6 +153,11 @@ impl Component for Mounts {
         membership
             .remarks
             .extend((!moved.is_empty()).then(|| Note::new("plan-remount").with("hosts", moved.join(", "))));
+        let ends = |host: &&Host| path(cluster, host).is_none() && before.iter().any(|was| path(was, host).is_some());
+        let ended: Vec<_> = cluster.hosts.iter().filter(ends).map(|host| host.name.as_str()).collect();
+        membership
+            .remarks
+            .extend((!ended.is_empty()).then(|| Note::new("plan-unmount").with("hosts", ended.join(", "))));
         let source = |cluster: &Cluster| export::of(cluster).map(|export| export.source());
         let former = before.as_ref().and_then(source).filter(|former| Some(former) != source(cluster).as_ref());
         membership.remarks.extend(former.map(|former| Note::new("plan-export-left").with("export", former)));

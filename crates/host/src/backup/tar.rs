@@ -126,7 +126,8 @@ mod tests {
             let top = format!("--directory={}", top.display());
             let arguments = ["--create", &top, "--null", "--no-unquote", "--files-from=-"];
             let mut tar = start(&arguments, Stdio::piped(), Stdio::piped()).unwrap();
-            tar.stdin().unwrap().write_all(name).unwrap();
+            // Without its directory it may have ended already.
+            let _ = tar.stdin().unwrap().write_all(name);
             std::io::copy(&mut tar.stdout().unwrap(), &mut std::io::sink()).unwrap();
             created(tar)
         };

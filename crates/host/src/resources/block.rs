@@ -84,16 +84,6 @@ pub fn put(path: &Path, marker: &str, content: &str) -> Result<(), Error> {
     write(path, &joined(&rest, marker, content))
 }
 
-/// Writes the block if the file has none; whether it did.
-pub fn restore(path: &Path, marker: &str, content: &str) -> Result<bool, Error> {
-    if read(path, marker)?.1.is_some() {
-        return Ok(false);
-    }
-    let _turn = turn(path);
-    let (rest, None) = read(path, marker)? else { return Ok(false) };
-    write(path, &joined(&rest, marker, content)).map(|()| true)
-}
-
 /// Blocks of one file are written side by side, and each write replaces the file: so its directory is locked. Any account could
 /// keep that lock, so the wait for it ends.
 fn turn(path: &Path) -> Option<fs::File> {
@@ -151,8 +141,7 @@ mod tests {
                 scope.spawn(move || put(path, marker, "first\n").unwrap());
             }
         });
-        assert!(!restore(&path, "a", "second\n").unwrap() && restore(&path, "g", "first\n").unwrap());
-        assert!(markers.iter().chain(&["g"]).all(|marker| holds(&path, marker, "first\n")));
+        assert!(markers.iter().all(|marker| holds(&path, marker, "first\n")));
     }
 
     #[test]

@@ -29,7 +29,7 @@ use crate::store::{Before, Store, hex};
 use crate::{etcd, firewall, galera, glusterfs, image, systemd, withdraw};
 
 pub use block::remove as remove_block;
-pub(crate) use block::{holds as holds_block, put as put_block, restore as restore_block};
+pub(crate) use block::{holds as holds_block, put as put_block};
 pub use file::{owner_of, set_attributes, set_owner};
 pub use kernel::set as set_kernel;
 

@@ -33,6 +33,8 @@ struct Seen {
     /// Why nothing can be written.
     failure: Option<Note>,
     unreached: Vec<String>,
+    /// Why a brick would not be found again.
+    names: Option<Note>,
     /// Of somebody else's server: bricks look at their own.
     #[serde(default)]
     disk: Option<Disk>,
@@ -59,13 +61,13 @@ fn fails(code: &str, error: &io::Error) -> Seen {
 
 /// `due`: whether it is time for a write.
 fn of_volume(watch: &Watch, due: bool) -> Seen {
-    names::keep();
+    let names = names::keep();
     let Some(mount) = mounted() else { return failed(Note::new("mount-missing")) };
     if let Some(Err(error)) = due.then(|| write(&mount, &watch.host)) {
-        return fails("mount-fails", &error);
+        return names.map_or_else(|| fails("mount-fails", &error), failed);
     }
     let unreached = client::unreached(&mount, &watch.bricks);
-    Seen { at: clock::now(), unreached, ..Seen::default() }
+    Seen { at: clock::now(), unreached, names, ..Seen::default() }
 }
 
 fn of_export(watch: &Watch, due: bool) -> Seen {
@@ -120,7 +122,8 @@ fn judge(seen: Option<Seen>, now: Duration, export: Option<String>) -> ProbeResu
     } else if let Some(disk) = seen.disk {
         disk::judge(&disk.mount, &disk)
     } else {
-        ProbeResult::good().reading("unreached", seen.unreached.len()).reading(BEHIND, seen.unreached.join(" "))
+        let works = ProbeResult { note: seen.names, ..ProbeResult::good() };
+        works.reading("unreached", seen.unreached.len()).reading(BEHIND, seen.unreached.join(" "))
     }
 }
 

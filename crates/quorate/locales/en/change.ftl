@@ -65,6 +65,7 @@ node-removed = The hosts have left. The others are now told to do without them.
 node-ok-to-stop = { $hosts } can be switched off now: everything that works goes on.
 note-remove-begins = { $host } leaves
 note-remove-host-silent = { $host } cannot be reached. Switch it on, so that it can hand over and stop; if it is gone for good, use `--lost`
+note-remove-host-serves = { $host } is not lost: { $witness } still reaches its { $component }, which would take writes that its successor never gets. Nothing was changed. Switch { $host } off and run this again; or mend its SSH and leave out `--lost`
 note-remove-host-answers = { $host } can be reached, so nothing is lost: leave out `--lost`, and it hands over what it has before it stops
 note-remove-last = without these hosts the cluster would no longer have this at all: { $capability }. Nothing was changed
 note-remove-loses = this works now and would not without these hosts: { $capability }{ $down ->

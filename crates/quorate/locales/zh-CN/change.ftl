@@ -62,6 +62,7 @@ node-removed = 主机已离开。现在通知其余主机不再依赖它们。
 node-ok-to-stop = 现在可以关闭 { $hosts }：目前正常的一切都会继续。
 note-remove-begins = { $host } 正在离开
 note-remove-host-silent = 无法连接 { $host }。请开机，以便它移交并停止；如果它已永久丢失，请使用 `--lost`
+note-remove-host-serves = { $host } 并未丢失：{ $witness } 仍能连上它的 { $component }，写到那里的内容其继任者将永远得不到。未做任何更改。请关闭 { $host } 后重新运行；或修复它的 SSH 并去掉 `--lost`
 note-remove-host-answers = { $host } 可以连接，并未丢失：请去掉 `--lost`，它会先移交再停止
 note-remove-last = 没有这些主机，集群将不再具备：{ $capability }。未做任何改动
 note-remove-loses = 以下功能目前正常，但没有这些主机就会失效：{ $capability }{ $down ->

@@ -202,9 +202,15 @@ fn disks_hosts_and_authorities_are_replaced_under_open_files() {
         demo.invocation("node4", "quorate-service-notes") != before && demo.status().code == 0
     });
 
-    // As cloud-init does. Without the names no brick would be found again.
-    demo.sh("node3", "sed -i '/shared storage: begin/,/shared storage: end/d' /etc/hosts");
+    // With another's /etc/hosts no brick would be found again.
+    let spoil = "sed -i /brick-1/d /etc/hosts; chattr +i /etc/hosts";
+    demo.sh("node3", &format!("systemctl stop quorate-mount-watch; {spoil}; systemctl start quorate-mount-watch"));
+    eventually("the file is named", LIMIT, || demo.run(&["status"]).stdout.contains("cannot be put back"));
+    demo.sh("node3", "chattr -i /etc/hosts");
     eventually("the bricks have names", LIMIT, || demo.try_sh("node3", "getent hosts brick-1.quorate.invalid").0 == 0);
+    demo.edit("path: /grdata }", "path: /grdata, roles: [control, compute] }");
+    assert!(demo.run(&["plan"]).stdout.contains("is unmounted on node1, node2"));
+    demo.edit(", roles: [control, compute] }", " }");
 
     let mut copies = ["node1", "node2"];
     for change in cases(["disk", "host", "authorities"], 1) {
@@ -226,9 +232,12 @@ fn disks_hosts_and_authorities_are_replaced_under_open_files() {
                 demo.sh("node2", &format!("{swap}; systemctl start quorate-brick"));
             }
             "host" => {
-                demo.lab.kill("node2").unwrap();
                 let successor = format!("node5={}15", demo.prefix());
-                demo.run(&["node", "replace", "node2", &successor, "--yes", "--lost", "--keep-authorities"]).expect(0);
+                let replace = ["node", "replace", "node2", &successor, "--yes", "--lost", "--keep-authorities"];
+                demo.sh("node2", "systemctl stop 'ssh.*'");
+                assert!(demo.run(&replace).expect(1).stderr.contains("still reaches its GlusterFS"));
+                demo.lab.kill("node2").unwrap();
+                demo.run(&replace).expect(0);
                 copies[1] = "node5";
             }
             _ => drop(demo.run(&["secret", "rotate", "--authorities", "--yes"]).expect(0)),

@@ -17,7 +17,8 @@ pub(crate) fn has_made(mount: &Mount) -> bool {
 pub fn starting(path: &Path) -> Result<(), Error> {
     point::unmount();
     point::make(path)?;
-    names::keep();
+    // The watcher says what fails, and tries again.
+    let _ = names::keep();
     Ok(())
 }
 

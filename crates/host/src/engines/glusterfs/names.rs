@@ -5,27 +5,38 @@ use std::fs;
 use std::io;
 use std::net::IpAddr;
 use std::path::Path;
+use std::time::Duration;
 
 use rustix::net::{Shutdown, shutdown};
 use rustix::process::{Pid, PidfdFlags, PidfdGetfdFlags, Signal, kill_process, pidfd_getfd, pidfd_open};
+use wire::Note;
 use wire::storage::{MOUNT_DIR, NAMES, NAMES_MARKER, PORT};
 
 use crate::error::Error;
 use crate::network;
-use crate::resources::restore_block;
+use crate::resources::{holds_block, put_block};
+
+const AT_REST: Duration = Duration::from_secs(1);
 
 fn configured() -> Result<String, Error> {
     let path = Path::new(MOUNT_DIR).join(NAMES);
     fs::read_to_string(&path).map_err(Error::file("cannot read", &path))
 }
 
-/// Puts them back where something has rewritten the hosts file, as cloud-init does at a boot: no brick would be reached.
-pub(crate) fn keep() {
-    match configured().and_then(|names| restore_block(Path::new(components::HOSTS_FILE), NAMES_MARKER, &names)) {
-        Ok(false) => {}
-        Ok(true) => tracing::warn!("the names of the bricks were gone from /etc/hosts, and were put back"),
-        Err(error) => tracing::debug!("cannot keep the names of the bricks: {error}"),
+/// Puts them back where something has rewritten the hosts file, as cloud-init does at a boot: no brick would be reached again.
+/// Why it cannot.
+pub(crate) fn keep() -> Option<Note> {
+    let file = Path::new(components::HOSTS_FILE);
+    let names = configured().ok().filter(|names| !holds_block(file, NAMES_MARKER, names))?;
+    // One that somebody is just writing may be empty for a moment, and would stay so.
+    let age = fs::metadata(file).and_then(|file| file.modified()).ok().and_then(|at| at.elapsed().ok());
+    if age.is_some_and(|age| age < AT_REST) {
+        return None;
     }
+    let put = put_block(file, NAMES_MARKER, &names);
+    put.inspect(|()| tracing::warn!("the names of the bricks in /etc/hosts were changed, and are put back"))
+        .err()
+        .map(|error| Note::new("mount-names").with_note("why", &error.note()))
 }
 
 /// After they have changed. A replaced brick that still runs would go on taking writes, and nobody would note that its successor
