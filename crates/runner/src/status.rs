@@ -76,15 +76,30 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
         // not make a healthy cluster.
         (answers, here) = probing.look(fleet, limit).await;
     }
+    let holders = before.as_ref().map(|before| new_holders(before, &answers)).unwrap_or_default();
     let mut health = probing.health(fleet, answers, &here).owing(owed);
     if let Some(before) = before.filter(|_| health.state == State::Lost) {
         let probing = Probing { cluster: &before, moving: None };
-        let (answers, here) = probing.look(fleet, limit).await;
+        let (mut answers, here) = probing.look(fleet, limit).await;
+        answers.extend(holders);
         health = health.or_as_before(&probing.health(fleet, answers, &here));
     }
     health.remarks.extend(engines);
     health.remarks.extend(remarks(&maintained));
     health
+}
+
+/// What hosts that the former file did not have say of virtual IPs: they may hold one already.
+fn new_holders(
+    before: &Cluster,
+    answers: &BTreeMap<HostName, Result<Reply, Note>>,
+) -> Vec<(HostName, Result<Reply, Note>)> {
+    let holds = |(host, answer): (&HostName, &Result<Reply, Note>)| {
+        let Ok(Reply::Probed(reports)) = answer else { return None };
+        let held = reports.iter().filter(|report| report.readings.contains_key("holds")).cloned().collect();
+        Some((host.clone(), Ok(Reply::Probed(held))))
+    };
+    answers.iter().filter(|(host, _)| before.host(host).is_none()).filter_map(holds).collect()
 }
 
 /// The hosts where something did not answer in time that answers elsewhere. A disk that stalls for a second is no fault of

@@ -149,6 +149,16 @@ fn a_single_host_becomes_three() {
     demo.edit("single: {}", "galera: {}");
     // Cut off while it is the only member, the server serves, and `status` says so.
     let mut operator = stand_still(&demo, "galera/node2/run", Point::Operator);
+    // A new host may get its address at any moment, for keepalived is reloaded.
+    eventually("a new host has the address", Duration::from_secs(120), || {
+        let has = |host: &&str| demo.sh(host, "ip -o address").contains(&format!("{}101/", demo.prefix()));
+        let ready = demo.try_sh("node3", "/usr/local/lib/quorate/quorate verdict vip-database").0 == 0;
+        let moved = HOSTS[1..].iter().any(has);
+        if ready && !moved {
+            demo.sh("node1", "systemctl stop keepalived; sleep 2; systemctl start keepalived");
+        }
+        moved
+    });
     eventually("the database is not called down", Duration::from_secs(60), || {
         demo.run(&["status"]).stdout.contains("serves as before the change")
     });
