@@ -40,7 +40,7 @@ pub async fn beside(State(board): State<Arc<Board>>, Path(name): Path<String>) -
 }
 
 fn serves(report: &ProbeReport) -> bool {
-    report.ok && !report.readings.contains_key(AWAITED)
+    report.ok && !report.readings.contains_key(AWAITED) && !report.readings.contains_key(wire::once::STANDBY)
 }
 
 fn answer(board: &Board, name: &str, words: fn(&ProbeReport) -> &'static str) -> Response {

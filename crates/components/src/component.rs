@@ -86,6 +86,8 @@ pub struct Membership {
     pub starts: BTreeMap<HostName, Start>,
     /// The member that clients are connected to: it is disturbed after all others, and their connections end then.
     pub last: Option<HostName>,
+    /// The members at which alone a new version is tried, each with the unit whose restart clients notice: they come before all others.
+    pub first: Vec<(HostName, String)>,
     /// Members that the engine counts and the file does not name.
     pub strangers: Vec<String>,
     /// What a member still has to do in its group once its unit runs.

@@ -10,6 +10,7 @@ mod balancer;
 mod component;
 mod etcd;
 mod external;
+mod fence;
 mod files;
 mod firewall;
 mod galera;
@@ -48,6 +49,7 @@ pub use etcd::{
     own_data as etcd_own_data,
 };
 pub use external::version as external_version;
+pub use fence::{ID as FENCE, Site as OnceSite};
 pub use files::{directory, plain_file};
 pub use firewall::openings;
 pub use galera::answers_late;
@@ -62,9 +64,9 @@ pub use platform::{inspection, installers_login};
 pub use reach::{Published, gateways_of, published, used_by_hosts};
 pub use replication::replicas::Replicas;
 pub use rule::{Capability, Losses, Rule, quorum, succession};
-pub use services::{ID as SERVICE, leaf as service_leaf, routes_cut_off, runs as service_runs};
+pub use services::{ID as SERVICE, leaf as service_leaf, routes_cut_off, runs as service_runs, served_by};
 pub use settings::query as settings_query;
-pub use storage::{MOUNT, VERDICT as STORAGE_VERDICT};
+pub use storage::{MOUNT, VERDICT as STORAGE_VERDICT, storage_class};
 pub use time::ID as TIME;
 pub use vip::{Held, UNIT as VIP_UNIT, held_while_deaf};
 
@@ -103,6 +105,7 @@ const OWN: &[&dyn Component] = &[
     &notify::Notify,
     &storage::Mounts,
     &time::Time,
+    &fence::Fence,
 ];
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();
 

@@ -239,3 +239,14 @@ fn rainbond_is_given_the_export_that_was_checked() {
     let said = commands(&prepared("rainbond-5.17-external", &[export]).unwrap());
     assert!(said.contains("nfs.path=/rbd --set 'nfs.mountOptions={vers=4.1,noatime,noresvport}'"), "{said}");
 }
+
+#[test]
+fn rainbond_is_given_the_clusters_own_export() {
+    let own = ("external: { address: nas.example.com }", "glusterfs: {}\n    export: { vip: 10.88.0.106 }");
+    let said =
+        commands(&prepared("rainbond-5.17-external", &[own, ("roles: [control", "roles: [storage, control")]).unwrap());
+    assert!(
+        said.contains("nfs.server=10.88.0.106 --set-literal nfs.path=/ --set 'nfs.mountOptions={vers=4.1,"),
+        "{said}"
+    );
+}

@@ -16,6 +16,7 @@ pub mod coordination;
 pub mod galera;
 mod local;
 mod node;
+pub mod once;
 mod position;
 mod record;
 mod settings;

@@ -6,6 +6,7 @@ pub mod backup;
 pub mod clock;
 pub mod faults;
 pub mod helper;
+pub mod once;
 pub mod probes;
 pub mod processes;
 pub mod service;
@@ -38,7 +39,7 @@ pub mod web;
 mod withdraw;
 
 pub use disk::full;
-pub use engines::{etcd, galera, glusterfs, mariadb, nfs, replication};
+pub use engines::{etcd, galera, ganesha, glusterfs, mariadb, nfs, replication};
 pub use error::Error;
 pub use journal::now_ms;
 pub use knock::knock;

@@ -92,7 +92,7 @@ fn is_lock_lost(error: &Error) -> bool {
 /// With the last words of the unit that has failed.
 fn explained(error: &Error) -> Note {
     let why = error.note();
-    match why.args.get("unit").and_then(|unit| last_words(unit)) {
+    match why.args.get("unit").and_then(|unit| last_words(&service::kept_by(unit).unwrap_or_else(|| unit.clone()))) {
         Some(log) => why.with("log", log),
         None => why,
     }

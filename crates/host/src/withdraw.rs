@@ -94,6 +94,10 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             } else if !active && now.active != "inactive" {
                 unit::systemctl("stop", name)?;
             }
+            // A fence that is merely stopped goes on refusing.
+            if name == wire::once::FENCE_UNIT {
+                crate::once::fence::lift()?;
+            }
             // What a timer has started outlives it.
             if let Some(service) = name.strip_suffix(".timer").map(|stem| format!("{stem}.service"))
                 && !active

@@ -20,13 +20,15 @@ pub enum Capability {
     Artifacts,
     /// A shared file can be written.
     Storage,
+    /// The shared storage answers by NFS.
+    Export,
     /// What runs keeps running.
     Workloads,
 }
 
 impl Capability {
     /// Every capability, in the order in which they are shown.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Control,
         Self::Coordination,
         Self::Database,
@@ -34,6 +36,7 @@ impl Capability {
         Self::Ingress,
         Self::Artifacts,
         Self::Storage,
+        Self::Export,
         Self::Workloads,
     ];
 
@@ -47,6 +50,7 @@ impl Capability {
             Self::Ingress => "ingress",
             Self::Artifacts => "artifacts",
             Self::Storage => "storage",
+            Self::Export => "export",
             Self::Workloads => "workloads",
         }
     }

@@ -200,6 +200,11 @@ codes! {
     BAD_VALUE = "bad-value" ["what", "value"];
     UNKNOWN_VARIABLE = "unknown-variable" ["name", "nearest"];
     SECRET_IN_ARGUMENTS = "secret-in-arguments" [];
+    NOT_ONCE = "not-once" ["service", "why"];
+    SERVICE_VIP_TAKEN = "service-vip-taken" ["vip", "other"];
+    SERVICE_VIP_ELSEWHERE = "service-vip-elsewhere" ["vip", "host"];
+    EXPORT_CLIENT = "export-client" ["value", "nearest"];
+    EXPORT_NO_CLIENTS = "export-no-clients" [];
     NOT_BESIDE = "not-beside" ["service", "why"];
     UNKNOWN_ENDPOINT = "unknown-endpoint" ["name", "nearest", "expected"];
     NO_GATEWAY = "no-gateway" ["endpoint", "why"];

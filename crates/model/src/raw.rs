@@ -30,7 +30,7 @@ pub(crate) use front::{Lvs, Tls};
 pub(crate) use notify::{Email, Notify};
 pub(crate) use platform::*;
 pub(crate) use service::{Health, Route, Run, Service};
-pub(crate) use storage::{ExternalStorage, Glusterfs, Mount, Storage};
+pub(crate) use storage::{ExternalStorage, Glusterfs, Mount, OwnExport, Storage};
 pub(crate) use time::Time;
 
 /// A Quorate cluster file.

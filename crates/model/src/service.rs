@@ -1,8 +1,10 @@
 //! Services: servers on the cluster's hosts that Quorate runs, or checks and publishes, or only counts on.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 use std::path::PathBuf;
 
+use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 
 use crate::capability::Capability;
@@ -27,6 +29,9 @@ pub struct Service {
     pub ports: Vec<u16>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub routes: Vec<Route>,
+    /// Of one that runs once: the address that moves with it, with the prefix of its network.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub vip: Option<IpNet>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -62,6 +67,9 @@ pub struct Run {
     /// It needs the shared storage, which all its hosts mount.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub storage: bool,
+    /// One of its hosts runs it, and the others stand by. It needs the shared storage then.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub once: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -73,6 +81,8 @@ pub enum Program {
     Unit(String),
     /// A program by its absolute path, and its arguments.
     Command(Vec<Template>),
+    /// The NFS server in front of the shared storage, for clients in these networks.
+    Export { clients: Vec<IpNet> },
 }
 
 /// What runs a container.
@@ -111,6 +121,10 @@ pub enum Health {
         port: u16,
     },
     Command(Vec<String>),
+    /// An NFS server answers a call.
+    Nfs {
+        port: u16,
+    },
     /// Its unit is active; of one that listens nowhere no more is known.
     Runs,
 }
@@ -190,6 +204,16 @@ impl Service {
         self.run.as_ref().is_some_and(|run| run.storage)
     }
 
+    /// Whether one of its hosts runs it, and the others stand by.
+    pub fn runs_once(&self) -> bool {
+        self.run.as_ref().is_some_and(|run| run.once)
+    }
+
+    /// Whether it is the one that `storage.export` stands for.
+    pub fn is_export(&self) -> bool {
+        self.run.as_ref().is_some_and(|run| matches!(run.program, Program::Export { .. }))
+    }
+
     /// Whether it is told how to reach the database.
     pub fn uses_database(&self) -> bool {
         self.run.iter().flat_map(Run::templates).flat_map(Template::variables).any(Variable::is_of_database)
@@ -205,7 +229,7 @@ impl Run {
     pub(crate) fn templates(&self) -> impl Iterator<Item = &Template> {
         let args = match &self.program {
             Program::Image { args, .. } | Program::Command(args) => args.as_slice(),
-            Program::Unit(_) => &[],
+            Program::Unit(_) | Program::Export { .. } => &[],
         };
         args.iter().chain(self.env.values()).chain(self.files.values())
     }
@@ -218,6 +242,16 @@ impl Cluster {
             let secrets = service.run.iter().flat_map(|run| &run.secrets);
             secrets.map(|(name, source)| (service.secret(name), source.as_ref()))
         })
+    }
+
+    /// The addresses that move with services.
+    pub fn service_vips(&self) -> impl Iterator<Item = (&Service, IpAddr)> {
+        self.services.iter().filter_map(|service| Some((service, service.vip?.addr())))
+    }
+
+    /// Whether an address is one that moves, with an endpoint or with a service.
+    pub fn is_vip(&self, address: IpAddr) -> bool {
+        self.vips().any(|(_, vip)| vip.address == address) || self.service_vips().any(|(_, vip)| vip == address)
     }
 
     /// Every route, with its service.

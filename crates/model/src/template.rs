@@ -22,6 +22,8 @@ pub enum Variable {
     Peers,
     /// The one at which this server is to listen.
     Port,
+    /// The address that moves with it.
+    Vip,
     /// Three quarters of its memory.
     HeapMib,
     /// Where clients reach this endpoint.

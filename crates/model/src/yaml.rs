@@ -181,7 +181,7 @@ pub(crate) fn unknown_key<'e>(key: &str, expected: impl Iterator<Item = &'e str>
     codes::UNKNOWN_KEY
         .at(place)
         .arg("key", key)
-        .arg("nearest", nearest.unwrap_or("none"))
+        .arg("nearest", nearest.unwrap_or(if offered.is_empty() { "empty" } else { "none" }))
         .arg("expected", offered.join(", "))
 }
 

@@ -41,7 +41,7 @@ pub fn between(before: &Cluster, after: &Cluster) -> Option<Cluster> {
 
 /// Whether something else is to have the address.
 fn wanted(cluster: &Cluster, address: IpAddr) -> bool {
-    cluster.vips().any(|(_, vip)| vip.address == address) || cluster.hosts.iter().any(|h| h.address == address)
+    cluster.is_vip(address) || cluster.hosts.iter().any(|h| h.address == address)
 }
 
 /// What tells on a host whether clients are served at the former addresses.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use components::{MOUNT, Published, behind, foundation, gateways_of, listener, published, routes_cut_off};
+use components::{FENCE, MOUNT, Published, behind, foundation, gateways_of, listener, published, routes_cut_off};
 use model::{Capability, Endpoint, EndpointKind, HostName, Owner, Service};
 use wire::{HOSTS_ONLY, Note, ProbeReport};
 
@@ -34,7 +34,7 @@ pub(crate) fn findings(seen: Snapshot<'_>, here: &[ProbeReport], capability: Cap
     endpoints.retain(|e| foundation.contains(&behind(e)) && !(e.address_by == Owner::Platform && awaited(e)));
     let found = endpoints.into_iter().flat_map(|e| moving(seen, here, e, of_endpoint(seen, here, e, &all)));
     let services = seen.cluster.services.iter().filter(|service| foundation.contains(&service.capability));
-    let found = found.chain(services.filter_map(|service| of_service(seen, service)));
+    let found = found.chain(services.flat_map(|s| [of_service(seen, s), of_once(seen, s)]).flatten());
     let found = found.chain(foundation.contains(&Capability::Storage).then(|| of_mounts(seen)).flatten());
     let remarks = seen.cluster.left_to_platform().filter(|e| awaited(e) && !seen.reports.is_empty());
     found.chain(remarks.map(|e| Finding::Remark(Note::new("platform-awaited").with("endpoint", &e.name)))).collect()
@@ -45,6 +45,21 @@ fn of_mounts(seen: Snapshot<'_>) -> Option<Finding> {
     let mounts = components::hosts_of(seen.cluster, MOUNT);
     let none = !mounts.is_empty() && !mounts.iter().any(|host| seen.runs(MOUNT, &host.name));
     none.then(|| Finding::Lost(Note::new("mounts-all-fail")))
+}
+
+/// Standbys serve nobody, and take over from a host that is lost only through the fences.
+fn of_once(seen: Snapshot<'_>, service: &Service) -> Option<Finding> {
+    if !service.runs_once() {
+        return None;
+    }
+    if components::served_by(service, seen.reports).is_none() {
+        return Some(Finding::Lost(Note::new("once-nowhere").with("service", &service.name)));
+    }
+    let fences = components::hosts_of(seen.cluster, FENCE);
+    fences
+        .iter()
+        .any(|h| seen.reports.contains_key(&h.name) && !seen.up(FENCE, &h.name))
+        .then_some(Finding::Tolerates(0))
 }
 
 /// A service whose servers work is lost where the gateways that clients come to reach none of them.

@@ -57,6 +57,7 @@ pub fn plan(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     let mut remarks = applied(seen.facts.values()).map(|before| remarks(&before, cluster)).unwrap_or_default();
     remarks.extend(memberships.values().flat_map(|m| m.remarks.clone()));
     remarks.extend(connections_end(&steps, &memberships));
+    remarks.extend(steps.iter().flat_map(|step| once_restarts(step, &memberships)));
     remarks.extend(parts.iter().filter_map(|part| connections_cut(part, &steps)));
     remarks.extend(preflight::no_backups(cluster, seen.facts));
     let newest = seen.facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
@@ -389,10 +390,25 @@ fn turns(steps: &[Step], memberships: &BTreeMap<&str, Membership>) -> BTreeMap<S
     let mut turns = BTreeMap::new();
     for (component, mut row) in rows {
         let last = memberships.get(component).and_then(|m| m.last.as_ref());
-        row.sort_by_key(|step| Some(&step.host) == last);
+        let first = |step: &Step| memberships.get(component).is_some_and(|m| restarted_first(step, m).next().is_some());
+        row.sort_by_key(|step| (!first(step), Some(&step.host) == last));
         turns.extend(row.windows(2).map(|pair| (pair[1].id.clone(), pair[0].id.clone())));
     }
     turns
+}
+
+/// The units of a step that [come first](Membership::first).
+fn restarted_first<'a>(step: &'a Step, membership: &'a Membership) -> impl Iterator<Item = &'a str> {
+    let restarts =
+        |unit: &&str| step.changes.iter().any(|c| c.kind == ChangeKind::Restart && c.key == format!("unit:{unit}"));
+    membership.first.iter().filter(|(host, _)| *host == step.host).map(|(_, unit)| unit.as_str()).filter(restarts)
+}
+
+/// Where a service that runs once is restarted.
+fn once_restarts(step: &Step, memberships: &BTreeMap<&str, Membership>) -> Vec<Note> {
+    let units = memberships.get(step.component.as_str()).into_iter().flat_map(|m| restarted_first(step, m));
+    let note = |service| Note::new("plan-once-restarts").with("service", service).with("host", &step.host);
+    units.filter_map(wire::once::of_keeper).map(note).collect()
 }
 
 /// Where clients are connected to a member that restarts.

@@ -92,7 +92,10 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Secret(args) => commands::secret::run(args, texts),
         Command::Alerts(args) => commands::alerts::run(&args, texts),
         Command::Export(what) => commands::export::run(&what, texts),
-        Command::Service(hook) => commands::service::run(&hook),
+        Command::Service(hook) => {
+            log();
+            commands::service::run(&hook)
+        }
         Command::Storage(work) => {
             log();
             commands::storage::run(&work, texts)

@@ -17,6 +17,7 @@ pub mod maintenance;
 pub mod message;
 pub mod nfs;
 pub mod note;
+pub mod once;
 pub mod probe;
 pub mod reach;
 pub mod replication;

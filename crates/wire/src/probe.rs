@@ -104,6 +104,8 @@ pub enum ProbeKind {
     /// The service's server passes [its own check](crate::service::Spec). One that somebody else starts is [`AWAITED`] until
     /// it has once; who `notes` that makes a file.
     Service { name: String, notes: bool },
+    /// The brick's fence follows etcd. It names whom it refuses ([`crate::once::FENCED`]).
+    Fence,
     /// The brick is served. It names those that lack what it has ([`BEHIND`]).
     Brick,
     /// A write through the mount of the shared storage has just been acknowledged. It names the bricks that it is not connected
@@ -128,7 +130,7 @@ pub enum ProbeKind {
 impl ProbeKind {
     /// Whether its readings say what the host leads or holds.
     pub fn tells_who_leads(&self) -> bool {
-        matches!(self, Self::Reached { .. } | Self::Holds { .. } | Self::Etcd { .. })
+        matches!(self, Self::Reached { .. } | Self::Holds { .. } | Self::Etcd { .. } | Self::Service { .. })
     }
 }
 

@@ -100,6 +100,7 @@ impl Probe {
             | ProbeKind::Has { address: _ }
             | ProbeKind::Expiry { certificate: _ }
             | ProbeKind::Connections
+            | ProbeKind::Fence
             | ProbeKind::Brick
             | ProbeKind::Mount
             | ProbeKind::Clock { own: _, sources: _ }

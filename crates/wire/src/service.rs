@@ -59,6 +59,9 @@ pub struct Spec {
     /// The name of its container, where that is Docker's: it does not end with the unit's processes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub docker: Option<String>,
+    /// It runs only while its [keeper](crate::once::keeper) has the lease.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub once: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,6 +74,8 @@ pub enum Check {
         host: Option<String>,
     },
     Tcp(SocketAddr),
+    /// A call that does nothing is answered.
+    Nfs(SocketAddr),
     /// An argument list, never a shell.
     Command(Vec<String>),
     /// The unit is active.

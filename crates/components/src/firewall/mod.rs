@@ -81,7 +81,8 @@ impl Component for Firewall {
     }
 
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let vips = cluster.vips().map(|(_, vip)| vip.address).collect();
+        let vips =
+            cluster.vips().map(|(_, vip)| vip.address).chain(cluster.service_vips().map(|(_, vip)| vip)).collect();
         let kind = ProbeKind::Firewall { openings: openings(cluster, host), vips };
         vec![Probe { component: ID.to_owned(), name: "lets-in".to_owned(), kind }]
     }

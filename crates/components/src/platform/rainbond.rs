@@ -38,12 +38,7 @@ fn storage(site: Site<'_>) -> Result<Export, Note> {
 
 /// What the platform mounts it with.
 fn options(export: &Export) -> String {
-    [format!("vers={}", export.version), "noatime".to_owned()]
-        .iter()
-        .chain(&export.options)
-        .cloned()
-        .collect::<Vec<_>>()
-        .join(",")
+    crate::storage::mount_options(export).join(",")
 }
 
 /// The words of an installer for the roles that a host has.
@@ -112,7 +107,8 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
 fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     let cluster = site.cluster;
     let (first, endpoint) = (first(cluster)?, site.endpoint(model::PLATFORM)?);
-    let (region, console, storage) = (site.login_to("region")?, site.login_to("console")?, storage(site)?);
+    let (region, console) = (site.login_to("region")?, site.login_to("console")?);
+    let storage = crate::storage::for_containers(cluster).map_or_else(|| storage(site), Ok)?;
     let node = |host: &Host| {
         let words: [(&[Role], _); 3] = [
             (&[Role::Control], "controlplane"),

@@ -3,12 +3,15 @@
 
 mod clashes;
 mod container;
+mod ganesha;
+mod keeper;
 mod server;
 mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, Host, HostName, Route, Run, Runtime, Service, ServicePlace};
+use wire::once::STANDBY;
 use wire::service::{DIRECTORY, Spec, spec_file};
 use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
@@ -18,8 +21,10 @@ use crate::component::{
 use crate::files::directory;
 use crate::gateway::proxy;
 use crate::rule::{Capability, Rule};
-use crate::{MOUNT, balancer, behind, external, galera, leftovers, mariadb, maxscale, replication, vip};
+use crate::{MOUNT, balancer, behind, external, fence, galera, leftovers, mariadb, maxscale, replication, vip};
 use values::Values;
+
+pub use keeper::served_by;
 
 pub struct Services;
 
@@ -64,7 +69,8 @@ pub fn routes_cut_off<'s, 'r>(
     reports: &'r BTreeMap<HostName, Vec<ProbeReport>>,
 ) -> Vec<(&'s Route, Vec<&'r HostName>)> {
     let leaf = leaf(&service.name);
-    let works = reports.values().flatten().any(|r| r.component == leaf && r.ok && !r.readings.contains_key(AWAITED));
+    let idle = |r: &ProbeReport| [AWAITED, STANDBY].iter().any(|reading| r.readings.contains_key(*reading));
+    let works = reports.values().flatten().any(|r| r.component == leaf && r.ok && !idle(r));
     let lacking = |route: usize| {
         let lacks = |reports: &[ProbeReport]| works && reports.iter().any(|r| proxy::lacks_servers(r, service, route));
         reports.iter().filter(|(_, reports)| lacks(reports)).map(|(host, _)| host).collect()
@@ -103,7 +109,10 @@ impl Component for Services {
             let spec = FactQuery::File(spec_file(&service.name));
             match &service.run {
                 Some(run) => {
-                    std::iter::once(spec).chain(run.runtime().into_iter().flat_map(container::queries)).collect()
+                    let own = std::iter::once(spec)
+                        .chain(keeper::queries(service))
+                        .chain(service.is_export().then(ganesha::installed));
+                    own.chain(run.runtime().into_iter().flat_map(container::queries)).collect()
                 }
                 None => {
                     let of = Values::new(cluster, host, service);
@@ -129,7 +138,10 @@ impl Component for Services {
                 }
             }
         }
-        let units = checked(cluster, host).filter_map(server::unit);
+        if checked(cluster, host).any(Service::is_export) {
+            resources.push(Resource::Unit { name: ganesha::UNIT.to_owned(), enabled: false, active: false });
+        }
+        let units = checked(cluster, host).filter_map(server::enabled);
         resources.extend(units.map(|name| Resource::Unit { name, enabled: true, active: true }));
         // A run that was cut off may have left one running.
         let beside = checked(cluster, host).filter_map(|service| Values::new(cluster, host, service).beside());
@@ -161,19 +173,32 @@ impl Component for Services {
 
     fn after_everywhere(&self) -> &'static [&'static str] {
         // Schemas and accounts are there and can be reached; a service that had the same port is gone.
-        &[galera::ID, mariadb::ID, replication::ID, external::ID, balancer::ID, maxscale::ID, vip::ID, leftovers::ID]
+        &[
+            galera::ID,
+            mariadb::ID,
+            replication::ID,
+            external::ID,
+            balancer::ID,
+            maxscale::ID,
+            vip::ID,
+            leftovers::ID,
+            fence::ID,
+        ]
     }
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         let cluster = view.cluster;
         let start = |host: &Host| {
             let runs = || checked(cluster, host).filter(|service| service.run.is_some());
-            let new = runs().filter_map(server::unit).all(|unit| !view.came_up(&host.name, &unit));
+            let new = runs().filter_map(server::enabled).all(|unit| !view.came_up(&host.name, &unit));
             // The first server makes its tables alone. Only earlier hosts are waited for, so no two wait for each other.
             let earlier = cluster.hosts.iter().take_while(|other| other.name != host.name).map(|other| &other.name);
             let first = |service: &Service| earlier.clone().find(|other| service.hosts().contains(other)).cloned();
             let after: Vec<_> = runs().filter(|service| new && service.uses_database()).filter_map(first).collect();
-            let obstacle = |at| clashes::on(at).or_else(|| runs().find_map(|service| container::lacking(at, service)));
+            let obstacle = |at| {
+                clashes::on(at)
+                    .or_else(|| runs().find_map(|s| container::lacking(at, s).or_else(|| keeper::found_running(at, s))))
+            };
             match view.facts.get(&host.name).and_then(|facts| obstacle(At { cluster, host, facts })) {
                 Some(note) => Start::Refused(note),
                 None if after.is_empty() => Start::Plain,
@@ -181,7 +206,18 @@ impl Component for Services {
             }
         };
         let hosts = self.hosts(cluster).into_iter().filter(|host| checked(cluster, host).next().is_some());
-        Membership { starts: hosts.map(|host| (host.name.clone(), start(host))).collect(), ..Membership::default() }
+        let held = |host| checked(cluster, host).filter(move |service| keeper::holds(view, host, service));
+        let first = hosts.clone().flat_map(|host| held(host).map(|s| (host.name.clone(), wire::once::keeper(&s.name))));
+        let first = first.collect();
+        Membership {
+            starts: hosts.map(|host| (host.name.clone(), start(host))).collect(),
+            first,
+            ..Membership::default()
+        }
+    }
+
+    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        keeper::made_once(before, after)
     }
 
     fn start_limit(&self, view: ClusterFacts<'_>, host: &HostName, _start: &Start) -> Option<u64> {
@@ -229,14 +265,15 @@ impl Component for Services {
             cluster.routes().filter_map(|(s, route)| Some((s.capability, behind(cluster.endpoint(&route.endpoint)?))));
         let data = cluster.services.iter().filter(|s| s.uses_database()).map(|s| (s.capability, Capability::Database));
         let files = cluster.services.iter().filter(|s| s.uses_storage()).map(|s| (s.capability, Capability::Storage));
-        ways.chain(data).chain(files).collect()
+        let lease = cluster.services.iter().filter(|s| s.runs_once()).map(|s| (s.capability, Capability::Coordination));
+        ways.chain(data).chain(files).chain(lease).collect()
     }
 
     fn failures_of(&self, part: &str, cluster: &Cluster, host: &Host) -> Vec<Fault> {
         let Some(service) = checked(cluster, host).find(|service| leaf(&service.name) == part) else { return vec![] };
-        let mut failures = server::unit(service).map(|unit| unit_failures(&unit, None)).unwrap_or_default();
-        // Such a unit has only Docker's client: the container would go on.
-        if service.run.as_ref().and_then(Run::runtime) == Some(Runtime::Docker) {
+        let mut failures = server::enabled(service).map(|unit| unit_failures(&unit, None)).unwrap_or_default();
+        // Docker's container would go on without its client, and systemd ends a keeper that is frozen.
+        if service.runs_once() || service.run.as_ref().and_then(Run::runtime) == Some(Runtime::Docker) {
             failures.retain(|fault| !matches!(fault, Fault::Freeze { .. }));
         }
         failures
@@ -273,14 +310,20 @@ impl Component for Services {
 
     fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
         let nowhere = |service: &&Service| matches!(awaited(service, reports), (hosts, false) if !hosts.is_empty());
-        cluster.services.iter().filter(nowhere).map(|s| Note::new("service-awaited").with("service", &s.name)).collect()
+        let awaited =
+            cluster.services.iter().filter(nowhere).map(|s| Note::new("service-awaited").with("service", &s.name));
+        let place =
+            |s: &Service| Some(Note::new("once-runs-on").with("service", &s.name).with("host", served_by(s, reports)?));
+        awaited.chain(cluster.services.iter().filter(|s| s.runs_once()).filter_map(place)).collect()
     }
 
     fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
         let of = |service: &Service| {
-            let caller = if service.routes.is_empty() { Caller::Clients } else { Caller::Peers };
+            let caller =
+                if service.routes.is_empty() || service.vip.is_some() { Caller::Clients } else { Caller::Peers };
             let kind = if service.run.is_some() { Port::Tcp } else { Port::Theirs };
-            service.all_ports().map(|port| kind(port, caller)).collect::<Vec<_>>()
+            let volfile = service.is_export().then_some(Port::Tcp(wire::once::export::VOLFILE_PORT, Caller::Host));
+            service.all_ports().map(|port| kind(port, caller)).chain(volfile).collect::<Vec<_>>()
         };
         checked(cluster, host).flat_map(of).collect()
     }

@@ -8,8 +8,8 @@ use model::{Health, Program, Run, Runtime, Service};
 use wire::service::{Check, DIRECTORY, Escape, Piece, RUNTIME, Spec, spec_file};
 use wire::{Resource, Touch, UnitEffect};
 
-use super::container;
 use super::values::{self, Values};
+use super::{container, ganesha, keeper};
 use crate::agent::config;
 use crate::component::At;
 use crate::files::{directory, plain_file};
@@ -21,11 +21,16 @@ const UNITS: &str = "/etc/systemd/system";
 pub(super) fn unit(service: &Service) -> Option<String> {
     Some(match &service.run.as_ref()?.program {
         Program::Unit(unit) => unit.clone(),
-        Program::Image { .. } | Program::Command(_) => wire::service::unit(&service.name),
+        Program::Image { .. } | Program::Command(_) | Program::Export { .. } => wire::service::unit(&service.name),
     })
 }
 
-/// The same, or that of the server at the spare port.
+/// The unit that runs on each of its hosts: the server's own, or its keeper.
+pub(super) fn enabled(service: &Service) -> Option<String> {
+    if service.runs_once() { Some(wire::once::keeper(&service.name)) } else { unit(service) }
+}
+
+/// The server's, or that of the server at the spare port.
 pub(super) fn unit_of(of: Values<'_>) -> Option<String> {
     if of.is_beside() { Some(wire::service::unit(&of.name())) } else { unit(of.service) }
 }
@@ -39,6 +44,7 @@ pub(super) fn check(of: Values<'_>) -> Check {
             Check::Http { address: address(port), path: path.clone(), host }
         }
         Some(Health::Tcp { port }) => Check::Tcp(address(port)),
+        Some(Health::Nfs { port }) => Check::Nfs(address(port)),
         Some(Health::Command(run)) => Check::Command(run.clone()),
         Some(Health::Runs) | None => Check::Runs,
     }
@@ -53,16 +59,19 @@ pub(super) fn published(of: Values<'_>) -> Vec<SocketAddr> {
 pub(super) fn on_host(name: &str, run: &Run, path: &str) -> PathBuf {
     match run.program {
         Program::Image { .. } => format!("{DIRECTORY}/{name}/file{}", path.replace('/', "=")).into(),
-        Program::Unit(_) | Program::Command(_) => path.into(),
+        Program::Unit(_) | Program::Command(_) | Program::Export { .. } => path.into(),
     }
 }
 
 /// All but the units themselves.
 pub(super) fn desired(at: At<'_>, of: Values<'_>) -> Vec<Resource> {
     let restart: Vec<_> =
-        unit(of.service).into_iter().map(|unit| Touch { unit, effect: UnitEffect::Restart }).collect();
+        enabled(of.service).into_iter().map(|unit| Touch { unit, effect: UnitEffect::Restart }).collect();
     let mut resources = of.service.run.as_ref().map(|run| prerequisites(at, of.service, run)).unwrap_or_default();
     resources.extend(server(of, &restart));
+    if let Some((run, unit)) = of.service.run.as_ref().filter(|run| run.once).zip(unit(of.service)) {
+        resources.push(keeper::unit(of.service, run, &unit, &restart));
+    }
     // It is started anew for each replacement, so its files touch nothing that runs.
     resources.extend(of.beside().into_iter().flat_map(|beside| server(beside, &[])));
     resources
@@ -79,11 +88,15 @@ fn server(of: Values<'_>, restart: &[Touch]) -> Vec<Resource> {
         database: values::database(of.cluster).filter(|_| service.uses_database()).as_ref().map(values::authority),
         files: files.collect(),
         docker: (service.run.as_ref().and_then(Run::runtime) == Some(Runtime::Docker)).then(|| container::name(name)),
+        once: service.runs_once(),
     };
     let mut resources = Vec::new();
     if let (Some(run), Some(unit)) = (&service.run, &spec.unit) {
         resources.push(directory(&format!("{DIRECTORY}/{name}"), "root", "root", 0o700));
         resources.extend(self::files(of, run, restart));
+        if let Program::Export { clients } = &run.program {
+            resources.extend(ganesha::files(of, clients, restart));
+        }
         resources.extend(units(of, run, unit, restart));
     }
     resources.push(plain_file(&spec_file(name).to_string_lossy(), config::text(&spec), restart.to_vec()));
@@ -102,6 +115,7 @@ fn prerequisites(at: At<'_>, service: &Service, run: &Run) -> Vec<Resource> {
         let docker = *runtime == Runtime::Docker;
         resources.push(Resource::ContainerImage { reference: reference.clone(), archive: archive.clone(), docker });
     }
+    resources.extend(service.is_export().then(|| ganesha::package(at)).flatten());
     resources.extend(account(service, run).map(|name| Resource::User { name }));
     resources
 }
@@ -176,6 +190,7 @@ fn command(of: Values<'_>, run: &Run) -> Vec<String> {
     match &run.program {
         Program::Unit(_) => vec![],
         Program::Command(words) => texts(words),
+        Program::Export { .. } => ganesha::command(of),
         Program::Image { reference, args, volumes, runtime, .. } => {
             [container::command(&of.name(), run, *runtime, volumes), vec![reference.clone()], texts(args)].concat()
         }
@@ -190,7 +205,7 @@ fn units(of: Values<'_>, run: &Run, unit: &str, restart: &[Touch]) -> Vec<Resour
             ("image", volumes.iter().filter_map(|v| Some(v.split_once(':')?.0.to_owned())).collect())
         }
         Program::Unit(_) => ("unit", vec![]),
-        Program::Command(_) => ("command", vec![]),
+        Program::Command(_) | Program::Export { .. } => ("command", vec![]),
     };
     let published: Vec<_> = service.routes.iter().map(|route| of.port(route.port)).collect();
     let values = context! {
@@ -201,6 +216,8 @@ fn units(of: Values<'_>, run: &Run, unit: &str, restart: &[Touch]) -> Vec<Resour
         privileged_port => service.ports.iter().any(|port| of.port(*port) < 1024), start_s => run.start_s, drain_s => run.drain_s,
         mount => run.storage.then_some(wire::storage::MOUNT_UNIT),
         docker => (run.runtime() == Some(Runtime::Docker)).then_some(container::DOCKER_UNIT),
+        permit => run.once.then(|| wire::once::permit(&name).display().to_string()),
+        pid => service.is_export().then_some(wire::once::export::PID),
         beside => of.is_beside().then(|| format!("{RUNTIME}/{name}.json")),
     };
     let mut resources =

@@ -99,6 +99,7 @@ impl<'a> Values<'a> {
                 peers.map(|host| host.address.to_string()).collect::<Vec<_>>().join(",")
             }
             Variable::Port => service.ports.first().map(|port| self.port(*port).to_string()).unwrap_or_default(),
+            Variable::Vip => service.vip.map(|vip| vip.addr().to_string()).unwrap_or_default(),
             Variable::HeapMib => (service.run.as_ref().and_then(|run| run.memory_mib).unwrap_or(0) * 3 / 4).to_string(),
             Variable::Endpoint(name) => cluster.endpoint(name).map(|e| name_of(cluster, e)).unwrap_or_default(),
             Variable::DatabaseHost => database.0,

@@ -4,6 +4,7 @@
 //! There is no glusterd. What it would write is written here, and what it would start are units.
 
 mod bricks;
+mod class;
 mod export;
 mod membership;
 mod mounts;
@@ -15,8 +16,11 @@ use crate::component::{Component, Deployable};
 use crate::rule::{Capability, Rule};
 
 pub use bricks::Bricks;
+pub use class::storage_class;
+pub(crate) use class::{for_containers, options as mount_options};
 pub(crate) use export::of as export_of;
 pub use mounts::{ID as MOUNT, Mounts, VERDICT};
+pub(crate) use volume::quorum;
 
 pub struct Nfs;
 

@@ -11,6 +11,7 @@ use crate::agent::config;
 use crate::component::{
     At, ClusterFacts, Component, Finding, Membership, Metric, Rollout, Severity, Start, Verdict, Watch, unit_failures,
 };
+use crate::fence;
 use crate::files::plain_file;
 use crate::names::HOSTS_FILE;
 use crate::render::render;
@@ -85,6 +86,7 @@ fn of_volume(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
         watcher(None),
         plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, touch(MOUNT_UNIT, UnitEffect::Restart)),
     ]);
+    resources.extend(fence::needed(at.cluster).then(|| plain_file(wire::once::SITE, fence::site(at), vec![])));
     resources
 }
 

@@ -48,7 +48,7 @@ pub(super) fn place<'v>(volume: &'v Glusterfs, host: &HostName) -> Option<(&'v R
 }
 
 /// How many bricks of a set must take a write.
-pub(super) fn quorum(set: &ReplicaSet) -> usize {
+pub(crate) fn quorum(set: &ReplicaSet) -> usize {
     match set.bricks().count() {
         2 => 1,
         bricks => bricks / 2 + 1,

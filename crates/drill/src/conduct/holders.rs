@@ -104,12 +104,14 @@ fn probes(cluster: &Cluster) -> BTreeMap<HostName, Vec<Probe>> {
     let of = |host: &model::Host| {
         let vips =
             cluster.vips().filter(|(e, v)| e.address_by == model::Owner::Quorate && v.candidates.contains(&host.name));
-        vips.map(|(endpoint, vip)| Probe {
+        let of_services = cluster.service_vips().filter(|(service, _)| service.hosts().contains(&host.name));
+        let addresses = vips.map(|(_, vip)| vip.address).chain(of_services.map(|(_, vip)| vip));
+        let probe = |address: IpAddr| Probe {
             component: "vip".to_owned(),
-            name: endpoint.name.clone(),
-            kind: ProbeKind::Holds { address: vip.address },
-        })
-        .collect()
+            name: address.to_string(),
+            kind: ProbeKind::Holds { address },
+        };
+        addresses.map(probe).collect()
     };
     cluster.hosts.iter().map(|h| (h.name.clone(), of(h))).collect()
 }

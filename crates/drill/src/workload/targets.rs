@@ -157,7 +157,8 @@ fn verdict(host: &Host, name: &str) -> Ingress {
 }
 
 /// The first service whose health page clients get over plain HTTP.
-pub(crate) fn service(cluster: &Cluster) -> Option<(&Service, Ingress)> {
+pub(crate) fn service<'c>(cluster: &'c Cluster) -> Option<(&'c Service, Ingress)> {
+    let own = |service: &Service| ![Capability::Database, Capability::Coordination].contains(&service.capability);
     let page = |service: &Service, route: &Route| {
         let Some(Health::Http { port, path }) = &service.health else { return None };
         let tls = cluster.endpoint(&route.endpoint)?.tls.as_ref();
@@ -165,11 +166,16 @@ pub(crate) fn service(cluster: &Cluster) -> Option<(&Service, Ingress)> {
         let below = path.strip_prefix(&route.path).is_some_and(|rest| rest.is_empty() || rest.starts_with(['/', '?']));
         let host = route.hosts.first().map_or_else(|| cluster.name.clone(), |host| host.replace('*', "drill"));
         let address = SocketAddr::new(address_of(cluster, &route.endpoint)?, *at);
-        let own = ![Capability::Database, Capability::Coordination].contains(&service.capability);
-        let taken = own && below && route.port == *port && route.protocol != Protocol::Tcp;
+        let taken = own(service) && below && route.port == *port && route.protocol != Protocol::Tcp;
         taken.then(|| Ingress { address, host, path: path.clone(), expected: String::new() })
     };
-    cluster.routes().find_map(|(service, route)| Some((service, page(service, route)?)))
+    let at_vip = |(service, vip): (&'c Service, IpAddr)| {
+        let Some(Health::Http { port, path }) = service.health.as_ref().filter(|_| own(service)) else { return None };
+        let address = SocketAddr::new(vip, *port);
+        Some((service, Ingress { address, host: cluster.name.clone(), path: path.clone(), expected: String::new() }))
+    };
+    let routed = cluster.routes().find_map(|(service, route)| Some((service, page(service, route)?)));
+    routed.or_else(|| cluster.service_vips().find_map(at_vip))
 }
 
 /// Where an endpoint is, if the file says it as an address.

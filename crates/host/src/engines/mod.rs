@@ -3,6 +3,7 @@
 
 pub mod etcd;
 pub mod galera;
+pub mod ganesha;
 pub mod glusterfs;
 pub mod mariadb;
 pub mod nfs;

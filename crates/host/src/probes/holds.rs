@@ -12,6 +12,11 @@ pub fn holds(held: IpAddr) -> bool {
     address(held).readings.get("holds").is_some_and(|holds| holds == "yes")
 }
 
+/// The interface that has it.
+pub(crate) fn interface_of(own: IpAddr) -> Option<String> {
+    address(own).readings.remove("interface")
+}
+
 /// Never a failure in itself: how many hosts hold the address is counted by whoever asks all of them.
 pub(super) fn address(address: IpAddr) -> ProbeResult {
     match nix::ifaddrs::getifaddrs() {
@@ -39,8 +44,7 @@ pub(super) fn address(address: IpAddr) -> ProbeResult {
 /// Virtual IPs are put on the interface that had the host's own address when they were configured. Installers move that
 /// address to a bridge (CP-3).
 pub(super) fn interface(own: IpAddr, named_in: &Path) -> ProbeResult {
-    let Some((interface, text)) = address(own).readings.remove("interface").zip(std::fs::read_to_string(named_in).ok())
-    else {
+    let Some((interface, text)) = interface_of(own).zip(std::fs::read_to_string(named_in).ok()) else {
         return ProbeResult::good();
     };
     let named = text.split(|c: char| c.is_whitespace() || c == '"').any(|word| word == interface);

@@ -26,6 +26,7 @@ use crate::mariadb::{connections, external_probe, greeting, schemas};
 use crate::{etcd, galera, glusterfs, mariadb, replication};
 
 pub use holds::holds;
+pub(crate) use holds::interface_of;
 pub use rounds::Rounds;
 
 /// What a probe may take by itself.
@@ -117,6 +118,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Director { services } => director::forwards(services),
         ProbeKind::Expiry { certificate } => expiry::left(certificate),
         ProbeKind::Service { name, notes } => crate::service::probe(name, *notes),
+        ProbeKind::Fence => crate::once::fence::probe(),
         ProbeKind::Brick => glusterfs::healing::probe(),
         ProbeKind::Mount => crate::storage::writing::probe(),
         ProbeKind::Clock { own, sources } => clock::agrees(*own, sources),

@@ -26,7 +26,7 @@ const HANGS: Duration = Duration::from_secs(30);
 /// Since when each has been too slow.
 static SLOW_SINCE: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
 
-fn runtime(name: &str, ending: &str) -> PathBuf {
+pub(crate) fn runtime(name: &str, ending: &str) -> PathBuf {
     Path::new(RUNTIME).join(format!("{name}.{ending}"))
 }
 
@@ -47,6 +47,7 @@ fn passes(check: &Check, of: Option<&str>) -> Result<(), Note> {
         // A whole connection would be a line in the server's log each time.
         Check::Tcp(address) if crate::knock(&[*address].into(), LIMIT).into_values().any(|open| open) => return Ok(()),
         Check::Tcp(address) => return Err(Note::new("service-port-silent").with("address", address)),
+        Check::Nfs(address) => return crate::ganesha::answers(*address),
         Check::Command(run) => {
             let said = match command::unprivileged(run, LIMIT) {
                 Ok(output) if output.success => return Ok(()),
@@ -71,7 +72,20 @@ pub(crate) fn unit_beside(unit: &str) -> Option<String> {
     read(&spec_file(&beside(of_unit(unit)?)))?.unit
 }
 
+/// The unit of the server that a keeper's unit runs.
+pub(crate) fn kept_by(unit: &str) -> Option<String> {
+    read(&spec_file(wire::once::of_keeper(unit)?))?.unit
+}
+
+/// Whether the server that runs passes its check.
+pub(crate) fn works(name: &str) -> bool {
+    spec(name).is_some_and(|spec| passes(&spec.check, spec.unit.as_deref()).is_ok())
+}
+
 pub(crate) fn probe(name: &str, notes: bool) -> ProbeResult {
+    if let Some(spec) = read(&spec_file(name)).filter(|spec| spec.once) {
+        return crate::once::state::probe(name, &spec.unit.unwrap_or_default(), || judged(name, notes));
+    }
     let (seen, beside) = (judged(name, notes), beside(name));
     match ["json", "out"].map(|ending| runtime(&beside, ending).exists()) {
         [false, _] => seen,

@@ -89,7 +89,7 @@ fn of_export(watch: &Watch, due: bool) -> Seen {
 
 /// Runs until the program is replaced.
 pub fn watch() -> Result<(), Error> {
-    let mut next = Duration::ZERO;
+    let (mut next, mut asked) = (Duration::ZERO, Duration::ZERO);
     while !superseded() {
         let watch = told(MOUNT_DIR)?;
         let due = clock::now() >= next;
@@ -97,6 +97,10 @@ pub fn watch() -> Result<(), Error> {
         publish(SEEN, &seen)?;
         if due && seen.failure.is_none() {
             next = seen.at + Duration::from_millis(watch.every_ms);
+        }
+        if seen.failure.is_some() && seen.at >= asked + PATIENCE {
+            crate::once::release::forsaken();
+            asked = clock::now();
         }
         std::thread::sleep(if seen.failure.is_some() { AGAIN } else { ROUND });
     }

@@ -9,11 +9,13 @@ mod backup;
 mod database;
 mod domains;
 mod endpoints;
+mod export;
 mod front;
 mod hosts;
 mod names;
 mod networks;
 mod notify;
+mod once;
 mod owners;
 mod paths;
 mod platform;
@@ -127,6 +129,10 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
     let mut services = services::check(around, &mut found);
     if storage.is_some() == spec.storage.is_some() {
         storage::users(&mut services, &spec.services, storage.as_ref(), &mut found);
+        let mut site = once::Site::new(around, &networks, storage.as_ref());
+        site.services(&mut services, &mut found);
+        let asked = spec.storage.as_ref().and_then(|at| at.value.export.as_ref());
+        services.extend(asked.and_then(|at| export::check(at, &mut site, platform, &mut found)));
     }
     let firewall = database::choice("firewall", spec.firewall.as_ref(), &Firewall::ALL, Firewall::word, &mut found);
     let engines = spec.engines.as_ref().map(|at| engines(at, &mut found));

@@ -13,6 +13,7 @@ use crate::{codes, raw};
 
 /// With `svc-` before it, the longest name of an account.
 const MAX_NAME: usize = 28;
+pub(super) const START_S: u32 = 60;
 /// Quorate's own, and what would not outlast a boot.
 const RESERVED: [&str; 7] =
     ["/etc/quorate/", "/var/lib/quorate/", "/usr/local/lib/quorate/", "/run/", "/proc/", "/sys/", "/dev/"];
@@ -25,18 +26,19 @@ struct Known {
 }
 
 pub(super) fn check(
-    name: &At<String>,
+    service: &raw::Service,
     at: &At<raw::Run>,
     ports: &[u16],
     around: Around<'_>,
     found: &mut Findings,
 ) -> Option<Run> {
-    let raw = &at.value;
+    let (raw, name) = (&at.value, &service.name);
     value("name", &name.value, name.span, name.value.len() <= MAX_NAME, found);
-    let known = Known::new(raw, ports, around);
+    let mut known = Known::new(raw, ports, around);
+    known.variables.extend(service.vip.as_ref().map(|_| ("vip".to_owned(), Variable::Vip)));
     let mut number = |key, at: &Option<At<i64>>, min, max| at.as_ref().and_then(|at| found.number(key, at, min, max));
     let memory_mib = number("memoryMib", &raw.memory_mib, 16, 1 << 24);
-    let start_s = number("startSeconds", &raw.start_seconds, 1, 3000).unwrap_or(60);
+    let start_s = number("startSeconds", &raw.start_seconds, 1, 3000).unwrap_or(START_S);
     let drain_s = number("drainSeconds", &raw.drain_seconds, 0, 600).unwrap_or(10);
     let mut word = |what, at: &At<String>, signs| {
         let fine = made_of(&at.value, signs) && !at.value.starts_with(['-', '.', '/']);
@@ -64,7 +66,7 @@ pub(super) fn check(
         secrets.insert(name, secret.password_from.as_ref().and_then(|at| ssh::secret(at, found)));
     }
     let program = program(at, &known, found)?;
-    let storage = raw.storage.as_ref().is_some_and(|at| at.value);
+    let [storage, once] = [&raw.storage, &raw.once].map(|at| at.as_ref().is_some_and(|at| at.value));
     let spare_port = raw.spare_port.as_ref().and_then(|at| found.port(at));
     Some(Run {
         program,
@@ -78,7 +80,8 @@ pub(super) fn check(
         start_s,
         drain_s,
         spare_port,
-        storage,
+        storage: storage || once,
+        once,
     })
 }
 
@@ -87,6 +90,7 @@ pub(super) fn not_beside(service: &Service) -> Option<&'static str> {
     let (run, spare) = (service.run.as_ref()?, service.spare_port()?);
     let has_port = |text: &Template| text.variables().any(|variable| *variable == Variable::Port);
     let reasons = [
+        ("once", run.once),
         ("unit", matches!(run.program, Program::Unit(_))),
         ("ports", service.routes.is_empty() || service.ports.len() != 1),
         ("same", service.ports.contains(&spare)),

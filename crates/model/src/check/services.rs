@@ -61,9 +61,9 @@ fn service(
     }
     ports.sort_unstable();
     ports.dedup();
-    let run = raw.run.as_ref().and_then(|at| run::check(&raw.name, at, &ports, around, found));
-    let service =
-        Service { name: raw.name.value.clone(), place: place?, capability: capability?, run, health, ports, routes };
+    let run = raw.run.as_ref().and_then(|at| run::check(raw, at, &ports, around, found));
+    let (name, place, capability) = (raw.name.value.clone(), place?, capability?);
+    let service = Service { name, place, capability, run, health, ports, routes, vip: None };
     // A route that could not be read has been spoken of.
     let spare = raw
         .run
@@ -146,7 +146,7 @@ fn place(
         only_with("role", [("replicas", raw.replicas.as_ref().map(|at| at.span))], found);
     }
     let (chosen, span) = match (&raw.hosts, &raw.role, &raw.external) {
-        (Some(list), None, None) => (named(raw, &list.value, hosts, known, found), list.span),
+        (Some(list), None, None) => (named(&raw.name.value, &list.value, hosts, known, found), list.span),
         (None, Some(role), None) => (of_role(role, raw.replicas.as_ref(), hosts, found)?, role.span),
         (None, None, None) => (vec![], raw.name.span),
         (None, None, Some(external)) => {
@@ -199,8 +199,8 @@ fn of_role(
     Some(with)
 }
 
-fn named(
-    raw: &raw::Service,
+pub(super) fn named(
+    service: &str,
     list: &[At<String>],
     hosts: &[Checked<'_>],
     known: &BTreeSet<&str>,
@@ -210,7 +210,7 @@ fn named(
     for at in list {
         if !seen.insert(at.value.as_str()) {
             let finding = codes::DUPLICATE_SERVICE_HOST.at(at.span).arg("name", &at.value);
-            found.add(finding.arg("service", &raw.name.value));
+            found.add(finding.arg("service", service));
         } else if !known.contains(at.value.as_str()) {
             host(at, hosts, found);
         }

@@ -252,6 +252,8 @@ pub(super) fn users(services: &mut [Service], raw: &[raw::Service], storage: Opt
     let mounts = storage.map_or(&[][..], Storage::mounts);
     let mounted: BTreeSet<&HostName> = mounts.iter().flat_map(|mount| &mount.hosts).collect();
     for service in services {
+        // One that runs once without GlusterFS is told so.
+        let told = service.runs_once() && !matches!(storage, Some(Storage::Glusterfs(_)));
         let lacking = service.hosts().iter().find(|host| !mounted.contains(host)).cloned();
         let Some(run) = &mut service.run else { continue };
         if let Program::Image { volumes, .. } = &run.program {
@@ -259,7 +261,7 @@ pub(super) fn users(services: &mut [Service], raw: &[raw::Service], storage: Opt
             run.storage |= volumes.iter().filter_map(|volume| volume.split(':').next()).any(shared);
         }
         let written = || raw.iter().find(|raw| raw.name.value == service.name);
-        if let Some((host, raw)) = lacking.filter(|_| run.storage).and_then(|host| Some((host, written()?))) {
+        if let Some((host, raw)) = lacking.filter(|_| run.storage && !told).and_then(|host| Some((host, written()?))) {
             found.add(codes::SERVICE_UNMOUNTED.at(raw.name.span).arg("service", &service.name).arg("host", host));
         }
     }

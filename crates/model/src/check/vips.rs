@@ -79,7 +79,7 @@ pub(super) fn database(span: Span, spec: &raw::Spec, found: &mut Findings) -> bo
     false
 }
 
-fn not_a_host(address: IpAddr, span: Span, hosts: &[Host<'_>], found: &mut Findings) {
+pub(super) fn not_a_host(address: IpAddr, span: Span, hosts: &[Host<'_>], found: &mut Findings) {
     for host in hosts {
         let place = if host.address == Some(address) {
             host.raw.address.span

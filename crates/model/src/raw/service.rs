@@ -37,6 +37,8 @@ pub(crate) struct Service {
     pub capability: Option<At<String>>,
     /// How Quorate runs it. Without this, somebody else does.
     pub run: Option<At<Run>>,
+    /// An unused address that moves with a service that runs `once`.
+    pub vip: Option<At<String>>,
     /// Further TCP ports at which it listens, beside those of `publish` and `health`.
     #[schemars(inner(range(min = 1, max = 65535)))]
     pub ports: Option<At<Vec<At<i64>>>>,
@@ -104,6 +106,9 @@ pub(crate) struct Run {
     pub spare_port: Option<At<i64>>,
     /// Whether it needs the shared storage, and waits for it. A container with a volume there does.
     pub storage: Option<At<bool>>,
+    /// Whether one host alone runs it, and another one takes over. It needs GlusterFS, which keeps a former host away from
+    /// its data.
+    pub once: Option<At<bool>>,
 }
 
 /// A secret of a service.

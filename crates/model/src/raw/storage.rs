@@ -22,6 +22,21 @@ pub(crate) struct Storage {
     pub mounts: Option<At<Vec<Mount>>>,
     /// Whether the shared files are backed up, to where database.backup says. A host that makes those must mount them.
     pub backup: Option<At<bool>>,
+    /// An NFS server in front of GlusterFS, which moves with its address: for containers and Kubernetes.
+    pub export: Option<At<OwnExport>>,
+}
+
+/// The directory nfs of the shared storage, by NFS 4.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct OwnExport {
+    /// An unused address, at which clients mount it.
+    pub vip: At<String>,
+    /// Hosts that may serve it, all of which mount the storage. Default: the storage hosts that do, or else the first three.
+    pub hosts: Option<At<Vec<At<String>>>>,
+    /// Who may mount it, as root too: roles, addresses and networks. Default: the roles control, compute and build, and with
+    /// Rainbond gateway.
+    pub clients: Option<At<Vec<At<String>>>>,
 }
 
 /// GlusterFS.

@@ -30,7 +30,7 @@ fn storage() {
     );
     case(
         &[with("  storage: { ceph: {} }\n  database: {")],
-        &["14:14 unknown-key expected=glusterfs, nfs, external, mounts, backup key=ceph nearest=none"],
+        &["14:14 unknown-key expected=glusterfs, nfs, external, mounts, backup, export key=ceph nearest=none"],
     );
 }
 
@@ -45,6 +45,49 @@ fn shared_files_are_backed_up_by_a_host_that_has_them_and_the_databases_backups(
     assert_eq!(found(backup, ", export: /"), "");
     assert_eq!(found(backup, ""), "backup-without-mount hosts=node1");
     assert_eq!(found("", ", export: /"), "key-needs key=backup needed=database.backup");
+}
+
+#[test]
+fn what_runs_once_needs_a_storage_that_can_fence_and_an_address_of_its_own() {
+    let two = "    - { name: s1, address: 10.88.0.21, roles: [storage] }\n    - { name: s2, address: 10.88.0.22, roles: [storage] }\n";
+    let found = |storage: &str, service: &str| {
+        let text = BASE.replace("  endpoints:", &format!("{two}  endpoints:"));
+        let text = text.replace("cidr: 10.88.0.0/24 }", "cidr: 10.88.0.0/24 }, { name: far, cidr: 10.89.0.0/24 }");
+        let text = text + &format!("  storage: {{ {storage} }}\n  services: [{service}]\n");
+        findings(&text).iter().map(|finding| finding.split_once(' ').unwrap().1).collect::<Vec<_>>().join("; ")
+    };
+    let once = |keys: &str, run: &str| format!("{{ name: a, hosts: [s1, s2], {keys} run: {{ once: true, {run} }} }}");
+    let (volume, command) = ("glusterfs: {}", "command: [/bin/a]");
+    let docker = format!("runtime: docker, image: 'sha256:{}'", "0".repeat(64));
+    for (storage, service, expected) in [
+        (volume, once("vip: 10.88.0.105,", "command: [/bin/a, '{{ vip }}']"), ""),
+        ("external: { address: nas, export: / }", once("", command), "not-once service=a why=storage"),
+        ("glusterfs: { arbiters: [] }", once("", command), "not-once service=a why=split"),
+        (volume, once("", &docker), "not-once service=a why=docker"),
+        (volume, once("", "unit: a@b"), "not-once service=a why=instance"),
+        (volume, once("needs: 2,", command), "not-once service=a why=needs"),
+        (volume, once("", "command: [/bin/a], sparePort: 81"), "not-beside service=a why=once"),
+        (volume, once("vip: 10.88.0.100,", command), "service-vip-taken other=platform vip=10.88.0.100"),
+        (volume, once("vip: 10.88.0.21,", command), "vip-is-host host=s1 vip=10.88.0.21"),
+        (volume, once("vip: 10.89.0.5,", command), "service-vip-elsewhere host=s1 vip=10.89.0.5"),
+        (volume, once("vip: 10.88.0.105,", command).replace("true", "false"), "key-needs key=vip needed=run.once"),
+    ] {
+        assert_eq!(found(storage, &service), expected, "{service}");
+    }
+    for (export, expected) in [
+        ("", ""),
+        ("hosts: [s2], clients: [control, 10.1.0.0/16, 10.2.0.1]", ""),
+        ("hosts: [s2, node1]", "service-without-mount host=node1 service=nfs-export"),
+        ("clients: [computer]", "export-client nearest=compute value=computer"),
+        ("clients: [0.0.0.0/0]", "export-client nearest=none value=0.0.0.0/0"),
+        ("clients: [compute]", "export-no-clients"),
+    ] {
+        assert_eq!(found(&format!("{volume}, export: {{ vip: 10.88.0.106, {export} }}"), ""), expected, "{export}");
+    }
+    assert_eq!(
+        found("nfs: {}, export: { vip: 10.88.0.106 }", "").split("; ").last(),
+        Some("key-needs key=export needed=glusterfs")
+    );
 }
 
 #[test]
@@ -146,7 +189,7 @@ fn services() {
             "14:35 unknown-host expected=node1, node2, node3 name=nod1 nearest=node1",
             "14:48 duplicate-service-host name=node2 service=Hub",
             "14:63 out-of-range key=needs max=3 min=1 value=4",
-            "14:78 unknown-capability capability=artefacts expected=control, coordination, database, reads, ingress, artifacts, storage, workloads nearest=artifacts",
+            "14:78 unknown-capability capability=artefacts expected=control, coordination, database, reads, ingress, artifacts, storage, export, workloads nearest=artifacts",
         ],
     );
     judged("{ name: hub, capability: artifacts }", &["14:22 service-place-missing service=hub"]);

@@ -65,7 +65,11 @@ fn taken(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BTreeMap<u16
         let Some(expected) = ports.get(&listening.port) else { continue };
         let process = listening.process.as_str();
         // Nobody knows what a service's processes are called.
-        let named = || components::service_runs(check.cluster, host, &listening.unit);
+        let named = || {
+            components::service_runs(check.cluster, host, &listening.unit)
+                || wire::service::of_unit(&listening.unit)
+                    .is_some_and(|name| facts.owned.contains(&format!("unit:{}", wire::once::keeper(name))))
+        };
         if expected.is_empty() && (facts.owned.contains(&format!("unit:{}", listening.unit)) || named()) {
             continue;
         }
@@ -91,7 +95,7 @@ fn taken(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BTreeMap<u16
 /// Whether a listener keeps a component from its port: one on an address that no component binds does not.
 fn in_the_way(cluster: &Cluster, host: &Host, listening: &Listening) -> bool {
     let address = listening.address;
-    let bound = |address: IpAddr| address == host.address || cluster.vips().any(|(_, v)| v.address == address);
+    let bound = |address: IpAddr| address == host.address || cluster.is_vip(address);
     address.is_unspecified() || address.is_loopback() || bound(address)
 }
 

@@ -52,9 +52,7 @@ fn groups<'a, T: Ord>(
 /// A host's addresses in the cluster's networks. Elsewhere, as on a container bridge, many hosts rightly have the same;
 /// a virtual IP may be seen twice while it moves.
 fn addresses(check: &Check<'_>, facts: &Facts) -> Vec<String> {
-    let ours = |a: &IpAddr| {
-        check.cluster.networks.iter().any(|n| n.cidr.contains(a)) && !check.cluster.vips().any(|(_, v)| v.address == *a)
-    };
+    let ours = |a: &IpAddr| check.cluster.networks.iter().any(|n| n.cidr.contains(a)) && !check.cluster.is_vip(*a);
     facts
         .interfaces
         .iter()

@@ -1,8 +1,9 @@
 //! Virtual IPs before there are any: the addresses must be idle, and their VRRP identifiers unused on the segment.
 
 use std::collections::BTreeSet;
+use std::net::IpAddr;
 
-use model::{Cluster, Endpoint, Host, Owner, Vip};
+use model::{Cluster, Host, HostName, Owner, Vip};
 use wire::{Fact, FactQuery, Note};
 
 use super::{Check, Severity};
@@ -11,6 +12,8 @@ pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let first = |vip: &Vip| vip.candidates.first() == Some(&host.name);
     let mut queries: Vec<_> =
         cluster.vips().filter(|(_, v)| first(v)).map(|(_, v)| FactQuery::Answers(v.address)).collect();
+    let of_services = cluster.service_vips().filter(|(service, _)| service.hosts().first() == Some(&host.name));
+    queries.extend(of_services.map(|(_, vip)| FactQuery::Answers(vip)));
     // Of the virtual IPs of a network, the first one's first candidate listens for all.
     let mut heard = BTreeSet::new();
     let listens = cluster.vips().filter(|(_, v)| heard.insert(v.network.as_str())).any(|(_, v)| first(v));
@@ -21,30 +24,54 @@ pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
 }
 
 /// Whether a host that may hold the address is already part of this cluster: then whoever answers may be ours.
-fn may_be_ours(check: &Check<'_>, vip: &Vip) -> bool {
-    vip.candidates.iter().filter_map(|c| check.facts.get(c)).any(|f| check.is_ours(f))
+fn may_be_ours(check: &Check<'_>, candidates: &[HostName]) -> bool {
+    candidates.iter().filter_map(|c| check.facts.get(c)).any(|f| check.is_ours(f))
+}
+
+/// An address that moves, of an endpoint or of a service.
+pub(super) struct Moving<'c> {
+    name: &'c str,
+    address: IpAddr,
+    candidates: &'c [HostName],
+    by: Owner,
+}
+
+fn moving(cluster: &Cluster) -> impl Iterator<Item = Moving<'_>> {
+    let of_endpoints = cluster.vips().map(|(e, v)| Moving {
+        name: &e.name,
+        address: v.address,
+        candidates: &v.candidates,
+        by: e.address_by,
+    });
+    let of_services = cluster.service_vips().map(|(s, address)| Moving {
+        name: &s.name,
+        address,
+        candidates: s.hosts(),
+        by: Owner::Quorate,
+    });
+    of_endpoints.chain(of_services)
 }
 
 /// Addresses that the hosts were not told to have, by the last file or the one before it, which some may still go by: who
 /// answers there is somebody else.
-pub(super) fn new_ones<'c>(cluster: &'c Cluster, told: &[Cluster]) -> Vec<(&'c Endpoint, &'c Vip)> {
-    let had = |endpoint: &Endpoint, vip: &Vip| {
-        let last = told.iter().flat_map(Cluster::vips).find(|(_, before)| before.address == vip.address);
+pub(super) fn new_ones<'c>(cluster: &'c Cluster, told: &[Cluster]) -> Vec<Moving<'c>> {
+    let had = |vip: &Moving<'_>| {
+        let last = told.iter().flat_map(moving).find(|before| before.address == vip.address);
         // One that was the platform's must have been given up by it.
-        last.is_some_and(|(was, _)| was.address_by == Owner::Quorate || endpoint.address_by == Owner::Platform)
+        last.is_some_and(|was| was.by == Owner::Quorate || vip.by == Owner::Platform)
     };
-    cluster.vips().filter(|(e, v)| !had(e, v)).collect()
+    moving(cluster).filter(|vip| !had(vip)).collect()
 }
 
 /// Virtual IPs that somebody has already (CP-7).
 pub(super) fn addresses(check: &mut Check<'_>) {
     let told = super::told(check.facts);
-    for (endpoint, vip) in new_ones(check.cluster, &told) {
-        if told.is_empty() && may_be_ours(check, vip) {
+    for vip in new_ones(check.cluster, &told) {
+        if told.is_empty() && may_be_ours(check, vip.candidates) {
             continue;
         }
         let query = FactQuery::Answers(vip.address).key();
-        let note = |code: &str| Note::new(code).with("vip", vip.address).with("endpoint", &endpoint.name);
+        let note = |code: &str| Note::new(code).with("vip", vip.address).with("endpoint", vip.name);
         // A host does not answer itself, so its own interfaces are looked at too.
         let carried = check.hosts().find_map(|(host, facts)| {
             let carries = |i: &&wire::Interface| i.addresses.iter().any(|(a, _)| *a == vip.address);
@@ -52,7 +79,7 @@ pub(super) fn addresses(check: &mut Check<'_>) {
         });
         if let Some((host, interface)) = carried {
             // The platform may be there before Quorate is.
-            if endpoint.address_by == Owner::Quorate {
+            if vip.by == Owner::Quorate {
                 check.on(Severity::Error, host, note("preflight-vip-on-host").with("interface", interface));
             }
             continue;
@@ -78,7 +105,7 @@ pub(super) fn vrids(check: &mut Check<'_>) {
     for (endpoint, vip) in check
         .cluster
         .vips()
-        .filter(|(e, v)| e.address_by == Owner::Quorate && !may_be_ours(check, v))
+        .filter(|(e, v)| e.address_by == Owner::Quorate && !may_be_ours(check, &v.candidates))
         .collect::<Vec<_>>()
     {
         let network = check.cluster.networks.iter().find(|n| n.name == vip.network);

@@ -72,6 +72,7 @@ capability-reads = reads
 capability-ingress = ingress
 capability-artifacts = image registry
 capability-storage = storage
+capability-export = NFS export
 capability-workloads = workloads
 hosts-not-ready = Nothing was changed: correct this first. `quorate check --hosts` shows everything, warnings too.
 

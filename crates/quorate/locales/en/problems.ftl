@@ -60,6 +60,7 @@ problem-yaml-alias = This alias refers to no anchor.
 problem-unknown-key = There is no key `{ $key }` here.
     .reason = A misspelt key would be ignored silently, and the setting would not take effect.
     .hint = { $nearest ->
+        [empty] This takes no keys: leave its braces empty.
         [none] Known here: { $expected }.
        *[other] Did you mean `{ $nearest }`? Known here: { $expected }.
     }
@@ -824,8 +825,50 @@ problem-secret-in-arguments = A secret stands among a program's arguments.
     .reason = Everybody on a host can read them.
     .hint = Hand it over under `env` or in one of the `files`.
 
+problem-not-once = `{ $service }` cannot run once and move.
+    .reason = { $why ->
+        [split] Without an arbiter, a host that is cut off goes on writing its own copy of the files.
+        [etcd] Which host runs it is decided in etcd, and no host has that.
+        [ipv6] A former host is kept from the storage by its IPv4 addresses.
+        [docker] A container of Docker's does not end with its unit.
+        [instance] The processes of a unit with @ in its name cannot be seen to have ended.
+        [needs] `needs` asks for several servers at a time.
+        [name] That is the name under which `storage.export` runs.
+       *[other] Only GlusterFS that Quorate deploys can keep a former host away from the service's files.
+    }
+    .hint = { $why ->
+        [split] Remove `arbiters: []`, and add a host if there is no third one.
+        [etcd] Give three hosts the role control or etcd.
+        [ipv6] Give the hosts IPv4 addresses.
+        [docker] Leave `runtime` out: podman is installed by itself.
+        [instance] Run its program by `command`.
+        [needs] Leave `needs` out.
+        [name] Give this service another name.
+       *[other] Add `storage: {"{ glusterfs: {} }"}` and hosts with the role storage, or leave `once` out.
+    }
+
+problem-service-vip-taken = { $vip } is the virtual IP of `{ $other }` already.
+    .reason = It would be wanted on two hosts at a time.
+    .hint = Choose another unused address.
+
+problem-service-vip-elsewhere = { $host } cannot hold { $vip }.
+    .reason = The host is in another network, where nobody would look for that address.
+    .hint = Choose hosts and an address of one network.
+
+problem-export-client = `{ $value }` is no client of the export.
+    .reason = A client is a role, an IPv4 address, or a network such as 10.0.1.0/24. Root there can use every file, so it cannot be everybody.
+    .hint = { $nearest ->
+        [none] For one host, write its address.
+       *[other] Did you mean `{ $nearest }`?
+    }
+
+problem-export-no-clients = Nobody could mount the export.
+    .reason = No host has one of the roles that it is for.
+    .hint = Write roles, addresses or networks under `clients`.
+
 problem-not-beside = A new version of `{ $service }` could not run beside the old one.
     .reason = { $why ->
+        [once] It is to run `once`.
         [unit] A package's unit runs once on a host.
         [ports] `sparePort` is for a service that has one port, and publishes it.
         [same] The spare port is the service's own.

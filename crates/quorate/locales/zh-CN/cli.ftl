@@ -72,6 +72,7 @@ capability-reads = 读取
 capability-ingress = 流量入口
 capability-artifacts = 镜像仓库
 capability-storage = 存储
+capability-export = NFS 导出
 capability-workloads = 工作负载
 hosts-not-ready = 未做任何改动：请先解决以上问题。`quorate check --hosts` 会列出全部检查结果，包括警告。
 

@@ -198,3 +198,5 @@ help-watch = 从集群之外的机器监视集群，所有主机都不再应答�
 help-export = 输出其他系统所需的内容
 help-export-balancer = 为文件中的外部端点输出您自己的负载均衡器的配置
 help-export-balancer--kind = 负载均衡器的种类
+help-export-storage-class = 为 Kubernetes 输出基于文件中 NFS 导出的 StorageClass
+help-export-storage-class--name = 它的名称

@@ -60,6 +60,7 @@ problem-yaml-alias = 这个别名没有对应的锚点。
 problem-unknown-key = 这里没有键 `{ $key }`。
     .reason = 写错的键若被悄悄忽略，设置就不会生效。
     .hint = { $nearest ->
+        [empty] 这里不接受任何键：请让花括号保持为空。
         [none] 这里可用的键：{ $expected }。
        *[other] 您要写的是 `{ $nearest }` 吗？这里可用的键：{ $expected }。
     }
@@ -824,8 +825,50 @@ problem-secret-in-arguments = 程序的参数中含有机密。
     .reason = 主机上的任何人都能读到参数。
     .hint = 请通过 `env` 或 `files` 中的文件传递。
 
+problem-not-once = `{ $service }` 无法作为可迁移的单实例运行。
+    .reason = { $why ->
+        [split] 没有仲裁节点时，被隔离的主机会继续写它自己的那份文件。
+        [etcd] 由哪台主机运行是在 etcd 中决定的，而没有主机运行 etcd。
+        [ipv6] 隔离原主机依据的是它的 IPv4 地址。
+        [docker] Docker 的容器不会随其单元一起结束。
+        [instance] 名称中带 @ 的单元，无法确认其进程已经结束。
+        [needs] `needs` 要求同时运行多个服务进程。
+        [name] `storage.export` 正是以这个名称运行的。
+       *[other] 只有 Quorate 部署的 GlusterFS 能阻止原主机继续访问该服务的文件。
+    }
+    .hint = { $why ->
+        [split] 请去掉 `arbiters: []`；若没有第三台主机，请添加一台。
+        [etcd] 请给三台主机 control 或 etcd 角色。
+        [ipv6] 请给主机配置 IPv4 地址。
+        [docker] 请去掉 `runtime`：podman 会自动安装。
+        [instance] 请改用 `command` 运行它的程序。
+        [needs] 请去掉 `needs`。
+        [name] 请给这个服务换一个名称。
+       *[other] 请添加 `storage: {"{ glusterfs: {} }"}` 和具有 storage 角色的主机，或去掉 `once`。
+    }
+
+problem-service-vip-taken = { $vip } 已经是 `{ $other }` 的虚拟 IP。
+    .reason = 两台主机会同时需要这个地址。
+    .hint = 请另选一个未使用的地址。
+
+problem-service-vip-elsewhere = { $host } 无法持有 { $vip }。
+    .reason = 该主机在另一个网络中，那里不会有人寻找这个地址。
+    .hint = 请选择同一网络中的主机和地址。
+
+problem-export-client = `{ $value }` 不能作为导出的客户端。
+    .reason = 客户端可以是角色、IPv4 地址或 10.0.1.0/24 这样的网段。客户端上的 root 可以使用所有文件，因此不能对所有人开放。
+    .hint = { $nearest ->
+        [none] 若只是一台主机，请写它的地址。
+       *[other] 是否想写 `{ $nearest }`？
+    }
+
+problem-export-no-clients = 没有任何主机能挂载该导出。
+    .reason = 没有主机具有它所面向的角色。
+    .hint = 请在 `clients` 下写出角色、地址或网段。
+
 problem-not-beside = `{ $service }` 的新版本无法与旧版本同时运行。
     .reason = { $why ->
+        [once] 它被设为单实例运行（`once`）。
         [unit] 软件包自带的单元在一台主机上只能运行一份。
         [ports] `sparePort` 仅适用于只有一个端口且发布了该端口的服务。
         [same] 备用端口就是服务自己的端口。

@@ -21,6 +21,15 @@ pub enum Export {
         #[arg(default_value = "cluster.yaml", value_name = "CLUSTER.YAML")]
         file: PathBuf,
     },
+    /// Print a StorageClass for Kubernetes, over the file's NFS export
+    StorageClass {
+        /// Its name
+        #[arg(long, default_value = "shared")]
+        name: String,
+        /// The cluster file
+        #[arg(default_value = "cluster.yaml", value_name = "CLUSTER.YAML")]
+        file: PathBuf,
+    },
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -30,13 +39,15 @@ pub enum Kind {
     F5,
 }
 
-pub fn run(Export::Balancer { kind, file }: &Export, texts: &Texts) -> Result<ExitCode, Failure> {
-    let kind = match kind {
-        Kind::Haproxy => Balancer::Haproxy,
-        Kind::Nginx => Balancer::Nginx,
-        Kind::F5 => Balancer::F5,
-    };
+pub fn run(what: &Export, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (Export::Balancer { file, .. } | Export::StorageClass { file, .. }) = what;
     let (cluster, _) = context::read(file, texts)?;
-    print!("{}", components::export(&cluster, kind).map_err(|note| Failure::note(exit::USAGE, note))?);
+    let text = match what {
+        Export::Balancer { kind: Kind::Haproxy, .. } => components::export(&cluster, Balancer::Haproxy),
+        Export::Balancer { kind: Kind::Nginx, .. } => components::export(&cluster, Balancer::Nginx),
+        Export::Balancer { kind: Kind::F5, .. } => components::export(&cluster, Balancer::F5),
+        Export::StorageClass { name, .. } => components::storage_class(&cluster, name),
+    };
+    print!("{}", text.map_err(|note| Failure::note(exit::USAGE, note))?);
     Ok(ExitCode::SUCCESS)
 }

@@ -1,10 +1,12 @@
-//! `quorate service`: what a service's unit runs around its server.
+//! `quorate service`: what a service's unit runs around its server, and the daemons of services that run once.
 
 use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::Subcommand;
+use host::once::{fence, keeper, state};
 use host::service::hooks;
+use ipnet::IpNet;
 
 use crate::exit;
 use crate::failure::Failure;
@@ -17,6 +19,18 @@ pub enum Hook {
     Started { name: String },
     #[command(hide = true)]
     Stopping { name: String, seconds: u64, ports: Vec<u16> },
+    #[command(hide = true)]
+    Keep { name: String, server: String, seconds: u64, vip: Option<IpNet> },
+    #[command(hide = true)]
+    KeeperStarted { name: String },
+    #[command(hide = true)]
+    KeeperStopping { name: String },
+    #[command(hide = true)]
+    KeeperStopped { name: String, server: String, vip: Option<IpNet> },
+    #[command(hide = true)]
+    FenceStarting,
+    #[command(hide = true)]
+    Fence,
 }
 
 pub fn run(hook: &Hook) -> Result<ExitCode, Failure> {
@@ -24,6 +38,12 @@ pub fn run(hook: &Hook) -> Result<ExitCode, Failure> {
         Hook::Starting { name } => hooks::starting(name),
         Hook::Started { name } => hooks::started(name),
         Hook::Stopping { name, seconds, ports } => hooks::stopping(name, ports, Duration::from_secs(*seconds)),
+        Hook::Keep { name, server, seconds, vip } => keeper::keep(name, server, Duration::from_secs(*seconds), *vip),
+        Hook::KeeperStarted { name } => state::started(name),
+        Hook::KeeperStopping { name } => state::stopping(name),
+        Hook::KeeperStopped { name, server, vip } => state::stopped(name, server, *vip),
+        Hook::FenceStarting => fence::starting(),
+        Hook::Fence => fence::watch(),
     };
     done.map(|()| ExitCode::SUCCESS).map_err(|error| Failure::note(exit::FAILED, error.note()))
 }

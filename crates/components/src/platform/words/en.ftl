@@ -28,7 +28,7 @@ note-handover-no-platform = the file names no platform with an installer of its 
 note-handover-needs-endpoint = the installer needs the endpoint `{ $endpoint }`. Add it under `endpoints`, and apply the file
 note-handover-needs-database = the database that comes with the platform runs on one host. Write a `database` into the file, and apply it
 note-handover-needs-schema = the platform needs the schema `{ $schema }`. Add it under `database.schemas`, and apply the file
-note-handover-needs-storage = the storage that comes with the platform runs on one host. Name an NFS server under `storage.external`, and apply the file
+note-handover-needs-storage = the storage that comes with the platform runs on one host. Name an NFS server under `storage.external`, or for 5.17 have GlusterFS exported by `storage.export`, and apply the file
 note-handover-no-password = the cluster has no password for the account { $user } yet. Run `quorate apply`
 note-handover-cloudpods-version = ocboot wants the exact version of Cloudpods, 3.4 or later. Write it as `platform.version`, such as 3.11.9, and apply the file
 note-handover-cloudpods-endpoint = Cloudpods listens at the endpoint `{ $endpoint }` itself. Write `by: platform` there, and apply the file
@@ -48,7 +48,7 @@ note-handover-grctl = Copy database-password beside grctl on { $host }. Without 
 note-handover-grctl-add = Add the other hosts there, one after another, and do not stop at two managers:
 note-handover-grctl-region = When `quorate status` shows grctl's table healthy, point the region at the endpoint. On this machine, with your cluster file:
 note-handover-rke = Copy cluster.yml and values.yaml to { $host }. Rainbond 5 wants Kubernetes 1.19 to 1.27, as RKE 1.4 installs it. With a Docker on every host whose version that RKE lists, and rke, kubectl and helm on this one, run there as root:
-note-handover-rainbond-storage = Install nfs-common or nfs-utils on every node. With the chart repository { $chart } added under that name, this makes the storage class nfs-client; without `storage.external.export` in the file, correct the path first:
+note-handover-rainbond-storage = Install nfs-common or nfs-utils on every node. With the chart repository { $chart } added under that name, this makes the storage class nfs-client; without an `export` in the file, correct the path first:
 note-handover-rainbond-registry = Write the account of { $registry } under imageHub in values.yaml.
 note-handover-rainbond-mariadb = Rainbond's guide names MySQL 5.7 and 8.0. This cluster runs MariaDB, which it does not name.
 note-handover-helm = The chart first runs a check of its own, whose image comes from the internet; without one, add --set Cluster.enableEnvCheck=false. With the repository of Rainbond 5's charts added under the name rainbond (those of version 6 do not read these values):

@@ -28,7 +28,7 @@ note-handover-no-platform = 文件没有指定自带安装程序的平台。请�
 note-handover-needs-endpoint = 安装程序需要端点 `{ $endpoint }`。请在 `endpoints` 下添加，然后应用该文件
 note-handover-needs-database = 平台自带的数据库只运行在一台主机上。请在文件中写上 `database`，然后应用该文件
 note-handover-needs-schema = 平台需要库 `{ $schema }`。请在 `database.schemas` 下添加，然后应用该文件
-note-handover-needs-storage = 平台自带的存储只运行在一台主机上。请在 `storage.external` 下指定 NFS 服务器，然后应用该文件
+note-handover-needs-storage = 平台自带的存储只运行在一台主机上。请在 `storage.external` 下指定 NFS 服务器（5.17 也可以用 `storage.export` 导出 GlusterFS），然后应用该文件
 note-handover-no-password = 集群还没有账号 { $user } 的密码。请运行 `quorate apply`
 note-handover-cloudpods-version = ocboot 需要 Cloudpods 的确切版本（3.4 或更高）。请写在 `platform.version` 中，例如 3.11.9，然后应用该文件
 note-handover-cloudpods-endpoint = Cloudpods 自己监听端点 `{ $endpoint }`。请在该端点上写 `by: platform`，然后应用该文件
@@ -48,7 +48,7 @@ note-handover-grctl = 把 database-password 复制到 { $host } 上 grctl 所在
 note-handover-grctl-add = 在那里逐台添加其他主机，不要停在两个管理节点：
 note-handover-grctl-region = 当 `quorate status` 显示 grctl 的表格健康后，把数据中心指向端点。在本机上，用您的集群文件运行：
 note-handover-rke = 把 cluster.yml 和 values.yaml 复制到 { $host }。Rainbond 5 需要 Kubernetes 1.19 至 1.27，RKE 1.4 安装的即是。每台主机需装有该 RKE 所列版本的 Docker，该主机还需 rke、kubectl 和 helm；在那里以 root 运行：
-note-handover-rainbond-storage = 在每个节点上安装 nfs-common 或 nfs-utils。以同名添加 chart 仓库 { $chart } 后，下面的命令会创建存储类 nfs-client；若文件中没有 `storage.external.export`，请先修改路径：
+note-handover-rainbond-storage = 在每个节点上安装 nfs-common 或 nfs-utils。以同名添加 chart 仓库 { $chart } 后，下面的命令会创建存储类 nfs-client；若文件中没有 `export`，请先修改路径：
 note-handover-rainbond-registry = 在 values.yaml 的 imageHub 下填写 { $registry } 的账号。
 note-handover-rainbond-mariadb = Rainbond 的指南只列出 MySQL 5.7 和 8.0。本集群运行的是 MariaDB，指南没有列出。
 note-handover-helm = 该 chart 会先运行自带的检查，其镜像来自互联网；离线时请加上 --set Cluster.enableEnvCheck=false。以 rainbond 为名添加 Rainbond 5 的 chart 仓库后（版本 6 的 chart 不读取这些值）：

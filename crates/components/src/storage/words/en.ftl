@@ -67,3 +67,4 @@ note-export-filling = { $export } is { $used } % full: free or add space
 note-export-far = { $export } is { $ms } ms away. Every small file takes several such round trips; in a local network they take less than 1 ms
 note-export-fails = the NFS export cannot be written here ({ $error }). See on the server that it is still exported to this host with `rw,no_root_squash`, and has room. After "Stale file handle", run `systemctl restart quorate-mount` here
 note-export-hangs = { $export } has not answered here for { $seconds } s. Programs that use it wait, and go on when it is back; see the server and the network
+note-storage-class-no-export = the file has no NFS export. Write `export` with a `vip` under `storage` beside `glusterfs`, or your own server's directory as `storage.external.export`

@@ -67,3 +67,4 @@ note-export-filling = { $export } 已使用 { $used } %：请清理或扩容
 note-export-far = 到 { $export } 的往返时间为 { $ms } 毫秒。每个小文件都需要数次往返；局域网内一次不到 1 毫秒
 note-export-fails = 在此无法写入 NFS 导出目录（{ $error }）。请在服务器上确认它仍以 `rw,no_root_squash` 导出给此主机，且还有空间。若是“Stale file handle”，请在此运行 `systemctl restart quorate-mount`
 note-export-hangs = { $export } 在此已有 { $seconds } 秒没有应答。使用它的程序会等待，恢复后继续；请检查服务器和网络
+note-storage-class-no-export = 文件中没有 NFS 导出。请在 `storage` 下、`glusterfs` 旁边写上带 `vip` 的 `export`，或把您自己服务器的目录写为 `storage.external.export`

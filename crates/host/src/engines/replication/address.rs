@@ -35,6 +35,14 @@ impl Vip {
         if let Err(error) = gate.farewell_to(self.address) {
             tracing::warn!(%error, "clients of the address will wait longer");
         }
+        self.leave()
+    }
+
+    /// The same without a word to its clients.
+    pub fn leave(&self) -> Result<(), Error> {
+        if !self.held() {
+            return Ok(());
+        }
         let gone = netlink::leave(&self.on_link()?);
         // Its life may just have ended.
         if gone.is_err() && !self.held() { Ok(()) } else { gone.map_err(|e| self.failed(&e)) }

@@ -41,6 +41,8 @@ pub enum Work {
     #[command(hide = true)]
     WatchMount,
     #[command(hide = true)]
+    ServeExport { configuration: PathBuf, mount: PathBuf },
+    #[command(hide = true)]
     Wait,
 }
 
@@ -59,6 +61,7 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
         Work::KeepExport { path } => nfs::mount::keep(path).map_err(failed)?,
         Work::ExportTried => nfs::mount::tried(),
         Work::WatchMount => writing::watch().map_err(failed)?,
+        Work::ServeExport { configuration, mount } => host::ganesha::serve(configuration, mount).map_err(failed)?,
         Work::Wait => writing::wait(),
     }
     Ok(ExitCode::SUCCESS)

@@ -1,0 +1,55 @@
+//! The NFS export's server: nfs-ganesha as a client of the bricks. Handles of files are then GlusterFS's own, and stay good on
+//! the next host; through the mount they would not.
+
+use ipnet::IpNet;
+use minijinja::context;
+use wire::once::export::{FILES, STATE};
+use wire::service::DIRECTORY;
+use wire::{Fact, FactQuery, Resource, Touch, UnitEffect};
+
+use super::values::Values;
+use crate::component::At;
+use crate::files::plain_file;
+use crate::render::render;
+
+const PACKAGE: &str = "nfs-ganesha-gluster";
+/// The package's own, which would take the port at the next boot.
+pub(super) const UNIT: &str = "nfs-ganesha.service";
+
+/// A host without a package source may have it all the same.
+pub(super) fn installed() -> FactQuery {
+    FactQuery::Exists("/etc/ganesha/gluster.conf".into())
+}
+
+pub(super) fn package(at: At<'_>) -> Option<Resource> {
+    (at.fact(&installed()) != Some(&Fact::Exists(true))).then(|| Resource::package(PACKAGE))
+}
+
+fn path(of: Values<'_>, name: &str) -> String {
+    format!("{DIRECTORY}/{}/{name}", of.service.name)
+}
+
+fn mount(of: Values<'_>) -> &str {
+    of.cluster.storage.as_ref().and_then(|storage| storage.mount_on(&of.host.name)).unwrap_or_default()
+}
+
+pub(super) fn command(of: Values<'_>) -> Vec<String> {
+    [wire::PROGRAM, "storage", "serve-export", &path(of, "ganesha.conf"), mount(of)].map(str::to_owned).into()
+}
+
+pub(super) fn files(of: Values<'_>, clients: &[IpNet], restart: &[Touch]) -> [Resource; 2] {
+    let bricks = of.cluster.glusterfs().into_iter().flat_map(|volume| volume.bricks());
+    let bricks: Vec<_> = bricks.filter_map(|host| Some(of.cluster.host(host)?.address.to_string())).collect();
+    let client =
+        |net: &IpNet| if net.prefix_len() == net.max_prefix_len() { net.addr().to_string() } else { net.to_string() };
+    let values = context! {
+        cluster => of.cluster.name.as_str(), state => format!("{}/{STATE}", mount(of)), files => FILES, bricks,
+        volume => wire::storage::VOLUME, export => path(of, "export.conf"),
+        clients => clients.iter().map(client).collect::<Vec<_>>(),
+    };
+    let reload = restart.iter().map(|touch| Touch { unit: touch.unit.clone(), effect: UnitEffect::Reload }).collect();
+    [
+        plain_file(&path(of, "export.conf"), render(include_str!("export.conf.j2"), values.clone()), reload),
+        plain_file(&path(of, "ganesha.conf"), render(include_str!("ganesha.conf.j2"), values), restart.to_vec()),
+    ]
+}

@@ -1,0 +1,255 @@
+//! Keepers and fences in a world where hosts are frozen with their clocks, cut off, and lose their power: between any look
+//! and the order that follows from it, too.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use failover::once::{Ending, Keeper, Key, LEASE, Order, Records, Server, Sight, Standing};
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+use wire::once::ReplicaSet;
+
+const SERVICE: &str = "store";
+const HOSTS: [&str; 3] = ["a", "b", "c"];
+const TICK: Duration = Duration::from_millis(250);
+const STOP: Duration = Duration::from_secs(5);
+
+#[derive(Default)]
+struct Etcd {
+    revision: u64,
+    keys: BTreeMap<String, (String, u64)>,
+    /// Its number, and its end.
+    lease: (u64, Duration),
+}
+
+impl Etcd {
+    fn put(&mut self, key: Key<'_>, value: &str) {
+        self.revision += 1;
+        self.keys.insert(key.of(SERVICE), (value.to_owned(), self.revision));
+    }
+
+    fn delete(&mut self, keys: &[Key<'_>]) {
+        self.revision += 1;
+        keys.iter().for_each(|key| drop(self.keys.remove(&key.of(SERVICE))));
+    }
+
+    fn read(&self) -> Records {
+        Records::read(SERVICE, self.keys.iter().map(|(key, (value, at))| (key.as_str(), value.as_bytes(), *at)))
+    }
+}
+
+struct Host {
+    keeper: Keeper,
+    clock: Duration,
+    /// With the revision of the lease under which it was started.
+    server: Option<u64>,
+    /// Decided on, with what was seen and the term then, and not yet done.
+    order: Option<(Order, Option<Records>, u64)>,
+    /// What its brick refuses; that outlasts a boot.
+    refuses: BTreeSet<String>,
+    frozen: bool,
+    cut: bool,
+    maintenance: bool,
+    broken: bool,
+    ending: Option<Ending>,
+}
+
+struct World {
+    now: Duration,
+    etcd: Etcd,
+    hosts: Vec<Host>,
+    /// What the keepers are told of the bricks.
+    sets: Vec<ReplicaSet>,
+    /// The latest term whose server has been started.
+    latest: u64,
+}
+
+impl World {
+    fn new(quorum: usize) -> Self {
+        let host = |name| Host {
+            keeper: Keeper::new(name, STOP, None, Duration::ZERO),
+            clock: Duration::ZERO,
+            server: None,
+            order: None,
+            refuses: BTreeSet::new(),
+            frozen: false,
+            cut: false,
+            maintenance: false,
+            broken: false,
+            ending: None,
+        };
+        let sets = vec![ReplicaSet { bricks: HOSTS.map(str::to_owned).into(), quorum }];
+        Self { now: Duration::ZERO, etcd: Etcd::default(), hosts: HOSTS.map(host).into(), sets, latest: 0 }
+    }
+
+    /// A cut is from etcd alone: that is the worse one.
+    fn can_write(&self, at: usize) -> bool {
+        self.hosts.iter().filter(|brick| !brick.refuses.contains(HOSTS[at])).count() >= 2
+    }
+
+    fn look(&mut self, at: usize) {
+        let (storage, host) = (self.can_write(at), &mut self.hosts[at]);
+        let records = (!host.cut).then(|| self.etcd.read());
+        let holds = records.as_ref().is_some_and(|records| records.holder.is_some());
+        if holds && host.keeper.term().is_some_and(|term| term.lease == self.etcd.lease.0) {
+            self.etcd.lease.1 = self.now + LEASE;
+            host.keeper.renewed(host.clock);
+        }
+        host.server = host.server.filter(|_| !host.broken);
+        let server = if host.server.is_some() { Server::Works } else { Server::Gone };
+        let (now, maintenance, ending) = (host.clock, host.maintenance, host.ending);
+        let sight = Sight { now, records: records.as_ref(), sets: &self.sets, server, storage, maintenance, ending };
+        let order = host.keeper.step(sight);
+        host.order = order.map(|order| (order, records, host.keeper.term().map_or(0, |term| term.revision)));
+    }
+
+    fn act(&mut self, at: usize, (order, seen, term): (Order, Option<Records>, u64)) {
+        let (host, etcd, name) = (&mut self.hosts[at], &mut self.etcd, HOSTS[at]);
+        let now = etcd.read();
+        match order {
+            Order::Claim if !host.cut && now.holder.is_none() => {
+                etcd.put(Key::Runs(name), "");
+                etcd.put(Key::Lease, name);
+                etcd.lease = (etcd.revision, self.now + LEASE);
+                host.keeper.claimed(etcd.revision, etcd.revision, host.clock);
+            }
+            Order::Start => (host.server, self.latest) = (Some(term), self.latest.max(term)),
+            Order::Stop | Order::Kill => host.server = None,
+            Order::Tell if !host.cut && now.is_held_by(name) => etcd.put(Key::Serves, ""),
+            Order::Release if !host.cut && seen.is_some_and(|seen| seen.runs.get(name) == now.runs.get(name)) => {
+                let all = [Key::Runs(name), Key::Lease, Key::Serves];
+                etcd.delete(if now.is_held_by(name) { &all } else { &all[..1] });
+            }
+            Order::End => (host.keeper, host.ending) = (Keeper::new(name, STOP, host.keeper.term(), host.clock), None),
+            Order::Claim | Order::Tell | Order::Release => {}
+        }
+    }
+
+    fn fence(&mut self, at: usize) {
+        let (records, revision) = (self.etcd.read(), self.etcd.revision);
+        self.hosts[at].refuses = records.to_fence().map(|(host, _)| host.clone()).collect();
+        if records.lacks(HOSTS[at]) {
+            self.etcd.put(Key::Fenced(HOSTS[at]), &revision.to_string());
+        }
+    }
+
+    /// Whether no server of an earlier term can write. `fences`: which of them get to look.
+    fn tick(&mut self, fences: [bool; 3]) -> bool {
+        self.now += TICK;
+        if self.now >= self.etcd.lease.1 {
+            self.etcd.delete(&[Key::Lease, Key::Serves]);
+        }
+        for (at, fences) in fences.into_iter().enumerate() {
+            if self.hosts[at].frozen {
+                continue;
+            }
+            self.hosts[at].clock += TICK;
+            match self.hosts[at].order.take() {
+                Some(order) => self.act(at, order),
+                None => self.look(at),
+            }
+            if fences && !self.hosts[at].cut {
+                self.fence(at);
+            }
+        }
+        (0..HOSTS.len()).all(|at| self.hosts[at].server.is_none_or(|term| term == self.latest || !self.can_write(at)))
+    }
+
+    fn pass(&mut self, seconds: u32) {
+        (0..seconds * 4).for_each(|_| assert!(self.tick([true; 3])));
+    }
+
+    fn serving(&self) -> Vec<&'static str> {
+        let serves = |(host, _): &(&Host, _)| host.server.is_some() && !host.frozen;
+        self.hosts.iter().zip(HOSTS).filter(serves).map(|(_, name)| name).collect()
+    }
+
+    /// Whether that held throughout.
+    fn suffer(&mut self, seed: u64) -> bool {
+        let mut chance = StdRng::seed_from_u64(seed);
+        (0..2000).all(|_| {
+            let at = chance.random_range(0..HOSTS.len());
+            let host = &mut self.hosts[at];
+            match chance.random_range(0..120) {
+                0 | 1 => host.frozen ^= true,
+                2 | 3 => host.cut ^= true,
+                4 => host.maintenance ^= true,
+                5 => host.server = None,
+                6 => host.ending = Some(Ending::Restart),
+                7 => host.ending = Some(Ending::Stop),
+                8 => {
+                    (host.server, host.order, host.keeper) =
+                        (None, None, Keeper::new(HOSTS[at], STOP, None, host.clock))
+                }
+                _ => {}
+            }
+            self.tick([(); 3].map(|()| chance.random_range(0..4) == 0))
+        })
+    }
+}
+
+#[test]
+fn a_former_server_never_writes_after_the_next_one_has_started_and_one_serves_in_the_end() {
+    for seed in 0..300 {
+        let mut world = World::new(2);
+        assert!(world.suffer(seed), "seed {seed}");
+        world.hosts.iter_mut().for_each(|host| (host.frozen, host.cut) = (false, false));
+        world.pass(90);
+        assert_eq!(world.serving().len(), 1, "seed {seed}");
+        assert!(world.hosts.iter().all(|host| host.refuses.is_empty()), "seed {seed}");
+    }
+}
+
+#[test]
+fn the_word_of_one_brick_would_be_too_little() {
+    assert!((0..300).any(|seed| !World::new(3).suffer(seed)));
+}
+
+#[test]
+fn a_frozen_holder_is_followed_within_its_lease_and_two_seconds() {
+    let mut world = World::new(2);
+    world.pass(2);
+    assert_eq!(world.serving(), ["a"]);
+    world.hosts[0].frozen = true;
+    world.pass(10);
+    assert_eq!((world.serving(), world.can_write(0)), (vec!["b"], false));
+    world.hosts[0].frozen = false;
+    world.pass(2);
+    assert_eq!((world.serving(), world.can_write(0)), (vec!["b"], true));
+}
+
+#[test]
+fn a_restart_keeps_the_service_where_it_is_and_a_stop_hands_it_on_without_a_fence() {
+    let mut world = World::new(2);
+    world.pass(2);
+    for (ending, then) in [(Ending::Restart, "a"), (Ending::Stop, "b")] {
+        world.hosts[0].ending = Some(ending);
+        world.pass(3);
+        assert_eq!((world.serving(), world.etcd.read().fenced.len()), (vec![then], 0));
+    }
+}
+
+#[test]
+fn a_host_in_maintenance_serves_only_where_no_other_one_can() {
+    let mut world = World::new(2);
+    world.pass(2);
+    world.hosts[0].maintenance = true;
+    world.pass(3);
+    assert_eq!(world.serving(), ["b"]);
+    (world.hosts[1].broken, world.hosts[2].broken) = (true, true);
+    world.pass(60);
+    let latest = world.latest;
+    world.pass(60);
+    assert_eq!((world.serving(), world.latest), (vec!["a"], latest));
+}
+
+#[test]
+fn no_host_counts_as_a_standby_for_a_server_that_works_nowhere() {
+    let mut world = World::new(2);
+    world.hosts.iter_mut().for_each(|host| host.broken = true);
+    world.pass(31);
+    for _ in 0..60 {
+        world.pass(1);
+        assert!(!world.hosts.iter().any(|host| matches!(host.keeper.standing(), Standing::Standby { .. })));
+    }
+}

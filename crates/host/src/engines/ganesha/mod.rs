@@ -1,0 +1,72 @@
+//! nfs-ganesha in front of the shared storage: its start, and whether it answers.
+
+mod rpc;
+mod volfile;
+
+use std::io::{BufRead, BufReader};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
+use std::path::Path;
+use std::process::Stdio;
+use std::{fs, thread};
+
+use wire::Note;
+use wire::once::export::{FILES, PID, STATE, VOLFILE_PORT};
+use wire::storage::{CLIENT, MOUNT_DIR};
+
+use crate::command;
+use crate::error::Error;
+use crate::probes::LIMIT;
+
+const PROGRAM: &str = "/usr/bin/ganesha.nfsd";
+/// It would go on after this, and show clients an empty directory.
+const NO_EXPORT: &str = "No export entries found";
+/// NFS, its version, and the call that does nothing.
+const NULL: [u32; 3] = [100_003, 4, 0];
+
+/// Runs it, and gives it its volume file. Its unit ends it with this process.
+///
+/// # Errors
+/// Always, in the end.
+pub fn serve(configuration: &Path, mount: &Path) -> Result<(), Error> {
+    for directory in [FILES, STATE].map(|name| mount.join(name)) {
+        fs::create_dir_all(&directory).map_err(Error::file("cannot make", &directory))?;
+    }
+    let path = Path::new(MOUNT_DIR).join(CLIENT);
+    let text = fs::read(&path).map_err(Error::file("cannot read", &path))?;
+    // Before it starts: it would load whatever somebody else there told it to.
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, VOLFILE_PORT));
+    let listener =
+        listener.map_err(|error| Error::Damaged(format!("cannot listen at port {VOLFILE_PORT}: {error}")))?;
+    thread::spawn(move || volfile::serve(&listener, &text));
+    let mut command = command::engine(PROGRAM);
+    command.args(["-F", "-L", "STDERR", "-p", PID, "-f"]).arg(configuration).stderr(Stdio::piped());
+    let mut server = command.spawn().map_err(Error::file("cannot start", PROGRAM))?;
+    let mut graph = false;
+    for line in
+        server.stderr.take().into_iter().flat_map(|said| BufReader::new(said).split(b'\n')).map_while(Result::ok)
+    {
+        let line = String::from_utf8_lossy(&line);
+        // GlusterFS prints the whole volume file between two such lines.
+        let border = line.starts_with("+---");
+        graph ^= border;
+        if !graph && !border && line != "Final graph:" {
+            // Behind the time, the host and the thread.
+            tracing::info!("{}", line.split_once("] ").map_or(&*line, |(_, words)| words));
+        }
+        if line.contains(NO_EXPORT) {
+            return Err(Error::Noted(Note::new("export-not-served")));
+        }
+    }
+    let ended = server.wait().map_err(Error::file("cannot wait for", PROGRAM))?;
+    Err(Error::Damaged(format!("{PROGRAM} has ended: {ended}")))
+}
+
+/// Why not, if it does not.
+pub(crate) fn answers(address: SocketAddr) -> Result<(), Note> {
+    let call = || {
+        let mut stream = TcpStream::connect_timeout(&address, LIMIT)?;
+        stream.set_read_timeout(Some(LIMIT))?;
+        rpc::call(&mut stream, NULL)
+    };
+    call().map_err(|error| Note::new("service-nfs-silent").with("address", address).with("error", error))
+}

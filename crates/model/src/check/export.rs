@@ -1,0 +1,124 @@
+//! The NFS export of the shared storage: a service that runs once, and who may mount it (RA16-22).
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
+
+use ipnet::IpNet;
+
+use super::hosts::Checked;
+use super::once::Site;
+use super::services::{named, only_with};
+use super::{Findings, run};
+use crate::capability::Capability;
+use crate::platform::{Platform, PlatformKind};
+use crate::problem::Span;
+use crate::service::{Health, Program, Run, Service, ServicePlace};
+use crate::storage::Storage;
+use crate::types::{HostName, Role};
+use crate::yaml::At;
+use crate::{codes, raw};
+
+const NAME: &str = "nfs-export";
+const PORT: u16 = 2049;
+/// So many hosts stand for it where no storage host mounts the files.
+const SERVERS: usize = 3;
+
+pub(super) fn check(
+    at: &At<raw::OwnExport>,
+    site: &mut Site<'_>,
+    platform: Option<Platform>,
+    found: &mut Findings,
+) -> Option<Service> {
+    let (raw, span, hosts) = (&at.value, Span { len: 0, ..at.span }, site.around.hosts);
+    let Some(storage @ Storage::Glusterfs(_)) = site.storage else {
+        only_with("glusterfs", [("export", Some(span))], found);
+        return None;
+    };
+    if let Some(other) = site.around.spec.services.iter().find(|service| service.name.value == NAME) {
+        found.add(codes::NOT_ONCE.at(other.name.span).arg("service", NAME).arg("why", "name"));
+    }
+    let run = Run {
+        program: Program::Export { clients: clients(at, hosts, platform, found) },
+        packages: vec![],
+        env: BTreeMap::new(),
+        files: BTreeMap::new(),
+        secrets: BTreeMap::new(),
+        memory_mib: None,
+        user: None,
+        time_zone: None,
+        start_s: run::START_S,
+        drain_s: 0,
+        spare_port: None,
+        storage: true,
+        once: true,
+    };
+    let mut service = Service {
+        name: NAME.to_owned(),
+        place: ServicePlace::Hosts { hosts: servers(raw.hosts.as_ref(), storage, hosts, found), needs: 1 },
+        capability: Capability::Export,
+        run: Some(run),
+        health: Some(Health::Nfs { port: PORT }),
+        ports: vec![PORT],
+        routes: vec![],
+        vip: None,
+    };
+    site.check(&mut service, span, Some(&raw.vip), found);
+    Some(service)
+}
+
+fn servers(
+    written: Option<&At<Vec<At<String>>>>,
+    storage: &Storage,
+    hosts: &[Checked<'_>],
+    found: &mut Findings,
+) -> Vec<HostName> {
+    let mounted: BTreeSet<&str> =
+        storage.mounts().iter().flat_map(|mount| &mount.hosts).map(HostName::as_str).collect();
+    let Some(list) = written else {
+        let able = || hosts.iter().filter(|host| mounted.contains(host.name()));
+        let near: Vec<_> = able().filter(|host| host.roles.contains(&Role::Storage)).collect();
+        let chosen = if near.len() > 1 { near } else { able().take(SERVERS).collect() };
+        return chosen.into_iter().map(|host| host.name().into()).collect();
+    };
+    if list.value.is_empty() {
+        found.add(codes::SERVICE_PLACE_NONE.at(list.span).arg("service", NAME));
+    }
+    let known: BTreeSet<&str> = hosts.iter().map(Checked::name).collect();
+    for at in list.value.iter().filter(|at| known.contains(at.value.as_str()) && !mounted.contains(at.value.as_str())) {
+        found.add(codes::SERVICE_UNMOUNTED.at(at.span).arg("service", NAME).arg("host", &at.value));
+    }
+    named(NAME, &list.value, hosts, &known, found)
+}
+
+fn clients(
+    at: &At<raw::OwnExport>,
+    hosts: &[Checked<'_>],
+    platform: Option<Platform>,
+    found: &mut Findings,
+) -> Vec<IpNet> {
+    let (mut roles, mut clients, mut clear) = (Vec::new(), BTreeSet::new(), true);
+    for at in at.value.clients.iter().flat_map(|at| &at.value) {
+        let network = at.value.parse::<IpNet>().ok().or_else(|| at.value.parse::<IpAddr>().ok().map(IpNet::from));
+        match (Role::from_word(&at.value), network.filter(|net| *net == net.trunc() && net.addr().is_ipv4())) {
+            (Some(role), _) => roles.push(role),
+            (None, Some(network)) if network.prefix_len() > 0 => clients.extend([network]),
+            (None, _) => {
+                let nearest = found.nearest(&at.value, Role::ALL.map(Role::word));
+                found.add(codes::EXPORT_CLIENT.at(at.span).arg("value", &at.value).arg("nearest", nearest));
+                clear = false;
+            }
+        }
+    }
+    if at.value.clients.is_none() {
+        roles.extend([Role::Control, Role::Compute, Role::Build]);
+        // Its gateways are workers too.
+        roles.extend(platform.filter(|platform| platform.kind == PlatformKind::Rainbond).map(|_| Role::Gateway));
+    }
+    clients.extend(hosts.iter().filter(|host| host.has_any(&roles)).filter_map(|host| host.address).map(IpNet::from));
+    if clients.is_empty() && clear && !hosts.iter().any(|host| host.roles_unclear) {
+        found.add(
+            codes::EXPORT_NO_CLIENTS.at(Span { len: 0, ..at.value.clients.as_ref().map_or(at.span, |at| at.span) }),
+        );
+    }
+    clients.into_iter().collect()
+}

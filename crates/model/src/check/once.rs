@@ -1,0 +1,94 @@
+//! Services that run once: what lets another host take over safely, and the address that moves along.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use ipnet::IpNet;
+
+use super::networks::{self, Checked as Network};
+use super::services::{Around, only_with};
+use super::{Findings, vips};
+use crate::codes;
+use crate::problem::Span;
+use crate::service::{Program, Runtime, Service, ServicePlace};
+use crate::storage::Storage;
+use crate::types::Role;
+use crate::yaml::At;
+
+/// What the rest of the file has for them.
+pub(super) struct Site<'a> {
+    pub around: Around<'a>,
+    pub storage: Option<&'a Storage>,
+    networks: &'a [Network<'a>],
+    /// The addresses that move, each with whose it is.
+    taken: BTreeMap<IpAddr, String>,
+}
+
+impl<'a> Site<'a> {
+    pub(super) fn new(around: Around<'a>, networks: &'a [Network<'a>], storage: Option<&'a Storage>) -> Self {
+        let endpoints = around.spec.endpoints.iter();
+        let taken = endpoints.filter_map(|raw| Some((raw.vip.as_ref()?.value.parse().ok()?, raw.name.value.clone())));
+        Self { around, storage, networks, taken: taken.collect() }
+    }
+
+    pub(super) fn services(&mut self, services: &mut [Service], found: &mut Findings) {
+        let written: BTreeMap<_, _> = self.around.spec.services.iter().map(|raw| (&raw.name.value, raw)).collect();
+        for service in services {
+            let Some(raw) = written.get(&service.name) else { continue };
+            match raw.run.as_ref().and_then(|run| run.value.once.as_ref()).filter(|at| at.value) {
+                Some(once) => self.check(service, once.span, raw.vip.as_ref(), found),
+                None => only_with("run.once", [("vip", raw.vip.as_ref().map(|at| at.span))], found),
+            }
+        }
+    }
+
+    /// `span`: where it is asked for.
+    pub(super) fn check(&mut self, service: &mut Service, span: Span, vip: Option<&At<String>>, found: &mut Findings) {
+        if let Some(why) = self.why_not(service) {
+            found.add(codes::NOT_ONCE.at(Span { len: 0, ..span }).arg("service", &service.name).arg("why", why));
+        }
+        service.vip = vip.and_then(|at| self.vip(service, at, found));
+    }
+
+    /// Why two of it could come to run at a time, as a word by which the texts say it.
+    fn why_not(&self, service: &Service) -> Option<&'static str> {
+        let (run, hosts) = (service.run.as_ref()?, self.around.hosts);
+        let Some(Storage::Glusterfs(volume)) = self.storage else { return Some("storage") };
+        let reasons = [
+            ("split", volume.may_split),
+            ("etcd", !hosts.iter().any(|host| host.roles_unclear || host.has_any(&[Role::Control, Role::Etcd]))),
+            ("ipv6", hosts.iter().any(|host| host.address.is_some_and(|address| address.is_ipv6()))),
+            ("docker", run.runtime() == Some(Runtime::Docker)),
+            ("instance", matches!(&run.program, Program::Unit(unit) if unit.contains('@'))),
+            ("needs", matches!(service.place, ServicePlace::Hosts { needs: 2.., .. })),
+        ];
+        reasons.into_iter().find_map(|(why, holds)| holds.then_some(why))
+    }
+
+    fn vip(&mut self, service: &Service, at: &At<String>, found: &mut Findings) -> Option<IpNet> {
+        let Ok(address) = at.value.parse::<IpAddr>() else {
+            found.add(codes::BAD_ADDRESS.at(at.span).arg("address", &at.value));
+            return None;
+        };
+        if let Some(other) = self.taken.insert(address, service.name.clone()) {
+            found.add(codes::SERVICE_VIP_TAKEN.at(at.span).arg("vip", address).arg("other", other));
+        }
+        vips::not_a_host(address, at.span, self.around.hosts, found);
+        let Some(cidr) = networks::containing(self.networks, address).and_then(|network| network.cidr) else {
+            if networks::all_known(self.networks) {
+                let finding = codes::VIP_OUTSIDE.at(at.span).arg("vip", address);
+                found.add(finding.arg("networks", networks::list(self.networks)));
+            }
+            return None;
+        };
+        if networks::reserved(cidr, address) {
+            found.add(codes::ADDRESS_RESERVED.at(at.span).arg("address", address).arg("network", cidr));
+        }
+        let mut elsewhere =
+            self.around.hosts.iter().filter(|host| host.address.is_some_and(|own| !cidr.contains(&own)));
+        if let Some(host) = elsewhere.find(|host| service.hosts().iter().any(|own| own.as_str() == host.name())) {
+            found.add(codes::SERVICE_VIP_ELSEWHERE.at(at.span).arg("vip", address).arg("host", host.name()));
+        }
+        IpNet::new(address, cidr.prefix_len()).ok()
+    }
+}
