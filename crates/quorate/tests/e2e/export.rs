@@ -4,16 +4,13 @@
 
 use std::time::Duration;
 
-use lab::Options;
-
 use crate::once::{FILE, with_bricks};
-use crate::support::{Demo, eventually, options};
+use crate::support::{Demo, eventually};
 
 const EXPORT: &str = "    export: { vip: 10.88.0.106 }\n";
 const LIMIT: Duration = Duration::from_secs(120);
 
-fn deployed(file: &str, options: Options) -> Demo {
-    let demo = with_bricks(file, options);
+fn deployed(demo: Demo) -> Demo {
     ["node1", "node2"].into_iter().for_each(|host| demo.install(host, &["nfs-ganesha-gluster"]));
     // As where Quorate has installed it.
     ["node1", "node2"].into_iter().for_each(|host| drop(demo.sh(host, "systemctl stop nfs-ganesha")));
@@ -23,7 +20,7 @@ fn deployed(file: &str, options: Options) -> Demo {
 
 #[test]
 fn only_its_clients_mount_it_and_it_moves_with_their_files() {
-    let mut demo = deployed(&format!("{FILE}{EXPORT}"), options("e2e-export", 4));
+    let mut demo = deployed(with_bricks("e2e-export", &format!("{FILE}{EXPORT}")));
     demo.nothing_to_do();
     ["node3", "node4"].into_iter().for_each(|host| demo.install(host, &["libnfs-utils"]));
     let url = format!("'nfs://{}106//word?version=4'", demo.prefix());
@@ -50,7 +47,10 @@ fn only_its_clients_mount_it_and_it_moves_with_their_files() {
 }
 
 mod emulated {
+    use lab::Options;
+
     use super::*;
+    use crate::support::options;
 
     /// Appends numbers under a lock, through one open file; then says how long it had to wait at most.
     const WRITER: &str = r#"
@@ -71,7 +71,13 @@ with open("/mnt/log", "w") as file:
     #[test]
     fn the_kernels_client_keeps_its_open_file_and_its_lock() {
         let file = format!("{FILE}{}", EXPORT.replace("106 }", "106, clients: [10.88.0.15] }"));
-        let mut demo = deployed(&file, Options { vms: ["node5".to_owned()].into(), ..options("e2e-export-locks", 5) });
+        let vms = ["node5".to_owned()].into();
+        let demo = Demo::of_options(&file, Options { vms, bare: false, ..options("e2e-export-locks", 5) });
+        // A lab with an emulated host has no further filesystems.
+        for host in ["node1", "node2"] {
+            demo.sh(host, "mkdir /srv/glusterfs; mount -t tmpfs brick /srv/glusterfs");
+        }
+        let mut demo = deployed(demo);
         demo.install("node5", &["nfs-common"]);
         demo.sh("node5", &format!("mount -t nfs -o vers=4.1,noatime {}106:/ /mnt", demo.prefix()));
         demo.lab.exec_with_stdin("node5", &["sh", "-c", "cat > /srv/writer.py"], WRITER.as_bytes()).unwrap();

@@ -39,9 +39,12 @@ const LIMIT: Duration = Duration::from_secs(90);
 /// The lease, a new leader of etcd, the fence and a start, on a busy machine.
 const FAILOVER: Duration = Duration::from_secs(25);
 
-pub fn with_bricks(file: &str, options: Options) -> Demo {
+pub fn with_bricks(name: &str, file: &str) -> Demo {
     // The image of the engines has no GlusterFS.
-    Demo::of_options(file, Options { filesystems: vec!["/srv/glusterfs=2G".parse().unwrap()], bare: false, ..options })
+    Demo::of_options(
+        file,
+        Options { filesystems: vec!["/srv/glusterfs=2G".parse().unwrap()], bare: false, ..options(name, 4) },
+    )
 }
 
 impl Demo {
@@ -79,7 +82,7 @@ impl Demo {
 
 #[test]
 fn it_moves_with_its_address_and_its_former_host_writes_no_more() {
-    let mut demo = with_bricks(&format!("{FILE}{SERVICE}"), options("e2e-once", 4));
+    let mut demo = with_bricks("e2e-once", &format!("{FILE}{SERVICE}"));
     for host in SERVERS {
         demo.lab.exec_with_stdin(host, &["sh", "-c", "cat > /srv/once.py"], include_bytes!("once.py")).unwrap();
     }
