@@ -39,6 +39,9 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
         };
         remarks.push(note.with("service", &was.name));
     }
+    for was in before.services.iter().filter(|service| service.runs_once()) {
+        remarks.extend(after.services.iter().filter(|now| now.name == was.name).flat_map(|now| of_once(was, now)));
+    }
     let closed = closed(before, after);
     if !closed.is_empty() {
         remarks.push(Note::new("plan-ports-close").with("ports", closed.join(", ")));
@@ -78,6 +81,19 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
         remarks.push(moved.with("path", path.display()).with("stays", stays));
     }
     remarks
+}
+
+/// What becomes of a service that has run once.
+fn of_once(was: &model::Service, now: &model::Service) -> Vec<Note> {
+    let note = |code| Note::new(code).with("service", &was.name);
+    if !now.runs_once() {
+        return vec![note("plan-once-ends")];
+    }
+    let left: Vec<_> = was.hosts().iter().filter(|host| !now.hosts().contains(host)).map(HostName::as_str).collect();
+    let former = was.vip.map(|vip| vip.addr()).filter(|vip| Some(*vip) != now.vip.map(|vip| vip.addr()));
+    let code = if was.is_export() { "plan-export-address" } else { "plan-once-address" };
+    let moves = (!left.is_empty()).then(|| note("plan-once-leaves").with("hosts", left.join(", ")));
+    moves.into_iter().chain(former.map(|vip| note(code).with("vip", vip))).collect()
 }
 
 /// The host and the directory that backups are kept in.
@@ -157,6 +173,22 @@ mod tests {
     fn an_address_that_goes_is_named() {
         let moves = "plan-address-moves endpoint=database from=10.88.0.101 to=10.88.0.111";
         assert_eq!(said("10.88.0.101", "10.88.0.111"), [moves]);
+    }
+
+    #[test]
+    fn what_a_service_that_runs_once_leaves_is_named() {
+        let text = model::preset(model::Preset::ThreeNode).replace("roles: [control", "roles: [storage, control")
+            + "  storage: { glusterfs: {} }\n  services: [{ name: a, hosts: [node1, node2], vip: 10.88.0.105, run: { unit: a, once: true } }]\n";
+        let said = |from: &str, to: &str| {
+            let said = remarks(&model::parse(&text).unwrap(), &model::parse(&text.replace(from, to)).unwrap());
+            said.iter().map(ToString::to_string).collect::<Vec<_>>()
+        };
+        assert_eq!(said("0.105", "0.115"), ["plan-once-address service=a vip=10.88.0.105"]);
+        assert_eq!(said("[node1, node2]", "[node2]"), ["plan-once-leaves hosts=node1 service=a"]);
+        assert_eq!(
+            said("vip: 10.88.0.105, run: { unit: a, once: true", "run: { unit: a"),
+            ["plan-once-ends service=a"]
+        );
     }
 
     #[test]

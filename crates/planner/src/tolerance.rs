@@ -17,7 +17,7 @@ pub fn of_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
     let does = |step: &Step, kind| step.changes.iter().any(|change| change.kind == kind);
     let starting: Vec<_> = plan.steps.iter().filter(|step| does(step, ChangeKind::Start)).collect();
     let reached = |_: &str, host: &HostName| !plan.absent.contains_key(host);
-    let now = |c: &str, host: &HostName| reached(c, host) && !starting.iter().any(|step| is_of(step, c, host));
+    let now = |c: &str, host: &HostName| reached(c, host) && !starting.iter().any(|step| is_of(before, step, c, host));
     let noticed = |step: &Step| components::by_id(&step.component).is_some_and(|c| !c.restarts_unnoticed(before));
     let restarts = |step: &&Step| step.blocked.is_none() && (step.disturbs || does(step, ChangeKind::Restart));
     let restarting: Vec<_> = plan.steps.iter().filter(restarts).filter(|step| noticed(step)).collect();
@@ -26,16 +26,16 @@ pub fn of_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
         // A restart leaves a group no time to settle without its member.
         let rule = whole.as_settled(&now);
         let leaves = rule.leaves();
-        let steps = restarting.iter().filter(|step| leaves.iter().any(|(c, host)| is_of(step, c, host)));
+        let steps = restarting.iter().filter(|step| leaves.iter().any(|(c, host)| is_of(before, step, c, host)));
         let steps: Vec<&Step> = steps.copied().collect();
         let Some(was) = steps.first().and_then(|_| margin(before, &rule, &now, MARGIN_LIMIT)) else { continue };
         // So many hosts stand in for each other that one of them is not missed.
         if was == MARGIN_LIMIT {
             continue;
         }
-        let during = |step: &Step| margin(before, &rule, &|c, host| now(c, host) && !is_of(step, c, host), was);
+        let during = |step: &Step| margin(before, &rule, &|c, host| now(c, host) && !is_of(before, step, c, host), was);
         // What stops only because others are down, the guard does not let stop.
-        let stand_ins = |step: &Step| whole.holds(Losses::AtOnce, &|c, host| !is_of(step, c, host));
+        let stand_ins = |step: &Step| whole.holds(Losses::AtOnce, &|c, host| !is_of(before, step, c, host));
         let lowers = |(step, margin): &(&Step, Option<usize>)| margin.map_or_else(|| !stand_ins(step), |m| m < was);
         let lower: Vec<_> = steps.into_iter().map(|step| (step, during(step))).filter(lowers).collect();
         let Some(least) = lower.iter().map(|(_, margin)| *margin).min() else { continue };
@@ -65,9 +65,13 @@ pub fn of_replacement(before: &Cluster, after: &Cluster, leaving: &HostName, abs
 }
 
 /// Whether a step is about this component on this host; another engine over the same data is the same server.
-fn is_of(step: &Step, component: &str, host: &HostName) -> bool {
+fn is_of(cluster: &Cluster, step: &Step, component: &str, host: &HostName) -> bool {
     let unit = |id: &str| components::by_id(id).and_then(|c| c.data_unit());
+    // One step has all services of a host, and restarts some.
+    let restarts =
+        |unit: String| step.changes.iter().any(|c| c.key == format!("unit:{unit}") && c.kind != ChangeKind::Reload);
     step.host == *host
+        && components::service_unit(cluster, component).is_none_or(restarts)
         && (components::is_part(component, &step.component)
             || unit(component).is_some_and(|u| Some(u) == unit(&step.component)))
 }

@@ -35,14 +35,15 @@ pub(super) fn holds(view: ClusterFacts<'_>, host: &Host, service: &Service) -> b
     service.runs_once() && view.fact(&host.name, &query(service)) == Some(&Fact::Exists(true))
 }
 
-/// The host on which it works, by that host's own word or, where that was not reached, by the others'.
+/// The host on which it works, by that host's own word or, where that was not asked, by the others'.
 pub fn served_by(service: &Service, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Option<HostName> {
     let leaf = leaf(&service.name);
     let mut told = reports.iter().filter_map(|(host, all)| Some((host, all.iter().find(|r| r.component == leaf)?)));
     let own = told.clone().find(|(_, report)| report.readings.get("leads") == Some(&lead(&service.name)));
     own.map(|(host, _)| host.clone()).or_else(|| {
         let named = told.find_map(|(_, report)| report.readings.get(STANDBY).filter(|host| !host.is_empty()))?;
-        Some(HostName::from(named.as_str())).filter(|host| !reports.contains_key(host))
+        Some(HostName::from(named.as_str()))
+            .filter(|host| !reports.contains_key(host) || !service.hosts().contains(host))
     })
 }
 

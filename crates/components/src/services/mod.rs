@@ -50,6 +50,12 @@ pub fn runs(cluster: &Cluster, host: &Host, unit: &str) -> bool {
     checked(cluster, host).filter_map(server::unit).any(|own| own == unit)
 }
 
+/// The unit that a run starts and restarts for a leaf, if that is a service's.
+pub fn unit(cluster: &Cluster, part: &str) -> Option<String> {
+    let name = part.strip_prefix(ID)?.strip_prefix('/')?;
+    cluster.services.iter().find(|service| service.name == name).and_then(server::enabled)
+}
+
 fn probe(service: &Service, notes: bool) -> Probe {
     let kind = ProbeKind::Service { name: service.name.clone(), notes };
     Probe { component: leaf(&service.name), name: format!("serves-{}", service.name), kind }

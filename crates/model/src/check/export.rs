@@ -61,6 +61,7 @@ pub(super) fn check(
         ports: vec![PORT],
         routes: vec![],
         vip: None,
+        account: None,
     };
     site.check(&mut service, span, Some(&raw.vip), found);
     Some(service)
@@ -104,6 +105,8 @@ fn clients(
             (None, Some(network)) if network.prefix_len() > 0 => clients.extend([network]),
             (None, _) => {
                 let nearest = found.nearest(&at.value, Role::ALL.map(Role::word));
+                let whole = network.map(|net| net.trunc()).filter(|net| net.addr().is_ipv4() && net.prefix_len() > 0);
+                let nearest = whole.map_or_else(|| nearest.to_string(), |net| net.to_string());
                 found.add(codes::EXPORT_CLIENT.at(at.span).arg("value", &at.value).arg("nearest", nearest));
                 clear = false;
             }

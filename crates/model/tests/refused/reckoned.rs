@@ -80,6 +80,7 @@ fn what_runs_once_needs_a_storage_that_can_fence_and_an_address_of_its_own() {
         ("hosts: [s2, node1]", "service-without-mount host=node1 service=nfs-export"),
         ("clients: [computer]", "export-client nearest=compute value=computer"),
         ("clients: [0.0.0.0/0]", "export-client nearest=none value=0.0.0.0/0"),
+        ("clients: [10.1.0.5/24]", "export-client nearest=10.1.0.0/24 value=10.1.0.5/24"),
         ("clients: [compute]", "export-no-clients"),
     ] {
         assert_eq!(found(&format!("{volume}, export: {{ vip: 10.88.0.106, {export} }}"), ""), expected, "{export}");

@@ -43,3 +43,7 @@ note-service-nfs-silent = the NFS server at { $address } does not answer ({ $err
 note-export-not-served = nfs-ganesha could not open the shared storage; its reasons stand above
 note-once-runs-already = { $service } is to run once, and { $unit } runs here already: it would write beside the one that Quorate starts. Run `systemctl disable --now { $unit }` here
 note-once-was-several = { $service } cannot become one that runs `once` while its servers run; nothing was changed. Take it out of the file and apply that with all its hosts there. Then add it again, with its files on the shared storage
+note-plan-once-ends = { $service } no longer runs once: all its hosts will run it at the same time, and nothing keeps them from the same files
+note-plan-once-leaves = if { $service } runs on { $hosts }, it is stopped there and moves. A host that is away now can still take it over, until `quorate apply` has reached that host
+note-plan-once-address = { $service } gives { $vip } up for good when it restarts: tell its clients first
+note-plan-export-address = the export gives { $vip } up for good: mounts of that address will hang. Unmount them first; a StorageClass and its volumes name it too

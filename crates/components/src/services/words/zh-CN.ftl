@@ -43,3 +43,7 @@ note-service-nfs-silent = { $address } 上的 NFS 服务器没有应答（{ $err
 note-export-not-served = nfs-ganesha 无法打开共享存储；原因见上文
 note-once-runs-already = { $service } 应为单实例，而 { $unit } 已在此运行：它会与 Quorate 启动的那一个同时写入。请在此运行 `systemctl disable --now { $unit }`
 note-once-was-several = { $service } 的服务进程仍在运行，不能直接改为 `once`；未做任何更改。请先把它从文件中去掉，在它的所有主机都在线时应用；再把它加回来，并把它的文件放到共享存储上
+note-plan-once-ends = { $service } 不再是单实例：它的所有主机将同时运行它，且没有任何机制阻止它们写同一批文件
+note-plan-once-leaves = 若 { $service } 正运行在 { $hosts } 上，它会在那里停止并迁移。此刻不在线的主机在 `quorate apply` 到达它之前，仍可能接管该服务
+note-plan-once-address = { $service } 重启时将永久放弃 { $vip }：请先通知它的客户端
+note-plan-export-address = 导出将永久放弃 { $vip }：该地址上的挂载会挂起。请先卸载它们；StorageClass 及其卷中也写有该地址
