@@ -30,6 +30,8 @@ spec:
     schemas:
       - { name: cloudpods }
 
+  time: {}                                  # the control hosts are the site's source of time
+
   platform: { kind: cloudpods, version: 3.11.9 }   # installed by ocboot: `quorate handover` writes its input
 
   services:

@@ -4,7 +4,7 @@
 # takes the management of the cluster with it.
 #
 # Each storage host needs a filesystem of its own at /srv/glusterfs.
-# For `quorate handover`, grctl needs an NFS server in its place, and the role etcd on hosts without the platform.
+# For `quorate handover`, grctl needs the role etcd on hosts without the platform.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:

@@ -2,7 +2,7 @@
 # The same claims as in rainbond-5.1-shared.yaml. Managers and gateways are apart, so each group has a virtual IP.
 #
 # Each storage host needs a filesystem of its own at /srv/glusterfs.
-# For `quorate handover`, grctl needs an NFS server in its place, and the role etcd on hosts without the platform.
+# For `quorate handover`, grctl needs the role etcd on hosts without the platform.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:

@@ -31,6 +31,8 @@ spec:
   storage:
     external: { address: nas.example.com }  # NFS v3 or v4 with locks and no_root_squash
 
+  time: {}                                  # the control hosts are the site's source of time
+
   platform: { kind: rainbond, version: 5.17 } # installed by its own installer
 
   services:

@@ -24,6 +24,8 @@ spec:
     # Without a load balancer of one's own: keepalived on the gateways, one of which holds the address.
     - { name: platform, vip: 10.88.0.100, portsBy: platform, ports: [80, 443, 6060, 7070, 8443], names: [rainbond.example.com] }
 
+  time: {}                                  # the control hosts are the site's source of time
+
   platform: { kind: rainbond, version: 5.17 } # installed by its own installer
 
   services:

@@ -26,7 +26,8 @@ fn prepared(name: &str, changes: &[(&str, &str)]) -> Result<Handover, Vec<String
     let cluster = model::parse(&example(name, changes)).unwrap();
     let logins =
         cluster.database.iter().flat_map(|d| d.logins()).map(|(user, _)| user).chain(components::logins(&cluster));
-    let passwords = logins.map(|user| (user.to_owned(), Secret::new(PASSWORD.to_owned()))).collect();
+    let names = logins.map(str::to_owned).chain(cluster.service_secrets().map(|(name, _)| name));
+    let passwords = names.map(|name| (name, Secret::new(PASSWORD.to_owned()))).collect();
     let facts = |host: &model::Host| {
         let interfaces = vec![Interface { name: "eth0".to_owned(), addresses: vec![(host.address, 24)] }];
         (host.name.clone(), Facts { interfaces, ..Facts::default() })
@@ -70,7 +71,10 @@ fn ocboot_gets_masters_workers_and_the_database_by_their_virtual_ips() {
     assert_eq!(config, expected);
     let single = prepared("cloudpods-4", &[(" by: platform", " portsBy: platform")]).unwrap();
     let said: Vec<_> = single.steps.iter().map(|step| step.code.as_str()).collect();
-    assert_eq!(said[..3], ["handover-password", "handover-cloudpods", "handover-cloudpods-name"]);
+    assert_eq!(
+        said[..4],
+        ["handover-password", "handover-cloudpods-virtual", "handover-cloudpods", "handover-cloudpods-name"]
+    );
     let single = yaml(&single, "config.yml");
     let primary = &single["primary_master_node"];
     assert_eq!((&primary["db_host"], &primary["high_availability"]), (&json!("10.88.0.14"), &json!(false)));
@@ -249,4 +253,85 @@ fn rainbond_is_given_the_clusters_own_export() {
         said.contains("nfs.server=10.88.0.106 --set-literal nfs.path=/ --set 'nfs.mountOptions={vers=4.1,"),
         "{said}"
     );
+}
+
+#[test]
+fn rainbond_is_given_the_account_of_its_registry() {
+    let account =
+        ("capability: artifacts", "capability: artifacts, account: { user: robot$a, passwordFrom: { env: A } }");
+    let handover = prepared("rainbond-5.17-external", &[account]).unwrap();
+    let hub = &yaml(&handover, "values.yaml")["Cluster"]["imageHub"];
+    assert_eq!((&hub["username"], &hub["password"]), (&json!("robot$a"), &json!(PASSWORD)));
+    assert!(handover.steps.iter().all(|step| step.code != "handover-rainbond-registry"));
+}
+
+#[test]
+fn grctl_mounts_nothing_over_what_quorate_has_mounted() {
+    let apart = ("\n  endpoints:", "    - { name: etcd1, address: 10.88.0.16, roles: [etcd] }\n\n  endpoints:");
+    let said = commands(&prepared("rainbond-5.1-shared", &[apart]).unwrap());
+    assert!(said.contains("--storage-args 'quorate-mount /grdata none noauto 0 0'"), "{said}");
+    let some = ("{ replicas: 2 }", "{ replicas: 2 }\n    mounts: [{ path: /grdata, roles: [control] }]");
+    assert_eq!(
+        prepared("rainbond-5.1-shared", &[apart, some]).unwrap_err(),
+        ["handover-grctl-mounts hosts=compute1, compute2"]
+    );
+}
+
+#[test]
+fn virtual_hosts_are_prepared_before_ocboot_runs() {
+    let steps: Vec<_> = prepared("cloudpods-3", &[]).unwrap().steps.into_iter().map(|step| step.code).collect();
+    assert!(steps.join(" ").contains("handover-cloudpods-virtual handover-cloudpods "), "CP-8: {steps:?}");
+}
+
+/// What installers write, empty or want empty on their nodes, and the addresses that they hold, beside all that Quorate makes.
+#[test]
+fn no_example_has_a_path_a_unit_or_an_address_of_its_platform() {
+    const KUBERNETES: [&str; 12] = [
+        "/etc/kubernetes",
+        "/var/lib/etcd",
+        "/var/lib/kubelet",
+        "/etc/cni",
+        "/opt/cni",
+        "/etc/docker",
+        "/var/lib/docker",
+        "/etc/containerd",
+        "/etc/rancher",
+        "/var/lib/rancher",
+        "unit:kubelet.service",
+        "unit:docker.service",
+    ];
+    let apart = ("\n  endpoints:", "    - { name: etcd1, address: 10.88.0.50, roles: [etcd] }\n\n  endpoints:");
+    let grctl = ["/opt/rainbond", "/etc/systemd/system/etcd.service", "unit:etcd.service", "unit:node.service"];
+    for (name, changes, own) in [
+        ("cloudpods-3", &[][..], &["/etc/yunion", "/opt/cloud", "/opt/yunion"][..]),
+        ("cloudpods-4", &[], &["/etc/yunion", "/opt/cloud", "/opt/yunion"]),
+        ("cloudpods-5", &[], &["/etc/yunion", "/opt/cloud", "/opt/yunion"]),
+        ("rainbond-5.17-external", &[], &["/opt/rainbond"]),
+        ("rainbond-5.1-shared", &[apart], &grctl),
+        ("rainbond-5.1-split", &[apart], &grctl),
+        ("dce-5", &[], &["/etc/ssl/etcd", "/etc/etcd.env"]),
+    ] {
+        prepared(name, changes).unwrap();
+        let cluster = model::parse(&example(name, changes)).unwrap();
+        let held = cluster.vips().filter(|(endpoint, _)| endpoint.address_by == model::Owner::Platform);
+        let held: Vec<_> = held
+            .flat_map(|(_, vip)| [format!("{}/", vip.address), format!("virtual_router_id {}\n", vip.vrid)])
+            .collect();
+        for host in cluster.hosts.iter().filter(|host| host.name.as_str() != "etcd1") {
+            let at = components::At { cluster: &cluster, host, facts: &Facts::default() };
+            for resource in components::on(&cluster, host).flat_map(|component| component.desired(at)) {
+                let key = resource.key();
+                let path = key.split_once(":/").map_or(key.clone(), |(_, path)| format!("/{path}"));
+                let theirs =
+                    KUBERNETES.iter().chain(own).find(|theirs| std::path::Path::new(&path).starts_with(theirs));
+                assert_eq!(theirs, None, "{name}: {key}");
+                if let wire::Resource::File { content, .. } = &resource {
+                    assert!(
+                        !path.contains("keepalived") || !held.iter().any(|it| content.contains(it)),
+                        "{name}: {content}"
+                    );
+                }
+            }
+        }
+    }
 }

@@ -44,7 +44,9 @@ pub use platform::{Offline, Platform, PlatformKind, bootstrap_ports};
 pub use preset::{Preset, preset, preset_in_chinese};
 pub use problem::{Code, Problem, Problems, Span};
 pub use schema::schema;
-pub use service::{Health, Program, Protocol, Route, Run, Runtime, Service, ServicePlace};
+pub use service::{
+    ACCOUNT_SECRET, Health, Program, Protocol, Route, Run, Runtime, Service, ServiceAccount, ServicePlace,
+};
 pub use storage::{Export, Glusterfs, Mount, NfsVersion, ReplicaSet, Storage};
 pub use template::{Part, Template, Variable};
 pub use time::Time;

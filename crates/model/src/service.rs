@@ -32,6 +32,18 @@ pub struct Service {
     /// Of one that runs once: the address that moves with it, with the prefix of its network.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vip: Option<IpNet>,
+    /// Of an external one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub account: Option<ServiceAccount>,
+}
+
+/// The name of that account's password among the service's secrets.
+pub const ACCOUNT_SECRET: &str = "password";
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ServiceAccount {
+    pub user: String,
+    pub password: SecretSource,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -240,7 +252,9 @@ impl Cluster {
     pub fn service_secrets(&self) -> impl Iterator<Item = (String, Option<&SecretSource>)> {
         self.services.iter().flat_map(|service| {
             let secrets = service.run.iter().flat_map(|run| &run.secrets);
-            secrets.map(|(name, source)| (service.secret(name), source.as_ref()))
+            let account =
+                service.account.iter().map(|account| (service.secret(ACCOUNT_SECRET), Some(&account.password)));
+            secrets.map(|(name, source)| (service.secret(name), source.as_ref())).chain(account)
         })
     }
 

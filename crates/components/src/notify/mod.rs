@@ -65,7 +65,7 @@ pub(crate) fn desired(at: At<'_>) -> Vec<Resource> {
             Ssh { user: String::new(), port: 0, auth: SshAuth::UsualKeys, passphrase: None, sudo: None, bastion: None };
     }
     // Everybody may read its configuration.
-    cluster.services.iter_mut().for_each(|service| service.run = None);
+    cluster.services.iter_mut().for_each(|service| (service.run, service.account) = (None, None));
     let secret = |(name, _): (String, _)| Resource::SecretFile {
         path: secret_file(&name),
         owner: "root".to_owned(),

@@ -86,6 +86,8 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     let k3s = (major, minor) >= K3S;
     let install = format!("./ocboot.{} install {FILE}", if k3s { "sh" } else { "py" });
     let mut steps: Vec<_> = unquoted(&database).into_iter().collect();
+    // CP-8. No host can see it.
+    steps.push(Note::new("handover-cloudpods-virtual"));
     steps.push(Note::new("handover-cloudpods").with("host", &primary.name).with("lines", install));
     if k3s && !moves && site.address(endpoint) != primary.address.to_string() {
         steps.push(Note::new("handover-cloudpods-name").with("address", site.address(endpoint)));

@@ -81,7 +81,7 @@ pub(super) fn objections(at: At<'_>) -> Vec<Note> {
     found.into_iter().flatten().collect()
 }
 
-fn of_ocboot(at: At<'_>, platform: Platform) -> [Option<Note>; 4] {
+fn of_ocboot(at: At<'_>, platform: Platform) -> [Option<Note>; 5] {
     let name = at.facts.hostname.to_lowercase();
     let unnamed = name.starts_with("localhost") || name.starts_with(|c: char| c.is_ascii_digit());
     let rename = format!("hostnamectl set-hostname {}", at.host.name);
@@ -97,6 +97,11 @@ fn of_ocboot(at: At<'_>, platform: Platform) -> [Option<Note>; 4] {
         }),
         matches!(at.fact(&nbd()), Some(Fact::Obstacle(Some(_))))
             .then(|| Note::new("platform-cloudpods-nbd").with("release", &at.facts.kernel)),
+        // CP-10.
+        ["enforcing", "permissive"].contains(&at.facts.selinux.as_str()).then(|| {
+            let lines = "sed -i 's/^SELINUX=.*/SELINUX=disabled/' /etc/selinux/config";
+            Note::new("platform-cloudpods-selinux").with("mode", &at.facts.selinux).with("lines", lines)
+        }),
     ]
 }
 
@@ -174,7 +179,7 @@ mod tests {
         let (old, dockers) = (CLOUDPODS.replace("3.11.9", "3.10.15"), GRCTL.replace("10.88.0.", "172.30.0."));
         let two = DCE.replace("13, roles: [control, ", "13, roles: [etcd, ");
         let few = RANCHER.replace("galera: {}", "galera: { maxConnections: 150 }");
-        let cases: [Case<'_>; 21] = [
+        let cases: [Case<'_>; 22] = [
             (CLOUDPODS, |f| (f.memory_mib, f.os_version) = (5581, "12".into()), ""),
             (CLOUDPODS, |f| answer(f, &processors(), "0-2\n"), "platform-cloudpods-small mib=8000 processors=3"),
             (CLOUDPODS, |f| f.memory_mib = 3900, "platform-cloudpods-small mib=3900 processors=4"),
@@ -183,6 +188,7 @@ mod tests {
             (CLOUDPODS, |f| f.os_version = "13".into(), "platform-cloudpods-debian debian=13 newest=12"),
             (&old, |f| f.os_version = "12".into(), "platform-cloudpods-debian debian=12 newest=11"),
             (CLOUDPODS, |f| drop(f.answers.insert(nbd().key(), Fact::Obstacle(Some(Note::new("a"))))), "-nbd"),
+            (CLOUDPODS, |f| f.selinux = "permissive".into(), "platform-cloudpods-selinux"),
             (GRCTL, |_| (), ""),
             (GRCTL, |f| f.memory_mib = 3499, "platform-grctl-small"),
             (GRCTL, |f| f.os_version = "12".into(), "platform-grctl-system system=debian 12"),

@@ -159,3 +159,35 @@ fn taken(at: At<'_>) -> Vec<Note> {
         .map(|(port, process)| Note::new("platform-port-taken").with("port", port).with("process", process))
         .collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use wire::Facts;
+    use wire::facts::Listening;
+
+    use super::*;
+
+    #[test]
+    fn what_kubernetes_wants_of_a_host_is_named() {
+        let cluster = model::parse(include_str!("../../../../examples/rainbond-5.17-external.yaml")).unwrap();
+        let said = |answer: Option<(FactQuery, Fact)>, listening: &[(u16, &str)]| {
+            let listens = |(port, process): &(u16, &str)| Listening {
+                address: [0, 0, 0, 0].into(),
+                port: *port,
+                process: (*process).to_owned(),
+                unit: String::new(),
+            };
+            let answers = answer.into_iter().map(|(query, fact)| (query.key(), fact)).collect();
+            let facts = Facts { answers, listening: listening.iter().map(listens).collect(), ..Facts::default() };
+            let found = findings(At { cluster: &cluster, host: &cluster.hosts[1], facts: &facts });
+            found.into_iter().map(|finding| finding.note.code).collect::<Vec<_>>().join(" ")
+        };
+        let file = |query, text: &str| Some((query, Fact::File(Some(text.to_owned()))));
+        assert_eq!(said(file(swaps(), "Filename\n"), &[(22, "sshd")]), "");
+        assert_eq!(said(file(swaps(), "Filename\n/swap\n"), &[]), "platform-swap");
+        assert_eq!(said(file(forwarding(), "0\n"), &[]), "platform-forwarding");
+        assert_eq!(said(Some((modules(), Fact::Obstacle(Some(Note::new("a"))))), &[]), "platform-kernel");
+        assert_eq!(said(None, &[(6443, "socat")]), "platform-port-taken");
+        assert_eq!(said(None, &[(6443, "kube-apiserver"), (KUBELET, "kubelet")]), "", "it is installed");
+    }
+}

@@ -13,6 +13,7 @@ use super::needs::is_node;
 use super::ranges;
 use crate::render::render;
 
+const GRDATA: &str = "/grdata";
 const PASSWORD: &str = "database-password";
 /// Its storage class is `nfs-client`, as the guide wants it (R517-8).
 const PROVISIONER: &str = "nfs-subdir-external-provisioner";
@@ -41,6 +42,24 @@ fn options(export: &Export) -> String {
     crate::storage::mount_options(export).join(",")
 }
 
+/// The line that grctl adds to /etc/fstab before it runs `mount -a`. Where Quorate has mounted its directory, that must do
+/// nothing; without a line grctl would make an NFS server on one host.
+fn fstab(site: Site<'_>) -> Result<String, Note> {
+    let mounts = |host: &&Host| site.cluster.storage.as_ref().and_then(|s| s.mount_on(&host.name)) == Some(GRDATA);
+    let users =
+        site.cluster.hosts.iter().filter(|h| [Role::Control, Role::Compute].iter().any(|r| h.roles.contains(r)));
+    let (mounted, lacking): (Vec<_>, Vec<_>) = users.partition(mounts);
+    if lacking.is_empty() {
+        return Ok(format!("quorate-mount {GRDATA} none noauto 0 0"));
+    }
+    if !mounted.is_empty() {
+        let hosts: Vec<_> = lacking.iter().map(|host| host.name.as_str()).collect();
+        return Err(Note::new("handover-grctl-mounts").with("hosts", hosts.join(", ")));
+    }
+    let export = crate::storage::for_containers(site.cluster).map_or_else(|| storage(site), Ok)?;
+    Ok(format!("{} {GRDATA} nfs {} 0 0", export.source(), options(&export)))
+}
+
 /// The words of an installer for the roles that a host has.
 fn roles(host: &Host, words: &[(&[Role], &'static str)]) -> Vec<&'static str> {
     words
@@ -64,7 +83,7 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
     {
         return Err(Note::new("handover-grctl-login").with("host", &host.name));
     }
-    let (first, database, storage) = (first(cluster)?, site.login("")?, storage(site)?);
+    let (first, database, fstab) = (first(cluster)?, site.login("")?, fstab(site)?);
     let gateway = site.address(site.endpoint(model::PLATFORM)?);
     let roles = |host: &Host| {
         roles(host, &[(&[Role::Control], "manage"), (&[Role::Gateway], "gateway"), (&[Role::Compute], "compute")])
@@ -78,10 +97,7 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
             database.port,
             word(database.user)
         ),
-        format!(
-            "  --storage nas --storage-args {}",
-            word(&format!("{} /grdata nfs {} 0 0", storage.source(), options(&storage)))
-        ),
+        format!("  --storage nas --storage-args {}", word(&fstab)),
     ];
     // Managers first, so that etcd never rests at two members. The guide names the public key for them by mistake.
     let mut others: Vec<_> =
@@ -125,15 +141,22 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
         context! { host => text(&login.host), port => login.port, user => text(login.user), password => text(login.password.expose()) }
     };
     let registry = cluster.services.iter().find_map(|service| match &service.place {
-        ServicePlace::External { address } if service.capability == Capability::Artifacts => Some(address),
+        ServicePlace::External { address } if service.capability == Capability::Artifacts => Some((service, address)),
         _ => None,
     });
+    let account = |service: &model::Service| {
+        let password = site.passwords.get(&service.secret(model::ACCOUNT_SECRET))?;
+        Some((service.account.as_ref()?.user.clone(), password.expose()))
+    };
+    let (account, registry) =
+        (registry.and_then(|(service, _)| account(service)), registry.map(|(_, address)| address));
+    let (user, password) = account.clone().unwrap_or_default();
     let builders = [Role::Build, Role::Compute, Role::Gateway].map(|role| cluster.with_role(role));
     let members =
         cluster.with_role(Role::Control).into_iter().map(|host| SocketAddr::new(host.address, model::ETCD_PORTS[0]));
     let values = context! {
         cluster => cluster.name.as_str(), version => text(format!("v5.17.{patch}-release")),
-        endpoint => text(site.address(endpoint)), registry => registry.map(text),
+        endpoint => text(site.address(endpoint)), registry => registry.map(text), user => text(user), password => text(password),
         nodes => nodes(cluster.hosts.iter().filter(|host| is_node(cluster, host)).collect()), gateways => nodes(cluster.gateways()),
         builders => nodes(builders.into_iter().find(|hosts| !hosts.is_empty()).unwrap_or_default()),
         ranges => ranges::instead_of(ranges::RKE, cluster),
@@ -158,7 +181,11 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
         Note::new("handover-rke").with("host", &first.name).with("lines", kubernetes),
         Note::new("handover-rainbond-storage").with("chart", PROVISIONER).with("lines", provisioner),
     ];
-    steps.extend(registry.map(|address| Note::new("handover-rainbond-registry").with("registry", address)));
+    steps.extend(
+        registry
+            .filter(|_| account.is_none())
+            .map(|address| Note::new("handover-rainbond-registry").with("registry", address)),
+    );
     steps.extend((!cluster.database_members().is_empty()).then(|| Note::new("handover-rainbond-mariadb")));
     let install = "helm install rainbond rainbond/rainbond-cluster -n rbd-system -f values.yaml";
     steps.push(Note::new("handover-helm").with("lines", install));

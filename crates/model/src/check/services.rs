@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 
 use super::hosts::Checked;
 use super::platform::{host, unknown};
-use super::{Findings, names, routes, run};
+use super::{Findings, names, routes, run, ssh};
 use crate::capability::Capability;
 use crate::problem::{Code, Span};
-use crate::service::{Health, Service, ServicePlace};
+use crate::service::{Health, Service, ServiceAccount, ServicePlace};
 use crate::types::{Database, Endpoint, HostName, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
@@ -46,7 +46,12 @@ fn service(
     ];
     if raw.external.is_some() {
         only_with("hosts", keys, found);
+    } else {
+        only_with("external", [("account", raw.account.as_ref().map(|at| at.span))], found);
     }
+    let account = raw.account.as_ref().and_then(|At { value: account, .. }| {
+        Some(ServiceAccount { user: account.user.value.clone(), password: ssh::secret(&account.password_from, found)? })
+    });
     let capability = capability(raw, keys.iter().any(|(_, span)| span.is_some()), found);
     let place = place(raw, around.hosts, known, found);
     let routes: Vec<_> = raw.publish.iter().filter_map(|at| routes.add(&raw.name.value, at, found)).collect();
@@ -63,7 +68,7 @@ fn service(
     ports.dedup();
     let run = raw.run.as_ref().and_then(|at| run::check(raw, at, &ports, around, found));
     let (name, place, capability) = (raw.name.value.clone(), place?, capability?);
-    let service = Service { name, place, capability, run, health, ports, routes, vip: None };
+    let service = Service { name, place, capability, run, health, ports, routes, vip: None, account };
     // A route that could not be read has been spoken of.
     let spare = raw
         .run

@@ -32,6 +32,8 @@ pub(crate) struct Service {
     pub needs: Option<At<i64>>,
     /// Where it is, when none of these hosts runs it.
     pub external: Option<At<External>>,
+    /// For an external registry: the account that `quorate handover` gives to the platform.
+    pub account: Option<At<ServiceAccount>>,
     /// What does not work without it. Default for one that is run, checked or published: control.
     #[schemars(with = "Option<Capability>")]
     pub capability: Option<At<String>>,
@@ -109,6 +111,16 @@ pub(crate) struct Run {
     /// Whether one host alone runs it, and another one takes over. It needs GlusterFS, which keeps a former host away from
     /// its data.
     pub once: Option<At<bool>>,
+}
+
+/// An account at an external service.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct ServiceAccount {
+    /// Its name.
+    pub user: At<String>,
+    /// Where its password comes from.
+    pub password_from: At<SecretSource>,
 }
 
 /// A secret of a service.

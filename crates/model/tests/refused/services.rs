@@ -37,6 +37,16 @@ fn what_is_run() {
     assert_eq!(found("", &[&format!("role: compute, {COMMAND}")]), "service-place-missing service=a");
     assert_eq!(found("", &[&format!("external: {{ address: a.cn }}, {COMMAND}")]), "key-needs key=run needed=hosts");
     assert_eq!(found("", &["role: control"]), "missing-key key=capability");
+    let account = "account: { user: a, passwordFrom: { env: A } }";
+    assert_eq!(found("", &[&format!("role: control, {account}, {COMMAND}")]), "key-needs key=account needed=external");
+}
+
+#[test]
+fn replicas_are_the_first_hosts_of_the_role() {
+    let file = format!("{BASE}  services: [{{ name: a, role: control, replicas: 2, {COMMAND} }}]\n");
+    assert_eq!(model::parse(&file).unwrap().services[0].hosts(), ["node1", "node2"].map(model::HostName::from));
+    assert!(found("", &[&format!("role: control, replicas: 4, {COMMAND}")]).contains("key=replicas"));
+    assert_eq!(found("", &[&format!("hosts: [node1], replicas: 1, {COMMAND}")]), "key-needs key=replicas needed=role");
 }
 
 #[test]

@@ -25,7 +25,8 @@ impl Demo {
 
 /// An example in which Quorate's own gateway stands in for the platform, which is not installed here: drills need a page.
 pub fn with_gateway(example: &str) -> String {
-    example.replace(" by: platform,", "")
+    // Its clocks are drilled in `time`.
+    example.replace(" by: platform,", "").replace("  time: {}", "")
 }
 
 /// Hosts are lost one at a time, each as predicted: all of them, or so many.

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
+use crate::cases::proof;
 use crate::support::{Demo, HOSTS, eventually};
 
 const MINUTE: Duration = Duration::from_secs(60);
@@ -115,7 +116,7 @@ fn each_event_is_told_once_by_whoever_is_left() {
         .unwrap();
 
     eventually("the watcher has tried its ways", MINUTE, || events().len() == 3 && mail.taken().len() == 3);
-    let begun = Instant::now();
+    let (password, begun) = (demo.password("platform"), Instant::now());
     demo.lab.kill_all(&HOSTS[..2]).unwrap();
     let told = |count: usize| {
         let since = Instant::now();
@@ -127,10 +128,26 @@ fn each_event_is_told_once_by_whoever_is_left() {
     println!("two of three: {:?}", begun.elapsed());
     demo.lab.kill("node3").unwrap();
     told(5);
+    let (so_far, letters) = (events(), mail.taken());
+    if proof() {
+        // All in one moment, of a site that was well.
+        demo.lab.start_all(&HOSTS).unwrap();
+        demo.whole_again("all is back");
+        eventually("that is told", MINUTE * 2, || events().last().unwrap()["state"] == "healthy");
+        std::thread::sleep(MINUTE / 2);
+        let before = [events().len(), mail.taken().len()];
+        demo.lab.kill_all(&HOSTS).unwrap();
+        eventually("the watcher tells of it", MINUTE, || events().len() > before[0] && mail.taken().len() > before[1]);
+        std::thread::sleep(MINUTE / 2);
+        assert_eq!([events().len(), mail.taken().len()], before.map(|count| count + 1), "{:#?}", events());
+        assert_eq!(events()[before[0]]["alerts"][0], "QuorateSiteLost");
+    }
+    let all = [hook.taken(), mail.taken()].concat().concat();
+    assert!(!all.contains(TOKEN) && !all.contains(&password), "{all}");
     watcher.kill().unwrap();
     watcher.wait().unwrap();
 
-    let (events, letters) = (events(), mail.taken());
+    let events = so_far;
     let states: Vec<_> = events.iter().map(|event| event["state"].as_str().unwrap()).collect();
     assert_eq!((states, letters.len()), (vec!["healthy", "healthy", "healthy", "lost", "lost"], 5), "{events:#?}");
     let text = events[3]["text"].as_str().unwrap();

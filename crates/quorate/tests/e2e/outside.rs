@@ -57,4 +57,16 @@ fn an_existing_balancer_works_as_exported_and_is_watched() {
     demo.sh("node2", "systemctl stop quorate-gateway");
     eventually("one gateway is left", LIMIT, || demo.status().code == 3);
     assert_eq!(told(&address)["HOST"], "node1");
+
+    // The same before a platform's own ports, once these have been seen (R517-2).
+    let text = std::fs::read_to_string(demo.file()).unwrap();
+    let theirs = text.split("  services:").next().unwrap().replace("ports: [80,", "portsBy: platform, ports: [80,");
+    std::fs::write(demo.file(), theirs).unwrap();
+    demo.sh("node3", "systemctl stop haproxy");
+    demo.apply().expect(0);
+    let listen = "for port in 80 7070; do systemd-run --quiet socat TCP-LISTEN:$port,fork,reuseaddr SYSTEM:true; done";
+    ["node1", "node2"].into_iter().for_each(|host| drop(demo.sh(host, listen)));
+    eventually("the balancer is named", LIMIT, || demo.run(&["status"]).stdout.contains(&address));
+    demo.sh("node3", "systemctl start haproxy");
+    eventually("all is well", LIMIT, || demo.status().code == 0);
 }

@@ -237,6 +237,14 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     assert_eq!(demo.sh("node3", "cat /srv/box/token").trim(), demo.password("service/box/token"));
     demo.sh("node3", "grep -q quorate-service-box /proc/$(pgrep -f '^/bin/busybox httpd')/cgroup");
 
+    let token = demo.password("service/box/token");
+    let seen = "journalctl -b -o cat; cat /proc/[0-9]*/cmdline; runuser -u nobody -- podman inspect quorate-box 2>&1";
+    assert!(!demo.try_sh("node3", &format!("({seen}) | tr -cd '[:print:]'")).1.contains(&token));
+    demo.edit("{ TOKEN:", "{ MORE: x, AGAIN: \"{{ secret.token }}\", TOKEN:");
+    let plan = demo.run(&["plan", "--json"]).expect(0).stdout;
+    assert!(plan.contains("MORE") && !plan.contains(&token), "{plan}");
+    demo.edit("{ MORE: x, AGAIN: \"{{ secret.token }}\", TOKEN:", "{ TOKEN:");
+
     // Nothing that runs is touched by these.
     let running = demo.invocation("node3", "quorate-service-box");
     demo.sh("node3", "systemd-run --quiet socat TCP-LISTEN:8083,fork,reuseaddr SYSTEM:true");
