@@ -61,7 +61,9 @@ fn an_existing_balancer_works_as_exported_and_is_watched() {
     // The same before a platform's own ports, once these have been seen (R517-2).
     let text = std::fs::read_to_string(demo.file()).unwrap();
     let theirs = text.split("  services:").next().unwrap().replace("ports: [80,", "portsBy: platform, ports: [80,");
-    std::fs::write(demo.file(), theirs).unwrap();
+    let platform =
+        "  platform: { kind: rancher }\n  services: [{ name: mysql, hosts: [node1], capability: database }]\n";
+    std::fs::write(demo.file(), theirs + platform).unwrap();
     demo.sh("node3", "systemctl stop haproxy");
     demo.apply().expect(0);
     let listen = "for port in 80 7070; do systemd-run --quiet socat TCP-LISTEN:$port,fork,reuseaddr SYSTEM:true; done";

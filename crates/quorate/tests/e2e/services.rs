@@ -284,6 +284,9 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     assert_eq!((demo.status().code, ask(&address, "GET /", HOST).0), (4, 503));
     demo.sh("node3", "nft delete table inet shut");
 
+    if proof() {
+        from_a_registry(&demo, image.trim());
+    }
     managers(&demo);
     tls(&demo);
 
@@ -307,6 +310,26 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
         ""
     );
     assert_eq!(demo.sh("node3", "cat /etc/nginx/conf.d/site.conf"), "server { listen 8082; }\n", "as it was found");
+}
+
+/// The same image by its digest, from a registry on another host.
+fn from_a_registry(demo: &Demo, id: &str) {
+    demo.install("node2", &["docker-registry"]);
+    let open = "version: 0.1\\nstorage: { filesystem: { rootdirectory: /var/lib/docker-registry } }\\nhttp: { addr: \":5000\" }\\n";
+    demo.sh("node2", &format!("printf '{open}' > /etc/docker/registry/config.yml; systemctl restart docker-registry"));
+    let trusted =
+        "printf '[[registry]]\\nlocation=\"node2:5000\"\\ninsecure=true\\n' > /etc/containers/registries.conf";
+    // Another layer, so that the host does not have it.
+    let push = "tar -C / -c bin/busybox etc/hostname | podman import --quiet - other > /dev/null; \
+                podman push --quiet --digestfile /tmp/digest other node2:5000/box && podman rmi other > /dev/null && cat /tmp/digest";
+    let digest = demo.sh("node3", &format!("{trusted}; {push}"));
+    let (running, missing) = (demo.invocation("node3", "quorate-service-box"), format!("sha256:{}", "0".repeat(64)));
+    demo.edit(&format!("{id}\n        archive: /srv/box.tar"), &format!("node2:5000/box@{missing}"));
+    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.contains("cannot get the image"));
+    assert_eq!(demo.invocation("node3", "quorate-service-box"), running);
+    demo.edit(&missing, digest.trim());
+    demo.run(&["apply", "--yes"]).expect(0);
+    demo.sh("node3", "podman ps | grep -F node2:5000/box");
 }
 
 /// Somebody else starts them; one address leads to all.
