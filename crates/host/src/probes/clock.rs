@@ -40,19 +40,21 @@ pub(super) fn agrees(own: SocketAddr, sources: &[SocketAddr]) -> ProbeResult {
 
 fn judge(own: io::Result<Option<Told>>, mut all: Vec<Told>) -> ProbeResult {
     let own = match own {
-        Ok(Some(own)) => own,
-        Ok(None) => return ProbeResult::bad(Note::new("time-no-source")),
+        Ok(own) => own,
         Err(error) => return ProbeResult::bad(Note::new("time-silent").with("error", error)),
     };
-    all.push(own);
+    all.extend(own);
     all.sort_by(|a, b| a.ahead.abs().total_cmp(&b.ahead.abs()));
-    let ahead = all.get(all.len() / 2).unwrap_or(&own).ahead;
+    let ahead = all.get(all.len() / 2).map_or(0.0, |told| told.ahead);
     let off = Note::new(if ahead > 0.0 { "time-ahead" } else { "time-behind" });
-    let seen = match ahead.abs() {
-        seconds if seconds > OFF => ProbeResult::bad(off.with("seconds", format!("{seconds:.1}"))),
-        _ => ProbeResult::good(),
+    let seen = match (ahead.abs(), own) {
+        // Also without a time of its own: chrony forgets that when somebody sets the clock.
+        (seconds, _) if seconds > OFF => ProbeResult::bad(off.with("seconds", format!("{seconds:.1}"))),
+        (_, Some(_)) => ProbeResult::good(),
+        (_, None) => return ProbeResult::bad(Note::new("time-no-source")),
     };
-    seen.reading(STRATUM, own.stratum).reading(CLOCK_AHEAD, format!("{ahead:.6}"))
+    let seen = seen.reading(CLOCK_AHEAD, format!("{ahead:.6}"));
+    own.into_iter().fold(seen, |seen, own| seen.reading(STRATUM, own.stratum))
 }
 
 /// `None`: it answers, and has no time itself.
@@ -90,6 +92,12 @@ fn now() -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_clock_that_was_set_is_called_wrong_although_chrony_has_no_time() {
+        let said = |ahead| judge(Ok(None), vec![Told { stratum: 10, ahead }]).note.unwrap().code;
+        assert_eq!([said(3e7), said(0.1)], ["time-ahead", "time-no-source"]);
+    }
 
     /// A server whose time is so many seconds later, for one question.
     fn server(later: i64, leap: u8) -> SocketAddr {
