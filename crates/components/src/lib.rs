@@ -54,6 +54,7 @@ pub use files::{directory, plain_file};
 pub use firewall::openings;
 pub use galera::answers_late;
 pub use galera::group::GROUP_PORT as GALERA_PORT;
+pub use gateway::proxy::{HEALTH as GATEWAY_PAGE, UNIT as GATEWAY_UNIT, configuration as gateway_configuration};
 pub use leftovers::ID as LEFTOVERS;
 pub use mariadb::server;
 pub use names::HOSTS_FILE;

@@ -16,11 +16,11 @@ use crate::mariadb::server::AGENT_ACCOUNT;
 use crate::render::render;
 
 /// Not the database's balancer, which ends its sessions with each reload.
-pub(crate) const UNIT: &str = "quorate-gateway.service";
+pub const UNIT: &str = "quorate-gateway.service";
 pub(super) const DIRECTORY: &str = "/etc/quorate/gateway";
 const SOCKET: &str = "/run/haproxy/quorate-gateway.sock";
 /// Names cluster and host. No service would want it.
-pub(crate) const HEALTH: &str = "/.quorate/healthz";
+pub const HEALTH: &str = "/.quorate/healthz";
 
 pub(super) fn chosen(cluster: &Cluster) -> bool {
     cluster.endpoints.iter().any(|endpoint| endpoint.proxied)
@@ -178,6 +178,10 @@ fn backend(cluster: &Cluster, name: &str, service: &Service, route: &Route) -> V
     }
 }
 
+pub fn configuration() -> String {
+    format!("{DIRECTORY}/haproxy.cfg")
+}
+
 pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
     let (mut frontends, mut backends) = (Vec::new(), BTreeMap::new());
     for endpoint in endpoints(at.cluster, at.host).filter(|endpoint| !endpoint.former) {
@@ -197,7 +201,7 @@ pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
         },
     );
     let touch = |effect| Touch { unit: UNIT.to_owned(), effect };
-    let path = format!("{DIRECTORY}/haproxy.cfg");
+    let path = configuration();
     let unit = render(include_str!("quorate-gateway.service.j2"), context! { configuration => path.as_str() });
     let mut resources = vec![
         Resource::package("haproxy"),

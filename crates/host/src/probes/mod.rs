@@ -92,7 +92,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Http { address, path, contains } => http::answers(*address, path, contains),
         ProbeKind::Listens { address } => listens(*address),
         ProbeKind::Expected { address, seen, notes, ours } => {
-            expected::listens(*address, seen, *notes, || perform(ours).ok)
+            expected::listens(*address, seen, *notes, || perform(ours).ok || expected::is_gateway(ours))
         }
         ProbeKind::Interface { address, named_in } => holds::interface(*address, named_in),
         ProbeKind::Noted { path } => noted(path),
