@@ -17,7 +17,7 @@ from measure.report import keep
 
 HERE = Path(__file__).resolve().parent
 PROGRAM = HERE.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
-AIMS = {"database": 1500.0, "ingress": 1000.0}
+AIMS = {"database": 1500.0, "ingress": 800.0}
 """Milliseconds."""
 
 

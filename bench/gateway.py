@@ -8,8 +8,11 @@ import re
 import subprocess
 import sys
 import tempfile
+import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from statistics import median
+from urllib.request import ProxyHandler, build_opener
 
 from measure.cluster import PLATFORM_VIP, cluster_file
 from measure.lab import Lab
@@ -74,6 +77,33 @@ def load(address: str, seconds: int) -> tuple[float, float]:
     return float(rate[1]), float(p99[1]) * {"us": 0.001, "ms": 1, "s": 1000}[p99[2]]
 
 
+def after_a_kill(lab: Lab, whole_host: bool) -> float:
+    """Seconds from the loss of a server until the last request that failed was sent. POSTs, which no gateway repeats."""
+    failed: list[float] = []
+
+    def post() -> None:
+        sent = time.monotonic()
+        try:
+            build_opener(ProxyHandler({})).open(f"http://{lab.address(PLATFORM_VIP)}/", data=b"x", timeout=3).close()
+        except OSError:
+            failed.append(sent)
+
+    def kill() -> float:
+        if whole_host:
+            lab.kill(SERVERS[0])
+        else:
+            lab.run(SERVERS[0], "systemctl", "kill", "--signal=KILL", "nginx")
+        return time.monotonic()
+
+    with ThreadPoolExecutor(400) as clients:
+        for n in range(1200):
+            if n == 200:
+                killed = clients.submit(kill)
+            clients.submit(post)
+            time.sleep(0.005)
+    return max(0.0, max(failed, default=0.0) - killed.result())
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--rounds", type=int, default=5)
@@ -90,9 +120,12 @@ def main() -> int:
         if chosen.lvs:
             places = {"Quorate": places["Quorate"], "without LVS": lab.hosts["node1"]}
         rounds = [{name: load(address, chosen.seconds) for name, address in places.items()} for _ in range(chosen.rounds)]
+        if not chosen.lvs:
+            worst = max(after_a_kill(lab, False) for _ in range(chosen.rounds))
+            print(f"last failed request after a killed server {worst:.2f} s, after its host {after_a_kill(lab, True):.2f} s (aim 1)")
     middle = {name: [median(one[name][n] for one in rounds) for n in (0, 1)] for name in places}
-    aim = "" if chosen.lvs else " (aim 0.98)"
     for name, (rate, p99) in middle.items():
+        aim = " (aim 0.98)" if name == "the guide's nginx" else ""
         print(f"{name:<18} {rate:8.0f} requests/s  p99 {p99:5.1f} ms  Quorate: {middle['Quorate'][0] / rate:.2f} x{aim}")
     keep("gateway-lvs" if chosen.lvs else "gateway", rounds)
     return 0

@@ -167,7 +167,7 @@ def main() -> int:
             primary, _ = database.whole()
             (database.etcd_here if with_etcd else database.etcd_elsewhere)(primary)
             writer.interruption()
-            subprocess.run([program, "lab", "kill", "--name", lab.name, primary], check=True, capture_output=True)
+            lab.kill(primary)
             time.sleep(1)
             note("host killed, which led etcd" if with_etcd else "host killed", primary)
             subprocess.run([program, "lab", "start", "--name", lab.name, primary], check=True, capture_output=True)

@@ -4,7 +4,6 @@ the same hosts with its defaults."""
 
 import argparse
 import json
-import subprocess
 import sys
 import tempfile
 import time
@@ -85,7 +84,7 @@ def pauses(lab: Lab) -> dict[str, float]:
     for mount in MOUNTS.values():
         sh(lab, "node4", 'systemd-run --quiet python3 -c "$1" "$2"', WRITER, mount)
     time.sleep(3)
-    subprocess.run([lab.program, "lab", "kill", "--name", lab.name, "node1"], capture_output=True, check=True)
+    lab.kill("node1")
     wait = 'until [ -s "$1" ]; do sleep 1; done; cat "$1"'
     return {name: float(sh(lab, "node4", wait, f"/run/pause-{mount[1:]}")) for name, mount in MOUNTS.items()}
 

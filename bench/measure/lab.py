@@ -47,6 +47,10 @@ class Lab:
             stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False, timeout=limit,
         )
 
+    def kill(self, host: str) -> None:
+        """Switches a host off."""
+        self._call("kill", host)
+
     def _wait_for_boot(self, host: str):
         # sshd answers before the last unit is up; no tool should pay for the rest of the boot.
         state = self.run(host, "systemctl", "is-system-running", "--wait").stdout.strip()
