@@ -168,6 +168,17 @@ impl Context {
         Ok(passwords)
     }
 
+    /// Those of accounts and services that can be read here, and are no longer what the cluster keeps.
+    pub fn changed_passwords(&self, kept: &BTreeMap<String, Secret>) -> Vec<String> {
+        let logins =
+            self.cluster.database.iter().flat_map(|d| d.logins()).map(|(user, source)| (user.to_owned(), source));
+        let changed = |(name, source): (String, Option<_>)| {
+            let given = read_secret(source?, &self.home()).ok()?;
+            (*kept.get(&name)? != given).then_some(name)
+        };
+        logins.chain(self.cluster.service_secrets()).filter_map(changed).collect()
+    }
+
     /// The operator's certificates for the gateways, with their keys.
     fn certificates(&self) -> Result<Vec<(String, Secret)>, Failure> {
         let mut secrets = Vec::new();

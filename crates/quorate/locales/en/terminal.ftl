@@ -33,4 +33,5 @@ region-updated = The records lead to the endpoints now.
 note-region-declined = nothing was changed. Answer with y, or give --yes
 note-handover-not-healthy = nothing is handed over while the cluster is not healthy: the platform would be installed on what does not work. Mend what is shown above, and run this again
 note-handover-file-differs = { $path } was edited or is not from here, and was left as it is; nothing was written. Move it aside, or name another directory with --output
+note-handover-password-changed = the password of { $names } is no longer the one that was applied, and the platform would get the former one; nothing was written. Run `quorate apply` first: it keeps the new one, also where no host changes
 note-handover-not-written = { $path } cannot be written: { $error }; name another directory with --output

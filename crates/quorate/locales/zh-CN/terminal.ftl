@@ -33,4 +33,5 @@ region-updated = 这些记录现在指向端点。
 note-region-declined = 没有作任何更改。请回答 y，或加上 --yes
 note-handover-not-healthy = 集群不健康时不做交接：否则平台会装在不能正常工作的基础上。请先处理上面显示的问题，再重新运行
 note-handover-file-differs = { $path } 被编辑过或并非由此生成，未作改动；没有写入任何文件。请把它移走，或用 --output 指定其他目录
+note-handover-password-changed = { $names } 的密码已不是上次应用的那个，平台会得到旧密码；未写入任何文件。请先运行 `quorate apply`：即使没有主机需要更改，它也会保存新密码
 note-handover-not-written = 无法写入 { $path }：{ $error }；请用 --output 指定其他目录

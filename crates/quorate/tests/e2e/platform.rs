@@ -32,7 +32,12 @@ fn ingress(status: &Ended) -> String {
 #[test]
 fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     let demo = Demo::with("e2e-cloudpods", CLOUDPODS, HOSTS.len());
-    let output = demo.directory().join("handover");
+    let (output, hub) = (demo.directory().join("handover"), demo.directory().join("hub"));
+    std::fs::write(&hub, "the-first-one").unwrap();
+    let account = format!("account: {{ user: a, passwordFrom: {{ file: {} }} }}", hub.display());
+    let registry =
+        format!("    - {{ name: hub, external: {{ address: hub.invalid }}, capability: artifacts, {account} }}\n");
+    demo.edit("  services:\n", &format!("  services:\n{registry}"));
     let handover = || demo.run(&["handover", "--output", output.to_str().unwrap()]);
     assert!(handover().expect(4).stderr.contains("not healthy") && !output.exists());
     let applied = demo.apply().expect(0).stdout;
@@ -60,6 +65,9 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     assert_eq!(file.metadata().unwrap().permissions().mode() & 0o777, 0o600);
     let written = std::fs::read_to_string(&file).unwrap();
     assert!(written.contains(&password) && written.contains(&format!("host0/br0/{}11", demo.prefix())), "{written}");
+    std::fs::write(&hub, "another-one").unwrap();
+    assert!(handover().expect(1).stderr.contains("service/hub/password is no longer"));
+    std::fs::write(&hub, "the-first-one").unwrap();
     std::fs::write(&file, written + "# mine\n").unwrap();
     assert!(handover().expect(2).stderr.contains("left as it is"));
 

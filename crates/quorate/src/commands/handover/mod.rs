@@ -40,6 +40,13 @@ pub fn run(args: &HandoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         return runtime.block_on(update_region(cluster, &mut fleet, args.yes, texts));
     }
     let passwords = runtime.block_on(runner::status::kept_secrets(&mut fleet))?.passwords;
+    let changed = context.changed_passwords(&passwords);
+    if !changed.is_empty() {
+        return Err(Failure::note(
+            exit::FAILED,
+            Note::new("handover-password-changed").with("names", changed.join(", ")),
+        ));
+    }
     let besides = |host: &_| components::handover_queries(cluster, host);
     let (facts, clocks) = runtime.block_on(check::ask_hosts(cluster, &mut fleet, &passwords, besides));
     let handover = components::handover(Site { cluster, passwords: &passwords, facts: &facts }).map_err(|notes| {
