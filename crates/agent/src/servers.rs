@@ -20,6 +20,9 @@ const RECENT: Duration = Duration::from_secs(4);
 pub async fn state(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
     answer(&board, &name, |report| match report {
         report if report.readings.contains_key(DRAINS) => "drain",
+        // A gateway that takes a server for down also ends the requests that are about to try another one. So it hears of one
+        // that has ended before its own third check fails, and sends nothing there by then.
+        report if is_expected(report) && host::service::has_ended(&name) => "drain",
         report if serves(report) => "up ready",
         _ => "down",
     })
@@ -40,10 +43,14 @@ pub async fn beside(State(board): State<Arc<Board>>, Path(name): Path<String>) -
 }
 
 fn serves(report: &ProbeReport) -> bool {
-    report.ok && !report.readings.contains_key(AWAITED) && !report.readings.contains_key(wire::once::STANDBY)
+    report.ok && is_expected(report)
 }
 
-fn answer(board: &Board, name: &str, words: fn(&ProbeReport) -> &'static str) -> Response {
+fn is_expected(report: &ProbeReport) -> bool {
+    !report.readings.contains_key(AWAITED) && !report.readings.contains_key(wire::once::STANDBY)
+}
+
+fn answer(board: &Board, name: &str, words: impl Fn(&ProbeReport) -> &'static str) -> Response {
     let (reports, leaf) = (board.reports(components::SERVICE, RECENT), components::service_leaf(name));
     let words = reports.iter().find(|report| report.component == leaf).map_or("unknown", words);
     let mut response = format!("{words}\n").into_response();

@@ -5,7 +5,7 @@
 
 pub mod hooks;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -22,6 +22,8 @@ use crate::probes::{LIMIT, ProbeResult, http, unit};
 const OVERLOOKED: Duration = Duration::from_secs(2);
 /// After so long it is taken to hang, and its clients are sent away.
 const HANGS: Duration = Duration::from_secs(30);
+/// A port of this host at which nobody listens says so sooner.
+const REFUSAL: Duration = Duration::from_millis(20);
 
 /// Since when each has been too slow.
 static SLOW_SINCE: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
@@ -80,6 +82,13 @@ pub(crate) fn kept_by(unit: &str) -> Option<String> {
 /// Whether the server that runs passes its check.
 pub(crate) fn works(name: &str) -> bool {
     spec(name).is_some_and(|spec| passes(&spec.check, spec.unit.as_deref()).is_ok())
+}
+
+/// Whether all its published ports refuse connections at this moment. Those of a server that is merely busy stay silent.
+pub fn has_ended(name: &str) -> bool {
+    let ports: BTreeSet<_> = spec(name).into_iter().flat_map(|spec| spec.published).collect();
+    let begun = Instant::now();
+    !ports.is_empty() && !crate::knock(&ports, REFUSAL).into_values().any(|open| open) && begun.elapsed() < REFUSAL
 }
 
 pub(crate) fn probe(name: &str, notes: bool) -> ProbeResult {
