@@ -42,13 +42,14 @@ soak: deps build ## Break lab hosts at random for HOURS (1), again as SEED did; 
 	scripts/soak
 
 bench: build ## Deploying beside Ansible and pyinfra, reckoning beside SCRAM, growth, failover times, the cost of safety
-	@scripts/deps scram sysbench wrk qemu-system-x86
+	@scripts/deps scram skopeo sysbench wrk qemu-system-x86
 	bench/run.py
 	bench/engines.py
 	bench/grow.py
 	bench/gateway.py
 	bench/gateway.py --lvs
 	bench/storage.py
+	bench/bootstrap.py
 	bench/open_psa.py
 	bench/survive.py
 	bench/failover.py

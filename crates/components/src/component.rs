@@ -304,6 +304,12 @@ pub trait Component: Sync {
         false
     }
 
+    /// Whether its configuration says where packages come from: it follows that of [`Self::after`], and comes before any is
+    /// installed on its host.
+    fn names_package_source(&self) -> bool {
+        false
+    }
+
     /// What the host must look like; units last. Nothing, where somebody else deploys it or nobody yet.
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let _ = at;

@@ -7,6 +7,7 @@ mod agent;
 mod arbitrator;
 mod backup;
 mod balancer;
+pub mod bootstrap;
 mod component;
 mod etcd;
 mod external;
@@ -109,6 +110,8 @@ const OWN: &[&dyn Component] = &[
     &storage::Mounts,
     &time::Time,
     &fence::Fence,
+    &bootstrap::Pair,
+    &bootstrap::Sources,
 ];
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();
 
@@ -196,7 +199,7 @@ pub fn behind(endpoint: &Endpoint) -> Capability {
         model::DATABASE => Capability::Database,
         model::DATABASE_READ => Capability::Reads,
         model::CONTROL => Capability::Control,
-        model::BOOTSTRAP if endpoint.ports_by == model::Owner::Platform => Capability::Artifacts,
+        model::BOOTSTRAP if endpoint.pair || endpoint.ports_by == model::Owner::Platform => Capability::Artifacts,
         _ => Capability::Ingress,
     }
 }

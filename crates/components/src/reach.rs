@@ -77,6 +77,7 @@ pub fn used_by_hosts(cluster: &Cluster, endpoint: &Endpoint) -> bool {
     match behind(endpoint) {
         Capability::Database | Capability::Reads => workloads || cluster.services.iter().any(may_ask),
         Capability::Control => workloads,
+        Capability::Artifacts => endpoint.pair,
         _ => false,
     }
 }

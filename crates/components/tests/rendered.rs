@@ -54,10 +54,15 @@ fn line(resource: &Resource) -> String {
 
 /// Compares everything with `tests/snapshots/<directory>`, and sees to it that nothing stale lies there.
 fn snapshots(cluster: &Cluster, directory: &str) {
+    snapshots_of(cluster, directory, |_| true);
+}
+
+/// The same of some components.
+fn snapshots_of(cluster: &Cluster, directory: &str, wanted: fn(&str) -> bool) {
     let mut files: BTreeMap<(String, String), Vec<&str>> = BTreeMap::new();
     for host in &cluster.hosts {
         let mut list = String::new();
-        for (component, resource) in desired(cluster, host) {
+        for (component, resource) in desired(cluster, host).into_iter().filter(|(id, _)| wanted(id)) {
             writeln!(list, "{component}: {}", line(&resource)).unwrap();
             if let Some((path, content)) = content(&resource) {
                 let name = path.strip_prefix("/etc").unwrap().display().to_string().replace('/', "-");
@@ -101,6 +106,17 @@ fn three_hosts() {
 #[test]
 fn five_hosts() {
     snapshots(&cluster(Preset::FiveNode), "five-node");
+}
+
+#[test]
+fn a_bootstrap_pair_behind_a_dns_name() {
+    let text = include_str!("../../../examples/offline.yaml")
+        .replace(
+            "vip: 10.88.0.102, names: [bootstrap.example.com]",
+            "dns: { name: bootstrap.example.com }, ports: [5443]",
+        )
+        .replace("    mirrors:", "    dns: {}\n    mirrors:");
+    snapshots_of(&model::parse(&text).unwrap(), "offline", |component| ["bootstrap", "sources"].contains(&component));
 }
 
 #[test]

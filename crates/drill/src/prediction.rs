@@ -88,10 +88,14 @@ impl Prediction {
         let used = crate::workload::service(cluster).map(|(service, _)| service);
         let mounted = crate::workload::storage(cluster);
         let written = |c: &Capability| *c == Capability::Storage && !mounted.is_empty();
+        let fetched = |c: &Capability| *c == Capability::Artifacts && crate::workload::bootstrap(cluster).is_some();
         let capabilities = rules
             .iter()
             .filter(|(c, _)| {
-                EXERCISED.contains(c) || written(c) || used.is_some_and(|service| service.capability == *c)
+                EXERCISED.contains(c)
+                    || written(c)
+                    || fetched(c)
+                    || used.is_some_and(|service| service.capability == *c)
             })
             .map(|(capability, rule)| Promise {
                 capability: *capability,

@@ -96,7 +96,7 @@ fn closing_of(before: &Sha256) -> Vec<u8> {
 }
 
 /// This machine's processor, as Debian calls it: the program runs on the hosts too, so theirs is the same.
-pub(crate) fn architecture() -> &'static str {
+pub fn architecture() -> &'static str {
     match std::env::consts::ARCH {
         "x86_64" => "amd64",
         "aarch64" => "arm64",

@@ -12,5 +12,5 @@ mod signature;
 
 pub use build::{Recipe, build};
 pub use error::Error;
-pub use file::{Carried, open};
+pub use file::{Carried, architecture, open};
 pub use signature::Key;

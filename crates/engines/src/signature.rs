@@ -39,6 +39,11 @@ impl Key {
         Ed25519KeyPair::from_pkcs8_maybe_unchecked(&key).map(Self).map_err(|_| refused())
     }
 
+    /// For what else is signed with it.
+    pub fn pair(&self) -> &Ed25519KeyPair {
+        &self.0
+    }
+
     /// The frame for a file that had this digest before.
     pub(crate) fn frame(&self, digest: &[u8]) -> Vec<u8> {
         [&FRAME[..], self.0.public_key().as_ref(), self.0.sign(digest).as_ref()].concat()

@@ -226,6 +226,7 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             let (bytes, whole) = image::receive(store, &digest, size, at, &data)?;
             Reply::Engines { bytes, whole }
         }
+        Request::Bootstrap(ask) => Reply::Bootstrap(crate::bootstrap::answer(ask)?),
         Request::Residue => Reply::Residue(faults::residue(store)?),
         Request::HangUp { token, address } => {
             lock::admit(store, token)?;

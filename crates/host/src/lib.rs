@@ -3,6 +3,7 @@
 
 pub mod agent;
 pub mod backup;
+pub mod bootstrap;
 pub mod clock;
 pub mod faults;
 pub mod helper;

@@ -28,14 +28,37 @@ pub fn client(answer: Duration, whole: Duration) -> ureq::Agent {
         .timeout_global(Some(whole))
         .timeout_recv_response(Some(answer))
         .user_agent("quorate");
-    let pem = AUTHORITIES.iter().find_map(|path| std::fs::read(path).ok()).unwrap_or_default();
+    ureq::Agent::with_parts(
+        config.tls_config(trusting(&authorities())).build(),
+        DefaultConnector::default(),
+        HostsResolver,
+    )
+}
+
+/// For downloads of any length on the operator's machine: it follows redirects, without credentials, and the environment's
+/// proxy. `further`: authorities beside the machine's, as PEM.
+pub fn downloads(answer: Duration, further: &[u8]) -> ureq::Agent {
+    let config = ureq::Agent::config_builder()
+        .http_status_as_error(false)
+        .timeout_connect(Some(answer))
+        .timeout_recv_response(Some(answer))
+        .user_agent("quorate")
+        .tls_config(trusting(&[&authorities()[..], b"\n", further].concat()));
+    ureq::Agent::with_parts(config.build(), DefaultConnector::default(), HostsResolver)
+}
+
+fn authorities() -> Vec<u8> {
+    AUTHORITIES.iter().find_map(|path| std::fs::read(path).ok()).unwrap_or_default()
+}
+
+/// These authorities, and no others.
+pub(crate) fn trusting(pem: &[u8]) -> TlsConfig {
     let of = |item| match item {
         Ok(PemItem::Certificate(certificate)) => Some(certificate),
         _ => None,
     };
-    let roots: Vec<Certificate<'static>> = parse_pem(&pem).filter_map(of).collect();
-    let tls = TlsConfig::builder().provider(TlsProvider::Rustls).root_certs(RootCerts::new_with_certs(&roots)).build();
-    ureq::Agent::with_parts(config.tls_config(tls).build(), DefaultConnector::default(), HostsResolver)
+    let roots: Vec<Certificate<'static>> = parse_pem(pem).filter_map(of).collect();
+    TlsConfig::builder().provider(TlsProvider::Rustls).root_certs(RootCerts::new_with_certs(&roots)).build()
 }
 
 /// The status of a page, and how it begins. Platforms sign their own certificates, and nothing is sent but the URL, so any

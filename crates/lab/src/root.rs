@@ -170,7 +170,7 @@ pub(crate) fn acquire_options() -> Vec<String> {
 
 /// This machine's own Debian sources, and no others: third-party repositories have no business in a lab. A machine of
 /// another release gets its packages from the same places, under the wanted one's name.
-fn debian_sources(release: Release) -> Result<String> {
+pub fn debian_sources(release: Release) -> Result<String> {
     let dir = Path::new("/etc/apt/sources.list.d");
     let mut files: Vec<PathBuf> = fs::read_dir(dir).into_iter().flatten().flatten().map(|e| e.path()).collect();
     files.sort();

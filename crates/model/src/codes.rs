@@ -213,6 +213,12 @@ codes! {
     TLS_PORT = "tls-port" ["port"];
     TIME_SERVER = "time-server" ["server"];
     TIME_SERVER_INSIDE = "time-server-inside" ["server"];
+    BOOTSTRAP_HOSTS = "bootstrap-hosts" ["count"];
+    BOOTSTRAP_ENDPOINT = "bootstrap-endpoint" ["why"];
+    BOOTSTRAP_BESIDE_DCE = "bootstrap-beside-dce" [];
+    BOOTSTRAP_SIGNER = "bootstrap-signer" [];
+    BOOTSTRAP_MIRROR = "bootstrap-mirror" ["value"];
+    BOOTSTRAP_DNS_SERVER = "bootstrap-dns-server" ["key"];
     NOTIFY_NOBODY = "notify-nobody" [];
     BAD_MAILBOX = "bad-mailbox" ["address"];
     MAIL_PASSWORD_IN_CLEAR = "mail-password-in-clear" [];

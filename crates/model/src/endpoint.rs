@@ -27,6 +27,9 @@ pub struct Endpoint {
     /// Whether gateways pass its connections on: services are published at it, or it has TLS or directors.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub proxied: bool,
+    /// Whether the bootstrap pair answers at it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub pair: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<Tls>,
     /// There where connections go through LVS.

@@ -6,6 +6,7 @@
 
 mod availability;
 mod backup;
+mod bootstrap;
 mod capability;
 mod charset;
 mod check;
@@ -33,6 +34,7 @@ mod yaml;
 
 pub use availability::{Availabilities, Availability};
 pub use backup::{Backup, BackupTo, Schedule};
+pub use bootstrap::{Bootstrap, BootstrapDns, DnsServer};
 pub use capability::Capability;
 pub use charset::Charset;
 pub use check::is_database_name;
@@ -75,6 +77,20 @@ pub fn parse(text: &str) -> Result<Cluster, Problems> {
         },
         Err(problem) => unreadable(problem, &source.text),
     };
+    Err(as_written(found, &source, text))
+}
+
+/// Reads another file that people write, as leniently as a cluster file. Only its shape is checked.
+///
+/// # Errors
+/// What keeps it from being read, with its position.
+pub fn read<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Problems> {
+    let source = Source::new(text);
+    yaml::read(&source.text).map_err(|problem| as_written(vec![problem], &source, text))
+}
+
+/// Problems with their causes, at their places in the text as it was typed.
+fn as_written(found: Vec<Problem>, source: &Source<'_>, text: &str) -> Problems {
     let causes = typed::cause::Causes::new(&source.text);
     let in_the_file = |problem: Problem| {
         let mut problem = causes.of(problem);
@@ -86,7 +102,7 @@ pub fn parse(text: &str) -> Result<Cluster, Problems> {
     // One slip may have brought about several problems.
     found.dedup();
     mask::mask_arguments(&mut found, text);
-    Err(Problems(found))
+    Problems(found)
 }
 
 /// What is said of a file that has another shape: rather what it is than the first key that is unknown.

@@ -6,6 +6,7 @@
 //! flattened types, so alternatives are optional keys of which the checks want exactly one.
 
 mod backup;
+mod bootstrap;
 mod engines;
 mod front;
 mod notify;
@@ -25,6 +26,7 @@ use crate::types::{Firewall, OnReplicaLoss, Owner, Role, Through, Timing};
 use crate::yaml::At;
 
 pub(crate) use backup::*;
+pub(crate) use bootstrap::{Bootstrap, BootstrapDns};
 pub(crate) use engines::Engines;
 pub(crate) use front::{Lvs, Tls};
 pub(crate) use notify::{Email, Notify};
@@ -98,6 +100,8 @@ pub(crate) struct Spec {
     #[serde(default, deserialize_with = "Time::there")]
     #[schemars(with = "Option<Time>")]
     pub time: Option<Time>,
+    /// Quorate serves images, charts, files and packages from the hosts with the role bootstrap.
+    pub bootstrap: Option<At<Bootstrap>>,
 }
 
 /// How to log in to a host.
@@ -203,7 +207,7 @@ pub(crate) struct Host {
 pub(crate) struct Endpoint {
     /// `platform` stands in front of the gateways, `database` in front of the database, `database-read` in front of a
     /// replicated database's replicas, `control` in front of the control plane where it has an address of its own,
-    /// `bootstrap` in front of DCE's bootstrap hosts; others are yours.
+    /// `bootstrap` in front of the bootstrap hosts; others are yours.
     pub name: At<String>,
     /// A virtual IP that keepalived moves between the candidates; idle, inside one of the networks.
     pub vip: Option<At<String>>,

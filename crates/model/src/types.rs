@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::availability::{Availabilities, Availability};
 use crate::backup::Backup;
+use crate::bootstrap::Bootstrap;
 use crate::charset::Charset;
 pub use crate::endpoint::{Endpoint, EndpointKind, Owner, Through, Vip};
 use crate::notify::Notify;
@@ -132,6 +133,8 @@ pub struct Cluster {
     pub notify: Option<Notify>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time: Option<Time>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bootstrap: Option<Bootstrap>,
     /// Of the platform's installer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offline: Option<Offline>,

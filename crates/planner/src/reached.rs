@@ -36,6 +36,7 @@ pub(crate) fn findings(seen: Snapshot<'_>, here: &[ProbeReport], capability: Cap
     let services = seen.cluster.services.iter().filter(|service| foundation.contains(&service.capability));
     let found = found.chain(services.flat_map(|s| [of_service(seen, s), of_once(seen, s)]).flatten());
     let found = found.chain(foundation.contains(&Capability::Storage).then(|| of_mounts(seen)).flatten());
+    let found = found.chain(foundation.contains(&Capability::Artifacts).then(|| of_sources(seen)).flatten());
     let remarks = seen.cluster.left_to_platform().filter(|e| awaited(e) && !seen.reports.is_empty());
     found.chain(remarks.map(|e| Finding::Remark(Note::new("platform-awaited").with("endpoint", &e.name)))).collect()
 }
@@ -45,6 +46,14 @@ fn of_mounts(seen: Snapshot<'_>) -> Option<Finding> {
     let mounts = components::hosts_of(seen.cluster, MOUNT);
     let none = !mounts.is_empty() && !mounts.iter().any(|host| seen.runs(MOUNT, &host.name));
     none.then(|| Finding::Lost(Note::new("mounts-all-fail")))
+}
+
+/// The bootstrap pair is lost where its name leads no host to it. Who waits for a dead resolver may still get there.
+fn of_sources(seen: Snapshot<'_>) -> Option<Finding> {
+    let mut tried =
+        seen.reports.values().flatten().filter(|r| r.component == components::bootstrap::SOURCES).peekable();
+    let fails = |r: &ProbeReport| !r.ok && r.note.as_ref().is_some_and(|note| note.code != "probe-hangs");
+    (tried.peek().is_some() && tried.all(fails)).then(|| Finding::Lost(Note::new("bootstrap-nowhere")))
 }
 
 /// Standbys serve nobody, and take over from a host that is lost only through the fences.

@@ -300,6 +300,12 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
         let when_ready = memberships.get(step.component.as_str()).and_then(|m| m.when_ready);
         let first = |id: &str| components::by_id(id).is_some_and(|c| c.prepares_host());
         let signs = step.signs();
+        let names_source = |id: &str| components::by_id(id).is_some_and(|c| c.names_package_source());
+        let installs = step.resources.iter().any(|r| matches!(r, Resource::Package { image: None, .. }));
+        let for_packages = |other: &str| match names_source(&step.component) {
+            true => component.is_some_and(|c| c.after().contains(&other)),
+            false => installs && names_source(other),
+        };
         for (id, other, host, stage, _) in &all {
             let same_host = *host == step.host;
             let wanted = match step.stage {
@@ -308,8 +314,10 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
                     // others in: whoever started before would wait for them in vain.
                     // A certificate means nothing by a clock that is not set yet.
                     same_host
-                        && first(other)
-                        && if *stage == Stage::Configure { !first(&step.component) } else { signs }
+                        && match stage {
+                            Stage::Configure => (first(other) || for_packages(other)) && !first(&step.component),
+                            _ => first(other) && signs,
+                        }
                 }
                 // What takes the place of a leftover unit runs first.
                 Stage::Run if step.component == LEFTOVERS => {

@@ -74,6 +74,12 @@ pub enum Command {
     Destroy(DestroyArgs),
     /// Make an image with all engines, for hosts that install nothing
     Engines(EnginesArgs),
+    /// Collect images, charts, files and packages for a site without internet
+    #[command(subcommand)]
+    Bundle(crate::commands::bundle::Work),
+    /// Operate the bootstrap pair: push a bundle, switch to the standby and back
+    #[command(subcommand)]
+    Bootstrap(crate::commands::bootstrap::Work),
     /// Make test hosts on this machine, and inject faults from outside
     Lab(LabArgs),
     /// Print the JSON Schema of cluster files, for editors
@@ -271,6 +277,9 @@ pub struct ApplyArgs {
     /// Give the hosts their engines from this image, or from `packages` again; without it they keep what they have
     #[arg(long, value_name = "IMAGE|packages")]
     pub engines: Option<PathBuf>,
+    /// Take the engines from this bundle, if it has them, and push it to the bootstrap pair afterwards
+    #[arg(long, value_name = "BUNDLE", conflicts_with_all = ["engines", "plan", "json", "only", "except", "numbers"])]
+    pub from: Option<PathBuf>,
     /// Print JSON
     #[arg(long)]
     pub json: bool,

@@ -6,6 +6,8 @@ use std::io::{IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use model::{Cluster, HostName};
 use runner::Fleet;
 use runner::fleet::Connected;
@@ -165,6 +167,11 @@ impl Context {
             passwords.insert(name, read_secret(source, &self.home())?);
         }
         passwords.extend(self.certificates()?);
+        if let Some(server) = self.cluster.bootstrap.as_ref().and_then(model::Bootstrap::dns_server) {
+            let key = read_secret(&server.secret, &self.home())?;
+            STANDARD.decode(key.expose()).map_err(|_| Failure::note(exit::USAGE, Note::new("bootstrap-dns-secret")))?;
+            passwords.insert(model::Bootstrap::DNS_KEY.to_owned(), key);
+        }
         Ok(passwords)
     }
 

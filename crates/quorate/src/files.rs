@@ -21,6 +21,11 @@ pub fn cluster(path: &Path) -> Result<String, Failure> {
     text(path, model::MAX_BYTES, "file-unreadable", textfile::decode)
 }
 
+/// The text of a bundle's recipe.
+pub fn recipe(path: &Path) -> Result<String, Failure> {
+    text(path, model::MAX_BYTES, "recipe-unreadable", textfile::decode)
+}
+
 /// The text of a fault tree of another tool, which may declare its encoding.
 pub fn open_psa(path: &Path) -> Result<String, Failure> {
     text(path, survival::open_psa::MOST_BYTES, "model-unreadable", textfile::decode_xml)

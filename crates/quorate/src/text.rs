@@ -15,9 +15,9 @@ macro_rules! catalogue {
     };
 }
 
-const OF_ENGLISH: [(&str, &str); 18] = catalogue!("en": "backup" "change" "cli" "codes" "counted" "drill" "engines"
+const OF_ENGLISH: [(&str, &str); 19] = catalogue!("en": "backup" "bundle" "change" "cli" "codes" "counted" "drill" "engines"
     "firewall" "keep" "login" "notes" "page" "problems" "reach" "restore" "survive" "terminal" "typed");
-const OF_CHINESE: [(&str, &str); 18] = catalogue!("zh-CN": "backup" "change" "cli" "codes" "drill" "engines"
+const OF_CHINESE: [(&str, &str); 19] = catalogue!("zh-CN": "backup" "bundle" "change" "cli" "codes" "drill" "engines"
     "firewall" "help" "keep" "login" "notes" "page" "problems" "reach" "restore" "survive" "terminal" "typed");
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

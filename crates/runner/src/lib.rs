@@ -7,6 +7,7 @@
 mod admit;
 pub mod apply;
 pub mod backup;
+pub mod bootstrap;
 mod commit;
 pub mod database;
 pub mod destroy;

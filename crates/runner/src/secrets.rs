@@ -51,7 +51,8 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMa
         secrets.passwords.insert(name, secret);
     }
     for name in components::secrets(cluster) {
-        secrets.passwords.entry(name.to_owned()).or_insert_with(password);
+        let secret = given.get(name).or(secrets.passwords.get(name)).cloned().unwrap_or_else(password);
+        secrets.passwords.insert(name.to_owned(), secret);
     }
     let Some(database) = &cluster.database else { return };
     for (user, _) in database.logins() {

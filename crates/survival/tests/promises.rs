@@ -133,6 +133,15 @@ fn cloudpods_on_three_hosts() {
 }
 
 #[test]
+fn a_site_without_internet_survives_either_bootstrap_host() {
+    let by_dns = changed("offline", "vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: a.example.com }");
+    let plan = plan("offline");
+    claim("DCE-1", &plan, Artifacts, "1: node1+node2");
+    claim("DCE-2", &by_dns, Artifacts, "1: node1+node2");
+    assert_eq!(plan.later(), "", "it can be deployed today");
+}
+
+#[test]
 fn dce_with_a_standby_for_its_bootstrap_host() {
     let plan = plan("dce-5");
     claim("DCE-1", &plan, Artifacts, "1: node4+node1");

@@ -1,9 +1,10 @@
-//! The framing of messages: a four-byte big-endian length, then that many bytes of JSON. A piece of an image follows its
-//! request as it is, behind a zero byte, which JSON never has.
+//! The framing of messages: a four-byte big-endian length, then that many bytes of JSON. A piece of an image or of a blob
+//! follows its request as it is, behind a zero byte, which JSON never has.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::bootstrap::Ask;
 use crate::{Envelope, Request};
 
 /// The largest frame either side accepts, in bytes. A plan of a hundred hosts stays below a megabyte per host.
@@ -35,7 +36,7 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, FrameError> {
 /// A request with what follows it.
 pub fn encode_request(request: &Envelope<Request>) -> Result<Vec<u8>, FrameError> {
     let mut bytes = encode(request)?;
-    if let Request::Engines { data, .. } = &request.body {
+    if let Request::Engines { data, .. } | Request::Bootstrap(Ask::Put { data, .. }) = &request.body {
         bytes.push(0);
         bytes.extend_from_slice(data);
     }
@@ -46,7 +47,7 @@ pub fn encode_request(request: &Envelope<Request>) -> Result<Vec<u8>, FrameError
 pub fn decode_request(bytes: &[u8]) -> Result<Envelope<Request>, FrameError> {
     let mut parts = bytes.splitn(2, |byte| *byte == 0);
     let mut request: Envelope<Request> = decode(parts.next().unwrap_or_default())?;
-    if let Request::Engines { data, .. } = &mut request.body {
+    if let Request::Engines { data, .. } | Request::Bootstrap(Ask::Put { data, .. }) = &mut request.body {
         *data = parts.next().unwrap_or_default().to_vec();
     }
     Ok(request)

@@ -107,6 +107,8 @@ pub enum Request {
         #[serde(skip)]
         data: Vec<u8>,
     },
+    /// What the bootstrap pair has, and is to have.
+    Bootstrap(crate::bootstrap::Ask),
     /// Who is in maintenance from now on, and which of the hosts this is.
     Maintenance {
         me: String,
@@ -185,6 +187,7 @@ pub enum Reply {
         bytes: u64,
         whole: bool,
     },
+    Bootstrap(crate::bootstrap::Told),
     /// `None`: there is no such table.
     Rows(Option<crate::external::Rows>),
     Pong,

@@ -114,6 +114,8 @@ pub enum ProbeKind {
     /// The host's own NTP server has a time, and the host's clock agrees with most of those that answer, these sources
     /// among them.
     Clock { own: SocketAddr, sources: Vec<SocketAddr> },
+    /// Something of the bootstrap pair.
+    Bootstrap(crate::bootstrap::Check),
     /// This program ends well and prints the text: for engines that bring a client of their own. An argument list, never a
     /// shell. Lines of the form `name=value` are readings.
     Prints { run: Vec<String>, text: String },

@@ -102,6 +102,7 @@ impl Probe {
             | ProbeKind::Connections
             | ProbeKind::Fence
             | ProbeKind::Brick
+            | ProbeKind::Bootstrap(_)
             | ProbeKind::Mount
             | ProbeKind::Clock { own: _, sources: _ }
             | ProbeKind::Prints { run: _, text: _ }

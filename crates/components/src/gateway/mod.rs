@@ -23,6 +23,11 @@ fn units(cluster: &Cluster) -> [&'static str; 2] {
     if proxy::chosen(cluster) { [proxy::UNIT, page::UNIT] } else { [page::UNIT, proxy::UNIT] }
 }
 
+/// Whether the distribution's own unit of nginx serves the page on a host.
+pub(crate) fn has_page(cluster: &Cluster, host: &Host) -> bool {
+    !proxy::chosen(cluster) && Gateway.hosts(cluster).iter().any(|gateway| gateway.name == host.name)
+}
+
 fn probe(name: String, kind: ProbeKind) -> Probe {
     Probe { component: ID.to_owned(), name, kind }
 }

@@ -11,10 +11,11 @@ use crate::files::plain_file;
 use crate::installed::Package;
 use crate::render::render;
 
-pub(super) const UNIT: &str = "nginx.service";
+pub(crate) const UNIT: &str = "nginx.service";
+pub(crate) const CONFIGURATION: &str = "/etc/nginx/conf.d/quorate.conf";
 
-pub(super) const PACKAGE: Package = Package {
-    units: &[UNIT],
+pub(crate) const PACKAGE: Package = Package {
+    units: &[UNIT, crate::bootstrap::WEB_UNIT],
     accounts: "u www-data - \"Web server\" /var/www\n",
     directories: "d /var/lib/nginx 0755 root root -\nd /var/log/nginx 0755 www-data root -\n",
     configuration: &["nginx"],
@@ -33,7 +34,7 @@ pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
         context! { cluster => at.cluster.name.as_str(), host => at.host.name.as_str(), listens },
     );
     let reload = Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload };
-    vec![Resource::package(PACKAGE.name), plain_file("/etc/nginx/conf.d/quorate.conf", content, vec![reload])]
+    vec![Resource::package(PACKAGE.name), plain_file(CONFIGURATION, content, vec![reload])]
 }
 
 /// Whether it is this page that answers at a port of a host.

@@ -18,6 +18,15 @@ pub fn endpoint_name(cluster: &Cluster, endpoint: &str) -> String {
     format!("{endpoint}.{}", cluster.name)
 }
 
+/// The one name that hosts are given for an endpoint.
+pub(crate) fn known_as(cluster: &Cluster, endpoint: &Endpoint) -> String {
+    match &endpoint.kind {
+        EndpointKind::Dns { name } => name.clone(),
+        EndpointKind::External { address } if address.parse::<IpAddr>().is_err() => address.clone(),
+        _ => endpoint.names.first().cloned().unwrap_or_else(|| endpoint_name(cluster, &endpoint.name)),
+    }
+}
+
 /// The address or name at which clients reach an endpoint.
 pub(crate) fn address(cluster: &Cluster, endpoint: &Endpoint) -> String {
     match &endpoint.kind {

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use minijinja::context;
-use model::{Cluster, Endpoint, EndpointKind, Host, Role};
+use model::{Cluster, EndpointKind, Host, Role};
 use secret::Secret;
 use wire::Note;
 
@@ -16,15 +16,6 @@ const FILE: &str = "clusterConfig.yaml";
 const STANDBY_FILE: &str = "clusterConfig-standby.yaml";
 /// The endpoint at which other clusters hand in their metrics and logs.
 pub(super) const INSIGHT: &str = "insight";
-
-/// The name by which every host finds the bootstrap host that serves.
-pub(super) fn name(cluster: &Cluster, endpoint: &Endpoint) -> String {
-    match &endpoint.kind {
-        EndpointKind::Dns { name } => name.clone(),
-        EndpointKind::External { address } if address.parse::<IpAddr>().is_err() => address.clone(),
-        _ => endpoint.names.first().cloned().unwrap_or_else(|| crate::names::endpoint_name(cluster, &endpoint.name)),
-    }
-}
 
 /// An address that MetalLB is to answer at.
 fn announced(cluster: &Cluster, endpoint: &str) -> Option<String> {
@@ -67,7 +58,7 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
         };
         Secret::new(render(include_str!("dce.yaml.j2"), values))
     };
-    let name = name(cluster, endpoint);
+    let name = crate::names::known_as(cluster, endpoint);
     let mut files = vec![(FILE, file(primary, name.clone(), primary.address.to_string()))];
     let directory = word(&offline.directory);
     let install =

@@ -37,6 +37,12 @@ fn storage(site: Site<'_>) -> Result<Export, Note> {
     Ok(crate::storage::export_of(site.cluster).unwrap_or_else(guides))
 }
 
+/// Whether the export's path in the steps is the file's, or the guide's.
+fn path(site: Site<'_>) -> &'static str {
+    let external = matches!(site.cluster.storage, Some(Storage::External { .. }));
+    if external && crate::storage::export_of(site.cluster).is_none() { "guessed" } else { "known" }
+}
+
 /// What the platform mounts it with.
 fn options(export: &Export) -> String {
     crate::storage::mount_options(export).join(",")
@@ -111,7 +117,10 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
     let members: Vec<_> =
         members.map(|host| format!("http://{}", SocketAddr::new(host.address, model::ETCD_PORTS[0]))).collect();
     let steps = [
-        Note::new("handover-grctl").with("host", &first.name).with("lines", init.join(" \\\n")),
+        Note::new("handover-grctl")
+            .with("host", &first.name)
+            .with("path", path(site))
+            .with("lines", init.join(" \\\n")),
         Note::new("handover-grctl-add").with("lines", adds.join("\n")),
         Note::new("handover-grctl-region").with("lines", "quorate handover --update-region"),
         Note::new("handover-grctl-etcd").with("lines", members.join(",")),
@@ -179,7 +188,10 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     );
     let mut steps = vec![
         Note::new("handover-rke").with("host", &first.name).with("lines", kubernetes),
-        Note::new("handover-rainbond-storage").with("chart", PROVISIONER).with("lines", provisioner),
+        Note::new("handover-rainbond-storage")
+            .with("chart", PROVISIONER)
+            .with("path", path(site))
+            .with("lines", provisioner),
     ];
     steps.extend(
         registry

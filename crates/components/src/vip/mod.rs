@@ -14,7 +14,7 @@ use crate::installed::Package;
 use crate::reach::{ENDPOINT, Published, candidates, published};
 use crate::render::render;
 use crate::rule::{Capability, Rule};
-use crate::{balancer, behind, gateway, leftovers, lvs, maxscale, platform, replication};
+use crate::{balancer, behind, bootstrap, gateway, leftovers, lvs, maxscale, platform, replication};
 
 pub struct Vip;
 
@@ -26,6 +26,7 @@ const SETTINGS: &str = "/etc/keepalived/keepalived.conf";
 fn service(endpoint: &Endpoint) -> &'static str {
     match (endpoint.through, behind(endpoint)) {
         _ if endpoint.ports_by == Owner::Platform => platform::listeners::ID,
+        _ if endpoint.pair => bootstrap::ID,
         (Some(Through::Lvs), _) => lvs::ID,
         _ if endpoint.proxied => gateway::ID,
         (Some(Through::Maxscale), _) => maxscale::ID,
@@ -191,7 +192,7 @@ impl Component for Vip {
     }
 
     fn after(&self) -> &'static [&'static str] {
-        &["agent", "balancer", "gateway", "maxscale", lvs::ID]
+        &["agent", "balancer", "gateway", "maxscale", lvs::ID, bootstrap::ID]
     }
 
     fn after_everywhere(&self) -> &'static [&'static str] {

@@ -404,7 +404,8 @@ fn asked(targets: &Targets) -> Vec<components::Capability> {
         _ => false,
     };
     let storage = (!targets.storage.is_empty()).then_some(Capability::Storage);
-    EXERCISED.into_iter().filter(there).chain(targets.service.iter().map(|(of, _)| *of)).chain(storage).collect()
+    let further = storage.into_iter().chain(targets.bootstrap.as_ref().map(|_| Capability::Artifacts));
+    EXERCISED.into_iter().filter(there).chain(targets.service.iter().map(|(of, _)| *of)).chain(further).collect()
 }
 
 /// What is not well, in a few words.

@@ -25,8 +25,8 @@ use recorder::Recorder;
 
 pub use error::Error;
 pub use pace::Pace;
-pub use targets::{Coordination, Database, Ingress, Targets};
-pub(crate) use targets::{service, storage};
+pub use targets::{Bootstrap, Coordination, Database, Ingress, Targets};
+pub(crate) use targets::{bootstrap, service, storage};
 pub use traces::Traces;
 
 /// Clients at work, until they are stopped.
@@ -69,6 +69,10 @@ impl Workload {
         if !targets.storage.is_empty() {
             let pace = Pace { probe: 10 * pace.probe, ..pace.clone() };
             work.push(probes::any(&recorder, ("storage-write", Capability::Storage), &targets.storage, &pace)?);
+        }
+        if let Some(target) = &targets.bootstrap {
+            let pace = Pace { probe: 10 * pace.probe, ..pace.clone() };
+            work.push(probes::fetches(&recorder, target, &pace)?);
         }
         let mut workload = Self { recorder, threads: Vec::new() };
         for (number, work) in work.into_iter().enumerate() {

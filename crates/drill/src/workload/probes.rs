@@ -13,7 +13,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 use super::pace::{bound, micros};
 use super::recorder::Recorder;
-use super::{Error, Ingress, Pace, Work};
+use super::{Bootstrap, Error, Ingress, Pace, Work};
 use crate::history::{Act, Client, Kind, Operation, Outcome};
 
 /// No page that a probe reads is longer.
@@ -86,6 +86,27 @@ pub(super) fn any(
     };
     let (recorder, targets) = (Arc::clone(recorder), targets.to_vec());
     Ok(Box::new(move || runtime.block_on(each(&recorder, client, interval, patience, || first(targets.clone())))))
+}
+
+/// One client that fetches a manifest, a chart, a file and a package from the bootstrap pair, over a new connection each time.
+pub(super) fn fetches(recorder: &Arc<Recorder>, target: &Bootstrap, pace: &Pace) -> Result<Work, Error> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Error::Thread)?;
+    let (interval, patience) = (pace.probe, pace.patience);
+    let client = recorder.client(Client {
+        name: "bootstrap-fetch".to_owned(),
+        capability: Capability::Artifacts,
+        kind: Kind::Http,
+        member: None,
+        interval: micros(interval),
+        patience: micros(patience),
+    });
+    let fetch = move |Bootstrap { service, address, ca }| async move {
+        let fetch = move || host::bootstrap::Client::new(&service, address, ca.as_bytes(), patience).fetch();
+        let seen = tokio::task::spawn_blocking(fetch).await.map_err(|error| error.to_string())?;
+        seen.map(|seen| Some(seen.standing.host)).map_err(|note| note.to_string())
+    };
+    let (recorder, target) = (Arc::clone(recorder), target.clone());
+    Ok(Box::new(move || runtime.block_on(each(&recorder, client, interval, patience, || fetch(target.clone())))))
 }
 
 /// Sends one probe after the other until the workload stops, and waits for the last ones.

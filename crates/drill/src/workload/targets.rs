@@ -26,6 +26,17 @@ pub struct Targets {
     pub service: Option<(Capability, Ingress)>,
     /// What the agents of hosts that mount the shared storage say of their last write through it. One is enough.
     pub storage: Vec<Ingress>,
+    pub bootstrap: Option<Bootstrap>,
+}
+
+/// The bootstrap pair, over HTTPS.
+#[derive(Clone, Debug)]
+pub struct Bootstrap {
+    pub service: wire::bootstrap::Service,
+    /// The stable endpoint.
+    pub address: IpAddr,
+    /// PEM.
+    pub ca: String,
 }
 
 /// MariaDB, with an account that may make and drop tables in a schema.
@@ -78,6 +89,11 @@ impl Targets {
             ingress: ingress(cluster).filter(|_| service.as_ref().is_none_or(|(of, _)| *of != Capability::Ingress)),
             service,
             storage: storage(cluster).into_iter().map(|host| verdict(host, components::STORAGE_VERDICT)).collect(),
+            bootstrap: bootstrap(cluster).map(|(service, address)| Bootstrap {
+                service,
+                address,
+                ca: secrets.root_certificate.clone(),
+            }),
         })
     }
 }
@@ -149,6 +165,12 @@ fn ingress(cluster: &Cluster) -> Option<Ingress> {
 pub(crate) fn storage(cluster: &Cluster) -> Vec<&Host> {
     let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Storage);
     components::hosts_of(cluster, components::MOUNT).into_iter().filter(|_| !by_page).take(MOUNTS).collect()
+}
+
+/// Where the pair is fetched from, if it has an address and no service's page stands for it.
+pub(crate) fn bootstrap(cluster: &Cluster) -> Option<(wire::bootstrap::Service, IpAddr)> {
+    let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Artifacts);
+    components::bootstrap::service(cluster).zip(address_of(cluster, model::BOOTSTRAP)).filter(|_| !by_page)
 }
 
 fn verdict(host: &Host, name: &str) -> Ingress {

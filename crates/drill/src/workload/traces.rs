@@ -43,6 +43,7 @@ impl Traces {
             && targets.coordination.is_none()
             && targets.ingress.is_none()
             && targets.storage.is_empty()
+            && targets.bootstrap.is_none()
         {
             return Err(Error::NoTargets);
         }

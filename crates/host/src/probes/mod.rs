@@ -11,7 +11,7 @@ mod expiry;
 mod haproxy;
 mod holds;
 pub(crate) mod http;
-mod names;
+pub(crate) mod names;
 mod prints;
 mod reached;
 mod rounds;
@@ -121,6 +121,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Fence => crate::once::fence::probe(),
         ProbeKind::Brick => glusterfs::healing::probe(),
         ProbeKind::Mount => crate::storage::writing::probe(),
+        ProbeKind::Bootstrap(check) => crate::bootstrap::probe(check),
         ProbeKind::Clock { own, sources } => clock::agrees(*own, sources),
         ProbeKind::Prints { run, text } => prints::expected(run, text),
         ProbeKind::Reached { agent, choices, theirs } => reached::here(*agent, choices, theirs),

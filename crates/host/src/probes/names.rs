@@ -17,6 +17,11 @@ pub(super) fn lead_to(addresses: &BTreeMap<String, IpAddr>) -> ProbeResult {
     astray(&String::from_utf8_lossy(&bytes), addresses).map_or_else(ProbeResult::good, ProbeResult::bad)
 }
 
+/// Whether the file has this name at all.
+pub(crate) fn is_listed(name: &str) -> bool {
+    entries(&String::from_utf8_lossy(&fs::read(components::HOSTS_FILE).unwrap_or_default())).contains_key(name)
+}
+
 /// Every line counts, not only the first with a name: resolvers hand out all of its addresses.
 fn astray(text: &str, addresses: &BTreeMap<String, IpAddr>) -> Option<Note> {
     let (known, mut missing) = (entries(text), Vec::new());

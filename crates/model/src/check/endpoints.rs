@@ -73,6 +73,7 @@ pub(super) fn check(
                 address_by,
                 names,
                 proxied,
+                pair: owners::is_pair(raw, spec),
                 tls,
                 lvs,
                 former: false,
@@ -161,7 +162,7 @@ fn one_host(raw: &raw::Endpoint, at: &At<String>, spec: &raw::Spec, hosts: &[Hos
         CONTROL => &[Role::Control],
         DATABASE if through => &[Role::Balancer, Role::Database],
         DATABASE | DATABASE_READ => &[Role::Database],
-        _ if owners::is_bootstrap(raw, spec) => &[Role::Bootstrap],
+        _ if owners::is_bootstrap(raw, spec) || owners::is_pair(raw, spec) => &[Role::Bootstrap],
         _ => &[],
     };
     let Some(host) = platform::host(at, hosts, found) else { return };
@@ -236,6 +237,7 @@ fn ports(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Vec<u16
             PLATFORM if raw.tls.is_some() => return vec![HTTP, front::HTTPS],
             PLATFORM => return vec![HTTP],
             DATABASE | DATABASE_READ => return vec![DATABASE_PORT],
+            _ if owners::is_pair(raw, spec) => return vec![front::HTTPS],
             _ if owners::is_bootstrap(raw, spec) => return BOOTSTRAP_PORTS.into(),
             _ => found.add(missing(raw.name.span)),
         }

@@ -6,6 +6,7 @@
 mod accounts;
 mod availability;
 mod backup;
+mod bootstrap;
 mod database;
 mod domains;
 mod endpoints;
@@ -138,6 +139,7 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
     let engines = spec.engines.as_ref().map(|at| engines(at, &mut found));
     let notify = spec.notify.as_ref().map(|at| notify::check(at, &mut found));
     let time = spec.time.as_ref().map(|raw| time::check(raw, file, &mut found));
+    let bootstrap = spec.bootstrap.as_ref().map(|at| bootstrap::check(at, spec, (&hosts, &endpoints), &mut found));
     let offline = platform::offline(spec, &mut found);
     let brings_etcd = platform.is_some_and(|p| p.kind.uses_etcd());
     let beside = brings_etcd && endpoints.iter().any(|e| e.ports_by == Owner::Platform);
@@ -160,6 +162,7 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
             engines,
             notify,
             time,
+            bootstrap,
             offline,
         })
     } else {

@@ -37,6 +37,11 @@ pub(super) fn is_bootstrap(raw: &raw::Endpoint, spec: &raw::Spec) -> bool {
     raw.name.value == BOOTSTRAP && spec.platform.is_some() && kind(spec).is_none_or(|kind| kind == PlatformKind::Dce)
 }
 
+/// Whether it leads to the bootstrap hosts that Quorate runs.
+pub(super) fn is_pair(raw: &raw::Endpoint, spec: &raw::Spec) -> bool {
+    raw.name.value == BOOTSTRAP && spec.bootstrap.is_some()
+}
+
 fn kind(spec: &raw::Spec) -> Option<PlatformKind> {
     PlatformKind::from_word(&spec.platform.as_ref()?.value.kind.value)
 }

@@ -144,7 +144,7 @@ fn suitable(raw: &raw::Endpoint, spec: &raw::Spec) -> &'static [Role] {
         _ if held_by_primary(raw, spec) => &[Role::Database],
         DATABASE | DATABASE_READ => &[Role::Balancer, Role::Database],
         CONTROL => &[Role::Control],
-        _ if owners::is_bootstrap(raw, spec) => &[Role::Bootstrap],
+        _ if owners::is_bootstrap(raw, spec) || owners::is_pair(raw, spec) => &[Role::Bootstrap],
         _ if directors => &[Role::Balancer],
         PLATFORM => &[Role::Gateway, Role::Control],
         _ => &[],

@@ -1,5 +1,6 @@
 //! What is refused, where the finding points, and that no finding repeats a secret.
 
+mod bootstrap;
 mod databases;
 mod endpoints;
 mod file;
@@ -72,6 +73,7 @@ fn the_base_is_fine() {
 #[test]
 fn every_kind_of_problem_has_a_case_here() {
     let cases = concat!(
+        include_str!("bootstrap.rs"),
         include_str!("databases.rs"),
         include_str!("endpoints.rs"),
         include_str!("file.rs"),

@@ -1,7 +1,7 @@
 //! Ports: taken by others, or shut by a firewall.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv4Addr};
 
 use components::Port;
 use model::{Cluster, Host};
@@ -96,7 +96,9 @@ fn taken(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BTreeMap<u16
 fn in_the_way(cluster: &Cluster, host: &Host, listening: &Listening) -> bool {
     let address = listening.address;
     let bound = |address: IpAddr| address == host.address || cluster.is_vip(address);
-    address.is_unspecified() || address.is_loopback() || bound(address)
+    // systemd-resolved has a loopback address of its own.
+    let loopback = address.is_loopback() && (address.is_ipv6() || address == Ipv4Addr::LOCALHOST);
+    address.is_unspecified() || loopback || bound(address)
 }
 
 /// What the host's firewall refuses of what the host must let in.

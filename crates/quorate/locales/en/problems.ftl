@@ -552,6 +552,35 @@ problem-bootstrap-ports = The endpoint `bootstrap` needs three ports, and the on
     .reason = They are those of images, charts and files, in this order; the files' console takes the next one.
     .hint = Leave `ports` out for 443, 8081 and 9000, or write three such as [5443, 8081, 9000].
 
+problem-bootstrap-hosts = `bootstrap` needs one or two hosts with the role bootstrap; there are { $count }.
+    .reason = The first of them is the primary, and the second its standby.
+    .hint = Give the role bootstrap to two hosts. The standby may have other roles too.
+
+problem-bootstrap-endpoint = { $why ->
+        [missing] `bootstrap` needs an endpoint of the same name.
+        [ports] The endpoint `bootstrap` has one port.
+        [dns] `bootstrap.dns` is for an endpoint with a DNS name.
+       *[shared] The endpoint `bootstrap` belongs to the bootstrap pair alone.
+    }
+    .reason = Hosts get images, charts, files and packages at one name and one port, over HTTPS with the cluster's own certificate.
+    .hint = Write {"{ name: bootstrap, vip: 10.88.0.102, names: [bootstrap.example.com] }"} under endpoints; where no address can move, {"{ name: bootstrap, dns: { name: bootstrap.example.com } }"}.
+
+problem-bootstrap-beside-dce = DCE installs its own registry on the bootstrap hosts.
+    .reason = Its installer and Quorate's would want the same name and port.
+    .hint = Remove `bootstrap`; `quorate handover` writes the files for both of DCE's bootstrap hosts.
+
+problem-bootstrap-signer = This is not a signer of bundles.
+    .reason = A signer is 128 letters, digits, + and /.
+    .hint = Copy the line that `quorate bundle create` has printed; `quorate bundle inspect` prints it again.
+
+problem-bootstrap-mirror = `{ $value }` is not a registry's name.
+    .reason = It is what stands before the first slash in the names of its images, without https://.
+    .hint = Write for instance `mirrors: [registry.example.com, "hub.example.com:5000"]`.
+
+problem-bootstrap-dns-server = This is no `{ $key }` of a DNS server.
+    .reason = `address` is an IP address, and `key` the name of a TSIG key, not its secret.
+    .hint = Write for instance {"server: { address: 192.0.2.53, key: bootstrap, secretFrom: { env: DNS_KEY } }"}.
+
 problem-time-server = `{ $server }` is not a time server's name or address.
     .reason = Each entry is one server, without a port and without chrony's words such as pool or iburst.
     .hint = Write for instance `servers: [ntp.example.com, 192.0.2.1]`.

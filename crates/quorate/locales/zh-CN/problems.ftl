@@ -552,6 +552,35 @@ problem-bootstrap-ports = 端点 `bootstrap` 需要三个端口，且第三个�
     .reason = 它们依次用于镜像、Chart 和文件；文件服务的控制台占用下一个端口。
     .hint = 省略 `ports` 即使用 443、8081 和 9000，或写三个端口，例如 [5443, 8081, 9000]。
 
+problem-bootstrap-hosts = `bootstrap` 需要一台或两台角色为 bootstrap 的主机；现在有 { $count } 台。
+    .reason = 第一台是主火种节点，第二台是备用火种节点。
+    .hint = 给两台主机加上角色 bootstrap。备用节点可以兼任其他角色。
+
+problem-bootstrap-endpoint = { $why ->
+        [missing] `bootstrap` 需要一个同名的入口。
+        [ports] 入口 `bootstrap` 只有一个端口。
+        [dns] `bootstrap.dns` 只用于带 DNS 名称的入口。
+       *[shared] 入口 `bootstrap` 只属于火种节点。
+    }
+    .reason = 各主机通过同一个名称和端口获取镜像、chart、文件和软件包，使用 HTTPS 和集群自己的证书。
+    .hint = 在 endpoints 下写 {"{ name: bootstrap, vip: 10.88.0.102, names: [bootstrap.example.com] }"}；地址不能漂移时写 {"{ name: bootstrap, dns: { name: bootstrap.example.com } }"}。
+
+problem-bootstrap-beside-dce = DCE 会在火种节点上安装自己的镜像仓库。
+    .reason = 它的安装程序和 Quorate 会争用同一个名称和端口。
+    .hint = 删除 `bootstrap`；`quorate handover` 会写出 DCE 两台火种节点的文件。
+
+problem-bootstrap-signer = 这不是离线包的签名者。
+    .reason = 签名者由 128 个字母、数字、+ 和 / 组成。
+    .hint = 复制 `quorate bundle create` 输出的那一行；`quorate bundle inspect` 会再次输出它。
+
+problem-bootstrap-mirror = `{ $value }` 不是镜像仓库的名称。
+    .reason = 它是镜像名称中第一个斜杠之前的部分，不带 https://。
+    .hint = 例如写 `mirrors: [registry.example.com, "hub.example.com:5000"]`。
+
+problem-bootstrap-dns-server = 这不是 DNS 服务器的 `{ $key }`。
+    .reason = `address` 是 IP 地址，`key` 是 TSIG 密钥的名称，而不是密钥本身。
+    .hint = 例如写 {"server: { address: 192.0.2.53, key: bootstrap, secretFrom: { env: DNS_KEY } }"}。
+
 problem-time-server = `{ $server }` 不是时间服务器的名称或地址。
     .reason = 每一项是一个服务器，不带端口，也不带 pool、iburst 这类 chrony 的关键字。
     .hint = 例如写 `servers: [ntp.example.com, 192.0.2.1]`。

@@ -151,6 +151,7 @@ pub fn of_file(file: FileArgs, yes: bool) -> ApplyArgs {
         from_generation: None,
         recover_with: None,
         engines: None,
+        from: None,
         json: false,
         hold_at: None,
     }

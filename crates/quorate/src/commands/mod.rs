@@ -2,6 +2,8 @@
 
 pub mod alerts;
 pub mod apply;
+pub mod bootstrap;
+pub mod bundle;
 pub mod check;
 pub mod clean;
 pub mod db;

@@ -14,7 +14,7 @@ use crate::exit;
 use crate::text::Texts;
 
 /// A size for people.
-fn size(bytes: u64) -> String {
+pub fn size(bytes: u64) -> String {
     let units = ["B", "KiB", "MiB", "GiB", "TiB"];
     let power = (0..units.len() - 1).rev().find(|p| bytes >= 1 << (10 * p)).unwrap_or(0);
     let value = bytes as f64 / (1u64 << (10 * power)) as f64;

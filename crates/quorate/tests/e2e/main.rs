@@ -5,6 +5,8 @@
 
 #[path = "../format_1/mod.rs"]
 mod format_1;
+#[path = "../wares/mod.rs"]
+mod wares;
 
 mod by_hand;
 mod cases;
@@ -23,6 +25,7 @@ mod backup;
 mod bare;
 mod beside;
 mod block;
+mod bootstrap;
 mod comes_back;
 mod deploy;
 mod drift;

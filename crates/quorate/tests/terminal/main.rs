@@ -4,7 +4,10 @@
 
 #[path = "../format_1/mod.rs"]
 mod format_1;
+#[path = "../wares/mod.rs"]
+mod wares;
 
+mod bundle;
 mod completion;
 mod earlier;
 mod language;

@@ -53,7 +53,7 @@ fn of_sources(cluster: &Cluster) -> Vec<Page> {
     };
     let each =
         cluster.with_role(Role::Bootstrap).into_iter().map(|host| (in_url(host.address), Some(host.name.clone())));
-    each.chain([(dce::name(cluster, endpoint), None)]).flat_map(three).collect()
+    each.chain([(crate::names::known_as(cluster, endpoint), None)]).flat_map(three).collect()
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
@@ -91,7 +91,7 @@ pub(super) fn check(view: ClusterFacts<'_>, installed: bool) -> Option<Check> {
 
 pub(super) fn of_bootstrap(view: ClusterFacts<'_>) -> Option<Check> {
     let check = looked(view, "sources", of_sources(view.cluster))?;
-    let name = dce::name(view.cluster, view.cluster.endpoint(model::BOOTSTRAP)?);
+    let name = crate::names::known_as(view.cluster, view.cluster.endpoint(model::BOOTSTRAP)?);
     let by_name = |(_, note): &(HostName, Note)| note.args.get("url").is_some_and(|url| host_of(url) == name);
     let outage = (Capability::Artifacts, Note::new("platform-sources-down").with("name", &name));
     // A server that does not know a page has answered all the same.

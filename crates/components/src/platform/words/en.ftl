@@ -44,11 +44,17 @@ note-handover-cloudpods-bridge = The installer moves the address of each compute
 note-handover-cloudpods-after = Open https://{ $address }, log in as admin with the password admin@123, which everybody knows, and change it.
 note-handover-rancher = Copy rancher.env to { $host }, and run there:
 note-handover-rancher-after = Publish port { $port } of these hosts as a service with `protocol: websocket`, or put a load balancer of yours in front of it. Register agents with that endpoint's name.
-note-handover-grctl = Copy database-password beside grctl on { $host }. If the file names an NFS server without its `export`, correct the path below. Then run there:
+note-handover-grctl = Copy database-password beside grctl on { $host }{ $path ->
+        [guessed] . The file names an NFS server without its `export`, so correct the path below
+       *[known] {""}
+    }. Then run there:
 note-handover-grctl-add = Add the other hosts there, one after another, and do not stop at two managers:
 note-handover-grctl-region = When `quorate status` shows grctl's table healthy, point the region at the endpoint. On this machine, with your cluster file:
-note-handover-rke = Copy cluster.yml and values.yaml to { $host }. Rainbond 5 wants Kubernetes 1.19 to 1.27, as RKE 1.4 installs it. With a Docker on every host whose version that RKE lists, and rke, kubectl and helm on this one, run there as root:
-note-handover-rainbond-storage = Install nfs-common or nfs-utils on every node. With the chart repository { $chart } added under that name, this makes the storage class nfs-client; without an `export` in the file, correct the path first:
+note-handover-rke = Copy cluster.yml and values.yaml to { $host }. Rainbond 5 wants Kubernetes 1.19 to 1.27, as RKE 1.4 installs it. With a Docker on every host whose version that RKE lists, and rke, kubectl and helm on { $host }, run there as root:
+note-handover-rainbond-storage = Install nfs-common or nfs-utils on every node. With the chart repository { $chart } added under that name, this makes the storage class nfs-client{ $path ->
+        [guessed] . The file names no `export`, so correct the path first
+       *[known] {""}
+    }:
 note-handover-rainbond-registry = Write the account of { $registry } under imageHub in values.yaml, or as `account` of that service in the cluster file.
 note-handover-rainbond-mariadb = Rainbond's guide names MySQL 5.7 and 8.0. This cluster runs MariaDB, which it does not name.
 note-handover-helm = The chart first runs a check of its own, whose image comes from the internet; without one, add --set Cluster.enableEnvCheck=false. With the repository of Rainbond 5's charts added under the name rainbond (those of version 6 do not read these values):

@@ -44,11 +44,17 @@ note-handover-cloudpods-bridge = 安装程序会把每台计算主机的地址�
 note-handover-cloudpods-after = 打开 https://{ $address }，用 admin 和众所周知的密码 admin@123 登录，并修改该密码。
 note-handover-rancher = 把 rancher.env 复制到 { $host }，并在那里运行：
 note-handover-rancher-after = 请把这些主机的 { $port } 端口以 `protocol: websocket` 发布为服务，或在其前面放置您自己的负载均衡器。agent 请用该端点的名称注册。
-note-handover-grctl = 把 database-password 复制到 { $host } 上 grctl 所在的目录。若文件指定了 NFS 服务器却没有写 `export`，请修改下面的路径。然后在那里运行：
+note-handover-grctl = 把 database-password 复制到 { $host } 上 grctl 所在的目录{ $path ->
+        [guessed] 。文件指定了 NFS 服务器却没有写 `export`，请修改下面的路径
+       *[known] {""}
+    }。然后在那里运行：
 note-handover-grctl-add = 在那里逐台添加其他主机，不要停在两个管理节点：
 note-handover-grctl-region = 当 `quorate status` 显示 grctl 的表格健康后，把数据中心指向端点。在本机上，用您的集群文件运行：
 note-handover-rke = 把 cluster.yml 和 values.yaml 复制到 { $host }。Rainbond 5 需要 Kubernetes 1.19 至 1.27，RKE 1.4 安装的即是。每台主机需装有该 RKE 所列版本的 Docker，该主机还需 rke、kubectl 和 helm；在那里以 root 运行：
-note-handover-rainbond-storage = 在每个节点上安装 nfs-common 或 nfs-utils。以同名添加 chart 仓库 { $chart } 后，下面的命令会创建存储类 nfs-client；若文件中没有 `export`，请先修改路径：
+note-handover-rainbond-storage = 在每个节点上安装 nfs-common 或 nfs-utils。以同名添加 chart 仓库 { $chart } 后，下面的命令会创建存储类 nfs-client{ $path ->
+        [guessed] 。文件中没有 `export`，请先修改路径
+       *[known] {""}
+    }：
 note-handover-rainbond-registry = 在 values.yaml 的 imageHub 下填写 { $registry } 的账号，或把它写成集群文件中该服务的 `account`。
 note-handover-rainbond-mariadb = Rainbond 的指南只列出 MySQL 5.7 和 8.0。本集群运行的是 MariaDB，指南没有列出。
 note-handover-helm = 该 chart 会先运行自带的检查，其镜像来自互联网；离线时请加上 --set Cluster.enableEnvCheck=false。以 rainbond 为名添加 Rainbond 5 的 chart 仓库后（版本 6 的 chart 不读取这些值）：

@@ -1,0 +1,89 @@
+//! Where the files of a tar archive lie in it. Nothing is ever unpacked.
+
+use std::io::{self, Read};
+
+use tar::{EntryType, Header};
+use wire::bootstrap::Digest;
+
+use crate::parts::Parts;
+
+pub const BLOCK: u64 = 512;
+pub const LAYOUT: &str = "oci-layout";
+pub const INDEX: &str = "index.json";
+pub const SIGNATURE: &str = "signature.json";
+const BLOBS: &str = "blobs/sha256/";
+
+#[derive(Clone, Debug)]
+pub struct Entry {
+    pub name: String,
+    pub kind: EntryType,
+    /// Of its content.
+    pub at: u64,
+    pub size: u64,
+}
+
+impl Entry {
+    pub fn blob(&self) -> Option<Digest> {
+        Digest::from_hex(self.name.strip_prefix(BLOBS)?).filter(|_| self.kind.is_file())
+    }
+
+    /// Where the next header is.
+    pub fn end(&self) -> u64 {
+        self.at.saturating_add(self.size.checked_next_multiple_of(BLOCK).unwrap_or(u64::MAX))
+    }
+}
+
+pub fn name_of(blob: &Digest) -> String {
+    format!("{BLOBS}{}", blob.hex())
+}
+
+/// The same content gives the same bytes: no time, no owner.
+pub fn header(name: &str, size: u64) -> io::Result<Header> {
+    let mut header = Header::new_gnu();
+    header.set_path(name)?;
+    header.set_size(size);
+    header.set_mode(0o644);
+    header.set_uid(0);
+    header.set_gid(0);
+    header.set_entry_type(EntryType::Regular);
+    header.set_cksum();
+    Ok(header)
+}
+
+/// The entry whose header is there; `None` at the archive's end.
+pub fn entry(parts: &Parts, at: u64) -> io::Result<Option<Entry>> {
+    let mut header = Header::new_old();
+    parts.read(at, BLOCK).read_exact(header.as_mut_bytes())?;
+    if header.as_bytes().iter().all(|byte| *byte == 0) {
+        return Ok(None);
+    }
+    let said = header.cksum().ok();
+    header.set_cksum();
+    if said != header.cksum().ok() {
+        return Err(io::ErrorKind::InvalidData.into());
+    }
+    let name = String::from_utf8_lossy(&header.path_bytes()).into_owned();
+    let name = name.strip_prefix("./").unwrap_or(&name).to_owned();
+    Ok(Some(Entry { name, kind: header.entry_type(), at: at + BLOCK, size: header.entry_size()? }))
+}
+
+/// All of them, up to the end or to the first that cannot be read, with its place.
+pub fn entries(parts: &Parts) -> impl Iterator<Item = Result<Entry, (u64, io::Error)>> {
+    let mut next = Some(0);
+    std::iter::from_fn(move || {
+        let at = next.take()?;
+        let found = entry(parts, at).map_err(|error| (at, error)).transpose()?;
+        next = found.as_ref().ok().map(Entry::end);
+        Some(found)
+    })
+}
+
+/// All of a reader, unless that is more than so much.
+pub fn at_most(most: u64, from: impl Read) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    from.take(most + 1).read_to_end(&mut bytes)?;
+    if bytes.len() as u64 > most {
+        return Err(io::Error::new(io::ErrorKind::FileTooLarge, format!("more than {} MiB", most >> 20)));
+    }
+    Ok(bytes)
+}

@@ -1,0 +1,161 @@
+//! Helm's charts into a bundle. Each is served twice: by `index.yaml`, and as an OCI artifact. The index is made anew, so no
+//! address of the repository that a chart came from is in it.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::Read;
+
+use flate2::read::MultiGzDecoder;
+use serde::{Deserialize, Serialize};
+use wire::Note;
+use wire::bootstrap::{CHARTS, Digest, is_repository, is_tag};
+
+use crate::archive::at_most;
+use crate::collector::Collector;
+use crate::download::{get, is_url};
+use crate::oci::{self, Descriptor, Manifest};
+use crate::recipe::Chart;
+use crate::reference::Reference;
+use crate::{images, unreadable};
+
+const CONFIG: &str = "application/vnd.cncf.helm.config.v1+json";
+const CONTENT: &str = "application/vnd.cncf.helm.chart.content.v1.tar+gzip";
+/// Of a chart, packed or not, as Helm has it; and of a repository's index.
+const LARGEST: u64 = 100 << 20;
+
+/// What a repository's index says of a chart: its Chart.yaml, and where it is.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Listed {
+    name: String,
+    version: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    api_version: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    app_version: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    kube_version: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    description: Option<String>,
+    #[serde(rename = "type", skip_serializing_if = "Option::is_none")]
+    kind: Option<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    urls: Vec<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    digest: Option<String>,
+}
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+struct Index {
+    api_version: String,
+    entries: BTreeMap<String, Vec<Listed>>,
+}
+
+fn no_chart(error: impl ToString) -> Note {
+    Note::new("bundle-no-chart").with("error", error)
+}
+
+fn yaml<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, Note> {
+    // The largest public repositories have indexes of millions of values.
+    let budget = serde_saphyr::budget! { max_events: 20_000_000, max_nodes: 10_000_000, };
+    let options = serde_saphyr::options! { budget: budget, with_snippet: false, };
+    serde_saphyr::from_str_with_options(&String::from_utf8_lossy(bytes), options).map_err(no_chart)
+}
+
+/// A packed chart's Chart.yaml. All of it is read, so that what would burst on a host does here.
+fn described(packed: &[u8]) -> Result<Listed, Note> {
+    let mut unpacked = MultiGzDecoder::new(packed).take(LARGEST);
+    let mut read = || -> std::io::Result<Option<Vec<u8>>> {
+        let mut found = None;
+        for entry in tar::Archive::new(&mut unpacked).entries()? {
+            let entry = entry?;
+            let path = String::from_utf8_lossy(&entry.path_bytes()).into_owned();
+            if path.starts_with('/') || path.split('/').any(|part| part == "..") {
+                return Err(std::io::Error::other(path.escape_debug().to_string()));
+            }
+            if path.split_once('/').is_some_and(|(_, name)| name == "Chart.yaml") {
+                found = Some(at_most(1 << 20, entry)?);
+            }
+        }
+        std::io::copy(&mut unpacked, &mut std::io::sink()).map(|_| found)
+    };
+    let found = read();
+    if unpacked.limit() == 0 {
+        return Err(Note::new("bundle-chart-bursts").with("mib", LARGEST >> 20));
+    }
+    let listed: Listed = yaml(&found.map_err(no_chart)?.ok_or_else(|| no_chart("Chart.yaml"))?)?;
+    Ok(Listed { urls: vec![], digest: None, ..listed })
+}
+
+fn from_index(into: &Collector<'_>, repository: &str, name: &str, version: &str) -> Result<Vec<u8>, Note> {
+    let (repository, agent) = (repository.trim_end_matches('/'), &into.agent);
+    let index = into.fetch(&mut |headers| get(agent, &format!("{repository}/index.yaml"), headers), None, LARGEST)?;
+    let versions = yaml::<Index>(&index)?.entries.remove(name).unwrap_or_default();
+    let listed =
+        versions.iter().find(|listed| listed.version.trim_start_matches('v') == version.trim_start_matches('v'));
+    let (listed, place) = listed.and_then(|listed| Some((listed, listed.urls.first()?))).ok_or_else(|| {
+        let there: Vec<_> = versions.iter().map(|listed| listed.version.escape_debug().to_string()).collect();
+        Note::new("bundle-chart-unlisted")
+            .with("versions", if there.is_empty() { "none".into() } else { wire::bootstrap::some_of(&there) })
+    })?;
+    let url = match place.strip_prefix("oci://") {
+        Some(reference) => return from_registry(into, reference),
+        None if is_url(place) => place.clone(),
+        None if place.starts_with('/') => repository.splitn(4, '/').take(3).collect::<Vec<_>>().join("/") + place,
+        None => format!("{repository}/{place}"),
+    };
+    let digest = listed.digest.as_deref().and_then(|digest| Digest::from_hex(digest.trim_start_matches("sha256:")));
+    into.fetch(&mut |headers| get(agent, &url, headers), digest.as_ref(), LARGEST)
+}
+
+fn from_registry(into: &Collector<'_>, name: &str) -> Result<Vec<u8>, Note> {
+    let reference = Reference::parse(&name.replace('+', "_"))?;
+    let mut from = into.repository(&reference);
+    let manifest = Manifest::read(&images::resolve(into, &mut from, &reference)?)?;
+    let digest = &manifest.blobs().find(|layer| layer.media_type == CONTENT).ok_or_else(|| no_chart(CONTENT))?.digest;
+    into.fetch(&mut |headers| from.get(&format!("blobs/{digest}"), headers), Some(digest), LARGEST)
+}
+
+pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> Result<Listed, Note> {
+    let packed = match (from.strip_prefix("oci://"), name, version) {
+        (Some(place), Some(name), Some(version)) => {
+            from_registry(into, &format!("{}/{name}:{version}", place.trim_end_matches('/')))?
+        }
+        (None, Some(name), Some(version)) if is_url(from) => from_index(into, from, name, version)?,
+        (None, None, None) if is_url(from) => {
+            into.fetch(&mut |headers| get(&into.agent, from, headers), None, LARGEST)?
+        }
+        (None, None, None) => {
+            let path = into.here(from);
+            File::open(&path).and_then(|file| at_most(LARGEST, file)).map_err(unreadable(&path))?
+        }
+        _ => return Err(Note::new("bundle-chart-keys")),
+    };
+    let listed = described(&packed)?;
+    // A tag has no plus sign; Helm writes it so too.
+    let (repository, tag) = (format!("{CHARTS}{}", listed.name), listed.version.replace('+', "_"));
+    if listed.name.contains('/') || !is_repository(&repository) || !is_tag(&tag) {
+        return Err(
+            Note::new("bundle-name-refused").with("name", format!("{} {}", listed.name, listed.version).escape_debug())
+        );
+    }
+    let (blob, file) = (into.bytes(&packed)?, format!("{}-{}.tgz", listed.name, listed.version));
+    let config = Descriptor::new(CONFIG, into.bytes(&serde_json::to_vec(&listed).unwrap_or_default())?);
+    let manifest = into.carry(&Manifest::of(config, vec![Descriptor::new(CONTENT, blob.clone())]).bytes())?;
+    into.name_image(format!("{repository}:{tag}"), Descriptor::new(oci::MANIFEST, manifest))?;
+    into.name_file(format!("{CHARTS}{file}"), blob.clone())?;
+    Ok(Listed { urls: vec![file], digest: Some(blob.0.hex().to_owned()), ..listed })
+}
+
+/// In JSON, which is YAML, and which Helm reads faster.
+pub fn index(into: &mut Collector<'_>, charts: Vec<Listed>) -> Result<(), Note> {
+    let mut index = Index { api_version: "v1".to_owned(), entries: BTreeMap::new() };
+    for chart in charts {
+        let versions = index.entries.entry(chart.name.clone()).or_default();
+        versions.retain(|other| other.version != chart.version);
+        versions.push(chart);
+    }
+    let blob = into.bytes(&serde_json::to_vec_pretty(&index).unwrap_or_default())?;
+    into.name_file(format!("{CHARTS}index.yaml"), blob)
+}

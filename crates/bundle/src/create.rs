@@ -1,0 +1,208 @@
+//! Making a bundle of a recipe. What fails does not stop the rest, and what was fetched stays beside the bundle's place until a
+//! run ends well.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+
+use engines::Key;
+use wire::Note;
+
+use crate::archive::{INDEX, LAYOUT, SIGNATURE};
+use crate::collector::Collector;
+use crate::download::{PATIENCE, shown};
+use crate::oci::{self, Descriptor, Manifest};
+use crate::open::{Bundle, LEFT_OUT, Signature};
+use crate::packages::{self, Apt, Listed};
+use crate::parts::Parts;
+use crate::recipe::{Packages, Recipe};
+use crate::writer::Writer;
+use crate::{charts, ends_all, files, images, unreadable, unwritable};
+
+/// What to make, of what, and where.
+pub struct Order<'o> {
+    pub recipe: &'o Recipe,
+    /// Where the recipe's paths begin, and those with `~`.
+    pub directory: &'o Path,
+    pub home: &'o Path,
+    /// Files in which accounts of registries are saved.
+    pub logins: &'o [PathBuf],
+    pub output: &'o Path,
+    pub part_size: Option<u64>,
+    /// Blobs of this one are left out.
+    pub former: Option<&'o Bundle>,
+    pub key: &'o Key,
+    pub key_file: &'o Path,
+    pub now_s: i64,
+    /// Is told of each thing before it is fetched.
+    pub begins: &'o dyn Fn(&str),
+}
+
+/// Everything that could not be had.
+#[derive(Default)]
+struct Failed(Vec<Note>);
+
+impl Failed {
+    fn of<T>(&mut self, what: &str, done: Result<T, Note>) -> Result<Option<T>, Note> {
+        match done {
+            Ok(value) => Ok(Some(value)),
+            Err(note) if ends_all(&note) => Err(note),
+            Err(why) => {
+                self.0.push(Note::new("bundle-item").with("item", shown(what)).with_note("why", &why));
+                Ok(None)
+            }
+        }
+    }
+}
+
+/// # Errors
+/// All that went wrong; there is no bundle then.
+pub fn create(order: &Order<'_>) -> Result<Bundle, Vec<Note>> {
+    let mut failed = Failed::default();
+    match make(order, &mut failed) {
+        Ok(bundle) => Ok(bundle),
+        Err(last) => Err(failed.0.into_iter().chain([last]).collect()),
+    }
+}
+
+fn make(order: &Order<'_>, failed: &mut Failed) -> Result<Bundle, Note> {
+    let output = order.output;
+    let name = output.file_name().filter(|_| Parts::find(output).is_err() && !output.exists());
+    let name = name.ok_or_else(|| Note::new("bundle-exists").with("path", output.display()))?;
+    let work = output.with_file_name(format!(".{}.quorate-building", name.display()));
+    let busy = || Note::new("bundle-busy").with("path", output.display());
+    let lock =
+        fs::create_dir(&work).or_else(|e| if work.is_dir() { Ok(()) } else { Err(e) }).and_then(|()| File::open(&work));
+    let lock = lock.map_err(unwritable)?;
+    lock.try_lock().map_err(|_| busy())?;
+    let mut into = collector(order, &work)?;
+    collect(&mut into, failed)?;
+    if !failed.0.is_empty() {
+        return Err(Note::new("bundle-incomplete").with("count", failed.0.len()).with("work", work.display()));
+    }
+    seal(into)?.rename(output).map_err(unwritable)?;
+    let _ = fs::remove_dir_all(&work);
+    Bundle::open(output, None)
+}
+
+fn collector<'o>(order: &'o Order<'o>, work: &Path) -> Result<Collector<'o>, Note> {
+    // Parts of another size are of no use.
+    let name = format!("parts-{}", order.part_size.unwrap_or(0));
+    let other = |path: &PathBuf| {
+        path.file_stem().is_some_and(|stem| *stem != *name && stem.as_encoded_bytes().starts_with(b"parts-"))
+    };
+    let mut others = fs::read_dir(work).map_err(unwritable)?.flatten().map(|entry| entry.path()).filter(other);
+    others.try_for_each(fs::remove_file).map_err(unwritable)?;
+    let writer = Writer::resume(Parts::new(&work.join(&name), order.part_size)).map_err(unwritable)?;
+    let own = format!("linux/{}", engines::architecture());
+    let mut into = Collector {
+        order,
+        agent: host::web::downloads(PATIENCE, &[]),
+        work: work.to_owned(),
+        platforms: if order.recipe.platforms.is_empty() { vec![own] } else { order.recipe.platforms.clone() },
+        may_know: order.former.is_some() || !writer.is_empty(),
+        writer,
+        carried: BTreeSet::new(),
+        left_out: BTreeSet::new(),
+        images: BTreeMap::new(),
+        files: BTreeMap::new(),
+    };
+    if let Some(path) = order.recipe.authorities.as_ref().map(|path| into.here(path)) {
+        into.agent = host::web::downloads(PATIENCE, &fs::read(&path).map_err(unreadable(&path))?);
+    }
+    Ok(into)
+}
+
+fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
+    let Order { recipe, begins, .. } = into.order;
+    let begin = |what: &str| begins(&shown(what));
+    for image in &recipe.images {
+        begin(image);
+        failed.of(image, images::pull(into, image))?;
+    }
+    for archive in &recipe.archives {
+        let what = archive.from.display().to_string();
+        begin(&what);
+        failed.of(&what, images::load(into, archive))?;
+    }
+    let mut listed = Vec::new();
+    for chart in &recipe.charts {
+        let what = [Some(shown(&chart.from)), chart.name.clone(), chart.version.clone()]
+            .into_iter()
+            .flatten()
+            .collect::<Vec<_>>()
+            .join(" ");
+        begin(&what);
+        listed.extend(failed.of(&what, charts::add(into, chart))?);
+    }
+    charts::index(into, listed)?;
+    for file in &recipe.files {
+        begin(&file.from);
+        failed.of(&file.from, files::add(into, file))?;
+    }
+    if let Some(image) = &recipe.engines {
+        let what = image.display().to_string();
+        begin(&what);
+        failed.of(&what, files::engines(into, image))?;
+    }
+    let mut listed = Vec::new();
+    if let Some(wanted) = recipe.packages.as_ref().filter(|wanted| !wanted.names.is_empty()) {
+        let what = wire::bootstrap::some_of(&wanted.names);
+        begin(&what);
+        let fetched = of_debian(into, wanted, failed);
+        listed.extend(failed.of(&what, fetched)?.into_iter().flatten());
+    }
+    packages::repository(into, &listed)
+}
+
+fn of_debian(into: &mut Collector<'_>, wanted: &Packages, failed: &mut Failed) -> Result<Vec<Listed>, Note> {
+    let apt = Apt::new(into, wanted)?;
+    let mut exact = BTreeSet::new();
+    match apt.closure(&wanted.names) {
+        Ok(all) => exact.extend(all),
+        // Some are unknown, or are for different hosts and exclude each other.
+        Err(_) => {
+            for name in &wanted.names {
+                exact.extend(failed.of(name, apt.closure(std::slice::from_ref(name)))?.into_iter().flatten());
+            }
+        }
+    }
+    apt.fetch(into, &exact)
+}
+
+fn seal(mut into: Collector<'_>) -> Result<Parts, Note> {
+    let Order { recipe, key, now_s, former, .. } = into.order;
+    let file = |(path, blob): (&String, &_)| {
+        Descriptor::new("application/octet-stream", Clone::clone(blob)).with(oci::TITLE, path)
+    };
+    let layers = into.files.iter().map(file).collect();
+    let files = Manifest::of(Descriptor::new(oci::FILES, into.carry(b"{}")?), layers).bytes();
+    let files = Descriptor::new(oci::MANIFEST, into.carry(&files)?);
+    let images = std::mem::take(&mut into.images).into_iter().map(|(name, image)| image.with(oci::NAME, &name));
+    let said = [
+        (oci::TITLE, recipe.name.clone()),
+        // Later than the one that it follows, whatever the clocks say.
+        (oci::CREATED, former.map_or(*now_s, |former| (former.created_s + 1).max(*now_s)).to_string()),
+        (oci::PLATFORMS, into.platforms.join(" ")),
+        (LEFT_OUT, into.left_out.difference(&into.carried).map(|digest| digest.hex()).collect::<Vec<_>>().join(" ")),
+    ];
+    let index = Manifest {
+        schema_version: 2,
+        media_type: oci::INDEX.to_owned(),
+        manifests: Some(images.chain([files]).collect()),
+        annotations: Some(said.into_iter().map(|(key, value)| (key.to_owned(), value)).collect()),
+        ..Manifest::default()
+    };
+    sign(into.writer, &into.carried, &index.bytes(), key).map_err(unwritable)
+}
+
+pub(crate) fn sign(
+    writer: Writer,
+    carried: &BTreeSet<wire::bootstrap::Digest>,
+    index: &[u8],
+    key: &Key,
+) -> std::io::Result<Parts> {
+    let signature = Signature { signer: signer::of(key.pair()), signature: signer::sign_index(key.pair(), index) };
+    let signature = serde_json::to_vec(&signature)?;
+    writer.finish(carried, &[(LAYOUT, br#"{"imageLayoutVersion":"1.0.0"}"#), (INDEX, index), (SIGNATURE, &signature)])
+}

@@ -1,0 +1,109 @@
+//! Images into a bundle: from a registry, or from an OCI image layout on this machine. No byte of them changes, so no digest does.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+
+use wire::Note;
+use wire::bootstrap::Digest;
+
+use crate::archive::{self, Entry, at_most};
+use crate::collector::{Collector, checked};
+use crate::oci::{self, Descriptor, Manifest};
+use crate::parts::Parts;
+use crate::recipe::Archive;
+use crate::reference::Reference;
+use crate::registry::Repository;
+use crate::unreadable;
+
+/// Where `docker save` and containerd write an image's whole name.
+const WHOLE_NAME: &str = "io.containerd.image.name";
+
+/// The manifest that a name stands for now.
+pub fn resolve(into: &Collector<'_>, from: &mut Repository, reference: &Reference) -> Result<Vec<u8>, Note> {
+    let which = reference.digest.as_ref().map(Digest::to_string).or_else(|| reference.tag.clone()).unwrap_or_default();
+    into.fetch(&mut |headers| from.get(&format!("manifests/{which}"), headers), reference.digest.as_ref(), oci::LONGEST)
+}
+
+pub fn pull(into: &mut Collector<'_>, name: &str) -> Result<(), Note> {
+    let reference = Reference::parse(name)?;
+    let mut from = into.repository(&reference);
+    let first = resolve(into, &mut from, &reference)?;
+    let top = Descriptor::new(Manifest::read(&first)?.kind(), into.carry(&first)?);
+    let (_, blobs) = oci::walk(&top, &into.platforms.clone(), &mut |Descriptor { digest, .. }| {
+        if *digest == top.digest {
+            return Ok(first.clone());
+        }
+        let bytes =
+            into.fetch(&mut |headers| from.get(&format!("manifests/{digest}"), headers), Some(digest), oci::LONGEST)?;
+        into.carry(&bytes).map(|_| bytes)
+    })?;
+    for Descriptor { digest, size, .. } in blobs {
+        into.download(&mut |headers| from.get(&format!("blobs/{digest}"), headers), Some(&digest), size)?;
+    }
+    into.name_image(reference.served(&top.digest), top)
+}
+
+enum Layout {
+    Directory(PathBuf),
+    Archive(Parts, BTreeMap<String, Entry>),
+}
+
+impl Layout {
+    fn at(path: &Path) -> Result<Self, Note> {
+        if path.is_dir() {
+            return Ok(Self::Directory(path.to_owned()));
+        }
+        let parts = Parts::find(path).map_err(unreadable(path))?;
+        let entries = archive::entries(&parts).map_while(Result::ok).filter(|entry| entry.kind.is_file());
+        let entries = entries.map(|entry| (entry.name.clone(), entry)).collect();
+        Ok(Self::Archive(parts, entries))
+    }
+
+    fn open(&self, name: &str) -> io::Result<Box<dyn Read + '_>> {
+        Ok(match self {
+            Self::Directory(path) => Box::new(File::open(path.join(name))?),
+            Self::Archive(parts, entries) => {
+                let entry = entries.get(name).ok_or(io::ErrorKind::NotFound)?;
+                Box::new(parts.read(entry.at, entry.size))
+            }
+        })
+    }
+}
+
+pub fn load(into: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
+    let (reference, path) = (Reference::parse(&archive.name)?, into.here(&archive.from));
+    let layout = Layout::at(&path)?;
+    let index = layout.open(archive::INDEX).and_then(|index| at_most(oci::LONGEST_LIST, index));
+    let all = Manifest::read(&index.map_err(|_| Note::new("bundle-no-layout"))?)?.manifests.unwrap_or_default();
+    let named = |said: &str| Reference::parse(said).as_ref() == Ok(&reference);
+    let by_name = all.iter().find(|image| [WHOLE_NAME, oci::NAME].iter().filter_map(|key| image.says(key)).any(named));
+    let by_tag = || {
+        all.iter().find(|image| image.says(WHOLE_NAME).is_none() && image.says(oci::NAME) == reference.tag.as_deref())
+    };
+    let top = by_name.or_else(by_tag).or(all.first().filter(|_| all.len() == 1));
+    let top =
+        top.filter(|top| reference.digest.as_ref().is_none_or(|digest| *digest == top.digest)).ok_or_else(|| {
+            let names =
+                all.iter().map(|image| image.says(WHOLE_NAME).or(image.says(oci::NAME)).unwrap_or("-").to_owned());
+            Note::new("bundle-which-image").with("names", wire::bootstrap::some_of(&names.collect::<Vec<_>>()))
+        })?;
+    let (_, blobs) = oci::walk(top, &into.platforms.clone(), &mut |Descriptor { digest, .. }| {
+        let name = archive::name_of(digest);
+        let bytes =
+            layout.open(&name).and_then(|blob| at_most(oci::LONGEST, blob)).map_err(unreadable(&path.join(&name)))?;
+        checked(bytes, Some(digest)).and_then(|bytes| into.carry(&bytes).map(|_| bytes))
+    })?;
+    for Descriptor { digest, .. } in blobs {
+        let name = archive::name_of(&digest);
+        if into.known(&digest).is_none() {
+            into.stream(
+                &mut layout.open(&name).map_err(unreadable(&path.join(&name)))?,
+                &path.join(&name),
+                Some(&digest),
+            )?;
+        }
+    }
+    into.name_image(reference.served(&top.digest), Descriptor::new(&top.media_type, (top.digest.clone(), top.size)))
+}

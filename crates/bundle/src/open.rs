@@ -1,0 +1,274 @@
+//! Reading a bundle. Its signature is checked first; all that is read afterwards is what the index names by digest.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+
+use host::bootstrap::hash;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use serde::{Deserialize, Serialize};
+use wire::Note;
+use wire::bootstrap::{CHARTS, Catalogue, Content, Digest, FILES, Image, PACKAGES, some_of};
+
+use crate::archive::{self, Entry, INDEX, LAYOUT, SIGNATURE, at_most};
+use crate::oci::{self, Descriptor, Manifest};
+use crate::parts::Parts;
+use crate::unreadable;
+
+/// Images and files; each of them takes an inode or a few on the hosts.
+pub(crate) const MOST_ITEMS: usize = 100_000;
+/// Blobs in the archive, and layers of all images together.
+const MOST_BLOBS: usize = 400_000;
+/// Bytes of all manifests that are read, the same one as often as it is named.
+const MOST_MANIFESTS: u64 = 512 << 20;
+const IN_URL: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'.').remove(b'-').remove(b'_');
+
+/// The file `signature.json`.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Signature {
+    pub signer: String,
+    pub signature: String,
+}
+
+#[derive(Debug)]
+pub struct Bundle {
+    pub name: String,
+    pub created_s: i64,
+    pub signer: String,
+    pub catalogue: Catalogue,
+    /// Blobs that it names and does not carry, for the bundle that it was made from does.
+    pub left_out: BTreeSet<Digest>,
+    parts: Parts,
+    blobs: BTreeMap<Digest, Entry>,
+}
+
+/// The annotation of the index that names [`Bundle::left_out`].
+pub(crate) const LEFT_OUT: &str = "dev.quorate.left-out";
+
+/// What one catalogue has and another one has not.
+#[derive(Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Difference {
+    pub added: Vec<String>,
+    pub changed: Vec<String>,
+    pub removed: Vec<String>,
+    /// Of the blobs that are new.
+    pub bytes: u64,
+}
+
+impl Difference {
+    pub fn between(old: &Catalogue, new: &Catalogue) -> Self {
+        let (before, after) = (old.items(), new.items());
+        let of = |names: &mut dyn Iterator<Item = &&str>| names.map(|name| (*name).to_owned()).collect();
+        Self {
+            added: of(&mut after.keys().filter(|name| !before.contains_key(*name))),
+            changed: of(&mut after.keys().filter(|name| before.get(*name).is_some_and(|was| *was != after[*name]))),
+            removed: of(&mut before.keys().filter(|name| !after.contains_key(*name))),
+            bytes: new.sizes.iter().filter(|(digest, _)| !old.sizes.contains_key(digest)).map(|(_, size)| size).sum(),
+        }
+    }
+}
+
+fn too_large() -> Note {
+    Note::new("bundle-too-large").with("most", MOST_ITEMS)
+}
+
+impl Bundle {
+    /// `trusted`: who must have signed it.
+    ///
+    /// # Errors
+    /// What makes it no bundle, or none to be taken.
+    pub fn open(path: &Path, trusted: Option<&str>) -> Result<Self, Note> {
+        let parts = Parts::find(path).map_err(unreadable(path))?;
+        Self::read(parts, trusted)
+            .map_err(|why| Note::new("bundle-refused").with("path", path.display()).with_note("why", &why))
+    }
+
+    fn read(parts: Parts, trusted: Option<&str>) -> Result<Self, Note> {
+        let (blobs, files) = contents(&parts)?;
+        let file = |name: &str| {
+            let entry = files.get(name).ok_or_else(|| Note::new("bundle-none"))?;
+            at_most(oci::LONGEST_LIST, parts.read(entry.at, entry.size)).map_err(unreadable(Path::new(name)))
+        };
+        let (index, signature) = (file(INDEX)?, serde_json::from_slice::<Signature>(&file(SIGNATURE)?).ok());
+        let signed = signature.filter(|s| signer::has_signed(&s.signer, &index, &s.signature));
+        let signer = signed.ok_or_else(|| Note::new("bundle-tampered"))?.signer;
+        if trusted.is_some_and(|trusted| trusted != signer) {
+            return Err(Note::new("bundle-other-signer").with("signer", signer));
+        }
+        let index = Manifest::read(&index)?;
+        let says = |key: &str| index.annotations.as_ref().and_then(|all| all.get(key)).map_or("", String::as_str);
+        let mut bundle = Self {
+            name: says(oci::TITLE).chars().filter(|c| !c.is_control()).take(100).collect(),
+            created_s: says(oci::CREATED).parse().map_err(|_| Note::new("bundle-none"))?,
+            signer,
+            catalogue: Catalogue::default(),
+            left_out: says(LEFT_OUT).split(' ').filter_map(Digest::from_hex).collect(),
+            parts,
+            blobs,
+        };
+        let platforms: Vec<_> = says(oci::PLATFORMS).split(' ').map(str::to_owned).collect();
+        bundle.catalogue = bundle.catalogue_of(&index, &platforms)?;
+        bundle.catalogue.check()?;
+        let is_there = |(digest, size): &(&Digest, &u64)| match bundle.blobs.get(*digest) {
+            Some(entry) => entry.size == **size,
+            None => bundle.left_out.contains(*digest),
+        };
+        bundle
+            .damaged(&bundle.catalogue.sizes.iter().filter(|blob| !is_there(blob)).map(|(d, _)| d.clone()).collect())?;
+        Ok(bundle)
+    }
+
+    fn catalogue_of(&self, index: &Manifest, platforms: &[String]) -> Result<Catalogue, Note> {
+        let (mut catalogue, mut layers, mut read) = (Catalogue::default(), 0, 0);
+        for top in index.manifests.iter().flatten() {
+            let blobs = if let Some(name) = top.says(oci::NAME) {
+                let (image, blobs) = oci::walk(top, platforms, &mut |manifest| {
+                    let bytes = self.manifest(manifest, oci::LONGEST)?;
+                    read += manifest.size;
+                    catalogue.sizes.insert(manifest.digest.clone(), manifest.size);
+                    if read > MOST_MANIFESTS { Err(too_large()) } else { Ok(bytes) }
+                })?;
+                catalogue.images.insert(name.to_owned(), image);
+                blobs
+            } else {
+                read += top.size;
+                let files = Manifest::read(&self.manifest(top, oci::LONGEST_LIST)?)?.layers.unwrap_or_default();
+                let named =
+                    |file: &Descriptor| (file.says(oci::TITLE).unwrap_or_default().to_owned(), file.digest.clone());
+                catalogue.files.extend(files.iter().map(named));
+                files
+            };
+            layers += blobs.len();
+            catalogue.sizes.extend(blobs.into_iter().map(|blob| (blob.digest, blob.size)));
+            if layers > MOST_BLOBS
+                || read > MOST_MANIFESTS
+                || catalogue.images.len() + catalogue.files.len() > MOST_ITEMS
+            {
+                return Err(too_large());
+            }
+        }
+        Ok(catalogue)
+    }
+
+    fn manifest(&self, descriptor: &Descriptor, most: u64) -> Result<Vec<u8>, Note> {
+        if descriptor.size > most {
+            return Err(too_large());
+        }
+        let bytes = self.blob(&descriptor.digest).and_then(|blob| at_most(descriptor.size, blob).ok());
+        let right =
+            bytes.filter(|bytes| (hash::of(bytes), bytes.len() as u64) == (descriptor.digest.clone(), descriptor.size));
+        right.ok_or_else(|| {
+            Note::new("bundle-damaged").with("names", descriptor.says(oci::NAME).unwrap_or(INDEX).escape_debug())
+        })
+    }
+
+    /// Names what needs these blobs.
+    ///
+    /// # Errors
+    /// If there are any.
+    pub fn damaged(&self, blobs: &BTreeSet<Digest>) -> Result<(), Note> {
+        let names = self.catalogue.needing(blobs);
+        if names.is_empty() { Ok(()) } else { Err(Note::new("bundle-damaged").with("names", some_of(&names))) }
+    }
+
+    /// Hashes every blob; their bytes together.
+    ///
+    /// # Errors
+    /// What is damaged.
+    pub fn verify(&self) -> Result<u64, Note> {
+        let mut blobs: Vec<_> = self.blobs.iter().collect();
+        blobs.sort_by_key(|(_, entry)| entry.at);
+        let is_right = |digest: &Digest| {
+            self.blob(digest).and_then(|mut blob| hash::all(&mut blob).ok()).is_some_and(|(d, _)| d == *digest)
+        };
+        self.damaged(&blobs.iter().map(|(digest, _)| (*digest).clone()).filter(|digest| !is_right(digest)).collect())?;
+        Ok(self.bytes())
+    }
+
+    /// Of the blobs that it carries.
+    pub fn bytes(&self) -> u64 {
+        self.blobs.values().map(|entry| entry.size).sum()
+    }
+
+    pub fn files(&self) -> Vec<PathBuf> {
+        self.parts.files()
+    }
+
+    pub fn carries(&self, digest: &Digest) -> bool {
+        self.blobs.contains_key(digest)
+    }
+
+    /// A blob's bytes as they are: whoever keeps them checks their digest.
+    pub fn blob(&self, digest: &Digest) -> Option<impl Read> {
+        self.blobs.get(digest).map(|entry| self.parts.read(entry.at, entry.size))
+    }
+
+    /// At most so many of them, from a place on.
+    ///
+    /// # Errors
+    /// When the bundle's files cannot be read.
+    pub fn piece(&self, digest: &Digest, from: u64, most: u64) -> Result<Vec<u8>, Note> {
+        let (at, left) =
+            self.blobs.get(digest).map_or((0, 0), |e| (e.at + from.min(e.size), e.size.saturating_sub(from)));
+        let mut bytes = vec![0; usize::try_from(left.min(most)).unwrap_or_default()];
+        self.parts.read(at, left).read_exact(&mut bytes).map_err(unreadable(&self.parts.file_of(at)))?;
+        Ok(bytes)
+    }
+
+    /// What a generation says of it, and the bytes of its catalogue.
+    pub fn content(&self) -> (Content, Vec<u8>) {
+        let bytes = serde_json::to_vec(&self.catalogue).unwrap_or_default();
+        let (catalogue, catalogue_size) = (hash::of(&bytes), bytes.len() as u64);
+        let samples = samples(&self.catalogue);
+        (Content { bundle: self.name.clone(), created_s: self.created_s, catalogue, catalogue_size, samples }, bytes)
+    }
+}
+
+type Contents = (BTreeMap<Digest, Entry>, BTreeMap<String, Entry>);
+
+/// The blobs of an archive, and its three other files. Whoever unpacks a bundle by hand gets nothing else.
+fn contents(parts: &Parts) -> Result<Contents, Note> {
+    let (mut blobs, mut files) = Contents::default();
+    for (count, entry) in archive::entries(parts).enumerate() {
+        let entry = entry.map_err(|(at, error)| match error.kind() {
+            io::ErrorKind::UnexpectedEof | io::ErrorKind::InvalidData if at == 0 => Note::new("bundle-none"),
+            io::ErrorKind::UnexpectedEof
+            | io::ErrorKind::InvalidData
+            | io::ErrorKind::NotFound
+            | io::ErrorKind::InvalidInput => Note::new("bundle-cut-off").with("file", parts.file_of(at).display()),
+            _ => unreadable(&parts.file_of(at))(error),
+        })?;
+        let folder = entry.kind.is_dir() && ["", "blobs/", "blobs/sha256/"].contains(&entry.name.as_str());
+        if count > MOST_BLOBS {
+            return Err(too_large());
+        } else if let Some(digest) = entry.blob() {
+            blobs.insert(digest, entry);
+        } else if entry.kind.is_file() && [LAYOUT, INDEX, SIGNATURE].contains(&entry.name.as_str()) {
+            files.insert(entry.name.clone(), entry);
+        } else if !folder {
+            return Err(Note::new("bundle-stray").with("name", entry.name.escape_debug()));
+        }
+    }
+    Ok((blobs, files))
+}
+
+/// A manifest, a layer, a chart, a file and a package, as far as there are any.
+fn samples(catalogue: &Catalogue) -> Vec<String> {
+    let filled = |digest: &Digest| catalogue.sizes.get(digest).is_some_and(|size| *size > 0);
+    let image = catalogue.images.iter().min_by_key(|(name, _)| name.starts_with(CHARTS)).into_iter().flat_map(
+        |(name, image)| {
+            let (repository, tag) = Image::split(name);
+            let manifest =
+                format!("v2/{repository}/manifests/{}", tag.map_or_else(|| image.manifest.to_string(), str::to_owned));
+            let layer =
+                image.layers.iter().rfind(|layer| filled(layer)).map(|layer| format!("v2/{repository}/blobs/{layer}"));
+            std::iter::once(manifest).chain(layer)
+        },
+    );
+    let file = |kind: &str| {
+        let of_kind = catalogue.files.iter().filter(|(path, digest)| path.starts_with(kind) && filled(digest));
+        let (path, _) = of_kind.min_by_key(|(path, _)| !path.ends_with(".tgz") && !path.ends_with(".deb"))?;
+        Some(utf8_percent_encode(path, IN_URL).to_string())
+    };
+    image.chain([CHARTS, FILES, PACKAGES].into_iter().filter_map(file)).collect()
+}

@@ -1,0 +1,109 @@
+//! One run of bytes in one file or in several: `site.tar`, or `site.tar.001`, `site.tar.002` and so on, as `cat` joins them.
+
+use std::fs::{self, File};
+use std::io::{self, Read};
+use std::os::unix::fs::FileExt;
+use std::path::{Path, PathBuf};
+
+#[derive(Clone, Debug)]
+pub struct Parts {
+    path: PathBuf,
+    /// Of every part but the last; `None`: it is one file.
+    size: Option<u64>,
+}
+
+/// Some of the bytes.
+pub struct Stretch<'p> {
+    parts: &'p Parts,
+    at: u64,
+    end: u64,
+}
+
+impl Read for Stretch<'_> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let wanted = usize::try_from(self.end - self.at).map_or(buffer.len(), |left| left.min(buffer.len()));
+        if wanted == 0 {
+            return Ok(0);
+        }
+        let (number, at, _) = self.parts.place(self.at);
+        let count = File::open(self.parts.part(number))?.read_at(&mut buffer[..wanted], at)?;
+        self.at += count as u64;
+        if count == 0 { Err(io::ErrorKind::UnexpectedEof.into()) } else { Ok(count) }
+    }
+}
+
+impl Parts {
+    pub fn new(path: &Path, size: Option<u64>) -> Self {
+        Self { path: path.to_owned(), size }
+    }
+
+    /// Those that are there, by the whole's name or by the first part's.
+    pub fn find(path: &Path) -> io::Result<Self> {
+        let whole =
+            if path.extension().is_some_and(|end| end == "001") { path.with_extension("") } else { path.to_owned() };
+        match fs::metadata(Self::new(&whole, Some(1)).part(0)) {
+            Ok(first) if whole != path || !path.exists() => Ok(Self::new(&whole, Some(first.len().max(1)))),
+            _ if fs::metadata(path)?.is_dir() => Err(io::ErrorKind::IsADirectory.into()),
+            _ => File::open(path).map(|_| Self::new(path, None)),
+        }
+    }
+
+    fn part(&self, number: u64) -> PathBuf {
+        self.size.map_or_else(|| self.path.clone(), |_| self.path.with_added_extension(format!("{:03}", number + 1)))
+    }
+
+    /// The part that has a byte, the byte's place in it, and the room from there.
+    fn place(&self, at: u64) -> (u64, u64, u64) {
+        let size = self.size.unwrap_or(u64::MAX);
+        (at / size, at % size, size - at % size)
+    }
+
+    pub fn files(&self) -> Vec<PathBuf> {
+        let most = if self.size.is_some() { u64::MAX } else { 1 };
+        (0..most).map(|number| self.part(number)).take_while(|path| path.exists()).collect()
+    }
+
+    pub fn read(&self, at: u64, size: u64) -> Stretch<'_> {
+        Stretch { parts: self, at, end: at.saturating_add(size) }
+    }
+
+    /// The file in which a byte is, or should be.
+    pub fn file_of(&self, at: u64) -> PathBuf {
+        self.part(self.place(at).0)
+    }
+
+    pub fn write(&self, mut at: u64, mut bytes: &[u8]) -> io::Result<()> {
+        while !bytes.is_empty() {
+            let (number, inside, room) = self.place(at);
+            let (now, later) = bytes.split_at(usize::try_from(room).map_or(bytes.len(), |room| room.min(bytes.len())));
+            File::options()
+                .write(true)
+                .create(true)
+                .truncate(false)
+                .open(self.part(number))?
+                .write_all_at(now, inside)?;
+            (at, bytes) = (at + now.len() as u64, later);
+        }
+        Ok(())
+    }
+
+    pub fn truncate(&self, end: u64) -> io::Result<()> {
+        let (last, inside, _) = self.place(end);
+        for (number, path) in (0..).zip(self.files()).collect::<Vec<_>>().into_iter().rev() {
+            if number > last || (number == last && inside == 0) {
+                fs::remove_file(path)?;
+            } else if number == last {
+                File::options().write(true).open(path)?.set_len(inside)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Gives them another name, once they are on the disk. The first comes last, for by it a bundle is found.
+    pub fn rename(&self, to: &Path) -> io::Result<()> {
+        let (new, files) = (Self::new(to, self.size), self.files());
+        files.iter().try_for_each(|path| File::open(path)?.sync_all())?;
+        (0..files.len() as u64).rev().try_for_each(|number| fs::rename(self.part(number), new.part(number)))?;
+        File::open(to.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new(".")))?.sync_all()
+    }
+}

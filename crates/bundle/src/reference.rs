@@ -1,0 +1,88 @@
+//! The name of an image, as container runtimes read it.
+
+use wire::Note;
+use wire::bootstrap::{Digest, is_repository, is_tag};
+
+/// The registry of names that have none, and the server that answers for it.
+pub const USUAL: &str = "docker.io";
+const USUAL_SERVER: &str = "registry-1.docker.io";
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Reference {
+    pub registry: String,
+    pub repository: String,
+    pub tag: Option<String>,
+    pub digest: Option<Digest>,
+}
+
+impl Reference {
+    pub fn parse(text: &str) -> Result<Self, Note> {
+        let wrong = || Note::new("bundle-image-name");
+        let (name, digest) = match text.split_once('@') {
+            Some((name, digest)) => (name, Some(Digest::try_from(digest.to_owned()).map_err(|_| wrong())?)),
+            None => (text, None),
+        };
+        let (name, tag) = match name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/')) {
+            Some((name, tag)) => (name, Some(tag)),
+            None => (name, digest.is_none().then_some("latest")),
+        };
+        let named = name.split_once('/').filter(|(first, _)| first.contains(['.', ':']) || *first == "localhost");
+        let (registry, path) = named.unwrap_or((USUAL, name));
+        let repository =
+            if registry == USUAL && !path.contains('/') { format!("library/{path}") } else { path.to_owned() };
+        let reference =
+            Self { registry: registry.to_ascii_lowercase(), repository, tag: tag.map(str::to_owned), digest };
+        (is_repository(&reference.place()) && tag.is_none_or(is_tag)).then_some(reference).ok_or_else(wrong)
+    }
+
+    /// Its repository at the pair.
+    fn place(&self) -> String {
+        format!("{}/{}", components::bootstrap::folder(&self.registry), self.repository)
+    }
+
+    /// Its name at the pair, once its manifest is known.
+    pub fn served(&self, manifest: &Digest) -> String {
+        self.tag
+            .as_ref()
+            .map_or_else(|| format!("{}@{manifest}", self.place()), |tag| format!("{}:{tag}", self.place()))
+    }
+
+    pub fn server(&self) -> &str {
+        if self.registry == USUAL { USUAL_SERVER } else { &self.registry }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_are_read_as_runtimes_read_them() {
+        let digest = Digest::new([1; 32]);
+        let served = |text: &str| Reference::parse(text).ok().map(|reference| reference.served(&digest));
+        for (written, expected) in [
+            ("web".to_owned(), format!("{USUAL}/library/web:latest")),
+            ("team/web:1".to_owned(), format!("{USUAL}/team/web:1")),
+            ("Hub.example.com:5000/a/b".to_owned(), "hub.example.com-5000/a/b:latest".to_owned()),
+            (format!("localhost/a@{digest}"), format!("localhost/a@{digest}")),
+            (format!("localhost/a:2@{digest}"), "localhost/a:2".to_owned()),
+        ] {
+            assert_eq!(served(&written), Some(expected));
+        }
+        for wrong in
+            ["", "Web", "https://example.com/a", "a.example/../b", "a:", "a@sha256:12", "a b", "u:p@a.example/b"]
+        {
+            assert_eq!(served(wrong), None, "{wrong}");
+        }
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn what_is_read_is_a_name_that_hosts_take(text in "[a-cA0:/@._-]{0,12}|\\PC{0,8}") {
+            let Ok(reference) = Reference::parse(&text) else { return Ok(()) };
+            let name = reference.served(&Digest::new([1; 32]));
+            let (repository, tag) = wire::bootstrap::Image::split(&name);
+            assert!(is_repository(repository) && tag.is_some_and(is_tag), "{name}");
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! The pair behind a DNS name (DCE-2, DCE-3, DCE-16). Each host's BIND is a primary for that one name, and its keeper changes
+//! it there: a secondary would take no update while its primary is dead. Or the keepers change it on somebody else's server.
+
+use std::net::IpAddr;
+
+use minijinja::context;
+use model::{Bootstrap, BootstrapDns, Cluster, Engines};
+use wire::bootstrap::Service;
+use wire::service::{Escape, Piece};
+use wire::{Fact, FactQuery, Note, Resource, UnitEffect};
+
+use super::servers::{self, touch};
+use crate::component::At;
+use crate::files::plain_file;
+use crate::installed;
+use crate::render::render;
+
+const UNIT: &str = "quorate-bootstrap-dns.service";
+pub(super) const USUAL: &str = "named.service";
+pub(super) const PORT: u16 = 53;
+const KEY: &str = "quorate-bootstrap";
+/// Packages, each with a program that shows it to be there. The image of the engines has neither.
+const CLIENT: (&str, &str) = ("bind9-dnsutils", "/usr/bin/nsupdate");
+const SERVER: (&str, &str) = ("bind9", "/usr/sbin/named");
+
+pub(super) fn asked(cluster: &Cluster) -> Option<&BootstrapDns> {
+    cluster.bootstrap.as_ref()?.dns.as_ref()
+}
+
+/// With which changes of the name are signed. AppArmor lets BIND read nothing outside its own directory.
+pub(super) fn key_file(dns: &BootstrapDns) -> &'static str {
+    if dns.server.is_none() { "/etc/bind/quorate.key" } else { "/etc/quorate/bootstrap/dns.key" }
+}
+
+/// That of the pair's own BIND, if it has one.
+pub(super) fn unit(cluster: &Cluster) -> Option<&'static str> {
+    asked(cluster).filter(|dns| dns.server.is_none()).map(|_| UNIT)
+}
+
+fn needed(cluster: &Cluster) -> impl Iterator<Item = (&'static str, FactQuery)> {
+    let packages = asked(cluster).map(|_| CLIENT).into_iter().chain(unit(cluster).map(|_| SERVER));
+    packages.map(|(package, program)| (package, FactQuery::Exists(program.into())))
+}
+
+pub(super) fn queries(cluster: &Cluster) -> impl Iterator<Item = FactQuery> {
+    needed(cluster).map(|(_, query)| query).chain(unit(cluster).map(|_| FactQuery::Unit(USUAL.to_owned())))
+}
+
+fn missing(at: At<'_>) -> Vec<&'static str> {
+    needed(at.cluster)
+        .filter(|(_, query)| at.fact(query) != Some(&Fact::Exists(true)))
+        .map(|(package, _)| package)
+        .collect()
+}
+
+/// Why it cannot run on a host.
+pub(super) fn lacks(at: At<'_>) -> Option<Note> {
+    let from_image = match &at.cluster.engines {
+        Some(engines) => matches!(engines, Engines::Image { .. }),
+        None => installed::is_inside(&at.facts.owned),
+    };
+    let missing = missing(at);
+    (from_image && !missing.is_empty()).then(|| Note::new("bootstrap-no-bind").with("packages", missing.join(", ")))
+}
+
+/// The name under which an address is looked up.
+fn reverse(address: IpAddr) -> String {
+    match address {
+        IpAddr::V4(v4) => v4.octets().iter().rev().map(|part| format!("{part}.")).collect::<String>() + "in-addr.arpa",
+        IpAddr::V6(v6) => {
+            let nibbles = v6.octets().into_iter().rev().map(|byte| format!("{:x}.{:x}.", byte & 15, byte >> 4));
+            nibbles.collect::<String>() + "ip6.arpa"
+        }
+    }
+}
+
+pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
+    let Some(dns) = asked(at.cluster) else { return vec![] };
+    let own = dns.server.is_none();
+    let restart = || if own { touch(UNIT, UnitEffect::Restart) } else { vec![] };
+    let key = dns.server.as_ref().map_or(KEY, |server| &server.key);
+    let mut resources: Vec<_> = missing(at).into_iter().map(Resource::package).collect();
+    resources.push(Resource::SecretFile {
+        path: key_file(dns).into(),
+        owner: "root".to_owned(),
+        group: if own { "bind" } else { "root" }.to_owned(),
+        mode: 0o640,
+        secret: Bootstrap::DNS_KEY.to_owned(),
+        around: None,
+        pieces: vec![
+            Piece::Text(format!("key \"{key}\" {{ algorithm hmac-sha256; secret \"")),
+            Piece::Secret(Bootstrap::DNS_KEY.to_owned(), Escape::None),
+            Piece::Text("\"; };\n".to_owned()),
+        ],
+        touches: restart(),
+        value: None,
+    });
+    if !own {
+        return resources;
+    }
+    let member = |host: &&model::Host| {
+        let kind = if host.address.is_ipv4() { "A" } else { "AAAA" };
+        context! { address => host.address.to_string(), kind, reverse => reverse(host.address) }
+    };
+    let values = context! {
+        name => service.name.as_str(), ttl => dns.ttl_s, key, key_file => key_file(dns), own => at.host.address.to_string(),
+        ipv4 => at.host.address.is_ipv4(), pair => at.cluster.pair().iter().map(member).collect::<Vec<_>>(),
+    };
+    let text = |template| render(template, values.clone());
+    resources.extend([
+        plain_file("/etc/bind/quorate.conf", text(include_str!("named.conf.j2")), restart()),
+        plain_file("/etc/bind/quorate.zone", text(include_str!("forward.zone.j2")), restart()),
+        plain_file("/etc/bind/quorate-reverse.zone", text(include_str!("reverse.zone.j2")), restart()),
+    ]);
+    resources.extend(servers::unused(at, USUAL));
+    resources.extend(servers::unit(UNIT, include_str!("dns.service").to_owned()));
+    resources
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn addresses_are_written_backwards() {
+        assert_eq!(reverse([10, 88, 0, 11].into()), "11.0.88.10.in-addr.arpa");
+        assert_eq!(reverse("fd00::1a".parse().unwrap()), format!("a.1.{}0.0.d.f.ip6.arpa", "0.".repeat(26)));
+    }
+}

@@ -1,0 +1,236 @@
+//! The bootstrap pair: on each of two equal hosts a registry and nginx serve one generation of images, charts, files and
+//! packages, and a keeper sees that it is the newest and whole. What they serve comes by `quorate bootstrap push`, not by a plan.
+
+mod dns;
+mod servers;
+mod sources;
+
+use std::collections::BTreeMap;
+
+use model::{Cluster, EndpointKind, Host, HostName};
+use wire::bootstrap::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, ON_STANDBY, SERVED, Service};
+use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
+
+pub(crate) use servers::WEB_UNIT;
+pub use sources::{ID as SOURCES, Sources, by_name};
+
+use crate::component::{
+    Addresses, At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Start, Verdict, Watch, Words,
+    unit_failures,
+};
+use crate::installed::Package;
+use crate::rule::{Capability, Rule};
+use crate::{agent, gateway, names};
+
+pub struct Pair;
+
+pub const ID: &str = "bootstrap";
+
+const STANDBY: Metric = Metric {
+    name: "quorate_bootstrap_standby_seconds",
+    help: "For how long the bootstrap name has led to the standby; 0 while it does not.",
+    reading: ON_STANDBY,
+};
+/// The guide wants the primary back at once (DCE-1).
+const STANDBY_LIMIT_S: u64 = 3600;
+
+/// The name and port at which the pair is asked.
+pub fn service(cluster: &Cluster) -> Option<Service> {
+    let endpoint = cluster.pair_endpoint()?;
+    Some(Service { name: names::known_as(cluster, endpoint), port: *endpoint.ports.first()? })
+}
+
+/// Under which registry's name images lie at the pair: a repository has no colon.
+pub fn folder(registry: &str) -> String {
+    registry.replace(':', "-")
+}
+
+fn probe(name: &str, kind: ProbeKind) -> Probe {
+    Probe { component: ID.to_owned(), name: name.to_owned(), kind }
+}
+
+/// Fetches one thing of each kind from a host of the pair; to be run on any host (DCE-11, DCE-14).
+pub fn fetches(cluster: &Cluster, from: &Host) -> Option<Probe> {
+    let check = Check::Serves { service: service(cluster)?, address: from.address };
+    Some(probe(&format!("serves-{}", from.name), ProbeKind::Bootstrap(check)))
+}
+
+/// What a host's keeper has found.
+pub fn whole() -> Probe {
+    probe("whole", ProbeKind::Bootstrap(Check::Whole))
+}
+
+/// What is worth a word in the reports of all hosts.
+pub fn remarks(cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+    let reading = |name| reports.values().flatten().filter_map(move |report| report.readings.get(name));
+    let mut notes = Vec::new();
+    if reading(SERVED).next().is_some() && reading(SERVED).all(|number| number == "0") {
+        notes.push(Note::new("bootstrap-empty"));
+    }
+    let by_name = || reports.values().flatten().filter(|report| report.component == SOURCES);
+    let spread = cluster.pair_endpoint().is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::External { .. }));
+    if let [primary, standby] = cluster.pair()[..]
+        && !spread
+        && by_name().any(|report| report.readings.get(ANSWERED_BY) == Some(&standby.name.0))
+    {
+        let seconds = reading(ON_STANDBY).filter_map(|seconds| seconds.parse::<u64>().ok()).max().filter(|s| *s > 0);
+        let minutes = seconds.map_or_else(|| "none".to_owned(), |seconds| (seconds / 60).to_string());
+        let note = Note::new("bootstrap-on-standby").with("standby", &standby.name).with("primary", &primary.name);
+        notes.push(note.with("minutes", minutes));
+    }
+    notes
+}
+
+/// Another component that wants one of its ports on a host (DCE-15).
+fn clash(cluster: &Cluster, host: &Host) -> Option<Note> {
+    let number = |port| match port {
+        Port::Tcp(port, _) | Port::Theirs(port, _) => Some(port),
+        Port::Udp(_) | Port::Vrrp => None,
+    };
+    let own: Vec<u16> = Pair.ports(cluster, host).into_iter().filter_map(number).collect();
+    crate::on(cluster, host).filter(|other| other.id() != ID).find_map(|other| {
+        let port = other.ports(cluster, host).into_iter().filter_map(number).find(|port| own.contains(port))?;
+        Some(Note::new("bootstrap-port-clash").with("port", port).with("component", other.id()))
+    })
+}
+
+impl Component for Pair {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn words(&self) -> Words {
+        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        cluster.pair()
+    }
+
+    fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        servers::queries().chain(dns::queries(cluster)).collect()
+    }
+
+    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+        let refused = |host: &Host| {
+            let at = At { cluster: view.cluster, host, facts: view.facts.get(&host.name)? };
+            Some((host.name.clone(), Start::Refused(clash(view.cluster, host).or_else(|| dns::lacks(at))?)))
+        };
+        Membership { starts: view.cluster.pair().into_iter().filter_map(refused).collect(), ..Membership::default() }
+    }
+
+    fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
+        dns::asked(cluster).map(|_| model::Bootstrap::DNS_KEY).into_iter().collect()
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let Some(service) = service(at.cluster) else { return vec![] };
+        let mut resources = servers::desired(at, &service);
+        resources.extend(dns::desired(at, &service));
+        // Units last, and those that are to stop first among them.
+        resources.sort_by_key(|resource| match resource {
+            Resource::Unit { active, .. } => Some(*active),
+            _ => None,
+        });
+        resources
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        vec![gateway::page::PACKAGE, servers::REGISTRY]
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        &["kernel", agent::ID]
+    }
+
+    fn rollout(&self) -> Rollout {
+        Rollout::OneByOne
+    }
+
+    fn in_use(&self, facts: &Facts) -> Vec<String> {
+        // Taken back, they would be stopped under whoever has started them since.
+        let had_page = facts.owned.contains(&format!("file:{}", gateway::page::CONFIGURATION));
+        let units = [servers::USUAL_REGISTRY, dns::USUAL].into_iter().chain((!had_page).then_some(gateway::page::UNIT));
+        units.map(|unit| format!("unit:{unit}")).collect()
+    }
+
+    fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
+        let rule = cluster.pair_endpoint().and_then(|endpoint| match &endpoint.kind {
+            // The virtual IP says where a host is needed.
+            EndpointKind::Vip(_) => None,
+            EndpointKind::Host { host } => Some(Rule::up(ID, host)),
+            EndpointKind::External { .. } | EndpointKind::Dns { .. } => {
+                Some(Rule::Any(cluster.pair().iter().map(|host| Rule::up(ID, &host.name)).collect()))
+            }
+        });
+        rule.map(|rule| (Capability::Artifacts, rule)).into_iter().collect()
+    }
+
+    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+        unit_failures(WEB_UNIT, None)
+    }
+
+    fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        let keeper = probe("keeper", ProbeKind::Unit { unit: servers::KEEPER_UNIT.to_owned() });
+        let room = probe("room", ProbeKind::Disk { directory: DIRECTORY.into() });
+        let name = dns::unit(cluster).map(|unit| probe("dns", ProbeKind::Unit { unit: unit.to_owned() }));
+        fetches(cluster, host).into_iter().chain([whole(), keeper, room]).chain(name).collect()
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+        // A host with a full disk or one damaged blob serves better than none.
+        let decides = |probe: &Probe| matches!(probe.kind, ProbeKind::Bootstrap(Check::Serves { .. } | Check::Stands));
+        let all = self.probes(cluster, host).into_iter().chain([probe("stands", ProbeKind::Bootstrap(Check::Stands))]);
+        all.map(|probe| (decides(&probe).then_some(ID), probe)).collect()
+    }
+
+    fn awaits(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        // A new host copies for as long as it takes.
+        let started =
+            |service| probe("started", ProbeKind::Bootstrap(Check::Started { service, address: host.address }));
+        service(cluster).map(started).into_iter().collect()
+    }
+
+    fn metrics(&self) -> &'static [Metric] {
+        &[
+            Metric {
+                name: "quorate_bootstrap_generation",
+                help: "The generation that this host serves.",
+                reading: SERVED,
+            },
+            Metric {
+                name: "quorate_bootstrap_damaged",
+                help: "Images and files that this host cannot serve, for a blob is damaged or missing.",
+                reading: DAMAGED,
+            },
+            STANDBY,
+        ]
+    }
+
+    fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+        if cluster.bootstrap.is_some() { remarks(cluster, reports) } else { vec![] }
+    }
+
+    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+        let expression = format!("max({}) > {STANDBY_LIMIT_S}", STANDBY.name);
+        let standby = Watch { name: "standby", expression, hold_s: 60, critical: false };
+        cluster.pair().get(1).map(|_| standby).into_iter().collect()
+    }
+
+    fn addresses(&self, _cluster: &Cluster) -> Addresses {
+        Addresses { serves: true, leads: true, places: false }
+    }
+
+    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        let web = service(cluster).map(|service| Port::Tcp(service.port, Caller::Clients));
+        let name = dns::unit(cluster).map(|_| [Port::Tcp(dns::PORT, Caller::Clients), Port::Udp(dns::PORT)]);
+        web.into_iter()
+            .chain([Port::Tcp(servers::REGISTRY_PORT, Caller::Host)])
+            .chain(name.into_iter().flatten())
+            .collect()
+    }
+
+    fn processes(&self) -> &'static [&'static str] {
+        &["nginx", "docker-registry", "named"]
+    }
+}

@@ -1,0 +1,127 @@
+//! What runs on each host of the pair: the registry, nginx in front of it and of the files, and the keeper.
+
+use std::net::SocketAddr;
+
+use minijinja::context;
+use model::EndpointKind;
+use wire::bootstrap::{DIRECTORY, Front, GENERATION, Member, RUNTIME, SERVES, SETTINGS, STANDING, Service, Settings};
+use wire::resource::Certificate;
+use wire::{Fact, FactQuery, Resource, Touch, UnitEffect};
+
+use super::dns;
+use crate::component::At;
+use crate::files::{directory, plain_file};
+use crate::gateway::{self, page};
+use crate::installed::Package;
+use crate::render::render;
+use crate::{agent, identity, names};
+
+pub(crate) const WEB_UNIT: &str = "quorate-bootstrap.service";
+const REGISTRY_UNIT: &str = "quorate-bootstrap-registry.service";
+pub(super) const KEEPER_UNIT: &str = "quorate-bootstrap-keeper.service";
+/// The package's own, which would take pushes at port 5000.
+pub(super) const USUAL_REGISTRY: &str = "docker-registry.service";
+const CONFIGURATION: &str = "/etc/quorate/bootstrap";
+/// At the loopback address.
+pub(super) const REGISTRY_PORT: u16 = 9349;
+/// So many other hosts are asked for the newest generation.
+const WITNESSES: usize = 5;
+
+pub(super) const REGISTRY: Package = Package {
+    units: &[REGISTRY_UNIT],
+    accounts: "u docker-registry - \"Docker Registry\" /var/lib/docker-registry\n",
+    ..Package::plain("docker-registry")
+};
+
+pub(super) fn queries() -> impl Iterator<Item = FactQuery> {
+    [page::UNIT, USUAL_REGISTRY].into_iter().map(|unit| FactQuery::Unit(unit.to_owned()))
+}
+
+/// Keeps a package's own unit from starting at the next boot, unless somebody runs it.
+pub(super) fn unused(at: At<'_>, unit: &str) -> Option<Resource> {
+    let runs = matches!(at.fact(&FactQuery::Unit(unit.to_owned())), Some(Fact::Unit(unit)) if unit.active == "active");
+    (!runs).then(|| Resource::Unit { name: unit.to_owned(), enabled: false, active: false })
+}
+
+pub(super) fn touch(unit: &str, effect: UnitEffect) -> Vec<Touch> {
+    vec![Touch { unit: unit.to_owned(), effect }]
+}
+
+/// A unit of Quorate's own, with its file.
+pub(super) fn unit(name: &str, text: String) -> [Resource; 2] {
+    let file = plain_file(&format!("/etc/systemd/system/{name}"), text, touch(name, UnitEffect::Restart));
+    [file, Resource::Unit { name: name.to_owned(), enabled: true, active: true }]
+}
+
+pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
+    let vips = at.cluster.vips().filter(|(endpoint, _)| endpoint.pair).map(|(_, vip)| vip.address);
+    let addresses = std::iter::once(at.host.address).chain(vips);
+    let values = context! {
+        listens => addresses.map(|address| SocketAddr::new(address, service.port).to_string()).collect::<Vec<_>>(),
+        configuration => CONFIGURATION, directory => DIRECTORY, runtime => RUNTIME, registry_port => REGISTRY_PORT,
+        serves => SERVES, standing => STANDING, generation => GENERATION, program => wire::PROGRAM,
+    };
+    let text = |template| render(template, values.clone());
+    let reload = || touch(WEB_UNIT, UnitEffect::Reload);
+    let certificates = format!("{CONFIGURATION}/tls");
+    let name = format!("bootstrap.{}.{}", at.host.name, at.cluster.name);
+    let certificate = identity::certificate(at, (&certificates, "server"), "root", name, reload());
+    let mut resources = vec![
+        Resource::package(page::PACKAGE.name),
+        Resource::package(REGISTRY.name),
+        directory(DIRECTORY, "root", "root", 0o755),
+        directory(CONFIGURATION, "root", "root", 0o755),
+        directory(&certificates, "root", "root", 0o700),
+        Resource::Certificate(Certificate { subjects: subjects(at, service), serves_only: true, ..certificate }),
+        plain_file(&format!("{CONFIGURATION}/nginx.conf"), text(include_str!("nginx.conf.j2")), reload()),
+        plain_file(
+            &format!("{CONFIGURATION}/registry.yml"),
+            text(include_str!("registry.yml.j2")),
+            touch(REGISTRY_UNIT, UnitEffect::Restart),
+        ),
+        // It is read again and again.
+        plain_file(SETTINGS, agent::config::text(&settings(at, service)), vec![]),
+    ];
+    resources.extend(unused(at, page::UNIT).filter(|_| !gateway::has_page(at.cluster, at.host)));
+    resources.extend(unused(at, USUAL_REGISTRY));
+    resources.extend(unit(KEEPER_UNIT, text(include_str!("keeper.service.j2"))));
+    resources.extend(unit(REGISTRY_UNIT, text(include_str!("registry.service.j2"))));
+    resources.extend(unit(WEB_UNIT, text(include_str!("web.service.j2"))));
+    resources
+}
+
+/// The name, and the addresses of both hosts (DCE-5, DCE-6).
+fn subjects(at: At<'_>, service: &Service) -> Vec<String> {
+    let mut subjects: Vec<_> = at.cluster.pair().iter().map(|host| host.address.to_string()).collect();
+    subjects.push(service.name.clone());
+    if let Some(endpoint) = at.cluster.pair_endpoint() {
+        subjects.extend([names::address(at.cluster, endpoint), names::endpoint_name(at.cluster, &endpoint.name)]);
+        subjects.extend(endpoint.names.iter().cloned());
+    }
+    subjects.sort_unstable();
+    subjects.dedup();
+    subjects
+}
+
+fn settings(At { cluster, host, .. }: At<'_>, service: &Service) -> Settings {
+    let pair = cluster.pair();
+    let member = |host: &model::Host| Member { host: host.name.to_string(), address: host.address };
+    let front = match (cluster.pair_endpoint().map(|endpoint| &endpoint.kind), dns::asked(cluster)) {
+        (Some(EndpointKind::Vip(vip)), _) => Front::Vip(vip.address),
+        (_, Some(dns)) => Front::Dns {
+            server: dns.server.as_ref().map_or(host.address, |server| server.address),
+            ttl_s: dns.ttl_s,
+            key: dns::key_file(dns).to_owned(),
+        },
+        _ => Front::Outside,
+    };
+    let others = cluster.hosts.iter().filter(|other| !pair.iter().any(|member| member.name == other.name));
+    Settings {
+        service: service.clone(),
+        me: member(host),
+        peer: pair.iter().find(|other| other.name != host.name).map(|other| member(other)),
+        primary: pair.first().map_or(&host.name, |first| &first.name).to_string(),
+        front,
+        witnesses: others.take(WITNESSES).map(|other| other.address).collect(),
+    }
+}

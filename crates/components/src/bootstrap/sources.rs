@@ -1,0 +1,133 @@
+//! Every host as a client of the pair: apt, containerd, podman and Docker know its name and its authority, and never a host.
+
+use minijinja::context;
+use model::{Cluster, EndpointKind, Host};
+use wire::bootstrap::{AUTHORITY, Check, PUSHED, PUSHED_METRIC, Service};
+use wire::{Fact, FactQuery, Probe, ProbeKind, Resource};
+
+use super::{dns, folder, service};
+use crate::component::{At, Component, Metric, Verdict};
+use crate::files::{directory, plain_file};
+use crate::render::render;
+
+pub struct Sources;
+
+pub const ID: &str = "sources";
+const KEYRING: &str = "/etc/quorate/bootstrap.asc";
+
+fn apt() -> FactQuery {
+    FactQuery::Exists("/usr/bin/apt-get".into())
+}
+
+fn probe(name: &str, check: Check) -> Probe {
+    Probe { component: ID.to_owned(), name: name.to_owned(), kind: ProbeKind::Bootstrap(check) }
+}
+
+/// Fetches one thing of each kind by the name, as a host's programs do (DCE-3, DCE-4, DCE-11).
+pub fn by_name(cluster: &Cluster) -> Option<Probe> {
+    let by_dns = matches!(cluster.pair_endpoint()?.kind, EndpointKind::Dns { .. });
+    let resolvers = cluster.pair().iter().filter(|_| dns::unit(cluster).is_some()).map(|host| host.address).collect();
+    Some(probe("by-name", Check::ByName { service: service(cluster)?, by_dns, resolvers }))
+}
+
+/// A link, so that it follows when the authorities are replaced.
+fn authority_in(certificates: &str, service: &Service) -> [Resource; 2] {
+    let (place, list) =
+        (format!("{certificates}/{service}"), |words: &[&str]| words.iter().map(|w| (*w).to_owned()).collect());
+    let link = format!("{place}/quorate.crt");
+    let linked = Resource::Command {
+        name: format!("link{link}"),
+        shows: list(&["readlink", &link]),
+        wanted: AUTHORITY.to_owned(),
+        sets: list(&["ln", "-sfn", AUTHORITY, &link]),
+        unsets: list(&["rm", "-f", &link]),
+        secret: None,
+        value: None,
+    };
+    [directory(&place, "root", "root", 0o755), linked]
+}
+
+/// What containerd is told of a registry.
+fn for_containerd(registry: &str, values: minijinja::Value) -> [Resource; 2] {
+    let place = format!("/etc/containerd/certs.d/{registry}");
+    let text = render(include_str!("hosts.toml.j2"), values);
+    [directory(&place, "root", "root", 0o755), plain_file(&format!("{place}/hosts.toml"), text, vec![])]
+}
+
+impl Component for Sources {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        cluster.hosts.iter().filter(|_| cluster.bootstrap.is_some()).collect()
+    }
+
+    fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![apt()]
+    }
+
+    fn names_package_source(&self) -> bool {
+        true
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        &["names"]
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let Some((pair, service)) = at.cluster.bootstrap.as_ref().zip(service(at.cluster)) else { return vec![] };
+        let mirrors: Vec<_> =
+            pair.mirrors.iter().map(|name| context! { name => name.as_str(), folder => folder(name) }).collect();
+        let values = |folder: Option<String>| {
+            context! {
+                service => service.to_string(), name => service.name.as_str(), authority => AUTHORITY, keyring => KEYRING,
+                mirrors => mirrors.clone(), folder,
+            }
+        };
+        let file = |path, template| plain_file(path, render(template, values(None)), vec![]);
+        let mut resources = Vec::new();
+        if pair.packages && at.fact(&apt()) != Some(&Fact::Exists(false)) {
+            resources.extend([
+                plain_file(KEYRING, signer::keyring(&pair.signer).unwrap_or_default(), vec![]),
+                file("/etc/apt/apt.conf.d/90quorate-bootstrap", include_str!("apt.conf.j2")),
+                file("/etc/apt/sources.list.d/quorate-bootstrap.sources", include_str!("apt.sources.j2")),
+            ]);
+        }
+        resources.extend(authority_in("/etc/containers/certs.d", &service));
+        resources.extend(authority_in("/etc/docker/certs.d", &service));
+        resources.extend(for_containerd(&service.to_string(), values(None)));
+        resources.extend(pair.mirrors.iter().flat_map(|name| for_containerd(name, values(Some(folder(name))))));
+        if !mirrors.is_empty() {
+            resources.push(directory("/etc/containers/registries.conf.d", "root", "root", 0o755));
+            resources
+                .push(file("/etc/containers/registries.conf.d/90-quorate.conf", include_str!("registries.conf.j2")));
+        }
+        resources
+    }
+
+    fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        by_name(cluster).into_iter().collect()
+    }
+
+    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![]
+    }
+
+    fn counted(&self) -> bool {
+        false
+    }
+
+    fn watched(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+        // Fetches by every host all the time would be most of the pair's work.
+        vec![(None, probe("pushed", Check::Pushed))]
+    }
+
+    fn metrics(&self) -> &'static [Metric] {
+        &[Metric {
+            name: PUSHED_METRIC,
+            help: "The newest generation of the bootstrap pair that this host was told of.",
+            reading: PUSHED,
+        }]
+    }
+}

@@ -1,0 +1,28 @@
+component-bootstrap = bootstrap pair
+component-sources = sources of images and packages
+watch-bootstrap-standby = the bootstrap name has led to the standby for an hour; mend the primary, and run `quorate bootstrap failback`
+note-bootstrap-empty = The bootstrap pair has nothing yet, and `apt-get update` fails for it. `quorate bootstrap push BUNDLE` brings a bundle
+note-bootstrap-on-standby = The bootstrap name leads to the standby { $standby }{ $minutes ->
+        [none] {""}
+       *[other] , since { $minutes } min
+    }. Run `quorate bootstrap failback` as soon as { $primary } works
+note-bootstrap-port-clash = the bootstrap pair and { $component } both want port { $port } here. Give the endpoint `bootstrap` another one, such as `ports: [5443]`
+note-bootstrap-no-bind = the image of the engines has no BIND. Install { $packages } on this host, or give the endpoint `bootstrap` a virtual IP
+note-bootstrap-silent = { $url } is not served at { $address } ({ $error }). See `journalctl -u quorate-bootstrap` there; `quorate apply` starts what has stopped
+note-bootstrap-status = { $url } answers { $status } at { $address }. See `journalctl -u 'quorate-bootstrap*'` there; `quorate apply` starts what has stopped
+note-bootstrap-behind = { $host } has generation { $has } and has missed { $newest }, so it serves nothing. It catches up from the other host. If that one is lost, run `quorate bootstrap push BUNDLE --only { $host }` with the newest bundle, or serve what it has with `quorate bootstrap rollback --only { $host }`
+note-bootstrap-damaged = damaged or missing here, and not served ({ $count }): { $names }. They are fetched from the other bootstrap host; if that has none, push the bundle again. Have this disk checked
+note-bootstrap-unmended = { $what }. The last try to get it: { $why }
+note-bootstrap-unpointed = { $name } cannot be pointed at the DNS server { $server }, so no switch would reach its clients: { $error }
+note-bootstrap-no-keeper = the keeper has said nothing since the boot, so nothing is served. See `journalctl -u quorate-bootstrap-keeper`
+note-bootstrap-yields = the bootstrap name is being switched to { $host }
+note-bootstrap-unresolved = { $name } does not resolve here, so this host gets no images or packages. Point it at the primary bootstrap host in your DNS
+note-bootstrap-unasked = { $name } does not resolve here, so this host gets no images or packages. Delegate it to the bootstrap hosts in your DNS, or begin /etc/resolv.conf with a `nameserver` line for each of { $resolvers }, and add `options timeout:1`
+note-bootstrap-one-resolver = /etc/resolv.conf names one bootstrap host and not { $missing }: without the first, this host finds neither. Add `nameserver { $missing }` behind it
+note-bootstrap-nowhere = no host gets anything by the bootstrap name
+note-bootstrap-no-room = { $directory } has { $free } MiB free, and { $needed } MiB must come. Make room there, or mount a larger filesystem; it keeps two generations
+note-bootstrap-blob-differs = what came as { $digest } has another digest, and was thrown away
+note-bootstrap-not-whole = this host still lacks { $names }. Push again
+note-bootstrap-overtaken = somebody else has pushed generation { $number } meanwhile. Look at `quorate bootstrap status`, and push again if you must
+note-bootstrap-no-peer = there is no other bootstrap host to get it from
+note-bootstrap-not-deployed = this host does not run the bootstrap pair yet. Run `quorate apply` first

@@ -1,0 +1,28 @@
+component-bootstrap = 火种节点
+component-sources = 镜像和软件包来源
+watch-bootstrap-standby = 火种节点的名称指向备用节点已有一小时；请修复主节点，然后运行 `quorate bootstrap failback`
+note-bootstrap-empty = 火种节点上还没有内容，`apt-get update` 对它会失败。用 `quorate bootstrap push BUNDLE` 推送离线包
+note-bootstrap-on-standby = 火种节点的名称指向备用节点 { $standby }{ $minutes ->
+        [none] {""}
+       *[other] ，已有 { $minutes } 分钟
+    }。{ $primary } 恢复后请立即运行 `quorate bootstrap failback`
+note-bootstrap-port-clash = 火种节点和{ $component }在这里都要使用端口 { $port }。请给入口 `bootstrap` 换一个端口，例如 `ports: [5443]`
+note-bootstrap-no-bind = 引擎镜像里没有 BIND。请在这台主机上安装 { $packages }，或给入口 `bootstrap` 一个虚拟 IP
+note-bootstrap-silent = { $address } 没有提供 { $url }（{ $error }）。请在那里查看 `journalctl -u quorate-bootstrap`；`quorate apply` 会启动已停止的服务
+note-bootstrap-status = { $address } 对 { $url } 的应答是 { $status }。请在那里查看 `journalctl -u 'quorate-bootstrap*'`；`quorate apply` 会启动已停止的服务
+note-bootstrap-behind = { $host } 只有第 { $has } 代，错过了第 { $newest } 代，因此不提供任何内容。它会从另一台主机补齐。若那台已丢失，请用最新的离线包运行 `quorate bootstrap push BUNDLE --only { $host }`，或用 `quorate bootstrap rollback --only { $host }` 提供它现有的内容
+note-bootstrap-damaged = 这里有 { $count } 项已损坏或丢失，不再提供：{ $names }。它们会从另一台火种节点取回；若那里也没有，请重新推送离线包。请检查这块磁盘
+note-bootstrap-unmended = { $what }。最近一次获取的结果：{ $why }
+note-bootstrap-unpointed = 无法在 DNS 服务器 { $server } 上修改 { $name }，切换将不会对客户端生效：{ $error }
+note-bootstrap-no-keeper = 守护进程自开机以来没有任何记录，因此不提供内容。请查看 `journalctl -u quorate-bootstrap-keeper`
+note-bootstrap-yields = 火种节点的名称正在切换到 { $host }
+note-bootstrap-unresolved = { $name } 在这里无法解析，这台主机取不到镜像和软件包。请在你的 DNS 中把它指向主火种节点
+note-bootstrap-unasked = { $name } 在这里无法解析，这台主机取不到镜像和软件包。请在你的 DNS 中把它委派给火种节点，或在 /etc/resolv.conf 开头为 { $resolvers } 各写一行 `nameserver`，并加上 `options timeout:1`
+note-bootstrap-one-resolver = /etc/resolv.conf 只写了一台火种节点，没有 { $missing }：那一台丢失后，这台主机哪台也找不到。请在其后加上 `nameserver { $missing }`
+note-bootstrap-nowhere = 没有任何主机能通过火种节点的名称取到内容
+note-bootstrap-no-room = { $directory } 还剩 { $free } MiB，而需要 { $needed } MiB。请腾出空间，或挂载更大的文件系统；它保留两代内容
+note-bootstrap-blob-differs = 收到的 { $digest } 摘要不符，已丢弃
+note-bootstrap-not-whole = 这台主机还缺少 { $names }。请再推送一次
+note-bootstrap-overtaken = 其间有人推送了第 { $number } 代。请查看 `quorate bootstrap status`，必要时再推送
+note-bootstrap-no-peer = 没有另一台火种节点可供获取
+note-bootstrap-not-deployed = 这台主机还没有运行火种节点。请先运行 `quorate apply`

@@ -1,0 +1,151 @@
+//! The blobs of a bootstrap host. One gets its place only when it is whole, on the disk, and has its digest.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File, Permissions};
+use std::io::{self, Read, Seek};
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+
+use wire::Note;
+use wire::bootstrap::Digest;
+
+use super::hash;
+use crate::error::Error;
+
+/// Left free beside what comes: for a generation's links, and for whatever else writes to that disk.
+const SPARE: u64 = 64 << 20;
+/// What a blob takes beside its bytes: its directory, and its names in two generations.
+const EACH: u64 = 32 << 10;
+
+/// The directory with all that a bootstrap host keeps.
+#[derive(Clone, Debug)]
+pub struct Depot {
+    pub(super) root: PathBuf,
+}
+
+/// Makes directories that nginx and the registry can enter, whatever the caller's umask.
+pub(super) fn make(directory: &Path) -> io::Result<()> {
+    let missing: Vec<_> = directory.ancestors().take_while(|path| !path.is_dir()).collect();
+    fs::create_dir_all(directory)?;
+    missing.into_iter().try_for_each(|path| fs::set_permissions(path, Permissions::from_mode(0o755)))
+}
+
+pub(super) fn entries(directory: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+    fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path())
+}
+
+fn named(path: &Path) -> Option<Digest> {
+    Digest::from_hex(path.file_name()?.to_str()?)
+}
+
+impl Depot {
+    pub fn at(root: impl Into<PathBuf>) -> Self {
+        Self { root: root.into() }
+    }
+
+    pub(super) fn blobs(&self) -> PathBuf {
+        self.root.join("blobs")
+    }
+
+    pub(super) fn blob(&self, digest: &Digest) -> PathBuf {
+        self.blobs().join(digest.place())
+    }
+
+    fn incoming(&self) -> PathBuf {
+        self.root.join("incoming")
+    }
+
+    /// Every blob that is here.
+    pub(super) fn held(&self) -> impl Iterator<Item = Digest> + use<> {
+        entries(&self.blobs().join("sha256")).flat_map(|some| entries(&some)).filter_map(|path| named(&path))
+    }
+
+    fn has(&self, digest: &Digest, size: u64) -> bool {
+        fs::metadata(self.blob(digest)).is_ok_and(|file| file.len() == size)
+    }
+
+    /// Those of these blobs that are not here, each with the bytes that have come of it.
+    pub(super) fn lacking(&self, blobs: &BTreeMap<Digest, u64>) -> BTreeMap<Digest, u64> {
+        let begun = |digest: &Digest| fs::metadata(self.incoming().join(digest.hex())).map_or(0, |file| file.len());
+        let lacking = blobs.iter().filter(|(digest, size)| !self.has(digest, **size));
+        lacking.map(|(digest, size)| (digest.clone(), begun(digest).min(*size))).collect()
+    }
+
+    /// The same, where they fit. What other pushes have left unfinished goes if they do not.
+    pub(super) fn make_room(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
+        let lacking = self.lacking(blobs);
+        let to_come = lacking.iter().map(|(digest, here)| (blobs[digest] - here).saturating_add(EACH));
+        let needed = to_come.fold(SPARE, u64::saturating_add);
+        let free = || crate::disk::room(&self.root).map_or(u64::MAX, |disk| disk.free);
+        if lacking.is_empty() || free() >= needed {
+            return Ok(lacking);
+        }
+        let _turn = self.turn()?;
+        self.collect(blobs.keys().cloned().collect());
+        if free() >= needed {
+            return Ok(lacking);
+        }
+        let note = Note::new("bootstrap-no-room").with("directory", self.root.display());
+        Err(Error::Noted(note.with("free", free() >> 20).with("needed", needed >> 20)))
+    }
+
+    /// Takes bytes of a blob from `at` on; how many are here then, and whether it is whole. Bytes for another place than its
+    /// end are left: the sender goes on from there.
+    pub(super) fn receive(
+        &self,
+        digest: &Digest,
+        size: u64,
+        at: u64,
+        from: &mut dyn Read,
+    ) -> Result<(u64, bool), Error> {
+        let (path, place) = (self.incoming().join(digest.hex()), self.blob(digest));
+        let failed = || Error::file("cannot write", &path);
+        make(&self.incoming()).map_err(failed())?;
+        let mut file = File::options().create(true).read(true).append(true).open(&path).map_err(failed())?;
+        // The keeper may be fetching the same.
+        file.lock().map_err(failed())?;
+        if self.has(digest, size) {
+            let _ = fs::remove_file(&path);
+            return Ok((size, true));
+        }
+        let mut here = file.metadata().map_err(failed())?.len();
+        if here == at {
+            here += io::copy(&mut from.take(size.saturating_sub(at)), &mut file).map_err(failed())?;
+        }
+        if here < size {
+            return Ok((here, false));
+        }
+        if file.rewind().and_then(|()| hash::all(&mut file)).map_err(failed())? != (digest.clone(), size) {
+            fs::remove_file(&path).map_err(failed())?;
+            return Err(Error::Noted(Note::new("bootstrap-blob-differs").with("digest", digest)));
+        }
+        file.set_permissions(Permissions::from_mode(0o644))
+            .and_then(|()| file.sync_all())
+            .and_then(|()| place.parent().map_or(Ok(()), make))
+            .and_then(|()| fs::rename(&path, &place))
+            .map_err(failed())?;
+        Ok((size, true))
+    }
+
+    pub(super) fn remove(&self, digest: &Digest) {
+        let path = self.blob(digest);
+        let _ = fs::remove_file(&path);
+        let _ = path.parent().map(fs::remove_dir);
+    }
+
+    /// Removes all blobs, whole or begun, but these and those of the two generations that are kept.
+    pub(super) fn collect(&self, mut kept: BTreeSet<Digest>) {
+        if let Some(current) = self.current() {
+            // Without its catalogue nobody knows what it needs.
+            let Ok(needed) = self.needs(&current.content) else { return };
+            let before = current.previous.and_then(|content| self.needs(&content).ok());
+            kept.extend(needed.into_keys().chain(before.into_iter().flat_map(BTreeMap::into_keys)));
+        } else if self.is_flipped() {
+            return;
+        }
+        self.held().filter(|digest| !kept.contains(digest)).for_each(|digest| self.remove(&digest));
+        for path in entries(&self.incoming()).filter(|path| named(path).is_some_and(|digest| !kept.contains(&digest))) {
+            let _ = fs::remove_file(path);
+        }
+    }
+}

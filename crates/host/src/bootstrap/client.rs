@@ -1,0 +1,158 @@
+//! Asking one bootstrap host over HTTPS, under the pair's name and by the cluster's authority.
+
+use std::io::Read;
+use std::net::{IpAddr, SocketAddr};
+use std::time::Duration;
+
+use serde::de::DeserializeOwned;
+use ureq::Body;
+use ureq::config::Config;
+use ureq::http::{Response, Uri};
+use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
+use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
+use wire::Note;
+use wire::bootstrap::{AUTHORITY, Digest, GENERATION, Generation, STANDING, Service, Standing};
+
+use crate::probes::http::straight;
+use crate::web;
+
+/// Of a manifest, as registries have it.
+const LONGEST: u64 = 4 << 20;
+const MANIFESTS: &str = "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, \
+    application/vnd.docker.distribution.manifest.list.v2+json, application/vnd.docker.distribution.manifest.v2+json";
+
+pub struct Client {
+    agent: ureq::Agent,
+    service: Service,
+    address: IpAddr,
+}
+
+/// What a host says of itself.
+#[derive(Clone, Debug)]
+pub struct Seen {
+    pub standing: Standing,
+    pub generation: Option<Generation>,
+}
+
+impl Seen {
+    pub fn number(&self) -> u64 {
+        self.generation.as_ref().map_or(0, |generation| generation.number)
+    }
+}
+
+#[derive(Debug)]
+struct Fixed(SocketAddr);
+
+impl Resolver for Fixed {
+    fn resolve(&self, _uri: &Uri, _config: &Config, _limit: NextTimeout) -> Result<ResolvedSocketAddrs, ureq::Error> {
+        let mut found = self.empty();
+        found.push(self.0);
+        Ok(found)
+    }
+}
+
+impl Client {
+    /// What clients of a registry say that they take.
+    pub const ACCEPT: &str = MANIFESTS;
+
+    /// `limit`: for each request, with all of its answer.
+    pub fn new(service: &Service, address: IpAddr, authority: &[u8], limit: Duration) -> Self {
+        let config = straight(limit).tls_config(web::trusting(authority)).build();
+        let resolver = Fixed(SocketAddr::new(address, service.port));
+        Self {
+            agent: ureq::Agent::with_parts(config, DefaultConnector::default(), resolver),
+            service: service.clone(),
+            address,
+        }
+    }
+
+    /// With the authority that this host has.
+    pub(super) fn here(service: &Service, address: IpAddr, limit: Duration) -> Self {
+        Self::new(service, address, &std::fs::read(AUTHORITY).unwrap_or_default(), limit)
+    }
+
+    fn about(&self, note: Note, path: &str) -> Note {
+        note.with("url", format!("https://{}/{path}", self.service)).with("address", self.address)
+    }
+
+    fn silent(&self, path: &str, error: impl ToString) -> Note {
+        self.about(Note::new("bootstrap-silent"), path).with("error", error)
+    }
+
+    fn refused(&self, path: &str, answer: &Response<Body>) -> Note {
+        self.about(Note::new("bootstrap-status"), path).with("status", answer.status().as_u16())
+    }
+
+    fn get(&self, path: &str, range: Option<(u64, u64)>) -> Result<Response<Body>, Note> {
+        let mut request = self.agent.get(format!("https://{}/{path}", self.service)).header("accept", MANIFESTS);
+        if let Some((first, last)) = range {
+            request = request.header("range", format!("bytes={first}-{last}"));
+        }
+        request.call().map_err(|error| match error {
+            ureq::Error::Io(error) => self.silent(path, error),
+            other => self.silent(path, web::plain(other)),
+        })
+    }
+
+    /// `None`: there is no such thing.
+    fn body(&self, path: &str, range: Option<(u64, u64)>) -> Result<Option<Vec<u8>>, Note> {
+        let mut answer = self.get(path, range)?;
+        let body = answer.body_mut().with_config().limit(LONGEST).read_to_vec();
+        match answer.status().as_u16() {
+            200 | 206 => body.map(Some).map_err(|error| self.silent(path, web::plain(error))),
+            404 => Ok(None),
+            _ => Err(self.refused(path, &answer)),
+        }
+    }
+
+    fn json<T: DeserializeOwned>(&self, name: &str) -> Result<Option<T>, Note> {
+        Ok(self.body(&format!("quorate/{name}"), None)?.and_then(|bytes| serde_json::from_slice(&bytes).ok()))
+    }
+
+    pub(super) fn look(&self) -> Result<Seen, Note> {
+        // In this order: what its keeper knows is then never newer than what it has just flipped to.
+        let standing = self.json(STANDING)?.ok_or_else(|| Note::new("bootstrap-no-keeper"))?;
+        Ok(Seen { standing, generation: self.json(GENERATION)? })
+    }
+
+    /// Fetches one thing of each kind, after [`Self::look`].
+    pub(super) fn serves(&self, seen: &Seen) -> Result<(), Note> {
+        if seen.standing.behind {
+            let note = Note::new("bootstrap-behind").with("host", &seen.standing.host);
+            return Err(note.with("has", seen.number()).with("newest", seen.standing.newest));
+        }
+        let samples = seen.generation.iter().flat_map(|generation| &generation.content.samples);
+        for path in std::iter::once("v2/").chain(samples.map(String::as_str)) {
+            // Damage is told by itself; all that is whole is served meanwhile.
+            if self.body(path, Some((0, 0)))?.is_none() && seen.standing.damaged_count == 0 {
+                return Err(self.about(Note::new("bootstrap-status"), path).with("status", 404));
+            }
+        }
+        Ok(())
+    }
+
+    /// Both; who has served, and which generation.
+    ///
+    /// # Errors
+    /// What was not served.
+    pub fn fetch(&self) -> Result<Seen, Note> {
+        let seen = self.look()?;
+        match self.serves(&seen) {
+            // A flip may have come in between.
+            Err(note) if note.code == "bootstrap-status" => {
+                self.look().and_then(|seen| self.serves(&seen).map(|()| seen))
+            }
+            served => served.map(|()| seen),
+        }
+    }
+
+    /// Bytes of a blob, from the first to the last.
+    pub(super) fn blob(&self, digest: &Digest, range: (u64, u64)) -> Result<impl Read + use<>, Note> {
+        let path = format!("quorate/blobs/{}", digest.place());
+        let answer = self.get(&path, Some(range))?;
+        if answer.status() != 206 {
+            return Err(self.refused(&path, &answer));
+        }
+        Ok(answer.into_body().into_reader())
+    }
+}

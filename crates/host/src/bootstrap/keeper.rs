@@ -1,0 +1,234 @@
+//! The keeper of a bootstrap host. It finds out whether the host has the newest generation, and lets it serve only then; hashes
+//! its blobs again; fetches from the other host what is damaged or was missed; and points the name where that is by DNS.
+//!
+//! Each of these has a thread, so that a long copy holds up no failover.
+
+use std::fs;
+use std::net::{IpAddr, SocketAddr};
+use std::os::unix::fs::MetadataExt;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::thread::{self, sleep};
+use std::time::{Duration, Instant};
+
+use wire::bootstrap::{Choice, DIRECTORY, Front, Generation, PUSHED_METRIC, SERVES, STANDING, Settings, Standing};
+use wire::{AGENT_PORT, Note, PROGRAM};
+
+use super::blobs::Depot;
+use super::client::{Client, Seen};
+use super::name::{self, Round};
+use super::{NEWEST, mend, newest, order, read, runtime, scrub, settings, standing, write};
+use crate::error::Error;
+use crate::now_ms;
+use crate::probes::{LIMIT, holds, http};
+
+const ROUND: Duration = Duration::from_millis(400);
+/// So long the other host may fail before the name leaves it.
+const PATIENCE: Duration = Duration::from_millis(1500);
+/// Between two looks for what has changed or is missing, at least.
+const PAUSE: Duration = Duration::from_secs(2);
+/// Every blob is hashed so often.
+const SCRUB_S: i64 = 86_400;
+/// In the depot: when that was begun last, and the choice.
+const SCRUBBED: &str = "scrubbed";
+const CHOICE: &str = "choice.json";
+/// So many damaged things are named.
+const NAMED: usize = 6;
+
+/// What the threads tell each other.
+#[derive(Default)]
+struct Board {
+    standing: Standing,
+    /// The other host's generation, while it is the newer one.
+    wanted: Option<Generation>,
+}
+
+struct Keeper {
+    depot: Depot,
+    board: Mutex<Board>,
+}
+
+/// Runs until the program on the host is another one.
+///
+/// # Errors
+/// When it has no settings, or cannot say what it has found.
+pub fn keep() -> Result<(), Error> {
+    settings()?;
+    let board = Board { standing: standing().unwrap_or_default(), wanted: None };
+    let keeper: &Keeper = Box::leak(Box::new(Keeper { depot: Depot::at(DIRECTORY), board: Mutex::new(board) }));
+    let helpers = [Keeper::scrub, Keeper::mend, Keeper::point].map(|work| thread::spawn(move || work(keeper)));
+    let program = || fs::metadata(PROGRAM).ok().map(|file| file.ino());
+    let (started_as, mut peer_served) = (program(), None);
+    let begun = Instant::now();
+    while program() == started_as && !helpers.iter().any(thread::JoinHandle::is_finished) {
+        keeper.round(&settings()?, begun, &mut peer_served)?;
+        sleep(ROUND);
+    }
+    Ok(())
+}
+
+/// The newest generation that another host's agent knows of.
+fn witness(address: IpAddr) -> Option<u64> {
+    let metrics = http::metrics(SocketAddr::new(address, AGENT_PORT))?;
+    metrics.lines().find(|line| line.starts_with(PUSHED_METRIC))?.rsplit(' ').next()?.parse().ok()
+}
+
+/// What a host says, and whether it serves.
+fn ask(settings: &Settings, address: IpAddr) -> Option<(Seen, bool)> {
+    let client = Client::here(&settings.service, address, LIMIT);
+    let seen = client.look().ok()?;
+    let serves = client.serves(&seen).is_ok();
+    Some((seen, serves))
+}
+
+impl Keeper {
+    fn board(&self) -> MutexGuard<'_, Board> {
+        self.board.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// `peer_served`: when the other host was last seen to serve.
+    fn round(&self, settings: &Settings, begun: Instant, peer_served: &mut Option<Instant>) -> Result<(), Error> {
+        let in_doubt = settings.peer.is_some() && (peer_served.is_none() || !self.board().standing.peer_serves);
+        let (peer, told) = thread::scope(|scope| {
+            let witnesses = settings.witnesses.iter().filter(|_| in_doubt);
+            let asked: Vec<_> = witnesses.map(|address| scope.spawn(|| witness(*address))).collect();
+            let peer = settings.peer.as_ref().and_then(|peer| ask(settings, peer.address));
+            (peer, asked.into_iter().filter_map(|asked| asked.join().ok()?).max())
+        });
+        let peer_serves = peer.as_ref().is_some_and(|(_, serves)| *serves);
+        if peer_serves {
+            *peer_served = Some(Instant::now());
+        }
+        let peer = peer.map(|(seen, _)| seen);
+        let (newest, wanted) = self.compare(peer.as_ref(), told);
+        let behind = wanted.is_some() || self.depot.current().map_or(0, |current| current.number) < newest;
+        let flag = runtime(SERVES);
+        match (behind, flag.exists()) {
+            (true, true) => fs::remove_file(&flag).map_err(Error::file("cannot remove", &flag))?,
+            (false, false) => write(&flag, &true)?,
+            _ => {}
+        }
+        let peer_lost = in_doubt && !peer_serves && peer_served.unwrap_or(begun).elapsed() > PATIENCE;
+        let choice = self.choose(settings, peer.and_then(|seen| seen.standing.choice), peer_serves, peer_lost);
+        let host = settings.me.host.clone();
+        let on_standby = choice.host == host && host != settings.primary;
+        let now = {
+            let mut board = self.board();
+            let (standing, choice) = (board.standing.clone(), Some(choice));
+            *board = Board {
+                standing: Standing { host, newest, behind, peer_serves, choice, on_standby, ..standing },
+                wanted,
+            };
+            board.standing.clone()
+        };
+        if standing().as_ref() != Some(&now) {
+            tracing::info!(newest, behind, peer_serves, on_standby, damaged = now.damaged_count);
+            write(&runtime(STANDING), &now)?;
+        }
+        Ok(())
+    }
+
+    /// The newest generation that anybody knows of; and the other host's, if it has yet to be fetched.
+    fn compare(&self, peer: Option<&Seen>, told: Option<u64>) -> (u64, Option<Generation>) {
+        let own = self.depot.current();
+        let newer = |theirs: &Generation| own.as_ref().is_none_or(|own| theirs.rank() > own.rank());
+        // The second host of a push has all at hand, and must not stop serving for the moment between the two flips.
+        let followed = |theirs: &Generation| self.depot.is_staged(theirs) && mend::follow(&self.depot, theirs).is_ok();
+        let wanted = peer.and_then(|seen| seen.generation.clone()).filter(|theirs| newer(theirs) && !followed(theirs));
+        let heard = peer.map(|seen| seen.number().max(seen.standing.newest)).max(told).unwrap_or(0);
+        // A full disk must not make it forget.
+        let (known, heard) = (newest(), heard.max(self.board().standing.newest));
+        if heard > known {
+            let _ = write(&self.depot.root.join(NEWEST), &heard);
+        }
+        (heard.max(known), wanted)
+    }
+
+    fn choose(&self, settings: &Settings, theirs: Option<Choice>, peer_serves: bool, peer_lost: bool) -> Choice {
+        let (path, me) = (self.depot.root.join(CHOICE), settings.me.host.as_str());
+        let peer = settings.peer.as_ref().map(|peer| peer.host.as_str());
+        let kept = read::<Choice>(&path);
+        let all = [kept.clone(), self.board().standing.choice.clone(), theirs].into_iter().flatten();
+        let known = all.filter(|choice| choice.host == me || Some(choice.host.as_str()) == peer).max();
+        let known = known.unwrap_or_else(|| Choice { since_ms: 0, host: settings.primary.clone() });
+        let choice = match settings.front {
+            Front::Vip(address) if holds(address) => name::moved(known, me, now_ms()),
+            Front::Vip(_) | Front::Outside => known,
+            Front::Dns { .. } => {
+                let (serves, order) =
+                    (Client::here(&settings.service, settings.me.address, LIMIT).fetch().is_ok(), order());
+                let round =
+                    Round { me, peer, serves, peer_serves, peer_lost, order: order.as_deref(), now_ms: now_ms() };
+                name::choose(known, round)
+            }
+        };
+        if kept.as_ref() != Some(&choice) {
+            let _ = write(&path, &choice);
+        }
+        choice
+    }
+
+    fn scrub(&self) {
+        let path = self.depot.root.join(SCRUBBED);
+        let mut whole_s: i64 = read(&path).unwrap_or(0);
+        let mut looked_s = whole_s;
+        loop {
+            let now_s = now_ms() / 1000;
+            let due = !(0..SCRUB_S).contains(&(now_s - whole_s));
+            // A quarter of the time, so that clients do not notice. A file's time may be a tick behind the clock.
+            scrub::pass(&self.depot, (!due).then_some(looked_s - 1), |took| sleep(3 * took));
+            looked_s = now_s;
+            if due {
+                whole_s = now_s;
+                let _ = write(&path, &whole_s);
+            }
+            let begun = Instant::now();
+            let mut damaged = self.depot.damaged();
+            let count = damaged.len();
+            damaged.truncate(NAMED);
+            {
+                let standing = &mut self.board().standing;
+                (standing.damaged, standing.damaged_count) = (damaged, count);
+            }
+            sleep(PAUSE.max(50 * begun.elapsed()));
+        }
+    }
+
+    fn mend(&self) {
+        while let Ok(settings) = settings() {
+            let (wanted, damaged) = {
+                let board = self.board();
+                (board.wanted.clone(), board.standing.damaged_count > 0)
+            };
+            let mended = match (wanted, self.depot.current()) {
+                (Some(wanted), _) => mend::catch_up(&self.depot, &settings, &wanted),
+                (None, Some(current)) if damaged => mend::complete(&self.depot, &settings, &current.content),
+                (None, _) => Ok(()),
+            };
+            let pause = if mended.is_ok() { ROUND } else { PAUSE };
+            self.board().standing.unmended = mended.err().map(|error| error.note());
+            sleep(pause);
+        }
+    }
+
+    fn point(&self) {
+        let mut last: Option<(IpAddr, Instant)> = None;
+        while let Ok(Settings { service, me, peer, front, .. }) = settings() {
+            let chosen = self.board().standing.choice.clone();
+            let to = chosen.and_then(|choice| [Some(me), peer].into_iter().flatten().find(|m| m.host == choice.host));
+            let due = |to: &IpAddr| last.is_none_or(|(was, when)| was != *to || when.elapsed() > PAUSE);
+            match (front, to.map(|member| member.address).filter(due)) {
+                (Front::Dns { server, ttl_s, key }, Some(to)) => {
+                    // The other keeper may have made the same change in the same moment.
+                    let point = || name::point(&service.name, to, server, (ttl_s, &key));
+                    let note = Note::new("bootstrap-unpointed").with("name", &service.name).with("server", server);
+                    let unpointed = point().or_else(|_| point()).err().map(|error| note.with("error", error));
+                    self.board().standing.unpointed = unpointed;
+                    last = Some((to, Instant::now()));
+                }
+                (Front::Dns { .. }, None) => {}
+                _ => self.board().standing.unpointed = None,
+            }
+            sleep(ROUND / 2);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+//! Getting from the other host what this one lacks: blobs that were damaged, or a whole generation that it has missed.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use wire::Note;
+use wire::bootstrap::{Content, Digest, Generation, Settings};
+
+use super::blobs::Depot;
+use super::client::Client;
+use crate::error::Error;
+
+/// What is asked for at once, and how long that may take.
+const PIECE: u64 = 16 << 20;
+const LIMIT: Duration = Duration::from_secs(30);
+
+/// Fetches those of these blobs that are not here. One that the other host lacks too does not keep the rest away.
+pub(super) fn borrow(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
+    let mut outcome = Ok(());
+    let peer = settings.peer.as_ref().map(|peer| Client::here(&settings.service, peer.address, LIMIT));
+    for (digest, here) in depot.make_room(blobs)? {
+        let peer = peer.as_ref().ok_or_else(|| Error::Noted(Note::new("bootstrap-no-peer")))?;
+        match one(depot, peer, &digest, blobs[&digest], here) {
+            Err(Error::Noted(note)) if note.code != "bootstrap-silent" => outcome = Err(Error::Noted(note)),
+            other => other?,
+        }
+    }
+    outcome
+}
+
+fn one(depot: &Depot, peer: &Client, digest: &Digest, size: u64, mut at: u64) -> Result<(), Error> {
+    loop {
+        let (here, whole) = if at < size {
+            let mut piece = peer.blob(digest, (at, size.min(at + PIECE) - 1)).map_err(Error::Noted)?;
+            depot.receive(digest, size, at, &mut piece)?
+        } else {
+            depot.receive(digest, size, at, &mut std::io::empty())?
+        };
+        if whole {
+            return Ok(());
+        }
+        at = here;
+    }
+}
+
+/// Fetches all that is missing of a content.
+pub(super) fn complete(depot: &Depot, settings: &Settings, content: &Content) -> Result<(), Error> {
+    borrow(depot, settings, &[(content.catalogue.clone(), content.catalogue_size)].into())?;
+    borrow(depot, settings, &depot.needs(content)?)
+}
+
+/// Comes to serve a generation that the other host serves.
+pub(super) fn catch_up(depot: &Depot, settings: &Settings, generation: &Generation) -> Result<(), Error> {
+    complete(depot, settings, &generation.content)?;
+    depot.stage(generation)?;
+    follow(depot, generation)
+}
+
+/// The same where it is staged already.
+pub(super) fn follow(depot: &Depot, generation: &Generation) -> Result<(), Error> {
+    depot.flip(generation, |current| generation.rank() > current.rank())
+}

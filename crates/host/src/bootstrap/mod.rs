@@ -1,0 +1,92 @@
+//! A host of the bootstrap pair: its blobs and generations, the keeper that holds it equal to the other host, and the probes.
+
+mod blobs;
+mod client;
+mod generations;
+pub mod hash;
+pub mod keeper;
+mod mend;
+mod name;
+mod probe;
+mod scrub;
+#[cfg(test)]
+mod tests;
+mod tree;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use serde::de::DeserializeOwned;
+use wire::bootstrap::{Ask, DIRECTORY, RUNTIME, SETTINGS, STANDING, Settings, Standing, Told};
+use wire::{Note, STATE_DIR};
+
+pub use blobs::Depot;
+pub use client::Client;
+pub(crate) use probe::probe;
+
+use crate::error::Error;
+use crate::store::replace;
+
+/// In [`STATE_DIR`] of any host, and in the depot: the newest generation that was heard of.
+const NEWEST: &str = "bootstrap-generation";
+/// In [`RUNTIME`]: the host that the operator wants the name to lead to.
+const ORDER: &str = "order";
+/// An operator who has gone away leaves no order standing.
+const ORDER_LASTS: Duration = Duration::from_secs(20);
+
+fn read<T: DeserializeOwned>(path: impl AsRef<Path>) -> Option<T> {
+    serde_json::from_slice(&fs::read(path).ok()?).ok()
+}
+
+fn write(path: &Path, value: &impl serde::Serialize) -> Result<(), Error> {
+    replace(path, &serde_json::to_vec(value).unwrap_or_default(), 0o644)
+}
+
+fn runtime(name: &str) -> PathBuf {
+    Path::new(RUNTIME).join(name)
+}
+
+fn settings() -> Result<Settings, Error> {
+    read(SETTINGS).ok_or_else(|| Error::Noted(Note::new("bootstrap-not-deployed")))
+}
+
+fn standing() -> Option<Standing> {
+    read(runtime(STANDING))
+}
+
+/// The newest generation that this host has heard of, from an operator or by its keeper.
+fn newest() -> u64 {
+    [STATE_DIR, DIRECTORY].into_iter().filter_map(|place| read(Path::new(place).join(NEWEST))).max().unwrap_or(0)
+}
+
+fn order() -> Option<String> {
+    let age = fs::metadata(runtime(ORDER)).ok()?.modified().ok()?.elapsed().unwrap_or_default();
+    read::<Option<String>>(runtime(ORDER))?.filter(|_| age < ORDER_LASTS)
+}
+
+pub(crate) fn answer(ask: Ask) -> Result<Told, Error> {
+    let depot = Depot::at(DIRECTORY);
+    if !matches!(ask, Ask::Look | Ask::Pushed(_)) {
+        settings()?;
+    }
+    match ask {
+        Ask::Look => return Ok(Told::Holding { generation: depot.current().map(Box::new), newest: newest() }),
+        Ask::Catalogue(digest) => return depot.catalogue(&digest).map(Told::Catalogue),
+        Ask::Lacks(blobs) => return depot.make_room(&blobs).map(Told::Lacking),
+        Ask::Put { digest, size, at, data } => {
+            let (bytes, whole) = depot.receive(&digest, size, at, &mut data.as_slice())?;
+            return Ok(Told::Has { bytes, whole });
+        }
+        Ask::Verify => {
+            scrub::pass(&depot, None, |_| ());
+            return Ok(Told::Damaged(depot.damaged()));
+        }
+        Ask::Borrow(blobs) => mend::borrow(&depot, &settings()?, &blobs)?,
+        Ask::Stage(generation) => depot.stage(&generation)?,
+        Ask::Flip(generation) => depot.flip(&generation, |current| generation.number > current.number)?,
+        Ask::Pushed(number) => write(&Path::new(STATE_DIR).join(NEWEST), &number.max(newest()))?,
+        Ask::Order(host) => write(&runtime(ORDER), &host)?,
+    }
+    Ok(Told::Done)
+}

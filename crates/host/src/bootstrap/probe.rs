@@ -1,0 +1,91 @@
+//! The probes of the bootstrap pair, on its hosts and on its clients.
+
+use std::net::IpAddr;
+
+use wire::Note;
+use wire::bootstrap::{ANSWERED_BY, Check, DAMAGED, ON_STANDBY, PUSHED, SERVED, Service, Standing, some_of};
+
+use super::client::Client;
+use super::{newest, order, standing};
+use crate::probes::{LIMIT, ProbeResult, names};
+use crate::{now_ms, web};
+
+pub(crate) fn probe(check: &Check) -> ProbeResult {
+    match check {
+        Check::Serves { service, address } => serves(service, *address),
+        Check::Started { service, address } => match serves(service, *address) {
+            seen if seen.note.as_ref().is_some_and(|note| note.code == "bootstrap-behind") => ProbeResult::good(),
+            seen => seen,
+        },
+        Check::ByName { service, by_dns, resolvers } => by_name(service, *by_dns, resolvers),
+        Check::Whole => standing().map_or_else(|| ProbeResult::bad(Note::new("bootstrap-no-keeper")), |s| whole(&s)),
+        Check::Stands => match order().zip(standing()) {
+            Some((host, standing)) if host != standing.host && standing.peer_serves => {
+                ProbeResult::bad(Note::new("bootstrap-yields").with("host", host))
+            }
+            _ => ProbeResult::good(),
+        },
+        Check::Pushed => ProbeResult::good().reading(PUSHED, newest()),
+    }
+}
+
+fn serves(service: &Service, address: IpAddr) -> ProbeResult {
+    match Client::here(service, address, LIMIT).fetch() {
+        Ok(seen) => ProbeResult::good().reading(SERVED, seen.number()).reading(ANSWERED_BY, seen.standing.host),
+        Err(note) => ProbeResult::bad(note),
+    }
+}
+
+fn by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult {
+    let listed = |addresses: &[IpAddr]| addresses.iter().map(IpAddr::to_string).collect::<Vec<_>>().join(", ");
+    let Some(found) = web::resolve(&service.name, service.port).first().copied() else {
+        let note =
+            if resolvers.is_empty() { Note::new("bootstrap-unresolved") } else { Note::new("bootstrap-unasked") };
+        return ProbeResult::bad(note.with("name", &service.name).with("resolvers", listed(resolvers)));
+    };
+    let mut seen = serves(service, found.ip());
+    let missing = unlisted(&std::fs::read_to_string("/etc/resolv.conf").unwrap_or_default(), resolvers);
+    if by_dns && names::is_listed(&service.name) {
+        seen.note = Some(Note::new("platform-name-pinned").with("name", &service.name));
+    } else if seen.ok && !missing.is_empty() && missing.len() < resolvers.len() {
+        seen.note = Some(Note::new("bootstrap-one-resolver").with("missing", listed(&missing)));
+    }
+    seen
+}
+
+/// Those that the C library would not ask: it knows the first three (DCE-16).
+fn unlisted(resolv_conf: &str, resolvers: &[IpAddr]) -> Vec<IpAddr> {
+    let lines = resolv_conf.lines().filter_map(|line| line.strip_prefix("nameserver")?.split_whitespace().next());
+    let asked: Vec<IpAddr> = lines.filter_map(|address| address.parse().ok()).take(3).collect();
+    resolvers.iter().filter(|resolver| !asked.contains(resolver)).copied().collect()
+}
+
+fn whole(standing: &Standing) -> ProbeResult {
+    let damaged =
+        Note::new("bootstrap-damaged").with("count", standing.damaged_count).with("names", some_of(&standing.damaged));
+    let seen = match (standing.damaged_count > 0, &standing.unmended, &standing.unpointed) {
+        (true, Some(why), _) => {
+            ProbeResult::bad(Note::new("bootstrap-unmended").with_note("what", &damaged).with_note("why", why))
+        }
+        (true, None, _) => ProbeResult::bad(damaged),
+        (false, Some(why), _) if standing.behind => ProbeResult::bad(why.clone()),
+        (false, _, Some(why)) => ProbeResult::bad(why.clone()),
+        (false, _, None) => ProbeResult::good(),
+    };
+    let since = standing.choice.as_ref().filter(|_| standing.on_standby).map(|choice| choice.since_ms);
+    let seconds = since.map_or(0, |since| ((now_ms() - since) / 1000).max(1));
+    seen.reading(DAMAGED, standing.damaged_count).reading(ON_STANDBY, seconds)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_fourth_resolver_is_never_asked() {
+        let pair = [11, 12].map(|last| IpAddr::from([10, 0, 0, last]));
+        assert!(unlisted("nameserver 10.0.0.11\nnameserver\t10.0.0.12 # standby\n", &pair).is_empty());
+        let late = "nameserver 10.0.0.11\nnameserver 10.0.0.1\nnameserver 10.0.0.2\nnameserver 10.0.0.12\n";
+        assert_eq!(unlisted(late, &pair), [pair[1]]);
+    }
+}

@@ -1,0 +1,87 @@
+# 离线包，以及火种节点的命令。
+bundle-summary = { $name }，制作于 { $made }：镜像 { $images } 个，chart { $charts } 个，文件 { $files } 个，软件包 { $packages } 个；{ $size }
+bundle-partial = 它省略了 { $size }，站点必须已从制作它所依据的离线包得到这些内容。
+bundle-signer = 在集群文件的 `bootstrap` 下写这一行，集群才会接受它：
+bundle-verified = 签名正确，全部 { $size } 内容无误
+bundle-difference = 新增 { $added } 项，变更 { $changed } 项，移除 { $removed } 项；需传输 { $size }
+note-recipe-unreadable = 无法读取 { $path }：{ $error }。它是离线包内容的清单；示例见 docs/zh-CN/bootstrap.md
+note-bundle-new-key = 这个离线包由新密钥签名：{ $path }。请保留副本，因为集群只接受同一把密钥签名的离线包
+note-bundle-item = { $item }：{ $why }
+note-bundle-incomplete = 没有生成离线包，因为有 { $count } 项未能取得。其余内容保留在 { $work }：请修改清单后再运行同一命令
+note-bundle-exists = { $path } 已存在，未作改动。请用 --output 指定别的文件
+note-bundle-busy = 另一个进程正在制作 { $path }。请等它结束
+note-bundle-unreadable = 无法读取 { $path }：{ $error }
+note-bundle-unwritable = 无法写入离线包：{ $error }。已取得的内容保留在它旁边；排除问题后再运行同一命令
+note-bundle-refused = { $path } 被拒绝：{ $why }
+note-bundle-none = 它不是 `quorate bundle create` 制作的离线包。若途中被压缩过，请先解压；若有多个分卷，请指定第一个
+note-bundle-cut-off = 它在 { $file } 处被截断或损坏，或缺少该分卷。请连同全部分卷重新复制
+note-bundle-stray = 其中有 `{ $name }`，离线包不会有这个文件。它是别的归档，或被人改动过
+note-bundle-tampered = 它的索引与签名不符。签名之后它被改动或损坏了；请向制作者重新索取
+note-bundle-other-signer = 它的签名密钥不是受信任的那一把。只有在你信任该密钥持有者时，才把它写为 `bootstrap.signer` 并应用文件：{ $signer }
+note-bundle-damaged = 离线包中 { $names } 的内容与索引不符。它被改动或损坏了；请重新复制
+note-bundle-too-large = 一个离线包最多有 { $most } 个镜像和文件，清单不超过 4 MiB。请把大量小文件打成一个归档
+note-bundle-name-refused = `{ $name }` 不能用作火种节点上的名称。路径须为 UTF-8，不含 `..`、空段和反斜杠；镜像和 chart 的名称须为小写
+note-bundle-twice = 清单中另有一项也叫 { $name }，或它的上级目录已是文件。请用 `as` 给其中一项改名
+note-bundle-image-name = 这不是镜像名称。请按 `docker pull` 的写法，用小写且不带 https://，例如 registry.example.com/team/web:1.4
+note-bundle-manifest = 它的清单既不是 OCI 格式也不是 Docker 第 2 版格式（{ $error }）
+note-bundle-foreign = 有清单让客户端访问 { $url }，离线站点既访问不到，也不应访问
+note-bundle-no-platform = 它没有 { $platforms } 的版本。请在 `platforms` 下写明它的平台
+note-bundle-no-layout = 它不是 OCI 镜像布局，或被压缩过。`docker save` 从第 25 版起输出这种格式；更早的归档可用 `skopeo copy docker-archive:旧文件 oci-archive:新文件` 转换
+note-bundle-which-image = `as` 没有指向其中任何一个镜像；其中有 { $names }
+note-bundle-download = 未能取得：{ $error }
+note-bundle-download-tls = 无法建立安全连接：{ $error }。请把该服务器的 CA 证书文件写为 `authorities`；不用 TLS 的镜像仓库写在 `plainHttp` 下
+note-bundle-download-status = 服务器的应答是 { $status }{ $status ->
+        [404] ：它没有这项内容
+       *[other] {""}
+    }
+note-bundle-download-long = 服务器发来的内容超过了允许的 { $most } 字节
+note-bundle-denied = { $registry } 不允许{ $account ->
+        [yes] 已保存的账号
+       *[no] 匿名用户
+    }获取它，或没有这个镜像。请检查名称，并用 `docker login` 或 `podman login` 登录；不会调用凭据助手
+note-bundle-digest = 它应为 { $expected }，实际是 { $found }
+note-bundle-sha256 = 请按 `sha256sum` 的输出写上它的 `sha256`。没有 TLS 时，只有它能证明文件正确
+note-bundle-no-file = { $path } 是设备、循环链接，或带有 `sha256` 的目录
+note-bundle-own-key = { $path } 是给离线包签名的密钥，放进去后每台主机都能取到。请指定不含它的目录
+note-bundle-no-chart = 它不是打包好的 chart，也不是 chart 仓库（{ $error }）。可用 `helm package` 打包
+note-bundle-chart-bursts = 解压后超过 { $mib } MiB，没有这样的 chart，Helm 也会拒绝
+note-bundle-chart-unlisted = { $versions ->
+        [none] 仓库里没有这个名称的 chart
+       *[other] 仓库里没有这个版本，只有 { $versions }
+    }
+note-bundle-chart-keys = chart 的 `from` 是 .tgz 文件或它的地址；或是一个仓库，同时写 `name` 和 `version`
+note-bundle-apt = apt 报告：{ $said }
+bootstrap-pushing = 第 { $number } 代将是 { $bundle }
+bootstrap-again = 第 { $number } 代已是 { $bundle }；只发送缺少的内容
+bootstrap-question = 被移除的内容将无法再获取。继续吗？[y/N]
+bootstrap-lacks = 向 { $host } 发送 { $size }
+bootstrap-checking = 正在检查 { $host } 的全部内容
+bootstrap-primary = 主节点
+bootstrap-standby = 备用节点
+bootstrap-is-active = 名称指向此处
+bootstrap-is-ready = 就绪
+bootstrap-is-unready = 未就绪
+bootstrap-is-away = 连不上
+bootstrap-has = 第 { $number } 代：{ $bundle }，推送于 { $pushed }
+bootstrap-served = https://{ $name } 能为 { $tried } 台主机中的 { $served } 台提供内容
+note-bootstrap-none = 这个集群没有火种节点。请参照 examples/offline.yaml 在文件中写上 `bootstrap`，然后应用
+note-bootstrap-not-applied = 文件中的 `bootstrap.signer` 尚未应用，各主机会拒绝离线包里的软件包。请先运行 `quorate apply`
+note-bootstrap-no-member = { $host } 不是火种节点；火种节点是 { $hosts }
+note-bootstrap-no-standby = 只有一台火种节点，没有备用节点。请给第二台主机加上角色 bootstrap，然后应用文件
+note-bootstrap-dns-secret = `bootstrap.dns.server.secretFrom` 给出的不是 Base64。它应是 `tsig-keygen` 生成的密钥中 `secret` 后引号内的文本
+note-bootstrap-unseen = 连不上：{ $why }
+note-bootstrap-away = 没有推送任何内容，因为连不上 { $host }（{ $why }）。请让它恢复{ $other ->
+        [none] {""}
+       *[other] ，或不等它：加上 --only { $other }
+    }
+note-bootstrap-older = 没有推送任何内容：{ $bundle } 比正在提供的 { $served } 制作得更早。`quorate bootstrap rollback` 可退回一代；若确实要这个离线包，请加上 --allow-older
+note-bootstrap-not-newest = 没有推送任何内容：站点曾有第 { $newest } 代，现有主机都没有它，而这个离线包并不比它们现有的更新。请推送最新的离线包，或加上 --allow-older
+note-bootstrap-no-way-back = 火种节点上没有可退回的一代。请加上 --allow-older 推送你要的离线包
+note-bootstrap-upgrade-on-standby = 没有推送任何内容，因为名称指向备用节点 { $standby }。请先运行 `quorate bootstrap failback`；若主节点无法提供服务，请加上 --only { $standby }
+note-bootstrap-left-out = 火种节点缺少 { $names }，手头也没有。请先推送带有它的离线包，或一个完整的离线包
+note-bootstrap-declined = 没有推送任何内容，因为各主机将无法再获取 { $names }。请把它们留在清单里，或加上 --yes
+note-bootstrap-push-stopped = 推送已中止，火种节点仍提供原来的内容。已传到的部分会保留：请再运行同一命令
+note-bootstrap-half-flipped = 新的一代已在提供，但尚未在两台主机上都得到确认。缺少它的那台会自行跟上；请查看 `quorate bootstrap status`
+note-bootstrap-not-switched = 名称没有切换到 { $host }：{ $why }
+note-bootstrap-switch-by-hand = { $host } 已就绪，名称需由你来改。请在你的 DNS 或负载均衡器中把 { $name } 指向 { $address }，TTL 不超过 30 秒；然后运行 `quorate bootstrap status`
+note-bootstrap-switch-unseen = 未能确认每台主机的名称都指向了 { $host }。`quorate bootstrap status` 显示它指向哪里，`quorate status` 显示阻碍是什么

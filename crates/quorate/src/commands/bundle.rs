@@ -1,0 +1,219 @@
+//! `quorate bundle`: making bundles, and looking at them.
+
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+use bundle::{Bundle, Difference, Order, Recipe};
+use clap::Subcommand;
+use engines::Key;
+use wire::Note;
+use wire::bootstrap::{CHARTS, Catalogue, FILES, PACKAGES};
+
+use crate::failure::Failure;
+use crate::render::backup::size;
+use crate::render::file::Refused;
+use crate::render::{self, DIM, GOOD};
+use crate::text::{Texts, clock};
+use crate::{context, exit, files};
+
+#[derive(Debug, Subcommand)]
+pub enum Work {
+    /// Fetch what a recipe names into one signed archive; run again, it goes on where it has stopped
+    Create {
+        /// The recipe
+        #[arg(value_name = "BUNDLE.YAML", default_value = "bundle.yaml")]
+        recipe: PathBuf,
+        /// Where to; an existing file is left alone
+        #[arg(long, short, value_name = "BUNDLE", default_value = "bundle.tar")]
+        output: PathBuf,
+        /// Leave out what this bundle has brought to the site already
+        #[arg(long, value_name = "BUNDLE")]
+        from: Option<PathBuf>,
+        /// Cut it into files of this size, such as 4000M or 25G
+        #[arg(long, value_name = "SIZE", value_parser = part_size)]
+        part_size: Option<u64>,
+        /// The key that signs it; made where there is none. By default ~/.local/state/quorate/bundle.key
+        #[arg(long, value_name = "FILE")]
+        key: Option<PathBuf>,
+    },
+    /// Check a bundle's signature, and every byte of what it carries
+    Verify {
+        #[arg(value_name = "BUNDLE", default_value = "bundle.tar")]
+        bundle: PathBuf,
+        /// Refuse it unless this signer has signed it
+        #[arg(long, value_name = "SIGNER")]
+        signer: Option<String>,
+    },
+    /// List what is in a bundle, under the names that it gets at the bootstrap pair
+    Inspect {
+        #[arg(value_name = "BUNDLE", default_value = "bundle.tar")]
+        bundle: PathBuf,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
+    },
+    /// Show what a later bundle adds, changes and removes
+    Diff {
+        #[arg(value_name = "OLD")]
+        old: PathBuf,
+        #[arg(value_name = "NEW")]
+        new: PathBuf,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
+    },
+}
+
+fn part_size(text: &str) -> Result<u64, String> {
+    let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()));
+    let shift = match unit.trim().to_ascii_uppercase().as_str() {
+        "M" | "MB" | "MIB" => Some(20),
+        "G" | "GB" | "GIB" => Some(30),
+        _ => None,
+    };
+    let bytes = shift.and_then(|shift| number.parse::<u64>().ok()?.checked_mul(1 << shift)).filter(|bytes| *bytes > 0);
+    bytes.ok_or_else(|| "100M, 4000M, 25G".to_owned())
+}
+
+/// A bundle that a command names.
+pub fn open(path: &Path, signer: Option<&str>) -> Result<Bundle, Failure> {
+    Bundle::open(path, signer).map_err(|note| Failure::note(exit::USAGE, note))
+}
+
+pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
+    match work {
+        Work::Create { recipe, output, from, part_size, key } => {
+            let former = from.as_deref().map(|path| open(path, None)).transpose()?;
+            let key = key.clone().unwrap_or_else(|| context::state_home().join("quorate/bundle.key"));
+            let made = create(recipe, (output, *part_size), former.as_ref(), &key, texts)?;
+            made.files().iter().for_each(|path| println!("{}", path.display()));
+            summary(&made, texts);
+        }
+        Work::Verify { bundle, signer } => {
+            let opened = open(bundle, signer.as_deref())?;
+            let refused = |why| Note::new("bundle-refused").with("path", bundle.display()).with_note("why", &why);
+            let bytes = opened.verify().map_err(|why| Failure::note(exit::USAGE, refused(why)))?;
+            println!("{GOOD}✔{GOOD:#} {}", texts.get("bundle-verified", &[("size", size(bytes))]));
+            summary(&opened, texts);
+        }
+        Work::Inspect { bundle, json } => inspect(&open(bundle, None)?, *json, texts),
+        Work::Diff { old, new, json } => {
+            let found = Difference::between(&open(old, None)?.catalogue, &open(new, None)?.catalogue);
+            if *json {
+                println!("{}", serde_json::to_string_pretty(&found).unwrap_or_default());
+            } else {
+                difference(&found, usize::MAX, texts);
+            }
+        }
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+fn create(
+    path: &Path,
+    (output, part_size): (&Path, Option<u64>),
+    former: Option<&Bundle>,
+    key_file: &Path,
+    texts: &Texts,
+) -> Result<Bundle, Failure> {
+    let text = files::recipe(path)?;
+    let recipe: Recipe =
+        model::read(&text).map_err(|problems| Failure::file(Refused { path: path.to_owned(), text, problems }))?;
+    let (home, is_new) = (context::home(), !key_file.exists());
+    let key = Key::at(key_file).map_err(|error| Failure::note(exit::FAILED, error.note()))?;
+    if is_new {
+        render::warning(&Note::new("bundle-new-key").with("path", key_file.display()), texts);
+    }
+    let named = |variable| std::env::var_os(variable).map(PathBuf::from);
+    let logins = [
+        named("REGISTRY_AUTH_FILE"),
+        named("XDG_RUNTIME_DIR").map(|directory| directory.join("containers/auth.json")),
+        Some(format!("/run/containers/{}/auth.json", rustix::process::geteuid().as_raw()).into()),
+        Some(named("DOCKER_CONFIG").unwrap_or_else(|| home.join(".docker")).join("config.json")),
+    ];
+    let order = Order {
+        recipe: &recipe,
+        directory: path.parent().unwrap_or(Path::new("")),
+        home: &home,
+        logins: &logins.into_iter().flatten().collect::<Vec<_>>(),
+        output,
+        part_size,
+        former,
+        key: &key,
+        key_file,
+        now_s: render::now_s(),
+        begins: &|what| eprintln!("{DIM}{what}{DIM:#}"),
+    };
+    bundle::create(&order).map_err(|mut notes| {
+        let last = notes.pop().unwrap_or_else(|| Note::new("bundle-none"));
+        notes.into_iter().for_each(|note| Failure::note(exit::FAILED, note).print(texts));
+        Failure::note(if last.code == "bundle-exists" { exit::USAGE } else { exit::FAILED }, last)
+    })
+}
+
+fn summary(bundle: &Bundle, texts: &Texts) {
+    let Catalogue { images, files, .. } = &bundle.catalogue;
+    let count =
+        |kind: &str, end: &str| files.keys().filter(|path| path.starts_with(kind) && path.ends_with(end)).count();
+    let arguments = [
+        ("name", bundle.name.clone()),
+        ("made", clock(bundle.created_s.saturating_mul(1000))),
+        ("images", images.keys().filter(|name| !name.starts_with(CHARTS)).count().to_string()),
+        ("charts", count(CHARTS, ".tgz").to_string()),
+        ("files", count(FILES, "").to_string()),
+        ("packages", count(PACKAGES, ".deb").to_string()),
+        ("size", size(bundle.bytes())),
+    ];
+    println!("{}", texts.get("bundle-summary", &arguments));
+    if !bundle.left_out.is_empty() {
+        let bytes = bundle
+            .left_out
+            .iter()
+            .filter_map(|digest| bundle.catalogue.sizes.get(digest))
+            .fold(0, |sum: u64, size| sum.saturating_add(*size));
+        println!("{}", texts.get("bundle-partial", &[("size", size(bytes))]));
+    }
+    println!("{}\n    signer: {}", texts.plain("bundle-signer"), bundle.signer);
+}
+
+fn inspect(bundle: &Bundle, json: bool, texts: &Texts) {
+    let Bundle { name, created_s, signer, catalogue, left_out, .. } = bundle;
+    if json {
+        let all = serde_json::json!({
+            "name": name, "createdS": created_s, "signer": signer,
+            "images": catalogue.images, "files": catalogue.files, "sizes": catalogue.sizes, "leftOut": left_out,
+        });
+        return println!("{}", serde_json::to_string_pretty(&all).unwrap_or_default());
+    }
+    let bytes = |digest| catalogue.sizes.get(digest).copied().unwrap_or(0);
+    let images =
+        catalogue.images.iter().map(|(name, image)| (name, image.blobs().map(bytes).fold(0, u64::saturating_add)));
+    let files = catalogue.files.iter().map(|(path, digest)| (path, bytes(digest)));
+    images.chain(files).for_each(|(name, bytes)| println!("{:>10}  {name}", size(bytes)));
+    summary(bundle, texts);
+}
+
+/// At most so many of each kind.
+pub fn difference(found: &Difference, most: usize, texts: &Texts) {
+    for (sign, names) in [('+', &found.added), ('~', &found.changed), ('-', &found.removed)] {
+        names.iter().take(most).for_each(|name| println!("{sign} {name}"));
+        if names.len() > most {
+            println!("{sign} …");
+        }
+    }
+    let counts = [("added", &found.added), ("changed", &found.changed), ("removed", &found.removed)];
+    let mut arguments = counts.map(|(kind, names)| (kind, names.len().to_string())).to_vec();
+    arguments.push(("size", size(found.bytes)));
+    println!("{}", texts.get("bundle-difference", &arguments));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_part_has_a_unit() {
+        assert_eq!(["4000M", "25 GiB"].map(part_size), [Ok(4000 << 20), Ok(25 << 30)]);
+        assert!(["4000", "0M", "G", "1.5G", "99999999999999999G"].map(part_size).iter().all(Result::is_err));
+    }
+}

@@ -1,0 +1,283 @@
+//! The bootstrap pair, by its clients: skopeo, apt and Python on a host that has nothing but the pair.
+
+use std::fs;
+use std::process::Command;
+use std::time::{Duration, Instant};
+
+use host::bootstrap::hash;
+use lab::{Options, Release};
+use wire::bootstrap::DIRECTORY;
+
+use crate::cases::proof;
+use crate::drill::{assert_as_predicted, said};
+use crate::support::{Demo, Ended, HOSTS, eventually, options};
+use crate::wares::{chart, image, noise};
+
+const EXAMPLE: &str = include_str!("../../../../examples/offline.yaml");
+const NAME: &str = "bootstrap.example.com";
+const LIMIT: Duration = Duration::from_secs(60);
+const RECIPE: &str = "archives: [{ from: image, as: registry.example.com/team/web:1 }]
+charts: [{ from: web.tgz }]
+files: [{ from: 说明 1.txt, as: read me }, { from: big }]
+";
+const GET: &str = "import ssl, sys, urllib.request as r
+context = ssl.create_default_context(cafile='/etc/quorate/pki/ca.crt')
+request = r.Request(sys.argv[2], method=sys.argv[1], headers=dict(h.split(': ') for h in sys.argv[3:]))
+try: answer = r.urlopen(request, context=context, timeout=2)
+except r.HTTPError as error: answer = error
+print(answer.status, answer.read().decode(errors='replace') if answer.status < 300 else '', end='')";
+
+#[track_caller]
+fn says(ended: Ended, code: i32, words: &str) {
+    let ended = ended.expect(code);
+    assert!(ended.stdout.contains(words) || ended.stderr.contains(words), "{words}: {ended:?}");
+}
+
+impl Demo {
+    fn stock(&self) {
+        image(&self.directory().join("image"), &noise(1, 3 << 20));
+        chart(self.directory(), "1.0.0");
+        fs::write(self.directory().join("big"), noise(2, 5 << 20)).unwrap();
+    }
+
+    /// A bundle whose text file has its name; the cluster file trusts the first one's key.
+    fn bundle(&self, name: &str, more: &str, words: &[&str]) -> String {
+        fs::write(self.directory().join("说明 1.txt"), format!("this is {name}")).unwrap();
+        fs::write(self.directory().join("bundle.yaml"), format!("name: {name}\n{RECIPE}{more}")).unwrap();
+        let mut create = Command::new(env!("CARGO_BIN_EXE_quorate"));
+        create
+            .args(["bundle", "create", "-o", name])
+            .args(words)
+            .current_dir(self.directory())
+            .env("XDG_STATE_HOME", self.state());
+        let made = Ended::from(create.output().unwrap()).expect(0).stdout;
+        let text = fs::read_to_string(self.file()).unwrap();
+        fs::write(self.file(), text.replace(&"A".repeat(128), made.rsplit(' ').next().unwrap().trim())).unwrap();
+        self.directory().join(name).display().to_string()
+    }
+
+    fn ask_pair(&self, words: &[&str]) -> String {
+        self.lab.exec("node3", &[&["python3", "-c", GET], words].concat()).unwrap().stdout
+    }
+
+    /// The text file, by the name or from one host.
+    fn text_at(&self, server: &str) -> String {
+        self.ask_pair(&["GET", &format!("https://{server}/files/read%20me")])
+    }
+
+    fn address(&self, host: &str) -> String {
+        format!("{}1{}", self.prefix(), &host[4..])
+    }
+
+    #[track_caller]
+    fn both_serve(&self, bundle: &str) {
+        assert_eq!(
+            ["node1", "node2"].map(|host| self.text_at(&self.address(host))),
+            [0; 2].map(|_| format!("200 this is {bundle}"))
+        );
+    }
+
+    /// By the name that it has outside, which leads nowhere here.
+    fn pulls(&self) -> bool {
+        self.try_sh("node3", "rm -rf /tmp/pulled; skopeo --command-timeout 20s copy -q docker://registry.example.com/team/web:1 dir:/tmp/pulled").0 == 0
+    }
+
+    #[track_caller]
+    fn pair_is_well(&self) {
+        eventually("the pair is well", LIMIT, || self.run(&["bootstrap", "status"]).code == 0);
+    }
+
+    /// Loses the host that has the name.
+    fn fails_over(&mut self, bundle: &str, within: Duration) {
+        self.lab.kill("node1").unwrap();
+        let begun = Instant::now();
+        eventually("the standby serves", within, || self.text_at(NAME) == format!("200 this is {bundle}"));
+        println!("served again after {:?}", begun.elapsed());
+        assert!(self.pulls());
+        says(self.run(&["bootstrap", "status"]), 3, "leads to the standby node2");
+    }
+}
+
+#[test]
+fn both_hosts_serve_the_same_or_nothing() {
+    let filesystems = vec![format!("{DIRECTORY}=256M").parse().unwrap()];
+    let mut demo = Demo::of_options(EXAMPLE, Options { filesystems, bare: false, ..options("e2e-bootstrap", 3) });
+    demo.stock();
+    let first = demo.bundle("first", "packages: { names: [hello] }", &[]);
+    demo.run(&["apply", "--yes", "--from", &first]).expect(0);
+    demo.nothing_to_do();
+    clients_are_served(&demo);
+    let second = upgrades(&demo, &first);
+    damage_is_mended(&demo, &second);
+    pushes_that_stop(&demo);
+    if proof() {
+        let faults = ["kill host node1", "kill host node2", "freeze bootstrap node1", "stop bootstrap node2"];
+        let report = assert_as_predicted(&demo.drill(&faults.map(|fault| ["--fault", fault]).concat()), faults.len());
+        assert!(faults.iter().all(|fault| said(&report, fault, "artifacts").0));
+        demo.run(&["bootstrap", "failback"]).expect(0);
+    }
+    a_host_misses_a_generation(&mut demo);
+}
+
+fn clients_are_served(demo: &Demo) {
+    demo.both_serve("first");
+    assert!(demo.pulls());
+    demo.sh("node3", "apt-get -q update -o APT::Update::Error-Mode=any && apt-get -qy install hello && hello");
+    let at = |path: &str| format!("https://{NAME}/{path}");
+    assert_eq!(demo.ask_pair(&["GET", &at("files/read%20me"), "Range: bytes=5-6"]), "206 is");
+    assert!(demo.ask_pair(&["GET", &at("charts/index.yaml")]).contains("web-1.0.0.tgz"));
+    assert!(demo.sh("node3", &format!("skopeo list-tags docker://{NAME}/charts/web")).contains("1.0.0"));
+    assert_eq!(demo.ask_pair(&["POST", &at("v2/a/blobs/uploads/")]), "405 ");
+    assert!(demo.run(&["status"]).expect(0).stdout.contains("image registry"));
+}
+
+fn upgrades(demo: &Demo, first: &str) -> String {
+    let second = demo.bundle("second", "", &["--from", first]);
+    says(demo.run(&["bootstrap", "push", &second]), 2, "could no longer fetch debian/pool/");
+    demo.run(&["bootstrap", "switch"]).expect(0);
+    assert_eq!(demo.holders(&HOSTS, &format!("{}102", demo.prefix())), ["node2"]);
+    says(demo.run(&["bootstrap", "push", &second, "--yes"]), 1, "bootstrap failback");
+    demo.run(&["bootstrap", "failback"]).expect(0);
+    says(demo.run(&["bootstrap", "push", &second, "--yes"]), 0, " KiB\nnode2 gets ");
+    demo.both_serve("second");
+    demo.sh("node3", "apt-get -q update -o APT::Update::Error-Mode=any && ! apt-get download hello");
+    says(demo.run(&["bootstrap", "push", first]), 1, "--allow-older");
+    says(demo.run(&["bootstrap", "push", &demo.bundle("foreign", "", &["--key", "other.key"])]), 2, "another key");
+    says(demo.run(&["bootstrap", "rollback"]), 0, "generation 3: first");
+    demo.both_serve("first");
+    demo.sh("node3", "cd /tmp; apt-get -q update && apt-get download hello");
+    let whole = demo.bundle("whole", "", &[]);
+    demo.run(&["bootstrap", "push", &whole, "--yes"]).expect(0);
+    whole
+}
+
+fn damage_is_mended(demo: &Demo, bundle: &str) {
+    let blob = format!("{DIRECTORY}/blobs/{}", hash::of(b"this is whole").place());
+    let flip = format!("printf T | dd of={blob} conv=notrunc status=none");
+    demo.sh("node2", &flip);
+    eventually("it has the other's", LIMIT, || demo.try_sh("node2", &format!("cat {blob}")).1 == "this is whole");
+    demo.pair_is_well();
+    // Without the keeper, nobody knows before the switch is asked for.
+    demo.sh("node2", &format!("systemctl stop quorate-bootstrap-keeper; {flip}"));
+    says(demo.run(&["bootstrap", "switch"]), 1, "files/read me");
+    demo.sh("node1", &flip);
+    eventually("neither serves it", LIMIT, || demo.text_at(&demo.address("node1")) == "404 ");
+    demo.sh("node2", "systemctl start quorate-bootstrap-keeper");
+    eventually("it is named, and the rest is served", LIMIT, || {
+        demo.run(&["bootstrap", "status"]).stdout.contains("push the bundle again") && demo.pulls()
+    });
+    says(demo.run(&["bootstrap", "push", bundle]), 0, "node1 gets 13 B");
+    demo.both_serve("whole");
+}
+
+fn pushes_that_stop(demo: &Demo) {
+    fs::write(demo.directory().join("big"), noise(3, 48 << 20)).unwrap();
+    let third = demo.bundle("third", "", &[]);
+    demo.sh("node2", &format!("fallocate -l 160M {DIRECTORY}/theirs"));
+    says(demo.run(&["bootstrap", "push", &third]), 1, "MiB must come");
+    demo.sh("node2", &format!("rm {DIRECTORY}/theirs"));
+    let mut push = demo.spawn(&["bootstrap", "push", &third]);
+    demo.sh("node2", &format!("timeout 60 sh -c 'until find {DIRECTORY}/incoming {DIRECTORY}/blobs -size +6M | grep .; do sleep 0.01; done'"));
+    push.kill().and_then(|()| push.wait()).unwrap();
+    assert!(["200 this is whole", "200 this is third"].contains(&demo.text_at(NAME).as_str()));
+    let again = demo.run(&["bootstrap", "push", &third]).expect(0).stdout;
+    assert!(again.contains("node2 gets") && !again.contains("node2 gets 48"), "{again}");
+    demo.both_serve("third");
+}
+
+fn a_host_misses_a_generation(demo: &mut Demo) {
+    let fourth = demo.bundle("fourth", "", &[]);
+    demo.fails_over("third", Duration::from_secs(10));
+    says(demo.run(&["bootstrap", "push", &fourth]), 1, "--only node2");
+    demo.run(&["bootstrap", "push", &fourth, "--only", "node2"]).expect(3);
+    eventually("the third host tells of it", LIMIT, || {
+        let metrics = "import urllib.request as r; print(r.urlopen('http://127.0.0.1:9346/metrics').read().decode())";
+        demo.sh("node3", &format!("python3 -c \"{metrics}\" | grep ^{}", wire::bootstrap::PUSHED_METRIC))
+            .ends_with(" 6\n")
+    });
+    demo.lab.kill("node2").unwrap();
+    demo.lab.start("node1").unwrap();
+    eventually("it says that it is behind", LIMIT, || {
+        assert!(!demo.text_at(&demo.address("node1")).starts_with("200"));
+        demo.run(&["bootstrap", "status"]).stdout.contains("node1 has generation 5 and has missed 6")
+    });
+    demo.lab.start("node2").unwrap();
+    demo.pair_is_well();
+    demo.both_serve("fourth");
+    demo.run(&["bootstrap", "failback"]).expect(0);
+}
+
+/// Somebody else's BIND, with a zone and a key that may change one name in it.
+const THEIR_SERVER: &str = r#"set -e; cd /etc/bind
+echo 'key "theirs" { algorithm hmac-sha256; secret "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3"; };
+zone "example.com" { type primary; file "/var/cache/bind/example"; update-policy { grant theirs name bootstrap.example.com. A; }; };' > named.conf.local
+echo 'options { directory "/var/cache/bind"; recursion no; dnssec-validation no; };' > named.conf.options
+printf '$TTL 5\n@ SOA ns root 1 9 9 9 1\n@ NS ns\nns A 127.0.0.1\n' > /var/cache/bind/example
+systemctl start named"#;
+
+#[test]
+fn the_name_follows_by_dns_where_no_address_can_move() {
+    let file = EXAMPLE
+        .replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: bootstrap.example.com }")
+        .replace("    mirrors:", "    dns: {}\n    mirrors:");
+    let mut demo = Demo::of_options(&file, Options { bare: false, ..options("e2e-bootstrap-dns", 3) });
+    demo.stock();
+    let (first, [primary, standby, third]) = (demo.bundle("first", "", &[]), HOSTS.map(|host| demo.address(host)));
+    let resolvers = |demo: &Demo, host, all: &[&String]| {
+        let lines: String = all.iter().map(|address| format!("nameserver {address}\n")).collect();
+        demo.sh(host, &format!("echo '{lines}options timeout:1' > /etc/resolv.conf"));
+    };
+    HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&primary, &standby]));
+    demo.run(&["apply", "--yes", "--from", &first]).expect(0);
+    demo.nothing_to_do();
+    let answers = |demo: &Demo, question: &str| {
+        [&primary, &standby].map(|server| demo.sh("node3", &format!("dig +short @{server} {question}")))
+    };
+    assert_eq!(answers(&demo, NAME), [0; 2].map(|_| format!("{primary}\n")));
+    assert_eq!(answers(&demo, &format!("-x {standby}")), [0; 2].map(|_| format!("{NAME}.\n")));
+    let other = format!("server {primary}\nupdate add x.{NAME} 5 A 192.0.2.1\nsend");
+    demo.sh(
+        "node1",
+        &format!("! grep {NAME} /etc/hosts && echo '{other}' | nsupdate -k /etc/bind/quorate.key 2>&1 | grep REFUSED"),
+    );
+
+    resolvers(&demo, "node3", &[&primary]);
+    says(demo.run(&["bootstrap", "status"]), 3, &format!("Add `nameserver {standby}`"));
+    resolvers(&demo, "node3", &[&primary, &standby]);
+    demo.sh("node3", &format!("echo {primary} {NAME} >> /etc/hosts"));
+    says(demo.run(&["bootstrap", "status"]), 3, "stands in /etc/hosts");
+    demo.sh("node3", "sed -i '$d' /etc/hosts");
+
+    demo.fails_over("first", Duration::from_secs(15));
+    demo.lab.start("node1").unwrap();
+    demo.pair_is_well();
+    eventually("it stays with the standby", LIMIT, || answers(&demo, NAME) == [0; 2].map(|_| format!("{standby}\n")));
+    demo.run(&["bootstrap", "failback"]).expect(0);
+    assert_eq!(demo.sh("node3", &format!("dig +short {NAME}")), format!("{primary}\n"));
+
+    if proof() {
+        demo.sh("node3", THEIR_SERVER);
+        fs::write(demo.directory().join("secret"), "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3\n").unwrap();
+        let secret = format!("secretFrom: {{ file: {}/secret }}", demo.directory().display());
+        demo.edit("dns: {}", &format!("dns: {{ server: {{ address: {third}, key: theirs, {secret} }} }}"));
+        HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&third]));
+        demo.apply().expect(0);
+        demo.run(&["bootstrap", "failback"]).expect(0);
+        demo.fails_over("first", Duration::from_secs(15));
+    }
+}
+
+#[test]
+fn one_bundle_is_all_that_bare_hosts_need() {
+    let demo =
+        Demo::of_options(EXAMPLE, Options { bare: true, release: Release::Trixie, ..options("e2e-bootstrap-bare", 3) });
+    demo.stock();
+    let first = demo.bundle("first", &format!("engines: {}", crate::bare::image().display()), &[]);
+    says(demo.run(&["apply", "--yes", "--from", &first]), 0, "serves 3 of 3 hosts");
+    demo.nothing_to_do();
+    let ca = demo.sh("node3", "cat /etc/quorate/pki/ca.crt");
+    let service = components::bootstrap::service(&demo.cluster()).unwrap();
+    let client =
+        host::bootstrap::Client::new(&service, format!("{}102", demo.prefix()).parse().unwrap(), ca.as_bytes(), LIMIT);
+    assert_eq!(client.fetch().unwrap().generation.unwrap().content.samples.len(), 5);
+}

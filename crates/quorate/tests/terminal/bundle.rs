@@ -1,0 +1,182 @@
+//! Bundles as their maker sees them, and as other tools do.
+
+use std::fs;
+use std::io::{BufRead, BufReader, Write};
+use std::net::TcpListener;
+use std::path::Path;
+use std::sync::{Arc, Mutex};
+
+use serde_json::Value;
+
+use crate::run::{Ended, Place};
+use crate::wares::{chart, image, noise};
+
+const RECIPE: &str = "name: site 1
+archives: [{ from: image, as: hub.example.com/team/web:1 }]
+charts: [{ from: web.tgz }]
+files: [{ from: big.iso }, { from: 文档, as: docs }]
+";
+
+fn stocked() -> Place {
+    let place = Place::new();
+    image(&place.path().join("image"), &noise(1, 300_000));
+    chart(place.path(), "1.2.0+b");
+    fs::create_dir(place.path().join("文档")).unwrap();
+    for (name, bytes) in [("big.iso", noise(2, 2 << 20)), ("文档/a b.txt", vec![]), ("bundle.yaml", RECIPE.into())] {
+        fs::write(place.path().join(name), bytes).unwrap();
+    }
+    place
+}
+
+#[track_caller]
+fn ends(code: i32, ended: Ended, said: &[&str]) -> String {
+    let all = format!("{}{}", ended.stdout, ended.stderr);
+    assert!(ended.code == code && said.iter().all(|words| all.contains(words)), "{}: {all}", ended.code);
+    ended.stdout
+}
+
+#[test]
+fn a_bundle_in_parts_is_an_image_layout_with_a_signed_repository() {
+    let place = stocked();
+    let saved = format!("\u{feff}{}", RECIPE.replace("name: ", "name：").replace('\n', "\r\n"));
+    fs::write(place.path().join("bundle.yaml"), saved).unwrap();
+    let made = ends(
+        0,
+        place.run(&["bundle", "create", "--part-size", "1M"]),
+        &["bundle.tar.003", "images 1, charts 1, files 2"],
+    );
+    let signer = made.rsplit("signer: ").next().unwrap().trim();
+    ends(0, place.run(&["bundle", "verify", "--signer", signer]), &[]);
+    ends(2, place.run(&["bundle", "verify", "--signer", "another"]), &["another key"]);
+    ends(2, place.run(&["bundle", "create"]), &["there already"]);
+    let listed: Value =
+        serde_json::from_str(&place.run(&["bundle", "inspect", "bundle.tar.001", "--json"]).stdout).unwrap();
+    let names = |kind: &str| listed[kind].as_object().unwrap().keys().cloned().collect::<Vec<_>>().join(", ");
+    assert_eq!(names("images"), "charts/web:1.2.0_b, hub.example.com/team/web:1");
+    let files = "charts/index.yaml, charts/web-1.2.0+b.tgz, debian/InRelease, debian/Packages, files/big.iso, files/docs/a b.txt";
+    assert_eq!(names("files"), files);
+
+    fs::write(place.path().join("key.asc"), signer::keyring(signer).unwrap()).unwrap();
+    let blob = |path: &str| format!("out/blobs/{}", listed["files"][path].as_str().unwrap().replace(':', "/"));
+    let (release, index) = (blob("debian/InRelease"), blob("charts/index.yaml"));
+    let by_hand = format!(
+        "set -e; mkdir out; cat bundle.tar.* | tar -xC out; test -e out/oci-layout; cmp big.iso {}; cat {index}
+         sed '/^[-=]/d' key.asc | base64 -d > key.gpg; gpgv --keyring ./key.gpg {release}",
+        blob("files/big.iso")
+    );
+    ends(0, place.shell(&by_hand), &["Good signature", r#""appVersion": "1.10""#]);
+
+    ends(
+        2,
+        place.shell("printf x | dd of=bundle.tar.002 bs=1 seek=9 conv=notrunc; $quorate bundle verify"),
+        &["files/big.iso"],
+    );
+    ends(2, place.shell("rm bundle.tar.003; $quorate bundle verify"), &["bundle.tar.003", "missing"]);
+    ends(2, place.run(&["bundle", "verify", "web.tgz"]), &["no bundle"]);
+}
+
+#[test]
+fn a_later_bundle_carries_the_difference_alone() {
+    let place = stocked();
+    ends(0, place.run(&["bundle", "create"]), &[]);
+    let change = "sed -i 's/, { from: 文档, as: docs }/, { from: bundle.yaml }/' bundle.yaml; $quorate bundle create --from bundle.tar -o next.tar";
+    ends(0, place.shell(change), &["leaves out 2.3 MiB"]);
+    assert!(fs::metadata(place.path().join("next.tar")).unwrap().len() < 20_000);
+    ends(0, place.run(&["bundle", "verify", "next.tar"]), &[]);
+    ends(
+        0,
+        place.run(&["bundle", "diff", "bundle.tar", "next.tar"]),
+        &["+ files/bundle.yaml\n- files/docs/a b.txt\n1 new, 0 changed"],
+    );
+}
+
+/// A registry that wants a token, leads elsewhere for blobs, and breaks every whole answer off half-way; with a repository of
+/// charts beside it. What it was asked is kept.
+fn awkward_server(directory: &Path) -> (String, Arc<Mutex<Vec<String>>>) {
+    let (listener, directory) = (TcpListener::bind("127.0.0.1:0").unwrap(), directory.to_owned());
+    let (address, asked) = (listener.local_addr().unwrap().to_string(), Arc::<Mutex<Vec<String>>>::default());
+    let (own, log) = (address.clone(), Arc::clone(&asked));
+    let read = move |name: &str| fs::read(directory.join(name)).unwrap();
+    let blob =
+        move |read: &dyn Fn(&str) -> Vec<u8>, digest: &str| read(&format!("image/blobs/{}", digest.replace(':', "/")));
+    std::thread::spawn(move || {
+        for mut stream in listener.incoming().flatten() {
+            let lines: Vec<_> =
+                BufReader::new(&stream).lines().map_while(Result::ok).take_while(|line| !line.is_empty()).collect();
+            let header = |name| lines.iter().find_map(|line| line.strip_prefix(name)).unwrap_or_default();
+            let (path, from) =
+                (lines[0].split(' ').nth(1).unwrap(), header("range: bytes=").trim_end_matches('-').parse().ok());
+            let (last, authorization) = (path.rsplit('/').next().unwrap(), header("authorization: "));
+            log.lock().unwrap().push(format!("{path} {from:?} {authorization}"));
+            let top = || {
+                serde_json::from_slice::<Value>(&read("image/index.json")).unwrap()["manifests"][0]["digest"].clone()
+            };
+            let (status, body) = match path.split('/').nth(1).unwrap() {
+                "v2" if authorization != "Bearer good" => {
+                    (format!("401 No\r\nwww-authenticate: Bearer realm=\"http://{own}/token/\""), vec![])
+                }
+                "v2" if last == "1" => ("200 OK".to_owned(), blob(&read, top().as_str().unwrap())),
+                "v2" if path.contains("/manifests/sha256") => ("200 OK".to_owned(), blob(&read, last)),
+                "v2" if path.contains("/blobs/") => (format!("307 Go\r\nlocation: /store/{last}"), vec![]),
+                "token" if authorization == "Basic bWU6aHVudGVyMg==" => {
+                    ("200 OK".to_owned(), br#"{"token":"good"}"#.into())
+                }
+                "store" => (
+                    if from.is_some() { "206 Rest" } else { "200 OK" }.to_owned(),
+                    blob(&read, last).split_off(from.unwrap_or(0)),
+                ),
+                "charts" if last == "index.yaml" => {
+                    ("200 OK".to_owned(), b"entries:\n  web:\n  - { version: 1.2.0+b, urls: [web.tgz] }".into())
+                }
+                "charts" => ("200 OK".to_owned(), read(last)),
+                _ => ("404 None".to_owned(), vec![]),
+            };
+            let sent = if path.starts_with("/store") && from.is_none() { body.len() / 2 } else { body.len() };
+            let head = format!("HTTP/1.1 {status}\r\ncontent-length: {}\r\nconnection: close\r\n\r\n", body.len());
+            let _ = stream.write_all(&[head.as_bytes(), &body[..sent]].concat());
+        }
+    });
+    (address, asked)
+}
+
+#[test]
+fn all_that_fails_is_listed_and_the_next_run_fetches_only_the_rest() {
+    let place = stocked();
+    let (server, asked) = awkward_server(place.path());
+    let create = |tags: &str, version: &str, files: &str| {
+        let images: Vec<_> = tags.split(' ').map(|tag| format!("'{server}/web:{tag}'")).collect();
+        let chart = format!("{{ from: 'http://{server}/charts', name: web, version: {version} }}");
+        let recipe = format!(
+            "name: a\nplainHttp: ['{server}']\nimages: [{}]\ncharts: [{chart}]\nfiles: [{files}]",
+            images.join(", ")
+        );
+        fs::write(place.path().join("bundle.yaml"), recipe).unwrap();
+        place.run(&["bundle", "create"])
+    };
+    ends(1, create("1", "1.2.0+b", ""), &["docker login"]);
+    fs::create_dir(place.path().join(".docker")).unwrap();
+    let login = serde_json::json!({ "auths": { &server: { "auth": "bWU6aHVudGVyMg==" } } });
+    fs::write(place.path().join(".docker/config.json"), login.to_string()).unwrap();
+    let failed = create("2 1", "9", &format!("{{ from: absent }}, {{ from: 'http://me:hunter2@{server}/a' }}"));
+    assert!(!failed.stderr.contains("hunter2"), "{failed:?}");
+    ends(
+        1,
+        failed,
+        &["web:2: the server answers 404", "but 1.2.0+b", "absent cannot be read", "`sha256`", "4 of its things"],
+    );
+    let stored = || {
+        std::mem::take(&mut *asked.lock().unwrap())
+            .into_iter()
+            .filter(|line| line.starts_with("/store"))
+            .collect::<Vec<_>>()
+    };
+    let first = stored();
+    assert!(
+        first.len() == 4 && first.iter().filter(|line| line.contains("Some(")).count() == 2,
+        "each goes on where it broke: {first:?}"
+    );
+    assert!(first.iter().all(|line| !line.contains("Bearer")), "no token follows a redirect: {first:?}");
+    ends(0, create("1", "1.2.0+b", ""), &["images 1, charts 1"]);
+    assert_eq!(stored(), [""; 0]);
+    ends(0, place.shell("$quorate bundle verify && ! ls -d .bundle.tar*"), &[]);
+}

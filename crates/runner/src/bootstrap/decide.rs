@@ -1,0 +1,84 @@
+//! Which generation a push makes. Pure.
+
+use wire::Note;
+use wire::bootstrap::{Content, Generation};
+
+/// What the operator wants served.
+#[derive(Clone, Copy, Debug)]
+pub enum Wish<'b, B> {
+    /// `older`: also where it was made before the one that is served.
+    Bundle {
+        bundle: &'b B,
+        older: bool,
+    },
+    Back,
+}
+
+/// `served`: the newest that the hosts of the push have. `newest`: the highest number that any host knows of.
+pub(super) fn next(
+    served: Option<&Generation>,
+    newest: u64,
+    wish: Wish<'_, Content>,
+    now_ms: i64,
+) -> Result<Generation, Note> {
+    let missed = served.map_or(0, |served| served.number) < newest;
+    let number = newest.max(served.map_or(0, |served| served.number)) + 1;
+    let new = |content: &Content, previous: Option<&Content>| {
+        Ok(Generation { number, pushed_ms: now_ms, content: content.clone(), previous: previous.cloned() })
+    };
+    match (wish, served) {
+        (Wish::Bundle { bundle, .. }, None) => new(bundle, None),
+        // What an interrupted push has left undone, or what was damaged since.
+        (Wish::Bundle { bundle, .. }, Some(served)) if *bundle == served.content && !missed => Ok(served.clone()),
+        // It would undo, without a word, a generation that nobody here has.
+        (Wish::Bundle { bundle, older: false }, Some(served))
+            if missed && bundle.created_s <= served.content.created_s =>
+        {
+            Err(Note::new("bootstrap-not-newest").with("newest", newest))
+        }
+        (Wish::Bundle { bundle, older: false }, Some(served)) if bundle.created_s < served.content.created_s => {
+            Err(Note::new("bootstrap-older").with("bundle", &bundle.bundle).with("served", &served.content.bundle))
+        }
+        (Wish::Bundle { bundle, .. }, Some(served)) => new(bundle, Some(&served.content)),
+        // What is here is the way back already.
+        (Wish::Back, Some(served)) if missed => new(&served.content, served.previous.as_ref()),
+        (Wish::Back, Some(Generation { content, previous: Some(previous), .. })) => new(previous, Some(content)),
+        (Wish::Back, _) => Err(Note::new("bootstrap-no-way-back")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::bootstrap::Digest;
+
+    use super::*;
+
+    fn content(made: u8) -> Content {
+        let catalogue = Digest::new([made; 32]);
+        Content { bundle: format!("b{made}"), created_s: made.into(), catalogue, catalogue_size: 1, samples: vec![] }
+    }
+
+    #[test]
+    fn numbers_only_grow_and_nothing_older_comes_unasked() {
+        let served = Generation { number: 4, pushed_ms: 0, content: content(2), previous: Some(content(1)) };
+        let said = |served, newest, wish| match next(served, newest, wish, 9) {
+            Ok(new) => {
+                format!("{} {} {}", new.number, new.content.bundle, new.previous.map(|c| c.bundle).unwrap_or_default())
+            }
+            Err(note) => note.code,
+        };
+        let [one, two, three] = [1, 2, 3].map(content);
+        let push = |bundle| Wish::Bundle { bundle, older: false };
+        assert_eq!(said(None, 0, push(&one)), "1 b1 ");
+        assert_eq!(said(None, 7, push(&one)), "8 b1 ", "both disks are new");
+        assert_eq!(said(Some(&served), 4, push(&three)), "5 b3 b2");
+        assert_eq!(said(Some(&served), 3, push(&two)), "4 b2 b1", "the same again");
+        assert_eq!(said(Some(&served), 4, push(&one)), "bootstrap-older");
+        assert_eq!(said(Some(&served), 4, Wish::Bundle { bundle: &one, older: true }), "5 b1 b2");
+        assert_eq!(said(Some(&served), 4, Wish::Back), "5 b1 b2");
+        assert_eq!(said(Some(&served), 5, push(&two)), "bootstrap-not-newest");
+        assert_eq!(said(Some(&served), 5, push(&three)), "6 b3 b2");
+        assert_eq!(said(Some(&served), 5, Wish::Back), "6 b2 b1", "the host with the fifth is lost");
+        assert_eq!(said(None, 0, Wish::Back), "bootstrap-no-way-back");
+    }
+}

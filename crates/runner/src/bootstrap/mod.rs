@@ -1,0 +1,62 @@
+//! The bootstrap pair from the operator's machine: looking at it, pushing to it, and switching its name.
+
+mod decide;
+mod push;
+mod survey;
+mod switch;
+
+use std::time::Duration;
+
+use model::{Cluster, Host};
+use wire::bootstrap::{Ask, Told};
+use wire::{Note, Reply, Request};
+
+pub use decide::Wish;
+pub use push::{Prepared, Step, carry_out, prepare};
+pub use survey::{Member, Survey, survey};
+pub use switch::{switch, verify};
+
+use crate::link::Link;
+use crate::{Error, Fleet};
+
+/// For an answer that needs little work.
+const LOOK: Duration = Duration::from_secs(20);
+/// For what takes as long as the content is large; a host that is lost meanwhile is noticed by its connection.
+const LONG: Duration = Duration::from_secs(86_400);
+
+async fn ask(link: &Link, ask: Ask, limit: Duration) -> Result<Told, Error> {
+    let at_host = |note| Error::AtHost { host: link.host.clone(), note };
+    match link.request(Request::Bootstrap(ask), limit).await.map_err(at_host)? {
+        Reply::Bootstrap(told) => Ok(told),
+        _ => Err(other_answer(link)),
+    }
+}
+
+fn other_answer(link: &Link) -> Error {
+    Note::new("host-answer").with("host", &link.host).into()
+}
+
+/// The hosts of the pair, the primary first.
+///
+/// # Errors
+/// Where the cluster has none.
+pub fn pair(cluster: &Cluster) -> Result<Vec<&Host>, Note> {
+    Some(cluster.pair()).filter(|pair| !pair.is_empty()).ok_or_else(|| Note::new("bootstrap-none"))
+}
+
+/// One of them, by its name.
+///
+/// # Errors
+/// Where it is none.
+pub fn member<'c>(cluster: &'c Cluster, name: &str) -> Result<&'c Host, Note> {
+    let pair = pair(cluster)?;
+    let names = || pair.iter().map(|host| host.name.as_str()).collect::<Vec<_>>().join(", ");
+    let unknown = || Note::new("bootstrap-no-member").with("host", name).with("hosts", names());
+    pair.iter().find(|host| host.name.as_str() == name).copied().ok_or_else(unknown)
+}
+
+/// Why a host is not connected.
+fn absent(fleet: &Fleet, host: &Host) -> Note {
+    let why = fleet.absent.get(&host.name).map(|note| note.inner("error").unwrap_or_else(|| note.clone()));
+    why.unwrap_or_else(|| Note::new("ssh-closed"))
+}

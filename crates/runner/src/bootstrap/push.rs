@@ -1,0 +1,245 @@
+//! A push: both hosts get what they lack at the same time, each checks every digest and stages the generation, and only then do
+//! they flip. It may end anywhere: what has come is kept, and a host that has not flipped follows the other one by itself.
+
+use std::collections::BTreeMap;
+
+use bundle::{Bundle, Difference};
+use futures_util::future::try_join_all;
+use futures_util::{TryStreamExt, stream};
+use model::{Cluster, EndpointKind};
+use wire::bootstrap::{Ask, Catalogue, Digest, Generation, Told, some_of};
+use wire::{Note, Reply, Request};
+
+use super::decide::{self, Wish};
+use super::survey::{Survey, settled, survey};
+use super::{LONG, LOOK, absent, ask, member, other_answer, pair, switch};
+use crate::link::Link;
+use crate::observe::now_ms;
+use crate::{Error, Fleet, fleet};
+
+/// What is sent at once, and of how many blobs at a time: a host hashes and syncs some while others travel.
+const PIECE: u64 = 1 << 20;
+const SIDE_BY_SIDE: usize = 8;
+
+/// What a push is about to do.
+pub struct Prepared<'b> {
+    pub generation: Generation,
+    /// Whether it is another one than is served.
+    pub is_new: bool,
+    pub difference: Difference,
+    bundle: Option<&'b Bundle>,
+    catalogue: Catalogue,
+    links: Vec<Link>,
+}
+
+/// How far it is.
+#[derive(Clone, Copy, Debug)]
+pub enum Step<'a> {
+    Lacks { host: &'a str, bytes: u64 },
+    Sent(u64),
+    Flipped,
+}
+
+/// `only`: the one host to go on with.
+///
+/// # Errors
+/// Why nothing is to be pushed; nothing was changed.
+pub async fn prepare<'b>(
+    cluster: &Cluster,
+    fleet: &Fleet,
+    wish: Wish<'b, Bundle>,
+    only: Option<&str>,
+) -> Result<Prepared<'b>, Error> {
+    let hosts = only.map_or_else(|| pair(cluster), |name| member(cluster, name).map(|host| vec![host]))?;
+    let link = |host: &&model::Host| {
+        let other = hosts
+            .iter()
+            .find(|other| fleet.links.contains_key(&other.name))
+            .map_or("none", |other| other.name.as_str());
+        let away = || {
+            Note::new("bootstrap-away")
+                .with("host", &host.name)
+                .with("other", other)
+                .with_note("why", &absent(fleet, host))
+        };
+        fleet.links.get(&host.name).cloned().ok_or_else(away)
+    };
+    let links = hosts.iter().map(link).collect::<Result<Vec<_>, _>>()?;
+    let (mut served, mut newest) = (None::<Generation>, 0);
+    for (host, answer) in fleet::ask(&fleet.links, LOOK, |_| Some(Request::Bootstrap(Ask::Look))).await {
+        match answer {
+            Ok(Reply::Bootstrap(Told::Holding { generation, newest: known })) => {
+                let held =
+                    generation.map(|held| *held).filter(|_| cluster.pair().iter().any(|member| member.name == host));
+                served = served.into_iter().chain(held).max_by_key(Generation::rank);
+                newest = newest.max(known);
+            }
+            Err(note) if links.iter().any(|link| link.host == host) => return Err(Error::AtHost { host, note }),
+            _ => {}
+        }
+    }
+    let (bundle, generation) = match wish {
+        Wish::Bundle { bundle, older } => (
+            Some(bundle),
+            decide::next(served.as_ref(), newest, Wish::Bundle { bundle: &bundle.content().0, older }, now_ms())?,
+        ),
+        Wish::Back => (None, decide::next(served.as_ref(), newest, Wish::Back, now_ms())?),
+    };
+    let is_new = served.as_ref() != Some(&generation);
+    if is_new && served.is_some() && bundle.is_some() && only.is_none() {
+        on_primary(cluster, fleet).await?;
+    }
+    let catalogue = match bundle {
+        Some(bundle) => bundle.catalogue.clone(),
+        None => catalogue_of(cluster, fleet, &generation).await.ok_or_else(|| Note::new("bootstrap-no-way-back"))?,
+    };
+    let before = match &served {
+        Some(served) => catalogue_of(cluster, fleet, served).await,
+        None => None,
+    };
+    let difference = Difference::between(&before.unwrap_or_default(), &catalogue);
+    Ok(Prepared { generation, is_new, difference, bundle, catalogue, links })
+}
+
+fn is_switched(cluster: &Cluster) -> bool {
+    cluster
+        .pair_endpoint()
+        .is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::Vip(_) | EndpointKind::Dns { .. }))
+}
+
+/// DCE-12.
+async fn on_primary(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
+    let seen = survey(cluster, fleet).await?;
+    let standby = seen.hosts.iter().find(|host| host.active && !host.primary).filter(|_| is_switched(cluster));
+    standby.map_or(Ok(()), |standby| Err(Note::new("bootstrap-upgrade-on-standby").with("standby", &standby.host)))
+}
+
+async fn catalogue_of(cluster: &Cluster, fleet: &Fleet, generation: &Generation) -> Option<Catalogue> {
+    for link in cluster.pair().iter().filter_map(|host| fleet.links.get(&host.name)) {
+        if let Ok(Told::Catalogue(catalogue)) =
+            ask(link, Ask::Catalogue(generation.content.catalogue.clone()), LOOK).await
+        {
+            return Some(catalogue);
+        }
+    }
+    None
+}
+
+/// Pushes, and looks at the pair from every host afterwards (DCE-13, DCE-14).
+///
+/// # Errors
+/// What has stopped it. The generation before is served then, unless [`Step::Flipped`] was told.
+pub async fn carry_out(
+    cluster: &Cluster,
+    fleet: &Fleet,
+    push: &Prepared<'_>,
+    tell: &dyn Fn(Step<'_>),
+) -> Result<Survey, Error> {
+    let Prepared { generation, links, .. } = push;
+    let mut blobs = push.catalogue.sizes.clone();
+    blobs.insert(generation.content.catalogue.clone(), generation.content.catalogue_size);
+    let lacking = try_join_all(links.iter().map(|link| lacks(link, &blobs))).await?;
+    let source = Source { bundle: push.bundle, catalogue: push.bundle.map(|bundle| bundle.content().1), generation };
+    // What a bundle leaves out, one of the hosts must have; the other one may be there without being pushed to.
+    let nowhere = blobs.keys().filter(|digest| !source.has(digest) && lacking.iter().all(|of| of.contains_key(digest)));
+    let nowhere = push.catalogue.needing(&nowhere.cloned().collect());
+    if !nowhere.is_empty()
+        && cluster.pair().iter().filter(|host| fleet.links.contains_key(&host.name)).count() == links.len()
+    {
+        return Err(Note::new("bootstrap-left-out").with("names", some_of(&nowhere)).into());
+    }
+    let to_host = |(link, lacking): (_, &BTreeMap<Digest, u64>)| {
+        let link: &Link = link;
+        let wanted: Vec<_> =
+            lacking.iter().filter(|(digest, _)| source.has(digest)).map(|(d, at)| (d.clone(), blobs[d], *at)).collect();
+        tell(Step::Lacks { host: link.host.as_str(), bytes: wanted.iter().map(|(_, size, at)| size - at).sum() });
+        stream::iter(wanted.into_iter().map(Ok))
+            .try_for_each_concurrent(SIDE_BY_SIDE, |blob| source.send(link, blob, tell))
+    };
+    try_join_all(links.iter().zip(&lacking).map(to_host)).await?;
+    let borrowing = links.iter().zip(&lacking).filter(|(_, lacking)| lacking.keys().any(|digest| !source.has(digest)));
+    try_join_all(borrowing.map(|(link, _)| ask(link, Ask::Borrow(blobs.clone()), LONG))).await?;
+    try_join_all(links.iter().map(|link| ask(link, Ask::Stage(generation.clone()), LONG))).await?;
+    // Always in the same order, so that of two pushes at once one is refused before it has flipped anywhere.
+    let mut flipped = Ok(());
+    for (place, link) in links.iter().enumerate() {
+        match ask(link, Ask::Flip(generation.clone()), LONG).await {
+            Ok(_) => tell(Step::Flipped),
+            Err(error) if place == 0 => return Err(error),
+            Err(error) => flipped = Err(error),
+        }
+    }
+    fleet::ask(&fleet.links, LOOK, |_| Some(Request::Bootstrap(Ask::Pushed(generation.number)))).await;
+    flipped?;
+    let is_pushed = |host: &&super::Member| links.iter().any(|link| link.host == host.host);
+    let serves = |host: &super::Member| host.ready && host.generation.as_ref() == Some(generation);
+    let seen =
+        settled(cluster, fleet, |seen| seen.hosts.iter().filter(is_pushed).all(serves) && !seen.is_lost()).await?;
+    // Which of two new hosts has the name is chance.
+    let by_chance =
+        generation.previous.is_none() && push.is_new && seen.hosts.iter().all(serves) && switch::is_ours(cluster);
+    match pair(cluster)?[..] {
+        [primary, _] if by_chance && seen.hosts.iter().any(|host| host.active && !host.primary) => {
+            switch::order(cluster, fleet, primary).await
+        }
+        _ => Ok(seen),
+    }
+}
+
+async fn lacks(link: &Link, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
+    match ask(link, Ask::Lacks(blobs.clone()), LONG).await? {
+        Told::Lacking(lacking) => Ok(lacking),
+        _ => Err(other_answer(link)),
+    }
+}
+
+/// What this machine can send.
+struct Source<'a> {
+    bundle: Option<&'a Bundle>,
+    catalogue: Option<Vec<u8>>,
+    generation: &'a Generation,
+}
+
+impl Source<'_> {
+    fn has(&self, digest: &Digest) -> bool {
+        self.bundle.is_some_and(|bundle| bundle.carries(digest) || *digest == self.generation.content.catalogue)
+    }
+
+    fn piece(&self, digest: &Digest, at: u64) -> Result<Vec<u8>, Note> {
+        match (self.bundle, &self.catalogue) {
+            (Some(bundle), _) if bundle.carries(digest) => bundle.piece(digest, at, PIECE),
+            (_, bytes) => Ok(bytes.iter().flatten().skip(at as usize).take(PIECE as usize).copied().collect()),
+        }
+    }
+
+    async fn send(
+        &self,
+        link: &Link,
+        (digest, size, mut at): (Digest, u64, u64),
+        tell: &dyn Fn(Step<'_>),
+    ) -> Result<(), Error> {
+        let mut resumed = at > 0;
+        loop {
+            let put = Ask::Put { digest: digest.clone(), size, at, data: self.piece(&digest, at)? };
+            match ask(link, put, LONG).await {
+                Ok(Told::Has { bytes, whole }) => {
+                    tell(Step::Sent(bytes.saturating_sub(at)));
+                    if whole {
+                        return Ok(());
+                    }
+                    at = bytes;
+                }
+                Ok(_) => return Err(other_answer(link)),
+                // What lay there may have been the wrong part. Otherwise it is the bundle's.
+                Err(Error::AtHost { note, .. }) if note.code == "bootstrap-blob-differs" && resumed => {
+                    (at, resumed) = (0, false)
+                }
+                Err(Error::AtHost { host, note }) if note.code == "bootstrap-blob-differs" => {
+                    self.bundle.map_or(Ok(()), |bundle| bundle.damaged(&[digest].into()))?;
+                    return Err(Error::AtHost { host, note });
+                }
+                Err(error) => return Err(error),
+            }
+        }
+    }
+}

@@ -1,0 +1,119 @@
+//! One look at the pair: every host fetches by the name, and from each of the two directly (DCE-11, DCE-14).
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use components::bootstrap::{SOURCES, by_name, fetches, remarks, service, whole};
+use model::{Cluster, Host, HostName};
+use serde::Serialize;
+use wire::bootstrap::{ANSWERED_BY, Ask, Generation, Told};
+use wire::{Note, ProbeReport, Reply, Request};
+
+use super::{LOOK, absent, pair};
+use crate::{Fleet, fleet};
+
+/// For keepers to notice, and for an address to move.
+const SETTLES: Duration = Duration::from_secs(12);
+
+#[derive(Clone, Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Member {
+    pub host: HostName,
+    pub primary: bool,
+    pub reached: bool,
+    /// Whether the name leads any host to it.
+    pub active: bool,
+    /// Whether it serves, and knows of no damage.
+    pub ready: bool,
+    pub generation: Option<Generation>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Survey {
+    /// As it stands in addresses.
+    pub name: String,
+    pub hosts: Vec<Member>,
+    /// How many hosts have tried the name, and how many were served by it.
+    pub tried: usize,
+    pub served: usize,
+    /// Each with the hosts that have seen it.
+    pub faults: Vec<(Vec<HostName>, Note)>,
+    pub remarks: Vec<Note>,
+}
+
+impl Survey {
+    pub fn is_lost(&self) -> bool {
+        self.served == 0
+    }
+}
+
+/// # Errors
+/// Where the cluster has no pair.
+pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
+    let pair = pair(cluster)?;
+    let is_member = |name: &HostName| pair.iter().any(|host| host.name == *name);
+    let probes = |name: &HostName| {
+        let direct =
+            pair.iter().filter(|host| fleet.links.contains_key(&host.name)).filter_map(|host| fetches(cluster, host));
+        Some(Request::Probe { probes: direct.chain(by_name(cluster)).chain(is_member(name).then(whole)).collect() })
+    };
+    let look = |name: &HostName| is_member(name).then_some(Request::Bootstrap(Ask::Look));
+    let (probed, mut held) = tokio::join!(fleet::ask(&fleet.links, LOOK, probes), fleet::ask(&fleet.links, LOOK, look));
+    let mut faults: BTreeMap<Note, Vec<HostName>> = BTreeMap::new();
+    let mut reports: BTreeMap<HostName, Vec<ProbeReport>> = BTreeMap::new();
+    for host in &cluster.hosts {
+        let notes = match probed.get(&host.name) {
+            Some(Ok(Reply::Probed(seen))) => {
+                reports.insert(host.name.clone(), seen.clone());
+                seen.iter().filter_map(|report| report.note.clone()).collect()
+            }
+            Some(Err(note)) => vec![note.clone()],
+            _ => vec![Note::new("bootstrap-unseen").with_note("why", &absent(fleet, host))],
+        };
+        for note in notes {
+            let hosts = faults.entry(note).or_default();
+            hosts.extend((!hosts.contains(&host.name)).then(|| host.name.clone()));
+        }
+    }
+    let by_name = || reports.values().flatten().filter(|report| report.component == SOURCES);
+    let member = |(place, host): (usize, &&Host)| {
+        let names = [fetches(cluster, host), Some(whole())].map(|probe| probe.map(|probe| probe.name));
+        let own =
+            reports.get(&host.name).map(|all| all.iter().filter(|report| names.contains(&Some(report.name.clone()))));
+        Member {
+            host: host.name.clone(),
+            primary: place == 0,
+            reached: own.is_some(),
+            active: by_name().any(|report| report.readings.get(ANSWERED_BY) == Some(&host.name.0)),
+            ready: own.is_some_and(|mut own| own.all(|report| report.ok)),
+            generation: match held.remove(&host.name) {
+                Some(Ok(Reply::Bootstrap(Told::Holding { generation, .. }))) => {
+                    generation.map(|generation| *generation)
+                }
+                _ => None,
+            },
+        }
+    };
+    Ok(Survey {
+        name: service(cluster).map(|service| service.to_string()).unwrap_or_default(),
+        hosts: pair.iter().enumerate().map(member).collect(),
+        tried: by_name().count(),
+        served: by_name().filter(|report| report.ok).count(),
+        faults: faults.into_iter().map(|(note, hosts)| (hosts, note)).collect(),
+        remarks: remarks(cluster, &reports),
+    })
+}
+
+/// The first look at which it is `done` and every host is served, or the last one.
+pub(super) async fn settled(cluster: &Cluster, fleet: &Fleet, done: impl Fn(&Survey) -> bool) -> Result<Survey, Note> {
+    let remembered = cluster.bootstrap.as_ref().and_then(|pair| pair.dns.as_ref()).map_or(0, |dns| dns.ttl_s);
+    let (begun, limit) = (Instant::now(), SETTLES + Duration::from_secs(remembered.into()));
+    loop {
+        let seen = survey(cluster, fleet).await?;
+        if (done(&seen) && seen.served == seen.tried) || begun.elapsed() > limit {
+            return Ok(seen);
+        }
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
+}

@@ -1,0 +1,80 @@
+//! Leading the name to the other host, once that one is seen to have the same, whole.
+
+use futures_util::future::join_all;
+use model::{Cluster, EndpointKind, Host};
+use wire::Note;
+use wire::bootstrap::{Ask, Told, some_of};
+
+use super::survey::{Survey, settled, survey};
+use super::{LONG, LOOK, absent, ask, other_answer, pair};
+use crate::{Error, Fleet};
+
+/// Whether Quorate decides where the name leads.
+pub(super) fn is_ours(cluster: &Cluster) -> bool {
+    let by_dns = cluster.bootstrap.as_ref().is_some_and(|pair| pair.dns.is_some());
+    by_dns || cluster.pair_endpoint().is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::Vip(_)))
+}
+
+/// Has a host hash all of its blobs now; what it cannot serve.
+///
+/// # Errors
+/// When it cannot be asked.
+pub async fn verify(fleet: &Fleet, host: &Host) -> Result<Vec<String>, Error> {
+    let away = || Error::AtHost {
+        host: host.name.clone(),
+        note: Note::new("bootstrap-unseen").with_note("why", &absent(fleet, host)),
+    };
+    let link = fleet.links.get(&host.name).ok_or_else(away)?;
+    match ask(link, Ask::Verify, LONG).await? {
+        Told::Damaged(names) => Ok(names),
+        _ => Err(other_answer(link)),
+    }
+}
+
+/// # Errors
+/// Why the name is not to lead there, or that it has not come to.
+pub async fn switch(cluster: &Cluster, fleet: &Fleet, to: &Host) -> Result<Survey, Error> {
+    let before = survey(cluster, fleet).await?;
+    if leads_to(&before, to) {
+        return Ok(before);
+    }
+    let refused = |why: &Note| Note::new("bootstrap-not-switched").with("host", &to.name).with_note("why", why);
+    let damaged = verify(fleet, to).await?;
+    if !damaged.is_empty() {
+        return Err(refused(
+            &Note::new("bootstrap-damaged").with("count", damaged.len()).with("names", some_of(&damaged)),
+        )
+        .into());
+    }
+    // Its own fetches have tried its certificate for the name, and it does not serve a generation that is behind.
+    if !before.hosts.iter().any(|host| host.host == to.name && host.ready) {
+        let why = before.faults.iter().find(|(hosts, _)| hosts.contains(&to.name)).map(|(_, why)| why.clone());
+        return Err(refused(&why.unwrap_or_else(|| Note::new("bootstrap-no-keeper"))).into());
+    }
+    if !is_ours(cluster) {
+        let note =
+            Note::new("bootstrap-switch-by-hand").with("name", before.name.split(':').next().unwrap_or_default());
+        return Err(note.with("host", &to.name).with("address", to.address).into());
+    }
+    order(cluster, fleet, to).await
+}
+
+fn leads_to(seen: &Survey, to: &Host) -> bool {
+    seen.hosts.iter().all(|host| host.active == (host.host == to.name))
+}
+
+pub(super) async fn order(cluster: &Cluster, fleet: &Fleet, to: &Host) -> Result<Survey, Error> {
+    let links: Vec<_> = pair(cluster)?.iter().filter_map(|host| fleet.links.get(&host.name)).collect();
+    let tell = |host: Option<String>| join_all(links.iter().map(move |link| ask(link, Ask::Order(host.clone()), LOOK)));
+    let told: Result<Vec<_>, _> = tell(Some(to.name.to_string())).await.into_iter().collect();
+    let seen = match told {
+        Ok(_) => settled(cluster, fleet, |seen| leads_to(seen, to)).await.map_err(Error::from),
+        Err(error) => Err(error),
+    };
+    // A host that does not hear this forgets the order by itself.
+    tell(None).await;
+    seen.and_then(|seen| match leads_to(&seen, to) {
+        true => Ok(seen),
+        false => Err(Note::new("bootstrap-switch-unseen").with("host", &to.name).into()),
+    })
+}

@@ -1,0 +1,194 @@
+//! Everything that a bundle names, and which names there may be: each becomes a path on the bootstrap hosts.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use crate::note::Note;
+
+/// Below which paths the kinds of files are served.
+pub const FILES: &str = "files/";
+pub const CHARTS: &str = "charts/";
+pub const PACKAGES: &str = "debian/";
+/// The path of the image with all engines.
+pub const ENGINES: &str = "engines/quorate-engines.img";
+
+/// A SHA-256, written as the OCI does: `sha256:` and 64 digits.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Digest(String);
+
+impl Digest {
+    pub fn new(bytes: [u8; 32]) -> Self {
+        Self(bytes.iter().map(|byte| format!("{byte:02x}")).collect())
+    }
+
+    /// From its digits alone.
+    pub fn from_hex(hex: &str) -> Option<Self> {
+        let right = hex.len() == 64 && hex.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'));
+        right.then(|| Self(hex.to_owned()))
+    }
+
+    pub fn hex(&self) -> &str {
+        &self.0
+    }
+
+    /// Where the registry has it, below the directory of its blobs.
+    pub fn place(&self) -> String {
+        format!("sha256/{}/{}/data", &self.0[..2], self.0)
+    }
+}
+
+impl std::fmt::Display for Digest {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "sha256:{}", self.0)
+    }
+}
+
+impl From<Digest> for String {
+    fn from(digest: Digest) -> Self {
+        digest.to_string()
+    }
+}
+
+impl TryFrom<String> for Digest {
+    type Error = &'static str;
+
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        text.strip_prefix("sha256:").and_then(Self::from_hex).ok_or("a digest is `sha256:` and 64 hexadecimal digits")
+    }
+}
+
+/// An image, or a chart in the same form.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Image {
+    pub manifest: Digest,
+    /// Where that is an index: the manifests of the platforms that were taken.
+    pub platforms: Vec<Digest>,
+    /// Layers and configurations of all of them.
+    pub layers: Vec<Digest>,
+}
+
+impl Image {
+    pub fn manifests(&self) -> impl Iterator<Item = &Digest> {
+        std::iter::once(&self.manifest).chain(&self.platforms)
+    }
+
+    pub fn blobs(&self) -> impl Iterator<Item = &Digest> {
+        self.manifests().chain(&self.layers)
+    }
+
+    /// The repository in an image's name, and its tag if it has one.
+    pub fn split(name: &str) -> (&str, Option<&str>) {
+        match (name.split_once('@'), name.split_once(':')) {
+            (Some((repository, _)), _) => (repository, None),
+            (None, Some((repository, tag))) => (repository, Some(tag)),
+            (None, None) => (name, None),
+        }
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Catalogue {
+    /// By `repository:tag`, or by `repository@digest`.
+    pub images: BTreeMap<String, Image>,
+    /// By their paths.
+    pub files: BTreeMap<String, Digest>,
+    /// Of all that these consist of.
+    pub sizes: BTreeMap<Digest, u64>,
+}
+
+impl Catalogue {
+    /// Every image and file, with the digest that stands for it.
+    pub fn items(&self) -> BTreeMap<&str, &Digest> {
+        let images = self.images.iter().map(|(name, image)| (name.as_str(), &image.manifest));
+        images.chain(self.files.iter().map(|(path, digest)| (path.as_str(), digest))).collect()
+    }
+
+    /// The images and files that need any of these blobs.
+    pub fn needing(&self, blobs: &BTreeSet<Digest>) -> Vec<String> {
+        let images = self.images.iter().filter(|(_, image)| image.blobs().any(|blob| blobs.contains(blob)));
+        let files = self.files.iter().filter(|(_, blob)| blobs.contains(blob));
+        images.map(|(name, _)| name).chain(files.map(|(path, _)| path)).cloned().collect()
+    }
+
+    /// Refuses a name that would lead out of its folder, or be a file and a folder at once.
+    ///
+    /// # Errors
+    /// The first such name.
+    pub fn check(&self) -> Result<(), Note> {
+        let image = |(name, image): &(&String, &Image)| match Image::split(name) {
+            (repository, Some(tag)) => is_repository(repository) && is_tag(tag),
+            (repository, None) => is_repository(repository) && **name == format!("{repository}@{}", image.manifest),
+        };
+        let file = |path: &&String| {
+            let known = [FILES, CHARTS, PACKAGES].iter().any(|kind| path.starts_with(kind)) || *path == ENGINES;
+            known && is_path(path) && !path.match_indices('/').any(|(end, _)| self.files.contains_key(&path[..end]))
+        };
+        let wrong = self.images.iter().find(|entry| !image(entry)).map(|(name, _)| name);
+        match wrong.or_else(|| self.files.keys().find(|path| !file(path))) {
+            Some(name) => Err(Note::new("bundle-name-refused").with("name", name.escape_debug())),
+            None => Ok(()),
+        }
+    }
+}
+
+/// Whether it names a file below a directory, on any filesystem that hosts have.
+pub fn is_path(path: &str) -> bool {
+    let part = |part: &str| !matches!(part, "" | "." | "..") && part.len() <= 255;
+    path.len() <= 1024 && path.split('/').all(part) && !path.contains(|c: char| c.is_control() || c == '\\')
+}
+
+/// As the distribution protocol has it.
+pub fn is_repository(name: &str) -> bool {
+    let plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit();
+    let joins = |signs: &str| matches!(signs, "." | "_" | "__") || signs.bytes().all(|b| b == b'-');
+    let part = |part: &str| part.starts_with(plain) && part.ends_with(plain) && part.split(plain).all(joins);
+    name.len() <= 255 && name.split('/').all(part)
+}
+
+/// The same.
+pub fn is_tag(tag: &str) -> bool {
+    let word = |c: char| c.is_ascii_alphanumeric() || c == '_';
+    tag.len() <= 128 && tag.starts_with(word) && tag.chars().all(|c| word(c) || c == '.' || c == '-')
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn with(images: &[&str], files: &[&str]) -> bool {
+        let digest = Digest::new([7; 32]);
+        let image = Image { manifest: digest.clone(), platforms: vec![], layers: vec![] };
+        let images = images.iter().map(|name| ((*name).to_owned(), image.clone())).collect();
+        let files = files.iter().map(|path| ((*path).to_owned(), digest.clone())).collect();
+        Catalogue { images, files, sizes: BTreeMap::new() }.check().is_ok()
+    }
+
+    #[test]
+    fn no_name_leads_out_of_its_folder() {
+        let pinned = format!("a/b@{}", Digest::new([7; 32]));
+        assert!(with(
+            &["example.com-5000/a__b/c--d:V1.2_x", &pinned],
+            &["files/安装 包/a..b", "files/a", "files/a-b/c"]
+        ));
+        for name in
+            ["../a:1", "a/../b:1", "a:..", "a:b/c", "/a:1", "A:1", "a", "a/_manifests:1", "a@sha256:0", "a..b:1"]
+        {
+            assert!(!with(&[name], &[]), "{name}");
+        }
+        for path in
+            ["files/../../etc/x", "/etc/x", "files//a", "files/", "files/a\n", "files/a\\b", "v2/a", "quorate/x"]
+        {
+            assert!(!with(&[], &[path]), "{path}");
+        }
+        assert!(!with(&[], &["files/a", "files/a/b"]), "the second would be written through the link of the first");
+    }
+
+    #[test]
+    fn a_digest_is_nothing_but_its_digits() {
+        let read = |text: &str| serde_json::from_value::<Digest>(text.into()).is_ok();
+        assert!(read(&Digest::new([255; 32]).to_string()));
+        assert!(!read(&format!("sha256:../{}", "a".repeat(61))) && !read("sha256:") && !read(&"a".repeat(64)));
+    }
+}

@@ -1,0 +1,227 @@
+//! The bootstrap pair: what its hosts keep, what they tell each other, and what the operator's program asks of them.
+//!
+//! A host keeps blobs by their digests. A [`Catalogue`] gives them names, and a [`Generation`] says which catalogue is served.
+
+mod catalogue;
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use serde::{Deserialize, Serialize};
+
+pub use catalogue::{CHARTS, Catalogue, Digest, ENGINES, FILES, Image, PACKAGES, is_path, is_repository, is_tag};
+
+use crate::note::Note;
+
+/// Where a bootstrap host keeps what it serves.
+pub const DIRECTORY: &str = "/var/lib/quorate-bootstrap";
+/// What its keeper has found out since the boot.
+pub const RUNTIME: &str = "/run/quorate-bootstrap";
+/// In [`RUNTIME`]: the [`Standing`].
+pub const STANDING: &str = "standing.json";
+/// In [`RUNTIME`]: without it nginx serves nothing of the generation.
+pub const SERVES: &str = "serves";
+/// In a generation's directory: the [`Generation`].
+pub const GENERATION: &str = "generation.json";
+/// The keeper's [`Settings`].
+pub const SETTINGS: &str = "/etc/quorate/bootstrap/keeper.json";
+/// The authority that every host knows the pair by.
+pub const AUTHORITY: &str = "/etc/quorate/pki/ca.crt";
+
+/// The reading that names the host which answered.
+pub const ANSWERED_BY: &str = "answeredBy";
+/// The reading with the number of the generation that is served.
+pub const SERVED: &str = "generation";
+/// The reading with the number of images and files that are not served, for they are damaged.
+pub const DAMAGED: &str = "damaged";
+/// The reading of the standby: for how many seconds the name has led to it; 0 while it does not.
+pub const ON_STANDBY: &str = "standbySeconds";
+/// The reading of any host: the newest generation that it was told of.
+pub const PUSHED: &str = "pushed";
+/// The same as a metric, by which a bootstrap host that was away asks the others.
+pub const PUSHED_METRIC: &str = "quorate_bootstrap_pushed_generation";
+
+/// What one bundle has brought.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Content {
+    pub bundle: String,
+    /// When the bundle was made, in seconds since 1970.
+    pub created_s: i64,
+    /// The catalogue is a blob like all others.
+    pub catalogue: Digest,
+    pub catalogue_size: u64,
+    /// Paths of one thing of each kind, which probes fetch.
+    pub samples: Vec<String>,
+}
+
+/// What the pair serves between two pushes. Numbers only grow: the way back is a new generation with the former content.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Generation {
+    pub number: u64,
+    pub pushed_ms: i64,
+    pub content: Content,
+    pub previous: Option<Content>,
+}
+
+impl Generation {
+    /// Which of two is the newer. Hosts that were each pushed to alone may have two of one number.
+    pub fn rank(&self) -> (u64, i64) {
+        (self.number, self.pushed_ms)
+    }
+}
+
+/// The host that the name is to lead to. Of two choices the later one counts.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Choice {
+    pub since_ms: i64,
+    pub host: String,
+}
+
+/// What a keeper says of its host.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Standing {
+    pub host: String,
+    /// The newest generation that it knows of.
+    pub newest: u64,
+    /// Whether it has an older one, and so serves nothing.
+    pub behind: bool,
+    /// The first few of the images and files that it cannot serve.
+    pub damaged: Vec<String>,
+    pub damaged_count: usize,
+    pub peer_serves: bool,
+    pub choice: Option<Choice>,
+    /// Whether the name leads here although this is the standby.
+    pub on_standby: bool,
+    /// Why it does not get from the other host what it lacks.
+    pub unmended: Option<Note>,
+    /// Why the name could not be pointed.
+    pub unpointed: Option<Note>,
+}
+
+/// Where clients come.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Service {
+    pub name: String,
+    pub port: u16,
+}
+
+impl std::fmt::Display for Service {
+    /// As it stands in addresses and in the names of images.
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        if self.port == 443 { f.write_str(&self.name) } else { write!(f, "{}:{}", self.name, self.port) }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Member {
+    pub host: String,
+    pub address: IpAddr,
+}
+
+/// How the name comes to a host.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum Front {
+    Vip(IpAddr),
+    /// By updates to this DNS server, signed with the key in this file.
+    Dns {
+        server: IpAddr,
+        ttl_s: u32,
+        key: String,
+    },
+    /// By nothing that Quorate does.
+    Outside,
+}
+
+/// What a keeper is told.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Settings {
+    pub service: Service,
+    pub me: Member,
+    pub peer: Option<Member>,
+    pub primary: String,
+    pub front: Front,
+    /// Further hosts, which know the newest generation when the peer cannot be asked.
+    pub witnesses: Vec<IpAddr>,
+}
+
+/// What a probe looks at.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum Check {
+    /// One thing of each kind is fetched from this address, under the service's name.
+    Serves { service: Service, address: IpAddr },
+    /// The same, or it says that it is behind.
+    Started { service: Service, address: IpAddr },
+    /// The same from where this host's resolver leads. `by_dns`: not by `/etc/hosts`. `resolvers`: those that know the name.
+    ByName { service: Service, by_dns: bool, resolvers: Vec<IpAddr> },
+    /// This host's keeper knows of no damage, and the name is pointed.
+    Whole,
+    /// This host has not just been told to leave its virtual IP to the other one.
+    Stands,
+    /// The newest generation that this host was told of: never a failure.
+    Pushed,
+}
+
+/// What the operator's program asks.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum Ask {
+    /// Of any host.
+    Look,
+    Catalogue(Digest),
+    /// Which of these blobs, with their sizes, it lacks; refused where there is no room for them.
+    Lacks(BTreeMap<Digest, u64>),
+    /// The next piece of a blob.
+    Put {
+        digest: Digest,
+        size: u64,
+        at: u64,
+        /// Behind the JSON in its frame.
+        #[serde(skip)]
+        data: Vec<u8>,
+    },
+    /// Take these from the other host.
+    Borrow(BTreeMap<Digest, u64>),
+    /// Make all ready for a generation, and serve nothing of it yet.
+    Stage(Generation),
+    Flip(Generation),
+    /// Of any host: note that this generation has been served.
+    Pushed(u64),
+    /// Hash every blob now.
+    Verify,
+    /// The name is to lead to this host; or the order is over.
+    Order(Option<String>),
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum Told {
+    Holding {
+        generation: Option<Box<Generation>>,
+        newest: u64,
+    },
+    Catalogue(Catalogue),
+    /// With the bytes that it has of each.
+    Lacking(BTreeMap<Digest, u64>),
+    /// Bytes of the blob that are there; `whole`: all, and their digest is right.
+    Has {
+        bytes: u64,
+        whole: bool,
+    },
+    /// Images and files that cannot be served.
+    Damaged(Vec<String>),
+    Done,
+}
+
+/// A few of many names.
+pub fn some_of(names: &[String]) -> String {
+    const FEW: usize = 5;
+    let more = (names.len() > FEW).then_some("…");
+    names.iter().take(FEW).map(String::as_str).chain(more).collect::<Vec<_>>().join(", ")
+}
