@@ -31,7 +31,15 @@ echo '{ version: 0.1, log: { level: error, accesslog: { disabled: true } }, stor
   http: { addr: ":5000", tls: { certificate: /etc/quorate/bootstrap/tls/server.crt, key: /etc/quorate/bootstrap/tls/server.key } } }' > /srv/registry.yml
 systemd-run --quiet docker-registry serve /srv/registry.yml
 """
-PULL = f"until skopeo --command-timeout $1 copy -q docker://{NAME}/example.com/small:1 dir:/tmp/small; do sleep 0.05; done"
+# A pull that was led to the lost host waits for long, so one begins each second until the first has ended well.
+PULL = f"""
+for n in $(seq 400); do
+  [ $((n % 20)) != 1 ] || (skopeo --command-timeout 10s copy -q docker://{NAME}/example.com/small:1 dir:/tmp/$n && touch /tmp/pulled) >/dev/null 2>&1 &
+  sleep 0.05
+  [ ! -e /tmp/pulled ] || exit 0
+done
+exit 1
+"""
 
 
 def sh(lab: Lab, host: str, script: str, *arguments: str) -> None:
@@ -110,12 +118,12 @@ class Bench:
         return found
 
 
-def first_pulls(lab: Lab, patience: str) -> float:
+def first_pulls(lab: Lab) -> float:
     """Seconds from the loss of the host that has the name until each client has pulled."""
     lab.kill(PAIR[0])
     begun = time.monotonic()
     with ThreadPoolExecutor(len(CLIENTS)) as pool:
-        list(pool.map(lambda host: sh(lab, host, PULL, patience), CLIENTS))
+        list(pool.map(lambda host: sh(lab, host, PULL), CLIENTS))
     return time.monotonic() - begun
 
 
@@ -137,7 +145,7 @@ def main() -> int:
                 for host in PAIR:
                     sh(lab, host, BY_HAND)
                 rounds = [bench.one_round(lab, chosen.mib) for _ in range(chosen.rounds)]
-            lost[front] = first_pulls(lab, "10s")
+            lost[front] = first_pulls(lab)
     for what, aim in {"create": 1.25, "verify": 1.25, "push": 0.6, "1 % changed": 0.05}.items():
         ours, theirs = (median(one[what][side] for one in rounds) for side in (0, 1))
         print(f"{what:<12}{ours:6.2f} s  beside {theirs:6.2f} s  {ours / theirs:.2f} x (aim {aim})")

@@ -39,6 +39,8 @@ pub struct Listed {
     description: Option<String>,
     #[serde(rename = "type", skip_serializing_if = "Option::is_none")]
     kind: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    deprecated: Option<bool>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     urls: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -119,8 +121,18 @@ fn from_registry(into: &Collector<'_>, name: &str) -> Result<Vec<u8>, Note> {
 
 pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> Result<Listed, Note> {
     let packed = match (from.strip_prefix("oci://"), name, version) {
-        (Some(place), Some(name), Some(version)) => {
-            from_registry(into, &format!("{}/{name}:{version}", place.trim_end_matches('/')))?
+        (Some(place), name, version)
+            if version.is_some() || place.rsplit('/').next().is_some_and(|last| last.contains(':')) =>
+        {
+            let (name, version) =
+                (name.as_ref().map(|name| format!("/{name}")), version.as_ref().map(|version| format!(":{version}")));
+            from_registry(
+                into,
+                &format!("{}{}{}", place.trim_end_matches('/'), name.unwrap_or_default(), version.unwrap_or_default()),
+            )?
+        }
+        (None, None, None) if into.here(from).is_dir() => {
+            return Err(no_chart(format!("{}/", from.trim_end_matches('/'))));
         }
         (None, Some(name), Some(version)) if is_url(from) => from_index(into, from, name, version)?,
         (None, None, None) if is_url(from) => {

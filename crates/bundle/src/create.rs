@@ -36,6 +36,8 @@ pub struct Order<'o> {
     pub now_s: i64,
     /// Is told of each thing before it is fetched.
     pub begins: &'o dyn Fn(&str),
+    /// And of what is probably not meant.
+    pub warns: &'o dyn Fn(Note),
 }
 
 /// Everything that could not be had.
@@ -67,6 +69,13 @@ pub fn create(order: &Order<'_>) -> Result<Bundle, Vec<Note>> {
 
 fn make(order: &Order<'_>, failed: &mut Failed) -> Result<Bundle, Note> {
     let output = order.output;
+    let folder = output.parent().filter(|folder| !folder.as_os_str().is_empty());
+    if output.as_os_str().as_encoded_bytes().ends_with(b"/") || folder.is_some_and(|folder| !folder.is_dir()) {
+        return Err(Note::new("bundle-no-place").with("path", output.display()));
+    }
+    if order.former.is_some_and(|former| former.signer != signer::of(order.key.pair())) {
+        return Err(Note::new("bundle-former-signer"));
+    }
     let name = output.file_name().filter(|_| Parts::find(output).is_err() && !output.exists());
     let name = name.ok_or_else(|| Note::new("bundle-exists").with("path", output.display()))?;
     let work = output.with_file_name(format!(".{}.quorate-building", name.display()));
@@ -99,7 +108,11 @@ fn collector<'o>(order: &'o Order<'o>, work: &Path) -> Result<Collector<'o>, Not
         order,
         agent: host::web::downloads(PATIENCE, &[]),
         work: work.to_owned(),
-        platforms: if order.recipe.platforms.is_empty() { vec![own] } else { order.recipe.platforms.clone() },
+        platforms: if order.recipe.platforms.is_empty() {
+            vec![own]
+        } else {
+            order.recipe.platforms.iter().map(|name| oci::platform(name)).collect()
+        },
         may_know: order.former.is_some() || !writer.is_empty(),
         writer,
         carried: BTreeSet::new(),
@@ -116,6 +129,10 @@ fn collector<'o>(order: &'o Order<'o>, work: &Path) -> Result<Collector<'o>, Not
 fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
     let Order { recipe, begins, .. } = into.order;
     let begin = |what: &str| begins(&shown(what));
+    let lists = [recipe.images.len(), recipe.archives.len(), recipe.charts.len(), recipe.files.len()];
+    if lists == [0; 4] && recipe.packages.is_none() && recipe.engines.is_none() {
+        (into.order.warns)(Note::new("bundle-of-nothing"));
+    }
     for image in &recipe.images {
         begin(image);
         failed.of(image, images::pull(into, image))?;

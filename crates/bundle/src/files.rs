@@ -19,7 +19,12 @@ pub fn add(into: &mut Collector<'_>, File { from, name, sha256 }: &File) -> Resu
     let place = shown(from);
     let own = place.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
     let own = if is_url(from) { percent_decode_str(own).decode_utf8_lossy() } else { own.into() };
-    let path = format!("{FILES}{}", name.as_deref().map_or(&*own, |name| name.trim_end_matches('/')));
+    let path = match name.as_deref() {
+        Some(folder) if folder.ends_with('/') && (is_url(from) || !into.here(from).is_dir()) => {
+            format!("{FILES}{folder}{own}")
+        }
+        name => format!("{FILES}{}", name.unwrap_or(&own).trim_end_matches('/')),
+    };
     if !is_url(from) {
         return local(into, &into.here(from), path, expected.as_ref(), &mut vec![]);
     }
@@ -60,6 +65,9 @@ fn local(
         fs::read_dir(from).and_then(|all| all.map(|entry| Ok(entry?.file_name())).collect::<Result<Vec<_>, _>>());
     let mut names = names.map_err(unreadable(from))?;
     names.sort();
+    if names.is_empty() && within.is_empty() {
+        (into.order.warns)(Note::new("bundle-empty-directory").with("path", from.display()));
+    }
     within.push(this);
     for name in names {
         let refused = || Note::new("bundle-name-refused").with("name", from.join(&name).display());

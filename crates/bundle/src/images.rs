@@ -10,7 +10,7 @@ use wire::bootstrap::Digest;
 
 use crate::archive::{self, Entry, at_most};
 use crate::collector::{Collector, checked};
-use crate::oci::{self, Descriptor, Manifest};
+use crate::oci::{self, Descriptor, Manifest, Platform};
 use crate::parts::Parts;
 use crate::recipe::Archive;
 use crate::reference::Reference;
@@ -42,7 +42,23 @@ pub fn pull(into: &mut Collector<'_>, name: &str) -> Result<(), Note> {
     for Descriptor { digest, size, .. } in blobs {
         into.download(&mut |headers| from.get(&format!("blobs/{digest}"), headers), Some(&digest), size)?;
     }
+    compare_platforms(into, name, &top);
     into.name_image(reference.served(&top.digest), top)
+}
+
+/// Warns where an image is not made for every platform of the recipe. No failure: few sites run every image on every host.
+fn compare_platforms(into: &Collector<'_>, name: &str, top: &Descriptor) {
+    let Some(manifest) = into.writer.read(&top.digest).and_then(|bytes| Manifest::read(&bytes).ok()) else { return };
+    let own =
+        manifest.config.and_then(|config| serde_json::from_slice::<Platform>(&into.writer.read(&config.digest)?).ok());
+    let has: Vec<_> = manifest.manifests.into_iter().flatten().filter_map(|child| child.platform).chain(own).collect();
+    let missing: Vec<_> =
+        into.platforms.iter().filter(|name| !has.iter().any(|platform| platform.is(name))).cloned().collect();
+    if !has.is_empty() && !missing.is_empty() {
+        (into.order.warns)(
+            Note::new("bundle-item").with("item", name).with_note("why", &oci::lacks(&missing, has.iter())),
+        );
+    }
 }
 
 enum Layout {
@@ -105,5 +121,6 @@ pub fn load(into: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
             )?;
         }
     }
+    compare_platforms(into, &archive.name, top);
     into.name_image(reference.served(&top.digest), Descriptor::new(&top.media_type, (top.digest.clone(), top.size)))
 }

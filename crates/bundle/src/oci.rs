@@ -1,6 +1,6 @@
 //! Manifests and indexes of the OCI image specification, as far as they say what belongs to an image. Docker's have the same form.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use wire::Note;
@@ -75,12 +75,32 @@ impl Descriptor {
     }
 
     fn is_for(&self, platforms: &[String]) -> bool {
-        self.platform.as_ref().is_none_or(|Platform { os, architecture, variant }| {
-            [format!("{os}/{architecture}"), format!("{os}/{architecture}/{variant}")]
-                .iter()
-                .any(|name| platforms.contains(name))
-        })
+        self.platform.as_ref().is_none_or(|platform| platforms.iter().any(|name| platform.is(name)))
     }
+}
+
+impl Platform {
+    pub fn is(&self, name: &str) -> bool {
+        name == self.to_string() || name == format!("{self}/{}", self.variant)
+    }
+}
+
+impl std::fmt::Display for Platform {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{}/{}", self.os.escape_debug(), self.architecture.escape_debug())
+    }
+}
+
+/// A platform as images name it, also where it is written as `uname` does.
+pub fn platform(written: &str) -> String {
+    let name = written.trim().to_ascii_lowercase().replace("x86_64", "amd64").replace("aarch64", "arm64");
+    if name.contains('/') { name } else { format!("linux/{name}") }
+}
+
+/// That an image is made for these platforms, and not for those.
+pub fn lacks<'p>(wanted: &[String], has: impl Iterator<Item = &'p Platform>) -> Note {
+    let has: BTreeSet<_> = has.map(Platform::to_string).filter(|name| name != "unknown/unknown").collect();
+    Note::new("bundle-no-platform").with("platforms", wanted.join(", ")).with("has", Vec::from_iter(has).join(", "))
 }
 
 impl Manifest {
@@ -135,7 +155,7 @@ pub fn walk(
     let mut blobs: Vec<_> = manifest.blobs().cloned().collect();
     let chosen: Vec<_> = manifest.manifests.iter().flatten().filter(|child| child.is_for(platforms)).collect();
     if manifest.manifests.is_some() && !(1..=64).contains(&chosen.len()) {
-        return Err(Note::new("bundle-no-platform").with("platforms", platforms.join(", ")));
+        return Err(lacks(platforms, manifest.manifests.iter().flatten().filter_map(|child| child.platform.as_ref())));
     }
     for child in &chosen {
         let child = Manifest::read(&read(child)?)?;

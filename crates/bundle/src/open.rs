@@ -61,7 +61,11 @@ impl Difference {
         let of = |names: &mut dyn Iterator<Item = &&str>| names.map(|name| (*name).to_owned()).collect();
         Self {
             added: of(&mut after.keys().filter(|name| !before.contains_key(*name))),
-            changed: of(&mut after.keys().filter(|name| before.get(*name).is_some_and(|was| *was != after[*name]))),
+            changed: of(&mut after.keys().filter(|name| {
+                before
+                    .get(*name)
+                    .is_some_and(|was| *was != after[*name] || old.images.get(**name) != new.images.get(**name))
+            })),
             removed: of(&mut before.keys().filter(|name| !after.contains_key(*name))),
             bytes: new.sizes.iter().filter(|(digest, _)| !old.sizes.contains_key(digest)).map(|(_, size)| size).sum(),
         }
@@ -229,6 +233,9 @@ type Contents = (BTreeMap<Digest, Entry>, BTreeMap<String, Entry>);
 /// The blobs of an archive, and its three other files. Whoever unpacks a bundle by hand gets nothing else.
 fn contents(parts: &Parts) -> Result<Contents, Note> {
     let (mut blobs, mut files) = Contents::default();
+    if let Some(part) = parts.faulty() {
+        return Err(Note::new("bundle-cut-off").with("file", part.display()));
+    }
     for (count, entry) in archive::entries(parts).enumerate() {
         let entry = entry.map_err(|(at, error)| match error.kind() {
             io::ErrorKind::UnexpectedEof | io::ErrorKind::InvalidData if at == 0 => Note::new("bundle-none"),

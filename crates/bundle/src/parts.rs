@@ -41,8 +41,9 @@ impl Parts {
     pub fn find(path: &Path) -> io::Result<Self> {
         let whole =
             if path.extension().is_some_and(|end| end == "001") { path.with_extension("") } else { path.to_owned() };
-        match fs::metadata(Self::new(&whole, Some(1)).part(0)) {
-            Ok(first) if whole != path || !path.exists() => Ok(Self::new(&whole, Some(first.len().max(1)))),
+        let sizes = (0..3).filter_map(|number| fs::metadata(Self::new(&whole, Some(1)).part(number)).ok());
+        match sizes.map(|part| part.len()).max() {
+            Some(size) if whole != path || !path.exists() => Ok(Self::new(&whole, Some(size.max(1)))),
             _ if fs::metadata(path)?.is_dir() => Err(io::ErrorKind::IsADirectory.into()),
             _ => File::open(path).map(|_| Self::new(path, None)),
         }
@@ -61,6 +62,14 @@ impl Parts {
     pub fn files(&self) -> Vec<PathBuf> {
         let most = if self.size.is_some() { u64::MAX } else { 1 };
         (0..most).map(|number| self.part(number)).take_while(|path| path.exists()).collect()
+    }
+
+    /// A part before the last one that is missing or short.
+    pub fn faulty(&self) -> Option<PathBuf> {
+        let size = self.size?;
+        let number =
+            (0..).find(|number| fs::metadata(self.part(*number)).ok().is_none_or(|part| part.len() != size))?;
+        (1..10).any(|later| self.part(number + later).exists()).then(|| self.part(number))
     }
 
     pub fn read(&self, at: u64, size: u64) -> Stretch<'_> {

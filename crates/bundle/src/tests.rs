@@ -68,6 +68,7 @@ fn made(place: &Path, recipe: &Recipe, part_size: Option<u64>) -> Result<Bundle,
         key_file,
         now_s: 1,
         begins: &|_| (),
+        warns: &drop,
     })
 }
 

@@ -38,6 +38,13 @@ impl Writer {
         self.blobs.get(digest).map(|entry| entry.size)
     }
 
+    /// A small blob that it has.
+    pub fn read(&self, digest: &Digest) -> Option<Vec<u8>> {
+        self.blobs
+            .get(digest)
+            .and_then(|entry| archive::at_most(crate::oci::LONGEST, self.parts.read(entry.at, entry.size)).ok())
+    }
+
     /// Takes all that there is to read as a blob, unless it has that one. The inner error is the reader's.
     pub fn add(&mut self, from: &mut dyn Read) -> Result<io::Result<(Digest, u64)>, Note> {
         let (mut at, mut failed) = (self.end + BLOCK, None);

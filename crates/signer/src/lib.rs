@@ -30,6 +30,11 @@ pub fn of(key: &Ed25519KeyPair) -> String {
     STANDARD.encode([public, key.sign(&hash(public, OF_USER, &certified(public))).as_ref()].concat())
 }
 
+/// Whether a text has the form of one.
+pub fn is_signer(text: &str) -> bool {
+    parts(text).is_some()
+}
+
 /// Signs a bundle's index.
 pub fn sign_index(key: &Ed25519KeyPair, index: &[u8]) -> String {
     STANDARD.encode(key.sign(&of_index(index)))

@@ -94,6 +94,24 @@ fn clash(cluster: &Cluster, host: &Host) -> Option<Note> {
     })
 }
 
+/// Somebody else's nginx or BIND at one of its ports, which preflight would take for the pair's by its name. Two BINDs would even
+/// share the port.
+fn taken(At { cluster, host, facts }: At<'_>) -> Option<Note> {
+    let own = Pair.ports(cluster, host);
+    let in_the_way = |found: &&wire::facts::Listening| {
+        let bound = found.address.is_unspecified() || found.address == host.address || cluster.is_vip(found.address);
+        let theirs = !found.unit.is_empty() && !facts.owned.contains(&format!("unit:{}", found.unit));
+        bound && theirs && own.iter().any(|port| matches!(port, Port::Tcp(port, _) if *port == found.port))
+    };
+    let found = facts.listening.iter().find(in_the_way)?;
+    Some(
+        Note::new("bootstrap-port-taken")
+            .with("port", found.port)
+            .with("process", &found.process)
+            .with("unit", &found.unit),
+    )
+}
+
 impl Component for Pair {
     fn id(&self) -> &'static str {
         ID
@@ -114,7 +132,10 @@ impl Component for Pair {
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         let refused = |host: &Host| {
             let at = At { cluster: view.cluster, host, facts: view.facts.get(&host.name)? };
-            Some((host.name.clone(), Start::Refused(clash(view.cluster, host).or_else(|| dns::lacks(at))?)))
+            Some((
+                host.name.clone(),
+                Start::Refused(clash(view.cluster, host).or_else(|| taken(at)).or_else(|| dns::lacks(at))?),
+            ))
         };
         Membership { starts: view.cluster.pair().into_iter().filter_map(refused).collect(), ..Membership::default() }
     }

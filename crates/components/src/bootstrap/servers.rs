@@ -10,7 +10,7 @@ use wire::{Fact, FactQuery, Resource, Touch, UnitEffect};
 
 use super::dns;
 use crate::component::At;
-use crate::files::{directory, plain_file};
+use crate::files::{directory, kernel_settings, plain_file};
 use crate::gateway::{self, page};
 use crate::installed::Package;
 use crate::render::render;
@@ -82,6 +82,9 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
         // It is read again and again.
         plain_file(SETTINGS, agent::config::text(&settings(at, service)), vec![]),
     ];
+    if at.cluster.vips().any(|(endpoint, vip)| endpoint.pair && vip.address.is_ipv6()) {
+        resources.extend(kernel_settings("/etc/sysctl.d/92-quorate-bootstrap.conf", include_str!("ipv6.conf")));
+    }
     resources.extend(unused(at, page::UNIT).filter(|_| !gateway::has_page(at.cluster, at.host)));
     resources.extend(unused(at, USUAL_REGISTRY));
     resources.extend(unit(KEEPER_UNIT, text(include_str!("keeper.service.j2"))));

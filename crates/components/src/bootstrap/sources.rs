@@ -3,16 +3,17 @@
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host};
 use wire::bootstrap::{AUTHORITY, Check, PUSHED, PUSHED_METRIC, Service};
-use wire::{Fact, FactQuery, Probe, ProbeKind, Resource};
+use wire::{Fact, FactQuery, Note, Probe, ProbeKind, Resource};
 
 use super::{dns, folder, service};
-use crate::component::{At, Component, Metric, Verdict};
+use crate::component::{At, Component, Finding, Metric, Severity, Verdict};
 use crate::files::{directory, plain_file};
 use crate::render::render;
 
 pub struct Sources;
 
 pub const ID: &str = "sources";
+const CONTAINERD: &str = "/etc/containerd/certs.d";
 const KEYRING: &str = "/etc/quorate/bootstrap.asc";
 
 fn apt() -> FactQuery {
@@ -47,11 +48,19 @@ fn authority_in(certificates: &str, service: &Service) -> [Resource; 2] {
     [directory(&place, "root", "root", 0o755), linked]
 }
 
+fn hosts_toml(registry: &str) -> String {
+    format!("{CONTAINERD}/{registry}/hosts.toml")
+}
+
+fn mirrors(cluster: &Cluster) -> impl Iterator<Item = &String> {
+    cluster.bootstrap.iter().flat_map(|pair| &pair.mirrors)
+}
+
 /// What containerd is told of a registry.
 fn for_containerd(registry: &str, values: minijinja::Value) -> [Resource; 2] {
-    let place = format!("/etc/containerd/certs.d/{registry}");
+    let place = format!("{CONTAINERD}/{registry}");
     let text = render(include_str!("hosts.toml.j2"), values);
-    [directory(&place, "root", "root", 0o755), plain_file(&format!("{place}/hosts.toml"), text, vec![])]
+    [directory(&place, "root", "root", 0o755), plain_file(&hosts_toml(registry), text, vec![])]
 }
 
 impl Component for Sources {
@@ -65,6 +74,21 @@ impl Component for Sources {
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         vec![apt()]
+    }
+
+    fn checks(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        mirrors(cluster).map(|registry| FactQuery::Exists(hosts_toml(registry).into())).collect()
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        let replaced = |registry: &String| {
+            let path = hosts_toml(registry);
+            let there = at.fact(&FactQuery::Exists(path.clone().into())) == Some(&Fact::Exists(true));
+            let note = Note::new("bootstrap-replaces").with("path", &path).with("registry", registry);
+            let theirs = there && !at.facts.owned.contains(&format!("file:{path}"));
+            theirs.then_some(Finding { severity: Severity::Warning, note, of_cluster: false })
+        };
+        mirrors(at.cluster).filter_map(replaced).collect()
     }
 
     fn names_package_source(&self) -> bool {

@@ -71,7 +71,8 @@ impl Depot {
         lacking.map(|(digest, size)| (digest.clone(), begun(digest).min(*size))).collect()
     }
 
-    /// The same, where they fit. What other pushes have left unfinished goes if they do not.
+    /// The same, where they fit. If they do not, what other pushes have left unfinished goes; and the generation before,
+    /// if that is enough, for the next flip would drop it anyway.
     pub(super) fn make_room(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
         let lacking = self.lacking(blobs);
         let to_come = lacking.iter().map(|(digest, here)| (blobs[digest] - here).saturating_add(EACH));
@@ -82,11 +83,25 @@ impl Depot {
         }
         let _turn = self.turn()?;
         self.collect(blobs.keys().cloned().collect());
+        let before = self.of_previous_alone(blobs);
+        if free() < needed && before.values().fold(free(), |sum, size| sum.saturating_add(*size)) >= needed {
+            before.keys().for_each(|digest| drop(self.remove(digest)));
+        }
         if free() >= needed {
             return Ok(lacking);
         }
         let note = Note::new("bootstrap-no-room").with("directory", self.root.display());
         Err(Error::Noted(note.with("free", free() >> 20).with("needed", needed >> 20)))
+    }
+
+    /// The blobs here that the generation before needs, and neither the one that is served nor these.
+    pub(super) fn of_previous_alone(&self, wanted: &BTreeMap<Digest, u64>) -> BTreeMap<Digest, u64> {
+        let both = self.current().and_then(|now| self.needs(&now.previous?).ok().zip(self.needs(&now.content).ok()));
+        let (mut before, served) = both.unwrap_or_default();
+        before.retain(|digest, size| {
+            !served.contains_key(digest) && !wanted.contains_key(digest) && self.has(digest, *size)
+        });
+        before
     }
 
     /// Takes bytes of a blob from `at` on; how many are here then, and whether it is whole. Bytes for another place than its
@@ -127,10 +142,11 @@ impl Depot {
         Ok((size, true))
     }
 
-    pub(super) fn remove(&self, digest: &Digest) {
+    pub(super) fn remove(&self, digest: &Digest) -> io::Result<()> {
         let path = self.blob(digest);
-        let _ = fs::remove_file(&path);
+        let removed = fs::remove_file(&path);
         let _ = path.parent().map(fs::remove_dir);
+        removed.or_else(|error| if path.exists() { Err(error) } else { Ok(()) })
     }
 
     /// Removes all blobs, whole or begun, but these and those of the two generations that are kept.
@@ -143,7 +159,7 @@ impl Depot {
         } else if self.is_flipped() {
             return;
         }
-        self.held().filter(|digest| !kept.contains(digest)).for_each(|digest| self.remove(&digest));
+        self.held().filter(|digest| !kept.contains(digest)).for_each(|digest| drop(self.remove(&digest)));
         for path in entries(&self.incoming()).filter(|path| named(path).is_some_and(|digest| !kept.contains(&digest))) {
             let _ = fs::remove_file(path);
         }

@@ -121,6 +121,9 @@ impl Client {
             let note = Note::new("bootstrap-behind").with("host", &seen.standing.host);
             return Err(note.with("has", seen.number()).with("newest", seen.standing.newest));
         }
+        if let Some(why) = &seen.standing.withheld {
+            return Err(why.clone().with("host", &seen.standing.host));
+        }
         let samples = seen.generation.iter().flat_map(|generation| &generation.content.samples);
         for path in std::iter::once("v2/").chain(samples.map(String::as_str)) {
             // Damage is told by itself; all that is whole is served meanwhile.

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::os::unix::fs::symlink;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use wire::Note;
 use wire::bootstrap::{Catalogue, Content, Digest, GENERATION, Generation, some_of};
@@ -82,25 +82,32 @@ impl Depot {
         read::<Generation>(self.directory(generation).join(GENERATION)).as_ref() == Some(generation)
     }
 
+    fn link(&self, generation: &Generation, directory: &Path) -> Result<(), Error> {
+        let catalogue = self.catalogue(&generation.content.catalogue)?;
+        let before = generation.previous.as_ref().and_then(|content| self.catalogue(&content.catalogue).ok());
+        tree::make(self, directory, &catalogue, before.as_ref()).map_err(Error::file("cannot write", directory))
+    }
+
+    /// Makes those links of the served generation anew that are missing or wrong.
+    pub(super) fn relink(&self) -> Result<(), Error> {
+        let _turn = self.turn()?;
+        self.current().map_or(Ok(()), |current| self.link(&current, &self.directory(&current)))
+    }
+
     pub(super) fn stage(&self, generation: &Generation) -> Result<(), Error> {
         let turn = self.turn()?;
         self.whole(&generation.content)?;
         if self.is_staged(generation) {
-            return Ok(());
+            return self.link(generation, &self.directory(generation));
         }
-        let catalogue = self.catalogue(&generation.content.catalogue)?;
-        let before = generation.previous.as_ref().and_then(|content| self.catalogue(&content.catalogue).ok());
         let (new, place) = (self.generations().join("new"), self.directory(generation));
         let _ = fs::remove_dir_all(&new);
-        let made = tree::make(self, &new, &catalogue, before.as_ref())
-            .map_err(Error::file("cannot write", &new))
-            .and_then(|()| write(&new.join(GENERATION), generation))
-            .and_then(|()| {
-                let _ = fs::remove_dir_all(&place);
-                // All links are on the disk before the directory counts.
-                let synced = rustix::fs::syncfs(&turn).map_err(std::io::Error::from);
-                synced.and_then(|()| fs::rename(&new, &place)).map_err(Error::file("cannot write", &place))
-            });
+        let made = self.link(generation, &new).and_then(|()| write(&new.join(GENERATION), generation)).and_then(|()| {
+            let _ = fs::remove_dir_all(&place);
+            // All links are on the disk before the directory counts.
+            let synced = rustix::fs::syncfs(&turn).map_err(std::io::Error::from);
+            synced.and_then(|()| fs::rename(&new, &place)).map_err(Error::file("cannot write", &place))
+        });
         if made.is_err() {
             let _ = fs::remove_dir_all(&new);
         }

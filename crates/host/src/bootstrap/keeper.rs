@@ -16,7 +16,7 @@ use wire::{AGENT_PORT, Note, PROGRAM};
 use super::blobs::Depot;
 use super::client::{Client, Seen};
 use super::name::{self, Round};
-use super::{NEWEST, mend, newest, order, read, runtime, scrub, settings, standing, write};
+use super::{NEWEST, WITHHELD, mend, newest, order, read, runtime, scrub, settings, standing, withhold, write};
 use crate::error::Error;
 use crate::now_ms;
 use crate::probes::{LIMIT, holds, http};
@@ -24,6 +24,10 @@ use crate::probes::{LIMIT, holds, http};
 const ROUND: Duration = Duration::from_millis(400);
 /// So long the other host may fail before the name leaves it.
 const PATIENCE: Duration = Duration::from_millis(1500);
+/// So long a host that has just booted waits for somebody to tell it the newest generation.
+const AFTER_BOOT: Duration = Duration::from_secs(30);
+/// So long a damaged host keeps the name while it fetches from the other one.
+const MENDS_WITHIN: Duration = Duration::from_secs(15);
 /// Between two looks for what has changed or is missing, at least.
 const PAUSE: Duration = Duration::from_secs(2);
 /// Every blob is hashed so often.
@@ -42,6 +46,14 @@ struct Board {
     wanted: Option<Generation>,
 }
 
+/// When things were last so.
+struct Since {
+    begun: Instant,
+    peer_served: Option<Instant>,
+    /// This host has been damaged, and the other one whole.
+    worse: Option<Instant>,
+}
+
 struct Keeper {
     depot: Depot,
     board: Mutex<Board>,
@@ -57,10 +69,9 @@ pub fn keep() -> Result<(), Error> {
     let keeper: &Keeper = Box::leak(Box::new(Keeper { depot: Depot::at(DIRECTORY), board: Mutex::new(board) }));
     let helpers = [Keeper::scrub, Keeper::mend, Keeper::point].map(|work| thread::spawn(move || work(keeper)));
     let program = || fs::metadata(PROGRAM).ok().map(|file| file.ino());
-    let (started_as, mut peer_served) = (program(), None);
-    let begun = Instant::now();
+    let (started_as, mut since) = (program(), Since { begun: Instant::now(), peer_served: None, worse: None });
     while program() == started_as && !helpers.iter().any(thread::JoinHandle::is_finished) {
-        keeper.round(&settings()?, begun, &mut peer_served)?;
+        keeper.round(&settings()?, &mut since)?;
         sleep(ROUND);
     }
     Ok(())
@@ -85,9 +96,8 @@ impl Keeper {
         self.board.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// `peer_served`: when the other host was last seen to serve.
-    fn round(&self, settings: &Settings, begun: Instant, peer_served: &mut Option<Instant>) -> Result<(), Error> {
-        let in_doubt = settings.peer.is_some() && (peer_served.is_none() || !self.board().standing.peer_serves);
+    fn round(&self, settings: &Settings, since: &mut Since) -> Result<(), Error> {
+        let in_doubt = settings.peer.is_some() && (since.peer_served.is_none() || !self.board().standing.peer_serves);
         let (peer, told) = thread::scope(|scope| {
             let witnesses = settings.witnesses.iter().filter(|_| in_doubt);
             let asked: Vec<_> = witnesses.map(|address| scope.spawn(|| witness(*address))).collect();
@@ -96,18 +106,25 @@ impl Keeper {
         });
         let peer_serves = peer.as_ref().is_some_and(|(_, serves)| *serves);
         if peer_serves {
-            *peer_served = Some(Instant::now());
+            since.peer_served = Some(Instant::now());
         }
         let peer = peer.map(|(seen, _)| seen);
         let (newest, wanted) = self.compare(peer.as_ref(), told);
         let behind = wanted.is_some() || self.depot.current().map_or(0, |current| current.number) < newest;
         let flag = runtime(SERVES);
-        match (behind, flag.exists()) {
+        let alone = settings.peer.is_some() && peer.is_none() && told.is_none();
+        let unsure = alone && newest > 0 && !flag.exists() && since.begun.elapsed() < AFTER_BOOT;
+        let withheld = read(runtime(WITHHELD)).or_else(|| unsure.then(|| Note::new("bootstrap-unsure")));
+        let peer_whole = peer_serves && peer.as_ref().is_some_and(|seen| seen.standing.damaged_count == 0);
+        let worse = peer_whole && self.board().standing.damaged_count > 0;
+        since.worse = worse.then(|| since.worse.unwrap_or_else(Instant::now));
+        let yields = since.worse.is_some_and(|since| since.elapsed() > MENDS_WITHIN);
+        match (behind || withheld.is_some(), flag.exists()) {
             (true, true) => fs::remove_file(&flag).map_err(Error::file("cannot remove", &flag))?,
             (false, false) => write(&flag, &true)?,
             _ => {}
         }
-        let peer_lost = in_doubt && !peer_serves && peer_served.unwrap_or(begun).elapsed() > PATIENCE;
+        let peer_lost = in_doubt && !peer_serves && since.peer_served.unwrap_or(since.begun).elapsed() > PATIENCE;
         let choice = self.choose(settings, peer.and_then(|seen| seen.standing.choice), peer_serves, peer_lost);
         let host = settings.me.host.clone();
         let on_standby = choice.host == host && host != settings.primary;
@@ -115,7 +132,17 @@ impl Keeper {
             let mut board = self.board();
             let (standing, choice) = (board.standing.clone(), Some(choice));
             *board = Board {
-                standing: Standing { host, newest, behind, peer_serves, choice, on_standby, ..standing },
+                standing: Standing {
+                    host,
+                    newest,
+                    behind,
+                    withheld,
+                    yields,
+                    peer_serves,
+                    choice,
+                    on_standby,
+                    ..standing
+                },
                 wanted,
             };
             board.standing.clone()
@@ -154,8 +181,8 @@ impl Keeper {
             Front::Vip(address) if holds(address) => name::moved(known, me, now_ms()),
             Front::Vip(_) | Front::Outside => known,
             Front::Dns { .. } => {
-                let (serves, order) =
-                    (Client::here(&settings.service, settings.me.address, LIMIT).fetch().is_ok(), order());
+                let fetched = Client::here(&settings.service, settings.me.address, LIMIT).fetch();
+                let (serves, order) = (fetched.is_ok_and(|seen| !seen.standing.yields), order());
                 let round =
                     Round { me, peer, serves, peer_serves, peer_lost, order: order.as_deref(), now_ms: now_ms() };
                 name::choose(known, round)
@@ -174,39 +201,45 @@ impl Keeper {
         loop {
             let now_s = now_ms() / 1000;
             let due = !(0..SCRUB_S).contains(&(now_s - whole_s));
+            let begun = Instant::now();
             // A quarter of the time, so that clients do not notice. A file's time may be a tick behind the clock.
-            scrub::pass(&self.depot, (!due).then_some(looked_s - 1), |took| sleep(3 * took));
+            let passed = scrub::pass(&self.depot, (!due).then_some(looked_s - 1), |took| sleep(3 * took));
             looked_s = now_s;
-            if due {
+            if passed.map_err(withhold).is_ok() && due {
                 whole_s = now_s;
                 let _ = write(&path, &whole_s);
             }
-            let begun = Instant::now();
-            let mut damaged = self.depot.damaged();
-            let count = damaged.len();
-            damaged.truncate(NAMED);
-            {
-                let standing = &mut self.board().standing;
-                (standing.damaged, standing.damaged_count) = (damaged, count);
-            }
-            sleep(PAUSE.max(50 * begun.elapsed()));
+            sleep((20 * begun.elapsed()).clamp(PAUSE, 10 * PAUSE));
         }
+    }
+
+    /// Looks what is missing; whether anything is.
+    fn count_damage(&self) -> bool {
+        let mut damaged = self.depot.damaged();
+        let count = damaged.len();
+        damaged.truncate(NAMED);
+        let standing = &mut self.board().standing;
+        (standing.damaged, standing.damaged_count) = (damaged, count);
+        count > 0
     }
 
     fn mend(&self) {
         while let Ok(settings) = settings() {
-            let (wanted, damaged) = {
-                let board = self.board();
-                (board.wanted.clone(), board.standing.damaged_count > 0)
-            };
-            let mended = match (wanted, self.depot.current()) {
-                (Some(wanted), _) => mend::catch_up(&self.depot, &settings, &wanted),
+            let begun = Instant::now();
+            let (damaged, looking) = (self.count_damage(), begun.elapsed());
+            let wanted = self.board().wanted.clone();
+            let mended = match (&wanted, self.depot.current()) {
+                (Some(wanted), _) => mend::catch_up(&self.depot, &settings, wanted),
                 (None, Some(current)) if damaged => mend::complete(&self.depot, &settings, &current.content),
                 (None, _) => Ok(()),
             };
-            let pause = if mended.is_ok() { ROUND } else { PAUSE };
+            let well = mended.is_ok();
             self.board().standing.unmended = mended.err().map(|error| error.note());
-            sleep(pause);
+            if let Some(before) = wanted.and_then(|wanted| wanted.previous).filter(|_| well) {
+                // The way back, where there is room for it and the other host still has it.
+                let _ = mend::complete(&self.depot, &settings, &before);
+            }
+            sleep(if well { ROUND } else { PAUSE }.max(20 * looking));
         }
     }
 

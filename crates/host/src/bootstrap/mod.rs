@@ -32,6 +32,8 @@ use crate::store::replace;
 const NEWEST: &str = "bootstrap-generation";
 /// In [`RUNTIME`]: the host that the operator wants the name to lead to.
 const ORDER: &str = "order";
+/// In [`RUNTIME`]: why nothing is served until the next boot.
+const WITHHELD: &str = "withheld";
 /// An operator who has gone away leaves no order standing.
 const ORDER_LASTS: Duration = Duration::from_secs(20);
 
@@ -60,6 +62,12 @@ fn newest() -> u64 {
     [STATE_DIR, DIRECTORY].into_iter().filter_map(|place| read(Path::new(place).join(NEWEST))).max().unwrap_or(0)
 }
 
+/// Has the keeper take this host out of service.
+fn withhold(why: Note) -> Note {
+    let _ = write(&runtime(WITHHELD), &why);
+    why
+}
+
 fn order() -> Option<String> {
     let age = fs::metadata(runtime(ORDER)).ok()?.modified().ok()?.elapsed().unwrap_or_default();
     read::<Option<String>>(runtime(ORDER))?.filter(|_| age < ORDER_LASTS)
@@ -79,7 +87,7 @@ pub(crate) fn answer(ask: Ask) -> Result<Told, Error> {
             return Ok(Told::Has { bytes, whole });
         }
         Ask::Verify => {
-            scrub::pass(&depot, None, |_| ());
+            scrub::pass(&depot, None, |_| ()).map_err(|why| Error::Noted(withhold(why)))?;
             return Ok(Told::Damaged(depot.damaged()));
         }
         Ask::Borrow(blobs) => mend::borrow(&depot, &settings()?, &blobs)?,

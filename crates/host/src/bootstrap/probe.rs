@@ -19,12 +19,11 @@ pub(crate) fn probe(check: &Check) -> ProbeResult {
         },
         Check::ByName { service, by_dns, resolvers } => by_name(service, *by_dns, resolvers),
         Check::Whole => standing().map_or_else(|| ProbeResult::bad(Note::new("bootstrap-no-keeper")), |s| whole(&s)),
-        Check::Stands => match order().zip(standing()) {
-            Some((host, standing)) if host != standing.host && standing.peer_serves => {
-                ProbeResult::bad(Note::new("bootstrap-yields").with("host", host))
-            }
-            _ => ProbeResult::good(),
-        },
+        Check::Stands => {
+            let told = |here: &Standing| here.peer_serves && order().is_some_and(|host| host != here.host);
+            let yields = standing().is_some_and(|here| here.yields || told(&here));
+            if yields { ProbeResult::bad(Note::new("bootstrap-yields")) } else { ProbeResult::good() }
+        }
         Check::Pushed => ProbeResult::good().reading(PUSHED, newest()),
     }
 }

@@ -6,12 +6,16 @@ use std::time::{Duration, Instant};
 
 use rustix::fs::{Advice, fadvise};
 use rustix::io::Errno;
+use wire::Note;
 
 use super::blobs::Depot;
 use super::hash;
 
 /// Hashes every blob, or those that were written to since that second. `rest` is told how long each piece took.
-pub(super) fn pass(depot: &Depot, since_s: Option<i64>, mut rest: impl FnMut(Duration)) {
+///
+/// # Errors
+/// When a damaged one is still there: a disk with errors is often made read-only.
+pub(super) fn pass(depot: &Depot, since_s: Option<i64>, mut rest: impl FnMut(Duration)) -> Result<(), Note> {
     for digest in depot.held() {
         let path = depot.blob(&digest);
         let Ok(before) = path.metadata() else { continue };
@@ -35,7 +39,14 @@ pub(super) fn pass(depot: &Depot, since_s: Option<i64>, mut rest: impl FnMut(Dur
         // It may have been replaced by a good one meanwhile.
         if damaged && path.metadata().is_ok_and(|now| now.ino() == before.ino()) {
             tracing::warn!(%digest, "a blob is damaged, and is removed");
-            depot.remove(&digest);
+            let stays = |error| Note::new("bootstrap-unsound").with("path", path.display()).with("error", error);
+            depot.remove(&digest).map_err(stays)?;
         }
     }
+    if since_s.is_none()
+        && let Err(error) = depot.relink()
+    {
+        tracing::warn!(%error, "the links of the generation could not be checked");
+    }
+    Ok(())
 }

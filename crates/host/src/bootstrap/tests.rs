@@ -94,6 +94,9 @@ fn two_generations_are_kept_and_nothing_of_others_is_removed() {
     assert!(theirs.iter().all(|path| path.exists()));
     assert_eq!(code(depot.make_room(&[(hash::of(b"huge"), u64::MAX)].into())), "bootstrap-no-room");
     assert_eq!(served(&depot).unwrap(), "three");
+    let two = hash::of(b"two");
+    assert!(depot.of_previous_alone(&[].into()).contains_key(&two), "the way back is not given up in vain");
+    assert!(!depot.of_previous_alone(&[(two.clone(), 3)].into()).contains_key(&two));
 }
 
 #[test]
@@ -102,10 +105,13 @@ fn a_flipped_bit_is_found_and_not_served() {
     let depot = Depot::at(directory.path());
     let generation = push(&depot, "one");
     fs::write(depot.blob(&hash::of(b"one")), "ond").unwrap();
-    scrub::pass(&depot, None, |_| ());
+    scrub::pass(&depot, None, |_| ()).unwrap();
     assert_eq!((served(&depot), depot.damaged()), (None, vec!["files/a".to_owned()]));
     put(&depot, b"one");
     assert_eq!((served(&depot).unwrap(), depot.damaged().len()), ("one".to_owned(), 0));
+    fs::remove_file(depot.root.join("current/www/files/a")).unwrap();
+    scrub::pass(&depot, None, |_| ()).unwrap();
+    assert_eq!(served(&depot).unwrap(), "one", "a link that was lost");
     fs::write(depot.blob(&generation.content.catalogue), "{}").unwrap();
     depot.collect([].into());
     assert_eq!((served(&depot).unwrap(), depot.damaged()), ("one".to_owned(), vec!["catalogue".to_owned()]));

@@ -10,6 +10,7 @@ use wire::bootstrap::{Catalogue, Digest, Image};
 
 use super::blobs::{self, Depot};
 
+/// What is right already stays as it is.
 pub(super) fn make(
     depot: &Depot,
     directory: &Path,
@@ -20,11 +21,9 @@ pub(super) fn make(
     let repositories = registry.join("repositories");
     blobs::make(&www)?;
     blobs::make(&repositories)?;
-    symlink(depot.blobs(), registry.join("blobs"))?;
+    point(&registry.join("blobs"), &depot.blobs())?;
     for (path, digest) in &catalogue.files {
-        let path = www.join(path);
-        path.parent().map_or(Ok(()), blobs::make)?;
-        symlink(depot.blob(digest), path)?;
+        point(&www.join(path), &depot.blob(digest))?;
     }
     let mut known = BTreeSet::new();
     for (name, image) in &catalogue.images {
@@ -50,9 +49,18 @@ fn by_digest(repository: &Path, image: &Image) -> io::Result<()> {
     manifests.chain(layers).try_for_each(|(kind, digest)| link(&repository.join(kind).join(digest.hex()), digest))
 }
 
+fn point(path: &Path, to: &Path) -> io::Result<()> {
+    if fs::read_link(path).is_ok_and(|found| found == to) {
+        return Ok(());
+    }
+    path.parent().map_or(Ok(()), blobs::make)?;
+    let _ = fs::remove_file(path);
+    symlink(to, path)
+}
+
 fn link(directory: &Path, digest: &Digest) -> io::Result<()> {
     let path = directory.join("link");
-    if path.exists() {
+    if fs::read_to_string(&path).is_ok_and(|text| text == digest.to_string()) {
         return Ok(());
     }
     blobs::make(directory)?;

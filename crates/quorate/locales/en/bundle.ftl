@@ -25,7 +25,7 @@ note-bundle-twice = something else in the recipe is called { $name } too, or a f
 note-bundle-image-name = this is no image's name. Write it as for `docker pull`, in lower case and without https://, such as registry.example.com/team/web:1.4
 note-bundle-manifest = its manifest is none of the OCI's or of Docker's version 2 ({ $error })
 note-bundle-foreign = a manifest sends clients to { $url }, which a site without internet neither reaches nor should
-note-bundle-no-platform = it is not made for { $platforms }. Name its platform under `platforms`
+note-bundle-no-platform = it is made for { $has }, not for { $platforms }. See `platforms` in the recipe
 note-bundle-no-layout = it is no OCI image layout, or a compressed one. `docker save` writes one from version 25 on; `skopeo copy docker-archive:OLD oci-archive:NEW` converts older archives
 note-bundle-which-image = `as` names none of its images, which are { $names }
 note-bundle-download = it could not be fetched: { $error }
@@ -49,7 +49,7 @@ note-bundle-chart-unlisted = { $versions ->
         [none] the repository has no chart of this name
        *[other] the repository does not have this version, but { $versions }
     }
-note-bundle-chart-keys = a chart is `from` a .tgz file or its address; or `from` a repository, with `name` and `version`
+note-bundle-chart-keys = a chart is `from` a .tgz file or its address; or `from` a repository (https://, oci://), with `name` and `version`
 note-bundle-apt = apt says: { $said }
 bootstrap-pushing = generation { $number } will be { $bundle }
 bootstrap-again = generation { $number } is { $bundle } already; only what is missing is sent
@@ -85,3 +85,9 @@ note-bootstrap-half-flipped = the new generation is served, but not seen on both
 note-bootstrap-not-switched = the name was not led to { $host }: { $why }
 note-bootstrap-switch-by-hand = { $host } is ready, and the name is yours to change. Lead { $name } to { $address } in your DNS or load balancer, with a TTL of at most 30 s; then run `quorate bootstrap status`
 note-bootstrap-switch-unseen = the name was not seen to lead every host to { $host }. `quorate bootstrap status` says where it leads, and `quorate status` what keeps it
+note-bundle-no-place = { $path } is no file in a directory that exists. Name one with --output, such as site.tar
+note-bundle-former-signer = the bundle of --from is signed by another key, so its site would refuse this one. Name that key with --key, or make a whole bundle
+note-bundle-two-signers = the two are signed by different keys; a cluster takes those of one alone
+note-bundle-no-signer = --signer takes the 128 characters that `quorate bundle create` has printed
+note-bundle-of-nothing = the recipe names nothing, so the bundle is empty
+note-bundle-empty-directory = { $path } is empty. Is its disk mounted?

@@ -25,7 +25,7 @@ note-bundle-twice = 清单中另有一项也叫 { $name }，或它的上级目�
 note-bundle-image-name = 这不是镜像名称。请按 `docker pull` 的写法，用小写且不带 https://，例如 registry.example.com/team/web:1.4
 note-bundle-manifest = 它的清单既不是 OCI 格式也不是 Docker 第 2 版格式（{ $error }）
 note-bundle-foreign = 有清单让客户端访问 { $url }，离线站点既访问不到，也不应访问
-note-bundle-no-platform = 它没有 { $platforms } 的版本。请在 `platforms` 下写明它的平台
+note-bundle-no-platform = 它只有 { $has } 的版本，没有 { $platforms } 的。请检查清单中的 `platforms`
 note-bundle-no-layout = 它不是 OCI 镜像布局，或被压缩过。`docker save` 从第 25 版起输出这种格式；更早的归档可用 `skopeo copy docker-archive:旧文件 oci-archive:新文件` 转换
 note-bundle-which-image = `as` 没有指向其中任何一个镜像；其中有 { $names }
 note-bundle-download = 未能取得：{ $error }
@@ -49,7 +49,7 @@ note-bundle-chart-unlisted = { $versions ->
         [none] 仓库里没有这个名称的 chart
        *[other] 仓库里没有这个版本，只有 { $versions }
     }
-note-bundle-chart-keys = chart 的 `from` 是 .tgz 文件或它的地址；或是一个仓库，同时写 `name` 和 `version`
+note-bundle-chart-keys = chart 的 `from` 是 .tgz 文件或它的地址；或是一个仓库（https://、oci://），同时写 `name` 和 `version`
 note-bundle-apt = apt 报告：{ $said }
 bootstrap-pushing = 第 { $number } 代将是 { $bundle }
 bootstrap-again = 第 { $number } 代已是 { $bundle }；只发送缺少的内容
@@ -85,3 +85,9 @@ note-bootstrap-half-flipped = 新的一代已在提供，但尚未在两台主�
 note-bootstrap-not-switched = 名称没有切换到 { $host }：{ $why }
 note-bootstrap-switch-by-hand = { $host } 已就绪，名称需由你来改。请在你的 DNS 或负载均衡器中把 { $name } 指向 { $address }，TTL 不超过 30 秒；然后运行 `quorate bootstrap status`
 note-bootstrap-switch-unseen = 未能确认每台主机的名称都指向了 { $host }。`quorate bootstrap status` 显示它指向哪里，`quorate status` 显示阻碍是什么
+note-bundle-no-place = { $path } 不是某个已有目录中的文件。请用 --output 指定，例如 site.tar
+note-bundle-former-signer = --from 指定的离线包由另一把密钥签名，它的站点会拒绝这一个。请用 --key 指定那把密钥，或制作完整的离线包
+note-bundle-two-signers = 两者由不同的密钥签名；一个集群只接受其中一把密钥的离线包
+note-bundle-no-signer = --signer 的值是 `quorate bundle create` 输出的那 128 个字符
+note-bundle-of-nothing = 清单里没有任何内容，离线包将是空的
+note-bundle-empty-directory = { $path } 是空的。它的磁盘挂载了吗？

@@ -72,7 +72,7 @@ fn part_size(text: &str) -> Result<u64, String> {
         _ => None,
     };
     let bytes = shift.and_then(|shift| number.parse::<u64>().ok()?.checked_mul(1 << shift)).filter(|bytes| *bytes > 0);
-    bytes.ok_or_else(|| "100M, 4000M, 25G".to_owned())
+    bytes.ok_or_else(|| "a size is a whole number with M or G, such as 4000M".to_owned())
 }
 
 /// A bundle that a command names.
@@ -90,6 +90,9 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
             summary(&made, texts);
         }
         Work::Verify { bundle, signer } => {
+            if signer.as_deref().is_some_and(|signer| !signer::is_signer(signer)) {
+                return Err(Failure::note(exit::USAGE, Note::new("bundle-no-signer")));
+            }
             let opened = open(bundle, signer.as_deref())?;
             let refused = |why| Note::new("bundle-refused").with("path", bundle.display()).with_note("why", &why);
             let bytes = opened.verify().map_err(|why| Failure::note(exit::USAGE, refused(why)))?;
@@ -98,7 +101,11 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
         }
         Work::Inspect { bundle, json } => inspect(&open(bundle, None)?, *json, texts),
         Work::Diff { old, new, json } => {
-            let found = Difference::between(&open(old, None)?.catalogue, &open(new, None)?.catalogue);
+            let (old, new) = (open(old, None)?, open(new, None)?);
+            if old.signer != new.signer {
+                render::warning(&Note::new("bundle-two-signers"), texts);
+            }
+            let found = Difference::between(&old.catalogue, &new.catalogue);
             if *json {
                 println!("{}", serde_json::to_string_pretty(&found).unwrap_or_default());
             } else {
@@ -120,6 +127,9 @@ fn create(
     let recipe: Recipe =
         model::read(&text).map_err(|problems| Failure::file(Refused { path: path.to_owned(), text, problems }))?;
     let (home, is_new) = (context::home(), !key_file.exists());
+    if is_new && former.is_some() {
+        return Err(Failure::note(exit::USAGE, Note::new("bundle-former-signer")));
+    }
     let key = Key::at(key_file).map_err(|error| Failure::note(exit::FAILED, error.note()))?;
     if is_new {
         render::warning(&Note::new("bundle-new-key").with("path", key_file.display()), texts);
@@ -143,11 +153,19 @@ fn create(
         key_file,
         now_s: render::now_s(),
         begins: &|what| eprintln!("{DIM}{what}{DIM:#}"),
+        warns: &|note| render::warning(&note, texts),
     };
     bundle::create(&order).map_err(|mut notes| {
         let last = notes.pop().unwrap_or_else(|| Note::new("bundle-none"));
         notes.into_iter().for_each(|note| Failure::note(exit::FAILED, note).print(texts));
-        Failure::note(if last.code == "bundle-exists" { exit::USAGE } else { exit::FAILED }, last)
+        Failure::note(
+            if ["bundle-exists", "bundle-no-place", "bundle-former-signer"].contains(&last.code.as_str()) {
+                exit::USAGE
+            } else {
+                exit::FAILED
+            },
+            last,
+        )
     })
 }
 

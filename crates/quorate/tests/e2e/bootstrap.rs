@@ -87,8 +87,16 @@ impl Demo {
         eventually("the pair is well", LIMIT, || self.run(&["bootstrap", "status"]).code == 0);
     }
 
+    /// A host that is busy for a second loses the name, and pushes want it with the primary.
+    #[track_caller]
+    fn on_primary(&self) {
+        self.pair_is_well();
+        self.run(&["bootstrap", "failback"]).expect(0);
+    }
+
     /// Loses the host that has the name.
     fn fails_over(&mut self, bundle: &str, within: Duration) {
+        self.on_primary();
         self.lab.kill("node1").unwrap();
         let begun = Instant::now();
         eventually("the standby serves", within, || self.text_at(NAME) == format!("200 this is {bundle}"));
@@ -147,6 +155,7 @@ fn upgrades(demo: &Demo, first: &str) -> String {
     demo.both_serve("first");
     demo.sh("node3", "cd /tmp; apt-get -q update && apt-get download hello");
     let whole = demo.bundle("whole", "", &[]);
+    demo.on_primary();
     demo.run(&["bootstrap", "push", &whole, "--yes"]).expect(0);
     whole
 }
@@ -157,6 +166,7 @@ fn damage_is_mended(demo: &Demo, bundle: &str) {
     demo.sh("node2", &flip);
     eventually("it has the other's", LIMIT, || demo.try_sh("node2", &format!("cat {blob}")).1 == "this is whole");
     demo.pair_is_well();
+    demo.on_primary();
     // Without the keeper, nobody knows before the switch is asked for.
     demo.sh("node2", &format!("systemctl stop quorate-bootstrap-keeper; {flip}"));
     says(demo.run(&["bootstrap", "switch"]), 1, "files/read me");
@@ -173,6 +183,7 @@ fn damage_is_mended(demo: &Demo, bundle: &str) {
 fn pushes_that_stop(demo: &Demo) {
     fs::write(demo.directory().join("big"), noise(3, 48 << 20)).unwrap();
     let third = demo.bundle("third", "", &[]);
+    demo.on_primary();
     demo.sh("node2", &format!("fallocate -l 160M {DIRECTORY}/theirs"));
     says(demo.run(&["bootstrap", "push", &third]), 1, "MiB must come");
     demo.sh("node2", &format!("rm {DIRECTORY}/theirs"));
@@ -180,6 +191,7 @@ fn pushes_that_stop(demo: &Demo) {
     demo.sh("node2", &format!("timeout 60 sh -c 'until find {DIRECTORY}/incoming {DIRECTORY}/blobs -size +6M | grep .; do sleep 0.01; done'"));
     push.kill().and_then(|()| push.wait()).unwrap();
     assert!(["200 this is whole", "200 this is third"].contains(&demo.text_at(NAME).as_str()));
+    demo.on_primary();
     let again = demo.run(&["bootstrap", "push", &third]).expect(0).stdout;
     assert!(again.contains("node2 gets") && !again.contains("node2 gets 48"), "{again}");
     demo.both_serve("third");
@@ -205,6 +217,14 @@ fn a_host_misses_a_generation(demo: &mut Demo) {
     demo.pair_is_well();
     demo.both_serve("fourth");
     demo.run(&["bootstrap", "failback"]).expect(0);
+
+    // A disk with errors is made read-only, and the damaged blob stays.
+    let blob = format!("{DIRECTORY}/blobs/{}", hash::of(b"this is fourth").place());
+    demo.sh("node1", &format!("echo this is fifth > /run/bad; mount --bind /run/bad {blob}"));
+    eventually("the standby serves it", LIMIT, || {
+        demo.text_at(&demo.address("node1")) == "503 " && demo.text_at(NAME) == "200 this is fourth"
+    });
+    says(demo.run(&["bootstrap", "status"]), 3, "cannot be removed");
 }
 
 /// Somebody else's BIND, with a zone and a key that may change one name in it.

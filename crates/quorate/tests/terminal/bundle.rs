@@ -47,7 +47,7 @@ fn a_bundle_in_parts_is_an_image_layout_with_a_signed_repository() {
     );
     let signer = made.rsplit("signer: ").next().unwrap().trim();
     ends(0, place.run(&["bundle", "verify", "--signer", signer]), &[]);
-    ends(2, place.run(&["bundle", "verify", "--signer", "another"]), &["another key"]);
+    ends(2, place.run(&["bundle", "verify", "--signer", &"A".repeat(128)]), &["another key"]);
     ends(2, place.run(&["bundle", "create"]), &["there already"]);
     let listed: Value =
         serde_json::from_str(&place.run(&["bundle", "inspect", "bundle.tar.001", "--json"]).stdout).unwrap();
@@ -71,6 +71,13 @@ fn a_bundle_in_parts_is_an_image_layout_with_a_signed_repository() {
         place.shell("printf x | dd of=bundle.tar.002 bs=1 seek=9 conv=notrunc; $quorate bundle verify"),
         &["files/big.iso"],
     );
+    for part in ["bundle.tar.001", "bundle.tar.002"] {
+        ends(
+            2,
+            place.shell(&format!("mv {part} away; $quorate bundle inspect; code=$?; mv away {part}; exit $code")),
+            &[part],
+        );
+    }
     ends(2, place.shell("rm bundle.tar.003; $quorate bundle verify"), &["bundle.tar.003", "missing"]);
     ends(2, place.run(&["bundle", "verify", "web.tgz"]), &["no bundle"]);
 }
@@ -179,4 +186,25 @@ fn all_that_fails_is_listed_and_the_next_run_fetches_only_the_rest() {
     ends(0, create("1", "1.2.0+b", ""), &["images 1, charts 1"]);
     assert_eq!(stored(), [""; 0]);
     ends(0, place.shell("$quorate bundle verify && ! ls -d .bundle.tar*"), &[]);
+}
+
+#[test]
+fn what_is_probably_not_meant_is_said() {
+    let place = stocked();
+    fs::create_dir(place.path().join("disk")).unwrap();
+    let files = RECIPE.replace("{ from: big.iso }", "{ from: web.tgz, as: bin/ }, { from: disk }");
+    fs::write(place.path().join("bundle.yaml"), format!("{files}platforms: [x86_64, linux/aarch64, s390x]")).unwrap();
+    ends(2, place.run(&["bundle", "create", "-o", "new/"]), &["--output"]);
+    ends(
+        0,
+        place.run(&["bundle", "create"]),
+        &["made for linux/amd64, linux/s390x, not for linux/arm64", "disk is empty"],
+    );
+    ends(0, place.run(&["bundle", "inspect"]), &["files/bin/web.tgz"]);
+    ends(
+        2,
+        place.run(&["bundle", "create", "-o", "next.tar", "--from", "bundle.tar", "--key", "typo"]),
+        &["another key"],
+    );
+    assert!(!place.path().join("typo").exists());
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use bundle::{Bundle, Difference};
 use futures_util::future::try_join_all;
 use futures_util::{TryStreamExt, stream};
-use model::{Cluster, EndpointKind};
+use model::{Cluster, EndpointKind, HostName};
 use wire::bootstrap::{Ask, Catalogue, Digest, Generation, Told, some_of};
 use wire::{Note, Reply, Request};
 
@@ -161,15 +161,19 @@ pub async fn carry_out(
     try_join_all(borrowing.map(|(link, _)| ask(link, Ask::Borrow(blobs.clone()), LONG))).await?;
     try_join_all(links.iter().map(|link| ask(link, Ask::Stage(generation.clone()), LONG))).await?;
     // Always in the same order, so that of two pushes at once one is refused before it has flipped anywhere.
-    let mut flipped = Ok(());
-    for (place, link) in links.iter().enumerate() {
-        match ask(link, Ask::Flip(generation.clone()), LONG).await {
-            Ok(_) => tell(Step::Flipped),
-            Err(error) if place == 0 => return Err(error),
-            Err(error) => flipped = Err(error),
-        }
-    }
-    fleet::ask(&fleet.links, LOOK, |_| Some(Request::Bootstrap(Ask::Pushed(generation.number)))).await;
+    let flip = |link| ask(link, Ask::Flip(generation.clone()), LONG);
+    let (first, second) = links.split_at(links.len().min(1));
+    try_join_all(first.iter().map(flip)).await?;
+    tell(Step::Flipped);
+    // A host of the pair that hears of it before it has flipped would stop serving. The others hear at once, for the second may be lost.
+    let note = |later: bool| {
+        let now = move |host: &HostName| second.iter().any(|link| link.host == *host) == later;
+        fleet::ask(&fleet.links, LOOK, move |host| {
+            now(host).then_some(Request::Bootstrap(Ask::Pushed(generation.number)))
+        })
+    };
+    let (flipped, _) = tokio::join!(try_join_all(second.iter().map(flip)), note(false));
+    note(true).await;
     flipped?;
     let is_pushed = |host: &&super::Member| links.iter().any(|link| link.host == host.host);
     let serves = |host: &super::Member| host.ready && host.generation.as_ref() == Some(generation);

@@ -89,6 +89,10 @@ pub struct Standing {
     pub newest: u64,
     /// Whether it has an older one, and so serves nothing.
     pub behind: bool,
+    /// Why else it serves nothing.
+    pub withheld: Option<Note>,
+    /// Whether it leaves the name to the other host, which has all that this one cannot mend.
+    pub yields: bool,
     /// The first few of the images and files that it cannot serve.
     pub damaged: Vec<String>,
     pub damaged_count: usize,
@@ -162,7 +166,7 @@ pub enum Check {
     ByName { service: Service, by_dns: bool, resolvers: Vec<IpAddr> },
     /// This host's keeper knows of no damage, and the name is pointed.
     Whole,
-    /// This host has not just been told to leave its virtual IP to the other one.
+    /// This host does not leave its virtual IP to the other one, by an order or for its damage.
     Stands,
     /// The newest generation that this host was told of: never a failure.
     Pushed,

@@ -1,0 +1,38 @@
+//! The bootstrap pair in plans.
+
+#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
+
+mod common;
+
+use common::World;
+use wire::facts::Listening;
+
+const EXAMPLE: &str = include_str!("../../../examples/offline.yaml");
+
+fn fresh(text: &str) -> World {
+    World::of(model::parse(text).unwrap(), false)
+}
+
+#[test]
+fn a_host_knows_the_pair_before_it_installs_anything() {
+    let plan = fresh(EXAMPLE).plan();
+    let needs = |step: &str, other: &str| plan.step(step).unwrap().needs.contains(&other.to_owned());
+    assert!(needs("etcd/node3/configure", "sources/node3/configure"));
+    assert!(needs("sources/node3/configure", "names/node3/configure"));
+    assert!(needs("vip/node1/run", "bootstrap/node1/run"));
+}
+
+#[test]
+fn the_pair_shares_no_port() {
+    let refused =
+        |world: &World| world.plan().step("bootstrap/node2/run").unwrap().blocked.clone().map(|note| note.to_string());
+    let gateway = EXAMPLE
+        .replace("12, roles: [", "12, roles: [gateway, ")
+        .replace("  endpoints:\n", "  endpoints:\n    - { name: platform, vip: 10.88.0.100, tls: {} }\n");
+    assert_eq!(refused(&fresh(&gateway)).unwrap(), "bootstrap-port-clash component=gateway port=443");
+    assert_eq!(refused(&fresh(&gateway.replace("102,", "102, ports: [5443],"))), None);
+    let mut world = fresh(EXAMPLE);
+    let theirs = Listening { address: [0; 4].into(), port: 443, process: "nginx".into(), unit: "nginx.service".into() };
+    world.facts.get_mut(&"node2".into()).unwrap().listening.push(theirs);
+    assert!(refused(&world).unwrap().starts_with("bootstrap-port-taken"));
+}
