@@ -29,6 +29,7 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
         if piloted::adopt_unnoted(store, cluster)? { store.manifest()?.unwrap_or(manifest) } else { manifest };
     let (mut removed, mut kept) = (Vec::new(), Vec::new());
     kept.extend(engines::glusterfs::brick::data().map(|path| format!("data:{}", path.display())));
+    kept.extend(crate::bootstrap::data().map(|path| format!("data:{path}")));
     // What a drill has broken is to end with the cluster, and the orders to undo it need this directory.
     faults::undo_all(store)?;
     // Units first: nothing may run while its files go.

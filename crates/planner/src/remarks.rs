@@ -42,6 +42,7 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
     for was in before.services.iter().filter(|service| service.runs_once()) {
         remarks.extend(after.services.iter().filter(|now| now.name == was.name).flat_map(|now| of_once(was, now)));
     }
+    remarks.extend(components::bootstrap::changes(before, after));
     let closed = closed(before, after);
     if !closed.is_empty() {
         remarks.push(Note::new("plan-ports-close").with("ports", closed.join(", ")));
@@ -107,7 +108,8 @@ fn backups_in(cluster: &Cluster) -> Option<(&HostName, &Path)> {
 /// Published ports at which clients will find nobody any more.
 fn closed(before: &Cluster, after: &Cluster) -> Vec<String> {
     let stays = |name: &str, port: &u16| after.endpoint(name).is_some_and(|e| e.ports.contains(port));
-    let ports = before.endpoints.iter().flat_map(|e| e.ports.iter().map(move |port| (&e.name, port)));
+    let ports =
+        before.endpoints.iter().filter(|e| !e.pair).flat_map(|e| e.ports.iter().map(move |port| (&e.name, port)));
     ports.filter(|(name, port)| !stays(name, port)).map(|(name, port)| format!("{name}:{port}")).collect()
 }
 

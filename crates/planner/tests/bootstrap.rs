@@ -36,3 +36,15 @@ fn the_pair_shares_no_port() {
     world.facts.get_mut(&"node2".into()).unwrap().listening.push(theirs);
     assert!(refused(&world).unwrap().starts_with("bootstrap-port-taken"));
 }
+
+#[test]
+fn what_clients_of_the_pair_lose_is_announced() {
+    let said = |text: &str| {
+        let [before, after] = [EXAMPLE, text].map(|text| model::parse(text).unwrap());
+        components::bootstrap::changes(&before, &after).map(|note| note.code).unwrap_or_default()
+    };
+    assert_eq!(said(&EXAMPLE.replace("0.102", "0.103")), "");
+    assert_eq!(said(&EXAMPLE.replace("[bootstrap.example", "[store.example")), "plan-bootstrap-renamed");
+    assert_eq!(said(&EXAMPLE.replace("12, roles: [control, bootstrap", "12, roles: [control")), "plan-bootstrap-alone");
+    assert_eq!(said(EXAMPLE.split("  endpoints:").next().unwrap()), "plan-bootstrap-ends");
+}

@@ -81,6 +81,16 @@ pub fn remarks(cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>
     notes
 }
 
+/// What a change of the file means for those who fetch from the pair.
+pub fn changes(before: &Cluster, after: &Cluster) -> Option<Note> {
+    let was = service(before)?;
+    match service(after) {
+        None => Some(Note::new("plan-bootstrap-ends").with("name", was).with("directory", DIRECTORY)),
+        Some(now) if now != was => Some(Note::new("plan-bootstrap-renamed").with("name", was).with("new", now)),
+        Some(_) => (after.pair().len() < before.pair().len()).then(|| Note::new("plan-bootstrap-alone")),
+    }
+}
+
 /// Another component that wants one of its ports on a host (DCE-15).
 fn clash(cluster: &Cluster, host: &Host) -> Option<Note> {
     let number = |port| match port {
@@ -238,8 +248,8 @@ impl Component for Pair {
         cluster.pair().get(1).map(|_| standby).into_iter().collect()
     }
 
-    fn addresses(&self, _cluster: &Cluster) -> Addresses {
-        Addresses { serves: true, leads: true, places: false }
+    fn addresses(&self, cluster: &Cluster) -> Addresses {
+        Addresses { serves: cluster.bootstrap.is_some(), leads: cluster.bootstrap.is_some(), places: false }
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {

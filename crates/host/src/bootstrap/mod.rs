@@ -73,6 +73,11 @@ fn order() -> Option<String> {
     read::<Option<String>>(runtime(ORDER))?.filter(|_| age < ORDER_LASTS)
 }
 
+/// Where blobs lie on this host, if any do: they stay when the cluster goes.
+pub(crate) fn data() -> Option<&'static str> {
+    Depot::at(DIRECTORY).held().next().map(|_| DIRECTORY)
+}
+
 pub(crate) fn answer(ask: Ask) -> Result<Told, Error> {
     let depot = Depot::at(DIRECTORY);
     if !matches!(ask, Ask::Look | Ask::Pushed(_)) {

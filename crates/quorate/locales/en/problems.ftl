@@ -711,7 +711,10 @@ problem-candidate-outside-network = { $host } cannot hold the virtual IP of `{ $
 
 problem-candidates-missing = `{ $endpoint }` has no candidates.
     .reason = Only the endpoints platform, database, database-read and control, and those through lvs, have candidates that follow from roles.
-    .hint = Name the hosts that may hold the address, most preferred first: candidates: [node1, node2]
+    .hint = { $endpoint ->
+        [bootstrap] For a bootstrap pair, add {"bootstrap: { signer: … }"} under spec. If there is to be none, remove this endpoint.
+       *[other] Name the hosts that may hold the address, most preferred first: candidates: [node1, node2]
+    }
 
 problem-no-candidates = No host can hold the virtual IP of `{ $endpoint }`.
     .reason = It needs a host with one of the roles { $roles }.

@@ -557,10 +557,10 @@ problem-bootstrap-hosts = `bootstrap` 需要一台或两台角色为 bootstrap �
     .hint = 给两台主机加上角色 bootstrap。备用节点可以兼任其他角色。
 
 problem-bootstrap-endpoint = { $why ->
-        [missing] `bootstrap` 需要一个同名的入口。
-        [ports] 入口 `bootstrap` 只有一个端口。
-        [dns] `bootstrap.dns` 只用于带 DNS 名称的入口。
-       *[shared] 入口 `bootstrap` 只属于火种节点。
+        [missing] `bootstrap` 需要一个同名的端点。
+        [ports] 端点 `bootstrap` 只有一个端口。
+        [dns] `bootstrap.dns` 只用于带 DNS 名称的端点。
+       *[shared] 端点 `bootstrap` 只属于火种节点。
     }
     .reason = 各主机通过同一个名称和端口获取镜像、chart、文件和软件包，使用 HTTPS 和集群自己的证书。
     .hint = 在 endpoints 下写 {"{ name: bootstrap, vip: 10.88.0.102, names: [bootstrap.example.com] }"}；地址不能漂移时写 {"{ name: bootstrap, dns: { name: bootstrap.example.com } }"}。
@@ -711,7 +711,10 @@ problem-candidate-outside-network = { $host } 不能持有 `{ $endpoint }` 的�
 
 problem-candidates-missing = `{ $endpoint }` 没有候选主机。
     .reason = 只有 platform、database、database-read、control 四个端点以及经过 lvs 的端点，其候选主机可以由角色推导。
-    .hint = 请写出可以持有该地址的主机，优先者在前：candidates: [node1, node2]
+    .hint = { $endpoint ->
+        [bootstrap] 若要火种节点，请在 spec 下加上 {"bootstrap: { signer: … }"}；若不要，请删除这个端点。
+       *[other] 请写出可以持有该地址的主机，优先者在前：candidates: [node1, node2]
+    }
 
 problem-no-candidates = 没有主机可以持有 `{ $endpoint }` 的虚拟 IP。
     .reason = 它需要具有 { $roles } 之一的主机。

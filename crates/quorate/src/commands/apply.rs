@@ -136,6 +136,7 @@ pub fn carry_out(args: ApplyArgs, aim: Aim, texts: &Texts) -> Result<Option<Repo
     } else {
         render::report::show(&report, &told.borrow(), texts);
     }
+    commands::bootstrap::after_run(&context, &args.file, &report, texts);
     Ok(Some(report))
 }
 

@@ -176,13 +176,30 @@ fn push(context: Context, wish: Wish<'_, Bundle>, how: &How, texts: &Texts) -> R
     })
 }
 
+/// Which host takes a new address first, or goes on through the other's restart, is chance: a run ends with the primary (DCE-1).
+pub fn after_run(context: &Context, file: &FileArgs, report: &runner::Report, texts: &Texts) {
+    let just_now = |note: &Note| {
+        let minutes = note.args.get("minutes").and_then(|minutes| minutes.parse::<u64>().ok());
+        note.code == "bootstrap-on-standby" && minutes.unwrap_or(0) * 60_000 <= report.elapsed_ms
+    };
+    if report.complete()
+        && !report.outcomes.is_empty()
+        && report.health.remarks.iter().any(just_now)
+        && let Ok((runtime, mut fleet)) = context.connect_to(Who::Any, file, Limits::default(), texts)
+        && runtime.block_on(pair::bring_back(&context.cluster, &mut fleet))
+    {
+        eprintln!("{}", texts.plain("bootstrap-brought-back"));
+    }
+}
+
 /// `place`: of the host in the pair.
 fn switch(file: &FileArgs, place: usize, texts: &Texts) -> Result<ExitCode, Failure> {
-    let (context, runtime, fleet) = running::connect_to(Who::Any, load(file, texts)?, file, Limits::default(), texts)?;
+    let (context, runtime, mut fleet) =
+        running::connect_to(Who::Any, load(file, texts)?, file, Limits::default(), texts)?;
     let to = pair::pair(&context.cluster)?.get(place).copied();
     let to = to.ok_or_else(|| Failure::note(exit::USAGE, Note::new("bootstrap-no-standby")))?;
     eprintln!("{}", texts.get("bootstrap-checking", &[("host", to.name.to_string())]));
-    Ok(show(&runtime.block_on(pair::switch(&context.cluster, &fleet, to))?, texts))
+    Ok(show(&runtime.block_on(pair::switch(&context.cluster, &mut fleet, to))?, texts))
 }
 
 fn status(file: &FileArgs, verify: bool, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {

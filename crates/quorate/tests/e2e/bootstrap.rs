@@ -115,6 +115,9 @@ fn both_hosts_serve_the_same_or_nothing() {
     demo.run(&["apply", "--yes", "--from", &first]).expect(0);
     demo.nothing_to_do();
     clients_are_served(&demo);
+    if proof() {
+        lost_in_mid_transfer(&mut demo);
+    }
     let second = upgrades(&demo, &first);
     damage_is_mended(&demo, &second);
     pushes_that_stop(&demo);
@@ -137,6 +140,40 @@ fn clients_are_served(demo: &Demo) {
     assert!(demo.sh("node3", &format!("skopeo list-tags docker://{NAME}/charts/web")).contains("1.0.0"));
     assert_eq!(demo.ask_pair(&["POST", &at("v2/a/blobs/uploads/")]), "405 ");
     assert!(demo.run(&["status"]).expect(0).stdout.contains("image registry"));
+}
+
+/// The host with the name is switched off while it sends, slowly, to three clients. Each may try once more.
+fn lost_in_mid_transfer(demo: &mut Demo) {
+    demo.install("node3", &["containerd"]);
+    demo.sh("node3", "systemctl start containerd");
+    demo.on_primary();
+    let slow = format!("ip daddr {} tcp sport 443 limit rate over 400 kbytes/second drop", demo.address("node3"));
+    demo.sh("node1", &format!("nft 'add table inet slow; add chain inet slow out {{ type filter hook output priority 0; }}; add rule inet slow out {slow}'"));
+    let clients = [
+        ("skopeo", "skopeo copy -q docker://registry.example.com/team/web:1 dir:/tmp/slowly"),
+        ("containerd", "ctr content fetch --hosts-dir /etc/containerd/certs.d registry.example.com/team/web:1"),
+        ("apt", "apt-get -qy install --reinstall --download-only libc6"),
+    ];
+    for (name, line) in clients {
+        demo.sh(
+            "node3",
+            &format!("systemd-run --quiet --unit try-{name} sh -c '({line} || {line}) && touch /run/{name}-done'"),
+        );
+    }
+    eventually("all three are fetching", LIMIT, || {
+        demo.sh("node1", &format!("ss -Htn sport = :443 dst {} | awk '$3 > 0' | wc -l", demo.address("node3")))
+            .trim()
+            .parse::<u8>()
+            .unwrap()
+            >= 3
+    });
+    demo.lab.kill("node1").unwrap();
+    for (name, _) in clients {
+        eventually(name, 2 * LIMIT, || demo.try_sh("node3", &format!("systemctl is-active try-{name}")).0 != 0);
+        demo.sh("node3", &format!("test -e /run/{name}-done || {{ journalctl -u try-{name} -n 20 >&2; false; }}"));
+    }
+    demo.lab.start("node1").unwrap();
+    demo.on_primary();
 }
 
 fn upgrades(demo: &Demo, first: &str) -> String {
@@ -295,9 +332,16 @@ fn one_bundle_is_all_that_bare_hosts_need() {
     let first = demo.bundle("first", &format!("engines: {}", crate::bare::image().display()), &[]);
     says(demo.run(&["apply", "--yes", "--from", &first]), 0, "serves 3 of 3 hosts");
     demo.nothing_to_do();
+    demo.edit("102, names", "103, names");
+    demo.apply().expect(0);
+    let _ = rustls::crypto::ring::default_provider().install_default();
     let ca = demo.sh("node3", "cat /etc/quorate/pki/ca.crt");
     let service = components::bootstrap::service(&demo.cluster()).unwrap();
     let client =
-        host::bootstrap::Client::new(&service, format!("{}102", demo.prefix()).parse().unwrap(), ca.as_bytes(), LIMIT);
-    assert_eq!(client.fetch().unwrap().generation.unwrap().content.samples.len(), 5);
+        host::bootstrap::Client::new(&service, format!("{}103", demo.prefix()).parse().unwrap(), ca.as_bytes(), LIMIT);
+    let seen = client.fetch().unwrap();
+    assert_eq!((seen.standing.host.as_str(), seen.generation.unwrap().content.samples.len()), ("node1", 5));
+    demo.run(&["node", "drain", "node2"]).expect(0);
+    says(demo.run(&["bootstrap", "switch"]), 1, "node undrain node2");
+    says(demo.run(&["destroy", "--yes", "demo"]), 0, DIRECTORY);
 }

@@ -14,7 +14,7 @@ use wire::{Note, Reply, Request};
 pub use decide::Wish;
 pub use push::{Prepared, Step, carry_out, prepare};
 pub use survey::{Member, Survey, survey};
-pub use switch::{switch, verify};
+pub use switch::{bring_back, switch, verify};
 
 use crate::link::Link;
 use crate::{Error, Fleet};

@@ -33,12 +33,15 @@ pub async fn verify(fleet: &Fleet, host: &Host) -> Result<Vec<String>, Error> {
 
 /// # Errors
 /// Why the name is not to lead there, or that it has not come to.
-pub async fn switch(cluster: &Cluster, fleet: &Fleet, to: &Host) -> Result<Survey, Error> {
+pub async fn switch(cluster: &Cluster, fleet: &mut Fleet, to: &Host) -> Result<Survey, Error> {
     let before = survey(cluster, fleet).await?;
     if leads_to(&before, to) {
         return Ok(before);
     }
     let refused = |why: &Note| Note::new("bootstrap-not-switched").with("host", &to.name).with_note("why", why);
+    if is_drained(fleet, to).await {
+        return Err(refused(&Note::new("bootstrap-drained").with("host", &to.name)).into());
+    }
     let damaged = verify(fleet, to).await?;
     if !damaged.is_empty() {
         return Err(refused(
@@ -57,6 +60,19 @@ pub async fn switch(cluster: &Cluster, fleet: &Fleet, to: &Host) -> Result<Surve
         return Err(note.with("host", &to.name).with("address", to.address).into());
     }
     order(cluster, fleet, to).await
+}
+
+async fn is_drained(fleet: &mut Fleet, host: &Host) -> bool {
+    crate::maintenance::listed(fleet).await.iter().any(|drained| drained.host == host.name.as_str())
+}
+
+/// Takes back a switch that a run itself has brought about, where the primary can serve; whether it did.
+pub async fn bring_back(cluster: &Cluster, fleet: &mut Fleet) -> bool {
+    let (Some(primary), Ok(seen)) = (cluster.pair().first().copied(), survey(cluster, fleet).await) else {
+        return false;
+    };
+    let can = is_ours(cluster) && seen.hosts.iter().any(|host| host.primary && host.ready);
+    can && !is_drained(fleet, primary).await && order(cluster, fleet, primary).await.is_ok()
 }
 
 fn leads_to(seen: &Survey, to: &Host) -> bool {

@@ -5,7 +5,7 @@ note-bootstrap-empty = The bootstrap pair has nothing yet, and `apt-get update` 
 note-bootstrap-on-standby = The bootstrap name leads to the standby { $standby }{ $minutes ->
         [none] {""}
        *[other] , since { $minutes } min
-    }. Run `quorate bootstrap failback` as soon as { $primary } works
+    }. Run `quorate bootstrap failback` as soon as { $primary } works and is not drained
 note-bootstrap-port-clash = the bootstrap pair and { $component } both want port { $port } here. Give the endpoint `bootstrap` another one, such as `ports: [5443]`
 note-bootstrap-no-bind = the image of the engines has no BIND. Install { $packages } on this host, or give the endpoint `bootstrap` a virtual IP
 note-bootstrap-silent = { $url } is not served at { $address } ({ $error }). See `journalctl -u quorate-bootstrap` there; `quorate apply` starts what has stopped
@@ -30,3 +30,6 @@ note-bootstrap-unsure = { $host } has just started, and no other host has told i
 note-bootstrap-unsound = { $path } is damaged and cannot be removed ({ $error }), so this bootstrap host serves nothing. Have its disk checked, and reboot it
 note-bootstrap-port-taken = the bootstrap pair wants port { $port }, where { $process } of { $unit } listens. Stop that, or give the endpoint `bootstrap` another port; for port 53, name that server under `bootstrap.dns.server`
 note-bootstrap-replaces = { $path } will be replaced, and the mirrors and accounts in it no longer used. To keep it, take { $registry } out of `bootstrap.mirrors`
+note-plan-bootstrap-ends = { $name } will serve nothing any more, and the hosts lose it as their mirror and package source. What it has stays in { $directory }
+note-plan-bootstrap-renamed = the bootstrap pair will be { $new }. Images and addresses that name { $name } can no longer be fetched
+note-plan-bootstrap-alone = one bootstrap host will be left: when it is lost, no host gets images or packages

@@ -5,9 +5,9 @@ note-bootstrap-empty = 火种节点上还没有内容，`apt-get update` 对它�
 note-bootstrap-on-standby = 火种节点的名称指向备用节点 { $standby }{ $minutes ->
         [none] {""}
        *[other] ，已有 { $minutes } 分钟
-    }。{ $primary } 恢复后请立即运行 `quorate bootstrap failback`
-note-bootstrap-port-clash = 火种节点和{ $component }在这里都要使用端口 { $port }。请给入口 `bootstrap` 换一个端口，例如 `ports: [5443]`
-note-bootstrap-no-bind = 引擎镜像里没有 BIND。请在这台主机上安装 { $packages }，或给入口 `bootstrap` 一个虚拟 IP
+    }。{ $primary } 恢复且未被排空后，请立即运行 `quorate bootstrap failback`
+note-bootstrap-port-clash = 火种节点和{ $component }在这里都要使用端口 { $port }。请给端点 `bootstrap` 换一个端口，例如 `ports: [5443]`
+note-bootstrap-no-bind = 引擎镜像里没有 BIND。请在这台主机上安装 { $packages }，或给端点 `bootstrap` 一个虚拟 IP
 note-bootstrap-silent = { $address } 没有提供 { $url }（{ $error }）。请在那里查看 `journalctl -u quorate-bootstrap`；`quorate apply` 会启动已停止的服务
 note-bootstrap-status = { $address } 对 { $url } 的应答是 { $status }。请在那里查看 `journalctl -u 'quorate-bootstrap*'`；`quorate apply` 会启动已停止的服务
 note-bootstrap-behind = { $host } 只有第 { $has } 代，错过了第 { $newest } 代，因此不提供任何内容。它会从另一台主机补齐。若那台已丢失，请用最新的离线包运行 `quorate bootstrap push BUNDLE --only { $host }`，或用 `quorate bootstrap rollback --only { $host }` 提供它现有的内容
@@ -28,5 +28,8 @@ note-bootstrap-no-peer = 没有另一台火种节点可供获取
 note-bootstrap-not-deployed = 这台主机还没有运行火种节点。请先运行 `quorate apply`
 note-bootstrap-unsure = { $host } 刚刚启动，还没有别的主机告诉它是否有最新的一代。最迟 30 秒后它会提供服务
 note-bootstrap-unsound = { $path } 已损坏且无法删除（{ $error }），因此这台火种节点不再提供任何内容。请检查它的磁盘，然后重启
-note-bootstrap-port-taken = 火种节点要使用端口 { $port }，而 { $unit } 的 { $process } 正在监听它。请停止它，或给入口 `bootstrap` 换一个端口；若是端口 53，请把那台服务器写在 `bootstrap.dns.server` 下
+note-bootstrap-port-taken = 火种节点要使用端口 { $port }，而 { $unit } 的 { $process } 正在监听它。请停止它，或给端点 `bootstrap` 换一个端口；若是端口 53，请把那台服务器写在 `bootstrap.dns.server` 下
 note-bootstrap-replaces = { $path } 将被替换，其中的镜像源和账号不再生效。要保留它，请把 { $registry } 从 `bootstrap.mirrors` 中去掉
+note-plan-bootstrap-ends = { $name } 将不再提供任何内容，各主机也不再把它作为镜像源和软件源。它的内容保留在 { $directory }
+note-plan-bootstrap-renamed = 火种节点将改为 { $new }。写着 { $name } 的镜像和地址将无法再获取
+note-plan-bootstrap-alone = 将只剩一台火种节点：它丢失后，所有主机都取不到镜像和软件包
