@@ -60,8 +60,8 @@ const PAUSE: u64 = 3000;
 fn moved(demo: &Demo) {
     let (old, new) = (demo.database_vip(), format!("{}111", demo.prefix()));
     for host in HOSTS {
-        let client = CLIENT.replace("TARGET", "database.demo").replace("LOG", "named");
-        demo.sh(host, &format!("systemd-run -q --unit named bash -c \"{client}\""));
+        let client = CLIENT.replace("TARGET", "database.demo").replace("LOG", "by-name");
+        demo.sh(host, &format!("systemd-run -q --unit by-name bash -c \"{client}\""));
     }
     std::thread::sleep(Duration::from_secs(2));
     demo.edit(&old, &new);
@@ -69,8 +69,8 @@ fn moved(demo: &Demo) {
     demo.apply().expect(0);
     std::thread::sleep(Duration::from_secs(2));
     for host in HOSTS {
-        demo.sh(host, "systemctl stop named");
-        let answers: Vec<u64> = demo.sh(host, "cat /run/named").lines().map(|l| l.parse().unwrap()).collect();
+        demo.sh(host, "systemctl stop by-name");
+        let answers: Vec<u64> = demo.sh(host, "cat /run/by-name").lines().map(|l| l.parse().unwrap()).collect();
         let longest = answers.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap();
         println!("{host}: {} answers by name while the address moved, longest pause {longest} ms", answers.len());
         assert!(longest < PAUSE, "{host}: {longest} ms");
