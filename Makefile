@@ -4,7 +4,7 @@
 SHELL := /bin/bash
 CARGO ?= cargo
 
-.PHONY: protocol help build package deps demo test proof bench lint lint-text fuzz kill-walk soak clean-labs
+.PHONY: protocol help build package deps demo test proof kubernetes bench lint lint-text fuzz kill-walk soak clean-labs
 
 help: ## Show the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 12
@@ -28,6 +28,9 @@ test: ## Every promise once: decisions, transport, lab hosts, end to end, then a
 proof: ## Every case of every test, a soak of HOURS (1), a long fuzz; says at the end what was run
 	@scripts/deps qemu-system-x86
 	scripts/proof
+
+kubernetes: ## Releases of Kubernetes for lab hosts, from conda-forge; with them `make test` runs Kubernetes too
+	scripts/kubernetes 1.20.3 1.29.4 1.30.3 1.32.3
 
 fuzz: deps ## Every fuzz target for FUZZ_SECONDS each (30); FUZZ_KEEP=1 keeps what it finds in the corpus
 	scripts/fuzz
@@ -63,7 +66,7 @@ lint: lint-text ## Formatting, clippy, named proofs; licences and advisories whe
 lint-text: ## What of it needs no compiler
 	@scripts/deps pyflakes3
 	scripts/check-requirements
-	pyflakes3 $$(find bench crates -name .venv -prune -o -name '*.py' -print)
+	pyflakes3 $$(find bench crates -name .venv -prune -o -name '*.py' -print) scripts/kubernetes
 	$(CARGO) fmt --all --check
 	@if $(CARGO) deny --version >/dev/null 2>&1; then $(CARGO) deny --locked check; \
 	else echo "lint: licences and advisories were not checked; 'cargo install --locked cargo-deny' makes it possible"; fi

@@ -17,7 +17,7 @@ use crate::packages::{self, Apt, Listed};
 use crate::parts::Parts;
 use crate::recipe::{Packages, Recipe};
 use crate::writer::Writer;
-use crate::{charts, ends_all, files, images, unreadable, unwritable};
+use crate::{charts, ends_all, files, images, kubernetes, unreadable, unwritable};
 
 /// What to make, of what, and where.
 pub struct Order<'o> {
@@ -129,13 +129,24 @@ fn collector<'o>(order: &'o Order<'o>, work: &Path) -> Result<Collector<'o>, Not
 fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
     let Order { recipe, begins, .. } = into.order;
     let begin = |what: &str| begins(&shown(what));
-    let lists = [recipe.images.len(), recipe.archives.len(), recipe.charts.len(), recipe.files.len()];
-    if lists == [0; 4] && recipe.packages.is_none() && recipe.engines.is_none() {
+    let lists =
+        [recipe.images.len(), recipe.archives.len(), recipe.charts.len(), recipe.files.len(), recipe.kubernetes.len()];
+    if lists == [0; 5] && recipe.packages.is_none() && recipe.engines.is_none() {
         (into.order.warns)(Note::new("bundle-of-nothing"));
     }
-    for image in &recipe.images {
+    let mut wanted = recipe.images.clone();
+    for release in &recipe.kubernetes {
+        let what = format!("kubernetes {}", release.version);
+        begin(&what);
+        for image in failed.of(&what, kubernetes::add(into, release))?.into_iter().flatten() {
+            wanted.extend((!wanted.contains(&image)).then_some(image));
+        }
+    }
+    for image in &wanted {
         begin(image);
-        failed.of(image, images::pull(into, image))?;
+        let other = wire::kubernetes::nested(image).filter(|_| !recipe.images.contains(image));
+        let pulled = images::pull(into, image);
+        failed.of(image, pulled.or_else(|why| other.and_then(|other| images::pull(into, &other).ok()).ok_or(why)))?;
     }
     for archive in &recipe.archives {
         let what = archive.from.display().to_string();
@@ -163,10 +174,19 @@ fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
         failed.of(&what, files::engines(into, image))?;
     }
     let mut listed = Vec::new();
-    if let Some(wanted) = recipe.packages.as_ref().filter(|wanted| !wanted.names.is_empty()) {
+    let mut wanted = recipe.packages.clone().unwrap_or_default();
+    if !recipe.kubernetes.is_empty() {
+        wanted.names.extend(
+            wire::kubernetes::PACKAGES
+                .iter()
+                .chain(&["etcd-server", "etcd-client", "haproxy"])
+                .map(|name| (*name).to_owned()),
+        );
+    }
+    if !wanted.names.is_empty() {
         let what = wire::bootstrap::some_of(&wanted.names);
         begin(&what);
-        let fetched = of_debian(into, wanted, failed);
+        let fetched = of_debian(into, &wanted, failed);
         listed.extend(failed.of(&what, fetched)?.into_iter().flatten());
     }
     packages::repository(into, &listed)

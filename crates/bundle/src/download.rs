@@ -3,7 +3,6 @@
 use std::fs::File;
 use std::io::{self, Read, Write};
 use std::path::Path;
-use std::sync::mpsc::{RecvTimeoutError, sync_channel};
 use std::thread;
 use std::time::Duration;
 
@@ -78,32 +77,18 @@ fn from(request: Request<'_>, file: &mut File, at: u64, most: u64) -> Result<(),
         200 => file.set_len(0).map(|()| 0).map_err(unwritable)?,
         status => return Err(Note::new("bundle-download-status").with("status", status)),
     };
-    // The client has a limit for a whole answer only, which no download should have.
-    let (sender, pieces) = sync_channel(16);
-    let mut body = answer.into_body().into_reader();
-    thread::spawn(move || {
-        loop {
-            let mut piece = vec![0; 128 << 10];
-            let read = body.read(&mut piece).map(|count| piece.truncate(count));
-            let ended = read.is_err() || piece.is_empty();
-            if sender.send(read.map(|()| piece)).is_err() || ended {
-                return;
-            }
-        }
-    });
+    let (mut body, mut piece) =
+        (host::web::Flowing::new(answer.into_body().into_reader(), PATIENCE), vec![0; 128 << 10]);
     loop {
-        match pieces.recv_timeout(PATIENCE) {
-            Ok(Ok(piece)) if piece.is_empty() => return Ok(()),
-            Ok(Ok(piece)) if at + piece.len() as u64 > most => {
-                return Err(Note::new("bundle-download-long").with("most", most));
-            }
-            Ok(Ok(piece)) => {
-                file.write_all(&piece).map_err(unwritable)?;
-                at += piece.len() as u64;
-            }
-            Ok(Err(error)) => return Err(failed(error)),
-            Err(RecvTimeoutError::Timeout | RecvTimeoutError::Disconnected) => return Err(failed("no answer in time")),
+        let count = body.read(&mut piece).map_err(failed)?;
+        if count == 0 {
+            return Ok(());
         }
+        at += count as u64;
+        if at > most {
+            return Err(Note::new("bundle-download-long").with("most", most));
+        }
+        file.write_all(&piece[..count]).map_err(unwritable)?;
     }
 }
 

@@ -10,6 +10,7 @@ mod create;
 mod download;
 mod files;
 mod images;
+mod kubernetes;
 mod oci;
 mod open;
 mod packages;

@@ -23,6 +23,9 @@ pub struct Recipe {
     #[serde(default)]
     pub files: Vec<File>,
     pub packages: Option<Packages>,
+    /// Releases of Kubernetes, each with its programs and images, and the packages that nodes need.
+    #[serde(default)]
+    pub kubernetes: Vec<Kubernetes>,
     /// An image of `quorate engines build`.
     pub engines: Option<PathBuf>,
     /// Certificates of authorities beside this machine's.
@@ -30,6 +33,15 @@ pub struct Recipe {
     /// Registries that speak no TLS.
     #[serde(default)]
     pub plain_http: Vec<String>,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Kubernetes {
+    pub version: String,
+    /// An address or a directory with releases as Kubernetes publishes them.
+    pub programs: Option<String>,
+    pub image_repository: Option<String>,
 }
 
 /// An OCI image layout, as a directory or a tar archive.
@@ -62,9 +74,10 @@ pub struct File {
     pub sha256: Option<String>,
 }
 
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Packages {
+    #[serde(default)]
     pub names: Vec<String>,
     /// Of Debian; bookworm otherwise.
     pub release: Option<String>,

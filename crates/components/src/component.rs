@@ -468,6 +468,12 @@ pub trait Component: Sync {
         true
     }
 
+    /// Whether the one on this host is among them.
+    fn counted_on(&self, cluster: &Cluster, host: &Host) -> bool {
+        let _ = (cluster, host);
+        true
+    }
+
     /// What the host's agent sees of it all the time, with the verdict that rests on it: alerts and metrics come from there.
     fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
         let probes = if self.counted() { self.probes(cluster, host) } else { vec![] };

@@ -19,6 +19,7 @@ mod gateway;
 mod identity;
 pub mod installed;
 mod kernel;
+pub mod kubernetes;
 mod leftovers;
 mod lvs;
 mod mariadb;
@@ -46,8 +47,8 @@ pub use component::{
 };
 pub use etcd::{
     DATA_DIRS as ETCD_DATA, SETTINGS as ETCD_SETTINGS, access as etcd_access, access_of_agent as etcd_access_of_agent,
-    data_dir as etcd_data, environment as etcdctl_environment, own_address as etcd_own_address,
-    own_data as etcd_own_data,
+    access_of_kubernetes as kube_etcd_access, data_dir as etcd_data, environment as etcdctl_environment,
+    own_address as etcd_own_address, own_data as etcd_own_data,
 };
 pub use external::version as external_version;
 pub use fence::{ID as FENCE, Site as OnceSite};
@@ -84,7 +85,7 @@ const OWN: &[&dyn Component] = &[
     &names::Names,
     &kernel::Kernel,
     &identity::Identity,
-    &etcd::Etcd,
+    &etcd::Etcd::Own,
     &galera::Galera,
     &mariadb::Mariadb,
     &agent::Agent,
@@ -112,6 +113,12 @@ const OWN: &[&dyn Component] = &[
     &fence::Fence,
     &bootstrap::Pair,
     &bootstrap::Sources,
+    &kubernetes::Runtime,
+    &kubernetes::Balancer,
+    &kubernetes::Masters,
+    &kubernetes::Kubelet,
+    &kubernetes::Addons,
+    &etcd::Etcd::OfKubernetes,
 ];
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();
 

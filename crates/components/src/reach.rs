@@ -28,14 +28,17 @@ pub struct Published<'c> {
 /// Every port that the file publishes at an address of the cluster's own. What others keep is theirs to watch, unless
 /// it leads to the hosts.
 pub fn published(cluster: &Cluster) -> Vec<Published<'_>> {
+    let api = |endpoint: &Endpoint| cluster.kubernetes.is_some() && endpoint.name == model::CONTROL;
     let address = |endpoint: &Endpoint| match &endpoint.kind {
         EndpointKind::Vip(vip) => Some(vip.address),
         // Where it leads to Quorate's gateways or to the platform's ports, it is known what must answer.
-        EndpointKind::External { address } if endpoint.proxied || endpoint.ports_by == Owner::Platform => {
+        EndpointKind::External { address }
+            if endpoint.proxied || endpoint.ports_by == Owner::Platform || api(endpoint) =>
+        {
             address.parse().ok()
         }
         // Of a control plane that another installer brings it is not known what it answers.
-        EndpointKind::Host { host } if endpoint.proxied || behind(endpoint) != Capability::Control => {
+        EndpointKind::Host { host } if endpoint.proxied || api(endpoint) || behind(endpoint) != Capability::Control => {
             cluster.host(host).map(|h| h.address)
         }
         _ => None,

@@ -69,7 +69,7 @@ fn what_others_bring_is_never_deployed() {
 }
 
 #[test]
-fn kubernetes_comes_later() {
+fn kubernetes_without_a_version_is_only_calculated() {
     let cluster = parse(&CLOUDPODS_4.replace("cloudpods, version: 3.11.9", "kubernetes").replace(" by: platform,", ""));
     let later: Vec<_> = components::later(&cluster).iter().map(|(c, hosts)| (c.id(), hosts.len())).collect();
     assert_eq!(later, [("platform", 3), ("compute", 3)]);

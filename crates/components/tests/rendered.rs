@@ -120,6 +120,16 @@ fn a_bootstrap_pair_behind_a_dns_name() {
 }
 
 #[test]
+fn kubernetes() {
+    let text = include_str!("../../../examples/kubernetes.yaml");
+    let alone: Vec<_> =
+        text.lines().filter(|line| !["node2", "node3", "node5"].iter().any(|host| line.contains(host))).collect();
+    snapshots_of(&model::parse(&alone.join("\n")).unwrap(), "kubernetes", |id| {
+        components::kubernetes::COMPONENTS.contains(&id)
+    });
+}
+
+#[test]
 fn a_replicated_database() {
     let text = include_str!("../../../examples/replication.yaml");
     snapshots(&model::parse(text).unwrap(), "replication");

@@ -95,6 +95,7 @@ impl Prediction {
                 EXERCISED.contains(c)
                     || written(c)
                     || fetched(c)
+                    || (*c == Capability::Control && crate::workload::api(cluster).is_some())
                     || used.is_some_and(|service| service.capability == *c)
             })
             .map(|(capability, rule)| Promise {

@@ -183,6 +183,10 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             maintenance::note(store, &me, &list)?;
             Reply::Noted
         }
+        Request::Drain => {
+            crate::kubernetes::drain_for_maintenance()?;
+            Reply::Noted
+        }
         Request::Begin { token, begun } => {
             lock::admit(store, token)?;
             progress::begin(store, begun)?;
@@ -237,11 +241,13 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
 }
 
 fn snapshot(request: SnapshotRequest) -> Result<SnapshotReply, Error> {
+    let take = |access| {
+        let client = etcd::Client::new(&access);
+        etcd::snapshot::take(&client.map_err(|t| Error::Noted(Note::new("snapshot-failed").with("error", t)))?)
+    };
     match request {
-        SnapshotRequest::Take => {
-            let client = etcd::Client::new(&crate::etcd::own());
-            etcd::snapshot::take(&client.map_err(|t| Error::Noted(Note::new("snapshot-failed").with("error", t)))?)
-        }
+        SnapshotRequest::Take => take(etcd::own()),
+        SnapshotRequest::TakeOfKubernetes => take(etcd::of_kubernetes()),
         SnapshotRequest::Open { name, identity } => crate::backup::open_snapshot(&name, &identity),
         SnapshotRequest::Read { at } => etcd::snapshot::read(at),
         SnapshotRequest::Write { at, data } => etcd::snapshot::write(at, &data),

@@ -40,7 +40,7 @@ pub mod web;
 mod withdraw;
 
 pub use disk::full;
-pub use engines::{etcd, galera, ganesha, glusterfs, mariadb, nfs, replication};
+pub use engines::{etcd, galera, ganesha, glusterfs, kubernetes, mariadb, nfs, replication};
 pub use error::Error;
 pub use journal::now_ms;
 pub use knock::knock;

@@ -28,23 +28,23 @@ pub fn note(store: &Store, me: &str, list: &Maintenance) -> Result<(), Error> {
     let text = serde_json::to_vec(list).unwrap_or_default();
     // The agent has an account of its own.
     replace(&store.root().join(FILE), &text, 0o644)?;
-    if list.has(me)
-        && let Err(trouble) = hand_on_etcd(list)
-    {
-        // The others elect one by themselves when it stops.
-        tracing::warn!(?trouble, "etcd's lead stays here");
+    for own in [crate::etcd::own(), crate::etcd::of_kubernetes()].iter().filter(|_| list.has(me)) {
+        if let Err(trouble) = hand_on_etcd(own, list) {
+            // The others elect one by themselves when it stops.
+            tracing::warn!(?trouble, "etcd's lead stays here");
+        }
     }
     Ok(())
 }
 
-fn hand_on_etcd(list: &Maintenance) -> Result<(), Trouble> {
-    let Ok(client) = Client::new(&crate::etcd::own()) else { return Ok(()) };
+fn hand_on_etcd(own: &Access, list: &Maintenance) -> Result<(), Trouble> {
+    let Ok(client) = Client::new(own) else { return Ok(()) };
     let deadline = Instant::now() + HAND_ON;
     let status = client.status(deadline)?;
     if status.leader != status.member() {
         return Ok(());
     }
-    let heir = heirs(client.members(deadline)?, list).find(answers);
+    let heir = heirs(client.members(deadline)?, list).find(|member| answers(own, member));
     heir.map_or(Ok(()), |heir| client.hand_on(&heir.id, deadline))
 }
 
@@ -54,9 +54,9 @@ fn heirs(members: Vec<EtcdMember>, list: &Maintenance) -> impl Iterator<Item = E
 }
 
 /// etcd takes no writes while it waits for a member that is gone to take the lead.
-fn answers(member: &EtcdMember) -> bool {
+fn answers(own: &Access, member: &EtcdMember) -> bool {
     let endpoints = member.client_urls.iter().filter_map(|url| url.strip_prefix("https://")?.parse().ok()).collect();
-    let client = Client::new(&Access { endpoints, ..crate::etcd::own() });
+    let client = Client::new(&Access { endpoints, ..own.clone() });
     client.and_then(|client| client.status(Instant::now() + ANSWER)).is_ok()
 }
 

@@ -30,6 +30,7 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::Offered(names) => Fact::Packages(resources::package::offered(names)),
         FactQuery::PackageLists => Fact::Printed(resources::package::update()),
         FactQuery::Reboot => Fact::Printed(Ok(reboot::wanted())),
+        FactQuery::Kubernetes => Fact::Kubernetes(Box::new(crate::kubernetes::facts())),
         FactQuery::Galera => Fact::Galera(galera::facts()),
         FactQuery::Replication => Fact::Replication(Box::new(replication::facts())),
         FactQuery::EtcdMembers { address, ca, certificate, key } => Fact::EtcdMembers(if Path::new(key).exists() {

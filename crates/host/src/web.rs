@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::io::{self, Read};
 use std::net::{IpAddr, SocketAddr};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::time::Duration;
 
 use ureq::http::Uri;
@@ -45,6 +46,46 @@ pub fn downloads(answer: Duration, further: &[u8]) -> ureq::Agent {
         .user_agent("quorate")
         .tls_config(trusting(&[&authorities()[..], b"\n", further].concat()));
     ureq::Agent::with_parts(config.build(), DefaultConnector::default(), HostsResolver)
+}
+
+/// A body whose reading fails when nothing comes for a while: a server that is gone says nothing, and the client has a limit for
+/// a whole answer only, which no download should have.
+pub struct Flowing {
+    pieces: Receiver<io::Result<Vec<u8>>>,
+    piece: io::Cursor<Vec<u8>>,
+    patience: Duration,
+}
+
+impl Flowing {
+    pub fn new(mut body: impl Read + Send + 'static, patience: Duration) -> Self {
+        let (sender, pieces) = sync_channel(16);
+        std::thread::spawn(move || {
+            loop {
+                let mut piece = vec![0; 128 << 10];
+                let read = body.read(&mut piece).map(|count| piece.truncate(count));
+                let ended = read.is_err() || piece.is_empty();
+                if sender.send(read.map(|()| piece)).is_err() || ended {
+                    return;
+                }
+            }
+        });
+        Self { pieces, piece: io::Cursor::default(), patience }
+    }
+}
+
+impl Read for Flowing {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        if self.piece.position() == self.piece.get_ref().len() as u64 {
+            self.piece = io::Cursor::new(match self.pieces.recv_timeout(self.patience) {
+                Ok(piece) => piece?,
+                Err(RecvTimeoutError::Disconnected) => vec![],
+                Err(RecvTimeoutError::Timeout) => {
+                    return Err(io::Error::new(io::ErrorKind::TimedOut, "no answer in time"));
+                }
+            });
+        }
+        self.piece.read(buffer)
+    }
 }
 
 fn authorities() -> Vec<u8> {

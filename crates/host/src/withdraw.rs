@@ -12,7 +12,7 @@ use crate::store::{self, Before, Entry, Store};
 use crate::{command, engines, faults, image, journal};
 
 /// Directories that engines fill with data. They are kept unless the operator asks for their deletion.
-const DATA: [&str; 2] = components::ETCD_DATA;
+const DATA: [&str; 3] = [components::ETCD_DATA[0], components::ETCD_DATA[1], wire::kubernetes::ETCD_DATA];
 
 /// Takes everything of the cluster back; what was removed and what was left, as resource keys.
 ///
@@ -94,6 +94,10 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
                 unit::kill(name)?;
             } else if !active && now.active != "inactive" {
                 unit::systemctl("stop", name)?;
+            }
+            // Pods outlive their kubelet.
+            if name == wire::kubernetes::KUBELET {
+                crate::kubernetes::reset()?;
             }
             // A fence that is merely stopped goes on refusing.
             if name == wire::once::FENCE_UNIT {

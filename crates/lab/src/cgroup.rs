@@ -10,7 +10,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use crate::error::IoContext;
-use crate::{Error, Result, names};
+use crate::{Error, Result, names, nested};
 
 /// How long killed processes may take to end: a process in the middle of a disk write ends after it.
 const DEATH: Duration = Duration::from_secs(20);
@@ -41,6 +41,12 @@ impl Cgroup {
         dirs.filter(|e| e.path().is_dir()).filter_map(|e| e.file_name().into_string().ok()).collect()
     }
 
+    /// The same with its places in further hierarchies.
+    pub fn also_in(mut self, further: Option<&[PathBuf]>) -> Self {
+        self.all.extend_from_slice(further.unwrap_or_default());
+        self
+    }
+
     /// The part of one host.
     pub fn host(&self, index: usize) -> Self {
         let name = format!("{index:03}");
@@ -54,6 +60,9 @@ impl Cgroup {
     /// Creates it, and returns the directories that a process joins to become part of it.
     pub fn create(&self) -> Result<&[PathBuf]> {
         for dir in &self.all {
+            if dir.iter().any(|name| name == "cpuset") {
+                nested::with_processors(dir)?;
+            }
             fs::create_dir_all(dir).doing("cannot create the cgroup", dir)?;
         }
         Ok(&self.all)

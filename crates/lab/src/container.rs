@@ -11,7 +11,7 @@ use crate::disk::Disk;
 use crate::error::IoContext;
 use crate::names::Names;
 use crate::state::{HostState, State};
-use crate::{Error, Result, network};
+use crate::{Error, Result, nested, network};
 
 /// Joins the cgroups given first, so that nothing of the host is ever outside them; hides from the machine, in a mount
 /// namespace of its own, the overlay and what systemd-nspawn would leave in /run; then runs
@@ -63,7 +63,7 @@ const VISIT: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec "$@""#;
 /// Starts a host in the background, detached from this process; it boots on its own.
 pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> Result<()> {
     let disk = Disk::of(lab_dir, host.index);
-    let cgroup = Cgroup::of_lab(&names.bridge())?.host(host.index);
+    let cgroup = Cgroup::of_lab(&names.bridge())?.also_in(state.nested.as_deref()).host(host.index);
     // A host that died has left the cgroups of its services.
     cgroup.remove()?;
     network::remove_link(&names.link(host.index))?;
@@ -88,7 +88,7 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
         command.arg(image).arg(at).arg(disk.mount.join(inside));
     }
     command.arg("--");
-    command.arg("systemd-nspawn").arg("--directory").arg(&disk.mount).args(["--boot", "--quiet"]);
+    command.arg("systemd-nspawn").arg("--directory").arg(&disk.mount).arg("--quiet");
     command.arg(format!("--machine={}", names.machine(host.index)));
     command.arg(format!("--hostname={}", host.name));
     command.arg(format!("--network-bridge={}", names.bridge()));
@@ -96,6 +96,11 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     command.args(["--resolv-conf=off", "--timezone=off"]);
     if Path::new(FUSE).exists() {
         command.arg(format!("--bind={FUSE}"));
+    }
+    if state.nested.is_some() {
+        nested::boot(&mut command);
+    } else {
+        command.arg("--boot");
     }
     // Debian keeps /tmp on the disk.
     command.env("SYSTEMD_NSPAWN_TMPFS_TMP", "0").env_remove("NOTIFY_SOCKET");

@@ -9,6 +9,7 @@ use crate::cgroup::Cgroup;
 use crate::error::IoContext;
 use crate::names::Names;
 use crate::site::lock_dir;
+use crate::state::State;
 use crate::{Result, Site, faults, names, network};
 
 /// Takes a lab down by its name: its processes, network, rules, disks and keys. Needs no readable state, and may be
@@ -20,7 +21,11 @@ pub fn down(site: &Site, name: &str) -> Result<bool> {
         Err(_) if !dir.exists() => None,
         other => Some(other?),
     };
-    sweep(&Names::new(&site.state, name))?;
+    let names = Names::new(&site.state, name);
+    sweep(&names)?;
+    if let Some(further) = State::read(&dir, name).ok().and_then(|state| state.nested) {
+        Cgroup::of_lab(&names.bridge())?.also_in(Some(&further)).remove()?;
+    }
     // Last: as long as the directory is there, the lab can be taken down by name.
     remove(&dir)?;
     Ok(held.is_some())

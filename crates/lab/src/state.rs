@@ -86,6 +86,9 @@ pub struct State {
     /// See [`crate::Options::volatile`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub volatile: bool,
+    /// Where hosts run containers ([`crate::Options::nested`]): the lab's cgroups in the controllers of cgroup v1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub nested: Option<Vec<PathBuf>>,
 }
 
 impl State {

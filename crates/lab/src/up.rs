@@ -81,6 +81,7 @@ impl Lab {
             index,
             power: Power::On,
         });
+        let names = Names::new(&site.state, &options.name);
         let state = State {
             name: options.name.clone(),
             subnet,
@@ -88,14 +89,19 @@ impl Lab {
             root: before.map_or(root, |state| state.root),
             hosts: hosts.collect(),
             cuts: Vec::new(),
-            filesystems: options.filesystems.clone(),
+            filesystems: options
+                .filesystems
+                .iter()
+                .cloned()
+                .chain(options.nested.then(crate::nested::images))
+                .collect(),
             saved: match &options.hosts {
                 Hosts::Saved(dir) => Some(dir.clone()),
                 _ => None,
             },
             volatile: options.volatile,
+            nested: options.nested.then(|| crate::nested::controllers(&names.bridge())).transpose()?,
         };
-        let names = Names::new(&site.state, &options.name);
         make_dir(&dir, 0o700)?;
         let held = lock_lab(site, &options.name)?;
         state.save(site)?;

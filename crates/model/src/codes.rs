@@ -152,6 +152,9 @@ codes! {
     PLATFORM_NO_CONTROL = "platform-without-control" ["kind"];
     PLATFORM_OFFLINE = "platform-offline" ["kind"];
     BOOTSTRAP_PORTS = "bootstrap-ports" [];
+    KUBERNETES_KEY = "kubernetes-key" ["key", "kind"];
+    KUBERNETES_VALUE = "kubernetes-value" ["key", "value"];
+    KUBERNETES_LACKS = "kubernetes-lacks" ["why"];
     PLATFORM_PATH = "platform-path" ["key"];
     PLATFORM_VERSION = "platform-version" ["kind", "version", "expected"];
     PLATFORM_DATABASE_ALONE = "platform-database-alone" ["kind", "version"];

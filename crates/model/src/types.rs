@@ -138,6 +138,11 @@ pub struct Cluster {
     /// Of the platform's installer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offline: Option<Offline>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kubernetes: Option<crate::Kubernetes>,
+    /// Where the platform is Kubernetes and cannot be deployed as the file has it: a word for the reason.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kubernetes_lacks: Option<String>,
 }
 
 /// A failure domain of a host that looks like one that was written differently before, and is taken for it.

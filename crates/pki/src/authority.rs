@@ -55,7 +55,7 @@ pub fn new_intermediate(cluster: &str, root: &Root, now: OffsetDateTime) -> Resu
 }
 
 /// An authority's parameters; below it stand at most `below` further authorities.
-fn authority(
+pub(crate) fn authority(
     common_name: &str,
     now: OffsetDateTime,
     days: i64,

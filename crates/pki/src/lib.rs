@@ -10,6 +10,7 @@
 mod authority;
 mod error;
 mod given;
+pub mod kubernetes;
 mod leaf;
 mod name;
 mod read;

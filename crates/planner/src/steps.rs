@@ -218,6 +218,10 @@ fn run(
             step.limit_s = limit;
         }
     }
+    step.disturbs |= then.iter().any(Resource::disturbs);
+    if then.iter().any(Resource::takes_long) {
+        step.limit_s = CONFIGURE_LIMIT;
+    }
     step.resources.extend_from_slice(then);
     step.changes.extend(then.iter().map(|act| of_act(act, ChangeKind::Change)));
     if let Some(host) = cluster.host(&part.host) {
@@ -398,7 +402,12 @@ fn turns(steps: &[Step], memberships: &BTreeMap<&str, Membership>) -> BTreeMap<S
     let mut turns = BTreeMap::new();
     for (component, mut row) in rows {
         let last = memberships.get(component).and_then(|m| m.last.as_ref());
-        let first = |step: &Step| memberships.get(component).is_some_and(|m| restarted_first(step, m).next().is_some());
+        let comes_first = |step: &Step, membership: &Membership| {
+            let by_act = step.resources.iter().any(Resource::disturbs)
+                && membership.first.iter().any(|(host, _)| *host == step.host);
+            by_act || restarted_first(step, membership).next().is_some()
+        };
+        let first = |step: &Step| memberships.get(component).is_some_and(|m| comes_first(step, m));
         row.sort_by_key(|step| (!first(step), Some(&step.host) == last));
         turns.extend(row.windows(2).map(|pair| (pair[1].id.clone(), pair[0].id.clone())));
     }

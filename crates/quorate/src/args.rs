@@ -61,6 +61,11 @@ pub enum Command {
     Secret(SecretArgs),
     /// Print Prometheus alerting rules for a cluster file
     Alerts(AlertsArgs),
+    /// Print a kubeconfig with all rights in the cluster's Kubernetes
+    Kubeconfig(crate::commands::kubeconfig::KubeconfigArgs),
+    /// Keep this node's routes and certificates: what its unit runs
+    #[command(hide = true)]
+    KubeKeeper,
     /// Print what others need for their own systems
     #[command(subcommand)]
     Export(Export),
@@ -212,7 +217,7 @@ pub struct CheckArgs {
     pub json: bool,
 }
 
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub struct SelectArgs {
     /// Only this component, host or step; may be given several times
     #[arg(long, value_name = "COMPONENT|HOST|STEP", add = ArgValueCandidates::new(complete::parts))]
@@ -252,7 +257,7 @@ pub struct PlanArgs {
     pub json: bool,
 }
 
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub struct ApplyArgs {
     #[command(flatten)]
     pub file: FileArgs,
@@ -483,6 +488,9 @@ pub enum SnapshotAction {
         /// A file with the key that opens the backups, where neither the cluster nor this machine has it
         #[arg(long, value_name = "FILE", requires = "backup")]
         key: Option<PathBuf>,
+        /// Those of Kubernetes' etcd, not of the cluster's own
+        #[arg(long, conflicts_with = "backup")]
+        kubernetes: bool,
     },
     /// Have all members of etcd go back to a snapshot. Databases keep what they have
     Restore {
@@ -491,6 +499,9 @@ pub enum SnapshotAction {
         from: PathBuf,
         #[command(flatten)]
         file: FileArgs,
+        /// Kubernetes' etcd, not the cluster's own. Its control plane and its kubelets restart
+        #[arg(long)]
+        kubernetes: bool,
         /// Give up what etcd has now; it is set aside on the hosts
         #[arg(long)]
         replace: bool,

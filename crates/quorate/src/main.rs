@@ -101,6 +101,11 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
             log();
             commands::storage::run(&work, texts)
         }
+        Command::Kubeconfig(args) => commands::kubeconfig::run(&args, texts),
+        Command::KubeKeeper => {
+            log();
+            host::kubernetes::keep()
+        }
         Command::Schema => commands::schema::run(),
         Command::Completions { shell } => usage::complete::register(shell),
         Command::Man { directory } => usage::man::write(&directory),

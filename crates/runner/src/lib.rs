@@ -17,6 +17,7 @@ pub mod fleet;
 mod here;
 pub mod journal;
 pub mod keyring;
+pub mod kubernetes;
 pub mod link;
 pub mod lock;
 pub mod maintenance;

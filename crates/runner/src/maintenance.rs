@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use model::{Cluster, HostName, Owner};
 use planner::Plan;
 use planner::guard::beside_maintenance;
-use planner::health::{leads, probes};
+use planner::health::{Snapshot, leads, probes};
 use wire::maintenance::{Maintained, Maintenance};
 use wire::replication::RELIEF;
 use wire::{Note, ProbeKind, RELIEVABLE, Reply, Request};
@@ -78,6 +78,27 @@ pub(crate) async fn allows(cluster: &Cluster, plan: &Plan, fleet: &mut Fleet) ->
 /// The hosts in maintenance, without those that are merely drained.
 async fn stoppable(fleet: &mut Fleet) -> Vec<HostName> {
     listed(fleet).await.into_iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect()
+}
+
+/// Has Kubernetes move the pods of those of these hosts that are its nodes and were reached, one node after another.
+pub async fn drain(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
+    let workers = cluster.workers();
+    // Where all go, no pod has anywhere to go, and no disruption budget can be kept.
+    if workers.iter().all(|worker| hosts.contains(&worker.name)) {
+        return Ok(());
+    }
+    // Nor does any move without a control plane, whose repair may need just this.
+    let reports = remove::reports(cluster, fleet).await;
+    let seen = Snapshot { cluster, reports: &reports, absent: &fleet.absent, moving: None };
+    let works = cluster.masters().iter().any(|master| seen.up(components::kubernetes::ID, &master.name));
+    for host in cluster.nodes().into_iter().filter(|node| works && hosts.contains(&node.name)) {
+        if let Some(link) = fleet.links.get(&host.name) {
+            link.request(Request::Drain, remove::DRAIN)
+                .await
+                .map_err(|note| Error::AtHost { host: host.name.clone(), note })?;
+        }
+    }
+    Ok(())
 }
 
 /// What each host leads.

@@ -22,6 +22,8 @@ use crate::{Error, database, observe};
 const HAND_OVER: Duration = Duration::from_secs(60);
 /// For a group to let a member go.
 const FAREWELL: Duration = Duration::from_secs(90);
+/// For pods to leave a node: the file's own limit comes first.
+pub(crate) const DRAIN: Duration = Duration::from_secs(1200);
 /// For a host to stop everything: a database writes back what it has in memory.
 const STOP: Duration = Duration::from_secs(600);
 const PROBES: Duration = Duration::from_secs(4);
@@ -98,7 +100,7 @@ pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> 
     Ok(guard::without(seen, hosts)?)
 }
 
-async fn reports(cluster: &Cluster, fleet: &mut Fleet) -> BTreeMap<HostName, Vec<ProbeReport>> {
+pub(crate) async fn reports(cluster: &Cluster, fleet: &mut Fleet) -> BTreeMap<HostName, Vec<ProbeReport>> {
     let looks: BTreeMap<HostName, Vec<Probe>> =
         cluster.hosts.iter().map(|host| (host.name.clone(), probes(cluster, host))).collect();
     let answers = fleet.ask_all(PROBES, |host| Some(Request::Probe { probes: looks.get(host)?.clone() })).await;
@@ -144,9 +146,11 @@ async fn all(
             return Err(Note::new("remove-stopped").with("hosts", names().collect::<Vec<_>>().join(",")).into());
         }
         tell(Note::new("remove-begins").with("host", host));
+        // A drain may be refused, so it comes while the host still has all its votes.
+        farewells(removal, fleet, host, (token, run), true).await?;
         hand_over(removal, fleet, host).await?;
         database::relieve(removal.before, fleet, host).await?;
-        farewells(removal, fleet, host, (token, run)).await?;
+        farewells(removal, fleet, host, (token, run), false).await?;
         if let Some(link) = fleet.links.get(host) {
             let (cluster, delete_data) = (removal.before.name.clone(), removal.delete_data);
             link.request(Request::Withdraw { token, cluster, delete_data }, STOP).await?;
@@ -184,10 +188,11 @@ async fn farewells(
     fleet: &Fleet,
     host: &HostName,
     (token, run): (u64, &str),
+    drains: bool,
 ) -> Result<(), Error> {
     for component in components::all() {
         let resources = component.farewell(removal.before, host);
-        if resources.is_empty() {
+        if resources.is_empty() || resources.iter().any(wire::Resource::takes_long) != drains {
             continue;
         }
         let others = component.hosts(removal.before).into_iter().filter(|h| !removal.hosts.contains(&h.name));
@@ -196,7 +201,8 @@ async fn farewells(
         let link = others.iter().find_map(|h| fleet.links.get(*h));
         let link = link.ok_or_else(|| Note::new("host-absent").with("host", names()))?;
         let step = format!("{}/{host}/leave", component.id());
-        link.act(removal.before, (token, run), step, resources, FAREWELL).await?;
+        let limit = if drains { DRAIN } else { FAREWELL };
+        link.act(removal.before, (token, run), step, resources, limit).await?;
     }
     Ok(())
 }

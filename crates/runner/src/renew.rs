@@ -61,6 +61,9 @@ pub fn renew(
                 let known = secrets.passwords.keys().cloned().collect::<Vec<_>>().join(", ");
                 return Err(Note::new("secret-unknown").with("name", unknown).with("known", known).into());
             }
+            if let Some(name) = accounts.iter().find(|name| name.starts_with(&wire::kubernetes::secret(""))) {
+                return Err(Note::new("kubernetes-secret-stays").with("name", name).into());
+            }
             secrets.passwords.retain(|account, _| !accounts.contains(account));
             Ok(None)
         }

@@ -4,15 +4,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
 use model::{Cluster, DatabaseMode};
+use pki::kubernetes::Holder;
 use rand::RngExt;
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::backup::Credentials;
+use wire::kubernetes::Work;
+use wire::resource::Certificate;
 use wire::service::{Escape, Piece};
 use wire::state::{BackupSecrets, ClusterSecrets};
 use wire::{ExternalServer, FactQuery, Note, Resource, SqlAuth};
 
-use crate::Error;
+use crate::{Error, kubernetes};
 
 /// Length of a generated password: 32 letters and digits are 190 bits.
 const PASSWORD_LENGTH: usize = 32;
@@ -150,6 +153,9 @@ fn uuid() -> String {
 pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
     let mut filled = resource.clone();
     match &mut filled {
+        Resource::Certificate(Certificate { authority: Some(stem), root, .. }) => {
+            *root = kubernetes::authority(secrets, stem).map(|it| it.certificate).unwrap_or_default();
+        }
         Resource::Certificate(certificate) => certificate.root.clone_from(&secrets.root_certificate),
         Resource::BackupCredentials { credentials: filled, .. } => *filled = credentials(secrets),
         Resource::SecretFile { pieces, value, .. } if !pieces.is_empty() => {
@@ -201,14 +207,25 @@ pub fn fill_and_issue(
 ) -> Result<Resource, Note> {
     let mut filled = fill(resource, secrets);
     filled.identify(|name| identities.of(name));
+    if let Resource::Kubernetes(Work::Enrol { node, issued }) = &mut filled {
+        let user = format!("system:node:{node}");
+        *issued = Some(kubernetes::client(secrets, Holder::client(&user, Some("system:nodes")), now)?.0);
+    }
     if let Resource::Certificate(certificate) = &mut filled {
         let intermediate = pki::Intermediate {
             certificate: secrets.intermediate_certificate.clone(),
             key: secrets.intermediate_key.clone(),
         };
         let issue = if certificate.serves_only { pki::issue_server } else { pki::issue };
-        let issued = issue(&intermediate, &certificate.common_name, &certificate.subjects, now)
-            .map_err(|e| Note::new("certificate-not-issued").with("error", e))?;
+        let Certificate { common_name, subjects, authority, .. } = &*certificate;
+        let issued = match authority {
+            Some(stem) => {
+                let by = kubernetes::authority(secrets, stem).ok_or_else(|| Note::new("kubernetes-none"))?;
+                pki::kubernetes::issue_member(&by, (common_name, subjects), None, now)
+            }
+            None => issue(&intermediate, common_name, subjects, now),
+        };
+        let issued = issued.map_err(|e| Note::new("certificate-not-issued").with("error", e))?;
         certificate.issued = Some(issued);
     }
     Ok(filled)

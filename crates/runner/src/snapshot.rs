@@ -1,4 +1,4 @@
-//! Snapshots of the group that has any: brought here from a host, and all members brought back to one.
+//! Snapshots of a group that has any: brought here from a host, and all members brought back to one.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -44,15 +44,18 @@ fn odd(link: &Link) -> Error {
     Note::new("host-answer").with("host", &link.host).into()
 }
 
-/// The component that has snapshots.
-fn group() -> Result<(&'static dyn Component, Snapshots), Note> {
-    let found = components::all().iter().find_map(|component| Some((*component, component.snapshots()?)));
+/// The component whose snapshots are meant; `None`: the first that has any.
+pub type Which = Option<&'static str>;
+
+fn group(which: Which) -> Result<(&'static dyn Component, Snapshots), Note> {
+    let mut meant = components::all().iter().filter(|component| which.is_none_or(|id| component.id() == id));
+    let found = meant.find_map(|component| Some((*component, component.snapshots()?)));
     found.ok_or_else(|| Note::new("snapshot-no-member").with("hosts", "-"))
 }
 
 /// The first member that was reached.
-pub fn member(cluster: &Cluster, fleet: &Fleet) -> Result<Link, Error> {
-    let members = group()?.0.hosts(cluster);
+pub fn member(which: Which, cluster: &Cluster, fleet: &Fleet) -> Result<Link, Error> {
+    let members = group(which)?.0.hosts(cluster);
     let reached = members.iter().find_map(|host| fleet.links.get(&host.name)).cloned();
     let names = || members.iter().map(|host| host.name.as_str()).collect::<Vec<_>>().join(", ");
     reached.ok_or_else(|| Note::new("snapshot-no-member").with("hosts", names()).into())
@@ -90,8 +93,8 @@ pub struct Members {
     pub absent: Vec<HostName>,
 }
 
-pub async fn members(cluster: &Cluster, fleet: &mut Fleet) -> Result<Members, Error> {
-    let (component, snapshots) = group()?;
+pub async fn members(which: Which, cluster: &Cluster, fleet: &mut Fleet) -> Result<Members, Error> {
+    let (component, snapshots) = group(which)?;
     let facts = observe::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
     let (with_data, works) = (snapshots.members)(ClusterFacts { cluster, facts: &facts, recover_with: None });
     let members = component.hosts(cluster).into_iter().map(|host| host.name.clone());
@@ -103,20 +106,21 @@ pub async fn members(cluster: &Cluster, fleet: &mut Fleet) -> Result<Members, Er
 /// Cut off, it can be begun again. The host whose word that run is to take, if another component had stored something
 /// there: that is found out anew from all of its hosts, so none of them may be away.
 pub async fn restore(
+    which: Which,
     cluster: &Cluster,
     fleet: &mut Fleet,
     facts: &BTreeMap<HostName, Facts>,
     from: &Path,
     holder: String,
 ) -> Result<Option<HostName>, Error> {
-    let link = member(cluster, fleet)?;
+    let link = member(which, cluster, fleet)?;
     let held = Held::take(cluster, fleet, facts, holder, run()).await?;
-    let outcome = go_back(cluster, fleet, &link, from, held.token).await;
+    let outcome = go_back(which, cluster, fleet, &link, from, held.token).await;
     let _ = ask(&link, SnapshotRequest::Drop, PASS).await;
     held.release().await;
     let view = ClusterFacts { cluster, facts, recover_with: None };
     let all_there = |c: &dyn Component| c.hosts(cluster).iter().all(|host| fleet.links.contains_key(&host.name));
-    let anew = components::all().iter().any(|c| c.remembers(view).is_some() && all_there(*c));
+    let anew = which.is_none() && components::all().iter().any(|c| c.remembers(view).is_some() && all_there(*c));
     if outcome.is_ok() && anew {
         forgotten(cluster, fleet).await;
     }
@@ -127,9 +131,16 @@ fn run() -> String {
     format!("snapshot-{}", std::process::id())
 }
 
-async fn go_back(cluster: &Cluster, fleet: &Fleet, link: &Link, from: &Path, token: u64) -> Result<(), Error> {
+async fn go_back(
+    which: Which,
+    cluster: &Cluster,
+    fleet: &Fleet,
+    link: &Link,
+    from: &Path,
+    token: u64,
+) -> Result<(), Error> {
     let snapshot = bring(link, from).await?;
-    let (component, snapshots) = group()?;
+    let (component, snapshots) = group(which)?;
     for (step, (host, resources)) in (snapshots.restore)(cluster, &link.host, &snapshot).into_iter().enumerate() {
         let Some(link) = fleet.links.get(&host) else { continue };
         let step_id = format!("{}/{host}/restore", component.id());

@@ -66,12 +66,12 @@ impl Alert {
 
     /// The name in Prometheus.
     pub fn name(&self) -> String {
+        let (component, part) = self.component.split_once('/').map_or((&*self.component, None), |(c, p)| (c, Some(p)));
         let mut name = String::from("Quorate");
-        name.extend(self.component.chars().take(1).flat_map(char::to_uppercase));
-        name.push_str(&self.component[1..].replace(['/', '-'], "_"));
-        if self.component.contains('/') {
-            name.push('_');
+        for word in component.split('-') {
+            name.extend(word.chars().take(1).flat_map(char::to_uppercase).chain(word.chars().skip(1)));
         }
+        name.extend(part.map(|part| format!("_{}_", part.replace(['/', '-'], "_"))));
         name + self.level.id()
     }
 
@@ -128,6 +128,7 @@ pub fn alerts(cluster: &Cluster) -> Vec<Alert> {
 fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String, Vec<&model::Host>)) -> Vec<Alert> {
     let hosts: Vec<HostName> = hosts
         .into_iter()
+        .filter(|h| component.counted_on(cluster, h))
         .filter(|h| component.probes(cluster, h).iter().any(|p| leaf == component.id() || p.component == leaf))
         .map(|h| h.name.clone())
         .collect();
@@ -164,6 +165,11 @@ fn needed(cluster: &Cluster, id: &str, hosts: &[HostName]) -> Option<usize> {
         .filter(|(_, rule)| rule.leaves().iter().any(|(c, _)| *c == id))
         .map(|(_, rule)| {
             let alone = only(rule, id);
+            // Where any one will do, as of a hundred workers, every smaller loss would be tried first.
+            let enough = |one: &HostName| alone.holds(Losses::AtOnce, &|_, host| host == one || !hosts.contains(host));
+            if hosts.iter().all(enough) {
+                return usize::from(!alone.holds(Losses::AtOnce, &|_, host| !hosts.contains(host)));
+            }
             hosts.len()
                 - margin(&alone, hosts, Losses::AtOnce, &|_, _| true, hosts.len()).survives.unwrap_or(hosts.len())
         })
@@ -187,6 +193,18 @@ fn only(rule: &Rule, id: &str) -> Rule {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn of_a_hundred_workers_any_one_will_do() {
+        let worker = |n| format!("    - {{ name: w{n}, address: 10.88.0.{n}, roles: [compute] }}\n");
+        let more: String = (101..199).map(worker).collect();
+        let text =
+            include_str!("../../../examples/kubernetes.yaml").replace("  hosts:\n", &format!("  hosts:\n{more}"));
+        let alerts = alerts(&model::parse(&text).unwrap());
+        let below =
+            |name: &str| alerts.iter().find(|alert| alert.name() == name).map(|alert| (alert.below, alert.total));
+        assert_eq!([below("QuorateKubeletLost"), below("QuorateKubeEtcdLost")], [Some((1, 100)), Some((2, 3))]);
+    }
 
     fn of(preset: model::Preset, component: &str) -> Vec<Alert> {
         let cluster = model::parse(model::preset(preset)).unwrap();

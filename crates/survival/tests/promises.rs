@@ -142,6 +142,14 @@ fn a_site_without_internet_survives_either_bootstrap_host() {
 }
 
 #[test]
+fn kubernetes_survives_any_one_host() {
+    let plan = plan("kubernetes");
+    claim("R517-1", &plan, Control, "1: node1+node2 node1+node3 node2+node3");
+    claim("RA16-10", &plan, Workloads, "1: node4+node5");
+    assert_eq!(plan.later(), "", "it can be deployed today");
+}
+
+#[test]
 fn dce_with_a_standby_for_its_bootstrap_host() {
     let plan = plan("dce-5");
     claim("DCE-1", &plan, Artifacts, "1: node4+node1");

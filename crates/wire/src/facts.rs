@@ -102,8 +102,14 @@ pub enum FactQuery {
     Galera,
     /// Where a member of a replicated database stands, by its files and by its agent.
     Replication,
+    Kubernetes,
     /// The members that the local etcd knows, read over its client port.
-    EtcdMembers { address: std::net::SocketAddr, ca: PathBuf, certificate: PathBuf, key: PathBuf },
+    EtcdMembers {
+        address: std::net::SocketAddr,
+        ca: PathBuf,
+        certificate: PathBuf,
+        key: PathBuf,
+    },
     /// Whether anything on the segment answers for an address (asked by ARP), from this interface's network.
     Answers(IpAddr),
     /// VRRP router identifiers heard on the segment within a little more than a second.
@@ -115,13 +121,25 @@ pub enum FactQuery {
     /// What this program prints. An argument list, never a shell.
     Printed(Vec<String>),
     /// Whether the installed database server would take these settings, which it is to have in this file.
-    ServerSettings { path: PathBuf, content: String },
+    ServerSettings {
+        path: PathBuf,
+        content: String,
+    },
     /// Whether another database server, or its option files, are in the way of ours.
-    OtherServer { from_image: bool },
+    OtherServer {
+        from_image: bool,
+    },
     /// Whether a server that passes its present check would fail this one, or does not listen there.
-    ServiceCheck { name: String, check: crate::service::Check, published: Vec<std::net::SocketAddr> },
+    ServiceCheck {
+        name: String,
+        check: crate::service::Check,
+        published: Vec<std::net::SocketAddr>,
+    },
     /// Whether the kernel is of this version, as major and minor, or a later one, and has these modules.
-    Kernel { oldest: (u32, u32), modules: Vec<String> },
+    Kernel {
+        oldest: (u32, u32),
+        modules: Vec<String>,
+    },
     /// What is in the directory of a brick of GlusterFS.
     Brick(PathBuf),
     /// Whether the shared storage would hide something there.
@@ -131,7 +149,10 @@ pub enum FactQuery {
     /// What somebody else's web server answers at this URL, whoever has signed its certificate.
     Page(String),
     /// A database that somebody else keeps, as it is seen from this host, and these schemas in it.
-    External { server: ExternalServer, schemas: Vec<String> },
+    External {
+        server: ExternalServer,
+        schemas: Vec<String>,
+    },
 }
 
 impl FactQuery {
@@ -147,6 +168,7 @@ impl FactQuery {
             Self::PackageLists => "packageLists".to_owned(),
             Self::Reboot => "reboot".to_owned(),
             Self::Galera => "galera".to_owned(),
+            Self::Kubernetes => "kubernetes".to_owned(),
             Self::Replication => "replication".to_owned(),
             Self::EtcdMembers { address, .. } => format!("etcdMembers:{address}"),
             Self::Answers(address) => format!("answers:{address}"),
@@ -187,6 +209,7 @@ pub enum Fact {
     /// `None`: the host has been told to mount it already, and its probe says how it is.
     Export(Option<crate::nfs::Examined>),
     Galera(GaleraPosition),
+    Kubernetes(Box<crate::kubernetes::NodeFacts>),
     Replication(Box<ReplicaFacts>),
     /// Name → client URLs, empty for a member that never started. `Err` text when nobody answered.
     EtcdMembers(Result<Vec<EtcdMember>, String>),

@@ -13,6 +13,7 @@ pub mod facts;
 pub mod fault;
 pub mod firewall;
 pub mod frame;
+pub mod kubernetes;
 pub mod lock;
 pub mod maintenance;
 pub mod message;

@@ -118,6 +118,8 @@ pub enum Request {
     Sql(crate::external::Statement),
     /// Start the whole host anew, a second from now.
     Reboot,
+    /// Kubernetes moves this node's pods to others, and schedules none here until its maintenance ends.
+    Drain,
     /// Answers at once: keeps the connection known to be alive.
     Ping,
 }

@@ -36,6 +36,11 @@ impl Note {
         Self::new("block-without-end").with("path", path.display()).with("line", line)
     }
 
+    /// What is said of etcd, where that is Kubernetes' and not the cluster's own.
+    pub fn of_kube_etcd(said: &Self) -> Self {
+        Self::new("kube-etcd").with_note("said", said)
+    }
+
     /// A note without arguments.
     pub fn new(code: &str) -> Self {
         Self { code: code.to_owned(), args: BTreeMap::new() }

@@ -26,46 +26,92 @@ pub struct Probe {
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum ProbeKind {
     /// The unit runs.
-    Unit { unit: String },
+    Unit {
+        unit: String,
+    },
     /// The local member answers a linearizable read, which needs the quorum, and knows exactly these members.
-    Etcd { address: SocketAddr, ca: PathBuf, certificate: PathBuf, key: PathBuf, members: Vec<String> },
+    Etcd {
+        address: SocketAddr,
+        ca: PathBuf,
+        certificate: PathBuf,
+        key: PathBuf,
+        members: Vec<String>,
+    },
     /// The local server is a synced member of the primary component, of this many in all.
-    Galera { members: usize },
+    Galera {
+        members: usize,
+    },
     /// No variable of the local member keeps clients from writing there.
     GaleraWritable,
     /// The unit runs, and a member that is in the primary component sees an arbitrator there, as the agents of the members
     /// tell.
-    Arbitrator { unit: String, agents: Vec<SocketAddr> },
+    Arbitrator {
+        unit: String,
+        agents: Vec<SocketAddr>,
+    },
     /// The local server is the primary of a replicated database, or follows the present one; asked of its agent and of
     /// itself.
     Replication,
     /// The local server, alone, takes writes.
     Mariadb,
     /// An HTTP GET to `address` answers 200 and the body contains the text.
-    Http { address: SocketAddr, path: String, contains: String },
+    Http {
+        address: SocketAddr,
+        path: String,
+        contains: String,
+    },
     /// Somebody listens there.
-    Listens { address: SocketAddr },
+    Listens {
+        address: SocketAddr,
+    },
     /// Somebody else's server listens there, or has not been installed yet ([`AWAITED`]): the file `seen` is there once it
     /// has listened. Who `notes` that makes the file. `ours` sees a server of Quorate's that has not left the port yet.
-    Expected { address: SocketAddr, seen: PathBuf, notes: bool, ours: Box<ProbeKind> },
+    Expected {
+        address: SocketAddr,
+        seen: PathBuf,
+        notes: bool,
+        ours: Box<ProbeKind>,
+    },
     /// The interface that has this address is named in the file: never a failure, for that is not known.
-    Interface { address: IpAddr, named_in: PathBuf },
+    Interface {
+        address: IpAddr,
+        named_in: PathBuf,
+    },
     /// A daemon has left no [`Note`] in this file, as it does for as long as something is wrong.
-    Noted { path: PathBuf },
+    Noted {
+        path: PathBuf,
+    },
     /// The agent on this host answers.
-    Agent { address: SocketAddr },
+    Agent {
+        address: SocketAddr,
+    },
     /// HAProxy answers on its socket.
-    HaproxyAlive { socket: PathBuf },
+    HaproxyAlive {
+        socket: PathBuf,
+    },
     /// HAProxy's own view over its socket: exactly one server of the backend takes connections.
-    HaproxyWriter { socket: PathBuf, backend: String },
+    HaproxyWriter {
+        socket: PathBuf,
+        backend: String,
+    },
     /// HAProxy's own view over its socket: some server of the backend takes connections.
-    HaproxyReader { socket: PathBuf, backend: String },
+    HaproxyReader {
+        socket: PathBuf,
+        backend: String,
+    },
     /// HAProxy's own view over its socket, of the backends in which no server takes connections ([`EMPTY`]): never a failure.
-    HaproxyBackends { socket: PathBuf },
+    HaproxyBackends {
+        socket: PathBuf,
+    },
     /// A database that somebody else keeps lets the account log in and takes writes; the file holds the password.
-    External { server: ExternalServer, password_file: PathBuf },
+    External {
+        server: ExternalServer,
+        password_file: PathBuf,
+    },
     /// A MariaDB server greets at this address.
-    SqlGreeting { address: SocketAddr },
+    SqlGreeting {
+        address: SocketAddr,
+    },
     /// The latest backup that was restored for a trial is not older than twice the time between backups; the directory that
     /// they go to is there, and binary logs are brought there as often as they should.
     Backup {
@@ -84,26 +130,43 @@ pub enum ProbeKind {
         vips: Vec<IpAddr>,
     },
     /// There is room where an engine keeps its data.
-    Disk { directory: PathBuf },
+    Disk {
+        directory: PathBuf,
+    },
     /// How many of the local MariaDB's connections are taken: never a failure, those that are open go on.
     Connections,
     /// Which of these schemas the local MariaDB lacks: never a failure, it serves the others.
-    Schemas { names: Vec<String> },
+    Schemas {
+        names: Vec<String>,
+    },
     /// What loads of backups left in the local MariaDB when they were cut off: never a failure.
     CutOffLoads,
     /// `/etc/hosts` leads each of these names to its address, and to no other.
-    Names { addresses: BTreeMap<String, IpAddr> },
+    Names {
+        addresses: BTreeMap<String, IpAddr>,
+    },
     /// Whether this host holds the address: never a failure, the holders are counted over all hosts.
-    Holds { address: IpAddr },
+    Holds {
+        address: IpAddr,
+    },
     /// This host has the address.
-    Has { address: IpAddr },
+    Has {
+        address: IpAddr,
+    },
     /// IPVS has a server behind each of these.
-    Director { services: Vec<SocketAddr> },
+    Director {
+        services: Vec<SocketAddr>,
+    },
     /// How long the certificate in this file is valid yet: never a failure, another host has the same.
-    Expiry { certificate: PathBuf },
+    Expiry {
+        certificate: PathBuf,
+    },
     /// The service's server passes [its own check](crate::service::Spec). One that somebody else starts is [`AWAITED`] until
     /// it has once; who `notes` that makes a file.
-    Service { name: String, notes: bool },
+    Service {
+        name: String,
+        notes: bool,
+    },
     /// The brick's fence follows etcd. It names whom it refuses ([`crate::once::FENCED`]).
     Fence,
     /// The brick is served. It names those that lack what it has ([`BEHIND`]).
@@ -113,12 +176,19 @@ pub enum ProbeKind {
     Mount,
     /// The host's own NTP server has a time, and the host's clock agrees with most of those that answer, these sources
     /// among them.
-    Clock { own: SocketAddr, sources: Vec<SocketAddr> },
+    Clock {
+        own: SocketAddr,
+        sources: Vec<SocketAddr>,
+    },
     /// Something of the bootstrap pair.
     Bootstrap(crate::bootstrap::Check),
+    Kubernetes(crate::kubernetes::Check),
     /// This program ends well and prints the text: for engines that bring a client of their own. An argument list, never a
     /// shell. Lines of the form `name=value` are readings.
-    Prints { run: Vec<String>, text: String },
+    Prints {
+        run: Vec<String>,
+        text: String,
+    },
     /// This host leaves none of these choices to another one because nobody reaches it; asked of its agent.
     Reached {
         agent: SocketAddr,

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::external::ExternalServer;
 use crate::firewall::Opening;
+use crate::kubernetes::Work;
 
 /// One piece of a host's desired state.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -163,7 +164,11 @@ pub enum Resource {
         member: String,
         through: Vec<SocketAddr>,
         change: EtcdChange,
+        /// Of Kubernetes' etcd, not of the cluster's own.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        of_kubernetes: bool,
     },
+    Kubernetes(Work),
     /// An empty directory that nobody can write into while nothing is mounted there.
     MountPoint {
         path: PathBuf,
@@ -257,6 +262,9 @@ pub struct Certificate {
     /// What a root that is trusted no more needs instead, where that is more than a new certificate does.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub distrust: Vec<Touch>,
+    /// One of [Kubernetes' authorities](crate::kubernetes::AUTHORITIES), where that issues it and is its root.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub authority: Option<String>,
 }
 
 /// What a comparison calls a root that was trusted and is no more.
@@ -380,6 +388,7 @@ impl Resource {
                 EtcdChange::SetAside { .. } => format!("etcdSetAside:{member}"),
                 EtcdChange::Leave { .. } => format!("etcdLeave:{member}"),
             },
+            Self::Kubernetes(work) => work.key(),
             Self::SecretFile { path, .. } => format!("file:{}", path.display()),
             Self::SqlSchema { name, .. } => format!("schema:{name}"),
             Self::ExternalSchema { server, name, .. } => format!("schema:{name}@{}", server.place()),
@@ -445,8 +454,19 @@ impl Resource {
                 | Self::GaleraLead { .. }
                 | Self::NewBrick(_)
                 | Self::EtcdMember { .. }
+                | Self::Kubernetes(_)
                 | Self::TakeBack { .. }
         )
+    }
+
+    /// Whether an act takes away for a while what serves.
+    pub fn disturbs(&self) -> bool {
+        matches!(self, Self::Kubernetes(Work::Master { restarts: true, .. } | Work::Kubelet { .. }))
+    }
+
+    /// Whether an act downloads, or waits for pods.
+    pub fn takes_long(&self) -> bool {
+        matches!(self, Self::Kubernetes(_))
     }
 
     /// Fills in identities that are made up for one run, by `identity`: the same for a name on every host.

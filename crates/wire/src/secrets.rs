@@ -4,6 +4,7 @@
 //! secret.
 
 use crate::external::ExternalServer;
+use crate::kubernetes::Work;
 use crate::probe::{Probe, ProbeKind};
 use crate::resource::{Certificate, Resource, SqlAuth};
 use crate::storage::NewBrick;
@@ -38,7 +39,17 @@ impl Resource {
                 read_each_time: _,
                 serves_only: _,
                 distrust: _,
+                authority: _,
             }) => issued.is_some(),
+            Self::Kubernetes(work) => match work {
+                Work::Enrol { issued, node: _ } => issued.is_some(),
+                Work::Fetch { release: _, from: _ }
+                | Work::Master { master: _, restarts: _ }
+                | Work::Kubelet { version: _, drain: _ }
+                | Work::Addons { addons: _, nodes: _, ready: _ }
+                | Work::Halt { node: _ }
+                | Work::Leave { node: _ } => false,
+            },
             Self::GaleraSeed { seed, member: _, members: _ } => seed.is_some(),
             Self::ExternalSchema { server, name: _, charset: _, collation: _ } => server.carries_secret(),
             Self::SqlAccount { auth, user: _, host: _, grants: _, within: _ } => match auth {
@@ -62,7 +73,7 @@ impl Resource {
             | Self::NewBrick(NewBrick { directory: _, place: _, subvolume: _, generation: _, sources: _ })
             | Self::TakeBack { key: _ }
             | Self::GaleraLead { member: _ }
-            | Self::EtcdMember { member: _, through: _, change: _ }
+            | Self::EtcdMember { member: _, through: _, change: _, of_kubernetes: _ }
             | Self::SqlSchema { name: _, charset: _, collation: _, held: _ }
             | Self::Openings { openings: _ }
             | Self::SqlWriterTable => false,
@@ -103,6 +114,7 @@ impl Probe {
             | ProbeKind::Fence
             | ProbeKind::Brick
             | ProbeKind::Bootstrap(_)
+            | ProbeKind::Kubernetes(_)
             | ProbeKind::Mount
             | ProbeKind::Clock { own: _, sources: _ }
             | ProbeKind::Prints { run: _, text: _ }

@@ -10,6 +10,8 @@ use serde::{Deserialize, Serialize};
 pub enum SnapshotRequest {
     /// Take one of etcd as it runs, through this host's member, and keep it here.
     Take,
+    /// The same of Kubernetes' etcd.
+    TakeOfKubernetes,
     /// Open one of those that lie beside the backups, and keep it here.
     Open { name: String, identity: Secret },
     /// The bytes of what is kept here from there on.

@@ -77,7 +77,7 @@ impl Component for Balancer {
 
     fn packages(&self) -> Vec<Package> {
         vec![Package {
-            units: &[UNIT, crate::gateway::proxy::UNIT],
+            units: &[UNIT, crate::gateway::proxy::UNIT, crate::kubernetes::BALANCER_UNIT],
             accounts: "u haproxy - \"HAProxy\" /var/lib/haproxy\n",
             directories: "d /var/lib/haproxy 0755 root root -\nd /var/lib/haproxy/dev 0755 root root -\n\
                           d /run/haproxy 2775 haproxy haproxy -\n",

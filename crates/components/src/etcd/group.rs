@@ -1,13 +1,14 @@
 //! What is known of etcd's members: by the file, by their disks, and by etcd itself.
 
-use model::{Cluster, Host, HostName};
+use model::{Host, HostName};
 use wire::facts::EtcdMember;
 use wire::{EtcdChange, Fact, Note, Resource};
 
-use super::{UNIT, client, data_query, members_query, peer_url};
+use super::Etcd;
 use crate::component::ClusterFacts;
 
 pub(super) struct Group<'a> {
+    pub etcd: Etcd,
     pub view: ClusterFacts<'a>,
     /// Of the file.
     pub members: Vec<&'a Host>,
@@ -35,15 +36,16 @@ pub(super) enum Case<'a> {
 }
 
 impl<'a> Group<'a> {
-    pub fn of(view: ClusterFacts<'a>) -> Self {
-        let members = view.cluster.etcd_members();
-        let has_data = |h: &&Host| matches!(view.fact(&h.name, &data_query(view.cluster)), Some(Fact::Exists(true)));
-        let known = members.iter().find_map(|h| match view.fact(&h.name, &members_query(view.cluster, h)) {
+    pub fn of(etcd: Etcd, view: ClusterFacts<'a>) -> Self {
+        let members = etcd.members(view.cluster);
+        let has_data =
+            |h: &&Host| matches!(view.fact(&h.name, &etcd.data_query(view.cluster)), Some(Fact::Exists(true)));
+        let known = members.iter().find_map(|h| match view.fact(&h.name, &etcd.members_query(view.cluster, h)) {
             Some(Fact::EtcdMembers(Ok(known))) => Some(known.as_slice()),
             _ => None,
         });
         let populated = members.iter().copied().filter(has_data).collect();
-        Self { view, members, populated, known }
+        Self { etcd, view, members, populated, known }
     }
 
     fn all(&self) -> impl Iterator<Item = &'a EtcdMember> + use<'a> {
@@ -55,17 +57,17 @@ impl<'a> Group<'a> {
     }
 
     pub fn case(&self, host: &Host) -> Case<'a> {
-        if let Some(refusal) = self.known.and_then(|known| other_identity(self.view.cluster, host, known)) {
+        if let Some(refusal) = self.known.and_then(|known| self.other_identity(host, known)) {
             return Case::Other(refusal);
         }
         let member = self.all().find(|m| is(m, host));
         // It has been let in, and has not come up yet.
-        let expected = self.all().any(|m| m.name.is_empty() && is_at(self.view.cluster, m, host));
+        let expected = self.all().any(|m| m.name.is_empty() && self.is_at(m, host));
         let has_data = self.populated.iter().any(|h| h.name == host.name);
         match self.known {
             _ if !self.reached(&host.name) => Case::Away,
             None if has_data => Case::Member { learner: false },
-            None if self.view.came_up(&host.name, UNIT) => Case::Emptied,
+            None if self.view.came_up(&host.name, self.etcd.unit()) => Case::Emptied,
             None => Case::Blank,
             Some(_) if has_data && (member.is_some() || expected) => {
                 Case::Member { learner: member.is_some_and(|m| m.learner) }
@@ -78,26 +80,25 @@ impl<'a> Group<'a> {
 
     /// Members that the file does not name.
     pub fn strangers(&self) -> Vec<String> {
-        let named = |m: &&EtcdMember| self.members.iter().any(|h| is(m, h) || is_at(self.view.cluster, m, h));
+        let named = |m: &&EtcdMember| self.members.iter().any(|h| is(m, h) || self.is_at(m, h));
         self.all().filter(|m| !named(m) && !m.name.is_empty()).map(|m| m.name.clone()).collect()
     }
 
     /// etcd lets one in at a time: one that does not come, or is away, is in the way of others.
     pub fn in_the_way(&self) -> Vec<Resource> {
-        let comes = |m: &&EtcdMember| {
-            self.members.iter().any(|h| (is(m, h) || is_at(self.view.cluster, m, h)) && self.reached(&h.name))
-        };
-        let through: Vec<_> = self.populated.iter().map(|h| client(self.view.cluster, h)).collect();
+        let comes =
+            |m: &&EtcdMember| self.members.iter().any(|h| (is(m, h) || self.is_at(m, h)) && self.reached(&h.name));
+        let through: Vec<_> = self.populated.iter().map(|h| self.etcd.client(self.view.cluster, h)).collect();
         let leaves = |m: &EtcdMember| {
             let change = EtcdChange::Leave { peer_url: m.peer_urls.first()?.clone() };
-            Some(Resource::EtcdMember { member: m.name.clone(), through: through.clone(), change })
+            Some(self.etcd.member(m.name.clone(), through.clone(), change))
         };
         self.all().filter(|m| m.learner && !comes(m)).filter_map(leaves).collect()
     }
 
     /// In the order in which they join: who was let in before, and has no vote yet, comes first.
     pub fn in_order(&self) -> Vec<&'a Host> {
-        let let_in = |h: &&Host| self.all().any(|m| m.learner && (is(m, h) || is_at(self.view.cluster, m, h)));
+        let let_in = |h: &&Host| self.all().any(|m| m.learner && (is(m, h) || self.is_at(m, h)));
         let (first, then): (Vec<_>, Vec<_>) = self.members.iter().copied().partition(let_in);
         [first, then].concat()
     }
@@ -125,34 +126,38 @@ impl<'a> Group<'a> {
     pub fn may_have_had_quorum(&self) -> bool {
         let absent = self.view.absent(&self.members).len();
         self.populated.len() + absent > self.members.len() / 2
-            || self.members.iter().any(|h| self.view.came_up(&h.name, UNIT))
+            || self.members.iter().any(|h| self.view.came_up(&h.name, self.etcd.unit()))
     }
 
     /// What becomes of a host's member, with the word of the others that have data.
     pub fn change(&self, host: &Host, change: EtcdChange) -> Resource {
-        let through =
-            self.populated.iter().filter(|h| h.name != host.name).map(|h| client(self.view.cluster, h)).collect();
-        Resource::EtcdMember { member: host.name.to_string(), through, change }
+        let through = self
+            .populated
+            .iter()
+            .filter(|h| h.name != host.name)
+            .map(|h| self.etcd.client(self.view.cluster, h))
+            .collect();
+        self.etcd.member(host.name.to_string(), through, change)
+    }
+
+    fn is_at(&self, member: &EtcdMember, host: &Host) -> bool {
+        member.peer_urls.contains(&self.etcd.peer_url(self.view.cluster, host))
+    }
+
+    /// Why a host is not the member that the file takes it for.
+    fn other_identity(&self, host: &Host, known: &[EtcdMember]) -> Option<Note> {
+        let note = match known.iter().find(|m| is(m, host)) {
+            Some(member) if self.is_at(member, host) => return None,
+            Some(member) => Note::new("etcd-member-moved").with("was", member.peer_urls.join(", ")),
+            None => {
+                let here = known.iter().find(|m| self.is_at(m, host) && !m.name.is_empty())?;
+                Note::new("etcd-member-renamed").with("was", &here.name)
+            }
+        };
+        Some(note.with("host", &host.name).with("address", host.address))
     }
 }
 
 fn is(member: &EtcdMember, host: &Host) -> bool {
     member.name == host.name.as_str()
-}
-
-fn is_at(cluster: &Cluster, member: &EtcdMember, host: &Host) -> bool {
-    member.peer_urls.contains(&peer_url(cluster, host))
-}
-
-/// Why a host is not the member that the file takes it for.
-fn other_identity(cluster: &Cluster, host: &Host, known: &[EtcdMember]) -> Option<Note> {
-    let note = match known.iter().find(|m| is(m, host)) {
-        Some(member) if is_at(cluster, member, host) => return None,
-        Some(member) => Note::new("etcd-member-moved").with("was", member.peer_urls.join(", ")),
-        None => {
-            let here = known.iter().find(|m| is_at(cluster, m, host) && !m.name.is_empty())?;
-            Note::new("etcd-member-renamed").with("was", &here.name)
-        }
-    };
-    Some(note.with("host", &host.name).with("address", host.address))
 }

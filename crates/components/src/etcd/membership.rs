@@ -13,19 +13,20 @@ use std::path::Path;
 
 use model::{Cluster, DatabaseMode, Host, HostName};
 use wire::facts::EtcdMember;
+use wire::kubernetes::Work;
 use wire::{EtcdChange, Fact, Note, Resource};
 
 use super::group::{Case, Group};
-use super::{ETCD_ALONE, ETCD_EXISTING, ETCD_NEW, FLAG, UNIT, data_dir, peer_url, unit_query};
+use super::{ETCD_ALONE, ETCD_EXISTING, ETCD_NEW, Etcd};
 use crate::component::{ClusterFacts, Membership, Start};
 
 /// Decides for every reached member how it starts.
-pub fn decide(view: ClusterFacts<'_>) -> Membership {
-    let group = Group::of(view);
+pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
+    let group = Group::of(etcd, view);
     // The operator's word, where most members are gone and will not come back.
     let left = view.recover_with.filter(|_| group.lost_quorum());
     if let Some(survivor) = left.and_then(|name| group.populated.iter().find(|h| h.name == *name)) {
-        return recover(view, survivor, &group.members);
+        return recover(&group, survivor);
     }
     let mut membership = Membership { strangers: group.strangers(), ..Membership::default() };
     let in_the_way = group.in_the_way();
@@ -52,7 +53,7 @@ pub fn decide(view: ClusterFacts<'_>) -> Membership {
             },
             // Perhaps only a filesystem that is not mounted: a new cluster beside it would be the second one.
             Case::Emptied => Start::Refused(
-                Note::new("etcd-data-gone").with("host", &host.name).with("path", data_dir(view.cluster)),
+                Note::new("etcd-data-gone").with("host", &host.name).with("path", etcd.data_dir(view.cluster)),
             ),
             Case::Blank => found(&group, host),
         };
@@ -80,9 +81,10 @@ fn join(group: &Group<'_>, host: &Host, former: Option<&EtcdMember>, after: Opti
         // A host that comes anew can as well come later; one that is there is repaired as far as it can be.
         return Err(if former.is_some() { Start::Waits(note) } else { Start::Refused(note) });
     }
-    let join = EtcdChange::Join { peer_url: peer_url(group.view.cluster, host), flag: FLAG.into() };
+    let join =
+        EtcdChange::Join { peer_url: group.etcd.peer_url(group.view.cluster, host), flag: group.etcd.flag().into() };
     // One that ends and starts all the time would take for itself what the right start is told.
-    let ended = Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false };
+    let ended = group.etcd.runs(false);
     Ok(Start::With { flags: vec![ended, group.change(host, join)], after: after.cloned().into_iter().collect() })
 }
 
@@ -96,20 +98,25 @@ fn found(group: &Group<'_>, host: &Host) -> Start {
     if group.known.is_none() && group.may_have_had_quorum() {
         return Start::Waits(Note::new("etcd-quorum-first").with("host", &host.name));
     }
-    Start::With { flags: vec![founding_flag()], after: vec![] }
+    Start::With {
+        flags: vec![Resource::Flag { path: group.etcd.flag().into(), content: format!("{ETCD_NEW}\n") }],
+        after: vec![],
+    }
 }
 
 /// One member goes on alone, with what it has; the others join it anew when it works.
-fn recover(view: ClusterFacts<'_>, survivor: &Host, members: &[&Host]) -> Membership {
+fn recover(group: &Group<'_>, survivor: &Host) -> Membership {
+    let &Group { etcd, view, ref members, .. } = group;
     let mut membership = Membership::default();
     for host in members.iter().filter(|h| h.name != survivor.name && view.facts.contains_key(&h.name)) {
         let note = Note::new("etcd-recovery-follows").with("host", &survivor.name);
         membership.starts.insert(host.name.clone(), Start::Waits(note));
     }
-    let before = alone(view.cluster, survivor, ETCD_ALONE);
-    let runs = matches!(view.fact(&survivor.name, &unit_query()), Some(Fact::Unit(unit)) if unit.active == "active");
+    let before = alone(etcd, view.cluster, survivor, ETCD_ALONE);
+    let runs =
+        matches!(view.fact(&survivor.name, &etcd.unit_query()), Some(Fact::Unit(unit)) if unit.active == "active");
     if runs {
-        membership.then.insert(survivor.name.clone(), [before, vec![unit(true)]].concat());
+        membership.then.insert(survivor.name.clone(), [before, vec![etcd.runs(true)]].concat());
     } else {
         membership.starts.insert(survivor.name.clone(), Start::With { flags: before, after: vec![] });
     }
@@ -117,54 +124,51 @@ fn recover(view: ClusterFacts<'_>, survivor: &Host, members: &[&Host]) -> Member
     membership
 }
 
-fn unit(active: bool) -> Resource {
-    Resource::Unit { name: UNIT.to_owned(), enabled: true, active }
-}
-
 /// What lets a member that has ended go on without the others at its next start, which is told this.
-fn alone(cluster: &Cluster, survivor: &Host, told: &str) -> Vec<Resource> {
-    let flag = |content| Resource::Flag { path: FLAG.into(), content };
-    if !matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::Replication(_))) {
+fn alone(etcd: Etcd, cluster: &Cluster, survivor: &Host, told: &str) -> Vec<Resource> {
+    let flag = |content| Resource::Flag { path: etcd.flag().into(), content };
+    if !etcd.is_own() || !matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::Replication(_))) {
         // Its end takes away what a start was told, so it has ended before.
-        return vec![unit(false), flag(format!("{told}\n"))];
+        return vec![etcd.runs(false), flag(format!("{told}\n"))];
     }
     // Who has every write of the database stands here too, and the last word on it may be lost. No agent may read that:
     // it goes before anybody but this host can ask.
     let own = SocketAddr::from((Ipv4Addr::LOCALHOST, cluster.etcd.client_port));
     let change = EtcdChange::Forget { prefix: wire::replication::KEYS.to_owned() };
     vec![
-        unit(false),
+        etcd.runs(false),
         flag(format!("{told}\nETCD_LISTEN_CLIENT_URLS=https://{own}\n")),
-        unit(true),
-        Resource::EtcdMember { member: survivor.name.to_string(), through: vec![own], change },
-        unit(false),
+        etcd.runs(true),
+        etcd.member(survivor.name.to_string(), vec![own], change),
+        etcd.runs(false),
     ]
 }
 
 /// What brings all members back to a snapshot that lies on `host`, one host after another: it alone has data then and works,
 /// and the next run lets the others join it.
-pub fn go_back(cluster: &Cluster, host: &HostName, snapshot: &Path) -> Vec<(HostName, Vec<Resource>)> {
-    let members = cluster.etcd_members();
-    let change =
-        |member: &Host, change| Resource::EtcdMember { member: member.name.to_string(), through: vec![], change };
-    let aside = |member: &Host, restored| vec![unit(false), change(member, EtcdChange::SetAside { restored })];
+pub fn go_back(etcd: Etcd, cluster: &Cluster, host: &HostName, snapshot: &Path) -> Vec<(HostName, Vec<Resource>)> {
+    let members = etcd.members(cluster);
+    let change = |member: &Host, change| etcd.member(member.name.to_string(), vec![], change);
+    let aside = |member: &Host, restored| vec![etcd.runs(false), change(member, EtcdChange::SetAside { restored })];
     let Some(first) = members.iter().find(|member| member.name == *host) else { return vec![] };
-    let restore = EtcdChange::Restore { snapshot: snapshot.to_owned(), peer_url: peer_url(cluster, first) };
+    let restore = EtcdChange::Restore { snapshot: snapshot.to_owned(), peer_url: etcd.peer_url(cluster, first) };
     let mut steps = vec![(host.clone(), vec![change(first, restore)])];
+    let halt =
+        |node: &Host| (node.name.clone(), vec![Resource::Kubernetes(Work::Halt { node: node.name.to_string() })]);
+    steps.extend(cluster.nodes().into_iter().filter(|_| !etcd.is_own()).map(halt));
     // None of them may go on with what it had beside the one that was restored.
     let others = members.iter().filter(|member| member.name != *host);
     steps.extend(others.map(|member| (member.name.clone(), aside(member, false))));
-    steps.push((host.clone(), [aside(first, true), alone(cluster, first, ETCD_EXISTING), vec![unit(true)]].concat()));
+    steps.push((
+        host.clone(),
+        [aside(first, true), alone(etcd, cluster, first, ETCD_EXISTING), vec![etcd.runs(true)]].concat(),
+    ));
     steps
 }
 
 /// Those that have data, and whether etcd works.
-pub fn with_data(view: ClusterFacts<'_>) -> (Vec<HostName>, bool) {
-    let group = Group::of(view);
+pub fn with_data(etcd: Etcd, view: ClusterFacts<'_>) -> (Vec<HostName>, bool) {
+    let group = Group::of(etcd, view);
     // A member lists the others also when it has lost them.
     (group.populated.iter().map(|host| host.name.clone()).collect(), group.known.is_some() && group.agrees())
-}
-
-fn founding_flag() -> Resource {
-    Resource::Flag { path: FLAG.into(), content: format!("{ETCD_NEW}\n") }
 }

@@ -1,10 +1,10 @@
-//! etcd: coordination for the control plane, with mutual TLS for clients and peers.
+//! etcd, with mutual TLS for clients and peers: the cluster's own, for coordination, and a second one for Kubernetes.
 
 mod group;
+mod instance;
 mod membership;
 
 use std::net::{Ipv4Addr, SocketAddr};
-use std::path::PathBuf;
 
 use minijinja::context;
 use model::{Cluster, Host, HostName};
@@ -23,12 +23,14 @@ use crate::render::render;
 use crate::rule::{Capability, Rule};
 use crate::{agent, room};
 
-pub struct Etcd;
+pub use instance::Etcd;
 
 pub(crate) const ID: &str = "etcd";
 const PACKAGE: &str = "etcd-server";
 const CLIENT: &str = "etcd-client";
+pub(crate) const OF_KUBERNETES: &str = "kube-etcd";
 const UNIT: &str = "etcd.service";
+const KUBERNETES_UNIT: &str = "quorate-kube-etcd.service";
 /// What it is started with.
 pub const SETTINGS: &str = "/etc/quorate/etcd/etcd.env";
 /// Where its data are: as usual, and beside another etcd. kubeadm wants `/var/lib/etcd` empty, and its reset wipes it.
@@ -47,38 +49,43 @@ const JOIN_LIMIT: u64 = 1000;
 
 impl Component for Etcd {
     fn id(&self) -> &'static str {
-        ID
+        if self.is_own() { ID } else { OF_KUBERNETES }
     }
 
     fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
+        let words = Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") };
+        if self.is_own() { words } else { Words::default() }
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        cluster.etcd_members()
+        self.members(cluster)
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        vec![unit_query(), data_query(cluster), members_query(cluster, host)]
+        vec![self.unit_query(), self.data_query(cluster), self.members_query(cluster, host)]
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let restart = || vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
+        let restart = || vec![Touch { unit: self.unit().to_owned(), effect: UnitEffect::Restart }];
         // By address: a file whose hosts stand in another order changes nothing.
-        let mut members = at.cluster.etcd_members();
+        let mut members = self.members(at.cluster);
         members.sort_by_key(|h| h.address);
-        let members: Vec<_> = members.iter().map(|h| format!("{}={}", h.name, peer_url(at.cluster, h))).collect();
-        let guard =
-            render(include_str!("quorate-data.conf.j2"), context! { data_dir => data_dir(at.cluster), flag => FLAG });
-        vec![
+        let members: Vec<_> = members.iter().map(|h| format!("{}={}", h.name, self.peer_url(at.cluster, h))).collect();
+        let ([client_port, peer_port], additions) =
+            (self.listens(at.cluster), format!("/etc/systemd/system/{}.d", self.unit()));
+        let guard = render(
+            include_str!("quorate-data.conf.j2"),
+            context! { data_dir => self.data_dir(at.cluster), flag => self.flag() },
+        );
+        let mut resources = vec![
             Resource::package(PACKAGE),
             // Restores snapshots, on a day when no package source may be there.
             Resource::package(CLIENT),
             // The package makes it once: a lost disk takes it along.
-            directory(data_dir(at.cluster).trim_end_matches("/quorate"), "etcd", "etcd", 0o700),
-            directory(CERTIFICATES, "root", "etcd", 0o750),
+            directory(self.data_dir(at.cluster).trim_end_matches("/quorate"), "etcd", "etcd", 0o700),
+            directory(self.certificates(), "root", "etcd", 0o750),
             Resource::Certificate(Certificate {
-                dir: CERTIFICATES.into(),
+                dir: self.certificates().into(),
                 name: "member".to_owned(),
                 owner: "etcd".to_owned(),
                 common_name: format!("{}.{}", at.host.name, at.cluster.name),
@@ -90,16 +97,17 @@ impl Component for Etcd {
                 read_each_time: true,
                 serves_only: false,
                 distrust: vec![],
+                authority: (!self.is_own()).then(|| wire::kubernetes::ETCD_CA.to_owned()),
             }),
             Resource::File {
-                path: SETTINGS.into(),
+                path: self.settings().into(),
                 content: render(
                     include_str!("etcd.env.j2"),
                     context! {
                         name => at.host.name.as_str(), address => at.host.address.to_string(),
                         token => at.cluster.name.as_str(), members => members.join(","),
-                        data_dir => data_dir(at.cluster), certificates => CERTIFICATES,
-                        client_port => at.cluster.etcd.client_port, peer_port => at.cluster.etcd.peer_port,
+                        data_dir => self.data_dir(at.cluster), certificates => self.certificates(),
+                        client_port, peer_port, health => self.health().map(|address| address.to_string()),
                     },
                 ),
                 owner: "root".to_owned(),
@@ -108,10 +116,13 @@ impl Component for Etcd {
                 touches: restart(),
                 later: vec![ETCD_MEMBERS.to_owned()],
             },
-            directory("/etc/systemd/system/etcd.service.d", "root", "root", 0o755),
+            directory(&additions, "root", "root", 0o755),
             Resource::File {
-                path: "/etc/systemd/system/etcd.service.d/quorate.conf".into(),
-                content: render(include_str!("etcd.service.j2"), context! { flag => FLAG }),
+                path: format!("{additions}/quorate.conf").into(),
+                content: render(
+                    include_str!("etcd.service.j2"),
+                    context! { flag => self.flag(), settings => self.settings() },
+                ),
                 owner: "root".to_owned(),
                 group: "root".to_owned(),
                 mode: 0o644,
@@ -120,15 +131,24 @@ impl Component for Etcd {
                 later: vec!["TimeoutStopSec=".to_owned(), "#".to_owned()],
             },
             // It counts at the next start alone, so nobody has to take it up.
-            plain_file("/etc/systemd/system/etcd.service.d/quorate-data.conf", guard, vec![]),
-            Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
-        ]
+            plain_file(&format!("{additions}/quorate-data.conf"), guard, vec![]),
+        ];
+        let unit = || {
+            plain_file(
+                &format!("/etc/systemd/system/{KUBERNETES_UNIT}"),
+                include_str!("kubernetes.service").to_owned(),
+                restart(),
+            )
+        };
+        resources.extend((!self.is_own()).then(unit));
+        resources.push(self.runs(true));
+        resources
     }
 
     fn packages(&self) -> Vec<Package> {
         vec![
             Package {
-                units: &[UNIT],
+                units: &[UNIT, KUBERNETES_UNIT],
                 accounts: "u etcd - \"etcd\" /var/lib/etcd\n",
                 directories: "d /var/lib/etcd 0700 etcd etcd -\n",
                 ..Package::plain(PACKAGE)
@@ -142,11 +162,11 @@ impl Component for Etcd {
     }
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
-        membership::decide(view)
+        self.named_in(membership::decide(*self, view))
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
-        let ours = [at.cluster.etcd.client_port, at.cluster.etcd.peer_port];
+        let ours = if self.is_own() { self.listens(at.cluster) } else { return vec![] };
         let others = crate::on(at.cluster, at.host).filter(|other| other.id() != ID);
         let ports =
             others.flat_map(|other| other.ports(at.cluster, at.host).into_iter().map(|port| (other.id(), port)));
@@ -163,7 +183,7 @@ impl Component for Etcd {
         let (was, wanted) = (&before.etcd, &after.etcd);
         let moves = (was.client_port, was.peer_port) != (wanted.client_port, wanted.peer_port);
         let note = || Note::new("etcd-ports-fixed").with("client", was.client_port).with("peer", was.peer_port);
-        (moves && !before.etcd_members().is_empty()).then(note)
+        (self.is_own() && moves && !before.etcd_members().is_empty()).then(note)
     }
 
     fn founds_alone(&self, flag: &Resource) -> bool {
@@ -176,20 +196,29 @@ impl Component for Etcd {
     }
 
     fn farewell(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
-        let members = cluster.etcd_members();
+        let members = self.members(cluster);
         let others = members.iter().filter(|h| h.name != *leaving).copied();
-        let (member, through) = (leaving.to_string(), others.map(|h| client(cluster, h)).collect());
+        let (member, through) = (leaving.to_string(), others.map(|h| self.client(cluster, h)).collect());
         let leaves = members.iter().find(|h| h.name == *leaving);
-        let change = leaves.map(|host| EtcdChange::Leave { peer_url: peer_url(cluster, host) });
-        change.map(|change| Resource::EtcdMember { member, through, change }).into_iter().collect()
+        let change = leaves.map(|host| EtcdChange::Leave { peer_url: self.peer_url(cluster, host) });
+        change.map(|change| self.member(member, through, change)).into_iter().collect()
     }
 
     fn snapshots(&self) -> Option<Snapshots> {
-        Some(Snapshots { members: membership::with_data, restore: membership::go_back })
+        Some(match self {
+            Self::Own => Snapshots {
+                members: |view| membership::with_data(Self::Own, view),
+                restore: |cluster, host, snapshot| membership::go_back(Self::Own, cluster, host, snapshot),
+            },
+            Self::OfKubernetes => Snapshots {
+                members: |view| membership::with_data(Self::OfKubernetes, view),
+                restore: |cluster, host, snapshot| membership::go_back(Self::OfKubernetes, cluster, host, snapshot),
+            },
+        })
     }
 
     fn data_unit(&self) -> Option<&'static str> {
-        Some(UNIT)
+        Some(self.unit())
     }
 
     fn rollout(&self) -> Rollout {
@@ -197,31 +226,31 @@ impl Component for Etcd {
     }
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        let members = cluster.etcd_members();
+        let members = self.members(cluster);
         if members.is_empty() {
             return vec![];
         }
-        let up = members.iter().map(|h| Rule::up(ID, &h.name)).collect();
-        vec![(Capability::Coordination, Rule::majority(up))]
+        let up = members.iter().map(|h| Rule::up(self.id(), &h.name)).collect();
+        vec![(if self.is_own() { Capability::Coordination } else { Capability::Control }, Rule::majority(up))]
     }
 
     fn failures(&self, cluster: &Cluster, _host: &Host) -> Vec<Fault> {
-        unit_failures(UNIT, Some(data_dir(cluster)))
+        unit_failures(self.unit(), Some(self.data_dir(cluster)))
     }
 
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let member = Probe {
-            component: ID.to_owned(),
+            component: self.id().to_owned(),
             name: "member".to_owned(),
             kind: ProbeKind::Etcd {
-                address: client(cluster, host),
-                ca: certificate("ca.crt"),
-                certificate: certificate("member.crt"),
-                key: certificate("member.key"),
-                members: cluster.etcd_members().iter().map(|h| h.name.to_string()).collect(),
+                address: self.client(cluster, host),
+                ca: self.certificate("ca.crt"),
+                certificate: self.certificate("member.crt"),
+                key: self.certificate("member.key"),
+                members: self.members(cluster).iter().map(|h| h.name.to_string()).collect(),
             },
         };
-        vec![member, room::disk(ID, data_dir(cluster))]
+        vec![member, room::disk(self.id(), self.data_dir(cluster))]
     }
 
     fn awaits(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
@@ -238,8 +267,15 @@ impl Component for Etcd {
     fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
         // The member's own certificate is for etcd alone to read.
         let by_agent = |mut probe: Probe| {
-            if let ProbeKind::Etcd { ca, certificate, key, .. } = &mut probe.kind {
-                (*ca, *certificate, *key) = agent::certificate();
+            match (&mut probe.kind, self.health()) {
+                (ProbeKind::Etcd { ca, certificate, key, .. }, None) => {
+                    (*ca, *certificate, *key) = agent::certificate()
+                }
+                // Whoever has one for Kubernetes' etcd reads all its secrets.
+                (kind @ ProbeKind::Etcd { .. }, Some(address)) => {
+                    *kind = ProbeKind::Http { address, path: "/health".to_owned(), contains: "true".to_owned() };
+                }
+                _ => {}
             }
             (None, probe)
         };
@@ -252,11 +288,12 @@ impl Component for Etcd {
     }
 
     fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
-        if cluster.etcd_members().is_empty() { vec![] } else { room::disk_watches(ID) }
+        if self.members(cluster).is_empty() { vec![] } else { room::disk_watches(self.id()) }
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        [cluster.etcd.client_port, cluster.etcd.peer_port].map(|port| Port::Tcp(port, Caller::Peers)).to_vec()
+        let health = self.health().map(|address| Port::Tcp(address.port(), Caller::Host));
+        self.listens(cluster).map(|port| Port::Tcp(port, Caller::Peers)).into_iter().chain(health).collect()
     }
 
     fn processes(&self) -> &'static [&'static str] {
@@ -264,13 +301,9 @@ impl Component for Etcd {
     }
 }
 
-fn certificate(file: &str) -> PathBuf {
-    PathBuf::from(CERTIFICATES).join(file)
-}
-
 /// What `etcdctl` reads to find the member of its own host, for root.
 pub fn environment(cluster: &Cluster) -> Vec<(&'static str, String)> {
-    let file = |name: &str| certificate(name).display().to_string();
+    let file = |name: &str| Etcd::Own.certificate(name).display().to_string();
     vec![
         ("ETCDCTL_API", "3".to_owned()),
         ("ETCDCTL_ENDPOINTS", format!("https://127.0.0.1:{}", cluster.etcd.client_port)),
@@ -282,8 +315,12 @@ pub fn environment(cluster: &Cluster) -> Vec<(&'static str, String)> {
 
 /// The way to these members with the host's own certificate, for root.
 pub fn access(endpoints: &[SocketAddr]) -> Access {
-    let [ca, certificate, key] = ["ca.crt", "member.crt", "member.key"].map(certificate);
-    Access { endpoints: endpoints.to_owned(), ca, certificate, key }
+    Etcd::Own.access(endpoints)
+}
+
+/// The same for Kubernetes' etcd.
+pub fn access_of_kubernetes(endpoints: &[SocketAddr]) -> Access {
+    Etcd::OfKubernetes.access(endpoints)
 }
 
 /// The same with the certificate that the agent of every host has.
@@ -311,26 +348,5 @@ pub fn own_address(settings: &str) -> SocketAddr {
 }
 
 pub(crate) fn client(cluster: &Cluster, host: &Host) -> SocketAddr {
-    SocketAddr::new(host.address, cluster.etcd.client_port)
-}
-
-fn peer_url(cluster: &Cluster, host: &Host) -> String {
-    format!("https://{}", SocketAddr::new(host.address, cluster.etcd.peer_port))
-}
-
-fn unit_query() -> FactQuery {
-    FactQuery::Unit(UNIT.to_owned())
-}
-
-fn data_query(cluster: &Cluster) -> FactQuery {
-    FactQuery::Exists(PathBuf::from(data_dir(cluster)).join("member"))
-}
-
-fn members_query(cluster: &Cluster, host: &Host) -> FactQuery {
-    FactQuery::EtcdMembers {
-        address: client(cluster, host),
-        ca: certificate("ca.crt"),
-        certificate: certificate("member.crt"),
-        key: certificate("member.key"),
-    }
+    Etcd::Own.client(cluster, host)
 }

@@ -93,6 +93,7 @@ pub(super) fn desired(at: At<'_>, reload: &Touch) -> Vec<Resource> {
             read_each_time: false,
             serves_only: true,
             distrust: vec![],
+            authority: None,
         }));
     }
     resources

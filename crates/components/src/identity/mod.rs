@@ -65,6 +65,7 @@ pub fn certificate(
         read_each_time: false,
         serves_only: false,
         distrust: vec![],
+        authority: None,
     }
 }
 

@@ -121,6 +121,7 @@ pub(crate) fn certificate(at: At<'_>, group: bool) -> Resource {
         read_each_time: false,
         serves_only: false,
         distrust: if group { vec![touch(UnitEffect::Restart)] } else { vec![] },
+        authority: None,
     })
 }
 

@@ -1,7 +1,7 @@
 //! The platform itself: its console and API on the control hosts, and the workloads on the compute hosts.
 //!
-//! Cloudpods, Rainbond, Rancher and DCE have installers of their own, which run on the foundation that Quorate builds; for a
-//! later version, Kubernetes is Quorate's own business.
+//! Cloudpods, Rainbond, Rancher and DCE have installers of their own, which run on the foundation that Quorate builds.
+//! Kubernetes alone is Quorate's own business ([`crate::kubernetes`]), and stands here only where the file says too little.
 
 mod cloudpods;
 mod dce;
@@ -44,7 +44,7 @@ fn deployable(cluster: &Cluster) -> Deployable {
 
 /// The hosts with the role, where there is a platform.
 fn with_role(cluster: &Cluster, role: Role) -> Vec<&Host> {
-    if cluster.platform.is_some() { cluster.with_role(role) } else { vec![] }
+    if cluster.platform.is_some() && cluster.kubernetes.is_none() { cluster.with_role(role) } else { vec![] }
 }
 
 impl Component for Platform {
@@ -87,7 +87,7 @@ impl Component for Platform {
     }
 
     fn rests_on(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
-        let Some(platform) = cluster.platform else { return vec![] };
+        let Some(platform) = cluster.platform.filter(|_| cluster.kubernetes.is_none()) else { return vec![] };
         let mut lower = Vec::new();
         // Users come in through the gateways, unless the control plane has an endpoint of its own.
         if cluster.endpoint(model::CONTROL).is_none() {

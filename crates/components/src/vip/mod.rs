@@ -14,7 +14,7 @@ use crate::installed::Package;
 use crate::reach::{ENDPOINT, Published, candidates, published};
 use crate::render::render;
 use crate::rule::{Capability, Rule};
-use crate::{balancer, behind, bootstrap, gateway, leftovers, lvs, maxscale, platform, replication};
+use crate::{balancer, behind, bootstrap, gateway, kubernetes, leftovers, lvs, maxscale, platform, replication};
 
 pub struct Vip;
 
@@ -23,7 +23,7 @@ pub const UNIT: &str = "keepalived.service";
 const SETTINGS: &str = "/etc/keepalived/keepalived.conf";
 
 /// The component that answers at an endpoint's address.
-fn service(endpoint: &Endpoint) -> &'static str {
+fn service(cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
     match (endpoint.through, behind(endpoint)) {
         _ if endpoint.ports_by == Owner::Platform => platform::listeners::ID,
         _ if endpoint.pair => bootstrap::ID,
@@ -31,6 +31,7 @@ fn service(endpoint: &Endpoint) -> &'static str {
         _ if endpoint.proxied => gateway::ID,
         (Some(Through::Maxscale), _) => maxscale::ID,
         (Some(Through::Haproxy), _) | (None, Capability::Database | Capability::Reads) => balancer::ID,
+        (None, Capability::Control) if cluster.kubernetes.is_some() => kubernetes::ID,
         (None, Capability::Control) => platform::ID,
         (None, _) => gateway::ID,
     }
@@ -38,8 +39,8 @@ fn service(endpoint: &Endpoint) -> &'static str {
 
 /// The agent's verdict on whether this host can serve an endpoint: of what balances the database, whichever it is, there
 /// is one.
-fn verdict(endpoint: &Endpoint) -> &'static str {
-    match service(endpoint) {
+fn verdict(cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
+    match service(cluster, endpoint) {
         maxscale::ID => balancer::ID,
         other => other,
     }
@@ -120,7 +121,7 @@ impl Component for Vip {
 
     fn deployable(&self, cluster: &Cluster, host: &Host) -> Deployable {
         // Of the platform's own servers the agent has no verdict yet, and an address must not stay with a dead one.
-        let judged = |e: &Endpoint| service(e) != platform::ID;
+        let judged = |e: &Endpoint| service(cluster, e) != platform::ID;
         if of_host(cluster, host).iter().all(|(e, _)| judged(e)) { Deployable::Now } else { Deployable::Later }
     }
 
@@ -211,7 +212,7 @@ impl Component for Vip {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         moved(cluster)
             .map(|(endpoint, vip)| {
-                let service = service(endpoint);
+                let service = service(cluster, endpoint);
                 // Not the agent: the check that keepalived runs looks for itself where no agent answers.
                 let holder = |c| Rule::All(vec![Rule::up(ID, c), Rule::up(service, c)]);
                 let holders = vip.candidates.iter().map(holder).collect();
@@ -251,7 +252,7 @@ impl Component for Vip {
     fn choices(&self, cluster: &Cluster) -> Vec<Choice> {
         let choice = |(endpoint, vip): (&Endpoint, &model::Vip)| Choice {
             name: choice(endpoint),
-            verdict: verdict(endpoint).to_owned(),
+            verdict: verdict(cluster, endpoint).to_owned(),
             address: Some(vip.address),
             by_ports: endpoint.ports_by == Owner::Platform,
             candidates: candidates(vip.candidates.iter().filter_map(|c| cluster.host(c)), ports(endpoint)),

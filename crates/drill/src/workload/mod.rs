@@ -25,8 +25,8 @@ use recorder::Recorder;
 
 pub use error::Error;
 pub use pace::Pace;
-pub use targets::{Bootstrap, Coordination, Database, Ingress, Targets};
-pub(crate) use targets::{bootstrap, service, storage};
+pub use targets::{Bootstrap, Coordination, Database, Ingress, Kubernetes, Targets};
+pub(crate) use targets::{api, bootstrap, service, storage};
 pub use traces::Traces;
 
 /// Clients at work, until they are stopped.
@@ -73,6 +73,10 @@ impl Workload {
         if let Some(target) = &targets.bootstrap {
             let pace = Pace { probe: 10 * pace.probe, ..pace.clone() };
             work.push(probes::fetches(&recorder, target, &pace)?);
+        }
+        if let Some(target) = &targets.kubernetes {
+            let pace = Pace { probe: 10 * pace.probe, ..pace.clone() };
+            work.push(probes::writes(&recorder, target, &pace)?);
         }
         let mut workload = Self { recorder, threads: Vec::new() };
         for (number, work) in work.into_iter().enumerate() {

@@ -13,7 +13,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 use super::pace::{bound, micros};
 use super::recorder::Recorder;
-use super::{Bootstrap, Error, Ingress, Pace, Work};
+use super::{Bootstrap, Error, Ingress, Kubernetes, Pace, Work};
 use crate::history::{Act, Client, Kind, Operation, Outcome};
 
 /// No page that a probe reads is longer.
@@ -90,23 +90,46 @@ pub(super) fn any(
 
 /// One client that fetches a manifest, a chart, a file and a package from the bootstrap pair, over a new connection each time.
 pub(super) fn fetches(recorder: &Arc<Recorder>, target: &Bootstrap, pace: &Pace) -> Result<Work, Error> {
+    let (Bootstrap { service, address, ca }, patience) = (target.clone(), pace.patience);
+    let fetch = move || host::bootstrap::Client::new(&service, address, ca.as_bytes(), patience).fetch();
+    blocking(recorder, ("bootstrap-fetch", Capability::Artifacts), pace, move || Ok(Some(fetch()?.standing.host)))
+}
+
+/// One client that writes to Kubernetes, over a new connection each time.
+pub(super) fn writes(recorder: &Arc<Recorder>, target: &Kubernetes, pace: &Pace) -> Result<Work, Error> {
+    let (Kubernetes { address, ca, identity }, patience, clock) = (target.clone(), pace.patience, Arc::clone(recorder));
+    blocking(recorder, ("kubernetes-write", Capability::Control), pace, move || {
+        let api = host::kubernetes::Api::new(address, ca.as_bytes(), identity.expose().as_bytes(), patience)?;
+        api.write("quorate-drill", &clock.now().to_string()).map(|()| None)
+    })
+}
+
+/// A client whose calls block, each on a thread of its own.
+fn blocking(
+    recorder: &Arc<Recorder>,
+    (name, capability): (&str, Capability),
+    pace: &Pace,
+    call: impl Fn() -> Result<Option<String>, wire::Note> + Send + Sync + 'static,
+) -> Result<Work, Error> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Error::Thread)?;
     let (interval, patience) = (pace.probe, pace.patience);
     let client = recorder.client(Client {
-        name: "bootstrap-fetch".to_owned(),
-        capability: Capability::Artifacts,
+        name: name.to_owned(),
+        capability,
         kind: Kind::Http,
         member: None,
         interval: micros(interval),
         patience: micros(patience),
     });
-    let fetch = move |Bootstrap { service, address, ca }| async move {
-        let fetch = move || host::bootstrap::Client::new(&service, address, ca.as_bytes(), patience).fetch();
-        let seen = tokio::task::spawn_blocking(fetch).await.map_err(|error| error.to_string())?;
-        seen.map(|seen| Some(seen.standing.host)).map_err(|note| note.to_string())
+    let (recorder, call) = (Arc::clone(recorder), Arc::new(call));
+    let probe = move || {
+        let call = Arc::clone(&call);
+        async move {
+            let seen = tokio::task::spawn_blocking(move || call()).await.map_err(|error| error.to_string())?;
+            seen.map_err(|note| note.to_string())
+        }
     };
-    let (recorder, target) = (Arc::clone(recorder), target.clone());
-    Ok(Box::new(move || runtime.block_on(each(&recorder, client, interval, patience, || fetch(target.clone())))))
+    Ok(Box::new(move || runtime.block_on(each(&recorder, client, interval, patience, probe))))
 }
 
 /// Sends one probe after the other until the workload stops, and waits for the last ones.

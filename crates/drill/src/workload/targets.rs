@@ -3,6 +3,7 @@
 use std::net::{IpAddr, SocketAddr};
 
 use model::{Capability, Cluster, DATABASE_PORT, EndpointKind, Health, Host, Protocol, Route, Service};
+use pki::kubernetes::Holder;
 use secret::Secret;
 use time::{Duration, OffsetDateTime};
 use wire::ProbeKind;
@@ -27,6 +28,18 @@ pub struct Targets {
     /// What the agents of hosts that mount the shared storage say of their last write through it. One is enough.
     pub storage: Vec<Ingress>,
     pub bootstrap: Option<Bootstrap>,
+    pub kubernetes: Option<Kubernetes>,
+}
+
+/// Kubernetes' API, with a certificate that is valid for a day and exists only in memory.
+#[derive(Clone, Debug)]
+pub struct Kubernetes {
+    /// The stable endpoint.
+    pub address: SocketAddr,
+    /// PEM.
+    pub ca: String,
+    /// The certificate and its key, PEM.
+    pub identity: Secret,
 }
 
 /// The bootstrap pair, over HTTPS.
@@ -88,6 +101,7 @@ impl Targets {
             coordination: coordination(cluster, secrets, now)?,
             ingress: ingress(cluster).filter(|_| service.as_ref().is_none_or(|(of, _)| *of != Capability::Ingress)),
             service,
+            kubernetes: api(cluster).map(|address| kubernetes(address, secrets, now)).transpose()?.flatten(),
             storage: storage(cluster).into_iter().map(|host| verdict(host, components::STORAGE_VERDICT)).collect(),
             bootstrap: bootstrap(cluster).map(|(service, address)| Bootstrap {
                 service,
@@ -171,6 +185,19 @@ pub(crate) fn storage(cluster: &Cluster) -> Vec<&Host> {
 pub(crate) fn bootstrap(cluster: &Cluster) -> Option<(wire::bootstrap::Service, IpAddr)> {
     let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Artifacts);
     components::bootstrap::service(cluster).zip(address_of(cluster, model::BOOTSTRAP)).filter(|_| !by_page)
+}
+
+/// Where Kubernetes is written to, if its endpoint has an address and no service's page stands for it.
+pub(crate) fn api(cluster: &Cluster) -> Option<SocketAddr> {
+    let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Control);
+    cluster.kubernetes.as_ref().filter(|_| !by_page).and(components::kubernetes::endpoint(cluster).parse().ok())
+}
+
+fn kubernetes(address: SocketAddr, secrets: &ClusterSecrets, now: OffsetDateTime) -> Result<Option<Kubernetes>, Error> {
+    let Some(ca) = runner::kubernetes::authority(secrets, wire::kubernetes::CA) else { return Ok(None) };
+    let holder = Holder { days: 1, ..Holder::client("quorate:drill", Some(wire::kubernetes::ADMINS)) };
+    let issued = pki::kubernetes::issue(&ca, holder, None, now)?;
+    Ok(Some(Kubernetes { address, ca: ca.certificate, identity: Secret::new(issued.chain + issued.key.expose()) }))
 }
 
 fn verdict(host: &Host, name: &str) -> Ingress {

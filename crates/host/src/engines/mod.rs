@@ -5,6 +5,7 @@ pub mod etcd;
 pub mod galera;
 pub mod ganesha;
 pub mod glusterfs;
+pub mod kubernetes;
 pub mod mariadb;
 pub mod nfs;
 pub mod replication;

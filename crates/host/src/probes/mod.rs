@@ -122,6 +122,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Brick => glusterfs::healing::probe(),
         ProbeKind::Mount => crate::storage::writing::probe(),
         ProbeKind::Bootstrap(check) => crate::bootstrap::probe(check),
+        ProbeKind::Kubernetes(check) => crate::kubernetes::probe(check),
         ProbeKind::Clock { own, sources } => clock::agrees(*own, sources),
         ProbeKind::Prints { run, text } => prints::expected(run, text),
         ProbeKind::Reached { agent, choices, theirs } => reached::here(*agent, choices, theirs),

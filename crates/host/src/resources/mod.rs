@@ -58,6 +58,7 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
         | Resource::GaleraLead { .. }
         | Resource::NewBrick(_)
         | Resource::EtcdMember { .. }
+        | Resource::Kubernetes(_)
         | Resource::TakeBack { .. } => Ok(Difference::Missing),
         Resource::SecretFile { path, owner, group, mode, around, pieces, value, .. } => {
             let content = value.as_ref().map(|secret| with_secret(around.as_deref(), secret));
@@ -212,6 +213,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         | Resource::GaleraLead { .. }
         | Resource::NewBrick(_)
         | Resource::EtcdMember { .. }
+        | Resource::Kubernetes(_)
         | Resource::TakeBack { .. } => act(resource),
         Resource::SecretFile { path, owner, group, mode, secret, around, value, .. } => {
             let value =
@@ -262,7 +264,9 @@ fn act(resource: &Resource) -> Result<(), Error> {
         Resource::GaleraSeed { member, members, seed } => galera::seed(member, members, seed.as_ref()),
         Resource::GaleraLead { .. } => galera::mark_leader(),
         Resource::NewBrick(brick) => glusterfs::brick::prepare(brick),
-        Resource::EtcdMember { member, through, change } => etcd::change(member, through, change),
+        Resource::EtcdMember { member, through, change, of_kubernetes: false } => etcd::change(member, through, change),
+        Resource::EtcdMember { member, through, change, .. } => etcd::change_of_kubernetes(member, through, change),
+        Resource::Kubernetes(work) => crate::kubernetes::perform(work),
         _ => Ok(()),
     }
 }

@@ -13,6 +13,7 @@ mod endpoints;
 mod export;
 mod front;
 mod hosts;
+mod kubernetes;
 mod names;
 mod networks;
 mod notify;
@@ -139,7 +140,17 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
     let engines = spec.engines.as_ref().map(|at| engines(at, &mut found));
     let notify = spec.notify.as_ref().map(|at| notify::check(at, &mut found));
     let time = spec.time.as_ref().map(|raw| time::check(raw, file, &mut found));
-    let bootstrap = spec.bootstrap.as_ref().map(|at| bootstrap::check(at, spec, (&hosts, &endpoints), &mut found));
+    let mut bootstrap = spec.bootstrap.as_ref().map(|at| bootstrap::check(at, spec, (&hosts, &endpoints), &mut found));
+    let around = kubernetes::Around { networks: &networks, hosts: &hosts, endpoints: &endpoints };
+    let asked = spec.platform.as_ref().zip(platform).and_then(|(at, it)| kubernetes::check(at, it, around, &mut found));
+    let (kubernetes, kubernetes_lacks) =
+        asked.map_or((None, None), |it| (it.clone().ok(), it.err().map(str::to_owned)));
+    if let Some((pair, kubernetes)) = bootstrap.as_mut().zip(kubernetes.as_ref()) {
+        pair.mirrors.extend(kubernetes.image_repository.split('/').next().map(str::to_owned));
+        pair.mirrors.retain(|registry| !endpoints.iter().any(|e| e.pair && e.names.contains(registry)));
+        pair.mirrors.sort();
+        pair.mirrors.dedup();
+    }
     let offline = platform::offline(spec, &mut found);
     let brings_etcd = platform.is_some_and(|p| p.kind.uses_etcd());
     let beside = brings_etcd && endpoints.iter().any(|e| e.ports_by == Owner::Platform);
@@ -164,6 +175,8 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
             time,
             bootstrap,
             offline,
+            kubernetes,
+            kubernetes_lacks,
         })
     } else {
         found.problems.sort_by_key(|p| (p.span, p.code));

@@ -42,7 +42,7 @@ pub(super) fn is_pair(raw: &raw::Endpoint, spec: &raw::Spec) -> bool {
     raw.name.value == BOOTSTRAP && spec.bootstrap.is_some()
 }
 
-fn kind(spec: &raw::Spec) -> Option<PlatformKind> {
+pub(super) fn kind(spec: &raw::Spec) -> Option<PlatformKind> {
     PlatformKind::from_word(&spec.platform.as_ref()?.value.kind.value)
 }
 

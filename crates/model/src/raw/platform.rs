@@ -18,6 +18,20 @@ pub(crate) struct Platform {
     pub version: Option<At<String>>,
     /// For dce: where its installer finds what it installs, on each bootstrap host.
     pub offline: Option<At<Offline>>,
+    /// For kubernetes: an https address, or a directory on the hosts, with VERSION/bin/linux/ARCHITECTURE/kubeadm and so on.
+    /// Default: the bootstrap pair, or without one Kubernetes' own downloads.
+    pub programs: Option<At<String>>,
+    /// For kubernetes: where its images are, as kubeadm's key of this name. Default: Kubernetes' own registry.
+    pub image_repository: Option<At<String>>,
+    /// For kubernetes: bridge (default), none, or a manifest to apply, by its https address or its path on the masters.
+    pub network_plugin: Option<At<String>>,
+    /// For kubernetes: the addresses of pods, /8 to /22. Default: 10.244.0.0/16.
+    pub pod_network: Option<At<String>>,
+    /// For kubernetes: the addresses of services, /12 to /24. Default: 10.96.0.0/16.
+    pub service_network: Option<At<String>>,
+    /// For kubernetes: how long a drain waits for disruption budgets and for pods to end. Default: 300.
+    #[schemars(range(min = 1, max = 900))]
+    pub drain_seconds: Option<At<i64>>,
 }
 
 /// Where DCE's installer finds what it installs, on each bootstrap host.

@@ -5,6 +5,7 @@ mod databases;
 mod endpoints;
 mod file;
 mod hosts;
+mod kubernetes;
 mod reckoned;
 mod services;
 mod typed;
@@ -78,6 +79,7 @@ fn every_kind_of_problem_has_a_case_here() {
         include_str!("endpoints.rs"),
         include_str!("file.rs"),
         include_str!("hosts.rs"),
+        include_str!("kubernetes.rs"),
         include_str!("reckoned.rs"),
         include_str!("services.rs"),
         include_str!("typed.rs"),

@@ -334,7 +334,7 @@ impl Site {
                     self.world.start(host, &url, &members)?;
                 }
             }
-            Resource::EtcdMember { member, through, change } => {
+            Resource::EtcdMember { member, through, change, .. } => {
                 let at = |address: &std::net::SocketAddr| {
                     cluster.hosts.iter().find(|h| h.address == address.ip()).map(|h| h.name.clone())
                 };

@@ -540,6 +540,34 @@ problem-platform-without-control = No host runs the control plane of { $kind }.
     .reason = Console and API run on the hosts with the role control.
     .hint = Give one host or more the role control, or remove spec.platform.
 
+problem-kubernetes-key = `{ $key }` has a meaning only for kubernetes, and this platform is { $kind }.
+    .reason = Its own installer brings its Kubernetes.
+    .hint = Remove `{ $key }`.
+
+problem-kubernetes-value = `{ $value }` will not do for `{ $key }`.
+    .reason = Every node is told it as it stands here.
+    .hint = { $key ->
+        [programs] Write an address that begins with https:// and has no password, or a directory on the hosts that begins with /.
+        [imageRepository] Write a registry, perhaps with a port and a path, in lower case and without https://, such as registry.example.com/kubernetes.
+        [networkPlugin] Write bridge, none, or where your plugin's manifest is: an address that begins with https://, or a path on the masters.
+        [podNetwork] Write an IPv4 network from /8 to /22 by its first address, such as 10.244.0.0/16.
+       *[serviceNetwork] Write an IPv4 network from /12 to /24 by its first address, such as 10.96.0.0/16.
+    }
+
+problem-kubernetes-lacks = Kubernetes cannot be deployed as the file has it.
+    .reason = Its certificates and its nodes are made for this from the first day.
+    .hint = In the file, { kubernetes-needs }.
+
+kubernetes-needs = { $why ->
+    [version] write a version from 1.20 to 1.37 with all three numbers, such as `version: 1.30.3`
+    [endpoint] add an endpoint for its API alone, with one port that is not etcd's or the kubelet's, and without `tls`, such as `{"{"} name: control, vip: 10.88.0.100 {"}"}`
+    [even] give the role control to an odd number of hosts: each has a member of Kubernetes' etcd, and two tolerate no more failures than one
+    [ipv6] give every control and compute host an IPv4 address
+    [overlap] choose `podNetwork` (10.244.0.0/16 unless written) and `serviceNetwork` (10.96.0.0/16) so that they overlap neither each other nor the hosts' networks
+    [apart] put all control and compute hosts into one network, between whose hosts the bridge routes, or name a `networkPlugin`
+   *[crowded] choose a larger `podNetwork`, for each node needs a /24 of it; with the bridge, the end of its address says which
+}
+
 problem-platform-offline = `offline` has a meaning only for dce, and this platform is { $kind }.
     .reason = Other installers are not told where their packages lie.
     .hint = Remove `offline`.
@@ -591,7 +619,7 @@ problem-time-server-inside = `{ $server }` is this cluster itself, not a time se
 
 problem-platform-version = `{ $version }` is not a version of { $kind } that is known here.
     .reason = What the platform asks of its database depends on its version.
-    .hint = Write major and minor version, such as { $expected }.
+    .hint = Write the version in numbers alone, such as { $expected }.
 
 problem-platform-database-alone = { $kind } { $version } on several hosts would depend on a database that fails with one of them.
     .reason = Its guide for high availability demands an external or a highly available database: by default, the first manage host has the only copy, and the management fails with that host.

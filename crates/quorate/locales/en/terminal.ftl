@@ -26,6 +26,7 @@ column-hosts = ON
 
 note-output-incomplete = standard output could not be written completely ({ $error }): what is there is incomplete; make room and run it again
 note-cluster-taken-back = { $cluster } is not deployed: it was removed with `quorate destroy`, run on this machine. To deploy it again, run `quorate apply` at a terminal, which asks you to compare the hosts' fingerprints, or with --accept-new-host-keys: { $keys }
+next-kubeconfig = Next: `quorate kubeconfig{ $file }` prints a kubeconfig for kubectl; on the masters, kubectl works as it is
 next-handover = Next: `quorate handover{ $file }` writes the input of the platform's installer, and says how to run it
 handover-written = Written, for you alone to read: { $files }
 region-nothing = No region record leads to a single host of this cluster.

@@ -540,6 +540,34 @@ problem-platform-without-control = 没有主机运行 { $kind } 的控制平面�
     .reason = 控制台和 API 运行在角色为 control 的主机上。
     .hint = 请给一台或更多主机 control 角色，或删除 spec.platform。
 
+problem-kubernetes-key = `{ $key }` 只对 kubernetes 有意义，而此平台是 { $kind }。
+    .reason = 它的 Kubernetes 由它自己的安装程序部署。
+    .hint = 请删除 `{ $key }`。
+
+problem-kubernetes-value = `{ $value }` 不能用作 `{ $key }`。
+    .reason = 每个节点都会原样使用这个值。
+    .hint = { $key ->
+        [programs] 请写以 https:// 开头且不含密码的地址，或主机上以 / 开头的目录。
+        [imageRepository] 请写镜像仓库，可带端口和路径，使用小写且不带 https://，例如 registry.example.com/kubernetes。
+        [networkPlugin] 请写 bridge、none，或网络插件清单的位置：以 https:// 开头的地址，或主节点上的路径。
+        [podNetwork] 请用首地址写一个 /8 到 /22 的 IPv4 网段，例如 10.244.0.0/16。
+       *[serviceNetwork] 请用首地址写一个 /12 到 /24 的 IPv4 网段，例如 10.96.0.0/16。
+    }
+
+problem-kubernetes-lacks = 按文件现在的写法无法部署 Kubernetes。
+    .reason = 它的证书和节点从第一天起就依赖这些设置。
+    .hint = 在文件中，{ kubernetes-needs }。
+
+kubernetes-needs = { $why ->
+    [version] 请写 1.20 到 1.37 之间、带完整三段数字的版本，例如 `version: 1.30.3`
+    [endpoint] 请添加一个专供其 API 使用、只有一个端口（不能是 etcd 或 kubelet 的端口）且不带 `tls` 的端点，例如 `{"{"} name: control, vip: 10.88.0.100 {"}"}`
+    [even] 请让具有 control 角色的主机数为奇数：每台都有 Kubernetes 的一个 etcd 成员，而两个成员能容忍的故障并不比一个多
+    [ipv6] 请为每台 control 和 compute 主机使用 IPv4 地址
+    [overlap] 请选择互不重叠、也不与主机网络重叠的 `podNetwork`（默认 10.244.0.0/16）和 `serviceNetwork`（默认 10.96.0.0/16）
+    [apart] 请把所有 control 和 compute 主机放在同一个网络中（网桥只在同一网络的主机间路由），或指定 `networkPlugin`
+   *[crowded] 请选择更大的 `podNetwork`：每个节点需要其中的一个 /24；使用网桥时由节点地址的末尾决定是哪一个
+}
+
 problem-platform-offline = `offline` 只对 dce 有意义，而此平台是 { $kind }。
     .reason = 其他安装程序不需要知道离线包的位置。
     .hint = 请删除 `offline`。
@@ -591,7 +619,7 @@ problem-time-server-inside = `{ $server }` 是本集群自己，而不是集群�
 
 problem-platform-version = `{ $version }` 不是这里已知的 { $kind } 版本。
     .reason = 平台对数据库的要求取决于它的版本。
-    .hint = 请写主、次版本号，例如 { $expected }。
+    .hint = 请只用数字写版本号，例如 { $expected }。
 
 problem-platform-database-alone = 部署在多台主机上的 { $kind } { $version } 所依赖的数据库会随其中一台主机一起故障。
     .reason = 它的高可用指南要求使用外部数据库或高可用数据库：默认情况下，唯一的数据在首台管理主机上，该主机故障后管理功能失效。

@@ -41,7 +41,7 @@ fn rule(alert: &Alert, cluster: &str, texts: &Texts) -> serde_json::Value {
 }
 
 fn watch(component: &str, watch: &Watch, cluster: &str, texts: &Texts) -> serde_json::Value {
-    let words: String = [component].into_iter().chain(watch.name.split('-')).map(capital).collect();
+    let words: String = component.split('-').chain(watch.name.split('-')).map(capital).collect();
     json!({
         "alert": format!("Quorate{words}"), "expr": of_cluster(&watch.expression, cluster), "for": format!("{}s", watch.hold_s),
         "labels": { "cluster": cluster, "severity": if watch.critical { "critical" } else { "warning" } },

@@ -33,6 +33,8 @@ pub struct Aim {
     pub renew: Renew,
     /// The operator has seen the plan already.
     pub shown: bool,
+    /// The rest follows at once, so what does not work yet is not reported.
+    pub first_part: bool,
 }
 
 pub fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
@@ -43,7 +45,8 @@ pub fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         if report.generation == 1
             && report.health.capabilities.iter().any(|c| c.capability == model::Capability::Control)
         {
-            render::next::step("next-handover", &file, texts);
+            let ours = report.health.components.iter().any(|c| c.component == components::kubernetes::ID);
+            render::next::step(if ours { "next-kubeconfig" } else { "next-handover" }, &file, texts);
         }
     }
     Ok(ended(&report))
@@ -131,6 +134,9 @@ pub fn carry_out(args: ApplyArgs, aim: Aim, texts: &Texts) -> Result<Option<Repo
     if report.declined {
         return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
     }
+    if aim.first_part && report.complete() {
+        return Ok(Some(report));
+    }
     if args.json {
         println!("{}", serde_json::to_string_pretty(&report).unwrap_or_default());
     } else {
@@ -172,6 +178,9 @@ fn agrees(plan: &Plan, whole: bool, interrupt: &Interrupt, texts: &Texts) -> boo
 
 /// What the file asks for and this version cannot deploy, with the hosts: half a cluster would be no use to anybody.
 pub fn later(cluster: &model::Cluster, texts: &Texts) -> Option<Note> {
+    if let Some(why) = &cluster.kubernetes_lacks {
+        return Some(Note::new("kubernetes-lacks").with("why", why));
+    }
     let listed: Vec<String> = components::later(cluster)
         .iter()
         .map(|(component, hosts)| {

@@ -104,15 +104,20 @@ pub fn apply_from(mut args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failur
     let bundle = commands::bundle::open(&args.from.take().unwrap_or_default(), signer(&context.cluster))?;
     args.engines = engines_of(&bundle, &context)?;
     let (how, engines) = (How { file: args.file.clone(), only: None, yes: args.yes }, args.engines.clone());
-    let applied = apply::carry_out(args, apply::Aim::default(), texts);
+    // Nodes get their programs from the pair, so they come after the push.
+    let nodes = context.cluster.kubernetes.as_ref().map(|_| ApplyArgs { engines: None, ..args.clone() });
+    args.select.except.extend(nodes.iter().flat_map(|_| components::kubernetes::COMPONENTS.map(str::to_owned)));
+    let applied = apply::carry_out(args, apply::Aim { first_part: nodes.is_some(), ..apply::Aim::default() }, texts);
     let _ = engines.map(std::fs::remove_file);
     match applied? {
         None => Ok(ExitCode::from(exit::INTERRUPTED)),
         Some(report) if !report.complete() => Ok(apply::ended(&report)),
-        Some(report) => {
-            let pushed = push(context, Wish::Bundle { bundle: &bundle, older: false }, &how, texts)?;
-            Ok(if pushed == ExitCode::SUCCESS { apply::ended(&report) } else { pushed })
-        }
+        Some(report) => match (push(context, Wish::Bundle { bundle: &bundle, older: false }, &how, texts)?, nodes) {
+            (pushed, Some(nodes)) if [exit::DONE, exit::DEGRADED].map(ExitCode::from).contains(&pushed) => {
+                apply::run(nodes, texts)
+            }
+            (pushed, _) => Ok(if pushed == ExitCode::SUCCESS { apply::ended(&report) } else { pushed }),
+        },
     }
 }
 

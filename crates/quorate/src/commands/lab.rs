@@ -47,6 +47,9 @@ enum Action {
         /// Hosts with systemd and sshd alone: no engines, no package manager
         #[arg(long)]
         bare: bool,
+        /// Hosts that can run containers, as Kubernetes does; a cluster file with Kubernetes gets them anyway
+        #[arg(long, conflicts_with = "vms")]
+        nested: bool,
         /// Print JSON
         #[arg(long)]
         json: bool,
@@ -129,7 +132,7 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
         act(&mut open()?, &hosts.iter().map(String::as_str).collect::<Vec<_>>())
     };
     match &args.action {
-        Action::Up { count, subnet, filesystems, vms, release, bare, json, .. } => {
+        Action::Up { count, subnet, filesystems, vms, release, bare, nested, json, .. } => {
             let mut options = Options { site: site.clone(), ..Options::new(&args.name, count.unwrap_or_default()) };
             options.hosts = match cluster {
                 Some(cluster) => hosts_of(cluster)?,
@@ -140,6 +143,7 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
             options.vms.clone_from(vms);
             options.release = *release;
             options.bare = *bare;
+            options.nested = *nested || cluster.is_some_and(|it| it.kubernetes.is_some() && vms.is_empty());
             if !lab::root::is_built(&site, *release, *bare) {
                 eprintln!("building the lab's root from Debian packages: about a minute, once");
             }

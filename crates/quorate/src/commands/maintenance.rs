@@ -71,6 +71,7 @@ pub fn free(hosts: &[String], file: &FileArgs, quiet: bool, texts: &Texts) -> Re
         maintained.extend(hosts.iter().map(new));
         let before = led(&context.cluster, &mut fleet).await;
         note(&mut fleet, &maintained).await?;
+        runner::maintenance::drain(&context.cluster, &names, &mut fleet).await?;
         Ok::<_, runner::Error>(until_free(&context.cluster, &mut fleet, &names, &before, LIMIT).await)
     })?;
     if let Some((host, led)) = left.first_key_value() {

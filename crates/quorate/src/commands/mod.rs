@@ -14,6 +14,7 @@ pub mod exec;
 pub mod export;
 pub mod handover;
 pub mod init;
+pub mod kubeconfig;
 pub mod lab;
 pub mod maintenance;
 pub mod node;

@@ -9,7 +9,7 @@ use std::process::ExitCode;
 use backup::snapshot::Proof;
 use model::HostName;
 use runner::backup::{For, host_for};
-use runner::snapshot;
+use runner::snapshot::{self, Which};
 use ssh::Limits;
 use wire::Note;
 use wire::snapshot::SnapshotRequest;
@@ -27,10 +27,39 @@ use crate::{exit, render, running};
 pub fn run(action: SnapshotAction, texts: &Texts) -> Result<ExitCode, Failure> {
     match action {
         SnapshotAction::List { file, json } => list(&file, json, texts),
-        SnapshotAction::Save { to, file, backup: None, .. } => save(&to, &file, texts),
-        SnapshotAction::Save { to, file, backup: Some(name), key } => fetch(&to, &file, name, key.as_deref(), texts),
-        SnapshotAction::Restore { from, file, replace, yes } => restore(&from, file, replace, yes, texts),
+        SnapshotAction::Save { to, file, backup: None, kubernetes, .. } => save(&to, &file, which(kubernetes), texts),
+        SnapshotAction::Save { to, file, backup: Some(name), key, .. } => {
+            fetch(&to, &file, name, key.as_deref(), texts)
+        }
+        SnapshotAction::Restore { from, file, kubernetes, replace, yes } => {
+            restore(&from, file, which(kubernetes), replace, yes, texts)
+        }
     }
+}
+
+fn which(kubernetes: bool) -> Which {
+    kubernetes.then_some(components::kubernetes::ETCD)
+}
+
+fn load(file: &FileArgs, which: Which, texts: &Texts) -> Result<Context, Failure> {
+    let context = Context::load(&file.file, texts)?;
+    if which.is_some() && context.cluster.kubernetes.is_none() {
+        return Err(Failure::note(exit::USAGE, Note::new("kubernetes-none")));
+    }
+    Ok(context)
+}
+
+/// Whether a snapshot has what every Kubernetes has. With any other one, the kubelets would end all pods.
+fn has_kubernetes(path: &Path) -> std::io::Result<bool> {
+    const KEY: &[u8] = b"/registry/namespaces/kube-system";
+    let (mut file, mut piece) = (File::open(path)?, Vec::new());
+    while (&mut file).take(1 << 20).read_to_end(&mut piece)? > 0 {
+        if piece.windows(KEY.len()).any(|bytes| bytes == KEY) {
+            return Ok(true);
+        }
+        piece.drain(..piece.len().saturating_sub(KEY.len()));
+    }
+    Ok(false)
 }
 
 fn list(file: &FileArgs, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {
@@ -91,12 +120,13 @@ fn unwritable(path: &Path, error: &std::io::Error) -> Failure {
     Failure::note(exit::FAILED, note)
 }
 
-fn save(to: &Path, file: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+fn save(to: &Path, file: &FileArgs, which: Which, texts: &Texts) -> Result<ExitCode, Failure> {
     let mut saved = Saved::new(to)?;
-    let context = Context::load(&file.file, texts)?;
+    let context = load(file, which, texts)?;
     let (context, runtime, fleet) = running::connect(context, file, Limits::default(), texts)?;
-    let link = snapshot::member(&context.cluster, &fleet);
-    let bytes = runtime.block_on(async { snapshot::save(&link?, SnapshotRequest::Take, &mut saved.file, to).await });
+    let link = snapshot::member(which, &context.cluster, &fleet);
+    let take = if which.is_some() { SnapshotRequest::TakeOfKubernetes } else { SnapshotRequest::Take };
+    let bytes = runtime.block_on(async { snapshot::save(&link?, take, &mut saved.file, to).await });
     saved.end(bytes, texts)
 }
 
@@ -139,15 +169,26 @@ fn is_whole(path: &Path) -> Result<bool, Failure> {
     Ok(proof.is_whole())
 }
 
-fn restore(from: &Path, file: FileArgs, replace: bool, yes: bool, texts: &Texts) -> Result<ExitCode, Failure> {
+fn restore(
+    from: &Path,
+    file: FileArgs,
+    which: Which,
+    replace: bool,
+    yes: bool,
+    texts: &Texts,
+) -> Result<ExitCode, Failure> {
     if !is_whole(from)? {
         return Err(Failure::note(exit::USAGE, Note::new("snapshot-damaged").with("path", from.display())));
     }
-    let context = Context::load(&file.file, texts)?;
+    let context = load(&file, which, texts)?;
+    if context.cluster.kubernetes.is_some() && has_kubernetes(from).is_ok_and(|has| has != which.is_some()) {
+        let note = Note::new("kubernetes-other-snapshot").with("path", from.display());
+        return Err(Failure::note(exit::USAGE, note.with("of", if which.is_some() { "other" } else { "kubernetes" })));
+    }
     running::is_applied(&context, &file, Limits::default(), texts)?;
     let (runtime, mut fleet) = context.connect(&file, Limits::default(), texts)?;
     let cluster = &context.cluster;
-    let members = runtime.block_on(snapshot::members(cluster, &mut fleet))?;
+    let members = runtime.block_on(snapshot::members(which, cluster, &mut fleet))?;
     if members.facts.values().all(|facts| facts.state.is_none()) {
         return Err(Failure::note(exit::USAGE, Note::new("snapshot-nothing-there")));
     }
@@ -157,7 +198,13 @@ fn restore(from: &Path, file: FileArgs, replace: bool, yes: bool, texts: &Texts)
         let code = if members.works { "snapshot-etcd-works" } else { "snapshot-etcd-has-data" };
         return Err(Failure::note(exit::USAGE, Note::new(code).with("hosts", named(&present))));
     }
-    println!("{}", texts.get("snapshot-restore", &[("path", from.display().to_string())]));
+    println!(
+        "{}",
+        texts.get(
+            if which.is_some() { "snapshot-restore-kubernetes" } else { "snapshot-restore" },
+            &[("path", from.display().to_string())]
+        )
+    );
     if !members.absent.is_empty() {
         println!("{}", texts.get("snapshot-absent", &[("hosts", named(&members.absent))]));
     }
@@ -165,7 +212,7 @@ fn restore(from: &Path, file: FileArgs, replace: bool, yes: bool, texts: &Texts)
     if !agreed {
         return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
     }
-    let restored = snapshot::restore(cluster, &mut fleet, &members.facts, from, context::holder());
+    let restored = snapshot::restore(which, cluster, &mut fleet, &members.facts, from, context::holder());
     let (stopper, stop) = tokio::sync::watch::channel(false);
     let listening = runtime.spawn(until_ctrl_c(stopper, texts.plain("snapshot-finishing")));
     let host = runtime.block_on(restored);

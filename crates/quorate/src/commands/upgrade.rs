@@ -85,7 +85,7 @@ fn refresh(context: &Context, file: &FileArgs, texts: &Texts) -> Result<(bool, V
 }
 
 fn engines(context: &Context, args: &UpgradeArgs, texts: &Texts) -> Result<(), Failure> {
-    let aim = Aim { upgrade: true, renew: Renew::Nothing, shown: true };
+    let aim = Aim { upgrade: true, renew: Renew::Nothing, shown: true, first_part: false };
     let (_runtime, planned) =
         plan::make(context, &plan::of_file(args.file.clone(), args.only.clone()), aim.clone(), texts)?;
     if planned.plan.is_empty() {

@@ -248,7 +248,7 @@ pub fn hosts(health: &Health, texts: &Texts) {
 pub fn lead(choice: &str, texts: &Texts) -> String {
     match choice.strip_prefix("vip-") {
         Some(endpoint) => texts.get("leads-address", &[("endpoint", endpoint.to_owned())]),
-        None if choice == "etcd" => texts.plain("component-etcd"),
+        None if ["etcd", "kube-etcd"].contains(&choice) => texts.plain(&format!("component-{choice}")),
         None => texts.plain("leads-writes"),
     }
 }

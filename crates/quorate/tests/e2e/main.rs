@@ -42,6 +42,7 @@ mod firewall;
 mod installers;
 mod kill_walk;
 mod kubeadm;
+mod kubernetes;
 mod load;
 mod lock;
 mod lvs;

@@ -287,7 +287,8 @@ impl Demo {
             let tcp = |r: &model::Route| r.endpoint == endpoint.name && r.protocol == model::Protocol::Tcp;
             let tls = endpoint.tls.as_ref().is_some_and(|tls| tls.redirect || tls.ports.contains(port));
             // What is spoken there, the test knows.
-            if tls || endpoint.pair || cluster.routes().any(|(_, route)| tcp(route)) {
+            let api = cluster.kubernetes.is_some() && endpoint.name == model::CONTROL;
+            if tls || api || endpoint.pair || cluster.routes().any(|(_, route)| tcp(route)) {
                 return TcpStream::connect_timeout(&(*address, *port).into(), Duration::from_secs(2)).is_err();
             }
             !answers((*address, *port).into(), database)

@@ -17,7 +17,7 @@ fn help_lists_the_commands_in_the_order_of_the_work() {
         .filter(|l| l.starts_with("  ") && !l.starts_with("   "))
         .filter_map(|l| l.split_whitespace().next())
         .collect();
-    let expected = "init check survive plan apply node upgrade maintenance status handover drill exec db snapshot storage secret alerts export watch destroy engines bundle bootstrap lab schema completions help";
+    let expected = "init check survive plan apply node upgrade maintenance status handover drill exec db snapshot storage secret alerts kubeconfig export watch destroy engines bundle bootstrap lab schema completions help";
     assert_eq!(listed.join(" "), expected, "{help}");
 }
 

@@ -13,7 +13,7 @@ use wire::facts::EtcdMember;
 use wire::{EtcdChange, Note};
 
 use super::snapshot::{restore, take_up};
-use super::{Client, Trouble};
+use super::{Access, Client, Trouble};
 use crate::error::Error;
 use crate::resources::file;
 
@@ -28,12 +28,23 @@ const PAUSE: Duration = Duration::from_millis(300);
 
 /// Changes what becomes of a member, by asking these others.
 pub fn change(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
-    let client = Client::new(&components::etcd_access(through)).map_err(|t| refused(name, &t))?;
+    change_in(&components::etcd_access(through), super::data(), name, change)
+}
+
+/// The same in Kubernetes' etcd.
+pub fn change_of_kubernetes(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
+    let changed =
+        change_in(&components::kube_etcd_access(through), Path::new(wire::kubernetes::ETCD_DATA), name, change);
+    changed.map_err(|error| Error::Noted(Note::of_kube_etcd(&error.note())))
+}
+
+fn change_in(access: &Access, data: &Path, name: &str, change: &EtcdChange) -> Result<(), Error> {
+    let client = Client::new(access).map_err(|t| refused(name, &t))?;
     match change {
         EtcdChange::Join { peer_url, flag } => {
             let me = |m: &&EtcdMember| m.name == name || m.peer_urls.contains(peer_url);
             let members = repeat(name, PATIENCE, || join(&client, peer_url, me))?;
-            set_aside(super::data())?;
+            set_aside(data)?;
             let others = members.iter().filter(|m| !me(m)).flat_map(addressed);
             let all: Vec<_> = others.chain([format!("{name}={peer_url}")]).collect();
             let told = format!("ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_INITIAL_CLUSTER={}\n", all.join(","));
@@ -47,9 +58,9 @@ pub fn change(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result
                 None => Err(Trouble::Silent("it has not come up yet".to_owned())),
             }
         }),
-        EtcdChange::Restore { snapshot, peer_url } => restore(name, snapshot, peer_url),
-        EtcdChange::SetAside { restored: false } => set_aside(super::data()),
-        EtcdChange::SetAside { restored: true } => take_up(),
+        EtcdChange::Restore { snapshot, peer_url } => restore(data, name, snapshot, peer_url),
+        EtcdChange::SetAside { restored: false } => set_aside(data),
+        EtcdChange::SetAside { restored: true } => take_up(data),
         EtcdChange::Forget { prefix } => repeat(name, PATIENCE, || client.delete_all(prefix, soon())),
         EtcdChange::Leave { peer_url } => repeat(name, PATIENCE, || {
             let members = client.members(soon())?;

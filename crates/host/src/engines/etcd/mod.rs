@@ -17,7 +17,7 @@ mod txn;
 pub use answer::{Entry, Range, Status};
 pub use client::{Answering, Client};
 pub use components::agent_config::Access;
-pub(crate) use membership::change;
+pub(crate) use membership::{change, change_of_kubernetes};
 pub(crate) use probe::{member, members};
 pub use trouble::Trouble;
 pub use txn::{Change, Compare, Swap, Txn};
@@ -31,7 +31,12 @@ pub(crate) fn own() -> Access {
     components::etcd_access(&[components::etcd_own_address(&settings())])
 }
 
-/// Where that member has its data.
+/// The same to the member of Kubernetes' etcd, on a master.
+pub(crate) fn of_kubernetes() -> Access {
+    components::kube_etcd_access(&[([127, 0, 0, 1], wire::kubernetes::ETCD_PORTS[0]).into()])
+}
+
+/// Where the host's own member has its data.
 fn data() -> &'static std::path::Path {
     std::path::Path::new(components::etcd_own_data(&settings()))
 }

@@ -39,6 +39,15 @@ pub fn members(address: SocketAddr, ca: &Path, certificate: &Path, key: &Path) -
 }
 
 pub fn member(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResult {
+    let mut seen = look(address, access, expected);
+    if access.ca.starts_with(wire::kubernetes::ETCD_CERTIFICATES) {
+        seen.note = seen.note.as_ref().map(Note::of_kube_etcd);
+        seen.readings.entry("leads".to_owned()).and_modify(|what| what.insert_str(0, "kube-"));
+    }
+    seen
+}
+
+fn look(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResult {
     let deadline = Instant::now() + LIMIT;
     let client = match client(access) {
         Ok(client) => client,

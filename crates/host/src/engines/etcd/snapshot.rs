@@ -164,14 +164,14 @@ pub fn forget_old() {
 }
 
 /// Where what a snapshot has waits until it counts.
-fn restored() -> PathBuf {
-    super::data().with_extension("restored")
+fn restored(data: &Path) -> PathBuf {
+    data.with_extension("restored")
 }
 
 /// Makes data for a member of this name that has what the snapshot has, and nobody beside it. Nothing else changes: whatever
 /// could go wrong does so while etcd still works.
-pub fn restore(name: &str, snapshot: &Path, peer_url: &str) -> Result<(), Error> {
-    let new = restored();
+pub fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) -> Result<(), Error> {
+    let new = restored(data);
     match fs::remove_dir_all(&new) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(Error::file("cannot remove", &new)(error)),
         _ => {}
@@ -190,10 +190,9 @@ pub fn restore(name: &str, snapshot: &Path, peer_url: &str) -> Result<(), Error>
 }
 
 /// This member, which has ended, goes on with what was restored. What it had is kept beside its place.
-pub fn take_up() -> Result<(), Error> {
-    let data = super::data();
+pub fn take_up(data: &Path) -> Result<(), Error> {
     set_aside(data)?;
-    fs::rename(restored(), data).map_err(Error::file("cannot move etcd's data to", data))
+    fs::rename(restored(data), data).map_err(Error::file("cannot move etcd's data to", data))
 }
 
 impl Client {

@@ -24,7 +24,7 @@ use crate::{exit, render, running};
 
 pub fn run(args: &HandoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let context = Context::load(&args.file.file, texts)?;
-    if context.cluster.platform.is_none() {
+    if !context.cluster.platform.is_some_and(model::Platform::has_installer) {
         return Err(Failure::note(exit::USAGE, Note::new("handover-no-platform")));
     }
     running::is_applied(&context, &args.file, Limits::default(), texts)?;

@@ -1,0 +1,109 @@
+//! What tells the two etcd clusters apart. Kubernetes has one of its own, for one that it fills must not hold up the
+//! database's failover.
+
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::PathBuf;
+
+use model::{Cluster, Host};
+use wire::kubernetes::{ETCD_CERTIFICATES, ETCD_DATA, ETCD_PORTS};
+use wire::{EtcdChange, FactQuery, Note, Resource};
+
+use super::{CERTIFICATES, FLAG, KUBERNETES_UNIT, SETTINGS, UNIT};
+use crate::agent_config::Access;
+use crate::component::{Membership, Start};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Etcd {
+    Own,
+    OfKubernetes,
+}
+
+impl Etcd {
+    pub(super) fn is_own(self) -> bool {
+        self == Self::Own
+    }
+
+    pub(super) fn members(self, cluster: &Cluster) -> Vec<&Host> {
+        if self.is_own() { cluster.etcd_members() } else { cluster.masters() }
+    }
+
+    pub(super) fn unit(self) -> &'static str {
+        if self.is_own() { UNIT } else { KUBERNETES_UNIT }
+    }
+
+    pub(super) fn settings(self) -> &'static str {
+        if self.is_own() { SETTINGS } else { "/etc/quorate/kube-etcd/etcd.env" }
+    }
+
+    pub(super) fn flag(self) -> &'static str {
+        if self.is_own() { FLAG } else { "/run/quorate/kube-etcd-bootstrap.env" }
+    }
+
+    pub(super) fn certificates(self) -> &'static str {
+        if self.is_own() { CERTIFICATES } else { ETCD_CERTIFICATES }
+    }
+
+    pub(super) fn data_dir(self, cluster: &Cluster) -> &'static str {
+        if self.is_own() { super::data_dir(cluster) } else { ETCD_DATA }
+    }
+
+    /// For clients, and for peers.
+    pub(super) fn listens(self, cluster: &Cluster) -> [u16; 2] {
+        if self.is_own() { [cluster.etcd.client_port, cluster.etcd.peer_port] } else { [ETCD_PORTS[0], ETCD_PORTS[1]] }
+    }
+
+    /// Where it tells its health to the host itself, without a certificate.
+    pub(super) fn health(self) -> Option<SocketAddr> {
+        (!self.is_own()).then(|| (Ipv4Addr::LOCALHOST, ETCD_PORTS[2]).into())
+    }
+
+    pub(super) fn certificate(self, file: &str) -> PathBuf {
+        PathBuf::from(self.certificates()).join(file)
+    }
+
+    pub(super) fn access(self, endpoints: &[SocketAddr]) -> Access {
+        let [ca, certificate, key] = ["ca.crt", "member.crt", "member.key"].map(|file| self.certificate(file));
+        Access { endpoints: endpoints.to_owned(), ca, certificate, key }
+    }
+
+    pub(super) fn client(self, cluster: &Cluster, host: &Host) -> SocketAddr {
+        SocketAddr::new(host.address, self.listens(cluster)[0])
+    }
+
+    pub(super) fn peer_url(self, cluster: &Cluster, host: &Host) -> String {
+        format!("https://{}", SocketAddr::new(host.address, self.listens(cluster)[1]))
+    }
+
+    pub(super) fn unit_query(self) -> FactQuery {
+        FactQuery::Unit(self.unit().to_owned())
+    }
+
+    pub(super) fn data_query(self, cluster: &Cluster) -> FactQuery {
+        FactQuery::Exists(PathBuf::from(self.data_dir(cluster)).join("member"))
+    }
+
+    pub(super) fn members_query(self, cluster: &Cluster, host: &Host) -> FactQuery {
+        let Access { ca, certificate, key, .. } = self.access(&[]);
+        FactQuery::EtcdMembers { address: self.client(cluster, host), ca, certificate, key }
+    }
+
+    pub(super) fn runs(self, active: bool) -> Resource {
+        Resource::Unit { name: self.unit().to_owned(), enabled: true, active }
+    }
+
+    pub(super) fn member(self, member: String, through: Vec<SocketAddr>, change: EtcdChange) -> Resource {
+        Resource::EtcdMember { member, through, change, of_kubernetes: !self.is_own() }
+    }
+
+    /// The same, with notes that say which of the two they are about.
+    pub(super) fn named_in(self, mut membership: Membership) -> Membership {
+        let reasons = membership.starts.values_mut().filter_map(|start| match start {
+            Start::Waits(note) | Start::Refused(note) => Some(note),
+            _ => None,
+        });
+        for note in reasons.chain(&mut membership.remarks).filter(|_| !self.is_own()) {
+            *note = Note::of_kube_etcd(note);
+        }
+        membership
+    }
+}

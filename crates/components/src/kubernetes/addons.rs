@@ -1,0 +1,59 @@
+//! What exists once in Kubernetes: kube-proxy, CoreDNS, the operator's network plugin, rights, and the nodes' roles.
+
+use std::collections::BTreeMap;
+
+use model::{Cluster, Host, NetworkPlugin};
+use wire::kubernetes::{self, Check, Work};
+use wire::{Probe, ProbeKind};
+
+use super::{act, configuration, kubelet, probe, roles, seen};
+use crate::component::{ClusterFacts, Component, Membership};
+use crate::vip;
+
+pub struct Addons;
+
+pub(super) const ID: &str = "kube-addons";
+
+impl Component for Addons {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        cluster.nodes()
+    }
+
+    fn after_everywhere(&self) -> &'static [&'static str] {
+        &[super::ID, kubelet::ID, vip::ID]
+    }
+
+    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+        let (cluster, mut membership) = (view.cluster, Membership::default());
+        let Some(wanted) = &cluster.kubernetes else { return membership };
+        let Some((through, has)) = seen(view, cluster.masters()).min_by_key(|(_, has)| has.cluster.is_none()) else {
+            return membership;
+        };
+        let manifest = if let NetworkPlugin::Manifest(place) = &wanted.plugin { Some(place.clone()) } else { None };
+        let addons = kubernetes::Addons { kubeadm: configuration::of_cluster(cluster, wanted), manifest };
+        let nodes: BTreeMap<_, _> =
+            seen(view, cluster.nodes()).map(|(host, _)| (host.name.to_string(), roles(cluster, host))).collect();
+        let is_so = |has: &kubernetes::ClusterFacts| {
+            has.addons.as_ref() == Some(&addons) && nodes.iter().all(|(name, roles)| has.roles.get(name) == Some(roles))
+        };
+        if !has.cluster.as_ref().is_some_and(is_so) {
+            let ready = wanted.plugin != NetworkPlugin::None;
+            membership.then.insert(through.name.clone(), vec![act(Work::Addons { addons, nodes, ready })]);
+        }
+        membership
+    }
+
+    fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        let service = |it: &model::Kubernetes| Check::Service { address: (it.service(1), 443).into() };
+        cluster.kubernetes.iter().map(|it| probe(ID, "service", ProbeKind::Kubernetes(service(it)))).collect()
+    }
+
+    fn counted(&self) -> bool {
+        // A new connection from every node each second would be most of an idle API server's work.
+        false
+    }
+}

@@ -1,0 +1,75 @@
+//! HAProxy on every node, between its kubelet and the API servers that are ready. So no node depends on the virtual IP, and
+//! none waits for a master that hangs.
+
+use minijinja::context;
+use model::{Cluster, Host};
+use wire::kubernetes::{BALANCER, PKI};
+use wire::{Probe, ProbeKind, Resource, UnitEffect};
+
+use super::{configuration, probe, running, runtime, touch};
+use crate::component::{At, Caller, Component, Port, Rollout};
+use crate::files::{directory, plain_file};
+use crate::installed::Package;
+use crate::render::render;
+
+pub struct Balancer;
+
+pub(super) const ID: &str = "kube-balancer";
+pub const UNIT: &str = "quorate-kube-balancer.service";
+const SETTINGS: &str = "/etc/quorate/kubernetes/haproxy.cfg";
+
+impl Component for Balancer {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        cluster.nodes()
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let server = |master: &Host| (master.name.to_string(), configuration::server(at.cluster, master).to_string());
+        let mut servers: Vec<_> = at.cluster.masters().into_iter().map(server).collect();
+        servers.sort();
+        let values = context! { servers, bind => BALANCER.to_string(), pki => PKI, configuration => SETTINGS };
+        let file =
+            |path: &str, template, effect| plain_file(path, render(template, values.clone()), touch(UNIT, effect));
+        vec![
+            Resource::package("haproxy"),
+            directory("/etc/quorate/kubernetes", "root", "root", 0o755),
+            file(SETTINGS, include_str!("haproxy.cfg.j2"), UnitEffect::Reload),
+            file(&format!("/etc/systemd/system/{UNIT}"), include_str!("balancer.service.j2"), UnitEffect::Restart),
+            running(UNIT),
+        ]
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        crate::balancer::Balancer.packages()
+    }
+
+    fn after_configuring(&self) -> &'static [&'static str] {
+        // It knows the masters by Kubernetes' authority.
+        &[runtime::ID]
+    }
+
+    fn rollout(&self) -> Rollout {
+        Rollout::OneByOne
+    }
+
+    fn counted(&self) -> bool {
+        // It counts with its node's kubelet.
+        false
+    }
+
+    fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![probe(ID, "listens", ProbeKind::Listens { address: BALANCER })]
+    }
+
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Tcp(BALANCER.port(), Caller::Host)]
+    }
+
+    fn processes(&self) -> &'static [&'static str] {
+        &["haproxy"]
+    }
+}

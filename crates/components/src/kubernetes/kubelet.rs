@@ -1,0 +1,169 @@
+//! The kubelet of every node. It follows the masters, for it must never be newer than an API server that it reaches.
+
+use std::net::Ipv4Addr;
+
+use minijinja::context;
+use model::{Cluster, Host};
+use wire::kubernetes::{BALANCER, CURRENT, Check, KUBELET, KUBELET_IDENTITY, PKI, RELEASES, Work, minor};
+use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect};
+
+use super::{act, among, balancer, probe, roles, running, runtime, seen, touch};
+use crate::component::{
+    At, Caller, ClusterFacts, Component, Finding, Membership, Port, Rollout, Severity, Verdict, unit_failures,
+};
+use crate::files::{directory, plain_file};
+use crate::render::render;
+use crate::rule::{Capability, Rule};
+
+pub struct Kubelet;
+
+pub(super) const ID: &str = "kubelet";
+const PORT: u16 = 10250;
+const HEALTH: u16 = 10248;
+const RESOLVER: &str = "/etc/resolv.conf";
+const RESOLVED: &str = "/run/systemd/resolve/resolv.conf";
+const OWN_RESOLVER: &str = "/etc/quorate/kubernetes/resolv.conf";
+
+fn text<'a>(at: At<'a>, path: &str) -> &'a str {
+    match at.fact(&FactQuery::File(path.into())) {
+        Some(Fact::File(Some(text))) => text,
+        _ => "",
+    }
+}
+
+/// The first file that names servers which a pod can reach. CoreDNS does not start without one, nor with one on the loopback.
+fn resolver(at: At<'_>) -> &'static str {
+    let usable = |path: &&str| {
+        let servers: Vec<_> = text(at, path).lines().filter_map(|line| line.strip_prefix("nameserver")).collect();
+        !servers.is_empty() && servers.iter().all(|it| !it.trim().starts_with("127.") && it.trim() != "::1")
+    };
+    [RESOLVER, RESOLVED].into_iter().find(usable).unwrap_or(OWN_RESOLVER)
+}
+
+fn healthy() -> Probe {
+    let address = (Ipv4Addr::LOCALHOST, HEALTH).into();
+    probe(ID, "healthy", ProbeKind::Http { address, path: "/healthz".to_owned(), contains: "ok".to_owned() })
+}
+
+impl Component for Kubelet {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        cluster.nodes()
+    }
+
+    fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        [RESOLVER, RESOLVED].map(|path| FactQuery::File(path.into())).to_vec()
+    }
+
+    fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![FactQuery::File("/proc/swaps".into())]
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        let swaps = text(at, "/proc/swaps").lines().count() > 1;
+        let finding = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-swap"), of_cluster: false };
+        swaps.then(finding).into_iter().collect()
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
+        let values = context! {
+            name => at.host.name.as_str(), address => at.host.address.to_string(), pki => PKI, health => HEALTH,
+            release => format!("{RELEASES}/{CURRENT}"), balancer => BALANCER.to_string(), identity => KUBELET_IDENTITY,
+            dns => kubernetes.service(10).to_string(), resolver => resolver(at), minor => kubernetes.minor,
+            worker => roles(at.cluster, at.host).worker,
+        };
+        let file = |path: &str, template| {
+            plain_file(path, render(template, values.clone()), touch(KUBELET, UnitEffect::Restart))
+        };
+        let mut resources =
+            ["/etc/kubernetes", "/etc/quorate/kubernetes"].map(|path| directory(path, "root", "root", 0o755)).to_vec();
+        resources.extend((resolver(at) == OWN_RESOLVER).then(|| file(OWN_RESOLVER, include_str!("resolv.conf.j2"))));
+        resources.extend([
+            file("/etc/quorate/kubernetes/kubelet.yaml", include_str!("kubelet.yaml.j2")),
+            file("/etc/kubernetes/kubelet.conf", include_str!("kubelet.conf.j2")),
+            file(&format!("/etc/systemd/system/{KUBELET}"), include_str!("kubelet.service.j2")),
+            running(KUBELET),
+        ]);
+        resources
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        &[runtime::ID, balancer::ID]
+    }
+
+    fn after_everywhere(&self) -> &'static [&'static str] {
+        &[super::ID]
+    }
+
+    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+        let mut membership = Membership::default();
+        let Some(kubernetes) = &view.cluster.kubernetes else { return membership };
+        let workers = view.cluster.workers();
+        for (host, has) in seen(view, view.cluster.nodes()) {
+            let Some(runs) = has.kubelet.as_ref().filter(|runs| has.switching || **runs != kubernetes.version()) else {
+                continue;
+            };
+            // Pods live through a new patch release; and those of the only worker have nowhere to go.
+            let drain = minor(runs) != Some(kubernetes.minor) && (workers.len() > 1 || !among(&workers, &host.name));
+            membership
+                .then
+                .insert(host.name.clone(), vec![act(Work::Kubelet { version: kubernetes.version(), drain })]);
+            // One that was left drained goes on before another one is.
+            if has.switching {
+                membership.first.push((host.name.clone(), KUBELET.to_owned()));
+            }
+        }
+        membership
+    }
+
+    fn rollout(&self) -> Rollout {
+        Rollout::OneByOne
+    }
+
+    fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
+        // What runs keeps running without the control plane.
+        let up: Vec<_> = cluster.workers().iter().map(|host| Rule::up(ID, &host.name)).collect();
+        if up.is_empty() { vec![] } else { vec![(Capability::Workloads, Rule::Any(up))] }
+    }
+
+    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+        unit_failures(KUBELET, None)
+    }
+
+    fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![healthy(), probe(ID, "ready", ProbeKind::Kubernetes(Check::Ready))]
+    }
+
+    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        // A node is ready only with its network plugin, which may come with the add-ons.
+        vec![healthy()]
+    }
+
+    fn counted_on(&self, cluster: &Cluster, host: &Host) -> bool {
+        roles(cluster, host).worker
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+        // Without these a worker starts no pod, and a master none of its control plane.
+        let counts_for = if self.counted_on(cluster, host) { ID } else { super::ID };
+        let below = runtime::Runtime.probes(cluster, host).into_iter().chain(balancer::Balancer.probes(cluster, host));
+        let named = |probe: Probe| Probe {
+            component: counts_for.to_owned(),
+            name: format!("{}-{}", probe.component, probe.name),
+            ..probe
+        };
+        below.chain([healthy()]).map(|probe| (None, named(probe))).collect()
+    }
+
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Tcp(PORT, Caller::Peers), Port::Tcp(HEALTH, Caller::Host)]
+    }
+
+    fn processes(&self) -> &'static [&'static str] {
+        &["kubelet"]
+    }
+}

@@ -1,0 +1,82 @@
+//! Kubernetes, in the order in which its parts come: what every node needs, the masters, the kubelets, what exists once.
+//!
+//! Its authorities are secrets of the cluster, so every master is made alike, from the file alone: none is the first, and no
+//! host joins by a token. kubeadm writes the manifests and the add-ons of its own release.
+
+mod addons;
+mod balancer;
+mod configuration;
+mod kubelet;
+mod masters;
+mod runtime;
+mod skew;
+
+use model::{Cluster, Host, HostName};
+use wire::kubernetes::{NodeFacts, PKI, Work, secret};
+use wire::{Fact, FactQuery, Probe, ProbeKind, Resource, Touch, UnitEffect};
+
+pub(crate) use addons::Addons;
+pub(crate) use balancer::{Balancer, UNIT as BALANCER_UNIT};
+pub use configuration::{endpoint, kubeconfig};
+pub(crate) use kubelet::Kubelet;
+pub(crate) use masters::Masters;
+pub(crate) use runtime::Runtime;
+
+use crate::component::ClusterFacts;
+
+/// The control plane.
+pub const ID: &str = "kubernetes";
+/// Its etcd.
+pub const ETCD: &str = crate::etcd::OF_KUBERNETES;
+/// All of its components.
+pub const COMPONENTS: [&str; 6] = [runtime::ID, balancer::ID, ETCD, ID, kubelet::ID, addons::ID];
+
+/// Those of these hosts that were reached, with what they have.
+fn seen<'c>(view: ClusterFacts<'c>, hosts: Vec<&'c Host>) -> impl Iterator<Item = (&'c Host, &'c NodeFacts)> {
+    hosts.into_iter().filter_map(move |host| match view.fact(&host.name, &FactQuery::Kubernetes)? {
+        Fact::Kubernetes(facts) => Some((host, &**facts)),
+        _ => None,
+    })
+}
+
+fn among(hosts: &[&Host], name: &HostName) -> bool {
+    hosts.iter().any(|host| host.name == *name)
+}
+
+fn roles(cluster: &Cluster, host: &Host) -> wire::kubernetes::Roles {
+    wire::kubernetes::Roles {
+        master: among(&cluster.masters(), &host.name),
+        worker: among(&cluster.workers(), &host.name),
+    }
+}
+
+fn act(work: Work) -> Resource {
+    Resource::Kubernetes(work)
+}
+
+fn running(unit: &str) -> Resource {
+    Resource::Unit { name: unit.to_owned(), enabled: true, active: true }
+}
+
+fn touch(unit: &str, effect: UnitEffect) -> Vec<Touch> {
+    vec![Touch { unit: unit.to_owned(), effect }]
+}
+
+fn probe(component: &str, name: &str, kind: ProbeKind) -> Probe {
+    Probe { component: component.to_owned(), name: name.to_owned(), kind }
+}
+
+/// A certificate or a key of an authority.
+fn pki_file(name: &str) -> Resource {
+    Resource::SecretFile {
+        path: format!("{PKI}/{name}").into(),
+        owner: "root".to_owned(),
+        group: "root".to_owned(),
+        mode: if name.ends_with("key") { 0o600 } else { 0o644 },
+        secret: secret(name),
+        around: None,
+        pieces: vec![],
+        touches: vec![],
+        value: None,
+    }
+}

@@ -1,0 +1,197 @@
+//! What every node needs before any of Kubernetes runs: containerd, the pods' network, the release, a certificate.
+
+use minijinja::context;
+use model::{Cluster, Host, Kubernetes, NetworkPlugin};
+use wire::kubernetes::{BRIDGE, FOLDER, Node, PACKAGES, PAUSE, PKI, Release, SETTINGS, Work};
+use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect};
+
+use super::{act, configuration, pki_file, probe, roles, running, seen, touch};
+use crate::component::{At, ClusterFacts, Component, Membership, Rollout, Start};
+use crate::files::{directory, kernel_settings, plain_file};
+use crate::render::render;
+use crate::{bootstrap, room};
+
+pub struct Runtime;
+
+pub(super) const ID: &str = "containerd";
+const UNIT: &str = "containerd.service";
+const ADDITIONS: &str = "/etc/systemd/system/containerd.service.d";
+const KEEPER: &str = "quorate-kube-keeper.service";
+const DATA: &str = "/var/lib/containerd";
+
+fn programs(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
+    let of_pair = || Some(format!("https://{}/files/{FOLDER}", bootstrap::service(cluster)?));
+    kubernetes.programs.clone().or_else(of_pair).unwrap_or_else(|| Kubernetes::PROGRAMS.to_owned())
+}
+
+fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
+    let bridge = kubernetes.plugin == NetworkPlugin::Bridge;
+    let other = |other: &&Host| other.name != host.name;
+    let route = |other: &Host| Some((kubernetes.pods_of(other.address).filter(|_| bridge)?.to_string(), other.address));
+    let masters = cluster.masters().into_iter().filter(|_| roles(cluster, host).master).filter(other);
+    let mut other_masters: Vec<_> = masters.map(|master| configuration::server(cluster, master)).collect();
+    other_masters.sort();
+    Node {
+        name: host.name.to_string(),
+        drain_s: kubernetes.drain_s,
+        pods: bridge.then(|| kubernetes.pods.to_string()),
+        routes: cluster.nodes().into_iter().filter(other).filter_map(route).collect(),
+        other_masters,
+    }
+}
+
+/// Runs a command unless a path is there.
+fn unless(name: &str, path: &str, run: &[&str]) -> Resource {
+    let list = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect();
+    Resource::Command {
+        name: name.to_owned(),
+        shows: list(&["test", "-e", path]),
+        wanted: String::new(),
+        sets: list(run),
+        unsets: vec![],
+        secret: None,
+        value: None,
+    }
+}
+
+impl Component for Runtime {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        cluster.nodes()
+    }
+
+    fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![FactQuery::Kubernetes]
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
+        let subnet = kubernetes.pods_of(at.host.address).filter(|_| kubernetes.plugin == NetworkPlugin::Bridge);
+        let values = context! {
+            pause => format!("{}/{PAUSE}", kubernetes.image_repository), program => wire::PROGRAM, bridge => BRIDGE,
+            subnet => subnet.map(|subnet| subnet.to_string()),
+        };
+        let file = |path: &str, template, touches| plain_file(path, render(template, values.clone()), touches);
+        let folders = [
+            ADDITIONS,
+            "/etc/containerd",
+            "/etc/cni",
+            "/etc/cni/net.d",
+            "/etc/kubernetes",
+            PKI,
+            "/etc/quorate/kubernetes",
+        ];
+        let settings = serde_json::to_string_pretty(&node(at.cluster, kubernetes, at.host)).unwrap_or_default();
+        let mut resources = PACKAGES.map(Resource::package).to_vec();
+        resources.extend(folders.map(|path| directory(path, "root", "root", 0o755)));
+        resources.extend([
+            file("/etc/modules-load.d/quorate-kubernetes.conf", include_str!("modules.conf"), vec![]),
+            // Without it packets between the pods of one node pass by the rules of services.
+            unless(
+                "module/br_netfilter",
+                "/proc/sys/net/bridge/bridge-nf-call-iptables",
+                &["modprobe", "br_netfilter"],
+            ),
+            file(
+                &format!("{ADDITIONS}/quorate.conf"),
+                include_str!("containerd.conf"),
+                touch(UNIT, UnitEffect::Restart),
+            ),
+            file("/etc/containerd/config.toml", include_str!("containerd.toml.j2"), touch(UNIT, UnitEffect::Restart)),
+            pki_file("ca.crt"),
+            // The keeper reads it in every round.
+            plain_file(SETTINGS, settings + "\n", vec![]),
+            file(
+                &format!("/etc/systemd/system/{KEEPER}"),
+                include_str!("keeper.service.j2"),
+                touch(KEEPER, UnitEffect::Restart),
+            ),
+        ]);
+        resources.extend(kernel_settings("/etc/sysctl.d/91-quorate-kubernetes.conf", include_str!("sysctl.conf")));
+        resources.extend(
+            subnet.map(|_| file("/etc/cni/net.d/00-quorate.conflist", include_str!("bridge.conflist.j2"), vec![])),
+        );
+        if subnet.is_none() {
+            resources.extend(["/opt/cni", "/opt/cni/bin"].map(|path| directory(path, "root", "root", 0o755)));
+            // Other plugins build on the standard ones. Copies, for their installers write over them.
+            resources.push(unless(
+                "cni/plugins",
+                "/opt/cni/bin/loopback",
+                &["cp", "-Ln", "-r", "/usr/lib/cni/.", "/opt/cni/bin"],
+            ));
+        }
+        resources.extend([running(UNIT), running(KEEPER)]);
+        resources
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        // The keeper is the program that comes with the agent.
+        &["names", "agent", "sources"]
+    }
+
+    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+        let mut membership = Membership::default();
+        let Some(kubernetes) = &view.cluster.kubernetes else { return membership };
+        for (host, facts) in seen(view, view.cluster.nodes()) {
+            if let Some(path) = &facts.foreign {
+                let note = Note::new("kubernetes-foreign").with("path", path);
+                membership.starts.insert(host.name.clone(), Start::Refused(note));
+            }
+            let (version, repository) = (kubernetes.version(), kubernetes.image_repository.clone());
+            let release = Release { version, repository, master: roles(view.cluster, host).master };
+            let lacks = !facts.releases.contains(&release) || facts.kubelet.is_none();
+            let fetch = lacks.then(|| Work::Fetch { release, from: programs(view.cluster, kubernetes) });
+            let enrol = (!facts.enrolled).then(|| Work::Enrol { node: host.name.to_string(), issued: None });
+            membership.then.insert(host.name.clone(), fetch.into_iter().chain(enrol).map(act).collect());
+        }
+        membership
+    }
+
+    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        let was = before.kubernetes.as_ref()?;
+        let Some(wanted) = &after.kubernetes else {
+            let lacks = |why| Note::new("kubernetes-lacks").with("why", why);
+            return Some(after.kubernetes_lacks.as_ref().map_or_else(|| Note::new("kubernetes-stays"), lacks));
+        };
+        let bridge = |kubernetes: &Kubernetes| kubernetes.plugin == NetworkPlugin::Bridge;
+        let fixed = [
+            ("podNetwork", was.pods.to_string(), wanted.pods != was.pods),
+            ("serviceNetwork", was.services.to_string(), wanted.services != was.services),
+            ("networkPlugin", if bridge(was) { "bridge" } else { "none" }.to_owned(), bridge(wanted) != bridge(was)),
+            (
+                "endpoint",
+                configuration::endpoint(before),
+                configuration::endpoint(after) != configuration::endpoint(before),
+            ),
+        ];
+        if let Some((key, was, _)) = fixed.into_iter().find(|(.., differs)| *differs) {
+            return Some(Note::new("kubernetes-fixed").with("key", key).with("was", was));
+        }
+        let stays = |was: &Host| {
+            let same = after.hosts.iter().find(|host| host.name == was.name || host.address == was.address);
+            same.is_none_or(|host| super::among(&after.nodes(), &host.name))
+        };
+        before
+            .nodes()
+            .into_iter()
+            .find(|was| !stays(was))
+            .map(|was| Note::new("kubernetes-node-stays").with("host", &was.name))
+    }
+
+    fn rollout(&self) -> Rollout {
+        Rollout::OneByOne
+    }
+
+    fn counted(&self) -> bool {
+        // It counts with its node's kubelet.
+        false
+    }
+
+    fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        let unit = |name, unit: &str| probe(ID, name, ProbeKind::Unit { unit: unit.to_owned() });
+        vec![unit("runs", UNIT), unit("keeper", KEEPER), room::disk(ID, DATA)]
+    }
+}

@@ -1,0 +1,96 @@
+//! Which versions may meet: Kubernetes' policy on version skew, proved for the whole way before its first step.
+
+use model::{Engines, Kubernetes};
+use wire::kubernetes::minor;
+use wire::{Fact, FactQuery, Note};
+
+use super::seen;
+use crate::component::{At, ClusterFacts};
+
+const ETCD: &str = "etcd-server";
+
+pub(super) fn installed_etcd() -> FactQuery {
+    FactQuery::Printed(vec!["etcd".to_owned(), "--version".to_owned()])
+}
+
+pub(super) fn offered_etcd() -> FactQuery {
+    FactQuery::Offered(vec![ETCD.to_owned()])
+}
+
+/// Why the etcd that a master has will not do.
+pub(super) fn etcd(at: At<'_>) -> Option<Note> {
+    let Some(Fact::Printed(Ok(text))) = at.fact(&installed_etcd()) else { return None };
+    too_old(at, text.lines().next()?.rsplit(' ').next()?)
+}
+
+/// The same of the one that it would install.
+pub(super) fn etcd_to_come(at: At<'_>) -> Option<Note> {
+    let Some(Fact::Packages(offered)) = at.fact(&offered_etcd()) else { return None };
+    let decided = etcd(at).is_some() || matches!(at.cluster.engines, Some(Engines::Image { .. }));
+    too_old(at, offered.get(ETCD).filter(|_| !decided)?)
+}
+
+fn too_old(at: At<'_>, version: &str) -> Option<Note> {
+    let kubernetes = at.cluster.kubernetes.as_ref()?;
+    let oldest = match kubernetes.minor {
+        ..31 => [3, 4, 13],
+        31..35 => [3, 5, 11],
+        _ => [3, 5, 13],
+    };
+    let numbers: Vec<u32> =
+        version.split(|c: char| !c.is_ascii_digit()).take(3).map_while(|n| n.parse().ok()).collect();
+    let note = Note::new("kubernetes-etcd-old").with("version", kubernetes.version()).with("has", version);
+    (numbers.len() == 3 && numbers[..] < oldest[..])
+        .then(|| note.with("oldest", oldest.map(|n| n.to_string()).join(".")))
+}
+
+/// The version that masters leave, if any does; or why they must not.
+pub(super) fn upgrade(view: ClusterFacts<'_>, wanted: &Kubernetes) -> Result<Option<String>, Note> {
+    let masters: Vec<_> = seen(view, view.cluster.masters()).collect();
+    let versions: Vec<&str> =
+        masters.iter().filter_map(|(_, has)| Some(has.master.as_ref()?.version.as_str())).collect();
+    let minors = || versions.iter().filter_map(|version| minor(version));
+    let Some((oldest, newest)) = minors().min().zip(minors().max()) else { return Ok(None) };
+    let refuse = |why: &str, names: Vec<&str>| {
+        let note = Note::new("kubernetes-skew").with("why", why).with("version", wanted.version());
+        Err(note.with("runs", oldest).with("next", oldest + 1).with("hosts", names.join(", ")))
+    };
+    if wanted.minor < oldest {
+        return refuse("back", vec![]);
+    }
+    if wanted.minor > oldest + 1 {
+        return refuse("jump", vec![]);
+    }
+    let from = versions.iter().find(|version| **version != wanted.version()).map(|version| (*version).to_owned());
+    if (oldest, newest) == (wanted.minor, wanted.minor) && !kubelets_follow(view, wanted) {
+        return Ok(from);
+    }
+    // It would come back with an API server older than the kubelets, which reach every one.
+    let absent = view.absent(&view.cluster.masters());
+    if !absent.is_empty() {
+        return refuse("absent", absent.iter().map(|host| host.name.as_str()).collect());
+    }
+    if (oldest, newest) == (wanted.minor, wanted.minor) {
+        return Ok(from);
+    }
+    let new: Vec<_> =
+        masters.iter().filter(|(_, has)| has.master.is_none()).map(|(host, _)| host.name.as_str()).collect();
+    if !new.is_empty() {
+        return refuse("new", new);
+    }
+    // Kubernetes knows the nodes that are away, too.
+    let known =
+        masters.iter().filter_map(|(_, has)| has.cluster.as_ref()).take(1).flat_map(|cluster| &cluster.kubelets);
+    let behind = if wanted.minor >= 28 { 3 } else { 2 };
+    let fits = |version: &str| minor(version).is_none_or(|its| its <= wanted.minor && its + behind >= wanted.minor);
+    let unfit: Vec<_> =
+        known.filter(|(version, _)| !fits(version)).flat_map(|(_, nodes)| nodes).map(String::as_str).collect();
+    if unfit.is_empty() { Ok(from) } else { refuse("kubelets", unfit) }
+}
+
+/// Whether no kubelet has come to this minor version yet, so that no run has seen all masters have it.
+fn kubelets_follow(view: ClusterFacts<'_>, wanted: &Kubernetes) -> bool {
+    let masters = seen(view, view.cluster.masters()).filter(|(_, has)| has.master.is_some());
+    let mut minors = masters.filter_map(|(_, has)| minor(has.kubelet.as_ref()?)).peekable();
+    minors.peek().is_some() && minors.all(|its| its < wanted.minor)
+}

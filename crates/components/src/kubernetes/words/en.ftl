@@ -1,0 +1,52 @@
+component-containerd = containerd
+component-kube-balancer = balancer of the kubelet
+component-kubernetes = Kubernetes control plane
+component-kubelet = kubelet
+component-kube-addons = Kubernetes add-ons
+component-kube-etcd = etcd of Kubernetes
+watch-kube-etcd-disk-filling = { watch-disk-filling }
+watch-kube-etcd-disk-full = { watch-disk-full }
+watch-kubernetes-certificate = an API server's certificate ends within 60 days and has not been renewed: see `journalctl -u quorate-kube-keeper` on that master, and run `quorate apply`
+note-kube-etcd = in Kubernetes' own etcd (for `etcd` in commands read the component kube-etcd, or the unit quorate-kube-etcd): { $said }
+note-kubernetes-lacks = Kubernetes cannot be deployed as the file has it: { kubernetes-needs }
+note-kubernetes-none = this cluster has no Kubernetes of Quorate's: that takes `platform: {"{"} kind: kubernetes, version: … {"}"}`, an endpoint `control` and `quorate apply`
+note-kubernetes-foreign = this host has a Kubernetes that Quorate did not set up ({ $path }), and Quorate takes none over. Take another host, or remove that one with its own tool, such as `kubeadm reset`
+note-kubernetes-fixed = Kubernetes runs with the { $key } { $was }, which cannot change: its certificates, pods and services have it. Put that back into the file
+note-kubernetes-node-stays = { $host } is a node of Kubernetes, and the file leaves it neither the role control nor compute: its pods would end without a drain. Put the role back, run `quorate node remove { $host }`, then add the host anew
+note-kubernetes-etcd-old = Kubernetes { $version } needs etcd { $oldest } or later, and this host has { $has }. Give the masters a package source with a newer etcd-server (on a running cluster then `quorate upgrade`), or name an older Kubernetes
+note-kubernetes-skew = Kubernetes cannot go to { $version } now: { $why ->
+    [back] all masters run 1.{ $runs } or later, and its data have no way back to an earlier minor version. Name 1.{ $runs } again
+    [jump] a master runs 1.{ $runs }, and no minor version can be left out. Apply a release of 1.{ $next } first
+    [absent] { $hosts } would come back with an API server that is older than the kubelets. Bring it back, or replace it with the former version in the file
+    [new] { $hosts } would join as a master while others still run 1.{ $runs }. Add it with the former version in the file, then upgrade
+   *[kubelets] the kubelet on { $hosts } would be too old or too new for it. Bring that node to the present version with `quorate apply`, or remove it
+}
+note-plan-kubernetes-version = Kubernetes goes from { $from } to { $to }: the masters one at a time, then the kubelets. For a new minor version each node is drained first, which waits up to { $seconds } s for disruption budgets
+note-kubernetes-swap = this host has swap. The kubelet runs all the same, but pods may be swapped out, and their memory limits mean less: `swapoff -a`, and take it out of /etc/fstab
+note-kubernetes-secret-stays = { $name } belongs to Kubernetes' authorities, which cannot be replaced: every node and every token would stop working
+note-kubernetes-waited = not within { $seconds } s: { $why }
+note-kubernetes-certificate = this host's certificate for Kubernetes cannot be used ({ $error }): run `quorate apply`, which makes a new one
+note-kubernetes-silent = no API server answers at { $address } ({ $error }); on a master see `journalctl -u kubelet` and /var/log/pods/kube-system_kube-apiserver-*, and run `quorate apply`
+note-kubernetes-refuses = the API server at { $address } answers { $path } with { $status }: { $said }; see `quorate status`, and /var/log/pods/kube-system_kube-apiserver-* on the masters
+note-kubernetes-unhealthy = { $program } is not healthy ({ $said }), so this master cannot stand in for the others; see its log under /var/log/pods
+note-kubernetes-unregistered = Kubernetes knows no node { $node }; see `journalctl -u kubelet` there. A node that was deleted registers again when its kubelet restarts
+note-kubernetes-not-ready = the node { $node } is not ready, and gets no pods ({ $said }); see `journalctl -u kubelet` there, and whether its network plugin runs
+note-kubernetes-still-drained = its maintenance is over, and the node takes no pods yet; if that lasts, see `journalctl -u quorate-kube-keeper`
+note-kubernetes-no-service = nothing answers at { $address }, the API's service, so pods on this node may reach no service; see `kubectl -n kube-system get pods -o wide` for its kube-proxy
+note-kubernetes-pod-awaited = the new { $pod } does not run; see `journalctl -u kubelet` and its log under /var/log/pods. The other masters are as they were: run `quorate apply` again, or with the former version
+note-kubernetes-kubelet-awaited = { $node } still reports the kubelet { $version }; see `journalctl -u kubelet` there, and run `quorate apply` again
+note-kubernetes-undrained = these pods have not left { $node }: { $pods }. A disruption budget forbids it (`kubectl get pdb -A`), or they take long to end. The node takes pods again. Give them more replicas, or raise `drainSeconds`, and repeat the command
+note-kubernetes-bare-pods = { $node } runs pods that no controller would start elsewhere: { $pods }. Delete them with kubectl if they may go, and repeat the command
+note-kubernetes-master-first = this master does not run the file's Kubernetes yet, and the add-ons follow it: run `quorate apply` without a selection
+note-kubernetes-turn = { $master } renews its certificates first
+note-kubernetes-unfetched = { $from } could not be fetched ({ $error }); nothing that runs was changed. With a bootstrap pair, push a bundle whose recipe has this release under `kubernetes`; otherwise see `programs` in the file
+note-kubernetes-unpulled = the image { $image } could not be pulled ({ $error }); nothing that runs was changed. With a bootstrap pair, push a bundle whose recipe has this release under `kubernetes`; otherwise see `imageRepository` in the file
+note-bundle-kubernetes-plain = programs are not fetched over plain HTTP, for their sums would come the same way: name an https address or a directory
+note-bundle-kubeadm = its kubeadm did not list the release's images on this machine: { $said }
+note-kubernetes-no-dns = no pod of CoreDNS is ready, so pods find no service by its name; see `kubectl -n kube-system describe pods -l k8s-app=kube-dns`, and run `quorate apply` again
+note-kubernetes-stays = the cluster runs Kubernetes, and the file has none: all its pods would end. Put `platform` back; `quorate destroy` removes it with the cluster
+note-kubernetes-other-snapshot = { $of ->
+    [kubernetes] { $path } is a snapshot of a Kubernetes, and would take the place of the cluster's own etcd; nothing was changed. Add `--kubernetes`
+   *[other] { $path } is no snapshot of a Kubernetes, whose pods would all end with it; nothing was changed. Take one of `quorate snapshot save --kubernetes`
+}
+snapshot-restore-kubernetes = Kubernetes goes back to { $path }: what was made since is gone, with its pods. The API is down for a minute or two, and so are CoreDNS and kube-proxy. Afterwards, restart your own controllers

@@ -1,0 +1,52 @@
+component-containerd = containerd
+component-kube-balancer = kubelet 的负载均衡器
+component-kubernetes = Kubernetes 控制平面
+component-kubelet = kubelet
+component-kube-addons = Kubernetes 插件
+component-kube-etcd = Kubernetes 的 etcd
+watch-kube-etcd-disk-filling = { watch-disk-filling }
+watch-kube-etcd-disk-full = { watch-disk-full }
+watch-kubernetes-certificate = 某个 API 服务器的证书将在 60 天内到期且尚未更新：请在该主节点上查看 `journalctl -u quorate-kube-keeper`，并运行 `quorate apply`
+note-kube-etcd = 在 Kubernetes 自己的 etcd 中（命令里的 `etcd` 应为组件 kube-etcd 或单元 quorate-kube-etcd）：{ $said }
+note-kubernetes-lacks = 按文件现在的写法无法部署 Kubernetes：{ kubernetes-needs }
+note-kubernetes-none = 此集群没有由 Quorate 部署的 Kubernetes：需要 `platform: {"{"} kind: kubernetes, version: … {"}"}`、名为 `control` 的端点，并运行 `quorate apply`
+note-kubernetes-foreign = 此主机上有一个并非 Quorate 部署的 Kubernetes（{ $path }），Quorate 不会接管它。请换一台主机，或用它自己的工具（如 `kubeadm reset`）将其移除
+note-kubernetes-fixed = Kubernetes 正以 { $key } { $was } 运行，此项不能更改：证书、Pod 和服务都在使用它。请在文件中改回原值
+note-kubernetes-node-stays = { $host } 是 Kubernetes 的节点，而文件中它既没有 control 也没有 compute 角色：其 Pod 会未经排空就被终止。请恢复该角色，运行 `quorate node remove { $host }`，然后重新添加这台主机
+note-kubernetes-etcd-old = Kubernetes { $version } 需要 etcd { $oldest } 或更高版本，而此主机上是 { $has }。请为主节点提供带有更新 etcd-server 的软件源（运行中的集群随后执行 `quorate upgrade`），或改用较旧的 Kubernetes
+note-kubernetes-skew = Kubernetes 现在不能变更到 { $version }：{ $why ->
+    [back] 所有主节点都已运行 1.{ $runs } 或更高版本，数据无法回退到更早的次版本。请改回 1.{ $runs }
+    [jump] 有主节点运行 1.{ $runs }，次版本不能跳过。请先应用 1.{ $next } 的某个版本
+    [absent] { $hosts } 恢复后，其 API 服务器会比各 kubelet 旧。请先恢复它，或在文件中写回原版本后替换它
+    [new] { $hosts } 会在其他主节点仍运行 1.{ $runs } 时加入。请先以原版本添加它，然后再升级
+   *[kubelets] { $hosts } 上的 kubelet 对该版本而言过旧或过新。请用 `quorate apply` 把该节点升到当前版本，或将其移除
+}
+note-plan-kubernetes-version = Kubernetes 将从 { $from } 变更到 { $to }：先逐台变更主节点，再变更 kubelet。次版本变化时会先排空每个节点，最多等待中断预算 { $seconds } 秒
+note-kubernetes-swap = 此主机启用了交换空间。kubelet 仍会运行，但 Pod 可能被换出，其内存限制也会打折扣：请执行 `swapoff -a`，并从 /etc/fstab 中删除
+note-kubernetes-secret-stays = { $name } 属于 Kubernetes 的证书颁发机构，不能更换：否则所有节点和令牌都会失效
+note-kubernetes-waited = 在 { $seconds } 秒内未完成：{ $why }
+note-kubernetes-certificate = 此主机访问 Kubernetes 的证书无法使用（{ $error }）：请运行 `quorate apply` 重新生成
+note-kubernetes-silent = { $address } 上没有 API 服务器应答（{ $error }）；请在主节点上查看 `journalctl -u kubelet` 和 /var/log/pods/kube-system_kube-apiserver-*，并运行 `quorate apply`
+note-kubernetes-refuses = { $address } 上的 API 服务器对 { $path } 返回 { $status }：{ $said }；请查看 `quorate status` 以及主节点上的 /var/log/pods/kube-system_kube-apiserver-*
+note-kubernetes-unhealthy = { $program } 不健康（{ $said }），此主节点无法接替其他主节点；请查看 /var/log/pods 下的日志
+note-kubernetes-unregistered = Kubernetes 中没有节点 { $node }；请在该主机上查看 `journalctl -u kubelet`。被删除的节点会在其 kubelet 重启后重新注册
+note-kubernetes-not-ready = 节点 { $node } 未就绪，不会分配到 Pod（{ $said }）；请在该主机上查看 `journalctl -u kubelet`，并确认网络插件在运行
+note-kubernetes-still-drained = 维护已结束，但该节点还未恢复接收 Pod；若持续如此，请查看 `journalctl -u quorate-kube-keeper`
+note-kubernetes-no-service = API 的服务地址 { $address } 没有应答，此节点上的 Pod 可能无法访问任何服务；请用 `kubectl -n kube-system get pods -o wide` 查看它的 kube-proxy
+note-kubernetes-pod-awaited = 新的 { $pod } 没有运行；请查看 `journalctl -u kubelet` 及 /var/log/pods 下的日志。其他主节点保持原样：请再次运行 `quorate apply`，或改回原版本后运行
+note-kubernetes-kubelet-awaited = { $node } 报告的 kubelet 版本仍是 { $version }；请在该主机上查看 `journalctl -u kubelet`，然后再次运行 `quorate apply`
+note-kubernetes-undrained = 这些 Pod 还没有离开 { $node }：{ $pods }。中断预算不允许（`kubectl get pdb -A`），或它们退出得太慢。该节点已恢复接收 Pod。请增加副本数或调大 `drainSeconds`，然后重新执行该命令
+note-kubernetes-bare-pods = { $node } 上有不会被任何控制器在别处重建的 Pod：{ $pods }。若可以删除，请用 kubectl 删除后重新执行该命令
+note-kubernetes-master-first = 此主节点尚未运行文件中的 Kubernetes，插件须在其后部署：请不带筛选条件运行 `quorate apply`
+note-kubernetes-turn = { $master } 先更新其证书
+note-kubernetes-unfetched = 无法获取 { $from }（{ $error }）；正在运行的内容未被改动。若使用火种节点，请推送一个在 `kubernetes` 下列出此版本的离线包；否则请检查文件中的 `programs`
+note-kubernetes-unpulled = 无法拉取镜像 { $image }（{ $error }）；正在运行的内容未被改动。若使用火种节点，请推送一个在 `kubernetes` 下列出此版本的离线包；否则请检查文件中的 `imageRepository`
+note-bundle-kubernetes-plain = 不会通过明文 HTTP 获取程序，因为校验和也会经同一途径传来：请写 https 地址或目录
+note-bundle-kubeadm = 该版本的 kubeadm 未能在本机列出其镜像：{ $said }
+note-kubernetes-no-dns = CoreDNS 没有就绪的 Pod，Pod 无法按名称找到服务；请查看 `kubectl -n kube-system describe pods -l k8s-app=kube-dns`，然后再次运行 `quorate apply`
+note-kubernetes-stays = 集群正在运行 Kubernetes，而文件中没有它：所有 Pod 都会被终止。请恢复 `platform`；`quorate destroy` 会把它随集群一起卸载
+note-kubernetes-other-snapshot = { $of ->
+    [kubernetes] { $path } 是 Kubernetes 的快照，却将被用来替换集群自己的 etcd；未做任何改动。请加上 `--kubernetes`
+   *[other] { $path } 不是 Kubernetes 的快照，用它恢复会终止所有 Pod；未做任何改动。请使用 `quorate snapshot save --kubernetes` 保存的快照
+}
+snapshot-restore-kubernetes = Kubernetes 将回到 { $path }：此后创建的对象及其 Pod 都会消失。API 会中断一两分钟，CoreDNS 和 kube-proxy 也是如此。之后请重启您自己的控制器

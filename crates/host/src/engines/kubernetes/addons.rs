@@ -1,0 +1,135 @@
+//! What exists once in Kubernetes, made through this master.
+
+use std::collections::BTreeMap;
+use std::io::Read;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+use wire::Note;
+use wire::kubernetes::{ADMINS, Addons, ClusterFacts, Roles};
+
+use super::api::{is_ready, node_path};
+use super::master::Written;
+use super::{Api, credentials, note_file, patiently, put, release};
+use crate::command;
+use crate::error::Error;
+
+/// The ConfigMap that says what they were made of.
+const RECORD: &str = "quorate-addons";
+const MASTER: &str = "node-role.kubernetes.io/control-plane";
+const WORKER: &str = "node-role.kubernetes.io/worker";
+const LIMIT: Duration = Duration::from_secs(240);
+/// Calico's, with its resource definitions, has 3 MiB.
+const LONGEST_MANIFEST: u64 = 64 << 20;
+
+fn taints(node: &Value) -> impl Iterator<Item = &Value> {
+    node["spec"]["taints"].as_array().into_iter().flatten()
+}
+
+/// `None`: its taint does not fit its labels.
+fn roles(node: &Value) -> Option<Roles> {
+    let [master, worker] = [MASTER, WORKER].map(|label| node["metadata"]["labels"][label].is_string());
+    (taints(node).any(|taint| taint["key"] == MASTER) != worker).then_some(Roles { master, worker })
+}
+
+pub(super) fn look(api: &Api) -> Result<ClusterFacts, Note> {
+    let addons = api.written(RECORD)?.and_then(|text| serde_json::from_str(&text).ok());
+    let mut facts = ClusterFacts { addons, ..ClusterFacts::default() };
+    for node in api.list("/api/v1/nodes")? {
+        let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+        let name = text(&node["metadata"]["name"]);
+        facts.roles.extend(roles(&node).map(|roles| (name.clone(), roles)));
+        facts.kubelets.entry(text(&node["status"]["nodeInfo"]["kubeletVersion"])).or_default().insert(name);
+    }
+    Ok(facts)
+}
+
+fn mark(api: &Api, name: &str, wanted: Roles) -> Result<(), Note> {
+    let node = api.get(&node_path(name))?.ok_or_else(|| Note::new("kubernetes-unregistered").with("node", name))?;
+    if roles(&node) == Some(wanted) {
+        return Ok(());
+    }
+    let ours = (!wanted.worker).then(|| json!({ "key": MASTER, "effect": "NoSchedule" }));
+    let taints: Vec<_> = taints(&node).filter(|taint| taint["key"] != MASTER).cloned().chain(ours).collect();
+    let labels = json!({ MASTER: wanted.master.then_some(""), WORKER: wanted.worker.then_some("") });
+    // With the version that was read: the list replaces one that controllers change too.
+    let metadata = json!({ "labels": labels, "resourceVersion": node["metadata"]["resourceVersion"] });
+    api.merge(&node_path(name), &json!({ "metadata": metadata, "spec": { "taints": taints } }))
+}
+
+fn admins(api: &Api) -> Result<(), Note> {
+    let group = "rbac.authorization.k8s.io";
+    let binding = json!({
+        "apiVersion": format!("{group}/v1"), "kind": "ClusterRoleBinding", "metadata": { "name": ADMINS },
+        "roleRef": { "apiGroup": group, "kind": "ClusterRole", "name": "cluster-admin" },
+        "subjects": [{ "apiGroup": group, "kind": "Group", "name": ADMINS }],
+    });
+    api.apply(&format!("/apis/{group}/v1/clusterrolebindings/{ADMINS}"), &binding)
+}
+
+/// Whether a pod of the present CoreDNS is ready, which takes the scheduler, the pods' network and kube-proxy.
+fn resolves(api: &Api) -> Result<(), Note> {
+    let coredns = api.get("/apis/apps/v1/namespaces/kube-system/deployments/coredns")?.unwrap_or_default();
+    let (status, wanted) = (&coredns["status"], &coredns["spec"]["replicas"]);
+    let count = |key: &str| status[key].as_u64().unwrap_or(0);
+    let present = status["observedGeneration"] == coredns["metadata"]["generation"];
+    // Ready ones beyond those of the version before.
+    let ready = count("readyReplicas") + count("updatedReplicas") > count("replicas");
+    if *wanted == 0 || (present && ready) { Ok(()) } else { Err(Note::new("kubernetes-no-dns")) }
+}
+
+/// Runs a program that speaks to the endpoint, which may be moving just then.
+fn run(program: &str, words: &[&str]) -> Result<(), Error> {
+    let words = [words, &["--kubeconfig", credentials::ADMIN]].concat();
+    patiently(LIMIT / 4, || command::succeed(program, &words, LIMIT).map(drop).map_err(|error| error.note()))
+}
+
+fn network_plugin(version: &str, from: &str) -> Result<(), Error> {
+    let (mut text, file) = (Vec::new(), note_file("network.yaml"));
+    release::open(from)
+        .and_then(|it| it.take(LONGEST_MANIFEST).read_to_end(&mut text))
+        .map_err(release::unfetched(from))?;
+    put(&file, &text, 0o600)?;
+    let kubectl = release::place(version).join("kubectl");
+    run(
+        &kubectl.to_string_lossy(),
+        &["apply", "--server-side", "--force-conflicts", "--filename", &file.to_string_lossy()],
+    )
+}
+
+pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: bool) -> Result<(), Error> {
+    let api = Api::any_master().map_err(Error::Noted)?;
+    patiently(LIMIT, || nodes.iter().try_for_each(|(name, roles)| mark(&api, name, *roles)))?;
+    let made = serde_json::to_string(addons).unwrap_or_default();
+    if patiently(LIMIT, || api.written(RECORD))?.as_ref() == Some(&made) {
+        return Ok(());
+    }
+    // An older kubeadm would put older add-ons in the place of newer ones.
+    let master =
+        Written::load().map(|written| written.master).filter(|master| master.kubeadm.starts_with(&addons.kubeadm));
+    let master = master.ok_or_else(|| Error::Noted(Note::new("kubernetes-master-first")))?;
+    let file = note_file("kubeadm.yaml");
+    put(&file, master.kubeadm.as_bytes(), 0o644)?;
+    let phase = |words: &[&str]| {
+        run(
+            &release::kubeadm(&master.version),
+            &[&["init", "phase"], words, &["--config", &file.to_string_lossy()]].concat(),
+        )
+    };
+    patiently(LIMIT, || admins(&api))?;
+    phase(&["addon", "kube-proxy"])?;
+    phase(&["upload-config", "all"])?;
+    // With it comes the right of kubelets to renew their certificates.
+    phase(&["bootstrap-token", "--skip-token-print"])?;
+    if let Some(from) = &addons.manifest {
+        network_plugin(&master.version, from)?;
+    }
+    if ready {
+        patiently(LIMIT, || nodes.keys().try_for_each(|name| is_ready(name, api.get(&node_path(name))?.as_ref())))?;
+    }
+    phase(&["addon", "coredns"])?;
+    if ready {
+        patiently(LIMIT, || resolves(&api))?;
+    }
+    patiently(LIMIT, || api.write(RECORD, &made))
+}

@@ -1,0 +1,164 @@
+//! The few questions that Quorate has for an API server, as JSON over HTTPS.
+
+use std::fs;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+use ureq::http::Request;
+use wire::Note;
+use wire::kubernetes::{BALANCER, KUBELET_IDENTITY, PKI};
+
+use super::credentials;
+use crate::command::tame;
+use crate::etcd::transport;
+use crate::probes::http;
+use crate::web;
+
+/// For one question of a step.
+const ANSWER: Duration = Duration::from_secs(10);
+/// The nodes of a large cluster, with the images that each lists.
+const LONGEST: u64 = 64 << 20;
+pub(super) const MAPS: &str = "/api/v1/namespaces/kube-system/configmaps";
+
+#[derive(Clone)]
+pub struct Api {
+    agent: ureq::Agent,
+    address: SocketAddr,
+}
+
+/// A status, and the text that came with it.
+pub(super) type Answer = (u16, String);
+
+fn authority() -> Vec<u8> {
+    fs::read(format!("{PKI}/ca.crt")).unwrap_or_default()
+}
+
+impl Api {
+    /// `identity`: a certificate and its key, as PEM. `limit`: for each question.
+    ///
+    /// # Errors
+    /// When they cannot be read.
+    pub fn new(address: SocketAddr, authority: &[u8], identity: &[u8], limit: Duration) -> Result<Self, Note> {
+        let read = || {
+            let (roots, chain) = (transport::certificates(authority)?, transport::certificates(identity)?);
+            Ok(transport::connect(&roots, &chain, transport::private_key(identity)?, limit))
+        };
+        let agent = read().map_err(|error: String| Note::new("kubernetes-certificate").with("error", error))?;
+        Ok(Self { agent, address })
+    }
+
+    /// As nobody, who may ask whether it is ready.
+    pub(super) fn anonymous(address: SocketAddr, limit: Duration) -> Self {
+        Self { agent: http::client(http::straight(limit).tls_config(web::trusting(&authority())).build()), address }
+    }
+
+    /// With all rights, on a master.
+    pub(super) fn admin(address: SocketAddr, limit: Duration) -> Result<Self, Note> {
+        Self::new(address, &authority(), credentials::admin().expose().as_bytes(), limit)
+    }
+
+    /// The same at any master that is ready.
+    pub(super) fn any_master() -> Result<Self, Note> {
+        Self::admin(BALANCER, ANSWER)
+    }
+
+    /// With the rights of this node's kubelet, which cover the node and its pods.
+    pub(super) fn node(limit: Option<Duration>) -> Result<Self, Note> {
+        Self::new(BALANCER, &authority(), &fs::read(KUBELET_IDENTITY).unwrap_or_default(), limit.unwrap_or(ANSWER))
+    }
+
+    pub(super) fn send(&self, method: &str, path: &str, body: Option<(&str, &Value)>) -> Result<Answer, ureq::Error> {
+        let request = Request::builder().method(method).uri(format!("https://{}{path}", self.address));
+        let mut answer = match body {
+            Some((kind, value)) => {
+                self.agent.run(request.header("content-type", format!("application/{kind}")).body(value.to_string())?)
+            }
+            None => self.agent.run(request.body(())?),
+        }?;
+        Ok((answer.status().as_u16(), answer.body_mut().with_config().limit(LONGEST).read_to_string()?))
+    }
+
+    pub(super) fn silent(&self, error: &ureq::Error) -> Note {
+        Note::new("kubernetes-silent").with("address", self.address).with("error", error)
+    }
+
+    pub(super) fn refused(&self, path: &str, (status, text): &Answer) -> Note {
+        let value: Value = serde_json::from_str(text).unwrap_or_default();
+        let failed: Vec<_> = text.lines().filter_map(|line| line.strip_prefix("[-]")?.split(' ').next()).collect();
+        let said = value["message"]
+            .as_str()
+            .map_or_else(|| if failed.is_empty() { text.clone() } else { failed.join(", ") }, str::to_owned);
+        let note = Note::new("kubernetes-refuses")
+            .with("address", self.address)
+            .with("path", path.split('?').next().unwrap_or(path));
+        note.with("status", status).with("said", tame(&said))
+    }
+
+    /// `None`: it has answered with one of the statuses that are `expected` beside success.
+    pub(super) fn ask(
+        &self,
+        method: &str,
+        path: &str,
+        body: Option<(&str, &Value)>,
+        expected: &[u16],
+    ) -> Result<Option<Value>, Note> {
+        match self.send(method, path, body).map_err(|error| self.silent(&error))? {
+            (200..300, text) => Ok(Some(serde_json::from_str(&text).unwrap_or_default())),
+            (status, _) if expected.contains(&status) => Ok(None),
+            other => Err(self.refused(path, &other)),
+        }
+    }
+
+    pub(super) fn get(&self, path: &str) -> Result<Option<Value>, Note> {
+        self.ask("GET", path, None, &[404])
+    }
+
+    pub(super) fn list(&self, path: &str) -> Result<Vec<Value>, Note> {
+        let items = self.get(path)?.and_then(|mut list| serde_json::from_value(list.get_mut("items")?.take()).ok());
+        Ok(items.unwrap_or_default())
+    }
+
+    pub(super) fn ready(&self) -> Result<(), Note> {
+        self.ask("GET", "/readyz", None, &[]).map(drop)
+    }
+
+    pub(super) fn merge(&self, path: &str, patch: &Value) -> Result<(), Note> {
+        self.ask("PATCH", path, Some(("merge-patch+json", patch)), &[]).map(drop)
+    }
+
+    /// Makes an object, or makes it so.
+    pub(super) fn apply(&self, path: &str, object: &Value) -> Result<(), Note> {
+        let path = format!("{path}?fieldManager=quorate&force=true");
+        self.ask("PATCH", &path, Some(("apply-patch+yaml", object)), &[]).map(drop)
+    }
+
+    /// Writes a text into a ConfigMap of Quorate's in `kube-system`.
+    ///
+    /// # Errors
+    /// When that is not acknowledged.
+    pub fn write(&self, name: &str, text: &str) -> Result<(), Note> {
+        let map =
+            json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": name }, "data": { "value": text } });
+        self.apply(&format!("{MAPS}/{name}"), &map)
+    }
+
+    pub(super) fn written(&self, name: &str) -> Result<Option<String>, Note> {
+        Ok(self.get(&format!("{MAPS}/{name}"))?.and_then(|map| Some(map["data"]["value"].as_str()?.to_owned())))
+    }
+}
+
+pub(super) fn node_path(name: &str) -> String {
+    format!("/api/v1/nodes/{name}")
+}
+
+/// A node that is ready; or why it is not.
+pub(super) fn is_ready(name: &str, node: Option<&Value>) -> Result<(), Note> {
+    let Some(node) = node else { return Err(Note::new("kubernetes-unregistered").with("node", name)) };
+    let ready = node["status"]["conditions"].as_array().into_iter().flatten().find(|it| it["type"] == "Ready");
+    if ready.is_some_and(|it| it["status"] == "True") {
+        return Ok(());
+    }
+    let said = ready.and_then(|it| it["message"].as_str()).unwrap_or("-");
+    Err(Note::new("kubernetes-not-ready").with("node", name).with("said", tame(said)))
+}

@@ -1,0 +1,121 @@
+//! A master's certificates and kubeconfigs, where kubeadm would put them. It issues them itself, so none needs an operator.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use pki::Intermediate;
+use pki::kubernetes::{Holder, issue, issue_member, valid_until};
+use secret::Secret;
+use time::{Duration, OffsetDateTime};
+use wire::Note;
+use wire::kubernetes::{CA, ETCD_CA, ETCD_CERTIFICATES, FRONT_PROXY_CA, Master, PKI};
+
+use super::put;
+use crate::bootstrap::hash;
+use crate::error::Error;
+
+pub(super) const ADMIN: &str = "/etc/kubernetes/admin.conf";
+const ALL_RIGHTS: Option<&str> = Some("system:masters");
+/// Certificates beside their keys: the stem of the files, the authority, user and group.
+const PAIRS: [(&str, &str, &str, Option<&str>); 3] = [
+    ("apiserver", CA, "kube-apiserver", None),
+    ("apiserver-kubelet-client", CA, "kube-apiserver-kubelet-client", ALL_RIGHTS),
+    ("front-proxy-client", FRONT_PROXY_CA, "front-proxy-client", None),
+];
+/// Kubeconfigs, with user and group.
+const CONFIGS: [(&str, &str, Option<&str>); 3] = [
+    ("/etc/kubernetes/controller-manager.conf", "system:kube-controller-manager", None),
+    ("/etc/kubernetes/scheduler.conf", "system:kube-scheduler", None),
+    (ADMIN, "kubernetes-admin", ALL_RIGHTS),
+];
+
+fn text(path: impl AsRef<Path>) -> String {
+    fs::read_to_string(path).unwrap_or_default()
+}
+
+fn file(stem: &str, kind: &str) -> PathBuf {
+    format!("{PKI}/{stem}.{kind}").into()
+}
+
+fn member(kind: &str) -> PathBuf {
+    format!("{ETCD_CERTIFICATES}/member.{kind}").into()
+}
+
+fn authority(stem: &str) -> Intermediate {
+    Intermediate { certificate: text(file(stem, "crt")), key: Secret::new(text(file(stem, "key"))) }
+}
+
+/// The certificate and the key in a kubeconfig, as PEM.
+fn identity(kubeconfig: &str) -> Secret {
+    let whole = text(kubeconfig);
+    let data = whole.lines().filter_map(|line| line.trim().strip_prefix("client-")?.split_once("-data: "));
+    Secret::new(data.filter_map(|(_, data)| String::from_utf8(STANDARD.decode(data).ok()?).ok()).collect())
+}
+
+pub(super) fn admin() -> Secret {
+    identity(ADMIN)
+}
+
+/// All files that are made here.
+pub(super) fn files() -> Vec<PathBuf> {
+    let pairs = PAIRS.iter().flat_map(|(stem, ..)| ["crt", "key"].map(|kind| file(stem, kind)));
+    pairs.chain(CONFIGS.map(|(path, ..)| path.into())).collect()
+}
+
+/// Changes with any of them.
+pub(super) fn stamp() -> String {
+    hash::of(files().iter().map(text).collect::<String>().as_bytes()).hex().chars().take(16).collect()
+}
+
+/// How long the first to end is valid yet; nothing where one is missing or not its authority's. One that ends with its
+/// authority does not count, for no new one would last longer.
+pub(super) fn left(now: OffsetDateTime) -> Duration {
+    let pairs = PAIRS
+        .iter()
+        .map(|(stem, by, ..)| (if file(stem, "key").exists() { text(file(stem, "crt")) } else { String::new() }, *by));
+    let configs = CONFIGS.iter().map(|(path, ..)| (identity(path).expose().to_owned(), CA));
+    let left = |(leaf, by): (String, &str)| {
+        let by = text(file(by, "crt"));
+        match valid_until(&leaf, &by) {
+            Some(until) if Some(until) == valid_until(&by, &by) => Duration::MAX,
+            until => until.map_or(Duration::ZERO, |until| until - now),
+        }
+    };
+    pairs.chain(configs).chain([(text(member("crt")), ETCD_CA)]).map(left).min().unwrap_or_default()
+}
+
+/// Issues all of them anew.
+pub(super) fn renew(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
+    let unissued = |error: pki::Error| Error::Noted(Note::new("certificate-not-issued").with("error", error));
+    let key = Secret::new(text(member("key")));
+    let names = (master.etcd_subjects.first().map_or("", String::as_str), &master.etcd_subjects[..]);
+    let issued = issue_member(&authority(ETCD_CA), names, Some(&key), now).map_err(unissued)?;
+    // That key is `apply`'s to mend. Until then nothing is renewed, for it would be due again at once.
+    if !pki::fits(&issued.chain, &key) {
+        return Err(Error::Noted(Note::new("kubernetes-certificate").with("error", member("key").display())));
+    }
+    // etcd reads it for each connection.
+    put(&member("crt"), issued.chain.as_bytes(), 0o644)?;
+    for (stem, by, user, group) in PAIRS {
+        let subjects = if stem == "apiserver" { &master.subjects[..] } else { &[] };
+        let (holder, key) = (Holder { subjects, ..Holder::client(user, group) }, Secret::new(text(file(stem, "key"))));
+        let issued = issue(&authority(by), holder, Some(&key), now).map_err(unissued)?;
+        put(&file(stem, "key"), issued.key.expose().as_bytes(), 0o600)?;
+        put(&file(stem, "crt"), issued.chain.as_bytes(), 0o644)?;
+    }
+    let ca = authority(CA);
+    for (path, user, group) in CONFIGS {
+        let issued = issue(&ca, Holder::client(user, group), None, now).map_err(unissued)?;
+        // Controllers must not be newer than the API server that they speak to, so they know their own alone.
+        let server = if path == ADMIN { master.endpoint.clone() } else { master.address.to_string() };
+        let data = [ca.certificate.as_str(), &issued.chain, issued.key.expose()].map(|pem: &str| STANDARD.encode(pem));
+        put(
+            Path::new(path),
+            components::kubernetes::kubeconfig(&master.cluster, &server, user, data).as_bytes(),
+            0o600,
+        )?;
+    }
+    Ok(())
+}

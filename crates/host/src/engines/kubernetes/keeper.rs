@@ -1,0 +1,156 @@
+//! The daemon on every node: it keeps the routes to other nodes' pods, ends a drain, and renews a master's certificates.
+
+use std::thread;
+use std::time::Duration;
+
+use secret::Secret;
+use serde_json::json;
+use time::OffsetDateTime;
+use wire::Note;
+use wire::kubernetes::Node;
+
+use super::api::MAPS;
+use super::master::{Written, alone};
+use super::node::{Pause, maintenance_is_over};
+use super::{Api, credentials, settings};
+use crate::command;
+use crate::error::Error;
+
+const ROUND: Duration = Duration::from_secs(5);
+/// A month later than `apply` would.
+const DUE: time::Duration = time::Duration::days(90);
+/// From then on it waits for nobody.
+const URGENT: time::Duration = time::Duration::days(1);
+/// The ConfigMap of the master whose turn it is, and for how long that may be.
+const TURN: &str = "quorate-renewal";
+const TURN_MS: i64 = 600_000;
+/// The number by which the kernel tells our routes from others.
+pub(super) const PROTOCOL: &str = "113";
+pub(super) const TABLE: &str = "quorate_pods";
+
+/// Never ends.
+pub fn keep() -> ! {
+    // A master that waits for its pods must not leave the routes alone meanwhile.
+    thread::spawn(|| repeat(certificates));
+    repeat(|node| network(node).and(back_in_use(node)))
+}
+
+/// What goes wrong is logged once.
+fn repeat(work: impl Fn(&Node) -> Result<(), Error>) -> ! {
+    let mut said = None;
+    loop {
+        let trouble = settings().and_then(|node| work(&node)).err().map(|error| error.to_string());
+        if let Some(trouble) = trouble.as_ref().filter(|_| trouble != said) {
+            tracing::warn!("{trouble}");
+        }
+        said = trouble;
+        thread::sleep(ROUND);
+    }
+}
+
+fn back_in_use(node: &Node) -> Result<(), Error> {
+    if !maintenance_is_over(&node.name) {
+        return Ok(());
+    }
+    Api::node(None).and_then(|api| Pause::Maintenance.end(&api, &node.name)).map_err(Error::Noted)
+}
+
+/// What `ip` is to do about the routes that it has listed.
+fn corrections(node: &Node, listed: &str) -> String {
+    let has: Vec<Vec<&str>> = listed.lines().map(|line| line.split(' ').take(3).collect()).collect();
+    let stale = has.iter().filter_map(|route| route.first()).filter(|pods| !node.routes.contains_key(**pods));
+    let lacks = node
+        .routes
+        .iter()
+        .filter(|(pods, via)| !has.iter().any(|route| *route == [pods.as_str(), "via", &via.to_string()]));
+    let stale = stale.map(|pods| format!("route delete {pods} proto {PROTOCOL}\n"));
+    stale.chain(lacks.map(|(pods, via)| format!("route replace {pods} via {via} proto {PROTOCOL}\n"))).collect()
+}
+
+fn fed(words: [&str; 3], input: String) -> Result<(), Error> {
+    let output = command::of_list(&words.map(str::to_owned), Some(&Secret::new(input)), command::SHORT)?;
+    let failed = || Error::Command {
+        program: words.join(" "),
+        outcome: "failed".to_owned(),
+        message: command::tame(&output.stderr),
+    };
+    if output.success { Ok(()) } else { Err(failed()) }
+}
+
+/// Routes go with their interface, and rules with a firewall's reload.
+fn network(node: &Node) -> Result<(), Error> {
+    // Without Kubernetes there is nothing to keep: it is being taken away.
+    let Some(pods) = node.pods.as_ref().filter(|_| super::release::current().is_some()) else { return Ok(()) };
+    if !command::run("nft", &["list", "table", "ip", TABLE], command::SHORT)?.success {
+        let rule = format!("ip saddr {pods} ip daddr != {pods} masquerade");
+        fed(
+            ["nft", "--file", "-"],
+            format!("table ip {TABLE} {{\nchain out {{\ntype nat hook postrouting priority 101\n{rule}\n}}\n}}\n"),
+        )?;
+    }
+    let listed = command::succeed("ip", &["route", "show", "proto", PROTOCOL], command::SHORT)?.stdout;
+    match corrections(node, &listed) {
+        none if none.is_empty() => Ok(()),
+        some => fed(["ip", "-batch", "-"], some),
+    }
+}
+
+/// Masters restart one at a time.
+fn take_turn(node: &Node) -> Result<(), Note> {
+    let (api, path) = (Api::any_master()?, format!("{MAPS}/{TURN}"));
+    let own =
+        json!({ "metadata": { "name": TURN }, "data": { "master": node.name, "since": crate::now_ms().to_string() } });
+    if api.ask("POST", MAPS, Some(("json", &own)), &[409])?.is_none() {
+        let mut held = api.get(&path)?.unwrap_or_default();
+        let since = held["data"]["since"].as_str().and_then(|since| since.parse::<i64>().ok()).unwrap_or(0);
+        if held["data"]["master"] != node.name.as_str() && (crate::now_ms() - since).abs() < TURN_MS {
+            return Err(Note::new("kubernetes-turn").with("master", held["data"]["master"].as_str().unwrap_or("-")));
+        }
+        // With the version that was read, so that only one takes it over.
+        held["data"] = own["data"].clone();
+        api.ask("PUT", &path, Some(("json", &held)), &[])?;
+    }
+    Ok(())
+}
+
+fn certificates(node: &Node) -> Result<(), Error> {
+    let left = || credentials::left(OffsetDateTime::now_utc());
+    let due = |written: &Written| left() < DUE || !written.runs();
+    if !Written::load().as_ref().is_some_and(due) {
+        return Ok(());
+    }
+    // A step may have been at it.
+    let _alone = alone()?;
+    let Some(written) = Written::load().filter(due) else { return Ok(()) };
+    let others = || node.other_masters.iter().try_for_each(|other| Api::anonymous(*other, ROUND).ready());
+    let turn = match others().and_then(|()| take_turn(node)) {
+        Err(why) if left() >= URGENT => return Err(Error::Noted(why)),
+        turn => turn.ok(),
+    };
+    if left() < DUE {
+        credentials::renew(&written.master, OffsetDateTime::now_utc())?;
+    }
+    tracing::info!("the control plane restarts with its new certificates");
+    written.start()?;
+    if turn.is_some() {
+        Api::any_master()
+            .and_then(|api| api.ask("DELETE", &format!("{MAPS}/{TURN}"), None, &[404]))
+            .map_err(Error::Noted)?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_routes_that_differ_are_touched() {
+        let routes = [12, 13, 14].map(|n| (format!("10.244.{n}.0/24"), [10, 0, 0, n].into())).into();
+        let node = Node { name: "a".to_owned(), drain_s: 1, pods: None, routes, other_masters: vec![] };
+        let listed = "10.244.12.0/24 via 10.0.0.12 dev eth0 \n10.244.13.0/24 via 10.0.0.9 dev eth0 \n10.244.15.0/24 via 10.0.0.15 dev eth0 \n";
+        let expected = "route delete 10.244.15.0/24 proto 113\nroute replace 10.244.13.0/24 via 10.0.0.13 proto 113\n\
+                        route replace 10.244.14.0/24 via 10.0.0.14 proto 113\n";
+        assert_eq!(corrections(&node, listed), expected);
+    }
+}

@@ -1,0 +1,151 @@
+//! A master's static pods: kubeadm writes them aside, and they take the place of those that run.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use time::OffsetDateTime;
+use wire::Note;
+use wire::kubernetes::{CURRENT, Master};
+
+use super::{Api, credentials, directory, note_file, patiently, put, read, release, write};
+use crate::command;
+use crate::error::Error;
+
+pub(super) const MANIFESTS: &str = "/etc/kubernetes/manifests";
+pub(super) const PODS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
+/// Links that make kubectl work for root, where nothing else has these names.
+pub(super) const KUBECTL: &str = "/usr/local/bin/kubectl";
+pub(super) const ROOTS_CONFIG: &str = "/root/.kube/config";
+/// `apply` renews certificates with a third of their year left, as it does the cluster's own.
+const DUE: time::Duration = time::Duration::days(120);
+/// A pod with another value here is another pod: so it restarts for new certificates, and is told from the one before.
+const REVISION: &str = "quorate.dev/revision";
+/// kubeadm gives the pods those of them that it finds.
+const AUTHORITIES: [&str; 5] = [
+    "/etc/pki",
+    "/etc/pki/ca-trust",
+    "/etc/ca-certificates",
+    "/usr/share/ca-certificates",
+    "/usr/local/share/ca-certificates",
+];
+const START: Duration = Duration::from_secs(300);
+
+/// What was written last.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Written {
+    pub master: Master,
+    /// By pod, as kubeadm made them.
+    manifests: BTreeMap<String, String>,
+    /// The revision that was seen to run.
+    running: Option<String>,
+}
+
+fn record() -> PathBuf {
+    note_file("master.json")
+}
+
+pub(super) fn manifest(pod: &str) -> PathBuf {
+    format!("{MANIFESTS}/{pod}.yaml").into()
+}
+
+fn labelled(manifest: &str, revision: &str) -> String {
+    manifest.replacen("\n  labels:\n", &format!("\n  labels:\n    {REVISION}: {revision}\n"), 1)
+}
+
+impl Written {
+    pub fn load() -> Option<Self> {
+        read(&record())
+    }
+
+    fn revision(&self) -> String {
+        let all = self.manifests.values().cloned().collect::<String>() + &credentials::stamp();
+        format!("r{:.16}", crate::bootstrap::hash::of(all.as_bytes()).hex())
+    }
+
+    /// Whether the pods were started with the certificates that are there now.
+    pub fn runs(&self) -> bool {
+        self.running == Some(self.revision())
+    }
+
+    pub fn is_whole(&self) -> bool {
+        let revision = self.revision();
+        let there = |(pod, text): (&String, &String)| {
+            fs::read_to_string(manifest(pod)).is_ok_and(|has| has == labelled(text, &revision))
+        };
+        self.runs() && self.manifests.iter().all(there) && credentials::left(OffsetDateTime::now_utc()) >= DUE
+    }
+
+    /// Notes that they are to be started again.
+    pub fn stopped(self) -> Result<(), Error> {
+        write(&record(), &Self { running: None, ..self })
+    }
+
+    /// Hands the pods to the kubelet, and waits until they run.
+    pub fn start(mut self) -> Result<(), Error> {
+        let revision = self.revision();
+        self.running = None;
+        write(&record(), &self)?;
+        for (pod, text) in &self.manifests {
+            put(&manifest(pod), labelled(text, &revision).as_bytes(), 0o600)?;
+        }
+        patiently(START, || {
+            // The kubelet makes a pod's sandbox when the one before it has ended. The API hears of it up to a minute later.
+            for pod in PODS {
+                let filter = format!("labels.\"{REVISION}\"=={revision},labels.component=={pod}");
+                let listed = command::run(
+                    "ctr",
+                    &["--namespace", "k8s.io", "containers", "list", "--quiet", &filter],
+                    command::SHORT,
+                );
+                if !listed.is_ok_and(|listed| !listed.stdout.trim().is_empty()) {
+                    return Err(Note::new("kubernetes-pod-awaited").with("pod", pod));
+                }
+            }
+            Api::admin(self.master.address, Duration::from_secs(5))?.ready()
+        })?;
+        self.running = Some(revision);
+        write(&record(), &self)
+    }
+}
+
+/// Held by whoever changes the control plane here: a step, or the keeper.
+pub(super) fn alone() -> Result<File, Error> {
+    let path = note_file("");
+    directory(&path)?;
+    File::open(&path).and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot lock", path))
+}
+
+/// In a root of its own, for kubeadm would write straight into the directory that the kubelet watches.
+fn manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> {
+    let root = note_file("kubeadm");
+    let inside = |path: &Path| root.join(path.strip_prefix("/").unwrap_or(path));
+    let _ = fs::remove_dir_all(&root);
+    for path in AUTHORITIES.map(Path::new).into_iter().filter(|path| path.exists()) {
+        directory(&inside(path))?;
+    }
+    put(&root.join("kubeadm.yaml"), master.kubeadm.as_bytes(), 0o644)?;
+    let words =
+        ["init", "phase", "control-plane", "all", "--config", "/kubeadm.yaml", "--rootfs", &root.to_string_lossy()];
+    command::succeed(&release::kubeadm(&master.version), &words, command::SHORT)?;
+    let made = |pod: &str| {
+        let path = inside(&manifest(pod));
+        Ok((pod.to_owned(), fs::read_to_string(&path).map_err(Error::file("cannot read", path))?))
+    };
+    PODS.into_iter().map(made).collect()
+}
+
+pub(super) fn bring_about(master: &Master) -> Result<(), Error> {
+    let (_alone, now) = (alone()?, OffsetDateTime::now_utc());
+    let manifests = manifests(master)?;
+    if Written::load().is_none_or(|before| before.master != *master) || credentials::left(now) < DUE {
+        credentials::renew(master, now)?;
+    }
+    for (path, to) in [(KUBECTL, release::place(CURRENT).join("kubectl")), (ROOTS_CONFIG, credentials::ADMIN.into())] {
+        let _ = Path::new(path).parent().map(fs::create_dir_all);
+        let _ = std::os::unix::fs::symlink(to, path);
+    }
+    Written { master: master.clone(), manifests, running: None }.start()
+}

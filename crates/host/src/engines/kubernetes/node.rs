@@ -1,0 +1,141 @@
+//! This node's kubelet: its first certificate, another version, and the time for which the node takes no pods.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use time::OffsetDateTime;
+use wire::Note;
+use wire::kubernetes::{KUBELET, KUBELET_IDENTITY, Node, PKI};
+use wire::resource::Issued;
+
+use super::api::{is_ready, node_path};
+use super::drain::{ANSWER, cordon, evict};
+use super::{Api, link, note_file, patiently, put, read, release, settings, write};
+use crate::error::Error;
+use crate::resources::unit::systemctl;
+
+/// The kubelet renews its certificate long before; one that has not was off, or could not.
+const DUE: time::Duration = time::Duration::days(14);
+const START: Duration = Duration::from_secs(180);
+
+/// Why a node is out of use. It is noted first, so that whoever comes after a kill finds it.
+#[derive(Clone, Copy)]
+pub(super) enum Pause {
+    Upgrade,
+    Maintenance,
+}
+
+/// How it was before.
+#[derive(Serialize, Deserialize)]
+struct Before {
+    cordoned: bool,
+    ready: bool,
+}
+
+impl Pause {
+    fn file(self) -> PathBuf {
+        note_file(match self {
+            Self::Upgrade => "upgrade.json",
+            Self::Maintenance => "maintenance.json",
+        })
+    }
+
+    fn other(self) -> Self {
+        match self {
+            Self::Upgrade => Self::Maintenance,
+            Self::Maintenance => Self::Upgrade,
+        }
+    }
+
+    pub fn lasts(self) -> bool {
+        self.file().exists()
+    }
+
+    fn begin(self, api: &Api, node: &str) -> Result<Before, Error> {
+        let before = match read(&self.file()).or_else(|| read(&self.other().file())) {
+            Some(before) => before,
+            None => {
+                let seen = patiently(ANSWER, || api.get(&node_path(node)))?;
+                let cordoned = seen.as_ref().is_some_and(|it| it["spec"]["unschedulable"] == true);
+                Before { cordoned, ready: is_ready(node, seen.as_ref()).is_ok() }
+            }
+        };
+        write(&self.file(), &before).map(|()| before)
+    }
+
+    /// A node that the operator had cordoned stays so.
+    pub fn end(self, api: &Api, node: &str) -> Result<(), Note> {
+        if read(&self.file()).is_some_and(|before: Before| !before.cordoned) && !self.other().lasts() {
+            cordon(api, node, false)?;
+        }
+        let _ = fs::remove_file(self.file());
+        Ok(())
+    }
+
+    /// Where the pods do not leave, the node is in use again.
+    fn drain(self, api: &Api, node: &Node) -> Result<(), Error> {
+        evict(api, &node.name, Duration::from_secs(node.drain_s)).inspect_err(|_| drop(self.end(api, &node.name)))
+    }
+}
+
+pub(super) fn is_enrolled() -> bool {
+    let text = |path: &str| fs::read_to_string(path).unwrap_or_default();
+    let until = pki::kubernetes::valid_until(&text(KUBELET_IDENTITY), &text(&format!("{PKI}/ca.crt")));
+    until.is_some_and(|until| until - OffsetDateTime::now_utc() >= DUE)
+}
+
+pub(super) fn enrol(issued: Option<&Issued>) -> Result<(), Error> {
+    let issued =
+        issued.ok_or_else(|| Error::Damaged("the step came without the certificate that it installs".to_owned()))?;
+    // The kubelet insists on a link, which it points to each certificate that it gets.
+    let file = Path::new(KUBELET_IDENTITY).with_file_name("kubelet-client-first.pem");
+    put(&file, format!("{}{}", issued.chain, issued.key.expose()).as_bytes(), 0o600)?;
+    link(Path::new(KUBELET_IDENTITY), &file)?;
+    if crate::systemd::unit(KUBELET).active == "active" { systemctl("restart", KUBELET) } else { Ok(()) }
+}
+
+pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
+    let (node, api) = (settings()?, Api::node(None).map_err(Error::Noted)?);
+    let before = Pause::Upgrade.begin(&api, &node.name)?;
+    if drain && before.ready {
+        Pause::Upgrade.drain(&api, &node)?;
+    }
+    let former = release::current().unwrap_or_default();
+    release::make_current(version)?;
+    systemctl("restart", KUBELET)?;
+    patiently(START, || {
+        let seen = api.get(&node_path(&node.name))?;
+        let reported = seen.as_ref().and_then(|it| it["status"]["nodeInfo"]["kubeletVersion"].as_str()).unwrap_or("-");
+        // Those who build it themselves add to the version.
+        if reported.split(['+', '-']).next() != Some(version) {
+            return Err(Note::new("kubernetes-kubelet-awaited").with("node", &node.name).with("version", reported));
+        }
+        if before.ready {
+            is_ready(&node.name, seen.as_ref())?;
+        }
+        Pause::Upgrade.end(&api, &node.name)
+    })?;
+    release::keep_only(&[version, &former]);
+    Ok(())
+}
+
+/// The keeper puts the node into use again when the host is no longer in maintenance.
+pub(crate) fn drain_for_maintenance() -> Result<(), Error> {
+    // One that has never run has no pods.
+    if release::current().is_none() {
+        return Ok(());
+    }
+    let (node, api) = (settings()?, Api::node(None).map_err(Error::Noted)?);
+    if Pause::Maintenance.begin(&api, &node.name)?.ready {
+        Pause::Maintenance.drain(&api, &node)
+    } else {
+        cordon(&api, &node.name, true).map_err(Error::Noted)
+    }
+}
+
+/// Whether that is still to be done.
+pub(super) fn maintenance_is_over(node: &str) -> bool {
+    Pause::Maintenance.lasts() && !crate::maintained().has(node)
+}

@@ -1,0 +1,78 @@
+//! Ending Kubernetes on a node: for a while, or for good. What pods have written into volumes stays.
+
+use std::fs;
+use std::path::Path;
+
+use wire::kubernetes::{BRIDGE, KUBELET, KUBELET_IDENTITY, RELEASES};
+
+use super::keeper::{PROTOCOL, TABLE};
+use super::{NOTES, credentials, master, release};
+use crate::error::Error;
+use crate::resources::unit::systemctl;
+use crate::{command, mounts};
+
+/// Whatever of it is there.
+fn try_to(program: &str, words: &[&str]) -> String {
+    command::run(program, words, command::SHORT).map(|output| output.stdout).unwrap_or_default()
+}
+
+fn ctr(words: &[&str]) -> String {
+    try_to("ctr", &[&["--namespace", "k8s.io"], words].concat())
+}
+
+/// The users' pods go on.
+pub(super) fn halt() -> Result<(), Error> {
+    if release::current().is_none() {
+        return Ok(());
+    }
+    let _alone = master::alone()?;
+    master::Written::load().map(master::Written::stopped).transpose()?;
+    systemctl("stop", KUBELET)?;
+    let own = r#"labels."io.kubernetes.pod.namespace"==kube-system,labels."io.cri-containerd.kind"==container"#;
+    for id in ctr(&["containers", "list", "--quiet", own]).split_whitespace() {
+        ctr(&["tasks", "kill", "--signal", "SIGKILL", id]);
+    }
+    Ok(())
+}
+
+/// Once the kubelet has stopped.
+pub(crate) fn reset() -> Result<(), Error> {
+    for (kind, flags) in [("tasks", &["--force"][..]), ("containers", &[])] {
+        for id in ctr(&[kind, "list", "--quiet"]).split_whitespace() {
+            ctr(&[&[kind, "delete"], flags, &[id]].concat());
+        }
+    }
+    let of_pods = |point: &Path| {
+        let text = point.to_string_lossy();
+        [
+            "/var/lib/kubelet/pods/",
+            "/var/lib/kubelet/plugins/",
+            "/run/netns/cni-",
+            "/run/containerd/io.containerd.grpc.v1.cri/",
+        ]
+        .iter()
+        .any(|it| text.starts_with(it))
+    };
+    for mount in mounts::all().iter().rev().filter(|mount| of_pods(&mount.point)) {
+        try_to("umount", &["--lazy", &mount.point.to_string_lossy()]);
+    }
+    for link in [master::KUBECTL, master::ROOTS_CONFIG] {
+        if fs::read_link(link).is_ok_and(|to| to.starts_with(RELEASES) || to == Path::new(credentials::ADMIN)) {
+            let _ = fs::remove_file(link);
+        }
+    }
+    for file in credentials::files().into_iter().chain(master::PODS.map(master::manifest)) {
+        let _ = fs::remove_file(file);
+    }
+    let _ = fs::remove_dir(master::MANIFESTS);
+    let identity = Path::new(KUBELET_IDENTITY).parent();
+    for directory in
+        [NOTES, RELEASES, "/run/quorate-pods"].map(Path::new).into_iter().chain(identity).filter(|it| it.exists())
+    {
+        fs::remove_dir_all(directory).map_err(Error::file("cannot remove", directory))?;
+    }
+    try_to("ip", &["link", "delete", BRIDGE]);
+    try_to("ip", &["route", "flush", "proto", PROTOCOL]);
+    try_to("nft", &["delete", "table", "ip", TABLE]);
+    Ok(())
+}

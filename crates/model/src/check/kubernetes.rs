@@ -1,0 +1,148 @@
+//! Kubernetes: its keys, and what a file must have for Quorate to deploy it.
+//!
+//! A file that only names the platform is good for `survive` without all that; one that has a key of these is meant for `apply`.
+
+use std::collections::BTreeSet;
+
+use ipnet::{IpNet, Ipv4Net};
+
+use super::hosts::Checked as Host;
+use super::networks::Checked as Network;
+use super::{Findings, names};
+use crate::kubernetes::{Kubernetes, NetworkPlugin};
+use crate::platform::{Platform, PlatformKind};
+use crate::types::{CONTROL, Endpoint, Role};
+use crate::yaml::At;
+use crate::{codes, raw};
+
+const PODS: &str = "10.244.0.0/16";
+const SERVICES: &str = "10.96.0.0/16";
+const DRAIN_S: u64 = 300;
+
+/// What the rest of the file says.
+#[derive(Clone, Copy)]
+pub(super) struct Around<'h, 'a> {
+    pub networks: &'h [Network<'a>],
+    pub hosts: &'h [Host<'a>],
+    pub endpoints: &'h [Endpoint],
+}
+
+/// `None` for other platforms; the error names what the file lacks.
+pub(super) fn check(
+    at: &At<raw::Platform>,
+    platform: Platform,
+    around: Around<'_, '_>,
+    found: &mut Findings,
+) -> Option<Result<Kubernetes, &'static str>> {
+    let raw = &at.value;
+    let texts = [
+        ("programs", &raw.programs),
+        ("imageRepository", &raw.image_repository),
+        ("networkPlugin", &raw.network_plugin),
+        ("podNetwork", &raw.pod_network),
+        ("serviceNetwork", &raw.service_network),
+    ];
+    let texts = texts.into_iter().filter_map(|(key, at)| Some((key, at.as_ref()?.span)));
+    let written: Vec<_> = texts.chain(raw.drain_seconds.as_ref().map(|at| ("drainSeconds", at.span))).collect();
+    if platform.kind != PlatformKind::Kubernetes {
+        for (key, span) in written {
+            found.add(codes::KUBERNETES_KEY.at(span).arg("key", key).arg("kind", platform.kind.word()));
+        }
+        return None;
+    }
+    let kubernetes = keys(raw, platform, found)?;
+    let lacks = lacks(&kubernetes, platform, around);
+    if let Some(why) = lacks.filter(|_| !written.is_empty() && found.problems.is_empty()) {
+        let about = match why {
+            "version" => raw.version.as_ref(),
+            "overlap" | "crowded" => raw.pod_network.as_ref().or(raw.service_network.as_ref()),
+            _ => None,
+        };
+        found.add(codes::KUBERNETES_LACKS.at(about.unwrap_or(&raw.kind).span).arg("why", why));
+    }
+    Some(lacks.map_or(Ok(kubernetes), Err))
+}
+
+fn keys(raw: &raw::Platform, platform: Platform, found: &mut Findings) -> Option<Kubernetes> {
+    let drain_s = raw.drain_seconds.as_ref().and_then(|at| found.number("drainSeconds", at, 1, 900));
+    let mut read = |key: &str, at: &Option<At<String>>, fits: &dyn Fn(&str) -> bool| {
+        let at = at.as_ref()?;
+        let value = at.value.trim().trim_end_matches('/');
+        if !fits(value) {
+            found.add(codes::KUBERNETES_VALUE.at(at.span).arg("key", key).arg("value", &at.value));
+        }
+        fits(value).then(|| value.to_owned())
+    };
+    let range = |sizes: std::ops::RangeInclusive<u8>| {
+        move |text: &str| {
+            text.parse::<Ipv4Net>()
+                .is_ok_and(|net| net == net.trunc() && is_usable(net) && sizes.contains(&net.prefix_len()))
+        }
+    };
+    let plugin =
+        read("networkPlugin", &raw.network_plugin, &|text| ["bridge", "none"].contains(&text) || is_place(text));
+    let programs = read("programs", &raw.programs, &is_place);
+    let image_repository = read("imageRepository", &raw.image_repository, &is_repository);
+    let pods = read("podNetwork", &raw.pod_network, &range(8..=22));
+    let services = read("serviceNetwork", &raw.service_network, &range(12..=24));
+    Some(Kubernetes {
+        minor: platform.version.map_or(0, |(_, minor)| minor),
+        patch: platform.patch.unwrap_or(0),
+        programs,
+        image_repository: image_repository.unwrap_or_else(|| Kubernetes::IMAGES.to_owned()),
+        plugin: match plugin.as_deref() {
+            None | Some("bridge") => NetworkPlugin::Bridge,
+            Some("none") => NetworkPlugin::None,
+            Some(place) => NetworkPlugin::Manifest(place.to_owned()),
+        },
+        pods: pods.as_deref().unwrap_or(PODS).parse().ok()?,
+        services: services.as_deref().unwrap_or(SERVICES).parse().ok()?,
+        drain_s: drain_s.unwrap_or(DRAIN_S),
+    })
+}
+
+fn is_usable(net: Ipv4Net) -> bool {
+    !matches!(net.network().octets(), [0 | 127 | 224.., ..] | [169, 254, ..])
+}
+
+/// An address with TLS and without a password, or a path on the hosts.
+fn is_place(text: &str) -> bool {
+    let rest = text.strip_prefix("https://").filter(|rest| !rest.contains(['@', '?', ' '])).or(text.strip_prefix('/'));
+    rest.is_some_and(|rest| !rest.is_empty() && !rest.contains(char::is_control))
+}
+
+/// By etcd, and by the other parts of Kubernetes.
+fn is_taken(port: u16) -> bool {
+    matches!(port, 2379 | 2380 | 2479..=2481 | 6444 | 10248..=10259)
+}
+
+fn is_repository(text: &str) -> bool {
+    let (registry, path) = text.split_once('/').unwrap_or((text, ""));
+    let (name, port) = registry.split_once(':').unwrap_or((registry, "443"));
+    let plain = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b"._-/".contains(&b);
+    // containerd takes a first part without a dot or a port for a path in Docker's registry.
+    let known = names::is_dns_name(name) || name.parse::<std::net::Ipv4Addr>().is_ok();
+    known && registry.contains(['.', ':']) && port.parse::<u16>().is_ok() && path.bytes().all(plain)
+}
+
+fn lacks(kubernetes: &Kubernetes, platform: Platform, around: Around<'_, '_>) -> Option<&'static str> {
+    let known = platform.version.is_some_and(|(major, minor)| major == 1 && Kubernetes::MINORS.contains(&minor));
+    let direct = |e: &Endpoint| e.name == CONTROL && !e.proxied && matches!(e.ports[..], [port] if !is_taken(port));
+    let nodes = around.hosts.iter().filter(|host| host.has_any(&[Role::Control, Role::Compute]));
+    let nodes: Vec<_> = nodes.filter_map(|host| host.address).collect();
+    let networks = || around.networks.iter().filter_map(|network| network.cidr);
+    let (pods, services) = (IpNet::V4(kubernetes.pods), IpNet::V4(kubernetes.services));
+    let overlap = |a: IpNet, b: IpNet| a.contains(&b) || b.contains(&a);
+    let bridge = kubernetes.plugin == NetworkPlugin::Bridge;
+    let subnets: BTreeSet<_> = nodes.iter().map(|node| kubernetes.pods_of(*node)).collect();
+    let reasons = [
+        ("version", !known || platform.patch.is_none()),
+        ("endpoint", !around.endpoints.iter().any(direct)),
+        ("even", around.hosts.iter().filter(|host| host.has_any(&[Role::Control])).count().is_multiple_of(2)),
+        ("ipv6", nodes.iter().any(std::net::IpAddr::is_ipv6)),
+        ("overlap", overlap(pods, services) || networks().any(|net| overlap(net, pods) || overlap(net, services))),
+        ("apart", bridge && !networks().any(|net| nodes.iter().all(|node| net.contains(node)))),
+        ("crowded", if bridge { subnets.len() } else { 1 << (24 - kubernetes.pods.prefix_len()) } < nodes.len()),
+    ];
+    reasons.into_iter().find_map(|(why, holds)| holds.then_some(why))
+}

@@ -1,0 +1,79 @@
+//! Kubernetes as Quorate deploys it: masters are the control hosts, workers the compute hosts.
+
+use std::net::{IpAddr, Ipv4Addr};
+use std::ops::RangeInclusive;
+
+use ipnet::Ipv4Net;
+use serde::{Deserialize, Serialize};
+
+use crate::types::{Cluster, Host, Role};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Kubernetes {
+    pub minor: u32,
+    pub patch: u32,
+    /// An address or a directory on the hosts, with releases as Kubernetes publishes them. `None`: the bootstrap pair, or
+    /// without one Kubernetes' own.
+    pub programs: Option<String>,
+    pub image_repository: String,
+    pub plugin: NetworkPlugin,
+    pub pods: Ipv4Net,
+    pub services: Ipv4Net,
+    /// How long a drain waits for disruption budgets and for pods to end.
+    pub drain_s: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum NetworkPlugin {
+    /// A bridge on each node, and routes between them.
+    Bridge,
+    /// The operator's, by its address or its path on the masters.
+    Manifest(String),
+    /// The operator installs one.
+    None,
+}
+
+impl Kubernetes {
+    /// The minor versions whose configuration is known.
+    pub const MINORS: RangeInclusive<u32> = 20..=37;
+    pub const PORT: u16 = 6443;
+    /// Where Kubernetes publishes its programs, and its images.
+    pub const PROGRAMS: &str = "https://dl.k8s.io/release";
+    pub const IMAGES: &str = "registry.k8s.io";
+
+    /// As Kubernetes writes it.
+    pub fn version(&self) -> String {
+        format!("v1.{}.{}", self.minor, self.patch)
+    }
+
+    /// The pods of a node on the bridge. It follows from the node's address, so no other host's coming or going changes it.
+    pub fn pods_of(&self, node: IpAddr) -> Option<Ipv4Net> {
+        let IpAddr::V4(node) = node else { return None };
+        let place = node.to_bits() % (1 << 24u8.checked_sub(self.pods.prefix_len())?);
+        Ipv4Net::new(Ipv4Addr::from_bits(self.pods.network().to_bits() + (place << 8)), 24).ok()
+    }
+
+    /// The address of a service that Kubernetes gives a fixed place: 1 is its API, 10 its DNS.
+    pub fn service(&self, place: u32) -> Ipv4Addr {
+        Ipv4Addr::from_bits(self.services.network().to_bits() + place)
+    }
+}
+
+impl Cluster {
+    /// None where Quorate deploys no Kubernetes.
+    pub fn masters(&self) -> Vec<&Host> {
+        if self.kubernetes.is_some() { self.with_role(Role::Control) } else { vec![] }
+    }
+
+    /// The nodes that run the users' pods: the masters where no host has the role compute.
+    pub fn workers(&self) -> Vec<&Host> {
+        let compute = self.with_role(Role::Compute);
+        if self.kubernetes.is_none() || compute.is_empty() { self.masters() } else { compute }
+    }
+
+    /// Masters and workers.
+    pub fn nodes(&self) -> Vec<&Host> {
+        let is_node = |host: &&Host| host.roles.contains(&Role::Control) || host.roles.contains(&Role::Compute);
+        self.hosts.iter().filter(|_| self.kubernetes.is_some()).filter(is_node).collect()
+    }
+}

@@ -1,0 +1,69 @@
+//! Kubernetes.
+
+use crate::findings;
+
+const EXAMPLE: &str = include_str!("../../../../examples/kubernetes.yaml");
+
+/// What is found with these further keys, without its places.
+fn found(text: &str, keys: &str) -> String {
+    let found = findings(&text.replace("platform: { ", &format!("platform: {{ {keys}, ")));
+    found.iter().filter_map(|finding| Some(finding.split_once(' ')?.1)).collect::<Vec<_>>().join("; ")
+}
+
+#[test]
+fn its_keys_are_checked() {
+    let right =
+        "programs: /srv/k8s/, imageRepository: '10.0.0.9:5000/k8s', networkPlugin: 'https://a.example.com/c.yaml'";
+    assert_eq!(found(EXAMPLE, right), "");
+    for (key, value) in [
+        ("programs", "http://a.example.com"),
+        ("programs", "https://user:word@a.example.com"),
+        ("imageRepository", "mirror/k8s"),
+        ("imageRepository", "a.example.com/k8s\""),
+        ("networkPlugin", "calico"),
+        ("podNetwork", "10.244.0.1/16"),
+        ("podNetwork", "10.244.0.0/24"),
+        ("podNetwork", "127.0.0.0/8"),
+        ("serviceNetwork", "fd00::/112"),
+    ] {
+        assert!(
+            found(EXAMPLE, &format!("{key}: '{value}'")).starts_with(&format!("kubernetes-value key={key}")),
+            "{value}"
+        );
+    }
+    let other = EXAMPLE.replace("kubernetes, version: 1.29.4", "dce").replace("names:", "ports: [6443], names:");
+    assert_eq!(found(&other, "drainSeconds: 9"), "kubernetes-key key=drainSeconds kind=dce");
+}
+
+#[test]
+fn a_file_that_cannot_be_deployed_is_good_for_calculations_unless_it_has_keys_for_deploying() {
+    let etcd_apart = EXAMPLE.replace("13, roles: [control]", "13, roles: [etcd]");
+    let two_networks = EXAMPLE
+        .replace("10.88.0.15", "10.89.0.15")
+        .replace("  networks:\n", "  networks:\n    - { name: b, cidr: 10.89.0.0/24 }\n");
+    for (text, why) in [
+        (EXAMPLE.replace("1.29.4", "1.29"), "version"),
+        (EXAMPLE.replace("1.29.4", "1.19.16"), "version"),
+        (EXAMPLE.replace("names:", "ports: [6443, 443], names:"), "endpoint"),
+        (EXAMPLE.replace("names:", "ports: [10250], names:"), "endpoint"),
+        (etcd_apart, "even"),
+        (EXAMPLE.replace("10.88.", "10.96."), "overlap"),
+        (two_networks, "apart"),
+        (EXAMPLE.replace("0.0/24", "0.0/16").replace("10.88.0.15", "10.88.1.14"), "crowded"),
+    ] {
+        let cluster = model::parse(&text).unwrap();
+        assert_eq!((cluster.kubernetes, cluster.kubernetes_lacks.as_deref()), (None, Some(why)));
+        assert_eq!(found(&text, "drainSeconds: 9"), format!("kubernetes-lacks why={why}"));
+    }
+}
+
+#[test]
+fn a_nodes_pods_follow_from_its_address() {
+    let pods = |network: &str, node: [u8; 4]| {
+        let cluster = model::parse(&EXAMPLE.replace("1.29.4", &format!("1.29.4, podNetwork: {network}"))).unwrap();
+        cluster.kubernetes.unwrap().pods_of(node.into()).unwrap().to_string()
+    };
+    assert_eq!(pods("10.244.0.0/16", [10, 88, 3, 255]), "10.244.255.0/24");
+    assert_eq!(pods("172.16.0.0/12", [10, 88, 3, 7]), "172.19.7.0/24");
+    assert_eq!(pods("172.16.8.0/21", [10, 88, 0, 15]), "172.16.15.0/24");
+}

@@ -1,0 +1,126 @@
+//! Kubernetes' own authorities, and what they issue. They stand apart from the cluster's: Kubernetes believes the name and the
+//! group in any certificate of its authority, and every host has one of the cluster's.
+
+use rcgen::{DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, KeyPair, KeyUsagePurpose};
+use secret::Secret;
+use time::OffsetDateTime;
+use wire::resource::Issued;
+
+use crate::authority::{Intermediate, Signer, authority};
+use crate::error::Error;
+use crate::{name, template};
+
+/// For how many days certificates are issued.
+pub const DAYS: i64 = template::LEAF_DAYS;
+
+/// Whom a certificate is for.
+#[derive(Clone, Copy, Debug)]
+pub struct Holder<'a> {
+    pub user: &'a str,
+    pub group: Option<&'a str>,
+    /// The names and addresses of a server; none for a client.
+    pub subjects: &'a [String],
+    pub days: i64,
+}
+
+impl<'a> Holder<'a> {
+    pub const fn client(user: &'a str, group: Option<&'a str>) -> Self {
+        Self { user, group, subjects: &[], days: DAYS }
+    }
+}
+
+/// An authority that signs itself and issues leaves, for ten years.
+///
+/// # Errors
+/// When no key can be made.
+pub fn new_authority(common_name: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
+    let (params, key) = (authority(name::cut(common_name), now, template::ROOT_DAYS, None, 0)?, template::key()?);
+    let made = params.self_signed(&key).map_err(|e| Error::Make { what: "root certificate", reason: e.to_string() })?;
+    Ok(Intermediate { certificate: made.pem(), key: Secret::new(key.serialize_pem()) })
+}
+
+/// A key that signs tokens, and its public half.
+///
+/// # Errors
+/// When none can be made.
+pub fn new_signing_key() -> Result<(Secret, String), Error> {
+    template::key().map(|key| (Secret::new(key.serialize_pem()), key.public_key_pem()))
+}
+
+/// Issues a leaf alone. With `key`, where that can be read, it is for the same key as before: then one file changes, and no
+/// reader ever finds a pair that does not fit.
+///
+/// # Errors
+/// When the authority cannot sign, or a subject is no name.
+pub fn issue(
+    by: &Intermediate,
+    holder: Holder<'_>,
+    key: Option<&Secret>,
+    now: OffsetDateTime,
+) -> Result<Issued, Error> {
+    let signer = Signer::load("Kubernetes authority", &by.certificate, &by.key, now)?;
+    let mut params = template::params(holder.user, now, holder.days, Some(signer.until))?;
+    // Each organisation in it is a group with rights.
+    params.distinguished_name = DistinguishedName::new();
+    if let Some(group) = holder.group {
+        params.distinguished_name.push(DnType::OrganizationName, group);
+    }
+    params.distinguished_name.push(DnType::CommonName, holder.user);
+    params.subject_alt_names =
+        holder.subjects.iter().map(|subject| name::subject(subject)).collect::<Result<_, _>>()?;
+    params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
+    params.extended_key_usages.extend((!holder.subjects.is_empty()).then_some(ExtendedKeyUsagePurpose::ServerAuth));
+    params.is_ca = IsCa::ExplicitNoCa;
+    params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+    let key = key.and_then(|key| KeyPair::from_pem(key.expose()).ok()).map_or_else(template::key, Ok)?;
+    Ok(Issued { chain: signer.sign("leaf certificate", &params, &key)?, key: Secret::new(key.serialize_pem()) })
+}
+
+/// The same for a member of etcd, as [`crate::needs_renewal`] wants it.
+///
+/// # Errors
+/// As of [`issue`].
+pub fn issue_member(
+    by: &Intermediate,
+    (common_name, subjects): (&str, &[String]),
+    key: Option<&Secret>,
+    now: OffsetDateTime,
+) -> Result<Issued, Error> {
+    let issued = issue(by, Holder { subjects, ..Holder::client(name::cut(common_name), None) }, key, now)?;
+    Ok(Issued { chain: issued.chain + &by.certificate, ..issued })
+}
+
+/// Until when the first certificate in a text is valid, if this authority has signed it. Keys may stand beside it.
+pub fn valid_until(text: &str, authority: &str) -> Option<OffsetDateTime> {
+    let first = crate::first(text.get(text.find("-----BEGIN CERTIFICATE-----")?..)?);
+    let (leaf, issuer) = (crate::read::blocks(first)?, crate::read::blocks(authority)?);
+    let (leaf, issuer) = (crate::read::certificate(leaf.first()?)?, crate::read::certificate(issuer.first()?)?);
+    crate::read::signed_by(&leaf, &issuer).then(|| crate::read::validity(&leaf).1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_renewal_keeps_the_key_and_names_no_further_group() {
+        let now = OffsetDateTime::now_utc();
+        let (ca, other) = (new_authority("demo", now).unwrap(), new_authority("demo", now).unwrap());
+        let holder = Holder::client("system:node:a", Some("system:nodes"));
+        let first = issue(&ca, holder, None, now).unwrap();
+        let second = issue(&ca, holder, Some(&first.key), now + time::Duration::days(358)).unwrap();
+        assert!(crate::fits(&second.chain, &first.key));
+        let until = |issued: &Issued| valid_until(&format!("{}{}", issued.key.expose(), issued.chain), &ca.certificate);
+        assert_eq!((until(&second).unwrap() - until(&first).unwrap()).whole_days(), 358);
+        assert_eq!(valid_until(&first.chain, &other.certificate), None);
+        let blocks = crate::read::blocks(&first.chain).unwrap();
+        assert_eq!(
+            crate::read::certificate(&blocks[0]).unwrap().subject().to_string(),
+            "O=system:nodes, CN=system:node:a"
+        );
+
+        let subjects = ["a.demo".to_owned(), "127.0.0.1".to_owned()];
+        let member = issue_member(&ca, ("a.demo", &subjects), None, now).unwrap();
+        assert_eq!(crate::needs_renewal(&member.chain, true, &ca.certificate, "a.demo", &subjects, now), None);
+    }
+}

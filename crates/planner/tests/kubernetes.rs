@@ -1,0 +1,227 @@
+//! Kubernetes in plans: the order of its parts, and the versions that may follow each other.
+
+#![allow(clippy::unwrap_used, clippy::panic, reason = "helpers of tests, not only the tests themselves")]
+
+use std::collections::BTreeMap;
+
+use components::{At, ClusterFacts, Start};
+use model::{Cluster, HostName};
+use planner::Plan;
+use planner::desired::{Supply, parts, per_host};
+use planner::steps::Comparisons;
+use wire::kubernetes::{self, NodeFacts, Work};
+use wire::{Comparison, Difference, Fact, FactQuery, Facts, Resource};
+
+const EXAMPLE: &str = include_str!("../../../examples/kubernetes.yaml");
+
+type Hosts = BTreeMap<HostName, Facts>;
+
+fn cluster(version: &str) -> Cluster {
+    model::parse(&EXAMPLE.replace("1.29.4", version)).unwrap()
+}
+
+fn has<'h>(hosts: &'h mut Hosts, host: &str) -> &'h mut NodeFacts {
+    let answers = &mut hosts.get_mut(&host.into()).unwrap().answers;
+    let Some(Fact::Kubernetes(facts)) = answers.get_mut(&FactQuery::Kubernetes.key()) else { panic!("not asked") };
+    facts
+}
+
+fn bare(cluster: &Cluster) -> Hosts {
+    let facts =
+        Facts { answers: [(FactQuery::Kubernetes.key(), Fact::Kubernetes(Box::default()))].into(), ..Facts::default() };
+    cluster.hosts.iter().map(|host| (host.name.clone(), facts.clone())).collect()
+}
+
+/// `difference`: of every resource.
+fn plan(cluster: &Cluster, facts: &Hosts, difference: &Difference) -> Plan {
+    let compared =
+        |resource: &Resource| Comparison { key: resource.key(), difference: difference.clone(), drift: false };
+    let wanted = per_host(&parts(cluster, facts, None, Supply::Packages));
+    let observed =
+        wanted.into_iter().map(|(host, resources)| (host, resources.iter().map(compared).collect())).collect();
+    let seen = Comparisons {
+        facts,
+        observed: &observed,
+        absent: &BTreeMap::new(),
+        recover_with: None,
+        supply: Supply::Packages,
+    };
+    planner::steps::plan(cluster, seen)
+}
+
+/// Carries Kubernetes' acts out, up to a step.
+fn carry_out(hosts: &mut Hosts, plan: &Plan, until: &str) {
+    for step in plan.steps.iter().take_while(|step| step.id != until) {
+        let has = has(hosts, step.host.as_str());
+        for resource in &step.resources {
+            match resource.clone() {
+                Resource::Kubernetes(Work::Fetch { release, .. }) => {
+                    has.kubelet.get_or_insert(release.version.clone());
+                    has.releases.push(release);
+                }
+                Resource::Kubernetes(Work::Enrol { .. }) => (has.enrolled, has.kubelet_runs) = (true, true),
+                Resource::Kubernetes(Work::Master { master, .. }) => (has.master, has.whole) = (Some(master), true),
+                Resource::Kubernetes(Work::Kubelet { version, .. }) => has.kubelet = Some(version),
+                Resource::Kubernetes(Work::Addons { addons, nodes, .. }) => {
+                    has.cluster =
+                        Some(kubernetes::ClusterFacts { addons: Some(addons), roles: nodes, ..Default::default() });
+                }
+                _ => {}
+            }
+        }
+    }
+}
+
+fn running(version: &str) -> Hosts {
+    let mut hosts = bare(&cluster(version));
+    let founding = plan(&cluster(version), &hosts, &Difference::Missing);
+    carry_out(&mut hosts, &founding, "");
+    hosts
+}
+
+fn waits_for(plan: &Plan, step: &str, other: &str) -> bool {
+    plan.step(step).unwrap().needs.iter().any(|need| need == other || waits_for(plan, need, other))
+}
+
+fn refusal(version: &str, facts: &Hosts) -> Option<String> {
+    let view = ClusterFacts { cluster: &cluster(version), facts, recover_with: None };
+    let starts = components::by_id("kubernetes").unwrap().membership(view).starts.into_values();
+    starts
+        .filter_map(|start| if let Start::Refused(note) = start { Some(note) } else { None })
+        .map(|note| note.args.get("why").cloned().unwrap_or(note.code))
+        .next()
+}
+
+#[test]
+fn no_master_is_the_first_and_none_needs_the_address() {
+    let cluster = cluster("1.29.4");
+    let founding = plan(&cluster, &bare(&cluster), &Difference::Missing);
+    for master in ["kubernetes/node1/run", "kubernetes/node2/run"] {
+        let needs = &founding.step(master).unwrap().needs;
+        assert!(
+            !needs
+                .iter()
+                .any(|need| need.starts_with("vip/") || need.ends_with("/run") && need.starts_with("kubernetes/"))
+        );
+        assert!(waits_for(&founding, "kubelet/node5/run", master) && !founding.step(master).unwrap().disturbs);
+    }
+    assert!(!founding.steps.iter().flat_map(|step| &step.resources).any(Resource::carries_secret));
+    assert_eq!(plan(&cluster, &running("1.29.4"), &Difference::None).steps, []);
+}
+
+#[test]
+fn an_upgrade_goes_on_from_any_step_and_no_kubelet_passes_an_api_server() {
+    let whole = plan(&cluster("1.30.3"), &running("1.29.4"), &Difference::None);
+    let disturbing: Vec<_> = whole.steps.iter().filter(|step| step.disturbs).map(|step| step.id.as_str()).collect();
+    assert_eq!(disturbing.len(), 3 + 5);
+    assert!(disturbing[..3].iter().all(|id| id.starts_with("kubernetes/")));
+    assert!(disturbing.windows(2).all(|pair| waits_for(&whole, pair[1], pair[0])));
+    assert!(
+        waits_for(&whole, disturbing[0], "containerd/node5/run")
+            && waits_for(&whole, "kube-addons/node1/run", disturbing[7])
+    );
+    for (place, step) in whole.steps.iter().enumerate() {
+        let mut hosts = running("1.29.4");
+        carry_out(&mut hosts, &whole, &step.id);
+        let ids = |steps: &[planner::Step]| steps.iter().map(|step| step.id.clone()).collect::<Vec<_>>();
+        assert_eq!(ids(&plan(&cluster("1.30.3"), &hosts, &Difference::None).steps), ids(&whole.steps[place..]));
+        assert_eq!(refusal("1.30.3", &hosts), None);
+    }
+}
+
+#[test]
+fn a_node_that_was_left_drained_comes_first_and_a_patch_release_drains_none() {
+    let mut hosts = running("1.29.4");
+    has(&mut hosts, "node5").switching = true;
+    let plan = plan(&cluster("1.29.9"), &hosts, &Difference::None);
+    assert!(waits_for(&plan, "kubelet/node1/run", "kubelet/node5/run"));
+    assert!(
+        plan.step("kubelet/node4/run")
+            .unwrap()
+            .resources
+            .contains(&Resource::Kubernetes(Work::Kubelet { version: "v1.29.9".into(), drain: false }))
+    );
+}
+
+#[test]
+fn the_skew_policy_is_proved_before_the_first_step() {
+    let mut hosts = running("1.29.4");
+    let refusals =
+        |hosts: &Hosts| ["1.28.9", "1.29.1", "1.30.3", "1.31.0"].map(|to| refusal(to, hosts).unwrap_or_default());
+    assert_eq!(refusals(&hosts), ["back", "", "", "jump"]);
+    has(&mut hosts, "node1").cluster.as_mut().unwrap().kubelets.insert("v1.26.1".into(), ["away".into()].into());
+    assert_eq!(refusals(&hosts), ["back", "", "kubelets", "jump"]);
+    *has(&mut hosts, "node2") = NodeFacts::default();
+    assert_eq!(refusals(&hosts), ["back", "", "new", "jump"]);
+    hosts.remove(&"node2".into());
+    assert_eq!(refusals(&hosts), ["back", "", "absent", "jump"]);
+
+    // The last master was lost before its turn: the others may go back, and the kubelets must not go on.
+    let mut hosts = running("1.29.4");
+    let upgrade = plan(&cluster("1.30.3"), &hosts, &Difference::None);
+    carry_out(&mut hosts, &upgrade, "kubernetes/node3/run");
+    assert_eq!(refusals(&hosts), ["back", "", "", "jump"]);
+    hosts.remove(&"node3".into());
+    assert_eq!(refusal("1.30.3", &hosts).as_deref(), Some("absent"));
+}
+
+#[test]
+fn etcd_must_be_new_enough_before_anything_else() {
+    let mut hosts = running("1.30.3");
+    let asked = FactQuery::Printed(vec!["etcd".into(), "--version".into()]).key();
+    for (etcd, refused) in [("3.4.23", Some("kubernetes-etcd-old")), ("3.5.16", None)] {
+        hosts
+            .get_mut(&"node2".into())
+            .unwrap()
+            .answers
+            .insert(asked.clone(), Fact::Printed(Ok(format!("etcd Version: {etcd}\nGit SHA: 1\n"))));
+        assert_eq!((refusal("1.31.4", &hosts).as_deref(), refusal("1.30.3", &hosts)), (refused, None));
+    }
+}
+
+#[test]
+fn what_pods_and_certificates_have_cannot_change() {
+    let before = cluster("1.29.4");
+    let refusal = |from: &str, to: &str| {
+        let after = model::parse(&EXAMPLE.replace("names:", "ports: [6443], names:").replace(from, to)).unwrap();
+        components::by_id("containerd").unwrap().unchangeable(&before, &after).map(|note| note.code)
+    };
+    assert_eq!(refusal("api.example.com", "other.example.com"), None);
+    for (from, to, code) in [
+        ("1.29.4", "1.29.4, podNetwork: 10.200.0.0/16", "kubernetes-fixed"),
+        ("1.29.4", "1.29.4, networkPlugin: none", "kubernetes-fixed"),
+        ("10.88.0.100", "10.88.0.99", "kubernetes-fixed"),
+        ("[compute]", "[build]", "kubernetes-node-stays"),
+        ("1.29.4", "1.29", "kubernetes-lacks"),
+        ("kubernetes, version: 1.29.4", "dce", "kubernetes-stays"),
+    ] {
+        assert_eq!(refusal(from, to).as_deref(), Some(code), "{to}");
+    }
+}
+
+#[test]
+fn coredns_gets_servers_that_a_pod_can_reach() {
+    let cluster = cluster("1.29.4");
+    let chosen = |host: &str, resolved: &str| {
+        let file = |(path, text): (&str, &str)| (FactQuery::File(path.into()).key(), Fact::File(Some(text.to_owned())));
+        let facts = Facts {
+            answers: [("/etc/resolv.conf", host), ("/run/systemd/resolve/resolv.conf", resolved)].map(file).into(),
+            ..Facts::default()
+        };
+        let desired = components::by_id("kubelet").unwrap().desired(At {
+            cluster: &cluster,
+            host: &cluster.hosts[0],
+            facts: &facts,
+        });
+        let named = |resource: &Resource| match resource {
+            Resource::File { content, .. } => {
+                content.lines().find_map(|line| line.strip_prefix("resolvConf: ")).map(str::to_owned)
+            }
+            _ => None,
+        };
+        desired.iter().find_map(named).unwrap()
+    };
+    assert_eq!(chosen("nameserver 10.0.0.2\n", ""), "/etc/resolv.conf");
+    assert_eq!(chosen("nameserver 127.0.0.53\n", "nameserver 10.0.0.2\n"), "/run/systemd/resolve/resolv.conf");
+    assert_eq!(chosen("# none\n", ""), "/etc/quorate/kubernetes/resolv.conf");
+}

@@ -1,0 +1,192 @@
+//! The life of a Kubernetes: hosts come and go, versions change, certificates end. For a proof alone.
+
+use std::time::Duration;
+
+use lab::Release;
+
+use super::site::{EXAMPLE, LIMIT, MASTERS, Requests, web};
+use super::{FAILOVER, NODES};
+use crate::support::{Demo, eventually};
+use crate::writer::Writer;
+
+fn without(hosts: &[&str]) -> String {
+    let stays = |line: &&str| !hosts.iter().any(|host| line.contains(&format!("name: {host},")));
+    EXAMPLE.lines().filter(stays).map(|line| format!("{line}\n")).collect()
+}
+
+#[track_caller]
+fn refused(demo: &Demo, words: &[&str], because: &str) {
+    let ended = demo.run(words);
+    assert!([1, 2].contains(&ended.code) && (ended.stdout.clone() + &ended.stderr).contains(because), "{ended:?}");
+}
+
+#[test]
+fn masters_and_workers_come_and_go() {
+    let file = without(&["node2", "node3"]);
+    let mut demo = Demo::with_kubernetes("e2e-kube-hosts", (&file, "node4"), 8, &["1.29.4"], Release::Bookworm);
+    demo.start_pods();
+    let [second, third, worker, successor] = [2, 3, 6, 7].map(|n| format!("node{n}={}1{n}", demo.prefix()));
+    demo.settles(&["node", "add", &format!("{second},{third}"), "--roles", "control"]);
+    demo.settles(&["apply", "--yes"]);
+    refused(&demo, &["node", "remove", "node3", "--yes"], "etcd");
+
+    demo.lab.kill("node1").unwrap();
+    demo.run(&["node", "add", &worker, "--roles", "compute"]).expect(3);
+    demo.run(&["apply", "--yes"]).expect(3);
+    assert!(demo.nodes("node2").contains(&"node6 Ready v1.29.4".to_owned()));
+    demo.pods_answer("node2", &["node6"]);
+
+    demo.settles(&["node", "replace", "node1", &successor, "--yes", "--lost", "--keep-authorities"]);
+    demo.kubectl(
+        "node7",
+        "run bare --image=registry.k8s.io/pause:3.9 --overrides='{\"spec\":{\"nodeName\":\"node2\"}}'",
+    );
+    demo.kubectl("node7", "wait --for=condition=Ready pod/bare");
+    refused(&demo, &["node", "replace", "node2", &format!("node8={}18", demo.prefix()), "--yes"], "default/bare");
+    assert_eq!(demo.etcdctl("node3", "member list").lines().count(), 3, "a refused drain has cost a member");
+    demo.kubectl("node7", "delete pod bare --now");
+    demo.settles(&["node", "replace", "node2", &format!("node8={}18", demo.prefix()), "--yes"]);
+    demo.settles(&["node", "remove", "node5", "--yes"]);
+    let left = ["node3", "node4", "node6", "node7", "node8"];
+    assert_eq!(demo.nodes("node7"), left.map(|node| format!("{node} Ready v1.29.4")));
+    demo.pods_answer("node7", &left);
+    demo.nothing_to_do();
+
+    demo.run(&["destroy", "--yes", "demo"]).expect(0);
+    for host in ["node2", "node3", "node5"] {
+        let left = "pgrep -l 'kube|containerd|coredns'; find /etc/kubernetes /usr/local/lib/quorate-kubernetes -type f; ip route show proto 113";
+        assert_eq!(demo.try_sh(host, left).1, "", "{host}");
+    }
+    demo.sh("node3", "test -d /var/lib/quorate-kube-etcd/quorate/member");
+}
+
+#[test]
+fn versions_and_certificates_change_under_requests() {
+    let file = EXAMPLE.replace("1.29.4 }", "1.29.4, drainSeconds: 40 }");
+    let demo = Demo::with_kubernetes("e2e-kube-upgrade", (&file, "node4"), 5, &["1.29.4", "1.30.3"], Release::Bookworm);
+    demo.start_pods();
+    demo.pods_answer("node1", &["node1"]);
+    let mut written = "1.29.4";
+    for (version, because) in [("1.28.9", "no way back"), ("1.31.4", "1.30 first"), ("1.30.99", "push a bundle")] {
+        demo.edit(std::mem::replace(&mut written, version), version);
+        refused(&demo, &["apply", "--yes"], because);
+    }
+    demo.edit(written, "1.30.3");
+    // Five hosts that unpack images at once leave the masters none of the two cores.
+    assert!([0, 3].contains(&demo.run(&["apply", "--yes", "--only", "containerd"]).code));
+    demo.kubectl("node1", "create pdb web --selector=app=web --min-available=1");
+    let address = demo.web_at("node1");
+    let (writes, pages) = (Requests::start(demo.api_write()), Requests::start(move || web(address)));
+    for step in ["kubernetes/node2/run", "kubelet/node4/run"] {
+        let mut run = demo.spawn(&["apply", "--yes"]);
+        eventually(step, 2 * LIMIT, || demo.intent_stands(run.id(), step));
+        std::thread::sleep(Duration::from_secs(2));
+        run.kill().and_then(|()| run.wait()).unwrap();
+        eventually("the lock is free", LIMIT, || !demo.run(&["status"]).stdout.contains("under way"));
+    }
+    demo.settles(&["apply", "--yes"]);
+    let gaps = [writes, pages].map(Requests::longest_gap);
+    println!("upgrade: no write, and no page, for {gaps:.2?}");
+    assert!(gaps.iter().all(|gap| *gap <= FAILOVER));
+    assert_eq!(demo.nodes("node2"), NODES.map(|node| format!("{node} Ready v1.30.3")));
+    eventually("all pods are new", LIMIT, || {
+        !demo.kubectl("node1", "-n kube-system get pods -o yaml").contains(":v1.29.4")
+    });
+    demo.nothing_to_do();
+    budgets_are_kept(&demo);
+    certificates_are_renewed(&demo);
+}
+
+fn budgets_are_kept(demo: &Demo) {
+    let pods = || demo.kubectl("node1", "get pods -o wide --no-headers");
+    // The upgrade has drained it last, and the other worker is the only bootstrap host.
+    let worker = "node5";
+    demo.kubectl("node1", "cordon node4 && kubectl delete pods -l app=web && kubectl rollout status deployment/web && kubectl uncordon node4");
+    let state = || demo.nodes("node1").into_iter().find(|row| row.starts_with(worker)).unwrap();
+    demo.kubectl("node1", "patch pdb web -p '{\"spec\":{\"minAvailable\":2}}'");
+    refused(demo, &["maintenance", "enter", worker], "disruption budget");
+    assert!(!state().contains("SchedulingDisabled"));
+    demo.kubectl("node1", "delete pdb web");
+    demo.run(&["maintenance", "enter", worker]).expect(0);
+    assert!(state().contains("SchedulingDisabled") && !pods().contains(worker));
+    demo.run(&["maintenance", "exit", worker]).expect(0);
+    eventually("it takes pods again", LIMIT, || !state().contains("SchedulingDisabled"));
+}
+
+/// Containers have the machine's clock, so the certificates are made to end in a week instead.
+fn certificates_are_renewed(demo: &Demo) {
+    let shorten = "cd /etc/kubernetes/pki; openssl x509 -in apiserver.crt -CA ca.crt -CAkey ca.key -days 7 -out short && mv short apiserver.crt";
+    let lasts = format!("openssl x509 -noout -checkend {}", 360 * 86_400);
+    let began = |master: &str| demo.try_sh(master, "pidof kube-apiserver").1;
+    let (before, writes) = (MASTERS.map(began), Requests::start(demo.api_write()));
+    MASTERS.iter().for_each(|master| drop(demo.sh(master, shorten)));
+    for (master, before) in MASTERS.into_iter().zip(before) {
+        let served = format!("openssl s_client -connect 127.0.0.1:6443 </dev/null 2>/dev/null | {lasts}");
+        eventually("it has restarted with a new one", 2 * LIMIT, || {
+            ![before.as_str(), ""].contains(&began(master).as_str()) && demo.try_sh(master, &served).0 == 0
+        });
+    }
+    demo.is_well();
+    let gap = writes.longest_gap();
+    println!("renewal: no write for {gap:.2?}");
+    assert!(gap <= FAILOVER);
+    eventually("nothing is left to do", LIMIT, || {
+        demo.run(&["plan", "--json"]).json()["steps"] == serde_json::json!([])
+    });
+}
+
+/// With the oldest release that is known, on hosts that do everything.
+#[test]
+fn a_full_etcd_of_kubernetes_does_not_keep_the_database_from_failing_over() {
+    let database = "    - { name: database, vip: 10.88.0.101 }\n  database: { replication: {}, schemas: [{ name: platform }] }\n\n  platform:";
+    let file =
+        without(&["node4", "node5"]).replace("[control]", "[control, database]").replace("\n  platform:", database);
+    let file = file.replace("1.29.4", "1.20.3");
+    let mut demo = Demo::with_kubernetes("e2e-kube-full", (&file, "node3"), 3, &["1.20.3"], Release::Bookworm);
+    demo.start_pods();
+    demo.pods_answer("node1", &MASTERS);
+    demo.nothing_to_do();
+    goes_back_to_a_snapshot(&demo);
+    // It has more than that already.
+    demo.sh(
+        "node1",
+        "sed -i s/4294967296/100000/ /etc/quorate/kube-etcd/etcd.env; systemctl restart quorate-kube-etcd",
+    );
+    let write = demo.api_write();
+    eventually("it is full", LIMIT, || !write() && demo.run(&["status"]).stdout.contains("NOSPACE"));
+
+    let (writer, primary) = (Writer::start(&demo), demo.holders(&MASTERS, &demo.database_vip())[0]);
+    writer.write(20, LIMIT);
+    demo.lab.kill(primary).unwrap();
+    writer.write(50, Duration::from_secs(30));
+    let others: Vec<_> = MASTERS.into_iter().filter(|host| *host != primary).collect();
+    writer.stop().assert_on(&demo, demo.holders(&others, &demo.database_vip())[0]);
+}
+
+fn goes_back_to_a_snapshot(demo: &Demo) {
+    let [own, snapshot] = ["own", "kubernetes"].map(|name| demo.directory().join(name).display().to_string());
+    demo.run(&["snapshot", "save", &own]).expect(0);
+    demo.run(&["snapshot", "save", "--kubernetes", &snapshot]).expect(0);
+    demo.kubectl("node1", "delete deployment,service web && kubectl create configmap later");
+    refused(demo, &["snapshot", "restore", "--replace", "--yes", "--kubernetes", &own], "no snapshot of a Kubernetes");
+    refused(demo, &["snapshot", "restore", "--replace", "--yes", &snapshot], "--kubernetes");
+    refused(demo, &["snapshot", "restore", "--yes", "--kubernetes", &snapshot], "--replace");
+    demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    assert!(!demo.kubectl("node2", "get configmaps").contains("later"));
+    demo.pods_answer("node2", &MASTERS);
+    demo.nothing_to_do();
+}
+
+#[test]
+fn the_newest_form_of_configuration_runs_on_debian_13_with_a_plugin_of_the_operators() {
+    let file = without(&["node2", "node3", "node4", "node5"])
+        .replace("1.29.4", "1.32.3, networkPlugin: 'https://bootstrap.example.com/files/plugin.yaml'");
+    let demo = Demo::with_kubernetes("e2e-kube-newest", (&file, "node1"), 1, &["1.32.3"], Release::Trixie);
+    demo.start_pods();
+    demo.pods_answer("node1", &["node1"]);
+    assert_eq!(
+        demo.kubectl("node1", "get node node1 -o jsonpath={.spec.podCIDR}; ls /etc/cni/net.d"),
+        "10.244.0.0/24own.conflist\n"
+    );
+    demo.nothing_to_do();
+}

@@ -1,0 +1,193 @@
+//! Lab hosts with Kubernetes from a bundle, whose releases `scripts/kubernetes` has made, and clients of it.
+
+use std::collections::BTreeMap;
+use std::io::{Read, Write};
+use std::net::{SocketAddr, TcpStream};
+use std::process::Command;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+use std::{fs, thread};
+
+use base64::Engine;
+use host::kubernetes::Api;
+use lab::{Options, Release};
+use serde_json::{Value, json};
+
+use crate::support::{Demo, Ended, eventually, options, timed};
+
+pub const EXAMPLE: &str = include_str!("../../../../../examples/kubernetes.yaml");
+pub const MASTERS: [&str; 3] = ["node1", "node2", "node3"];
+pub const LIMIT: Duration = Duration::from_secs(180);
+
+/// The CoreDNS of these images is newer than that of 1.20, and reads one more kind of object.
+const NEWER_COREDNS: &str = "systemd-run -E HOME=/root sh -c 'until kubectl create clusterrole slices --verb=list,watch \
+    --resource=endpointslices.discovery.k8s.io; do sleep 3; done; until kubectl create clusterrolebinding slices \
+    --clusterrole=slices --serviceaccount=kube-system:coredns; do sleep 3; done'";
+
+fn recipe(versions: &[&str], release: Release) -> Value {
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/kubernetes");
+    let cache = Ended::from(Command::new(script).args(versions).output().unwrap()).expect(0).stdout;
+    let of =
+        |version: &&str| serde_json::from_slice(&fs::read(format!("{}/recipe-{version}.json", cache.trim())).unwrap());
+    let each: Vec<Value> = versions.iter().map(|version| of(version).unwrap()).collect();
+    let all = |key: &'static str| each.iter().flat_map(move |recipe| recipe[key].as_array().unwrap());
+    let archives: BTreeMap<_, _> = all("archives").map(|archive| (archive["as"].to_string(), archive)).collect();
+    json!({
+        "name": "kubernetes", "kubernetes": all("kubernetes").collect::<Vec<_>>(), "archives": archives.values().collect::<Vec<_>>(),
+        "files": [{ "from": concat!(env!("CARGO_MANIFEST_DIR"), "/tests/e2e/kubernetes/plugin.yaml") }],
+        "packages": { "release": release.suite() },
+    })
+}
+
+impl Demo {
+    /// The file, deployed from one bundle with these releases; `source` is its bootstrap host.
+    pub fn with_kubernetes(
+        name: &str,
+        (file, source): (&str, &str),
+        hosts: usize,
+        versions: &[&str],
+        release: Release,
+    ) -> Self {
+        let demo = Self::of_options(file, Options { nested: true, bare: false, release, ..options(name, hosts) });
+        fs::write(demo.directory().join("bundle.yaml"), recipe(versions, release).to_string()).unwrap();
+        let mut create = Command::new(env!("CARGO_BIN_EXE_quorate"));
+        create
+            .args(["bundle", "create", "-o", "site.tar"])
+            .current_dir(demo.directory())
+            .env("XDG_STATE_HOME", demo.state());
+        let made = Ended::from(timed("bundle create", || create.output()).unwrap()).expect(0).stdout;
+        let roles = format!("{}1{}, roles: [", demo.prefix(), &source[4..]);
+        demo.edit(&roles, &format!("{roles}bootstrap, "));
+        let pair = format!("  bootstrap: {{ signer: {} }}\n", made.rsplit(' ').next().unwrap().trim());
+        let endpoint = format!("    - {{ name: bootstrap, host: {source}, names: [bootstrap.example.com] }}\n");
+        demo.edit("  endpoints:\n", &format!("{pair}  endpoints:\n{endpoint}"));
+        if versions[0].starts_with("1.20.") {
+            demo.sh("node1", NEWER_COREDNS);
+        }
+        let bundle = demo.directory().join("site.tar");
+        demo.settles(&["apply", "--yes", "--from", bundle.to_str().unwrap()]);
+        fs::remove_file(bundle).unwrap();
+        demo
+    }
+
+    /// Runs a command to its end. With several masters on two cores, its last look may find one of them slow.
+    #[track_caller]
+    pub fn settles(&self, words: &[&str]) -> Ended {
+        let ended = self.run(words);
+        assert!([0, 3].contains(&ended.code), "{}{}", ended.stdout, ended.stderr);
+        ended
+            .stdout
+            .lines()
+            .chain(ended.stderr.lines())
+            .filter(|line| line.contains("/run ") || line.contains(" steps done"))
+            .for_each(|line| println!("    {line}"));
+        self.is_well();
+        ended
+    }
+
+    #[track_caller]
+    pub fn is_well(&self) {
+        // Asked without a pause, it would keep from the masters the time that they need.
+        eventually("the cluster is healthy", LIMIT, || {
+            thread::sleep(Duration::from_secs(2));
+            self.run(&["status"]).code == 0
+        });
+    }
+
+    /// As root on a master.
+    #[track_caller]
+    pub fn kubectl(&self, master: &str, words: &str) -> String {
+        self.sh(master, &format!("kubectl {words}"))
+    }
+
+    /// Each node with whether it is ready, takes pods, and its version.
+    pub fn nodes(&self, master: &str) -> Vec<String> {
+        let row = |line: &str| [0, 1, 4].map(|n| line.split_whitespace().nth(n).unwrap()).join(" ");
+        self.kubectl(master, "get nodes --no-headers").lines().map(row).collect()
+    }
+
+    pub fn start_pods(&self) {
+        let applied =
+            self.lab.exec_with_stdin("node1", &["kubectl", "apply", "-f", "-"], include_bytes!("pods.yaml")).unwrap();
+        assert_eq!(applied.code, 0, "{}", applied.stderr);
+        self.kubectl("node1", "rollout status deployment/web --timeout=120s");
+    }
+
+    /// The pods' service, through a node.
+    pub fn web_at(&self, host: &str) -> SocketAddr {
+        (self.lab.host(host).unwrap().address, 30080).into()
+    }
+
+    /// By every node, and by its name from a pod.
+    #[track_caller]
+    pub fn pods_answer(&self, master: &str, nodes: &[&str]) {
+        for node in nodes {
+            eventually(&format!("the service answers at {node}"), LIMIT, || (0..4).all(|_| web(self.web_at(node))));
+        }
+        let ask = "kubectl exec deployment/web -- sh -c 'wget -qO- http://10.96.0.80 && nslookup web.default.svc.cluster.local'";
+        eventually("a pod finds the service", LIMIT, || {
+            self.try_sh(master, &format!("timeout 10 {ask}")).1.contains("10.96.0.80")
+        });
+    }
+
+    /// One write through the virtual IP, over a new connection, with what `quorate kubeconfig` prints.
+    pub fn api_write(&self) -> impl Fn() -> bool + Send + Sync + use<> {
+        let text = self.run(&["kubeconfig"]).expect(0).stdout;
+        let value = |key: &str| text.lines().find_map(|line| line.trim().strip_prefix(key)).unwrap().trim_matches('"');
+        let data =
+            |key: &str| base64::engine::general_purpose::STANDARD.decode(value(&format!("{key}-data: "))).unwrap();
+        let address = value("server: ").trim_start_matches("https://").parse().unwrap();
+        let (ca, identity) = (data("certificate-authority"), [data("client-certificate"), data("client-key")].concat());
+        move || {
+            Api::new(address, &ca, &identity, Duration::from_secs(2))
+                .unwrap()
+                .write("written", &host::now_ms().to_string())
+                .is_ok()
+        }
+    }
+
+    #[track_caller]
+    pub fn api_holder(&self) -> &'static str {
+        self.holders(&MASTERS, &self.platform_vip())[0]
+    }
+}
+
+pub fn web(address: SocketAddr) -> bool {
+    let ask = || -> std::io::Result<String> {
+        let (mut stream, mut page) = (TcpStream::connect_timeout(&address, Duration::from_secs(1))?, String::new());
+        stream.set_read_timeout(Some(Duration::from_secs(2)))?;
+        stream.write_all(b"GET / HTTP/1.0\r\n\r\n")?;
+        stream.read_to_string(&mut page).map(|_| page)
+    };
+    ask().is_ok_and(|page| page.contains("web-"))
+}
+
+/// A client that begins a request five times a second, whatever became of the last one.
+pub struct Requests(Arc<AtomicBool>, thread::JoinHandle<Duration>);
+
+impl Requests {
+    pub fn start(request: impl Fn() -> bool + Send + Sync + 'static) -> Self {
+        let stop = Arc::new(AtomicBool::new(false));
+        let (stopped, request) = (Arc::clone(&stop), Arc::new(request));
+        let client = thread::spawn(move || {
+            let (begun, mut sent) = (Instant::now(), vec![]);
+            while !stopped.load(Ordering::Relaxed) {
+                let request = Arc::clone(&request);
+                sent.push(thread::spawn(move || request().then(Instant::now)));
+                thread::sleep(Duration::from_millis(200));
+            }
+            let ends = [begun, Instant::now()];
+            let mut served: Vec<_> = sent.into_iter().filter_map(|it| it.join().unwrap()).chain(ends).collect();
+            served.sort();
+            served.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap()
+        });
+        Self(stop, client)
+    }
+
+    /// The longest time without an answer.
+    pub fn longest_gap(self) -> Duration {
+        self.0.store(true, Ordering::Relaxed);
+        self.1.join().unwrap()
+    }
+}

@@ -1,0 +1,244 @@
+//! Kubernetes on a host: where its things lie, what is done there, and what is seen of it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+
+use serde::{Deserialize, Serialize};
+
+use crate::resource::Issued;
+
+/// The programs of each release, under its version.
+pub const RELEASES: &str = "/usr/local/lib/quorate-kubernetes";
+/// In [`RELEASES`]: a link to the one whose kubelet runs.
+pub const CURRENT: &str = "current";
+/// What Quorate fetches of a release.
+pub const PROGRAMS: [&str; 3] = ["kubeadm", "kubelet", "kubectl"];
+/// Debian's packages that a node needs.
+pub const PACKAGES: [&str; 7] =
+    ["ca-certificates", "containerd", "containernetworking-plugins", "conntrack", "iproute2", "iptables", "nftables"];
+/// In a bundle's files: the folder with its releases.
+pub const FOLDER: &str = "kubernetes";
+/// The image of every pod's sandbox. One for all releases, so that no upgrade restarts containerd.
+pub const PAUSE: &str = "pause:3.9";
+
+/// A [`Node`] as JSON.
+pub const SETTINGS: &str = "/etc/quorate/kubernetes/node.json";
+pub const PKI: &str = "/etc/kubernetes/pki";
+pub const KUBELET: &str = "kubelet.service";
+/// The kubelet's certificate and key, which it renews itself.
+pub const KUBELET_IDENTITY: &str = "/var/lib/kubelet/pki/kubelet-client-current.pem";
+pub const BRIDGE: &str = "quorate0";
+/// Where every node reaches the API servers that are ready.
+pub const BALANCER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 6444);
+/// The certificates of Kubernetes' etcd, and its data.
+pub const ETCD_CERTIFICATES: &str = "/etc/quorate/kube-etcd";
+pub const ETCD_DATA: &str = "/var/lib/quorate-kube-etcd/quorate";
+/// For clients, for peers, and for its health and metrics.
+pub const ETCD_PORTS: [u16; 3] = [2479, 2480, 2481];
+
+/// The stems of the authorities' files in [`PKI`]. Certificate and key are secrets of the cluster ([`secret`]).
+pub const AUTHORITIES: [&str; 3] = [CA, FRONT_PROXY_CA, ETCD_CA];
+pub const CA: &str = "ca";
+pub const FRONT_PROXY_CA: &str = "front-proxy-ca";
+pub const ETCD_CA: &str = "etcd-ca";
+/// The key that signs the tokens of service accounts, and its public half.
+pub const SIGNING: [&str; 2] = ["sa.key", "sa.pub"];
+/// The group of those who got a kubeconfig from Quorate. Unlike `system:masters`, its rights can be taken away.
+pub const ADMINS: &str = "quorate:admins";
+
+/// The name among the cluster's secrets of a file in [`PKI`].
+pub fn secret(file: &str) -> String {
+    format!("kubernetes/{file}")
+}
+
+/// Of a version such as `v1.30.3`.
+pub fn minor(version: &str) -> Option<u32> {
+    version.split('.').nth(1)?.parse().ok()
+}
+
+/// Where a program lies among releases, as Kubernetes publishes them.
+pub fn program(version: &str, architecture: &str, name: &str) -> String {
+    format!("{version}/bin/linux/{architecture}/{name}")
+}
+
+/// The arguments that make kubeadm list a release's images.
+pub fn lists_images<'a>(version: &'a str, repository: &'a str) -> [&'a str; 7] {
+    ["config", "images", "list", "--kubernetes-version", version, "--image-repository", repository]
+}
+
+/// Of that list, those that a master needs, or any other node.
+pub fn images(listed: &str, repository: &str, master: bool) -> Vec<String> {
+    let needed = |image: &&str| match image.rsplit('/').next().and_then(|last| last.split(':').next()) {
+        Some("etcd" | "pause") => false,
+        Some("kube-apiserver" | "kube-controller-manager" | "kube-scheduler") => master,
+        _ => true,
+    };
+    listed.split_whitespace().filter(needed).map(str::to_owned).chain([format!("{repository}/{PAUSE}")]).collect()
+}
+
+/// The other name of CoreDNS' image. kubeadm knows it in its own default registry alone, and mirrors have it too.
+pub fn nested(image: &str) -> Option<String> {
+    let (repository, tag) =
+        image.rsplit_once("/coredns:").filter(|(repository, _)| !repository.ends_with("/coredns"))?;
+    Some(format!("{repository}/coredns/coredns:{tag}"))
+}
+
+/// What a node is told of itself.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Node {
+    pub name: String,
+    pub drain_s: u64,
+    /// With the bridge: the addresses of all pods.
+    pub pods: Option<String>,
+    /// With the bridge: those of the other nodes' pods, each with its node.
+    pub routes: BTreeMap<String, IpAddr>,
+    /// On a master: the API servers of the others.
+    pub other_masters: Vec<SocketAddr>,
+}
+
+/// What a node is to have of a release.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Release {
+    pub version: String,
+    pub repository: String,
+    pub master: bool,
+}
+
+/// All that a master's control plane is made of: where any of it changes, it restarts.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Master {
+    pub cluster: String,
+    pub version: String,
+    /// kubeadm's configuration.
+    pub kubeadm: String,
+    /// Its own API server.
+    pub address: SocketAddr,
+    /// Where clients come, as `HOST:PORT`.
+    pub endpoint: String,
+    /// Names and addresses of the API server, and of etcd's member, whose common name is the first.
+    pub subjects: Vec<String>,
+    pub etcd_subjects: Vec<String>,
+}
+
+/// What exists once in the cluster: kube-proxy, CoreDNS, the network plugin, rights.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Addons {
+    /// The part of kubeadm's configuration that is the same on all masters.
+    pub kubeadm: String,
+    pub manifest: Option<String>,
+}
+
+/// What a node is to Kubernetes, by its labels and its taint.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Roles {
+    pub master: bool,
+    pub worker: bool,
+}
+
+/// Something that is done on a node. Each looks first how far an earlier attempt came.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum Work {
+    /// Programs and images come; nothing that runs takes them up.
+    Fetch { release: Release, from: String },
+    /// The kubelet gets a certificate of its own.
+    Enrol {
+        node: String,
+        /// Filled in on the way to a host; never part of a plan.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        issued: Option<Issued>,
+    },
+    /// The control plane comes to run so. `restarts`: one runs already.
+    Master { master: Master, restarts: bool },
+    /// The kubelet changes to this version.
+    Kubelet { version: String, drain: bool },
+    /// Through a master. `ready`: the nodes are waited for, so that CoreDNS' pods spread over them.
+    Addons { addons: Addons, nodes: BTreeMap<String, Roles>, ready: bool },
+    /// The kubelet and Kubernetes' own pods end, until the next run: what they have seen of its etcd will be untrue.
+    Halt { node: String },
+    /// Through a master: a node is drained and forgotten.
+    Leave { node: String },
+}
+
+impl Work {
+    /// As a plan shows it.
+    pub fn key(&self) -> String {
+        match self {
+            Self::Fetch { release, .. } => format!("kubernetesRelease:{}", release.version),
+            Self::Enrol { node, .. } => format!("kubeletCertificate:{node}"),
+            Self::Master { master, .. } => format!("controlPlane:{}", master.version),
+            Self::Kubelet { version, .. } => format!("kubelet:{version}"),
+            Self::Addons { .. } => "kubernetesAddons:kube-system".to_owned(),
+            Self::Halt { node } => format!("kubernetesHalt:{node}"),
+            Self::Leave { node } => format!("kubernetesLeave:{node}"),
+        }
+    }
+}
+
+/// What a host has of Kubernetes.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct NodeFacts {
+    /// A file of a Kubernetes that somebody else has set up.
+    pub foreign: Option<String>,
+    pub releases: Vec<Release>,
+    /// The version that the kubelet's unit runs.
+    pub kubelet: Option<String>,
+    pub kubelet_runs: bool,
+    /// A change of that version was begun and not ended.
+    pub switching: bool,
+    /// The kubelet's certificate is good for a while.
+    pub enrolled: bool,
+    /// What the control plane was last written as.
+    pub master: Option<Master>,
+    /// It was seen to run so, its manifests are unchanged and no certificate is due.
+    pub whole: bool,
+    /// On a master whose API server answers.
+    pub cluster: Option<ClusterFacts>,
+}
+
+/// What Kubernetes says of itself.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ClusterFacts {
+    pub addons: Option<Addons>,
+    pub roles: BTreeMap<String, Roles>,
+    /// By version, the nodes whose kubelet has it.
+    pub kubelets: BTreeMap<String, BTreeSet<String>>,
+}
+
+/// How one sees that a part of it works.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum Check {
+    /// The API server is ready, or has waited for etcd no longer than an election takes. For any account.
+    Serves { address: SocketAddr },
+    /// It is ready, and takes a write.
+    Writes { address: SocketAddr },
+    /// The scheduler or the controller manager calls itself healthy.
+    Healthy { program: String, port: u16 },
+    /// Kubernetes calls this node ready, as far as it can be asked.
+    Ready,
+    /// The API answers at the address of its service, so kube-proxy has done its work on this node.
+    Service { address: SocketAddr },
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_gets_the_images_that_it_runs() {
+        let listed =
+            "m:5000/kube-apiserver:v1\nm:5000/kube-proxy:v1\nm:5000/coredns:v2\nm:5000/pause:3.2\nm:5000/etcd:3\n";
+        let of_worker = images(listed, "m:5000", false);
+        assert_eq!(of_worker, ["m:5000/kube-proxy:v1", "m:5000/coredns:v2", "m:5000/pause:3.9"]);
+        assert_eq!(images(listed, "m:5000", true).len(), 4);
+        let others: Vec<_> = of_worker.iter().filter_map(|image| nested(image)).collect();
+        assert_eq!((others.as_slice(), nested(&others[0])), (&["m:5000/coredns/coredns:v2".to_owned()][..], None));
+    }
+}

@@ -1,0 +1,26 @@
+# Kubernetes with three masters behind a virtual IP, and two workers (docs/kubernetes.md).
+# Any one host may be lost: the API answers again within seconds, and pods go on.
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata:
+  name: demo
+spec:
+  ssh:
+    user: root
+    keyFile: ~/.ssh/id_ed25519
+
+  networks:
+    - { name: lan, cidr: 10.88.0.0/24 }
+
+  hosts:
+    # Masters are the control hosts, workers the compute hosts; a host may be both.
+    - { name: node1, address: 10.88.0.11, roles: [control] }
+    - { name: node2, address: 10.88.0.12, roles: [control] }
+    - { name: node3, address: 10.88.0.13, roles: [control] }
+    - { name: node4, address: 10.88.0.14, roles: [compute] }
+    - { name: node5, address: 10.88.0.15, roles: [compute] }
+
+  endpoints:
+    - { name: control, vip: 10.88.0.100, names: [api.example.com] }
+
+  platform: { kind: kubernetes, version: 1.29.4 }
