@@ -61,8 +61,8 @@ pub fn enter(hosts: &[String], file: &FileArgs, quiet: bool, texts: &Texts) -> R
 pub fn free(hosts: &[String], file: &FileArgs, quiet: bool, texts: &Texts) -> Result<(), Failure> {
     let Reached { context, runtime, mut fleet, names } = reach(hosts, file, texts)?;
     let left = runtime.block_on(async {
-        let mut maintained = listed(&mut fleet).await;
-        maintained.retain(|m| !hosts.contains(&m.host));
+        let former = listed(&mut fleet).await;
+        let mut maintained: Vec<_> = former.iter().filter(|m| !hosts.contains(&m.host)).cloned().collect();
         if quiet {
             spare(&context.cluster, &names, &mut fleet).await?;
         }
@@ -71,7 +71,11 @@ pub fn free(hosts: &[String], file: &FileArgs, quiet: bool, texts: &Texts) -> Re
         maintained.extend(hosts.iter().map(new));
         let before = led(&context.cluster, &mut fleet).await;
         note(&mut fleet, &maintained).await?;
-        runner::maintenance::drain(&context.cluster, &names, &mut fleet).await?;
+        if let Err(why) = runner::maintenance::drain(&context.cluster, &names, &mut fleet).await {
+            // A host that still has its pods must not look as if it may be stopped.
+            note(&mut fleet, &former).await?;
+            return Err(why);
+        }
         Ok::<_, runner::Error>(until_free(&context.cluster, &mut fleet, &names, &before, LIMIT).await)
     })?;
     if let Some((host, led)) = left.first_key_value() {

@@ -37,7 +37,8 @@ pub(super) fn cordon(api: &Api, node: &str, closed: bool) -> Result<(), Note> {
 pub(super) fn evict(api: &Api, node: &str, limit: Duration) -> Result<(), Error> {
     // Those that are there now: some tolerate the cordon, and their successors come here again.
     let present = patiently(ANSWER, || cordon(api, node, true).and_then(|()| pods(api, node)))?;
-    let leaves = |pod: &Value| moves(pod) && present.iter().any(|it| it["metadata"]["uid"] == pod["metadata"]["uid"]);
+    // Until it is deleted, not merely ended: only then does a StatefulSet start it elsewhere.
+    let leaves = |pod: &Value| present.iter().any(|it| moves(it) && it["metadata"]["uid"] == pod["metadata"]["uid"]);
     patiently(limit, || {
         let pods: Vec<_> = pods(api, node)?.into_iter().filter(leaves).collect();
         for [namespace, name] in pods.iter().filter(|pod| pod["metadata"]["deletionTimestamp"].is_null()).map(name) {

@@ -106,9 +106,11 @@ fn budgets_are_kept(demo: &Demo) {
     demo.kubectl("node1", "patch pdb web -p '{\"spec\":{\"minAvailable\":2}}'");
     refused(demo, &["maintenance", "enter", worker], "disruption budget");
     assert!(!state().contains("SchedulingDisabled"));
+    assert!(!demo.run(&["status"]).stdout.contains("maintenance"));
     demo.kubectl("node1", "delete pdb web");
     demo.run(&["maintenance", "enter", worker]).expect(0);
-    assert!(state().contains("SchedulingDisabled") && !pods().contains(worker));
+    let (drained, pods) = (state(), pods());
+    assert!(drained.contains("SchedulingDisabled") && !pods.contains(worker), "{drained}\n{pods}");
     demo.run(&["maintenance", "exit", worker]).expect(0);
     eventually("it takes pods again", LIMIT, || !state().contains("SchedulingDisabled"));
 }
