@@ -3,10 +3,12 @@
 //!
 //! ```text
 //! etcd/20261120T023000Z-node2-5f0c91d27a3be846.age     when, by which host, and the cluster's identity
+//! kubernetes/…                                         the same of Kubernetes' etcd
 //! ```
 
 use sha2::{Digest, Sha256};
 use wire::backup::Keep;
+use wire::snapshot::Of;
 
 use crate::keep::{day, week};
 use crate::names::{stamp, unstamp};
@@ -30,9 +32,17 @@ pub struct Snapshot {
     pub cluster: String,
 }
 
+/// What the names of their objects begin with.
+pub fn folder(of: Of) -> &'static str {
+    match of {
+        Of::Cluster => "etcd/",
+        Of::Kubernetes => "kubernetes/",
+    }
+}
+
 impl Snapshot {
-    pub fn object(&self) -> String {
-        format!("etcd/{}-{}.age", self.name(), self.cluster)
+    pub fn object(&self, of: Of) -> String {
+        format!("{}{}-{}.age", folder(of), self.name(), self.cluster)
     }
 
     /// As people name it.
@@ -40,8 +50,8 @@ impl Snapshot {
         format!("{}-{}", stamp(self.taken_s), self.host)
     }
 
-    pub fn of_object(object: &str) -> Option<Self> {
-        let (name, cluster) = object.strip_prefix("etcd/")?.strip_suffix(".age")?.rsplit_once('-')?;
+    pub fn of_object(of: Of, object: &str) -> Option<Self> {
+        let (name, cluster) = object.strip_prefix(folder(of))?.strip_suffix(".age")?.rsplit_once('-')?;
         let (time, host) = name.split_once('-')?;
         Some(Self { taken_s: unstamp(time)?, host: host.to_owned(), cluster: cluster.to_owned() })
     }
@@ -114,10 +124,11 @@ mod tests {
     #[test]
     fn a_name_is_read_back() {
         let snapshot = at(0);
-        assert_eq!(snapshot.object(), "etcd/20261116T000000Z-db-2-5f0c.age");
-        assert_eq!(Snapshot::of_object(&snapshot.object()), Some(snapshot));
+        assert_eq!(snapshot.object(Of::Cluster), "etcd/20261116T000000Z-db-2-5f0c.age");
+        assert_eq!(Snapshot::of_object(Of::Cluster, &snapshot.object(Of::Cluster)), Some(snapshot));
+        assert_eq!(Snapshot::of_object(Of::Kubernetes, &at(0).object(Of::Cluster)), None);
         for object in ["etcd/x.age", "etcd/20261116T000000Z-5f0c", "base/20261116T000000Z-db-2.age", "etcd/-a-b.age"] {
-            assert_eq!(Snapshot::of_object(object), None, "{object}");
+            assert_eq!(Snapshot::of_object(Of::Cluster, object), None, "{object}");
         }
     }
 

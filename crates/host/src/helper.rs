@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 
 use wire::message::Hold;
 use wire::replication::{Ask, Told};
-use wire::snapshot::{SnapshotReply, SnapshotRequest};
+use wire::snapshot::{Of, SnapshotReply, SnapshotRequest};
 use wire::{
     Act, ActResult, Envelope, HostRecord, LockGrant, LockRequest, Note, Outcome, Probe, Reply, Request, Resource,
     STATE_DIR, frame,
@@ -241,14 +241,12 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
 }
 
 fn snapshot(request: SnapshotRequest) -> Result<SnapshotReply, Error> {
-    let take = |access| {
-        let client = etcd::Client::new(&access);
-        etcd::snapshot::take(&client.map_err(|t| Error::Noted(Note::new("snapshot-failed").with("error", t)))?)
-    };
     match request {
-        SnapshotRequest::Take => take(etcd::own()),
-        SnapshotRequest::TakeOfKubernetes => take(etcd::of_kubernetes()),
-        SnapshotRequest::Open { name, identity } => crate::backup::open_snapshot(&name, &identity),
+        SnapshotRequest::Take(of) => {
+            let client = etcd::Client::new(&if of == Of::Cluster { etcd::own() } else { etcd::of_kubernetes() });
+            etcd::snapshot::take(&client.map_err(|t| Error::Noted(Note::new("snapshot-failed").with("error", t)))?)
+        }
+        SnapshotRequest::Open { of, name, identity } => crate::backup::open_snapshot(of, &name, &identity),
         SnapshotRequest::Read { at } => etcd::snapshot::read(at),
         SnapshotRequest::Write { at, data } => etcd::snapshot::write(at, &data),
         SnapshotRequest::Drop => etcd::snapshot::drop_kept(),

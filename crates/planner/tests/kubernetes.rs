@@ -225,3 +225,16 @@ fn coredns_gets_servers_that_a_pod_can_reach() {
     assert_eq!(chosen("nameserver 127.0.0.53\n", "nameserver 10.0.0.2\n"), "/run/systemd/resolve/resolv.conf");
     assert_eq!(chosen("# none\n", ""), "/etc/quorate/kubernetes/resolv.conf");
 }
+
+#[test]
+fn backups_that_no_master_makes_are_said_to_lack_kubernetes() {
+    let unsaved = |role: &str| {
+        let database = "    - { name: database, host: HOST }\n  database: { single: {}, backup: { to: { directory: { path: /mnt/b } } } }\n  platform:";
+        let host = if role == "control" { "node1" } else { "node4" };
+        let file = EXAMPLE.replacen(&format!("[{role}]"), &format!("[{role}, database]"), 1);
+        let cluster = model::parse(&file.replace("\n  platform:", &database.replace("HOST", host))).unwrap();
+        let found = planner::preflight::preflight(&cluster, &BTreeMap::new(), &BTreeMap::new(), &BTreeMap::new());
+        found.iter().any(|finding| finding.note.code == "preflight-kubernetes-unsaved")
+    };
+    assert_eq!([unsaved("control"), unsaved("compute")], [false, true]);
+}

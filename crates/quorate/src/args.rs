@@ -471,6 +471,9 @@ pub enum SnapshotAction {
     List {
         #[command(flatten)]
         file: FileArgs,
+        /// Those of Kubernetes' etcd, not of the cluster's own
+        #[arg(long)]
+        kubernetes: bool,
         /// Print JSON
         #[arg(long)]
         json: bool,
@@ -489,7 +492,7 @@ pub enum SnapshotAction {
         #[arg(long, value_name = "FILE", requires = "backup")]
         key: Option<PathBuf>,
         /// Those of Kubernetes' etcd, not of the cluster's own
-        #[arg(long, conflicts_with = "backup")]
+        #[arg(long)]
         kubernetes: bool,
     },
     /// Have all members of etcd go back to a snapshot. Databases keep what they have

@@ -22,6 +22,9 @@ pub struct BackupConfig {
     /// Where etcd answers, whose snapshots go to the same place.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub etcd: Vec<SocketAddr>,
+    /// Those of the makers that are masters of Kubernetes, and so reach its etcd.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub masters: Vec<String>,
     /// Those of the makers that back the shared files up too, in the order in which they come forward.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub files: Vec<String>,
@@ -179,6 +182,9 @@ pub struct BackupStatus {
     /// When the latest snapshot of etcd was taken, or the first one was asked for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub etcd_s: Option<i64>,
+    /// The same of Kubernetes' etcd.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kubernetes_s: Option<i64>,
     /// When the latest verified backup of the shared files was begun, or the first one was asked for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub files_s: Option<i64>,
@@ -326,6 +332,8 @@ pub enum BackupReply {
         binlogs: Vec<BinlogSpan>,
         #[serde(default)]
         snapshots: Vec<ListedSnapshot>,
+        #[serde(default)]
+        of_kubernetes: Vec<ListedSnapshot>,
         #[serde(default)]
         own_disk: bool,
     },

@@ -5,15 +5,25 @@ use std::path::PathBuf;
 use secret::Secret;
 use serde::{Deserialize, Serialize};
 
+/// Whose etcd a snapshot is of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Of {
+    Cluster,
+    Kubernetes,
+}
+
+impl Of {
+    pub const ALL: [Self; 2] = [Self::Cluster, Self::Kubernetes];
+}
+
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum SnapshotRequest {
     /// Take one of etcd as it runs, through this host's member, and keep it here.
-    Take,
-    /// The same of Kubernetes' etcd.
-    TakeOfKubernetes,
+    Take(Of),
     /// Open one of those that lie beside the backups, and keep it here.
-    Open { name: String, identity: Secret },
+    Open { of: Of, name: String, identity: Secret },
     /// The bytes of what is kept here from there on.
     Read { at: u64 },
     /// The next bytes of one that is to be kept here, in Base64.

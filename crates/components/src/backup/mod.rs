@@ -34,6 +34,12 @@ pub fn kept_in<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c Path> {
     }
 }
 
+/// The hosts that make backups and reach Kubernetes' etcd.
+pub fn masters(cluster: &Cluster) -> Vec<&Host> {
+    let masters = cluster.masters();
+    Backup.hosts(cluster).into_iter().filter(|host| masters.iter().any(|master| master.name == host.name)).collect()
+}
+
 /// Whether the servers must write binary logs although nobody replicates from them.
 pub(crate) fn wants_binlogs(cluster: &Cluster) -> bool {
     settings(cluster).is_some()
@@ -189,6 +195,7 @@ fn configuration(at: At<'_>, settings: &Settings) -> String {
         keep: Keep { daily: settings.daily, weekly: settings.weekly },
         interval_s: settings.schedule.interval_s(),
         etcd: at.cluster.etcd_members().into_iter().map(|host| etcd::client(at.cluster, host)).collect(),
+        masters: masters(at.cluster).iter().map(|h| h.name.to_string()).collect(),
         files: settings.files.iter().map(ToString::to_string).collect(),
         makers: Backup.hosts(at.cluster).iter().map(|h| h.name.to_string()).collect(),
     };

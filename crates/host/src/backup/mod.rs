@@ -36,6 +36,7 @@ mod timers;
 mod whose;
 
 use wire::backup::{BackupReply, BackupRequest};
+use wire::snapshot::Of;
 
 use crate::error::Error;
 
@@ -63,7 +64,7 @@ pub fn answer(request: BackupRequest, alone: &dyn Fn() -> bool) -> Result<Backup
             let has = catch_up::catch_up().or_else(|error| status::noted(&context, || Err(error)))?;
             let _turn = context::turn()?;
             if etcd {
-                snapshots::take(&context, true)?;
+                snapshots::take(&context, Of::Cluster, true)?;
             }
             let (backup, removed) = status::noted(&context, || take::take(&context, has, identity.as_ref()))?;
             BackupReply::Taken { backup, removed, own_disk: context.target.own_disk() }
@@ -75,8 +76,9 @@ pub fn answer(request: BackupRequest, alone: &dyn Fn() -> bool) -> Result<Backup
                     backup::reach(&backup.record, &context.own(false).logs_for(&backup.record, logs.clone()));
             }
             let binlogs = context.own(false).spans(&logs);
-            let snapshots = snapshots::listed(&context)?;
-            BackupReply::Listed { backups, binlogs, snapshots, own_disk: context.target.own_disk() }
+            let [snapshots, of_kubernetes] = Of::ALL.map(|of| snapshots::listed(&context, of));
+            let (snapshots, of_kubernetes) = (snapshots?, of_kubernetes?);
+            BackupReply::Listed { backups, binlogs, snapshots, of_kubernetes, own_disk: context.target.own_disk() }
         }
         BackupRequest::Restore { backup, until, identity, load, lead } => {
             let _turn = context::turn()?;

@@ -1,10 +1,10 @@
 //! Snapshots of etcd, which go where the database's backups go.
 
-use backup::snapshot::{Snapshot, is_due, outdated};
+use backup::snapshot::{Snapshot, folder, is_due, outdated};
 use secret::Secret;
 use wire::Note;
-use wire::backup::ListedSnapshot;
-use wire::snapshot::SnapshotReply;
+use wire::backup::{BackupStatus, ListedSnapshot};
+use wire::snapshot::{Of, SnapshotReply};
 
 use super::context::{self, Context};
 use super::take::{self, now_s};
@@ -13,61 +13,75 @@ use crate::error::Error;
 use crate::etcd;
 
 /// Every snapshot at the target, oldest first.
-pub(super) fn all(context: &Context) -> Result<Vec<Snapshot>, Error> {
-    let mut all: Vec<_> = context.target.list("etcd/")?.iter().filter_map(|o| Snapshot::of_object(o)).collect();
+fn all(context: &Context, of: Of) -> Result<Vec<Snapshot>, Error> {
+    let mut all: Vec<_> = context.target.list(folder(of))?.iter().filter_map(|o| Snapshot::of_object(of, o)).collect();
     all.sort();
     Ok(all)
 }
 
-pub(super) fn listed(context: &Context) -> Result<Vec<ListedSnapshot>, Error> {
+pub(super) fn listed(context: &Context, of: Of) -> Result<Vec<ListedSnapshot>, Error> {
     let own = context.credentials.cluster.as_deref().unwrap_or_default();
     let one = |s: Snapshot| ListedSnapshot { name: s.name(), taken_s: s.taken_s, of_another: s.cluster != own };
-    Ok(all(context)?.into_iter().map(one).collect())
+    Ok(all(context, of)?.into_iter().map(one).collect())
 }
 
 /// Takes one if it is this host's turn, and lets those go that need not be kept any longer.
 pub(super) fn take_if_due(context: &Context) -> Result<(), Error> {
-    take(context, false)
+    let [own, of_kubernetes] = Of::ALL.map(|of| take(context, of, false));
+    own.and(of_kubernetes)
+}
+
+fn latest(status: &mut BackupStatus, of: Of) -> &mut Option<i64> {
+    match of {
+        Of::Cluster => &mut status.etcd_s,
+        Of::Kubernetes => &mut status.kubernetes_s,
+    }
 }
 
 /// The same, or `at_once` whosever turn it is.
-pub(super) fn take(context: &Context, at_once: bool) -> Result<(), Error> {
-    let Some(cluster) = context.credentials.cluster.as_ref().filter(|_| !context.config.etcd.is_empty()) else {
-        return Ok(());
+pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error> {
+    let (makers, access) = match of {
+        Of::Cluster => (&context.config.makers, components::etcd_access_of_agent(&context.config.etcd)),
+        Of::Kubernetes => (&context.config.masters, etcd::of_kubernetes()),
     };
+    let asked = !makers.is_empty() && !access.endpoints.is_empty();
+    let Some(cluster) = context.credentials.cluster.as_ref().filter(|_| asked) else { return Ok(()) };
     // Two of the same second would be written into one file.
     let _turn = context::shipping()?;
     let (config, now_s) = (&context.config, now_s());
-    let present = all(context)?;
+    let present = all(context, of)?;
     let latest_s = present.iter().filter(|s| s.cluster == *cluster).map(|s| s.taken_s).max();
     let mut asked_s = now_s;
     status::update(context, |status| {
-        asked_s = status.etcd_s.unwrap_or(now_s);
-        status.etcd_s = Some(latest_s.unwrap_or(asked_s));
+        asked_s = latest(status, of).unwrap_or(now_s);
+        *latest(status, of) = Some(latest_s.unwrap_or(asked_s));
     })?;
     etcd::snapshot::forget_old();
-    let rank = config.makers.iter().position(|maker| *maker == config.host).unwrap_or_default();
-    if !at_once && !is_due(rank, latest_s, asked_s, now_s) {
+    // Kubernetes may be deployed later than the backups. If it never is, its snapshots are late.
+    let deployed = of == Of::Cluster || access.certificate.exists();
+    let rank = makers.iter().position(|maker| *maker == config.host).filter(|_| deployed);
+    if !at_once && !rank.is_some_and(|rank| is_due(rank, latest_s, asked_s, now_s)) {
         return Ok(());
     }
-    let failed = |error: &dyn std::fmt::Display| Error::Noted(Note::new("snapshot-failed").with("error", error));
-    let client = etcd::Client::new(&components::etcd_access_of_agent(&config.etcd)).map_err(|t| failed(&t))?;
+    let code = if of == Of::Cluster { "snapshot-failed" } else { "kubernetes-snapshot-failed" };
+    let failed = |error: &dyn std::fmt::Display| Error::Noted(Note::new(code).with("error", error));
+    let client = etcd::Client::new(&access).map_err(|t| failed(&t))?;
     let mut stream = client.snapshot().map_err(|t| failed(&t))?;
     let new = Snapshot { taken_s: now_s, host: config.host.clone(), cluster: cluster.clone() };
-    take::seal_into(context, &new.object(), &mut stream)?;
+    take::seal_into(context, &new.object(of), &mut stream)?;
     for old in outdated(config.keep, &present, cluster, now_s) {
-        context.target.remove(&old.object())?;
+        context.target.remove(&old.object(of))?;
     }
-    status::update(context, |status| status.etcd_s = Some(now_s))
+    status::update(context, |status| *latest(status, of) = Some(now_s))
 }
 
 /// Opens one, and keeps it on this host until it was passed on.
-pub fn open(name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
+pub fn open(of: Of, name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
     let context = Context::load()?;
-    let found = all(&context)?.into_iter().find(|s| s.name() == name).ok_or_else(|| {
+    let found = all(&context, of)?.into_iter().find(|s| s.name() == name).ok_or_else(|| {
         Error::Noted(Note::new("snapshot-unknown").with("snapshot", name).with("target", context.target.to_string()))
     })?;
-    let object = found.object();
+    let object = found.object(of);
     let identity = whose::opener_of(&context, &object, identity)?.ok_or_else(|| {
         Error::Noted(Note::new("backup-other-key").with("backup", name).with("target", context.target.to_string()))
     })?;

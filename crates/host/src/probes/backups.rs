@@ -51,7 +51,8 @@ fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, n
     let (why, why_none) = (said(status.trouble.as_ref()), said(failed.map(|f| &f.why).or(status.trouble.as_ref())));
     let late = binlogs_every_s.and_then(|every_s| binlogs_late(status, every_s, now_s));
     let late_since = |last_s| backup::snapshot::late(last_s, binlogs_every_s.unwrap_or_default(), now_s);
-    let snapshots = status.etcd_s.and_then(late_since);
+    let snapshots = [("snapshots-late", status.etcd_s), ("kubernetes-snapshots-late", status.kubernetes_s)];
+    let snapshots = snapshots.into_iter().find_map(|(code, last_s)| Some((code, late_since(last_s?)?)));
     let files = status.files_s.filter(|last_s| backup::files::late(*last_s, interval_s, now_s));
     let mut seen = match freshness(status, interval_s, now_s) {
         _ if status.gone.is_some() => ProbeResult { note: status.gone.clone(), ..ProbeResult::default() },
@@ -61,8 +62,8 @@ fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, n
             ProbeResult::bad(note.with("error", why))
         }
         Freshness::Fresh if snapshots.is_some() => {
-            let at_s = snapshots.unwrap_or_default();
-            let note = Note::new("snapshots-late").with("at", stamp(at_s)).with("hours", (now_s - at_s) / 3600);
+            let (code, at_s) = snapshots.unwrap_or_default();
+            let note = Note::new(code).with("at", stamp(at_s)).with("hours", (now_s - at_s) / 3600);
             ProbeResult::bad(note.with("error", why))
         }
         Freshness::Fresh if files.is_some() => {
@@ -92,7 +93,8 @@ fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, n
         ),
     };
     let readings = [("latest", status.latest_s), ("verified", status.verified_s), ("binlogs", status.binlogs_s)];
-    for (name, at_s) in readings.into_iter().chain([("etcd", status.etcd_s), ("files", status.files_s)]) {
+    let beside = [("etcd", status.etcd_s), ("kubernetes", status.kubernetes_s), ("files", status.files_s)];
+    for (name, at_s) in readings.into_iter().chain(beside) {
         if let Some(at_s) = at_s {
             seen = seen.reading(name, stamp(at_s));
         }
@@ -117,6 +119,8 @@ mod tests {
         assert_eq!(code(&BackupStatus { gone: Some(Note::new("gone")), ..fresh.clone() }), "gone");
         assert_eq!(code(&BackupStatus { etcd_s: Some(1000 - 3 * 3600), ..fresh.clone() }), "");
         assert_eq!(code(&BackupStatus { etcd_s: Some(999 - 3 * 3600), ..fresh.clone() }), "snapshots-late");
+        let late = BackupStatus { etcd_s: Some(1000), kubernetes_s: Some(999 - 3 * 3600), ..fresh.clone() };
+        assert_eq!(code(&late), "kubernetes-snapshots-late");
         let failed = Some(wire::backup::FailedBackup { at_s: 950, why: Note::new("x") });
         assert_eq!(code(&BackupStatus { files_s: Some(1000 - 2 * 86_400), ..fresh.clone() }), "");
         assert_eq!(code(&BackupStatus { files_s: Some(999 - 2 * 86_400), ..fresh.clone() }), "files-late");

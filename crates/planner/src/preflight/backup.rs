@@ -12,6 +12,10 @@ use super::{Check, Severity};
 const CLEARED: &str = "/var/tmp";
 
 pub(super) fn check(check: &mut Check<'_>) {
+    let has_backups = check.cluster.database.as_ref().is_some_and(|database| database.backup.is_some());
+    if has_backups && check.cluster.kubernetes.is_some() && components::backup_masters(check.cluster).is_empty() {
+        check.over_all(Severity::Warning, Note::new("preflight-kubernetes-unsaved"));
+    }
     for (host, facts) in check.hosts() {
         let Some(path) = backups_in(check.cluster, host) else { continue };
         let warn = |code: &str| Note::new(code).with("path", path.display());

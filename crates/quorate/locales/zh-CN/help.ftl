@@ -225,5 +225,6 @@ help-bootstrap-failback = 把名称切回主节点
 help-kubeconfig = 输出一个在集群的 Kubernetes 中拥有全部权限的 kubeconfig
 help-kubeconfig--days = 有效天数；单个 kubeconfig 无法吊销
 help-lab-up--nested = 可以运行容器的主机，供 Kubernetes 使用；带有 Kubernetes 的集群文件会自动得到这种主机
+help-snapshot-list--kubernetes = 列出 Kubernetes 的 etcd 的快照，而不是集群自己的
 help-snapshot-save--kubernetes = 保存 Kubernetes 的 etcd，而不是集群自己的
 help-snapshot-restore--kubernetes = 恢复 Kubernetes 的 etcd，而不是集群自己的。其控制平面和 kubelet 会重启

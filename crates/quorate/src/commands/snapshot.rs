@@ -12,7 +12,8 @@ use runner::backup::{For, host_for};
 use runner::snapshot::{self, Which};
 use ssh::Limits;
 use wire::Note;
-use wire::snapshot::SnapshotRequest;
+use wire::backup::ListedSnapshot;
+use wire::snapshot::{Of, SnapshotRequest};
 
 use super::apply::{self, Aim};
 use super::db::backup::Connected;
@@ -26,10 +27,10 @@ use crate::{exit, render, running};
 
 pub fn run(action: SnapshotAction, texts: &Texts) -> Result<ExitCode, Failure> {
     match action {
-        SnapshotAction::List { file, json } => list(&file, json, texts),
+        SnapshotAction::List { file, kubernetes, json } => list(&file, which(kubernetes), json, texts),
         SnapshotAction::Save { to, file, backup: None, kubernetes, .. } => save(&to, &file, which(kubernetes), texts),
-        SnapshotAction::Save { to, file, backup: Some(name), key, .. } => {
-            fetch(&to, &file, name, key.as_deref(), texts)
+        SnapshotAction::Save { to, file, backup: Some(name), key, kubernetes } => {
+            fetch(&to, &file, (which(kubernetes), name), key.as_deref(), texts)
         }
         SnapshotAction::Restore { from, file, kubernetes, replace, yes } => {
             restore(&from, file, which(kubernetes), replace, yes, texts)
@@ -39,6 +40,10 @@ pub fn run(action: SnapshotAction, texts: &Texts) -> Result<ExitCode, Failure> {
 
 fn which(kubernetes: bool) -> Which {
     kubernetes.then_some(components::kubernetes::ETCD)
+}
+
+fn of(which: Which) -> Of {
+    which.map_or(Of::Cluster, |_| Of::Kubernetes)
 }
 
 fn load(file: &FileArgs, which: Which, texts: &Texts) -> Result<Context, Failure> {
@@ -62,8 +67,21 @@ fn has_kubernetes(path: &Path) -> std::io::Result<bool> {
     Ok(false)
 }
 
-fn list(file: &FileArgs, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {
-    let snapshots = Connected::to(file, texts)?.list(texts)?.snapshots;
+fn listed(connected: &mut Connected, which: Which, texts: &Texts) -> Result<Vec<ListedSnapshot>, Failure> {
+    let target = connected.list(texts)?;
+    let cluster = &connected.context.cluster;
+    match of(which) {
+        Of::Cluster => Ok(target.snapshots),
+        Of::Kubernetes if target.of_kubernetes.is_empty() && components::backup_masters(cluster).is_empty() => {
+            let code = if cluster.kubernetes.is_some() { "preflight-kubernetes-unsaved" } else { "kubernetes-none" };
+            Err(Failure::note(exit::USAGE, Note::new(code)))
+        }
+        Of::Kubernetes => Ok(target.of_kubernetes),
+    }
+}
+
+fn list(file: &FileArgs, which: Which, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {
+    let snapshots = listed(&mut Connected::to(file, texts)?, which, texts)?;
     if json {
         println!("{}", serde_json::to_string_pretty(&snapshots).unwrap_or_default());
     } else {
@@ -125,17 +143,23 @@ fn save(to: &Path, file: &FileArgs, which: Which, texts: &Texts) -> Result<ExitC
     let context = load(file, which, texts)?;
     let (context, runtime, fleet) = running::connect(context, file, Limits::default(), texts)?;
     let link = snapshot::member(which, &context.cluster, &fleet);
-    let take = if which.is_some() { SnapshotRequest::TakeOfKubernetes } else { SnapshotRequest::Take };
+    let take = SnapshotRequest::Take(of(which));
     let bytes = runtime.block_on(async { snapshot::save(&link?, take, &mut saved.file, to).await });
     saved.end(bytes, texts)
 }
 
 /// One that lies beside the backups.
-fn fetch(to: &Path, file: &FileArgs, name: String, key: Option<&Path>, texts: &Texts) -> Result<ExitCode, Failure> {
+fn fetch(
+    to: &Path,
+    file: &FileArgs,
+    (which, name): (Which, String),
+    key: Option<&Path>,
+    texts: &Texts,
+) -> Result<ExitCode, Failure> {
     let mut saved = Saved::new(to)?;
     let mut connected = Connected::to(file, texts)?;
     let identity = connected.keys(key)?;
-    let snapshots = connected.list(texts)?.snapshots;
+    let snapshots = listed(&mut connected, which, texts)?;
     let latest = || snapshots.iter().rfind(|s| !s.of_another).or(snapshots.last()).map(|s| s.name.clone());
     let chosen = name == "latest";
     let name = if chosen { latest().unwrap_or(name) } else { name };
@@ -149,7 +173,7 @@ fn fetch(to: &Path, file: &FileArgs, name: String, key: Option<&Path>, texts: &T
     let (cluster, fleet) = (&connected.context.cluster, &mut connected.fleet);
     let bytes = connected.runtime.block_on(async {
         let link = host_for(cluster, fleet, For::Reading).await?;
-        snapshot::save(&link, SnapshotRequest::Open { name, identity }, &mut saved.file, to).await
+        snapshot::save(&link, SnapshotRequest::Open { of: of(which), name, identity }, &mut saved.file, to).await
     });
     saved.end(bytes, texts)
 }

@@ -50,3 +50,7 @@ note-kubernetes-other-snapshot = { $of ->
    *[other] { $path } is no snapshot of a Kubernetes, whose pods would all end with it; nothing was changed. Take one of `quorate snapshot save --kubernetes`
 }
 snapshot-restore-kubernetes = Kubernetes goes back to { $path }: what was made since is gone, with its pods. The API is down for a minute or two, and so are CoreDNS and kube-proxy. Afterwards, restart your own controllers
+note-kubernetes-snapshot-failed = no snapshot of Kubernetes' etcd: { $error }
+note-kubernetes-snapshots-late = the latest snapshot of Kubernetes' etcd is { $hours } h old ({ $at }): what was written there since would be lost with all masters. Last error: { $error }. See `journalctl -u quorate-binlogs` on a master that makes backups
+note-preflight-kubernetes-unsaved = Kubernetes' etcd is not in the backups, for no host that makes them is a master. Have a control host make them, or run `quorate snapshot save --kubernetes` from cron
+note-kubernetes-pods-stay = some pods do not end although they were killed; they may wait for a volume. `ctr --namespace k8s.io tasks list` names them. Reboot the host, and repeat the command

@@ -50,3 +50,7 @@ note-kubernetes-other-snapshot = { $of ->
    *[other] { $path } 不是 Kubernetes 的快照，用它恢复会终止所有 Pod；未做任何改动。请使用 `quorate snapshot save --kubernetes` 保存的快照
 }
 snapshot-restore-kubernetes = Kubernetes 将回到 { $path }：此后创建的对象及其 Pod 都会消失。API 会中断一两分钟，CoreDNS 和 kube-proxy 也是如此。之后请重启您自己的控制器
+note-kubernetes-snapshot-failed = 未能取得 Kubernetes 的 etcd 快照：{ $error }
+note-kubernetes-snapshots-late = Kubernetes 最新的 etcd 快照距今 { $hours } 小时（{ $at }）：若所有主节点丢失，此后写入的内容也会丢失。最近的错误：{ $error }。请在执行备份的主节点上查看 `journalctl -u quorate-binlogs`
+note-preflight-kubernetes-unsaved = Kubernetes 的 etcd 不在备份中，因为执行备份的主机都不是主节点。请改由 control 主机执行备份，或用 cron 运行 `quorate snapshot save --kubernetes`
+note-kubernetes-pods-stay = 有些 Pod 被强制终止后仍未结束，它们可能在等待某个卷。`ctr --namespace k8s.io tasks list` 会列出它们。请重启该主机，然后重新执行该命令

@@ -3,10 +3,11 @@
 use std::fs;
 use std::path::Path;
 
+use wire::Note;
 use wire::kubernetes::{BRIDGE, KUBELET, KUBELET_IDENTITY, RELEASES};
 
 use super::keeper::{PROTOCOL, TABLE};
-use super::{NOTES, credentials, master, release};
+use super::{NOTES, credentials, master, patiently, release};
 use crate::error::Error;
 use crate::resources::unit::systemctl;
 use crate::{command, mounts};
@@ -37,10 +38,17 @@ pub(super) fn halt() -> Result<(), Error> {
 
 /// Once the kubelet has stopped.
 pub(crate) fn reset() -> Result<(), Error> {
-    for (kind, flags) in [("tasks", &["--force"][..]), ("containers", &[])] {
-        for id in ctr(&[kind, "list", "--quiet"]).split_whitespace() {
-            ctr(&[&[kind, "delete"], flags, &[id]].concat());
+    // Not `delete --force`, nor `--all`: they look into the devices cgroup, out of which systemd may have moved the process.
+    // containerd deletes the tasks that end.
+    patiently(command::SHORT, || {
+        let tasks = ctr(&["tasks", "list", "--quiet"]);
+        for id in tasks.split_whitespace() {
+            ctr(&["tasks", "kill", "--signal", "SIGKILL", id]);
         }
+        if tasks.trim().is_empty() { Ok(()) } else { Err(Note::new("kubernetes-pods-stay")) }
+    })?;
+    for id in ctr(&["containers", "list", "--quiet"]).split_whitespace() {
+        ctr(&["containers", "delete", id]);
     }
     let of_pods = |point: &Path| {
         let text = point.to_string_lossy();

@@ -110,9 +110,9 @@ impl Connected {
     /// Everything at the target, oldest first.
     pub fn list(&mut self, texts: &Texts) -> Result<Target, Failure> {
         match self.ask(For::Reading, BackupRequest::List, texts)? {
-            (host, BackupReply::Listed { backups, binlogs, snapshots, own_disk }) => {
+            (host, BackupReply::Listed { backups, binlogs, snapshots, of_kubernetes, own_disk }) => {
                 warn_of_own_disk(own_disk, &host, texts);
-                Ok(Target { backups, binlogs, snapshots })
+                Ok(Target { backups, binlogs, snapshots, of_kubernetes })
             }
             (host, _) => Err(odd(&host)),
         }
@@ -125,6 +125,7 @@ pub struct Target {
     /// Until when binary logs go on from them.
     pub binlogs: Vec<BinlogSpan>,
     pub snapshots: Vec<ListedSnapshot>,
+    pub of_kubernetes: Vec<ListedSnapshot>,
 }
 
 /// Backups that are lost together with what they are of.
@@ -147,7 +148,7 @@ pub fn usage(error: runner::Error) -> Failure {
 pub fn run(args: &BackupArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let mut connected = Connected::to(&args.file, texts)?;
     if args.list {
-        let Target { backups, binlogs, snapshots } = connected.list(texts)?;
+        let Target { backups, binlogs, snapshots, .. } = connected.list(texts)?;
         if args.json {
             let holes: Vec<_> = ::backup::holes(&backups)
                 .into_iter()

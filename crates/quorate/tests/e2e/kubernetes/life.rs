@@ -117,7 +117,8 @@ fn budgets_are_kept(demo: &Demo) {
 
 /// Containers have the machine's clock, so the certificates are made to end in a week instead.
 fn certificates_are_renewed(demo: &Demo) {
-    let shorten = "cd /etc/kubernetes/pki; openssl x509 -in apiserver.crt -CA ca.crt -CAkey ca.key -days 7 -out short && mv short apiserver.crt";
+    let shorten = "cd /etc/kubernetes/pki; openssl x509 -in apiserver.crt -x509toreq -key apiserver.key -copy_extensions copy \
+        | openssl x509 -req -copy_extensions copy -CA ca.crt -CAkey ca.key -days 7 -out short && mv short apiserver.crt";
     let lasts = format!("openssl x509 -noout -checkend {}", 360 * 86_400);
     let began = |master: &str| demo.try_sh(master, "pidof kube-apiserver").1;
     let (before, writes) = (MASTERS.map(began), Requests::start(demo.api_write()));
@@ -140,7 +141,7 @@ fn certificates_are_renewed(demo: &Demo) {
 /// With the oldest release that is known, on hosts that do everything.
 #[test]
 fn a_full_etcd_of_kubernetes_does_not_keep_the_database_from_failing_over() {
-    let database = "    - { name: database, vip: 10.88.0.101 }\n  database: { replication: {}, schemas: [{ name: platform }] }\n\n  platform:";
+    let database = "    - { name: database, vip: 10.88.0.101 }\n  database: { replication: {}, backup: { to: { directory: { path: /srv/backup } } }, schemas: [{ name: platform }] }\n\n  platform:";
     let file =
         without(&["node4", "node5"]).replace("[control]", "[control, database]").replace("\n  platform:", database);
     let file = file.replace("1.29.4", "1.20.3");
@@ -168,7 +169,10 @@ fn a_full_etcd_of_kubernetes_does_not_keep_the_database_from_failing_over() {
 fn goes_back_to_a_snapshot(demo: &Demo) {
     let [own, snapshot] = ["own", "kubernetes"].map(|name| demo.directory().join(name).display().to_string());
     demo.run(&["snapshot", "save", &own]).expect(0);
-    demo.run(&["snapshot", "save", "--kubernetes", &snapshot]).expect(0);
+    // The one of this hour may be older than the pods.
+    demo.sh("node3", "rm -rf /srv/backup/demo/kubernetes; systemctl start quorate-binlogs");
+    assert_eq!(demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json().as_array().unwrap().len(), 1);
+    demo.run(&["snapshot", "save", "--kubernetes", "--backup", "latest", &snapshot]).expect(0);
     demo.kubectl("node1", "delete deployment,service web && kubectl create configmap later");
     refused(demo, &["snapshot", "restore", "--replace", "--yes", "--kubernetes", &own], "no snapshot of a Kubernetes");
     refused(demo, &["snapshot", "restore", "--replace", "--yes", &snapshot], "--kubernetes");
@@ -190,5 +194,19 @@ fn the_newest_form_of_configuration_runs_on_debian_13_with_a_plugin_of_the_opera
         demo.kubectl("node1", "get node node1 -o jsonpath={.spec.podCIDR}; ls /etc/cni/net.d"),
         "10.244.0.0/24own.conflist\n"
     );
+    demo.nothing_to_do();
+    comes_back_under_other_authorities(&demo);
+}
+
+fn comes_back_under_other_authorities(demo: &Demo) {
+    let [snapshot, bundle] = ["kubernetes", "site.tar"].map(|name| demo.directory().join(name).display().to_string());
+    let authority = || demo.sh("node1", "cat /etc/kubernetes/pki/ca.crt");
+    let former = authority();
+    demo.run(&["snapshot", "save", "--kubernetes", &snapshot]).expect(0);
+    demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);
+    demo.settles(&["apply", "--yes", "--from", &bundle]);
+    assert!(authority() != former && !demo.kubectl("node1", "get services").contains("web"));
+    demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    demo.pods_answer("node1", &["node1"]);
     demo.nothing_to_do();
 }

@@ -65,9 +65,11 @@ impl Demo {
         if versions[0].starts_with("1.20.") {
             demo.sh("node1", NEWER_COREDNS);
         }
+        if file.contains("/srv/backup") {
+            demo.sh("node3", "mkdir /srv/backup");
+        }
         let bundle = demo.directory().join("site.tar");
         demo.settles(&["apply", "--yes", "--from", bundle.to_str().unwrap()]);
-        fs::remove_file(bundle).unwrap();
         demo
     }
 
