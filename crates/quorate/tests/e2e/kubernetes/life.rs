@@ -187,7 +187,7 @@ fn goes_back_to_a_snapshot(demo: &Demo) {
 fn the_newest_form_of_configuration_runs_on_debian_13_with_a_plugin_of_the_operators() {
     let file = without(&["node2", "node3", "node4", "node5"])
         .replace("1.29.4", "1.32.3, networkPlugin: 'https://bootstrap.example.com/files/plugin.yaml'");
-    let demo = Demo::with_kubernetes("e2e-kube-newest", (&file, "node1"), 1, &["1.32.3"], Release::Trixie);
+    let mut demo = Demo::with_kubernetes("e2e-kube-newest", (&file, "node1"), 1, &["1.32.3"], Release::Trixie);
     demo.start_pods();
     demo.pods_answer("node1", &["node1"]);
     assert_eq!(
@@ -195,10 +195,10 @@ fn the_newest_form_of_configuration_runs_on_debian_13_with_a_plugin_of_the_opera
         "10.244.0.0/24own.conflist\n"
     );
     demo.nothing_to_do();
-    comes_back_under_other_authorities(&demo);
+    comes_back_under_other_authorities(&mut demo);
 }
 
-fn comes_back_under_other_authorities(demo: &Demo) {
+fn comes_back_under_other_authorities(demo: &mut Demo) {
     let [snapshot, bundle] = ["kubernetes", "site.tar"].map(|name| demo.directory().join(name).display().to_string());
     let authority = || demo.sh("node1", "cat /etc/kubernetes/pki/ca.crt");
     let former = authority();
@@ -207,6 +207,10 @@ fn comes_back_under_other_authorities(demo: &Demo) {
     demo.settles(&["apply", "--yes", "--from", &bundle]);
     assert!(authority() != former && !demo.kubectl("node1", "get services").contains("web"));
     demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    let published = || demo.kubectl("node1", "-n kube-system get configmap kube-root-ca.crt -o 'jsonpath={.data.*}'");
+    eventually("pods are given the new authority", LIMIT, || published() == authority());
+    demo.lab.kill("node1").and_then(|()| demo.lab.start("node1")).unwrap();
+    demo.is_well();
     demo.pods_answer("node1", &["node1"]);
     demo.nothing_to_do();
 }
