@@ -45,6 +45,14 @@ impl Moment {
     }
 }
 
+impl Kept {
+    /// The grant that keeps other runs out. One that a later run has overtaken can neither act nor be renewed; were it
+    /// to count, what two killed helpers left on two hosts would make a majority that nobody has.
+    fn holder(&self, now: &Moment) -> Option<&Grant> {
+        self.grant.as_ref().filter(|grant| grant.token == self.token && grant.left_ms(now) > 0)
+    }
+}
+
 impl Grant {
     fn left_ms(&self, now: &Moment) -> i64 {
         if self.boot_id != now.boot_id {
@@ -69,7 +77,7 @@ impl Grant {
 pub fn look(store: &Store) -> Result<(u64, Option<LockHolder>), Error> {
     let kept: Kept = store.read(NAME)?.unwrap_or_default();
     let now = Moment::now();
-    Ok((kept.token, kept.grant.map(|g| g.shown(&now)).filter(|h| h.left_ms > 0)))
+    Ok((kept.token, kept.holder(&now).map(|g| g.shown(&now))))
 }
 
 /// Carries a lock request out.
@@ -107,9 +115,8 @@ pub fn admit(store: &Store, token: u64) -> Result<(), Error> {
 fn decide(kept: &mut Kept, request: &LockRequest, now: &Moment, clock_ms: i64) -> LockGrant {
     match request {
         LockRequest::Acquire { token, holder, run, control } => {
-            if let Some(grant) = &kept.grant
+            if let Some(grant) = kept.holder(now)
                 && grant.run != *run
-                && grant.left_ms(now) > 0
             {
                 return LockGrant::Refused(grant.shown(now));
             }
@@ -189,6 +196,17 @@ mod tests {
         assert_eq!(decide(&mut kept, &acquire(2, "two"), &at(35_001), 0), LockGrant::Granted);
         assert!(matches!(decide(&mut kept, &LockRequest::Renew { token: 1 }, &at(35_002), 0), LockGrant::Refused(_)));
         assert_eq!(kept.token, 2);
+    }
+
+    #[test]
+    fn a_grant_that_a_later_run_has_overtaken_keeps_nobody_out() {
+        let mut kept = Kept::default();
+        decide(&mut kept, &acquire(1, "killed"), &at(0), 0);
+        assert!(matches!(decide(&mut kept, &acquire(2, "two"), &at(1000), 0), LockGrant::Refused(_)));
+        // The other hosts granted it, and the winner says so.
+        assert_eq!(decide(&mut kept, &LockRequest::Renew { token: 2 }, &at(1100), 0), LockGrant::Granted);
+        assert!(matches!(decide(&mut kept, &acquire(2, "same token"), &at(1200), 0), LockGrant::Refused(_)));
+        assert_eq!(decide(&mut kept, &acquire(3, "three"), &at(9000), 0), LockGrant::Granted);
     }
 
     #[test]

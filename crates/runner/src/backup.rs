@@ -122,6 +122,8 @@ pub async fn ask(
 ) -> Result<BackupReply, Error> {
     let work = link.request(Request::Backup(request), WORK);
     tokio::pin!(work);
+    // Soon at first, so that short work too says what it is.
+    let mut pause = PAUSE / 8;
     loop {
         tokio::select! {
             answer = &mut work => {
@@ -132,7 +134,8 @@ pub async fn ask(
                     Err(note) => Err(Error::AtHost { host: link.host.clone(), note }),
                 };
             }
-            () = tokio::time::sleep(PAUSE) => {
+            () = tokio::time::sleep(pause) => {
+                pause = PAUSE.min(pause * 2);
                 let progress = link.request(Request::Backup(BackupRequest::Progress), LOOK).await;
                 if let Ok(Reply::Backup(reply)) = progress
                     && let BackupReply::Progress { stage, bytes, total } = *reply
