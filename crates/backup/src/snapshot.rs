@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! etcd/20261120T023000Z-node2-5f0c91d27a3be846.age     when, by which host, and the cluster's identity
-//! kubernetes/…                                         the same of Kubernetes' etcd
+//! kubernetes/…                                         the same of Kubernetes' etcd; with `.pki` for `.age`, its authorities
 //! ```
 
 use sha2::{Digest, Sha256};
@@ -43,6 +43,11 @@ pub fn folder(of: Of) -> &'static str {
 impl Snapshot {
     pub fn object(&self, of: Of) -> String {
         format!("{}{}-{}.age", folder(of), self.name(), self.cluster)
+    }
+
+    /// The object beside one of Kubernetes.
+    pub fn authorities(&self) -> String {
+        format!("{}{}-{}.pki", folder(Of::Kubernetes), self.name(), self.cluster)
     }
 
     /// As people name it.
@@ -127,6 +132,7 @@ mod tests {
         assert_eq!(snapshot.object(Of::Cluster), "etcd/20261116T000000Z-db-2-5f0c.age");
         assert_eq!(Snapshot::of_object(Of::Cluster, &snapshot.object(Of::Cluster)), Some(snapshot));
         assert_eq!(Snapshot::of_object(Of::Kubernetes, &at(0).object(Of::Cluster)), None);
+        assert_eq!(Snapshot::of_object(Of::Kubernetes, &at(0).authorities()), None);
         for object in ["etcd/x.age", "etcd/20261116T000000Z-5f0c", "base/20261116T000000Z-db-2.age", "etcd/-a-b.age"] {
             assert_eq!(Snapshot::of_object(Of::Cluster, object), None, "{object}");
         }

@@ -109,6 +109,20 @@ fn rke_and_helm_get_the_hosts_and_what_is_outside() {
 }
 
 #[test]
+fn on_quorates_kubernetes_only_helm_is_left() {
+    let handover = prepared("rainbond-5.17-kubernetes", &[]).unwrap();
+    assert_eq!(handover.files.iter().map(|(name, _)| *name).collect::<Vec<_>>(), ["values.yaml"]);
+    let values = yaml(&handover, "values.yaml");
+    let members = ["10.88.0.11:2479", "10.88.0.12:2479", "10.88.0.13:2479"];
+    assert_eq!(
+        values["Cluster"]["etcd"],
+        json!({ "enable": true, "secretName": "rbd-etcd-secret", "endpoints": members })
+    );
+    assert_eq!(values["operator"]["env"], json!([{ "name": "CONTAINER_RUNTIME", "value": "containerd" }]));
+    insta::assert_snapshot!(commands(&handover));
+}
+
+#[test]
 fn grctl_adds_managers_before_the_others() {
     let nas = ("glusterfs: { replicas: 2 }", "external: { address: nas.example.com }");
     let shared = [nas, ("compute, storage", "compute")];

@@ -247,6 +247,7 @@ fn snapshot(request: SnapshotRequest) -> Result<SnapshotReply, Error> {
             etcd::snapshot::take(&client.map_err(|t| Error::Noted(Note::new("snapshot-failed").with("error", t)))?)
         }
         SnapshotRequest::Open { of, name, identity } => crate::backup::open_snapshot(of, &name, &identity),
+        SnapshotRequest::OpenAuthorities { name, identity } => crate::backup::open_authorities(&name, &identity),
         SnapshotRequest::Read { at } => etcd::snapshot::read(at),
         SnapshotRequest::Write { at, data } => etcd::snapshot::write(at, &data),
         SnapshotRequest::Drop => etcd::snapshot::drop_kept(),

@@ -152,7 +152,8 @@ codes! {
     PLATFORM_NO_CONTROL = "platform-without-control" ["kind"];
     PLATFORM_OFFLINE = "platform-offline" ["kind"];
     BOOTSTRAP_PORTS = "bootstrap-ports" [];
-    KUBERNETES_KEY = "kubernetes-key" ["key", "kind"];
+    KUBERNETES_KEY = "kubernetes-key" ["key", "kind", "takes"];
+    KUBERNETES_BENEATH = "kubernetes-beneath" ["kind"];
     KUBERNETES_VALUE = "kubernetes-value" ["key", "value"];
     KUBERNETES_LACKS = "kubernetes-lacks" ["why"];
     PLATFORM_PATH = "platform-path" ["key"];

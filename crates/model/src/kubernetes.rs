@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 use ipnet::Ipv4Net;
 use serde::{Deserialize, Serialize};
 
+use crate::platform::Platform;
 use crate::types::{Cluster, Host, Role};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,6 +22,10 @@ pub struct Kubernetes {
     pub services: Ipv4Net,
     /// How long a drain waits for disruption budgets and for pods to end.
     pub drain_s: u64,
+    /// As `http://HOST:PORT`.
+    pub proxy: Option<String>,
+    /// Domains, addresses and networks that the file exempts from it.
+    pub no_proxy: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,6 +45,15 @@ impl Kubernetes {
     /// Where Kubernetes publishes its programs, and its images.
     pub const PROGRAMS: &str = "https://dl.k8s.io/release";
     pub const IMAGES: &str = "registry.k8s.io";
+
+    /// The roles of the hosts that run pods. A platform's gateways and builders are pods too.
+    pub fn worker_roles(platform: Option<Platform>) -> &'static [Role] {
+        if platform.is_some_and(Platform::has_installer) {
+            &[Role::Compute, Role::Gateway, Role::Build]
+        } else {
+            &[Role::Compute]
+        }
+    }
 
     /// As Kubernetes writes it.
     pub fn version(&self) -> String {
@@ -65,15 +79,19 @@ impl Cluster {
         if self.kubernetes.is_some() { self.with_role(Role::Control) } else { vec![] }
     }
 
-    /// The nodes that run the users' pods: the masters where no host has the role compute.
+    /// The nodes that run the users' pods: the masters where no host has a worker's role.
     pub fn workers(&self) -> Vec<&Host> {
-        let compute = self.with_role(Role::Compute);
-        if self.kubernetes.is_none() || compute.is_empty() { self.masters() } else { compute }
+        let workers: Vec<_> = self.nodes().into_iter().filter(|host| self.runs_pods(host)).collect();
+        if workers.is_empty() { self.masters() } else { workers }
     }
 
     /// Masters and workers.
     pub fn nodes(&self) -> Vec<&Host> {
-        let is_node = |host: &&Host| host.roles.contains(&Role::Control) || host.roles.contains(&Role::Compute);
+        let is_node = |host: &&Host| host.roles.contains(&Role::Control) || self.runs_pods(host);
         self.hosts.iter().filter(|_| self.kubernetes.is_some()).filter(is_node).collect()
+    }
+
+    fn runs_pods(&self, host: &Host) -> bool {
+        Kubernetes::worker_roles(self.platform).iter().any(|role| host.roles.contains(role))
     }
 }

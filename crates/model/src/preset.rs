@@ -9,6 +9,8 @@ pub enum Preset {
     ThreeNode,
     /// Three control hosts and three database hosts on five machines.
     FiveNode,
+    /// Kubernetes with three masters and two workers.
+    Kubernetes,
 }
 
 /// The text of the example, ready to be saved and edited.
@@ -17,6 +19,7 @@ pub fn preset(preset: Preset) -> &'static str {
         Preset::Single => include_str!("../../../examples/single.yaml"),
         Preset::ThreeNode => include_str!("../../../examples/three-node.yaml"),
         Preset::FiveNode => include_str!("../../../examples/five-node.yaml"),
+        Preset::Kubernetes => include_str!("../../../examples/kubernetes.yaml"),
     }
 }
 
@@ -26,5 +29,6 @@ pub fn preset_in_chinese(preset: Preset) -> &'static str {
         Preset::Single => include_str!("../../../examples/zh-CN/single.yaml"),
         Preset::ThreeNode => include_str!("../../../examples/zh-CN/three-node.yaml"),
         Preset::FiveNode => include_str!("../../../examples/zh-CN/five-node.yaml"),
+        Preset::Kubernetes => include_str!("../../../examples/zh-CN/kubernetes.yaml"),
     }
 }

@@ -12,6 +12,7 @@ use crate::{name, template};
 
 /// For how many days certificates are issued.
 pub const DAYS: i64 = template::LEAF_DAYS;
+pub const AUTHORITY_DAYS: i64 = template::ROOT_DAYS;
 
 /// Whom a certificate is for.
 #[derive(Clone, Copy, Debug)]
@@ -34,7 +35,7 @@ impl<'a> Holder<'a> {
 /// # Errors
 /// When no key can be made.
 pub fn new_authority(common_name: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
-    let (params, key) = (authority(name::cut(common_name), now, template::ROOT_DAYS, None, 0)?, template::key()?);
+    let (params, key) = (authority(name::cut(common_name), now, AUTHORITY_DAYS, None, 0)?, template::key()?);
     let made = params.self_signed(&key).map_err(|e| Error::Make { what: "root certificate", reason: e.to_string() })?;
     Ok(Intermediate { certificate: made.pem(), key: Secret::new(key.serialize_pem()) })
 }
@@ -45,6 +46,11 @@ pub fn new_authority(common_name: &str, now: OffsetDateTime) -> Result<Intermedi
 /// When none can be made.
 pub fn new_signing_key() -> Result<(Secret, String), Error> {
     template::key().map(|key| (Secret::new(key.serialize_pem()), key.public_key_pem()))
+}
+
+/// The same of one that was made before.
+pub fn public_half(key: &Secret) -> Option<String> {
+    KeyPair::from_pem(key.expose()).ok().map(|key| key.public_key_pem())
 }
 
 /// Issues a leaf alone. With `key`, where that can be read, it is for the same key as before: then one file changes, and no

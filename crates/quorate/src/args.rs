@@ -174,6 +174,7 @@ pub enum PresetName {
     Single,
     ThreeNode,
     FiveNode,
+    Kubernetes,
 }
 
 /// Which cluster, and how to get to its hosts.

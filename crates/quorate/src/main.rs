@@ -104,7 +104,8 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Kubeconfig(args) => commands::kubeconfig::run(&args, texts),
         Command::KubeKeeper => {
             log();
-            host::kubernetes::keep()
+            host::kubernetes::keep();
+            Ok(ExitCode::SUCCESS)
         }
         Command::Schema => commands::schema::run(),
         Command::Completions { shell } => usage::complete::register(shell),

@@ -98,7 +98,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         }
     }
     secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);
-    crate::kubernetes::complete(&options.cluster, &mut state.secrets, now)?;
+    crate::kubernetes::complete(&options.cluster, &mut state.secrets, &options.passwords, now)?;
     if let Renew::Passwords(accounts) = &options.renew
         && options.cluster.database.iter().flat_map(|d| d.logins()).any(|(user, _)| accounts.iter().any(|a| a == user))
     {

@@ -1,19 +1,70 @@
 //! Kubernetes' authorities among the cluster's secrets, and what the operator's machine issues by them.
 
+use std::collections::BTreeMap;
+
 use model::Cluster;
 use pki::Intermediate;
-use pki::kubernetes::{Holder, issue, new_authority, new_signing_key};
+use pki::kubernetes::{Holder, issue, new_authority, new_signing_key, public_half};
 use secret::Secret;
 use time::OffsetDateTime;
-use wire::Note;
-use wire::kubernetes::{AUTHORITIES, CA, SIGNING, secret};
+use wire::kubernetes::{AUTHORITIES, CA, FRONT_PROXY_CA, SIGNING, WITH_SNAPSHOTS, Work, secret};
 use wire::resource::Issued;
 use wire::state::ClusterSecrets;
+use wire::{Note, Resource};
 
 use crate::Error;
 
-/// Makes those that are missing. They stay when the file has no Kubernetes any more, as its etcd's data do.
-pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<(), Error> {
+/// What goes with a snapshot: the files of [`WITH_SNAPSHOTS`], by their names.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Authorities(BTreeMap<String, Secret>);
+
+impl Authorities {
+    pub fn of(secrets: &ClusterSecrets) -> Option<Self> {
+        let kept = |name: &str| Some((name.to_owned(), secrets.passwords.get(&secret(name))?.clone()));
+        WITH_SNAPSHOTS.into_iter().map(kept).collect::<Option<_>>().map(Self)
+    }
+
+    /// `None`: one is missing, or a key is not its certificate's.
+    pub fn read(text: &Secret) -> Option<Self> {
+        let files: BTreeMap<String, String> = serde_json::from_str(text.expose()).ok()?;
+        let one = |name: &str| Some((name.to_owned(), Secret::new(files.get(name)?.clone())));
+        let all: BTreeMap<_, _> = WITH_SNAPSHOTS.into_iter().map(one).collect::<Option<_>>()?;
+        let fits = |stem: &str| Some(pki::fits(files.get(&format!("{stem}.crt"))?, all.get(&format!("{stem}.key"))?));
+        let signs = public_half(all.get(SIGNING[0])?).as_ref() == files.get(SIGNING[1]);
+        (fits(CA)? && fits(FRONT_PROXY_CA)? && signs).then_some(Self(all))
+    }
+
+    pub fn text(&self) -> Secret {
+        let files: BTreeMap<_, _> = self.0.iter().map(|(name, text)| (name, text.expose())).collect();
+        Secret::new(serde_json::to_string_pretty(&files).unwrap_or_default())
+    }
+
+    /// What is in every snapshot of a Kubernetes with them, and in no other: the line with the serial number of its authority.
+    pub fn mark(&self) -> &str {
+        self.0.get(WITH_SNAPSHOTS[0]).and_then(|pem| pem.expose().lines().nth(1)).unwrap_or_default()
+    }
+
+    /// As [`complete`] is given them.
+    pub fn given(&self) -> impl Iterator<Item = (String, Secret)> {
+        self.0.iter().map(|(name, text)| (secret(name), text.clone()))
+    }
+}
+
+/// Makes those that are missing; those of a snapshot, if `given`, take the place of the cluster's. They stay when the file has
+/// no Kubernetes any more, as its etcd's data do.
+pub fn complete(
+    cluster: &Cluster,
+    secrets: &mut ClusterSecrets,
+    given: &BTreeMap<String, Secret>,
+    now: OffsetDateTime,
+) -> Result<(), Error> {
+    make(cluster, secrets, now)?;
+    let given = WITH_SNAPSHOTS.iter().filter_map(|name| given.get_key_value(&secret(name)));
+    secrets.passwords.extend(given.map(|(name, text)| (name.clone(), text.clone())));
+    Ok(())
+}
+
+fn make(cluster: &Cluster, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<(), Error> {
     if cluster.kubernetes.is_none() || authority(secrets, CA).is_some() {
         return Ok(());
     }
@@ -29,6 +80,12 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, now: OffsetDate
     Ok(())
 }
 
+/// What the nodes do before other authorities come: the next run then gives every kubelet a certificate of theirs.
+pub fn unenrol(cluster: &Cluster) -> crate::snapshot::Steps {
+    let work = |host: &model::Host| Resource::Kubernetes(Work::Unenrol { node: host.name.to_string() });
+    cluster.nodes().into_iter().map(|host| (host.name.clone(), vec![work(host)])).collect()
+}
+
 /// One of them, by the stem of its files.
 pub fn authority(secrets: &ClusterSecrets, stem: &str) -> Option<Intermediate> {
     let kept = |kind: &str| secrets.passwords.get(&secret(&format!("{stem}.{kind}")));
@@ -40,4 +97,32 @@ pub fn client(secrets: &ClusterSecrets, holder: Holder<'_>, now: OffsetDateTime)
     let ca = authority(secrets, CA).ok_or_else(|| Note::new("kubernetes-none"))?;
     let issued = issue(&ca, holder, None, now).map_err(|e| Note::new("certificate-not-issued").with("error", e))?;
     Ok((issued, ca.certificate))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn those_of_a_snapshot_are_taken_whole_or_not_at_all() {
+        let (cluster, now) =
+            (model::parse(model::preset(model::Preset::Kubernetes)).unwrap(), OffsetDateTime::now_utc());
+        let fresh = || {
+            let mut secrets = crate::secrets::generate(&cluster, now).unwrap().0;
+            complete(&cluster, &mut secrets, &BTreeMap::new(), now).unwrap();
+            (Authorities::of(&secrets).unwrap(), secrets)
+        };
+        let ((lost, _), (own, mut secrets)) = (fresh(), fresh());
+        assert_eq!(Authorities::read(&lost.text()).as_ref(), Some(&lost));
+        assert_ne!(lost.mark(), own.mark());
+        for name in WITH_SNAPSHOTS {
+            let mut mixed = lost.clone();
+            mixed.0.insert(name.to_owned(), own.0[name].clone());
+            assert_eq!(Authorities::read(&mixed.text()), None, "{name}");
+        }
+        let of_etcd = |secrets: &ClusterSecrets| authority(secrets, wire::kubernetes::ETCD_CA).unwrap().certificate;
+        let before = of_etcd(&secrets);
+        complete(&cluster, &mut secrets, &lost.given().collect(), now).unwrap();
+        assert_eq!((Authorities::of(&secrets), of_etcd(&secrets)), (Some(lost), before));
+    }
 }

@@ -10,8 +10,9 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use components::{ClusterFacts, Component, Snapshots};
 use model::{Cluster, HostName};
+use secret::Secret;
 use wire::snapshot::{SnapshotReply, SnapshotRequest};
-use wire::{Facts, Note, Reply, Request};
+use wire::{Facts, Note, Reply, Request, Resource};
 
 use crate::apply::FACTS_LIMIT;
 use crate::fleet::Fleet;
@@ -83,6 +84,14 @@ async fn pass_on(link: &Link, request: SnapshotRequest, to: &mut File, path: &Pa
     Ok(bytes)
 }
 
+/// Has a host open the authorities that lie beside a snapshot of Kubernetes.
+pub async fn authorities(link: &Link, name: String, identity: Secret) -> Result<Option<Secret>, Error> {
+    match ask(link, SnapshotRequest::OpenAuthorities { name, identity }, PASS).await? {
+        SnapshotReply::Authorities(text) => Ok(text),
+        _ => Err(odd(link)),
+    }
+}
+
 /// The group before it goes back.
 pub struct Members {
     pub facts: BTreeMap<HostName, Facts>,
@@ -102,20 +111,23 @@ pub async fn members(which: Which, cluster: &Cluster, fleet: &mut Fleet) -> Resu
     Ok(Members { facts, works, with_data, absent })
 }
 
+/// What hosts do, one after another.
+pub type Steps = Vec<(HostName, Vec<Resource>)>;
+
 /// Brings a snapshot to a member and makes that the only one with data; a run that lets the others join it has still to follow.
 /// Cut off, it can be begun again. The host whose word that run is to take, if another component had stored something
-/// there: that is found out anew from all of its hosts, so none of them may be away.
+/// there: that is found out anew from all of its hosts, so none of them may be away. `then` is done under the same lock.
 pub async fn restore(
     which: Which,
     cluster: &Cluster,
     fleet: &mut Fleet,
     facts: &BTreeMap<HostName, Facts>,
-    from: &Path,
+    (from, then): (&Path, Steps),
     holder: String,
 ) -> Result<Option<HostName>, Error> {
     let link = member(which, cluster, fleet)?;
     let held = Held::take(cluster, fleet, facts, holder, run()).await?;
-    let outcome = go_back(which, cluster, fleet, &link, from, held.token).await;
+    let outcome = go_back(which, cluster, fleet, &link, (from, then), held.token).await;
     let _ = ask(&link, SnapshotRequest::Drop, PASS).await;
     held.release().await;
     let view = ClusterFacts { cluster, facts, recover_with: None };
@@ -136,12 +148,14 @@ async fn go_back(
     cluster: &Cluster,
     fleet: &Fleet,
     link: &Link,
-    from: &Path,
+    (from, then): (&Path, Steps),
     token: u64,
 ) -> Result<(), Error> {
     let snapshot = bring(link, from).await?;
     let (component, snapshots) = group(which)?;
-    for (step, (host, resources)) in (snapshots.restore)(cluster, &link.host, &snapshot).into_iter().enumerate() {
+    for (step, (host, resources)) in
+        (snapshots.restore)(cluster, &link.host, &snapshot).into_iter().chain(then).enumerate()
+    {
         let Some(link) = fleet.links.get(&host) else { continue };
         let step_id = format!("{}/{host}/restore", component.id());
         let done = link.act(cluster, (token, &run()), step_id, resources, RESTORE).await;

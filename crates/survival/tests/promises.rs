@@ -150,6 +150,16 @@ fn kubernetes_survives_any_one_host() {
 }
 
 #[test]
+fn rainbond_on_quorates_kubernetes_survives_any_one_host() {
+    let plan = plan("rainbond-5.17-kubernetes");
+    for (requirement, capability) in [("R517-9", Control), ("R517-12", Database), ("R517-6", Storage)] {
+        claim(requirement, &plan, capability, "1: node1+node2 node1+node3 node2+node3");
+    }
+    claim("R517-4", &plan, Ingress, "2: node1+node2+node3");
+    assert_eq!(plan.later(), "", "it can be deployed today");
+}
+
+#[test]
 fn dce_with_a_standby_for_its_bootstrap_host() {
     let plan = plan("dce-5");
     claim("DCE-1", &plan, Artifacts, "1: node4+node1");

@@ -43,6 +43,11 @@ pub const FRONT_PROXY_CA: &str = "front-proxy-ca";
 pub const ETCD_CA: &str = "etcd-ca";
 /// The key that signs the tokens of service accounts, and its public half.
 pub const SIGNING: [&str; 2] = ["sa.key", "sa.pub"];
+/// Those files in [`PKI`] that the contents of its etcd rest on: tokens are signed by them, and pods are told to trust them.
+pub const WITH_SNAPSHOTS: [&str; 6] =
+    ["ca.crt", "ca.key", "front-proxy-ca.crt", "front-proxy-ca.key", SIGNING[0], SIGNING[1]];
+/// Namespace and name of the Secret with which Rainbond reaches Kubernetes' etcd (R517-10).
+pub const ETCD_SECRET: [&str; 2] = ["rbd-system", "rbd-etcd-secret"];
 /// The group of those who got a kubeconfig from Quorate. Unlike `system:masters`, its rights can be taken away.
 pub const ADMINS: &str = "quorate:admins";
 
@@ -95,6 +100,24 @@ pub struct Node {
     pub routes: BTreeMap<String, IpAddr>,
     /// On a master: the API servers of the others.
     pub other_masters: Vec<SocketAddr>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proxy: Option<Proxy>,
+}
+
+/// The way to programs and images outside.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Proxy {
+    pub url: String,
+    /// Domains with all names in them, addresses and networks that are reached without it.
+    pub except: Vec<String>,
+}
+
+impl Proxy {
+    /// As Go's programs are told of it.
+    pub fn environment(&self) -> [String; 3] {
+        let Self { url, except } = self;
+        [format!("HTTP_PROXY={url}"), format!("HTTPS_PROXY={url}"), format!("NO_PROXY={}", except.join(","))]
+    }
 }
 
 /// What a node is to have of a release.
@@ -158,6 +181,10 @@ pub enum Work {
     Kubelet { version: String, drain: bool },
     /// Through a master. `ready`: the nodes are waited for, so that CoreDNS' pods spread over them.
     Addons { addons: Addons, nodes: BTreeMap<String, Roles>, ready: bool },
+    /// Through a master: the Secret [`ETCD_SECRET`] gets a certificate for Kubernetes' etcd.
+    EtcdSecret,
+    /// The kubelet gives up its certificate, whose authority is about to be replaced.
+    Unenrol { node: String },
     /// The kubelet and Kubernetes' own pods end, until the next run: what they have seen of its etcd will be untrue.
     Halt { node: String },
     /// Through a master: a node is drained and forgotten.
@@ -173,6 +200,8 @@ impl Work {
             Self::Master { master, .. } => format!("controlPlane:{}", master.version),
             Self::Kubelet { version, .. } => format!("kubelet:{version}"),
             Self::Addons { .. } => "kubernetesAddons:kube-system".to_owned(),
+            Self::EtcdSecret => format!("kubernetesSecret:{}", ETCD_SECRET.join("/")),
+            Self::Unenrol { node } => format!("kubeletCertificateEnd:{node}"),
             Self::Halt { node } => format!("kubernetesHalt:{node}"),
             Self::Leave { node } => format!("kubernetesLeave:{node}"),
         }
@@ -185,6 +214,8 @@ impl Work {
 pub struct NodeFacts {
     /// A file of a Kubernetes that somebody else has set up.
     pub foreign: Option<String>,
+    /// The name that it has as a node.
+    pub name: Option<String>,
     pub releases: Vec<Release>,
     /// The version that the kubelet's unit runs.
     pub kubelet: Option<String>,
@@ -207,6 +238,9 @@ pub struct NodeFacts {
 pub struct ClusterFacts {
     pub addons: Option<Addons>,
     pub roles: BTreeMap<String, Roles>,
+    /// [`ETCD_SECRET`] is good, or the operator's own.
+    #[serde(default)]
+    pub etcd_secret: bool,
     /// By version, the nodes whose kubelet has it.
     pub kubelets: BTreeMap<String, BTreeSet<String>>,
 }

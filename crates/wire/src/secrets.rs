@@ -47,6 +47,8 @@ impl Resource {
                 | Work::Master { master: _, restarts: _ }
                 | Work::Kubelet { version: _, drain: _ }
                 | Work::Addons { addons: _, nodes: _, ready: _ }
+                | Work::EtcdSecret
+                | Work::Unenrol { node: _ }
                 | Work::Halt { node: _ }
                 | Work::Leave { node: _ } => false,
             },

@@ -24,6 +24,8 @@ pub enum SnapshotRequest {
     Take(Of),
     /// Open one of those that lie beside the backups, and keep it here.
     Open { of: Of, name: String, identity: Secret },
+    /// Open the authorities that lie beside such a one of Kubernetes.
+    OpenAuthorities { name: String, identity: Secret },
     /// The bytes of what is kept here from there on.
     Read { at: u64 },
     /// The next bytes of one that is to be kept here, in Base64.
@@ -45,4 +47,6 @@ pub enum SnapshotReply {
         data: String,
     },
     Dropped,
+    /// JSON: the texts of the files, by their names.
+    Authorities(Option<Secret>),
 }

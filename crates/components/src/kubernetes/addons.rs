@@ -1,4 +1,5 @@
-//! What exists once in Kubernetes: kube-proxy, CoreDNS, the operator's network plugin, rights, and the nodes' roles.
+//! What exists once in Kubernetes: kube-proxy, CoreDNS, the operator's network plugin, rights, the nodes' roles,
+//! and what a platform on it asks for.
 
 use std::collections::BTreeMap;
 
@@ -7,8 +8,8 @@ use wire::kubernetes::{self, Check, Work};
 use wire::{Probe, ProbeKind};
 
 use super::{act, configuration, kubelet, probe, roles, seen};
-use crate::component::{ClusterFacts, Component, Membership};
-use crate::vip;
+use crate::component::{At, ClusterFacts, Component, Finding, Membership};
+use crate::{platform, vip};
 
 pub struct Addons;
 
@@ -21,6 +22,10 @@ impl Component for Addons {
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.nodes()
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        if platform::on_our_kubernetes(at.cluster) { platform::findings(at) } else { vec![] }
     }
 
     fn after_everywhere(&self) -> &'static [&'static str] {
@@ -40,10 +45,10 @@ impl Component for Addons {
         let is_so = |has: &kubernetes::ClusterFacts| {
             has.addons.as_ref() == Some(&addons) && nodes.iter().all(|(name, roles)| has.roles.get(name) == Some(roles))
         };
-        if !has.cluster.as_ref().is_some_and(is_so) {
-            let ready = wanted.plugin != NetworkPlugin::None;
-            membership.then.insert(through.name.clone(), vec![act(Work::Addons { addons, nodes, ready })]);
-        }
+        let (done, ready) = (has.cluster.as_ref().is_some_and(is_so), wanted.plugin != NetworkPlugin::None);
+        let secret = platform::on_our_kubernetes(cluster) && !has.cluster.as_ref().is_some_and(|has| has.etcd_secret);
+        let work = [(!done).then_some(Work::Addons { addons, nodes, ready }), secret.then_some(Work::EtcdSecret)];
+        membership.then.insert(through.name.clone(), work.into_iter().flatten().map(act).collect());
         membership
     }
 

@@ -3,10 +3,10 @@
 
 use minijinja::context;
 use model::{Cluster, Host};
-use wire::kubernetes::{BALANCER, PKI};
+use wire::kubernetes::BALANCER;
 use wire::{Probe, ProbeKind, Resource, UnitEffect};
 
-use super::{configuration, probe, running, runtime, touch};
+use super::{configuration, pki_file_in, probe, running, touch};
 use crate::component::{At, Caller, Component, Port, Rollout};
 use crate::files::{directory, plain_file};
 use crate::installed::Package;
@@ -16,6 +16,7 @@ pub struct Balancer;
 
 pub(super) const ID: &str = "kube-balancer";
 pub const UNIT: &str = "quorate-kube-balancer.service";
+const FOLDER: &str = "/etc/quorate/kubernetes";
 const SETTINGS: &str = "/etc/quorate/kubernetes/haproxy.cfg";
 
 impl Component for Balancer {
@@ -31,12 +32,14 @@ impl Component for Balancer {
         let server = |master: &Host| (master.name.to_string(), configuration::server(at.cluster, master).to_string());
         let mut servers: Vec<_> = at.cluster.masters().into_iter().map(server).collect();
         servers.sort();
-        let values = context! { servers, bind => BALANCER.to_string(), pki => PKI, configuration => SETTINGS };
+        let values = context! { servers, bind => BALANCER.to_string(), pki => FOLDER, configuration => SETTINGS };
         let file =
             |path: &str, template, effect| plain_file(path, render(template, values.clone()), touch(UNIT, effect));
         vec![
             Resource::package("haproxy"),
-            directory("/etc/quorate/kubernetes", "root", "root", 0o755),
+            directory(FOLDER, "root", "root", 0o755),
+            // A copy of its own, for it reads that once.
+            pki_file_in(FOLDER, "ca.crt", touch(UNIT, UnitEffect::Reload)),
             file(SETTINGS, include_str!("haproxy.cfg.j2"), UnitEffect::Reload),
             file(&format!("/etc/systemd/system/{UNIT}"), include_str!("balancer.service.j2"), UnitEffect::Restart),
             running(UNIT),
@@ -45,11 +48,6 @@ impl Component for Balancer {
 
     fn packages(&self) -> Vec<Package> {
         crate::balancer::Balancer.packages()
-    }
-
-    fn after_configuring(&self) -> &'static [&'static str] {
-        // It knows the masters by Kubernetes' authority.
-        &[runtime::ID]
     }
 
     fn rollout(&self) -> Rollout {

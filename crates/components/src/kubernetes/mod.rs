@@ -68,15 +68,19 @@ fn probe(component: &str, name: &str, kind: ProbeKind) -> Probe {
 
 /// A certificate or a key of an authority.
 fn pki_file(name: &str) -> Resource {
+    pki_file_in(PKI, name, vec![])
+}
+
+fn pki_file_in(directory: &str, name: &str, touches: Vec<Touch>) -> Resource {
     Resource::SecretFile {
-        path: format!("{PKI}/{name}").into(),
+        path: format!("{directory}/{name}").into(),
         owner: "root".to_owned(),
         group: "root".to_owned(),
         mode: if name.ends_with("key") { 0o600 } else { 0o644 },
         secret: secret(name),
         around: None,
         pieces: vec![],
-        touches: vec![],
+        touches,
         value: None,
     }
 }

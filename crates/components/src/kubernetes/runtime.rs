@@ -1,8 +1,10 @@
 //! What every node needs before any of Kubernetes runs: containerd, the pods' network, the release, a certificate.
 
+use std::collections::BTreeSet;
+
 use minijinja::context;
 use model::{Cluster, Host, Kubernetes, NetworkPlugin};
-use wire::kubernetes::{BRIDGE, FOLDER, Node, PACKAGES, PAUSE, PKI, Release, SETTINGS, Work};
+use wire::kubernetes::{BRIDGE, FOLDER, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect};
 
 use super::{act, configuration, pki_file, probe, roles, running, seen, touch};
@@ -37,7 +39,19 @@ fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
         pods: bridge.then(|| kubernetes.pods.to_string()),
         routes: cluster.nodes().into_iter().filter(other).filter_map(route).collect(),
         other_masters,
+        proxy: proxy(cluster, kubernetes),
     }
+}
+
+fn proxy(cluster: &Cluster, kubernetes: &Kubernetes) -> Option<Proxy> {
+    let url = kubernetes.proxy.clone()?;
+    let networks = cluster.networks.iter().map(|network| network.cidr.to_string());
+    let inside = [kubernetes.pods, kubernetes.services].map(|network| network.to_string());
+    let names = cluster.endpoints.iter().flat_map(|endpoint| &endpoint.names).map(|name| name.to_ascii_lowercase());
+    let fixed = ["localhost", "127.0.0.1", "svc", "cluster.local"].map(str::to_owned);
+    let except: BTreeSet<_> =
+        networks.chain(inside).chain(names).chain(fixed).chain(kubernetes.no_proxy.clone()).collect();
+    Some(Proxy { url, except: except.into_iter().collect() })
 }
 
 /// Runs a command unless a path is there.
@@ -73,6 +87,7 @@ impl Component for Runtime {
         let values = context! {
             pause => format!("{}/{PAUSE}", kubernetes.image_repository), program => wire::PROGRAM, bridge => BRIDGE,
             subnet => subnet.map(|subnet| subnet.to_string()),
+            environment => proxy(at.cluster, kubernetes).iter().flat_map(Proxy::environment).collect::<Vec<_>>(),
         };
         let file = |path: &str, template, touches| plain_file(path, render(template, values.clone()), touches);
         let folders = [
@@ -97,7 +112,7 @@ impl Component for Runtime {
             ),
             file(
                 &format!("{ADDITIONS}/quorate.conf"),
-                include_str!("containerd.conf"),
+                include_str!("containerd.conf.j2"),
                 touch(UNIT, UnitEffect::Restart),
             ),
             file("/etc/containerd/config.toml", include_str!("containerd.toml.j2"), touch(UNIT, UnitEffect::Restart)),
@@ -138,6 +153,10 @@ impl Component for Runtime {
         for (host, facts) in seen(view, view.cluster.nodes()) {
             if let Some(path) = &facts.foreign {
                 let note = Note::new("kubernetes-foreign").with("path", path);
+                membership.starts.insert(host.name.clone(), Start::Refused(note));
+            }
+            if let Some(was) = facts.name.as_ref().filter(|was| **was != host.name.as_str()) {
+                let note = Note::new("kubernetes-renamed").with("was", was);
                 membership.starts.insert(host.name.clone(), Start::Refused(note));
             }
             let (version, repository) = (kubernetes.version(), kubernetes.image_repository.clone());

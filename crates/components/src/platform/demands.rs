@@ -128,6 +128,10 @@ fn of_grctl(at: At<'_>, control: bool) -> [Option<Note>; 5] {
 pub(super) fn of_file(cluster: &Cluster) -> Option<Note> {
     let servers = u32::try_from(cluster.with_role(Role::Control).len()).ok()?;
     match (platform(cluster)?.kind, cluster.database.as_ref().map(|database| &database.mode)) {
+        (PlatformKind::Rainbond, _) => {
+            let newer = cluster.kubernetes.as_ref().filter(|kubernetes| kubernetes.minor > 27);
+            newer.map(|kubernetes| Note::new("platform-rainbond-kubernetes").with("version", kubernetes.version()))
+        }
         (PlatformKind::Dce, _) => (servers % 2 == 0).then(|| Note::new("platform-dce-even").with("masters", servers)),
         (PlatformKind::Cloudpods, Some(DatabaseMode::External { user, .. })) => {
             Some(Note::new("platform-cloudpods-grants").with("user", user))

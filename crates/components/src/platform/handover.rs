@@ -71,9 +71,10 @@ pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     if asks { entered(cluster).map(login).collect() } else { vec![] }
 }
 
-/// The hosts that the installer logs in to. Rancher's servers are started on each host by hand.
+/// The hosts that the installer logs in to. Rancher's servers are started on each host by hand, and Helm needs the API alone.
 fn entered(cluster: &Cluster) -> impl Iterator<Item = &Host> {
-    let by_ssh = cluster.platform.is_some_and(|platform| platform.kind != PlatformKind::Rancher);
+    let by_ssh =
+        cluster.platform.is_some_and(|platform| platform.kind != PlatformKind::Rancher) && cluster.kubernetes.is_none();
     cluster.hosts.iter().filter(move |host| by_ssh && needs::is_node(cluster, host))
 }
 

@@ -21,6 +21,7 @@ use crate::component::{At, Component, Deployable, Finding, Words};
 use crate::rule::{Capability, Rule};
 
 pub(crate) use cloudpods::account as installers_account;
+pub(crate) use needs::findings;
 
 pub struct Platform;
 pub struct Compute;
@@ -31,6 +32,11 @@ const COMPUTE: &str = "compute";
 /// The database account that is made for the platform's installer.
 pub fn installers_login(cluster: &Cluster) -> Option<&'static str> {
     installers_account(cluster).map(|_| cloudpods::ACCOUNT)
+}
+
+/// Whether an installer puts its platform on a Kubernetes of Quorate's, and brings none.
+pub(crate) fn on_our_kubernetes(cluster: &Cluster) -> bool {
+    cluster.kubernetes.is_some() && inspection::platform(cluster).is_some()
 }
 
 fn deployable(cluster: &Cluster) -> Deployable {

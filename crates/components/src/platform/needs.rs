@@ -49,6 +49,9 @@ fn ports(cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
                 cluster.platform.and_then(|platform| platform.version).is_some_and(|version| version < cloudpods::K3S);
             [&kubernetes[..], &[(control, &WEB[..]), (control && old, &OLD_CONTROL_PLANE)]].concat()
         }
+        Some(PlatformKind::Rainbond) if cluster.kubernetes.is_some() => {
+            vec![(gateway, &WEB[..]), (gateway, &RAINBOND_GATEWAY), (gateway, &RAINBOND)]
+        }
         Some(PlatformKind::Rainbond) => {
             let grctl = control && cluster.platform.is_some_and(Platform::by_grctl);
             let own =
@@ -112,7 +115,7 @@ pub(super) fn queries(cluster: &Cluster) -> Vec<FactQuery> {
     kubernetes.into_iter().flatten().chain(demands::queries(platform)).collect()
 }
 
-pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
+pub(crate) fn findings(at: At<'_>) -> Vec<Finding> {
     let mut notes = Vec::new();
     // The first line is the heading.
     if matches!(at.fact(&swaps()), Some(Fact::File(Some(text))) if text.lines().count() > 1) {
@@ -142,11 +145,14 @@ pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
     found
 }
 
-/// Who else listens where the platform is to. Where its kubelet is there, that is the platform itself, and so are
-/// Docker's ports with Rancher.
+/// Who else listens where the platform is to. Where its own kubelet or gateway is there, that is the platform itself, and
+/// so are Docker's ports with Rancher.
 fn taken(at: At<'_>) -> Vec<Note> {
     let listening = &at.facts.listening;
-    if listening.iter().any(|l| l.port == KUBELET && (l.process == "kubelet" || l.process.starts_with("k3s"))) {
+    let kubelet =
+        listening.iter().any(|l| l.port == KUBELET && (l.process == "kubelet" || l.process.starts_with("k3s")));
+    let gateway = RAINBOND.iter().all(|port| listening.iter().any(|l| l.port == *port));
+    if gateway || (kubelet && at.cluster.kubernetes.is_none()) {
         return vec![];
     }
     let (theirs, ours) = (ports(at.cluster, at.host), shared(at.cluster, at.host));

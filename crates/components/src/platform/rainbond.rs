@@ -1,4 +1,4 @@
-//! Rainbond: 5.1 by grctl (R51-10, R51-12, R51-15, R51-18), 5.17 by RKE and Helm (R517-1 to R517-12).
+//! Rainbond: 5.1 by grctl (R51-10, R51-12, R51-15, R51-18), 5.17 by Helm, on RKE's Kubernetes or Quorate's (R517-1 to R517-12).
 
 use std::net::SocketAddr;
 
@@ -161,9 +161,11 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
         (registry.and_then(|(service, _)| account(service)), registry.map(|(_, address)| address));
     let (user, password) = account.clone().unwrap_or_default();
     let builders = [Role::Build, Role::Compute, Role::Gateway].map(|role| cluster.with_role(role));
-    let members =
-        cluster.with_role(Role::Control).into_iter().map(|host| SocketAddr::new(host.address, model::ETCD_PORTS[0]));
+    let ours = cluster.kubernetes.is_some();
+    let port = if ours { wire::kubernetes::ETCD_PORTS[0] } else { model::ETCD_PORTS[0] };
+    let members = cluster.with_role(Role::Control).into_iter().map(|host| SocketAddr::new(host.address, port));
     let values = context! {
+        containerd => ours, secret => wire::kubernetes::ETCD_SECRET[1],
         cluster => cluster.name.as_str(), version => text(format!("v5.17.{patch}-release")),
         endpoint => text(site.address(endpoint)), registry => registry.map(text), user => text(user), password => text(password),
         nodes => nodes(cluster.hosts.iter().filter(|host| is_node(cluster, host)).collect()), gateways => nodes(cluster.gateways()),
@@ -172,10 +174,8 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
         members => members.map(text).collect::<Vec<_>>(), region => login(&region), console => login(&console),
     };
     let file = |template| Secret::new(render(template, values.clone()));
-    let files = vec![
-        ("cluster.yml", file(include_str!("rke.yml.j2"))),
-        ("values.yaml", file(include_str!("rainbond-values.yaml.j2"))),
-    ];
+    let rke = (!ours).then(|| ("cluster.yml", file(include_str!("rke.yml.j2"))));
+    let files = rke.into_iter().chain([("values.yaml", file(include_str!("rainbond-values.yaml.j2")))]).collect();
     // The guide misspells one of these files, and names two directories for them.
     let kubernetes = "rke up --config cluster.yml\nexport KUBECONFIG=$PWD/kube_config_cluster.yml\nkubectl create namespace rbd-system\n\
         kubectl create secret generic rbd-etcd-secret -n rbd-system --from-file=ca-file=/etc/kubernetes/ssl/kube-ca.pem \\\n  \
@@ -187,7 +187,8 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
         word(&format!("nfs.mountOptions={{{}}}", options(&storage))),
     );
     let mut steps = vec![
-        Note::new("handover-rke").with("host", &first.name).with("lines", kubernetes),
+        if ours { Note::new("handover-rainbond-ready") } else { Note::new("handover-rke").with("lines", kubernetes) }
+            .with("host", &first.name),
         Note::new("handover-rainbond-storage")
             .with("chart", PROVISIONER)
             .with("path", path(site))

@@ -42,7 +42,7 @@ use crate::error::Error;
 
 pub(crate) use live::is_current;
 pub(crate) use ship::closed;
-pub use snapshots::open as open_snapshot;
+pub use snapshots::{open as open_snapshot, open_authorities};
 pub(crate) use staged::{seen as loads_cut_off, under_way as load_under_way};
 pub(crate) use target::absent;
 pub use timers::{files_here, ship_here, take_here};

@@ -1,9 +1,15 @@
 //! Snapshots of etcd, which go where the database's backups go.
 
+use std::collections::BTreeMap;
+use std::fs;
+use std::io::Write;
+use std::path::Path;
+
 use backup::snapshot::{Snapshot, folder, is_due, outdated};
 use secret::Secret;
 use wire::Note;
 use wire::backup::{BackupStatus, ListedSnapshot};
+use wire::kubernetes::{PKI, WITH_SNAPSHOTS};
 use wire::snapshot::{Of, SnapshotReply};
 
 use super::context::{self, Context};
@@ -69,24 +75,65 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     let mut stream = client.snapshot().map_err(|t| failed(&t))?;
     let new = Snapshot { taken_s: now_s, host: config.host.clone(), cluster: cluster.clone() };
     take::seal_into(context, &new.object(of), &mut stream)?;
+    if of == Of::Kubernetes {
+        take::seal_into(context, &new.authorities(), &mut authorities()?.expose().as_bytes())?;
+    }
     for old in outdated(config.keep, &present, cluster, now_s) {
+        if of == Of::Kubernetes && has_authorities(context, old)? {
+            context.target.remove(&old.authorities())?;
+        }
         context.target.remove(&old.object(of))?;
     }
     status::update(context, |status| *latest(status, of) = Some(now_s))
 }
 
+/// As this master has them.
+fn authorities() -> Result<Secret, Error> {
+    let read = |name| {
+        let path = Path::new(PKI).join(name);
+        fs::read_to_string(&path).map(|text| (name, text)).map_err(Error::file("cannot read", path))
+    };
+    let files = WITH_SNAPSHOTS.into_iter().map(read).collect::<Result<BTreeMap<_, _>, _>>()?;
+    Ok(Secret::new(serde_json::to_string_pretty(&files).unwrap_or_default()))
+}
+
+fn has_authorities(context: &Context, snapshot: &Snapshot) -> Result<bool, Error> {
+    Ok(context.target.list(folder(Of::Kubernetes))?.contains(&snapshot.authorities()))
+}
+
+fn named(context: &Context, of: Of, name: &str) -> Result<Snapshot, Error> {
+    all(context, of)?.into_iter().find(|s| s.name() == name).ok_or_else(|| {
+        Error::Noted(Note::new("snapshot-unknown").with("snapshot", name).with("target", context.target.to_string()))
+    })
+}
+
+fn unseal(
+    context: &Context,
+    (name, object): (&str, &str),
+    identity: &Secret,
+    into: &mut impl Write,
+) -> Result<(), Error> {
+    let identity = whose::opener_of(context, object, identity)?.ok_or_else(|| {
+        Error::Noted(Note::new("backup-other-key").with("backup", name).with("target", context.target.to_string()))
+    })?;
+    let opened = backup::seal::open(context.target.read(object)?, object, &identity, into);
+    opened.map(drop).map_err(|error| take::broken(context, object, error))
+}
+
 /// Opens one, and keeps it on this host until it was passed on.
 pub fn open(of: Of, name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
     let context = Context::load()?;
-    let found = all(&context, of)?.into_iter().find(|s| s.name() == name).ok_or_else(|| {
-        Error::Noted(Note::new("snapshot-unknown").with("snapshot", name).with("target", context.target.to_string()))
-    })?;
-    let object = found.object(of);
-    let identity = whose::opener_of(&context, &object, identity)?.ok_or_else(|| {
-        Error::Noted(Note::new("backup-other-key").with("backup", name).with("target", context.target.to_string()))
-    })?;
-    etcd::snapshot::keep(|file| {
-        let opened = backup::seal::open(context.target.read(&object)?, &object, &identity, file);
-        opened.map(drop).map_err(|error| take::broken(&context, &object, error))
-    })
+    let object = named(&context, of, name)?.object(of);
+    etcd::snapshot::keep(|file| unseal(&context, (name, &object), identity, file))
+}
+
+/// Opens the authorities beside one of Kubernetes.
+pub fn open_authorities(name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
+    let (context, mut text) = (Context::load()?, Vec::new());
+    let snapshot = named(&context, Of::Kubernetes, name)?;
+    if !has_authorities(&context, &snapshot)? {
+        return Ok(SnapshotReply::Authorities(None));
+    }
+    unseal(&context, (name, &snapshot.authorities()), identity, &mut text)?;
+    Ok(SnapshotReply::Authorities(String::from_utf8(text).ok().map(Secret::new)))
 }

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use super::hosts::Checked as Host;
 use super::networks::Checked as Network;
 use super::{Findings, front, names, owners, platform, routes, vips};
-use crate::platform::{PlatformKind, bootstrap_ports};
+use crate::platform::bootstrap_ports;
 use crate::problem::Code;
 use crate::types::{
     BOOTSTRAP_PORTS, CONTROL, DATABASE, DATABASE_PORT, DATABASE_READ, Endpoint, EndpointKind, HostName, PLATFORM,
@@ -237,7 +237,7 @@ fn ports(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Vec<u16
             PLATFORM if raw.tls.is_some() => return vec![HTTP, front::HTTPS],
             PLATFORM => return vec![HTTP],
             DATABASE | DATABASE_READ => return vec![DATABASE_PORT],
-            CONTROL if owners::kind(spec) == Some(PlatformKind::Kubernetes) => return vec![crate::Kubernetes::PORT],
+            CONTROL if owners::has_kubernetes(spec) => return vec![crate::Kubernetes::PORT],
             _ if owners::is_pair(raw, spec) => return vec![front::HTTPS],
             _ if owners::is_bootstrap(raw, spec) => return BOOTSTRAP_PORTS.into(),
             _ => found.add(missing(raw.name.span)),

@@ -36,6 +36,8 @@ pub(super) fn check(
 ) -> Option<Result<Kubernetes, &'static str>> {
     let raw = &at.value;
     let texts = [
+        ("kubernetes", &raw.kubernetes),
+        ("proxy", &raw.proxy),
         ("programs", &raw.programs),
         ("imageRepository", &raw.image_repository),
         ("networkPlugin", &raw.network_plugin),
@@ -43,18 +45,33 @@ pub(super) fn check(
         ("serviceNetwork", &raw.service_network),
     ];
     let texts = texts.into_iter().filter_map(|(key, at)| Some((key, at.as_ref()?.span)));
-    let written: Vec<_> = texts.chain(raw.drain_seconds.as_ref().map(|at| ("drainSeconds", at.span))).collect();
-    if platform.kind != PlatformKind::Kubernetes {
-        for (key, span) in written {
-            found.add(codes::KUBERNETES_KEY.at(span).arg("key", key).arg("kind", platform.kind.word()));
+    let others = [
+        ("drainSeconds", raw.drain_seconds.as_ref().map(|at| at.span)),
+        ("noProxy", raw.no_proxy.as_ref().map(|at| at.span)),
+    ];
+    let written: Vec<_> = texts.chain(others.into_iter().filter_map(|(key, span)| Some((key, span?)))).collect();
+    let takes_one = platform.kind == PlatformKind::Rainbond && platform.version == Some((5, 17));
+    let version = match (platform.kind, &raw.kubernetes) {
+        (PlatformKind::Kubernetes, None) => &raw.version,
+        (_, Some(_)) if takes_one => &raw.kubernetes,
+        (kind, Some(at)) => {
+            found.add(codes::KUBERNETES_BENEATH.at(at.span).arg("kind", kind.word()));
+            return None;
         }
-        return None;
-    }
-    let kubernetes = keys(raw, platform, found)?;
+        (kind, None) => {
+            for (key, span) in written {
+                let finding = codes::KUBERNETES_KEY.at(span).arg("key", key).arg("kind", kind.word());
+                found.add(finding.arg("takes", if takes_one { "yes" } else { "no" }));
+            }
+            return None;
+        }
+    };
+    let release = version.as_ref().and_then(|at| release(&at.value));
+    let kubernetes = keys(raw, release.unwrap_or_default(), found)?;
     let lacks = lacks(&kubernetes, platform, around);
     if let Some(why) = lacks.filter(|_| !written.is_empty() && found.problems.is_empty()) {
         let about = match why {
-            "version" => raw.version.as_ref(),
+            "version" => version.as_ref(),
             "overlap" | "crowded" => raw.pod_network.as_ref().or(raw.service_network.as_ref()),
             _ => None,
         };
@@ -63,13 +80,19 @@ pub(super) fn check(
     Some(lacks.map_or(Ok(kubernetes), Err))
 }
 
-fn keys(raw: &raw::Platform, platform: Platform, found: &mut Findings) -> Option<Kubernetes> {
+/// Its minor and patch version.
+fn release(version: &str) -> Option<(u32, u32)> {
+    let (minor, patch) = version.trim_start_matches('v').strip_prefix("1.")?.split_once('.')?;
+    minor.parse().ok().zip(patch.parse().ok())
+}
+
+fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -> Option<Kubernetes> {
     let drain_s = raw.drain_seconds.as_ref().and_then(|at| found.number("drainSeconds", at, 1, 900));
-    let mut read = |key: &str, at: &Option<At<String>>, fits: &dyn Fn(&str) -> bool| {
-        let at = at.as_ref()?;
+    let mut read = |key: &str, at: Option<&At<String>>, fits: &dyn Fn(&str) -> bool| {
+        let at = at?;
         let value = at.value.trim().trim_end_matches('/');
         if !fits(value) {
-            found.add(codes::KUBERNETES_VALUE.at(at.span).arg("key", key).arg("value", &at.value));
+            found.add(codes::KUBERNETES_VALUE.at(at.span).arg("key", key).arg("value", without_password(&at.value)));
         }
         fits(value).then(|| value.to_owned())
     };
@@ -79,15 +102,21 @@ fn keys(raw: &raw::Platform, platform: Platform, found: &mut Findings) -> Option
                 .is_ok_and(|net| net == net.trunc() && is_usable(net) && sizes.contains(&net.prefix_len()))
         }
     };
-    let plugin =
-        read("networkPlugin", &raw.network_plugin, &|text| ["bridge", "none"].contains(&text) || is_place(text));
-    let programs = read("programs", &raw.programs, &is_place);
-    let image_repository = read("imageRepository", &raw.image_repository, &is_repository);
-    let pods = read("podNetwork", &raw.pod_network, &range(8..=22));
-    let services = read("serviceNetwork", &raw.service_network, &range(12..=24));
+    let plugin = read("networkPlugin", raw.network_plugin.as_ref(), &|text| {
+        ["bridge", "none"].contains(&text) || is_place(text)
+    });
+    let programs = read("programs", raw.programs.as_ref(), &is_place);
+    let image_repository = read("imageRepository", raw.image_repository.as_ref(), &is_repository);
+    let pods = read("podNetwork", raw.pod_network.as_ref(), &range(8..=22));
+    let services = read("serviceNetwork", raw.service_network.as_ref(), &range(12..=24));
+    let proxy = read("proxy", raw.proxy.as_ref(), &is_proxy);
+    let exempt = raw.no_proxy.iter().flat_map(|at| &at.value).filter_map(|at| read("noProxy", Some(at), &is_exemption));
+    let no_proxy = exempt.map(|text| text.trim_start_matches(['*', '.']).to_ascii_lowercase()).collect();
     Some(Kubernetes {
-        minor: platform.version.map_or(0, |(_, minor)| minor),
-        patch: platform.patch.unwrap_or(0),
+        minor,
+        patch,
+        proxy,
+        no_proxy,
         programs,
         image_repository: image_repository.unwrap_or_else(|| Kubernetes::IMAGES.to_owned()),
         plugin: match plugin.as_deref() {
@@ -111,6 +140,24 @@ fn is_place(text: &str) -> bool {
     rest.is_some_and(|rest| !rest.is_empty() && !rest.contains(char::is_control))
 }
 
+fn without_password(value: &str) -> String {
+    value.rsplit_once('@').map_or_else(|| value.to_owned(), |(_, rest)| format!("***@{rest}"))
+}
+
+/// Without a password, for everybody on a node can read it.
+fn is_proxy(text: &str) -> bool {
+    let place = text.strip_prefix("http://").and_then(|rest| rest.split_once(':'));
+    place.is_some_and(|(host, port)| is_host(host) && port.parse::<std::num::NonZeroU16>().is_ok())
+}
+
+fn is_exemption(text: &str) -> bool {
+    text.parse::<Ipv4Net>().is_ok() || is_host(text.trim_start_matches(['*', '.']))
+}
+
+fn is_host(text: &str) -> bool {
+    names::is_dns_name(text) || text.parse::<std::net::Ipv4Addr>().is_ok()
+}
+
 /// By etcd, and by the other parts of Kubernetes.
 fn is_taken(port: u16) -> bool {
     matches!(port, 2379 | 2380 | 2479..=2481 | 6444 | 10248..=10259)
@@ -121,14 +168,13 @@ fn is_repository(text: &str) -> bool {
     let (name, port) = registry.split_once(':').unwrap_or((registry, "443"));
     let plain = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b"._-/".contains(&b);
     // containerd takes a first part without a dot or a port for a path in Docker's registry.
-    let known = names::is_dns_name(name) || name.parse::<std::net::Ipv4Addr>().is_ok();
-    known && registry.contains(['.', ':']) && port.parse::<u16>().is_ok() && path.bytes().all(plain)
+    is_host(name) && registry.contains(['.', ':']) && port.parse::<u16>().is_ok() && path.bytes().all(plain)
 }
 
 fn lacks(kubernetes: &Kubernetes, platform: Platform, around: Around<'_, '_>) -> Option<&'static str> {
-    let known = platform.version.is_some_and(|(major, minor)| major == 1 && Kubernetes::MINORS.contains(&minor));
+    let roles = [&[Role::Control], Kubernetes::worker_roles(Some(platform))].concat();
     let direct = |e: &Endpoint| e.name == CONTROL && !e.proxied && matches!(e.ports[..], [port] if !is_taken(port));
-    let nodes = around.hosts.iter().filter(|host| host.has_any(&[Role::Control, Role::Compute]));
+    let nodes = around.hosts.iter().filter(|host| host.has_any(&roles));
     let nodes: Vec<_> = nodes.filter_map(|host| host.address).collect();
     let networks = || around.networks.iter().filter_map(|network| network.cidr);
     let (pods, services) = (IpNet::V4(kubernetes.pods), IpNet::V4(kubernetes.services));
@@ -136,7 +182,7 @@ fn lacks(kubernetes: &Kubernetes, platform: Platform, around: Around<'_, '_>) ->
     let bridge = kubernetes.plugin == NetworkPlugin::Bridge;
     let subnets: BTreeSet<_> = nodes.iter().map(|node| kubernetes.pods_of(*node)).collect();
     let reasons = [
-        ("version", !known || platform.patch.is_none()),
+        ("version", !Kubernetes::MINORS.contains(&kubernetes.minor)),
         ("endpoint", !around.endpoints.iter().any(direct)),
         ("even", around.hosts.iter().filter(|host| host.has_any(&[Role::Control])).count().is_multiple_of(2)),
         ("ipv6", nodes.iter().any(std::net::IpAddr::is_ipv6)),

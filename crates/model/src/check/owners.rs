@@ -15,11 +15,13 @@ pub(super) fn check(raw: &raw::Endpoint, spec: &raw::Spec, proxied: bool, found:
     let Some(at) = [&raw.by, &raw.ports_by].into_iter().flatten().find(|at| at.value == Owner::Platform.word()) else {
         // Where no gateway passes connections on, nothing of Quorate's could answer for the control plane.
         let managers = raw.name.value == CONTROL && raw.vip.is_some() && raw.ports_by.is_none() && !proxied;
-        let theirs = (managers && kind(spec) != Some(PlatformKind::Kubernetes)) || is_bootstrap(raw, spec);
+        let theirs = (managers && !has_kubernetes(spec)) || is_bootstrap(raw, spec);
         return (address, if theirs { Owner::Platform } else { ports });
     };
     let why = if spec.platform.is_none() || kind(spec) == Some(PlatformKind::Kubernetes) {
         Some("installer")
+    } else if raw.name.value == CONTROL && has_kubernetes(spec) {
+        Some("api")
     } else if [DATABASE, DATABASE_READ].contains(&raw.name.value.as_str()) || raw.through.is_some() {
         Some("balanced")
     } else {
@@ -44,6 +46,12 @@ pub(super) fn is_pair(raw: &raw::Endpoint, spec: &raw::Spec) -> bool {
 
 pub(super) fn kind(spec: &raw::Spec) -> Option<PlatformKind> {
     PlatformKind::from_word(&spec.platform.as_ref()?.value.kind.value)
+}
+
+/// Whether the file asks for a Kubernetes of Quorate's.
+pub(super) fn has_kubernetes(spec: &raw::Spec) -> bool {
+    kind(spec) == Some(PlatformKind::Kubernetes)
+        || spec.platform.as_ref().is_some_and(|at| at.value.kubernetes.is_some())
 }
 
 /// The VRID that Cloudpods' installer gives its own keepalived: the digits of the address as one number, modulo 255.

@@ -18,6 +18,9 @@ pub(crate) struct Platform {
     pub version: Option<At<String>>,
     /// For dce: where its installer finds what it installs, on each bootstrap host.
     pub offline: Option<At<Offline>>,
+    /// For rainbond 5.17: the version of a Kubernetes that Quorate deploys for it, such as 1.27.16; the keys for kubernetes
+    /// then hold for that one. Default: RKE brings one.
+    pub kubernetes: Option<At<String>>,
     /// For kubernetes: an https address, or a directory on the hosts, with VERSION/bin/linux/ARCHITECTURE/kubeadm and so on.
     /// Default: the bootstrap pair, or without one Kubernetes' own downloads.
     pub programs: Option<At<String>>,
@@ -32,6 +35,10 @@ pub(crate) struct Platform {
     /// For kubernetes: how long a drain waits for disruption budgets and for pods to end. Default: 300.
     #[schemars(range(min = 1, max = 900))]
     pub drain_seconds: Option<At<i64>>,
+    /// For kubernetes: the HTTP proxy through which nodes fetch programs and images, as `http://HOST:PORT`.
+    pub proxy: Option<At<String>>,
+    /// For kubernetes: domains, addresses and networks that nodes reach without the proxy, beside the cluster's own.
+    pub no_proxy: Option<At<Vec<At<String>>>>,
 }
 
 /// Where DCE's installer finds what it installs, on each bootstrap host.

@@ -21,6 +21,9 @@ fn its_keys_are_checked() {
         ("imageRepository", "mirror/k8s"),
         ("imageRepository", "a.example.com/k8s\""),
         ("networkPlugin", "calico"),
+        ("proxy", "proxy.example.com:3128"),
+        ("proxy", "http://proxy.example.com"),
+        ("proxy", "http://me:hush@proxy.example.com:3128"),
         ("podNetwork", "10.244.0.1/16"),
         ("podNetwork", "10.244.0.0/24"),
         ("podNetwork", "127.0.0.0/8"),
@@ -32,7 +35,30 @@ fn its_keys_are_checked() {
         );
     }
     let other = EXAMPLE.replace("kubernetes, version: 1.29.4", "dce").replace("names:", "ports: [6443], names:");
-    assert_eq!(found(&other, "drainSeconds: 9"), "kubernetes-key key=drainSeconds kind=dce");
+    assert_eq!(found(&other, "drainSeconds: 9"), "kubernetes-key key=drainSeconds kind=dce takes=no");
+    assert!(!found(EXAMPLE, "proxy: 'http://me:hush@a.example.com:3128'").contains("hush"));
+    assert!(found(EXAMPLE, "noProxy: ['*.example.com', 10.0.0.0/8, 'a,b']").ends_with("key=noProxy value=a,b"));
+}
+
+#[test]
+fn rainbond_alone_takes_one_and_its_gateways_and_builders_are_workers() {
+    let text = include_str!("../../../../examples/rainbond-5.17-kubernetes.yaml");
+    let more = "    - { name: in, address: 10.88.0.14, roles: [gateway] }\n    - { name: ci, address: 10.88.0.15, roles: [build] }\n";
+    let cluster = model::parse(
+        &text.replace("gateway, compute, build, ", "").replace("  hosts:\n", &format!("  hosts:\n{more}")),
+    )
+    .unwrap();
+    assert_eq!(cluster.workers().iter().map(|host| host.name.as_str()).collect::<Vec<_>>(), ["in", "ci"]);
+    assert_eq!((cluster.nodes().len(), cluster.kubernetes.unwrap().version().as_str()), (5, "v1.27.16"));
+    for (from, to, expected) in [
+        ("1.27.16", "1.27", "kubernetes-lacks why=version"),
+        ("    - { name: control, vip: 10.88.0.102 }\n", "", "kubernetes-lacks why=endpoint"),
+        ("0.102 }", "0.102, portsBy: platform }", "owner-not-here endpoint=control why=api"),
+        ("rainbond, version: 5.17", "cloudpods, version: 3.11.9", "kubernetes-beneath kind=cloudpods"),
+    ] {
+        assert_eq!(found(&text.replace(from, to), "drainSeconds: 9"), expected);
+    }
+    assert_eq!(found(EXAMPLE, "kubernetes: 1.29.4"), "kubernetes-beneath kind=kubernetes");
 }
 
 #[test]

@@ -542,7 +542,20 @@ problem-platform-without-control = No host runs the control plane of { $kind }.
 
 problem-kubernetes-key = `{ $key }` has a meaning only for kubernetes, and this platform is { $kind }.
     .reason = Its own installer brings its Kubernetes.
-    .hint = Remove `{ $key }`.
+    .hint = { $takes ->
+        [yes] Remove `{ $key }`, or have Quorate deploy Kubernetes by a key such as `kubernetes: 1.27.16`.
+       *[no] Remove `{ $key }`.
+    }
+
+problem-kubernetes-beneath = `kubernetes` has a meaning only for rainbond with `version: 5.17`.
+    .reason = { $kind ->
+        [kubernetes] This platform is Kubernetes itself.
+       *[other] No other installer takes a Kubernetes that it has not brought.
+    }
+    .hint = { $kind ->
+        [kubernetes] Write its version as `version`, and remove this key.
+       *[other] Remove this key.
+    }
 
 problem-kubernetes-value = `{ $value }` will not do for `{ $key }`.
     .reason = Every node is told it as it stands here.
@@ -550,6 +563,8 @@ problem-kubernetes-value = `{ $value }` will not do for `{ $key }`.
         [programs] Write an address that begins with https:// and has no password, or a directory on the hosts that begins with /.
         [imageRepository] Write a registry, perhaps with a port and a path, in lower case and without https://, such as registry.example.com/kubernetes.
         [networkPlugin] Write bridge, none, or where your plugin's manifest is: an address that begins with https://, or a path on the masters.
+        [proxy] Write http://, a host and a port, such as http://proxy.example.com:3128. It can have no password, for every account on a node could read it.
+        [noProxy] Write a list, each entry a domain, an IPv4 address or a network, such as [example.com, 10.0.0.0/8].
         [podNetwork] Write an IPv4 network from /8 to /22 by its first address, such as 10.244.0.0/16.
        *[serviceNetwork] Write an IPv4 network from /12 to /24 by its first address, such as 10.96.0.0/16.
     }
@@ -559,7 +574,7 @@ problem-kubernetes-lacks = Kubernetes cannot be deployed as the file has it.
     .hint = In the file, { kubernetes-needs }.
 
 kubernetes-needs = { $why ->
-    [version] write a version from 1.20 to 1.37 with all three numbers, such as `version: 1.30.3`
+    [version] write a version from 1.20 to 1.37 with all three numbers, such as 1.27.16
     [endpoint] add an endpoint for its API alone, with one port that is not etcd's or the kubelet's, and without `tls`, such as `{"{"} name: control, vip: 10.88.0.100 {"}"}`
     [even] give the role control to an odd number of hosts: each has a member of Kubernetes' etcd, and two tolerate no more failures than one
     [ipv6] give every control and compute host an IPv4 address
@@ -798,11 +813,13 @@ problem-endpoint-external-database = The database is managed externally, at { $h
 problem-owner-not-here = `{ $endpoint }` cannot be left to the platform like this.
     .reason = { $why ->
         [installer] The file names no platform with an installer of its own.
+        [api] The Kubernetes that Quorate deploys answers there.
         [balanced] Quorate's own database or balancer answers there.
        *[ports] The platform moves its address to hosts where it listens itself.
     }
     .hint = { $why ->
         [installer] Write `platform` with the kind cloudpods, rainbond, rancher or dce, or remove this key.
+        [api] Remove this key.
         [balanced] Remove this key.
        *[ports] Remove `portsBy`.
     }

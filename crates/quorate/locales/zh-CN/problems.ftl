@@ -542,7 +542,20 @@ problem-platform-without-control = 没有主机运行 { $kind } 的控制平面�
 
 problem-kubernetes-key = `{ $key }` 只对 kubernetes 有意义，而此平台是 { $kind }。
     .reason = 它的 Kubernetes 由它自己的安装程序部署。
-    .hint = 请删除 `{ $key }`。
+    .hint = { $takes ->
+        [yes] 请删除 `{ $key }`，或写上 `kubernetes: 1.27.16` 这样的键，由 Quorate 部署 Kubernetes。
+       *[no] 请删除 `{ $key }`。
+    }
+
+problem-kubernetes-beneath = `kubernetes` 只对 `version: 5.17` 的 rainbond 有意义。
+    .reason = { $kind ->
+        [kubernetes] 此平台本身就是 Kubernetes。
+       *[other] 其他安装程序不接受并非由它部署的 Kubernetes。
+    }
+    .hint = { $kind ->
+        [kubernetes] 请把版本写在 `version` 中，并删除此键。
+       *[other] 请删除此键。
+    }
 
 problem-kubernetes-value = `{ $value }` 不能用作 `{ $key }`。
     .reason = 每个节点都会原样使用这个值。
@@ -550,6 +563,8 @@ problem-kubernetes-value = `{ $value }` 不能用作 `{ $key }`。
         [programs] 请写以 https:// 开头且不含密码的地址，或主机上以 / 开头的目录。
         [imageRepository] 请写镜像仓库，可带端口和路径，使用小写且不带 https://，例如 registry.example.com/kubernetes。
         [networkPlugin] 请写 bridge、none，或网络插件清单的位置：以 https:// 开头的地址，或主节点上的路径。
+        [proxy] 请写 http://、主机和端口，例如 http://proxy.example.com:3128。其中不能有密码，因为节点上的每个账号都能读到它。
+        [noProxy] 请写一个列表，每项是域名、IPv4 地址或网段，例如 [example.com, 10.0.0.0/8]。
         [podNetwork] 请用首地址写一个 /8 到 /22 的 IPv4 网段，例如 10.244.0.0/16。
        *[serviceNetwork] 请用首地址写一个 /12 到 /24 的 IPv4 网段，例如 10.96.0.0/16。
     }
@@ -559,7 +574,7 @@ problem-kubernetes-lacks = 按文件现在的写法无法部署 Kubernetes。
     .hint = 在文件中，{ kubernetes-needs }。
 
 kubernetes-needs = { $why ->
-    [version] 请写 1.20 到 1.37 之间、带完整三段数字的版本，例如 `version: 1.30.3`
+    [version] 请写 1.20 到 1.37 之间、带完整三段数字的版本，例如 1.27.16
     [endpoint] 请添加一个专供其 API 使用、只有一个端口（不能是 etcd 或 kubelet 的端口）且不带 `tls` 的端点，例如 `{"{"} name: control, vip: 10.88.0.100 {"}"}`
     [even] 请让具有 control 角色的主机数为奇数：每台都有 Kubernetes 的一个 etcd 成员，而两个成员能容忍的故障并不比一个多
     [ipv6] 请为每台 control 和 compute 主机使用 IPv4 地址
@@ -798,11 +813,13 @@ problem-endpoint-external-database = 数据库由外部管理，位于 { $host }
 problem-owner-not-here = `{ $endpoint }` 不能这样交给平台。
     .reason = { $why ->
         [installer] 文件没有指定自带安装程序的平台。
+        [api] 该端点由 Quorate 部署的 Kubernetes 应答。
         [balanced] 该端点由 Quorate 自己的数据库或负载均衡器应答。
        *[ports] 平台会把地址迁移到它自己监听的主机上。
     }
     .hint = { $why ->
         [installer] 请写上 `platform`（cloudpods、rainbond、rancher 或 dce），或删除此键。
+        [api] 请删除此键。
         [balanced] 请删除此键。
        *[ports] 请删除 `portsBy`。
     }

@@ -13,6 +13,7 @@ use planner::health::State;
 use planner::select::{Selection, parse_numbers};
 use runner::Report;
 use runner::execute::{HoldAt, HoldPoint};
+use runner::kubernetes::Authorities;
 use runner::renew::Renew;
 use ssh::Limits;
 use wire::Note;
@@ -35,6 +36,8 @@ pub struct Aim {
     pub shown: bool,
     /// The rest follows at once, so what does not work yet is not reported.
     pub first_part: bool,
+    /// Those of a snapshot, in the place of Kubernetes' own.
+    pub authorities: Option<Authorities>,
 }
 
 pub fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
@@ -97,7 +100,11 @@ pub fn carry_out(args: ApplyArgs, aim: Aim, texts: &Texts) -> Result<Option<Repo
         engines,
         upgrade: aim.upgrade,
         renew: aim.renew,
-        passwords: context.passwords()?,
+        passwords: context
+            .passwords()?
+            .into_iter()
+            .chain(aim.authorities.iter().flat_map(Authorities::given))
+            .collect(),
         holder: context::holder(),
         hold: args.hold_at.as_deref().map(hold).transpose()?,
         events,

@@ -16,6 +16,7 @@ pub fn run(args: &InitArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         PresetName::Single => model::Preset::Single,
         PresetName::ThreeNode => model::Preset::ThreeNode,
         PresetName::FiveNode => model::Preset::FiveNode,
+        PresetName::Kubernetes => model::Preset::Kubernetes,
     };
     let text = if texts.is_english() { model::preset(preset) } else { model::preset_in_chinese(preset) };
     let Some(path) = &args.output else {

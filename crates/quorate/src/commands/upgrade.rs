@@ -8,7 +8,6 @@ use std::time::{Duration, Instant};
 use model::HostName;
 use planner::health::State;
 use planner::preflight::upgrades_refused;
-use runner::renew::Renew;
 use ssh::Limits;
 use wire::{Fact, FactQuery, Note, Reply, Request};
 
@@ -85,7 +84,7 @@ fn refresh(context: &Context, file: &FileArgs, texts: &Texts) -> Result<(bool, V
 }
 
 fn engines(context: &Context, args: &UpgradeArgs, texts: &Texts) -> Result<(), Failure> {
-    let aim = Aim { upgrade: true, renew: Renew::Nothing, shown: true, first_part: false };
+    let aim = Aim { upgrade: true, shown: true, ..Aim::default() };
     let (_runtime, planned) =
         plan::make(context, &plan::of_file(args.file.clone(), args.only.clone()), aim.clone(), texts)?;
     if planned.plan.is_empty() {

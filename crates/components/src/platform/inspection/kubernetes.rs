@@ -6,7 +6,8 @@ use wire::{FactQuery, Note};
 
 use super::{Check, exists, failed, has, is_manager, plain, platform, printed, reached, run};
 use crate::component::ClusterFacts;
-use crate::platform::needs::is_node;
+use crate::platform::needs::{CONSOLE, is_node};
+use crate::platform::on_our_kubernetes;
 
 /// Of kubeadm and kubespray, k3s, Rainbond 5.1, RKE.
 const ACCESS: [&str; 4] = [
@@ -75,13 +76,22 @@ impl Node {
     }
 }
 
+/// Where a host has noted that the platform's console listens.
+fn console() -> String {
+    format!("{}/{CONSOLE}", wire::SEEN_DIR)
+}
+
 pub(super) fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+    // Quorate's own Kubernetes has its probes.
+    if on_our_kubernetes(cluster) {
+        return vec![exists(&console())];
+    }
     let brings = platform(cluster).is_some_and(|platform| platform.kind.uses_etcd());
     ACCESS.iter().chain(&KUBECTL).filter(|_| brings && is_manager(host)).map(|path| exists(path)).collect()
 }
 
 pub(super) fn is_installed(view: ClusterFacts<'_>) -> bool {
-    reached(view).any(|host| ACCESS.iter().any(|path| has(view, host, path)))
+    reached(view).any(|host| has(view, host, &console()) || ACCESS.iter().any(|path| has(view, host, path)))
 }
 
 fn query(view: ClusterFacts<'_>, host: &Host) -> Option<FactQuery> {
@@ -106,8 +116,15 @@ fn lists(view: ClusterFacts<'_>) -> impl Iterator<Item = (&Host, Result<Nodes, N
 }
 
 pub(super) fn api(view: ClusterFacts<'_>) -> Option<Check> {
-    let unasked =
-        || is_installed(view).then(|| Check { check: "api", healthy: 0, total: 0, notes: vec![], outage: None });
+    let unasked = || {
+        (is_installed(view) && !on_our_kubernetes(view.cluster)).then(|| Check {
+            check: "api",
+            healthy: 0,
+            total: 0,
+            notes: vec![],
+            outage: None,
+        })
+    };
     let Some(check) = Check::of("api", lists(view).map(|(host, list)| Some((host.name.clone(), list.err()?)))) else {
         return unasked();
     };

@@ -76,7 +76,7 @@ pub fn checks(view: ClusterFacts<'_>) -> Vec<Check> {
     checks.into_iter().chain([tied::check(view).filter(|_| installed)]).flatten().collect()
 }
 
-/// Whether its installer has left a Kubernetes.
+/// Whether its installer has left a Kubernetes, or a console on Quorate's.
 pub fn is_installed(view: ClusterFacts<'_>) -> bool {
     kubernetes::is_installed(view)
 }

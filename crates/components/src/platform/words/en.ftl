@@ -51,6 +51,8 @@ note-handover-grctl = Copy database-password beside grctl on { $host }{ $path ->
 note-handover-grctl-add = Add the other hosts there, one after another, and do not stop at two managers:
 note-handover-grctl-region = When `quorate status` shows grctl's table healthy, point the region at the endpoint. On this machine, with your cluster file:
 note-handover-rke = Copy cluster.yml and values.yaml to { $host }. Rainbond 5 wants Kubernetes 1.19 to 1.27, as RKE 1.4 installs it. With a Docker on every host whose version that RKE lists, and rke, kubectl and helm on { $host }, run there as root:
+note-handover-rainbond-ready = Copy values.yaml to { $host }, or another master, and put helm there: the next steps run there as root. Kubernetes is ready, with the namespace rbd-system and the Secret rbd-etcd-secret.
+note-platform-rainbond-kubernetes = Rainbond 5's guide names Kubernetes 1.19 to 1.27, and the file has { $version }. Choose before the first `apply`: Kubernetes has no way back to an earlier version
 note-handover-rainbond-storage = Install nfs-common or nfs-utils on every node. With the chart repository { $chart } added under that name, this makes the storage class nfs-client{ $path ->
         [guessed] . The file names no `export`, so correct the path first
        *[known] {""}

@@ -51,6 +51,8 @@ note-handover-grctl = 把 database-password 复制到 { $host } 上 grctl 所在
 note-handover-grctl-add = 在那里逐台添加其他主机，不要停在两个管理节点：
 note-handover-grctl-region = 当 `quorate status` 显示 grctl 的表格健康后，把数据中心指向端点。在本机上，用您的集群文件运行：
 note-handover-rke = 把 cluster.yml 和 values.yaml 复制到 { $host }。Rainbond 5 需要 Kubernetes 1.19 至 1.27，RKE 1.4 安装的即是。每台主机需装有该 RKE 所列版本的 Docker，该主机还需 rke、kubectl 和 helm；在那里以 root 运行：
+note-handover-rainbond-ready = 把 values.yaml 复制到 { $host } 或另一台主节点，并在那里安装 helm：以下步骤在那里以 root 运行。Kubernetes 已就绪，命名空间 rbd-system 和 Secret rbd-etcd-secret 均已创建。
+note-platform-rainbond-kubernetes = Rainbond 5 的指南列出的是 Kubernetes 1.19 至 1.27，而文件中是 { $version }。请在第一次 `apply` 之前选定：Kubernetes 无法回退到更早的版本
 note-handover-rainbond-storage = 在每个节点上安装 nfs-common 或 nfs-utils。以同名添加 chart 仓库 { $chart } 后，下面的命令会创建存储类 nfs-client{ $path ->
         [guessed] 。文件中没有 `export`，请先修改路径
        *[known] {""}

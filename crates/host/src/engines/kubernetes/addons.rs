@@ -34,7 +34,7 @@ fn roles(node: &Value) -> Option<Roles> {
 
 pub(super) fn look(api: &Api) -> Result<ClusterFacts, Note> {
     let addons = api.written(RECORD)?.and_then(|text| serde_json::from_str(&text).ok());
-    let mut facts = ClusterFacts { addons, ..ClusterFacts::default() };
+    let mut facts = ClusterFacts { addons, etcd_secret: super::etcd_secret::is_good(api)?, ..ClusterFacts::default() };
     for node in api.list("/api/v1/nodes")? {
         let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
         let name = text(&node["metadata"]["name"]);

@@ -43,7 +43,7 @@ fn member(kind: &str) -> PathBuf {
     format!("{ETCD_CERTIFICATES}/member.{kind}").into()
 }
 
-fn authority(stem: &str) -> Intermediate {
+pub(super) fn authority(stem: &str) -> Intermediate {
     Intermediate { certificate: text(file(stem, "crt")), key: Secret::new(text(file(stem, "key"))) }
 }
 
@@ -86,9 +86,12 @@ pub(super) fn left(now: OffsetDateTime) -> Duration {
     pairs.chain(configs).chain([(text(member("crt")), ETCD_CA)]).map(left).min().unwrap_or_default()
 }
 
+pub(super) fn unissued(error: pki::Error) -> Error {
+    Error::Noted(Note::new("certificate-not-issued").with("error", error))
+}
+
 /// Issues all of them anew.
 pub(super) fn renew(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
-    let unissued = |error: pki::Error| Error::Noted(Note::new("certificate-not-issued").with("error", error));
     let key = Secret::new(text(member("key")));
     let names = (master.etcd_subjects.first().map_or("", String::as_str), &master.etcd_subjects[..]);
     let issued = issue_member(&authority(ETCD_CA), names, Some(&key), now).map_err(unissued)?;

@@ -30,6 +30,7 @@ pub(crate) fn facts() -> NodeFacts {
     let ask = |written: &Written| Api::admin(written.master.address, ANSWER).and_then(|api| addons::look(&api)).ok();
     NodeFacts {
         foreign: foreign(),
+        name: release::current().and(super::settings().ok()).map(|node| node.name),
         releases: release::complete(),
         kubelet: release::current(),
         kubelet_runs: crate::systemd::unit(KUBELET).active == "active",

@@ -1,5 +1,6 @@
 //! The daemon on every node: it keeps the routes to other nodes' pods, ends a drain, and renews a master's certificates.
 
+use std::os::unix::fs::MetadataExt;
 use std::thread;
 use std::time::Duration;
 
@@ -28,17 +29,18 @@ const TURN_MS: i64 = 600_000;
 pub(super) const PROTOCOL: &str = "113";
 pub(super) const TABLE: &str = "quorate_pods";
 
-/// Never ends.
-pub fn keep() -> ! {
+/// Ends when the host has another program, which systemd then starts.
+pub fn keep() {
     // A master that waits for its pods must not leave the routes alone meanwhile.
-    thread::spawn(|| repeat(certificates));
-    repeat(|node| network(node).and(back_in_use(node)))
+    thread::spawn(|| repeat(|node| network(node).and(back_in_use(node)), || true));
+    let file = |path: &str| std::fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
+    repeat(certificates, || file(wire::PROGRAM).zip(file("/proc/self/exe")).is_none_or(|(there, own)| there == own));
 }
 
 /// What goes wrong is logged once.
-fn repeat(work: impl Fn(&Node) -> Result<(), Error>) -> ! {
+fn repeat(work: impl Fn(&Node) -> Result<(), Error>, goes_on: impl Fn() -> bool) {
     let mut said = None;
-    loop {
+    while goes_on() {
         let trouble = settings().and_then(|node| work(&node)).err().map(|error| error.to_string());
         if let Some(trouble) = trouble.as_ref().filter(|_| trouble != said) {
             tracing::warn!("{trouble}");
@@ -147,7 +149,7 @@ mod tests {
     #[test]
     fn only_routes_that_differ_are_touched() {
         let routes = [12, 13, 14].map(|n| (format!("10.244.{n}.0/24"), [10, 0, 0, n].into())).into();
-        let node = Node { name: "a".to_owned(), drain_s: 1, pods: None, routes, other_masters: vec![] };
+        let node = Node { name: "a".to_owned(), drain_s: 1, pods: None, routes, other_masters: vec![], proxy: None };
         let listed = "10.244.12.0/24 via 10.0.0.12 dev eth0 \n10.244.13.0/24 via 10.0.0.9 dev eth0 \n10.244.15.0/24 via 10.0.0.15 dev eth0 \n";
         let expected = "route delete 10.244.15.0/24 proto 113\nroute replace 10.244.13.0/24 via 10.0.0.13 proto 113\n\
                         route replace 10.244.14.0/24 via 10.0.0.14 proto 113\n";

@@ -4,6 +4,7 @@ mod addons;
 mod api;
 mod credentials;
 mod drain;
+mod etcd_secret;
 mod facts;
 mod keeper;
 mod master;
@@ -42,6 +43,8 @@ pub(crate) fn perform(work: &Work) -> Result<(), Error> {
         Work::Master { master, .. } => master::bring_about(master),
         Work::Kubelet { version, drain } => node::switch(version, *drain),
         Work::Addons { addons, nodes, ready } => addons::apply(addons, nodes, *ready),
+        Work::EtcdSecret => etcd_secret::make(),
+        Work::Unenrol { .. } => node::unenrol(),
         Work::Halt { .. } => reset::halt(),
         Work::Leave { node } => drain::forget(node),
     }

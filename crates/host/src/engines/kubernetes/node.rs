@@ -96,6 +96,15 @@ pub(super) fn enrol(issued: Option<&Issued>) -> Result<(), Error> {
     if crate::systemd::unit(KUBELET).active == "active" { systemctl("restart", KUBELET) } else { Ok(()) }
 }
 
+pub(super) fn unenrol() -> Result<(), Error> {
+    match fs::remove_file(KUBELET_IDENTITY) {
+        Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
+            Err(Error::file("cannot remove", KUBELET_IDENTITY)(error))
+        }
+        _ => Ok(()),
+    }
+}
+
 pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
     let (node, api) = (settings()?, Api::node(None).map_err(Error::Noted)?);
     let before = Pause::Upgrade.begin(&api, &node.name)?;

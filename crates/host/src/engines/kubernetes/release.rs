@@ -2,12 +2,16 @@
 
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
+use std::net::IpAddr;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use ipnet::IpNet;
 use wire::Note;
-use wire::kubernetes::{CURRENT, PAUSE, PROGRAMS, RELEASES, Release, images, lists_images, minor, nested, program};
+use wire::kubernetes::{
+    CURRENT, PAUSE, PROGRAMS, Proxy, RELEASES, Release, images, lists_images, minor, nested, program,
+};
 
 use super::{directory, link, put, read, write};
 use crate::bootstrap::hash;
@@ -56,13 +60,30 @@ pub(super) fn keep_only(kept: &[&str]) {
     }
 }
 
+/// By the rules that containerd has for its exceptions.
+fn leads_to(proxy: &Proxy, url: &str) -> bool {
+    let host =
+        url.parse::<ureq::http::Uri>().ok().and_then(|uri| uri.host().map(str::to_ascii_lowercase)).unwrap_or_default();
+    let covers = |entry: &String| match (entry.parse::<IpNet>(), host.parse::<IpAddr>()) {
+        (Ok(network), Ok(address)) => network.contains(&address),
+        _ => host == *entry || host.ends_with(&format!(".{entry}")),
+    };
+    !proxy.except.iter().any(covers)
+}
+
+fn proxy() -> Option<Proxy> {
+    super::settings().ok()?.proxy
+}
+
 /// A file on this host, or at an address.
 pub(super) fn open(from: &str) -> io::Result<Box<dyn Read>> {
     if from.starts_with('/') {
         return Ok(Box::new(File::open(from)?));
     }
     let ours = fs::read(wire::bootstrap::AUTHORITY).unwrap_or_default();
-    let answer = web::downloads(ANSWER, &ours).get(from).call().map_err(web::plain)?;
+    let proxy = proxy().filter(|proxy| leads_to(proxy, from)).map(|proxy| ureq::Proxy::new(&proxy.url));
+    let request = web::downloads(ANSWER, &ours).get(from).config().proxy(proxy.transpose().map_err(web::plain)?);
+    let answer = request.build().call().map_err(web::plain)?;
     if answer.status() != 200 {
         return Err(io::Error::other(format!("HTTP {}", answer.status())));
     }
@@ -128,7 +149,12 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
     let listed = command::succeed(&kubeadm(version), &lists_images(version, repository), command::SHORT)?.stdout;
     // Without --debug it asks for the progress ten times a second, and prints it.
     let ctr = |words: &[&str]| {
-        command::succeed("ctr", &[&["--debug", "--namespace", "k8s.io", "images"], words].concat(), PULL)
+        let words = [&["ctr", "--debug", "--namespace", "k8s.io", "images"], words].concat();
+        // It pulls by itself, not through containerd.
+        match proxy().map(|proxy| proxy.environment()) {
+            Some(set) => command::succeed("env", &[&set.each_ref().map(String::as_str)[..], &words].concat(), PULL),
+            None => command::succeed("ctr", words.get(1..).unwrap_or_default(), PULL),
+        }
     };
     let present = ctr(&["check", "--quiet"])?.stdout;
     for image in images(&listed, repository, *master).iter().filter(|image| !present.lines().any(|has| has == *image)) {
@@ -147,6 +173,15 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_proxy_is_not_asked_for_what_is_exempt() {
+        let proxy =
+            Proxy { url: String::new(), except: ["example.com", "10.0.0.0/8", "192.0.2.1"].map(str::to_owned).into() };
+        let asked = |host: &str| leads_to(&proxy, &format!("https://{host}/release"));
+        assert!(!["example.com", "A.Example.com:8443", "10.1.2.3", "192.0.2.1"].into_iter().any(asked));
+        assert!(["anexample.com", "example.org", "192.0.2.10"].into_iter().all(asked));
+    }
 
     #[test]
     fn a_program_gets_its_name_only_with_its_sum() {

@@ -28,6 +28,10 @@ fn the_control_plane_survives_its_masters() {
     eventually("no token is left", LIMIT, || {
         !demo.kubectl("node1", "-n kube-system get secrets").contains("bootstrap-token")
     });
+    demo.edit("name: node5,", "name: other,");
+    let renamed = demo.run(&["plan"]);
+    assert!(renamed.code != 0 && format!("{renamed:?}").contains("as the node node5"), "{renamed:?}");
+    demo.edit("name: other,", "name: node5,");
     demo.start_pods();
     demo.pods_answer("node1", &NODES);
 

@@ -21,7 +21,7 @@ pub const MASTERS: [&str; 3] = ["node1", "node2", "node3"];
 pub const LIMIT: Duration = Duration::from_secs(180);
 
 /// The CoreDNS of these images is newer than that of 1.20, and reads one more kind of object.
-const NEWER_COREDNS: &str = "systemd-run -E HOME=/root sh -c 'until kubectl create clusterrole slices --verb=list,watch \
+pub const NEWER_COREDNS: &str = "systemd-run -E HOME=/root sh -c 'until kubectl create clusterrole slices --verb=list,watch \
     --resource=endpointslices.discovery.k8s.io; do sleep 3; done; until kubectl create clusterrolebinding slices \
     --clusterrole=slices --serviceaccount=kube-system:coredns; do sleep 3; done'";
 
@@ -60,7 +60,8 @@ impl Demo {
         let roles = format!("{}1{}, roles: [", demo.prefix(), &source[4..]);
         demo.edit(&roles, &format!("{roles}bootstrap, "));
         let pair = format!("  bootstrap: {{ signer: {} }}\n", made.rsplit(' ').next().unwrap().trim());
-        let endpoint = format!("    - {{ name: bootstrap, host: {source}, names: [bootstrap.example.com] }}\n");
+        let ports = if file.contains("portsBy") { " ports: [5443]," } else { "" };
+        let endpoint = format!("    - {{ name: bootstrap, host: {source},{ports} names: [bootstrap.example.com] }}\n");
         demo.edit("  endpoints:\n", &format!("{pair}  endpoints:\n{endpoint}"));
         if versions[0].starts_with("1.20.") {
             demo.sh("node1", NEWER_COREDNS);

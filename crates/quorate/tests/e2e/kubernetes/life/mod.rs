@@ -1,10 +1,12 @@
 //! The life of a Kubernetes: hosts come and go, versions change, certificates end. For a proof alone.
 
+mod rainbond;
+
 use std::time::Duration;
 
 use lab::Release;
 
-use super::site::{EXAMPLE, LIMIT, MASTERS, Requests, web};
+use super::site::{EXAMPLE, LIMIT, MASTERS, NEWER_COREDNS, Requests, web};
 use super::{FAILOVER, NODES};
 use crate::support::{Demo, eventually};
 use crate::writer::Writer;
@@ -12,6 +14,15 @@ use crate::writer::Writer;
 fn without(hosts: &[&str]) -> String {
     let stays = |line: &&str| !hosts.iter().any(|host| line.contains(&format!("name: {host},")));
     EXAMPLE.lines().filter(stays).map(|line| format!("{line}\n")).collect()
+}
+
+/// With the oldest release that is known, whose pods have their tokens from Secrets.
+fn with_database(not: &[&str]) -> String {
+    let database = "    - { name: database, vip: 10.88.0.101 }\n  database: { replication: {}, backup: { to: { directory: { path: /srv/backup } } }, schemas: [{ name: platform }] }\n\n  platform:";
+    without(not)
+        .replace("[control]", "[control, database]")
+        .replace("\n  platform:", database)
+        .replace("1.29.4", "1.20.3")
 }
 
 #[track_caller]
@@ -138,13 +149,9 @@ fn certificates_are_renewed(demo: &Demo) {
     });
 }
 
-/// With the oldest release that is known, on hosts that do everything.
 #[test]
 fn a_full_etcd_of_kubernetes_does_not_keep_the_database_from_failing_over() {
-    let database = "    - { name: database, vip: 10.88.0.101 }\n  database: { replication: {}, backup: { to: { directory: { path: /srv/backup } } }, schemas: [{ name: platform }] }\n\n  platform:";
-    let file =
-        without(&["node4", "node5"]).replace("[control]", "[control, database]").replace("\n  platform:", database);
-    let file = file.replace("1.29.4", "1.20.3");
+    let file = with_database(&["node4", "node5"]);
     let mut demo = Demo::with_kubernetes("e2e-kube-full", (&file, "node3"), 3, &["1.20.3"], Release::Bookworm);
     demo.start_pods();
     demo.pods_answer("node1", &MASTERS);
@@ -203,14 +210,48 @@ fn comes_back_under_other_authorities(demo: &mut Demo) {
     let authority = || demo.sh("node1", "cat /etc/kubernetes/pki/ca.crt");
     let former = authority();
     demo.run(&["snapshot", "save", "--kubernetes", &snapshot]).expect(0);
+    std::fs::remove_file(format!("{snapshot}.pki")).unwrap();
     demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);
     demo.settles(&["apply", "--yes", "--from", &bundle]);
     assert!(authority() != former && !demo.kubectl("node1", "get services").contains("web"));
-    demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    let restored = demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    assert!(restored.stdout.contains("reboot all nodes"), "{restored:?}");
     let published = || demo.kubectl("node1", "-n kube-system get configmap kube-root-ca.crt -o 'jsonpath={.data.*}'");
     eventually("pods are given the new authority", LIMIT, || published() == authority());
     demo.lab.kill("node1").and_then(|()| demo.lab.start("node1")).unwrap();
     demo.is_well();
     demo.pods_answer("node1", &["node1"]);
+    demo.nothing_to_do();
+}
+
+#[test]
+fn after_a_total_loss_the_backups_bring_pods_and_authorities_back() {
+    let demo = Demo::with_kubernetes(
+        "e2e-kube-lost",
+        (&with_database(&["node4", "node5"]), "node3"),
+        3,
+        &["1.20.3"],
+        Release::Bookworm,
+    );
+    demo.start_pods();
+    let [snapshot, other, bundle] =
+        ["saved", "other", "site.tar"].map(|name| demo.directory().join(name).display().to_string());
+    demo.sh("node3", "rm -rf /srv/backup/demo/kubernetes; systemctl start quorate-binlogs");
+    assert_eq!(demo.try_sh("node3", "grep -rl 'PRIVATE KEY' /srv/backup").1, "");
+    let name = demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json()[0]["name"].clone();
+    let former = demo.api_write();
+    demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);
+    demo.sh("node1", NEWER_COREDNS);
+    demo.settles(&["apply", "--yes", "--from", &bundle]);
+    let since = demo.api_write();
+    assert!(!former() && since());
+
+    demo.run(&["snapshot", "save", "--kubernetes", &other]).expect(0);
+    demo.run(&["snapshot", "save", "--kubernetes", "--backup", name.as_str().unwrap(), &snapshot]).expect(0);
+    std::fs::copy(format!("{snapshot}.pki"), format!("{other}.pki")).unwrap();
+    refused(&demo, &["snapshot", "restore", "--replace", "--yes", "--kubernetes", &other], "another Kubernetes");
+    demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    demo.pods_answer("node2", &MASTERS);
+    assert!(former() && !since());
     demo.nothing_to_do();
 }

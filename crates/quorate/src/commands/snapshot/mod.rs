@@ -1,5 +1,7 @@
 //! `quorate snapshot`: etcd's data in a file, and back.
 
+mod kubernetes;
+
 use std::fs::{File, OpenOptions};
 use std::io::{IsTerminal, Read};
 use std::os::unix::fs::OpenOptionsExt;
@@ -10,6 +12,7 @@ use backup::snapshot::Proof;
 use model::HostName;
 use runner::backup::{For, host_for};
 use runner::snapshot::{self, Which};
+use secret::Secret;
 use ssh::Limits;
 use wire::Note;
 use wire::backup::ListedSnapshot;
@@ -54,19 +57,6 @@ fn load(file: &FileArgs, which: Which, texts: &Texts) -> Result<Context, Failure
     Ok(context)
 }
 
-/// Whether a snapshot has what every Kubernetes has. With any other one, the kubelets would end all pods.
-fn has_kubernetes(path: &Path) -> std::io::Result<bool> {
-    const KEY: &[u8] = b"/registry/namespaces/kube-system";
-    let (mut file, mut piece) = (File::open(path)?, Vec::new());
-    while (&mut file).take(1 << 20).read_to_end(&mut piece)? > 0 {
-        if piece.windows(KEY.len()).any(|bytes| bytes == KEY) {
-            return Ok(true);
-        }
-        piece.drain(..piece.len().saturating_sub(KEY.len()));
-    }
-    Ok(false)
-}
-
 fn listed(connected: &mut Connected, which: Which, texts: &Texts) -> Result<Vec<ListedSnapshot>, Failure> {
     let target = connected.list(texts)?;
     let cluster = &connected.context.cluster;
@@ -98,9 +88,10 @@ struct Saved<'p> {
 }
 
 impl<'p> Saved<'p> {
-    fn new(to: &'p Path) -> Result<Self, Failure> {
-        if to.exists() {
-            return Err(Failure::note(exit::USAGE, Note::new("snapshot-exists").with("path", to.display())));
+    fn new(to: &'p Path, which: Which) -> Result<Self, Failure> {
+        let beside = which.map(|_| kubernetes::beside(to));
+        if let Some(path) = [Some(to), beside.as_deref()].into_iter().flatten().find(|path| path.exists()) {
+            return Err(Failure::note(exit::USAGE, Note::new("snapshot-exists").with("path", path.display())));
         }
         let mut part = to.as_os_str().to_owned();
         part.push(".part");
@@ -113,15 +104,24 @@ impl<'p> Saved<'p> {
     }
 
     /// Keeps what came whole, and nothing else.
-    fn end(self, saved: Result<u64, runner::Error>, texts: &Texts) -> Result<ExitCode, Failure> {
+    fn end(
+        self,
+        saved: Result<u64, runner::Error>,
+        authorities: Option<Secret>,
+        texts: &Texts,
+    ) -> Result<ExitCode, Failure> {
         let bytes = saved?;
         self.file.sync_all().map_err(|error| unwritable(self.to, &error))?;
         if !is_whole(&self.part)? {
             return Err(Failure::note(exit::FAILED, Note::new("snapshot-not-whole")));
         }
+        let beside = authorities.map(|text| kubernetes::keep(self.to, &text)).transpose()?;
         std::fs::rename(&self.part, self.to).map_err(|error| unwritable(self.to, &error))?;
         let arguments = [("path", self.to.display().to_string()), ("size", (bytes >> 10).to_string())];
         println!("{}", texts.get("snapshot-saved", &arguments));
+        if let Some(path) = beside {
+            println!("{}", texts.get("snapshot-authorities-saved", &[("path", path.display().to_string())]));
+        }
         Ok(ExitCode::SUCCESS)
     }
 }
@@ -139,13 +139,14 @@ fn unwritable(path: &Path, error: &std::io::Error) -> Failure {
 }
 
 fn save(to: &Path, file: &FileArgs, which: Which, texts: &Texts) -> Result<ExitCode, Failure> {
-    let mut saved = Saved::new(to)?;
+    let mut saved = Saved::new(to, which)?;
     let context = load(file, which, texts)?;
-    let (context, runtime, fleet) = running::connect(context, file, Limits::default(), texts)?;
+    let (context, runtime, mut fleet) = running::connect(context, file, Limits::default(), texts)?;
+    let authorities = which.map(|_| runtime.block_on(kubernetes::present(&mut fleet))).transpose()?;
     let link = snapshot::member(which, &context.cluster, &fleet);
     let take = SnapshotRequest::Take(of(which));
     let bytes = runtime.block_on(async { snapshot::save(&link?, take, &mut saved.file, to).await });
-    saved.end(bytes, texts)
+    saved.end(bytes, authorities.map(|it| it.text()), texts)
 }
 
 /// One that lies beside the backups.
@@ -156,7 +157,7 @@ fn fetch(
     key: Option<&Path>,
     texts: &Texts,
 ) -> Result<ExitCode, Failure> {
-    let mut saved = Saved::new(to)?;
+    let mut saved = Saved::new(to, which)?;
     let mut connected = Connected::to(file, texts)?;
     let identity = connected.keys(key)?;
     let snapshots = listed(&mut connected, which, texts)?;
@@ -171,11 +172,12 @@ fn fetch(
         }
     }
     let (cluster, fleet) = (&connected.context.cluster, &mut connected.fleet);
-    let bytes = connected.runtime.block_on(async {
-        let link = host_for(cluster, fleet, For::Reading).await?;
-        snapshot::save(&link, SnapshotRequest::Open { of: of(which), name, identity }, &mut saved.file, to).await
-    });
-    saved.end(bytes, texts)
+    let (link, runtime) = (connected.runtime.block_on(host_for(cluster, fleet, For::Reading))?, &connected.runtime);
+    let authorities = which.map(|_| runtime.block_on(snapshot::authorities(&link, name.clone(), identity.clone())));
+    let authorities = authorities.transpose()?.flatten();
+    let open = SnapshotRequest::Open { of: of(which), name, identity };
+    let bytes = runtime.block_on(snapshot::save(&link, open, &mut saved.file, to));
+    saved.end(bytes, authorities, texts)
 }
 
 fn is_whole(path: &Path) -> Result<bool, Failure> {
@@ -205,7 +207,7 @@ fn restore(
         return Err(Failure::note(exit::USAGE, Note::new("snapshot-damaged").with("path", from.display())));
     }
     let context = load(&file, which, texts)?;
-    if context.cluster.kubernetes.is_some() && has_kubernetes(from).is_ok_and(|has| has != which.is_some()) {
+    if context.cluster.kubernetes.is_some() && kubernetes::is_of_one(from).is_ok_and(|has| has != which.is_some()) {
         let note = Note::new("kubernetes-other-snapshot").with("path", from.display());
         return Err(Failure::note(exit::USAGE, note.with("of", if which.is_some() { "other" } else { "kubernetes" })));
     }
@@ -216,6 +218,8 @@ fn restore(
     if members.facts.values().all(|facts| facts.state.is_none()) {
         return Err(Failure::note(exit::USAGE, Note::new("snapshot-nothing-there")));
     }
+    let own = which.map(|_| runtime.block_on(kubernetes::present(&mut fleet))).transpose()?;
+    let (authorities, remark) = own.map(|own| kubernetes::to_take(from, &own)).transpose()?.unwrap_or_default();
     let named = |hosts: &[HostName]| hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ");
     let present = [members.with_data, members.absent.clone()].concat();
     if !present.is_empty() && !replace {
@@ -229,6 +233,9 @@ fn restore(
             &[("path", from.display().to_string())]
         )
     );
+    if let Some(note) = remark {
+        println!("{WARN}{}{WARN:#}", texts.note(&note));
+    }
     if !members.absent.is_empty() {
         println!("{}", texts.get("snapshot-absent", &[("hosts", named(&members.absent))]));
     }
@@ -236,19 +243,23 @@ fn restore(
     if !agreed {
         return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
     }
-    let restored = snapshot::restore(which, cluster, &mut fleet, &members.facts, from, context::holder());
+    let then = authorities.as_ref().map(|_| runner::kubernetes::unenrol(cluster)).unwrap_or_default();
+    let restored = snapshot::restore(which, cluster, &mut fleet, &members.facts, (from, then), context::holder());
     let (stopper, stop) = tokio::sync::watch::channel(false);
     let listening = runtime.spawn(until_ctrl_c(stopper, texts.plain("snapshot-finishing")));
     let host = runtime.block_on(restored);
     listening.abort();
     let host = host?;
     drop((fleet, runtime));
+    if *stop.borrow() && authorities.is_some() {
+        return Err(Failure::note(exit::INTERRUPTED, Note::new("kubernetes-restore-again")));
+    }
     if *stop.borrow() {
         let word = host.map(|host| format!(" --recover-with {host}")).unwrap_or_default();
         return Err(Failure::note(exit::INTERRUPTED, Note::new("snapshot-then-apply").with("word", word)));
     }
     println!("{}", texts.plain("snapshot-restored"));
     let args = crate::args::ApplyArgs { recover_with: host.map(|h| h.to_string()), ..apply::of_file(file, true) };
-    let report = apply::carry_out(args, Aim::default(), texts)?;
+    let report = apply::carry_out(args, Aim { authorities, ..Aim::default() }, texts)?;
     Ok(report.map_or_else(|| ExitCode::from(exit::INTERRUPTED), |report| apply::ended(&report)))
 }

@@ -1,0 +1,83 @@
+//! Rainbond's installer finds on Quorate's Kubernetes what its guide asks for.
+
+use std::io::{BufRead, BufReader};
+use std::net::TcpListener;
+use std::sync::mpsc;
+
+use lab::Release;
+
+use crate::kubernetes::site::{LIMIT, MASTERS};
+use crate::support::{Demo, eventually};
+
+const EXAMPLE: &str = include_str!("../../../../../../examples/rainbond-5.17-kubernetes.yaml");
+
+#[test]
+fn helm_is_all_that_is_left() {
+    let file = EXAMPLE.replace("1.27.16", "1.20.3").replace("glusterfs: {}", "glusterfs: { systemDisk: true }");
+    let demo = Demo::with_kubernetes("e2e-kube-rainbond", (&file, "node3"), 3, &["1.20.3"], Release::Bookworm);
+    demo.nothing_to_do();
+    let output = demo.directory().join("handover");
+    let said = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
+    assert!(said.contains("helm install rainbond") && !said.contains("rke") && !said.contains("ssh-"), "{said}");
+    let values = std::fs::read_to_string(output.join("values.yaml")).unwrap();
+    let members: Vec<_> =
+        values.lines().filter_map(|line| line.trim().strip_prefix("- \"")?.strip_suffix('"')).collect();
+    let name = values.lines().find_map(|line| line.trim().strip_prefix("secretName: ")).unwrap();
+    let all_take_writes = || {
+        let files = "for f in ca cert key; do kubectl -n rbd-system get secret $0 -o jsonpath={.data.$f-file} | base64 -d > $f; done";
+        demo.sh("node2", &format!("cd /root; {}", files.replace("$0", name)));
+        for member in &members {
+            demo.sh(
+                "node2",
+                &format!("cd /root; etcdctl --cacert ca --cert cert --key key --endpoints {member} put /rainbond/a b"),
+            );
+        }
+    };
+    assert_eq!(members.len(), MASTERS.len());
+    all_take_writes();
+
+    demo.kubectl("node1", &format!("-n rbd-system patch secret {name} -p '{{\"data\":{{\"key-file\":\"eA==\"}}}}'"));
+    demo.settles(&["apply", "--yes"]);
+    all_take_writes();
+    demo.kubectl(
+        "node1",
+        &format!("-n rbd-system delete secret {name}; kubectl -n rbd-system create secret generic {name}"),
+    );
+    demo.nothing_to_do();
+    images_come_through_the_proxy(&demo);
+    the_keeper_takes_up_a_new_program(&demo);
+}
+
+fn images_come_through_the_proxy(demo: &Demo) {
+    let proxy = TcpListener::bind(format!("{}1:0", demo.prefix())).unwrap();
+    let (address, (sender, asked)) = (proxy.local_addr().unwrap(), mpsc::channel());
+    std::thread::spawn(move || {
+        proxy
+            .incoming()
+            .flatten()
+            .filter_map(|it| BufReader::new(it).lines().next()?.ok())
+            .try_for_each(|line| sender.send(line))
+    });
+    demo.edit("1.20.3", &format!("1.20.3, proxy: 'http://{address}', noProxy: [inside.invalid]"));
+    demo.settles(&["apply", "--yes"]);
+    for (pod, registry) in [("a", "hub.inside.invalid"), ("b", "bootstrap.example.com"), ("c", "outside.invalid")] {
+        demo.kubectl("node1", &format!("run {pod} --image={registry}/none:1"));
+        eventually("it was tried", LIMIT, || demo.kubectl("node1", &format!("get pod {pod}")).contains("ImagePull"));
+    }
+    let lines: Vec<_> = asked.try_iter().collect();
+    assert!(!lines.is_empty() && lines.iter().all(|line| line.starts_with("CONNECT outside.invalid:443")), "{lines:?}");
+
+    // Quorate's own downloads take the same way.
+    demo.edit("1.20.3", "1.20.4, programs: 'https://programs.invalid'");
+    demo.run(&["apply", "--yes"]).expect(1);
+    assert!(asked.try_iter().any(|line| line.starts_with("CONNECT programs.invalid:443")));
+}
+
+fn the_keeper_takes_up_a_new_program(demo: &Demo) {
+    let before = demo.invocation("node1", "quorate-kube-keeper");
+    assert_eq!(demo.sh("node1", "systemctl show -P NRestarts quorate-kube-keeper"), "0\n");
+    demo.sh("node1", &format!("p=$(realpath {}); cp $p $p.new; mv $p.new $p", wire::PROGRAM));
+    eventually("it runs anew", LIMIT, || {
+        ![before.trim(), ""].contains(&demo.invocation("node1", "quorate-kube-keeper").trim())
+    });
+}

@@ -1,0 +1,38 @@
+# Rainbond 5.17 with all that it stands on from this one file: Kubernetes, its etcd, the database and shared files.
+# After `quorate apply`, `quorate handover` prints the two Helm commands that are left. Any one host may be lost.
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata:
+  name: demo
+spec:
+  ssh:
+    user: root
+    keyFile: ~/.ssh/id_ed25519
+
+  networks:
+    - { name: lan, cidr: 10.88.0.0/24 }
+
+  hosts:
+    # Masters are the control hosts; gateway, compute and build hosts are workers.
+    - { name: node1, address: 10.88.0.11, roles: [control, gateway, compute, build, database, storage] }
+    - { name: node2, address: 10.88.0.12, roles: [control, gateway, compute, build, database, storage] }
+    - { name: node3, address: 10.88.0.13, roles: [control, gateway, compute, build, database, storage] }
+
+  endpoints:
+    - { name: platform, vip: 10.88.0.100, portsBy: platform, ports: [80, 443, 6060, 7070, 8443], names: [rainbond.example.com] }
+    - { name: database, vip: 10.88.0.101 }
+    - { name: control, vip: 10.88.0.102 }
+
+  database:
+    replication: {}
+    schemas: [{ name: console }, { name: region }]
+
+  storage:
+    glusterfs: {}                           # needs a filesystem of its own at /srv/glusterfs
+    export: { vip: 10.88.0.106 }
+
+  platform: { kind: rainbond, version: 5.17, kubernetes: 1.27.16 }
+
+  services:
+    # The one that comes with Rainbond runs on one host.
+    - { name: registry, external: { address: registry.example.com }, capability: artifacts }
