@@ -241,6 +241,12 @@ fn after_a_total_loss_the_backups_bring_pods_and_authorities_back() {
     let name = demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json()[0]["name"].clone();
     let former = demo.api_write();
     demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);
+    for host in MASTERS {
+        demo.sh(
+            host,
+            "systemctl stop mariadb; mv /var/lib/mysql /var/lib/mysql.old && mariadb-install-db --user=mysql",
+        );
+    }
     demo.sh("node1", NEWER_COREDNS);
     demo.settles(&["apply", "--yes", "--from", &bundle]);
     let since = demo.api_write();
