@@ -69,6 +69,11 @@ impl Demo {
         if file.contains("/srv/backup") {
             demo.sh("node3", "mkdir /srv/backup");
         }
+        // Packages of the part before Kubernetes cannot come from the bundle.
+        for host in MASTERS.into_iter().filter(|_| file.contains("export:")) {
+            demo.install(host, &["nfs-ganesha-gluster"]);
+            demo.sh(host, "systemctl stop nfs-ganesha");
+        }
         let bundle = demo.directory().join("site.tar");
         demo.settles(&["apply", "--yes", "--from", bundle.to_str().unwrap()]);
         demo
