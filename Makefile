@@ -53,6 +53,7 @@ bench: build ## Deploying beside Ansible and pyinfra, reckoning beside SCRAM, gr
 	bench/gateway.py --lvs
 	bench/storage.py
 	bench/bootstrap.py
+	bench/kubernetes.py
 	bench/open_psa.py
 	bench/survive.py
 	bench/failover.py

@@ -24,3 +24,4 @@ spec:
     - { name: control, vip: 10.88.0.100, names: [api.example.com] }
 
   platform: { kind: kubernetes, version: 1.29.4 }
+  # 如需每小时制作快照，请在上一行中加入：backup: { to: { directory: { path: /mnt/backup } } }

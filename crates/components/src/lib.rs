@@ -40,7 +40,7 @@ mod time;
 mod vip;
 
 pub use agent::{CONFIGURATION as AGENT_CONFIGURATION, UNIT as AGENT_UNIT, config as agent_config};
-pub use backup::{kept_in as backups_in, masters as backup_masters};
+pub use backup::{keepers as backup_keepers, kept_in as backups_in, unsaved as kubernetes_unsaved};
 pub use component::{
     Addresses, At, COPY_LIMIT, Caller, ClusterFacts, Component, Deployable, Engine, Finding, Membership, Metric, Once,
     Port, Rollout, Severity, Snapshots, Start, Verdict, Watch, Words,
@@ -119,6 +119,7 @@ const OWN: &[&dyn Component] = &[
     &kubernetes::Kubelet,
     &kubernetes::Addons,
     &etcd::Etcd::OfKubernetes,
+    &backup::Snapshots,
 ];
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();
 

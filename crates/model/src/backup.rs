@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
-use crate::types::{HostName, SecretSource};
+use crate::types::{Cluster, HostName, SecretSource};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Backup {
@@ -21,9 +21,25 @@ pub struct Backup {
     pub files: Vec<HostName>,
 }
 
+/// Snapshots of etcd alone, for a Kubernetes beside which no database is backed up.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Snapshots {
+    pub to: BackupTo,
+    pub daily: u32,
+    pub weekly: u32,
+}
+
+impl Cluster {
+    /// The one place of its backups and snapshots.
+    pub fn backups_to(&self) -> Option<&BackupTo> {
+        let of_database = self.database.as_ref().and_then(|database| Some(&database.backup.as_ref()?.to));
+        of_database.or_else(|| Some(&self.kubernetes.as_ref()?.backup.as_ref()?.to))
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum BackupTo {
-    /// A directory on a host with the role `database`, which makes the backups.
+    /// A directory on the host that makes the backups.
     Directory { host: HostName, path: PathBuf },
     /// A bucket of an S3-compatible store; any host with the role `database` makes them.
     S3 {

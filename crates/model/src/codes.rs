@@ -155,6 +155,8 @@ codes! {
     KUBERNETES_KEY = "kubernetes-key" ["key", "kind", "takes"];
     KUBERNETES_BENEATH = "kubernetes-beneath" ["kind"];
     KUBERNETES_VALUE = "kubernetes-value" ["key", "value"];
+    SNAPSHOTS_HOST = "snapshots-host" ["name", "nearest", "expected"];
+    SNAPSHOTS_TWICE = "snapshots-twice" [];
     KUBERNETES_LACKS = "kubernetes-lacks" ["why"];
     PLATFORM_PATH = "platform-path" ["key"];
     PLATFORM_VERSION = "platform-version" ["kind", "version", "expected"];

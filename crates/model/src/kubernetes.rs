@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 use ipnet::Ipv4Net;
 use serde::{Deserialize, Serialize};
 
+use crate::backup::Snapshots;
 use crate::platform::Platform;
 use crate::types::{Cluster, Host, Role};
 
@@ -26,6 +27,11 @@ pub struct Kubernetes {
     pub proxy: Option<String>,
     /// Domains, addresses and networks that the file exempts from it.
     pub no_proxy: Vec<String>,
+    /// It keeps its data in the cluster's etcd, not in one of its own.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub shares_etcd: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backup: Option<Snapshots>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -74,6 +80,11 @@ impl Kubernetes {
 }
 
 impl Cluster {
+    /// Whether Kubernetes keeps its data in the cluster's etcd.
+    pub fn shares_etcd(&self) -> bool {
+        self.kubernetes.as_ref().is_some_and(|kubernetes| kubernetes.shares_etcd)
+    }
+
     /// None where Quorate deploys no Kubernetes.
     pub fn masters(&self) -> Vec<&Host> {
         if self.kubernetes.is_some() { self.with_role(Role::Control) } else { vec![] }

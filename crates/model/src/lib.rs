@@ -34,7 +34,7 @@ mod types;
 mod yaml;
 
 pub use availability::{Availabilities, Availability};
-pub use backup::{Backup, BackupTo, Schedule};
+pub use backup::{Backup, BackupTo, Schedule, Snapshots};
 pub use bootstrap::{Bootstrap, BootstrapDns, DnsServer};
 pub use capability::Capability;
 pub use charset::Charset;

@@ -99,7 +99,7 @@ fn of_once(was: &model::Service, now: &model::Service) -> Vec<Note> {
 
 /// The host and the directory that backups are kept in.
 fn backups_in(cluster: &Cluster) -> Option<(&HostName, &Path)> {
-    match &cluster.database.as_ref()?.backup.as_ref()?.to {
+    match cluster.backups_to()? {
         BackupTo::Directory { host, path } => Some((host, path)),
         BackupTo::S3 { .. } => None,
     }

@@ -223,7 +223,8 @@ fn run(
         step.limit_s = CONFIGURE_LIMIT;
     }
     step.resources.extend_from_slice(then);
-    step.changes.extend(then.iter().map(|act| of_act(act, ChangeKind::Change)));
+    let kind = |act: &Resource| if act.disturbs() { ChangeKind::Restart } else { ChangeKind::Change };
+    step.changes.extend(then.iter().map(|act| of_act(act, kind(act))));
     if let Some(host) = cluster.host(&part.host) {
         step.awaits = part.component.awaits(cluster, host);
     }

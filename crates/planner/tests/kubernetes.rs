@@ -4,11 +4,11 @@
 
 use std::collections::BTreeMap;
 
-use components::{At, ClusterFacts, Start};
+use components::{At, Capability, ClusterFacts, Losses, Start};
 use model::{Cluster, HostName};
-use planner::Plan;
 use planner::desired::{Supply, parts, per_host};
 use planner::steps::Comparisons;
+use planner::{ChangeKind, Plan};
 use wire::kubernetes::{self, NodeFacts, Work};
 use wire::{Comparison, Difference, Fact, FactQuery, Facts, Resource};
 
@@ -113,7 +113,9 @@ fn no_master_is_the_first_and_none_needs_the_address() {
 fn an_upgrade_goes_on_from_any_step_and_no_kubelet_passes_an_api_server() {
     let whole = plan(&cluster("1.30.3"), &running("1.29.4"), &Difference::None);
     let disturbing: Vec<_> = whole.steps.iter().filter(|step| step.disturbs).map(|step| step.id.as_str()).collect();
-    assert_eq!(disturbing.len(), 3 + 5);
+    let restarts =
+        whole.steps.iter().flat_map(|step| &step.changes).filter(|change| change.kind == ChangeKind::Restart);
+    assert_eq!([disturbing.len(), restarts.count()], [3 + 5; 2]);
     assert!(disturbing[..3].iter().all(|id| id.starts_with("kubernetes/")));
     assert!(disturbing.windows(2).all(|pair| waits_for(&whole, pair[1], pair[0])));
     assert!(
@@ -190,6 +192,7 @@ fn what_pods_and_certificates_have_cannot_change() {
     for (from, to, code) in [
         ("1.29.4", "1.29.4, podNetwork: 10.200.0.0/16", "kubernetes-fixed"),
         ("1.29.4", "1.29.4, networkPlugin: none", "kubernetes-fixed"),
+        ("1.29.4", "1.29.4, etcd: shared", "kubernetes-fixed"),
         ("10.88.0.100", "10.88.0.99", "kubernetes-fixed"),
         ("[compute]", "[build]", "kubernetes-node-stays"),
         ("1.29.4", "1.29", "kubernetes-lacks"),
@@ -227,14 +230,65 @@ fn coredns_gets_servers_that_a_pod_can_reach() {
 }
 
 #[test]
-fn backups_that_no_master_makes_are_said_to_lack_kubernetes() {
-    let unsaved = |role: &str| {
-        let database = "    - { name: database, host: HOST }\n  database: { single: {}, backup: { to: { directory: { path: /mnt/b } } } }\n  platform:";
+fn snapshots_are_taken_by_masters_or_said_to_lack() {
+    const DIRECTORY: &str = "backup: { to: { directory: { path: /mnt/b } } }";
+    const STORE: &str = "backup: { to: { s3: { endpoint: 'https://s3.example.com', bucket: abc, accessKeyFrom: { env: A }, secretKeyFrom: { env: B } } } }";
+    let of_database = |role: &str, backup: &str| {
         let host = if role == "control" { "node1" } else { "node4" };
-        let file = EXAMPLE.replacen(&format!("[{role}]"), &format!("[{role}, database]"), 1);
-        let cluster = model::parse(&file.replace("\n  platform:", &database.replace("HOST", host))).unwrap();
-        let found = planner::preflight::preflight(&cluster, &BTreeMap::new(), &BTreeMap::new(), &BTreeMap::new());
-        found.iter().any(|finding| finding.note.code == "preflight-kubernetes-unsaved")
+        let database = format!(
+            "    - {{ name: database, host: {host} }}
+  database: {{ single: {{}}, {backup} }}
+  platform:"
+        );
+        EXAMPLE.replacen(&format!("[{role}]"), &format!("[{role}, database]"), 1).replace(
+            "
+  platform:",
+            &database,
+        )
     };
-    assert_eq!([unsaved("control"), unsaved("compute")], [false, true]);
+    let with = |file: &str, keys: &str| file.replace("1.29.4", &format!("1.29.4, {keys}"));
+    for (file, takers, lacks) in [
+        (EXAMPLE.to_owned(), "", "none"),
+        (with(EXAMPLE, DIRECTORY), "node3", ""),
+        (with(EXAMPLE, STORE), "node1 node2 node3", ""),
+        (of_database("control", DIRECTORY), "", ""),
+        (of_database("compute", DIRECTORY), "", "apart"),
+        (of_database("compute", STORE), "node1 node2 node3", ""),
+        (with(&of_database("compute", STORE), "etcd: shared"), "", "shared"),
+    ] {
+        let cluster = model::parse(&file).unwrap();
+        let hosts = components::by_id("kube-snapshots").unwrap().hosts(&cluster);
+        assert_eq!(hosts.iter().map(|host| host.name.as_str()).collect::<Vec<_>>().join(" "), takers, "{file}");
+        let found = planner::preflight::preflight(&cluster, &BTreeMap::new(), &BTreeMap::new(), &BTreeMap::new());
+        let found = found.iter().find(|finding| finding.note.code == "preflight-kubernetes-unsaved");
+        assert_eq!(found.map_or("", |finding| &finding.note.args["why"]), lacks, "{file}");
+    }
+}
+
+#[test]
+fn a_shared_etcd_counts_for_the_control_plane() {
+    let cluster = cluster("1.29.4, etcd: shared");
+    let founding = plan(&cluster, &bare(&cluster), &Difference::Missing);
+    assert!(founding.steps.iter().all(|step| step.component != "kube-etcd"));
+    assert!(waits_for(&founding, "kubernetes/node2/run", "etcd/node2/run"));
+    let (_, rule) = components::capabilities(&cluster).into_iter().find(|(it, _)| *it == Capability::Control).unwrap();
+    let holds =
+        |down: &[(&str, &str)]| rule.holds(Losses::AtOnce, &|part, host| !down.contains(&(part, host.as_str())));
+    assert!(holds(&[("etcd", "node1"), ("kubernetes", "node2")]) && !holds(&[("etcd", "node1"), ("etcd", "node2")]));
+    assert!(!holds(&[("etcd", "node1"), ("kubernetes", "node2"), ("kubernetes", "node3")]));
+}
+
+#[test]
+fn another_repository_counts_only_once_its_images_are_there() {
+    let (moved, mut hosts) = (cluster("1.29.4, imageRepository: new.example.com/k8s"), running("1.29.4"));
+    let runtime = components::by_id("containerd").unwrap();
+    let told = |hosts: &Hosts| {
+        let at = At { cluster: &moved, host: &moved.hosts[0], facts: &hosts[&moved.hosts[0].name] };
+        [format!("{:?}", runtime.desired(at)), runtime.in_use(at.facts).join(" ")]
+            .map(|text| text.contains("new.example.com"))
+    };
+    assert_eq!(told(&hosts), [false, false]);
+    assert!(plan(&moved, &hosts, &Difference::None).step("containerd/node1/run").unwrap().clears_the_way());
+    has(&mut hosts, "node1").releases[0].repository = "new.example.com/k8s".to_owned();
+    assert_eq!(told(&hosts), [true, true]);
 }

@@ -158,6 +158,8 @@ pub enum BackupWork {
     Take,
     /// Bring binary logs over
     Ship,
+    /// Take snapshots of etcd, if they are due
+    Snapshots,
 }
 
 #[derive(Debug, Args)]

@@ -155,8 +155,7 @@ impl Context {
                 passwords.insert(user.to_owned(), read_secret(source, &self.home())?);
             }
         }
-        let backup = self.cluster.database.as_ref().and_then(|d| d.backup.as_ref());
-        if let Some(model::BackupTo::S3 { access_key_from, secret_key_from, .. }) = backup.map(|b| &b.to) {
+        if let Some(model::BackupTo::S3 { access_key_from, secret_key_from, .. }) = self.cluster.backups_to() {
             let keys = [(S3_ACCESS_KEY, access_key_from), (S3_SECRET_KEY, secret_key_from)];
             for (name, source) in keys {
                 passwords.insert(name.to_owned(), read_secret(source, &self.home())?);

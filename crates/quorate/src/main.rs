@@ -133,6 +133,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         }
         Command::Backup { work: BackupWork::Take } => Ok(host::backup::take_here()),
         Command::Backup { work: BackupWork::Files } => Ok(host::backup::files_here()),
+        Command::Backup { work: BackupWork::Snapshots } => Ok(host::backup::snapshots_here()),
         Command::Backup { work: BackupWork::Ship } => Ok(host::backup::ship_here()),
         Command::GaleraRecover { config } => {
             log();

@@ -27,6 +27,13 @@ pub fn makers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
     Ok(hosts.into_iter().map(|h| h.name.clone()).collect())
 }
 
+/// Those that can read what lies there, which may be snapshots of etcd alone.
+pub fn readers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
+    let hosts: Vec<_> = components::backup_keepers(cluster).into_iter().map(|host| host.name.clone()).collect();
+    let unasked = || components::kubernetes_unsaved(cluster).unwrap_or_else(|| Note::new("backup-not-asked-for"));
+    if hosts.is_empty() { Err(unasked().into()) } else { Ok(hosts) }
+}
+
 /// The same for the shared files.
 pub fn makers_of_files(cluster: &Cluster) -> Result<&[HostName], Error> {
     let hosts = cluster.database.as_ref().and_then(|d| d.backup.as_ref()).map(|backup| backup.files.as_slice());
@@ -55,7 +62,7 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
         let reached = makers.iter().find_map(|maker| fleet.links.get(maker));
         return reached.cloned().ok_or_else(|| Note::new("files-hosts-down").with("hosts", hosts).into());
     }
-    let makers = makers(cluster)?;
+    let makers = if work == For::Reading { readers(cluster)? } else { makers(cluster)? };
     let absent = |fleet: &Fleet| Error::from(why_nobody(cluster, &makers, fleet));
     if work == For::Reading {
         return makers.iter().find_map(|m| fleet.links.get(m)).cloned().ok_or_else(|| absent(fleet));
@@ -100,11 +107,12 @@ fn why_nobody(cluster: &Cluster, makers: &[HostName], fleet: &Fleet) -> Note {
     let hosts = names(&mut down.iter().map(|(h, _)| *h));
     let backup = cluster.database.as_ref().and_then(|d| d.backup.as_ref());
     match backup.map(|b| &b.to) {
+        None => Note::new("kubernetes-snapshots-down").with("hosts", hosts).with_note("error", error),
         Some(BackupTo::Directory { path, .. }) => {
             let note = Note::new("backup-host-down").with("host", hosts).with("path", path.display());
             note.with_note("error", error)
         }
-        _ => Note::new("backup-hosts-down").with("hosts", hosts).with_note("error", error),
+        Some(BackupTo::S3 { .. }) => Note::new("backup-hosts-down").with("hosts", hosts).with_note("error", error),
     }
 }
 

@@ -37,7 +37,7 @@ fn keys(bytes: &[u8]) -> Option<Secret> {
 /// Has a cluster that begins to make backups use the key that is here already. The operator's copies of it stay good, and
 /// what an earlier cluster of this name left can be opened without further ado.
 pub fn take_over(cluster: &Cluster, directory: &Path, secrets: &mut ClusterSecrets) -> Result<(), Error> {
-    if secrets.backup.is_some() || cluster.database.as_ref().is_none_or(|d| d.backup.is_none()) {
+    if secrets.backup.is_some() || cluster.backups_to().is_none() {
         return Ok(());
     }
     if let Some(identity) = read(&directory.join(BACKUP_KEY))?.as_deref().and_then(keys) {

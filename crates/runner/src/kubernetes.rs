@@ -1,7 +1,9 @@
-//! Kubernetes' authorities among the cluster's secrets, and what the operator's machine issues by them.
+//! Kubernetes from the operator's machine: its authorities among the cluster's secrets, what is issued by them, a look at it.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
+use components::inspection::Check;
 use model::Cluster;
 use pki::Intermediate;
 use pki::kubernetes::{Holder, issue, new_authority, new_signing_key, public_half};
@@ -10,9 +12,13 @@ use time::OffsetDateTime;
 use wire::kubernetes::{AUTHORITIES, CA, FRONT_PROXY_CA, SIGNING, WITH_SNAPSHOTS, Work, secret};
 use wire::resource::Issued;
 use wire::state::ClusterSecrets;
-use wire::{Note, Resource};
+use wire::{Note, Reply, Request, Resource};
 
 use crate::Error;
+use crate::fleet::Fleet;
+
+/// For one probe.
+const ANSWER: Duration = Duration::from_secs(3);
 
 /// What goes with a snapshot: the files of [`WITH_SNAPSHOTS`], by their names.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -97,6 +103,24 @@ pub fn client(secrets: &ClusterSecrets, holder: Holder<'_>, now: OffsetDateTime)
     let ca = authority(secrets, CA).ok_or_else(|| Note::new("kubernetes-none"))?;
     let issued = issue(&ca, holder, None, now).map_err(|e| Note::new("certificate-not-issued").with("error", e))?;
     Ok((issued, ca.certificate))
+}
+
+/// Whether a pod is scheduled. `None`: no API server was reached, which the masters' own probes tell.
+pub(crate) async fn schedules(cluster: &Cluster, fleet: &Fleet) -> Option<Check> {
+    let probe = components::kubernetes::schedules(cluster)?;
+    let mut seen = None;
+    // A probe has one second, which a busy scheduler may miss.
+    let masters: Vec<_> = cluster.masters().into_iter().filter_map(|master| fleet.links.get(&master.name)).collect();
+    for link in masters.into_iter().cycle().take(3) {
+        let asked = link.request(Request::Probe { probes: vec![probe.clone()] }, ANSWER).await;
+        let Ok(Reply::Probed(mut reports)) = asked else { continue };
+        match reports.pop() {
+            Some(report) if report.ok && report.note.is_none() => return Check::of("pod", [None]),
+            Some(report) if report.ok => seen = report.note.map(|note| (link.host.clone(), note)),
+            _ => {}
+        }
+    }
+    Check::of("pod", seen.map(Some))
 }
 
 #[cfg(test)]

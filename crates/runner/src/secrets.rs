@@ -94,7 +94,7 @@ pub const S3_SECRET_KEY: &str = "backup/secret-key";
 
 /// The key that opens backups is made once, and stays when the file asks for no backups any more: some may lie somewhere.
 fn complete_backup(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMap<String, Secret>) {
-    if cluster.database.as_ref().is_none_or(|d| d.backup.is_none()) {
+    if cluster.backups_to().is_none() {
         return;
     }
     let new = || BackupSecrets {

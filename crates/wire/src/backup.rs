@@ -17,14 +17,17 @@ pub struct BackupConfig {
     pub keep: Keep,
     /// Seconds between two scheduled backups.
     pub interval_s: u64,
-    /// Hosts that make backups, in the order in which they come forward; this one among them.
+    /// Hosts that make backups, in the order in which they come forward.
     pub makers: Vec<String>,
     /// Where etcd answers, whose snapshots go to the same place.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub etcd: Vec<SocketAddr>,
-    /// Those of the makers that are masters of Kubernetes, and so reach its etcd.
+    /// The masters of Kubernetes that take snapshots of its etcd.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub masters: Vec<String>,
+    /// That is the cluster's, so they only put its authorities beside those snapshots.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub shared_etcd: bool,
     /// Those of the makers that back the shared files up too, in the order in which they come forward.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub files: Vec<String>,

@@ -36,6 +36,11 @@ pub const ETCD_DATA: &str = "/var/lib/quorate-kube-etcd/quorate";
 /// For clients, for peers, and for its health and metrics.
 pub const ETCD_PORTS: [u16; 3] = [2479, 2480, 2481];
 
+/// The readings of [`Check::Quota`], in bytes; and the share in percent from which it is told.
+pub const ETCD_SIZE: &str = "etcdSize";
+pub const ETCD_QUOTA: &str = "etcdQuota";
+pub const ETCD_TIGHT: u64 = 80;
+
 /// The stems of the authorities' files in [`PKI`]. Certificate and key are secrets of the cluster ([`secret`]).
 pub const AUTHORITIES: [&str; 3] = [CA, FRONT_PROXY_CA, ETCD_CA];
 pub const CA: &str = "ca";
@@ -141,9 +146,16 @@ pub struct Master {
     pub address: SocketAddr,
     /// Where clients come, as `HOST:PORT`.
     pub endpoint: String,
-    /// Names and addresses of the API server, and of etcd's member, whose common name is the first.
+    /// Names and addresses of the API server.
     pub subjects: Vec<String>,
+    /// The same of etcd's member, whose common name is the first. None where that is of the cluster's etcd.
     pub etcd_subjects: Vec<String>,
+}
+
+impl Master {
+    pub fn shares_etcd(&self) -> bool {
+        self.etcd_subjects.is_empty()
+    }
 }
 
 /// What exists once in the cluster: kube-proxy, CoreDNS, the network plugin, rights.
@@ -255,6 +267,12 @@ pub enum Check {
     Writes { address: SocketAddr },
     /// The scheduler or the controller manager calls itself healthy.
     Healthy { program: String, port: u16 },
+    /// The kubelet does.
+    Kubelet { address: SocketAddr },
+    /// How much of its quota etcd has used, by its metrics at this address. Never a failure.
+    Quota { address: SocketAddr },
+    /// A pod with this image is given a node. It is deleted at once.
+    Schedules { image: String },
     /// Kubernetes calls this node ready, as far as it can be asked.
     Ready,
     /// The API answers at the address of its service, so kube-proxy has done its work on this node.

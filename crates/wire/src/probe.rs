@@ -122,6 +122,10 @@ pub enum ProbeKind {
         #[serde(default)]
         binlogs_every_s: Option<u64>,
     },
+    /// The same where a host takes snapshots of etcd alone.
+    Snapshots {
+        directory: Option<PathBuf>,
+    },
     /// The host's firewall refuses none of these. Ports for clients at which it lets nobody in but the cluster's hosts and
     /// these virtual IPs are readings ([`HOSTS_ONLY`]).
     Firewall {

@@ -3,18 +3,22 @@
 //!
 //! Only the hosts that make backups have it: the one whose directory they go to, or all members where they go to a store.
 
-use std::path::Path;
+mod snapshots;
+
+use std::path::{Path, PathBuf};
 
 use minijinja::context;
 use model::{Backup as Settings, BackupTo, Cluster, Host};
 use wire::backup::{BackupConfig, BackupTarget, CONFIG, CREDENTIALS, Keep, STATUS};
-use wire::{FactQuery, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{At, Component, Words};
 use crate::etcd;
 use crate::files::{directory, plain_file};
 use crate::installed::Package;
 use crate::render::render;
+
+pub(crate) use snapshots::Snapshots;
 
 pub struct Backup;
 
@@ -28,16 +32,32 @@ pub(crate) fn settings(cluster: &Cluster) -> Option<&Settings> {
 
 /// The directory that backups go to, on the host that has it.
 pub fn kept_in<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c Path> {
-    match &settings(cluster)?.to {
+    match cluster.backups_to()? {
         BackupTo::Directory { host: of, path } if *of == host.name => Some(path),
         _ => None,
     }
 }
 
-/// The hosts that make backups and reach Kubernetes' etcd.
-pub fn masters(cluster: &Cluster) -> Vec<&Host> {
+/// The hosts that reach the place of backups and snapshots.
+pub fn keepers(cluster: &Cluster) -> Vec<&Host> {
+    [Backup.hosts(cluster), Snapshots.hosts(cluster)].concat()
+}
+
+/// Those of them that reach Kubernetes' etcd, and have its authorities.
+fn masters(cluster: &Cluster) -> Vec<&Host> {
     let masters = cluster.masters();
-    Backup.hosts(cluster).into_iter().filter(|host| masters.iter().any(|master| master.name == host.name)).collect()
+    keepers(cluster).into_iter().filter(|host| masters.iter().any(|master| master.name == host.name)).collect()
+}
+
+/// Why Kubernetes, or a part of it, is in no backups.
+pub fn unsaved(cluster: &Cluster) -> Option<Note> {
+    let why = match cluster.backups_to() {
+        None => "none",
+        Some(_) if cluster.shares_etcd() => "shared",
+        Some(_) => "apart",
+    };
+    let lacks = cluster.kubernetes.is_some() && masters(cluster).is_empty();
+    lacks.then(|| Note::new("preflight-kubernetes-unsaved").with("why", why))
 }
 
 /// Whether the servers must write binary logs although nobody replicates from them.
@@ -69,10 +89,7 @@ impl Component for Backup {
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let Some(settings) = settings(at.cluster) else { return vec![] };
         let mut resources = vec![Resource::package("mariadb-backup")];
-        resources.push(directory(DIRECTORY, "root", "root", 0o700));
-        // A directory that backups go to is the operator's: its mount, its owner. Only what is below it is ours.
-        resources.push(Resource::BackupCredentials { path: CREDENTIALS.into(), credentials: None });
-        resources.push(plain_file(CONFIG, configuration(at, settings), vec![]));
+        resources.extend(told(at));
         let scheduled = format!("OnCalendar={}", settings.schedule.on_calendar());
         let mut works = vec![
             (Work { unit: TAKE, word: "take", what: "a backup of the database", limit: "12h" }, scheduled.clone()),
@@ -93,8 +110,7 @@ impl Component for Backup {
             let uses: Vec<_> = kept_in(at.cluster, at.host).into_iter().chain(reads).collect();
             resources.extend(work.files(when, &uses));
         }
-        let timer = |work: &Work| Resource::Unit { name: format!("{}.timer", work.unit), enabled: true, active: true };
-        resources.extend(works.iter().map(|(work, _)| timer(work)));
+        resources.extend(works.iter().map(|(work, _)| work.timer()));
         resources
     }
 
@@ -116,18 +132,32 @@ impl Component for Backup {
     }
 }
 
-fn probe(cluster: &Cluster, settings: &Settings) -> Probe {
-    let directory = match &settings.to {
+/// The cluster's own in the directory.
+fn folder(cluster: &Cluster) -> Option<PathBuf> {
+    match cluster.backups_to()? {
         BackupTo::Directory { path, .. } => Some(path.join(&cluster.name)),
         BackupTo::S3 { .. } => None,
-    };
+    }
+}
+
+/// What a host must know to reach the place.
+fn told(at: At<'_>) -> [Resource; 3] {
+    [
+        directory(DIRECTORY, "root", "root", 0o700),
+        // A directory that backups go to is the operator's: its mount, its owner. Only what is below it is ours.
+        Resource::BackupCredentials { path: CREDENTIALS.into(), credentials: None },
+        plain_file(CONFIG, configuration(at).unwrap_or_default(), vec![]),
+    ]
+}
+
+fn probe(cluster: &Cluster, settings: &Settings) -> Probe {
     Probe {
         component: ID.to_owned(),
         name: "fresh".to_owned(),
         kind: ProbeKind::Backup {
             status: STATUS.into(),
             interval_s: settings.schedule.interval_s(),
-            directory,
+            directory: folder(cluster),
             binlogs_every_s: Some(u64::from(settings.binlog_every) * 60),
         },
     }
@@ -158,6 +188,10 @@ struct Work {
 }
 
 impl Work {
+    fn timer(&self) -> Resource {
+        Resource::Unit { name: format!("{}.timer", self.unit), enabled: true, active: true }
+    }
+
     /// `uses`: the directories of others that it reads or writes.
     fn files(&self, when: &str, uses: &[&Path]) -> [Resource; 2] {
         let description = format!("Quorate: {}", self.what);
@@ -179,11 +213,15 @@ impl Work {
     }
 }
 
-fn configuration(at: At<'_>, settings: &Settings) -> String {
+fn configuration(at: At<'_>) -> Option<String> {
+    let (cluster, settings) = (at.cluster, settings(at.cluster));
+    let of_kubernetes = || cluster.kubernetes.as_ref()?.backup.as_ref().map(|it| (it.daily, it.weekly));
+    let (daily, weekly) = settings.map(|it| (it.daily, it.weekly)).or_else(of_kubernetes)?;
+    let makers = if settings.is_some() { Backup.hosts(cluster) } else { Snapshots.hosts(cluster) };
     let config = BackupConfig {
         cluster: at.cluster.name.clone(),
         host: at.host.name.to_string(),
-        target: match &settings.to {
+        target: match cluster.backups_to()? {
             BackupTo::Directory { path, .. } => BackupTarget::Directory { path: path.clone() },
             BackupTo::S3 { endpoint, bucket, prefix, region, .. } => BackupTarget::S3 {
                 endpoint: endpoint.clone(),
@@ -192,13 +230,14 @@ fn configuration(at: At<'_>, settings: &Settings) -> String {
                 region: region.clone(),
             },
         },
-        keep: Keep { daily: settings.daily, weekly: settings.weekly },
-        interval_s: settings.schedule.interval_s(),
+        keep: Keep { daily, weekly },
+        interval_s: settings.map_or(0, |it| it.schedule.interval_s()),
         etcd: at.cluster.etcd_members().into_iter().map(|host| etcd::client(at.cluster, host)).collect(),
         masters: masters(at.cluster).iter().map(|h| h.name.to_string()).collect(),
-        files: settings.files.iter().map(ToString::to_string).collect(),
-        makers: Backup.hosts(at.cluster).iter().map(|h| h.name.to_string()).collect(),
+        shared_etcd: cluster.shares_etcd(),
+        files: settings.iter().flat_map(|it| &it.files).map(ToString::to_string).collect(),
+        makers: makers.iter().map(|h| h.name.to_string()).collect(),
     };
     let text = serde_json::to_string_pretty(&config);
-    text.map_or_else(|error| error.to_string(), |text| text + "\n")
+    Some(text.map_or_else(|error| error.to_string(), |text| text + "\n"))
 }

@@ -12,6 +12,7 @@ use wire::bootstrap::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, ON_STANDBY, SERVED
 use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 pub(crate) use servers::WEB_UNIT;
+pub(crate) use sources::mirror_keys;
 pub use sources::{ID as SOURCES, Sources, by_name};
 
 use crate::component::{

@@ -63,6 +63,15 @@ fn for_containerd(registry: &str, values: minijinja::Value) -> [Resource; 2] {
     [directory(&place, "root", "root", 0o755), plain_file(&hosts_toml(registry), text, vec![])]
 }
 
+/// The keys of what leads containerd from a registry to the pair.
+pub(crate) fn mirror_keys(registry: &str) -> Vec<String> {
+    let made = [
+        directory(&format!("{CONTAINERD}/{registry}"), "root", "root", 0o755),
+        plain_file(&hosts_toml(registry), String::new(), vec![]),
+    ];
+    made.iter().map(Resource::key).collect()
+}
+
 impl Component for Sources {
     fn id(&self) -> &'static str {
         ID

@@ -1,5 +1,5 @@
-//! What tells the two etcd clusters apart. Kubernetes has one of its own, for one that it fills must not hold up the
-//! database's failover.
+//! What tells the two etcd clusters apart. Unless the file says otherwise Kubernetes has one of its own, for one that it
+//! fills must not hold up the database's failover.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
@@ -19,12 +19,25 @@ pub enum Etcd {
 }
 
 impl Etcd {
+    /// The one in which Kubernetes keeps its data.
+    pub(crate) fn under_kubernetes(cluster: &Cluster) -> Self {
+        if cluster.shares_etcd() { Self::Own } else { Self::OfKubernetes }
+    }
+
+    pub(super) fn carries_kubernetes(self, cluster: &Cluster) -> bool {
+        cluster.kubernetes.is_some() && self == Self::under_kubernetes(cluster)
+    }
+
     pub(super) fn is_own(self) -> bool {
         self == Self::Own
     }
 
     pub(super) fn members(self, cluster: &Cluster) -> Vec<&Host> {
-        if self.is_own() { cluster.etcd_members() } else { cluster.masters() }
+        match self {
+            Self::Own => cluster.etcd_members(),
+            Self::OfKubernetes if cluster.shares_etcd() => vec![],
+            Self::OfKubernetes => cluster.masters(),
+        }
     }
 
     pub(super) fn unit(self) -> &'static str {
@@ -39,7 +52,7 @@ impl Etcd {
         if self.is_own() { FLAG } else { "/run/quorate/kube-etcd-bootstrap.env" }
     }
 
-    pub(super) fn certificates(self) -> &'static str {
+    pub(crate) fn certificates(self) -> &'static str {
         if self.is_own() { CERTIFICATES } else { ETCD_CERTIFICATES }
     }
 
@@ -48,13 +61,13 @@ impl Etcd {
     }
 
     /// For clients, and for peers.
-    pub(super) fn listens(self, cluster: &Cluster) -> [u16; 2] {
+    pub(crate) fn listens(self, cluster: &Cluster) -> [u16; 2] {
         if self.is_own() { [cluster.etcd.client_port, cluster.etcd.peer_port] } else { [ETCD_PORTS[0], ETCD_PORTS[1]] }
     }
 
     /// Where it tells its health to the host itself, without a certificate.
-    pub(super) fn health(self) -> Option<SocketAddr> {
-        (!self.is_own()).then(|| (Ipv4Addr::LOCALHOST, ETCD_PORTS[2]).into())
+    pub(super) fn health(self, cluster: &Cluster) -> Option<SocketAddr> {
+        self.carries_kubernetes(cluster).then(|| (Ipv4Addr::LOCALHOST, ETCD_PORTS[2]).into())
     }
 
     pub(super) fn certificate(self, file: &str) -> PathBuf {

@@ -155,7 +155,7 @@ pub fn go_back(etcd: Etcd, cluster: &Cluster, host: &HostName, snapshot: &Path) 
     let mut steps = vec![(host.clone(), vec![change(first, restore)])];
     let halt =
         |node: &Host| (node.name.clone(), vec![Resource::Kubernetes(Work::Halt { node: node.name.to_string() })]);
-    steps.extend(cluster.nodes().into_iter().filter(|_| !etcd.is_own()).map(halt));
+    steps.extend(cluster.nodes().into_iter().filter(|_| etcd.carries_kubernetes(cluster)).map(halt));
     // None of them may go on with what it had beside the one that was restored.
     let others = members.iter().filter(|member| member.name != *host);
     steps.extend(others.map(|member| (member.name.clone(), aside(member, false))));

@@ -107,7 +107,7 @@ impl Component for Etcd {
                         name => at.host.name.as_str(), address => at.host.address.to_string(),
                         token => at.cluster.name.as_str(), members => members.join(","),
                         data_dir => self.data_dir(at.cluster), certificates => self.certificates(),
-                        client_port, peer_port, health => self.health().map(|address| address.to_string()),
+                        client_port, peer_port, health => self.health(at.cluster).map(|address| address.to_string()),
                     },
                 ),
                 owner: "root".to_owned(),
@@ -230,8 +230,10 @@ impl Component for Etcd {
         if members.is_empty() {
             return vec![];
         }
-        let up = members.iter().map(|h| Rule::up(self.id(), &h.name)).collect();
-        vec![(if self.is_own() { Capability::Coordination } else { Capability::Control }, Rule::majority(up))]
+        let quorum = || Rule::majority(members.iter().map(|h| Rule::up(self.id(), &h.name)).collect());
+        let serves =
+            [(self.is_own(), Capability::Coordination), (self.carries_kubernetes(cluster), Capability::Control)];
+        serves.into_iter().filter(|(does, _)| *does).map(|(_, capability)| (capability, quorum())).collect()
     }
 
     fn failures(&self, cluster: &Cluster, _host: &Host) -> Vec<Fault> {
@@ -267,7 +269,7 @@ impl Component for Etcd {
     fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
         // The member's own certificate is for etcd alone to read.
         let by_agent = |mut probe: Probe| {
-            match (&mut probe.kind, self.health()) {
+            match (&mut probe.kind, self.health(cluster).filter(|_| !self.is_own())) {
                 (ProbeKind::Etcd { ca, certificate, key, .. }, None) => {
                     (*ca, *certificate, *key) = agent::certificate()
                 }
@@ -292,7 +294,7 @@ impl Component for Etcd {
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        let health = self.health().map(|address| Port::Tcp(address.port(), Caller::Host));
+        let health = self.health(cluster).map(|address| Port::Tcp(address.port(), Caller::Host));
         self.listens(cluster).map(|port| Port::Tcp(port, Caller::Peers)).into_iter().chain(health).collect()
     }
 

@@ -4,9 +4,10 @@ use std::net::SocketAddr;
 
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host, Kubernetes, NetworkPlugin};
-use wire::kubernetes::{ETCD_CERTIFICATES, ETCD_PORTS, Master};
+use wire::kubernetes::Master;
 
 use crate::component::At;
+use crate::etcd::Etcd;
 use crate::identity;
 use crate::render::render;
 
@@ -52,6 +53,7 @@ pub(super) fn of_cluster(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
     // It calls itself not ready for so long before it ends: the address and the balancers have left it by then.
     let mut arguments = vec![("shutdown-delay-duration", "5s")];
     arguments.extend((kubernetes.minor >= 27).then_some(("shutdown-watch-termination-grace-period", "2s")));
+    let etcd = Etcd::under_kubernetes(cluster);
     render(
         include_str!("kubeadm.yaml.j2"),
         context! {
@@ -59,7 +61,7 @@ pub(super) fn of_cluster(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
             endpoint => endpoint(cluster), repository => kubernetes.image_repository.as_str(),
             pods => kubernetes.pods.to_string(), services => kubernetes.services.to_string(),
             bridge => kubernetes.plugin == NetworkPlugin::Bridge,
-            etcd_port => ETCD_PORTS[0], etcd_certificates => ETCD_CERTIFICATES,
+            etcd_port => etcd.listens(cluster)[0], etcd_certificates => etcd.certificates(),
         },
     )
 }
@@ -77,7 +79,7 @@ pub(super) fn master(at: At<'_>, kubernetes: &Kubernetes) -> Master {
         .extend(["", ".default", ".default.svc", ".default.svc.cluster.local"].map(|rest| format!("kubernetes{rest}")));
     subjects.sort();
     subjects.dedup();
-    let mut etcd_subjects = identity::subjects(at);
+    let mut etcd_subjects = if kubernetes.shares_etcd { vec![] } else { identity::subjects(at) };
     let common_name = format!("{}.{}", host.name, cluster.name);
     etcd_subjects.sort_by_key(|subject| *subject != common_name);
     Master {

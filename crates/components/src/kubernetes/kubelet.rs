@@ -41,8 +41,7 @@ fn resolver(at: At<'_>) -> &'static str {
 }
 
 fn healthy() -> Probe {
-    let address = (Ipv4Addr::LOCALHOST, HEALTH).into();
-    probe(ID, "healthy", ProbeKind::Http { address, path: "/healthz".to_owned(), contains: "ok".to_owned() })
+    probe(ID, "healthy", ProbeKind::Kubernetes(Check::Kubelet { address: (Ipv4Addr::LOCALHOST, HEALTH).into() }))
 }
 
 impl Component for Kubelet {

@@ -1,9 +1,11 @@
 //! The control plane: API server, controller manager and scheduler on every master, as static pods.
 
-use std::net::Ipv4Addr;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use model::{Cluster, EndpointKind, Host, HostName};
-use wire::kubernetes::{AUTHORITIES, Check, ETCD_PORTS, KUBELET, PKI, SIGNING, Work};
+use wire::kubernetes::{
+    AUTHORITIES, Check, ETCD_PORTS, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, KUBELET, PKI, SIGNING, Work, minor,
+};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
 use super::{ID, act, among, balancer, configuration, kubelet, pki_file, probe, running, runtime, seen, skew};
@@ -11,7 +13,7 @@ use crate::component::{
     At, Caller, ClusterFacts, Component, Finding, Membership, Metric, Port, Rollout, Severity, Start, Verdict, Watch,
     Words,
 };
-use crate::etcd::OF_KUBERNETES;
+use crate::etcd::{self, Etcd, OF_KUBERNETES};
 use crate::files::directory;
 use crate::rule::{Capability, Rule};
 use crate::vip;
@@ -20,6 +22,14 @@ pub struct Masters;
 
 const HELPERS: [(&str, u16); 2] = [("kube-controller-manager", 10257), ("kube-scheduler", 10259)];
 const SECONDS_LEFT: &str = "quorate_kubernetes_certificate_seconds_left";
+const SIZE: &str = "quorate_kubernetes_etcd_size_bytes";
+const QUOTA: &str = "quorate_kubernetes_etcd_quota_bytes";
+/// Where the member on a master answers without a certificate.
+const MEMBER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), ETCD_PORTS[2]);
+
+fn quota() -> Probe {
+    probe(ID, "quota", ProbeKind::Kubernetes(Check::Quota { address: MEMBER }))
+}
 
 fn helpers() -> [Probe; 2] {
     HELPERS
@@ -48,8 +58,9 @@ impl Component for Masters {
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
-        let finding = |note| Finding { severity: Severity::Error, note, of_cluster: false };
-        skew::etcd_to_come(at).map(finding).into_iter().collect()
+        let old = skew::etcd_to_come(at).map(|note| Finding { severity: Severity::Error, note, of_cluster: false });
+        let shared = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-shares"), of_cluster: true };
+        old.into_iter().chain(at.cluster.shares_etcd().then(shared)).collect()
     }
 
     fn desired(&self, _at: At<'_>) -> Vec<Resource> {
@@ -60,7 +71,7 @@ impl Component for Masters {
     }
 
     fn after(&self) -> &'static [&'static str] {
-        &[runtime::ID, balancer::ID, OF_KUBERNETES]
+        &[runtime::ID, balancer::ID, OF_KUBERNETES, etcd::ID]
     }
 
     fn after_everywhere(&self) -> &'static [&'static str] {
@@ -94,8 +105,9 @@ impl Component for Masters {
                 membership.starts.insert(first.name.clone(), Start::Refused(note));
             }
             (Ok(Some(from)), _) => {
+                let drains = if minor(&from) == Some(kubernetes.minor) { "no" } else { "yes" };
                 let note = Note::new("plan-kubernetes-version").with("from", from).with("to", kubernetes.version());
-                membership.remarks.push(note.with("seconds", kubernetes.drain_s));
+                membership.remarks.push(note.with("seconds", kubernetes.drain_s).with("drains", drains));
             }
             _ => {}
         }
@@ -115,8 +127,9 @@ impl Component for Masters {
             return vec![];
         };
         // An API server works with the member of etcd on its own host alone.
+        let member = Etcd::under_kubernetes(cluster).id();
         let serves = |host: &HostName, with: Option<&str>| {
-            Rule::All([ID, OF_KUBERNETES].into_iter().chain(with).map(|part| Rule::up(part, host)).collect())
+            Rule::All([ID, member].into_iter().chain(with).map(|part| Rule::up(part, host)).collect())
         };
         let any = match &endpoint.kind {
             EndpointKind::Vip(vip) => vip.candidates.iter().map(|host| serves(host, Some(vip::ID))).collect(),
@@ -130,30 +143,37 @@ impl Component for Masters {
 
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let writes = Check::Writes { address: configuration::server(cluster, host) };
-        std::iter::once(probe(ID, "api", ProbeKind::Kubernetes(writes))).chain(helpers()).collect()
+        std::iter::once(probe(ID, "api", ProbeKind::Kubernetes(writes))).chain(helpers()).chain([quota()]).collect()
     }
 
     fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
         let serves = ProbeKind::Kubernetes(Check::Serves { address: configuration::server(cluster, host) });
         // A member that has ended is not waited for like one that elects.
-        let member = ProbeKind::Listens { address: (Ipv4Addr::LOCALHOST, ETCD_PORTS[2]).into() };
+        let member = ProbeKind::Listens { address: MEMBER };
         let expiry = probe(ID, "certificate", ProbeKind::Expiry { certificate: format!("{PKI}/apiserver.crt").into() });
         let verdict = [probe(ID, "api", serves), probe(ID, "etcd", member)].map(|probe| (Some(ID), probe));
-        verdict.into_iter().chain(helpers().into_iter().chain([expiry]).map(|probe| (None, probe))).collect()
+        verdict.into_iter().chain(helpers().into_iter().chain([expiry, quota()]).map(|probe| (None, probe))).collect()
     }
 
     fn metrics(&self) -> &'static [Metric] {
-        &[Metric {
-            name: SECONDS_LEFT,
-            help: "How long the API server's certificate is valid yet.",
-            reading: "secondsLeft",
-        }]
+        &[
+            Metric {
+                name: SECONDS_LEFT,
+                help: "How long the API server's certificate is valid yet.",
+                reading: "secondsLeft",
+            },
+            Metric { name: SIZE, help: "The size of the etcd that has Kubernetes' data.", reading: ETCD_SIZE },
+            Metric { name: QUOTA, help: "The size at which that etcd refuses writes.", reading: ETCD_QUOTA },
+        ]
     }
 
     fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
-        let expression = format!("{SECONDS_LEFT} < {}", 60 * 86_400);
-        let watch = Watch { name: "certificate", expression, hold_s: 3600, critical: false };
-        cluster.kubernetes.as_ref().map(|_| watch).into_iter().collect()
+        let watch = |name, expression, hold_s| Watch { name, expression, hold_s, critical: false };
+        let watches = [
+            watch("certificate", format!("{SECONDS_LEFT} < {}", 60 * 86_400), 3600),
+            watch("quota", format!("{SIZE} * 100 >= {QUOTA} * {ETCD_TIGHT}"), 60),
+        ];
+        watches.into_iter().filter(|_| cluster.kubernetes.is_some()).collect()
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {

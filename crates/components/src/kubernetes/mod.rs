@@ -12,7 +12,7 @@ mod runtime;
 mod skew;
 
 use model::{Cluster, Host, HostName};
-use wire::kubernetes::{NodeFacts, PKI, Work, secret};
+use wire::kubernetes::{Check, NodeFacts, PAUSE, PKI, Work, secret};
 use wire::{Fact, FactQuery, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 pub(crate) use addons::Addons;
@@ -28,8 +28,16 @@ use crate::component::ClusterFacts;
 pub const ID: &str = "kubernetes";
 /// Its etcd.
 pub const ETCD: &str = crate::etcd::OF_KUBERNETES;
+/// What comes last.
+pub(crate) const ADDONS: &str = addons::ID;
 /// All of its components.
 pub const COMPONENTS: [&str; 6] = [runtime::ID, balancer::ID, ETCD, ID, kubelet::ID, addons::ID];
+
+/// What shows on a master that pods are given nodes. For `status` alone: all others would wait for the scheduler's election.
+pub fn schedules(cluster: &Cluster) -> Option<Probe> {
+    let image = format!("{}/{PAUSE}", cluster.kubernetes.as_ref()?.image_repository);
+    Some(probe(ID, "pod", ProbeKind::Kubernetes(Check::Schedules { image })))
+}
 
 /// Those of these hosts that were reached, with what they have.
 fn seen<'c>(view: ClusterFacts<'c>, hosts: Vec<&'c Host>) -> impl Iterator<Item = (&'c Host, &'c NodeFacts)> {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use minijinja::context;
 use model::{Cluster, Host, Kubernetes, NetworkPlugin};
 use wire::kubernetes::{BRIDGE, FOLDER, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
-use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect};
+use wire::{Fact, FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect};
 
 use super::{act, configuration, pki_file, probe, roles, running, seen, touch};
 use crate::component::{At, ClusterFacts, Component, Membership, Rollout, Start};
@@ -54,6 +54,13 @@ fn proxy(cluster: &Cluster, kubernetes: &Kubernetes) -> Option<Proxy> {
     Some(Proxy { url, except: except.into_iter().collect() })
 }
 
+/// Where the images of the release that runs on a host have come from.
+fn pulled_from(facts: &Facts) -> Option<&str> {
+    let Fact::Kubernetes(has) = facts.answers.get(&FactQuery::Kubernetes.key())? else { return None };
+    let runs = has.releases.iter().find(|release| Some(&release.version) == has.kubelet.as_ref());
+    runs.map(|release| release.repository.as_str())
+}
+
 /// Runs a command unless a path is there.
 fn unless(name: &str, path: &str, run: &[&str]) -> Resource {
     let list = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect();
@@ -84,8 +91,10 @@ impl Component for Runtime {
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
         let subnet = kubernetes.pods_of(at.host.address).filter(|_| kubernetes.plugin == NetworkPlugin::Bridge);
+        // No pod starts without this image, so another repository counts only once the host has it from there.
+        let repository = pulled_from(at.facts).unwrap_or(&kubernetes.image_repository);
         let values = context! {
-            pause => format!("{}/{PAUSE}", kubernetes.image_repository), program => wire::PROGRAM, bridge => BRIDGE,
+            pause => format!("{repository}/{PAUSE}"), program => wire::PROGRAM, bridge => BRIDGE,
             subnet => subnet.map(|subnet| subnet.to_string()),
             environment => proxy(at.cluster, kubernetes).iter().flat_map(Proxy::environment).collect::<Vec<_>>(),
         };
@@ -179,6 +188,7 @@ impl Component for Runtime {
         let fixed = [
             ("podNetwork", was.pods.to_string(), wanted.pods != was.pods),
             ("serviceNetwork", was.services.to_string(), wanted.services != was.services),
+            ("etcd", if was.shares_etcd { "shared" } else { "own" }.to_owned(), wanted.shares_etcd != was.shares_etcd),
             ("networkPlugin", if bridge(was) { "bridge" } else { "none" }.to_owned(), bridge(wanted) != bridge(was)),
             (
                 "endpoint",
@@ -198,6 +208,11 @@ impl Component for Runtime {
             .into_iter()
             .find(|was| !stays(was))
             .map(|was| Note::new("kubernetes-node-stays").with("host", &was.name))
+    }
+
+    fn in_use(&self, facts: &Facts) -> Vec<String> {
+        let registry = pulled_from(facts).and_then(|repository| repository.split('/').next());
+        registry.map(bootstrap::mirror_keys).unwrap_or_default()
     }
 
     fn rollout(&self) -> Rollout {

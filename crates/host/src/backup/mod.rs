@@ -45,7 +45,7 @@ pub(crate) use ship::closed;
 pub use snapshots::{open as open_snapshot, open_authorities};
 pub(crate) use staged::{seen as loads_cut_off, under_way as load_under_way};
 pub(crate) use target::absent;
-pub use timers::{files_here, ship_here, take_here};
+pub use timers::{files_here, ship_here, snapshots_here, take_here};
 
 use context::Context;
 

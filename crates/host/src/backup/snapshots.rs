@@ -1,4 +1,4 @@
-//! Snapshots of etcd, which go where the database's backups go.
+//! Snapshots of etcd, which go to the cluster's place for backups.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -50,7 +50,8 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
         Of::Cluster => (&context.config.makers, components::etcd_access_of_agent(&context.config.etcd)),
         Of::Kubernetes => (&context.config.masters, etcd::of_kubernetes()),
     };
-    let asked = !makers.is_empty() && !access.endpoints.is_empty();
+    let has_kubernetes = (of == Of::Cluster) == context.config.shared_etcd;
+    let asked = !makers.is_empty() && !access.endpoints.is_empty() && (of == Of::Cluster || has_kubernetes);
     let Some(cluster) = context.credentials.cluster.as_ref().filter(|_| asked) else { return Ok(()) };
     // Two of the same second would be written into one file.
     let _turn = context::shipping()?;
@@ -75,16 +76,21 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     let mut stream = client.snapshot().map_err(|t| failed(&t))?;
     let new = Snapshot { taken_s: now_s, host: config.host.clone(), cluster: cluster.clone() };
     take::seal_into(context, &new.object(of), &mut stream)?;
-    if of == Of::Kubernetes {
+    if has_kubernetes && config.masters.contains(&config.host) && (of == Of::Kubernetes || is_founded()) {
         take::seal_into(context, &new.authorities(), &mut authorities()?.expose().as_bytes())?;
     }
     for old in outdated(config.keep, &present, cluster, now_s) {
-        if of == Of::Kubernetes && has_authorities(context, old)? {
+        if has_kubernetes && has_authorities(context, old)? {
             context.target.remove(&old.authorities())?;
         }
         context.target.remove(&old.object(of))?;
     }
     status::update(context, |status| *latest(status, of) = Some(now_s))
+}
+
+/// The cluster's etcd may be older than the Kubernetes in it.
+fn is_founded() -> bool {
+    WITH_SNAPSHOTS.iter().all(|name| Path::new(PKI).join(name).exists())
 }
 
 /// As this master has them.
@@ -130,7 +136,7 @@ pub fn open(of: Of, name: &str, identity: &Secret) -> Result<SnapshotReply, Erro
 /// Opens the authorities beside one of Kubernetes.
 pub fn open_authorities(name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
     let (context, mut text) = (Context::load()?, Vec::new());
-    let snapshot = named(&context, Of::Kubernetes, name)?;
+    let snapshot = named(&context, if context.config.shared_etcd { Of::Cluster } else { Of::Kubernetes }, name)?;
     if !has_authorities(&context, &snapshot)? {
         return Ok(SnapshotReply::Authorities(None));
     }

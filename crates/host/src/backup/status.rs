@@ -66,7 +66,7 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
         let spans = context.own(false).spans(&logs);
         status.binlogs_s = spans.iter().filter(|s| !s.of_another).map(|s| s.to_s).max().or(status.binlogs_s);
     }
-    status.kubernetes_s.take_if(|_| context.config.masters.is_empty());
+    status.kubernetes_s.take_if(|_| context.config.masters.is_empty() || context.config.shared_etcd);
     if context.config.files.is_empty() {
         (status.files_s, status.files_failed) = (None, None);
     } else if let Ok(present) = files::present(context) {

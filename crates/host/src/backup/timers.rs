@@ -1,4 +1,4 @@
-//! What the host's timers start: `quorate backup take`, `ship` and `files`.
+//! What the host's timers start: `quorate backup take`, `ship`, `files` and `snapshots`.
 
 use std::io::{self, Write};
 use std::process::ExitCode;
@@ -70,6 +70,14 @@ pub fn ship_here() -> ExitCode {
             || "the server writes no binary logs".to_owned(),
             |at_s| format!("binary logs are there until {}", backup::stamp(at_s)),
         ))
+    })
+}
+
+/// Snapshots of etcd, where no binary logs are brought over.
+pub fn snapshots_here() -> ExitCode {
+    told(|| {
+        let context = Context::load()?;
+        status::noted(&context, || snapshots::take_if_due(&context)).map(|()| "no snapshot is owed".to_owned())
     })
 }
 

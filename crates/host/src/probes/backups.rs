@@ -6,7 +6,7 @@ use std::path::Path;
 
 use backup::{Freshness, binlogs_late, freshness, stamp};
 use wire::Note;
-use wire::backup::BackupStatus;
+use wire::backup::{BackupStatus, STATUS};
 
 use super::ProbeResult;
 
@@ -21,6 +21,14 @@ pub(super) fn fresh(
     directory: Option<&Path>,
     binlogs_every_s: Option<u64>,
 ) -> ProbeResult {
+    by_status(path, directory, |status, now_s| judge(status, interval_s, binlogs_every_s, now_s))
+}
+
+pub(super) fn snapshots(directory: Option<&Path>) -> ProbeResult {
+    by_status(Path::new(STATUS), directory, judge_snapshots)
+}
+
+fn by_status(path: &Path, directory: Option<&Path>, judge: impl Fn(&BackupStatus, i64) -> ProbeResult) -> ProbeResult {
     let status: BackupStatus = match fs::read(path) {
         Ok(bytes) => serde_json::from_slice(&bytes).unwrap_or_default(),
         // Deployed a moment ago: the timers have not looked yet. They are units that `apply` sees running.
@@ -35,7 +43,7 @@ pub(super) fn fresh(
         None => status.gone.clone(),
     };
     let status = BackupStatus { gone, ..status };
-    let seen = judge(&status, interval_s, binlogs_every_s, time::OffsetDateTime::now_utc().unix_timestamp());
+    let seen = judge(&status, time::OffsetDateTime::now_utc().unix_timestamp());
     let full = directory.filter(|d| is_seen(d) && crate::disk::full(d));
     let full = full.map(|directory| Note::new("backup-place-full").with("directory", directory.display()));
     ProbeResult { note: full.or(seen.note.clone()), ..seen }
@@ -45,14 +53,33 @@ fn is_seen(directory: &Path) -> bool {
     !HIDDEN.iter().any(|hidden| directory.starts_with(hidden))
 }
 
+fn late_snapshots(status: &BackupStatus, binlogs_every_s: u64, now_s: i64) -> Option<Note> {
+    let kinds = [("snapshots-late", status.etcd_s), ("kubernetes-snapshots-late", status.kubernetes_s)];
+    let late =
+        |(code, last_s): (_, Option<i64>)| Some((code, backup::snapshot::late(last_s?, binlogs_every_s, now_s)?));
+    let (code, at_s) = kinds.into_iter().find_map(late)?;
+    let why = status.trouble.as_ref().map_or_else(|| "-".to_owned(), ToString::to_string);
+    Some(Note::new(code).with("at", stamp(at_s)).with("hours", (now_s - at_s) / 3600).with("error", why))
+}
+
+fn judge_snapshots(status: &BackupStatus, now_s: i64) -> ProbeResult {
+    let seen = match status.gone.clone().or_else(|| late_snapshots(status, 0, now_s)) {
+        Some(note) => ProbeResult::bad(note),
+        None => ProbeResult { note: status.trouble.clone().filter(|_| !status.first_trouble), ..ProbeResult::good() },
+    };
+    let readings = [("etcd", status.etcd_s), ("kubernetes", status.kubernetes_s)];
+    readings
+        .into_iter()
+        .filter_map(|(name, at_s)| Some((name, stamp(at_s?))))
+        .fold(seen, |seen, (name, at)| seen.reading(name, at))
+}
+
 fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, now_s: i64) -> ProbeResult {
     let failed = status.failed.as_ref();
     let said = |why: Option<&Note>| why.map_or_else(|| "-".to_owned(), ToString::to_string);
     let (why, why_none) = (said(status.trouble.as_ref()), said(failed.map(|f| &f.why).or(status.trouble.as_ref())));
     let late = binlogs_every_s.and_then(|every_s| binlogs_late(status, every_s, now_s));
-    let late_since = |last_s| backup::snapshot::late(last_s, binlogs_every_s.unwrap_or_default(), now_s);
-    let snapshots = [("snapshots-late", status.etcd_s), ("kubernetes-snapshots-late", status.kubernetes_s)];
-    let snapshots = snapshots.into_iter().find_map(|(code, last_s)| Some((code, late_since(last_s?)?)));
+    let snapshots = late_snapshots(status, binlogs_every_s.unwrap_or_default(), now_s);
     let files = status.files_s.filter(|last_s| backup::files::late(*last_s, interval_s, now_s));
     let mut seen = match freshness(status, interval_s, now_s) {
         _ if status.gone.is_some() => ProbeResult { note: status.gone.clone(), ..ProbeResult::default() },
@@ -61,11 +88,7 @@ fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, n
             let note = Note::new("backup-binlogs-late").with("at", stamp(at_s)).with("minutes", (now_s - at_s) / 60);
             ProbeResult::bad(note.with("error", why))
         }
-        Freshness::Fresh if snapshots.is_some() => {
-            let (code, at_s) = snapshots.unwrap_or_default();
-            let note = Note::new(code).with("at", stamp(at_s)).with("hours", (now_s - at_s) / 3600);
-            ProbeResult::bad(note.with("error", why))
-        }
+        Freshness::Fresh if snapshots.is_some() => ProbeResult { note: snapshots, ..ProbeResult::default() },
         Freshness::Fresh if files.is_some() => {
             let note = Note::new("files-late").with("at", stamp(files.unwrap_or_default()));
             ProbeResult::bad(note.with("error", said(status.files_failed.as_ref().map(|f| &f.why))))
@@ -121,6 +144,8 @@ mod tests {
         assert_eq!(code(&BackupStatus { etcd_s: Some(999 - 3 * 3600), ..fresh.clone() }), "snapshots-late");
         let late = BackupStatus { etcd_s: Some(1000), kubernetes_s: Some(999 - 3 * 3600), ..fresh.clone() };
         assert_eq!(code(&late), "kubernetes-snapshots-late");
+        let alone = BackupStatus { kubernetes_s: Some(900), ..BackupStatus::default() };
+        assert_eq!([&alone, &late].map(|status| judge_snapshots(status, 1000).ok), [true, false]);
         let failed = Some(wire::backup::FailedBackup { at_s: 950, why: Note::new("x") });
         assert_eq!(code(&BackupStatus { files_s: Some(1000 - 2 * 86_400), ..fresh.clone() }), "");
         assert_eq!(code(&BackupStatus { files_s: Some(999 - 2 * 86_400), ..fresh.clone() }), "files-late");

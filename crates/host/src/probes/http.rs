@@ -105,7 +105,7 @@ pub(crate) fn body(address: SocketAddr, path: &str) -> Option<String> {
     }
 }
 
-fn get(url: &str) -> Result<(u16, String), ureq::Error> {
+pub(crate) fn get(url: &str) -> Result<(u16, String), ureq::Error> {
     let mut response = client(straight(LIMIT).build()).get(url).call()?;
     let status = response.status().as_u16();
     Ok((status, response.body_mut().with_config().limit(LONGEST).read_to_string()?))

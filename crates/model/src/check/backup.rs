@@ -4,7 +4,7 @@ use std::path::{Component, Path, PathBuf};
 
 use super::hosts::Checked;
 use super::{Findings, names, paths, ssh};
-use crate::backup::{Backup, BackupTo, Schedule};
+use crate::backup::{Backup, BackupTo, Schedule, Snapshots};
 use crate::suggest::nearest;
 use crate::types::{HostName, Role};
 use crate::yaml::At;
@@ -20,7 +20,7 @@ const NOT_BELOW: [&str; 10] =
     ["/var/lib/mysql", "/var/lib/quorate", "/etc", "/usr", "/proc", "/sys", "/dev", "/run", "/boot", "/tmp"];
 
 pub(super) fn check(raw: &raw::Backup, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Backup> {
-    let to = to(&raw.to, hosts, found);
+    let to = to(&raw.to, (hosts, Role::Database), found);
     let schedule = raw.schedule.as_ref().map_or(Some(SCHEDULE), |at| {
         let schedule = Schedule::parse(&at.value);
         if schedule.is_none() {
@@ -28,19 +28,30 @@ pub(super) fn check(raw: &raw::Backup, hosts: &[Checked<'_>], found: &mut Findin
         }
         schedule
     });
-    let mut number = |key, at: Option<&At<i64>>, default, min, max| {
-        at.map_or(default, |at| found.number(key, at, min, max).unwrap_or(default))
-    };
-    let keep = raw.keep.as_ref();
-    let daily = number("daily", keep.and_then(|k| k.daily.as_ref()), DAILY, 0, 366);
-    let weekly = number("weekly", keep.and_then(|k| k.weekly.as_ref()), WEEKLY, 0, 520);
-    let binlog_every = number("binlogEvery", raw.binlog_every.as_ref(), BINLOG_EVERY, 1, 1440);
+    let (daily, weekly) = keep(raw.keep.as_ref(), found);
+    let binlog_every = raw.binlog_every.as_ref().and_then(|at| found.number("binlogEvery", at, 1, 1440));
+    let binlog_every = binlog_every.unwrap_or(BINLOG_EVERY);
     Some(Backup { files: vec![], to: to?, schedule: schedule?, daily, weekly, binlog_every })
 }
 
-fn to(at: &At<raw::BackupTo>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<BackupTo> {
+pub(super) fn snapshots(raw: &raw::Snapshots, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Snapshots> {
+    let (daily, weekly) = keep(raw.keep.as_ref(), found);
+    Some(Snapshots { to: to(&raw.to, (hosts, Role::Control), found)?, daily, weekly })
+}
+
+/// Days and weeks.
+fn keep(raw: Option<&raw::Keep>, found: &mut Findings) -> (u32, u32) {
+    let mut number = |key, at: Option<&At<i64>>, max| found.number(key, at?, 0, max);
+    let daily = number("daily", raw.and_then(|keep| keep.daily.as_ref()), 366);
+    (daily.unwrap_or(DAILY), number("weekly", raw.and_then(|keep| keep.weekly.as_ref()), 520).unwrap_or(WEEKLY))
+}
+
+/// All hosts, and the role of those that may make them.
+type Makers<'h, 'a> = (&'h [Checked<'a>], Role);
+
+fn to(at: &At<raw::BackupTo>, makers: Makers<'_, '_>, found: &mut Findings) -> Option<BackupTo> {
     match (&at.value.directory, &at.value.s3) {
-        (Some(directory), None) => self::directory(directory, hosts, found),
+        (Some(directory), None) => self::directory(directory, makers, found),
         (None, Some(s3)) => self::s3(s3, found),
         (directory, _) => {
             let count = if directory.is_some() { "2" } else { "0" };
@@ -50,7 +61,7 @@ fn to(at: &At<raw::BackupTo>, hosts: &[Checked<'_>], found: &mut Findings) -> Op
     }
 }
 
-fn directory(raw: &raw::BackupDirectory, hosts: &[Checked<'_>], found: &mut Findings) -> Option<BackupTo> {
+fn directory(raw: &raw::BackupDirectory, (hosts, role): Makers<'_, '_>, found: &mut Findings) -> Option<BackupTo> {
     let path = Path::new(&raw.path.value);
     let plain = path.components().skip(1).all(|c| matches!(c, Component::Normal(_))) && path.components().count() > 1;
     let fine = path.is_absolute()
@@ -67,10 +78,11 @@ fn directory(raw: &raw::BackupDirectory, hosts: &[Checked<'_>], found: &mut Find
     if hosts.iter().any(|h| h.roles_unclear) {
         return None;
     }
-    let members: Vec<&str> = hosts.iter().filter(|h| h.roles.contains(&Role::Database)).map(|h| h.name()).collect();
+    let members: Vec<&str> = hosts.iter().filter(|h| h.roles.contains(&role)).map(|h| h.name()).collect();
     let host = match &raw.host {
         Some(at) if !members.contains(&at.value.as_str()) => {
-            let finding = codes::BACKUP_HOST.at(at.span).arg("name", &at.value);
+            let code = if role == Role::Database { codes::BACKUP_HOST } else { codes::SNAPSHOTS_HOST };
+            let finding = code.at(at.span).arg("name", &at.value);
             let nearest = nearest(&at.value, members.iter().copied()).unwrap_or("none");
             found.add(finding.arg("nearest", nearest).arg("expected", members.join(", ")));
             return None;

@@ -8,7 +8,7 @@ use ipnet::{IpNet, Ipv4Net};
 
 use super::hosts::Checked as Host;
 use super::networks::Checked as Network;
-use super::{Findings, names};
+use super::{Findings, backup, names};
 use crate::kubernetes::{Kubernetes, NetworkPlugin};
 use crate::platform::{Platform, PlatformKind};
 use crate::types::{CONTROL, Endpoint, Role};
@@ -25,6 +25,7 @@ pub(super) struct Around<'h, 'a> {
     pub networks: &'h [Network<'a>],
     pub hosts: &'h [Host<'a>],
     pub endpoints: &'h [Endpoint],
+    pub database: Option<&'h raw::Database>,
 }
 
 /// `None` for other platforms; the error names what the file lacks.
@@ -38,6 +39,7 @@ pub(super) fn check(
     let texts = [
         ("kubernetes", &raw.kubernetes),
         ("proxy", &raw.proxy),
+        ("etcd", &raw.etcd),
         ("programs", &raw.programs),
         ("imageRepository", &raw.image_repository),
         ("networkPlugin", &raw.network_plugin),
@@ -48,6 +50,7 @@ pub(super) fn check(
     let others = [
         ("drainSeconds", raw.drain_seconds.as_ref().map(|at| at.span)),
         ("noProxy", raw.no_proxy.as_ref().map(|at| at.span)),
+        ("backup", raw.backup.as_ref().map(|at| at.span)),
     ];
     let written: Vec<_> = texts.chain(others.into_iter().filter_map(|(key, span)| Some((key, span?)))).collect();
     let takes_one = platform.kind == PlatformKind::Rainbond && platform.version == Some((5, 17));
@@ -67,12 +70,17 @@ pub(super) fn check(
         }
     };
     let release = version.as_ref().and_then(|at| release(&at.value));
-    let kubernetes = keys(raw, release.unwrap_or_default(), found)?;
+    if let Some(at) = raw.backup.as_ref().filter(|_| around.database.is_some_and(|it| it.backup.is_some())) {
+        found.add(codes::SNAPSHOTS_TWICE.at(at.span));
+    }
+    let backup = raw.backup.as_ref().and_then(|at| backup::snapshots(&at.value, around.hosts, found));
+    let kubernetes = Kubernetes { backup, ..keys(raw, release.unwrap_or_default(), found)? };
     let lacks = lacks(&kubernetes, platform, around);
     if let Some(why) = lacks.filter(|_| !written.is_empty() && found.problems.is_empty()) {
         let about = match why {
             "version" => version.as_ref(),
             "overlap" | "crowded" => raw.pod_network.as_ref().or(raw.service_network.as_ref()),
+            "members" | "rights" => raw.etcd.as_ref(),
             _ => None,
         };
         found.add(codes::KUBERNETES_LACKS.at(about.unwrap_or(&raw.kind).span).arg("why", why));
@@ -109,6 +117,7 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
     let image_repository = read("imageRepository", raw.image_repository.as_ref(), &is_repository);
     let pods = read("podNetwork", raw.pod_network.as_ref(), &range(8..=22));
     let services = read("serviceNetwork", raw.service_network.as_ref(), &range(12..=24));
+    let etcd = read("etcd", raw.etcd.as_ref(), &|text| ["own", "shared"].contains(&text));
     let proxy = read("proxy", raw.proxy.as_ref(), &is_proxy);
     let exempt = raw.no_proxy.iter().flat_map(|at| &at.value).filter_map(|at| read("noProxy", Some(at), &is_exemption));
     let no_proxy = exempt.map(|text| text.trim_start_matches(['*', '.']).to_ascii_lowercase()).collect();
@@ -117,6 +126,8 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
         patch,
         proxy,
         no_proxy,
+        shares_etcd: etcd.as_deref() == Some("shared"),
+        backup: None,
         programs,
         image_repository: image_repository.unwrap_or_else(|| Kubernetes::IMAGES.to_owned()),
         plugin: match plugin.as_deref() {
@@ -181,10 +192,13 @@ fn lacks(kubernetes: &Kubernetes, platform: Platform, around: Around<'_, '_>) ->
     let overlap = |a: IpNet, b: IpNet| a.contains(&b) || b.contains(&a);
     let bridge = kubernetes.plugin == NetworkPlugin::Bridge;
     let subnets: BTreeSet<_> = nodes.iter().map(|node| kubernetes.pods_of(*node)).collect();
+    let has = |role, other: &[Role]| around.hosts.iter().any(|host| host.has_any(&[role]) && !host.has_any(other));
     let reasons = [
         ("version", !Kubernetes::MINORS.contains(&kubernetes.minor)),
         ("endpoint", !around.endpoints.iter().any(direct)),
         ("even", around.hosts.iter().filter(|host| host.has_any(&[Role::Control])).count().is_multiple_of(2)),
+        ("members", kubernetes.shares_etcd && has(Role::Etcd, &[]) && has(Role::Control, &[Role::Etcd])),
+        ("rights", kubernetes.shares_etcd && platform.has_installer()),
         ("ipv6", nodes.iter().any(std::net::IpAddr::is_ipv6)),
         ("overlap", overlap(pods, services) || networks().any(|net| overlap(net, pods) || overlap(net, services))),
         ("apart", bridge && !networks().any(|net| nodes.iter().all(|node| net.contains(node)))),

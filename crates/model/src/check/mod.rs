@@ -141,7 +141,8 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
     let notify = spec.notify.as_ref().map(|at| notify::check(at, &mut found));
     let time = spec.time.as_ref().map(|raw| time::check(raw, file, &mut found));
     let mut bootstrap = spec.bootstrap.as_ref().map(|at| bootstrap::check(at, spec, (&hosts, &endpoints), &mut found));
-    let around = kubernetes::Around { networks: &networks, hosts: &hosts, endpoints: &endpoints };
+    let written = spec.database.as_ref().map(|at| &at.value);
+    let around = kubernetes::Around { networks: &networks, hosts: &hosts, endpoints: &endpoints, database: written };
     let asked = spec.platform.as_ref().zip(platform).and_then(|(at, it)| kubernetes::check(at, it, around, &mut found));
     let (kubernetes, kubernetes_lacks) =
         asked.map_or((None, None), |it| (it.clone().ok(), it.err().map(str::to_owned)));

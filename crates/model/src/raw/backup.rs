@@ -27,17 +27,17 @@ pub(crate) struct Backup {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(extend("oneOf" = [{"required": ["directory"]}, {"required": ["s3"]}]))]
 pub(crate) struct BackupTo {
-    /// A directory of a database host: another machine's disk, mounted there.
+    /// A directory of the host that makes them: another machine's disk, mounted there.
     pub directory: Option<BackupDirectory>,
     /// A bucket of an S3-compatible store.
     pub s3: Option<BackupS3>,
 }
 
-/// A directory of a database host.
+/// A directory of a database host; for platform.backup, of a master.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct BackupDirectory {
-    /// The host that has it, and makes the backups. Default: the last host with the role database.
+    /// The host that has it, and makes the backups. Default: the last host with the role database, or the last master.
     pub host: Option<At<String>>,
     /// The absolute path. Quorate's, MariaDB's and the system's own directories are refused.
     pub path: At<String>,

@@ -3,6 +3,7 @@
 use schemars::JsonSchema;
 use serde::Deserialize;
 
+use super::backup::{BackupTo, Keep};
 use crate::platform::PlatformKind;
 use crate::yaml::At;
 
@@ -39,6 +40,20 @@ pub(crate) struct Platform {
     pub proxy: Option<At<String>>,
     /// For kubernetes: domains, addresses and networks that nodes reach without the proxy, beside the cluster's own.
     pub no_proxy: Option<At<Vec<At<String>>>>,
+    /// For kubernetes: own (default), an etcd for it alone; or shared, the cluster's. It cannot change later.
+    pub etcd: Option<At<String>>,
+    /// For kubernetes: where snapshots of its etcd go every hour. With database.backup they go there, without this key.
+    pub backup: Option<At<Snapshots>>,
+}
+
+/// Snapshots of Kubernetes' etcd, with its authorities. They are encrypted; the key is kept by the control hosts and by you.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct Snapshots {
+    /// Where they are kept: exactly one of directory and s3.
+    pub to: At<BackupTo>,
+    /// How many stay, beside all of the latest day.
+    pub keep: Option<Keep>,
 }
 
 /// Where DCE's installer finds what it installs, on each bootstrap host.

@@ -93,3 +93,30 @@ fn a_nodes_pods_follow_from_its_address() {
     assert_eq!(pods("172.16.0.0/12", [10, 88, 3, 7]), "172.19.7.0/24");
     assert_eq!(pods("172.16.8.0/21", [10, 88, 0, 15]), "172.16.15.0/24");
 }
+
+#[test]
+fn a_shared_etcd_has_a_member_on_every_master_and_no_platform_in_it() {
+    let with_role = |hosts: usize| {
+        EXAMPLE.replacen("[control]", "[control, etcd]", hosts).replacen("[compute]", "[compute, etcd]", 3 - hosts)
+    };
+    assert_eq!([EXAMPLE, &with_role(3)].map(|text| found(text, "etcd: shared")), ["", ""]);
+    assert_eq!(
+        [found(&with_role(2), "etcd: shared"), found(&with_role(2), "etcd: own")],
+        ["kubernetes-lacks why=members", ""]
+    );
+    let rainbond = include_str!("../../../../examples/rainbond-5.17-kubernetes.yaml");
+    assert_eq!(found(rainbond, "etcd: shared"), "kubernetes-lacks why=rights");
+    assert_eq!(found(EXAMPLE, "etcd: external"), "kubernetes-value key=etcd value=external");
+}
+
+#[test]
+fn snapshots_have_one_place_that_a_master_reaches() {
+    let on = |host: &str| {
+        format!("backup: {{ to: {{ directory: {{ path: /mnt/b, host: {host} }} }}, keep: {{ daily: 2 }} }}")
+    };
+    assert_eq!(found(EXAMPLE, &on("node2")), "");
+    assert!(found(EXAMPLE, &on("node4")).starts_with("snapshots-host "));
+    let database = "    - { name: database, host: node1 }\n  database: { single: {}, backup: { to: { directory: { path: /mnt/b } } } }\n  platform:";
+    let both = EXAMPLE.replacen("[control]", "[control, database]", 1).replace("\n  platform:", database);
+    assert_eq!(found(&both, &on("node1")).trim(), "snapshots-twice");
+}

@@ -12,9 +12,9 @@ use super::{Check, Severity};
 const CLEARED: &str = "/var/tmp";
 
 pub(super) fn check(check: &mut Check<'_>) {
-    let has_backups = check.cluster.database.as_ref().is_some_and(|database| database.backup.is_some());
-    if has_backups && check.cluster.kubernetes.is_some() && components::backup_masters(check.cluster).is_empty() {
-        check.over_all(Severity::Warning, Note::new("preflight-kubernetes-unsaved"));
+    if let Some(note) = components::kubernetes_unsaved(check.cluster) {
+        let severity = if check.cluster.backups_to().is_some() { Severity::Warning } else { Severity::Info };
+        check.over_all(severity, note);
     }
     for (host, facts) in check.hosts() {
         let Some(path) = backups_in(check.cluster, host) else { continue };

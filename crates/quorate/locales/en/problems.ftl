@@ -565,9 +565,21 @@ problem-kubernetes-value = `{ $value }` will not do for `{ $key }`.
         [networkPlugin] Write bridge, none, or where your plugin's manifest is: an address that begins with https://, or a path on the masters.
         [proxy] Write http://, a host and a port, such as http://proxy.example.com:3128. It can have no password, for every account on a node could read it.
         [noProxy] Write a list, each entry a domain, an IPv4 address or a network, such as [example.com, 10.0.0.0/8].
+        [etcd] Write own, for an etcd that Kubernetes has alone, or shared, for the cluster's.
         [podNetwork] Write an IPv4 network from /8 to /22 by its first address, such as 10.244.0.0/16.
        *[serviceNetwork] Write an IPv4 network from /12 to /24 by its first address, such as 10.96.0.0/16.
     }
+
+problem-snapshots-host = `{ $name }` is no host with the role control.
+    .reason = The host that has the directory takes the snapshots, and only masters reach Kubernetes' etcd.
+    .hint = { $nearest ->
+        [none] Masters: { $expected }.
+       *[other] Did you mean `{ $nearest }`? Masters: { $expected }.
+    }
+
+problem-snapshots-twice = `backup` stands under `platform` and under `database`.
+    .reason = A cluster has one place for backups, and Kubernetes' snapshots go with those of the database.
+    .hint = Remove this one.
 
 problem-kubernetes-lacks = Kubernetes cannot be deployed as the file has it.
     .reason = Its certificates and its nodes are made for this from the first day.
@@ -577,6 +589,8 @@ kubernetes-needs = { $why ->
     [version] write a version from 1.20 to 1.37 with all three numbers, such as 1.27.16
     [endpoint] add an endpoint for its API alone, with one port that is not etcd's or the kubelet's, and without `tls`, such as `{"{"} name: control, vip: 10.88.0.100 {"}"}`
     [even] give the role control to an odd number of hosts: each has a member of Kubernetes' etcd, and two tolerate no more failures than one
+    [members] give every control host the role etcd too, for an API server speaks to the member on its host; or remove `etcd: shared`
+    [rights] remove `etcd: shared`: Rainbond gets all rights in Kubernetes' etcd, and must not have them in the cluster's
     [ipv6] give every control and compute host an IPv4 address
     [overlap] choose `podNetwork` (10.244.0.0/16 unless written) and `serviceNetwork` (10.96.0.0/16) so that they overlap neither each other nor the hosts' networks
     [apart] put all control and compute hosts into one network, between whose hosts the bridge routes, or name a `networkPlugin`

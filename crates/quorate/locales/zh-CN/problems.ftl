@@ -565,9 +565,21 @@ problem-kubernetes-value = `{ $value }` 不能用作 `{ $key }`。
         [networkPlugin] 请写 bridge、none，或网络插件清单的位置：以 https:// 开头的地址，或主节点上的路径。
         [proxy] 请写 http://、主机和端口，例如 http://proxy.example.com:3128。其中不能有密码，因为节点上的每个账号都能读到它。
         [noProxy] 请写一个列表，每项是域名、IPv4 地址或网段，例如 [example.com, 10.0.0.0/8]。
+        [etcd] 请写 own（Kubernetes 独用一个 etcd）或 shared（使用集群的 etcd）。
         [podNetwork] 请用首地址写一个 /8 到 /22 的 IPv4 网段，例如 10.244.0.0/16。
        *[serviceNetwork] 请用首地址写一个 /12 到 /24 的 IPv4 网段，例如 10.96.0.0/16。
     }
+
+problem-snapshots-host = `{ $name }` 不是具有 control 角色的主机。
+    .reason = 拥有该目录的主机负责制作快照，而只有主节点能访问 Kubernetes 的 etcd。
+    .hint = { $nearest ->
+        [none] 主节点：{ $expected }。
+       *[other] 您要写的是 `{ $nearest }` 吗？主节点：{ $expected }。
+    }
+
+problem-snapshots-twice = `platform` 和 `database` 下都写了 `backup`。
+    .reason = 一个集群只有一个备份位置，Kubernetes 的快照随数据库的备份一起存放。
+    .hint = 请删除这一处。
 
 problem-kubernetes-lacks = 按文件现在的写法无法部署 Kubernetes。
     .reason = 它的证书和节点从第一天起就依赖这些设置。
@@ -577,6 +589,8 @@ kubernetes-needs = { $why ->
     [version] 请写 1.20 到 1.37 之间、带完整三段数字的版本，例如 1.27.16
     [endpoint] 请添加一个专供其 API 使用、只有一个端口（不能是 etcd 或 kubelet 的端口）且不带 `tls` 的端点，例如 `{"{"} name: control, vip: 10.88.0.100 {"}"}`
     [even] 请让具有 control 角色的主机数为奇数：每台都有 Kubernetes 的一个 etcd 成员，而两个成员能容忍的故障并不比一个多
+    [members] 请让每台 control 主机也具有 etcd 角色，因为 API 服务器只连接本机的成员；或删除 `etcd: shared`
+    [rights] 请删除 `etcd: shared`：Rainbond 会得到 Kubernetes 的 etcd 的全部权限，而它不应拥有集群 etcd 的权限
     [ipv6] 请为每台 control 和 compute 主机使用 IPv4 地址
     [overlap] 请选择互不重叠、也不与主机网络重叠的 `podNetwork`（默认 10.244.0.0/16）和 `serviceNetwork`（默认 10.96.0.0/16）
     [apart] 请把所有 control 和 compute 主机放在同一个网络中（网桥只在同一网络的主机间路由），或指定 `networkPlugin`

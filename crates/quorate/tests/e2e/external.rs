@@ -39,7 +39,7 @@ fn sql(demo: &Demo, statements: &str) {
 }
 
 /// What the agent on the control host exports.
-fn metrics(demo: &Demo) -> String {
+pub fn metrics(demo: &Demo) -> String {
     let mut agent = TcpStream::connect((format!("{}11", demo.prefix()), 9346)).unwrap();
     agent.set_read_timeout(Some(Duration::from_secs(5))).unwrap();
     agent.write_all(b"GET /metrics HTTP/1.1\r\nhost: node1\r\nconnection: close\r\n\r\n").unwrap();

@@ -21,7 +21,10 @@ note-kubernetes-skew = Kubernetes cannot go to { $version } now: { $why ->
     [new] { $hosts } would join as a master while others still run 1.{ $runs }. Add it with the former version in the file, then upgrade
    *[kubelets] the kubelet on { $hosts } would be too old or too new for it. Bring that node to the present version with `quorate apply`, or remove it
 }
-note-plan-kubernetes-version = Kubernetes goes from { $from } to { $to }: the masters one at a time, then the kubelets. For a new minor version each node is drained first, which waits up to { $seconds } s for disruption budgets
+note-plan-kubernetes-version = Kubernetes goes from { $from } to { $to }: the masters one at a time, then the kubelets. { $drains ->
+    [yes] Each node is drained first, which waits up to { $seconds } s for disruption budgets. There is no way back but a snapshot: `quorate snapshot save --kubernetes`
+   *[no] Pods go on
+}
 note-kubernetes-swap = this host has swap. The kubelet runs all the same, but pods may be swapped out, and their memory limits mean less: `swapoff -a`, and take it out of /etc/fstab
 note-kubernetes-secret-stays = { $name } belongs to Kubernetes' authorities, which cannot be replaced: every node and every token would stop working
 note-kubernetes-waited = not within { $seconds } s: { $why }
@@ -51,8 +54,12 @@ note-kubernetes-other-snapshot = { $of ->
 }
 snapshot-restore-kubernetes = Kubernetes goes back to { $path }: what was made since is gone, with its pods. The API is down for a minute or two, and so are CoreDNS and kube-proxy. Afterwards, restart your own controllers
 note-kubernetes-snapshot-failed = no snapshot of Kubernetes' etcd: { $error }
-note-kubernetes-snapshots-late = the latest snapshot of Kubernetes' etcd is { $hours } h old ({ $at }): what was written there since would be lost with all masters. Last error: { $error }. See `journalctl -u quorate-binlogs` on a master that makes backups
-note-preflight-kubernetes-unsaved = Kubernetes' etcd is not in the backups, for no host that makes them is a master. Have a control host make them, or run `quorate snapshot save --kubernetes` from cron
+note-kubernetes-snapshots-late = the latest snapshot of Kubernetes' etcd is { $hours } h old ({ $at }): what was written there since would be lost with all masters. Last error: { $error }. See `journalctl -u quorate-snapshots -u quorate-binlogs` on a master that takes them
+note-preflight-kubernetes-unsaved = { $why ->
+    [none] No snapshots of Kubernetes are taken: with all masters, all of it would be lost. Write `backup` under `platform`
+    [shared] Kubernetes' authorities are not in the backups, for no host that makes them is a master. Have a control host make them, or keep the file `.pki` of one `quorate snapshot save`
+   *[apart] Kubernetes' etcd is not in the backups, for no master has their directory. Have a control host make them, or send them to a store
+}
 note-kubernetes-pods-stay = some pods do not end although they were killed; they may wait for a volume. `ctr --namespace k8s.io tasks list` names them. Reboot the host, and repeat the command
 snapshot-authorities-saved = Its authorities are in { $path }; keep the two files together. Whoever has this one has all rights in Kubernetes.
 note-kubernetes-authorities-return = The authorities in { $path } take the place of this Kubernetes' own. The former cluster's tokens and kubeconfigs count again, and so do the keys on its hosts; kubeconfigs made since do not. If those hosts may be in other hands, move that file away first
@@ -60,3 +67,12 @@ note-kubernetes-authorities-missing = The snapshot is of a Kubernetes with other
 note-kubernetes-authorities-unfit = { $path } is damaged, or has the authorities of another Kubernetes than the snapshot's; nothing was changed. Take the file that was saved with it, or move this one away to restore without
 note-kubernetes-restore-again = stopped before the snapshot's authorities were taken up, and Kubernetes is down. Repeat this command
 note-kubernetes-renamed = Kubernetes knows this host as the node { $was }, and a node cannot be renamed. Put that name back into the file; for another one, run `quorate node remove { $was }` and add the host anew
+component-kube-snapshots = snapshots of Kubernetes
+check-pod = a pod is scheduled
+watch-kubernetes-quota = the etcd with Kubernetes' data has used 80 % of its quota, and refuses every write at 100 %: see “etcd is full” in docs/troubleshooting.md
+note-kubernetes-quota = the etcd with Kubernetes' data has { $size } of its { $quota } MiB, and refuses every write when it is full: delete what fills it and defragment it, as “etcd is full” in docs/troubleshooting.md says
+note-kubernetes-shares = Kubernetes shares the cluster's etcd: if it fills that, the database cannot fail over; and root on any host, workers too, can read and change all of Kubernetes. `etcd: own` has neither risk, and cannot be chosen later
+note-kubernetes-kubelet-silent = the kubelet is not healthy ({ $said }): this node starts no pod, and those that run go on. See `journalctl -u kubelet`, and run `quorate apply`
+note-kubernetes-unscheduled = a new pod was given no node ({ $said }), so no pod that ends is replaced. After the loss of a master that passes within half a minute; otherwise see `kubectl get nodes`, and the schedulers' logs under /var/log/pods
+note-kubernetes-no-pod = no pod can be made: { $why }
+note-kubernetes-snapshots-down = { $hosts } could not be reached ({ $error }), and no other host reaches the place of the snapshots. `quorate snapshot save --kubernetes FILE` takes one now. If a directory's host is lost for good, mount it on another master, name that one under `backup.to.directory.host`, and apply

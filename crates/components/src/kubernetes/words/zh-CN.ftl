@@ -21,7 +21,10 @@ note-kubernetes-skew = Kubernetes 现在不能变更到 { $version }：{ $why ->
     [new] { $hosts } 会在其他主节点仍运行 1.{ $runs } 时加入。请先以原版本添加它，然后再升级
    *[kubelets] { $hosts } 上的 kubelet 对该版本而言过旧或过新。请用 `quorate apply` 把该节点升到当前版本，或将其移除
 }
-note-plan-kubernetes-version = Kubernetes 将从 { $from } 变更到 { $to }：先逐台变更主节点，再变更 kubelet。次版本变化时会先排空每个节点，最多等待中断预算 { $seconds } 秒
+note-plan-kubernetes-version = Kubernetes 将从 { $from } 变更到 { $to }：先逐台变更主节点，再变更 kubelet。{ $drains ->
+    [yes] 每个节点会先被排空，最多等待中断预算 { $seconds } 秒。此后只能靠快照回退：`quorate snapshot save --kubernetes`
+   *[no] Pod 不受影响
+}
 note-kubernetes-swap = 此主机启用了交换空间。kubelet 仍会运行，但 Pod 可能被换出，其内存限制也会打折扣：请执行 `swapoff -a`，并从 /etc/fstab 中删除
 note-kubernetes-secret-stays = { $name } 属于 Kubernetes 的证书颁发机构，不能更换：否则所有节点和令牌都会失效
 note-kubernetes-waited = 在 { $seconds } 秒内未完成：{ $why }
@@ -51,8 +54,12 @@ note-kubernetes-other-snapshot = { $of ->
 }
 snapshot-restore-kubernetes = Kubernetes 将回到 { $path }：此后创建的对象及其 Pod 都会消失。API 会中断一两分钟，CoreDNS 和 kube-proxy 也是如此。之后请重启您自己的控制器
 note-kubernetes-snapshot-failed = 未能取得 Kubernetes 的 etcd 快照：{ $error }
-note-kubernetes-snapshots-late = Kubernetes 最新的 etcd 快照距今 { $hours } 小时（{ $at }）：若所有主节点丢失，此后写入的内容也会丢失。最近的错误：{ $error }。请在执行备份的主节点上查看 `journalctl -u quorate-binlogs`
-note-preflight-kubernetes-unsaved = Kubernetes 的 etcd 不在备份中，因为执行备份的主机都不是主节点。请改由 control 主机执行备份，或用 cron 运行 `quorate snapshot save --kubernetes`
+note-kubernetes-snapshots-late = Kubernetes 最新的 etcd 快照距今 { $hours } 小时（{ $at }）：若所有主节点丢失，此后写入的内容也会丢失。最近的错误：{ $error }。请在制作快照的主节点上查看 `journalctl -u quorate-snapshots -u quorate-binlogs`
+note-preflight-kubernetes-unsaved = { $why ->
+    [none] 没有为 Kubernetes 制作快照：所有主节点丢失时，它的全部内容也会丢失。请在 `platform` 下写 `backup`
+    [shared] Kubernetes 的证书颁发机构不在备份中，因为执行备份的主机都不是主节点。请改由 control 主机执行备份，或保存一次 `quorate snapshot save` 生成的 `.pki` 文件
+   *[apart] Kubernetes 的 etcd 不在备份中，因为备份目录不在任何主节点上。请改由 control 主机执行备份，或把备份发往对象存储
+}
 note-kubernetes-pods-stay = 有些 Pod 被强制终止后仍未结束，它们可能在等待某个卷。`ctr --namespace k8s.io tasks list` 会列出它们。请重启该主机，然后重新执行该命令
 snapshot-authorities-saved = 它的证书颁发机构保存在 { $path }；请把这两个文件放在一起。得到此文件的人拥有 Kubernetes 的全部权限。
 note-kubernetes-authorities-return = { $path } 中的证书颁发机构将取代此 Kubernetes 自己的。原集群的令牌和 kubeconfig 重新生效，其主机上的私钥也是如此；此后生成的 kubeconfig 则失效。如果那些主机可能已落入他人之手，请先移走该文件
@@ -60,3 +67,12 @@ note-kubernetes-authorities-missing = 该快照来自证书颁发机构不同的
 note-kubernetes-authorities-unfit = { $path } 已损坏，或其中的证书颁发机构不属于该快照的 Kubernetes；未做任何更改。请使用与快照一同保存的文件，或移走此文件后再恢复
 note-kubernetes-restore-again = 在启用快照的证书颁发机构之前已停止，Kubernetes 目前不可用。请重新运行此命令
 note-kubernetes-renamed = 此主机在 Kubernetes 中是节点 { $was }，而节点不能改名。请在文件中改回该名称；如需其他名称，请运行 `quorate node remove { $was }`，然后重新添加这台主机
+component-kube-snapshots = Kubernetes 快照
+check-pod = Pod 能被调度
+watch-kubernetes-quota = 存放 Kubernetes 数据的 etcd 已用去配额的 80 %，用满后将拒绝一切写入：见 docs/zh-CN/troubleshooting.md 中的“etcd 写满时”
+note-kubernetes-quota = 存放 Kubernetes 数据的 etcd 已用 { $size } MiB，配额为 { $quota } MiB，用满后将拒绝一切写入：请按 docs/zh-CN/troubleshooting.md 中“etcd 写满时”的说明删除占用空间的内容并整理碎片
+note-kubernetes-shares = Kubernetes 与集群共用 etcd：它若写满 etcd，数据库就无法故障切换；而且任何主机（包括工作节点）上的 root 都能读取和修改 Kubernetes 的全部内容。`etcd: own` 没有这两种风险，但以后不能再改
+note-kubernetes-kubelet-silent = kubelet 不健康（{ $said }）：此节点不会启动新的 Pod，正在运行的 Pod 不受影响。请查看 `journalctl -u kubelet`，并运行 `quorate apply`
+note-kubernetes-unscheduled = 新的 Pod 没有分配到节点（{ $said }），因此结束的 Pod 不会被替换。丢失一台主节点后，这种情况会在半分钟内消失；否则请查看 `kubectl get nodes` 以及 /var/log/pods 下调度器的日志
+note-kubernetes-no-pod = 无法创建 Pod：{ $why }
+note-kubernetes-snapshots-down = 无法连接 { $hosts }（{ $error }），而其他主机都无法访问快照的存放位置。`quorate snapshot save --kubernetes FILE` 可以立即制作一份。若目录所在的主机永久丢失，请把目录挂载到另一台主节点，在 `backup.to.directory.host` 中写上该主机，然后执行 apply

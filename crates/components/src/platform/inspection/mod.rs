@@ -33,7 +33,7 @@ pub struct Check {
 
 impl Check {
     /// Of each thing what is wrong with it; `None` where there was none.
-    fn of(check: &'static str, things: impl IntoIterator<Item = Option<(HostName, Note)>>) -> Option<Self> {
+    pub fn of(check: &'static str, things: impl IntoIterator<Item = Option<(HostName, Note)>>) -> Option<Self> {
         let things: Vec<_> = things.into_iter().collect();
         let (total, notes): (_, Vec<_>) = (things.len(), things.into_iter().flatten().collect());
         (total > 0).then(|| Self { check, healthy: total - notes.len(), total, notes, outage: None })

@@ -1,5 +1,6 @@
 //! A master's certificates and kubeconfigs, where kubeadm would put them. It issues them itself, so none needs an operator.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -71,7 +72,7 @@ pub(super) fn stamp() -> String {
 
 /// How long the first to end is valid yet; nothing where one is missing or not its authority's. One that ends with its
 /// authority does not count, for no new one would last longer.
-pub(super) fn left(now: OffsetDateTime) -> Duration {
+pub(super) fn left(master: &Master, now: OffsetDateTime) -> Duration {
     let pairs = PAIRS
         .iter()
         .map(|(stem, by, ..)| (if file(stem, "key").exists() { text(file(stem, "crt")) } else { String::new() }, *by));
@@ -83,15 +84,22 @@ pub(super) fn left(now: OffsetDateTime) -> Duration {
             until => until.map_or(Duration::ZERO, |until| until - now),
         }
     };
-    pairs.chain(configs).chain([(text(member("crt")), ETCD_CA)]).map(left).min().unwrap_or_default()
+    let member = (!master.shares_etcd()).then(|| (text(member("crt")), ETCD_CA));
+    pairs.chain(configs).chain(member).map(left).min().unwrap_or_default()
 }
 
 pub(super) fn unissued(error: pki::Error) -> Error {
     Error::Noted(Note::new("certificate-not-issued").with("error", error))
 }
 
-/// Issues all of them anew.
-pub(super) fn renew(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
+/// The authorities that a shared etcd is known by. An API server reads them once.
+pub(super) fn roots(master: &Master) -> BTreeSet<String> {
+    let file = if master.shares_etcd() { text(components::etcd_access(&[]).ca) } else { String::new() };
+    let each = file.split("-----END").filter_map(|piece| piece.split_once("-----BEGIN"));
+    each.map(|(_, one)| hash::of(one.as_bytes()).hex().to_owned()).collect()
+}
+
+fn renew_member(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
     let key = Secret::new(text(member("key")));
     let names = (master.etcd_subjects.first().map_or("", String::as_str), &master.etcd_subjects[..]);
     let issued = issue_member(&authority(ETCD_CA), names, Some(&key), now).map_err(unissued)?;
@@ -100,7 +108,14 @@ pub(super) fn renew(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
         return Err(Error::Noted(Note::new("kubernetes-certificate").with("error", member("key").display())));
     }
     // etcd reads it for each connection.
-    put(&member("crt"), issued.chain.as_bytes(), 0o644)?;
+    put(&member("crt"), issued.chain.as_bytes(), 0o644)
+}
+
+/// Issues all of them anew.
+pub(super) fn renew(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
+    if !master.shares_etcd() {
+        renew_member(master, now)?;
+    }
     for (stem, by, user, group) in PAIRS {
         let subjects = if stem == "apiserver" { &master.subjects[..] } else { &[] };
         let (holder, key) = (Holder { subjects, ..Holder::client(user, group) }, Secret::new(text(file(stem, "key"))));

@@ -116,8 +116,8 @@ fn take_turn(node: &Node) -> Result<(), Note> {
 }
 
 fn certificates(node: &Node) -> Result<(), Error> {
-    let left = || credentials::left(OffsetDateTime::now_utc());
-    let due = |written: &Written| left() < DUE || !written.runs();
+    let left = |written: &Written| credentials::left(&written.master, OffsetDateTime::now_utc());
+    let due = |written: &Written| left(written) < DUE || !written.runs();
     if !Written::load().as_ref().is_some_and(due) {
         return Ok(());
     }
@@ -126,10 +126,10 @@ fn certificates(node: &Node) -> Result<(), Error> {
     let Some(written) = Written::load().filter(due) else { return Ok(()) };
     let others = || node.other_masters.iter().try_for_each(|other| Api::anonymous(*other, ROUND).ready());
     let turn = match others().and_then(|()| take_turn(node)) {
-        Err(why) if left() >= URGENT => return Err(Error::Noted(why)),
+        Err(why) if left(&written) >= URGENT => return Err(Error::Noted(why)),
         turn => turn.ok(),
     };
-    if left() < DUE {
+    if left(&written) < DUE {
         credentials::renew(&written.master, OffsetDateTime::now_utc())?;
     }
     tracing::info!("the control plane restarts with its new certificates");

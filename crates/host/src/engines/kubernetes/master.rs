@@ -1,6 +1,6 @@
 //! A master's static pods: kubeadm writes them aside, and they take the place of those that run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -41,6 +41,9 @@ pub(super) struct Written {
     manifests: BTreeMap<String, String>,
     /// The revision that was seen to run.
     running: Option<String>,
+    /// [`credentials::roots`] at the start. One that has gone since is no reason to restart.
+    #[serde(default)]
+    roots: BTreeSet<String>,
 }
 
 fn record() -> PathBuf {
@@ -61,13 +64,13 @@ impl Written {
     }
 
     fn revision(&self) -> String {
-        let all = self.manifests.values().cloned().collect::<String>() + &credentials::stamp();
+        let all = self.manifests.values().chain(&self.roots).cloned().collect::<String>() + &credentials::stamp();
         format!("r{:.16}", crate::bootstrap::hash::of(all.as_bytes()).hex())
     }
 
     /// Whether the pods were started with the certificates that are there now.
     pub fn runs(&self) -> bool {
-        self.running == Some(self.revision())
+        self.running == Some(self.revision()) && credentials::roots(&self.master).is_subset(&self.roots)
     }
 
     pub fn is_whole(&self) -> bool {
@@ -75,7 +78,9 @@ impl Written {
         let there = |(pod, text): (&String, &String)| {
             fs::read_to_string(manifest(pod)).is_ok_and(|has| has == labelled(text, &revision))
         };
-        self.runs() && self.manifests.iter().all(there) && credentials::left(OffsetDateTime::now_utc()) >= DUE
+        self.runs()
+            && self.manifests.iter().all(there)
+            && credentials::left(&self.master, OffsetDateTime::now_utc()) >= DUE
     }
 
     /// Notes that they are to be started again.
@@ -85,6 +90,7 @@ impl Written {
 
     /// Hands the pods to the kubelet, and waits until they run.
     pub fn start(mut self) -> Result<(), Error> {
+        self.roots = credentials::roots(&self.master);
         let revision = self.revision();
         self.running = None;
         write(&record(), &self)?;
@@ -140,12 +146,12 @@ fn manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> {
 pub(super) fn bring_about(master: &Master) -> Result<(), Error> {
     let (_alone, now) = (alone()?, OffsetDateTime::now_utc());
     let manifests = manifests(master)?;
-    if Written::load().is_none_or(|before| before.master != *master) || credentials::left(now) < DUE {
+    if Written::load().is_none_or(|before| before.master != *master) || credentials::left(master, now) < DUE {
         credentials::renew(master, now)?;
     }
     for (path, to) in [(KUBECTL, release::place(CURRENT).join("kubectl")), (ROOTS_CONFIG, credentials::ADMIN.into())] {
         let _ = Path::new(path).parent().map(fs::create_dir_all);
         let _ = std::os::unix::fs::symlink(to, path);
     }
-    Written { master: master.clone(), manifests, running: None }.start()
+    Written { master: master.clone(), manifests, running: None, roots: BTreeSet::new() }.start()
 }

@@ -9,7 +9,9 @@ mod facts;
 mod keeper;
 mod master;
 mod node;
+mod pod;
 mod probe;
+mod quota;
 mod release;
 mod reset;
 

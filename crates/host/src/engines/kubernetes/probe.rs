@@ -10,7 +10,8 @@ use wire::kubernetes::Check;
 use super::api::{is_ready, node_path};
 use super::node::maintenance_is_over;
 use super::{Api, settings};
-use crate::probes::{LIMIT, ProbeResult};
+use crate::command::tame;
+use crate::probes::{LIMIT, ProbeResult, http};
 use crate::web;
 
 /// An election in etcd holds up all API servers at once. The address gains nothing by leaving one of them for that.
@@ -25,6 +26,9 @@ pub(crate) fn probe(check: &Check) -> ProbeResult {
         Check::Serves { address } => serves(*address),
         Check::Writes { address } => writes(*address),
         Check::Healthy { program, port } => healthy(program, *port),
+        Check::Kubelet { address } => kubelet(*address),
+        Check::Quota { address } => return super::quota::probe(*address),
+        Check::Schedules { image } => return super::pod::probe(image),
         Check::Ready => ready(),
         Check::Service { address } => service(*address),
     };
@@ -65,6 +69,15 @@ fn healthy(program: &str, port: u16) -> Result<(), Note> {
         Err(error) => error.to_string(),
     };
     Err(Note::new("kubernetes-unhealthy").with("program", program).with("said", said))
+}
+
+fn kubelet(address: SocketAddr) -> Result<(), Note> {
+    let said = match http::get(&format!("http://{address}/healthz")) {
+        Ok((200, _)) => return Ok(()),
+        Ok((_, page)) => tame(&page),
+        Err(error) => error.to_string(),
+    };
+    Err(Note::new("kubernetes-kubelet-silent").with("said", said))
 }
 
 fn ready() -> Result<(), Note> {

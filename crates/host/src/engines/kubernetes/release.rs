@@ -145,7 +145,6 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
         let from = format!("{from}/{}", program(version, architecture, name));
         again(|| download(&from, &here.join(name))).map_err(unfetched(&from))?;
     }
-    put(&here.join("kubelet.env"), flags(release).as_bytes(), 0o644)?;
     let listed = command::succeed(&kubeadm(version), &lists_images(version, repository), command::SHORT)?.stdout;
     // Without --debug it asks for the progress ten times a second, and prints it.
     let ctr = |words: &[&str]| {
@@ -163,9 +162,13 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
             || nested(image).and_then(|other| pull(&other).and_then(|_| ctr(&["tag", "--force", &other, image])).ok());
         let pulled = again(|| pull(image).or_else(|error| otherwise().ok_or(error)));
         pulled.map_err(|error| {
-            Error::Noted(Note::new("kubernetes-unpulled").with("image", image).with("error", error))
+            let error = error.to_string();
+            // Its last word follows the log of all requests.
+            let cause = error.rsplit_once("ctr: ").map_or(error.as_str(), |(_, cause)| cause);
+            Error::Noted(Note::new("kubernetes-unpulled").with("image", image).with("error", cause))
         })?;
     }
+    put(&here.join("kubelet.env"), flags(release).as_bytes(), 0o644)?;
     write(&here.join(COMPLETE), release)?;
     if current().is_none() { make_current(version) } else { Ok(()) }
 }

@@ -57,6 +57,12 @@ impl Connected {
     pub fn to(file: &FileArgs, texts: &Texts) -> Result<Self, Failure> {
         let context = Context::load(&file.file, texts)?;
         makers(&context.cluster).map_err(usage)?;
+        Self::for_reading(context, file, texts)
+    }
+
+    /// Also where there are snapshots of etcd alone.
+    pub fn for_reading(context: Context, file: &FileArgs, texts: &Texts) -> Result<Self, Failure> {
+        runner::backup::readers(&context.cluster).map_err(usage)?;
         let (runtime, fleet) = context.connect(file, Limits::default(), texts)?;
         Ok(Self { context, runtime, fleet })
     }

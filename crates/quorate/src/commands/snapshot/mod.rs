@@ -30,48 +30,53 @@ use crate::{exit, render, running};
 
 pub fn run(action: SnapshotAction, texts: &Texts) -> Result<ExitCode, Failure> {
     match action {
-        SnapshotAction::List { file, kubernetes, json } => list(&file, which(kubernetes), json, texts),
-        SnapshotAction::Save { to, file, backup: None, kubernetes, .. } => save(&to, &file, which(kubernetes), texts),
+        SnapshotAction::List { file, kubernetes, json } => list(&file, kubernetes, json, texts),
+        SnapshotAction::Save { to, file, backup: None, kubernetes, .. } => save(&to, &file, kubernetes, texts),
         SnapshotAction::Save { to, file, backup: Some(name), key, kubernetes } => {
-            fetch(&to, &file, (which(kubernetes), name), key.as_deref(), texts)
+            fetch(&to, &file, (kubernetes, name), key.as_deref(), texts)
         }
         SnapshotAction::Restore { from, file, kubernetes, replace, yes } => {
-            restore(&from, file, which(kubernetes), replace, yes, texts)
+            restore(&from, file, kubernetes, replace, yes, texts)
         }
     }
 }
 
-fn which(kubernetes: bool) -> Which {
-    kubernetes.then_some(components::kubernetes::ETCD)
+/// The etcd that a command is about.
+#[derive(Clone, Copy)]
+struct Meant {
+    of: Of,
+    /// Kubernetes has its data there: with or without the flag, where it shares the cluster's.
+    kubernetes: bool,
 }
 
-fn of(which: Which) -> Of {
-    which.map_or(Of::Cluster, |_| Of::Kubernetes)
+impl Meant {
+    fn which(self) -> Which {
+        (self.of == Of::Kubernetes).then_some(components::kubernetes::ETCD)
+    }
 }
 
-fn load(file: &FileArgs, which: Which, texts: &Texts) -> Result<Context, Failure> {
+fn load(file: &FileArgs, flag: bool, texts: &Texts) -> Result<(Context, Meant), Failure> {
     let context = Context::load(&file.file, texts)?;
-    if which.is_some() && context.cluster.kubernetes.is_none() {
+    if flag && context.cluster.kubernetes.is_none() {
         return Err(Failure::note(exit::USAGE, Note::new("kubernetes-none")));
     }
-    Ok(context)
+    let shared = context.cluster.shares_etcd();
+    let of = if flag && !shared { Of::Kubernetes } else { Of::Cluster };
+    Ok((context, Meant { of, kubernetes: flag || shared }))
 }
 
-fn listed(connected: &mut Connected, which: Which, texts: &Texts) -> Result<Vec<ListedSnapshot>, Failure> {
+fn listed(connected: &mut Connected, of: Of, texts: &Texts) -> Result<Vec<ListedSnapshot>, Failure> {
     let target = connected.list(texts)?;
-    let cluster = &connected.context.cluster;
-    match of(which) {
-        Of::Cluster => Ok(target.snapshots),
-        Of::Kubernetes if target.of_kubernetes.is_empty() && components::backup_masters(cluster).is_empty() => {
-            let code = if cluster.kubernetes.is_some() { "preflight-kubernetes-unsaved" } else { "kubernetes-none" };
-            Err(Failure::note(exit::USAGE, Note::new(code)))
-        }
-        Of::Kubernetes => Ok(target.of_kubernetes),
+    match (of, components::kubernetes_unsaved(&connected.context.cluster)) {
+        (Of::Cluster, _) => Ok(target.snapshots),
+        (Of::Kubernetes, Some(note)) if target.of_kubernetes.is_empty() => Err(Failure::note(exit::USAGE, note)),
+        (Of::Kubernetes, _) => Ok(target.of_kubernetes),
     }
 }
 
-fn list(file: &FileArgs, which: Which, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {
-    let snapshots = listed(&mut Connected::to(file, texts)?, which, texts)?;
+fn list(file: &FileArgs, flag: bool, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (context, meant) = load(file, flag, texts)?;
+    let snapshots = listed(&mut Connected::for_reading(context, file, texts)?, meant.of, texts)?;
     if json {
         println!("{}", serde_json::to_string_pretty(&snapshots).unwrap_or_default());
     } else {
@@ -88,8 +93,8 @@ struct Saved<'p> {
 }
 
 impl<'p> Saved<'p> {
-    fn new(to: &'p Path, which: Which) -> Result<Self, Failure> {
-        let beside = which.map(|_| kubernetes::beside(to));
+    fn new(to: &'p Path, meant: Meant) -> Result<Self, Failure> {
+        let beside = meant.kubernetes.then(|| kubernetes::beside(to));
         if let Some(path) = [Some(to), beside.as_deref()].into_iter().flatten().find(|path| path.exists()) {
             return Err(Failure::note(exit::USAGE, Note::new("snapshot-exists").with("path", path.display())));
         }
@@ -138,13 +143,13 @@ fn unwritable(path: &Path, error: &std::io::Error) -> Failure {
     Failure::note(exit::FAILED, note)
 }
 
-fn save(to: &Path, file: &FileArgs, which: Which, texts: &Texts) -> Result<ExitCode, Failure> {
-    let mut saved = Saved::new(to, which)?;
-    let context = load(file, which, texts)?;
+fn save(to: &Path, file: &FileArgs, flag: bool, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (context, meant) = load(file, flag, texts)?;
+    let mut saved = Saved::new(to, meant)?;
     let (context, runtime, mut fleet) = running::connect(context, file, Limits::default(), texts)?;
-    let authorities = which.map(|_| runtime.block_on(kubernetes::present(&mut fleet))).transpose()?;
-    let link = snapshot::member(which, &context.cluster, &fleet);
-    let take = SnapshotRequest::Take(of(which));
+    let authorities = meant.kubernetes.then(|| runtime.block_on(kubernetes::present(&mut fleet))).transpose()?;
+    let link = snapshot::member(meant.which(), &context.cluster, &fleet);
+    let take = SnapshotRequest::Take(meant.of);
     let bytes = runtime.block_on(async { snapshot::save(&link?, take, &mut saved.file, to).await });
     saved.end(bytes, authorities.map(|it| it.text()), texts)
 }
@@ -153,14 +158,15 @@ fn save(to: &Path, file: &FileArgs, which: Which, texts: &Texts) -> Result<ExitC
 fn fetch(
     to: &Path,
     file: &FileArgs,
-    (which, name): (Which, String),
+    (flag, name): (bool, String),
     key: Option<&Path>,
     texts: &Texts,
 ) -> Result<ExitCode, Failure> {
-    let mut saved = Saved::new(to, which)?;
-    let mut connected = Connected::to(file, texts)?;
+    let (context, meant) = load(file, flag, texts)?;
+    let mut saved = Saved::new(to, meant)?;
+    let mut connected = Connected::for_reading(context, file, texts)?;
     let identity = connected.keys(key)?;
-    let snapshots = listed(&mut connected, which, texts)?;
+    let snapshots = listed(&mut connected, meant.of, texts)?;
     let latest = || snapshots.iter().rfind(|s| !s.of_another).or(snapshots.last()).map(|s| s.name.clone());
     let chosen = name == "latest";
     let name = if chosen { latest().unwrap_or(name) } else { name };
@@ -173,9 +179,10 @@ fn fetch(
     }
     let (cluster, fleet) = (&connected.context.cluster, &mut connected.fleet);
     let (link, runtime) = (connected.runtime.block_on(host_for(cluster, fleet, For::Reading))?, &connected.runtime);
-    let authorities = which.map(|_| runtime.block_on(snapshot::authorities(&link, name.clone(), identity.clone())));
+    let authorities =
+        meant.kubernetes.then(|| runtime.block_on(snapshot::authorities(&link, name.clone(), identity.clone())));
     let authorities = authorities.transpose()?.flatten();
-    let open = SnapshotRequest::Open { of: of(which), name, identity };
+    let open = SnapshotRequest::Open { of: meant.of, name, identity };
     let bytes = runtime.block_on(snapshot::save(&link, open, &mut saved.file, to));
     saved.end(bytes, authorities, texts)
 }
@@ -198,7 +205,7 @@ fn is_whole(path: &Path) -> Result<bool, Failure> {
 fn restore(
     from: &Path,
     file: FileArgs,
-    which: Which,
+    flag: bool,
     replace: bool,
     yes: bool,
     texts: &Texts,
@@ -206,10 +213,11 @@ fn restore(
     if !is_whole(from)? {
         return Err(Failure::note(exit::USAGE, Note::new("snapshot-damaged").with("path", from.display())));
     }
-    let context = load(&file, which, texts)?;
-    if context.cluster.kubernetes.is_some() && kubernetes::is_of_one(from).is_ok_and(|has| has != which.is_some()) {
+    let (context, meant) = load(&file, flag, texts)?;
+    let which = meant.which();
+    if context.cluster.kubernetes.is_some() && kubernetes::is_of_one(from).is_ok_and(|has| has != meant.kubernetes) {
         let note = Note::new("kubernetes-other-snapshot").with("path", from.display());
-        return Err(Failure::note(exit::USAGE, note.with("of", if which.is_some() { "other" } else { "kubernetes" })));
+        return Err(Failure::note(exit::USAGE, note.with("of", if meant.kubernetes { "other" } else { "kubernetes" })));
     }
     running::is_applied(&context, &file, Limits::default(), texts)?;
     let (runtime, mut fleet) = context.connect(&file, Limits::default(), texts)?;
@@ -218,7 +226,7 @@ fn restore(
     if members.facts.values().all(|facts| facts.state.is_none()) {
         return Err(Failure::note(exit::USAGE, Note::new("snapshot-nothing-there")));
     }
-    let own = which.map(|_| runtime.block_on(kubernetes::present(&mut fleet))).transpose()?;
+    let own = meant.kubernetes.then(|| runtime.block_on(kubernetes::present(&mut fleet))).transpose()?;
     let (authorities, remark) = own.map(|own| kubernetes::to_take(from, &own)).transpose()?.unwrap_or_default();
     let named = |hosts: &[HostName]| hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ");
     let present = [members.with_data, members.absent.clone()].concat();
@@ -229,7 +237,7 @@ fn restore(
     println!(
         "{}",
         texts.get(
-            if which.is_some() { "snapshot-restore-kubernetes" } else { "snapshot-restore" },
+            if meant.kubernetes { "snapshot-restore-kubernetes" } else { "snapshot-restore" },
             &[("path", from.display().to_string())]
         )
     );

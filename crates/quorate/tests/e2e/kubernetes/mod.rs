@@ -18,7 +18,8 @@ const FAILOVER: Duration = Duration::from_secs(4);
 
 #[test]
 fn the_control_plane_survives_its_masters() {
-    let mut demo = Demo::with_kubernetes("e2e-kubernetes", (EXAMPLE, "node4"), 5, &["1.29.4"], Release::Bookworm);
+    let file = EXAMPLE.replace("1.29.4", "1.29.4, backup: { to: { directory: { path: /srv/backup } } }");
+    let mut demo = Demo::with_kubernetes("e2e-kubernetes", (&file, "node4"), 5, &["1.29.4"], Release::Bookworm);
     demo.nothing_to_do();
     for master in MASTERS {
         assert_eq!(demo.nodes(master), NODES.map(|node| format!("{node} Ready v1.29.4")));
@@ -32,8 +33,11 @@ fn the_control_plane_survives_its_masters() {
     let renamed = demo.run(&["plan"]);
     assert!(renamed.code != 0 && format!("{renamed:?}").contains("as the node node5"), "{renamed:?}");
     demo.edit("name: other,", "name: node5,");
+    a_wrong_repository_changes_nothing(&demo);
     demo.start_pods();
     demo.pods_answer("node1", &NODES);
+    snapshots_are_taken(&demo);
+    status_schedules_a_pod(&demo);
 
     let rounds = if proof() { 10 } else { 1 };
     for fault in cases(["kill", "cut", "freeze"], 1).into_iter().cycle().take(rounds) {
@@ -50,6 +54,50 @@ fn the_control_plane_survives_its_masters() {
     demo.is_well();
     demo.pods_answer("node3", &NODES);
     demo.nothing_to_do();
+}
+
+fn a_wrong_repository_changes_nothing(demo: &Demo) {
+    let settings = || {
+        demo.sh(
+            "node5",
+            "cat /etc/containerd/config.toml /etc/containerd/certs.d/*k8s*/* /usr/local/lib/*/current/*.env",
+        )
+    };
+    let (before, wrong) = (settings(), "1.29.4, imageRepository: wrong.example.com/k8s,");
+    demo.edit("1.29.4,", wrong);
+    let said = format!("{:?}", demo.run(&["apply", "--yes"]).expect(1));
+    assert!(said.contains("could not be pulled") && !said.contains("level=debug"), "{said}");
+    assert_eq!(settings(), before);
+    demo.edit(wrong, "1.29.4,");
+    demo.settles(&["apply", "--yes"]);
+}
+
+fn snapshots_are_taken(demo: &Demo) {
+    // The one of this hour may be older than the pods.
+    demo.sh("node3", "rm -rf /srv/backup/demo/kubernetes; systemctl start quorate-snapshots");
+    for words in [&["snapshot", "list", "--json"][..], &["snapshot", "list", "--json", "--kubernetes"]] {
+        assert_eq!(demo.run(words).expect(0).json().as_array().unwrap().len(), 1);
+    }
+    let file = demo.directory().join("saved").display().to_string();
+    demo.run(&["snapshot", "save", "--kubernetes", "--backup", "latest", &file]).expect(0);
+    assert!(String::from_utf8_lossy(&std::fs::read(&file).unwrap()).contains("/registry/deployments/default/web"));
+    assert!(std::fs::read_to_string(file + ".pki").unwrap().contains("sa.key"));
+    assert_eq!(demo.try_sh("node3", "grep -rlE 'PRIVATE KEY|/registry/' /srv/backup").1, "");
+    demo.sh("node3", "mv /srv/backup /srv/gone");
+    assert!(demo.run(&["status"]).expect(3).stdout.contains("/srv/backup"));
+    demo.sh("node3", "mv /srv/gone /srv/backup");
+}
+
+/// With schedulers that call themselves healthy, and wait for a lease that somebody else has.
+fn status_schedules_a_pod(demo: &Demo) {
+    let checked = || demo.run(&["status", "--json"]).json()["platform"][0].clone();
+    eventually("a pod is scheduled", LIMIT, || checked()["healthy"] == 1);
+    let lease = r#"{"spec":{"holderIdentity":"nobody","leaseDurationSeconds":600}}"#;
+    demo.kubectl("node1", &format!("-n kube-system patch lease kube-scheduler -p '{lease}'"));
+    eventually("none is", LIMIT, || checked().to_string().contains("kubernetes-unscheduled"));
+    demo.kubectl("node1", "-n kube-system delete lease kube-scheduler");
+    demo.is_well();
+    assert_eq!(demo.kubectl("node1", "-n kube-system get pods -o name -l quorate.dev/probe"), "");
 }
 
 fn holder_is_lost(demo: &mut Demo, fault: &str) {

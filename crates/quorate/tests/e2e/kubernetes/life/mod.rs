@@ -1,6 +1,7 @@
 //! The life of a Kubernetes: hosts come and go, versions change, certificates end. For a proof alone.
 
 mod rainbond;
+mod shared;
 
 use std::time::Duration;
 
@@ -126,19 +127,45 @@ fn budgets_are_kept(demo: &Demo) {
     eventually("it takes pods again", LIMIT, || !state().contains("SchedulingDisabled"));
 }
 
-/// Containers have the machine's clock, so the certificates are made to end in a week instead.
+/// Containers have the machine's clock, and Kubernetes' programs cannot be told another one. So every certificate of its
+/// authorities is issued again by a clock that is a year less a week behind.
+const AGE: &str = r#"set -e; cd /etc/kubernetes/pki
+age() {
+  openssl x509 -in $1 -x509toreq -key $2 -copy_extensions copy |
+    faketime -f -358d openssl x509 -req -copy_extensions copy -CA $3.crt -CAkey $3.key -days 365
+}
+both() { cat > /run/old; age /run/old /run/old ca; }
+systemctl stop quorate-kube-keeper
+for pair in apiserver:ca apiserver-kubelet-client:ca front-proxy-client:front-proxy-ca ../../quorate/kube-etcd/member:etcd-ca; do
+  age ${pair%:*}.crt ${pair%:*}.key ${pair#*:} > /run/new; cat /run/new > ${pair%:*}.crt
+done
+for config in ../admin.conf ../scheduler.conf ../controller-manager.conf; do
+  new=$(awk '/client-.*-data/ { print $2 }' $config | base64 -d | both | base64 -w0)
+  sed -i "s|\(client-certificate-data: \).*|\1$new|" $config
+done
+kubelet=/var/lib/kubelet/pki/kubelet-client-current.pem
+both < $kubelet > /run/new; openssl pkey -in /run/old >> /run/new; cat /run/new > $kubelet
+if openssl x509 -noout -checkend 700000 -in $kubelet; then exit 1; fi
+systemctl restart kubelet quorate-kube-keeper"#;
+
+/// Prints the files with a certificate that ends within 360 days.
+const ENDING: &str = r#"for file in /etc/kubernetes/pki/*.crt /etc/quorate/kube-etcd/*.crt /var/lib/kubelet/pki/*current.pem /etc/kubernetes/[acs]*.conf; do
+  case $file in *.conf) awk '/client-certificate-data/ { print $2 }' $file | base64 -d;; *) cat $file;; esac |
+    openssl x509 -noout -checkend 31104000 >/dev/null || echo $file
+done"#;
+
 fn certificates_are_renewed(demo: &Demo) {
-    let shorten = "cd /etc/kubernetes/pki; openssl x509 -in apiserver.crt -x509toreq -key apiserver.key -copy_extensions copy \
-        | openssl x509 -req -copy_extensions copy -CA ca.crt -CAkey ca.key -days 7 -out short && mv short apiserver.crt";
+    MASTERS.iter().for_each(|master| demo.install(master, &["faketime"]));
     let lasts = format!("openssl x509 -noout -checkend {}", 360 * 86_400);
     let began = |master: &str| demo.try_sh(master, "pidof kube-apiserver").1;
     let (before, writes) = (MASTERS.map(began), Requests::start(demo.api_write()));
-    MASTERS.iter().for_each(|master| drop(demo.sh(master, shorten)));
+    MASTERS.iter().for_each(|master| drop(demo.sh(master, AGE)));
     for (master, before) in MASTERS.into_iter().zip(before) {
         let served = format!("openssl s_client -connect 127.0.0.1:6443 </dev/null 2>/dev/null | {lasts}");
         eventually("it has restarted with a new one", 2 * LIMIT, || {
             ![before.as_str(), ""].contains(&began(master).as_str()) && demo.try_sh(master, &served).0 == 0
         });
+        eventually("none ends soon", LIMIT, || demo.sh(master, ENDING).is_empty());
     }
     demo.is_well();
     let gap = writes.longest_gap();

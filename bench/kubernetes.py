@@ -1,0 +1,180 @@
+#!/usr/bin/env python3
+"""From hosts that have programs and images at hand to three ready masters and two workers, beside kubeadm's init and join."""
+
+import argparse
+import json
+import subprocess
+import sys
+import tempfile
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from statistics import median
+
+from measure.cluster import PLATFORM_VIP, cluster_file
+from measure.lab import Lab
+from measure.process import Failed, environment, measured
+from measure.report import keep
+
+ROOT = Path(__file__).resolve().parent.parent
+PROGRAM = ROOT / "target/x86_64-unknown-linux-gnu/release/quorate"
+VERSION = "1.29.4"
+MASTERS, WORKERS = ["node1", "node2", "node3"], ["node4", "node5"]
+AIM = 1.15
+BIN = f"/srv/kubernetes/v{VERSION}/bin/linux/amd64"
+# `destroy` leaves packages and images; the programs and the kubelet's settings for a lab host are kept by this.
+KEEP = f"""
+mkdir -p {BIN}; cd {BIN}; cp /usr/local/lib/quorate-kubernetes/current/kube* /etc/quorate/kubernetes/kubelet.yaml .
+for name in kubeadm kubelet kubectl; do sha256sum $name > $name.sha256; done
+echo 'nameserver 192.0.2.1' > /srv/resolv.conf
+"""
+# What kubeadm's packages would have done, on a node that Quorate has given containerd and the bridge.
+AS_PACKAGED = f"""
+rm -rf /etc/kubernetes /var/lib/kubelet/pki; cp {BIN}/kubeadm {BIN}/kubelet {BIN}/kubectl /usr/local/bin
+cat > /etc/systemd/system/kubelet.service <<'END'
+[Unit]
+StartLimitIntervalSec=0
+[Service]
+EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env
+ExecStart=/usr/local/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \\
+  --kubeconfig=/etc/kubernetes/kubelet.conf --config=/var/lib/kubelet/config.yaml $KUBELET_KUBEADM_ARGS
+Restart=always
+RestartSec=10
+END
+systemctl daemon-reload
+"""
+TOKEN, KEY = "abcdef.0123456789abcdef", "0" * 64
+# It has no crictl for its preflight, which Quorate does not run either.
+KUBEADM = "--skip-phases=preflight"
+INIT = f"""
+cat - {BIN}/kubelet.yaml <<END | sed 's|^resolvConf: .*|resolvConf: /srv/resolv.conf|' > /root/kubeadm.yaml
+apiVersion: kubeadm.k8s.io/v1beta3
+kind: InitConfiguration
+bootstrapTokens: [{{ token: {TOKEN} }}]
+certificateKey: "{KEY}"
+localAPIEndpoint: {{ advertiseAddress: $1 }}
+---
+apiVersion: kubeadm.k8s.io/v1beta3
+kind: ClusterConfiguration
+kubernetesVersion: v{VERSION}
+controlPlaneEndpoint: $1:6443
+networking: {{ serviceSubnet: 10.96.0.0/16 }}
+etcd:
+  external:
+    endpoints: ["https://127.0.0.1:2479"]
+    caFile: /etc/quorate/kube-etcd/ca.crt
+    certFile: /etc/quorate/kube-etcd/member.crt
+    keyFile: /etc/quorate/kube-etcd/member.key
+---
+apiVersion: kubeproxy.config.k8s.io/v1alpha1
+kind: KubeProxyConfiguration
+clusterCIDR: 10.244.0.0/16
+conntrack: {{ maxPerCore: 0, min: 0 }}
+---
+END
+kubeadm init {KUBEADM} --config /root/kubeadm.yaml --upload-certs
+"""
+JOIN = f"kubeadm join $1:6443 {KUBEADM} --token {TOKEN} --discovery-token-unsafe-skip-ca-verification"
+# The first master's certificate for etcd would take the place of this member's own.
+JOIN_MASTER = f"""
+cp -a /etc/quorate/kube-etcd /root/member
+{JOIN} --control-plane --certificate-key {KEY} --apiserver-advertise-address $2 --skip-phases=control-plane-join/etcd
+cp -a /root/member/. /etc/quorate/kube-etcd
+"""
+# What `apply` waits for too.
+READY = """
+export KUBECONFIG=/etc/kubernetes/admin.conf
+kubectl wait --for=condition=Ready nodes --all --timeout=200s
+for master in "$@"; do until kubectl --server https://$master:6443 get --raw /readyz; do sleep 0.5; done; done
+kubectl -n kube-system wait --for=condition=Available deployment/coredns --timeout=200s
+"""
+
+
+def sh(lab: Lab, host: str, script: str, *arguments: str) -> float:
+    begun, done = time.monotonic(), lab.run(host, "sh", "-ec", script, "-", *arguments, limit=400)
+    if done.returncode != 0:
+        raise Failed(f"{host}: {script}: {done.stdout}{done.stderr}")
+    return time.monotonic() - begun
+
+
+def quorate(lab: Lab, folder: Path, *words: str) -> float:
+    begun = time.monotonic()
+    ended = measured([str(lab.program), *words], env=environment(folder), cwd=folder, log=folder / "last.log", limit=900)
+    # On two cores its last look may find a master slow.
+    if ended.code not in (0, 3):
+        ended.expect_success()
+    return time.monotonic() - begun
+
+
+def write_file(lab: Lab, folder: Path, signer: str | None) -> None:
+    document = json.loads(cluster_file(lab))
+    spec = document["spec"]
+    del spec["database"]
+    for host in spec["hosts"]:
+        host["roles"] = ["control" if host["name"] in MASTERS else "compute"]
+    spec["endpoints"] = [{"name": "control", "vip": lab.address(PLATFORM_VIP)}]
+    spec["platform"] = {"kind": "kubernetes", "version": VERSION}
+    if signer:
+        spec["hosts"][-1]["roles"].append("bootstrap")
+        spec["endpoints"].append({"name": "bootstrap", "host": WORKERS[-1], "names": ["bootstrap.example.com"]})
+        spec["bootstrap"] = {"signer": signer}
+    else:
+        spec["platform"]["programs"] = "/srv/kubernetes"
+    (folder / "cluster.yaml").write_text(json.dumps(document, indent=2))
+
+
+def with_kubeadm(lab: Lab, folder: Path) -> dict[str, float]:
+    """Its etcd is there already, and its endpoint is the first master: neither costs it any time."""
+    quorate(lab, folder, "apply", "--yes", "--only", "identity,names,agent,containerd,kube-etcd")
+    for host in lab.hosts:
+        sh(lab, host, AS_PACKAGED)
+    first = lab.hosts[MASTERS[0]]
+    took = {"init": sh(lab, MASTERS[0], INIT, first)}
+    took |= {host: sh(lab, host, JOIN_MASTER, first, lab.hosts[host]) for host in MASTERS[1:]}
+    with ThreadPoolExecutor(len(WORKERS)) as pool:
+        took["workers"] = max(pool.map(lambda host: sh(lab, host, JOIN, first), WORKERS))
+    return took | {"until ready": sh(lab, MASTERS[0], READY, *(lab.hosts[host] for host in MASTERS))}
+
+
+def one_round(program: Path, folder: Path, signer: str) -> dict[str, float]:
+    with Lab(program, "bench-kubernetes", len(MASTERS + WORKERS), "--nested") as lab:
+        state = Path(environment(folder)["XDG_STATE_HOME"]) / "quorate/bench"
+        (state / "known_hosts").unlink(missing_ok=True)
+        write_file(lab, folder, signer)
+        took = {"from a bundle": quorate(lab, folder, "apply", "--yes", "--accept-new-host-keys", "--from", "bundle.tar")}
+        for host in lab.hosts:
+            sh(lab, host, KEEP)
+        quorate(lab, folder, "destroy", "--delete-data", "--yes", "bench")
+        write_file(lab, folder, None)
+        took["quorate"] = quorate(lab, folder, "apply", "--yes")
+        print(*(line for line in (folder / "last.log").read_text().splitlines() if "/run " in line and " ms" in line), sep="\n")
+        quorate(lab, folder, "destroy", "--delete-data", "--yes", "bench")
+        steps = with_kubeadm(lab, folder)
+        return took | steps | {"kubeadm": sum(steps.values())}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH")
+    chosen = parser.parse_args()
+    program = chosen.quorate.absolute()
+    cache = subprocess.run([ROOT / "scripts/kubernetes", VERSION], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
+    recipe = json.loads(Path(cache, f"recipe-{VERSION}.json").read_text()) | {"name": "bench", "packages": {"release": "bookworm"}}
+    with tempfile.TemporaryDirectory() as made:
+        folder = Path(made)
+        (folder / "bundle.yaml").write_text(json.dumps(recipe))
+        create = [str(program), "bundle", "create"]
+        measured(create, env=environment(folder), cwd=folder, log=folder / "last.log", limit=900).expect_success()
+        signer = (folder / "last.log").read_text().split()[-1]
+        rounds = [one_round(program, folder, signer) for _ in range(chosen.rounds)]
+    medians = {what: median(one[what] for one in rounds) for what in rounds[0]}
+    for what, seconds in medians.items():
+        print(f"{what:<14}{seconds:6.1f} s")
+    print(f"{medians['quorate'] / medians['kubeadm']:.2f} x (aim {AIM})")
+    keep("kubernetes", rounds)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,61 @@
+//! Snapshots of etcd by masters of Kubernetes that make no backups of a database, to the cluster's place for backups.
+
+use model::{BackupTo, Cluster, Host};
+use wire::{FactQuery, Probe, ProbeKind, Resource};
+
+use super::{Backup, Work, every, folder, kept_in, told};
+use crate::component::{At, Component};
+use crate::kubernetes;
+
+pub struct Snapshots;
+
+const ID: &str = "kube-snapshots";
+/// How often a master looks whether it is its turn.
+const MINUTES: u32 = 5;
+const WORK: Work = Work { unit: "quorate-snapshots", word: "snapshots", what: "a snapshot of etcd", limit: "1h" };
+
+impl Component for Snapshots {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        let (mut masters, makers) = (cluster.masters(), Backup.hosts(cluster));
+        // Those of the cluster's etcd are taken by the database's hosts.
+        let taken =
+            masters.iter().any(|master| makers.contains(master)) || (cluster.shares_etcd() && !makers.is_empty());
+        masters.retain(|master| match cluster.backups_to().filter(|_| !taken) {
+            Some(BackupTo::Directory { host, .. }) => *host == master.name,
+            Some(BackupTo::S3 { .. }) => true,
+            None => false,
+        });
+        masters
+    }
+
+    fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+        Backup.queries(cluster, host)
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let uses: Vec<_> = kept_in(at.cluster, at.host).into_iter().collect();
+        told(at).into_iter().chain(WORK.files(&every(MINUTES), &uses)).chain([WORK.timer()]).collect()
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        &["names", "identity", "agent"]
+    }
+
+    fn after_everywhere(&self) -> &'static [&'static str] {
+        // The first one is of a whole Kubernetes.
+        &[kubernetes::ADDONS]
+    }
+
+    fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        let kind = ProbeKind::Snapshots { directory: folder(cluster) };
+        vec![Probe { component: ID.to_owned(), name: "fresh".to_owned(), kind }]
+    }
+
+    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![]
+    }
+}

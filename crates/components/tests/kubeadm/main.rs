@@ -1,0 +1,75 @@
+//! What is written for the releases from 1.31 on has only fields that Kubernetes publishes, each of its type.
+
+#![allow(clippy::unwrap_used, clippy::panic, reason = "helpers of tests, not only the tests themselves")]
+
+use components::{At, ClusterFacts};
+use serde_json::{Value, json};
+use wire::kubernetes::Work;
+use wire::{Fact, FactQuery, Facts, Resource};
+
+const EXAMPLE: &str = include_str!("../../../../examples/kubernetes.yaml");
+
+/// The paths below a value that do not fit its type.
+fn misfits(types: &Value, (path, value): (&str, &Value), kind: &str) -> Vec<String> {
+    let is_duration =
+        |text: &str| text.trim_end_matches(['h', 'm', 's']).parse::<u32>().is_ok() && text.parse::<u32>().is_err();
+    let fits = match (kind, value) {
+        ("any", _) | ("string", Value::String(_)) | ("bool", Value::Bool(_)) => true,
+        ("int", Value::Number(number)) => number.is_i64(),
+        ("duration", Value::String(text)) => is_duration(text),
+        (_, Value::Array(items)) if kind.starts_with("[]") => {
+            return items.iter().flat_map(|item| misfits(types, (path, item), &kind[2..])).collect();
+        }
+        (_, Value::Object(fields)) if types[kind].is_object() => {
+            let field = |(name, value): (&String, _)| {
+                misfits(types, (&format!("{path}.{name}"), value), types[kind][name].as_str().unwrap_or("unknown"))
+            };
+            return fields.iter().flat_map(field).collect();
+        }
+        _ => false,
+    };
+    if fits { vec![] } else { vec![path.to_owned()] }
+}
+
+fn check(document: &Value) -> Vec<String> {
+    let published: Value = serde_saphyr::from_str(include_str!("types.yaml")).unwrap();
+    let [version, kind] = ["apiVersion", "kind"].map(|key| document[key].as_str().unwrap());
+    misfits(&published["types"], (kind, document), published["kinds"][format!("{version} {kind}")].as_str().unwrap())
+}
+
+/// What the first master's kubeadm and kubelet read.
+fn documents(keys: &str) -> Vec<Value> {
+    let cluster = model::parse(&EXAMPLE.replace("1.29.4", keys)).unwrap();
+    let host = &cluster.hosts[0];
+    let bare =
+        Facts { answers: [(FactQuery::Kubernetes.key(), Fact::Kubernetes(Box::default()))].into(), ..Facts::default() };
+    let kubelet = components::by_id("kubelet").unwrap().desired(At { cluster: &cluster, host, facts: &bare });
+    let view = ClusterFacts { cluster: &cluster, facts: &[(host.name.clone(), bare)].into(), recover_with: None };
+    let acts = components::by_id("kubernetes").unwrap().membership(view).then.into_values().flatten();
+    let text = |resource| match resource {
+        Resource::Kubernetes(Work::Master { master, .. }) => Some(master.kubeadm),
+        Resource::File { path, content, .. } if path.ends_with("kubelet.yaml") => Some(content),
+        _ => None,
+    };
+    let texts: Vec<_> = acts.chain(kubelet).filter_map(text).collect();
+    texts.iter().flat_map(|text| text.split("\n---\n")).map(|text| serde_saphyr::from_str(text).unwrap()).collect()
+}
+
+#[test]
+fn the_configuration_of_new_releases_fits_the_published_types() {
+    for minor in 31..=*model::Kubernetes::MINORS.end() {
+        for more in ["", ", networkPlugin: none, etcd: shared, imageRepository: '10.0.0.9:5000'"] {
+            let documents = documents(&format!("1.{minor}.1{more}"));
+            assert_eq!((documents.len(), documents.iter().flat_map(check).collect()), (5, vec![]), "1.{minor}{more}");
+        }
+    }
+}
+
+#[test]
+fn the_form_of_earlier_releases_does_not() {
+    let mut earlier = documents("1.30.1").remove(0);
+    (earlier["apiVersion"], earlier["networking"]["podsSubnet"]) = (json!("kubeadm.k8s.io/v1beta4"), json!("a"));
+    let mut found = check(&earlier);
+    found.sort();
+    assert_eq!(found, ["ClusterConfiguration.apiServer.extraArgs", "ClusterConfiguration.networking.podsSubnet"]);
+}

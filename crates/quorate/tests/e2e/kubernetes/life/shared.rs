@@ -1,0 +1,55 @@
+//! Kubernetes in the cluster's own etcd.
+
+use lab::Release;
+
+use super::{refused, with_database};
+use crate::drill::{assert_as_predicted, said};
+use crate::kubernetes::site::{LIMIT, MASTERS};
+use crate::support::{Demo, eventually};
+use crate::writer::Writer;
+
+#[test]
+fn it_lives_beside_the_database_in_one_etcd() {
+    let file = with_database(&["node4", "node5"]).replace("1.20.3", "1.29.4, etcd: shared");
+    let demo = Demo::with_kubernetes("e2e-kube-shared", (&file, "node3"), 3, &["1.29.4"], Release::Bookworm);
+    demo.start_pods();
+    demo.nothing_to_do();
+    assert_eq!(demo.sh("node1", "pgrep -cx etcd"), "1\n");
+    let holder = demo.api_holder();
+    let faults = ["kill host", "stop etcd"].map(|fault| format!("{fault} {holder}"));
+    let report = assert_as_predicted(&demo.drill_for("15", &["--fault", &faults[0], "--fault", &faults[1]]), 2);
+    assert!(faults.iter().all(|fault| said(&report, fault, "control") == (true, "served")));
+    demo.is_well();
+
+    // An API server that knew the former root alone would not come back to its member.
+    demo.settles(&["secret", "rotate", "--authorities", "--yes"]);
+    demo.nothing_to_do();
+    goes_back_with_the_clusters_snapshot(&demo);
+    a_quota_that_is_nearly_used_is_told(&demo);
+}
+
+fn goes_back_with_the_clusters_snapshot(demo: &Demo) {
+    let snapshot = demo.directory().join("saved").display().to_string();
+    demo.sh("node3", "rm -rf /srv/backup/demo/etcd; systemctl start quorate-binlogs");
+    assert!(demo.run(&["snapshot", "save", "--backup", "latest", &snapshot]).expect(0).stdout.contains("saved.pki"));
+    demo.kubectl("node1", "delete deployment,service web && kubectl create configmap later");
+    let writer = Writer::start(demo);
+    writer.write(20, LIMIT);
+    refused(demo, &["snapshot", "restore", "--yes", "--kubernetes", &snapshot], "--replace");
+    demo.settles(&["snapshot", "restore", "--replace", "--yes", &snapshot]);
+    assert!(!demo.kubectl("node2", "get configmaps").contains("later"));
+    demo.pods_answer("node2", &MASTERS);
+    writer.write(20, LIMIT);
+    writer.stop().assert_on(demo, demo.holders(&MASTERS, &demo.database_vip())[0]);
+    demo.nothing_to_do();
+}
+
+fn a_quota_that_is_nearly_used_is_told(demo: &Demo) {
+    demo.sh("node1", "for n in $(seq 30); do head -c 900000 /dev/urandom > /run/b; kubectl create secret generic b$n --from-file /run/b; done");
+    let size = "$(stat -c %s /var/lib/etcd/quorate/member/snap/db)";
+    demo.sh("node1", &format!("sed -i s/4294967296/{size}/ /etc/quorate/etcd/etcd.env; systemctl restart etcd"));
+    eventually("it is told", LIMIT, || demo.run(&["status", "--json"]).stdout.contains("kubernetes-quota"));
+    eventually("it is a metric", LIMIT, || {
+        crate::external::metrics(demo).contains("quorate_kubernetes_etcd_quota_bytes{")
+    });
+}
