@@ -24,4 +24,5 @@ spec:
     - { name: control, vip: 10.88.0.100, names: [api.example.com] }
 
   platform: { kind: kubernetes, version: 1.29.4 }
-  # For hourly snapshots of it, add to the line above: backup: { to: { directory: { path: /mnt/backup } } }
+  # Or, with hourly snapshots on a disk that is mounted on the last master:
+  # platform: { kind: kubernetes, version: 1.29.4, backup: { to: { directory: { path: /mnt/backup } } } }

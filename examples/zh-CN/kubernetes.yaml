@@ -24,4 +24,5 @@ spec:
     - { name: control, vip: 10.88.0.100, names: [api.example.com] }
 
   platform: { kind: kubernetes, version: 1.29.4 }
-  # 如需每小时制作快照，请在上一行中加入：backup: { to: { directory: { path: /mnt/backup } } }
+  # 或者改用下一行，每小时把快照保存到挂载在最后一台主节点的磁盘上：
+  # platform: { kind: kubernetes, version: 1.29.4, backup: { to: { directory: { path: /mnt/backup } } } }

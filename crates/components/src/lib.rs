@@ -40,7 +40,9 @@ mod time;
 mod vip;
 
 pub use agent::{CONFIGURATION as AGENT_CONFIGURATION, UNIT as AGENT_UNIT, config as agent_config};
-pub use backup::{keepers as backup_keepers, kept_in as backups_in, unsaved as kubernetes_unsaved};
+pub use backup::{
+    keepers as backup_keepers, kept_in as backups_in, masters as backup_masters, unsaved as kubernetes_unsaved,
+};
 pub use component::{
     Addresses, At, COPY_LIMIT, Caller, ClusterFacts, Component, Deployable, Engine, Finding, Membership, Metric, Once,
     Port, Rollout, Severity, Snapshots, Start, Verdict, Watch, Words,

@@ -52,6 +52,8 @@ pub enum For {
     Writing,
     /// One that has the shared files.
     Files,
+    /// A master of Kubernetes.
+    Snapshots,
 }
 
 /// The host for a piece of work.
@@ -62,9 +64,13 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
         let reached = makers.iter().find_map(|maker| fleet.links.get(maker));
         return reached.cloned().ok_or_else(|| Note::new("files-hosts-down").with("hosts", hosts).into());
     }
-    let makers = if work == For::Reading { readers(cluster)? } else { makers(cluster)? };
+    let makers = match work {
+        For::Reading => readers(cluster)?,
+        For::Snapshots => components::backup_masters(cluster).iter().map(|host| host.name.clone()).collect(),
+        _ => makers(cluster)?,
+    };
     let absent = |fleet: &Fleet| Error::from(why_nobody(cluster, &makers, fleet));
-    if work == For::Reading {
+    if matches!(work, For::Reading | For::Snapshots) {
         return makers.iter().find_map(|m| fleet.links.get(m)).cloned().ok_or_else(|| absent(fleet));
     }
     let answers = fleet.ask_all(LOOK, |h| makers.contains(h).then_some(Request::Backup(BackupRequest::Maker))).await;

@@ -15,7 +15,7 @@ pub struct BackupConfig {
     pub host: String,
     pub target: BackupTarget,
     pub keep: Keep,
-    /// Seconds between two scheduled backups.
+    /// Seconds between two scheduled backups; 0 where there are snapshots of etcd alone.
     pub interval_s: u64,
     /// Hosts that make backups, in the order in which they come forward.
     pub makers: Vec<String>,
@@ -173,6 +173,9 @@ pub struct ListedBackup {
 pub struct BackupStatus {
     /// When backups were first asked for here, in seconds since 1970.
     pub since_s: i64,
+    /// It was noted while only snapshots of etcd were asked for, and says nothing of the database.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub snapshots_alone: bool,
     /// End of the latest backup.
     #[serde(default)]
     pub latest_s: Option<i64>,
@@ -288,6 +291,8 @@ pub enum BackupRequest {
         #[serde(default)]
         etcd: bool,
     },
+    /// Snapshots of every etcd, now, through a master.
+    TakeSnapshots,
     List,
     /// Restore into a scratch instance of this host, look at it, take it away again.
     Restore {
@@ -329,6 +334,7 @@ pub enum BackupReply {
         #[serde(default)]
         own_disk: bool,
     },
+    SnapshotsTaken,
     /// `own_disk`: the directory is on the system's or the database's own disk, and lost with it.
     Listed {
         backups: Vec<ListedBackup>,

@@ -44,7 +44,7 @@ pub fn keepers(cluster: &Cluster) -> Vec<&Host> {
 }
 
 /// Those of them that reach Kubernetes' etcd, and have its authorities.
-fn masters(cluster: &Cluster) -> Vec<&Host> {
+pub fn masters(cluster: &Cluster) -> Vec<&Host> {
     let masters = cluster.masters();
     keepers(cluster).into_iter().filter(|host| masters.iter().any(|master| master.name == host.name)).collect()
 }

@@ -1,12 +1,13 @@
 //! The control plane: API server, controller manager and scheduler on every master, as static pods.
 
+use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use model::{Cluster, EndpointKind, Host, HostName};
 use wire::kubernetes::{
     AUTHORITIES, Check, ETCD_PORTS, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, KUBELET, PKI, SIGNING, Work, minor,
 };
-use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
+use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 use super::{ID, act, among, balancer, configuration, kubelet, pki_file, probe, running, runtime, seen, skew};
 use crate::component::{
@@ -16,7 +17,7 @@ use crate::component::{
 use crate::etcd::{self, Etcd, OF_KUBERNETES};
 use crate::files::directory;
 use crate::rule::{Capability, Rule};
-use crate::vip;
+use crate::{backup, vip};
 
 pub struct Masters;
 
@@ -111,7 +112,14 @@ impl Component for Masters {
             }
             _ => {}
         }
+        if kubernetes.shares_etcd && seen(view, cluster.masters()).all(|(_, has)| has.master.is_none()) {
+            membership.remarks.push(Note::new("kubernetes-shares"));
+        }
         membership
+    }
+
+    fn remarks(&self, cluster: &Cluster, _reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+        backup::unsaved(cluster).into_iter().collect()
     }
 
     fn farewell(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {

@@ -69,6 +69,10 @@ pub fn answer(request: BackupRequest, alone: &dyn Fn() -> bool) -> Result<Backup
             let (backup, removed) = status::noted(&context, || take::take(&context, has, identity.as_ref()))?;
             BackupReply::Taken { backup, removed, own_disk: context.target.own_disk() }
         }
+        BackupRequest::TakeSnapshots => {
+            Of::ALL.into_iter().try_for_each(|of| snapshots::take(&context, of, true))?;
+            BackupReply::SnapshotsTaken
+        }
         BackupRequest::List => {
             let (mut backups, logs) = (context.backups()?, context.binlogs()?);
             for backup in &mut backups {

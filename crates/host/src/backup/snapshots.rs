@@ -66,7 +66,10 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     etcd::snapshot::forget_old();
     // Kubernetes may be deployed later than the backups. If it never is, its snapshots are late.
     let deployed = of == Of::Cluster || access.certificate.exists();
-    let rank = makers.iter().position(|maker| *maker == config.host).filter(|_| deployed);
+    // Only a master has the authorities that go with it.
+    let first = config.masters.iter().filter(|_| has_kubernetes);
+    let mut order = first.clone().chain(makers.iter().filter(|maker| !first.clone().any(|master| master == *maker)));
+    let rank = order.position(|maker| *maker == config.host).filter(|_| deployed);
     if !at_once && !rank.is_some_and(|rank| is_due(rank, latest_s, asked_s, now_s)) {
         return Ok(());
     }

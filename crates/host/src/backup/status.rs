@@ -48,6 +48,9 @@ pub(super) fn noted_backup<T>(context: &Context, work: impl FnOnce() -> Result<T
 pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) -> Result<(), Error> {
     let _turn = context::noting()?;
     let mut status = read().unwrap_or_else(|| BackupStatus { since_s: now_s(), ..BackupStatus::default() });
+    if std::mem::replace(&mut status.snapshots_alone, context.config.interval_s == 0) {
+        status.since_s = now_s();
+    }
     change(&mut status);
     match context.backups() {
         Ok(mut backups) => {

@@ -75,6 +75,9 @@ fn judge_snapshots(status: &BackupStatus, now_s: i64) -> ProbeResult {
 }
 
 fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, now_s: i64) -> ProbeResult {
+    if status.snapshots_alone {
+        return judge_snapshots(status, now_s);
+    }
     let failed = status.failed.as_ref();
     let said = |why: Option<&Note>| why.map_or_else(|| "-".to_owned(), ToString::to_string);
     let (why, why_none) = (said(status.trouble.as_ref()), said(failed.map(|f| &f.why).or(status.trouble.as_ref())));
@@ -145,6 +148,7 @@ mod tests {
         let late = BackupStatus { etcd_s: Some(1000), kubernetes_s: Some(999 - 3 * 3600), ..fresh.clone() };
         assert_eq!(code(&late), "kubernetes-snapshots-late");
         let alone = BackupStatus { kubernetes_s: Some(900), ..BackupStatus::default() };
+        assert_eq!(code(&BackupStatus { snapshots_alone: true, ..alone.clone() }), "", "no backup was owed so far");
         assert_eq!([&alone, &late].map(|status| judge_snapshots(status, 1000).ok), [true, false]);
         let failed = Some(wire::backup::FailedBackup { at_s: 950, why: Note::new("x") });
         assert_eq!(code(&BackupStatus { files_s: Some(1000 - 2 * 86_400), ..fresh.clone() }), "");

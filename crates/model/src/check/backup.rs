@@ -18,6 +18,9 @@ const REGION: &str = "us-east-1";
 /// What is lost together with what is backed up, what Quorate deletes, and what is not for files.
 const NOT_BELOW: [&str; 10] =
     ["/var/lib/mysql", "/var/lib/quorate", "/etc", "/usr", "/proc", "/sys", "/dev", "/run", "/boot", "/tmp"];
+/// The same on a master.
+const OF_KUBERNETES: [&str; 5] =
+    ["/var/lib/etcd", "/var/lib/quorate-etcd", "/var/lib/quorate-kube-etcd", "/var/lib/kubelet", "/var/lib/containerd"];
 
 pub(super) fn check(raw: &raw::Backup, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Backup> {
     let to = to(&raw.to, (hosts, Role::Database), found);
@@ -67,7 +70,7 @@ fn directory(raw: &raw::BackupDirectory, (hosts, role): Makers<'_, '_>, found: &
     let fine = path.is_absolute()
         && plain
         && !raw.path.value.chars().any(char::is_control)
-        && !NOT_BELOW.iter().any(|d| path.starts_with(d));
+        && !NOT_BELOW.iter().chain(OF_KUBERNETES.iter().filter(|_| role == Role::Control)).any(|d| path.starts_with(d));
     let slip = paths::slip(&raw.path.value, &raw.path);
     let fine = fine && slip.is_none();
     if let Some(slip) = slip {

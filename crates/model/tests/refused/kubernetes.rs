@@ -115,6 +115,7 @@ fn snapshots_have_one_place_that_a_master_reaches() {
         format!("backup: {{ to: {{ directory: {{ path: /mnt/b, host: {host} }} }}, keep: {{ daily: 2 }} }}")
     };
     assert_eq!(found(EXAMPLE, &on("node2")), "");
+    assert!(found(EXAMPLE, &on("node2").replace("/mnt", "/var/lib/kubelet")).starts_with("backup-path "));
     assert!(found(EXAMPLE, &on("node4")).starts_with("snapshots-host "));
     let database = "    - { name: database, host: node1 }\n  database: { single: {}, backup: { to: { directory: { path: /mnt/b } } } }\n  platform:";
     let both = EXAMPLE.replacen("[control]", "[control, database]", 1).replace("\n  platform:", database);

@@ -579,7 +579,7 @@ problem-snapshots-host = `{ $name }` is no host with the role control.
 
 problem-snapshots-twice = `backup` stands under `platform` and under `database`.
     .reason = A cluster has one place for backups, and Kubernetes' snapshots go with those of the database.
-    .hint = Remove this one.
+    .hint = Remove this one. A master must reach the other: send those backups to a store, or have a host with both roles keep their directory.
 
 problem-kubernetes-lacks = Kubernetes cannot be deployed as the file has it.
     .reason = Its certificates and its nodes are made for this from the first day.

@@ -579,7 +579,7 @@ problem-snapshots-host = `{ $name }` 不是具有 control 角色的主机。
 
 problem-snapshots-twice = `platform` 和 `database` 下都写了 `backup`。
     .reason = 一个集群只有一个备份位置，Kubernetes 的快照随数据库的备份一起存放。
-    .hint = 请删除这一处。
+    .hint = 请删除这一处。必须有主节点能访问另一处：请把那些备份发往对象存储，或把其目录放在同时具有两个角色的主机上。
 
 problem-kubernetes-lacks = 按文件现在的写法无法部署 Kubernetes。
     .reason = 它的证书和节点从第一天起就依赖这些设置。

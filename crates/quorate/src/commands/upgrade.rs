@@ -99,18 +99,29 @@ fn engines(context: &Context, args: &UpgradeArgs, texts: &Texts) -> Result<(), F
     if !agreed {
         return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
     }
-    if !args.no_backup && context.cluster.database.as_ref().is_some_and(|d| d.backup.is_some()) {
-        println!("{}", texts.plain("upgrade-backup"));
-        backup::run(
-            &backup::BackupArgs { file: args.file.clone(), list: false, no_verify: false, json: false, etcd: true },
-            texts,
-        )?;
+    if !args.no_backup && context.cluster.backups_to().is_some() {
+        back_up(&context.cluster, &args.file, texts)?;
     }
     let mut applied = of_file(args.file.clone(), true);
     applied.select.only.clone_from(&args.only);
     let report = carry_out(applied, aim, texts)?;
     if report.is_none_or(|report| !report.complete()) {
         return Err(Failure::note(exit::FAILED, Note::new("upgrade-unfinished")));
+    }
+    Ok(())
+}
+
+fn back_up(cluster: &model::Cluster, file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
+    println!("{}", texts.plain("upgrade-backup"));
+    let by_master = !components::backup_masters(cluster).is_empty();
+    if by_master {
+        let mut connected = backup::Connected::for_reading(Context::load(&file.file, texts)?, file, texts)?;
+        connected.ask(runner::backup::For::Snapshots, wire::backup::BackupRequest::TakeSnapshots, texts)?;
+    }
+    if cluster.database.as_ref().is_some_and(|database| database.backup.is_some()) {
+        let args =
+            backup::BackupArgs { file: file.clone(), list: false, no_verify: false, json: false, etcd: !by_master };
+        backup::run(&args, texts)?;
     }
     Ok(())
 }

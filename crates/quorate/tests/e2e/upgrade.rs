@@ -31,6 +31,16 @@ for name in etcd-server haproxy; do
 done
 tar -c source";
 
+pub fn offer_newer_packages(demo: &Demo) {
+    let source = Command::new("sh").args(["-c", SOURCE]).output().unwrap();
+    assert!(source.status.success(), "{}", String::from_utf8_lossy(&source.stderr));
+    for host in HOSTS {
+        let unpacked = demo.lab.exec_with_stdin(host, &["tar", "-x", "-C", "/opt"], &source.stdout).unwrap();
+        assert_eq!(unpacked.code, 0, "{}", unpacked.stderr);
+        demo.sh(host, "echo 'deb [trusted=yes] file:/opt/source ./' > /etc/apt/sources.list");
+    }
+}
+
 #[test]
 fn newer_packages_and_reboots_come_to_one_host_after_another() {
     let demo = Demo::with("e2e-upgrade", EXAMPLE, HOSTS.len());
@@ -40,13 +50,7 @@ fn newer_packages_and_reboots_come_to_one_host_after_another() {
     );
     demo.sh("node1", "mkdir /srv/backup");
     demo.apply().expect(0);
-    let source = Command::new("sh").args(["-c", SOURCE]).output().unwrap();
-    assert!(source.status.success(), "{}", String::from_utf8_lossy(&source.stderr));
-    for host in HOSTS {
-        let unpacked = demo.lab.exec_with_stdin(host, &["tar", "-x", "-C", "/opt"], &source.stdout).unwrap();
-        assert_eq!(unpacked.code, 0, "{}", unpacked.stderr);
-        demo.sh(host, "echo 'deb [trusted=yes] file:/opt/source ./' > /etc/apt/sources.list");
-    }
+    offer_newer_packages(&demo);
     let writer = Writer::start(&demo);
     writer.write(20, Duration::from_secs(20));
     let before = HOSTS.map(|host| demo.invocation(host, "mariadb"));

@@ -16,6 +16,7 @@ use super::node::{Pause, maintenance_is_over};
 use super::{Api, credentials, settings};
 use crate::command;
 use crate::error::Error;
+use crate::store::Store;
 
 const ROUND: Duration = Duration::from_secs(5);
 /// A month later than `apply` would.
@@ -117,7 +118,9 @@ fn take_turn(node: &Node) -> Result<(), Note> {
 
 fn certificates(node: &Node) -> Result<(), Error> {
     let left = |written: &Written| credentials::left(&written.master, OffsetDateTime::now_utc());
-    let due = |written: &Written| left(written) < DUE || !written.runs();
+    // A run that brings a new root restarts members of etcd, and then the masters under its own guard.
+    let idle = || crate::lock::look(&Store::new(wire::STATE_DIR)).is_ok_and(|(_, holder)| holder.is_none());
+    let due = |written: &Written| left(written) < DUE || !written.runs() || (!written.knows_roots() && idle());
     if !Written::load().as_ref().is_some_and(due) {
         return Ok(());
     }

@@ -70,7 +70,12 @@ impl Written {
 
     /// Whether the pods were started with the certificates that are there now.
     pub fn runs(&self) -> bool {
-        self.running == Some(self.revision()) && credentials::roots(&self.master).is_subset(&self.roots)
+        self.running == Some(self.revision())
+    }
+
+    /// Whether they know every authority that a shared etcd may show.
+    pub fn knows_roots(&self) -> bool {
+        credentials::roots(&self.master).is_subset(&self.roots)
     }
 
     pub fn is_whole(&self) -> bool {
@@ -79,6 +84,7 @@ impl Written {
             fs::read_to_string(manifest(pod)).is_ok_and(|has| has == labelled(text, &revision))
         };
         self.runs()
+            && self.knows_roots()
             && self.manifests.iter().all(there)
             && credentials::left(&self.master, OffsetDateTime::now_utc()) >= DUE
     }

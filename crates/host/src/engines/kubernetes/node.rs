@@ -1,6 +1,7 @@
 //! This node's kubelet: its first certificate, another version, and the time for which the node takes no pods.
 
 use std::fs;
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -12,7 +13,8 @@ use wire::resource::Issued;
 
 use super::api::{is_ready, node_path};
 use super::drain::{ANSWER, cordon, evict};
-use super::{Api, link, note_file, patiently, put, read, release, settings, write};
+use super::master::{self, Written};
+use super::{Api, link, note_file, patiently, put, read, release, reset, settings, write};
 use crate::error::Error;
 use crate::resources::unit::systemctl;
 
@@ -113,7 +115,10 @@ pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
     }
     let former = release::current().unwrap_or_default();
     release::make_current(version)?;
-    systemctl("restart", KUBELET)?;
+    match Written::load() {
+        Some(written) => restart_on_master(&node, &written)?,
+        None => systemctl("restart", KUBELET)?,
+    }
     patiently(START, || {
         let seen = api.get(&node_path(&node.name))?;
         let reported = seen.as_ref().and_then(|it| it["status"]["nodeInfo"]["kubeletVersion"].as_str()).unwrap_or("-");
@@ -128,6 +133,18 @@ pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
     })?;
     release::keep_only(&[version, &former]);
     Ok(())
+}
+
+/// Another kubelet may take the containers for changed ones and kill them, some seconds after its start. So the API server
+/// ends first, in good order, and the step lasts until the new kubelet has brought it back.
+fn restart_on_master(node: &Node, written: &Written) -> Result<(), Error> {
+    let _alone = master::alone()?;
+    let ready = |address: &SocketAddr| Api::anonymous(*address, Duration::from_secs(5)).ready();
+    patiently(START, || node.other_masters.iter().map(ready).reduce(Result::or).unwrap_or(Ok(())))?;
+    systemctl("stop", KUBELET)?;
+    let ended = reset::end_api_server();
+    systemctl("start", KUBELET).and(ended)?;
+    patiently(START, || ready(&written.master.address))
 }
 
 /// The keeper puts the node into use again when the host is no longer in maintenance.

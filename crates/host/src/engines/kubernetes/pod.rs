@@ -17,16 +17,15 @@ const LABEL: &str = "quorate.dev/probe";
 /// After which one whose maker was killed ends, and the next probe deletes it.
 const LIFE_S: i64 = 60;
 
-/// Not ok where no API server says anything; with a note where it says that this does not work.
+/// Not ok where no API server is ready; with a note where one is, and this does not work.
 pub(super) fn probe(image: &str) -> ProbeResult {
-    match Api::admin(BALANCER, LIMIT).and_then(|api| schedule(&api, image)) {
-        Ok(note) => ProbeResult { note, ..ProbeResult::good() },
-        // A webhook or a quota may forbid it; a server's own errors are told by the masters' probes.
-        Err(why) if why.args.get("status").is_some_and(|status| status.starts_with('4')) => {
-            ProbeResult { note: Some(Note::new("kubernetes-no-pod").with_note("why", &why)), ..ProbeResult::good() }
-        }
-        Err(why) => ProbeResult::bad(why),
-    }
+    let api = match Api::admin(BALANCER, LIMIT).and_then(|api| api.ready().map(|()| api)) {
+        Ok(api) => api,
+        Err(why) => return ProbeResult::bad(why),
+    };
+    // A webhook that refuses or hangs keeps pods out while all other writes go through.
+    let unmade = |why| Some(Note::new("kubernetes-no-pod").with_note("why", &why));
+    ProbeResult { note: schedule(&api, image).unwrap_or_else(unmade), ..ProbeResult::good() }
 }
 
 fn pod(image: &str, now_s: i64) -> Value {

@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::path::Path;
+use std::time::Duration;
 
 use wire::Note;
 use wire::kubernetes::{BRIDGE, KUBELET, KUBELET_IDENTITY, RELEASES};
@@ -12,6 +13,9 @@ use crate::error::Error;
 use crate::resources::unit::systemctl;
 use crate::{command, mounts};
 
+/// Releases before 1.27 would wait a minute for their watches.
+const GRACE: Duration = Duration::from_secs(12);
+
 /// Whatever of it is there.
 fn try_to(program: &str, words: &[&str]) -> String {
     command::run(program, words, command::SHORT).map(|output| output.stdout).unwrap_or_default()
@@ -19,6 +23,23 @@ fn try_to(program: &str, words: &[&str]) -> String {
 
 fn ctr(words: &[&str]) -> String {
     try_to("ctr", &[&["--namespace", "k8s.io"], words].concat())
+}
+
+/// Once the kubelet has stopped. It has the time to call itself not ready, so its clients have left when it goes.
+pub(super) fn end_api_server() -> Result<(), Error> {
+    let named =
+        r#"labels."io.kubernetes.pod.namespace"==kube-system,labels."io.kubernetes.container.name"==kube-apiserver"#;
+    let servers = ctr(&["containers", "list", "--quiet", named]);
+    let end = |signal: &str| {
+        for id in servers.split_whitespace() {
+            ctr(&["tasks", "kill", "--signal", signal, id]);
+        }
+        patiently(GRACE, || {
+            let runs = ctr(&["tasks", "list", "--quiet"]).split_whitespace().any(|id| servers.contains(id));
+            if runs { Err(Note::new("kubernetes-pods-stay")) } else { Ok(()) }
+        })
+    };
+    end("SIGTERM").or_else(|_| end("SIGKILL"))
 }
 
 /// The users' pods go on.

@@ -182,6 +182,9 @@ fn fetch(
     let authorities =
         meant.kubernetes.then(|| runtime.block_on(snapshot::authorities(&link, name.clone(), identity.clone())));
     let authorities = authorities.transpose()?.flatten();
+    if meant.kubernetes && authorities.is_none() {
+        eprintln!("{WARN}{}{WARN:#}", texts.plain("snapshot-without-authorities"));
+    }
     let open = SnapshotRequest::Open { of: meant.of, name, identity };
     let bytes = runtime.block_on(snapshot::save(&link, open, &mut saved.file, to));
     saved.end(bytes, authorities, texts)
@@ -234,13 +237,12 @@ fn restore(
         let code = if members.works { "snapshot-etcd-works" } else { "snapshot-etcd-has-data" };
         return Err(Failure::note(exit::USAGE, Note::new(code).with("hosts", named(&present))));
     }
-    println!(
-        "{}",
-        texts.get(
-            if meant.kubernetes { "snapshot-restore-kubernetes" } else { "snapshot-restore" },
-            &[("path", from.display().to_string())]
-        )
-    );
+    for (text, _) in [("snapshot-restore", meant.of == Of::Cluster), ("snapshot-restore-kubernetes", meant.kubernetes)]
+        .into_iter()
+        .filter(|(_, holds)| *holds)
+    {
+        println!("{}", texts.get(text, &[("path", from.display().to_string())]));
+    }
     if let Some(note) = remark {
         println!("{WARN}{}{WARN:#}", texts.note(&note));
     }

@@ -88,7 +88,7 @@ fn snapshots_are_taken(demo: &Demo) {
     demo.sh("node3", "mv /srv/gone /srv/backup");
 }
 
-/// With schedulers that call themselves healthy, and wait for a lease that somebody else has.
+/// Neither a lease that no scheduler has nor a webhook that is down fails any other probe.
 fn status_schedules_a_pod(demo: &Demo) {
     let checked = || demo.run(&["status", "--json"]).json()["platform"][0].clone();
     eventually("a pod is scheduled", LIMIT, || checked()["healthy"] == 1);
@@ -96,6 +96,10 @@ fn status_schedules_a_pod(demo: &Demo) {
     demo.kubectl("node1", &format!("-n kube-system patch lease kube-scheduler -p '{lease}'"));
     eventually("none is", LIMIT, || checked().to_string().contains("kubernetes-unscheduled"));
     demo.kubectl("node1", "-n kube-system delete lease kube-scheduler");
+    let hook = include_bytes!("webhook.yaml");
+    assert_eq!(demo.lab.exec_with_stdin("node1", &["kubectl", "apply", "-f", "-"], hook).unwrap().code, 0);
+    eventually("none is made", LIMIT, || checked().to_string().contains("kubernetes-no-pod"));
+    demo.kubectl("node1", "delete validatingwebhookconfiguration down");
     demo.is_well();
     assert_eq!(demo.kubectl("node1", "-n kube-system get pods -o name -l quorate.dev/probe"), "");
 }

@@ -3,6 +3,7 @@
 mod rainbond;
 mod shared;
 
+use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
 
 use lab::Release;
@@ -74,7 +75,8 @@ fn masters_and_workers_come_and_go() {
 
 #[test]
 fn versions_and_certificates_change_under_requests() {
-    let file = EXAMPLE.replace("1.29.4 }", "1.29.4, drainSeconds: 40 }");
+    let file =
+        EXAMPLE.replace("1.29.4 }", "1.29.4, drainSeconds: 40, backup: { to: { directory: { path: /srv/backup } } } }");
     let demo = Demo::with_kubernetes("e2e-kube-upgrade", (&file, "node4"), 5, &["1.29.4", "1.30.3"], Release::Bookworm);
     demo.start_pods();
     demo.pods_answer("node1", &["node1"]);
@@ -89,6 +91,9 @@ fn versions_and_certificates_change_under_requests() {
     demo.kubectl("node1", "create pdb web --selector=app=web --min-available=1");
     let address = demo.web_at("node1");
     let (writes, pages) = (Requests::start(demo.api_write()), Requests::start(move || web(address)));
+    let addresses = MASTERS.map(|master| SocketAddr::from((demo.lab.host(master).unwrap().address, 6443)));
+    let listens = |address: &&SocketAddr| TcpStream::connect_timeout(address, FAILOVER / 4).is_ok();
+    let two_serve = Requests::start(move || addresses.iter().filter(listens).count() >= 2);
     for step in ["kubernetes/node2/run", "kubelet/node4/run"] {
         let mut run = demo.spawn(&["apply", "--yes"]);
         eventually(step, 2 * LIMIT, || demo.intent_stands(run.id(), step));
@@ -97,9 +102,9 @@ fn versions_and_certificates_change_under_requests() {
         eventually("the lock is free", LIMIT, || !demo.run(&["status"]).stdout.contains("under way"));
     }
     demo.settles(&["apply", "--yes"]);
-    let gaps = [writes, pages].map(Requests::longest_gap);
-    println!("upgrade: no write, and no page, for {gaps:.2?}");
-    assert!(gaps.iter().all(|gap| *gap <= FAILOVER));
+    let gaps = [writes, pages, two_serve].map(Requests::longest_gap);
+    println!("upgrade: no write, no page, and two API servers down, for {gaps:.2?}");
+    assert!(gaps.iter().all(|gap| *gap <= FAILOVER) && gaps[2] <= FAILOVER / 2);
     assert_eq!(demo.nodes("node2"), NODES.map(|node| format!("{node} Ready v1.30.3")));
     eventually("all pods are new", LIMIT, || {
         !demo.kubectl("node1", "-n kube-system get pods -o yaml").contains(":v1.29.4")
@@ -107,6 +112,19 @@ fn versions_and_certificates_change_under_requests() {
     demo.nothing_to_do();
     budgets_are_kept(&demo);
     certificates_are_renewed(&demo);
+    etcd_is_upgraded_after_a_snapshot(&demo);
+}
+
+fn etcd_is_upgraded_after_a_snapshot(demo: &Demo) {
+    crate::upgrade::offer_newer_packages(demo);
+    let kept = || demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json().as_array().unwrap().len();
+    let members = || MASTERS.map(|master| demo.invocation(master, "quorate-kube-etcd"));
+    let (before, writes) = ((kept(), members()), Requests::start(demo.api_write()));
+    demo.settles(&["upgrade", "--yes"]);
+    let gap = writes.longest_gap();
+    println!("newer etcd: no write for {gap:.2?}");
+    assert!(gap <= FAILOVER && kept() > before.0);
+    assert!(members().iter().zip(&before.1).all(|(now, was)| now != was), "a member runs the former version");
 }
 
 fn budgets_are_kept(demo: &Demo) {
