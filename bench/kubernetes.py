@@ -3,6 +3,7 @@
 
 import argparse
 import json
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -21,6 +22,9 @@ PROGRAM = ROOT / "target/x86_64-unknown-linux-gnu/release/quorate"
 VERSION = "1.29.4"
 MASTERS, WORKERS = ["node1", "node2", "node3"], ["node4", "node5"]
 AIM = 1.15
+# Exit codes. On two cores the last look of a run may find a master slow.
+DEGRADED, DOWN = 3, 4
+APPLY = ["apply", "--yes", "--accept-new-host-keys"]
 BIN = f"/srv/kubernetes/v{VERSION}/bin/linux/amd64"
 # `destroy` leaves packages and images; the programs and the kubelet's settings for a lab host are kept by this.
 KEEP = f"""
@@ -47,6 +51,7 @@ TOKEN, KEY = "abcdef.0123456789abcdef", "0" * 64
 # It has no crictl for its preflight, which Quorate does not run either.
 KUBEADM = "--skip-phases=preflight"
 INIT = f"""
+cp -r /etc/quorate/kube-etcd /root/etcd
 cat - {BIN}/kubelet.yaml <<END | sed 's|^resolvConf: .*|resolvConf: /srv/resolv.conf|' > /root/kubeadm.yaml
 apiVersion: kubeadm.k8s.io/v1beta3
 kind: InitConfiguration
@@ -62,9 +67,9 @@ networking: {{ serviceSubnet: 10.96.0.0/16 }}
 etcd:
   external:
     endpoints: ["https://127.0.0.1:2479"]
-    caFile: /etc/quorate/kube-etcd/ca.crt
-    certFile: /etc/quorate/kube-etcd/member.crt
-    keyFile: /etc/quorate/kube-etcd/member.key
+    caFile: /root/etcd/ca.crt
+    certFile: /root/etcd/member.crt
+    keyFile: /root/etcd/member.key
 ---
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
@@ -75,12 +80,7 @@ END
 kubeadm init {KUBEADM} --config /root/kubeadm.yaml --upload-certs
 """
 JOIN = f"kubeadm join $1:6443 {KUBEADM} --token {TOKEN} --discovery-token-unsafe-skip-ca-verification"
-# The first master's certificate for etcd would take the place of this member's own.
-JOIN_MASTER = f"""
-cp -a /etc/quorate/kube-etcd /root/member
-{JOIN} --control-plane --certificate-key {KEY} --apiserver-advertise-address $2 --skip-phases=control-plane-join/etcd
-cp -a /root/member/. /etc/quorate/kube-etcd
-"""
+JOIN_MASTER = f"{JOIN} --control-plane --certificate-key {KEY} --apiserver-advertise-address $2"
 # What `apply` waits for too.
 READY = """
 export KUBECONFIG=/etc/kubernetes/admin.conf
@@ -97,11 +97,10 @@ def sh(lab: Lab, host: str, script: str, *arguments: str) -> float:
     return time.monotonic() - begun
 
 
-def quorate(lab: Lab, folder: Path, *words: str) -> float:
+def quorate(lab: Lab, folder: Path, *words: str, ends: tuple[int, ...] = (0, DEGRADED)) -> float:
     begun = time.monotonic()
     ended = measured([str(lab.program), *words], env=environment(folder), cwd=folder, log=folder / "last.log", limit=900)
-    # On two cores its last look may find a master slow.
-    if ended.code not in (0, 3):
+    if ended.code not in ends:
         ended.expect_success()
     return time.monotonic() - begun
 
@@ -125,7 +124,8 @@ def write_file(lab: Lab, folder: Path, signer: str | None) -> None:
 
 def with_kubeadm(lab: Lab, folder: Path) -> dict[str, float]:
     """Its etcd is there already, and its endpoint is the first master: neither costs it any time."""
-    quorate(lab, folder, "apply", "--yes", "--only", "identity,names,agent,containerd,kube-etcd")
+    left_out = [word for it in ("kubernetes", "kubelet", "kube-addons") for word in ("--except", it)]
+    quorate(lab, folder, *APPLY, *left_out, ends=(0, DEGRADED, DOWN))
     for host in lab.hosts:
         sh(lab, host, AS_PACKAGED)
     first = lab.hosts[MASTERS[0]]
@@ -138,15 +138,14 @@ def with_kubeadm(lab: Lab, folder: Path) -> dict[str, float]:
 
 def one_round(program: Path, folder: Path, signer: str) -> dict[str, float]:
     with Lab(program, "bench-kubernetes", len(MASTERS + WORKERS), "--nested") as lab:
-        state = Path(environment(folder)["XDG_STATE_HOME"]) / "quorate/bench"
-        (state / "known_hosts").unlink(missing_ok=True)
+        shutil.rmtree(Path(environment(folder)["XDG_STATE_HOME"]) / "quorate/bench", ignore_errors=True)
         write_file(lab, folder, signer)
-        took = {"from a bundle": quorate(lab, folder, "apply", "--yes", "--accept-new-host-keys", "--from", "bundle.tar")}
+        took = {"from a bundle": quorate(lab, folder, *APPLY, "--from", "bundle.tar")}
         for host in lab.hosts:
             sh(lab, host, KEEP)
         quorate(lab, folder, "destroy", "--delete-data", "--yes", "bench")
         write_file(lab, folder, None)
-        took["quorate"] = quorate(lab, folder, "apply", "--yes")
+        took["quorate"] = quorate(lab, folder, *APPLY)
         print(*(line for line in (folder / "last.log").read_text().splitlines() if "/run " in line and " ms" in line), sep="\n")
         quorate(lab, folder, "destroy", "--delete-data", "--yes", "bench")
         steps = with_kubeadm(lab, folder)

@@ -28,6 +28,7 @@ codes! {
     YAML_LIMIT = "yaml-limit" [];
     YAML_ALIAS = "yaml-alias" [];
     UNKNOWN_KEY = "unknown-key" ["key", "nearest", "expected"];
+    KEY_OF_ANOTHER = "key-of-another" ["key"];
     MISPLACED_KEY = "misplaced-key" ["key", "under"];
     MERGE_CONFLICT = "merge-conflict" [];
     PLACEHOLDER = "placeholder" [];

@@ -38,7 +38,9 @@ impl Component for Snapshots {
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let uses: Vec<_> = kept_in(at.cluster, at.host).into_iter().collect();
-        told(at).into_iter().chain(WORK.files(&every(MINUTES), &uses)).chain([WORK.timer()]).collect()
+        // The first one at once.
+        let when = format!("OnActiveSec=0\n{}", every(MINUTES));
+        told(at).into_iter().chain(WORK.files(&when, &uses)).chain([WORK.timer()]).collect()
     }
 
     fn after(&self) -> &'static [&'static str] {

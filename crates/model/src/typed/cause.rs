@@ -35,7 +35,9 @@ impl<'a> Causes<'a> {
         }
         let lines = &self.lines;
         let at = problem.span.line as usize;
-        if let Some(found) = lines.conflict().or_else(|| misplaced(lines, &problem)) {
+        if let Some(found) =
+            lines.conflict().or_else(|| misplaced(lines, &problem)).or_else(|| of_another(lines, &problem))
+        {
             return found;
         }
         // The reader notices a slip on the line where it is or on the next one that says something.
@@ -177,6 +179,18 @@ fn misplaced(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
     let above = above.filter(|line| !line.trim_start().starts_with("- "));
     let parent = above.into_iter().find(|line| indented(line) + 1 < problem.span.column as usize)?;
     found(Span { len: key.len(), ..lines.place(at + 1, 0) }, parent.trim().split_once(':')?.0)
+}
+
+/// A key right under `spec` that belongs under the database or the platform.
+fn of_another(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
+    let (key, value) = lines.get(problem.span.line as usize)?.split_once(':')?;
+    let among_its_keys = problem.args.get("expected").is_some_and(|known| known.split(", ").any(|it| it == "platform"));
+    let belongs = match key.trim() {
+        "backup" => problem.code == "unknown-key" && among_its_keys,
+        "etcd" => problem.code == "wrong-type" && matches!(value.split_whitespace().next(), Some("shared" | "own")),
+        _ => false,
+    };
+    belongs.then(|| codes::KEY_OF_ANOTHER.at(problem.span).arg("key", key.trim()))
 }
 
 /// A value that somebody else should have filled in.

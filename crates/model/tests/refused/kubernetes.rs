@@ -121,3 +121,10 @@ fn snapshots_have_one_place_that_a_master_reaches() {
     let both = EXAMPLE.replacen("[control]", "[control, database]", 1).replace("\n  platform:", database);
     assert_eq!(found(&both, &on("node1")).trim(), "snapshots-twice");
 }
+
+#[test]
+fn its_keys_are_shown_their_place() {
+    for (line, key) in [("etcd: shared", "etcd"), ("backup: { to: {} }", "backup")] {
+        assert_eq!(found(&format!("{EXAMPLE}  {line}\n"), "drainSeconds: 9"), format!("key-of-another key={key}"));
+    }
+}

@@ -60,6 +60,13 @@ problem-misplaced-key = `{ $key }` stands at the left margin, and belongs under 
     .reason = In YAML the indentation says what belongs to what.
     .hint = Indent it, and all lines that belong to it, by two more spaces.
 
+problem-key-of-another = `{ $key }` does not belong here.
+    .reason = It is not a setting of the whole cluster.
+    .hint = { $key ->
+        [backup] Write it under `database`; for a Kubernetes without one, under `platform`.
+       *[etcd] Write it under `platform`, beside `kind: kubernetes`.
+    }
+
 problem-merge-conflict = Git has left two versions here, and nobody has chosen one.
     .reason = Lines that begin with <<<<<<<, ======= and >>>>>>> enclose what two people changed.
     .hint = Keep one version, and delete these lines.

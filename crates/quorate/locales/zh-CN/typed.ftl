@@ -60,6 +60,13 @@ problem-misplaced-key = `{ $key }` 顶格书写，而它属于 `{ $under }`。
     .reason = YAML 用缩进表示从属关系。
     .hint = 请把它以及属于它的各行再缩进两个空格。
 
+problem-key-of-another = `{ $key }` 不应写在这里。
+    .reason = 它不是整个集群的设置。
+    .hint = { $key ->
+        [backup] 请把它写在 `database` 下；没有数据库的 Kubernetes 则写在 `platform` 下。
+       *[etcd] 请把它写在 `platform` 下，与 `kind: kubernetes` 并列。
+    }
+
 problem-merge-conflict = 这里留有 Git 合并冲突，还没有选定版本。
     .reason = 以 <<<<<<<、======= 和 >>>>>>> 开头的行之间是两个人各自的修改。
     .hint = 请保留其中一个版本，并删除这些标记行。

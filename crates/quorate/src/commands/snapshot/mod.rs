@@ -237,11 +237,12 @@ fn restore(
         let code = if members.works { "snapshot-etcd-works" } else { "snapshot-etcd-has-data" };
         return Err(Failure::note(exit::USAGE, Note::new(code).with("hosts", named(&present))));
     }
-    for (text, _) in [("snapshot-restore", meant.of == Of::Cluster), ("snapshot-restore-kubernetes", meant.kubernetes)]
-        .into_iter()
-        .filter(|(_, holds)| *holds)
-    {
-        println!("{}", texts.get(text, &[("path", from.display().to_string())]));
+    let tell = |text| println!("{}", texts.get(text, &[("path", from.display().to_string())]));
+    if meant.of == Of::Cluster {
+        tell("snapshot-restore");
+    }
+    if meant.kubernetes {
+        tell("snapshot-restore-kubernetes");
     }
     if let Some(note) = remark {
         println!("{WARN}{}{WARN:#}", texts.note(&note));

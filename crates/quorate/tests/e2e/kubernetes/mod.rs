@@ -21,6 +21,9 @@ fn the_control_plane_survives_its_masters() {
     let file = EXAMPLE.replace("1.29.4", "1.29.4, backup: { to: { directory: { path: /srv/backup } } }");
     let mut demo = Demo::with_kubernetes("e2e-kubernetes", (&file, "node4"), 5, &["1.29.4"], Release::Bookworm);
     demo.nothing_to_do();
+    eventually("the first snapshot comes unasked", Duration::from_secs(30), || {
+        demo.try_sh("node3", "ls /srv/backup/demo/kubernetes/*.pki").0 == 0
+    });
     for master in MASTERS {
         assert_eq!(demo.nodes(master), NODES.map(|node| format!("{node} Ready v1.29.4")));
     }
@@ -74,7 +77,7 @@ fn a_wrong_repository_changes_nothing(demo: &Demo) {
 
 fn snapshots_are_taken(demo: &Demo) {
     // The one of this hour may be older than the pods.
-    demo.sh("node3", "rm -rf /srv/backup/demo/kubernetes; systemctl start quorate-snapshots");
+    demo.sh("node3", "rm -rf /srv/backup/demo/kubernetes; systemctl restart quorate-snapshots");
     for words in [&["snapshot", "list", "--json"][..], &["snapshot", "list", "--json", "--kubernetes"]] {
         assert_eq!(demo.run(words).expect(0).json().as_array().unwrap().len(), 1);
     }
