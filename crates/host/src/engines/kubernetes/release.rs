@@ -168,6 +168,10 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
             Error::Noted(Note::new("kubernetes-unpulled").with("image", image).with("error", cause))
         })?;
     }
+    if *master {
+        // A kubelet that starts without it finds the static pods only by a look every 20 s.
+        directory(Path::new(super::master::MANIFESTS))?;
+    }
     put(&here.join("kubelet.env"), flags(release).as_bytes(), 0o644)?;
     write(&here.join(COMPLETE), release)?;
     if current().is_none() { make_current(version) } else { Ok(()) }
