@@ -18,7 +18,7 @@ use crate::files::{directory, plain_file};
 use crate::installed::Package;
 use crate::render::render;
 
-pub(crate) use snapshots::Snapshots;
+pub(crate) use snapshots::{ID as SNAPSHOTS, Snapshots};
 
 pub struct Backup;
 

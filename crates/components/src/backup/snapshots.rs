@@ -9,7 +9,7 @@ use crate::kubernetes;
 
 pub struct Snapshots;
 
-const ID: &str = "kube-snapshots";
+pub(crate) const ID: &str = "kube-snapshots";
 /// How often a master looks whether it is its turn.
 const MINUTES: u32 = 5;
 const WORK: Work = Work { unit: "quorate-snapshots", word: "snapshots", what: "a snapshot of etcd", limit: "1h" };

@@ -31,7 +31,8 @@ pub const ETCD: &str = crate::etcd::OF_KUBERNETES;
 /// What comes last.
 pub(crate) const ADDONS: &str = addons::ID;
 /// All of its components.
-pub const COMPONENTS: [&str; 6] = [runtime::ID, balancer::ID, ETCD, ID, kubelet::ID, addons::ID];
+pub const COMPONENTS: [&str; 7] =
+    [runtime::ID, balancer::ID, ETCD, ID, kubelet::ID, addons::ID, crate::backup::SNAPSHOTS];
 
 /// What shows on a master that pods are given nodes. For `status` alone: all others would wait for the scheduler's election.
 pub fn schedules(cluster: &Cluster) -> Option<Probe> {

@@ -65,7 +65,7 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     })?;
     etcd::snapshot::forget_old();
     // Kubernetes may be deployed later than the backups. If it never is, its snapshots are late.
-    let deployed = of == Of::Cluster || access.certificate.exists();
+    let deployed = of == Of::Cluster || (access.certificate.exists() && is_founded());
     // Only a master has the authorities that go with it.
     let first = config.masters.iter().filter(|_| has_kubernetes);
     let mut order = first.clone().chain(makers.iter().filter(|maker| !first.clone().any(|master| master == *maker)));
@@ -91,7 +91,7 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     status::update(context, |status| *latest(status, of) = Some(now_s))
 }
 
-/// The cluster's etcd may be older than the Kubernetes in it.
+/// An etcd runs before the Kubernetes in it has come.
 fn is_founded() -> bool {
     WITH_SNAPSHOTS.iter().all(|name| Path::new(PKI).join(name).exists())
 }
