@@ -25,6 +25,7 @@ pub const PAUSE: &str = "pause:3.9";
 pub const SETTINGS: &str = "/etc/quorate/kubernetes/node.json";
 pub const PKI: &str = "/etc/kubernetes/pki";
 pub const KUBELET: &str = "kubelet.service";
+pub const KEEPER: &str = "quorate-kube-keeper.service";
 /// The kubelet's certificate and key, which it renews itself.
 pub const KUBELET_IDENTITY: &str = "/var/lib/kubelet/pki/kubelet-client-current.pem";
 pub const BRIDGE: &str = "quorate0";

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use minijinja::context;
 use model::{Cluster, Host, Kubernetes, NetworkPlugin};
-use wire::kubernetes::{BRIDGE, FOLDER, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
+use wire::kubernetes::{BRIDGE, FOLDER, KEEPER, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
 use wire::{Fact, FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect};
 
 use super::{act, configuration, pki_file, probe, roles, running, seen, touch};
@@ -18,7 +18,6 @@ pub struct Runtime;
 pub(super) const ID: &str = "containerd";
 const UNIT: &str = "containerd.service";
 const ADDITIONS: &str = "/etc/systemd/system/containerd.service.d";
-const KEEPER: &str = "quorate-kube-keeper.service";
 const DATA: &str = "/var/lib/containerd";
 
 fn programs(cluster: &Cluster, kubernetes: &Kubernetes) -> String {

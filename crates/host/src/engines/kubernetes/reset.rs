@@ -5,7 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use wire::Note;
-use wire::kubernetes::{BRIDGE, KUBELET, KUBELET_IDENTITY, RELEASES};
+use wire::kubernetes::{BRIDGE, KEEPER, KUBELET, KUBELET_IDENTITY, RELEASES};
 
 use super::keeper::{PROTOCOL, TABLE};
 use super::{NOTES, credentials, master, patiently, release};
@@ -59,6 +59,10 @@ pub(super) fn halt() -> Result<(), Error> {
 
 /// Once the kubelet has stopped.
 pub(crate) fn reset() -> Result<(), Error> {
+    // It would take the certificates that go for ones that have ended, and make the control plane anew.
+    if crate::systemd::unit(KEEPER).exists {
+        systemctl("stop", KEEPER)?;
+    }
     // Not `delete --force`, nor `--all`: they look into the devices cgroup, out of which systemd may have moved the process.
     // containerd deletes the tasks that end.
     patiently(command::SHORT, || {
