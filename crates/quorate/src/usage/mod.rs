@@ -1,4 +1,4 @@
-//! The command line in the operator's language. What there is to say stands once, in `args.rs`; other languages have
+//! The command line in the operator's language. What there is to say stands once, in `args`; other languages have
 //! their texts in the catalogue, under the path of the command and the name of the argument.
 
 pub mod complete;
