@@ -527,6 +527,12 @@ pub trait Component: Sync {
         false
     }
 
+    /// Another component on this host that is down for a while when it carries out this act.
+    fn takes_along(&self, cluster: &Cluster, host: &HostName, act: &Resource) -> Option<&'static str> {
+        let _ = (cluster, host, act);
+        None
+    }
+
     /// Its part where a virtual IP moves.
     fn addresses(&self, cluster: &Cluster) -> Addresses {
         let _ = cluster;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use model::HostName;
+use model::{Cluster, HostName};
 use serde::{Deserialize, Serialize};
 use wire::{Change, Note, Probe, Resource};
 
@@ -106,6 +106,15 @@ impl Step {
     /// Whether a certificate is issued for it.
     pub fn signs(&self) -> bool {
         self.resources.iter().any(|resource| matches!(resource, Resource::Certificate(_)))
+    }
+
+    /// The components that are down on its host while it disturbs: its own first.
+    pub fn disturbed(&self, cluster: &Cluster) -> Vec<&str> {
+        let own = components::by_id(&self.component);
+        let along = self.resources.iter().filter_map(|act| own?.takes_along(cluster, &self.host, act));
+        let mut all = vec![self.component.as_str()];
+        along.for_each(|component| all.push(component));
+        all
     }
 
     /// Whether the host goes back to what it had if the step fails.

@@ -72,7 +72,7 @@ fn is_of(cluster: &Cluster, step: &Step, component: &str, host: &HostName) -> bo
         |unit: String| step.changes.iter().any(|c| c.key == format!("unit:{unit}") && c.kind != ChangeKind::Reload);
     step.host == *host
         && components::service_unit(cluster, component).is_none_or(restarts)
-        && (components::is_part(component, &step.component)
+        && (step.disturbed(cluster).iter().any(|of| components::is_part(component, of))
             || unit(component).is_some_and(|u| Some(u) == unit(&step.component)))
 }
 

@@ -132,6 +132,26 @@ fn an_upgrade_goes_on_from_any_step_and_no_kubelet_passes_an_api_server() {
 }
 
 #[test]
+fn a_masters_new_kubelet_counts_as_a_restart_of_its_api_server() {
+    let (mut hosts, after) = (running("1.29.4"), cluster("1.30.3"));
+    let whole = plan(&after, &hosts, &Difference::None);
+    carry_out(&mut hosts, &whole, "kubelet/node1/run");
+    let rest = plan(&after, &hosts, &Difference::None);
+    let disturbed = |id: &str| rest.step(id).unwrap().disturbed(&after);
+    assert_eq!(
+        ["kubelet/node1/run", "kubelet/node4/run"].map(disturbed),
+        [vec!["kubelet", "kubernetes"], vec!["kubelet"]]
+    );
+
+    // With three masters the quorum of etcd is the first to go, with or without one API server.
+    let mut alone = after.clone();
+    alone.hosts.retain(|host| !["node2", "node3"].contains(&host.name.as_str()));
+    let said = planner::tolerance::of_plan(&alone, &alone, &rest);
+    let control = said.iter().find(|note| note.args["capability"] == "control").unwrap();
+    assert_eq!([&control.code, &control.args["hosts"]], ["plan-tolerance-stops", "node1"]);
+}
+
+#[test]
 fn a_node_that_was_left_drained_comes_first_and_a_patch_release_drains_none() {
     let mut hosts = running("1.29.4");
     has(&mut hosts, "node5").switching = true;

@@ -72,7 +72,11 @@ pub(crate) async fn allows(cluster: &Cluster, plan: &Plan, fleet: &mut Fleet) ->
     if resting.is_empty() {
         return Ok(());
     }
-    restarts.try_for_each(|step| beside_maintenance(cluster, &resting, &step.component, &step.host))
+    restarts.try_for_each(|step| {
+        step.disturbed(cluster)
+            .iter()
+            .try_for_each(|component| beside_maintenance(cluster, &resting, component, &step.host))
+    })
 }
 
 /// The hosts in maintenance, without those that are merely drained.

@@ -3,7 +3,7 @@
 use std::net::Ipv4Addr;
 
 use minijinja::context;
-use model::{Cluster, Host};
+use model::{Cluster, Host, HostName};
 use wire::kubernetes::{BALANCER, CURRENT, Check, KUBELET, KUBELET_IDENTITY, PKI, RELEASES, Work, minor};
 use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect};
 
@@ -121,6 +121,11 @@ impl Component for Kubelet {
 
     fn rollout(&self) -> Rollout {
         Rollout::OneByOne
+    }
+
+    fn takes_along(&self, cluster: &Cluster, host: &HostName, act: &Resource) -> Option<&'static str> {
+        let switches = matches!(act, Resource::Kubernetes(Work::Kubelet { .. }));
+        (switches && among(&cluster.masters(), host)).then_some(super::ID)
     }
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
