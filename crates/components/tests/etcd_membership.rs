@@ -141,7 +141,7 @@ fn three_members() {
         (
             "two that lost their disks, and the third says that they had voted",
             [Tells(ALL), Empty, Empty],
-            "node1 plain, node2 (etcd-member-lost-data host=node2), node3 (etcd-member-lost-data host=node3)",
+            "node1 plain, node2 (etcd-member-lost-data component=etcd host=node2), node3 (etcd-member-lost-data component=etcd host=node3)",
         ),
         (
             "two whose hosts were replaced, while the third is stopped",
@@ -151,14 +151,14 @@ fn three_members() {
         (
             "two that lost their disks, while the third is stopped",
             [Stopped, Gone, Gone],
-            "node1 plain, node2 (etcd-data-gone host=node2 path=/var/lib/etcd/quorate), \
-             node3 (etcd-data-gone host=node3 path=/var/lib/etcd/quorate)",
+            "node1 plain, node2 (etcd-data-gone component=etcd host=node2 path=/var/lib/etcd/quorate), \
+             node3 (etcd-data-gone component=etcd host=node3 path=/var/lib/etcd/quorate)",
         ),
         (
             "disks that are not mounted, beside a replaced host",
             [Gone, Gone, Empty],
-            "node1 (etcd-data-gone host=node1 path=/var/lib/etcd/quorate), \
-             node2 (etcd-data-gone host=node2 path=/var/lib/etcd/quorate), node3 (etcd-quorum-first host=node3)",
+            "node1 (etcd-data-gone component=etcd host=node1 path=/var/lib/etcd/quorate), \
+             node2 (etcd-data-gone component=etcd host=node2 path=/var/lib/etcd/quorate), node3 (etcd-quorum-first host=node3)",
         ),
     ];
     for (case, hosts, expected) in cases {
@@ -183,7 +183,11 @@ fn one_member() {
     let cases = [
         ("a new host", Empty, "node1 founds"),
         ("with data", Data, "node1 plain"),
-        ("a disk that is not mounted", Gone, "node1 (etcd-data-gone host=node1 path=/var/lib/etcd/quorate)"),
+        (
+            "a disk that is not mounted",
+            Gone,
+            "node1 (etcd-data-gone component=etcd host=node1 path=/var/lib/etcd/quorate)",
+        ),
         ("not reached", Absent, ""),
     ];
     for (case, host, expected) in cases {

@@ -48,7 +48,7 @@ pub fn take_over(cluster: &Cluster, directory: &Path, secrets: &mut ClusterSecre
     Ok(())
 }
 
-/// Keeps the key of the cluster's backups here. What is to be told of a file that had to make room.
+/// Keeps the key of the cluster's backups here. What is to be told of a first key, or of a file that had to make room.
 pub fn keep_backup_key(directory: &Path, backup: &BackupSecrets, now: OffsetDateTime) -> Result<Vec<Note>, Error> {
     let path = directory.join(BACKUP_KEY);
     let present = read(&path)?;
@@ -59,7 +59,8 @@ pub fn keep_backup_key(directory: &Path, backup: &BackupSecrets, now: OffsetDate
     }
     let aside = set_aside(&[&path], now)?;
     write_private(&path, backup.identity.expose().as_bytes())?;
-    Ok(told("key-kept-backup", &aside))
+    let first = present.is_none().then(|| Note::new("key-made-backup").with("path", path.display()));
+    Ok(first.into_iter().chain(told("key-kept-backup", &aside)).collect())
 }
 
 /// Keeps the root authority of a new cluster here. It is a new one each time: the hosts of an earlier cluster may be in
@@ -163,7 +164,8 @@ mod tests {
             let mut secrets = secrets();
             crate::secrets::complete(&cluster(), &mut secrets, &Default::default());
             let backup = secrets.backup.unwrap();
-            keep_backup_key(directory.path(), &backup, NOW).unwrap();
+            let said = keep_backup_key(directory.path(), &backup, NOW).unwrap();
+            assert_eq!(said[0].code, if identities.is_empty() { "key-made-backup" } else { "key-kept-backup" });
             identities.push(backup.identity.expose().to_owned());
             let (_, root) = crate::secrets::generate(&cluster(), OffsetDateTime::now_utc()).unwrap();
             let told = keep_root(directory.path(), &root, NOW).unwrap();

@@ -18,7 +18,7 @@ use wire::{EtcdChange, Fact, Note, Resource};
 
 use super::group::{Case, Group};
 use super::{ETCD_ALONE, ETCD_EXISTING, ETCD_NEW, Etcd};
-use crate::component::{ClusterFacts, Membership, Start};
+use crate::component::{ClusterFacts, Component, Membership, Start};
 
 /// Decides for every reached member how it starts.
 pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
@@ -53,7 +53,10 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
             },
             // Perhaps only a filesystem that is not mounted: a new cluster beside it would be the second one.
             Case::Emptied => Start::Refused(
-                Note::new("etcd-data-gone").with("host", &host.name).with("path", etcd.data_dir(view.cluster)),
+                Note::new("etcd-data-gone")
+                    .with("host", &host.name)
+                    .with("path", etcd.data_dir(view.cluster))
+                    .with("component", etcd.id()),
             ),
             Case::Blank => found(&group, host),
         };
@@ -73,7 +76,9 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
 fn join(group: &Group<'_>, host: &Host, former: Option<&EtcdMember>, after: Option<&HostName>) -> Result<Start, Start> {
     if !group.agrees() {
         // Its vote would come back without the log that it acknowledged, and nobody can take it away.
-        return Err(Start::Refused(Note::new("etcd-member-lost-data").with("host", &host.name)));
+        return Err(Start::Refused(
+            Note::new("etcd-member-lost-data").with("host", &host.name).with("component", group.etcd.id()),
+        ));
     }
     let away = group.away();
     if !away.is_empty() {
@@ -121,6 +126,7 @@ fn recover(group: &Group<'_>, survivor: &Host) -> Membership {
         membership.starts.insert(survivor.name.clone(), Start::With { flags: before, after: vec![] });
     }
     membership.remarks.push(Note::new("plan-etcd-recovers").with("host", &survivor.name));
+    membership.remarks.extend(etcd.carries_kubernetes(view.cluster).then(|| Note::new("plan-etcd-recovers-nodes")));
     membership
 }
 

@@ -37,7 +37,7 @@ pub(super) fn slip(path: &str, at: &At<String>) -> Option<Problem> {
     } else if path.split('/').any(variable) {
         Some(codes::PATH_VARIABLE.at(at.span))
     } else {
-        let sign = path.chars().next_back().filter(|c| matches!(c, ',' | ';'))?;
+        let sign = path.chars().next_back().filter(|c| matches!(c, ',' | ';' | '，' | '；' | '、' | '。'))?;
         Some(codes::STRAY_END.at(at.span).arg("sign", sign))
     }
 }

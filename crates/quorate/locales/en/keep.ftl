@@ -1,6 +1,7 @@
 # Keys, and backups that are there on the day when they are needed.
 
 note-key-kept-backup = this cluster has another backup key than the one that was on this machine; the old one is kept as { $paths }, still opens its backups, and `quorate db restore` tries it automatically
+note-key-made-backup = backups are encrypted to { $path }. Keep a copy of it elsewhere: after a loss of the hosts and of this machine nothing else opens them
 note-key-kept-root = the cluster has a new root CA; the one from before is kept as { $paths }
 note-key-no-room = { $path } must be renamed to make room for another key, but no free name is left beside it: move the files with similar names away
 note-preflight-backup-cleared = backups go to { $path }, where systemd deletes files by their age: choose another directory

@@ -1,6 +1,7 @@
 # 密钥，以及在需要之日仍在的备份。
 
 note-key-kept-backup = 本集群的备份密钥与这台机器上原有的不同；原密钥已保留为 { $paths }，仍可打开原有的备份，`quorate db restore` 会自动尝试它
+note-key-made-backup = 备份使用 { $path } 加密。请在别处保存它的副本：主机和这台机器都丢失后，没有其他办法能打开备份
 note-key-kept-root = 集群有了新的根 CA；之前的保存为 { $paths }
 note-key-no-room = { $path } 需要为另一把密钥让位，但旁边已没有可用的文件名：请移走名称与之相似的文件
 note-preflight-backup-cleared = 备份写入 { $path }，systemd 会按存放时间删除那里的文件：请另选目录

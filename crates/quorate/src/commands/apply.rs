@@ -68,8 +68,13 @@ pub fn ended(report: &Report) -> ExitCode {
 /// The host of `--recover-with`, if it can have such data.
 pub fn recovered(host: Option<&str>, cluster: &Cluster) -> Result<Option<HostName>, Failure> {
     let Some(host) = host else { return Ok(None) };
-    let members =
-        [cluster.database_members(), cluster.etcd_members(), cluster.with_role(model::Role::Storage)].concat();
+    let members = [
+        cluster.database_members(),
+        cluster.etcd_members(),
+        cluster.masters(),
+        cluster.with_role(model::Role::Storage),
+    ]
+    .concat();
     if members.iter().any(|member| member.name.as_str() == host) {
         return Ok(Some(HostName::from(host)));
     }
@@ -112,10 +117,14 @@ pub fn carry_out(args: ApplyArgs, aim: Aim, texts: &Texts) -> Result<Option<Repo
     };
     let (runtime, fleet) = context.connect(&args.file, Limits::default(), texts)?;
     let progress = render::progress::Progress::new(!args.json);
-    let told = RefCell::new(Told { absent: BTreeSet::new(), failures: !args.json && read_as_one() });
+    let follow: &[&str] = if aim.first_part { &components::kubernetes::COMPONENTS } else { &[] };
+    let told = RefCell::new(Told { absent: BTreeSet::new(), follow, failures: !args.json && read_as_one() });
     let confirm = |plan: &Plan| {
         told.borrow_mut().absent.extend(plan.absent.keys().cloned());
         let whole = args.json || aim.shown || render::plan::show(&context.cluster, plan, args.details, texts);
+        if aim.first_part && !args.json {
+            println!("{}", texts.plain("apply-first-part"));
+        }
         let agreed = args.yes || (std::io::stdin().is_terminal() && agrees(plan, whole, &interrupt, texts));
         let agreed = agreed && !interrupt.came();
         if agreed {

@@ -14,6 +14,8 @@ use crate::text::Texts;
 pub struct Told {
     /// Hosts that the plan named as absent.
     pub absent: BTreeSet<HostName>,
+    /// Components that a later plan was to bring.
+    pub follow: &'static [&'static str],
     /// Failures, as they happened: on a terminal, or wherever both outputs go to the same place.
     pub failures: bool,
 }
@@ -88,7 +90,8 @@ pub fn show(report: &Report, told: &Told, texts: &Texts) {
     }
     // Of a component that was not finished it is said above why it does not work.
     let open = report.outcomes.iter().filter(|(_, o)| !matches!(o, StepOutcome::Done { .. }));
-    let open: BTreeSet<&str> = open.filter_map(|(step, _)| step.split('/').next()).collect();
+    let open: BTreeSet<&str> =
+        open.filter_map(|(step, _)| step.split('/').next()).chain(told.follow.iter().copied()).collect();
     status::brief(&report.health, &open, texts);
     let done = report.outcomes.values().filter(|o| matches!(o, StepOutcome::Done { .. })).count();
     let arguments = [

@@ -2,8 +2,8 @@ note-etcd-member-renamed = etcd 中位于 { $address } 的主机名为 { $was }�
 note-etcd-member-moved = etcd 中 { $host } 的地址为 { $was }，而文件给出的地址是 { $address }：目前还不能更改地址。请在文件和主机上改回原地址
 component-etcd = etcd
 note-etcd-full = { $address } 的 etcd 拒绝所有写入：数据库已达到 4 GiB 配额（告警 NOSPACE），依赖 etcd 协调的功能都无法工作；请按 docs/zh-CN/troubleshooting.md 中“etcd 写满时”删除占满空间的键、压缩、整理碎片并解除告警
-note-etcd-silent = { $address } 的 etcd 没有应答（{ $error }）：已停止或无响应；请查看 `journalctl -u etcd`，然后运行 `quorate apply`。数据损坏时见 docs/zh-CN/troubleshooting.md
-note-etcd-refuses = { $address } 的 etcd 拒绝了请求：{ $error }；请查看 `journalctl -u etcd`
+note-etcd-silent = { $address } 的 etcd 没有应答（{ $error }）：已停止或无响应；请查看 `journalctl -u { $unit }`，然后运行 `quorate apply`。数据损坏时见 docs/zh-CN/troubleshooting.md
+note-etcd-refuses = { $address } 的 etcd 拒绝了请求：{ $error }；请查看 `journalctl -u { $unit }`
 note-etcd-certificate = 访问 etcd 的证书不可用（{ $error }）：请运行 `quorate apply` 重新签发
 note-etcd-no-leader = etcd 没有 leader，不接受写入；请恢复大多数成员并检查它们之间的网络。如果大多数已永久丢失：请换上新机器，然后运行 `quorate apply --recover-with HOST`
 note-etcd-no-quorum = etcd 没有及时确认写入：失去多数派或过载；请恢复大多数成员并检查其磁盘负载。如果大多数已永久丢失：请换上新机器，然后运行 `quorate apply --recover-with HOST`
@@ -12,8 +12,8 @@ note-etcd-members-differ = { $state ->
    *[other] etcd 中有集群文件未列出的成员（{ $extra }）：请运行 `quorate apply`
 }
 note-etcd-bootstrap-needs-all = 只有全部成员都能联系上时才会初始化 etcd 集群，因为联系不上的成员可能持有旧集群：请先恢复 { $absent }
-note-etcd-member-lost-data = { $host } 曾是 etcd 成员但数据已丢失：保留旧的投票权可能推翻已确认的写入。其余成员达不到能重新接纳它的多数：请先恢复其中多数；如果它们已永久丢失，请用 `--recover-with` 指定一个仍有数据的成员。其余部分可以先完成：`quorate apply --except etcd/{ $host }`
-note-etcd-data-gone = { $host } 上曾运行过 etcd，但其数据（{ $path }）不见了：可能是文件系统没有挂载。请恢复数据后再次运行 apply；数据可能还会回来时，不会初始化新集群。如果所有成员的数据都已彻底丢失，可以用 `quorate snapshot restore` 从快照恢复；没有快照时，请先运行 `quorate destroy` 再运行 apply，以初始化新集群。其余部分可以先完成：`quorate apply --except etcd/{ $host }`
+note-etcd-member-lost-data = { $host } 曾是 etcd 成员但数据已丢失：保留旧的投票权可能推翻已确认的写入。其余成员达不到能重新接纳它的多数：请先恢复其中多数；如果它们已永久丢失，请用 `--recover-with` 指定一个仍有数据的成员。其余部分可以先完成：`quorate apply --except { $component }/{ $host }`
+note-etcd-data-gone = { $host } 上曾运行过 etcd，但其数据（{ $path }）不见了：可能是文件系统没有挂载。请恢复数据后再次运行 apply；数据可能还会回来时，不会初始化新集群。如果所有成员的数据都已彻底丢失，可以用 `quorate snapshot restore` 从快照恢复；没有快照时，请先运行 `quorate destroy` 再运行 apply，以初始化新集群。其余部分可以先完成：`quorate apply --except { $component }/{ $host }`
 note-etcd-quorum-first = { $host } 没有 etcd 数据，目前无法判断它是否投过票：须等其他成员先形成多数派；请再次运行 apply
 watch-etcd-disk-filling = { watch-disk-filling }
 watch-etcd-disk-full = { watch-disk-full }
@@ -25,3 +25,4 @@ note-plan-etcd-recovers = etcd 将只凭 { $host } 的数据继续：只有丢�
 note-etcd-join-needs-all = { $host } 现在不能加入 etcd：只有现有成员全部运行时 etcd 才接纳新成员，而 { $absent } 没有运行。请恢复它，或将其永久移出：`quorate node remove --lost`，或 `quorate node replace --lost`
 note-etcd-ports-fixed = etcd 正使用端口 { $client } 和 { $peer }，不能更改。请保留它们：在 `spec` 下写 `etcd: {"{"} clientPort: { $client }, peerPort: { $peer } {"}"}`
 note-etcd-port-shared = etcd 不能监听端口 { $port }，{ $component } 要使用它。请在 `etcd` 下指定其他端口
+note-plan-etcd-recovers-nodes = 之后请重启 Kubernetes 的各个节点：它们可能已经看到了如今丢失的变更

@@ -17,6 +17,8 @@ const KEY: &str = "quorate/probe";
 const NEVER: u64 = 1;
 /// For the question who the members are, which a member that waits for its peers leaves open.
 const LOOK: Duration = Duration::from_millis(800);
+/// The argument of a note that names whose journal to read.
+const UNIT: &str = "unit";
 
 /// A connection that did well, for the next probe of this process: a daemon that looks again and again does not have to
 /// prove itself each time.
@@ -41,7 +43,8 @@ pub fn members(address: SocketAddr, ca: &Path, certificate: &Path, key: &Path) -
 pub fn member(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResult {
     let mut seen = look(address, access, expected);
     if access.ca.starts_with(wire::kubernetes::ETCD_CERTIFICATES) {
-        seen.note = seen.note.as_ref().map(Note::of_kube_etcd);
+        let named = |note: Note| if note.args.contains_key(UNIT) { note.with(UNIT, "quorate-kube-etcd") } else { note };
+        seen.note = seen.note.map(named).as_ref().map(Note::of_kube_etcd);
         seen.readings.entry("leads".to_owned()).and_modify(|what| what.insert_str(0, "kube-"));
     }
     seen
@@ -112,9 +115,11 @@ fn note(trouble: &Trouble, address: SocketAddr) -> Note {
     match trouble {
         Trouble::File { .. } => Note::new("etcd-certificate").with("error", trouble),
         Trouble::Unsent(_) | Trouble::Late | Trouble::Silent(_) => {
-            Note::new("etcd-silent").with("address", address).with("error", trouble)
+            Note::new("etcd-silent").with("address", address).with("error", trouble).with(UNIT, "etcd")
         }
-        Trouble::Refused { words, .. } => Note::new("etcd-refuses").with("address", address).with("error", words),
+        Trouble::Refused { words, .. } => {
+            Note::new("etcd-refuses").with("address", address).with("error", words).with(UNIT, "etcd")
+        }
     }
 }
 
