@@ -123,6 +123,32 @@ fn on_quorates_kubernetes_only_helm_is_left() {
 }
 
 #[test]
+fn cloudpods_chart_gets_the_database_and_the_address_of_quorates_kubernetes() {
+    let with = |changes: &[(&str, &str)]| {
+        let handover = prepared("cloudpods-kubernetes", changes).unwrap();
+        (yaml(&handover, "cloudpods-values.yaml"), commands(&handover))
+    };
+    let (values, lines) = with(&[]);
+    let mysql = json!({
+        "host": "10.88.0.101", "port": 3306, "user": "quorate-installer", "password": PASSWORD, "statefulset": { "enabled": false },
+    });
+    let cluster =
+        json!({ "version": "v3.11.9", "productVersion": "CMP", "publicEndpoint": "10.88.0.100", "mysql": mysql });
+    assert_eq!(values["cluster"], cluster);
+    assert_eq!([&values["localPathCSI"]["enabled"], &values["ingress"]["enabled"]], [true, false]);
+    insta::assert_snapshot!(lines);
+
+    let storage = "  storage: { glusterfs: {}, export: { vip: 10.88.0.106 } }\n  platform:";
+    let (values, lines) = with(&[("  platform:", storage), ("database] }", "database, storage] }")]);
+    assert!(values["cluster"]["storageClass"] == "nfs-client" && values["localPathCSI"]["enabled"] == false);
+    assert!(lines.contains("nfs.server=10.88.0.106"), "{lines}");
+
+    let (values, lines) = with(&[("vip: 10.88.0.100", "external: { address: lb.example.com }")]);
+    assert!(values["ingress"]["enabled"] == true && !lines.contains("--external-ip"), "{lines}");
+    assert_eq!(prepared("cloudpods-kubernetes", &[("3.11.9", "3.11")]).unwrap_err(), ["handover-cloudpods-version"]);
+}
+
+#[test]
 fn grctl_adds_managers_before_the_others() {
     let nas = ("glusterfs: { replicas: 2 }", "external: { address: nas.example.com }");
     let shared = [nas, ("compute, storage", "compute")];

@@ -7,7 +7,7 @@ use ipnet::Ipv4Net;
 use serde::{Deserialize, Serialize};
 
 use crate::backup::Snapshots;
-use crate::platform::Platform;
+use crate::platform::{Platform, PlatformKind};
 use crate::types::{Cluster, Host, Role};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,9 +52,9 @@ impl Kubernetes {
     pub const PROGRAMS: &str = "https://dl.k8s.io/release";
     pub const IMAGES: &str = "registry.k8s.io";
 
-    /// The roles of the hosts that run pods. A platform's gateways and builders are pods too.
+    /// The roles of the hosts that run pods. Rainbond's gateways and builders are pods too.
     pub fn worker_roles(platform: Option<Platform>) -> &'static [Role] {
-        if platform.is_some_and(Platform::has_installer) {
+        if platform.is_some_and(|platform| platform.kind == PlatformKind::Rainbond) {
             &[Role::Compute, Role::Gateway, Role::Build]
         } else {
             &[Role::Compute]

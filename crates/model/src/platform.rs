@@ -21,6 +21,15 @@ impl Platform {
         self.kind != PlatformKind::Kubernetes
     }
 
+    /// Whether Helm can put it on a Kubernetes that its installer has not brought.
+    pub fn has_chart(self) -> bool {
+        match self.kind {
+            PlatformKind::Rainbond => self.version == Some((5, 17)),
+            PlatformKind::Cloudpods => self.version >= Some((3, 9)),
+            PlatformKind::Rancher | PlatformKind::Dce | PlatformKind::Kubernetes => false,
+        }
+    }
+
     /// Whether that is grctl, of Rainbond 5.1.
     pub fn by_grctl(self) -> bool {
         self.kind == PlatformKind::Rainbond && self.version == Some((5, 1))

@@ -160,6 +160,15 @@ fn rainbond_on_quorates_kubernetes_survives_any_one_host() {
 }
 
 #[test]
+fn cloudpods_on_quorates_kubernetes_survives_any_one_host() {
+    let plan = plan("cloudpods-kubernetes");
+    for capability in [Control, Database] {
+        claim("CP-12", &plan, capability, "1: node1+node2 node1+node3 node2+node3");
+    }
+    assert_eq!(plan.later(), "", "it can be deployed today");
+}
+
+#[test]
 fn dce_with_a_standby_for_its_bootstrap_host() {
     let plan = plan("dce-5");
     claim("DCE-1", &plan, Artifacts, "1: node4+node1");

@@ -46,7 +46,7 @@ impl Component for Addons {
             has.addons.as_ref() == Some(&addons) && nodes.iter().all(|(name, roles)| has.roles.get(name) == Some(roles))
         };
         let (done, ready) = (has.cluster.as_ref().is_some_and(is_so), wanted.plugin != NetworkPlugin::None);
-        let secret = platform::on_our_kubernetes(cluster) && !has.cluster.as_ref().is_some_and(|has| has.etcd_secret);
+        let secret = platform::wants_etcd_secret(cluster) && !has.cluster.as_ref().is_some_and(|has| has.etcd_secret);
         let work = [(!done).then_some(Work::Addons { addons, nodes, ready }), secret.then_some(Work::EtcdSecret)];
         membership.then.insert(through.name.clone(), work.into_iter().flatten().map(act).collect());
         membership

@@ -5,8 +5,8 @@ use model::{Cluster, EndpointKind, Host, Owner, Platform, PlatformKind, Role};
 use secret::Secret;
 use wire::{Grant, Note, Resource, SqlAuth};
 
-use super::handover::{Handover, Site, first, text, unquoted};
-use super::ranges;
+use super::handover::{Handover, Site, first, makes_room, text, unquoted};
+use super::{cloudpods_chart, ranges};
 use crate::render::render;
 
 /// With which the installer makes a schema and an account for each of the platform's services.
@@ -20,7 +20,7 @@ pub(super) const K3S: (u32, u32) = (3, 11);
 /// The guide gives the installer root (CP-9). This account may do everything inside schemas and hand that on, but has none of
 /// the privileges that write to a read-only server or change replication. ocadm looks for GRANT OPTION among the global ones.
 pub(crate) fn account(cluster: &Cluster) -> Option<Resource> {
-    let wanted = cluster.platform?.kind == PlatformKind::Cloudpods && cluster.left_to_platform().next().is_some();
+    let wanted = cluster.platform?.kind == PlatformKind::Cloudpods && makes_room(cluster);
     let grant = |privileges: &str, on: &str| Grant { privileges: privileges.to_owned(), on: on.to_owned() };
     (wanted && !cluster.database_members().is_empty()).then(|| Resource::SqlAccount {
         user: ACCOUNT.to_owned(),
@@ -37,6 +37,10 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     else {
         return Err(Note::new("handover-cloudpods-version"));
     };
+    let version = format!("v{major}.{minor}.{patch}");
+    if cluster.kubernetes.is_some() {
+        return cloudpods_chart::prepare(site, &version);
+    }
     let endpoint = cluster.endpoint(model::CONTROL).map_or_else(|| site.endpoint(model::PLATFORM), Ok)?;
     if endpoint.ports_by == Owner::Quorate {
         return Err(Note::new("handover-cloudpods-endpoint").with("endpoint", &endpoint.name));
@@ -72,7 +76,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     let content = render(
         include_str!("ocboot.yml.j2"),
         context! {
-            cluster => cluster.name.as_str(), version => text(format!("v{major}.{minor}.{patch}")),
+            cluster => cluster.name.as_str(), version => text(version),
             endpoint => text(site.address(endpoint)), moves => moves.to_string(), minio => (!masters.is_empty()).to_string(),
             primary => node(primary), primary_computes => computes(primary).to_string(),
             masters => masters.iter().map(|host| node(host)).collect::<Vec<_>>(),

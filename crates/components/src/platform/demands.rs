@@ -71,6 +71,7 @@ pub(super) fn objections(at: At<'_>) -> Vec<Note> {
     let Some(platform) = platform(at.cluster).filter(|_| is_node(at.cluster, at.host)) else { return vec![] };
     let control = at.host.roles.contains(&Role::Control);
     let found = match platform.kind {
+        PlatformKind::Cloudpods if at.cluster.kubernetes.is_some() => vec![],
         PlatformKind::Cloudpods => of_ocboot(at, platform).into(),
         _ if platform.by_grctl() => of_grctl(at, control).into(),
         PlatformKind::Dce => vec![small(at, "platform-dce-small", 1, if control { 1500 } else { 1024 })],

@@ -53,10 +53,15 @@ fn for_installer(site: Site<'_>) -> Result<Handover, Note> {
     }
 }
 
+/// Whether the file is meant for the platform's installer, and does not merely name the platform.
+pub(super) fn makes_room(cluster: &Cluster) -> bool {
+    cluster.left_to_platform().next().is_some() || cluster.kubernetes.is_some()
+}
+
 /// What a file that makes room for an installer lacks for it: better said before anything is deployed.
 pub(super) fn lacks(cluster: &Cluster) -> Option<Note> {
     // Rancher needs no endpoint of its own.
-    if cluster.left_to_platform().next().is_none() && cluster.platform?.kind != PlatformKind::Rancher {
+    if !makes_room(cluster) && cluster.platform?.kind != PlatformKind::Rancher {
         return None;
     }
     let users = cluster.database.iter().flat_map(|d| d.logins()).map(|(user, _)| user).chain(crate::logins(cluster));

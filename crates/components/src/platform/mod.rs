@@ -4,12 +4,14 @@
 //! Kubernetes alone is Quorate's own business ([`crate::kubernetes`]), and stands here only where the file says too little.
 
 mod cloudpods;
+mod cloudpods_chart;
 mod dce;
 mod demands;
 pub(crate) mod handover;
 pub mod inspection;
 pub(crate) mod listeners;
 mod needs;
+mod provisioner;
 mod rainbond;
 mod rancher;
 mod ranges;
@@ -37,6 +39,11 @@ pub fn installers_login(cluster: &Cluster) -> Option<&'static str> {
 /// Whether an installer puts its platform on a Kubernetes of Quorate's, and brings none.
 pub(crate) fn on_our_kubernetes(cluster: &Cluster) -> bool {
     cluster.kubernetes.is_some() && inspection::platform(cluster).is_some()
+}
+
+/// Whether the platform keeps data of its own in the etcd of Quorate's Kubernetes.
+pub(crate) fn wants_etcd_secret(cluster: &Cluster) -> bool {
+    on_our_kubernetes(cluster) && cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Rainbond)
 }
 
 fn deployable(cluster: &Cluster) -> Deployable {

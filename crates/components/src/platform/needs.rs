@@ -44,6 +44,8 @@ fn ports(cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
     let (control, gateway) = (host.roles.contains(&Role::Control), host.roles.contains(&Role::Gateway));
     let kubernetes = [(is_node(cluster, host), &[KUBELET][..]), (control, &CONTROL_PLANE), (control, &ETCD_PORTS)];
     let table: Vec<(bool, &[u16])> = match platform(cluster).map(|platform| platform.kind) {
+        // kube-proxy leads to its pods.
+        Some(PlatformKind::Cloudpods) if cluster.kubernetes.is_some() => vec![],
         Some(PlatformKind::Cloudpods) => {
             let old =
                 cluster.platform.and_then(|platform| platform.version).is_some_and(|version| version < cloudpods::K3S);

@@ -10,6 +10,7 @@ use serde_json::Value;
 pub fn faults(file: &str, text: &str) -> Vec<String> {
     let types = match file {
         "config.yml" => include_str!("ocboot.yaml"),
+        "cloudpods-values.yaml" => include_str!("cloudpods-chart.yaml"),
         "cluster.yml" => include_str!("rke.yaml"),
         "values.yaml" => include_str!("rainbond-chart.yaml"),
         "clusterConfig.yaml" | "clusterConfig-standby.yaml" => include_str!("dce.yaml"),

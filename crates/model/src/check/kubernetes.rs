@@ -53,7 +53,7 @@ pub(super) fn check(
         ("backup", raw.backup.as_ref().map(|at| at.span)),
     ];
     let written: Vec<_> = texts.chain(others.into_iter().filter_map(|(key, span)| Some((key, span?)))).collect();
-    let takes_one = platform.kind == PlatformKind::Rainbond && platform.version == Some((5, 17));
+    let takes_one = platform.has_chart();
     let version = match (platform.kind, &raw.kubernetes) {
         (PlatformKind::Kubernetes, None) => &raw.version,
         (_, Some(_)) if takes_one => &raw.kubernetes,
@@ -198,7 +198,7 @@ fn lacks(kubernetes: &Kubernetes, platform: Platform, around: Around<'_, '_>) ->
         ("endpoint", !around.endpoints.iter().any(direct)),
         ("even", around.hosts.iter().filter(|host| host.has_any(&[Role::Control])).count().is_multiple_of(2)),
         ("members", kubernetes.shares_etcd && has(Role::Etcd, &[]) && has(Role::Control, &[Role::Etcd])),
-        ("rights", kubernetes.shares_etcd && platform.has_installer()),
+        ("rights", kubernetes.shares_etcd && platform.kind == PlatformKind::Rainbond),
         ("ipv6", nodes.iter().any(std::net::IpAddr::is_ipv6)),
         ("overlap", overlap(pods, services) || networks().any(|net| overlap(net, pods) || overlap(net, services))),
         ("apart", bridge && !networks().any(|net| nodes.iter().all(|node| net.contains(node)))),

@@ -54,7 +54,7 @@ fn rainbond_alone_takes_one_and_its_gateways_and_builders_are_workers() {
         ("1.27.16", "1.27", "kubernetes-lacks why=version"),
         ("    - { name: control, vip: 10.88.0.102 }\n", "", "kubernetes-lacks why=endpoint"),
         ("0.102 }", "0.102, portsBy: platform }", "owner-not-here endpoint=control why=api"),
-        ("rainbond, version: 5.17", "cloudpods, version: 3.11.9", "kubernetes-beneath kind=cloudpods"),
+        ("rainbond, version: 5.17", "cloudpods, version: 3.8.9", "kubernetes-beneath kind=cloudpods"),
     ] {
         assert_eq!(found(&text.replace(from, to), "drainSeconds: 9"), expected);
     }

@@ -547,7 +547,7 @@ problem-kubernetes-key = `{ $key }` has a meaning only for kubernetes, and this 
        *[no] Remove `{ $key }`.
     }
 
-problem-kubernetes-beneath = `kubernetes` has a meaning only for rainbond with `version: 5.17`.
+problem-kubernetes-beneath = `kubernetes` has a meaning only for rainbond with `version: 5.17`, and for cloudpods with a `version` from 3.9 on.
     .reason = { $kind ->
         [kubernetes] This platform is Kubernetes itself.
        *[other] No other installer takes a Kubernetes that it has not brought.

@@ -547,7 +547,7 @@ problem-kubernetes-key = `{ $key }` 只对 kubernetes 有意义，而此平台�
        *[no] 请删除 `{ $key }`。
     }
 
-problem-kubernetes-beneath = `kubernetes` 只对 `version: 5.17` 的 rainbond 有意义。
+problem-kubernetes-beneath = `kubernetes` 只对 `version: 5.17` 的 rainbond 和 `version` 不低于 3.9 的 cloudpods 有意义。
     .reason = { $kind ->
         [kubernetes] 此平台本身就是 Kubernetes。
        *[other] 其他安装程序不接受并非由它部署的 Kubernetes。

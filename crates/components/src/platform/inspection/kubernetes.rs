@@ -1,11 +1,12 @@
 //! Kubernetes' nodes, asked for with kubectl on every control host that has one (CP-14).
 
-use model::{Capability, Cluster, Host};
+use model::{Capability, Cluster, Host, PlatformKind};
 use serde::Deserialize;
 use wire::{FactQuery, Note};
 
-use super::{Check, exists, failed, has, is_manager, plain, platform, printed, reached, run};
+use super::{Check, exists, failed, has, is, is_manager, plain, platform, printed, reached, run};
 use crate::component::ClusterFacts;
+use crate::platform::cloudpods_chart::{NAMESPACE, WEB};
 use crate::platform::needs::{CONSOLE, is_node};
 use crate::platform::on_our_kubernetes;
 
@@ -81,17 +82,26 @@ fn console() -> String {
     format!("{}/{CONSOLE}", wire::SEEN_DIR)
 }
 
+/// The service of Cloudpods' console, at whose port nothing listens on a host.
+fn web() -> FactQuery {
+    let path = format!("/api/v1/namespaces/{NAMESPACE}/services/{WEB}");
+    run(&[KUBECTL[0], "--kubeconfig", ACCESS[0], "get", "--raw", &path])
+}
+
 pub(super) fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     // Quorate's own Kubernetes has its probes.
     if on_our_kubernetes(cluster) {
-        return vec![exists(&console())];
+        let web = is(cluster, PlatformKind::Cloudpods).then(|| is_manager(host).then(web));
+        return web.unwrap_or_else(|| Some(exists(&console()))).into_iter().collect();
     }
     let brings = platform(cluster).is_some_and(|platform| platform.kind.uses_etcd());
     ACCESS.iter().chain(&KUBECTL).filter(|_| brings && is_manager(host)).map(|path| exists(path)).collect()
 }
 
 pub(super) fn is_installed(view: ClusterFacts<'_>) -> bool {
-    reached(view).any(|host| has(view, host, &console()) || ACCESS.iter().any(|path| has(view, host, path)))
+    let has_console =
+        |host: &Host| has(view, host, &console()) || printed(view, host, &web()).is_some_and(Result::is_ok);
+    reached(view).any(|host| has_console(host) || ACCESS.iter().any(|path| has(view, host, path)))
 }
 
 fn query(view: ClusterFacts<'_>, host: &Host) -> Option<FactQuery> {

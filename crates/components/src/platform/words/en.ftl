@@ -30,7 +30,7 @@ note-handover-needs-database = the database that comes with the platform runs on
 note-handover-needs-schema = the platform needs the schema `{ $schema }`. Add it under `database.schemas`, and apply the file
 note-handover-needs-storage = the storage that comes with the platform runs on one host. Name an NFS server under `storage.external`, or write `storage.glusterfs` (for 5.17 with `storage.export`), and apply the file
 note-handover-no-password = the cluster has no password for the account { $user } yet. Run `quorate apply`
-note-handover-cloudpods-version = ocboot wants the exact version of Cloudpods, 3.4 or later. Write it as `platform.version`, such as 3.11.9, and apply the file
+note-handover-cloudpods-version = the installer wants the exact version of Cloudpods, 3.4 or later. Write it as `platform.version`, such as 3.11.9, and apply the file
 note-handover-cloudpods-endpoint = Cloudpods listens at the endpoint `{ $endpoint }` itself. Write `by: platform` there, and apply the file
 note-handover-cloudpods-vrid = from the address { $vip } ocboot derives the VRID 0, which keepalived refuses. Choose another virtual IP
 note-handover-cloudpods-ipv6 = ocboot moves only an IPv4 address, which { $vip } is not. Choose another virtual IP
@@ -53,7 +53,7 @@ note-handover-grctl-region = When `quorate status` shows grctl's table healthy, 
 note-handover-rke = Copy cluster.yml and values.yaml to { $host }. Rainbond 5 wants Kubernetes 1.19 to 1.27, as RKE 1.4 installs it. With a Docker on every host whose version that RKE lists, and rke, kubectl and helm on { $host }, run there as root:
 note-handover-rainbond-ready = Copy values.yaml to { $host }, or another master, and put helm there: the next steps run there as root. Kubernetes is ready, with the namespace rbd-system and the Secret rbd-etcd-secret.
 note-platform-rainbond-kubernetes = Rainbond 5's guide names Kubernetes 1.19 to 1.27, and the file has { $version }. Choose before the first `apply`: Kubernetes has no way back to an earlier version
-note-handover-rainbond-storage = Install nfs-common or nfs-utils on every node. With the chart repository { $chart } added under that name, this makes the storage class nfs-client{ $path ->
+note-handover-storage-class = Install nfs-common or nfs-utils on every node. With the chart repository { $chart } added under that name, this makes the storage class nfs-client{ $path ->
         [guessed] . The file names no `export`, so correct the path first
        *[known] {""}
     }:
@@ -116,3 +116,9 @@ note-handover-grctl-login = grctl logs in as root at port 22, and the file has a
 note-handover-grctl-mounts = Rainbond needs /grdata on all managers and compute hosts, and { $hosts } would lack it. Write `roles: [control, compute]` at that mount, and apply the file
 note-handover-cloudpods-virtual = If the hosts are virtual machines: in the cloud that runs them, switch off the check of source addresses for each, and reserve the virtual IPs. Otherwise nothing reaches those addresses, nor the machines that Cloudpods runs.
 note-platform-cloudpods-selinux = Cloudpods wants SELinux disabled, and here it is { $mode }. This takes a reboot:
+note-handover-chart-ready = Copy cloudpods-values.yaml into the directory of ocboot { $version } on { $host }, or another master, and put helm there: the next steps run there as root. Kubernetes is ready; ocboot itself is not run.
+note-handover-chart-local = Cloudpods will keep its images and metrics on the disk of one node, and lacks them while that is away. To avoid that, first write `storage` with an `export` into the cluster file, and apply it.
+note-handover-chart-install = Install Cloudpods. Its chart manages other clouds, and runs no virtual machines of its own:
+note-handover-chart-expose = Lead https://{ $address } to its console, which comes within some minutes:
+note-handover-chart-ingress = Install an ingress controller, and let { $address } lead to it at port 443 and to the nodes at ports 30000 to 31000.
+note-handover-chart-admin = The chart makes no user. Make the first one, with a password of yours:

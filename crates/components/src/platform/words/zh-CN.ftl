@@ -30,7 +30,7 @@ note-handover-needs-database = 平台自带的数据库只运行在一台主机�
 note-handover-needs-schema = 平台需要库 `{ $schema }`。请在 `database.schemas` 下添加，然后应用该文件
 note-handover-needs-storage = 平台自带的存储只运行在一台主机上。请在 `storage.external` 下指定 NFS 服务器，或写上 `storage.glusterfs`（5.17 还需要 `storage.export`），然后应用该文件
 note-handover-no-password = 集群还没有账号 { $user } 的密码。请运行 `quorate apply`
-note-handover-cloudpods-version = ocboot 需要 Cloudpods 的确切版本（3.4 或更高）。请写在 `platform.version` 中，例如 3.11.9，然后应用该文件
+note-handover-cloudpods-version = 安装程序需要 Cloudpods 的确切版本（3.4 或更高）。请写在 `platform.version` 中，例如 3.11.9，然后应用该文件
 note-handover-cloudpods-endpoint = Cloudpods 自己监听端点 `{ $endpoint }`。请在该端点上写 `by: platform`，然后应用该文件
 note-handover-cloudpods-vrid = ocboot 由地址 { $vip } 算出的 VRID 是 0，keepalived 不接受。请换一个虚拟 IP
 note-handover-cloudpods-ipv6 = ocboot 只能漂移 IPv4 地址，而 { $vip } 不是。请另选一个虚拟 IP
@@ -53,7 +53,7 @@ note-handover-grctl-region = 当 `quorate status` 显示 grctl 的表格健康�
 note-handover-rke = 把 cluster.yml 和 values.yaml 复制到 { $host }。Rainbond 5 需要 Kubernetes 1.19 至 1.27，RKE 1.4 安装的即是。每台主机需装有该 RKE 所列版本的 Docker，该主机还需 rke、kubectl 和 helm；在那里以 root 运行：
 note-handover-rainbond-ready = 把 values.yaml 复制到 { $host } 或另一台主节点，并在那里安装 helm：以下步骤在那里以 root 运行。Kubernetes 已就绪，命名空间 rbd-system 和 Secret rbd-etcd-secret 均已创建。
 note-platform-rainbond-kubernetes = Rainbond 5 的指南列出的是 Kubernetes 1.19 至 1.27，而文件中是 { $version }。请在第一次 `apply` 之前选定：Kubernetes 无法回退到更早的版本
-note-handover-rainbond-storage = 在每个节点上安装 nfs-common 或 nfs-utils。以同名添加 chart 仓库 { $chart } 后，下面的命令会创建存储类 nfs-client{ $path ->
+note-handover-storage-class = 在每个节点上安装 nfs-common 或 nfs-utils。以同名添加 chart 仓库 { $chart } 后，下面的命令会创建存储类 nfs-client{ $path ->
         [guessed] 。文件中没有 `export`，请先修改路径
        *[known] {""}
     }：
@@ -116,3 +116,9 @@ note-handover-grctl-login = grctl 以 root 身份从 22 端口登录，而文件
 note-handover-grctl-mounts = Rainbond 要求所有管理节点和计算节点都有 /grdata，而 { $hosts } 没有。请在该挂载上写 `roles: [control, compute]`，然后应用该文件
 note-handover-cloudpods-virtual = 如果这些主机是虚拟机：请在承载它们的云平台上关闭每台的源地址检查，并预留虚拟 IP。否则这些地址以及 Cloudpods 运行的虚拟机都无法访问。
 note-platform-cloudpods-selinux = Cloudpods 要求禁用 SELinux，而此主机为 { $mode }。这需要重启：
+note-handover-chart-ready = 把 cloudpods-values.yaml 复制到 { $host }（或另一个主节点）上 ocboot { $version } 的目录中，并在那里准备好 helm：后续步骤都在那里以 root 执行。Kubernetes 已经就绪，不需要运行 ocboot 本身。
+note-handover-chart-local = Cloudpods 会把镜像和监控数据存放在某一个节点的磁盘上，该节点不在时这些数据不可用。要避免这种情况，请先在集群文件中写上带 `export` 的 `storage` 并应用。
+note-handover-chart-install = 安装 Cloudpods。它的 chart 是多云管理版，不运行自己的虚拟机：
+note-handover-chart-expose = 把 https://{ $address } 引向它的控制台（控制台会在几分钟内出现）：
+note-handover-chart-ingress = 请安装一个 ingress 控制器，让 { $address } 的 443 端口通向它，30000 到 31000 端口通向各节点。
+note-handover-chart-admin = chart 不会创建用户。请用你自己的密码创建第一个用户：

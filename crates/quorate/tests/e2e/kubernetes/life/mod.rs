@@ -1,6 +1,8 @@
 //! The life of a Kubernetes: hosts come and go, versions change, certificates end. For a proof alone.
 
+mod cloudpods;
 mod rainbond;
+mod recovery;
 mod shared;
 
 use std::net::{SocketAddr, TcpStream};
@@ -36,8 +38,14 @@ fn refused(demo: &Demo, words: &[&str], because: &str) {
 #[test]
 fn masters_and_workers_come_and_go() {
     let file = without(&["node2", "node3"]);
-    let mut demo = Demo::with_kubernetes("e2e-kube-hosts", (&file, "node4"), 8, &["1.29.4"], Release::Bookworm);
+    let mut demo =
+        Demo::with_kubernetes("e2e-kube-hosts", (&file, "node4"), 8, &["1.29.4", "1.30.3"], Release::Bookworm);
     demo.start_pods();
+    // Nobody stands in for the only master, and the plan says so.
+    demo.edit("1.29.4", "1.30.3");
+    let plan = demo.run(&["plan", "--json"]).json();
+    assert!(plan["remarks"].to_string().contains("plan-tolerance-stops"), "{plan:#}");
+    demo.settles(&["apply", "--yes"]);
     let [second, third, worker, successor] = [2, 3, 6, 7].map(|n| format!("node{n}={}1{n}", demo.prefix()));
     demo.settles(&["node", "add", &format!("{second},{third}"), "--roles", "control"]);
     demo.settles(&["apply", "--yes"]);
@@ -46,7 +54,7 @@ fn masters_and_workers_come_and_go() {
     demo.lab.kill("node1").unwrap();
     demo.run(&["node", "add", &worker, "--roles", "compute"]).expect(3);
     demo.run(&["apply", "--yes"]).expect(3);
-    assert!(demo.nodes("node2").contains(&"node6 Ready v1.29.4".to_owned()));
+    assert!(demo.nodes("node2").contains(&"node6 Ready v1.30.3".to_owned()));
     demo.pods_answer("node2", &["node6"]);
 
     demo.settles(&["node", "replace", "node1", &successor, "--yes", "--lost", "--keep-authorities"]);
@@ -61,7 +69,7 @@ fn masters_and_workers_come_and_go() {
     demo.settles(&["node", "replace", "node2", &format!("node8={}18", demo.prefix()), "--yes"]);
     demo.settles(&["node", "remove", "node5", "--yes"]);
     let left = ["node3", "node4", "node6", "node7", "node8"];
-    assert_eq!(demo.nodes("node7"), left.map(|node| format!("{node} Ready v1.29.4")));
+    assert_eq!(demo.nodes("node7"), left.map(|node| format!("{node} Ready v1.30.3")));
     demo.pods_answer("node7", &left);
     demo.nothing_to_do();
 

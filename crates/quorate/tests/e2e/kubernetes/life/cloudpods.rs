@@ -1,0 +1,58 @@
+//! Cloudpods' chart finds its database on Quorate's Kubernetes, and what `handover` prints leads to its console.
+
+use std::time::Duration;
+
+use lab::Release;
+
+use crate::kubernetes::FAILOVER;
+use crate::kubernetes::site::{LIMIT, MASTERS, Requests, web};
+use crate::support::{Demo, eventually};
+
+const EXAMPLE: &str = include_str!("../../../../../../examples/cloudpods-kubernetes.yaml");
+
+#[test]
+fn its_console_is_at_the_virtual_ip() {
+    let mut demo = Demo::with_kubernetes("e2e-kube-cloudpods", (EXAMPLE, "node3"), 3, &["1.29.4"], Release::Bookworm);
+    demo.nothing_to_do();
+    let output = demo.directory().join("handover");
+    let said = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
+    assert!(said.contains("helm install default") && !said.contains("ocboot.") && !said.contains("ssh-"), "{said}");
+    assert!(!demo.kubectl("node1", "get namespaces").contains("rbd-system"));
+    let values = std::fs::read_to_string(output.join("cloudpods-values.yaml")).unwrap();
+    let value = |key: &str| values.lines().find_map(|line| line.trim().strip_prefix(key)).unwrap().trim_matches('"');
+    let as_its_operator_does =
+        "CREATE DATABASE keystone; CREATE USER keystone IDENTIFIED BY 'a'; GRANT ALL ON keystone.* TO keystone";
+    let login = format!("MYSQL_PWD={} mariadb -h {} -u {}", value("password: "), value("host: "), value("user: "));
+    demo.sh("node2", &format!("{login} -e \"{as_its_operator_does}\""));
+
+    // No registry here has its images. These pods stand in for the console's, under their names and at their port.
+    let pods = include_str!("../pods.yaml")
+        .replace("name: web }", "name: default-cloudpods-web, namespace: onecloud }")
+        .replace("httpd -f", "httpd -p 443 -f")
+        .replace("port: 80", "port: 443");
+    let pages = |demo: &Demo| demo.run(&["status", "--json"]).json()["platform"].to_string().contains("pages");
+    assert!(!pages(&demo));
+    demo.kubectl("node1", "create namespace onecloud");
+    assert_eq!(demo.lab.exec_with_stdin("node1", &["kubectl", "apply", "-f", "-"], pods.as_bytes()).unwrap().code, 0);
+    demo.kubectl("node1", "-n onecloud rollout status deployment/default-cloudpods-web --timeout=120s");
+    let greeting = format!(
+        "kubectl -n onecloud exec deployment/default-cloudpods-web -- busybox nc -w 2 {} 3306",
+        value("host: ")
+    );
+    eventually("a pod reaches the database", LIMIT, || {
+        demo.try_sh("node1", &format!("{greeting} | tr -cd a-zA-Z")).1.contains("MariaDB")
+    });
+    let printed = said.lines().map(str::trim).filter(|line| line.contains("service default-cloudpods-web"));
+    demo.sh("node1", &printed.collect::<Vec<_>>().join("\n"));
+    let console = format!("{}:443", demo.platform_vip()).parse().unwrap();
+    eventually("the console answers", LIMIT, || web(console));
+    assert!(pages(&demo));
+
+    let (holder, requests) = (demo.holders(&MASTERS, &demo.platform_vip())[0], Requests::start(move || web(console)));
+    std::thread::sleep(Duration::from_secs(1));
+    demo.lab.kill(holder).unwrap();
+    std::thread::sleep(3 * FAILOVER);
+    let gap = requests.longest_gap();
+    println!("kill {holder}: no console for {gap:.2?}");
+    assert!(gap <= FAILOVER);
+}

@@ -1,0 +1,54 @@
+//! Kubernetes after the loss of its quorum, and of everything but a store with its snapshots.
+
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt;
+
+use lab::Release;
+
+use super::{refused, without};
+use crate::kubernetes::site::{LIMIT, MASTERS};
+use crate::s3_store::{BUCKET, Store};
+use crate::support::{Demo, eventually};
+
+#[test]
+fn it_goes_on_from_one_master_and_from_a_store() {
+    let file = without(&["node4", "node5"]);
+    let demo = Demo::with_kubernetes("e2e-kube-recovery", (&file, "node3"), 3, &["1.29.4"], Release::Bookworm);
+    demo.start_pods();
+    for master in ["node1", "node3"] {
+        demo.sh(master, "systemctl stop quorate-kube-etcd; rm -rf /var/lib/quorate-kube-etcd");
+    }
+    refused(&demo, &["apply", "--yes"], "--recover-with");
+    assert!(demo.settles(&["apply", "--yes", "--recover-with", "node2"]).stdout.contains("reboot the nodes"));
+    demo.pods_answer("node1", &MASTERS);
+    demo.nothing_to_do();
+
+    let store = Store::start(demo.lab.operator());
+    send_snapshots_to(&demo, &store);
+    let listed = || demo.run(&["snapshot", "list", "--json"]).expect(0).json();
+    eventually("a snapshot is in the store", LIMIT, || !listed()[0].is_null());
+    let (name, former) = (listed()[0]["name"].clone(), demo.api_write());
+    let [snapshot, bundle] = ["saved", "site.tar"].map(|name| demo.directory().join(name).display().to_string());
+    demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);
+    demo.settles(&["apply", "--yes", "--from", &bundle]);
+    assert!(!former());
+    demo.run(&["snapshot", "save", "--kubernetes", "--backup", name.as_str().unwrap(), &snapshot]).expect(0);
+    demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    demo.pods_answer("node2", &MASTERS);
+    assert!(former());
+    demo.nothing_to_do();
+}
+
+fn send_snapshots_to(demo: &Demo, store: &Store) {
+    store.make_bucket();
+    let trusted = ["sh", "-c", "cat > /usr/local/share/ca-certificates/store.crt && update-ca-certificates"];
+    for master in MASTERS {
+        demo.lab.exec_with_stdin(master, &trusted, &store.authority()).unwrap();
+    }
+    let key = demo.directory().join("store-key");
+    fs::write(&key, "key").and_then(|()| fs::set_permissions(&key, Permissions::from_mode(0o600))).unwrap();
+    let (endpoint, key) = (store.endpoint(), format!("{{ file: {} }}", key.display()));
+    let s3 = format!("{{ endpoint: '{endpoint}', bucket: {BUCKET}, accessKeyFrom: {key}, secretKeyFrom: {key} }}");
+    demo.edit("1.29.4", &format!("1.29.4, backup: {{ to: {{ s3: {s3} }} }}"));
+    assert!(format!("{:?}", demo.settles(&["apply", "--yes"])).contains("backup.key"));
+}

@@ -1,0 +1,28 @@
+# Cloudpods for managing other clouds, on Quorate's Kubernetes and database. Any one host may be lost.
+# After `quorate apply`, `quorate handover` writes the values for its Helm chart and prints the commands that are left.
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata:
+  name: demo
+spec:
+  ssh:
+    user: root
+    keyFile: ~/.ssh/id_ed25519
+
+  networks:
+    - { name: lan, cidr: 10.88.0.0/24 }
+
+  hosts:
+    # Masters are the control hosts, workers the compute hosts.
+    - { name: node1, address: 10.88.0.11, roles: [control, compute, database] }
+    - { name: node2, address: 10.88.0.12, roles: [control, compute, database] }
+    - { name: node3, address: 10.88.0.13, roles: [control, compute, database] }
+
+  endpoints:
+    - { name: control, vip: 10.88.0.100 }   # Kubernetes' API at port 6443, Cloudpods' console at 443
+    - { name: database, vip: 10.88.0.101 }
+
+  database:
+    replication: {}
+
+  platform: { kind: cloudpods, version: 3.11.9, kubernetes: 1.29.4 }
