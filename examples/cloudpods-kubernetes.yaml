@@ -1,4 +1,4 @@
-# Cloudpods for managing other clouds, on Quorate's Kubernetes and database. Any one host may be lost.
+# Cloudpods for managing other clouds, on Quorate's Kubernetes and database. These two survive any one host.
 # After `quorate apply`, `quorate handover` writes the values for its Helm chart and prints the commands that are left.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
@@ -25,4 +25,4 @@ spec:
   database:
     replication: {}
 
-  platform: { kind: cloudpods, version: 3.11.9, kubernetes: 1.29.4 }
+  platform: { kind: cloudpods, version: 3.11.9, kubernetes: 1.24.17 }

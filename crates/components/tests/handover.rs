@@ -138,10 +138,7 @@ fn cloudpods_chart_gets_the_database_and_the_address_of_quorates_kubernetes() {
     assert_eq!([&values["localPathCSI"]["enabled"], &values["ingress"]["enabled"]], [true, false]);
     insta::assert_snapshot!(lines);
 
-    let storage = "  storage: { glusterfs: {}, export: { vip: 10.88.0.106 } }\n  platform:";
-    let (values, lines) = with(&[("  platform:", storage), ("database] }", "database, storage] }")]);
-    assert!(values["cluster"]["storageClass"] == "nfs-client" && values["localPathCSI"]["enabled"] == false);
-    assert!(lines.contains("nfs.server=10.88.0.106"), "{lines}");
+    assert!(!with(&[("13, roles: [control, compute,", "13, roles: [control,")]).1.contains("label node"));
 
     let (values, lines) = with(&[("vip: 10.88.0.100", "external: { address: lb.example.com }")]);
     assert!(values["ingress"]["enabled"] == true && !lines.contains("--external-ip"), "{lines}");

@@ -25,7 +25,7 @@ impl Platform {
     pub fn has_chart(self) -> bool {
         match self.kind {
             PlatformKind::Rainbond => self.version == Some((5, 17)),
-            PlatformKind::Cloudpods => self.version >= Some((3, 9)),
+            PlatformKind::Cloudpods => self.version >= Some((3, 11)),
             PlatformKind::Rancher | PlatformKind::Dce | PlatformKind::Kubernetes => false,
         }
     }

@@ -1,16 +1,16 @@
 //! Cloudpods by its Helm chart, on Quorate's Kubernetes: the edition that manages other clouds, and runs no virtual machines.
 
 use minijinja::context;
-use model::EndpointKind;
+use model::{Cluster, EndpointKind};
 use secret::Secret;
 use wire::Note;
 
 use super::cloudpods::ACCOUNT;
 use super::handover::{Handover, Site, first, text, unquoted};
-use super::provisioner;
 use crate::render::render;
 
 const FILE: &str = "cloudpods-values.yaml";
+const CHART: &str = "charts/cloudpods";
 pub(super) const NAMESPACE: &str = "onecloud";
 /// Of the console's pods. The chart begins all names with that of its release.
 pub(super) const WEB: &str = "default-cloudpods-web";
@@ -18,33 +18,36 @@ pub(super) const WEB: &str = "default-cloudpods-web";
 pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
     let cluster = site.cluster;
     let (endpoint, database) = (site.endpoint(model::CONTROL)?, site.login(ACCOUNT)?);
-    let (address, export) = (site.address(endpoint), crate::storage::for_containers(cluster));
+    let address = site.address(endpoint);
     // kube-proxy on the master that has the address leads its port 443 to the console, which so needs no ingress controller.
     let direct = matches!(endpoint.kind, EndpointKind::Vip(_) | EndpointKind::Host { .. });
     let content = render(
         include_str!("cloudpods-values.yaml.j2"),
         context! {
             cluster => cluster.name.as_str(), version => text(version), endpoint => text(&address),
-            class => export.as_ref().map(|_| provisioner::CLASS), ingress => (!direct).to_string(),
+            ingress => (!direct).to_string(),
             host => text(&database.host), port => database.port, user => text(database.user),
             password => text(database.password.expose()),
         },
     );
-    let install = format!("helm install default charts/cloudpods -n {NAMESPACE} --create-namespace -f {FILE}");
+    let install = format!(
+        "helm install default {CHART} -n {NAMESPACE} --create-namespace \\\n  -f {CHART}/values-prod.yaml -f {FILE}"
+    );
     let kubectl = format!("kubectl -n {NAMESPACE}");
     let expose = format!(
         "until {kubectl} get service {WEB}; do sleep 10; done\n\
-        {kubectl} expose service {WEB} --name console --labels app=console --external-ip {address}"
+        {kubectl} expose service {WEB} --name console --labels app=console --port 443 --external-ip {address}"
     );
-    let admin = format!(
-        "{kubectl} exec -it deployment/default-cloudpods-climc -- sh\n\
-        climc user-create --enabled --password PASSWORD admin\n\
-        climc user-update --allow-web-console admin\n\
-        climc project-add-user system admin admin"
-    );
+    let climc = [
+        "user-create --enabled --password PASSWORD admin",
+        "user-update --allow-web-console admin",
+        "project-add-user system admin admin",
+    ];
+    let admin =
+        climc.map(|words| format!("{kubectl} exec deployment/default-cloudpods-climc -- climc {words}")).join("\n");
     let steps = [
         Note::new("handover-chart-ready").with("host", &first(cluster)?.name).with("version", version),
-        export.map_or_else(|| Note::new("handover-chart-local"), |export| provisioner::step(&export, "known")),
+        its_etcd(cluster),
         Note::new("handover-chart-install").with("lines", install),
         if direct {
             Note::new("handover-chart-expose").with("lines", expose)
@@ -56,4 +59,14 @@ pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
     ];
     let steps = unquoted(&database).into_iter().chain(steps).collect();
     Ok(Handover { files: vec![(FILE, Secret::new(content))], steps })
+}
+
+/// Its operator counts the nodes by a label that Kubernetes no longer gives, and its members do not tolerate the masters' taint.
+fn its_etcd(cluster: &Cluster) -> Note {
+    let workers: Vec<_> = cluster.workers().into_iter().map(|host| host.name.as_str()).collect();
+    let label = |three: &[&str]| format!("kubectl label node {} node-role.kubernetes.io/master=", three.join(" "));
+    match workers.get(..3) {
+        Some(three) => Note::new("handover-chart-etcd").with("lines", label(three)),
+        None => Note::new("handover-chart-one-etcd"),
+    }
 }

@@ -125,14 +125,21 @@ fn of_grctl(at: At<'_>, control: bool) -> [Option<Note>; 5] {
     ]
 }
 
-/// The same of the file as a whole.
+/// Where Quorate's Kubernetes is newer than the platform's guide knows.
+pub(super) fn of_kubernetes(cluster: &Cluster) -> Option<Note> {
+    let (code, newest) = match platform(cluster)?.kind {
+        PlatformKind::Rainbond => ("platform-rainbond-kubernetes", 27),
+        PlatformKind::Cloudpods => ("platform-cloudpods-kubernetes", 24),
+        PlatformKind::Rancher | PlatformKind::Dce | PlatformKind::Kubernetes => return None,
+    };
+    let newer = cluster.kubernetes.as_ref().filter(|kubernetes| kubernetes.minor > newest);
+    newer.map(|kubernetes| Note::new(code).with("version", kubernetes.version()))
+}
+
+/// What else an installer stops at in the file as a whole.
 pub(super) fn of_file(cluster: &Cluster) -> Option<Note> {
     let servers = u32::try_from(cluster.with_role(Role::Control).len()).ok()?;
     match (platform(cluster)?.kind, cluster.database.as_ref().map(|database| &database.mode)) {
-        (PlatformKind::Rainbond, _) => {
-            let newer = cluster.kubernetes.as_ref().filter(|kubernetes| kubernetes.minor > 27);
-            newer.map(|kubernetes| Note::new("platform-rainbond-kubernetes").with("version", kubernetes.version()))
-        }
         (PlatformKind::Dce, _) => (servers % 2 == 0).then(|| Note::new("platform-dce-even").with("masters", servers)),
         (PlatformKind::Cloudpods, Some(DatabaseMode::External { user, .. })) => {
             Some(Note::new("platform-cloudpods-grants").with("user", user))
@@ -158,6 +165,7 @@ mod tests {
     use super::*;
 
     const CLOUDPODS: &str = include_str!("../../../../examples/cloudpods-3.yaml");
+    const CHART: &str = include_str!("../../../../examples/cloudpods-kubernetes.yaml");
     const GRCTL: &str = include_str!("../../../../examples/rainbond-5.1-shared.yaml");
     const DCE: &str = include_str!("../../../../examples/dce-5.yaml");
     const RANCHER: &str = include_str!("../../../../examples/rancher-1.6.yaml");
@@ -171,7 +179,13 @@ mod tests {
         answer(&mut facts, &root_size(), "1G-blocks\n 30\n");
         wrong(&mut facts);
         let notes = objections(At { cluster: &cluster, host: cluster.with_role(Role::Control)[0], facts: &facts });
-        notes.into_iter().chain(of_file(&cluster)).map(|note| note.to_string()).collect::<Vec<_>>().join("; ")
+        notes
+            .into_iter()
+            .chain(of_file(&cluster))
+            .chain(of_kubernetes(&cluster))
+            .map(|note| note.to_string())
+            .collect::<Vec<_>>()
+            .join("; ")
     }
 
     fn answer(facts: &mut Facts, query: &FactQuery, text: &str) {
@@ -184,7 +198,10 @@ mod tests {
         let (old, dockers) = (CLOUDPODS.replace("3.11.9", "3.10.15"), GRCTL.replace("10.88.0.", "172.30.0."));
         let two = DCE.replace("13, roles: [control, ", "13, roles: [etcd, ");
         let few = RANCHER.replace("galera: {}", "galera: { maxConnections: 150 }");
-        let cases: [Case<'_>; 22] = [
+        let newer = CHART.replace("1.24.17", "1.25.0");
+        let cases: [Case<'_>; 24] = [
+            (CHART, |f| f.memory_mib = 3900, ""),
+            (&newer, |_| (), "platform-cloudpods-kubernetes version=v1.25.0"),
             (CLOUDPODS, |f| (f.memory_mib, f.os_version) = (5581, "12".into()), ""),
             (CLOUDPODS, |f| answer(f, &processors(), "0-2\n"), "platform-cloudpods-small mib=8000 processors=3"),
             (CLOUDPODS, |f| f.memory_mib = 3900, "platform-cloudpods-small mib=3900 processors=4"),

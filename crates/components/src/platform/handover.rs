@@ -156,9 +156,11 @@ impl<'a> Site<'a> {
     }
 }
 
-/// ocboot, grctl and Rancher's image put the password into scripts as it is.
+/// ocboot and its chart, grctl and Rancher's image put the password into scripts and YAML as it is.
 pub(super) fn unquoted(login: &Login<'_>) -> Option<Note> {
-    let harmless = login.password.expose().chars().all(|c| c.is_ascii_alphanumeric() || "._-+=@%,".contains(c));
+    let password = login.password.expose();
+    let is_text = !password.starts_with(['@', '%', ',']) && password.parse::<f64>().is_err();
+    let harmless = is_text && password.chars().all(|c| c.is_ascii_alphanumeric() || "._-+=@%,".contains(c));
     (!harmless).then(|| Note::new("handover-password").with("user", login.user))
 }
 

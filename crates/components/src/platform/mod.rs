@@ -11,7 +11,6 @@ pub(crate) mod handover;
 pub mod inspection;
 pub(crate) mod listeners;
 mod needs;
-mod provisioner;
 mod rainbond;
 mod rancher;
 mod ranges;

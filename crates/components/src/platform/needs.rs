@@ -137,7 +137,10 @@ pub(crate) fn findings(at: At<'_>) -> Vec<Finding> {
     let mut found: Vec<_> =
         notes.into_iter().map(|note| Finding { severity: Severity::Warning, note, of_cluster: false }).collect();
     if at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name) {
-        let of_file = super::handover::lacks(at.cluster).into_iter().chain(demands::of_file(at.cluster));
+        let of_file = super::handover::lacks(at.cluster)
+            .into_iter()
+            .chain(demands::of_file(at.cluster))
+            .chain(demands::of_kubernetes(at.cluster));
         found.extend(overlaps(at.cluster).into_iter().chain(of_file).map(|note| Finding {
             severity: Severity::Warning,
             note,

@@ -10,12 +10,13 @@ use wire::nfs::Export;
 
 use super::handover::{Handover, Login, Site, first, text, unquoted, word};
 use super::needs::is_node;
-use super::provisioner::{self, options};
 use super::ranges;
 use crate::render::render;
 
 const GRDATA: &str = "/grdata";
 const PASSWORD: &str = "database-password";
+/// Its storage class is `nfs-client`, as the guide wants it (R517-8).
+const PROVISIONER: &str = "nfs-subdir-external-provisioner";
 /// The last release of 5.17.
 const LATEST: u32 = 3;
 
@@ -40,6 +41,11 @@ fn storage(site: Site<'_>) -> Result<Export, Note> {
 fn path(site: Site<'_>) -> &'static str {
     let external = matches!(site.cluster.storage, Some(Storage::External { .. }));
     if external && crate::storage::export_of(site.cluster).is_none() { "guessed" } else { "known" }
+}
+
+/// What the platform mounts it with.
+fn options(export: &Export) -> String {
+    crate::storage::mount_options(export).join(",")
 }
 
 /// The line that grctl adds to /etc/fstab before it runs `mount -a`. Where Quorate has mounted its directory, that must do
@@ -174,10 +180,19 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     let kubernetes = "rke up --config cluster.yml\nexport KUBECONFIG=$PWD/kube_config_cluster.yml\nkubectl create namespace rbd-system\n\
         kubectl create secret generic rbd-etcd-secret -n rbd-system --from-file=ca-file=/etc/kubernetes/ssl/kube-ca.pem \\\n  \
         --from-file=cert-file=/etc/kubernetes/ssl/kube-node.pem --from-file=key-file=/etc/kubernetes/ssl/kube-node-key.pem";
+    let provisioner = format!(
+        "helm install nfs {PROVISIONER}/{PROVISIONER} -n kube-system \\\n  --set-literal {} --set-literal {} --set {}",
+        word(&format!("nfs.server={}", storage.server)),
+        word(&format!("nfs.path={}", storage.path)),
+        word(&format!("nfs.mountOptions={{{}}}", options(&storage))),
+    );
     let mut steps = vec![
         if ours { Note::new("handover-rainbond-ready") } else { Note::new("handover-rke").with("lines", kubernetes) }
             .with("host", &first.name),
-        provisioner::step(&storage, path(site)),
+        Note::new("handover-rainbond-storage")
+            .with("chart", PROVISIONER)
+            .with("path", path(site))
+            .with("lines", provisioner),
     ];
     steps.extend(
         registry

@@ -19,7 +19,7 @@ pub(crate) struct Platform {
     pub version: Option<At<String>>,
     /// For dce: where its installer finds what it installs, on each bootstrap host.
     pub offline: Option<At<Offline>>,
-    /// For rainbond 5.17, and cloudpods from 3.9 on: the version of a Kubernetes that Quorate deploys for it, such as 1.27.16;
+    /// For rainbond 5.17, and cloudpods from 3.11 on: the version of a Kubernetes that Quorate deploys for it, such as 1.27.16;
     /// the keys for kubernetes then hold for that one. Default: its installer brings one.
     pub kubernetes: Option<At<String>>,
     /// For kubernetes: an https address, or a directory on the hosts, with VERSION/bin/linux/ARCHITECTURE/kubeadm and so on.

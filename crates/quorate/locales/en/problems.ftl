@@ -547,13 +547,15 @@ problem-kubernetes-key = `{ $key }` has a meaning only for kubernetes, and this 
        *[no] Remove `{ $key }`.
     }
 
-problem-kubernetes-beneath = `kubernetes` has a meaning only for rainbond with `version: 5.17`, and for cloudpods with a `version` from 3.9 on.
+problem-kubernetes-beneath = `kubernetes` has a meaning only for rainbond with `version: 5.17`, and for cloudpods with a `version` from 3.11 on.
     .reason = { $kind ->
         [kubernetes] This platform is Kubernetes itself.
        *[other] No other installer takes a Kubernetes that it has not brought.
     }
     .hint = { $kind ->
         [kubernetes] Write its version as `version`, and remove this key.
+        [rainbond] Write such a `version`, or remove this key: its installer then brings a Kubernetes.
+        [cloudpods] Write such a `version`, or remove this key: ocboot then brings a Kubernetes.
        *[other] Remove this key.
     }
 

@@ -547,13 +547,15 @@ problem-kubernetes-key = `{ $key }` 只对 kubernetes 有意义，而此平台�
        *[no] 请删除 `{ $key }`。
     }
 
-problem-kubernetes-beneath = `kubernetes` 只对 `version: 5.17` 的 rainbond 和 `version` 不低于 3.9 的 cloudpods 有意义。
+problem-kubernetes-beneath = `kubernetes` 只对 `version: 5.17` 的 rainbond 和 `version` 不低于 3.11 的 cloudpods 有意义。
     .reason = { $kind ->
         [kubernetes] 此平台本身就是 Kubernetes。
        *[other] 其他安装程序不接受并非由它部署的 Kubernetes。
     }
     .hint = { $kind ->
         [kubernetes] 请把版本写在 `version` 中，并删除此键。
+        [rainbond] 请写上这样的 `version`；或删除此键，由它的安装程序部署 Kubernetes。
+        [cloudpods] 请写上这样的 `version`；或删除此键，由 ocboot 部署 Kubernetes。
        *[other] 请删除此键。
     }
 

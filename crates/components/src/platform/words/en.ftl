@@ -53,14 +53,14 @@ note-handover-grctl-region = When `quorate status` shows grctl's table healthy, 
 note-handover-rke = Copy cluster.yml and values.yaml to { $host }. Rainbond 5 wants Kubernetes 1.19 to 1.27, as RKE 1.4 installs it. With a Docker on every host whose version that RKE lists, and rke, kubectl and helm on { $host }, run there as root:
 note-handover-rainbond-ready = Copy values.yaml to { $host }, or another master, and put helm there: the next steps run there as root. Kubernetes is ready, with the namespace rbd-system and the Secret rbd-etcd-secret.
 note-platform-rainbond-kubernetes = Rainbond 5's guide names Kubernetes 1.19 to 1.27, and the file has { $version }. Choose before the first `apply`: Kubernetes has no way back to an earlier version
-note-handover-storage-class = Install nfs-common or nfs-utils on every node. With the chart repository { $chart } added under that name, this makes the storage class nfs-client{ $path ->
+note-handover-rainbond-storage = Install nfs-common or nfs-utils on every node. With the chart repository { $chart } added under that name, this makes the storage class nfs-client{ $path ->
         [guessed] . The file names no `export`, so correct the path first
        *[known] {""}
     }:
 note-handover-rainbond-registry = Write the account of { $registry } under imageHub in values.yaml, or as `account` of that service in the cluster file.
 note-handover-rainbond-mariadb = Rainbond's guide names MySQL 5.7 and 8.0. This cluster runs MariaDB, which it does not name.
 note-handover-helm = The chart first runs a check of its own, whose image comes from the internet; without one, add --set Cluster.enableEnvCheck=false. With the repository of Rainbond 5's charts added under the name rainbond (those of version 6 do not read these values):
-note-handover-password = The password of { $user } has characters that the installer puts into its scripts unquoted. Change it first to one of letters, digits and ._-+=@%, alone, and run `quorate handover` again.
+note-handover-password = The password of { $user } has characters that the installer puts into its scripts unquoted. Change it first to one of letters, digits and ._-+=@%, alone that begins with a letter, and run `quorate handover` again.
 note-handover-firewall = Quorate has opened its own ports in the firewall, not the platform's. Open those that the platform's guide lists.
 note-handover-cloudpods-two = two masters have no quorum when one is lost. Give the role control to one host, or to three or more
 note-handover-cloudpods-name = ocboot names { $address } in the API server's certificate only where it moves that address itself. Add it under tls-san in /etc/rancher/k3s/config.yaml on each master, and restart k3s there; if a host could not join, run ocboot again.
@@ -117,8 +117,10 @@ note-handover-grctl-mounts = Rainbond needs /grdata on all managers and compute 
 note-handover-cloudpods-virtual = If the hosts are virtual machines: in the cloud that runs them, switch off the check of source addresses for each, and reserve the virtual IPs. Otherwise nothing reaches those addresses, nor the machines that Cloudpods runs.
 note-platform-cloudpods-selinux = Cloudpods wants SELinux disabled, and here it is { $mode }. This takes a reboot:
 note-handover-chart-ready = Copy cloudpods-values.yaml into the directory of ocboot { $version } on { $host }, or another master, and put helm there: the next steps run there as root. Kubernetes is ready; ocboot itself is not run.
-note-handover-chart-local = Cloudpods will keep its images and metrics on the disk of one node, and lacks them while that is away. To avoid that, first write `storage` with an `export` into the cluster file, and apply it.
-note-handover-chart-install = Install Cloudpods. Its chart manages other clouds, and runs no virtual machines of its own:
-note-handover-chart-expose = Lead https://{ $address } to its console, which comes within some minutes:
 note-handover-chart-ingress = Install an ingress controller, and let { $address } lead to it at port 443 and to the nodes at ports 30000 to 31000.
 note-handover-chart-admin = The chart makes no user. Make the first one, with a password of yours:
+note-handover-chart-etcd = Cloudpods runs an etcd of its own, with three members only where three nodes that take pods have this label:
+note-handover-chart-one-etcd = Cloudpods runs an etcd of its own. With fewer than three workers that has one member, which is lost with its node.
+note-handover-chart-install = Install Cloudpods. Its chart manages other clouds, and runs no virtual machines of its own. It keeps images and metrics on the disk of one node:
+note-handover-chart-expose = Lead https://{ $address } to its console. That comes within some minutes; if not, look for `requeuing` in the log of the deployment default-cloudpods-operator:
+note-platform-cloudpods-kubernetes = Cloudpods' guide names Kubernetes up to 1.24, and the file has { $version }. Choose before the first `apply`: Kubernetes has no way back to an earlier version

@@ -53,14 +53,14 @@ note-handover-grctl-region = 当 `quorate status` 显示 grctl 的表格健康�
 note-handover-rke = 把 cluster.yml 和 values.yaml 复制到 { $host }。Rainbond 5 需要 Kubernetes 1.19 至 1.27，RKE 1.4 安装的即是。每台主机需装有该 RKE 所列版本的 Docker，该主机还需 rke、kubectl 和 helm；在那里以 root 运行：
 note-handover-rainbond-ready = 把 values.yaml 复制到 { $host } 或另一台主节点，并在那里安装 helm：以下步骤在那里以 root 运行。Kubernetes 已就绪，命名空间 rbd-system 和 Secret rbd-etcd-secret 均已创建。
 note-platform-rainbond-kubernetes = Rainbond 5 的指南列出的是 Kubernetes 1.19 至 1.27，而文件中是 { $version }。请在第一次 `apply` 之前选定：Kubernetes 无法回退到更早的版本
-note-handover-storage-class = 在每个节点上安装 nfs-common 或 nfs-utils。以同名添加 chart 仓库 { $chart } 后，下面的命令会创建存储类 nfs-client{ $path ->
+note-handover-rainbond-storage = 在每个节点上安装 nfs-common 或 nfs-utils。以同名添加 chart 仓库 { $chart } 后，下面的命令会创建存储类 nfs-client{ $path ->
         [guessed] 。文件中没有 `export`，请先修改路径
        *[known] {""}
     }：
 note-handover-rainbond-registry = 在 values.yaml 的 imageHub 下填写 { $registry } 的账号，或把它写成集群文件中该服务的 `account`。
 note-handover-rainbond-mariadb = Rainbond 的指南只列出 MySQL 5.7 和 8.0。本集群运行的是 MariaDB，指南没有列出。
 note-handover-helm = 该 chart 会先运行自带的检查，其镜像来自互联网；离线时请加上 --set Cluster.enableEnvCheck=false。以 rainbond 为名添加 Rainbond 5 的 chart 仓库后（版本 6 的 chart 不读取这些值）：
-note-handover-password = { $user } 的密码含有安装程序会不加引号写入脚本的字符。请先把它改为只含字母、数字和 ._-+=@%, 的密码，再运行一次 `quorate handover`。
+note-handover-password = { $user } 的密码含有安装程序会不加引号写入脚本的字符。请先把它改为以字母开头、只含字母、数字和 ._-+=@%, 的密码，再运行一次 `quorate handover`。
 note-handover-firewall = Quorate 只在防火墙中放行了自己的端口，没有放行平台的端口。请放行平台文档列出的端口。
 note-handover-cloudpods-two = 两个 master 失去一个就没有多数派。请把 control 角色分给一台主机，或三台及以上
 note-handover-cloudpods-name = 只有由 ocboot 自己切换 { $address } 时，它才会把该地址写入 API server 的证书。请在每个 master 的 /etc/rancher/k3s/config.yaml 中把它加到 tls-san 下，并重启那里的 k3s；如有主机未能加入，请再运行一次 ocboot。
@@ -117,8 +117,10 @@ note-handover-grctl-mounts = Rainbond 要求所有管理节点和计算节点都
 note-handover-cloudpods-virtual = 如果这些主机是虚拟机：请在承载它们的云平台上关闭每台的源地址检查，并预留虚拟 IP。否则这些地址以及 Cloudpods 运行的虚拟机都无法访问。
 note-platform-cloudpods-selinux = Cloudpods 要求禁用 SELinux，而此主机为 { $mode }。这需要重启：
 note-handover-chart-ready = 把 cloudpods-values.yaml 复制到 { $host }（或另一个主节点）上 ocboot { $version } 的目录中，并在那里准备好 helm：后续步骤都在那里以 root 执行。Kubernetes 已经就绪，不需要运行 ocboot 本身。
-note-handover-chart-local = Cloudpods 会把镜像和监控数据存放在某一个节点的磁盘上，该节点不在时这些数据不可用。要避免这种情况，请先在集群文件中写上带 `export` 的 `storage` 并应用。
-note-handover-chart-install = 安装 Cloudpods。它的 chart 是多云管理版，不运行自己的虚拟机：
-note-handover-chart-expose = 把 https://{ $address } 引向它的控制台（控制台会在几分钟内出现）：
 note-handover-chart-ingress = 请安装一个 ingress 控制器，让 { $address } 的 443 端口通向它，30000 到 31000 端口通向各节点。
 note-handover-chart-admin = chart 不会创建用户。请用你自己的密码创建第一个用户：
+note-handover-chart-etcd = Cloudpods 会运行自己的 etcd。只有三个可运行 Pod 的节点带有下面的标签时，它才有三个成员：
+note-handover-chart-one-etcd = Cloudpods 会运行自己的 etcd。工作节点少于三个时它只有一个成员，会随所在节点一起丢失。
+note-handover-chart-install = 安装 Cloudpods。它的 chart 是多云管理版，不运行自己的虚拟机；镜像和监控数据存放在某一个节点的磁盘上：
+note-handover-chart-expose = 把 https://{ $address } 引向它的控制台。控制台会在几分钟内出现；否则请在 Deployment default-cloudpods-operator 的日志中查找 `requeuing`：
+note-platform-cloudpods-kubernetes = Cloudpods 的指南列出的 Kubernetes 版本最高为 1.24，而文件中是 { $version }。请在首次 `apply` 之前选定：Kubernetes 无法退回到更早的版本

@@ -58,6 +58,14 @@ fn labelled(manifest: &str, revision: &str) -> String {
     manifest.replacen("\n  labels:\n", &format!("\n  labels:\n    {REVISION}: {revision}\n"), 1)
 }
 
+fn has_sandbox(pod: &str, revision: &str) -> Result<(), Note> {
+    let filter = format!("labels.\"{REVISION}\"=={revision},labels.component=={pod}");
+    let listed =
+        command::run("ctr", &["--namespace", "k8s.io", "containers", "list", "--quiet", &filter], command::SHORT);
+    let has = listed.is_ok_and(|listed| !listed.stdout.trim().is_empty());
+    if has { Ok(()) } else { Err(Note::new("kubernetes-pod-awaited").with("pod", pod)) }
+}
+
 impl Written {
     pub fn load() -> Option<Self> {
         read(&record())
@@ -103,18 +111,12 @@ impl Written {
         for (pod, text) in &self.manifests {
             put(&manifest(pod), labelled(text, &revision).as_bytes(), 0o600)?;
         }
+        // The kubelet makes a pod's sandbox when the one before it has ended. The API hears of it up to a minute later.
+        let mut awaited = PODS.to_vec();
         patiently(START, || {
-            // The kubelet makes a pod's sandbox when the one before it has ended. The API hears of it up to a minute later.
-            for pod in PODS {
-                let filter = format!("labels.\"{REVISION}\"=={revision},labels.component=={pod}");
-                let listed = command::run(
-                    "ctr",
-                    &["--namespace", "k8s.io", "containers", "list", "--quiet", &filter],
-                    command::SHORT,
-                );
-                if !listed.is_ok_and(|listed| !listed.stdout.trim().is_empty()) {
-                    return Err(Note::new("kubernetes-pod-awaited").with("pod", pod));
-                }
+            while let Some(pod) = awaited.last() {
+                has_sandbox(pod, &revision)?;
+                awaited.pop();
             }
             Api::admin(self.master.address, Duration::from_secs(5))?.ready()
         })?;

@@ -12,7 +12,8 @@ const EXAMPLE: &str = include_str!("../../../../../../examples/cloudpods-kuberne
 
 #[test]
 fn its_console_is_at_the_virtual_ip() {
-    let mut demo = Demo::with_kubernetes("e2e-kube-cloudpods", (EXAMPLE, "node3"), 3, &["1.29.4"], Release::Bookworm);
+    let file = EXAMPLE.replace("1.24.17", "1.29.4");
+    let mut demo = Demo::with_kubernetes("e2e-kube-cloudpods", (&file, "node3"), 3, &["1.29.4"], Release::Bookworm);
     demo.nothing_to_do();
     let output = demo.directory().join("handover");
     let said = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
@@ -42,11 +43,15 @@ fn its_console_is_at_the_virtual_ip() {
     eventually("a pod reaches the database", LIMIT, || {
         demo.try_sh("node1", &format!("{greeting} | tr -cd a-zA-Z")).1.contains("MariaDB")
     });
-    let printed = said.lines().map(str::trim).filter(|line| line.contains("service default-cloudpods-web"));
+    let printed = said
+        .lines()
+        .map(str::trim)
+        .filter(|line| line.contains("service default-cloudpods-web") || line.contains("label node"));
     demo.sh("node1", &printed.collect::<Vec<_>>().join("\n"));
     let console = format!("{}:443", demo.platform_vip()).parse().unwrap();
     eventually("the console answers", LIMIT, || web(console));
     assert!(pages(&demo));
+    demo.nothing_to_do();
 
     let (holder, requests) = (demo.holders(&MASTERS, &demo.platform_vip())[0], Requests::start(move || web(console)));
     std::thread::sleep(Duration::from_secs(1));
