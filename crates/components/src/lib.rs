@@ -156,6 +156,12 @@ pub fn on<'a>(cluster: &'a Cluster, host: &'a Host) -> impl Iterator<Item = &'st
     all().iter().copied().filter(|c| c.hosts(cluster).iter().any(|h| h.name == host.name))
 }
 
+/// What `apply --from` deploys only after it has pushed the bundle, from which these get their packages and programs.
+pub fn after_the_push(cluster: &Cluster) -> Vec<&'static str> {
+    let all = [&kubernetes::COMPONENTS[..], &storage::COMPONENTS, &[FENCE, SERVICE]].concat();
+    if cluster.kubernetes.is_some() { all } else { vec![] }
+}
+
 /// The component of that identifier.
 pub fn by_id(id: &str) -> Option<&'static dyn Component> {
     all().iter().copied().find(|c| c.id() == id)

@@ -64,9 +64,10 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
         let reached = makers.iter().find_map(|maker| fleet.links.get(maker));
         return reached.cloned().ok_or_else(|| Note::new("files-hosts-down").with("hosts", hosts).into());
     }
+    let masters = components::backup_masters(cluster);
     let makers = match work {
         For::Reading => readers(cluster)?,
-        For::Snapshots => components::backup_masters(cluster).iter().map(|host| host.name.clone()).collect(),
+        For::Snapshots if !masters.is_empty() => masters.iter().map(|host| host.name.clone()).collect(),
         _ => makers(cluster)?,
     };
     let absent = |fleet: &Fleet| Error::from(why_nobody(cluster, &makers, fleet));

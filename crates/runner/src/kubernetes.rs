@@ -12,7 +12,7 @@ use time::OffsetDateTime;
 use wire::kubernetes::{AUTHORITIES, CA, FRONT_PROXY_CA, SIGNING, WITH_SNAPSHOTS, Work, secret};
 use wire::resource::Issued;
 use wire::state::ClusterSecrets;
-use wire::{Note, Reply, Request, Resource};
+use wire::{Note, Probe, Reply, Request, Resource};
 
 use crate::Error;
 use crate::fleet::Fleet;
@@ -105,9 +105,17 @@ pub fn client(secrets: &ClusterSecrets, holder: Holder<'_>, now: OffsetDateTime)
     Ok((issued, ca.certificate))
 }
 
-/// Whether a pod is scheduled. `None`: no API server was reached, which the masters' own probes tell.
-pub(crate) async fn schedules(cluster: &Cluster, fleet: &Fleet) -> Option<Check> {
-    let probe = components::kubernetes::schedules(cluster)?;
+/// What only `status` asks of the masters.
+pub(crate) async fn checks(cluster: &Cluster, fleet: &Fleet) -> Vec<Check> {
+    let mut all = Vec::new();
+    for (name, probe) in components::kubernetes::for_status(cluster) {
+        all.extend(check(cluster, fleet, name, probe).await);
+    }
+    all
+}
+
+/// `None`: no API server was reached, which the masters' own probes tell.
+async fn check(cluster: &Cluster, fleet: &Fleet, name: &'static str, probe: Probe) -> Option<Check> {
     let mut seen = None;
     // A probe has one second, which a busy scheduler may miss.
     let masters: Vec<_> = cluster.masters().into_iter().filter_map(|master| fleet.links.get(&master.name)).collect();
@@ -115,12 +123,12 @@ pub(crate) async fn schedules(cluster: &Cluster, fleet: &Fleet) -> Option<Check>
         let asked = link.request(Request::Probe { probes: vec![probe.clone()] }, ANSWER).await;
         let Ok(Reply::Probed(mut reports)) = asked else { continue };
         match reports.pop() {
-            Some(report) if report.ok && report.note.is_none() => return Check::of("pod", [None]),
+            Some(report) if report.ok && report.note.is_none() => return Check::of(name, [None]),
             Some(report) if report.ok => seen = report.note.map(|note| (link.host.clone(), note)),
             _ => {}
         }
     }
-    Check::of("pod", seen.map(Some))
+    Check::of(name, seen.map(Some))
 }
 
 #[cfg(test)]

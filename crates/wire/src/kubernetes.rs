@@ -274,6 +274,8 @@ pub enum Check {
     Quota { address: SocketAddr },
     /// A pod with this image is given a node. It is deleted at once.
     Schedules { image: String },
+    /// A pod of CoreDNS is ready.
+    Resolves,
     /// Kubernetes calls this node ready, as far as it can be asked.
     Ready,
     /// The API answers at the address of its service, so kube-proxy has done its work on this node.

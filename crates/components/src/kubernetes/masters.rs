@@ -106,7 +106,8 @@ impl Component for Masters {
                 membership.starts.insert(first.name.clone(), Start::Refused(note));
             }
             (Ok(Some(from)), _) => {
-                let drains = if minor(&from) == Some(kubernetes.minor) { "no" } else { "yes" };
+                // On the way back no kubelet has changed yet.
+                let drains = if minor(&from) < Some(kubernetes.minor) { "yes" } else { "no" };
                 let note = Note::new("plan-kubernetes-version").with("from", from).with("to", kubernetes.version());
                 membership.remarks.push(note.with("seconds", kubernetes.drain_s).with("drains", drains));
             }

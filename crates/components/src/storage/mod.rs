@@ -25,6 +25,7 @@ pub(crate) use volume::quorum;
 pub struct Nfs;
 
 const NFS: &str = "nfs";
+pub(crate) const COMPONENTS: [&str; 3] = [bricks::ID, NFS, MOUNT];
 
 impl Component for Nfs {
     fn id(&self) -> &'static str {

@@ -35,7 +35,7 @@ apply-stopping = { $steps ->
     [0] Stopping: no step is running, and no other is started. Press Ctrl-C again to leave at once; the lock then lasts up to 20 s.
    *[other] Finishing { counted-steps }, and starting no other. Press Ctrl-C again to leave at once; the lock then lasts up to 20 s.
 }
-apply-first-part = This is the first of two plans. Kubernetes follows when the bundle has been pushed.
+apply-first-part = This is the first of two plans. Kubernetes, storage and services follow when the bundle has been pushed.
 apply-unchanged = nothing to change, { $seconds } s
 apply-done = { counted-done } done in { $seconds } s; log in { $directory }
 apply-incomplete = { $done } of { counted-total } done in { $seconds } s. Correct what is reported above, then run apply again: it does the rest. Log in { $directory }

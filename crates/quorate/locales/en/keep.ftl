@@ -27,7 +27,7 @@ note-secret-not-everywhere = the new secret is on its way, and not on all hosts 
 authority-announce = Step 1 of 3: all hosts accept the new authorities beside the old ones
 authority-replace = Step 2 of 3: all certificates are reissued
 authority-forget = Step 3 of 3: the old authorities are accepted no longer
-authority-replaced = The authorities are replaced. No certificate from before is accepted any more. The new root's key is in the state directory: keep a copy of `root-ca.key` out of reach.
+authority-replaced = The authorities are replaced. No certificate of the former ones is accepted any more. The new root's key is in the state directory: keep a copy of `root-ca.key` out of reach.
 note-authority-unfinished = the authorities are not replaced yet: certificates from before are still accepted, and the cluster works with both. `quorate secret rotate --authorities` goes on from there, once all hosts can be reached
 authority-stopping = No further step is begun.
 note-authority-under-way = The authorities that issue certificates are being replaced; `quorate secret rotate --authorities` does the rest if nobody is at it.
@@ -37,6 +37,7 @@ node-lost-certificates = Whoever has { $hosts } has its certificates, so the aut
 
 ## Snapshots of etcd
 
+snapshot-taken = The snapshots lie beside the backups; `quorate snapshot list` shows them.
 snapshot-saved = Saved in { $path }, { $size } KiB. Whoever has this file can read all that etcd had.
 snapshot-list = snapshots of etcd: { $count }; the latest, { $name }, is { $age } old
 snapshot-list-of-another = snapshots of etcd by another cluster of this name: { $count }; the latest, { $name }, is { $age } old
@@ -59,7 +60,7 @@ note-snapshot-cut-off = etcd is stopped on all hosts, and only some have given u
 note-snapshot-nothing-there = nothing is deployed on these hosts yet: run `quorate apply` first, then this with --replace. Nothing was changed
 snapshot-finishing = etcd must not stay half restored: this ends in some seconds. If you press Ctrl-C again, it is left at once: then run the same command once more, with --replace.
 note-snapshot-then-apply = stopped: one member of etcd has what the snapshot had, and works. `quorate apply{ $word }` lets the others join it
-snapshot-list-empty = There is no snapshot of etcd beside the backups yet; one is taken every hour.
+snapshot-list-empty = There is no snapshot of etcd beside the backups yet; one is taken every hour, and by `quorate snapshot take`.
 snapshot-column-name = SNAPSHOT
 snapshot-column-by = TAKEN BY
 snapshot-by-this = this cluster

@@ -35,7 +35,7 @@ apply-stopping = { $steps ->
     [0] 正在停止：没有正在执行的步骤，也不再开始新的步骤。再按一次 Ctrl-C 立即退出，锁随后最多再保持 20 秒。
    *[other] 正在做完 { $steps } 步，不再开始新的步骤。再按一次 Ctrl-C 立即退出，锁随后最多再保持 20 秒。
 }
-apply-first-part = 这是两份计划中的第一份。离线包推送之后再部署 Kubernetes。
+apply-first-part = 这是两份计划中的第一份。离线包推送之后再部署 Kubernetes、存储和服务。
 apply-unchanged = 没有需要改动的内容，用时 { $seconds } 秒
 apply-done = { $done } 步完成，用时 { $seconds } 秒；日志在 { $directory }
 apply-incomplete = { $total } 步中完成 { $done } 步，用时 { $seconds } 秒。请解决上面指出的问题，再执行一次 apply 即可完成其余步骤。日志在 { $directory }

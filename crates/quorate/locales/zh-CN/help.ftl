@@ -168,6 +168,7 @@ help-storage-restore--under = 新目录的名称，位于共享存储的顶层�
 help-storage-restore--key = 集群和本机都没有密钥时，用于打开备份的密钥文件
 help-snapshot = 将 etcd 的数据保存到文件，或回到文件中的数据
 help-snapshot-list = 列出备份位置上的快照
+help-snapshot-take = 立即为每个 etcd 生成一个快照，保存到备份位置
 help-snapshot-save = 将 etcd 的数据保存到文件，etcd 自带的工具也能读取
 help-snapshot-save--to = 要写入的文件，不能已经存在
 help-snapshot-save--backup = 不取当前数据，而取备份位置上某个快照的数据：`snapshot list` 所列的名称，或 `latest`

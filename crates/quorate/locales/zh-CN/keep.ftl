@@ -37,6 +37,7 @@ node-lost-certificates = 谁拿到 { $hosts }，谁就有它的证书，因此�
 
 ## etcd 快照
 
+snapshot-taken = 快照已保存到备份位置；可用 `quorate snapshot list` 查看。
 snapshot-saved = 已保存到 { $path }，{ $size } KiB。得到此文件的人可以读取 etcd 中的全部内容。
 snapshot-list = { $count } 个 etcd 快照；最新的 { $name } 距今 { $age }
 snapshot-list-of-another = { $count } 个同名的另一个集群的 etcd 快照；最新的 { $name } 距今 { $age }
@@ -59,7 +60,7 @@ note-snapshot-cut-off = etcd 在所有主机上已停止，只有部分主机放
 note-snapshot-nothing-there = 这些主机上尚未部署任何内容：请先运行 `quorate apply`，再加上 --replace 运行此命令。未做任何更改
 snapshot-finishing = etcd 不能停留在恢复到一半的状态：数秒后结束。再次按 Ctrl-C 会立即离开：之后请加上 --replace 再次运行同一命令。
 note-snapshot-then-apply = 已停止：一个 etcd 成员已具有快照中的内容并开始工作。`quorate apply{ $word }` 让其他成员加入它
-snapshot-list-empty = 备份位置上还没有 etcd 快照；每小时会生成一个。
+snapshot-list-empty = 备份位置上还没有 etcd 快照；每小时会生成一个，也可用 `quorate snapshot take` 立即生成。
 snapshot-column-name = 快照
 snapshot-column-by = 来源
 snapshot-by-this = 本集群

@@ -193,6 +193,11 @@ pub enum SnapshotAction {
         #[arg(long)]
         json: bool,
     },
+    /// Put a snapshot of each etcd beside the backups now
+    Take {
+        #[command(flatten)]
+        file: FileArgs,
+    },
     /// Save etcd's data in a file that etcd's own tools read too
     Save {
         /// The file, which must not exist yet

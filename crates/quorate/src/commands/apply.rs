@@ -117,7 +117,7 @@ pub fn carry_out(args: ApplyArgs, aim: Aim, texts: &Texts) -> Result<Option<Repo
     };
     let (runtime, fleet) = context.connect(&args.file, Limits::default(), texts)?;
     let progress = render::progress::Progress::new(!args.json);
-    let follow: &[&str] = if aim.first_part { &components::kubernetes::COMPONENTS } else { &[] };
+    let follow = if aim.first_part { components::after_the_push(&context.cluster) } else { vec![] };
     let told = RefCell::new(Told { absent: BTreeSet::new(), follow, failures: !args.json && read_as_one() });
     let confirm = |plan: &Plan| {
         told.borrow_mut().absent.extend(plan.absent.keys().cloned());

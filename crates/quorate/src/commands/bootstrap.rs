@@ -106,7 +106,7 @@ pub fn apply_from(mut args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failur
     let (how, engines) = (How { file: args.file.clone(), only: None, yes: args.yes }, args.engines.clone());
     // Nodes get their programs from the pair, so they come after the push.
     let nodes = context.cluster.kubernetes.as_ref().map(|_| ApplyArgs { engines: None, ..args.clone() });
-    args.select.except.extend(nodes.iter().flat_map(|_| components::kubernetes::COMPONENTS.map(str::to_owned)));
+    args.select.except.extend(components::after_the_push(&context.cluster).into_iter().map(str::to_owned));
     let applied = apply::carry_out(args, apply::Aim { first_part: nodes.is_some(), ..apply::Aim::default() }, texts);
     let _ = engines.map(std::fs::remove_file);
     match applied? {

@@ -225,6 +225,7 @@ fn go(
     }
     if going.lost && !going.keep_authorities {
         println!("{}", texts.plain("node-lost-then"));
+        secret::warn_of_kubernetes(before, texts);
     }
     plan::survives(Some(before), &after, texts)?;
     let agreed = going.yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("apply-question")));

@@ -12,6 +12,7 @@ use crate::args::{FileArgs, RotateArgs, SecretAction, SecretArgs};
 use crate::commands::apply::{self, Aim};
 use crate::context::Context;
 use crate::failure::Failure;
+use crate::render::WARN;
 use crate::text::Texts;
 use crate::{exit, interrupt};
 
@@ -86,7 +87,15 @@ pub fn replace_authorities(file: &FileArgs, yes: bool, texts: &Texts) -> Result<
         }
     }
     println!("\n{}", texts.plain("authority-replaced"));
+    warn_of_kubernetes(&context.cluster, texts);
     Ok(ExitCode::SUCCESS)
+}
+
+/// Wherever an operator could believe that a lost host opens nothing any more.
+pub fn warn_of_kubernetes(cluster: &model::Cluster, texts: &Texts) {
+    if cluster.kubernetes.is_some() {
+        println!("{WARN}!{WARN:#} {}", texts.plain("kubernetes-authorities-stay"));
+    }
 }
 
 /// Whether every step was done on every host.

@@ -115,8 +115,7 @@ fn back_up(cluster: &model::Cluster, file: &FileArgs, texts: &Texts) -> Result<(
     println!("{}", texts.plain("upgrade-backup"));
     let by_master = !components::backup_masters(cluster).is_empty();
     if by_master {
-        let mut connected = backup::Connected::for_reading(Context::load(&file.file, texts)?, file, texts)?;
-        connected.ask(runner::backup::For::Snapshots, wire::backup::BackupRequest::TakeSnapshots, texts)?;
+        super::snapshot::take(file, texts)?;
     }
     if cluster.database.as_ref().is_some_and(|database| database.backup.is_some()) {
         let args =

@@ -15,7 +15,7 @@ pub struct Told {
     /// Hosts that the plan named as absent.
     pub absent: BTreeSet<HostName>,
     /// Components that a later plan was to bring.
-    pub follow: &'static [&'static str],
+    pub follow: Vec<&'static str>,
     /// Failures, as they happened: on a terminal, or wherever both outputs go to the same place.
     pub failures: bool,
 }

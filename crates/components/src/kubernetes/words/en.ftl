@@ -7,7 +7,7 @@ component-kube-etcd = etcd of Kubernetes
 watch-kube-etcd-disk-filling = { watch-disk-filling }
 watch-kube-etcd-disk-full = { watch-disk-full }
 watch-kubernetes-certificate = an API server's certificate ends within 60 days and has not been renewed: see `journalctl -u quorate-kube-keeper` on that master, and run `quorate apply`
-note-kube-etcd = in Kubernetes' own etcd: { $said }
+note-kube-etcd = in Kubernetes' own etcd, { $said }
 note-kubernetes-lacks = Kubernetes cannot be deployed as the file has it: { kubernetes-needs }
 note-kubernetes-none = this cluster has no Kubernetes of Quorate's: that takes `platform: {"{"} kind: kubernetes, version: … {"}"}`, an endpoint `control` and `quorate apply`
 note-kubernetes-foreign = this host has a Kubernetes that Quorate did not set up ({ $path }), and Quorate takes none over. Take another host, or remove that one with its own tool, such as `kubeadm reset`
@@ -15,14 +15,14 @@ note-kubernetes-fixed = Kubernetes runs with the { $key } { $was }, which cannot
 note-kubernetes-node-stays = { $host } is a node of Kubernetes, and the file leaves it neither the role control nor compute: its pods would end without a drain. Put the role back, run `quorate node remove { $host }`, then add the host anew
 note-kubernetes-etcd-old = Kubernetes { $version } needs etcd { $oldest } or later, and this host has { $has }. Give the masters a package source with a newer etcd-server (on a running cluster then `quorate upgrade`), or name an older Kubernetes
 note-kubernetes-skew = Kubernetes cannot go to { $version } now: { $why ->
-    [back] all masters run 1.{ $runs } or later, and its data have no way back to an earlier minor version. Name 1.{ $runs } again
+    [back] all masters run 1.{ $runs } or later, and its data have no way back to an earlier minor version. Name 1.{ $runs } again, or see “To go back” in docs/kubernetes.md
     [jump] a master runs 1.{ $runs }, and no minor version can be left out. Apply a release of 1.{ $next } first
     [absent] { $hosts } would come back with an API server that is older than the kubelets. Bring it back, or replace it with the former version in the file
     [new] { $hosts } would join as a master while others still run 1.{ $runs }. Add it with the former version in the file, then upgrade
    *[kubelets] the kubelet on { $hosts } would be too old or too new for it. Bring that node to the present version with `quorate apply`, or remove it
 }
 note-plan-kubernetes-version = Kubernetes goes from { $from } to { $to }: the masters one at a time, then the kubelets. { $drains ->
-    [yes] Each node is drained first, which waits up to { $seconds } s for disruption budgets. There is no way back but a snapshot: `quorate snapshot save --kubernetes`
+    [yes] Each node is drained first, which waits up to { $seconds } s for disruption budgets. Until the last master has changed, the former version can be put back into the file; after that it takes a new cluster and a snapshot from before: `quorate snapshot save --kubernetes`
    *[no] Pods go on
 }
 note-kubernetes-swap = this host has swap. The kubelet runs all the same, but pods may be swapped out, and their memory limits mean less: `swapoff -a`, and take it out of /etc/fstab
@@ -63,7 +63,7 @@ note-preflight-kubernetes-unsaved = { $why ->
 note-kubernetes-pods-stay = some pods do not end although they were killed; they may wait for a volume. `ctr --namespace k8s.io tasks list` names them. Reboot the host, and repeat the command
 snapshot-authorities-saved = Its authorities are in { $path }; keep the two files together. Whoever has this one has all rights in Kubernetes.
 note-kubernetes-authorities-return = The authorities in { $path } take the place of this Kubernetes' own. The former cluster's tokens and kubeconfigs count again, and so do the keys on its hosts; kubeconfigs made since do not. If those hosts may be in other hands, move that file away first
-note-kubernetes-authorities-missing = The snapshot is of a Kubernetes with other authorities, and there is no { $path }. A minute after the restore, reboot all nodes: services do not work until then, which `status` does not see. Make kubeconfigs anew, and Secrets with tokens of service accounts
+note-kubernetes-authorities-missing = The snapshot is of a Kubernetes with other authorities, and there is no { $path }. A minute after the restore, reboot all nodes: services do not work until then, which `status` may not see. Make kubeconfigs anew, and Secrets with tokens of service accounts
 note-kubernetes-authorities-unfit = { $path } is damaged, or has the authorities of another Kubernetes than the snapshot's; nothing was changed. Take the file that was saved with it, or move this one away to restore without
 note-kubernetes-restore-again = stopped before the snapshot's authorities were taken up, and Kubernetes is down. Repeat this command
 note-kubernetes-renamed = Kubernetes knows this host as the node { $was }, and a node cannot be renamed. Put that name back into the file; for another one, run `quorate node remove { $was }` and add the host anew
@@ -77,3 +77,6 @@ note-kubernetes-unscheduled = a new pod was given no node ({ $said }), so no pod
 note-kubernetes-no-pod = the API is ready, and no pod can be made: see admission webhooks (`kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`) and the quotas of kube-system. The cause: { $why }
 note-kubernetes-snapshots-down = { $hosts } could not be reached ({ $error }), and no other host reaches the place of the snapshots. `quorate snapshot save --kubernetes FILE` takes one now. If a directory's host is lost for good, mount it on another master, name that one under `backup.to.directory.host`, and apply
 snapshot-without-authorities = No authorities lie beside this snapshot, for no master took it. It can be restored into this cluster; for a total loss take another one.
+kubernetes-authorities-stay = Kubernetes' own authorities are not replaced: its kubeconfigs go on working, and the disks of a lost master give all rights in it. If those may be in other hands, do as “After a total loss” in docs/kubernetes.md says, without the file `.pki`.
+note-kubernetes-left-drained = an upgrade has drained this node, and it takes no pods; unless that run is under way, `quorate apply` goes on with it
+check-dns = CoreDNS is ready

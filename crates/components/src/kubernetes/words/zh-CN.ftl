@@ -7,7 +7,7 @@ component-kube-etcd = Kubernetes 的 etcd
 watch-kube-etcd-disk-filling = { watch-disk-filling }
 watch-kube-etcd-disk-full = { watch-disk-full }
 watch-kubernetes-certificate = 某个 API 服务器的证书将在 60 天内到期且尚未更新：请在该主节点上查看 `journalctl -u quorate-kube-keeper`，并运行 `quorate apply`
-note-kube-etcd = 在 Kubernetes 自己的 etcd 中：{ $said }
+note-kube-etcd = 在 Kubernetes 自己的 etcd 中，{ $said }
 note-kubernetes-lacks = 按文件现在的写法无法部署 Kubernetes：{ kubernetes-needs }
 note-kubernetes-none = 此集群没有由 Quorate 部署的 Kubernetes：需要 `platform: {"{"} kind: kubernetes, version: … {"}"}`、名为 `control` 的端点，并运行 `quorate apply`
 note-kubernetes-foreign = 此主机上有一个并非 Quorate 部署的 Kubernetes（{ $path }），Quorate 不会接管它。请换一台主机，或用它自己的工具（如 `kubeadm reset`）将其移除
@@ -15,14 +15,14 @@ note-kubernetes-fixed = Kubernetes 正以 { $key } { $was } 运行，此项不�
 note-kubernetes-node-stays = { $host } 是 Kubernetes 的节点，而文件中它既没有 control 也没有 compute 角色：其 Pod 会未经排空就被终止。请恢复该角色，运行 `quorate node remove { $host }`，然后重新添加这台主机
 note-kubernetes-etcd-old = Kubernetes { $version } 需要 etcd { $oldest } 或更高版本，而此主机上是 { $has }。请为主节点提供带有更新 etcd-server 的软件源（运行中的集群随后执行 `quorate upgrade`），或改用较旧的 Kubernetes
 note-kubernetes-skew = Kubernetes 现在不能变更到 { $version }：{ $why ->
-    [back] 所有主节点都已运行 1.{ $runs } 或更高版本，数据无法回退到更早的次版本。请改回 1.{ $runs }
+    [back] 所有主节点都已运行 1.{ $runs } 或更高版本，数据无法回退到更早的次版本。请改回 1.{ $runs }；或参见 docs/zh-CN/kubernetes.md 中的“回退”
     [jump] 有主节点运行 1.{ $runs }，次版本不能跳过。请先应用 1.{ $next } 的某个版本
     [absent] { $hosts } 恢复后，其 API 服务器会比各 kubelet 旧。请先恢复它，或在文件中写回原版本后替换它
     [new] { $hosts } 会在其他主节点仍运行 1.{ $runs } 时加入。请先以原版本添加它，然后再升级
    *[kubelets] { $hosts } 上的 kubelet 对该版本而言过旧或过新。请用 `quorate apply` 把该节点升到当前版本，或将其移除
 }
 note-plan-kubernetes-version = Kubernetes 将从 { $from } 变更到 { $to }：先逐台变更主节点，再变更 kubelet。{ $drains ->
-    [yes] 每个节点会先被排空，最多等待中断预算 { $seconds } 秒。此后只能靠快照回退：`quorate snapshot save --kubernetes`
+    [yes] 每个节点会先被排空，最多等待中断预算 { $seconds } 秒。最后一台主节点变更之前，还可以把文件改回原来的版本；此后要回退，只能重建集群并使用升级前的快照：`quorate snapshot save --kubernetes`
    *[no] Pod 不受影响
 }
 note-kubernetes-swap = 此主机启用了交换空间。kubelet 仍会运行，但 Pod 可能被换出，其内存限制也会打折扣：请执行 `swapoff -a`，并从 /etc/fstab 中删除
@@ -63,7 +63,7 @@ note-preflight-kubernetes-unsaved = { $why ->
 note-kubernetes-pods-stay = 有些 Pod 被强制终止后仍未结束，它们可能在等待某个卷。`ctr --namespace k8s.io tasks list` 会列出它们。请重启该主机，然后重新执行该命令
 snapshot-authorities-saved = 它的证书颁发机构保存在 { $path }；请把这两个文件放在一起。得到此文件的人拥有 Kubernetes 的全部权限。
 note-kubernetes-authorities-return = { $path } 中的证书颁发机构将取代此 Kubernetes 自己的。原集群的令牌和 kubeconfig 重新生效，其主机上的私钥也是如此；此后生成的 kubeconfig 则失效。如果那些主机可能已落入他人之手，请先移走该文件
-note-kubernetes-authorities-missing = 该快照来自证书颁发机构不同的 Kubernetes，而 { $path } 不存在。恢复一分钟后请重启所有节点：在此之前 Service 无法工作，而 `status` 看不出来。请重新生成 kubeconfig 和保存服务账号令牌的 Secret
+note-kubernetes-authorities-missing = 该快照来自证书颁发机构不同的 Kubernetes，而 { $path } 不存在。恢复一分钟后请重启所有节点：在此之前 Service 无法工作，而 `status` 未必看得出来。请重新生成 kubeconfig 和保存服务账号令牌的 Secret
 note-kubernetes-authorities-unfit = { $path } 已损坏，或其中的证书颁发机构不属于该快照的 Kubernetes；未做任何更改。请使用与快照一同保存的文件，或移走此文件后再恢复
 note-kubernetes-restore-again = 在启用快照的证书颁发机构之前已停止，Kubernetes 目前不可用。请重新运行此命令
 note-kubernetes-renamed = 此主机在 Kubernetes 中是节点 { $was }，而节点不能改名。请在文件中改回该名称；如需其他名称，请运行 `quorate node remove { $was }`，然后重新添加这台主机
@@ -77,3 +77,6 @@ note-kubernetes-unscheduled = 新的 Pod 没有分配到节点（{ $said }），
 note-kubernetes-no-pod = API 已就绪，但无法创建 Pod：请检查准入 Webhook（`kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`）和 kube-system 的配额。原因：{ $why }
 note-kubernetes-snapshots-down = 无法连接 { $hosts }（{ $error }），而其他主机都无法访问快照的存放位置。`quorate snapshot save --kubernetes FILE` 可以立即制作一份。若目录所在的主机永久丢失，请把目录挂载到另一台主节点，在 `backup.to.directory.host` 中写上该主机，然后执行 apply
 snapshot-without-authorities = 此快照旁没有证书颁发机构，因为它不是由主节点制作的。它可以恢复到本集群；全部丢失时请改用其他快照。
+kubernetes-authorities-stay = Kubernetes 自己的证书颁发机构不会更换：它的 kubeconfig 仍然有效，丢失的主节点的磁盘仍能给出其中的全部权限。如果这些磁盘可能已落入他人之手，请按 docs/zh-CN/kubernetes.md 中“全部丢失之后”一段操作，且不要使用 `.pki` 文件。
+note-kubernetes-left-drained = 一次升级排空了此节点，它不再接收 Pod；除非那次运行仍在进行，请用 `quorate apply` 继续
+check-dns = CoreDNS 已就绪

@@ -6,18 +6,20 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 use wire::Note;
-use wire::kubernetes::{ADMINS, Addons, ClusterFacts, Roles};
+use wire::kubernetes::{ADMINS, Addons, BALANCER, ClusterFacts, Roles};
 
 use super::api::{is_ready, node_path};
 use super::master::Written;
 use super::{Api, credentials, note_file, patiently, put, release};
 use crate::command;
 use crate::error::Error;
+use crate::probes::{self, ProbeResult};
 
 /// The ConfigMap that says what they were made of.
 const RECORD: &str = "quorate-addons";
 const MASTER: &str = "node-role.kubernetes.io/control-plane";
 const WORKER: &str = "node-role.kubernetes.io/worker";
+const COREDNS: &str = "/apis/apps/v1/namespaces/kube-system/deployments/coredns";
 const LIMIT: Duration = Duration::from_secs(240);
 /// Calico's, with its resource definitions, has 3 MiB.
 const LONGEST_MANIFEST: u64 = 64 << 20;
@@ -69,13 +71,24 @@ fn admins(api: &Api) -> Result<(), Note> {
 
 /// Whether a pod of the present CoreDNS is ready, which takes the scheduler, the pods' network and kube-proxy.
 fn resolves(api: &Api) -> Result<(), Note> {
-    let coredns = api.get("/apis/apps/v1/namespaces/kube-system/deployments/coredns")?.unwrap_or_default();
+    let coredns = api.get(COREDNS)?.unwrap_or_default();
     let (status, wanted) = (&coredns["status"], &coredns["spec"]["replicas"]);
     let count = |key: &str| status[key].as_u64().unwrap_or(0);
     let present = status["observedGeneration"] == coredns["metadata"]["generation"];
     // Ready ones beyond those of the version before.
     let ready = count("readyReplicas") + count("updatedReplicas") > count("replicas");
     if *wanted == 0 || (present && ready) { Ok(()) } else { Err(Note::new("kubernetes-no-dns")) }
+}
+
+/// Not ok where no API server answers; with a note where CoreDNS wants pods and has no ready one.
+pub(super) fn probe() -> ProbeResult {
+    let lacks = |it: &Value| it["spec"]["replicas"] != 0 && it["status"]["readyReplicas"].as_u64().unwrap_or(0) == 0;
+    match Api::admin(BALANCER, probes::LIMIT).and_then(|api| api.get(COREDNS)) {
+        Ok(seen) => {
+            ProbeResult { note: seen.filter(lacks).map(|_| Note::new("kubernetes-no-dns")), ..ProbeResult::good() }
+        }
+        Err(why) => ProbeResult::bad(why),
+    }
 }
 
 /// Runs a program that speaks to the endpoint, which may be moving just then.

@@ -8,7 +8,7 @@ use wire::Note;
 use wire::kubernetes::Check;
 
 use super::api::{is_ready, node_path};
-use super::node::maintenance_is_over;
+use super::node::{Pause, maintenance_is_over};
 use super::{Api, settings};
 use crate::command::tame;
 use crate::probes::{LIMIT, ProbeResult, http};
@@ -29,6 +29,7 @@ pub(crate) fn probe(check: &Check) -> ProbeResult {
         Check::Kubelet { address } => kubelet(*address),
         Check::Quota { address } => return super::quota::probe(*address),
         Check::Schedules { image } => return super::pod::probe(image),
+        Check::Resolves => return super::addons::probe(),
         Check::Ready => ready(),
         Check::Service { address } => service(*address),
     };
@@ -86,6 +87,9 @@ fn ready() -> Result<(), Note> {
         // Its pods run on without a control plane, whose failure the masters tell.
         Err(why) if why.args.get("status").is_none_or(|status| status != "401") => Ok(()),
         Ok(_) if maintenance_is_over(&name) => Err(Note::new("kubernetes-still-drained")),
+        Ok(Some(node)) if node["spec"]["unschedulable"] == true && Pause::Upgrade.lasts() => {
+            Err(Note::new("kubernetes-left-drained"))
+        }
         seen => is_ready(&name, seen?.as_ref()),
     }
 }

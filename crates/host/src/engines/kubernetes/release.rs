@@ -169,7 +169,7 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
         })?;
     }
     if *master {
-        // A kubelet that starts without it finds the static pods only by a look every 20 s.
+        // A kubelet that starts without it cannot watch it for the static pods.
         directory(Path::new(super::master::MANIFESTS))?;
     }
     put(&here.join("kubelet.env"), flags(release).as_bytes(), 0o644)?;

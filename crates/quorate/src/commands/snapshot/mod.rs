@@ -15,7 +15,7 @@ use runner::snapshot::{self, Which};
 use secret::Secret;
 use ssh::Limits;
 use wire::Note;
-use wire::backup::ListedSnapshot;
+use wire::backup::{BackupRequest, ListedSnapshot};
 use wire::snapshot::{Of, SnapshotRequest};
 
 use super::apply::{self, Aim};
@@ -31,6 +31,7 @@ use crate::{exit, render, running};
 pub fn run(action: SnapshotAction, texts: &Texts) -> Result<ExitCode, Failure> {
     match action {
         SnapshotAction::List { file, kubernetes, json } => list(&file, kubernetes, json, texts),
+        SnapshotAction::Take { file } => take(&file, texts).map(|()| ExitCode::SUCCESS),
         SnapshotAction::Save { to, file, backup: None, kubernetes, .. } => save(&to, &file, kubernetes, texts),
         SnapshotAction::Save { to, file, backup: Some(name), key, kubernetes } => {
             fetch(&to, &file, (kubernetes, name), key.as_deref(), texts)
@@ -83,6 +84,14 @@ fn list(file: &FileArgs, flag: bool, json: bool, texts: &Texts) -> Result<ExitCo
         render::backup::every_snapshot(&snapshots, render::now_s(), texts);
     }
     Ok(ExitCode::SUCCESS)
+}
+
+/// Beside the backups, whether or not one is due.
+pub fn take(file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
+    let mut connected = Connected::for_reading(Context::load(&file.file, texts)?, file, texts)?;
+    connected.ask(For::Snapshots, BackupRequest::TakeSnapshots, texts)?;
+    println!("{}", texts.plain("snapshot-taken"));
+    Ok(())
 }
 
 /// A file that appears under its name when it is whole.

@@ -76,8 +76,8 @@ fn a_wrong_repository_changes_nothing(demo: &Demo) {
 }
 
 fn snapshots_are_taken(demo: &Demo) {
-    // The one of this hour may be older than the pods.
-    demo.sh("node3", "rm -rf /srv/backup/demo/kubernetes; systemctl restart quorate-snapshots");
+    demo.sh("node3", "rm -rf /srv/backup/demo/kubernetes /srv/backup/demo/etcd");
+    demo.run(&["snapshot", "take"]).expect(0);
     for words in [&["snapshot", "list", "--json"][..], &["snapshot", "list", "--json", "--kubernetes"]] {
         assert_eq!(demo.run(words).expect(0).json().as_array().unwrap().len(), 1);
     }
@@ -103,6 +103,10 @@ fn status_schedules_a_pod(demo: &Demo) {
     assert_eq!(demo.lab.exec_with_stdin("node1", &["kubectl", "apply", "-f", "-"], hook).unwrap().code, 0);
     eventually("none is made", LIMIT, || checked().to_string().contains("kubernetes-no-pod"));
     demo.kubectl("node1", "delete validatingwebhookconfiguration down");
+    let nowhere = r#"{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null},"template":{"spec":{"nodeSelector":{"no":"where"}}}}}"#;
+    demo.kubectl("node1", &format!("-n kube-system patch deployment coredns -p '{nowhere}'"));
+    eventually("CoreDNS is missed", LIMIT, || demo.run(&["status", "--json"]).stdout.contains("kubernetes-no-dns"));
+    demo.kubectl("node1", "-n kube-system rollout undo deployment coredns");
     demo.is_well();
     assert_eq!(demo.kubectl("node1", "-n kube-system get pods -o name -l quorate.dev/probe"), "");
 }

@@ -25,7 +25,7 @@ pub const NEWER_COREDNS: &str = "systemd-run -E HOME=/root sh -c 'until kubectl 
     --resource=endpointslices.discovery.k8s.io; do sleep 3; done; until kubectl create clusterrolebinding slices \
     --clusterrole=slices --serviceaccount=kube-system:coredns; do sleep 3; done'";
 
-fn recipe(versions: &[&str], release: Release) -> Value {
+fn recipe(file: &str, versions: &[&str], release: Release) -> Value {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/kubernetes");
     let cache = Ended::from(Command::new(script).args(versions).output().unwrap()).expect(0).stdout;
     let of =
@@ -33,10 +33,11 @@ fn recipe(versions: &[&str], release: Release) -> Value {
     let each: Vec<Value> = versions.iter().map(|version| of(version).unwrap()).collect();
     let all = |key: &'static str| each.iter().flat_map(move |recipe| recipe[key].as_array().unwrap());
     let archives: BTreeMap<_, _> = all("archives").map(|archive| (archive["as"].to_string(), archive)).collect();
+    let names: &[&str] = if file.contains("export:") { &["glusterfs-server", "nfs-ganesha-gluster"] } else { &[] };
     json!({
         "name": "kubernetes", "kubernetes": all("kubernetes").collect::<Vec<_>>(), "archives": archives.values().collect::<Vec<_>>(),
         "files": [{ "from": concat!(env!("CARGO_MANIFEST_DIR"), "/tests/e2e/kubernetes/plugin.yaml") }],
-        "packages": { "release": release.suite() },
+        "packages": { "release": release.suite(), "names": names },
     })
 }
 
@@ -50,7 +51,7 @@ impl Demo {
         release: Release,
     ) -> Self {
         let demo = Self::of_options(file, Options { nested: true, bare: false, release, ..options(name, hosts) });
-        fs::write(demo.directory().join("bundle.yaml"), recipe(versions, release).to_string()).unwrap();
+        fs::write(demo.directory().join("bundle.yaml"), recipe(file, versions, release).to_string()).unwrap();
         let mut create = Command::new(env!("CARGO_BIN_EXE_quorate"));
         create
             .args(["bundle", "create", "-o", "site.tar"])
@@ -68,11 +69,6 @@ impl Demo {
         }
         if file.contains("/srv/backup") {
             demo.sh("node3", "mkdir /srv/backup");
-        }
-        // Packages of the part before Kubernetes cannot come from the bundle.
-        for host in MASTERS.into_iter().filter(|_| file.contains("export:")) {
-            demo.install(host, &["nfs-ganesha-gluster"]);
-            demo.sh(host, "systemctl stop nfs-ganesha");
         }
         let bundle = demo.directory().join("site.tar");
         demo.settles(&["apply", "--yes", "--from", bundle.to_str().unwrap()]);

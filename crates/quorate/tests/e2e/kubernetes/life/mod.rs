@@ -267,8 +267,9 @@ fn comes_back_under_other_authorities(demo: &mut Demo) {
     demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);
     demo.settles(&["apply", "--yes", "--from", &bundle]);
     assert!(authority() != former && !demo.kubectl("node1", "get services").contains("web"));
-    let restored = demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
-    assert!(restored.stdout.contains("reboot all nodes"), "{restored:?}");
+    // CoreDNS may not be ready before the reboot.
+    let restored = demo.run(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    assert!([0, 3].contains(&restored.code) && restored.stdout.contains("reboot all nodes"), "{restored:?}");
     let published = || demo.kubectl("node1", "-n kube-system get configmap kube-root-ca.crt -o 'jsonpath={.data.*}'");
     eventually("pods are given the new authority", LIMIT, || published() == authority());
     demo.lab.kill("node1").and_then(|()| demo.lab.start("node1")).unwrap();

@@ -22,7 +22,8 @@ fn it_lives_beside_the_database_in_one_etcd() {
     demo.is_well();
 
     // An API server that knew the former root alone would not come back to its member.
-    demo.settles(&["secret", "rotate", "--authorities", "--yes"]);
+    let rotated = demo.settles(&["secret", "rotate", "--authorities", "--yes"]);
+    assert!(rotated.stdout.contains("own authorities are not replaced"), "{rotated:?}");
     demo.nothing_to_do();
     goes_back_with_the_clusters_snapshot(&demo);
     a_quota_that_is_nearly_used_is_told(&demo);
