@@ -144,8 +144,8 @@ fn a_masters_new_kubelet_counts_as_a_restart_of_its_api_server() {
     );
 
     // With three masters the quorum of etcd is the first to go, with or without one API server.
-    let mut alone = after.clone();
-    alone.hosts.retain(|host| !["node2", "node3"].contains(&host.name.as_str()));
+    let lines = EXAMPLE.lines().filter(|line| !["name: node2,", "name: node3,"].iter().any(|it| line.contains(it)));
+    let alone = model::parse(&lines.collect::<Vec<_>>().join("\n")).unwrap();
     let said = planner::tolerance::of_plan(&alone, &alone, &rest);
     let control = said.iter().find(|note| note.args["capability"] == "control").unwrap();
     assert_eq!([&control.code, &control.args["hosts"]], ["plan-tolerance-stops", "node1"]);

@@ -52,7 +52,7 @@ pub enum For {
     Writing,
     /// One that has the shared files.
     Files,
-    /// A master of Kubernetes.
+    /// A master of Kubernetes, where one takes snapshots.
     Snapshots,
 }
 

@@ -25,7 +25,7 @@ fn it_goes_on_from_one_master_and_from_a_store() {
 
     let store = Store::start(demo.lab.operator());
     send_snapshots_to(&demo, &store);
-    let listed = || demo.run(&["snapshot", "list", "--json"]).expect(0).json();
+    let listed = || demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json();
     eventually("a snapshot is in the store", LIMIT, || !listed()[0].is_null());
     let (name, former) = (listed()[0]["name"].clone(), demo.api_write());
     let [snapshot, bundle] = ["saved", "site.tar"].map(|name| demo.directory().join(name).display().to_string());
