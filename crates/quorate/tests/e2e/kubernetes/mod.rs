@@ -106,7 +106,10 @@ fn status_schedules_a_pod(demo: &Demo) {
     let nowhere = r#"{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null},"template":{"spec":{"nodeSelector":{"no":"where"}}}}}"#;
     demo.kubectl("node1", &format!("-n kube-system patch deployment coredns -p '{nowhere}'"));
     eventually("CoreDNS is missed", LIMIT, || demo.run(&["status", "--json"]).stdout.contains("kubernetes-no-dns"));
-    demo.kubectl("node1", "-n kube-system rollout undo deployment coredns");
+    demo.kubectl(
+        "node1",
+        &format!("-n kube-system patch deployment coredns -p '{}'", nowhere.replace(r#""where""#, "null")),
+    );
     demo.is_well();
     assert_eq!(demo.kubectl("node1", "-n kube-system get pods -o name -l quorate.dev/probe"), "");
 }
