@@ -15,6 +15,12 @@ fn main() -> io::Result<()> {
     let set = |name: &str| env::var(name).unwrap_or_default();
     let gnu = set("CARGO_CFG_TARGET_OS") == "linux" && set("CARGO_CFG_TARGET_ENV") == "gnu";
     let already = set("CARGO_CFG_TARGET_FEATURE").split(',').any(|feature| feature == "crt-static");
+    if gnu && already && set("PROFILE") == "debug" {
+        // Unoptimised it has 250,000 addresses to relocate at every start, and keepalived starts it every second on every
+        // lab host. A release keeps its random place in memory.
+        println!("cargo:rustc-link-arg-bins=-static");
+        println!("cargo:rustc-link-arg-bins=-Wl,--no-pie");
+    }
     if !gnu || already {
         return Ok(());
     }

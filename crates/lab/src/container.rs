@@ -69,7 +69,8 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     network::remove_link(&names.link(host.index))?;
     let joined = cgroup.create()?;
     // With redirect_dir a rename of a directory works as on a plain disk.
-    let below = state.saved.iter().map(|saved| Disk::of(saved, host.index).upper).chain([state.root.clone()]);
+    let saved = state.saved.iter().map(|saved| Disk::of(saved, host.index).upper);
+    let below = saved.chain(state.layer.clone()).chain([state.root.clone()]);
     let (flushes, images) = if state.volatile { (",volatile", "loop,nobarrier") } else { ("", "loop") };
     disk.trust()?;
     let overlay = format!(

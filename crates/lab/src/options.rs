@@ -96,6 +96,9 @@ pub struct Options {
     /// A flush in a container returns at once, so that no host waits for what others have written to the machine's one
     /// disk. A killed container loses nothing either way; a crash of the machine spoils the lab. Not for measurements.
     pub volatile: bool,
+    /// A directory whose files every container has from the start, over those of the root. Nothing is copied, so it must
+    /// stay as it is for as long as the lab lives, and what is saved of it.
+    pub layer: Option<PathBuf>,
     /// Hosts that can run containers, as Kubernetes does.
     pub nested: bool,
     /// How long every host may take until it answers on SSH.
@@ -140,6 +143,7 @@ impl Options {
             release: Release::default(),
             bare: false,
             volatile: false,
+            layer: None,
             nested: false,
             // 30 hosts took 7 s on two busy cores; a slow disk after a fresh build of the root may multiply that.
             deadline: Duration::from_secs(120),

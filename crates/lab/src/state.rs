@@ -74,6 +74,9 @@ pub struct State {
     pub operator: Ipv4Addr,
     /// The shared root under the hosts' disks.
     pub root: PathBuf,
+    /// See [`crate::Options::layer`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub layer: Option<PathBuf>,
     pub hosts: Vec<HostState>,
     #[serde(default)]
     pub cuts: Vec<Cut>,

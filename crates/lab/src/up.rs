@@ -86,6 +86,7 @@ impl Lab {
             name: options.name.clone(),
             subnet,
             operator,
+            layer: before.as_ref().map_or(&options.layer, |state| &state.layer).clone(),
             root: before.map_or(root, |state| state.root),
             hosts: hosts.collect(),
             cuts: Vec::new(),

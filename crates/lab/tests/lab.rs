@@ -239,8 +239,13 @@ fn a_lab_goes_on_from_what_was_saved() {
     let sh = |lab: &Lab, script: &str| lab.exec("node2", &["sh", "-c", script]).unwrap().stdout;
     // The last network that another lab would choose, for it is free between these two.
     let hosts = Hosts::Count(2, Some("10.89.255.0/24".parse().unwrap()));
-    let mut first = LabGuard::up(Options { hosts, ..options(&site, "first", 2) }).unwrap();
-    sh(&first, "echo kept > /root/word; rm /etc/motd; mv /srv/debian /srv/moved");
+    let layer = tempfile::tempdir().unwrap();
+    for file in ["given", "changed"] {
+        fs::write(layer.path().join(file), "of the layer\n").unwrap();
+    }
+    let of_first = Options { hosts, layer: Some(layer.path().to_owned()), ..options(&site, "first", 2) };
+    let mut first = LabGuard::up(of_first).unwrap();
+    sh(&first, "echo of the host > /changed; echo kept > /root/word; rm /etc/motd; mv /srv/debian /srv/moved");
     let was = sh(&first, "cat /etc/machine-id /etc/ssh/ssh_host_ed25519_key.pub");
     first.save(&saved).unwrap();
     let look = "cat /root/word; ls /etc/motd /srv; cat /etc/machine-id /etc/ssh/ssh_host_ed25519_key.pub";
@@ -256,6 +261,8 @@ fn a_lab_goes_on_from_what_was_saved() {
     // What somebody did since is theirs alone.
     let second = LabGuard::up(again()).unwrap();
     assert_eq!(sh(&second, look), now);
+    assert_eq!(sh(&second, "cat /given /changed"), "of the layer\nof the host\n");
+    assert_eq!(fs::read_to_string(layer.path().join("changed")).unwrap(), "of the layer\n");
     assert_eq!([second.key_file(), second.password_file()].map(|f| fs::read(f).unwrap()), [key, password]);
     assert_eq!(site.lab_names(), ["second"]);
     let _alone = sweeping();

@@ -11,9 +11,6 @@ use crate::target::{Sudo, Target};
 /// What sudo is told to ask with: nothing else prints it, so the password is sent only when sudo waits for it.
 pub(crate) const PROMPT: &str = "quorate-sudo-password:";
 
-/// The modification time that marks a verified helper, in seconds since 1970.
-const MTIME: u64 = 1_000_000_000;
-
 const SCRIPT: &str = include_str!("bootstrap.sh");
 
 /// The remote command.
@@ -26,7 +23,7 @@ pub(crate) fn command(program: &Program, dir: &str, sudo: Option<&Sudo>) -> Resu
     let script = script
         .replace("@SHA256@", program.sha256())
         .replace("@SIZE@", &program.size().to_string())
-        .replace("@MTIME@", &MTIME.to_string())
+        .replace("@MTIME@", &crate::HELPER_MTIME.to_string())
         .replace("@OWN@", &program.is_own().to_string())
         .replace("@DIR@", dir);
     Ok(format!("{}sh -c '{script}'", as_root(sudo)))

@@ -37,3 +37,6 @@ pub use trust::{HostKey, OnUnknownKey, Trust};
 
 /// Where helpers live on a host: owned by root and writable by nobody else.
 pub const HELPER_DIR: &str = "/var/lib/quorate/bin";
+
+/// The modification time that marks a verified helper, in seconds since 1970.
+pub const HELPER_MTIME: u64 = 1_000_000_000;

@@ -1,6 +1,5 @@
 //! Hosts with systemd and sshd alone: the engines come in one image, and work as those of packages do.
 
-use std::fs::File;
 use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
@@ -8,7 +7,7 @@ use std::time::Duration;
 use lab::{LabGuard, Options, Release};
 
 use crate::neighbour::Neighbour;
-use crate::saved::of_this_build;
+use crate::saved::made_once;
 use crate::support::{Demo, HOSTS, eventually, timed};
 use crate::writer::Writer;
 
@@ -16,18 +15,14 @@ const EXAMPLE: &str = include_str!("../../../../examples/replication.yaml");
 
 /// The image with the engines of a release, made once for each build of the program.
 fn image_of(release: &str) -> PathBuf {
-    let path = of_this_build(&format!("engines-{release}.img"));
-    std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-    let lock = File::create(path.with_extension("lock")).unwrap();
-    lock.lock().unwrap();
-    if !path.exists() {
+    let path = made_once(&format!("engines-{release}.img"), |path| {
         let mut build = Command::new(env!("CARGO_BIN_EXE_quorate"));
         let made = timed("engines build", || {
-            build.args(["engines", "build", "--release", release, "--output"]).arg(&path).output()
+            build.args(["engines", "build", "--release", release, "--output"]).arg(path).output()
         })
         .unwrap();
         assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
-    }
+    });
     assert!(std::fs::metadata(&path).unwrap().len() < 100 << 20, "an image is carried by hand");
     path
 }
@@ -38,7 +33,7 @@ pub fn image() -> PathBuf {
 
 /// On another Debian than the image's, with another C library.
 fn hosts(name: &str, example: &str) -> Demo {
-    let options = Options { bare: true, release: Release::Trixie, ..crate::support::options(name, HOSTS.len()) };
+    let options = Options { bare: true, release: Release::Trixie, ..crate::support::untouched(name, HOSTS.len()) };
     let lab = timed("lab up", || LabGuard::up(options)).unwrap();
     let key = lab.key_file();
     Demo::on_lab(lab, example, &key)

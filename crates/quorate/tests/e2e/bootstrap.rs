@@ -326,8 +326,10 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
 
 #[test]
 fn one_bundle_is_all_that_bare_hosts_need() {
-    let demo =
-        Demo::of_options(EXAMPLE, Options { bare: true, release: Release::Trixie, ..options("e2e-bootstrap-bare", 3) });
+    let demo = Demo::of_options(
+        EXAMPLE,
+        Options { bare: true, release: Release::Trixie, ..crate::support::untouched("e2e-bootstrap-bare", 3) },
+    );
     demo.stock();
     let first = demo.bundle("first", &format!("engines: {}", crate::bare::image().display()), &[]);
     says(demo.run(&["apply", "--yes", "--from", &first]), 0, "serves 3 of 3 hosts");

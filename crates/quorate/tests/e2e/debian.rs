@@ -12,7 +12,13 @@ trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/partial" "$work/lists/partial"
 chmod 755 "$work"
 # With lists of its own: the machine's may be empty, or be written by another test.
-apt="apt-get -q -o Dir::State::lists=$work/lists -o Dir::Cache::archives=$work -o Dir::Cache::pkgcache= -o Debug::NoLocking=1"
+# Of the packages alone, and without the machine's hooks.
+cat > "$work/apt.conf" <<'END'
+#clear APT::Update::Post-Invoke-Success;
+Acquire::IndexTargets::deb::DEP-11::DefaultEnabled false;
+Acquire::GzipIndexes false;
+END
+apt="apt-get -q -c $work/apt.conf -o Dir::State::lists=$work/lists -o Dir::Cache::archives=$work -o Dir::Cache::pkgcache= -o Debug::NoLocking=1"
 $apt update >&2
 $apt -o Dir::State::status="$STATUS" install --download-only --no-install-recommends --yes "$@" >&2
 cd "$work"

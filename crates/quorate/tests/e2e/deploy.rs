@@ -54,7 +54,7 @@ fn assert_declared(demo: &Demo) {
 
 #[test]
 fn one_file_makes_a_working_foundation_and_a_second_run_changes_nothing() {
-    let demo = Demo::fresh("e2e-deploy");
+    let demo = Demo::untouched("e2e-deploy");
     demo.edit("    schemas:\n", DECLARED);
     demo.apply().expect(0);
     demo.assert_one_of_each();

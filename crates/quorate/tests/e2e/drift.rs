@@ -253,7 +253,7 @@ fn everything(demo: &Demo, host: &str) -> BTreeSet<String> {
 
 #[test]
 fn destroy_takes_back_exactly_what_apply_made_and_apply_works_again() {
-    let demo = Demo::fresh("e2e-destroy");
+    let demo = Demo::untouched("e2e-destroy");
     // Configurations that somebody had before Quorate came: they must come back, with mode and owner.
     demo.sh(
         "node1",

@@ -22,7 +22,7 @@ cp --remove-destination /usr/bin/sleep /usr/bin/theirs";
 
 #[test]
 fn what_is_missing_is_installed_and_starts_only_as_the_cluster_s() {
-    let demo = Demo::fresh("e2e-packages");
+    let demo = Demo::untouched("e2e-packages");
     for host in HOSTS {
         demo.sh(host, BARE);
     }
@@ -54,7 +54,7 @@ fn what_is_missing_is_installed_and_starts_only_as_the_cluster_s() {
 /// A machine with neither Rust nor this tree, and with nothing but the package, deploys another one.
 #[test]
 fn the_package_has_all_that_an_operator_needs() {
-    let demo = Demo::of("e2e-package", model::Preset::Single, 2);
+    let demo = Demo::of_options(model::preset(model::Preset::Single), crate::support::untouched("e2e-package", 2));
     let made = demo.directory().join("package");
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/package");
     let packed = Command::new(script).arg(env!("CARGO_BIN_EXE_quorate")).arg(&made).output().unwrap();

@@ -7,10 +7,10 @@
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 
 use lab::state::{State, key_file};
 use lab::{Error, Hosts, LabGuard, Options, Site};
@@ -89,7 +89,7 @@ fn deploy_and_save(lab: LabGuard, example: &str, place: &Path) -> Demo {
 /// Removes what other builds have deployed, where no lab goes on from it.
 fn remove_older(site: &Site, ours: &Path) {
     let labs = site.lab_names().into_iter().filter_map(|name| State::load(site, &name).ok());
-    let used: Vec<PathBuf> = labs.filter_map(|state| state.saved).collect();
+    let used: Vec<PathBuf> = labs.flat_map(|state| [state.saved, state.layer]).flatten().collect();
     let builds = fs::read_dir(site.saved()).into_iter().flatten().flatten().map(|e| e.path());
     for build in builds.filter(|b| b != ours && !used.iter().any(|u| u.starts_with(b))) {
         // Another test may be at it.
@@ -97,9 +97,37 @@ fn remove_older(site: &Site, ours: &Path) {
     }
 }
 
-/// Something that this build of the program has made and that all tests can use.
-pub fn of_this_build(name: &str) -> PathBuf {
-    Site::from_env().saved().join(build()).join(name)
+/// Something that all tests of this build of the program can use. The first one to ask makes it, at the path that it is
+/// given; the others wait.
+pub fn made_once(name: &str, make: impl FnOnce(&Path)) -> PathBuf {
+    let directory = Site::from_env().saved().join(build());
+    fs::create_dir_all(&directory).unwrap();
+    let path = directory.join(name);
+    let lock = fs::File::create(directory.join(format!("{name}.lock"))).unwrap();
+    lock.lock().unwrap();
+    if !path.exists() {
+        let work = tempfile::tempdir_in(&directory).unwrap();
+        make(&work.path().join(name));
+        fs::rename(work.path().join(name), &path).unwrap();
+    }
+    path
+}
+
+/// A host's files with the program among them, as an upload leaves it. Built for tests it is five times as large as a release,
+/// and to send it to every host anew would take a seventh of all their processor time.
+pub fn uploaded() -> PathBuf {
+    made_once("uploaded", |root| {
+        let bytes = fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap();
+        let program = ssh::Program::new(bytes);
+        let path = root.join(&ssh::HELPER_DIR[1..]).join(format!("quorate-{}", program.sha256()));
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(&path, program.bytes()).unwrap();
+        let verified = UNIX_EPOCH + Duration::from_secs(ssh::HELPER_MTIME);
+        fs::File::open(&path).unwrap().set_modified(verified).unwrap();
+        for path in path.ancestors().take_while(|path| path.starts_with(root)) {
+            fs::set_permissions(path, fs::Permissions::from_mode(0o755)).unwrap();
+        }
+    })
 }
 
 /// Names this build of the program.

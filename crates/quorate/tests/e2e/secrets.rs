@@ -128,7 +128,7 @@ fn files(directory: &Path) -> Vec<(std::path::PathBuf, Vec<u8>)> {
 
 #[test]
 fn no_secret_is_where_others_can_read_it() {
-    let demo = Demo::fresh("e2e-secrets");
+    let demo = Demo::untouched("e2e-secrets");
     // An account that logs in with a password and needs it again for sudo.
     let from = format!("passwordFrom: {{ file: {} }}", demo.lab.password_file().display());
     let key = format!("keyFile: {}", demo.lab.key_file().display());

@@ -30,8 +30,13 @@ pub fn on_bare_hosts() -> bool {
     std::env::var_os("QUORATE_BARE").is_some()
 }
 
-/// For a lab with so many hosts.
+/// For a lab with so many hosts, which have been sent the program.
 pub fn options(name: &str, hosts: usize) -> Options {
+    Options { layer: Some(crate::saved::uploaded()), ..untouched(name, hosts) }
+}
+
+/// For hosts that Quorate has never been on.
+pub fn untouched(name: &str, hosts: usize) -> Options {
     Options { bare: on_bare_hosts(), volatile: true, ..Options::new(name, hosts) }
 }
 
@@ -81,6 +86,11 @@ impl Demo {
         Self::of(name, model::Preset::ThreeNode, HOSTS.len())
     }
 
+    /// The same, and Quorate has never been on them.
+    pub fn untouched(name: &str) -> Self {
+        Self::of_options(model::preset(model::Preset::ThreeNode), untouched(name, HOSTS.len()))
+    }
+
     /// Fresh hosts and the example for so many of them.
     pub fn of(name: &str, preset: model::Preset, hosts: usize) -> Self {
         Self::with(name, model::preset(preset), hosts)
@@ -104,7 +114,7 @@ impl Demo {
 
     /// The same on another release of Debian.
     pub fn on(release: Release, name: &str, example: &str, hosts: usize) -> Self {
-        Self::of_options(example, Options { release, ..options(name, hosts) })
+        Self::of_options(example, Options { release, ..untouched(name, hosts) })
     }
 
     pub fn of_options(example: &str, options: Options) -> Self {
@@ -444,9 +454,12 @@ fn stands(journal: &str, step: &str) -> bool {
 #[track_caller]
 pub fn eventually(what: &str, limit: Duration, mut holds: impl FnMut() -> bool) {
     let begun = Instant::now();
+    let mut asked = begun;
     while !holds() {
         assert!(begun.elapsed() < limit, "not within {limit:?}: {what}");
-        std::thread::sleep(Duration::from_millis(100));
+        // `status` without a pause would take one of the two processors from the hosts that it waits for.
+        std::thread::sleep(asked.elapsed().clamp(Duration::from_millis(100), Duration::from_secs(1)));
+        asked = Instant::now();
     }
     took(what, begun);
 }

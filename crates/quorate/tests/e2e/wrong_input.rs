@@ -149,7 +149,7 @@ fn wrong_words_are_refused_and_chinese_is_spoken() {
 
 #[test]
 fn hosts_that_cannot_be_worked_on_are_named_and_nothing_is_done() {
-    let mut demo = Demo::fresh("e2e-wrong");
+    let mut demo = Demo::untouched("e2e-wrong");
     let file = std::fs::read_to_string(demo.file()).unwrap();
     let run = |words: &[&str]| {
         let ended = demo.run(words);
