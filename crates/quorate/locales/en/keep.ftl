@@ -37,6 +37,9 @@ node-lost-certificates = Whoever has { $hosts } has its certificates, so the aut
 
 ## Snapshots of etcd
 
+snapshot-before-upgrade = A snapshot from before the upgrade lies beside the backups, for a day at least. `quorate snapshot list --kubernetes` names it, and `snapshot save --kubernetes --backup` keeps it for longer.
+note-apply-no-snapshot = Kubernetes was not upgraded, and nothing was changed: no snapshot could be taken, which is the only way back. Mend that, or take one with `quorate snapshot save --kubernetes` and run `quorate apply --no-backup`
+note-snapshot-other-minor = This snapshot is of Kubernetes { $of }, and the cluster runs { $runs }. A restore changes no version, and what one version has stored another may be unable to read. To go back to { $of }: `destroy --delete-data`, `apply` with that version, then this command
 snapshot-taken = The snapshots lie beside the backups; `quorate snapshot list` shows them.
 snapshot-saved = Saved in { $path }, { $size } KiB. Whoever has this file can read all that etcd had.
 snapshot-list = snapshots of etcd: { $count }; the latest, { $name }, is { $age } old
@@ -45,7 +48,7 @@ snapshot-restore = All members of etcd go back to { $path }; what was written th
 snapshot-absent = { $hosts } cannot be reached and may still have etcd's data: only go on if it is lost for good. If most members came back later as they were, they would be a second etcd.
 note-snapshot-failed = no snapshot of etcd: { $error }
 note-snapshots-late = the latest snapshot of etcd is { $hours } h old ({ $at }): what was written there since would be lost with all its members. Last error: { $error }. See `journalctl -u quorate-binlogs -u quorate-snapshots`
-note-snapshot-unknown = there is no snapshot of etcd called { $snapshot } in { $target }. `quorate snapshot list` names those that there are
+note-snapshot-unknown = there is no snapshot of etcd called { $snapshot } in { $target }. `quorate snapshot list` names those that there are, and with `--kubernetes` those of Kubernetes
 note-snapshot-no-member = no member of etcd can be reached: { $hosts }
 note-snapshot-exists = { $path } exists already, and nothing was written over it. Give another name
 note-snapshot-unwritable = cannot write { $path }: { $error }

@@ -51,6 +51,7 @@ help-plan--engines = 从该镜像为主机提供引擎，或改回软件包（`p
 help-plan--recover-with = Galera 全部停机之后，或 etcd 的多数成员已丢失时，以这台主机的数据为准，不论其他成员有什么：仅当它们已永久丢失
 help-plan--output = 保存计划，供 `apply --plan` 使用
 help-apply = 使主机与文件一致
+help-apply--no-backup = Kubernetes 升级到下一个次版本之前不保存快照
 help-apply--plan = 严格执行这份保存的计划，否则什么也不做
 help-apply--engines = 从该镜像为主机提供引擎，或改回软件包（`packages`）；不写则保持现状
 help-apply--recover-with = Galera 全部停机之后，或 etcd 的多数成员已丢失时，以这台主机的数据为准，不论其他成员有什么：仅当它们已永久丢失

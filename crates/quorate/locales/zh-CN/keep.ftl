@@ -37,6 +37,9 @@ node-lost-certificates = 谁拿到 { $hosts }，谁就有它的证书，因此�
 
 ## etcd 快照
 
+snapshot-before-upgrade = 升级前的快照已保存到备份位置，至少保留一天。可用 `quorate snapshot list --kubernetes` 查看，用 `snapshot save --kubernetes --backup` 长期保存。
+note-apply-no-snapshot = Kubernetes 未升级，也未做任何更改：无法取得快照，而它是回退的唯一途径。请排除故障，或者先用 `quorate snapshot save --kubernetes` 保存一份，再运行 `quorate apply --no-backup`
+note-snapshot-other-minor = 这份快照来自 Kubernetes { $of }，而集群运行的是 { $runs }。恢复不会改变版本，一个版本存储的内容另一个版本可能无法读取。要回到 { $of }：先 `destroy --delete-data`，再以该版本 `apply`，然后运行此命令
 snapshot-taken = 快照已保存到备份位置；可用 `quorate snapshot list` 查看。
 snapshot-saved = 已保存到 { $path }，{ $size } KiB。得到此文件的人可以读取 etcd 中的全部内容。
 snapshot-list = { $count } 个 etcd 快照；最新的 { $name } 距今 { $age }
@@ -45,7 +48,7 @@ snapshot-restore = etcd 的所有成员将回到 { $path }；此后写入的内�
 snapshot-absent = 无法连接 { $hosts }，它们可能仍有 etcd 的数据：只有确定永久丢失时才继续。如果多数成员以后原样恢复，它们会成为第二个 etcd。
 note-snapshot-failed = 未能取得 etcd 快照：{ $error }
 note-snapshots-late = 最新的 etcd 快照距今 { $hours } 小时（{ $at }）：若所有成员丢失，此后写入的内容也会丢失。最近的错误：{ $error }。请查看 `journalctl -u quorate-binlogs -u quorate-snapshots`
-note-snapshot-unknown = { $target } 中没有名为 { $snapshot } 的 etcd 快照。`quorate snapshot list` 会列出现有的快照
+note-snapshot-unknown = { $target } 中没有名为 { $snapshot } 的 etcd 快照。`quorate snapshot list` 会列出现有的快照，加上 `--kubernetes` 则列出 Kubernetes 的快照
 note-snapshot-no-member = 无法连接任何 etcd 成员：{ $hosts }
 note-snapshot-exists = { $path } 已存在，未被覆盖。请使用其他文件名
 note-snapshot-unwritable = 无法写入 { $path }：{ $error }

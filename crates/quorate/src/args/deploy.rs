@@ -123,6 +123,9 @@ pub struct ApplyArgs {
     /// Take the engines from this bundle, if it has them, and push it to the bootstrap pair afterwards
     #[arg(long, value_name = "BUNDLE", conflicts_with_all = ["engines", "plan", "json", "only", "except", "numbers"])]
     pub from: Option<PathBuf>,
+    /// Take no snapshot before Kubernetes goes to its next minor version
+    #[arg(long)]
+    pub no_backup: bool,
     /// Print JSON
     #[arg(long)]
     pub json: bool,

@@ -119,6 +119,7 @@ pub fn carry_out(args: ApplyArgs, aim: Aim, texts: &Texts) -> Result<Option<Repo
     let progress = render::progress::Progress::new(!args.json);
     let follow = if aim.first_part { components::after_the_push(&context.cluster) } else { vec![] };
     let told = RefCell::new(Told { absent: BTreeSet::new(), follow, failures: !args.json && read_as_one() });
+    let unsaved = RefCell::new(None);
     let confirm = |plan: &Plan| {
         told.borrow_mut().absent.extend(plan.absent.keys().cloned());
         let whole = args.json || aim.shown || render::plan::show(&context.cluster, plan, args.details, texts);
@@ -126,7 +127,10 @@ pub fn carry_out(args: ApplyArgs, aim: Aim, texts: &Texts) -> Result<Option<Repo
             println!("{}", texts.plain("apply-first-part"));
         }
         let agreed = args.yes || (std::io::stdin().is_terminal() && agrees(plan, whole, &interrupt, texts));
-        let agreed = agreed && !interrupt.came();
+        if agreed && !interrupt.came() && !args.no_backup {
+            unsaved.replace(commands::snapshot::before_upgrade(&context.cluster, plan, &args.file, texts).err());
+        }
+        let agreed = agreed && !interrupt.came() && unsaved.borrow().is_none();
         if agreed {
             progress.begin(plan.steps.len());
         }
@@ -146,6 +150,10 @@ pub fn carry_out(args: ApplyArgs, aim: Aim, texts: &Texts) -> Result<Option<Repo
     if report.declined && interrupt.came() {
         eprintln!("{}", texts.plain("apply-stopped-before"));
         return Ok(None);
+    }
+    if let Some(why) = unsaved.take() {
+        why.print(texts);
+        return Err(Failure::note(exit::FAILED, Note::new("apply-no-snapshot")));
     }
     if report.declined {
         return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
@@ -175,6 +183,7 @@ pub fn of_file(file: FileArgs, yes: bool) -> ApplyArgs {
         recover_with: None,
         engines: None,
         from: None,
+        no_backup: false,
         json: false,
         hold_at: None,
     }

@@ -1,27 +1,58 @@
 //! What a snapshot of Kubernetes has beyond one of any etcd: its authorities, in a file beside it.
 
+use std::collections::BTreeSet;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
+use planner::Plan;
 use runner::Fleet;
 use runner::kubernetes::Authorities;
 use secret::Secret;
 use wire::Note;
+use wire::kubernetes::minor;
 
 use crate::exit;
 use crate::failure::Failure;
 
-fn contains(path: &Path, text: &str) -> io::Result<bool> {
+/// Whether so many bytes in a row are anywhere in a file what is sought.
+fn any_window(path: &Path, length: usize, mut sought: impl FnMut(&[u8]) -> bool) -> io::Result<bool> {
     let (mut file, mut piece) = (File::open(path)?, Vec::new());
     while (&mut file).take(1 << 20).read_to_end(&mut piece)? > 0 {
-        if piece.windows(text.len().max(1)).any(|bytes| bytes == text.as_bytes()) {
+        if piece.windows(length.max(1)).any(&mut sought) {
             return Ok(true);
         }
-        piece.drain(..piece.len().saturating_sub(text.len()));
+        piece.drain(..piece.len().saturating_sub(length));
     }
     Ok(false)
+}
+
+fn contains(path: &Path, text: &str) -> io::Result<bool> {
+    any_window(path, text.len(), |bytes| bytes == text.as_bytes())
+}
+
+/// Whether a plan takes the masters to the next minor version.
+pub(super) fn leaves_minor(plan: &Plan) -> bool {
+    let forward = |note: &Note| {
+        let [from, to] = ["from", "to"].map(|key| note.args.get(key).and_then(|version| minor(version)));
+        note.code == "plan-kubernetes-version" && from < to
+    };
+    plan.remarks.iter().any(forward) && plan.steps.iter().any(|step| step.component == components::kubernetes::ID)
+}
+
+/// Where a snapshot is not of the minor version that runs, by what kubeadm has noted in it.
+pub(super) fn of_another_minor(snapshot: &Path, runs: u32) -> Option<Note> {
+    const NOTED: &[u8] = b"\nkubernetesVersion: v1.";
+    let mut minors = BTreeSet::new();
+    let note = |bytes: &[u8]| {
+        minors.extend(bytes.strip_prefix(NOTED).and_then(|digits| str::from_utf8(digits).ok()?.parse::<u32>().ok()));
+        false
+    };
+    any_window(snapshot, NOTED.len() + 2, note).ok()?;
+    // Former revisions and free pages still name those that it had before.
+    let of = minors.last().filter(|of| **of != runs)?;
+    Some(Note::new("snapshot-other-minor").with("of", format!("1.{of}")).with("runs", format!("1.{runs}")))
 }
 
 /// Whether a snapshot has what every Kubernetes has. With any other one, the kubelets would end all pods.
@@ -63,5 +94,23 @@ pub(super) fn to_take(snapshot: &Path, own: &Authorities) -> Result<(Option<Auth
         None => Err(Failure::note(exit::USAGE, note("kubernetes-authorities-unfit"))),
         Some(theirs) if theirs == *own => Ok((None, None)),
         Some(theirs) => Ok((Some(theirs), Some(note("kubernetes-authorities-return")))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_snapshot_is_of_the_latest_version_that_it_names() {
+        let snapshot = tempfile::NamedTempFile::new().unwrap();
+        let said = |runs| of_another_minor(snapshot.path(), runs).map(|note| note.to_string());
+        assert_eq!(said(29), None, "nothing is noted");
+        // The later one stands first, and across the end of what is read at once.
+        let noted = "\nkubernetesVersion: v1.30.3\n\0\nkubernetesVersion: v1.29.4\n";
+        fs::write(snapshot.path(), "\0".repeat((1 << 20) - 10) + noted).unwrap();
+        assert_eq!(said(30), None);
+        assert_eq!(said(29).unwrap(), "snapshot-other-minor of=1.30 runs=1.29");
+        assert_eq!(said(31).unwrap(), "snapshot-other-minor of=1.30 runs=1.31");
     }
 }

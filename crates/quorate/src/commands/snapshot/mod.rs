@@ -9,7 +9,8 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use backup::snapshot::Proof;
-use model::HostName;
+use model::{Cluster, HostName};
+use planner::Plan;
 use runner::backup::{For, host_for};
 use runner::snapshot::{self, Which};
 use secret::Secret;
@@ -88,10 +89,26 @@ fn list(file: &FileArgs, flag: bool, json: bool, texts: &Texts) -> Result<ExitCo
 
 /// Beside the backups, whether or not one is due.
 pub fn take(file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
-    let mut connected = Connected::for_reading(Context::load(&file.file, texts)?, file, texts)?;
-    connected.ask(For::Snapshots, BackupRequest::TakeSnapshots, texts)?;
+    ask_for_them(file, texts)?;
     println!("{}", texts.plain("snapshot-taken"));
     Ok(())
+}
+
+/// The only way back from a minor version of Kubernetes, where the plan leaves one and there are backups.
+pub fn before_upgrade(cluster: &Cluster, plan: &Plan, file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
+    if !kubernetes::leaves_minor(plan) || components::backup_masters(cluster).is_empty() {
+        return Ok(());
+    }
+    // The run that waits for this keeps its lock with a runtime of its own, and a thread can wait in one only.
+    let asked = std::thread::scope(|scope| scope.spawn(|| ask_for_them(file, texts)).join());
+    asked.unwrap_or_else(|panic| std::panic::resume_unwind(panic))?;
+    eprintln!("{}", texts.plain("snapshot-before-upgrade"));
+    Ok(())
+}
+
+fn ask_for_them(file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
+    let mut connected = Connected::for_reading(Context::load(&file.file, texts)?, file, texts)?;
+    connected.ask(For::Snapshots, BackupRequest::TakeSnapshots, texts).map(drop)
 }
 
 /// A file that appears under its name when it is whole.
@@ -253,7 +270,8 @@ fn restore(
     if meant.kubernetes {
         tell("snapshot-restore-kubernetes");
     }
-    if let Some(note) = remark {
+    let runs = cluster.kubernetes.as_ref().filter(|_| meant.kubernetes);
+    for note in runs.and_then(|runs| kubernetes::of_another_minor(from, runs.minor)).into_iter().chain(remark) {
         println!("{WARN}{}{WARN:#}", texts.note(&note));
     }
     if !members.absent.is_empty() {

@@ -96,6 +96,9 @@ fn versions_and_certificates_change_under_requests() {
     demo.edit(written, "1.30.3");
     // Five hosts that unpack images at once leave the masters none of the two cores.
     assert!([0, 3].contains(&demo.run(&["apply", "--yes", "--only", "containerd"]).code));
+    demo.sh("node3", "mv /srv/backup /srv/gone");
+    refused(&demo, &["apply", "--yes"], "--no-backup");
+    demo.sh("node3", "mv /srv/gone /srv/backup && rm -r /srv/backup/demo/kubernetes");
     demo.kubectl("node1", "create pdb web --selector=app=web --min-available=1");
     let address = demo.web_at("node1");
     let (writes, pages) = (Requests::start(demo.api_write()), Requests::start(move || web(address)));
@@ -118,9 +121,20 @@ fn versions_and_certificates_change_under_requests() {
         !demo.kubectl("node1", "-n kube-system get pods -o yaml").contains(":v1.29.4")
     });
     demo.nothing_to_do();
+    the_way_back_was_kept(&demo);
     budgets_are_kept(&demo);
     certificates_are_renewed(&demo);
     etcd_is_upgraded_after_a_snapshot(&demo);
+}
+
+fn the_way_back_was_kept(demo: &Demo) {
+    let listed = demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json();
+    let [before, now] = ["before", "now"].map(|name| demo.directory().join(name).display().to_string());
+    demo.run(&["snapshot", "save", "--kubernetes", "--backup", listed[0]["name"].as_str().unwrap(), &before]).expect(0);
+    demo.run(&["snapshot", "save", "--kubernetes", &now]).expect(0);
+    let asked = |file: &str| demo.run(&["snapshot", "restore", "--kubernetes", "--replace", file]).expect(2).stdout;
+    assert!(asked(&before).contains("of Kubernetes 1.29, and the cluster runs 1.30"));
+    assert!(!asked(&now).contains("the cluster runs"));
 }
 
 fn etcd_is_upgraded_after_a_snapshot(demo: &Demo) {
