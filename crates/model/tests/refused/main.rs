@@ -1,5 +1,7 @@
 //! What is refused, where the finding points, and that no finding repeats a secret.
 
+#![allow(clippy::expect_used, reason = "helpers of tests")]
+
 mod bootstrap;
 mod databases;
 mod endpoints;

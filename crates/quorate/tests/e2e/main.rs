@@ -1,7 +1,7 @@
 //! End to end: the real program against real systemd hosts, each test in a lab of its own.
 //!
 //! What is proved here is proved by looking at the hosts, not by believing the program's own output.
-#![allow(clippy::disallowed_methods, clippy::unwrap_used, clippy::panic)]
+#![allow(clippy::disallowed_methods, clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
 #[path = "../format_1/mod.rs"]
 mod format_1;
