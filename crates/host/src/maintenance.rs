@@ -34,6 +34,9 @@ pub fn note(store: &Store, me: &str, list: &Maintenance) -> Result<(), Error> {
             tracing::warn!(?trouble, "etcd's lead stays here");
         }
     }
+    if let Err(why) = crate::kubernetes::end_maintenance(me) {
+        tracing::warn!(%why, "the node is left to its keeper");
+    }
     Ok(())
 }
 

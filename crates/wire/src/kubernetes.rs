@@ -28,6 +28,8 @@ pub const KUBELET: &str = "kubelet.service";
 pub const KEEPER: &str = "quorate-kube-keeper.service";
 /// The kubelet's certificate and key, which it renews itself.
 pub const KUBELET_IDENTITY: &str = "/var/lib/kubelet/pki/kubelet-client-current.pem";
+/// The reading of a node that is ready: what its kubelet has told Kubernetes.
+pub const KUBELET_VERSION: &str = "kubeletVersion";
 pub const BRIDGE: &str = "quorate0";
 /// Where every node reaches the API servers that are ready.
 pub const BALANCER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 6444);

@@ -1,11 +1,15 @@
 //! The kubelet of every node. It follows the masters, for it must never be newer than an API server that it reaches.
 
+use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
 use minijinja::context;
 use model::{Cluster, Host, HostName};
-use wire::kubernetes::{BALANCER, CURRENT, Check, KUBELET, KUBELET_IDENTITY, PKI, RELEASES, Work, minor};
-use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect};
+use wire::bootstrap::some_of;
+use wire::kubernetes::{
+    BALANCER, CURRENT, Check, KUBELET, KUBELET_IDENTITY, KUBELET_VERSION, PKI, RELEASES, Work, minor,
+};
+use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect};
 
 use super::{act, among, balancer, probe, roles, running, runtime, seen, touch};
 use crate::component::{
@@ -145,6 +149,19 @@ impl Component for Kubelet {
     fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         // A node is ready only with its network plugin, which may come with the add-ons.
         vec![healthy()]
+    }
+
+    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+        let mut versions: BTreeMap<&String, Vec<String>> = BTreeMap::new();
+        for (host, reports) in reports {
+            if let Some(version) = reports.iter().find_map(|report| report.readings.get(KUBELET_VERSION)) {
+                versions.entry(version).or_default().push(host.to_string());
+            }
+        }
+        let told = |(version, hosts): (&String, Vec<String>)| {
+            Note::new("kubernetes-kubelets").with("version", version).with("hosts", some_of(&hosts))
+        };
+        versions.into_iter().map(told).collect()
     }
 
     fn counted_on(&self, cluster: &Cluster, host: &Host) -> bool {

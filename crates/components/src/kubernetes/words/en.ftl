@@ -34,6 +34,7 @@ note-kubernetes-refuses = the API server at { $address } answers { $path } with 
 note-kubernetes-unhealthy = { $program } is not healthy ({ $said }), so this master cannot stand in for the others; see its log under /var/log/pods
 note-kubernetes-unregistered = Kubernetes knows no node { $node }; see `journalctl -u kubelet` there. A node that was deleted registers again when its kubelet restarts
 note-kubernetes-not-ready = the node { $node } is not ready, and gets no pods ({ $said }); see `journalctl -u kubelet` there, and whether its network plugin runs
+note-kubernetes-kubelets = kubelet { $version } runs on { $hosts }
 note-kubernetes-still-drained = its maintenance is over, and the node takes no pods yet; if that lasts, see `journalctl -u quorate-kube-keeper`
 note-kubernetes-no-service = nothing answers at { $address }, the API's service, so pods on this node may reach no service; see `kubectl -n kube-system get pods -o wide` for its kube-proxy
 note-kubernetes-pod-awaited = the new { $pod } does not run; see `journalctl -u kubelet` and its log under /var/log/pods. The other masters are as they were: run `quorate apply` again, or with the former version

@@ -34,6 +34,7 @@ note-kubernetes-refuses = { $address } 上的 API 服务器对 { $path } 返回 
 note-kubernetes-unhealthy = { $program } 不健康（{ $said }），此主节点无法接替其他主节点；请查看 /var/log/pods 下的日志
 note-kubernetes-unregistered = Kubernetes 中没有节点 { $node }；请在该主机上查看 `journalctl -u kubelet`。被删除的节点会在其 kubelet 重启后重新注册
 note-kubernetes-not-ready = 节点 { $node } 未就绪，不会分配到 Pod（{ $said }）；请在该主机上查看 `journalctl -u kubelet`，并确认网络插件在运行
+note-kubernetes-kubelets = { $hosts } 上运行 kubelet { $version }
 note-kubernetes-still-drained = 维护已结束，但该节点还未恢复接收 Pod；若持续如此，请查看 `journalctl -u quorate-kube-keeper`
 note-kubernetes-no-service = API 的服务地址 { $address } 没有应答，此节点上的 Pod 可能无法访问任何服务；请用 `kubectl -n kube-system get pods -o wide` 查看它的 kube-proxy
 note-kubernetes-pod-awaited = 新的 { $pod } 没有运行；请查看 `journalctl -u kubelet` 及 /var/log/pods 下的日志。其他主节点保持原样：请再次运行 `quorate apply`，或改回原版本后运行

@@ -21,6 +21,7 @@ use crate::resources::unit::systemctl;
 /// The kubelet renews its certificate long before; one that has not was off, or could not.
 const DUE: time::Duration = time::Duration::days(14);
 const START: Duration = Duration::from_secs(180);
+const AT_ONCE: Duration = Duration::from_secs(2);
 
 /// Why a node is out of use. It is noted first, so that whoever comes after a kill finds it.
 #[derive(Clone, Copy)]
@@ -159,6 +160,11 @@ pub(crate) fn drain_for_maintenance() -> Result<(), Error> {
     } else {
         cordon(&api, &node.name, true).map_err(Error::Noted)
     }
+}
+
+/// The same at once, so that the next node's pods have somewhere to go when the operator's command ends.
+pub(crate) fn end_maintenance(node: &str) -> Result<(), Note> {
+    if maintenance_is_over(node) { Pause::Maintenance.end(&Api::node(Some(AT_ONCE))?, node) } else { Ok(()) }
 }
 
 /// Whether that is still to be done.

@@ -5,7 +5,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use wire::Note;
-use wire::kubernetes::Check;
+use wire::kubernetes::{Check, KUBELET_VERSION};
 
 use super::api::{is_ready, node_path};
 use super::node::{Pause, maintenance_is_over};
@@ -30,7 +30,7 @@ pub(crate) fn probe(check: &Check) -> ProbeResult {
         Check::Quota { address } => return super::quota::probe(*address),
         Check::Schedules { image } => return super::pod::probe(image),
         Check::Resolves => return super::addons::probe(),
-        Check::Ready => ready(),
+        Check::Ready => return ready().unwrap_or_else(ProbeResult::bad),
         Check::Service { address } => service(*address),
     };
     seen.map_or_else(ProbeResult::bad, |()| ProbeResult::good())
@@ -81,16 +81,21 @@ fn kubelet(address: SocketAddr) -> Result<(), Note> {
     Err(Note::new("kubernetes-kubelet-silent").with("said", said))
 }
 
-fn ready() -> Result<(), Note> {
+fn ready() -> Result<ProbeResult, Note> {
     let name = settings().map_err(|error| error.note())?.name;
     match Api::node(Some(LIMIT))?.get(&node_path(&name)) {
         // Its pods run on without a control plane, whose failure the masters tell.
-        Err(why) if why.args.get("status").is_none_or(|status| status != "401") => Ok(()),
+        Err(why) if why.args.get("status").is_none_or(|status| status != "401") => Ok(ProbeResult::good()),
         Ok(_) if maintenance_is_over(&name) => Err(Note::new("kubernetes-still-drained")),
         Ok(Some(node)) if node["spec"]["unschedulable"] == true && Pause::Upgrade.lasts() => {
             Err(Note::new("kubernetes-left-drained"))
         }
-        seen => is_ready(&name, seen?.as_ref()),
+        seen => {
+            let node = seen?;
+            is_ready(&name, node.as_ref())?;
+            let version = node.as_ref().and_then(|it| it["status"]["nodeInfo"]["kubeletVersion"].as_str());
+            Ok(version.into_iter().fold(ProbeResult::good(), |result, it| result.reading(KUBELET_VERSION, tame(it))))
+        }
     }
 }
 

@@ -121,6 +121,7 @@ fn versions_and_certificates_change_under_requests() {
         !demo.kubectl("node1", "-n kube-system get pods -o yaml").contains(":v1.29.4")
     });
     demo.nothing_to_do();
+    assert!(demo.run(&["status"]).stdout.contains("kubelet v1.30.3 runs on node1, node2, node3, node4, node5"));
     the_way_back_was_kept(&demo);
     budgets_are_kept(&demo);
     certificates_are_renewed(&demo);
@@ -164,7 +165,7 @@ fn budgets_are_kept(demo: &Demo) {
     let (drained, pods) = (state(), pods());
     assert!(drained.contains("SchedulingDisabled") && !pods.contains(worker), "{drained}\n{pods}");
     demo.run(&["maintenance", "exit", worker]).expect(0);
-    eventually("it takes pods again", LIMIT, || !state().contains("SchedulingDisabled"));
+    assert!(!state().contains("SchedulingDisabled"), "the next node's pods may come at once");
 }
 
 /// Containers have the machine's clock, and Kubernetes' programs cannot be told another one. So every certificate of its
