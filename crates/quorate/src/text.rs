@@ -254,7 +254,10 @@ mod tests {
     fn arguments_are_shown_as_they_are() {
         let texts = Texts::choose(Some("en"));
         for value in ["0", "1", "007", "1234567", "999999999999999", "18446744073709551615", "1.10", "", "１"] {
-            assert!(texts.get("destroy-kept", &[("key", value.to_owned())]).ends_with(value), "{value}");
+            assert!(
+                texts.get("destroy-kept", &[("kind", "data".to_owned()), ("names", value.to_owned())]).ends_with(value),
+                "{value}"
+            );
         }
     }
 

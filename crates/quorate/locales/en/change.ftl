@@ -59,7 +59,7 @@ note-settling = waiting at most { $seconds } s until everything works{ $host ->
 node-remove = { $hosts } will leave the cluster: what is led there passes to other hosts, then everything that `apply` made there is stopped and removed. Data of the database and shared files stay on its disk.
 node-remove-lost = { $hosts } will count as lost for good. Make sure that it is never switched on again as it is: it would still take itself for a part of the cluster, and might answer at its addresses. Wipe it first.
 node-successor = { $host } ({ $address }) takes its place.
-node-lost-then = Then the certificate authorities are replaced on all hosts, and the members of etcd and Galera restart, one at a time (`--keep-authorities` leaves them).
+node-lost-then = Then the certificate authorities are replaced on all hosts, and the servers that trust them restart, one at a time (`--keep-authorities` leaves them).
 node-remove-refused = Without { $hosts } the cluster file would be wrong, as said below. Put a new host in the place of one with `quorate node replace HOST NAME=ADDRESS`, or name all that are to leave at once: `quorate node remove HOST,HOST`. Add `--lost` where they are gone for good.
 node-removed = The hosts have left. The others are now told to do without them.
 node-ok-to-stop = { $hosts } can be switched off now: everything that works goes on.

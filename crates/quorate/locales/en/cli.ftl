@@ -45,7 +45,13 @@ step-skipped = not started, because { $needs } did not complete
 
 destroy-question = This removes { $cluster } from all its hosts. Type the cluster's name to continue:
 destroy-host = { $host }: { $removed } removed, { $kept } kept
-destroy-kept = kept: { $key }
+destroy-kept = { $kind ->
+        [data] data kept
+        [directory] directories kept
+        [package] packages kept
+        [user] accounts kept
+       *[other] also kept
+    }: { $names }
 
 state-healthy = healthy
 state-degraded = degraded

@@ -33,7 +33,7 @@ authority-stopping = No further step is begun.
 note-authority-under-way = The authorities that issue certificates are being replaced; `quorate secret rotate --authorities` does the rest if nobody is at it.
 note-authority-needs-all = the authorities can only be replaced while all hosts can be reached, and { $hosts } cannot: afterwards the others would refuse it. Bring it back, or take it out of the cluster, then run `quorate secret rotate --authorities`
 note-authority-expiring = the authority that issues certificates comes to its end, and the root's key is not on this machine: run `apply` where `root-ca.key` is, or replace both with `quorate secret rotate --authorities`
-node-lost-certificates = Whoever has { $hosts } has its certificates, so the authorities are replaced now. The members of etcd and Galera restart, one at a time.
+node-lost-certificates = Whoever has { $hosts } has its certificates, so the authorities are replaced now. The servers that trust them restart, one at a time.
 
 ## Snapshots of etcd
 

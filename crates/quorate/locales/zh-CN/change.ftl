@@ -56,7 +56,7 @@ note-settling = 最多等待 { $seconds } 秒，直到一切正常{ $host ->
 node-remove = { $hosts } 将离开集群：由它主导的服务先移交给其他主机，然后停止并移除 `apply` 在其上创建的全部内容。数据库的数据和共享文件保留在磁盘上。
 node-remove-lost = { $hosts } 将被视为永久丢失。请确保它不会再以现有状态开机：它仍会认为自己属于集群，并可能在其地址上应答。请先清空它。
 node-successor = { $host }（{ $address }）接替它的工作。
-node-lost-then = 随后在所有主机上更换证书颁发机构，etcd 和 Galera 的成员滚动重启（`--keep-authorities` 则不更换）。
+node-lost-then = 随后在所有主机上更换证书颁发机构，信任它们的服务器逐台重启（`--keep-authorities` 则不更换）。
 node-remove-refused = 去掉 { $hosts } 之后集群文件会有错误，见下文。可以用 `quorate node replace 主机 名称=地址` 换上新主机，或一次指明所有要离开的主机：`quorate node remove 主机,主机`。主机已永久丢失时加上 `--lost`。
 node-removed = 主机已离开。现在通知其余主机不再依赖它们。
 node-ok-to-stop = 现在可以关闭 { $hosts }：目前正常的一切都会继续。

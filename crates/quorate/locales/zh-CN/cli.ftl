@@ -45,7 +45,13 @@ step-skipped = 未开始，因为 { $needs } 没有完成
 
 destroy-question = 这会从所有主机上卸载 { $cluster }。请输入集群名称以继续：
 destroy-host = { $host }：已移除 { $removed } 项，保留 { $kept } 项
-destroy-kept = 保留：{ $key }
+destroy-kept = { $kind ->
+        [data] 保留的数据
+        [directory] 保留的目录
+        [package] 保留的软件包
+        [user] 保留的账户
+       *[other] 另外保留
+    }：{ $names }
 
 state-healthy = 健康
 state-degraded = 降级

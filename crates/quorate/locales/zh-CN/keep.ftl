@@ -33,7 +33,7 @@ authority-stopping = 不再开始后续步骤。
 note-authority-under-way = 正在更换签发证书的机构；如果没有人在执行，可用 `quorate secret rotate --authorities` 完成其余步骤。
 note-authority-needs-all = 只有能连接所有主机时才能更换证书颁发机构，而 { $hosts } 无法连接：更换后其余主机会拒绝它。请先恢复它，或将其移出集群，再运行 `quorate secret rotate --authorities`
 note-authority-expiring = 签发证书的机构即将到期，而本机没有根密钥：请在存有 `root-ca.key` 的机器上运行 `apply`，或用 `quorate secret rotate --authorities` 一并更换
-node-lost-certificates = 谁拿到 { $hosts }，谁就有它的证书，因此现在更换证书颁发机构。etcd 和 Galera 的成员滚动重启。
+node-lost-certificates = 谁拿到 { $hosts }，谁就有它的证书，因此现在更换证书颁发机构。信任它们的服务器将逐台重启。
 
 ## etcd 快照
 

@@ -1,5 +1,6 @@
 //! `quorate destroy`: takes back everything that `apply` made.
 
+use std::collections::BTreeMap;
 use std::io::IsTerminal;
 use std::process::ExitCode;
 
@@ -13,6 +14,21 @@ use crate::exit;
 use crate::failure::Failure;
 use crate::text::Texts;
 
+/// A line for each kind of thing.
+fn what_stays(kept: &[String], texts: &Texts) -> Vec<String> {
+    let mut kinds: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for key in kept.iter().filter(|key| !key.starts_with("directory:/etc/systemd")) {
+        let (kind, name) = key.split_once(':').unwrap_or(("", key));
+        let kind = if ["data", "directory", "package", "user"].contains(&kind) { kind } else { "other" };
+        kinds.entry(kind).or_default().push(name);
+    }
+    let line = |(kind, mut names): (&str, Vec<&str>)| {
+        names.sort_unstable();
+        texts.get("destroy-kept", &[("kind", kind.to_owned()), ("names", names.join(", "))])
+    };
+    kinds.into_iter().map(line).collect()
+}
+
 /// Says what each host gave back, but for what is printed as JSON; whether all did.
 pub fn show(withdrawn: &Withdrawn, json: bool, texts: &Texts) -> bool {
     for (host, outcome) in withdrawn {
@@ -24,8 +40,8 @@ pub fn show(withdrawn: &Withdrawn, json: bool, texts: &Texts) -> bool {
                     ("kept", kept.len().to_string()),
                 ];
                 println!("{}", texts.get("destroy-host", &arguments));
-                for key in kept.iter().filter(|k| !k.starts_with("directory:/etc/systemd")) {
-                    println!("    {}", texts.get("destroy-kept", &[("key", key.clone())]));
+                for line in what_stays(kept, texts) {
+                    println!("    {line}");
                 }
             }
             Ok(_) => {}
@@ -63,7 +79,7 @@ pub fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     ))?;
     let mut code = if fleet.absent.is_empty() { exit::DONE } else { exit::FAILED };
     if args.json {
-        let shown: std::collections::BTreeMap<_, _> = withdrawn
+        let shown: BTreeMap<_, _> = withdrawn
             .iter()
             .map(|(h, o)| {
                 let value = match o {
@@ -88,4 +104,17 @@ pub fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         }
     }
     Ok(ExitCode::from(code))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_stays_is_told_by_kind() {
+        let kept =
+            ["package:nginx", "data:/var/lib/mysql", "directory:/etc/systemd/system", "package:haproxy", "file:/a"];
+        let lines = what_stays(&kept.map(str::to_owned), &Texts::choose(Some("en")));
+        assert_eq!(lines, ["data kept: /var/lib/mysql", "also kept: /a", "packages kept: haproxy, nginx"]);
+    }
 }
