@@ -52,6 +52,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         token,
         unfinished: journal::unfinished(store),
         progress: progress::look(store)?,
+        maintenance: crate::maintained(),
     })
 }
 

@@ -149,9 +149,13 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             }
             Reply::Lock(grant)
         }
-        Request::Finish { probes, lock } => {
+        Request::Finish { probes, token, generation } => {
+            if generation.is_some() {
+                // The reports count all the same; `status` tells of a host that has not noted it.
+                let _ = lock::admit(store, token).and_then(|()| progress::end(store, generation));
+            }
             let reports = probes::run_all(&probes);
-            let lock = lock::request(store, &lock)?;
+            let lock = lock::request(store, &LockRequest::Release { token })?;
             journal::supersede(store)?;
             Reply::Finished { reports, lock }
         }

@@ -1,12 +1,15 @@
 //! The quorum guard: whether a disruptive step may happen now, decided from what the probes see now.
 
+use std::collections::BTreeSet;
+
 use components::{Capability, Losses, Rule, is_part};
 use model::{Cluster, HostName};
 use wire::backup::RESTORE_UNDER_WAY;
-use wire::{BY_WAY_OF, Note, ProbeReport};
+use wire::{BY_WAY_OF, Note, Probe, ProbeReport};
 
-use crate::health::Snapshot;
+use crate::health::{Snapshot, probes};
 
+const REFUSED: &str = "guard-refused";
 /// The refusal while a restore writes into the server that the step would restart.
 const RESTORING: &str = "guard-restoring";
 
@@ -55,7 +58,7 @@ pub fn guard(seen: Snapshot<'_>, component: &str, host: &HostName) -> Result<(),
                 continue;
             }
             let down: Vec<&str> = down.into_iter().map(HostName::as_str).collect();
-            return Err(Note::new("guard-refused")
+            return Err(Note::new(REFUSED)
                 .with("component", component)
                 .with("host", host)
                 .with("capability", capability.id())
@@ -63,6 +66,32 @@ pub fn guard(seen: Snapshot<'_>, component: &str, host: &HostName) -> Result<(),
         }
     }
     Ok(())
+}
+
+/// The hosts whose probes [`guard`] and [`doubts`] go by when these components restart on a host.
+pub fn witnesses(cluster: &Cluster, disturbed: &[&str], host: &HostName) -> BTreeSet<HostName> {
+    let at_stake = |leaf: &str| disturbed.iter().any(|component| is_part(leaf, component));
+    let mut hosts = BTreeSet::from([host.clone()]);
+    for (_, rule) in components::capabilities(cluster) {
+        let leaves = rule.leaves();
+        if leaves.iter().any(|(leaf, _)| at_stake(leaf)) {
+            hosts.extend(leaves.into_iter().map(|(_, host)| host.clone()));
+        }
+    }
+    let of_member = |probe: &Probe| at_stake(&probe.component) && data_unit(&probe.component).is_some();
+    let tells = |probe: &Probe| of_member(probe) || probe.kind.tells_of_others();
+    hosts.extend(cluster.hosts.iter().filter(|h| probes(cluster, h).iter().any(tells)).map(|h| h.name.clone()));
+    hosts
+}
+
+/// What is said while a refusal may still pass.
+pub fn while_waiting(refusal: Note) -> Note {
+    match (refusal.code == REFUSED, refusal.args.get("capability"), refusal.args.get("down")) {
+        (true, Some(capability), Some(down)) => Note::new("guard-waits")
+            .with("capability", capability)
+            .with("down", if down == "-" { "none" } else { down }),
+        _ => refusal,
+    }
 }
 
 /// Whether one look is too little to restart this member: its quorum seems lost, so that [`guard`] has nothing to keep, but

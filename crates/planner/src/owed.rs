@@ -10,11 +10,16 @@ use crate::health::{Health, State};
 
 /// So many steps are named; of the rest the number says enough.
 const NAMED: usize = 4;
+const UNDER_WAY: &str = "run-under-way";
 
 /// What is to be said of it; `applied` is the generation that the keepers of the state and of the run lock have.
 pub fn owed(applied: u64, keepers: &[HostName], hosts: &BTreeMap<HostName, Progress>) -> Vec<Note> {
     let run = hosts.values().filter_map(|p| p.begun.as_ref()).max_by_key(|b| b.at_ms);
     let mut notes: Vec<Note> = run.into_iter().filter_map(|run| of_run(run, keepers, hosts)).collect();
+    // It tells the hosts that it has no step for at its end.
+    if run.is_some_and(|run| run.generation >= applied) && notes.iter().any(|note| note.code == UNDER_WAY) {
+        return notes;
+    }
     // Earlier versions noted nothing: then nobody lacks anything that could be told.
     let noted = hosts.values().any(|p| p.generation.is_some() || p.begun.is_some());
     // A host that the latest run has begun with is told of by what that run owes.
@@ -42,7 +47,7 @@ fn of_run(run: &Begun, keepers: &[HostName], hosts: &BTreeMap<HostName, Progress
         begun.is_some_and(|b| b.run == run.run && b.under_way)
     };
     if keepers.iter().filter(has_lock).count() * 2 > keepers.len() {
-        return Some(Note::new("run-under-way").with("holder", &run.holder).with("at_ms", run.at_ms));
+        return Some(Note::new(UNDER_WAY).with("holder", &run.holder).with("at_ms", run.at_ms));
     }
     let of_host = |p: &Progress| p.begun.as_ref().filter(|b| b.run == run.run).map(|b| b.steps.clone());
     let steps: Vec<String> = hosts.values().filter_map(of_host).flatten().collect();
@@ -62,7 +67,7 @@ impl Health {
     #[must_use]
     pub fn owing(mut self, owed: Vec<Note>) -> Self {
         // A run that is under way sees to it itself.
-        let lacks = owed.iter().any(|n| n.code != "run-under-way");
+        let lacks = owed.iter().any(|n| n.code != UNDER_WAY);
         if lacks {
             self.state = self.state.max(State::Degraded);
         }
@@ -120,7 +125,8 @@ mod tests {
             [("a", Some(2), begun("r", 3, &["vip/a/run"])), ("b", Some(2), begun("r", 3, &[])), ("c", Some(2), None)];
         assert_eq!(said(&cut_off), ["run-not-ended vip/a/run", "host-older c"]);
         let locked = |steps: &[&str]| begun("r", 3, steps).map(|b| Begun { under_way: true, ..b });
-        assert_eq!(said(&[("a", Some(2), locked(&["x"])), ("b", Some(2), locked(&[]))]), ["run-under-way "]);
+        let at_work = [("a", Some(2), locked(&["x"])), ("b", Some(2), locked(&[])), ("untouched", Some(2), None)];
+        assert_eq!(said(&at_work), ["run-under-way "]);
         let dead = [("a", Some(2), locked(&["x"])), ("b", Some(2), begun("r", 3, &["y"]))];
         assert_eq!(said(&dead), ["run-not-ended x, y"], "one host has not noticed yet");
         // All was done, and only that could not be noted any more.

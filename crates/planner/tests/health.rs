@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use common::{cluster, well};
 use model::{Cluster, HostName, Preset};
-use planner::guard::{beside_maintenance, doubts, guard};
+use planner::guard::{beside_maintenance, doubts, guard, witnesses};
 use planner::health::{Health, Snapshot, State, health};
 use wire::{Note, ProbeReport};
 
@@ -503,6 +503,38 @@ fn the_guard_takes_away_nothing_that_works() {
     for (case, probed, (component, host), expected) in cases {
         assert_eq!(probed.guard(component, host), *expected, "{case}: {component} on {host}");
     }
+}
+
+#[test]
+fn the_guard_decides_by_its_witnesses_as_by_all_hosts() {
+    let examples = [
+        model::preset(Preset::FiveNode),
+        model::preset(Preset::Kubernetes),
+        include_str!("../../../examples/rainbond-5.1-split.yaml"),
+        include_str!("../../../examples/cloudpods-5.yaml"),
+    ];
+    let (mut spared, mut refused) = (0, 0);
+    for cluster in examples.map(|text| model::parse(text).unwrap()) {
+        let all_well = well(&cluster);
+        for component in components::all() {
+            let Some(host) = component.hosts(&cluster).first().map(|host| &host.name) else { continue };
+            let asked = witnesses(&cluster, &[component.id()], host);
+            spared += cluster.hosts.len() - asked.len();
+            for away in &cluster.hosts {
+                let judged = |heard: &dyn Fn(&HostName) -> bool| {
+                    let mut reports = all_well.clone();
+                    reports.retain(|name, _| *name != away.name && heard(name));
+                    let seen =
+                        Snapshot { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
+                    (guard(seen, component.id(), host), doubts(seen, component.id(), host))
+                };
+                let by_all = judged(&|_| true);
+                assert_eq!(judged(&|name| asked.contains(name)), by_all, "{} without {}", component.id(), away.name);
+                refused += usize::from(by_all.0.is_err());
+            }
+        }
+    }
+    assert!(spared > 0 && refused > 0, "{spared} {refused}");
 }
 
 /// A new replica gets the data only once the primary's agent has been told of it.

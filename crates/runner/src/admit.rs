@@ -149,8 +149,12 @@ pub async fn possible(
     let of_new = preflight::of_new(&options.cluster, &fleet_facts.facts);
     if !of_new.is_empty() {
         let queries = |host: &model::Host| of_new.get(&host.name).cloned().unwrap_or_default();
-        let found = observe::facts(&options.cluster, fleet, FACTS_LIMIT, queries).await;
-        let taken = preflight::taken(&options.cluster, &found.facts);
+        let mut asked = fleet.links.clone();
+        asked.retain(|host, _| of_new.contains_key(host));
+        let answers = observe::ask_facts(&options.cluster, &asked, FACTS_LIMIT, queries).await;
+        let mut facts = fleet_facts.facts.clone();
+        facts.extend(observe::told(fleet, answers).facts);
+        let taken = preflight::taken(&options.cluster, &facts);
         if !taken.is_empty() {
             return Err(Error::NotReady(taken));
         }

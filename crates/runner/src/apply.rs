@@ -26,7 +26,7 @@ use crate::journal::Journal;
 use crate::lock::{Keeper, fence, give_back, granted, next_token, release};
 use crate::moving::under_way;
 use crate::passes::{Passes, selected};
-use crate::progress::{Noted, addressed, ends};
+use crate::progress::{Noted, addressed, ends, take_untouched};
 use crate::renew::Renew;
 use crate::settle::{Settle, settle};
 use crate::state::keepers;
@@ -118,7 +118,7 @@ pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan
     plan.remarks.extend(notes);
     announce(options, &mut plan, &fleet_facts);
     at_hand(&fleet.links, &plan, options.engines.as_ref()).await?;
-    maintenance::allows(&options.cluster, &plan, fleet).await?;
+    maintenance::allows(&options.cluster, &plan, &fleet_facts.facts)?;
     Ok(Planned { plan, generation: state.generation, facts: fleet_facts.facts })
 }
 
@@ -274,13 +274,14 @@ async fn locked(
     let (mut plan, partly) = selected(full, &options.selection);
     announce(options, &mut plan, fleet_facts);
     at_hand(&fleet.links, &plan, options.engines.as_ref()).await?;
-    maintenance::allows(&options.cluster, &plan, fleet).await?;
+    maintenance::allows(&options.cluster, &plan, &fleet_facts.facts)?;
     let noted = Noted {
         token,
         run: journal.run.clone(),
         holder: options.holder.clone(),
         generation: state.generation,
         at_ms: observe::now_ms(),
+        keepers: keepers.clone(),
     };
     if let Some(saved) = &options.saved
         && saved.steps != plan.steps
@@ -322,8 +323,11 @@ async fn locked(
     let Passes { fleet, fleet_facts, partly, outcomes, .. } = passes;
     // A run that was stopped stays noted, also on hosts that have nothing left to do: until the others are as far, an address
     // that has moved may still be answered at its old place.
+    let mut untouched = BTreeMap::new();
     if !declined && !*options.stop.borrow() {
-        noted.end(&fleet.links, &ends(&fleet_facts.facts, &outcomes, &partly, state.generation)).await;
+        let mut ends = ends(&fleet_facts.facts, &outcomes, &partly, state.generation);
+        untouched = take_untouched(&mut ends, &outcomes, &keepers);
+        noted.end(&fleet.links, &ends).await;
         noted.addressed(&fleet.links, &addressed(&options.cluster, &fleet_facts.facts, &outcomes, &partly)).await;
     }
     let all_done = outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. }));
@@ -339,8 +343,8 @@ async fn locked(
     let touched = part.then(|| outcomes.keys().filter_map(|id| id.split('/').next().map(str::to_owned)).collect());
     // Once all is done, nobody is served at a former address.
     let moving = between.filter(|_| !all_done);
-    let health =
-        settle(options, fleet, token, Settle { unchanged: outcomes.is_empty(), patience, touched, moving }).await;
+    let wanted = Settle { unchanged: outcomes.is_empty(), patience, touched, moving, untouched };
+    let health = settle(options, fleet, token, wanted).await;
     Ok(Report {
         run: journal.run.clone(),
         directory: journal.directory.clone(),

@@ -1,12 +1,12 @@
 //! Carrying the steps of a plan out: each as soon as those that it needs are done, disruptive ones one at a time and
 //! only when the quorum guard agrees.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName};
-use planner::guard::{doubts, guard, will_end};
+use planner::guard::{doubts, guard, while_waiting, will_end, witnesses};
 use planner::health::{Snapshot, probes};
 use planner::{Plan, Step};
 use time::OffsetDateTime;
@@ -205,15 +205,17 @@ async fn after_needs(
 async fn wait_for_guard(run: &Run, step: &Step) -> Result<(), Note> {
     let deadline = Instant::now() + GUARD_PATIENCE;
     let (mut said, mut doubted) = (None, None);
+    let disturbed = step.disturbed(&run.cluster);
+    let asked = witnesses(&run.cluster, &disturbed, &step.host);
     loop {
         if *run.stop.borrow() {
             return Err(Note::new("run-stopped"));
         }
-        let (reports, absent) = probe_all(run).await;
+        let (reports, absent) = probe(run, &asked).await;
         let seen = Snapshot { cluster: &run.cluster, reports: &reports, absent: &absent, moving: None };
         let doubt = doubts(seen, &step.component, &step.host);
         doubted = doubt.as_ref().map(|_| doubted.unwrap_or_else(Instant::now));
-        match step.disturbed(&run.cluster).iter().try_for_each(|component| guard(seen, component, &step.host)) {
+        match disturbed.iter().try_for_each(|component| guard(seen, component, &step.host)) {
             Ok(()) => match doubt.zip(doubted) {
                 Some((note, since)) if since.elapsed() < GUARD_DOUBT => run.waits(step, note, &mut said),
                 _ => return Ok(()),
@@ -221,7 +223,7 @@ async fn wait_for_guard(run: &Run, step: &Step) -> Result<(), Note> {
             Err(note) if !will_end(&note) && (Instant::now() >= deadline || lacks_absent(&note, &absent)) => {
                 return Err(note);
             }
-            Err(note) => run.waits(step, note, &mut said),
+            Err(note) => run.waits(step, while_waiting(note), &mut said),
         }
         tokio::time::sleep(GUARD_PAUSE).await;
     }
@@ -234,9 +236,13 @@ fn lacks_absent(refusal: &Note, absent: &BTreeMap<HostName, Note>) -> bool {
     !absent.is_empty() && down.split(", ").all(|host| absent.contains_key(&HostName::from(host)))
 }
 
-async fn probe_all(run: &Run) -> (BTreeMap<HostName, Vec<ProbeReport>>, BTreeMap<HostName, Note>) {
+async fn probe(
+    run: &Run,
+    hosts: &BTreeSet<HostName>,
+) -> (BTreeMap<HostName, Vec<ProbeReport>>, BTreeMap<HostName, Note>) {
     let answers = ask(&run.links, Duration::from_secs(4), |name| {
-        Some(Request::Probe { probes: probes(&run.cluster, run.cluster.host(name)?) })
+        let host = run.cluster.host(name).filter(|_| hosts.contains(name))?;
+        Some(Request::Probe { probes: probes(&run.cluster, host) })
     })
     .await;
     let (mut reports, mut absent) = (BTreeMap::new(), run.absent.clone());

@@ -55,7 +55,9 @@ pub struct Keeper {
 }
 
 impl Keeper {
-    pub fn start(links: BTreeMap<HostName, Link>, keepers: Vec<HostName>, token: u64) -> Self {
+    pub fn start(mut links: BTreeMap<HostName, Link>, keepers: Vec<HostName>, token: u64) -> Self {
+        // The others have the token, and no grant that could expire.
+        links.retain(|host, _| keepers.contains(host));
         let lost = Arc::new(AtomicBool::new(false));
         let flag = Arc::clone(&lost);
         let task = tokio::spawn(async move {

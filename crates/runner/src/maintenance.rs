@@ -10,7 +10,7 @@ use planner::guard::beside_maintenance;
 use planner::health::{Snapshot, leads, probes};
 use wire::maintenance::{Maintained, Maintenance};
 use wire::replication::RELIEF;
-use wire::{Note, ProbeKind, RELIEVABLE, Reply, Request};
+use wire::{Facts, Note, ProbeKind, RELIEVABLE, Reply, Request};
 
 use crate::fleet::Fleet;
 use crate::observe::now_ms;
@@ -50,7 +50,7 @@ pub async fn note(fleet: &mut Fleet, hosts: &[Maintained]) -> Result<(), Error> 
 /// Refuses where something that works now would not without these hosts. Who is in maintenance already may be stopped at any
 /// moment, too.
 pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
-    let mut others = stoppable(fleet).await;
+    let mut others = stoppable(listed(fleet).await);
     others.retain(|other| !hosts.contains(other) && cluster.host(other).is_some());
     match remove::spare(cluster, &[hosts, &others].concat(), fleet).await {
         Err(Error::Noted(why)) if !others.is_empty() => {
@@ -62,17 +62,13 @@ pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> 
 }
 
 /// Refuses a plan whose restarts rely on a host in maintenance. One that is off already is seen by the guard of each step.
-pub(crate) async fn allows(cluster: &Cluster, plan: &Plan, fleet: &mut Fleet) -> Result<(), Note> {
-    let mut restarts = plan.steps.iter().filter(|step| step.disturbs).peekable();
-    if restarts.peek().is_none() {
-        return Ok(());
-    }
-    let mut resting = stoppable(fleet).await;
-    resting.retain(|host| fleet.links.contains_key(host));
+pub(crate) fn allows(cluster: &Cluster, plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Result<(), Note> {
+    let mut resting = stoppable(Maintenance::latest(facts.values().map(|f| f.maintenance.clone())).hosts);
+    resting.retain(|host| facts.contains_key(host));
     if resting.is_empty() {
         return Ok(());
     }
-    restarts.try_for_each(|step| {
+    plan.steps.iter().filter(|step| step.disturbs).try_for_each(|step| {
         step.disturbed(cluster)
             .iter()
             .try_for_each(|component| beside_maintenance(cluster, &resting, component, &step.host))
@@ -80,8 +76,8 @@ pub(crate) async fn allows(cluster: &Cluster, plan: &Plan, fleet: &mut Fleet) ->
 }
 
 /// The hosts in maintenance, without those that are merely drained.
-async fn stoppable(fleet: &mut Fleet) -> Vec<HostName> {
-    listed(fleet).await.into_iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect()
+fn stoppable(listed: Vec<Maintained>) -> Vec<HostName> {
+    listed.into_iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect()
 }
 
 /// Has Kubernetes move the pods of those of these hosts that are its nodes and were reached, one node after another.

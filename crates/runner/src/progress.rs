@@ -21,6 +21,8 @@ pub struct Noted {
     pub holder: String,
     pub generation: u64,
     pub at_ms: i64,
+    /// They note it without a step too: a majority of them tells that it is under way.
+    pub keepers: Vec<HostName>,
 }
 
 impl Noted {
@@ -35,7 +37,11 @@ impl Noted {
             steps: steps(host),
             under_way: false,
         };
-        ask(links, LIMIT, |host| Some(Request::Begin { token: self.token, begun: begun(host) })).await;
+        let told = |host: &HostName| {
+            let begun = Some(begun(host)).filter(|it| !it.steps.is_empty() || self.keepers.contains(host))?;
+            Some(Request::Begin { token: self.token, begun })
+        };
+        ask(links, LIMIT, told).await;
     }
 
     /// Tells the hosts that know the addresses, and not yet all else.
@@ -92,6 +98,20 @@ pub fn ends(
     facts.iter().filter(|(host, facts)| !undone(host) && news(facts)).map(|(host, _)| end(host)).collect()
 }
 
+/// Takes the hosts out of `ends` that had no step and keep no lock: they hear of the generation with the last look.
+pub fn take_untouched(
+    ends: &mut BTreeMap<HostName, Option<u64>>,
+    outcomes: &BTreeMap<String, StepOutcome>,
+    keepers: &[HostName],
+) -> BTreeMap<HostName, u64> {
+    let touched: BTreeSet<&str> = outcomes.keys().filter_map(|id| id.split('/').nth(1)).collect();
+    let untouched = |host: &HostName| !touched.contains(host.as_str()) && !keepers.contains(host);
+    let whole = ends.iter().filter_map(|(host, generation)| Some((host.clone(), (*generation)?)));
+    let taken: BTreeMap<_, _> = whole.filter(|(host, _)| untouched(host)).collect();
+    ends.retain(|host, _| !taken.contains_key(host));
+    taken
+}
+
 #[cfg(test)]
 mod tests {
     use wire::Note;
@@ -110,6 +130,15 @@ mod tests {
                 .into();
         assert_eq!(addressed(&cluster, &facts, &outcomes, &BTreeSet::new()), ["a".into()].into());
         assert_eq!(addressed(&cluster, &facts, &outcomes, &["a".into()].into()), BTreeSet::new());
+    }
+
+    #[test]
+    fn a_host_without_a_step_and_without_the_lock_is_untouched() {
+        let done = BTreeMap::from([("web/worked/run".to_owned(), StepOutcome::Done { changed: vec![], took_ms: 1 })]);
+        let hosts = [("keeper", Some(3)), ("worked", Some(3)), ("left-out", None), ("idle", Some(3))];
+        let mut ends = hosts.map(|(host, generation)| (HostName::from(host), generation)).into();
+        assert_eq!(take_untouched(&mut ends, &done, &["keeper".into()]), [("idle".into(), 3)].into());
+        assert_eq!(ends.keys().map(HostName::as_str).collect::<Vec<_>>(), ["keeper", "left-out", "worked"]);
     }
 
     #[test]

@@ -1,13 +1,13 @@
 //! The end of a run: the cluster is seen to work, and the lock is given up with the last look.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use model::{Cluster, HostName};
-use planner::health::Health;
-use wire::{LockRequest, Note, Request};
+use planner::health::{Health, leads};
+use wire::{Note, Reply, Request};
 
 use crate::apply::{ApplyOptions, tell};
 use crate::fleet::{Fleet, ask};
@@ -32,38 +32,58 @@ pub struct Settle {
     pub touched: Option<BTreeSet<String>>,
     /// The cluster with the former addresses too, where virtual IPs were to move.
     pub moving: Option<Cluster>,
+    /// Hosts that the run had no use for, and the generation that they hear of with the first look.
+    pub untouched: BTreeMap<HostName, u64>,
 }
+
+type Answers = BTreeMap<HostName, Result<Reply, Note>>;
 
 /// Sees the cluster work, and gives up the lock with the last look.
 pub async fn settle(options: &ApplyOptions, fleet: &mut Fleet, token: u64, wanted: Settle) -> Health {
-    let Settle { unchanged, patience, touched, moving } = wanted;
+    let Settle { unchanged, patience, touched, moving, untouched } = wanted;
     let probing = Probing { cluster: &options.cluster, moving: moving.as_ref() };
     let begun = Instant::now();
     let (mut deadline, mut copied, mut healed) = (begun + patience, false, None);
     let (links, mut released, mut said) = (fleet.links.clone(), false, false);
-    // A run that changed nothing needs a single look: the lock goes with it.
-    let look = |finish: bool| {
-        let (links, probing) = (&links, &probing);
-        let request = move |name: &_| {
-            let probes = probing.probes(name)?;
-            Some(if finish {
-                Request::Finish { probes, lock: LockRequest::Release { token } }
-            } else {
-                Request::Probe { probes }
-            })
-        };
-        async move { tokio::join!(ask(links, Duration::from_secs(10), request), probing.clients_here()) }
+    // A run that changed nothing needs a single look: the lock goes with it. Who is among the `known` is not asked.
+    let look = |finish: bool, first: bool, mut known: Answers| {
+        let (links, probing, untouched) = (&links, &probing, &untouched);
+        async move {
+            let request = |name: &HostName| {
+                let probes = probing.probes(name).filter(|_| !known.contains_key(name))?;
+                let generation = untouched.get(name).copied().filter(|_| first);
+                Some(match finish || generation.is_some() {
+                    true => Request::Finish { probes, token, generation },
+                    false => Request::Probe { probes },
+                })
+            };
+            let (answers, here) = tokio::join!(ask(links, Duration::from_secs(10), request), probing.clients_here());
+            known.extend(answers);
+            (known, here)
+        }
     };
-    let mut looks = FuturesUnordered::from_iter([look(unchanged)]);
+    let mut looks = FuturesUnordered::from_iter([look(unchanged, true, Answers::new())]);
+    // `None` until the untouched hosts have answered.
+    let mut calm = untouched.is_empty().then(Answers::new);
     loop {
+        let eager = looks.len() < LOOKS && begun.elapsed() < EAGER && (released || !unchanged) && calm.is_some();
         let next = tokio::select! {
             Some(seen) = looks.next() => Some(seen),
-            () = tokio::time::sleep(NEXT_LOOK), if looks.len() < LOOKS && begun.elapsed() < EAGER && (released || !unchanged) => None,
+            () = tokio::time::sleep(NEXT_LOOK), if eager => None,
         };
         let Some((answers, here)) = next else {
-            looks.push(look(false));
+            looks.push(look(false, false, calm.clone().unwrap_or_default()));
             continue;
         };
+        let known = calm.get_or_insert_with(|| {
+            let mut theirs = answers.clone();
+            theirs.retain(|host, answer| untouched.contains_key(host) && is_calm(answer));
+            theirs
+        });
+        // What takes so long may have to do with them after all.
+        if begun.elapsed() >= EAGER {
+            known.clear();
+        }
         fleet.miss(&answers);
         released |= unchanged && !grants(answers.clone()).is_empty();
         let seen = probing.health(fleet, answers, &here);
@@ -90,7 +110,9 @@ pub async fn settle(options: &ApplyOptions, fleet: &mut Fleet, token: u64, wante
         }
         if works || Instant::now() >= deadline || *options.stop.borrow() {
             if !released {
-                release(&fleet.links, token).await;
+                let mut rest = fleet.links.clone();
+                rest.retain(|host, _| !untouched.contains_key(host));
+                release(&rest, token).await;
             }
             return seen;
         }
@@ -106,9 +128,14 @@ pub async fn settle(options: &ApplyOptions, fleet: &mut Fleet, token: u64, wante
         }
         if looks.is_empty() {
             tokio::time::sleep(if begun.elapsed() < EAGER { SETTLE_PAUSE } else { NEXT_LOOK }).await;
-            looks.push(look(unchanged && !released));
+            looks.push(look(unchanged && !released, false, known.clone()));
         }
     }
+}
+
+/// Whether all is well on a host, and it leads nothing that may move while the others settle.
+fn is_calm(answer: &Result<Reply, Note>) -> bool {
+    matches!(answer, Ok(Reply::Finished { reports, .. }) if reports.iter().all(|r| r.ok) && leads(reports).is_empty())
 }
 
 /// A host that is getting a copy of the data, which takes as long as they are large.

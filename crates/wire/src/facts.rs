@@ -10,6 +10,7 @@ use crate::disk::Disk;
 use crate::external::{ExternalFacts, ExternalServer, ExternalTrouble};
 use crate::firewall::{Opening, Refusal};
 use crate::lock::LockHolder;
+use crate::maintenance::Maintenance;
 use crate::note::Note;
 use crate::replication::Status;
 use crate::state::{ClusterState, JournalEntry, Progress};
@@ -58,6 +59,8 @@ pub struct Facts {
     pub unfinished: Vec<JournalEntry>,
     #[serde(default)]
     pub progress: Progress,
+    #[serde(default)]
+    pub maintenance: Maintenance,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

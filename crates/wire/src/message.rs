@@ -40,10 +40,11 @@ pub enum Request {
         probes: Vec<Probe>,
     },
     Lock(LockRequest),
-    /// Run the probes once and give up the lock in the same round trip.
+    /// Run the probes once and give up the lock in the same round trip; with a generation, [`Request::End`] comes first.
     Finish {
         probes: Vec<Probe>,
-        lock: LockRequest,
+        token: u64,
+        generation: Option<u64>,
     },
     /// Keep this state; refused when the host already has a later generation.
     Store {

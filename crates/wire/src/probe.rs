@@ -208,6 +208,11 @@ impl ProbeKind {
     pub fn tells_who_leads(&self) -> bool {
         matches!(self, Self::Reached { .. } | Self::Holds { .. } | Self::Etcd { .. } | Self::Service { .. })
     }
+
+    /// Whether its readings decide if a component counts on other hosts: by [`BEHIND`], or for lack of [`AWAITED`].
+    pub fn tells_of_others(&self) -> bool {
+        matches!(self, Self::Brick | Self::Mount | Self::Expected { .. } | Self::Service { .. })
+    }
 }
 
 /// The reading of a member that serves: who is to belong to its cluster, and does not yet.

@@ -123,6 +123,10 @@ note-unit-failed = { $unit } did not { $verb }: { $log }
 note-withdraw-other-cluster = this host belongs to the cluster { $cluster }, not to { $asked }; nothing was removed
 note-guard-restoring = { $what } is being restored on { $host }: { $component } there restarts when that has ended
 note-guard-doubts = { $component } seems to be down: checking again before it restarts on { $host }
+note-guard-waits = { $down ->
+        [none] { $capability } would be down during the restart
+       *[other] { $capability } needs { $down } during the restart
+    }
 note-guard-refused = { $component } on { $host } was not changed: while it restarts, { $capability } would be down (already down: { $down }). Bring that back, then run apply again
 
 ## How groups come and go

@@ -123,6 +123,10 @@ note-unit-failed = { $unit } { $verb }失败：{ $log }
 note-withdraw-other-cluster = 这台主机属于集群 { $cluster }，不属于 { $asked }；未移除任何内容
 note-guard-restoring = { $host } 上正在恢复 { $what }：恢复结束后才会重启那里的 { $component }
 note-guard-doubts = { $component } 似乎已不可用：在 { $host } 上重启它之前先再次检查
+note-guard-waits = { $down ->
+        [none] 重启期间{ $capability }会不可用
+       *[other] 重启期间{ $capability }需要 { $down }
+    }
 note-guard-refused = 没有改动 { $host } 上的 { $component }：它重启期间，{ $capability }会不可用（已故障：{ $down }）。请先恢复，再运行 apply
 
 ## 成员的加入与恢复
