@@ -1,23 +1,17 @@
 //! Plans carried out on simulated hosts, step by step as `runner` does it, and cut off where a test says.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use components::{AGENT_CONFIGURATION, AGENT_UNIT, server};
-use model::{Cluster, Host, HostName};
+use model::{Cluster, HostName};
 use planner::preflight::refusals;
 use planner::select::Selection;
 use planner::steps::{Comparisons, plan};
 use planner::{Plan, Step, check, desired};
-use secret::Secret;
-use wire::facts::EtcdMember;
-use wire::state::ClusterSecrets;
-use wire::{Change, ClusterState, Comparison, Difference, Fact, FactQuery, Facts, Resource, UnitEffect, UnitFacts};
 
-use crate::database::{Database, Mode, State};
-use crate::etcd::{Refused, World};
+use crate::database::{Database, State};
+use crate::etcd::{Refused, UNIT, World};
+use crate::guard::Guard;
 
-const UNIT: &str = "etcd.service";
-const ENVIRONMENT: &str = "file:/etc/quorate/etcd/etcd.env";
 const RECOVERY: &str = "unit:quorate-galera-recover.service";
 /// Moments in which every server that can join has joined.
 const A_WHILE: usize = 12;
@@ -41,7 +35,10 @@ pub struct Site {
     /// The components in whose steps strikes come; empty: all.
     pub struck_in: &'static [&'static str],
     /// The file that was applied last, and the hosts that were taken out since.
-    applied: Option<(String, Vec<String>)>,
+    pub applied: Option<(String, Vec<String>)>,
+    /// The version of every package that the hosts' source has; above 0, runs are upgrades.
+    pub offered: usize,
+    pub guard: Guard,
     /// Of the present run.
     moment: usize,
     strike: Option<Strike>,
@@ -62,7 +59,7 @@ impl Site {
             self.world.machines.entry(host.name.clone()).or_default();
         }
         for round in 0..ROUNDS {
-            let facts: std::collections::BTreeMap<_, _> = cluster
+            let facts: BTreeMap<_, _> = cluster
                 .hosts
                 .iter()
                 .filter(|h| !self.world.machines[&h.name].off)
@@ -72,11 +69,13 @@ impl Site {
             let absent = absent.map(|h| (h.name.clone(), wire::Note::new("ssh-timeout"))).collect();
             let refused = refusals(&cluster, &facts, None, &Selection::default());
             let said: Vec<String> = refused.iter().map(|f| f.note.to_string()).collect();
-            let parts = desired::parts(&cluster, &facts, None, desired::Supply::Packages);
+            let supply = if self.offered > 0 { desired::Supply::Newest } else { desired::Supply::Packages };
+            let parts = desired::parts(&cluster, &facts, None, supply);
+            self.guard.learn(&parts);
             let wanted = desired::per_host(&parts);
             let observed =
                 wanted.iter().map(|(host, list)| (host.clone(), list.iter().map(|r| self.compare(host, r)).collect()));
-            let (observed, supply) = (observed.collect(), desired::Supply::Packages);
+            let observed = observed.collect();
             let seen = Comparisons { facts: &facts, observed: &observed, absent: &absent, recover_with: None, supply };
             let plan = plan(&cluster, seen);
             assert_eq!(check::check(&plan), []);
@@ -116,7 +115,7 @@ impl Site {
         }
     }
 
-    fn coordinated(&self) -> bool {
+    pub fn coordinated(&self) -> bool {
         self.world.formed.iter().any(|cluster| self.world.quorum(*cluster))
     }
 
@@ -188,6 +187,7 @@ impl Site {
             Some(Strike::Host(place, moment)) if moment == self.moment => {
                 let struck = cluster.hosts[place % cluster.hosts.len()].name.clone();
                 self.log.push(format!("  {struck} loses its power before {before}"));
+                self.guard.outdated = true;
                 if let Some(machine) = self.world.machines.get_mut(&struck) {
                     (machine.off, machine.running, machine.flag) = (true, false, None);
                     self.database.stop(&struck, false);
@@ -198,64 +198,6 @@ impl Site {
         Some(())
     }
 
-    fn facts(&self, cluster: &Cluster, host: &Host) -> Facts {
-        let machine = &self.world.machines[&host.name];
-        let answer = |query: &FactQuery| match query {
-            FactQuery::Unit(_) => {
-                let active = if machine.running { "active" } else { "inactive" };
-                Fact::Unit(UnitFacts { exists: true, enabled: true, active: active.to_owned() })
-            }
-            FactQuery::Exists(path) if path.ends_with("member") => Fact::Exists(machine.data.is_some()),
-            FactQuery::Exists(_) => Fact::Exists(true),
-            FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(match self.world.answers(&host.name) {
-                Some(cluster) => Ok(self.world.clusters[cluster].1.iter().map(member).collect()),
-                None => Err("nobody answers".to_owned()),
-            }),
-            FactQuery::Galera => Fact::Galera(self.database.position(&host.name)),
-            FactQuery::Replication => {
-                Fact::Replication(Box::new(self.database.replica(&host.name, self.coordinated())))
-            }
-            FactQuery::OtherServer { .. } | FactQuery::Kernel { .. } => Fact::Obstacle(None),
-            other => panic!("what does a host answer to {other:?}?"),
-        };
-        let state = self.applied.as_ref().filter(|_| !machine.made.is_empty());
-        Facts {
-            answers: desired::queries(cluster, host).iter().map(|q| (q.key(), answer(q))).collect(),
-            came_up: machine.came_up.iter().map(|unit| (*unit).to_owned()).collect(),
-            owned: machine.made.keys().cloned().collect(),
-            state: state.map(|(text, left)| kept(text, left)),
-            ..Facts::default()
-        }
-    }
-
-    fn compare(&self, host: &HostName, resource: &Resource) -> Comparison {
-        let (machine, key) = (&self.world.machines[host], resource.key());
-        let differs = |aspect: &str, before: &str, after: &str| {
-            let change = Change { aspect: aspect.to_owned(), before: before.to_owned(), after: after.to_owned() };
-            Difference::Differs(vec![change])
-        };
-        let server = self.database.servers.get(host).cloned().unwrap_or_default();
-        let difference = match (resource, machine.made.get(&key)) {
-            (Resource::Unit { name, .. } | Resource::Piloted { unit: name, .. }, _) if name == server::UNIT => {
-                match (server.runs(), server.owes_restart) {
-                    (false, _) => differs("active", "inactive", "active"),
-                    (true, true) => differs("owes", "restart", ""),
-                    (true, false) => Difference::None,
-                }
-            }
-            (Resource::Unit { name, .. }, Some(_)) if name == AGENT_UNIT && server.agent_owes_restart => {
-                differs("owes", "restart", "")
-            }
-            (Resource::Unit { name, .. }, Some(_)) if name == UNIT && !machine.running => {
-                differs("active", "inactive", "active")
-            }
-            (_, None) => Difference::Missing,
-            (_, Some(made)) if *made == content(resource) => Difference::None,
-            (_, Some(made)) => differs("content", made, &content(resource)),
-        };
-        Comparison { key, difference, drift: false }
-    }
-
     fn carry_out(&mut self, cluster: &Cluster, plan: &Plan) {
         let (mut open, mut awaited): (Vec<&Step>, Vec<&Step>) = (plan.steps.iter().collect(), vec![]);
         let (mut done, mut failed) = (BTreeSet::new(), BTreeSet::new());
@@ -264,7 +206,9 @@ impl Site {
             for step in std::mem::take(&mut open) {
                 if step.blocked.is_some() || step.needs.iter().any(|n| failed.contains(n)) {
                     failed.insert(step.id.clone());
-                } else if !step.needs.iter().all(|n| done.contains(n)) {
+                } else if !step.needs.iter().all(|n| done.contains(n))
+                    || (step.disturbs && (awaited.iter().any(|other| other.disturbs) || !self.agrees(cluster, step)))
+                {
                     open.push(step);
                 } else {
                     match self.act(cluster, step) {
@@ -315,121 +259,9 @@ impl Site {
         Some(Ok(()))
     }
 
-    fn effect(&mut self, cluster: &Cluster, host: &HostName, resource: &Resource) -> Refused {
-        self.on_database(host, resource)?;
-        match resource {
-            Resource::TakeBack { key } => drop(self.world.machines.get_mut(host).unwrap().made.remove(key)),
-            Resource::Flag { path, content } if path.ends_with("etcd-bootstrap.env") => {
-                self.world.machines.get_mut(host).unwrap().flag = Some(content.clone());
-            }
-            Resource::Unit { name, active: false, .. } if name == UNIT => self.world.stop(host),
-            Resource::Unit { name, .. } if name == UNIT => {
-                let made = &self.world.machines[host].made;
-                let value = |name: &str| {
-                    let text = made.get(ENVIRONMENT).map_or("", String::as_str);
-                    text.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix('=')).unwrap_or_default().to_owned()
-                };
-                let (url, members) = (value("ETCD_INITIAL_ADVERTISE_PEER_URLS"), value("ETCD_INITIAL_CLUSTER"));
-                if !self.world.machines[host].running {
-                    self.world.start(host, &url, &members)?;
-                }
-            }
-            Resource::EtcdMember { member, through, change, .. } => {
-                let at = |address: &std::net::SocketAddr| {
-                    cluster.hosts.iter().find(|h| h.address == address.ip()).map(|h| h.name.clone())
-                };
-                let through: Vec<_> = through.iter().filter_map(at).collect();
-                return self.world.change(&HostName::from(member.as_str()), &through, change);
-            }
-            _ => {}
-        }
-        if !resource.is_act() {
-            let made = &mut self.world.machines.get_mut(host).unwrap().made;
-            made.insert(resource.key(), content(resource));
-        }
-        Ok(())
-    }
-
-    fn on_database(&mut self, host: &HostName, resource: &Resource) -> Refused {
-        let database = &mut self.database;
-        match resource {
-            Resource::File { path, content, .. } => {
-                let before = self.world.machines[host].made.get(&resource.key()).cloned();
-                let change = |before| Change { aspect: "content".to_owned(), before, after: content.clone() };
-                let changes: Vec<_> = before.map(change).into_iter().collect();
-                let mut touches = resource.touched_by(&changes).iter();
-                if touches.any(|touch| touch.unit == server::UNIT && touch.effect == UnitEffect::Restart) {
-                    database.server(host).owes_restart = true;
-                }
-                database.server(host).agent_owes_restart |= path.as_os_str() == AGENT_CONFIGURATION;
-                if path.ends_with("90-quorate-galera.cnf") {
-                    database.server(host).mode = Mode::Galera;
-                } else if path.ends_with("90-quorate-replication.cnf") {
-                    database.server(host).mode = Mode::Replicated;
-                }
-            }
-            Resource::Flag { path, .. } if !path.ends_with("etcd-bootstrap.env") => database.server(host).flag = true,
-            Resource::Unit { name, active: false, .. } if name == server::UNIT => database.stop(host, true),
-            Resource::Unit { name, .. } | Resource::Piloted { unit: name, .. } if name == server::UNIT => {
-                let server = database.server(host);
-                if server.runs() && server.owes_restart {
-                    database.stop(host, true);
-                }
-                database.start(host);
-            }
-            Resource::Unit { name, .. } if name == AGENT_UNIT => {
-                let server = database.server(host);
-                server.agent_owes_restart = false;
-                // The agent of a replicated database stops a server that it has not started.
-                if server.mode == Mode::Replicated && server.state == State::Alone {
-                    let mut there = self.world.machines.values().filter(|machine| !machine.off);
-                    let ready = server.writes.is_none() || there.all(|machine| machine.came_up.contains(UNIT));
-                    assert!(ready, "the only database stops before etcd has grown:\n{}", self.log.join("\n"));
-                    database.stop(host, true);
-                }
-            }
-            Resource::Kill { .. } => database.stop(host, false),
-            Resource::GaleraSeed { members, .. } => database.seed(host, members)?,
-            Resource::SqlSchema { name, .. } if name == "platform" => database.make_schema(host)?,
-            _ => {}
-        }
-        Ok(())
-    }
-
     /// How many writes each server has that serves with the others.
     pub fn copies(&self) -> Vec<Option<usize>> {
         let serving = [self.database.those(State::Alone), self.database.those(State::Member)].concat();
         serving.iter().map(|host| self.database.servers[host].writes).collect()
     }
-}
-
-fn content(resource: &Resource) -> String {
-    match resource {
-        Resource::File { content, .. } => content.clone(),
-        other => serde_json::to_string(other).unwrap(),
-    }
-}
-
-fn member(peer: &crate::etcd::Peer) -> EtcdMember {
-    EtcdMember {
-        id: peer.id.to_string(),
-        name: peer.name.clone(),
-        peer_urls: vec![peer.url.clone()],
-        client_urls: if peer.started { vec![peer.url.clone()] } else { vec![] },
-        learner: peer.learner,
-    }
-}
-
-fn kept(file: &str, left: &[String]) -> ClusterState {
-    let secrets = ClusterSecrets {
-        root_certificate: String::new(),
-        intermediate_certificate: String::new(),
-        intermediate_key: Secret::new(String::new()),
-        next_authority: None,
-        passwords: std::collections::BTreeMap::new(),
-        backup: None,
-    };
-    let (cluster, file) = ("sim".to_owned(), file.to_owned());
-    let (left, leaving) = (left.to_vec(), vec![]);
-    ClusterState { cluster, generation: 1, file, previous: None, secrets, engines: None, left, leaving }
 }

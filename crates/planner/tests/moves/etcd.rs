@@ -6,6 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use model::HostName;
 use wire::EtcdChange;
 
+pub const UNIT: &str = "etcd.service";
+
 /// A member as the cluster knows it.
 #[derive(Clone, Debug)]
 pub struct Peer {
@@ -28,6 +30,8 @@ pub struct Data {
 pub struct Machine {
     pub off: bool,
     pub running: bool,
+    /// It runs with an older program or configuration than the host has.
+    pub owes_restart: bool,
     pub data: Option<Data>,
     /// What the next start is told beside its configuration.
     pub flag: Option<String>,
@@ -94,7 +98,7 @@ impl World {
             }
         };
         let (machine, peers) = (self.machines.get_mut(host).unwrap(), &mut self.clusters[data.cluster].1);
-        (machine.data, machine.running) = (Some(data), true);
+        (machine.data, machine.running, machine.owes_restart) = (Some(data), true, false);
         peers.iter_mut().filter(|p| p.id == data.id).for_each(|p| (p.name, p.started) = (host.to_string(), true));
         if self.quorum(data.cluster) {
             self.formed.insert(data.cluster);

@@ -1,4 +1,4 @@
-//! Whole changes of a cluster's members without any host: founding, growing, shrinking, new disks. At any moment a host may
+//! Whole changes of a cluster's members without any host: founding, growing, shrinking, new disks, upgrades. At any moment a host may
 //! lose its power or the operator's program be killed; the next runs end what was begun, and all the time there is one etcd,
 //! and one database with every acknowledged write.
 
@@ -8,6 +8,8 @@ mod carry;
 mod database;
 mod etcd;
 mod galera;
+mod guard;
+mod hosts;
 mod replicated;
 
 use carry::{Site, Strike};
@@ -92,19 +94,22 @@ fn bring(mut site: Site, kind: Kind, stage: usize, strikes: &[Strike]) -> Site {
     site
 }
 
-/// Every moment of the first run at each of these stages, each host of it, and the operator. A proof tries each moment, any
-/// other run one in `few`: which, belongs to the commit.
-fn walk(mut site: Site, kind: Kind, stages: std::ops::Range<usize>, few: usize) {
+/// Every moment of a run, each host of it, and the operator. A proof tries each moment, any other run one in `few`: which,
+/// belongs to the commit.
+fn strikes(moments: usize, hosts: usize, few: usize) -> impl Iterator<Item = Strike> {
     let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse::<usize>().ok());
     let step = if std::env::var_os("QUORATE_PROOF").is_some() { 1 } else { few };
     let first = 1 + number("QUORATE_SEED").unwrap_or_default() % step;
+    let at = move |moment| (0..hosts).map(move |host| Strike::Host(host, moment)).chain([Strike::Operator(moment)]);
+    (first..=moments).step_by(step).flat_map(at)
+}
+
+/// Strikes the first run at each of these stages.
+fn walk(mut site: Site, kind: Kind, stages: std::ops::Range<usize>, few: usize) {
     for stage in stages {
         let whole = next(site.clone(), kind, stage, &[]);
-        for moment in (first..=whole.longest).step_by(step) {
-            let hosts = (0..STAGES[stage].len()).map(|host| Strike::Host(host, moment));
-            for strike in hosts.chain([Strike::Operator(moment)]) {
-                next(site.clone(), kind, stage, &[strike]);
-            }
+        for strike in strikes(whole.longest, STAGES[stage].len(), few) {
+            next(site.clone(), kind, stage, &[strike]);
         }
         site = whole;
     }
@@ -149,6 +154,41 @@ fn a_removal_is_ended_after_any_one_loss_at_any_moment() {
             }
         }
     }
+}
+
+/// Three hosts whose package source has newer engines.
+fn before_an_upgrade(kind: Kind) -> Site {
+    let mut site = (0..2).fold(Site::default(), |site, stage| next(site, kind, stage, &[]));
+    // Those of the single host.
+    (site.offered, site.guard.outages) = (1, 0);
+    site
+}
+
+#[test]
+fn an_upgrade_ends_after_any_one_loss_and_no_restart_takes_a_quorum_away() {
+    for kind in [Kind::Galera, Kind::Replication] {
+        let site = before_an_upgrade(kind);
+        let moments = bring(site.clone(), kind, 1, &[]).longest;
+        for strike in strikes(moments, STAGES[1].len(), 2) {
+            let upgraded = bring(site.clone(), kind, 1, &[strike]);
+            let log = upgraded.log.join("\n");
+            assert_eq!(upgraded.guard.outages, 0, "{log}");
+            for (host, machine) in &upgraded.world.machines {
+                let server = upgraded.database.servers.get(host).filter(|server| server.runs());
+                assert_eq!(machine.made["package:etcd-server"], "1", "{log}");
+                assert!(server.is_none() || machine.made["package:mariadb-server"] == "1", "{log}");
+                assert!(!machine.owes_restart && server.is_none_or(|server| !server.owes_restart), "{log}");
+            }
+        }
+    }
+}
+
+#[test]
+fn without_the_guard_one_would() {
+    let mut site = before_an_upgrade(Kind::EtcdAlone);
+    site.guard.off = true;
+    let lost = |host| bring(site.clone(), Kind::EtcdAlone, 1, &[Strike::Host(host, 1)]).guard.outages;
+    assert_ne!((0..STAGES[1].len()).map(lost).sum::<usize>(), 0);
 }
 
 fn strike() -> impl Strategy<Value = Strike> {

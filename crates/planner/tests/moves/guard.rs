@@ -1,0 +1,70 @@
+//! The real guard over what probes would see of the simulated hosts, and what restarts cost.
+
+use std::collections::BTreeMap;
+
+use model::{Cluster, HostName};
+use planner::Step;
+use planner::desired::Part;
+use planner::guard::{guard, witnesses};
+use planner::health::{Snapshot, probes};
+use wire::{Probe, ProbeReport, Resource};
+
+use crate::carry::Site;
+use crate::database::State;
+use crate::etcd::UNIT;
+
+#[derive(Clone, Default)]
+pub struct Guard {
+    /// It agrees to everything: to see that the tests would notice.
+    pub off: bool,
+    /// A host was lost since it has looked, which nobody can foresee.
+    pub outdated: bool,
+    /// How often a restart took etcd's quorum or the last database server away.
+    pub outages: usize,
+    /// By component and host: it works once these are made.
+    units: BTreeMap<(&'static str, HostName), Vec<String>>,
+}
+
+impl Guard {
+    pub fn learn(&mut self, parts: &[Part]) {
+        let is_unit = |resource: &&Resource| matches!(resource, Resource::Unit { .. });
+        let units = |part: &Part| part.resources.iter().filter(is_unit).map(Resource::key).collect();
+        let of = |part: &Part| ((part.component.id(), part.host.clone()), units(part));
+        self.units = parts.iter().filter(|part| !part.once).map(of).collect();
+    }
+}
+
+impl Site {
+    pub fn agrees(&mut self, cluster: &Cluster, step: &Step) -> bool {
+        self.guard.outdated = false;
+        let disturbed = step.disturbed(cluster);
+        let mut reports = BTreeMap::new();
+        for host in witnesses(cluster, &disturbed, &step.host).into_iter().filter(|h| !self.world.machines[h].off) {
+            let seen = probes(cluster, cluster.host(&host).unwrap()).into_iter().map(|probe| self.probe(&host, probe));
+            reports.insert(host.clone(), seen.collect());
+        }
+        let seen = Snapshot { cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
+        let refused = disturbed.iter().find_map(|component| guard(seen, component, &step.host).err());
+        self.log.extend(refused.iter().map(|why| format!("  {} waits: {why}", step.id)));
+        refused.is_none() || self.guard.off
+    }
+
+    fn probe(&self, host: &HostName, Probe { component, name, .. }: Probe) -> ProbeReport {
+        let made = |key: &String| self.world.machines[host].made.contains_key(key);
+        // Some probes are of no component, and count in no rule.
+        let ok = components::of_leaf(&component).is_none_or(|of| match of.data_unit() {
+            Some(UNIT) => self.world.answers(host).is_some(),
+            Some(_) => self.database.serves(host),
+            None => self.guard.units[&(of.id(), host.clone())].iter().all(made),
+        });
+        ProbeReport { component, name, ok, note: None, readings: BTreeMap::new(), took_ms: 1 }
+    }
+
+    pub fn restarts(&mut self, stop: impl FnOnce(&mut Self)) {
+        let works = |site: &Self| [site.coordinated(), !site.database.those(State::Member).is_empty()];
+        let before = works(self);
+        stop(self);
+        let lost = before.into_iter().zip(works(self)).any(|(before, now)| before && !now);
+        self.guard.outages += usize::from(lost && !self.guard.outdated);
+    }
+}

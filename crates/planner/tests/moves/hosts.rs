@@ -1,0 +1,206 @@
+//! What a simulated host answers when it is looked at, and what a resource does to it.
+
+use components::{AGENT_CONFIGURATION, AGENT_UNIT, server};
+use model::{Cluster, Host, HostName};
+use planner::desired;
+use secret::Secret;
+use wire::facts::EtcdMember;
+use wire::state::ClusterSecrets;
+use wire::{Change, ClusterState, Comparison, Difference, Fact, FactQuery, Facts, Resource, UnitEffect, UnitFacts};
+
+use crate::carry::Site;
+use crate::database::{Mode, State};
+use crate::etcd::{Refused, UNIT};
+
+const ENVIRONMENT: &str = "file:/etc/quorate/etcd/etcd.env";
+
+impl Site {
+    pub fn facts(&self, cluster: &Cluster, host: &Host) -> Facts {
+        let machine = &self.world.machines[&host.name];
+        let answer = |query: &FactQuery| match query {
+            FactQuery::Unit(_) => {
+                let active = if machine.running { "active" } else { "inactive" };
+                Fact::Unit(UnitFacts { exists: true, enabled: true, active: active.to_owned() })
+            }
+            FactQuery::Exists(path) if path.ends_with("member") => Fact::Exists(machine.data.is_some()),
+            FactQuery::Exists(_) => Fact::Exists(true),
+            FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(match self.world.answers(&host.name) {
+                Some(cluster) => Ok(self.world.clusters[cluster].1.iter().map(member).collect()),
+                None => Err("nobody answers".to_owned()),
+            }),
+            FactQuery::Galera => Fact::Galera(self.database.position(&host.name)),
+            FactQuery::Replication => {
+                Fact::Replication(Box::new(self.database.replica(&host.name, self.coordinated())))
+            }
+            FactQuery::OtherServer { .. } | FactQuery::Kernel { .. } => Fact::Obstacle(None),
+            other => panic!("what does a host answer to {other:?}?"),
+        };
+        let state = self.applied.as_ref().filter(|_| !machine.made.is_empty());
+        Facts {
+            answers: desired::queries(cluster, host).iter().map(|q| (q.key(), answer(q))).collect(),
+            came_up: machine.came_up.iter().map(|unit| (*unit).to_owned()).collect(),
+            owned: machine.made.keys().cloned().collect(),
+            state: state.map(|(text, left)| kept(text, left)),
+            ..Facts::default()
+        }
+    }
+
+    pub fn compare(&self, host: &HostName, resource: &Resource) -> Comparison {
+        let (machine, key) = (&self.world.machines[host], resource.key());
+        let differs = |aspect: &str, before: &str, after: &str| {
+            let change = Change { aspect: aspect.to_owned(), before: before.to_owned(), after: after.to_owned() };
+            Difference::Differs(vec![change])
+        };
+        let server = self.database.servers.get(host).cloned().unwrap_or_default();
+        let difference = match (resource, machine.made.get(&key)) {
+            (Resource::Unit { name, .. } | Resource::Piloted { unit: name, .. }, _) if name == server::UNIT => {
+                match (server.runs(), server.owes_restart) {
+                    (false, _) => differs("active", "inactive", "active"),
+                    (true, true) => differs("owes", "restart", ""),
+                    (true, false) => Difference::None,
+                }
+            }
+            (Resource::Unit { name, .. }, Some(_)) if name == AGENT_UNIT && server.agent_owes_restart => {
+                differs("owes", "restart", "")
+            }
+            (Resource::Unit { name, .. }, Some(_)) if name == UNIT && !machine.running => {
+                differs("active", "inactive", "active")
+            }
+            (Resource::Unit { name, .. }, Some(_)) if name == UNIT && machine.owes_restart => {
+                differs("owes", "restart", "")
+            }
+            (_, None) => Difference::Missing,
+            (Resource::Package { newest: true, .. }, Some(made)) if *made != self.offered.to_string() => {
+                differs("version", made, &self.offered.to_string())
+            }
+            (Resource::Package { .. }, Some(_)) => Difference::None,
+            (_, Some(made)) if *made == content(resource) => Difference::None,
+            (_, Some(made)) => differs("content", made, &content(resource)),
+        };
+        Comparison { key, difference, drift: false }
+    }
+
+    pub fn effect(&mut self, cluster: &Cluster, host: &HostName, resource: &Resource) -> Refused {
+        self.on_database(host, resource)?;
+        match resource {
+            Resource::TakeBack { key } => drop(self.world.machines.get_mut(host).unwrap().made.remove(key)),
+            Resource::Flag { path, content } if path.ends_with("etcd-bootstrap.env") => {
+                self.world.machines.get_mut(host).unwrap().flag = Some(content.clone());
+            }
+            Resource::Unit { name, active: false, .. } if name == UNIT => self.world.stop(host),
+            Resource::Unit { name, .. } if name == UNIT => {
+                let made = &self.world.machines[host].made;
+                let value = |name: &str| {
+                    let text = made.get(ENVIRONMENT).map_or("", String::as_str);
+                    text.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix('=')).unwrap_or_default().to_owned()
+                };
+                let (url, members) = (value("ETCD_INITIAL_ADVERTISE_PEER_URLS"), value("ETCD_INITIAL_CLUSTER"));
+                if self.world.machines[host].running && self.world.machines[host].owes_restart {
+                    self.restarts(|site| site.world.stop(host));
+                }
+                if !self.world.machines[host].running {
+                    self.world.start(host, &url, &members)?;
+                }
+            }
+            Resource::EtcdMember { member, through, change, .. } => {
+                let at = |address: &std::net::SocketAddr| {
+                    cluster.hosts.iter().find(|h| h.address == address.ip()).map(|h| h.name.clone())
+                };
+                let through: Vec<_> = through.iter().filter_map(at).collect();
+                return self.world.change(&HostName::from(member.as_str()), &through, change);
+            }
+            _ => {}
+        }
+        if !resource.is_act() {
+            let package = matches!(resource, Resource::Package { .. }).then(|| self.offered.to_string());
+            let made = &mut self.world.machines.get_mut(host).unwrap().made;
+            made.insert(resource.key(), package.unwrap_or_else(|| content(resource)));
+        }
+        Ok(())
+    }
+
+    /// The host notes it before the change, so that no kill makes it forget.
+    fn owe_restarts(&mut self, host: &HostName, resource: &Resource) {
+        let Some(machine) = self.world.machines.get_mut(host) else { return };
+        let before = machine.made.get(&resource.key()).cloned();
+        let change = |before| Change { aspect: "content".to_owned(), before, after: content(resource) };
+        let changes: Vec<_> = before.map(change).into_iter().collect();
+        for touch in resource.touched_by(&changes).iter().filter(|touch| touch.effect == UnitEffect::Restart) {
+            machine.owes_restart |= touch.unit == UNIT;
+            if touch.unit == server::UNIT {
+                self.database.server(host).owes_restart = true;
+            }
+        }
+    }
+
+    fn on_database(&mut self, host: &HostName, resource: &Resource) -> Refused {
+        self.owe_restarts(host, resource);
+        let database = &mut self.database;
+        match resource {
+            Resource::File { path, .. } => {
+                database.server(host).agent_owes_restart |= path.as_os_str() == AGENT_CONFIGURATION;
+                if path.ends_with("90-quorate-galera.cnf") {
+                    database.server(host).mode = Mode::Galera;
+                } else if path.ends_with("90-quorate-replication.cnf") {
+                    database.server(host).mode = Mode::Replicated;
+                }
+            }
+            Resource::Flag { path, .. } if !path.ends_with("etcd-bootstrap.env") => database.server(host).flag = true,
+            Resource::Unit { name, active: false, .. } if name == server::UNIT => database.stop(host, true),
+            Resource::Unit { name, .. } | Resource::Piloted { unit: name, .. } if name == server::UNIT => {
+                let server = database.server(host);
+                if server.runs() && server.owes_restart {
+                    self.restarts(|site| site.database.stop(host, true));
+                }
+                self.database.start(host);
+            }
+            Resource::Unit { name, .. } if name == AGENT_UNIT => {
+                let server = database.server(host);
+                server.agent_owes_restart = false;
+                // The agent of a replicated database stops a server that it has not started.
+                if server.mode == Mode::Replicated && server.state == State::Alone {
+                    let mut there = self.world.machines.values().filter(|machine| !machine.off);
+                    let ready = server.writes.is_none() || there.all(|machine| machine.came_up.contains(UNIT));
+                    assert!(ready, "the only database stops before etcd has grown:\n{}", self.log.join("\n"));
+                    database.stop(host, true);
+                }
+            }
+            Resource::Kill { .. } => database.stop(host, false),
+            Resource::GaleraSeed { members, .. } => database.seed(host, members)?,
+            Resource::SqlSchema { name, .. } if name == "platform" => database.make_schema(host)?,
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+fn content(resource: &Resource) -> String {
+    match resource {
+        Resource::File { content, .. } => content.clone(),
+        other => serde_json::to_string(other).unwrap(),
+    }
+}
+
+fn member(peer: &crate::etcd::Peer) -> EtcdMember {
+    EtcdMember {
+        id: peer.id.to_string(),
+        name: peer.name.clone(),
+        peer_urls: vec![peer.url.clone()],
+        client_urls: if peer.started { vec![peer.url.clone()] } else { vec![] },
+        learner: peer.learner,
+    }
+}
+
+fn kept(file: &str, left: &[String]) -> ClusterState {
+    let secrets = ClusterSecrets {
+        root_certificate: String::new(),
+        intermediate_certificate: String::new(),
+        intermediate_key: Secret::new(String::new()),
+        next_authority: None,
+        passwords: std::collections::BTreeMap::new(),
+        backup: None,
+    };
+    let (cluster, file) = ("sim".to_owned(), file.to_owned());
+    let (left, leaving) = (left.to_vec(), vec![]);
+    ClusterState { cluster, generation: 1, file, previous: None, secrets, engines: None, left, leaving }
+}
