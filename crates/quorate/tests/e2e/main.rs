@@ -20,6 +20,7 @@ mod witness;
 mod writer;
 
 mod absent;
+mod access;
 mod arbitrator;
 mod backup;
 mod bare;
