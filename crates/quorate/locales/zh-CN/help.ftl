@@ -186,6 +186,7 @@ help-node-undrain = 让主机重新主导
 help-node-undrain--hosts = 主机名，例如 node4,node5
 help-upgrade = 从主机的软件源换用更新的引擎，并依次重启需要重启的主机
 help-upgrade--only = 仅此组件，例如 etcd；可多次指定
+help-upgrade--hosts = 仅在这些主机上，例如 node1,node2；重启也仅限于它们
 help-upgrade--reboot = 重启运行着旧内核或旧 C 库的主机
 help-upgrade--no-backup = 升级前不备份数据库
 help-upgrade--yes = 不再询问

@@ -134,8 +134,11 @@ pub struct UpgradeArgs {
     #[command(flatten)]
     pub file: FileArgs,
     /// Only this component, such as etcd; may be given several times
-    #[arg(long, value_name = "COMPONENT", add = ArgValueCandidates::new(complete::parts))]
+    #[arg(long, alias = "engine", value_name = "COMPONENT", add = ArgValueCandidates::new(complete::parts))]
     pub only: Vec<String>,
+    /// Only on these hosts, such as node1,node2; the reboots too
+    #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
+    pub hosts: Option<Listed>,
     /// Reboot the hosts that run an older kernel or C library than they have
     #[arg(long)]
     pub reboot: bool,

@@ -11,10 +11,10 @@ use planner::preflight::upgrades_refused;
 use ssh::Limits;
 use wire::{Fact, FactQuery, Note, Reply, Request};
 
-use crate::args::{FileArgs, UpgradeArgs};
+use crate::args::{FileArgs, Listed, UpgradeArgs};
 use crate::commands::apply::{Aim, carry_out, of_file};
 use crate::commands::db::backup;
-use crate::commands::node::known;
+use crate::commands::node::{known, one_word};
 use crate::commands::{maintenance, plan, status};
 use crate::context::{self, Context};
 use crate::failure::Failure;
@@ -31,13 +31,14 @@ const PAUSE: Duration = Duration::from_secs(2);
 
 pub fn run(args: UpgradeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let context = Context::load(&args.file.file, texts)?;
+    let except = left_out(&context.cluster, &args)?;
     running::is_applied(&context, &args.file, Limits::default(), texts)?;
-    let (from_image, wanting) = refresh(&context, &args.file, texts)?;
+    let (from_image, wanting) = refresh(&context, &args.file, &except, texts)?;
     if from_image && !args.reboot {
         return Err(Failure::note(exit::USAGE, Note::new("upgrade-of-image")));
     }
     if !from_image {
-        engines(&context, &args, texts)?;
+        engines(&context, &args, except, texts)?;
     }
     if wanting.is_empty() {
         println!("{}", texts.plain("upgrade-no-reboot"));
@@ -54,13 +55,26 @@ pub fn run(args: UpgradeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     reboot(&hosts, &args.file, args.yes, texts)
 }
 
+fn left_out(cluster: &model::Cluster, args: &UpgradeArgs) -> Result<Vec<String>, Failure> {
+    let Some(Listed(hosts)) = &args.hosts else { return Ok(vec![]) };
+    one_word(hosts, &args.file.file)?;
+    known(cluster, &hosts.iter().map(|name| HostName::from(name.as_str())).collect::<Vec<_>>())?;
+    Ok(cluster.hosts.iter().map(|host| host.name.to_string()).filter(|name| !hosts.contains(name)).collect())
+}
+
 /// Whether the engines come from an image; otherwise every host knows now what its package source offers. And the hosts that
 /// run an older system than they have.
-fn refresh(context: &Context, file: &FileArgs, texts: &Texts) -> Result<(bool, Vec<(HostName, String)>), Failure> {
+fn refresh(
+    context: &Context,
+    file: &FileArgs,
+    except: &[String],
+    texts: &Texts,
+) -> Result<(bool, Vec<(HostName, String)>), Failure> {
     let (runtime, mut fleet) = context.connect(file, Limits::default(), texts)?;
     runtime.block_on(async {
         let state = runner::status::kept(&mut fleet, LISTS).await.0;
         let state = state.ok_or_else(|| Failure::note(exit::FAILED, Note::new("state-none")))?;
+        fleet.links.retain(|host, _| !except.iter().any(|name| name == host.as_str()));
         let from_image = state.engines.is_some();
         if !from_image {
             eprintln!("{}", texts.plain("upgrade-looking"));
@@ -83,10 +97,11 @@ fn refresh(context: &Context, file: &FileArgs, texts: &Texts) -> Result<(bool, V
     })
 }
 
-fn engines(context: &Context, args: &UpgradeArgs, texts: &Texts) -> Result<(), Failure> {
+fn engines(context: &Context, args: &UpgradeArgs, except: Vec<String>, texts: &Texts) -> Result<(), Failure> {
     let aim = Aim { upgrade: true, shown: true, ..Aim::default() };
-    let (_runtime, planned) =
-        plan::make(context, &plan::of_file(args.file.clone(), args.only.clone()), aim.clone(), texts)?;
+    let mut wanted = plan::of_file(args.file.clone(), args.only.clone());
+    wanted.select.except = except;
+    let (_runtime, planned) = plan::make(context, &wanted, aim.clone(), texts)?;
     if planned.plan.is_empty() {
         println!("{}", texts.plain("upgrade-newest"));
         return Ok(());
@@ -103,7 +118,7 @@ fn engines(context: &Context, args: &UpgradeArgs, texts: &Texts) -> Result<(), F
         back_up(&context.cluster, &args.file, texts)?;
     }
     let mut applied = of_file(args.file.clone(), true);
-    applied.select.only.clone_from(&args.only);
+    applied.select = wanted.select;
     let report = carry_out(applied, aim, texts)?;
     if report.is_none_or(|report| !report.complete()) {
         return Err(Failure::note(exit::FAILED, Note::new("upgrade-unfinished")));

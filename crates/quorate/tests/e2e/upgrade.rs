@@ -54,6 +54,9 @@ fn newer_packages_and_reboots_come_to_one_host_after_another() {
     let writer = Writer::start(&demo);
     writer.write(20, Duration::from_secs(20));
     let before = HOSTS.map(|host| demo.invocation(host, "mariadb"));
+    demo.run(&["upgrade", "--engine", "etcd", "--hosts", "node2", "--no-backup", "--yes"]).expect(0);
+    let newer = |host| demo.sh(host, "dpkg-query -W etcd-server haproxy").matches("+newer1").count();
+    assert_eq!(HOSTS.map(newer), [0, 1, 0]);
     let done = demo.run(&["upgrade", "--yes"]).expect(0);
     assert!(done.stdout.contains("+newer1"), "{}", done.stdout);
     let kept = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
