@@ -9,7 +9,7 @@ use crate::error::Error;
 use crate::replication::piloted;
 use crate::resources::unit;
 use crate::store::{self, Before, Entry, Store};
-use crate::{command, engines, faults, image, journal};
+use crate::{command, engines, faults, image, journal, mariadb};
 
 /// Directories that engines fill with data. They are kept unless the operator asks for their deletion.
 const DATA: [&str; 3] = [components::ETCD_DATA[0], components::ETCD_DATA[1], wire::kubernetes::ETCD_DATA];
@@ -30,6 +30,9 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
     let (mut removed, mut kept) = (Vec::new(), Vec::new());
     kept.extend(engines::glusterfs::brick::data().map(|path| format!("data:{}", path.display())));
     kept.extend(crate::bootstrap::data().map(|path| format!("data:{path}")));
+    if manifest.entries.iter().any(|entry| entry.key.strip_prefix("unit:") == Some(mariadb::UNIT)) {
+        kept.push(format!("data:{}", mariadb::DATA));
+    }
     // What a drill has broken is to end with the cluster, and the orders to undo it need this directory.
     faults::undo_all(store)?;
     // Units first: nothing may run while its files go.

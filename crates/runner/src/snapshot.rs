@@ -100,6 +100,8 @@ pub struct Members {
     pub with_data: Vec<HostName>,
     /// Members that were not reached, and may have some.
     pub absent: Vec<HostName>,
+    /// Hosts that were not reached, of a component that must hear all of its hosts before it goes on.
+    pub unheard: Vec<HostName>,
 }
 
 pub async fn members(which: Which, cluster: &Cluster, fleet: &mut Fleet) -> Result<Members, Error> {
@@ -108,7 +110,11 @@ pub async fn members(which: Which, cluster: &Cluster, fleet: &mut Fleet) -> Resu
     let (with_data, works) = (snapshots.members)(ClusterFacts { cluster, facts: &facts, recover_with: None });
     let members = component.hosts(cluster).into_iter().map(|host| host.name.clone());
     let absent = members.filter(|host| !facts.contains_key(host)).collect();
-    Ok(Members { facts, works, with_data, absent })
+    let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
+    let remembering = components::all().iter().filter(|c| which.is_none() && c.remembers(view).is_some());
+    let hosts = remembering.flat_map(|c| c.hosts(cluster)).map(|host| host.name.clone());
+    let unheard = hosts.filter(|host| !facts.contains_key(host)).collect();
+    Ok(Members { facts, works, with_data, absent, unheard })
 }
 
 /// What hosts do, one after another.

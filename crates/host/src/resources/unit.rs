@@ -29,8 +29,7 @@ pub fn compare(store: &Store, name: &str, unit: &UnitFacts, enabled: bool, activ
     if unit.enabled != enabled {
         changes.push(change("enabled", unit.enabled, enabled));
     }
-    let runs = runs(&unit.active);
-    if runs != active {
+    if !is_as_wanted(&unit.active, active) {
         changes.push(change("active", &unit.active, if active { "active" } else { "inactive" }));
     } else if active && let Some(effect) = store.debts()?.get(name) {
         changes.push(change("owes", word(*effect), ""));
@@ -49,6 +48,11 @@ pub fn word(effect: UnitEffect) -> &'static str {
 /// A unit that is still starting counts as not running: its step waits for it.
 pub fn runs(active: &str) -> bool {
     matches!(active, "active" | "reloading" | "refreshing")
+}
+
+/// One that is starting or ending is neither: it does not serve, and has its data open.
+fn is_as_wanted(state: &str, active: bool) -> bool {
+    if active { runs(state) } else { !runs(state) && !matches!(state, "activating" | "deactivating") }
 }
 
 /// Whether nothing of a unit runs, comes or goes, as far as systemd says so.
@@ -98,7 +102,9 @@ pub fn apply(
         enable(name, enabled)?;
     }
     if !active {
-        if unit.active != "inactive" && unit.exists {
+        if unit.active == "activating" && crate::engines::ignores_stop(name) {
+            kill(name)?;
+        } else if unit.active != "inactive" && unit.exists {
             systemctl("stop", name)?;
         }
         return store.settle(name);
@@ -183,4 +189,17 @@ fn ordered(order: &[&str], verb: &str, name: &str) -> Result<(), Error> {
     let note =
         wire::Note::new("unit-failed").with("unit", name).with("verb", verb).with("log", log).with("error", error);
     Err(Error::Noted(note))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_unit_on_its_way_is_neither_running_nor_stopped() {
+        let judged = |state| [true, false].map(|active| is_as_wanted(state, active));
+        assert_eq!(["active", "reloading"].map(judged), [[true, false]; 2]);
+        assert_eq!(["activating", "deactivating"].map(judged), [[false, false]; 2]);
+        assert_eq!(["inactive", "failed"].map(judged), [[false, true]; 2]);
+    }
 }

@@ -16,6 +16,7 @@ stage-configure = configure
 stage-run = run
 stage-once = inside the engine
 
+change-ensure = create if missing
 change-create = create
 change-change = change
 change-start = start

@@ -30,6 +30,8 @@ authority-forget = Step 3 of 3: the old authorities are accepted no longer
 authority-replaced = The authorities are replaced. No certificate of the former ones is accepted any more. The new root's key is in the state directory: keep a copy of `root-ca.key` out of reach.
 note-authority-unfinished = the authorities are not replaced yet: certificates from before are still accepted, and the cluster works with both. `quorate secret rotate --authorities` goes on from there, once all hosts can be reached
 authority-stopping = No further step is begun.
+note-authority-owed = Certificates of the lost { $hosts } are still accepted: keep it off until `quorate secret rotate --authorities` has run.
+note-authority-foreign-member = the authorities were not replaced any further, for the database has a member that the file does not name (all members: { $addresses }). It has a vote until it is shut out, so the restarts would cost the quorum. Switch it off, block its address, or run `quorate node clean NAME=ADDRESS`; then `quorate secret rotate --authorities` again
 note-authority-under-way = The authorities that issue certificates are being replaced; `quorate secret rotate --authorities` does the rest if nobody is at it.
 note-authority-needs-all = the authorities can only be replaced while all hosts can be reached, and { $hosts } cannot: afterwards the others would refuse it. Bring it back, or take it out of the cluster, then run `quorate secret rotate --authorities`
 note-authority-expiring = the authority that issues certificates comes to its end, and the root's key is not on this machine: run `apply` where `root-ca.key` is, or replace both with `quorate secret rotate --authorities`
@@ -59,6 +61,7 @@ note-snapshot-etcd-has-data = { $hosts } has etcd's data, or cannot be reached a
 snapshot-restored = One member has what the snapshot had, and works. The others join it.
 snapshot-of-another = This is the present cluster's. If you want what a lost cluster of this name had, name its latest: `--backup { $name }`.
 note-snapshot-not-whole = what arrived is no whole snapshot, and was not kept. Run the same command again
+note-snapshot-database-waits = The database stays down after this restore, for { $hosts } cannot be reached and may have writes that no other host has. Switch it on, unless it is lost for good; then `quorate apply --recover-with HOST` goes on from the longest log
 note-snapshot-cut-off = etcd is stopped on all hosts, and only some have given up what they had, which is set aside there. Run the same command again with --replace. The cause: { $error }
 note-snapshot-nothing-there = nothing is deployed on these hosts yet: run `quorate apply` first, then this with --replace. Nothing was changed
 snapshot-finishing = etcd must not stay half restored: this ends in some seconds. If you press Ctrl-C again, it is left at once: then run the same command once more, with --replace.

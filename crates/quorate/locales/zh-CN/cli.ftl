@@ -16,6 +16,7 @@ stage-configure = 配置
 stage-run = 运行
 stage-once = 引擎内部
 
+change-ensure = 不存在则新建
 change-create = 新建
 change-change = 修改
 change-start = 启动

@@ -30,6 +30,8 @@ authority-forget = 第 3 步（共 3 步）：不再接受旧的证书颁发机�
 authority-replaced = 证书颁发机构已更换，之前签发的证书一律不再接受。新的根密钥在状态目录中：请把 `root-ca.key` 的副本存放在他人接触不到的地方。
 note-authority-unfinished = 证书颁发机构尚未更换完：之前的证书仍被接受，集群同时使用新旧两套，工作正常。所有主机都能连接后，`quorate secret rotate --authorities` 会从中断处继续
 authority-stopping = 不再开始后续步骤。
+note-authority-owed = 已丢失的 { $hosts } 的证书仍被接受：在运行 `quorate secret rotate --authorities` 之前请勿开机。
+note-authority-foreign-member = 没有继续更换证书颁发机构，因为数据库有一个集群文件中没有的成员（全部成员：{ $addresses }）。它在被拒之门外之前仍有投票权，重启会因此破坏法定人数。请将它关机、屏蔽它的地址，或运行 `quorate node clean 名称=地址`；然后再次运行 `quorate secret rotate --authorities`
 note-authority-under-way = 正在更换签发证书的机构；如果没有人在执行，可用 `quorate secret rotate --authorities` 完成其余步骤。
 note-authority-needs-all = 只有能连接所有主机时才能更换证书颁发机构，而 { $hosts } 无法连接：更换后其余主机会拒绝它。请先恢复它，或将其移出集群，再运行 `quorate secret rotate --authorities`
 note-authority-expiring = 签发证书的机构即将到期，而本机没有根密钥：请在存有 `root-ca.key` 的机器上运行 `apply`，或用 `quorate secret rotate --authorities` 一并更换
@@ -59,6 +61,7 @@ note-snapshot-etcd-has-data = { $hosts } 有 etcd 的数据，或无法连接而
 snapshot-restored = 一个成员已具有快照中的内容并开始工作。其他成员将加入它。
 snapshot-of-another = 这是当前集群的快照。如果需要已丢失的同名集群的数据，请指定它最新的快照：`--backup { $name }`。
 note-snapshot-not-whole = 收到的不是完整的快照，未保存。请再次运行同一命令
+note-snapshot-database-waits = 这次恢复之后数据库将保持停机，因为无法连接 { $hosts }，而它可能有其他主机没有的写入。除非它已永久丢失，否则请先开机；然后 `quorate apply --recover-with 主机` 会从最长的日志继续
 note-snapshot-cut-off = etcd 在所有主机上已停止，只有部分主机放弃了原有数据（数据保留在主机上）。请加上 --replace 再次运行同一命令。原因：{ $error }
 note-snapshot-nothing-there = 这些主机上尚未部署任何内容：请先运行 `quorate apply`，再加上 --replace 运行此命令。未做任何更改
 snapshot-finishing = etcd 不能停留在恢复到一半的状态：数秒后结束。再次按 Ctrl-C 会立即离开：之后请加上 --replace 再次运行同一命令。

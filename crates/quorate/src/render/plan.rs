@@ -14,6 +14,7 @@ use crate::text::Texts;
 const SHORT: usize = 30;
 /// So many hosts are named where a component is listed; of more only the number.
 const NAMED: usize = 5;
+const IN_DATABASE: [&str; 3] = ["schema:", "account:", "table:"];
 
 /// Shows the plan; the details in the pager where they were asked for. Says whether everything was shown.
 pub fn show(cluster: &Cluster, plan: &Plan, details: bool, texts: &Texts) -> bool {
@@ -160,6 +161,10 @@ fn drifted(change: &PlannedChange) -> bool {
 
 fn show_change(out: &mut String, change: &PlannedChange, texts: &Texts) -> std::fmt::Result {
     let (style, sign, word) = match change.kind {
+        // A server that does not run cannot be asked, and may have it all.
+        ChangeKind::Create if IN_DATABASE.iter().any(|kind| change.key.starts_with(kind)) => {
+            (GOOD, '+', "change-ensure")
+        }
         ChangeKind::Create => (GOOD, '+', "change-create"),
         ChangeKind::Change => (WARN, '~', "change-change"),
         ChangeKind::Start => (GOOD, '▶', "change-start"),

@@ -31,6 +31,12 @@ fn an_old_snapshot_of_etcd_costs_no_write_of_the_database() {
     goes_back(&demo, path, &["--replace"]);
     writer.write(50, LIMIT);
 
+    // The member that gets the snapshot is still starting, for it finds no quorum.
+    HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl stop etcd")));
+    demo.sh("node1", "systemctl start --no-block etcd");
+    goes_back(&demo, path, &["--replace"]);
+    writer.write(50, LIMIT);
+
     // All of etcd's data are lost, and nothing else.
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl kill -s KILL etcd; rm -rf /var/lib/etcd/*")));
     goes_back(&demo, path, &[]);
@@ -39,6 +45,25 @@ fn an_old_snapshot_of_etcd_costs_no_write_of_the_database() {
     for host in HOSTS {
         written.assert_on(&demo, host);
     }
+}
+
+/// A host is off meanwhile, and comes back with the etcd of before.
+#[test]
+fn a_host_that_missed_the_restore_joins_again() {
+    let mut demo = Demo::deployed_as("e2e-snapshot-absent", EXAMPLE, HOSTS.len());
+    let writer = Writer::start(&demo);
+    let path = demo.state().join("etcd.snapshot");
+    demo.run(&["snapshot", "save", path.to_str().unwrap()]).expect(0);
+    demo.lab.kill("node3").unwrap();
+    writer.write(20, LIMIT);
+    let restored = demo.run(&["snapshot", "restore", path.to_str().unwrap(), "--replace", "--yes"]);
+    assert!(restored.code != 0 && restored.stdout.contains("The database stays down"), "{restored:?}");
+    demo.lab.start("node3").unwrap();
+    eventually("it is starting", LIMIT, || demo.try_sh("node3", "systemctl is-active etcd").1 == "activating\n");
+    demo.run(&["apply", "--yes", "--recover-with", "node1"]).expect(0);
+    assert_eq!(demo.etcd_members("node3"), HOSTS);
+    writer.write(20, LIMIT);
+    writer.stop().assert_on(&demo, "node3");
 }
 
 /// Everything was switched off, and etcd's data are lost. The members of Galera were cut off one after another: the last of

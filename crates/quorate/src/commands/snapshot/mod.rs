@@ -277,6 +277,11 @@ fn restore(
     if !members.absent.is_empty() {
         println!("{}", texts.get("snapshot-absent", &[("hosts", named(&members.absent))]));
     }
+    let stays_down = Note::new("snapshot-database-waits").with("hosts", named(&members.unheard));
+    let stays_down = (!members.unheard.is_empty()).then_some(stays_down);
+    if let Some(note) = &stays_down {
+        println!("{WARN}!{WARN:#} {}", texts.note(note));
+    }
     let agreed = yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("apply-question")));
     if !agreed {
         return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
@@ -299,5 +304,8 @@ fn restore(
     println!("{}", texts.plain("snapshot-restored"));
     let args = crate::args::ApplyArgs { recover_with: host.map(|h| h.to_string()), ..apply::of_file(file, true) };
     let report = apply::carry_out(args, Aim { authorities, ..Aim::default() }, texts)?;
+    if let Some(note) = stays_down {
+        eprintln!("{WARN}!{WARN:#} {}", texts.note(&note));
+    }
     Ok(report.map_or_else(|| ExitCode::from(exit::INTERRUPTED), |report| apply::ended(&report)))
 }
