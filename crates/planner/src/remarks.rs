@@ -1,9 +1,12 @@
 //! What the operator should know of a change before it is made, beside the steps: what cannot be taken back, and what stays.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
 use model::{BackupTo, Cluster, HostName, Owner};
-use wire::Note;
+use wire::{Facts, Note};
+
+const ADDRESS_MOVES: &str = "plan-address-moves";
 
 /// From the file that was applied last to this one.
 pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
@@ -16,7 +19,7 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
     for (endpoint, vip) in before.vips() {
         let now = after.vips().find(|(e, _)| e.name == endpoint.name).map(|(_, vip)| vip.address);
         if let Some(to) = now.filter(|now| *now != vip.address) {
-            let note = Note::new("plan-address-moves").with("endpoint", &endpoint.name);
+            let note = Note::new(ADDRESS_MOVES).with("endpoint", &endpoint.name);
             remarks.push(note.with("from", vip.address).with("to", to));
             remarks.extend(
                 before.platform.and(after.platform).map(|_| Note::new("plan-address-known").with("from", vip.address)),
@@ -82,6 +85,14 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
         remarks.push(moved.with("path", path.display()).with("stays", stays));
     }
     remarks
+}
+
+/// Addresses of the file before the last one, whose move has not ended: clients may know no other yet.
+pub fn still_served(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Note> {
+    let newest = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
+    let unended = newest.filter(|state| facts.values().all(|f| f.progress.generation != Some(state.generation)));
+    let Some(former) = unended.and_then(|state| model::parse(state.previous.as_ref()?).ok()) else { return vec![] };
+    remarks(&former, cluster).into_iter().filter(|note| note.code == ADDRESS_MOVES).collect()
 }
 
 /// What becomes of a service that has run once.

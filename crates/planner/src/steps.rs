@@ -10,7 +10,7 @@ use crate::desired::{Part, Supply, parts};
 use crate::leftovers;
 use crate::plan::{ChangeKind, Plan, PlannedChange, Stage, Step};
 use crate::preflight::{self, applied};
-use crate::remarks::remarks;
+use crate::remarks::{remarks, still_served};
 
 /// Seconds: installing packages over a slow line.
 const CONFIGURE_LIMIT: u64 = 1200;
@@ -55,6 +55,8 @@ pub fn plan(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     connect(&mut steps, &memberships);
     follow_replacements(&mut steps);
     let mut remarks = applied(seen.facts.values()).map(|before| remarks(&before, cluster)).unwrap_or_default();
+    let served: Vec<_> = still_served(cluster, seen.facts).into_iter().filter(|note| !remarks.contains(note)).collect();
+    remarks.extend(served);
     remarks.extend(memberships.values().flat_map(|m| m.remarks.clone()));
     remarks.extend(connections_end(&steps, &memberships));
     remarks.extend(steps.iter().flat_map(|step| once_restarts(step, &memberships)));
@@ -62,7 +64,9 @@ pub fn plan(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     remarks.extend(preflight::no_backups(cluster, seen.facts));
     let newest = seen.facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
     if let Some(state) = newest.filter(|state| !state.leaving.is_empty()) {
-        remarks.push(Note::new("removal-not-ended").with("hosts", state.leaving.join(",")));
+        let stays = state.leaving.iter().any(|name| cluster.host(&name.as_str().into()).is_some());
+        let note = if stays { Note::new("plan-removal-undone") } else { Note::new("removal-not-ended") };
+        remarks.push(note.with("hosts", state.leaving.join(",")));
     }
     Plan {
         cluster: cluster.name.clone(),

@@ -33,6 +33,7 @@ fn state(file: &str) -> ClusterState {
         engines: None,
         left: vec![],
         leaving: vec![],
+        lost: vec![],
     }
 }
 
@@ -224,4 +225,26 @@ fn settings_are_written_on_a_host_when_its_turn_has_come() {
         assert!(steps.len() == 3 && steps.iter().all(turn), "{:#?}", world.lines());
         assert!(steps.windows(2).all(|pair| pair[1].needs.contains(&pair[0].id)));
     }
+}
+
+fn remarked(world: &World, code: &str) -> Vec<String> {
+    world.plan().remarks.iter().filter(|note| note.code == code).map(ToString::to_string).collect()
+}
+
+#[test]
+fn every_address_that_goes_is_named_after_a_move_that_did_not_end() {
+    let at = |address: &str| THREE.replace("10.88.0.100", address);
+    let mut world = after(&at("10.88.0.102"), &at("10.88.0.103"));
+    world.facts.values_mut().filter_map(|f| f.state.as_mut()).for_each(|s| s.previous = Some(THREE.to_owned()));
+    let moves = |from| format!("plan-address-moves endpoint=platform from=10.88.0.{from} to=10.88.0.103");
+    assert_eq!(remarked(&world, "plan-address-moves"), [moves(102), moves(100)]);
+    world.facts.values_mut().for_each(|f| f.progress.generation = Some(3));
+    assert_eq!(remarked(&world, "plan-address-moves"), [moves(102)]);
+}
+
+#[test]
+fn a_file_that_undoes_a_removal_says_so() {
+    let mut world = after(THREE, THREE);
+    world.facts.values_mut().filter_map(|f| f.state.as_mut()).for_each(|s| s.leaving = vec!["node3".to_owned()]);
+    assert_eq!(remarked(&world, "plan-removal-undone"), ["plan-removal-undone hosts=node3"]);
 }

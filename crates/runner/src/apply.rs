@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName};
 use planner::desired::Supply;
-use planner::health::Health;
+use planner::health::{Health, State};
 use planner::select::{Selection, select};
 use planner::{Plan, check, preflight, tolerance};
 use secret::Secret;
@@ -30,12 +30,15 @@ use crate::progress::{Noted, addressed, ends, take_untouched};
 use crate::renew::Renew;
 use crate::settle::{Settle, settle};
 use crate::state::keepers;
+use crate::status::status;
 use crate::{Error, maintenance, observe, secrets};
 
 /// How long the cluster may take to settle after the last step.
 const SETTLE: Duration = Duration::from_secs(45);
 /// The same where nothing was changed, or not everything that should be: what is missing would be waited for in vain.
 const SETTLE_BRIEFLY: Duration = Duration::from_secs(10);
+/// For the probes after a run that was stopped.
+const LAST_LOOK: Duration = Duration::from_secs(2);
 /// For the facts of all hosts.
 pub const FACTS_LIMIT: Duration = Duration::from_secs(30);
 
@@ -344,7 +347,12 @@ async fn locked(
     // Once all is done, nobody is served at a former address.
     let moving = between.filter(|_| !all_done);
     let wanted = Settle { unchanged: outcomes.is_empty(), patience, touched, moving, untouched };
-    let health = settle(options, fleet, token, wanted).await;
+    let mut health = settle(options, fleet, token, wanted).await;
+    if health.state == State::Lost && *options.stop.borrow() {
+        // Clients may be served as the file before says.
+        let seen = status(&options.cluster, fleet, LAST_LOOK).await;
+        (health.state, health.capabilities) = (seen.state, seen.capabilities);
+    }
     Ok(Report {
         run: journal.run.clone(),
         directory: journal.directory.clone(),

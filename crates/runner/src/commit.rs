@@ -12,7 +12,7 @@ use crate::engines::Source;
 use crate::fleet::Fleet;
 use crate::journal::write_private;
 use crate::moving::names_at_former;
-use crate::renew::{Phase, Renew, prolong, renew};
+use crate::renew::{Renew, owed, prolong, renew};
 use crate::state::{Memory, Relation, relate};
 use crate::{Error, keyring, observe, secrets};
 
@@ -44,6 +44,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
                 engines: None,
                 left: vec![],
                 leaving: vec![],
+                lost: vec![],
             };
             (state, Some(root))
         }
@@ -93,8 +94,12 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         let at_hand = || keyring::root(&options.directory, &certificate);
         notes.extend(prolong(&options.cluster.name, &mut state.secrets, at_hand, now)?);
         root = renew(&options.cluster, &mut state.secrets, &options.renew, now)?;
-        if options.renew != Renew::Authorities && Phase::of(&state.secrets) != Phase::Settled {
-            notes.push(Note::new("authority-under-way"));
+        // Only a root that was made after their loss is unknown to them.
+        if root.is_some() {
+            state.lost.clear();
+        }
+        if options.renew != Renew::Authorities {
+            notes.extend(owed(&state));
         }
     }
     secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);

@@ -37,6 +37,8 @@ pub struct Removal<'a> {
     pub hosts: &'a [HostName],
     /// Those that do not answer are gone for good.
     pub lost: bool,
+    /// The authorities are to be replaced after them, also if this run does not get that far.
+    pub distrusted: bool,
     /// Whether etcd's data go with them.
     pub delete_data: bool,
 }
@@ -66,9 +68,15 @@ pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeM
     if let Some(note) = components::all().iter().find_map(|component| component.unchangeable(before, after)) {
         return Err(note.into());
     }
+    keeps_its_group(before, after.database_members().len())?;
     let reports = reports(before, fleet).await;
     guard::shrinks(Snapshot { cluster: before, reports: &reports, absent: &fleet.absent, moving: None }, after)?;
     Ok(facts)
+}
+
+/// Refuses to leave one server of a database that has several: it would not serve by itself.
+pub fn keeps_its_group(before: &Cluster, stay: usize) -> Result<(), Note> {
+    if before.database_members().len() > 1 && stay == 1 { Err(Note::new("remove-to-single")) } else { Ok(()) }
 }
 
 /// A host that this machine cannot log in to may serve the other hosts all the same.
@@ -157,6 +165,10 @@ async fn all(
         }
     }
     state.left.extend(std::mem::take(&mut state.leaving));
+    if removal.distrusted {
+        state.lost.retain(|name| !removal.hosts.iter().any(|host| host.as_str() == name));
+        state.lost.extend(names());
+    }
     observe::store(fleet, &stay, token, &state).await
 }
 

@@ -7,8 +7,8 @@
 use model::Cluster;
 use secret::Secret;
 use time::OffsetDateTime;
-use wire::Note;
 use wire::state::{Authority, ClusterSecrets};
+use wire::{ClusterState, Note};
 
 use crate::Error;
 
@@ -45,6 +45,14 @@ impl Phase {
             _ => Self::Settled,
         }
     }
+}
+
+/// What is still to be done about the authorities.
+pub fn owed(state: &ClusterState) -> Option<Note> {
+    if Phase::of(&state.secrets) != Phase::Settled {
+        return Some(Note::new("authority-under-way"));
+    }
+    (!state.lost.is_empty()).then(|| Note::new("authority-owed").with("hosts", state.lost.join(", ")))
 }
 
 /// Makes anew what is wanted. A new root is returned: its key must be kept before any host accepts it.

@@ -107,6 +107,7 @@ mod tests {
             engines: None,
             left: vec![],
             leaving: vec![],
+            lost: vec![],
         }
     }
 

@@ -16,9 +16,8 @@ use crate::apply::FACTS_LIMIT;
 use crate::fleet::Fleet;
 use crate::maintenance::remarks;
 use crate::moving::under_way;
-use crate::renew::Phase;
 use crate::state::keepers;
-use crate::{Error, here};
+use crate::{Error, here, renew};
 
 /// That no host has anything of this cluster.
 pub const NOT_DEPLOYED: &str = "not-deployed";
@@ -56,8 +55,7 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
     let unchanged = |state: &&ClusterState| progress.values().all(|p| p.generation != Some(state.generation));
     let before = state.as_ref().filter(unchanged).and_then(|state| model::parse(state.previous.as_ref()?).ok());
     let engines = state.as_ref().and_then(|state| state.engines.as_ref()).map(of_image);
-    let rotating = state.as_ref().filter(|state| Phase::of(&state.secrets) != Phase::Settled);
-    let rotating = rotating.map(|_| Note::new("authority-under-way"));
+    let rotating = state.as_ref().and_then(renew::owed);
     let leaving = state
         .as_ref()
         .filter(|state| !state.leaving.is_empty())

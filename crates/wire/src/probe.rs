@@ -218,6 +218,9 @@ impl ProbeKind {
 /// The reading of a member that serves: who is to belong to its cluster, and does not yet.
 pub const NOT_JOINED: &str = "notJoined";
 
+/// The note of a member that serves with one whom the file does not name; `addresses` are those of all.
+pub const FOREIGN_MEMBER: &str = "galera-cluster-large";
+
 /// The reading of a port at which another installer's server has never listened.
 pub const AWAITED: &str = "awaited";
 

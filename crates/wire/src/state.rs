@@ -29,6 +29,9 @@ pub struct ClusterState {
     /// Hosts that are being taken out: what was begun is to be brought to its end.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub leaving: Vec<String>,
+    /// Hosts that were removed as lost, until the replacement of the authorities has begun.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lost: Vec<String>,
 }
 
 /// Generated once per cluster. Travels only inside frames, rests only in root's files of mode 0600.

@@ -67,6 +67,7 @@ note-remove-begins = { $host } leaves
 note-remove-host-silent = { $host } cannot be reached. Switch it on, so that it can hand over and stop; if it is gone for good, use `--lost`
 note-remove-host-serves = { $host } is not lost: { $witness } still reaches its { $component }, which would take writes that its successor never gets. Nothing was changed. Switch { $host } off and run this again; or mend its SSH and leave out `--lost`
 note-remove-host-answers = { $host } can be reached, so nothing is lost: leave out `--lost`, and it hands over what it has before it stops
+note-remove-to-single = one database host would be left, and neither Galera nor replication becomes a single server again. Nothing was changed. Let another host take the place (`quorate node replace`), or dump and load the data: see "Another kind of database" in docs/changing.md
 note-remove-last = without these hosts the cluster would no longer have this at all: { $capability }. Nothing was changed
 note-remove-loses = this works now and would not without these hosts: { $capability }{ $down ->
     [none] {""}
@@ -83,11 +84,14 @@ note-node-role = “{ $role }” is no role; there are { $roles }
 note-node-address = “{ $host }” is not a name and an address, such as node4=10.88.0.14
 note-node-by-hand = the hosts in { $path } are written in a way that only you can change: edit the list by hand. Then `quorate apply` adds new hosts, and `quorate node remove HOST` takes out what the file no longer names
 node-to-galera = The single database server becomes the first member of a Galera cluster (`galera: {"{}"}`). For a primary with replicas, write `replication: {"{}"}` there before you apply the file.
+node-added = { $path } has the new hosts; they join with `quorate apply`.
+node-never-applied = No file with { $hosts } was ever applied, so only the file has changed.
 node-not-added = { $path } is as it was before.
 node-file-then = { $path }, as it would be then
 node-remove-stopping = Finishing with the host that is leaving; press Ctrl-C again to leave at once
 note-remove-stopped = stopped between two hosts; `quorate node remove { $hosts }` goes on from there
-note-removal-not-ended = the removal of { $hosts } was begun and did not end: run the same `quorate node remove` or `quorate node replace` again
+note-plan-removal-undone = the removal of { $hosts } was begun, and this file takes it back in. To end the removal instead, run the same `quorate node remove` or `quorate node replace` again
+note-removal-not-ended = the removal of { $hosts } was begun and did not end: run the same `quorate node remove` or `quorate node replace` again; `quorate apply` would take it back
 note-node-also-left = the file no longer names { $hosts } either: `quorate node remove { $all }`. Nothing was changed
 note-node-not-named = no host is named: it stands before the file, such as `node1 { $file }`
 note-node-commas = several hosts are written as one word, with commas: `{ $first },{ $second }`

@@ -64,6 +64,7 @@ note-remove-begins = { $host } 正在离开
 note-remove-host-silent = 无法连接 { $host }。请开机，以便它移交并停止；如果它已永久丢失，请使用 `--lost`
 note-remove-host-serves = { $host } 并未丢失：{ $witness } 仍能连上它的 { $component }，写到那里的内容其继任者将永远得不到。未做任何更改。请关闭 { $host } 后重新运行；或修复它的 SSH 并去掉 `--lost`
 note-remove-host-answers = { $host } 可以连接，并未丢失：请去掉 `--lost`，它会先移交再停止
+note-remove-to-single = 将只剩一台数据库主机，而 Galera 和主从复制都不能变回单台服务器。未做任何改动。请用另一台主机接替（`quorate node replace`），或者导出再导入数据：见 docs/zh-CN/changing.md 的“更换数据库方式”
 note-remove-last = 没有这些主机，集群将不再具备：{ $capability }。未做任何改动
 note-remove-loses = 以下功能目前正常，但没有这些主机就会失效：{ $capability }{ $down ->
     [none] {""}
@@ -80,11 +81,14 @@ note-node-role = “{ $role }”不是角色；可用的角色有 { $roles }
 note-node-address = “{ $host }”不是主机名和地址，应类似 node4=10.88.0.14
 note-node-by-hand = { $path } 中主机的写法只能手工修改：请自行编辑列表。之后 `quorate apply` 会加入新主机，`quorate node remove 主机名` 会移出文件中不再有的主机
 node-to-galera = 单台数据库服务器将成为 Galera 集群的第一个成员（`galera: {"{}"}`）。若要主从复制，请在应用文件之前把它改为 `replication: {"{}"}`。
+node-added = 新主机已写入 { $path }；运行 `quorate apply` 后才会加入。
+node-never-applied = 含有 { $hosts } 的文件从未应用过，因此只修改了文件。
 node-not-added = { $path } 已恢复原样。
 node-file-then = { $path }（改动之后）
 node-remove-stopping = 正在完成当前主机的移出；再次按 Ctrl-C 立即退出
 note-remove-stopped = 已在两台主机之间停止；`quorate node remove { $hosts }` 会从那里继续
-note-removal-not-ended = 移出 { $hosts } 的操作已开始但未完成：请再次运行同一条 `quorate node remove` 或 `quorate node replace`
+note-plan-removal-undone = 移出 { $hosts } 的操作已经开始，而这份文件会让它重新加入。若要完成移出，请再次运行同一条 `quorate node remove` 或 `quorate node replace`
+note-removal-not-ended = 移出 { $hosts } 的操作已开始但未完成：请再次运行同一条 `quorate node remove` 或 `quorate node replace`；`quorate apply` 则会撤销移出
 note-node-also-left = 文件中也不再有 { $hosts }：`quorate node remove { $all }`。未做任何改动
 note-node-not-named = 没有指定主机：主机名写在文件之前，例如 `node1 { $file }`
 note-node-commas = 多台主机写成一个词，用逗号分隔：`{ $first },{ $second }`

@@ -12,7 +12,7 @@ use model::{Cluster, DatabaseMode, Host, HostName, Role};
 use planner::tolerance;
 use runner::keeps_out;
 use runner::maintenance::spare;
-use runner::remove::{Removal, possible, remove};
+use runner::remove::{Removal, keeps_its_group, possible, remove};
 use ssh::Limits;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
@@ -84,8 +84,9 @@ fn add(hosts: &[String], roles: &[String], file: FileArgs, texts: &Texts) -> Res
     if planned.is_err() {
         // A slip in an address is corrected by typing the command again.
         files::replace(&path, &before)?;
-        eprintln!("{}", texts.get("node-not-added", &[("path", path.display().to_string())]));
     }
+    let said = if planned.is_ok() { "node-added" } else { "node-not-added" };
+    eprintln!("{}", texts.get(said, &[("path", path.display().to_string())]));
     planned
 }
 
@@ -138,6 +139,8 @@ fn take_out(args: RemoveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let names: Vec<&str> = args.hosts.0.iter().map(String::as_str).collect();
     let text = model::edit::without_hosts(&context.text, &names).ok_or_else(|| by_hand(path))?;
     if let Err(refused) = checked(path, &text, texts) {
+        let stay = context.cluster.database_members().into_iter().filter(|h| !names.contains(&h.name.as_str()));
+        keeps_its_group(&context.cluster, stay.count()).map_err(|note| Failure::note(exit::USAGE, note))?;
         eprintln!("{WARN}!{WARN:#} {}\n", texts.get("node-remove-refused", &[("hosts", names.join(","))]));
         return Err(refused);
     }
@@ -191,11 +194,18 @@ fn go(
     let after = checked(&path, text, texts)?;
     let edited = text != context.text;
     let leaving: Vec<HostName> = names.iter().map(|name| HostName::from(*name)).collect();
+    let written: Vec<_> = leaving.iter().filter_map(|name| Some(context.cluster.host(name)?.address)).collect();
 
     // Where a lost host was, another machine may answer: it is none of the cluster's, and nothing is sent to it.
     let who = if going.lost { Who::Any } else { Who::All };
     let (context, runtime, mut fleet) = running::connect_to(who, context, &going.file, Limits::default(), texts)?;
     let before = &context.cluster;
+    let applied = |host: &Host| leaving.contains(&host.name) || written.contains(&host.address);
+    if written.len() == leaving.len() && !before.hosts.iter().any(applied) {
+        files::replace(&path, text)?;
+        println!("{}", texts.get("node-never-applied", &[("hosts", names.join(", "))]));
+        return Ok(ExitCode::SUCCESS);
+    }
     known(before, &leaving)?;
     let refuses = |(host, note): &(&HostName, &Note)| note.code == "host-refuses" && !leaving.contains(host);
     if let Some((_, note)) = fleet.absent.iter().find(refuses) {
@@ -209,7 +219,8 @@ fn go(
         let note = Note::new("node-also-left").with("hosts", also.join(", ")).with("all", all);
         return Err(Failure::note(exit::USAGE, note));
     }
-    let removal = Removal { before, after: &after, hosts: &leaving, lost: going.lost, delete_data: going.delete_data };
+    let (lost, delete_data, distrusted) = (going.lost, going.delete_data, going.lost && !going.keep_authorities);
+    let removal = Removal { before, after: &after, hosts: &leaving, lost, distrusted, delete_data };
     let facts = runtime.block_on(possible(&removal, &mut fleet))?;
     let question = if going.lost { "node-remove-lost" } else { "node-remove" };
     println!("{}", texts.get(question, &[("hosts", names.join(", "))]));
@@ -223,7 +234,7 @@ fn go(
             println!("{WARN}!{WARN:#} {}", texts.note(&note));
         }
     }
-    if going.lost && !going.keep_authorities {
+    if distrusted {
         println!("{}", texts.plain("node-lost-then"));
         secret::warn_of_kubernetes(before, texts);
     }
@@ -248,11 +259,11 @@ fn go(
         return Err(Failure::note(exit::INTERRUPTED, Note::new("remove-then-apply").with("hosts", names.join(", "))));
     }
     println!("{}", texts.plain("node-removed"));
-    let (file, lost) = (going.file.clone(), going.lost && !going.keep_authorities);
+    let file = going.file.clone();
     let Some(report) = apply::carry_out(apply::of_file(going.file, true), Aim::default(), texts)? else {
         return Ok(ExitCode::from(exit::INTERRUPTED));
     };
-    if !lost {
+    if !distrusted {
         return Ok(apply::ended(&report));
     }
     if !report.complete() {

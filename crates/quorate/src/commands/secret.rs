@@ -10,6 +10,7 @@ use wire::Note;
 
 use crate::args::{FileArgs, RotateArgs, SecretAction, SecretArgs};
 use crate::commands::apply::{self, Aim};
+use crate::commands::status;
 use crate::context::Context;
 use crate::failure::Failure;
 use crate::render::WARN;
@@ -79,6 +80,7 @@ pub fn replace_authorities(file: &FileArgs, yes: bool, texts: &Texts) -> Result<
         if interrupted.load(Ordering::SeqCst) {
             return Err(Failure::note(exit::INTERRUPTED, Note::new("authority-unfinished")));
         }
+        no_foreign_member(file, texts)?;
         println!("\n{}", texts.plain(step));
         let aim = Aim { renew: std::mem::replace(&mut next, Renew::Authorities), ..Aim::default() };
         let ended = apply::carry_out(apply::of_file(file.clone(), yes || done > 0), aim, texts)?;
@@ -89,6 +91,14 @@ pub fn replace_authorities(file: &FileArgs, yes: bool, texts: &Texts) -> Result<
     println!("\n{}", texts.plain("authority-replaced"));
     warn_of_kubernetes(&context.cluster, texts);
     Ok(ExitCode::SUCCESS)
+}
+
+/// Such as a lost host that was switched on again: it would drop out of its group just when a member restarts.
+fn no_foreign_member(file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
+    let health = status::look(file, texts)?;
+    let mut notes = health.components.into_iter().flat_map(|component| component.notes);
+    let Some((_, foreign)) = notes.find(|(_, note)| note.code == wire::FOREIGN_MEMBER) else { return Ok(()) };
+    Err(Failure::note(exit::FAILED, Note { args: foreign.args, ..Note::new("authority-foreign-member") }))
 }
 
 /// Wherever an operator could believe that a lost host opens nothing any more.

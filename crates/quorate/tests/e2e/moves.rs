@@ -152,3 +152,36 @@ fn a_primary_that_was_replaced_comes_back_to_nothing() {
     assert!(asks(others[0]) && !asks(lost), "only its certificate is refused");
     assert_equal_copies(&demo, writer, &others);
 }
+
+/// The operator's program is killed before the authorities are replaced, and somebody switches the lost host on.
+#[test]
+fn a_lost_host_that_is_still_trusted_is_not_forgotten() {
+    let mut demo = Demo::deployed_as("e2e-moves-trusted", GALERA, 4);
+    let (writer, successor) = (Writer::start(&demo), format!("node4={}14", demo.prefix()));
+    let file = |demo: &Demo| std::fs::read_to_string(demo.file()).unwrap();
+    let written = file(&demo);
+    demo.run(&["node", "add", &successor, "--roles", "gateway"]).expect(0);
+    demo.run(&["node", "remove", "node4"]).expect(0);
+    assert_eq!(file(&demo), written);
+    assert!(demo.run(&["node", "remove", "node1,node2", "--yes"]).expect(2).stderr.contains("dump and load"));
+
+    demo.lab.kill("node3").unwrap();
+    writer.write(20, LIMIT);
+    let mut replacing = demo.spawn(&["node", "replace", "node3", &successor, "--yes", "--lost"]);
+    eventually("it has left", LIMIT, || file(&demo) != written);
+    replacing.kill().unwrap();
+    replacing.wait().unwrap();
+    again(|| demo.apply());
+    assert!(demo.run(&["status"]).expect(3).stdout.contains("secret rotate --authorities"));
+
+    demo.lab.start("node3").unwrap();
+    eventually("it is a member again", LIMIT, || demo.run(&["status"]).stdout.contains("a foreign member"));
+    let rotate = ["secret", "rotate", "--authorities", "--yes"];
+    assert!(demo.run(&rotate).expect(1).stderr.contains(&format!("{}13", demo.prefix())));
+    demo.run(&["node", "clean", &format!("node3={}13", demo.prefix()), "--yes"]).expect(0);
+    eventually("it has gone", LIMIT, || demo.galera("node1").1 == "3");
+    demo.run(&rotate).expect(0);
+    let stay = ["node1", "node2", "node4"];
+    assert_members(&demo, &stay);
+    assert!(assert_equal_copies(&demo, writer, &stay).longest_gap < PAUSE);
+}

@@ -18,7 +18,7 @@ note-galera-cluster-small = { $size } of { $members } members are in the cluster
 note-galera-other-cluster = split-brain: this member belongs to another Galera cluster than { $others }, and their data diverge. Stop writes and decide which one stays
 note-galera-other-view = this member sees another view of the cluster than { $others }: the membership is changing, or there is a split-brain and two groups accept writes; check again, and if this lasts stop the writers
 note-galera-canary-behind = this member is { counted-beats } behind the writer's heartbeat: writes do not arrive here in time; see its receive queue and `journalctl -u mariadb`
-note-galera-cluster-large = { counted-members-present } in the cluster, the cluster file names { $members }: a foreign member holds the data; stop it, or add it to the file
+note-galera-cluster-large = { counted-members-present } in the cluster, the cluster file names { $members }: a foreign member holds the data (all members: { $addresses }); stop it, or run `quorate node clean NAME=ADDRESS`
 note-galera-bootstrap-needs-all = no database member is in a primary component, and a new start needs all of them, because an unreachable one may hold the latest data: { $absent } must come back first
 note-galera-already-formed = the database on { $host } already belongs to a cluster: it is not bootstrapped again; run apply again
 note-galera-foreign-data = the database server on { $hosts } already holds data of its own ({ $schemas }): bootstrapping a cluster would not keep them. Save them (mariadb-dump), remove them from the server, run apply, and load them again

@@ -18,7 +18,7 @@ note-galera-cluster-small = 集群中有 { $size } 个成员，应有 { $members
 note-galera-other-cluster = 脑裂：该成员与 { $others } 属于不同的 Galera 集群，数据正在分叉。请停止写入并决定保留哪一个
 note-galera-other-view = 该成员所见的集群视图与 { $others } 不同：成员正在变化，或已发生脑裂、有两组同时接受写入；请再检查一次，若持续如此请停止写入
 note-galera-canary-behind = 该成员落后写节点的心跳写入 { $beats } 次：写入未能及时到达；请查看其接收队列和 `journalctl -u mariadb`
-note-galera-cluster-large = 集群中有 { $size } 个成员，而集群文件只写了 { $members } 个：有外来成员持有数据；请停止它，或把它加入文件
+note-galera-cluster-large = 集群中有 { $size } 个成员，而集群文件只写了 { $members } 个：有外来成员持有数据（全部成员：{ $addresses }）；请停止它，或运行 `quorate node clean 名称=地址`
 note-galera-bootstrap-needs-all = 没有任何数据库成员处于主组件中，重新启动需要全部成员，因为联系不上的成员可能持有最新数据：请先恢复 { $absent }
 note-galera-already-formed = { $host } 上的数据库已属于某个集群：不会重新初始化；请再次运行 apply
 note-galera-foreign-data = { $hosts } 上的数据库服务器已有自己的数据（{ $schemas }）：初始化集群不会保留它们。请先导出（mariadb-dump）并从服务器删除，运行 apply 后再导入

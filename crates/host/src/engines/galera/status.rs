@@ -88,7 +88,8 @@ impl Status {
             let note = if self.size < members {
                 Some(Note::new("galera-cluster-small").with("size", self.size).with("members", members))
             } else if self.size > members {
-                Some(Note::new("galera-cluster-large").with("size", self.size).with("members", members))
+                let note = Note::new(wire::FOREIGN_MEMBER).with("size", self.size).with("members", members);
+                Some(note.with("addresses", self.incoming.replace(',', ", ")))
             } else if self.membership == Membership::Donor {
                 Some(Note::new("galera-donor"))
             } else {
@@ -289,7 +290,8 @@ mod tests {
         assert_eq!(judge(&[("wsrep_ready", "OFF")]), (false, "galera-not-ready".into()));
         assert_eq!(judge(&[("wsrep_local_state", "2")]), (true, "galera-donor".into()));
         assert_eq!(judge(&[("wsrep_cluster_size", "2")]), (true, "galera-cluster-small members=3 size=2".into()));
-        assert_eq!(judge(&[("wsrep_cluster_size", "4")]), (true, "galera-cluster-large members=3 size=4".into()));
+        let four = [("wsrep_cluster_size", "4"), ("wsrep_incoming_addresses", "a,b,c,d")];
+        assert_eq!(judge(&four), (true, "galera-cluster-large addresses=a, b, c, d members=3 size=4".into()));
         assert!(!Status::new(BTreeMap::new()).judge(3).ok);
         let full = Status { full: true, ..status(&[]) }.judge(3);
         assert_eq!((full.ok, full.note.unwrap().to_string()), (false, "galera-disk-full path=/var/lib/mysql".into()));
