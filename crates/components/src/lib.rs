@@ -48,9 +48,10 @@ pub use component::{
     Port, Rollout, Severity, Snapshots, Start, Verdict, Watch, Words,
 };
 pub use etcd::{
-    DATA_DIRS as ETCD_DATA, SETTINGS as ETCD_SETTINGS, access as etcd_access, access_of_agent as etcd_access_of_agent,
-    access_of_kubernetes as kube_etcd_access, data_dir as etcd_data, environment as etcdctl_environment,
-    own_address as etcd_own_address, own_data as etcd_own_data,
+    DATA_DIRS as ETCD_DATA, SECLUDED as ETCD_SECLUDED, SETTINGS as ETCD_SETTINGS, access as etcd_access,
+    access_of_agent as etcd_access_of_agent, access_of_kubernetes as kube_etcd_access, data_dir as etcd_data,
+    environment as etcdctl_environment, own_address as etcd_own_address, own_data as etcd_own_data,
+    own_secluded as etcd_own_secluded,
 };
 pub use external::version as external_version;
 pub use fence::{ID as FENCE, Site as OnceSite};

@@ -25,10 +25,12 @@ enum Host {
     Gone,
     /// With data, it has come up before, and nobody answers.
     Stopped,
+    /// With data, left in the middle of a restore.
+    Secluded,
     /// With data, and it tells which members have ever started.
     Tells(&'static [&'static str]),
 }
-use Host::{Absent, Data, Empty, Gone, Stopped, Tells};
+use Host::{Absent, Data, Empty, Gone, Secluded, Stopped, Tells};
 
 /// The start of every reached member, in a word.
 fn starts(preset: Preset, hosts: &[Host]) -> String {
@@ -59,6 +61,7 @@ fn recovered(preset: Preset, hosts: &[Host], with: Option<&str>) -> String {
         };
         for query in etcd.queries(&cluster, member) {
             let fact = match &query {
+                FactQuery::Exists(path) if path.ends_with(components::ETCD_SECLUDED) => Fact::Exists(*seen == Secluded),
                 FactQuery::Exists(_) => Fact::Exists(!matches!(seen, Empty | Gone)),
                 FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(match seen {
                     Tells(started) => Ok(known(started)),
@@ -179,6 +182,19 @@ fn a_member_goes_on_alone_only_where_no_quorum_can_come() {
 }
 
 #[test]
+fn a_restore_that_was_cut_off_goes_on_by_the_operators_word() {
+    const ALL: &[&str] = &["node1", "node2", "node3"];
+    let refused = "node1 (etcd-restore-unfinished host=node1)";
+    let waits = "(etcd-recovery-follows host=node1)";
+    assert_eq!(starts(Preset::ThreeNode, &[Secluded, Gone, Gone]), format!("{refused}, node2 {waits}, node3 {waits}"));
+    assert_eq!(starts(Preset::Single, &[Secluded]), refused);
+    assert!(recovered(Preset::ThreeNode, &[Secluded, Gone, Gone], Some("node1")).starts_with("node1 goes on alone"));
+    assert_eq!(recovered(Preset::Single, &[Secluded], Some("node1")), "node1 goes on alone");
+    let outlived = starts(Preset::ThreeNode, &[Secluded, Tells(ALL), Tells(ALL)]);
+    assert_eq!(outlived, "node1 joins, node2 plain, node3 plain", "the others went on without it");
+}
+
+#[test]
 fn one_member() {
     let cases = [
         ("a new host", Empty, "node1 founds"),
@@ -213,6 +229,7 @@ fn changed(change: impl Fn(String) -> String) -> (String, Vec<String>) {
         let runs = before.hosts.iter().any(|h| h.address == member.address);
         for query in etcd.queries(&after, member) {
             let fact = match &query {
+                FactQuery::Exists(path) if path.ends_with(components::ETCD_SECLUDED) => Fact::Exists(false),
                 FactQuery::Exists(_) => Fact::Exists(runs),
                 FactQuery::EtcdMembers { .. } if runs => Fact::EtcdMembers(Ok(known.clone())),
                 FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(Err("connection refused".to_owned())),
@@ -265,6 +282,7 @@ fn joining(seen: impl Fn(&model::Host) -> Option<EtcdMember>, with_data: &[&str]
         let runs = before.host(&member.name).is_some();
         for query in etcd.queries(&after, member) {
             let fact = match &query {
+                FactQuery::Exists(path) if path.ends_with(components::ETCD_SECLUDED) => Fact::Exists(false),
                 FactQuery::Exists(_) => Fact::Exists(runs || with_data.contains(&member.name.as_str())),
                 FactQuery::EtcdMembers { .. } if runs => Fact::EtcdMembers(Ok(known.clone())),
                 FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(Err("a learner".to_owned())),

@@ -69,7 +69,7 @@ pub fn guard(seen: Snapshot<'_>, component: &str, host: &HostName) -> Result<(),
 }
 
 /// The hosts whose probes [`guard`] and [`doubts`] go by when these components restart on a host.
-pub fn witnesses(cluster: &Cluster, disturbed: &[&str], host: &HostName) -> BTreeSet<HostName> {
+pub fn hosts_to_probe(cluster: &Cluster, disturbed: &[&str], host: &HostName) -> BTreeSet<HostName> {
     let at_stake = |leaf: &str| disturbed.iter().any(|component| is_part(leaf, component));
     let mut hosts = BTreeSet::from([host.clone()]);
     for (_, rule) in components::capabilities(cluster) {

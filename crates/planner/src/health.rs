@@ -148,6 +148,13 @@ pub struct HostHealth {
     pub notes: Vec<Note>,
 }
 
+impl HostHealth {
+    /// Whether all that it lacks is what it leaves to others, in maintenance or drained.
+    pub fn merely_rests(&self) -> bool {
+        self.reached && self.notes.iter().all(|note| note.code == MAINTENANCE)
+    }
+}
+
 impl Health {
     /// The same with what was seen of the platform.
     #[must_use]

@@ -5,9 +5,18 @@ use std::net::IpAddr;
 
 use components::Addresses;
 use model::{Cluster, Endpoint, EndpointKind, Host, Owner, Through, Vip};
-use wire::Probe;
+use wire::{Probe, Progress};
 
 use crate::select::Selection;
+
+/// The file before the one of this generation, for as long as no host has been brought to that one whole.
+pub fn not_left<'p>(
+    previous: Option<&str>,
+    generation: u64,
+    mut hosts: impl Iterator<Item = &'p Progress>,
+) -> Option<Cluster> {
+    model::parse(previous.filter(|_| hosts.all(|p| p.generation != Some(generation)))?).ok()
+}
 
 /// The cluster between the file that was applied last and this one: endpoints whose virtual IP changes answer at both
 /// addresses, and names still point to the old one. `None` where no address moves.

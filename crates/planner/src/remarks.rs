@@ -1,20 +1,26 @@
 //! What the operator should know of a change before it is made, beside the steps: what cannot be taken back, and what stays.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use model::{BackupTo, Cluster, HostName, Owner};
+use model::{BackupTo, Cluster, Host, HostName, Owner};
 use wire::{Facts, Note};
+
+use crate::moving::not_left;
 
 const ADDRESS_MOVES: &str = "plan-address-moves";
 
 /// From the file that was applied last to this one.
 pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
     let mut remarks = Vec::new();
-    let known = |host: &&model::Host| before.hosts.iter().any(|b| b.name == host.name || b.address == host.address);
+    let known = |host: &&Host| before.hosts.iter().any(|b| b.name == host.name || b.address == host.address);
     let added: Vec<_> = after.hosts.iter().filter(|h| !known(h)).map(|h| h.name.as_str()).collect();
     if !added.is_empty() {
         remarks.push(Note::new("plan-hosts-added").with("hosts", added.join(", ")));
+    }
+    let members = new_members(before, after);
+    if !members.is_empty() {
+        remarks.push(Note::new("plan-members-stay").with("hosts", members.join(", ")));
     }
     for (endpoint, vip) in before.vips() {
         let now = after.vips().find(|(e, _)| e.name == endpoint.name).map(|(_, vip)| vip.address);
@@ -90,9 +96,18 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
 /// Addresses of the file before the last one, whose move has not ended: clients may know no other yet.
 pub fn still_served(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Note> {
     let newest = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
-    let unended = newest.filter(|state| facts.values().all(|f| f.progress.generation != Some(state.generation)));
-    let Some(former) = unended.and_then(|state| model::parse(state.previous.as_ref()?).ok()) else { return vec![] };
+    let progress = facts.values().map(|f| &f.progress);
+    let former = newest.and_then(|state| not_left(state.previous.as_deref(), state.generation, progress));
+    let Some(former) = former else { return vec![] };
     remarks(&former, cluster).into_iter().filter(|note| note.code == ADDRESS_MOVES).collect()
+}
+
+/// Hosts of the cluster that get data which they had not: the file alone cannot take those away again.
+fn new_members<'a>(before: &Cluster, after: &'a Cluster) -> Vec<&'a str> {
+    let units = |cluster, host| components::on(cluster, host).filter_map(|c| c.data_unit()).collect::<BTreeSet<_>>();
+    let gains =
+        |host: &&'a Host| before.host(&host.name).is_some_and(|was| !units(after, host).is_subset(&units(before, was)));
+    after.hosts.iter().filter(gains).map(|host| host.name.as_str()).collect()
 }
 
 /// What becomes of a service that has run once.
@@ -160,6 +175,17 @@ mod tests {
         let more = "  hosts:\n    - { name: node4, address: 10.88.0.14, roles: [gateway] }\n";
         assert_eq!(said(host, more), ["plan-hosts-added hosts=node4"]);
         assert_eq!(said(host, host), Vec::<String>::new());
+    }
+
+    #[test]
+    fn a_role_with_data_is_for_good() {
+        let with = |roles: &str| {
+            let host = |n: u8| format!("    - {{ name: node{n}, address: 10.88.0.1{n}, roles: [{roles}] }}\n");
+            let host = format!("  hosts:\n{}{}", host(4), host(5));
+            model::parse(&model::preset(model::Preset::ThreeNode).replacen("  hosts:\n", &host, 1)).unwrap()
+        };
+        assert_eq!(new_members(&with("gateway"), &with("gateway, database")), ["node4", "node5"]);
+        assert!(new_members(&with("database"), &with("gateway, database")).is_empty());
     }
 
     #[test]

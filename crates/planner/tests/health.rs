@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use common::{cluster, well};
 use model::{Cluster, HostName, Preset};
-use planner::guard::{beside_maintenance, doubts, guard, witnesses};
+use planner::guard::{beside_maintenance, doubts, guard, hosts_to_probe};
 use planner::health::{Health, Snapshot, State, health};
 use wire::{Note, ProbeReport};
 
@@ -506,7 +506,7 @@ fn the_guard_takes_away_nothing_that_works() {
 }
 
 #[test]
-fn the_guard_decides_by_its_witnesses_as_by_all_hosts() {
+fn the_guard_decides_by_the_hosts_that_it_probes_as_by_all() {
     let examples = [
         model::preset(Preset::FiveNode),
         model::preset(Preset::Kubernetes),
@@ -518,7 +518,7 @@ fn the_guard_decides_by_its_witnesses_as_by_all_hosts() {
         let all_well = well(&cluster);
         for component in components::all() {
             let Some(host) = component.hosts(&cluster).first().map(|host| &host.name) else { continue };
-            let asked = witnesses(&cluster, &[component.id()], host);
+            let asked = hosts_to_probe(&cluster, &[component.id()], host);
             spared += cluster.hosts.len() - asked.len();
             for away in &cluster.hosts {
                 let judged = |heard: &dyn Fn(&HostName) -> bool| {

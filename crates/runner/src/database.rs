@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use components::Capability;
 use components::Replicas;
-use model::{Cluster, HostName};
+use model::{Cluster, DatabaseMode, HostName};
 use planner::health::State;
 use wire::replication::{Ask, NEEDED, RELIEF, Standing, Status, Told};
 use wire::{Note, Reply, Request};
@@ -74,9 +74,18 @@ pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Re
 
 /// Waits until the primary could be replaced again, which takes a second after a switchover; whether it can.
 pub async fn until_synchronous(cluster: &Cluster, fleet: &Fleet) -> bool {
-    let protected =
-        |s: &Status| s.standing == Standing::Primary && s.record.as_ref().is_some_and(|r| !r.sync.is_empty());
-    until(cluster, fleet, RELIEF, |told| told.values().any(protected)).await.is_some()
+    until(cluster, fleet, RELIEF, |told| told.values().any(|s| confirmed(s) == Some(true))).await.is_some()
+}
+
+/// Whether a replica confirms its writes; `None` of others than the primary.
+fn confirmed(status: &Status) -> Option<bool> {
+    (status.standing == Standing::Primary).then(|| status.record.as_ref().is_some_and(|r| !r.sync.is_empty()))
+}
+
+/// Whether there is a primary that nobody could replace now.
+pub(crate) async fn writes_alone(cluster: &Cluster, fleet: &Fleet) -> bool {
+    matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::Replication(_)))
+        && statuses(cluster, fleet).await.0.values().any(|s| confirmed(s) == Some(false))
 }
 
 /// Gives an order to one host's agent. It is accepted when this returns, not done.

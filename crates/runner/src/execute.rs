@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName};
-use planner::guard::{doubts, guard, while_waiting, will_end, witnesses};
+use planner::guard::{doubts, guard, hosts_to_probe, while_waiting, will_end};
 use planner::health::{Snapshot, probes};
 use planner::{Plan, Step};
 use time::OffsetDateTime;
@@ -206,7 +206,7 @@ async fn wait_for_guard(run: &Run, step: &Step) -> Result<(), Note> {
     let deadline = Instant::now() + GUARD_PATIENCE;
     let (mut said, mut doubted) = (None, None);
     let disturbed = step.disturbed(&run.cluster);
-    let asked = witnesses(&run.cluster, &disturbed, &step.host);
+    let asked = hosts_to_probe(&run.cluster, &disturbed, &step.host);
     loop {
         if *run.stop.borrow() {
             return Err(Note::new("run-stopped"));

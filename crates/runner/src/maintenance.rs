@@ -14,7 +14,7 @@ use wire::{Facts, Note, ProbeKind, RELIEVABLE, Reply, Request};
 
 use crate::fleet::Fleet;
 use crate::observe::now_ms;
-use crate::{Error, remove};
+use crate::{Error, database, remove};
 
 const ANSWER: Duration = Duration::from_secs(8);
 const PAUSE: Duration = Duration::from_millis(500);
@@ -143,6 +143,10 @@ async fn remind(fleet: &mut Fleet, left: &Led) {
 
 /// Whether none of these hosts has a task left that another one is about to take.
 async fn relieved(cluster: &Cluster, fleet: &mut Fleet, hosts: &[HostName]) -> bool {
+    // Just after a switchover, it may be one of them that is to confirm writes next.
+    if database::writes_alone(cluster, fleet).await {
+        return false;
+    }
     let asked = |name: &HostName| {
         let host = cluster.host(name).filter(|_| hosts.contains(name))?;
         Some(Request::Probe { probes: probes(cluster, host) })

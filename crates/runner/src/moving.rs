@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use model::Cluster;
-use planner::moving::{between, first, last};
+use planner::moving::{between, first, last, not_left};
 use planner::select::select;
 use planner::{Plan, check};
 use wire::{ClusterState, Note, Probe, Progress, Reply, Request};
@@ -23,10 +23,9 @@ const HANG_UP: Duration = Duration::from_secs(5);
 pub fn under_way<'p>(
     cluster: &Cluster,
     state: &ClusterState,
-    mut hosts: impl Iterator<Item = &'p Progress>,
+    hosts: impl Iterator<Item = &'p Progress>,
 ) -> Option<Cluster> {
-    let before = state.previous.as_deref().filter(|_| hosts.all(|p| p.generation != Some(state.generation)))?;
-    between(&model::parse(before).ok()?, cluster)
+    between(&not_left(state.previous.as_deref(), state.generation, hosts)?, cluster)
 }
 
 /// Whether names still point to addresses of the file before the last one, which moved them and was not carried out, and this
@@ -35,10 +34,9 @@ pub fn names_at_former<'p>(
     cluster: &Cluster,
     previous: Option<&str>,
     generation: u64,
-    mut hosts: impl Iterator<Item = &'p Progress>,
+    hosts: impl Iterator<Item = &'p Progress>,
 ) -> bool {
-    let previous = previous.filter(|_| hosts.all(|p| p.generation != Some(generation)));
-    previous.and_then(|text| model::parse(text).ok()).is_some_and(|previous| between(&previous, cluster).is_some())
+    not_left(previous, generation, hosts).is_some_and(|previous| between(&previous, cluster).is_some())
 }
 
 /// Carries out what makes both addresses answer, and sees the new ones do. `full` brings the hosts to `between`.

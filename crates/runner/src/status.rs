@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use model::{Cluster, HostName};
 use planner::health::{Health, Snapshot, State, health_from, probes};
+use planner::moving::not_left;
 use planner::moving::probes_of_former;
 use planner::owed::owed;
 use wire::engines::Image;
@@ -52,8 +53,8 @@ async fn all_kept(
 pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> Health {
     let (state, progress, maintained) = all_kept(fleet, limit).await;
     let moving = state.as_ref().and_then(|state| under_way(cluster, state, progress.values()));
-    let unchanged = |state: &&ClusterState| progress.values().all(|p| p.generation != Some(state.generation));
-    let before = state.as_ref().filter(unchanged).and_then(|state| model::parse(state.previous.as_ref()?).ok());
+    let before =
+        state.as_ref().and_then(|state| not_left(state.previous.as_deref(), state.generation, progress.values()));
     let engines = state.as_ref().and_then(|state| state.engines.as_ref()).map(of_image);
     let rotating = state.as_ref().and_then(renew::owed);
     let leaving = state

@@ -288,6 +288,8 @@ pub enum EtcdChange {
     Vote,
     /// What stands in etcd under this prefix goes.
     Forget { prefix: String },
+    /// From its next start on it serves other hosts again.
+    Open,
     /// A directory is made beside its data, with what this snapshot has and with it as the only member.
     Restore { snapshot: PathBuf, peer_url: String },
     /// What it has is set aside: it comes anew, or goes on with what was restored.
@@ -384,6 +386,7 @@ impl Resource {
                 EtcdChange::Join { .. } => format!("etcdJoin:{member}"),
                 EtcdChange::Vote => format!("etcdVote:{member}"),
                 EtcdChange::Forget { prefix } => format!("etcdForget:{prefix}"),
+                EtcdChange::Open => format!("etcdOpen:{member}"),
                 EtcdChange::Restore { .. } => format!("etcdRestore:{member}"),
                 EtcdChange::SetAside { .. } => format!("etcdSetAside:{member}"),
                 EtcdChange::Leave { .. } => format!("etcdLeave:{member}"),

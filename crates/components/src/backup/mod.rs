@@ -5,12 +5,13 @@
 
 mod snapshots;
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use minijinja::context;
-use model::{Backup as Settings, BackupTo, Cluster, Host};
+use model::{Backup as Settings, BackupTo, Cluster, Host, HostName};
 use wire::backup::{BackupConfig, BackupTarget, CONFIG, CREDENTIALS, Keep, STATUS};
-use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
 use crate::component::{At, Component, Words};
 use crate::etcd;
@@ -124,6 +125,13 @@ impl Component for Backup {
 
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         settings(cluster).map(|s| probe(cluster, s)).into_iter().collect()
+    }
+
+    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+        // Until the first one is due, the probe has nothing to object to.
+        let own: Vec<_> = reports.values().flatten().filter(|report| report.component == ID).collect();
+        let none = !own.is_empty() && own.iter().all(|report| report.ok && !report.readings.contains_key("latest"));
+        none.then(|| Note::new("backup-none-yet")).into_iter().collect()
     }
 
     fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {

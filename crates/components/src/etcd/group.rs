@@ -14,6 +14,8 @@ pub(super) struct Group<'a> {
     pub members: Vec<&'a Host>,
     /// Those that have data.
     pub populated: Vec<&'a Host>,
+    /// One that was to go on alone, in a restore or a recovery that has not ended.
+    pub secluded: Option<&'a Host>,
     /// By the word of a member that has a quorum.
     pub known: Option<&'a [EtcdMember]>,
 }
@@ -44,8 +46,14 @@ impl<'a> Group<'a> {
             Some(Fact::EtcdMembers(Ok(known))) => Some(known.as_slice()),
             _ => None,
         });
-        let populated = members.iter().copied().filter(has_data).collect();
-        Self { etcd, view, members, populated, known }
+        let is_secluded = |h: &&Host| {
+            etcd.secluded_query().is_some_and(|query| matches!(view.fact(&h.name, &query), Some(Fact::Exists(true))))
+        };
+        let secluded = members.iter().copied().filter(has_data).find(is_secluded).filter(|_| known.is_none());
+        // Beside others that went on without it, its data are those of another cluster.
+        let counts = |h: &&Host| has_data(h) && (known.is_none() || !is_secluded(h));
+        let populated = members.iter().copied().filter(counts).collect();
+        Self { etcd, view, members, populated, secluded, known }
     }
 
     fn all(&self) -> impl Iterator<Item = &'a EtcdMember> + use<'a> {
@@ -119,7 +127,8 @@ impl<'a> Group<'a> {
     /// Whether most members are gone. Where nobody answers, members with data may only be starting: as many as would be a
     /// quorum are left to form it.
     pub fn lost_quorum(&self) -> bool {
-        if self.known.is_some() { !self.agrees() } else { self.populated.len() * 2 <= self.members.len() }
+        let starting = self.populated.len() - usize::from(self.secluded.is_some());
+        if self.known.is_some() { !self.agrees() } else { starting * 2 <= self.members.len() }
     }
 
     /// With a quorum of data somewhere, only the running quorum can say whether a member ever voted.

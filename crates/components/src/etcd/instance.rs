@@ -8,7 +8,7 @@ use model::{Cluster, Host};
 use wire::kubernetes::{ETCD_CERTIFICATES, ETCD_DATA, ETCD_PORTS};
 use wire::{EtcdChange, FactQuery, Note, Resource};
 
-use super::{CERTIFICATES, FLAG, KUBERNETES_UNIT, SETTINGS, UNIT};
+use super::{CERTIFICATES, FLAG, KUBERNETES_UNIT, SECLUDED, SETTINGS, UNIT};
 use crate::agent_config::Access;
 use crate::component::{Membership, Start};
 
@@ -93,6 +93,10 @@ impl Etcd {
 
     pub(super) fn data_query(self, cluster: &Cluster) -> FactQuery {
         FactQuery::Exists(PathBuf::from(self.data_dir(cluster)).join("member"))
+    }
+
+    pub(super) fn secluded_query(self) -> Option<FactQuery> {
+        self.is_own().then(|| FactQuery::Exists(SECLUDED.into()))
     }
 
     pub(super) fn members_query(self, cluster: &Cluster, host: &Host) -> FactQuery {

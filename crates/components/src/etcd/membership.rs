@@ -17,7 +17,7 @@ use wire::kubernetes::Work;
 use wire::{EtcdChange, Fact, Note, Resource};
 
 use super::group::{Case, Group};
-use super::{ETCD_ALONE, ETCD_EXISTING, ETCD_NEW, Etcd};
+use super::{ETCD_ALONE, ETCD_EXISTING, ETCD_NEW, Etcd, SECLUDED};
 use crate::component::{ClusterFacts, Component, Membership, Start};
 
 /// Decides for every reached member how it starts.
@@ -27,6 +27,11 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
     let left = view.recover_with.filter(|_| group.lost_quorum());
     if let Some(survivor) = left.and_then(|name| group.populated.iter().find(|h| h.name == *name)) {
         return recover(&group, survivor);
+    }
+    if let Some(host) = group.secluded.filter(|_| group.lost_quorum()) {
+        let mut membership = following(&group, host);
+        membership.starts.insert(host.name.clone(), Start::Refused(unfinished(host.name.as_str())));
+        return membership;
     }
     let mut membership = Membership { strangers: group.strangers(), ..Membership::default() };
     let in_the_way = group.in_the_way();
@@ -109,15 +114,25 @@ fn found(group: &Group<'_>, host: &Host) -> Start {
     }
 }
 
-/// One member goes on alone, with what it has; the others join it anew when it works.
-fn recover(group: &Group<'_>, survivor: &Host) -> Membership {
-    let &Group { etcd, view, ref members, .. } = group;
+pub(super) fn unfinished(host: &str) -> Note {
+    Note::new("etcd-restore-unfinished").with("host", host)
+}
+
+/// All others wait for this one.
+fn following(group: &Group<'_>, survivor: &Host) -> Membership {
     let mut membership = Membership::default();
-    for host in members.iter().filter(|h| h.name != survivor.name && view.facts.contains_key(&h.name)) {
+    for host in group.members.iter().filter(|h| h.name != survivor.name && group.view.facts.contains_key(&h.name)) {
         let note = Note::new("etcd-recovery-follows").with("host", &survivor.name);
         membership.starts.insert(host.name.clone(), Start::Waits(note));
     }
-    let before = alone(etcd, view.cluster, survivor, ETCD_ALONE);
+    membership
+}
+
+/// One member goes on alone, with what it has; the others join it anew when it works.
+fn recover(group: &Group<'_>, survivor: &Host) -> Membership {
+    let &Group { etcd, view, .. } = group;
+    let mut membership = following(group, survivor);
+    let before = alone(etcd, view.cluster, survivor, None, ETCD_ALONE);
     let runs =
         matches!(view.fact(&survivor.name, &etcd.unit_query()), Some(Fact::Unit(unit)) if unit.active == "active");
     if runs {
@@ -130,24 +145,31 @@ fn recover(group: &Group<'_>, survivor: &Host) -> Membership {
     membership
 }
 
-/// What lets a member that has ended go on without the others at its next start, which is told this.
-fn alone(etcd: Etcd, cluster: &Cluster, survivor: &Host, told: &str) -> Vec<Resource> {
+/// What lets a member go on without the others at its next start, which is told this. `first` gives it other data.
+fn alone(etcd: Etcd, cluster: &Cluster, survivor: &Host, first: Option<Resource>, told: &str) -> Vec<Resource> {
     let flag = |content| Resource::Flag { path: etcd.flag().into(), content };
+    // Its end takes away what a start was told, so it has ended before.
+    let mut resources = vec![etcd.runs(false)];
     if !etcd.is_own() || !matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::Replication(_))) {
-        // Its end takes away what a start was told, so it has ended before.
-        return vec![etcd.runs(false), flag(format!("{told}\n"))];
+        resources.extend(first.into_iter().chain([flag(format!("{told}\n"))]));
+        return resources;
     }
     // Who has every write of the database stands here too, and the last word on it may be lost. No agent may read that:
     // it goes before anybody but this host can ask.
     let own = SocketAddr::from((Ipv4Addr::LOCALHOST, cluster.etcd.client_port));
-    let change = EtcdChange::Forget { prefix: wire::replication::KEYS.to_owned() };
-    vec![
-        etcd.runs(false),
-        flag(format!("{told}\nETCD_LISTEN_CLIENT_URLS=https://{own}\n")),
+    let listens = format!("ETCD_LISTEN_CLIENT_URLS=https://{own}\n");
+    let change = |change| etcd.member(survivor.name.to_string(), vec![own], change);
+    resources.push(Resource::Flag { path: SECLUDED.into(), content: listens.clone() });
+    resources.extend(first);
+    resources.extend([
+        // The unit of an earlier release reads this file alone.
+        flag(format!("{told}\n{listens}")),
         etcd.runs(true),
-        etcd.member(survivor.name.to_string(), vec![own], change),
+        change(EtcdChange::Forget { prefix: wire::replication::KEYS.to_owned() }),
         etcd.runs(false),
-    ]
+        change(EtcdChange::Open),
+    ]);
+    resources
 }
 
 /// What brings all members back to a snapshot that lies on `host`, one host after another: it alone has data then and works,
@@ -155,7 +177,7 @@ fn alone(etcd: Etcd, cluster: &Cluster, survivor: &Host, told: &str) -> Vec<Reso
 pub fn go_back(etcd: Etcd, cluster: &Cluster, host: &HostName, snapshot: &Path) -> Vec<(HostName, Vec<Resource>)> {
     let members = etcd.members(cluster);
     let change = |member: &Host, change| etcd.member(member.name.to_string(), vec![], change);
-    let aside = |member: &Host, restored| vec![etcd.runs(false), change(member, EtcdChange::SetAside { restored })];
+    let aside = |member: &Host, restored| change(member, EtcdChange::SetAside { restored });
     let Some(first) = members.iter().find(|member| member.name == *host) else { return vec![] };
     let restore = EtcdChange::Restore { snapshot: snapshot.to_owned(), peer_url: etcd.peer_url(cluster, first) };
     let mut steps = vec![(host.clone(), vec![change(first, restore)])];
@@ -164,10 +186,10 @@ pub fn go_back(etcd: Etcd, cluster: &Cluster, host: &HostName, snapshot: &Path) 
     steps.extend(cluster.nodes().into_iter().filter(|_| etcd.carries_kubernetes(cluster)).map(halt));
     // None of them may go on with what it had beside the one that was restored.
     let others = members.iter().filter(|member| member.name != *host);
-    steps.extend(others.map(|member| (member.name.clone(), aside(member, false))));
+    steps.extend(others.map(|member| (member.name.clone(), vec![etcd.runs(false), aside(member, false)])));
     steps.push((
         host.clone(),
-        [aside(first, true), alone(etcd, cluster, first, ETCD_EXISTING), vec![etcd.runs(true)]].concat(),
+        [alone(etcd, cluster, first, Some(aside(first, true)), ETCD_EXISTING), vec![etcd.runs(true)]].concat(),
     ));
     steps
 }

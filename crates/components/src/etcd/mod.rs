@@ -37,6 +37,8 @@ pub const SETTINGS: &str = "/etc/quorate/etcd/etcd.env";
 pub const DATA_DIRS: [&str; 2] = ["/var/lib/etcd/quorate", "/var/lib/quorate-etcd/quorate"];
 const CERTIFICATES: &str = "/etc/quorate/etcd";
 const FLAG: &str = "/run/quorate/etcd-bootstrap.env";
+/// While this file is there, the member serves its own host alone, also after a crash or a reboot.
+pub const SECLUDED: &str = "/var/lib/quorate/etcd-secluded.env";
 const ETCD_NEW: &str = "ETCD_INITIAL_CLUSTER_STATE=new";
 /// Changes nothing for a member that has data.
 const ETCD_EXISTING: &str = "ETCD_INITIAL_CLUSTER_STATE=existing";
@@ -62,7 +64,8 @@ impl Component for Etcd {
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        vec![self.unit_query(), self.data_query(cluster), self.members_query(cluster, host)]
+        let queries = [self.unit_query(), self.data_query(cluster), self.members_query(cluster, host)];
+        queries.into_iter().chain(self.secluded_query()).collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -121,14 +124,14 @@ impl Component for Etcd {
                 path: format!("{additions}/quorate.conf").into(),
                 content: render(
                     include_str!("etcd.service.j2"),
-                    context! { flag => self.flag(), settings => self.settings() },
+                    context! { flag => self.flag(), settings => self.settings(), secluded => self.is_own().then_some(SECLUDED) },
                 ),
                 owner: "root".to_owned(),
                 group: "root".to_owned(),
                 mode: 0o644,
                 touches: restart(),
-                // A longer patience at its end is nothing to restart it for.
-                later: vec!["TimeoutStopSec=".to_owned(), "#".to_owned()],
+                // These matter at its next end or start: nothing to restart it for.
+                later: vec!["TimeoutStopSec=".to_owned(), format!("EnvironmentFile=-{SECLUDED}"), "#".to_owned()],
             },
             // It counts at the next start alone, so nobody has to take it up.
             plain_file(&format!("{additions}/quorate-data.conf"), guard, vec![]),
@@ -340,6 +343,11 @@ pub fn data_dir(cluster: &Cluster) -> &'static str {
 pub fn own_data(settings: &str) -> &'static str {
     let named = settings.lines().find_map(|line| line.strip_prefix("ETCD_DATA_DIR="));
     DATA_DIRS.into_iter().find(|directory| Some(*directory) == named).unwrap_or(DATA_DIRS[0])
+}
+
+/// That the member with these [`SETTINGS`] is [`SECLUDED`].
+pub fn own_secluded(settings: &str) -> Note {
+    membership::unfinished(settings.lines().find_map(|line| line.strip_prefix("ETCD_NAME=")).unwrap_or("HOST"))
 }
 
 /// Where the member of a host listens for the host itself, by the text of its [`SETTINGS`].

@@ -147,7 +147,8 @@ impl World {
                 let all: Vec<u64> = self.clusters[cluster].1.iter().filter(leaves).map(|p| p.id).collect();
                 all.into_iter().try_for_each(|id| self.remove(cluster, id))?;
             }
-            EtcdChange::Forget { .. } | EtcdChange::Restore { .. } | EtcdChange::SetAside { .. } => {}
+            EtcdChange::Forget { .. } | EtcdChange::Open | EtcdChange::Restore { .. } | EtcdChange::SetAside { .. } => {
+            }
         }
         Ok(())
     }

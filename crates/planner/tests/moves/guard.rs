@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use model::{Cluster, HostName};
 use planner::Step;
 use planner::desired::Part;
-use planner::guard::{guard, witnesses};
+use planner::guard::{guard, hosts_to_probe};
 use planner::health::{Snapshot, probes};
 use wire::{Probe, ProbeReport, Resource};
 
@@ -39,7 +39,8 @@ impl Site {
         self.guard.outdated = false;
         let disturbed = step.disturbed(cluster);
         let mut reports = BTreeMap::new();
-        for host in witnesses(cluster, &disturbed, &step.host).into_iter().filter(|h| !self.world.machines[h].off) {
+        for host in hosts_to_probe(cluster, &disturbed, &step.host).into_iter().filter(|h| !self.world.machines[h].off)
+        {
             let seen = probes(cluster, cluster.host(&host).unwrap()).into_iter().map(|probe| self.probe(&host, probe));
             reports.insert(host.clone(), seen.collect());
         }

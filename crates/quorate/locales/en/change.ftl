@@ -34,6 +34,7 @@ note-reach-outdated = this host missed a change of the cluster file (configurati
 ## What to know of a change before it is made, and while it is
 
 note-plan-hosts-added = { $hosts } will be added
+note-plan-members-stay = { $hosts } will hold data of the cluster. Changing the file back does not undo that: only `quorate node remove` takes a member out, with its host
 note-plan-address-moves = the virtual IP of { $endpoint } changes from { $from } to { $to }. The old one is removed in the end: clients that do not use the name must know the new one by then
 note-plan-connections-end = { $host } serves the clients of the database and restarts last: their open connections end then, and applications must connect again
 note-plan-connections-cut = connections to the database that lead through { $host } end when its balancer takes up the change: applications must connect again
@@ -114,6 +115,9 @@ maintenance-was-not = { $hosts } was neither in maintenance nor drained.
 note-maintenance-still-leads = { $host } still has: { $what }. No other host can take it now: `quorate status` tells why. The host stays in maintenance
 note-maintenance-yields = others have what this host could lead, for it is in maintenance
 note-host-maintenance = { $host } is in maintenance since { $since }, by { $by }: it leads nothing, and alerts about missing members wait. When it is back: `quorate maintenance exit { $host }`
+note-db-successor-rests = { $host } is in maintenance or drained, so it takes no writes; nothing was changed. Name another host with --to, or first run `quorate { $ends } { $host }`
+maintenance-ended-too = { $hosts } was in maintenance, which has ended with this: alerts count it again, and restarts elsewhere may rely on it.
+stop-has-backups = The backups are in a directory on { $host }: while it is off, none can be made or restored.
 note-host-drained = { $host } is drained since { $since }, by { $by }: it leads nothing. To let it lead again: `quorate node undrain { $host }`
 
 ## Upgrades and reboots

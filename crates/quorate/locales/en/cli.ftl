@@ -57,6 +57,8 @@ destroy-kept = { $kind ->
 state-healthy = healthy
 state-degraded = degraded
 state-lost = down
+state-maintenance = in maintenance
+state-drained = drained
 state-unknown = unknown
 state-unreachable = unreachable
 host-gone-for-good = If { $host } is gone for good, `quorate node replace --lost { $host } NAME=ADDRESS` lets another machine do its work.

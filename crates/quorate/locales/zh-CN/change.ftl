@@ -31,6 +31,7 @@ note-reach-outdated = 本机错过了集群文件的一次改动（配置版本 
 ## 改动之前和进行中需要知道的事
 
 note-plan-hosts-added = 将加入集群：{ $hosts }
+note-plan-members-stay = { $hosts } 将保存集群的数据。把文件改回去并不能撤销：只有 `quorate node remove` 能让成员连同其主机一起退出
 note-plan-address-moves = { $endpoint } 的虚拟 IP 从 { $from } 改为 { $to }。旧地址最后会被移除：不使用名称的客户端届时必须已改用新地址
 note-plan-connections-end = { $host } 正在为数据库的客户端服务，最后重启：届时已打开的连接会中断，应用需要重新连接
 note-plan-connections-cut = { $host } 上的负载均衡器应用更改时，经它到数据库的连接会中断：应用需要重新连接
@@ -111,6 +112,9 @@ maintenance-was-not = { $hosts } 既不在维护中，也未排空。
 note-maintenance-still-leads = { $host } 仍在承担：{ $what }。目前没有其他主机能接管：原因见 `quorate status`。该主机仍处于维护状态
 note-maintenance-yields = 本机处于维护状态，它可以主导的工作由其他主机承担
 note-host-maintenance = { $host } 自 { $since } 起处于维护状态（{ $by }）：它不主导任何工作，成员缺失的告警暂停。恢复后请运行：`quorate maintenance exit { $host }`
+note-db-successor-rests = { $host } 正在维护或已排空，因此不接受写入；未做任何更改。请用 --to 指定另一台主机，或先运行 `quorate { $ends } { $host }`
+maintenance-ended-too = { $hosts } 原本处于维护状态，现已一并结束：告警会重新计入它，其他主机的重启也可能依赖它。
+stop-has-backups = 备份存放在 { $host } 的目录中：它关机期间，无法备份，也无法恢复。
 note-host-drained = { $host } 自 { $since } 起已排空（{ $by }）：它不主导任何工作。要让它重新主导：`quorate node undrain { $host }`
 
 ## 升级与重启

@@ -57,6 +57,8 @@ destroy-kept = { $kind ->
 state-healthy = 健康
 state-degraded = 降级
 state-lost = 不可用
+state-maintenance = 维护中
+state-drained = 已排空
 state-unknown = 未知
 state-unreachable = 联系不上
 host-gone-for-good = 如果 { $host } 已永久丢失，`quorate node replace --lost { $host } NAME=ADDRESS` 可由另一台机器接替它的工作。

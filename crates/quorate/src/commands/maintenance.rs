@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
-use model::HostName;
+use model::{BackupTo, Cluster, HostName};
 use runner::Fleet;
 use runner::maintenance::{led, listed, note, spare, until_free};
 use ssh::Limits;
@@ -24,7 +24,7 @@ const LIMIT: Duration = Duration::from_secs(30);
 pub fn run(args: &MaintenanceArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match &args.action {
         MaintenanceAction::Enter { hosts, file } => enter(&hosts.0, file, true, texts),
-        MaintenanceAction::Exit { hosts, file } => leave(&hosts.0, file, texts),
+        MaintenanceAction::Exit { hosts, file } => leave(&hosts.0, file, true, texts),
     }
 }
 
@@ -90,7 +90,19 @@ pub fn free(hosts: &[String], file: &FileArgs, quiet: bool, texts: &Texts) -> Re
     for vip in runner::maintenance::of_platform(&context.cluster) {
         eprintln!("{}", texts.get("maintenance-platform", &[("vip", vip.to_string())]));
     }
+    if quiet {
+        warn_of_backups(&context.cluster, &names, texts);
+    }
     Ok(())
+}
+
+/// No capability needs them, so no refusal names them.
+pub fn warn_of_backups(cluster: &Cluster, stopped: &[HostName], texts: &Texts) {
+    if let Some(BackupTo::Directory { host, .. }) = cluster.backups_to()
+        && stopped.contains(host)
+    {
+        eprintln!("{}", texts.get("stop-has-backups", &[("host", host.to_string())]));
+    }
 }
 
 /// Why a host was not reached, without the advice that goes with it elsewhere.
@@ -98,11 +110,13 @@ fn cause(absent: &Note) -> Note {
     absent.inner("error").unwrap_or_else(|| absent.clone())
 }
 
-/// Lets them lead again; nothing moves back by that.
-pub fn leave(hosts: &[String], file: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+/// Lets them lead again; nothing moves back by that. `quiet`: the operator spoke of maintenance, not of a drain.
+pub fn leave(hosts: &[String], file: &FileArgs, quiet: bool, texts: &Texts) -> Result<ExitCode, Failure> {
     let Ended { listed, silent } = end(hosts, file, texts)?;
-    let (were, others): (Vec<_>, Vec<_>) = hosts.iter().cloned().partition(|host| listed.contains(host));
-    for (text, hosts) in [("maintenance-left", were), ("maintenance-was-not", others)] {
+    let (were, others): (Vec<_>, Vec<_>) =
+        hosts.iter().cloned().partition(|host| listed.iter().any(|m| m.host == *host));
+    let too = listed.into_iter().filter(|m| m.quiet && !quiet && hosts.contains(&m.host)).map(|m| m.host).collect();
+    for (text, hosts) in [("maintenance-left", were), ("maintenance-ended-too", too), ("maintenance-was-not", others)] {
         if !hosts.is_empty() {
             println!("{}", texts.get(text, &[("hosts", hosts.join(", "))]));
         }
@@ -116,7 +130,7 @@ pub fn leave(hosts: &[String], file: &FileArgs, texts: &Texts) -> Result<ExitCod
 /// What an end of maintenance came upon.
 pub struct Ended {
     /// Who was in maintenance or drained.
-    pub listed: Vec<String>,
+    pub listed: Vec<Maintained>,
     /// Those of the hosts that hear of it later.
     pub silent: Vec<String>,
 }
@@ -128,7 +142,7 @@ pub fn end(hosts: &[String], file: &FileArgs, texts: &Texts) -> Result<Ended, Fa
         let before = listed(&mut fleet).await;
         let maintained: Vec<_> = before.iter().filter(|m| !hosts.contains(&m.host)).cloned().collect();
         note(&mut fleet, &maintained).await?;
-        Ok::<_, runner::Error>(before.into_iter().map(|m| m.host).collect())
+        Ok::<_, runner::Error>(before)
     })?;
     let silent = names.iter().filter(|name| fleet.absent.contains_key(name)).map(ToString::to_string).collect();
     Ok(Ended { listed, silent })

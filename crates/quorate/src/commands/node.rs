@@ -40,7 +40,7 @@ pub fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             one_word(&hosts.0, &file.file)?;
             upgrade::reboot(&hosts.0, &file, yes, texts)
         }
-        NodeAction::Undrain { hosts, file } => maintenance::leave(&hosts.0, &file, texts),
+        NodeAction::Undrain { hosts, file } => maintenance::leave(&hosts.0, &file, false, texts),
         NodeAction::OkToStop { hosts, file } => ok_to_stop(&hosts.0, &file, texts),
         NodeAction::Remove(args) => take_out(args, texts),
         NodeAction::Clean(args) => clean::run(&args, texts),
@@ -121,6 +121,7 @@ fn ok_to_stop(hosts: &[String], file: &FileArgs, texts: &Texts) -> Result<ExitCo
     runtime.block_on(spare(&context.cluster, &hosts, &mut fleet))?;
     let names: Vec<_> = hosts.iter().map(HostName::as_str).collect();
     println!("{}", texts.get("node-ok-to-stop", &[("hosts", names.join(", "))]));
+    maintenance::warn_of_backups(&context.cluster, &hosts, texts);
     Ok(ExitCode::SUCCESS)
 }
 

@@ -230,15 +230,20 @@ fn answers(why: &wire::Note) -> bool {
 pub fn hosts(health: &Health, texts: &Texts) {
     let heading = ["column-node", "column-address", "column-roles", "column-state", "column-leads"];
     let mut rows = vec![(None, heading.map(|c| texts.plain(c)).to_vec())];
+    let maintained = health.remarks.iter().filter(|n| ["host-maintenance", "host-drained"].contains(&n.code.as_str()));
     for h in &health.hosts {
         let roles: Vec<_> = h.roles.iter().map(|r| r.word()).collect();
-        let state = if h.reached { word(h.state, texts) } else { texts.plain("state-unreachable") };
+        let state = match maintained.clone().find(|n| h.merely_rests() && n.args.get("host") == Some(&h.host.0)) {
+            Some(note) if note.code == "host-drained" => texts.plain("state-drained"),
+            Some(_) => texts.plain("state-maintenance"),
+            None if h.reached => word(h.state, texts),
+            None => texts.plain("state-unreachable"),
+        };
         let leads: Vec<_> = h.leads.iter().map(|choice| lead(choice, texts)).collect();
         let leads = if leads.is_empty() { "-".to_owned() } else { leads.join(", ") };
         rows.push((Some(h.state), vec![h.host.to_string(), h.address.clone(), roles.join(","), state, leads]));
     }
     print(rows);
-    let maintained = health.remarks.iter().filter(|n| ["host-maintenance", "host-drained"].contains(&n.code.as_str()));
     for note in maintained {
         println!("{DIM}{}{DIM:#}", texts.note(note));
     }

@@ -376,6 +376,8 @@ fn a_host_in_maintenance_leads_nothing() {
     assert!(led(leader) > 0);
     demo.run(&["maintenance", "enter", leader]).expect(0);
     assert_eq!(led(leader), 0);
+    let listed = demo.run(&["node", "list"]).expect(0).stdout;
+    assert!(listed.contains("  in maintenance") && !listed.contains("degraded"), "{listed}");
     let other = HOSTS.into_iter().find(|host| *host != leader).unwrap();
     let refused = demo.run(&["maintenance", "enter", other]);
     assert!(refused.code != 0 && refused.stderr.contains("not now"), "{}", refused.stderr);

@@ -110,6 +110,15 @@ impl Demo {
             written.assert_on(self, host);
         }
     }
+
+    pub fn hands_over_for_maintenance(&self, primary: &str) {
+        self.run(&["maintenance", "enter", primary]).expect(0);
+        let status = self.db_status();
+        let sync = status["record"]["sync"][0].as_str();
+        assert!(status["primary"] != primary && sync.is_some_and(|sync| sync != primary), "{status:#}");
+        assert!(self.run(&["db", "switchover", "--to", primary]).expect(1).stderr.contains("is in maintenance"));
+        assert!(self.run(&["node", "undrain", primary]).expect(0).stdout.contains("was in maintenance"));
+    }
 }
 
 #[test]

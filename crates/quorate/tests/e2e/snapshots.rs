@@ -21,7 +21,7 @@ fn an_old_snapshot_of_etcd_costs_no_write_of_the_database() {
     // Another host is the primary, and another one has every write.
     demo.etcdctl("node1", "put colour new");
     let (primary, _) = demo.pair();
-    demo.run(&["db", "switchover"]).expect(0);
+    demo.hands_over_for_maintenance(&primary);
     writer.write(50, LIMIT);
     assert_ne!(demo.pair().0, primary);
 
@@ -35,6 +35,9 @@ fn an_old_snapshot_of_etcd_costs_no_write_of_the_database() {
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl stop etcd")));
     demo.sh("node1", "systemctl start --no-block etcd");
     goes_back(&demo, path, &["--replace"]);
+    writer.write(50, LIMIT);
+
+    is_cut_off_before_the_record_goes(&demo, path);
     writer.write(50, LIMIT);
 
     // All of etcd's data are lost, and nothing else.
@@ -92,8 +95,31 @@ fn galera_keeps_its_latest_writes_when_etcd_goes_back() {
     }
 }
 
+/// The first start with the snapshot's data fails, and systemd starts the member again by itself.
+fn is_cut_off_before_the_record_goes(demo: &Demo, path: &str) {
+    let hindrance = "/run/systemd/system/etcd.service.d";
+    let unit = "[Service]\\nExecStartPre=/usr/bin/test ! -e /run/hindered\\n";
+    demo.sh("node1", &format!("mkdir -p {hindrance}; printf '{unit}' > {hindrance}/test.conf; touch /run/hindered"));
+    demo.sh("node1", "systemctl daemon-reload");
+    demo.run(&["snapshot", "restore", path, "--yes", "--replace"]).expect(1);
+    demo.sh("node1", "rm /run/hindered; systemctl restart etcd");
+    assert_ne!(demo.etcdctl("node1", &format!("get --prefix --keys-only {}", wire::replication::KEYS)), "");
+    let listening = demo.sh("node1", "ss -Hltn sport 2379 | awk '{ print $4 }'");
+    assert_eq!(listening, "127.0.0.1:2379\n", "no agent can read the old record");
+    for said in [demo.status().stdout, demo.run(&["apply", "--yes"]).stderr] {
+        let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(said.contains("recovery of etcd on node1 has not ended"), "{said}");
+    }
+    demo.run(&["apply", "--yes", "--recover-with", "node1"]).expect(0);
+    is_back(demo);
+}
+
 fn goes_back(demo: &Demo, path: &str, more: &[&str]) {
     demo.run(&[&["snapshot", "restore", path, "--yes"], more].concat()).expect(0);
+    is_back(demo);
+}
+
+fn is_back(demo: &Demo) {
     eventually("all is healthy", LIMIT, || demo.status().code == 0);
     for host in HOSTS {
         assert_eq!(demo.etcdctl(host, "get colour --print-value-only"), "old\n", "{host}");

@@ -50,6 +50,9 @@ fn newer_packages_and_reboots_come_to_one_host_after_another() {
     );
     demo.sh("node1", "mkdir /srv/backup");
     demo.apply().expect(0);
+    let no_backup = || demo.status().stdout.contains("no backup yet");
+    assert!(no_backup());
+    assert!(demo.run(&["node", "ok-to-stop", "node1"]).expect(0).stderr.contains("none can be made or restored"));
     offer_newer_packages(&demo);
     let writer = Writer::start(&demo);
     writer.write(20, Duration::from_secs(20));
@@ -61,6 +64,7 @@ fn newer_packages_and_reboots_come_to_one_host_after_another() {
     assert!(done.stdout.contains("+newer1"), "{}", done.stdout);
     let kept = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
     assert!(!kept["backups"][0]["verified"].is_null() && !kept["snapshots"][0].is_null(), "{kept:#}");
+    assert!(!no_backup());
     for host in HOSTS {
         let versions = demo.sh(host, "dpkg-query -W -f '${Version}\\n' etcd-server haproxy");
         assert!(versions.lines().all(|version| version.ends_with("+newer1")), "{versions}");

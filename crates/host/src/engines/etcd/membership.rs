@@ -4,6 +4,7 @@
 //! Each act may be begun again after it was cut off at any point: it looks first how far the last one came.
 
 use std::fs;
+use std::io::ErrorKind;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::thread;
@@ -28,7 +29,15 @@ const PAUSE: Duration = Duration::from_millis(300);
 
 /// Changes what becomes of a member, by asking these others.
 pub fn change(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
-    change_in(&components::etcd_access(through), super::data(), name, change)
+    change_in(&components::etcd_access(through), super::data(), name, change)?;
+    // With the data that it was kept from others for, the reason has gone.
+    let opens = matches!(change, EtcdChange::Open | EtcdChange::Join { .. } | EtcdChange::SetAside { restored: false });
+    match opens.then(|| fs::remove_file(components::ETCD_SECLUDED)) {
+        Some(Err(error)) if error.kind() != ErrorKind::NotFound => {
+            Err(Error::file("cannot remove", components::ETCD_SECLUDED)(error))
+        }
+        _ => Ok(()),
+    }
 }
 
 /// The same in Kubernetes' etcd.
@@ -62,6 +71,7 @@ fn change_in(access: &Access, data: &Path, name: &str, change: &EtcdChange) -> R
         EtcdChange::SetAside { restored: false } => set_aside(data),
         EtcdChange::SetAside { restored: true } => take_up(data),
         EtcdChange::Forget { prefix } => repeat(name, PATIENCE, || client.delete_all(prefix, soon())),
+        EtcdChange::Open => Ok(()),
         EtcdChange::Leave { peer_url } => repeat(name, PATIENCE, || {
             let members = client.members(soon())?;
             let leaves = |m: &&EtcdMember| {

@@ -12,7 +12,7 @@ use wire::kubernetes::Node;
 
 use super::api::MAPS;
 use super::master::{Written, alone};
-use super::node::{Pause, maintenance_is_over};
+use super::node::back_in_use;
 use super::{Api, credentials, settings};
 use crate::command;
 use crate::error::Error;
@@ -33,7 +33,7 @@ pub(super) const TABLE: &str = "quorate_pods";
 /// Ends when the host has another program, which systemd then starts.
 pub fn keep() {
     // A master that waits for its pods must not leave the routes alone meanwhile.
-    thread::spawn(|| repeat(|node| network(node).and(back_in_use(node)), || true));
+    thread::spawn(|| repeat(|node| network(node).and(back_in_use(&node.name, None).map_err(Error::Noted)), || true));
     let file = |path: &str| std::fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
     repeat(certificates, || file(wire::PROGRAM).zip(file("/proc/self/exe")).is_none_or(|(there, own)| there == own));
 }
@@ -49,13 +49,6 @@ fn repeat(work: impl Fn(&Node) -> Result<(), Error>, goes_on: impl Fn() -> bool)
         said = trouble;
         thread::sleep(ROUND);
     }
-}
-
-fn back_in_use(node: &Node) -> Result<(), Error> {
-    if !maintenance_is_over(&node.name) {
-        return Ok(());
-    }
-    Api::node(None).and_then(|api| Pause::Maintenance.end(&api, &node.name)).map_err(Error::Noted)
 }
 
 /// What `ip` is to do about the routes that it has listed.

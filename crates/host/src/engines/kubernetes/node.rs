@@ -164,7 +164,11 @@ pub(crate) fn drain_for_maintenance() -> Result<(), Error> {
 
 /// The same at once, so that the next node's pods have somewhere to go when the operator's command ends.
 pub(crate) fn end_maintenance(node: &str) -> Result<(), Note> {
-    if maintenance_is_over(node) { Pause::Maintenance.end(&Api::node(Some(AT_ONCE))?, node) } else { Ok(()) }
+    back_in_use(node, Some(AT_ONCE))
+}
+
+pub(super) fn back_in_use(node: &str, patience: Option<Duration>) -> Result<(), Note> {
+    if maintenance_is_over(node) { Pause::Maintenance.end(&Api::node(patience)?, node) } else { Ok(()) }
 }
 
 /// Whether that is still to be done.

@@ -80,6 +80,7 @@ impl From<mysql::Error> for Trouble {
             }
             mysql::Error::IoError(e) => Self::Silent(e.to_string()),
             mysql::Error::DriverError(e) => Self::Silent(e.to_string()),
+            mysql::Error::CodecError(e) => Self::Silent(e.to_string()),
             mysql::Error::FromRowError(_) => Self::Refused("its answer is not understood".to_owned()),
             other => Self::Silent(other.to_string()),
         }

@@ -38,7 +38,10 @@ fn connected() -> Result<Conn, Error> {
 }
 
 fn sql(e: mysql::Error) -> Error {
-    Error::Sql(e.to_string())
+    Error::Sql(match e {
+        mysql::Error::CodecError(e) => e.to_string(),
+        other => other.to_string(),
+    })
 }
 
 /// Quotes a text.

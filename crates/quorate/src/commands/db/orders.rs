@@ -46,7 +46,7 @@ pub struct FailoverArgs {
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub to: Option<String>,
     /// Do not ask
-    #[arg(long)]
+    #[arg(long, short)]
     pub yes: bool,
 }
 
@@ -58,15 +58,20 @@ pub struct ReinitArgs {
     #[command(flatten)]
     pub file: FileArgs,
     /// Do not ask
-    #[arg(long)]
+    #[arg(long, short)]
     pub yes: bool,
 }
 
 /// Hands the lead over to a host that has everything.
 pub fn switchover(args: &SwitchoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let connected = Connected::to(&args.file, texts)?;
+    let mut connected = Connected::to(&args.file, texts)?;
     let successor = runner::database::successor(&connected.context.cluster, &connected.fleet, args.to.as_deref());
     let (from, to) = connected.runtime.block_on(successor).map_err(|note| Failure::note(exit::FAILED, note))?;
+    let resting = connected.runtime.block_on(runner::maintenance::listed(&mut connected.fleet));
+    if let Some(resting) = resting.iter().find(|m| m.host == to.0) {
+        let ends = if resting.quiet { "maintenance exit" } else { "node undrain" };
+        return Err(Failure::note(exit::FAILED, Note::new("db-successor-rests").with("host", &to).with("ends", ends)));
+    }
     connected.order(&from, Ask::Switchover { to: Some(to.0.clone()) })?;
     let waits =
         [("host", to.to_string()), ("primary", from.to_string()), ("seconds", SWITCHOVER.as_secs().to_string())];
@@ -89,12 +94,13 @@ pub fn failover(args: &FailoverArgs, texts: &Texts) -> Result<ExitCode, Failure>
     let replicas = Replicas::new(&connected.context.cluster, &told);
     let to = replicas.force(args.to.as_deref()).map_err(refused)?;
     let record = replicas.record();
+    let listed = |hosts: String| if hosts.is_empty() { "-".to_owned() } else { hosts };
     let arguments = [
         ("host", to.to_string()),
         ("log", told.get(&to).map(|s| s.server.position.clone()).unwrap_or_default()),
         ("primary", record.map(|r| r.primary.clone()).unwrap_or_default()),
-        ("sync", record.map(|r| r.sync.join(", ")).filter(|s| !s.is_empty()).unwrap_or_else(|| "-".into())),
-        ("silent", silent.keys().map(HostName::as_str).collect::<Vec<_>>().join(", ")),
+        ("sync", listed(record.map(|r| r.sync.join(", ")).unwrap_or_default())),
+        ("silent", listed(silent.keys().map(HostName::as_str).collect::<Vec<_>>().join(", "))),
     ];
     println!("{}", texts.get("db-failover-warning", &arguments));
     confirm(args.yes, texts)?;
