@@ -191,10 +191,21 @@ pub struct Engine {
     pub oldest: (u32, u32),
     /// Those that tests deploy.
     pub run: &'static [(u32, u32)],
-    /// Whether its data may pass over a minor version on the way to a newer one.
-    pub skips: bool,
+    pub steps: Steps,
     /// Files beside its data in which it notes the version that opened them last. Empty where it refuses newer data itself.
     pub noted: &'static [&'static str],
+}
+
+/// How a running group gets to a newer minor or major version of its engine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Steps {
+    Any,
+    /// To the next minor version; from some only as of a patch release, which is the last of the three numbers.
+    OneMinor {
+        as_of: &'static [(u32, u32, u32)],
+    },
+    /// Each member with the data that it has: none can copy those of another version.
+    WithoutCopies,
 }
 
 /// How much a finding matters; the gravest first.

@@ -45,13 +45,13 @@ pub use backup::{
 };
 pub use component::{
     Addresses, At, COPY_LIMIT, Caller, ClusterFacts, Component, Deployable, Engine, Finding, Membership, Metric, Once,
-    Port, Rollout, Severity, Snapshots, Start, Verdict, Watch, Words,
+    Port, Rollout, Severity, Snapshots, Start, Steps, Verdict, Watch, Words,
 };
 pub use etcd::{
-    DATA_DIRS as ETCD_DATA, SECLUDED as ETCD_SECLUDED, SETTINGS as ETCD_SETTINGS, access as etcd_access,
-    access_of_agent as etcd_access_of_agent, access_of_kubernetes as kube_etcd_access, data_dir as etcd_data,
-    environment as etcdctl_environment, own_address as etcd_own_address, own_data as etcd_own_data,
-    own_secluded as etcd_own_secluded,
+    DATA_DIRS as ETCD_DATA, SECLUDED as ETCD_SECLUDED, SETTINGS as ETCD_SETTINGS, UNITS as ETCD_UNITS,
+    access as etcd_access, access_of_agent as etcd_access_of_agent, access_of_kubernetes as kube_etcd_access,
+    data_dir as etcd_data, environment as etcdctl_environment, own_address as etcd_own_address,
+    own_data as etcd_own_data, own_secluded as etcd_own_secluded,
 };
 pub use external::version as external_version;
 pub use fence::{ID as FENCE, Site as OnceSite};

@@ -10,7 +10,7 @@ use common::{cluster, facts};
 use components::{ClusterFacts, Start};
 use model::Preset;
 use wire::facts::EtcdMember;
-use wire::{Fact, FactQuery, Resource};
+use wire::{EtcdChange, Fact, FactQuery, Resource};
 
 /// What was seen of a member.
 #[derive(Clone, Copy, PartialEq)]
@@ -39,8 +39,17 @@ fn starts(preset: Preset, hosts: &[Host]) -> String {
 
 /// The same when the operator says whose data count.
 fn recovered(preset: Preset, hosts: &[Host], with: Option<&str>) -> String {
+    decided(cluster(preset), hosts, with)
+}
+
+fn five_members() -> model::Cluster {
+    let host = |n: u8| format!("    - {{ name: node{n}, address: 10.88.0.1{n}, roles: [control] }}\n");
+    let more = format!("{}{}  endpoints:\n", host(4), host(5));
+    model::parse(&model::preset(Preset::ThreeNode).replace("  endpoints:\n", &more)).unwrap()
+}
+
+fn decided(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) -> String {
     let with = with.map(model::HostName::from);
-    let cluster = cluster(preset);
     let etcd = components::by_id("etcd").unwrap();
     let members = etcd.hosts(&cluster);
     let mut facts: BTreeMap<_, _> = cluster.hosts.iter().map(|h| (h.name.clone(), facts(h))).collect();
@@ -83,9 +92,17 @@ fn recovered(preset: Preset, hosts: &[Host], with: Option<&str>) -> String {
     let word = |start: &Start| match start {
         Start::Plain => "plain".to_owned(),
         Start::With { flags, after }
-            if matches!(flags.as_slice(), [Resource::Unit { active: false, .. }, Resource::EtcdMember { .. }]) =>
+            if matches!(
+                flags.as_slice(),
+                [
+                    Resource::Unit { active: false, .. },
+                    ..,
+                    Resource::EtcdMember { change: EtcdChange::Join { .. }, .. }
+                ]
+            ) =>
         {
-            after.iter().fold("joins".to_owned(), |text, host| format!("{text} after {host}"))
+            let first: String = flags[1..flags.len() - 1].iter().map(|flag| format!("{} and ", flag.key())).collect();
+            after.iter().fold(format!("{first}joins"), |text, host| format!("{text} after {host}"))
         }
         Start::With { flags, .. } if flags.iter().any(|f| etcd.founds_alone(f)) => "goes on alone".to_owned(),
         Start::With { flags, after } => {
@@ -192,6 +209,19 @@ fn a_restore_that_was_cut_off_goes_on_by_the_operators_word() {
     assert_eq!(recovered(Preset::Single, &[Secluded], Some("node1")), "node1 goes on alone");
     let outlived = starts(Preset::ThreeNode, &[Secluded, Tells(ALL), Tells(ALL)]);
     assert_eq!(outlived, "node1 joins, node2 plain, node3 plain", "the others went on without it");
+    let two_of_five = [Secluded, Tells(FIVE), Empty, Empty, Empty];
+    assert!(decided(five_members(), &two_of_five, None).starts_with(refused), "one that answers is no quorum");
+    assert!(decided(five_members(), &two_of_five, Some("node1")).starts_with("node1 goes on alone"));
+}
+
+const FIVE: &[&str] = &["node1", "node2", "node3", "node4", "node5"];
+
+#[test]
+fn all_votes_without_data_go_before_the_first_one_comes_back() {
+    assert_eq!(
+        decided(five_members(), &[Tells(FIVE), Gone, Tells(FIVE), Gone, Tells(FIVE)], None),
+        "node1 plain, node2 etcdLeave:node4 and joins, node3 plain, node4 joins after node2, node5 plain"
+    );
 }
 
 #[test]

@@ -53,6 +53,17 @@ pub fn with_successor(text: &str, former: &str, name: &str, address: IpAddr) -> 
         changed.get(span.offset..span.offset + span.len)?;
         changed.replace_range(span.offset..span.offset + span.len, &new);
     }
+    // Where else it is named, such as among candidates, the check tells by missing it.
+    while let Some(span) = crate::parse(&changed).err().and_then(|problems| {
+        let names_it = |span: &Span| {
+            changed
+                .get(span.offset..span.offset + span.len)
+                .is_some_and(|text| text.trim_matches(['"', '\'']) == former)
+        };
+        problems.0.into_iter().map(|problem| problem.span).find(names_it).filter(|_| former != name)
+    }) {
+        changed.replace_range(span.offset..span.offset + span.len, &scalar(name));
+    }
     let names = file.spec.hosts.value.iter().map(|h| if h.name.value == former { name } else { h.name.value.as_str() });
     has_hosts(&changed, names).then_some(changed)
 }
@@ -159,6 +170,16 @@ spec:
         let changed = with_successor(TEXT, "node3", "node7", "10.88.0.17".parse().unwrap()).unwrap();
         assert_eq!(changed, TEXT.replace("node3", "node7").replace("10.88.0.13", "10.88.0.17"));
         assert_eq!(with_successor(TEXT, "node9", "node7", "10.88.0.17".parse().unwrap()), None);
+    }
+
+    #[test]
+    fn a_successor_is_named_wherever_the_former_one_was() {
+        let text = crate::preset(crate::Preset::ThreeNode)
+            .replace("vip: 10.88.0.101", "vip: 10.88.0.101, candidates: [node1, 'node3']")
+            .replace("name: demo", "name: node3");
+        let changed = with_successor(&text, "node3", "node7", "10.88.0.17".parse().unwrap()).unwrap();
+        assert!(changed.contains("candidates: [node1, node7]"), "{changed}");
+        assert_eq!(crate::parse(&changed).unwrap().name, "node3");
     }
 
     #[test]

@@ -21,7 +21,7 @@ pub use blocks::unended;
 pub use clocks::{outvoted, unsignable};
 pub use components::Severity;
 pub use room::Room;
-pub use upgrade::{distrusted, no_way_back, of_plan as upgrades_refused, outdated, refused as upgrade_refused};
+pub use upgrade::{distrusted, judged as upgrade, of_plan as upgrades, outdated};
 pub use versions::{of_image, offered, queries as offer, uninstallable};
 pub use whole::applied;
 

@@ -51,6 +51,23 @@ pub fn of_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
     notes
 }
 
+/// What tolerates fewer failures from this change on, with all hosts well.
+pub fn lost_for_good(before: &Cluster, after: &Cluster) -> Vec<Note> {
+    let rules = components::capabilities(after);
+    let lower = |(capability, rule): (Capability, Rule)| {
+        let (_, new) = rules.iter().find(|(c, new)| *c == capability && *new != rule)?;
+        let was = margin(before, &rule, &|_, _| true, MARGIN_LIMIT)?;
+        let then = margin(after, new, &|_, _| true, was).filter(|then| *then < was)?;
+        Some(
+            Note::new("plan-tolerance-falls")
+                .with("capability", capability.id())
+                .with("before", was)
+                .with("after", then),
+        )
+    };
+    components::capabilities(before).into_iter().filter_map(lower).collect()
+}
+
 /// For a host that leaves before its successor comes.
 pub fn of_replacement(before: &Cluster, after: &Cluster, leaving: &HostName, absent: &[&HostName]) -> Vec<Note> {
     let now = |_: &str, host: &HostName| !absent.contains(&host);

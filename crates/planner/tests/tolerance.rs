@@ -65,3 +65,15 @@ fn a_host_leaves_before_its_successor_comes() {
     );
     assert_eq!(said(&[&leaving]), [], "one that is lost has cost it already");
 }
+
+#[test]
+fn a_tolerance_that_stays_lower_is_named() {
+    let text = model::preset(model::Preset::ThreeNode);
+    let one_gateway = text.replacen("[control, gateway, database]", "[control, database]", 2);
+    let [three, one] = [text, &one_gateway].map(|text| model::parse(text).unwrap());
+    let said = |before, after| {
+        planner::tolerance::lost_for_good(before, after).iter().map(ToString::to_string).collect::<Vec<_>>()
+    };
+    assert!(said(&three, &one).contains(&"plan-tolerance-falls after=0 before=2 capability=ingress".to_owned()));
+    assert_eq!([said(&one, &three), said(&three, &three)], [[""; 0]; 2]);
+}

@@ -243,6 +243,12 @@ fn every_address_that_goes_is_named_after_a_move_that_did_not_end() {
 }
 
 #[test]
+fn two_endpoints_do_not_swap_their_addresses_at_once() {
+    let swapped = THREE.replace("10.88.0.100", "@").replace("10.88.0.101", "10.88.0.100").replace('@', "10.88.0.101");
+    assert_eq!(all(&after(THREE, &swapped)), ["vip-changes-hands from=platform to=database vip=10.88.0.100"]);
+}
+
+#[test]
 fn a_file_that_undoes_a_removal_says_so() {
     let mut world = after(THREE, THREE);
     world.facts.values_mut().filter_map(|f| f.state.as_mut()).for_each(|s| s.leaving = vec!["node3".to_owned()]);

@@ -3,6 +3,7 @@
 
 use std::fs::File;
 use std::io::Read;
+use std::os::unix::fs::{MetadataExt, chown};
 use std::path::Path;
 
 use textfile::NotText;
@@ -52,20 +53,32 @@ pub fn may_hold_page(path: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Puts another text into a file that was read: as a whole or not at all, and for the same readers.
-pub fn replace(path: &Path, text: &str) -> Result<(), Failure> {
-    let replaced = || -> std::io::Result<()> {
+/// Puts another text into a cluster file that had `former`: as a whole or not at all, in its encoding and for the same readers.
+/// `false`: somebody has changed it since, and it stays as it is.
+pub fn replace(path: &Path, former: &str, text: &str) -> Result<bool, Failure> {
+    let replaced = || -> std::io::Result<bool> {
         // A link stays one.
         let path = path.canonicalize()?;
-        let beside = path.with_extension(format!("new-{}", std::process::id()));
-        let written = std::fs::write(&beside, text)
-            .and_then(|()| std::fs::set_permissions(&beside, std::fs::metadata(&path)?.permissions()))
+        // Not the file, which is another one afterwards. Where directories take no lock, the comparison has to do.
+        let _turn = path.parent().and_then(|folder| File::open(folder).ok()).filter(|folder| folder.lock().is_ok());
+        let present =
+            bytes(&path, model::MAX_BYTES)?.filter(|now| textfile::decode(now).is_ok_and(|now| now == former));
+        let Some(present) = present else { return Ok(false) };
+        let (beside, was) = (path.with_extension(format!("new-{}", std::process::id())), std::fs::metadata(&path)?);
+        let written = std::fs::write(&beside, textfile::encode_like(&present, text))
+            // Others than root can keep only a group that they are in.
+            .inspect(|()| {
+                drop(
+                    chown(&beside, Some(was.uid()), Some(was.gid())).or_else(|_| chown(&beside, None, Some(was.gid()))),
+                )
+            })
+            .and_then(|()| std::fs::set_permissions(&beside, was.permissions()))
             .and_then(|()| File::open(&beside)?.sync_all())
             .and_then(|()| std::fs::rename(&beside, &path));
         if written.is_err() {
             let _ = std::fs::remove_file(&beside);
         }
-        written
+        written.map(|()| true)
     };
     let unwritable = |e| Note::new("file-unwritable").with("path", path.display()).with("error", e);
     replaced().map_err(|e| Failure::note(exit::FAILED, unwritable(e)))
@@ -122,7 +135,22 @@ fn bytes(path: &Path, most: usize) -> std::io::Result<Option<Vec<u8>>> {
 
 #[cfg(test)]
 mod tests {
-    use super::{bytes, page};
+    use std::os::unix::fs::{MetadataExt, chown};
+
+    use super::{bytes, page, replace};
+
+    #[test]
+    fn a_file_is_replaced_as_it_was_saved_unless_somebody_has_changed_it() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("file");
+        std::fs::write(&path, b"\xff\xfea\0").unwrap();
+        let _ = chown(&path, Some(1234), Some(1234));
+        let owner = || std::fs::metadata(&path).map(|file| (file.uid(), file.gid())).unwrap();
+        let before = owner();
+        assert!(replace(&path, "a", "b").is_ok_and(|done| done));
+        assert!(replace(&path, "a", "c").is_ok_and(|done| !done));
+        assert_eq!((std::fs::read(&path).unwrap(), owner()), (b"\xff\xfeb\0".to_vec(), before));
+    }
 
     #[test]
     fn a_page_takes_the_place_of_pages_alone() {

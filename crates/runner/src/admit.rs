@@ -1,6 +1,6 @@
 //! Before a run writes anything: hosts that are not ready, and files that no run can bring about, are refused.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use futures_util::future::OptionFuture;
@@ -8,10 +8,9 @@ use model::{Cluster, HostName};
 use planner::preflight::{self, Finding};
 use secret::Secret;
 use tokio::task::JoinHandle;
-use wire::engines::Image;
 use wire::{Fact, FactQuery, Facts, Note};
 
-use crate::apply::{ApplyOptions, FACTS_LIMIT};
+use crate::apply::{ApplyOptions, FACTS_LIMIT, tell};
 use crate::engines::Source;
 use crate::fleet::Fleet;
 use crate::link::Link;
@@ -55,17 +54,34 @@ fn everybody(cluster: &Cluster) -> Vec<HostName> {
     cluster.hosts.iter().map(|h| h.name.clone()).collect()
 }
 
-/// Refuses to go back to packages that are older than what the data are of by now.
-async fn older_packages(cluster: &Cluster, fleet: &mut Fleet, image: &Image) -> Result<(), Error> {
+/// Judges the versions where the engines are to come from packages instead of an image, or the other way round.
+async fn other_source(
+    options: &ApplyOptions,
+    fleet: &mut Fleet,
+    facts: &BTreeMap<HostName, Facts>,
+) -> Result<BTreeSet<Note>, Error> {
+    let cluster = &options.cluster;
+    let newest = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.generation);
+    let (image, leaves) = match (&options.engines, newest.map(|state| &state.engines)) {
+        (Some(Source::Packages), Some(Some(image))) => (image, true),
+        (Some(Source::Image(carried)), Some(None)) => (&carried.image, false),
+        _ => return Ok(BTreeSet::new()),
+    };
     let queries = |host: &model::Host| preflight::offer(cluster, host).into_iter().collect();
     let found = observe::facts(cluster, fleet, FACTS_LIMIT, queries).await;
-    for (host, facts) in cluster.hosts.iter().filter_map(|h| Some((h, found.facts.get(&h.name)?))) {
+    let mut notes = BTreeSet::new();
+    let hosts = cluster.hosts.iter().filter_map(|h| Some((h, found.facts.get(&h.name)?)));
+    // The packages of a new host have opened no data.
+    for (host, facts) in hosts.filter(|(_, facts)| leaves || facts.cluster.is_some()) {
         let offered = preflight::offered(cluster, host, facts);
-        if let Some(note) = preflight::upgrade_refused(image, |name| offered?.get(name).cloned()) {
-            return Err(Error::AtHost { host: host.name.clone(), note });
-        }
+        let (packaged, imaged) = (|name: &str| offered?.get(name).cloned(), |name: &str| image.version(name));
+        let judged = match leaves {
+            true => preflight::upgrade(cluster, &imaged, &packaged),
+            false => preflight::upgrade(cluster, &packaged, &imaged),
+        };
+        notes.extend(judged.map_err(|note| Error::AtHost { host: host.name.clone(), note })?);
     }
-    Ok(())
+    Ok(notes)
 }
 
 /// Asks these hosts what could keep them out of the cluster.
@@ -162,10 +178,7 @@ pub async fn possible(
     if let Some(survivor) = &options.recover_with {
         gone(&options.cluster, fleet, survivor, &fleet_facts.facts).await?;
     }
-    let newest = fleet_facts.facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.generation);
-    if let (Some(Source::Packages), Some(image)) = (&options.engines, newest.and_then(|s| s.engines.clone())) {
-        older_packages(&options.cluster, fleet, &image).await?;
-    }
+    tell(options, other_source(options, fleet, &fleet_facts.facts).await?.into_iter().collect());
     let newcomers = preflight::newcomers(&options.cluster, &fleet_facts.facts);
     if !newcomers.is_empty() {
         let answers = ask(&options.cluster, &fleet.links, &options.passwords, &newcomers).await;

@@ -276,6 +276,10 @@ async fn locked(
     let leftovers = full.leftovers.clone();
     let (mut plan, partly) = selected(full, &options.selection);
     announce(options, &mut plan, fleet_facts);
+    // `plan` has a table for this.
+    if let Some(before) = preflight::applied(fleet_facts.facts.values()).filter(|_| !plan.is_empty()) {
+        plan.remarks.extend(tolerance::lost_for_good(&before, &options.cluster));
+    }
     at_hand(&fleet.links, &plan, options.engines.as_ref()).await?;
     maintenance::allows(&options.cluster, &plan, &fleet_facts.facts)?;
     let noted = Noted {

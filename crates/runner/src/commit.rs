@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use model::HostName;
-use planner::preflight::{distrusted, no_way_back, outdated, upgrade_refused};
+use planner::preflight::{distrusted, outdated, upgrade};
 use time::OffsetDateTime;
 use wire::{ClusterState, Facts, Note};
 
@@ -63,17 +63,19 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
     // What had left the file before is of no account for this one.
     state.left.clear();
     state.leaving.clear();
+    if options.recover_with.is_some() {
+        let lost = planner::preflight::left(&options.cluster, facts).into_iter().map(|host| host.name.to_string());
+        let lost: Vec<_> = lost.filter(|name| !state.lost.contains(name)).collect();
+        state.lost.extend(lost);
+    }
     match &options.engines {
         Some(Source::Image(carried)) => {
             if let Some(note) = distrusted(state.engines.as_ref(), options.cluster.signer(), &carried.image) {
                 return Err(note.into());
             }
-            let version = |name: &str| Some(carried.image.packages.get(name)?.version.clone());
+            let version = |name: &str| carried.image.version(name);
             if let Some(before) = &state.engines {
-                if let Some(note) = upgrade_refused(before, version) {
-                    return Err(note.into());
-                }
-                notes.extend(no_way_back(before, version));
+                notes.extend(upgrade(&options.cluster, &|name| before.version(name), &version)?);
             }
             if let Some((host, note)) = facts.iter().find_map(|(host, f)| Some((host, outdated(f, version)?))) {
                 return Err(Error::AtHost { host: host.clone(), note });

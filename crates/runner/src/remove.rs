@@ -16,7 +16,7 @@ use crate::apply::FACTS_LIMIT;
 use crate::fleet::Fleet;
 use crate::lock::Held;
 use crate::state::keepers;
-use crate::{Error, database, observe};
+use crate::{Error, database, maintenance, observe};
 
 /// For the lead of a database to pass on.
 const HAND_OVER: Duration = Duration::from_secs(60);
@@ -132,7 +132,10 @@ pub async fn remove(
     let held = Held::take(removal.before, fleet, facts, holder, run.clone()).await?;
     let outcome = all(removal, fleet, facts, (held.token, &run), stop, tell).await;
     held.release().await;
-    outcome
+    outcome?;
+    // Nothing is to be noted on those that have left.
+    fleet.links.retain(|host, _| !removal.hosts.contains(host));
+    end_maintenance(removal, fleet).await
 }
 
 async fn all(
@@ -170,6 +173,13 @@ async fn all(
         state.lost.extend(names());
     }
     observe::store(fleet, &stay, token, &state).await
+}
+
+/// Or alerts would wait for hosts that never come back.
+async fn end_maintenance(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
+    let listed = maintenance::listed(fleet).await;
+    let others: Vec<_> = listed.iter().filter(|m| !removal.hosts.contains(&m.host.as_str().into())).cloned().collect();
+    if others.len() == listed.len() { Ok(()) } else { maintenance::note(fleet, &others).await }
 }
 
 /// The primary of a replicated database hands over before its host goes.

@@ -4,7 +4,9 @@
 //! others. So a new root is accepted beside the old one first, on every host; then all certificates are issued anew under it;
 //! then the old one goes, and with it every certificate that it ever stood for. Each step is an `apply` of its own.
 
-use model::Cluster;
+use std::collections::{BTreeMap, BTreeSet};
+
+use model::{Cluster, DatabaseMode};
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::state::{Authority, ClusterSecrets};
@@ -53,6 +55,14 @@ pub fn owed(state: &ClusterState) -> Option<Note> {
         return Some(Note::new("authority-under-way"));
     }
     (!state.lost.is_empty()).then(|| Note::new("authority-owed").with("hosts", state.lost.join(", ")))
+}
+
+/// The names of the passwords that can be made anew: the file asks for them, and the operator does not give them.
+pub fn generated(cluster: &Cluster, given: &BTreeMap<String, Secret>) -> Vec<String> {
+    let own = cluster.database.iter().filter(|d| !matches!(d.mode, DatabaseMode::External { .. }));
+    let accounts = own.flat_map(|d| d.logins()).map(|(user, _)| user).chain(components::secrets(cluster));
+    let names = accounts.map(str::to_owned).chain(cluster.service_secrets().map(|(name, _)| name));
+    names.filter(|name| !given.contains_key(name)).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
 /// Makes anew what is wanted. A new root is returned: its key must be kept before any host accepts it.
@@ -145,6 +155,13 @@ mod tests {
 
     use super::*;
     use crate::secrets::generate;
+
+    #[test]
+    fn what_the_operator_gives_is_not_generated() {
+        assert_eq!(generated(&cluster(), &BTreeMap::new()), ["platform"]);
+        let given = BTreeMap::from([("platform".to_owned(), Secret::new("mine".to_owned()))]);
+        assert_eq!(generated(&cluster(), &given), [""; 0]);
+    }
 
     fn cluster() -> Cluster {
         model::parse(model::preset(model::Preset::ThreeNode)).unwrap()

@@ -41,7 +41,8 @@ async fn all_kept(
     let (mut state, mut progress) = (None::<ClusterState>, BTreeMap::new());
     for (host, answer) in answers {
         let Ok(Reply::Kept(kept)) = answer else { continue };
-        state = state.into_iter().chain(kept.state).max_by_key(|s| s.generation);
+        // A removal is noted on the hosts that stay, and is no new generation.
+        state = state.into_iter().chain(kept.state).max_by_key(|s| (s.generation, s.left.len(), s.leaving.len()));
         progress.insert(host, kept.progress);
         maintained.push(kept.maintenance);
     }

@@ -48,6 +48,18 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     }
 }
 
+/// The bytes of a text in the encoding of those that [`decode`] has read, with their byte order mark.
+pub fn encode_like(former: &[u8], text: &str) -> Vec<u8> {
+    let marks: [&[u8]; 3] = [b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff"];
+    let mut bytes = marks.into_iter().find(|mark| former.starts_with(mark)).unwrap_or_default().to_vec();
+    match utf16(former) {
+        Some(Order::Little) => bytes.extend(text.encode_utf16().flat_map(u16::to_le_bytes)),
+        Some(Order::Big) => bytes.extend(text.encode_utf16().flat_map(u16::to_be_bytes)),
+        None => bytes.extend(text.bytes()),
+    }
+    bytes
+}
+
 fn other_encoding(bytes: &[u8], line: usize) -> NotText {
     /// Fewer bytes of another encoding may be valid UTF-8 by chance.
     const SURE: usize = 12;
@@ -152,6 +164,7 @@ mod tests {
             with(b"\xfe\xff", &big),
         ] {
             assert_eq!(decode(&bytes).as_deref(), Ok(text));
+            assert_eq!(encode_like(&bytes, text), bytes);
         }
     }
 

@@ -47,6 +47,13 @@ pub struct Image {
     pub packages: BTreeMap<String, Packaged>,
 }
 
+impl Image {
+    /// Of one of its packages.
+    pub fn version(&self, package: &str) -> Option<String> {
+        Some(self.packages.get(package)?.version.clone())
+    }
+}
+
 /// A package of the distribution whose programs are in the image.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

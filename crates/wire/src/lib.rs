@@ -41,7 +41,7 @@ pub use message::{Act, ActResult, Envelope, Reply, Request};
 pub use note::Note;
 pub use probe::{
     AWAITED, BEHIND, BY_WAY_OF, COPY, EMPTY, FOREIGN_MEMBER, HOLDS_UP, HOSTS_ONLY, NOT_JOINED, Probe, ProbeKind,
-    ProbeReport, RELIEVABLE,
+    ProbeReport, RELIEVABLE, STRANGER,
 };
 pub use resource::{
     Change, Comparison, Difference, EtcdChange, GaleraSeed, Grant, Resource, SqlAuth, Touch, UnitEffect,

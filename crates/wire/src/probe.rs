@@ -220,6 +220,8 @@ pub const NOT_JOINED: &str = "notJoined";
 
 /// The note of a member that serves with one whom the file does not name; `addresses` are those of all.
 pub const FOREIGN_MEMBER: &str = "galera-cluster-large";
+/// The same where its address is known.
+pub const STRANGER: &str = "galera-stranger";
 
 /// The reading of a port at which another installer's server has never listened.
 pub const AWAITED: &str = "awaited";

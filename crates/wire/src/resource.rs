@@ -158,6 +158,9 @@ pub enum Resource {
     GaleraLead {
         /// This host.
         member: String,
+        /// Others may have writes that it lacks: it begins another history, so that they copy everything.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        anew: bool,
     },
     /// Who belongs to an etcd cluster that runs, changed by asking these members.
     EtcdMember {
@@ -381,7 +384,7 @@ impl Resource {
             Self::GaleraSeed { member, .. } => format!("galeraSeed:{member}"),
             Self::MountPoint { path } => format!("mountPoint:{}", path.display()),
             Self::NewBrick(brick) => format!("newBrick:{}", brick.directory.display()),
-            Self::GaleraLead { member } => format!("galeraLead:{member}"),
+            Self::GaleraLead { member, .. } => format!("galeraLead:{member}"),
             Self::EtcdMember { member, change, .. } => match change {
                 EtcdChange::Join { .. } => format!("etcdJoin:{member}"),
                 EtcdChange::Vote => format!("etcdVote:{member}"),

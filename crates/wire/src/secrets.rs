@@ -74,7 +74,7 @@ impl Resource {
             | Self::MountPoint { path: _ }
             | Self::NewBrick(NewBrick { directory: _, place: _, subvolume: _, generation: _, sources: _ })
             | Self::TakeBack { key: _ }
-            | Self::GaleraLead { member: _ }
+            | Self::GaleraLead { member: _, anew: _ }
             | Self::EtcdMember { member: _, through: _, change: _, of_kubernetes: _ }
             | Self::SqlSchema { name: _, charset: _, collation: _, held: _ }
             | Self::Openings { openings: _ }

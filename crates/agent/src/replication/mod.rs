@@ -93,6 +93,9 @@ fn run(config: &Replication, board: &Arc<Board>) {
         tracing::error!(%error, "the gate cannot be set up");
         std::thread::sleep(AGAIN);
     }
+    if let Err(error) = host::replication::end_move(&vips(config), &gate) {
+        tracing::warn!(%error, "the former virtual IP is not given up; it ends by itself");
+    }
     let kept = lease::kept();
     let node = Node::new(config.settings.clone(), kept.map(|held| held.lease));
     let parts = driver::Parts { config, site, gate, inbox, board };

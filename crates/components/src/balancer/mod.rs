@@ -9,7 +9,7 @@ use minijinja::context;
 use model::{Cluster, Endpoint, Host, Vip};
 use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::component::{Addresses, At, Caller, Component, Engine, Port, Rollout, Verdict, Words, unit_failures};
+use crate::component::{Addresses, At, Caller, Component, Engine, Port, Rollout, Steps, Verdict, Words, unit_failures};
 use crate::installed::Package;
 use crate::mariadb::server;
 use crate::render::render;
@@ -131,7 +131,7 @@ impl Component for Balancer {
     }
 
     fn engine(&self) -> Option<Engine> {
-        Some(Engine { package: "haproxy", oldest: (2, 0), run: &[(2, 6), (3, 0)], skips: true, noted: &[] })
+        Some(Engine { package: "haproxy", oldest: (2, 0), run: &[(2, 6), (3, 0)], steps: Steps::Any, noted: &[] })
     }
 
     fn addresses(&self, _cluster: &Cluster) -> Addresses {

@@ -16,7 +16,7 @@ pub(super) struct Group<'a> {
     pub populated: Vec<&'a Host>,
     /// One that was to go on alone, in a restore or a recovery that has not ended.
     pub secluded: Option<&'a Host>,
-    /// By the word of a member that has a quorum.
+    /// By the word of a member that runs. It lists the others also when it has lost them.
     pub known: Option<&'a [EtcdMember]>,
 }
 
@@ -49,11 +49,14 @@ impl<'a> Group<'a> {
         let is_secluded = |h: &&Host| {
             etcd.secluded_query().is_some_and(|query| matches!(view.fact(&h.name, &query), Some(Fact::Exists(true))))
         };
-        let secluded = members.iter().copied().filter(has_data).find(is_secluded).filter(|_| known.is_none());
+        let (secluded, populated): (Vec<_>, Vec<_>) = members.iter().copied().filter(has_data).partition(is_secluded);
+        let mut group = Self { etcd, view, members, populated, secluded: None, known };
         // Beside others that went on without it, its data are those of another cluster.
-        let counts = |h: &&Host| has_data(h) && (known.is_none() || !is_secluded(h));
-        let populated = members.iter().copied().filter(counts).collect();
-        Self { etcd, view, members, populated, secluded, known }
+        if !secluded.is_empty() && !group.agrees() {
+            group.populated = group.members.iter().copied().filter(has_data).collect();
+            group.secluded = secluded.first().copied();
+        }
+        group
     }
 
     fn all(&self) -> impl Iterator<Item = &'a EtcdMember> + use<'a> {
@@ -104,6 +107,15 @@ impl<'a> Group<'a> {
         self.all().filter(|m| m.learner && !comes(m)).filter_map(leaves).collect()
     }
 
+    /// etcd lets nobody in while a member with a vote is missing: these take away the votes of other hosts that lost their data.
+    pub fn dead_votes(&self, joining: &Host) -> Vec<Resource> {
+        let emptied =
+            |h: &&&Host| h.name != joining.name && matches!(self.case(h), Case::Newcomer(Some(m)) if !m.learner);
+        let leaves =
+            |h: &&Host| self.change(h, EtcdChange::Leave { peer_url: self.etcd.peer_url(self.view.cluster, h) });
+        self.members.iter().filter(emptied).map(leaves).collect()
+    }
+
     /// In the order in which they join: who was let in before, and has no vote yet, comes first.
     pub fn in_order(&self) -> Vec<&'a Host> {
         let let_in = |h: &&Host| self.all().any(|m| m.learner && (is(m, h) || self.is_at(m, h)));
@@ -128,7 +140,11 @@ impl<'a> Group<'a> {
     /// quorum are left to form it.
     pub fn lost_quorum(&self) -> bool {
         let starting = self.populated.len() - usize::from(self.secluded.is_some());
-        if self.known.is_some() { !self.agrees() } else { starting * 2 <= self.members.len() }
+        if self.known.is_some() {
+            self.secluded.is_some() || !self.agrees()
+        } else {
+            starting * 2 <= self.members.len()
+        }
     }
 
     /// With a quorum of data somewhere, only the running quorum can say whether a member ever voted.

@@ -39,6 +39,7 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
         membership.then.insert(host.name.clone(), in_the_way);
     }
     let (mut joining, mut lost): (Vec<HostName>, Vec<&str>) = (vec![], vec![]);
+    let mut room_made = false;
     for host in group.in_order() {
         let start = match group.case(host) {
             Case::Away => continue,
@@ -48,8 +49,9 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
                 joining.push(host.name.clone());
                 Start::Plain
             }
-            Case::Newcomer(former) => match join(&group, host, former, joining.last()) {
+            Case::Newcomer(former) => match join(&group, host, former, joining.last(), room_made) {
                 Ok(start) => {
+                    room_made = true;
                     lost.extend(former.map(|_| host.name.as_str()));
                     joining.push(host.name.clone());
                     start
@@ -78,7 +80,13 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
 }
 
 /// A host joins the others, after another one; or why it cannot now.
-fn join(group: &Group<'_>, host: &Host, former: Option<&EtcdMember>, after: Option<&HostName>) -> Result<Start, Start> {
+fn join(
+    group: &Group<'_>,
+    host: &Host,
+    former: Option<&EtcdMember>,
+    after: Option<&HostName>,
+    room_made: bool,
+) -> Result<Start, Start> {
     if !group.agrees() {
         // Its vote would come back without the log that it acknowledged, and nobody can take it away.
         return Err(Start::Refused(
@@ -95,7 +103,9 @@ fn join(group: &Group<'_>, host: &Host, former: Option<&EtcdMember>, after: Opti
         EtcdChange::Join { peer_url: group.etcd.peer_url(group.view.cluster, host), flag: group.etcd.flag().into() };
     // One that ends and starts all the time would take for itself what the right start is told.
     let ended = group.etcd.runs(false);
-    Ok(Start::With { flags: vec![ended, group.change(host, join)], after: after.cloned().into_iter().collect() })
+    let room = if room_made { vec![] } else { group.dead_votes(host) };
+    let flags = [vec![ended], room, vec![group.change(host, join)]].concat();
+    Ok(Start::With { flags, after: after.cloned().into_iter().collect() })
 }
 
 /// The founding, or the rest of an interrupted one.
@@ -132,6 +142,12 @@ fn following(group: &Group<'_>, survivor: &Host) -> Membership {
 fn recover(group: &Group<'_>, survivor: &Host) -> Membership {
     let &Group { etcd, view, .. } = group;
     let mut membership = following(group, survivor);
+    // etcd would take all others out, and end for want of a voter.
+    if matches!(group.case(survivor), Case::Member { learner: true }) {
+        let refusal = Note::new("etcd-recovery-learner").with("host", &survivor.name);
+        membership.starts.insert(survivor.name.clone(), Start::Refused(refusal));
+        return membership;
+    }
     let before = alone(etcd, view.cluster, survivor, None, ETCD_ALONE);
     let runs =
         matches!(view.fact(&survivor.name, &etcd.unit_query()), Some(Fact::Unit(unit)) if unit.active == "active");

@@ -13,7 +13,7 @@ use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch
 
 use crate::agent_config::Access;
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Engine, Finding, Membership, Port, Rollout, Severity, Snapshots, Start,
+    At, Caller, ClusterFacts, Component, Engine, Finding, Membership, Port, Rollout, Severity, Snapshots, Start, Steps,
     Verdict, Watch, Words, unit_failures,
 };
 use crate::files::{directory, plain_file};
@@ -31,6 +31,8 @@ const CLIENT: &str = "etcd-client";
 pub(crate) const OF_KUBERNETES: &str = "kube-etcd";
 const UNIT: &str = "etcd.service";
 const KUBERNETES_UNIT: &str = "quorate-kube-etcd.service";
+/// Of the cluster's own, and of Kubernetes'.
+pub const UNITS: [&str; 2] = [UNIT, KUBERNETES_UNIT];
 /// What it is started with.
 pub const SETTINGS: &str = "/etc/quorate/etcd/etcd.env";
 /// Where its data are: as usual, and beside another etcd. kubeadm wants `/var/lib/etcd` empty, and its reset wipes it.
@@ -151,7 +153,7 @@ impl Component for Etcd {
     fn packages(&self) -> Vec<Package> {
         vec![
             Package {
-                units: &[UNIT, KUBERNETES_UNIT],
+                units: &UNITS,
                 accounts: "u etcd - \"etcd\" /var/lib/etcd\n",
                 directories: "d /var/lib/etcd 0700 etcd etcd -\n",
                 ..Package::plain(PACKAGE)
@@ -288,8 +290,10 @@ impl Component for Etcd {
     }
 
     fn engine(&self) -> Option<Engine> {
+        // Before 3.5.26 its two lists of members could differ, and 3.6 goes by the other one.
+        let steps = Steps::OneMinor { as_of: &[(3, 5, 26)] };
         // Older ones serve another version of the gateway (`/v3beta`) than the one that is spoken to.
-        Some(Engine { package: PACKAGE, oldest: (3, 4), run: &[(3, 4), (3, 5)], skips: false, noted: &[] })
+        Some(Engine { package: PACKAGE, oldest: (3, 4), run: &[(3, 4), (3, 5)], steps, noted: &[] })
     }
 
     fn watches(&self, cluster: &Cluster) -> Vec<Watch> {

@@ -41,7 +41,12 @@ pub fn decide(view: ClusterFacts<'_>) -> Membership {
     let starts = if reached.iter().any(|(_, p)| p.primary) {
         join(view, &reached)
     } else if let Some(leader) = view.recover_with {
-        recover_with(leader, &reached)
+        let furthest = furthest(leader, &reached);
+        remarks.push(Note::new("plan-galera-recovers").with("host", furthest));
+        remarks.extend(
+            (furthest != leader).then(|| Note::new("plan-galera-ahead").with("host", furthest).with("named", leader)),
+        );
+        recover_with(furthest, &reached)
     } else if !absent.is_empty() {
         let names: Vec<_> = absent.iter().map(|h| h.name.as_str()).collect();
         all(&reached, &Start::Waits(Note::new("galera-bootstrap-needs-all").with("absent", names.join(", "))))
@@ -151,6 +156,14 @@ fn come_back(reached: &Reached<'_>) -> Starts {
         .collect()
 }
 
+/// The operator's word is about members that are lost: one that answers, and has all that this one has and more, goes first.
+fn furthest<'a>(named: &'a HostName, reached: &Reached<'a>) -> &'a HostName {
+    let fit = || reached.iter().filter(|(_, p)| p.formed && !p.given_up && p.seqno.is_some());
+    let Some((_, own)) = fit().find(|(host, _)| host.name == *named) else { return named };
+    let ahead = fit().filter(|(_, p)| p.uuid == own.uuid && p.seqno > own.seqno);
+    ahead.max_by_key(|(_, p)| p.seqno).map_or(named, |(host, _)| &host.name)
+}
+
 /// The operator's word: this member leads, once those that wait have been ended.
 fn recover_with(leader: &HostName, reached: &Reached<'_>) -> Starts {
     if !reached.iter().any(|(host, p)| host.name == *leader && p.formed && !p.given_up) {
@@ -165,19 +178,19 @@ fn recover_with(leader: &HostName, reached: &Reached<'_>) -> Starts {
         };
         return reached.iter().map(|(host, p)| (host.name.clone(), start(p))).collect();
     }
-    led_by(leader, reached)
+    led_by(leader, true, reached)
 }
 
 /// Nobody runs: the member with the highest position leads, the others join it.
 fn recover(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Starts {
     match leader(view, reached) {
         Err(note) => all(reached, &Start::Waits(note)),
-        Ok(leader) => led_by(&leader, reached),
+        Ok(leader) => led_by(&leader, false, reached),
     }
 }
 
-fn led_by(leader: &HostName, reached: &Reached<'_>) -> Starts {
-    follow(leader, vec![Resource::GaleraLead { member: leader.to_string() }, lead()], reached)
+fn led_by(leader: &HostName, anew: bool, reached: &Reached<'_>) -> Starts {
+    follow(leader, vec![Resource::GaleraLead { member: leader.to_string(), anew }, lead()], reached)
 }
 
 fn lead() -> Resource {

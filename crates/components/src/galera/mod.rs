@@ -13,8 +13,8 @@ use wire::reach::Choice;
 use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Engine, Finding, Membership, Once, Port, Rollout, Start, Verdict, Watch,
-    Words, unit_failures,
+    At, Caller, ClusterFacts, Component, Engine, Finding, Membership, Once, Port, Rollout, Start, Steps, Verdict,
+    Watch, Words, unit_failures,
 };
 use crate::files::{directory, plain_file};
 use crate::installed::Package;
@@ -235,7 +235,7 @@ impl Component for Galera {
     }
 
     fn engine(&self) -> Option<Engine> {
-        Some(server::ENGINE)
+        Some(Engine { steps: Steps::WithoutCopies, ..server::ENGINE })
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {

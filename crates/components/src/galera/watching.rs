@@ -5,6 +5,7 @@
 //! beat, a row that it changes each second, is the canary: every agent reads it back from its own member.
 
 use std::collections::BTreeMap;
+use std::net::SocketAddr;
 
 use model::{Host, HostName};
 use wire::{Note, ProbeReport};
@@ -24,7 +25,17 @@ pub fn compare(members: &[&Host], reports: &BTreeMap<HostName, Vec<ProbeReport>>
         .collect();
     let mut notes = one_group(&seen);
     notes.extend(canary(&seen));
+    notes.extend(strangers(members, &seen));
     notes
+}
+
+/// Servers at other addresses than the members'. While a member is missing, the number of all does not show them.
+fn strangers(members: &[&Host], seen: &Seen<'_>) -> Vec<(HostName, Note)> {
+    let Some((host, report)) = seen.first() else { return vec![] };
+    let all = report.readings.get("incoming").into_iter().flat_map(|all| all.split(','));
+    let addresses = all.filter_map(|one| Some(one.parse::<SocketAddr>().ok()?.ip()));
+    let strange = addresses.filter(|address| members.iter().all(|member| member.address != *address));
+    strange.map(|address| ((*host).clone(), Note::new(wire::STRANGER).with("address", address))).collect()
 }
 
 /// What a member says of itself; the engine has other probes beside it, such as of its disk.

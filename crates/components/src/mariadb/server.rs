@@ -10,7 +10,7 @@ use wire::reach::{Candidate, Choice};
 use wire::resource::Certificate;
 use wire::{FactQuery, Grant, Probe, ProbeKind, Resource, SqlAuth, Touch, UnitEffect};
 
-use crate::component::{At, Caller, Engine, Port, Verdict};
+use crate::component::{At, Caller, Engine, Port, Steps, Verdict};
 use crate::files::plain_file;
 use crate::installed::Package;
 use crate::render::render;
@@ -64,7 +64,7 @@ pub const ENGINE: Engine = Engine {
     package: "mariadb-server",
     oldest: (10, 6),
     run: &[(10, 11), (11, 8)],
-    skips: true,
+    steps: Steps::Any,
     noted: &["/var/lib/mysql/mysql_upgrade_info", "/var/lib/mysql/mariadb_upgrade_info"],
 };
 /// The operating system's and the database's account of the agent.

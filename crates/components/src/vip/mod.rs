@@ -7,9 +7,11 @@ use minijinja::context;
 use model::{Cluster, Endpoint, Host, HostName, Owner, Through};
 use serde::{Deserialize, Serialize};
 use wire::reach::Choice;
-use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{AGENT_PORT, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::component::{Addresses, At, Component, Deployable, Engine, Port, Rollout, Watch, Words, unit_failures};
+use crate::component::{
+    Addresses, At, Component, Deployable, Engine, Port, Rollout, Steps, Watch, Words, unit_failures,
+};
 use crate::installed::Package;
 use crate::reach::{ENDPOINT, Published, candidates, published};
 use crate::render::render;
@@ -202,7 +204,7 @@ impl Component for Vip {
     }
 
     fn engine(&self) -> Option<Engine> {
-        Some(Engine { package: "keepalived", oldest: (2, 0), run: &[(2, 2), (2, 3)], skips: true, noted: &[] })
+        Some(Engine { package: "keepalived", oldest: (2, 0), run: &[(2, 2), (2, 3)], steps: Steps::Any, noted: &[] })
     }
 
     fn rollout(&self) -> Rollout {
@@ -273,6 +275,15 @@ impl Component for Vip {
         } else {
             vec![Watch { name: "unreached", expression, hold_s: 15, critical: true }]
         }
+    }
+
+    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        // Hosts change one after another: for a while two would hold it, with different servers behind it.
+        before.vips().find_map(|(was, vip)| {
+            let (now, _) = after.vips().find(|(now, new)| new.address == vip.address && now.name != was.name)?;
+            after.vips().find(|(stays, new)| stays.name == was.name && new.address != vip.address)?;
+            Some(Note::new("vip-changes-hands").with("vip", vip.address).with("from", &was.name).with("to", &now.name))
+        })
     }
 
     fn addresses(&self, _cluster: &Cluster) -> Addresses {

@@ -139,8 +139,14 @@ fn install(name: &str) -> Result<(), Error> {
     ];
     // A new package never takes the place of one that the host has.
     let keep = versions(&[name.to_owned()]).is_empty().then_some("--no-remove");
-    let args: Vec<&str> = OPTIONS.into_iter().chain(keep).chain(["install", "--", name]).collect();
-    command::succeed("apt-get", &args, INSTALL).map(|_| ())
+    // A hold keeps the host's own upgrades from restarting an engine; apt forgets it with this one.
+    let held = command::run("apt-mark", &["showhold", name], command::SHORT).is_ok_and(|o| !o.stdout.trim().is_empty());
+    let through = held.then_some("--allow-change-held-packages");
+    let args: Vec<&str> = OPTIONS.into_iter().chain(keep).chain(through).chain(["install", "--", name]).collect();
+    let installed = command::succeed("apt-get", &args, INSTALL).map(drop);
+    let held_again =
+        if held { command::succeed("apt-mark", &["hold", name], command::SHORT).map(drop) } else { Ok(()) };
+    installed.and(held_again)
 }
 
 /// The packages that apt would remove in order to install this one.

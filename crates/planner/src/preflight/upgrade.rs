@@ -2,26 +2,42 @@
 
 use std::collections::BTreeSet;
 
+use components::Steps;
 use model::{Cluster, Host, HostName};
-use wire::engines::{Image, Packaged};
+use wire::engines::Image;
 use wire::{Fact, FactQuery, Facts, Note};
 
-use super::versions::numbers;
+use super::versions::{numbers, patch};
 use crate::plan::Plan;
 
-/// Why the hosts cannot go from this image to engines of these versions.
-pub fn refused(before: &Image, version: impl Fn(&str) -> Option<String>) -> Option<Note> {
-    components::all().iter().filter(|c| c.data_unit().is_some()).filter_map(|c| c.engine()).find_map(|engine| {
-        let was = &before.packages.get(engine.package)?.version;
-        let now = version(engine.package)?;
-        let (from, to) = (numbers(was)?, numbers(&now)?);
-        let code = match () {
-            () if to < from => "engines-older",
-            () if !engine.skips && (to.0 != from.0 || to.1 > from.1 + 1) => "engines-skip",
-            () => return None,
-        };
-        Some(Note::new(code).with("package", engine.package).with("was", was).with("now", &now))
-    })
+/// The version of a package, by its name.
+pub type Versions<'a> = &'a dyn Fn(&str) -> Option<String>;
+
+/// Why the cluster's data cannot go from these versions to those; or what the operator should know before they do.
+pub fn judged(cluster: &Cluster, was: Versions<'_>, now: Versions<'_>) -> Result<Vec<Note>, Note> {
+    let with_data = components::all().iter().filter(|c| c.data_unit().is_some() && !c.hosts(cluster).is_empty());
+    let (mut newer, mut notes) = (BTreeSet::new(), Vec::new());
+    for engine in with_data.filter_map(|c| c.engine()) {
+        let Some((was, now)) = was(engine.package).zip(now(engine.package)) else { continue };
+        let Some((from, to)) = numbers(&was).zip(numbers(&now)).filter(|(from, to)| from != to) else { continue };
+        let note = |code| Note::new(code).with("package", engine.package).with("was", &was).with("now", &now);
+        match engine.steps {
+            _ if to < from => return Err(note("engines-older")),
+            Steps::OneMinor { .. } if to != (from.0, from.1 + 1) => return Err(note("engines-skip")),
+            Steps::WithoutCopies => notes.push(note("engines-no-copies")),
+            Steps::OneMinor { as_of } => {
+                let early = |(major, minor, least): &&(u32, u32, u32)| (*major, *minor) == from && patch(&was) < *least;
+                if let Some((major, minor, least)) = as_of.iter().find(early) {
+                    return Err(note("engines-patch-first").with("first", format!("{major}.{minor}.{least}")));
+                }
+            }
+            Steps::Any => {}
+        }
+        newer.insert(format!("{} {}.{} → {}.{}", engine.package, from.0, from.1, to.0, to.1));
+    }
+    let newer = Vec::from_iter(newer).join(", ");
+    notes.extend((!newer.is_empty()).then(|| Note::new("engines-no-way-back").with("engines", newer)));
+    Ok(notes)
 }
 
 /// What must be known of data that are on a host already.
@@ -47,35 +63,18 @@ pub fn outdated(facts: &Facts, version: impl Fn(&str) -> Option<String>) -> Opti
     })
 }
 
-/// What the operator should know before engines of these versions open the data: an older one cannot read them afterwards.
-pub fn no_way_back(before: &Image, version: impl Fn(&str) -> Option<String>) -> Option<Note> {
-    let engines = components::all().iter().filter(|c| c.data_unit().is_some()).filter_map(|c| c.engine());
-    let mut newer: Vec<_> = engines
-        .filter_map(|engine| {
-            let (from, to) =
-                (numbers(&before.packages.get(engine.package)?.version)?, numbers(&version(engine.package)?)?);
-            (from < to).then(|| format!("{} {}.{} → {}.{}", engine.package, from.0, from.1, to.0, to.1))
-        })
-        .collect();
-    newer.sort_unstable();
-    newer.dedup();
-    (!newer.is_empty()).then(|| Note::new("engines-no-way-back").with("engines", newer.join(", ")))
-}
-
-/// The first host on which a plan brings newer packages that the engines do not allow, and why.
-pub fn of_plan(plan: &Plan) -> Option<(HostName, Note)> {
-    plan.steps.iter().find_map(|step| {
-        let newer = step.changes.iter().filter_map(|change| {
-            let version = change.changes.iter().find(|aspect| aspect.aspect == "version")?;
-            Some((change.key.strip_prefix("package:")?, version))
-        });
-        let newer: Vec<_> = newer.collect();
-        let packaged = |version: &str| Packaged { version: version.to_owned(), ..Packaged::default() };
-        let packages = newer.iter().map(|(name, version)| ((*name).to_owned(), packaged(&version.before)));
-        let before = Image { packages: packages.collect(), ..Image::default() };
-        let offered = |name: &str| newer.iter().find(|(n, _)| *n == name).map(|(_, version)| version.after.clone());
-        refused(&before, offered).map(|note| (step.host.clone(), note))
-    })
+/// The same for the newer packages that a plan brings; a refusal comes with the first host that it is about.
+pub fn of_plan(cluster: &Cluster, plan: &Plan) -> Result<BTreeSet<Note>, (HostName, Note)> {
+    let mut notes = BTreeSet::new();
+    for step in &plan.steps {
+        let of = |name: &str| {
+            let change = step.changes.iter().find(|change| change.key.strip_prefix("package:") == Some(name))?;
+            change.changes.iter().find(|aspect| aspect.aspect == "version")
+        };
+        let judged = judged(cluster, &|name| Some(of(name)?.before.clone()), &|name| Some(of(name)?.after.clone()));
+        notes.extend(judged.map_err(|note| (step.host.clone(), note))?);
+    }
+    Ok(notes)
 }
 
 /// Why an image is not taken: it is signed by another key than the cluster file or the present image names. `wanted`: the
@@ -93,31 +92,32 @@ pub fn distrusted(before: Option<&Image>, wanted: Option<&str>, new: &Image) -> 
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeMap;
-
     use super::*;
 
     #[test]
     fn data_go_to_newer_engines_and_etcds_one_minor_at_a_time() {
-        let image = |etcd: &str, mariadb: &str| {
-            let packaged = |version: &str| Packaged { version: version.to_owned(), ..Packaged::default() };
-            let packages = [("etcd-server", packaged(etcd)), ("mariadb-server", packaged(mariadb))];
-            let packages = packages.map(|(name, packaged)| (name.to_owned(), packaged));
-            Image { packages: BTreeMap::from(packages), ..Image::default() }
+        let judge = |mode: &str, was: [&str; 2], now: [&str; 2]| {
+            let cluster = model::parse(&model::preset(model::Preset::ThreeNode).replace("galera: {}", mode)).unwrap();
+            let of = |versions: [&str; 2], name: &str| Some(versions[usize::from(name == "mariadb-server")].to_owned());
+            let said = |note: Note| {
+                format!("{} {}", note.code, note.args.get("package").or(note.args.get("engines")).unwrap())
+            };
+            judged(&cluster, &|name| of(was, name), &|name| of(now, name))
+                .map(|notes| notes.into_iter().map(said).collect::<Vec<_>>())
+                .map_err(said)
         };
-        let judge = |from: &Image, to: &Image| {
-            refused(from, |name| Some(to.packages[name].version.clone()))
-                .map(|note| format!("{} {}", note.code, note.args["package"]))
-        };
-        let (old, new) = (image("3.4.23-4+b4", "1:10.11.19"), image("3.5.16-4", "1:11.8.3"));
-        assert_eq!(judge(&old, &new), None);
-        let told = no_way_back(&old, |name| Some(new.packages[name].version.clone())).unwrap();
-        assert_eq!(told.args["engines"], "etcd-server 3.4 → 3.5, mariadb-server 10.11 → 11.8");
-        assert_eq!(no_way_back(&new, |name| Some(new.packages[name].version.clone())), None);
-        assert_eq!(judge(&old, &old), None);
-        assert_eq!(judge(&new, &old).unwrap(), "engines-older etcd-server");
-        assert_eq!(judge(&new, &image("3.5.1", "1:10.11.19")).unwrap(), "engines-older mariadb-server");
-        assert_eq!(judge(&old, &image("3.6.1", "1:10.11.19")).unwrap(), "engines-skip etcd-server");
+        let replicated = |was, now| judge("replication: {}", was, now);
+        let (old, new) = (["3.4.23-4+b4", "1:10.11.19"], ["3.5.16-4", "1:11.8.3"]);
+        let no_way_back = "engines-no-way-back etcd-server 3.4 → 3.5, mariadb-server 10.11 → 11.8";
+        assert_eq!(replicated(old, new).unwrap(), [no_way_back]);
+        assert_eq!(judge("galera: {}", old, new).unwrap(), ["engines-no-copies mariadb-server", no_way_back]);
+        assert_eq!(replicated(old, ["3.4.37", "1:10.11.20"]).unwrap(), [""; 0]);
+        assert_eq!(replicated(new, new).unwrap(), [""; 0]);
+        assert_eq!(replicated(new, old).unwrap_err(), "engines-older etcd-server");
+        assert_eq!(replicated(new, ["3.5.1", "1:10.11.19"]).unwrap_err(), "engines-older mariadb-server");
+        assert_eq!(replicated(old, ["3.6.1", "1:10.11.19"]).unwrap_err(), "engines-skip etcd-server");
+        assert_eq!(replicated(new, ["3.6.1", new[1]]).unwrap_err(), "engines-patch-first etcd-server");
+        assert!(replicated(["3.5.26-1", new[1]], ["3.6.1", new[1]]).is_ok());
     }
 
     #[test]

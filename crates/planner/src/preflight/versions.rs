@@ -154,9 +154,18 @@ pub fn offered<'f>(cluster: &Cluster, host: &Host, facts: &'f Facts) -> Option<&
 
 /// Major and minor of a package's version, such as `1:10.11.19-0+deb12u1`.
 pub(super) fn numbers(version: &str) -> Option<(u32, u32)> {
+    let mut numbers = parts(version);
+    Some((numbers.next()??, numbers.next()??))
+}
+
+/// The number after those.
+pub(super) fn patch(version: &str) -> u32 {
+    parts(version).nth(2).flatten().unwrap_or(0)
+}
+
+fn parts(version: &str) -> impl Iterator<Item = Option<u32>> {
     let upstream = version.split_once(':').map_or(version, |(_epoch, rest)| rest);
-    let mut numbers = upstream.split(|c: char| !c.is_ascii_digit()).map(str::parse);
-    Some((numbers.next()?.ok()?, numbers.next()?.ok()?))
+    upstream.split(|c: char| !c.is_ascii_digit()).map(|part| part.parse().ok())
 }
 
 #[cfg(test)]

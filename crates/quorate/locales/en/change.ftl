@@ -10,7 +10,7 @@ note-preflight-engine-exchanged = the database runs as { $was ->
     [mariadb] a single server
    *[other] { $now }
 }: its data would not be migrated. Restore the mode that the cluster has. To change it, dump the file's own schemas, run `quorate destroy --delete-data`, then on each database host `mv /var/lib/mysql /var/lib/mysql.old && mariadb-install-db --user=mysql`, apply the new file and load the dump on the host that writes; the accounts have new passwords then
-note-preflight-data-unwanted = { $unit } has served data on this host, but the file no longer asks for it here: a member cannot leave alone while its host stays. Put back what asked for it (the host's role, or the section `database` or `storage`); or take the host out with `quorate node remove`, and add it again with its other roles
+note-preflight-data-unwanted = { $unit } has served data on this host, but the file no longer asks for it here: a member cannot leave alone while its host stays. Put back what asked for it (the host's role, or the section `database` or `storage`); or take the host out with `quorate node remove` or `node replace`, and add it again with its other roles. Once a host has the role `etcd`, control hosts need that too for their etcd
 note-preflight-data-of-former = { $unit } is still here from when this host was a member: it was given up since. First clean it: `quorate node clean { $host }={ $address }`
 file-differs = This file is not the one that was applied last (configuration revision { $generation }). The cluster is judged by the applied file; `quorate plan` shows what this one would change.
 note-file-not-applied = this file is not the one that was applied last (configuration revision { $generation }), so it does not describe the running cluster: run `quorate apply` first, or name the file that was applied
@@ -35,10 +35,11 @@ note-reach-outdated = this host missed a change of the cluster file (configurati
 
 note-plan-hosts-added = { $hosts } will be added
 note-plan-members-stay = { $hosts } will hold data of the cluster. Changing the file back does not undo that: only `quorate node remove` takes a member out, with its host
-note-plan-address-moves = the virtual IP of { $endpoint } changes from { $from } to { $to }. The old one is removed in the end: clients that do not use the name must know the new one by then
+note-plan-address-moves = the virtual IP of { $endpoint } changes from { $from } to { $to }. The old one is removed in the end, and connections there are closed: clients that do not use the name must know the new one by then
 note-plan-connections-end = { $host } serves the clients of the database and restarts last: their open connections end then, and applications must connect again
 note-plan-connections-cut = connections to the database that lead through { $host } end when its balancer takes up the change: applications must connect again
 note-plan-tolerance = { $capability }: the failure tolerance is { $before } now, down to { $during } during each restart on { $hosts }, and { $after } afterwards
+note-plan-tolerance-falls = { $capability }: the failure tolerance falls from { $before } to { $after }, and stays so; `quorate survive` says why
 note-plan-tolerance-stops = { $capability } is down during the restart on { $hosts }: no other host can stand in. The failure tolerance is { $before } now, and { $after } afterwards
 note-plan-tolerance-replaced = { $capability }: the failure tolerance is { $before } now, { $during } from when { $host } leaves until its successor has joined, and { $after } afterwards
 note-plan-backup-missing = backups go to { $path } on { $host }, which does not exist: create it, or mount the disk that belongs there, or no backup can be made
@@ -63,6 +64,7 @@ node-successor = { $host } ({ $address }) takes its place.
 node-lost-then = Then the certificate authorities are replaced on all hosts, and the servers that trust them restart, one at a time (`--keep-authorities` leaves them).
 node-remove-refused = Without { $hosts } the cluster file would be wrong, as said below. Put a new host in the place of one with `quorate node replace HOST NAME=ADDRESS`, or name all that are to leave at once: `quorate node remove HOST,HOST`. Add `--lost` where they are gone for good.
 node-removed = The hosts have left. The others are now told to do without them.
+node-keys-deleted = The keys of { $hosts } were deleted there. If copies of its disks exist, such as snapshots of a virtual machine, `quorate secret rotate --authorities` makes them worthless.
 node-ok-to-stop = { $hosts } can be switched off now: everything that works goes on.
 note-remove-begins = { $host } leaves
 note-remove-host-silent = { $host } cannot be reached. Switch it on, so that it can hand over and stop; if it is gone for good, use `--lost`
@@ -81,9 +83,15 @@ note-clean-nobody-tells = Too few control hosts can be reached to tell whether {
 node-clean = Everything that the cluster { $cluster } left on { $host } will be stopped and removed. Data of the database and shared files stay on its disk.
 node-clean-nothing = { $host } has nothing of the cluster { $cluster }.
 node-clean-data-stay = No data were deleted: nothing there tells any more whose they are. If { $path } is still there, remove it by hand.
+note-node-there-already = the file names { $host } already: `quorate apply` takes it in, if it has not joined yet
+note-node-successor-reached = { $host } is reached at { $address }, the `externalAddress` of the host whose place it takes. If it has another one, write that into the file first
+note-node-file-changed = { $path } was saved while this command ran, and stays as it was saved. { $done ->
+    [left] The hosts have left, and the others do not know yet: run the same command again
+   *[nothing] Nothing was changed: run the same command again
+}
 note-node-role = “{ $role }” is no role; there are { $roles }
 note-node-address = “{ $host }” is not a name and an address, such as node4=10.88.0.14
-note-node-by-hand = the hosts in { $path } are written in a way that only you can change: edit the list by hand. Then `quorate apply` adds new hosts, and `quorate node remove HOST` takes out what the file no longer names
+note-node-by-hand = the hosts in { $path } are written in a way that only you can change, such as a list in brackets, or with an anchor that another host uses: edit the list by hand. Then `quorate apply` adds new hosts, and `quorate node remove HOST` takes out what the file no longer names
 node-to-galera = The single database server becomes the first member of a Galera cluster (`galera: {"{}"}`). For a primary with replicas, write `replication: {"{}"}` there before you apply the file.
 node-added = { $path } has the new hosts; they join with `quorate apply`.
 node-never-applied = No file with { $hosts } was ever applied, so only the file has changed.
@@ -112,7 +120,8 @@ maintenance-entered = Others have what { $hosts } led, and alerts about missing 
 node-drained = Others have what { $hosts } led. To let it lead again: `quorate node undrain { $word }`
 maintenance-left = { $hosts } may lead again. What others took over stays with them.
 maintenance-was-not = { $hosts } was neither in maintenance nor drained.
-note-maintenance-still-leads = { $host } still has: { $what }. No other host can take it now: `quorate status` tells why. The host stays in maintenance
+note-maintenance-still-leads = { $host } still has: { $what }. No other host can take it now: see `quorate status`, and who else is drained. It is handed on as soon as one can; `quorate { $ends } { $hosts }` takes that back
+note-drain-nobody-left = no host would be left to take over, so nothing was changed
 note-maintenance-yields = others have what this host could lead, for it is in maintenance
 note-host-maintenance = { $host } is in maintenance since { $since }, by { $by }: it leads nothing, and alerts about missing members wait. When it is back: `quorate maintenance exit { $host }`
 note-db-successor-rests = { $host } is in maintenance or drained, so it takes no writes; nothing was changed. Name another host with --to, or first run `quorate { $ends } { $host }`
@@ -133,6 +142,7 @@ reboot-begun = { $host } reboots
 reboot-done = { $host } is back, and everything works.
 note-upgrade-of-image = this cluster has its engines from an image: make a newer one with `quorate engines build`, then run `quorate apply --engines IMAGE`. For reboots: `quorate upgrade --reboot`
 note-upgrade-no-source = { $host } cannot fetch its package lists, so nobody knows which versions are newer; nothing was changed. Check /etc/apt and the way to its sources: { $error }
+note-upgrade-unsaved = no backup is made first, for the file asks for none
 note-upgrade-unfinished = not all hosts have the newer engines; the versions work together. Correct what is reported above, then run `quorate upgrade` again
 note-reboot-declined = no host was rebooted; use --yes where nobody can answer
 note-reboot-no-return = { $host } has not come back within 20 minutes. It is in maintenance, and no other host was rebooted. Look at its console; when it is back, run the same command for the hosts that are left

@@ -10,7 +10,7 @@ note-preflight-engine-exchanged = 数据库目前为{ $was ->
     [mariadb] 单台服务器
    *[other] {" "}{ $now }
 }：数据不会随之迁移。请改回集群现有的方式；如需更换，请先导出文件中列出的库，运行 `quorate destroy --delete-data`，再在每台数据库主机上执行 `mv /var/lib/mysql /var/lib/mysql.old && mariadb-install-db --user=mysql`，部署新文件后在负责写入的主机上重新导入；账号此时使用新密码
-note-preflight-data-unwanted = { $unit } 曾在这台主机上提供数据，而文件不再要求它在此运行：主机保留时不能单独移除其中的成员。请恢复文件中对它的要求（主机的角色，或 `database`、`storage` 部分）；或者用 `quorate node remove` 移出该主机，再以其余角色重新加入
+note-preflight-data-unwanted = { $unit } 曾在这台主机上提供数据，而文件不再要求它在此运行：主机保留时不能单独移除其中的成员。请恢复文件中对它的要求（主机的角色，或 `database`、`storage` 部分）；或者用 `quorate node remove` 或 `node replace` 移出该主机，再以其余角色重新加入。一旦有主机带有 `etcd` 角色，控制主机也需要该角色才能保留 etcd
 note-preflight-data-of-former = 这台主机上还留有它作为成员时的 { $unit }，此后它已被放弃。请先清理：`quorate node clean { $host }={ $address }`
 file-differs = 该文件不是最近部署的文件（配置版本 { $generation }）。以下按已部署的文件判断；`quorate plan` 可查看该文件会带来的改动。
 note-file-not-applied = 该文件不是最近部署的文件（配置版本 { $generation }），与运行中的集群不符：请先运行 `quorate apply`，或改用已部署的文件
@@ -36,6 +36,7 @@ note-plan-address-moves = { $endpoint } 的虚拟 IP 从 { $from } 改为 { $to 
 note-plan-connections-end = { $host } 正在为数据库的客户端服务，最后重启：届时已打开的连接会中断，应用需要重新连接
 note-plan-connections-cut = { $host } 上的负载均衡器应用更改时，经它到数据库的连接会中断：应用需要重新连接
 note-plan-tolerance = { $capability }：可容忍故障数当前为 { $before }，{ $hosts } 上每次重启期间最低为 { $during }，完成后为 { $after }
+note-plan-tolerance-falls = { $capability }：容错能力从 { $before } 降到 { $after }，且不会恢复；原因见 `quorate survive`
 note-plan-tolerance-stops = { $hosts } 上重启期间{ $capability }不可用：没有其他主机可以接替。可容忍故障数当前为 { $before }，完成后为 { $after }
 note-plan-tolerance-replaced = { $capability }：可容忍故障数当前为 { $before }，从 { $host } 退出到接替的主机加入之间为 { $during }，完成后为 { $after }
 note-plan-backup-missing = 备份写入 { $host } 上的 { $path }，但该目录不存在：请创建它，或挂载应在那里的磁盘，否则无法制作备份
@@ -60,6 +61,7 @@ node-successor = { $host }（{ $address }）接替它的工作。
 node-lost-then = 随后在所有主机上更换证书颁发机构，信任它们的服务器逐台重启（`--keep-authorities` 则不更换）。
 node-remove-refused = 去掉 { $hosts } 之后集群文件会有错误，见下文。可以用 `quorate node replace 主机 名称=地址` 换上新主机，或一次指明所有要离开的主机：`quorate node remove 主机,主机`。主机已永久丢失时加上 `--lost`。
 node-removed = 主机已离开。现在通知其余主机不再依赖它们。
+node-keys-deleted = { $hosts } 上的密钥已删除。如果它的磁盘还有副本（例如虚拟机快照），`quorate secret rotate --authorities` 可以让这些副本失效。
 node-ok-to-stop = 现在可以关闭 { $hosts }：目前正常的一切都会继续。
 note-remove-begins = { $host } 正在离开
 note-remove-host-silent = 无法连接 { $host }。请开机，以便它移交并停止；如果它已永久丢失，请使用 `--lost`
@@ -78,9 +80,15 @@ note-clean-nobody-tells = 能连接的控制主机太少，无法确定 { $host 
 node-clean = 集群 { $cluster } 在 { $host } 上留下的全部内容将被停止并移除。数据库的数据保留在磁盘上。
 node-clean-nothing = { $host } 上没有集群 { $cluster } 的任何内容。
 node-clean-data-stay = 未删除任何数据：该主机上已没有能证明数据归属的记录。如果 { $path } 仍在，请手动删除。
+note-node-there-already = 文件中已有 { $host }：如果它还没有加入，`quorate apply` 会让它加入
+note-node-successor-reached = 将通过 { $address } 连接 { $host }，这是被接替主机的 `externalAddress`。如果它的地址不同，请先写入文件
+note-node-file-changed = 本命令运行期间 { $path } 被保存过，文件保持保存后的样子。{ $done ->
+    [left] 这些主机已退出，其他主机尚不知情：请再次运行同一命令
+   *[nothing] 未做任何更改：请再次运行同一命令
+}
 note-node-role = “{ $role }”不是角色；可用的角色有 { $roles }
 note-node-address = “{ $host }”不是主机名和地址，应类似 node4=10.88.0.14
-note-node-by-hand = { $path } 中主机的写法只能手工修改：请自行编辑列表。之后 `quorate apply` 会加入新主机，`quorate node remove 主机名` 会移出文件中不再有的主机
+note-node-by-hand = { $path } 中主机的写法只有你能修改，例如写在方括号中的列表，或带有被其他主机引用的锚点：请手工编辑。之后 `quorate apply` 会加入新主机，`quorate node remove 主机` 会移除文件中已没有的主机
 node-to-galera = 单台数据库服务器将成为 Galera 集群的第一个成员（`galera: {"{}"}`）。若要主从复制，请在应用文件之前把它改为 `replication: {"{}"}`。
 node-added = 新主机已写入 { $path }；运行 `quorate apply` 后才会加入。
 node-never-applied = 含有 { $hosts } 的文件从未应用过，因此只修改了文件。
@@ -109,7 +117,8 @@ maintenance-entered = { $hosts } 主导的工作已由其他主机接管，成�
 node-drained = { $hosts } 主导的工作已由其他主机接管。要让它重新主导：`quorate node undrain { $word }`
 maintenance-left = { $hosts } 可以重新主导。其他主机已接管的工作保持不变。
 maintenance-was-not = { $hosts } 既不在维护中，也未排空。
-note-maintenance-still-leads = { $host } 仍在承担：{ $what }。目前没有其他主机能接管：原因见 `quorate status`。该主机仍处于维护状态
+note-maintenance-still-leads = { $host } 仍在承担：{ $what }。目前没有其他主机能接管：请查看 `quorate status`，以及还有哪些主机已排空。一旦有主机能接管就会移交；`quorate { $ends } { $hosts }` 可以撤销
+note-drain-nobody-left = 没有剩余主机可以接管，因此未做任何更改
 note-maintenance-yields = 本机处于维护状态，它可以主导的工作由其他主机承担
 note-host-maintenance = { $host } 自 { $since } 起处于维护状态（{ $by }）：它不主导任何工作，成员缺失的告警暂停。恢复后请运行：`quorate maintenance exit { $host }`
 note-db-successor-rests = { $host } 正在维护或已排空，因此不接受写入；未做任何更改。请用 --to 指定另一台主机，或先运行 `quorate { $ends } { $host }`
@@ -130,6 +139,7 @@ reboot-begun = { $host } 正在重启
 reboot-done = { $host } 已恢复，一切正常。
 note-upgrade-of-image = 本集群的引擎来自镜像：请用 `quorate engines build` 制作更新的镜像，再运行 `quorate apply --engines 镜像`。只需重启时：`quorate upgrade --reboot`
 note-upgrade-no-source = { $host } 无法获取软件包列表，因此不知道有哪些新版本；没有改动任何内容。请检查 /etc/apt 以及到软件源的网络：{ $error }
+note-upgrade-unsaved = 文件没有要求备份，因此升级前不会备份
 note-upgrade-unfinished = 并非所有主机都已换用新引擎；各版本可以共同工作。请先处理上面报告的问题，再运行 `quorate upgrade`
 note-reboot-declined = 没有重启任何主机；无人应答时请使用 --yes
 note-reboot-no-return = { $host } 在 20 分钟内没有恢复。它仍处于维护状态，其他主机均未重启。请查看它的控制台；恢复后，对其余主机再次运行同一命令

@@ -31,7 +31,7 @@ authority-replaced = 证书颁发机构已更换，之前签发的证书一律�
 note-authority-unfinished = 证书颁发机构尚未更换完：之前的证书仍被接受，集群同时使用新旧两套，工作正常。所有主机都能连接后，`quorate secret rotate --authorities` 会从中断处继续
 authority-stopping = 不再开始后续步骤。
 note-authority-owed = 已丢失的 { $hosts } 的证书仍被接受：在运行 `quorate secret rotate --authorities` 之前请勿开机。
-note-authority-foreign-member = 没有继续更换证书颁发机构，因为数据库有一个集群文件中没有的成员（全部成员：{ $addresses }）。它在被拒之门外之前仍有投票权，重启会因此破坏法定人数。请将它关机、屏蔽它的地址，或运行 `quorate node clean 名称=地址`；然后再次运行 `quorate secret rotate --authorities`
+note-authority-foreign-member = 没有继续更换证书颁发机构，因为数据库有一个集群文件中没有的成员（请查看 { $addresses }）。它在被拒之门外之前仍有投票权，重启会因此破坏法定人数。请将它关机、屏蔽它的地址，或运行 `quorate node clean 名称=地址`；然后再次运行 `quorate secret rotate --authorities`
 note-authority-under-way = 正在更换签发证书的机构；如果没有人在执行，可用 `quorate secret rotate --authorities` 完成其余步骤。
 note-authority-needs-all = 只有能连接所有主机时才能更换证书颁发机构，而 { $hosts } 无法连接：更换后其余主机会拒绝它。请先恢复它，或将其移出集群，再运行 `quorate secret rotate --authorities`
 note-authority-expiring = 签发证书的机构即将到期，而本机没有根密钥：请在存有 `root-ca.key` 的机器上运行 `apply`，或用 `quorate secret rotate --authorities` 一并更换

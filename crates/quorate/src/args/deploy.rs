@@ -80,8 +80,8 @@ pub struct PlanArgs {
     /// Give the hosts their engines from this image, or from `packages` again; without it they keep what they have
     #[arg(long, value_name = "IMAGE|packages")]
     pub engines: Option<PathBuf>,
-    /// After a full outage of Galera, or when most members of etcd are gone, let the data of this host count, whatever the
-    /// other members may have: only if they are lost for good
+    /// After a full outage of Galera, or when most members of etcd are gone, let the data of this host count, whatever
+    /// missing members may have: only if they are lost for good
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub recover_with: Option<String>,
     /// Save the plan, for `apply --plan`
@@ -113,8 +113,8 @@ pub struct ApplyArgs {
     /// The file is based on this configuration revision of the cluster
     #[arg(long, value_name = "N")]
     pub from_generation: Option<u64>,
-    /// After a full outage of Galera, or when most members of etcd are gone, let the data of this host count, whatever the
-    /// other members may have: only if they are lost for good
+    /// After a full outage of Galera, or when most members of etcd are gone, let the data of this host count, whatever
+    /// missing members may have: only if they are lost for good
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub recover_with: Option<String>,
     /// Give the hosts their engines from this image, or from `packages` again; without it they keep what they have

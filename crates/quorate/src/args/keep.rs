@@ -134,7 +134,7 @@ pub struct UpgradeArgs {
     #[command(flatten)]
     pub file: FileArgs,
     /// Only this component, such as etcd; may be given several times
-    #[arg(long, alias = "engine", value_name = "COMPONENT", add = ArgValueCandidates::new(complete::parts))]
+    #[arg(long, visible_alias = "engine", value_name = "COMPONENT", add = ArgValueCandidates::new(complete::parts))]
     pub only: Vec<String>,
     /// Only on these hosts, such as node1,node2; the reboots too
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
@@ -284,6 +284,9 @@ pub struct RotateArgs {
     /// restart, one at a time
     #[arg(long)]
     pub authorities: bool,
+    /// All of these: every generated password, the backups' key and the authorities
+    #[arg(long, conflicts_with_all = ["account", "backup_key", "authorities"])]
+    pub all: bool,
 }
 
 #[derive(Debug, Subcommand)]

@@ -36,12 +36,15 @@ struct Reached {
     names: Vec<HostName>,
 }
 
-fn reach(hosts: &[String], file: &FileArgs, texts: &Texts) -> Result<Reached, Failure> {
+fn reach(hosts: &[String], file: &FileArgs, ends: bool, texts: &Texts) -> Result<Reached, Failure> {
     one_word(hosts, &file.file)?;
     let context = Context::load(&file.file, texts)?;
-    let (context, runtime, fleet) = running::connect(context, file, Limits::default(), texts)?;
+    let (context, runtime, mut fleet) = running::connect(context, file, Limits::default(), texts)?;
     let names: Vec<HostName> = hosts.iter().map(|name| HostName::from(name.as_str())).collect();
-    known(&context.cluster, &names)?;
+    // An earlier release has left hosts in maintenance that it removed.
+    let resting = if ends { runtime.block_on(listed(&mut fleet)) } else { vec![] };
+    let others: Vec<_> = names.iter().filter(|name| resting.iter().all(|m| m.host != name.0)).cloned().collect();
+    known(&context.cluster, &others)?;
     if let Some(why) = fleet.absent.values().next().filter(|_| fleet.links.is_empty()) {
         return Err(Failure::note(exit::FAILED, Note::new("maintenance-nobody").with_note("why", &cause(why))));
     }
@@ -59,7 +62,7 @@ pub fn enter(hosts: &[String], file: &FileArgs, quiet: bool, texts: &Texts) -> R
 
 /// The same without a word.
 pub fn free(hosts: &[String], file: &FileArgs, quiet: bool, texts: &Texts) -> Result<(), Failure> {
-    let Reached { context, runtime, mut fleet, names } = reach(hosts, file, texts)?;
+    let Reached { context, runtime, mut fleet, names } = reach(hosts, file, false, texts)?;
     let left = runtime.block_on(async {
         let former = listed(&mut fleet).await;
         let mut maintained: Vec<_> = former.iter().filter(|m| !hosts.contains(&m.host)).cloned().collect();
@@ -69,6 +72,9 @@ pub fn free(hosts: &[String], file: &FileArgs, quiet: bool, texts: &Texts) -> Re
         let since_ms = runner::observe::now_ms();
         let new = |host: &String| Maintained { host: host.clone(), since_ms, by: context::operator(), quiet };
         maintained.extend(hosts.iter().map(new));
+        if !quiet && context.cluster.hosts.iter().all(|host| maintained.iter().any(|m| m.host == host.name.0)) {
+            return Err(Note::new("drain-nobody-left").into());
+        }
         let before = led(&context.cluster, &mut fleet).await;
         note(&mut fleet, &maintained).await?;
         if let Err(why) = runner::maintenance::drain(&context.cluster, &names, &mut fleet).await {
@@ -81,6 +87,8 @@ pub fn free(hosts: &[String], file: &FileArgs, quiet: bool, texts: &Texts) -> Re
     if let Some((host, led)) = left.first_key_value() {
         let what: Vec<_> = led.iter().map(|choice| render::status::lead(choice, texts)).collect();
         let note = Note::new("maintenance-still-leads").with("host", host).with("what", what.join(", "));
+        let note =
+            note.with("ends", if quiet { "maintenance exit" } else { "node undrain" }).with("hosts", hosts.join(","));
         return Err(Failure::note(exit::FAILED, note));
     }
     if let Some((host, why)) = names.iter().find_map(|host| fleet.absent.get_key_value(host)) {
@@ -137,7 +145,7 @@ pub struct Ended {
 
 /// The same without a word.
 pub fn end(hosts: &[String], file: &FileArgs, texts: &Texts) -> Result<Ended, Failure> {
-    let Reached { runtime, mut fleet, names, .. } = reach(hosts, file, texts)?;
+    let Reached { runtime, mut fleet, names, .. } = reach(hosts, file, true, texts)?;
     let listed = runtime.block_on(async {
         let before = listed(&mut fleet).await;
         let maintained: Vec<_> = before.iter().filter(|m| !hosts.contains(&m.host)).cloned().collect();

@@ -65,10 +65,17 @@ fn add(hosts: &[String], roles: &[String], file: FileArgs, texts: &Texts) -> Res
         Role::from_word(word).ok_or_else(|| usage(Note::new("node-role").with("role", word).with("roles", words())))
     };
     let roles = roles.iter().map(role).collect::<Result<Vec<_>, _>>()?;
-    let (cluster, before) = context::read(&file.file, texts)?;
+    if let Some(second) = file.file.to_str().filter(|word| named(word).is_ok() && !file.file.exists()) {
+        return Err(usage(Note::new("node-commas").with("first", hosts.join(",")).with("second", second)));
+    }
+    let context = Context::load(&file.file, texts)?;
+    let (cluster, before) = (&context.cluster, context.text.clone());
     let mut text = before.clone();
     for host in hosts {
         let (name, address) = named(host)?;
+        if cluster.host(&name.into()).is_some() {
+            return Err(usage(Note::new("node-there-already").with("host", name)));
+        }
         let changed = model::edit::with_host(&text, name, address, &roles);
         text = changed.ok_or_else(|| by_hand(&file.file))?;
     }
@@ -77,24 +84,35 @@ fn add(hosts: &[String], roles: &[String], file: FileArgs, texts: &Texts) -> Res
         println!("{}", texts.plain("node-to-galera"));
         text = text.replace(SINGLE, "galera: {}");
     }
-    checked(&file.file, &text, texts)?;
-    files::replace(&file.file, &text)?;
     let path = file.file.clone();
-    let planned = plan::run(&plan::of_file(file, vec![]), texts);
-    if planned.is_err() {
-        // A slip in an address is corrected by typing the command again.
-        files::replace(&path, &before)?;
+    let after = checked(&path, &text, texts)?;
+    // The file changes last: a slip in an address is corrected by typing the command again.
+    let planned = plan::show(&context.with_file(after, text.clone(), false), &plan::of_file(file, vec![]), texts);
+    if planned.is_ok() {
+        rewrite(&path, &before, &text, "nothing")?;
     }
     let said = if planned.is_ok() { "node-added" } else { "node-not-added" };
     eprintln!("{}", texts.get(said, &[("path", path.display().to_string())]));
     planned
 }
 
+/// `done`: what has happened on the hosts by now, for whoever has saved the file meanwhile.
+fn rewrite(path: &Path, former: &str, text: &str, done: &str) -> Result<(), Failure> {
+    if files::replace(path, former, text)? { Ok(()) } else { Err(saved_meanwhile(path, done)) }
+}
+
+fn saved_meanwhile(path: &Path, done: &str) -> Failure {
+    Failure::note(exit::FAILED, Note::new("node-file-changed").with("path", path.display()).with("done", done))
+}
+
 /// Such as `node4=10.88.0.14`.
 pub fn named(host: &str) -> Result<(&str, IpAddr), Failure> {
-    let named =
-        host.split_once(['=', '＝']).and_then(|(name, address)| Some((name.trim(), address.trim().parse().ok()?)));
-    named.ok_or_else(|| Failure::note(exit::USAGE, Note::new("node-address").with("host", host)))
+    let parts = host.split_once(['=', '＝']).map(|(name, address)| (name.trim(), address.trim()));
+    // The file's own check says more of a name that it can be given.
+    let fits = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || "-._".contains(c));
+    let named = parts.filter(|(name, _)| fits(name)).and_then(|(name, address)| Some((name, address.parse().ok()?)));
+    // What cannot be seen is spelt out.
+    named.ok_or_else(|| Failure::note(exit::USAGE, Note::new("node-address").with("host", host.escape_debug())))
 }
 
 /// Several names stand in one word, before the file: the second of two would be taken for it, and it for the only one.
@@ -159,6 +177,10 @@ fn replace(host: &str, successor: &str, going: GoingArgs, texts: &Texts) -> Resu
     known(&context.cluster, &[HostName::from(host)])?;
     let text = model::edit::with_successor(&context.text, host, name, address).ok_or_else(|| by_hand(path))?;
     let after = checked(path, &text, texts)?;
+    if let Some(through) = after.host(&name.into()).and_then(|successor| successor.external_address) {
+        let note = Note::new("node-successor-reached").with("host", name).with("address", through);
+        eprintln!("{WARN}!{WARN:#} {}", texts.note(&note));
+    }
     // The old one goes only when the new one is there.
     let new = Context::load(path, texts)?.with_file(after, text.clone(), false);
     let (runtime, mut fleet) = new.connect(&going.file, Limits::default(), texts)?;
@@ -193,7 +215,7 @@ fn go(
 ) -> Result<ExitCode, Failure> {
     let path = going.file.file.clone();
     let after = checked(&path, text, texts)?;
-    let edited = text != context.text;
+    let former = context.text.clone();
     let leaving: Vec<HostName> = names.iter().map(|name| HostName::from(*name)).collect();
     let written: Vec<_> = leaving.iter().filter_map(|name| Some(context.cluster.host(name)?.address)).collect();
 
@@ -203,7 +225,7 @@ fn go(
     let before = &context.cluster;
     let applied = |host: &Host| leaving.contains(&host.name) || written.contains(&host.address);
     if written.len() == leaving.len() && !before.hosts.iter().any(applied) {
-        files::replace(&path, text)?;
+        rewrite(&path, &former, text, "nothing")?;
         println!("{}", texts.get("node-never-applied", &[("hosts", names.join(", "))]));
         return Ok(ExitCode::SUCCESS);
     }
@@ -244,6 +266,9 @@ fn go(
     if !agreed {
         return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
     }
+    if path.is_file() && files::cluster(&path)? != former {
+        return Err(saved_meanwhile(&path, "nothing"));
+    }
     first()?;
     let (stopper, stop) = watch::channel(false);
     let listening = runtime.spawn(until_ctrl_c(stopper, texts.plain("node-remove-stopping")));
@@ -253,8 +278,8 @@ fn go(
     removed?;
     drop((fleet, runtime));
 
-    if edited {
-        files::replace(&path, text)?;
+    if text != former {
+        rewrite(&path, &former, text, "left")?;
     }
     if *stop.borrow() {
         return Err(Failure::note(exit::INTERRUPTED, Note::new("remove-then-apply").with("hosts", names.join(", "))));
@@ -264,6 +289,9 @@ fn go(
     let Some(report) = apply::carry_out(apply::of_file(going.file, true), Aim::default(), texts)? else {
         return Ok(ExitCode::from(exit::INTERRUPTED));
     };
+    if !going.lost {
+        println!("{}", texts.get("node-keys-deleted", &[("hosts", names.join(", "))]));
+    }
     if !distrusted {
         return Ok(apply::ended(&report));
     }

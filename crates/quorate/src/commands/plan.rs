@@ -30,12 +30,16 @@ pub fn survives(before: Option<&Cluster>, after: &Cluster, texts: &Texts) -> Res
 }
 
 pub fn run(args: &PlanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let context = Context::load(&args.file.file, texts)?;
+    show(&Context::load(&args.file.file, texts)?, args, texts)
+}
+
+/// The plan for a file, which need not have been saved yet.
+pub fn show(context: &Context, args: &PlanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     // Before connecting: it holds whether or not the hosts are there.
     if let Some(note) = commands::apply::later(&context.cluster, texts) {
         eprintln!("{WARN}!{WARN:#} {}", texts.note(&note));
     }
-    let (runtime, planned) = make(&context, args, Aim::default(), texts)?;
+    let (runtime, planned) = make(context, args, Aim::default(), texts)?;
     if let Some(path) = &args.output {
         let bytes = serde_json::to_vec_pretty(&planned.plan).unwrap_or_default();
         runner::journal::write_private(path, &bytes)?;

@@ -36,7 +36,17 @@ fn show(name: &str, file: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure>
     Ok(ExitCode::SUCCESS)
 }
 
+/// What Quorate has made up for this file; what the operator gives is the operator's to change.
+fn everything(file: &FileArgs, texts: &Texts) -> Result<RotateArgs, Failure> {
+    let context = Context::load(&file.file, texts)?;
+    let account = runner::renew::generated(&context.cluster, &context.passwords()?);
+    Ok(RotateArgs { account, backup_key: context.cluster.backups_to().is_some(), authorities: true, all: false })
+}
+
 fn rotate(what: &RotateArgs, yes: bool, file: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    if what.all {
+        return rotate(&everything(file, texts)?, yes, file, texts);
+    }
     if !what.account.is_empty() {
         let given = Context::load(&file.file, texts)?.passwords()?;
         if let Some(account) = what.account.iter().find(|account| given.contains_key(*account)) {
@@ -96,9 +106,15 @@ pub fn replace_authorities(file: &FileArgs, yes: bool, texts: &Texts) -> Result<
 /// Such as a lost host that was switched on again: it would drop out of its group just when a member restarts.
 fn no_foreign_member(file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
     let health = status::look(file, texts)?;
-    let mut notes = health.components.into_iter().flat_map(|component| component.notes);
-    let Some((_, foreign)) = notes.find(|(_, note)| note.code == wire::FOREIGN_MEMBER) else { return Ok(()) };
-    Err(Failure::note(exit::FAILED, Note { args: foreign.args, ..Note::new("authority-foreign-member") }))
+    let notes: Vec<_> =
+        health.components.into_iter().flat_map(|component| component.notes).map(|(_, note)| note).collect();
+    let told = |(code, argument): (&str, &str)| notes.iter().find(|note| note.code == code)?.args.get(argument);
+    match [(wire::STRANGER, "address"), (wire::FOREIGN_MEMBER, "addresses")].into_iter().find_map(told) {
+        Some(addresses) => {
+            Err(Failure::note(exit::FAILED, Note::new("authority-foreign-member").with("addresses", addresses)))
+        }
+        None => Ok(()),
+    }
 }
 
 /// Wherever an operator could believe that a lost host opens nothing any more.

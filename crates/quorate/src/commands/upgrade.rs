@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use model::HostName;
 use planner::health::State;
-use planner::preflight::upgrades_refused;
+use planner::preflight::upgrades;
 use ssh::Limits;
 use wire::{Fact, FactQuery, Note, Reply, Request};
 
@@ -18,6 +18,7 @@ use crate::commands::node::{known, one_word};
 use crate::commands::{maintenance, plan, status};
 use crate::context::{self, Context};
 use crate::failure::Failure;
+use crate::render::WARN;
 use crate::text::Texts;
 use crate::{exit, interrupt, render, running};
 
@@ -106,10 +107,13 @@ fn engines(context: &Context, args: &UpgradeArgs, except: Vec<String>, texts: &T
         println!("{}", texts.plain("upgrade-newest"));
         return Ok(());
     }
-    if let Some((host, note)) = upgrades_refused(&planned.plan) {
-        return Err(Failure::from(runner::Error::AtHost { host, note }));
-    }
+    let warnings =
+        upgrades(&context.cluster, &planned.plan).map_err(|(host, note)| runner::Error::AtHost { host, note })?;
     render::plan::show(&context.cluster, &planned.plan, false, texts);
+    let unsaved = context.cluster.backups_to().is_none() && !args.no_backup;
+    for note in warnings.into_iter().chain(unsaved.then(|| Note::new("upgrade-unsaved"))) {
+        println!("{WARN}!{WARN:#} {}", texts.note(&note));
+    }
     let agreed = args.yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("apply-question")));
     if !agreed {
         return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));

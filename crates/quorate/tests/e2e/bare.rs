@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use lab::{LabGuard, Options, Release};
 
+use crate::cases::proof;
 use crate::neighbour::Neighbour;
 use crate::saved::made_once;
 use crate::support::{Demo, HOSTS, eventually, timed};
@@ -166,6 +167,7 @@ fn a_live_database_moves_to_newer_engines() {
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
     for host in HOSTS {
         assert_eq!(version(&demo, host), "11.8.", "{host}");
+        assert!(demo.sh(host, "journalctl -b -u etcd -o cat").contains(r#""etcd-version":"3.5."#), "{host}");
         eventually("the server's own tables are of the new version", Duration::from_secs(60), || {
             demo.try_sh(host, "cat /var/lib/mysql/*upgrade_info").1.starts_with("11.8")
         });
@@ -179,4 +181,27 @@ fn a_live_database_moves_to_newer_engines() {
     demo.edit(new, old);
     let refused = demo.run(&["apply", "--yes"]);
     assert!(refused.code != 0 && refused.stderr.contains("cannot go back"), "{}", refused.stderr);
+    if proof() {
+        drop(demo);
+        galera_moves_from_packages_to(new);
+    }
+}
+
+fn galera_moves_from_packages_to(image: &str) {
+    let demo = Demo::deployed("e2e-newer-galera");
+    let writer = Writer::start(&demo);
+    let done = demo.run(&["apply", "--yes", "--engines", image]).expect(0);
+    let said = [done.stdout, done.stderr].concat().split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(said.contains("cannot get a full copy") && said.contains("the older ones cannot read them"), "{said}");
+    writer.write(20, Duration::from_secs(20));
+    let written = writer.stop();
+    assert!(written.longest_gap < Duration::from_secs(10), "{:?}", written.longest_gap);
+    for host in HOSTS {
+        assert_eq!(sql(&demo, host, "SELECT LEFT(VERSION(), 5)"), "11.8.\n", "{host}");
+        eventually("the server's own tables are of the new version", Duration::from_secs(60), || {
+            demo.try_sh(host, "cat /var/lib/mysql/*upgrade_info").1.starts_with("11.8")
+        });
+        written.assert_on(&demo, host);
+    }
+    demo.whole_again("all is healthy");
 }

@@ -40,6 +40,7 @@ mod failover;
 mod faults;
 mod files_backup;
 mod firewall;
+mod first;
 mod installers;
 mod kill_walk;
 mod kubeadm;

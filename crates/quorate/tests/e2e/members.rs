@@ -71,6 +71,13 @@ fn grows_and_shrinks() {
     writer.write(20, Duration::from_secs(20));
     survives(&demo, "node1,node4");
 
+    // Two lose etcd's data at once: neither comes back while the other one's vote is missing.
+    for host in ["node2", "node5"] {
+        demo.sh(host, "systemctl stop etcd; rm -rf /var/lib/etcd/*");
+    }
+    demo.apply().expect(0);
+    assert_eq!(demo.etcd_members("node2"), ["node1", "node2", "node3", "node4", "node5"]);
+
     // What would cost a quorum is refused, and nothing is changed.
     let refused = demo.run(&["node", "remove", "node1,node2,node3", "--yes"]);
     assert_ne!(refused.code, 0, "{}", refused.stdout);
@@ -246,10 +253,37 @@ fn a_single_database_is_replicated_with_all_that_it_has() {
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
 }
 
+/// The members stopped one after another, and the last one is away when the operator names the first. It comes back with writes
+/// whose numbers others have by then.
+fn a_member_that_was_ahead_comes_back(demo: &mut Demo) {
+    let insert = |demo: &Demo, host: &str, v: u8| {
+        demo.sh(host, &format!("mariadb platform -e 'INSERT INTO ahead VALUES ({v})'"))
+    };
+    demo.sh("node1", "mariadb platform -e 'CREATE TABLE ahead (v INT PRIMARY KEY)'; systemctl stop mariadb");
+    insert(demo, "node2", 1);
+    demo.sh("node2", "systemctl stop mariadb");
+    insert(demo, "node3", 2);
+    demo.sh("node3", "systemctl stop mariadb");
+    demo.lab.kill("node3").unwrap();
+    let recovered = demo.run(&["apply", "--yes", "--recover-with", "node1"]);
+    assert!(recovered.stdout.contains("node2 answers and has later writes"), "{recovered:?}");
+    (3..30).for_each(|v| drop(insert(demo, "node1", v)));
+    demo.lab.start("node3").unwrap();
+    demo.whole_again("it is a member again");
+    for host in HOSTS {
+        assert_eq!(
+            demo.sh(host, "mariadb platform -NBe 'SELECT COUNT(*), SUM(v < 3) FROM ahead'"),
+            "28\t1\n",
+            "{host}"
+        );
+    }
+}
+
 /// Two of three machines are gone for good. New ones have their names, and the operator says whose data count.
 #[test]
 fn one_survivor_of_three_gives_the_others_everything() {
-    let demo = Demo::deployed_as("e2e-survivor", EXAMPLE, HOSTS.len());
+    let mut demo = Demo::deployed_as("e2e-survivor", EXAMPLE, HOSTS.len());
+    a_member_that_was_ahead_comes_back(&mut demo);
     let writer = Writer::start(&demo);
     writer.write(20, Duration::from_secs(20));
     let written = writer.stop();

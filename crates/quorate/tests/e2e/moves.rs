@@ -9,7 +9,7 @@ use crate::cases::{cases, proof};
 use crate::kill_walk::{Point, again, kill_at, stand_still};
 use crate::members::{PAUSE, survives};
 use crate::support::{Demo, HOSTS, eventually};
-use crate::writer::{Writer, Written};
+use crate::writer::{Writer, Written, connect};
 
 const GALERA: &str = include_str!("../../../../examples/three-node.yaml");
 const REPLICATION: &str = include_str!("../../../../examples/replication.yaml");
@@ -153,6 +153,55 @@ fn a_primary_that_was_replaced_comes_back_to_nothing() {
     assert_equal_copies(&demo, writer, &others);
 }
 
+/// A gateway is added while the first host is cut off. Then that one and another are given up, and their cut heals.
+#[test]
+fn hosts_that_were_removed_as_lost_come_back_to_nothing() {
+    let host =
+        |n: u8| format!("    - {{ name: node{n}, address: 10.88.0.1{n}, roles: [control, gateway, database] }}\n");
+    let five = GALERA.replace("  endpoints:\n", &format!("{}{}  endpoints:\n", host(4), host(5)));
+    let mut demo = Demo::with("e2e-moves-lost", &five, 6);
+    demo.apply().expect(0);
+    let writer = Writer::start(&demo);
+    let (lost, stay) = FIVE.split_at(2);
+    let cuts: Vec<_> = lost.iter().map(|host| Cut::Host((*host).to_owned())).collect();
+    demo.lab.cut(cuts[0].clone()).unwrap();
+    eventually("the others go on", LIMIT, || demo.galera("node3").1 == "4");
+    demo.run(&["node", "add", &format!("node6={}16", demo.prefix()), "--roles", "gateway"]).expect(3);
+    demo.apply().expect(3);
+    demo.sh("node6", "systemctl is-active quorate-agent && systemctl is-active nginx");
+
+    demo.lab.cut(cuts[1].clone()).unwrap();
+    eventually("three go on", LIMIT, || demo.galera("node3").1 == "3");
+    writer.write(20, LIMIT);
+    demo.run(&["node", "drain", "node1"]).expect(3);
+    demo.run(&["node", "remove", &lost.join(","), "--lost", "--yes"]).expect(0);
+    assert!(!demo.run(&["node", "list"]).expect(0).stdout.contains("node1"), "it is drained no longer");
+    cuts.iter().for_each(|cut| demo.lab.heal_cut(cut).unwrap());
+    for vip in [demo.platform_vip(), demo.database_vip()] {
+        eventually("they hold no address", LIMIT, || demo.holders(lost, &vip).is_empty());
+    }
+    let own =
+        "cd /etc/quorate/mariadb && timeout 5 openssl s_client -tls1_2 -cert server.crt -key server.key </dev/null";
+    let shakes_hands =
+        |host: &str, port: u16| demo.try_sh(host, &format!("{own} -connect {}13:{port}", demo.prefix())).0 == 0;
+    for port in [2379, 2380, 4567] {
+        assert!(
+            shakes_hands("node4", port) && !shakes_hands("node1", port),
+            "only their certificates are refused at {port}"
+        );
+    }
+    assert_members(&demo, stay);
+    assert_eq!(demo.galera("node3").1, "3");
+    assert_ne!(demo.try_sh("node1", "mariadb -e 'INSERT INTO platform.written VALUES (987654321)'").0, 0);
+    assert_equal_copies(&demo, writer, stay);
+
+    // They knew the passwords, too.
+    let former = demo.password("platform");
+    demo.run(&["secret", "rotate", "--all", "--yes"]).expect(0);
+    assert!(connect(&demo.database_vip(), &former).is_err());
+    assert_members(&demo, stay);
+}
+
 /// The operator's program is killed before the authorities are replaced, and somebody switches the lost host on.
 #[test]
 fn a_lost_host_that_is_still_trusted_is_not_forgotten() {
@@ -176,6 +225,7 @@ fn a_lost_host_that_is_still_trusted_is_not_forgotten() {
 
     demo.lab.start("node3").unwrap();
     eventually("it is a member again", LIMIT, || demo.run(&["status"]).stdout.contains("a foreign member"));
+    assert!(demo.run(&["status"]).stdout.contains(&format!("{}13 is a member", demo.prefix())));
     let rotate = ["secret", "rotate", "--authorities", "--yes"];
     assert!(demo.run(&rotate).expect(1).stderr.contains(&format!("{}13", demo.prefix())));
     demo.run(&["node", "clean", &format!("node3={}13", demo.prefix()), "--yes"]).expect(0);

@@ -191,11 +191,13 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     demo.etcds_leader_leaves_the_primarys_host();
     assert!(!demo.leads_etcd(&replica), "a drained host was given etcd's lead");
 
+    crate::vip::moved_under_a_stubborn_client(&demo);
+
     // What was made is taken back, the address and the gate included; the data stay.
     demo.sh("node1", "mount --bind /var/lib/quorate /var/lib/quorate");
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     assert_eq!(demo.sh("node1", "ls -A /var/lib/quorate"), "", "a disk of its own stays, empty");
-    assert_eq!(demo.holders(&HOSTS, &demo.database_vip()), [""; 0]);
+    assert_eq!(demo.holders(&HOSTS, &format!("{}111", demo.prefix())), [""; 0]);
     for host in HOSTS {
         assert_eq!(demo.sh(host, "nft list tables"), "", "{host}: nobody is kept out any more");
         assert_eq!(demo.try_sh(host, "systemctl is-active mariadb").1.trim(), "inactive", "{host}");

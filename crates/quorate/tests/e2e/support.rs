@@ -190,6 +190,11 @@ impl Demo {
         std::fs::write(self.file(), text.replace(from, to)).unwrap();
     }
 
+    /// Another program runs all commands from now on; the one that did so far.
+    pub fn use_program(&mut self, program: PathBuf) -> PathBuf {
+        std::mem::replace(&mut self.program, program)
+    }
+
     /// The program with these words and the cluster file.
     pub fn command(&self, words: &[&str]) -> Command {
         self.command_on(&self.file(), words)

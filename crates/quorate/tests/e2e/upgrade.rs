@@ -1,13 +1,15 @@
 //! Newer packages and reboots, on one host after another, while clients write.
 
+use std::net::{IpAddr, TcpStream};
 use std::process::Command;
 use std::time::Duration;
 
 use crate::cases::cases;
-use crate::support::{Demo, HOSTS};
+use crate::support::{Demo, Ended, HOSTS};
 use crate::writer::Writer;
 
 const EXAMPLE: &str = include_str!("../../../../examples/three-node.yaml");
+const SOON: Duration = Duration::from_secs(1);
 
 /// A package source with the same packages in a version that counts as newer, as a tar archive.
 const SOURCE: &str = "
@@ -57,9 +59,11 @@ fn newer_packages_and_reboots_come_to_one_host_after_another() {
     let writer = Writer::start(&demo);
     writer.write(20, Duration::from_secs(20));
     let before = HOSTS.map(|host| demo.invocation(host, "mariadb"));
+    demo.sh("node2", "apt-mark hold etcd-server");
     demo.run(&["upgrade", "--engine", "etcd", "--hosts", "node2", "--no-backup", "--yes"]).expect(0);
     let newer = |host| demo.sh(host, "dpkg-query -W etcd-server haproxy").matches("+newer1").count();
     assert_eq!(HOSTS.map(newer), [0, 1, 0]);
+    assert_eq!(demo.sh("node2", "apt-mark showhold"), "etcd-server\n");
     let done = demo.run(&["upgrade", "--yes"]).expect(0);
     assert!(done.stdout.contains("+newer1"), "{}", done.stdout);
     let kept = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
@@ -75,9 +79,27 @@ fn newer_packages_and_reboots_come_to_one_host_after_another() {
 
     let boot = |host: &str| demo.sh(host, "cut -d' ' -f22 /proc/1/stat");
     let hosts = cases(HOSTS, 1);
-    let started: Vec<_> = hosts.iter().map(|host| boot(host)).collect();
-    demo.run(&["node", "reboot", &hosts.join(","), "--yes"]).expect(0);
-    assert!(hosts.iter().zip(started).all(|(host, started)| boot(host) != started));
+    for by_upgrade in cases([true, false], 1) {
+        let started = HOSTS.map(boot);
+        let mut rebooting = if by_upgrade {
+            hosts.iter().for_each(|host| drop(demo.sh(host, "touch /run/reboot-required")));
+            demo.spawn(&["upgrade", "--reboot", "--yes"])
+        } else {
+            demo.spawn(&["node", "reboot", &hosts.join(","), "--yes"])
+        };
+        while rebooting.try_wait().unwrap().is_none() {
+            let away = |address: IpAddr| TcpStream::connect_timeout(&(address, wire::AGENT_PORT).into(), SOON).is_err();
+            assert!(
+                demo.lab.hosts().iter().filter(|host| away(host.address.into())).count() < 2,
+                "two are away at once"
+            );
+            std::thread::sleep(SOON / 4);
+        }
+        Ended::from(rebooting.wait_with_output().unwrap()).expect(0);
+        for (host, started) in HOSTS.into_iter().zip(started) {
+            assert_eq!(boot(host) != started, hosts.contains(&host), "{host}");
+        }
+    }
     writer.write(20, Duration::from_secs(20));
     let written = writer.stop();
     assert!(written.longest_gap < Duration::from_secs(5), "{:?}", written.longest_gap);

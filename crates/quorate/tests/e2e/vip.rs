@@ -1,6 +1,7 @@
 //! Virtual IPs: one holder at any time, whatever ends keepalived; and one that clients reach, whatever filters packets.
 
 use std::process::Command;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use mysql::prelude::Queryable;
@@ -230,4 +231,31 @@ fn moved_under_a_query(demo: &Demo) {
     assert!(matches!(answer, Ok(()) | Err(mysql::Error::MySqlError(_))), "{answer:?}");
     demo.sh(holder, "systemctl start keepalived");
     demo.whole_again("the host can hold addresses again");
+}
+
+/// A client that knows the old address alone, and comes again whenever it is sent away, is never left without an answer.
+pub fn moved_under_a_stubborn_client(demo: &Demo) {
+    let (old, password) = (demo.database_vip(), demo.password("platform"));
+    let done = AtomicBool::new(false);
+    std::thread::scope(|scope| {
+        let client = scope.spawn(|| {
+            let mut longest = Duration::ZERO;
+            while !done.load(Ordering::SeqCst) {
+                let Ok(mut client) = crate::writer::connect_patiently(&old, &password, MOVED) else { continue };
+                let mut asked = Instant::now();
+                while !done.load(Ordering::SeqCst) && client.query_drop("SELECT SLEEP(0.05)").is_ok() {
+                    asked = Instant::now();
+                }
+                longest = longest.max(asked.elapsed());
+            }
+            longest
+        });
+        demo.edit(&old, &format!("{}111", demo.prefix()));
+        let applied = demo.run(&["apply", "--yes"]);
+        done.store(true, Ordering::SeqCst);
+        applied.expect(0);
+        assert_eq!(demo.holders(&HOSTS, &old), [""; 0]);
+        let longest = client.join().unwrap();
+        assert!(longest < MOVED / 2, "{longest:?}");
+    });
 }

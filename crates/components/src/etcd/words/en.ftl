@@ -21,6 +21,7 @@ note-etcd-members-unchanged = etcd's members could not be changed for { $member 
 note-plan-etcd-joins = { $hosts } will join etcd: each gets the data first, then a vote, one after another
 note-plan-etcd-rejoins = etcd on { $hosts } has lost its data: the old vote is removed, and the member rejoins. If only a disk is not mounted, say no and mount it
 note-etcd-restore-unfinished = a restore or recovery of etcd on { $host } has not ended, and until then it serves no other host. If that command was interrupted, `quorate apply --recover-with { $host }` goes on with the data that are there; to go back to a snapshot for certain, run `quorate snapshot restore --replace` again
+note-etcd-recovery-learner = { $host } was still joining etcd and has no vote, so etcd cannot go on from it. Name a member that had joined, or use `quorate snapshot restore`
 note-etcd-recovery-follows = etcd goes on from { $host } first; then this host joins it
 note-plan-etcd-recovers = etcd will go on from the data of { $host } alone: what only the lost members had is gone. They must never come back with their old data
 note-etcd-join-needs-all = { $host } cannot join etcd now: etcd takes new members only while all present ones run, and { $absent } does not. Bring it back, or take it out for good: `quorate node remove --lost`, or `quorate node replace --lost`

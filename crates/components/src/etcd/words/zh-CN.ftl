@@ -21,6 +21,7 @@ note-etcd-members-unchanged = 无法为 { $member } 更改 etcd 的成员（{ $e
 note-plan-etcd-joins = { $hosts } 将加入 etcd：逐个先取得数据，再获得投票权
 note-plan-etcd-rejoins = { $hosts } 上的 etcd 数据已丢失：其旧的投票权会被移除，然后重新加入。如果只是磁盘未挂载，请选择否并挂载它
 note-etcd-restore-unfinished = { $host } 上 etcd 的恢复尚未结束，在此之前它不为其他主机提供服务。如果那条命令被中断了，`quorate apply --recover-with { $host }` 会用那里现有的数据继续；若要确保回到快照，请再次运行 `quorate snapshot restore --replace`
+note-etcd-recovery-learner = { $host } 当时仍在加入 etcd，没有投票权，因此 etcd 无法从它继续。请指定一个已加入的成员，或使用 `quorate snapshot restore`
 note-etcd-recovery-follows = 先由 { $host } 恢复 etcd，然后该主机加入
 note-plan-etcd-recovers = etcd 将只凭 { $host } 的数据继续：只有丢失的成员才有的内容已经没有了。它们绝不能带着旧数据回来
 note-etcd-join-needs-all = { $host } 现在不能加入 etcd：只有现有成员全部运行时 etcd 才接纳新成员，而 { $absent } 没有运行。请恢复它，或将其永久移出：`quorate node remove --lost`，或 `quorate node replace --lost`

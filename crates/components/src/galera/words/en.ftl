@@ -36,6 +36,9 @@ watch-galera-disk-filling = { watch-disk-filling }
 watch-galera-disk-full = { watch-disk-full }
 watch-galera-connections-nearly = { watch-connections-nearly }
 watch-galera-connections-used-up = { watch-connections-used-up }
+note-plan-galera-recovers = the database will go on from the data of { $host }, and all other members copy those in the place of their own: what only lost members had is gone
+note-plan-galera-ahead = { $host } answers and has later writes than { $named }, so its data count. To do without them, switch it off first
+note-galera-stranger = { $address } is a member of the database's cluster, and no host of the file: it has a vote and gets all data. Switch it off, or run `quorate node clean NAME={ $address }` with its former name
 note-plan-galera-grows = the database on { $host } restarts as the first member of a Galera cluster, and clients must connect again; the other members copy its data. Galera replicates InnoDB tables alone: `quorate check --hosts` names others
 note-galera-rejoins = this member was outside the cluster, and has been started again to join it; see `journalctl -u mariadb` if this repeats
 note-galera-holds-all-up = this member has been stuck at one write for { $seconds } s ({ $state }), and flow control makes all writers wait. A change of a large table ends by itself. A lock, such as that of a dump without `--single-transaction`, ends with its session: see `SHOW PROCESSLIST` here, and `KILL` it

@@ -36,6 +36,9 @@ watch-galera-disk-filling = { watch-disk-filling }
 watch-galera-disk-full = { watch-disk-full }
 watch-galera-connections-nearly = { watch-connections-nearly }
 watch-galera-connections-used-up = { watch-connections-used-up }
+note-plan-galera-recovers = 数据库将凭 { $host } 的数据继续，其他成员都会复制这些数据来取代自己的：只有丢失的成员才有的内容不复存在
+note-plan-galera-ahead = { $host } 有应答，且写入比 { $named } 更新，因此以它的数据为准。若不要这些数据，请先将它关机
+note-galera-stranger = { $address } 是数据库集群的成员，却不是文件中的主机：它有投票权，并会得到全部数据。请将它关机，或用它原来的名称运行 `quorate node clean 名称={ $address }`
 note-plan-galera-grows = { $host } 上的数据库将作为 Galera 集群的第一个成员重启，客户端需要重新连接；其他成员复制它的数据。Galera 只复制 InnoDB 表：`quorate check --hosts` 会列出其他的表
 note-galera-rejoins = 该成员此前不在集群中，已重新启动以加入集群；如果反复出现，请查看 `journalctl -u mariadb`
 note-galera-holds-all-up = 该成员已在一次写入上停留 { $seconds } 秒（{ $state }），流控使所有写入都在等待。大表变更会自行结束；锁（例如未加 `--single-transaction` 的导出所持有的）随其会话结束：请在该主机上查看 `SHOW PROCESSLIST` 并 `KILL` 该会话

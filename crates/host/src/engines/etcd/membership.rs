@@ -16,7 +16,7 @@ use wire::{EtcdChange, Note};
 use super::snapshot::{restore, take_up};
 use super::{Access, Client, Trouble};
 use crate::error::Error;
-use crate::resources::file;
+use crate::resources::{file, unit};
 
 /// For one question: a change of members waits for a quorum.
 const ANSWER: Duration = Duration::from_secs(5);
@@ -29,31 +29,42 @@ const PAUSE: Duration = Duration::from_millis(300);
 
 /// Changes what becomes of a member, by asking these others.
 pub fn change(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
-    change_in(&components::etcd_access(through), super::data(), name, change)?;
+    change_in(&components::etcd_access(through), (components::ETCD_UNITS[0], super::data()), name, change)?;
     // With the data that it was kept from others for, the reason has gone.
     let opens = matches!(change, EtcdChange::Open | EtcdChange::Join { .. } | EtcdChange::SetAside { restored: false });
-    match opens.then(|| fs::remove_file(components::ETCD_SECLUDED)) {
-        Some(Err(error)) if error.kind() != ErrorKind::NotFound => {
-            Err(Error::file("cannot remove", components::ETCD_SECLUDED)(error))
-        }
+    if opens { remove(Path::new(components::ETCD_SECLUDED)) } else { Ok(()) }
+}
+
+fn remove(path: &Path) -> Result<(), Error> {
+    match fs::remove_file(path) {
+        Err(error) if error.kind() != ErrorKind::NotFound => Err(Error::file("cannot remove", path)(error)),
         _ => Ok(()),
     }
 }
 
+/// A new member tells systemd that it has started only when it has everything, which may take longer than any other start.
+fn allow_for_catching_up(unit: &str, allowed: bool) -> Result<(), Error> {
+    let path = Path::new("/run/systemd/system").join(format!("{unit}.d/zz-quorate-join.conf"));
+    unit::note_change()?;
+    let longer = format!("[Service]\nTimeoutStartSec={}\n", CATCH_UP.as_secs());
+    if allowed { file::write_flag(&path, &longer) } else { remove(&path) }
+}
+
 /// The same in Kubernetes' etcd.
 pub fn change_of_kubernetes(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
-    let changed =
-        change_in(&components::kube_etcd_access(through), Path::new(wire::kubernetes::ETCD_DATA), name, change);
+    let member = (components::ETCD_UNITS[1], Path::new(wire::kubernetes::ETCD_DATA));
+    let changed = change_in(&components::kube_etcd_access(through), member, name, change);
     changed.map_err(|error| Error::Noted(Note::of_kube_etcd(&error.note())))
 }
 
-fn change_in(access: &Access, data: &Path, name: &str, change: &EtcdChange) -> Result<(), Error> {
+fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &EtcdChange) -> Result<(), Error> {
     let client = Client::new(access).map_err(|t| refused(name, &t))?;
     match change {
         EtcdChange::Join { peer_url, flag } => {
             let me = |m: &&EtcdMember| m.name == name || m.peer_urls.contains(peer_url);
             let members = repeat(name, PATIENCE, || join(&client, peer_url, me))?;
             set_aside(data)?;
+            allow_for_catching_up(unit, true)?;
             let others = members.iter().filter(|m| !me(m)).flat_map(addressed);
             let all: Vec<_> = others.chain([format!("{name}={peer_url}")]).collect();
             let told = format!("ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_INITIAL_CLUSTER={}\n", all.join(","));
@@ -66,7 +77,8 @@ fn change_in(access: &Access, data: &Path, name: &str, change: &EtcdChange) -> R
                 Some(_) => Ok(()),
                 None => Err(Trouble::Silent("it has not come up yet".to_owned())),
             }
-        }),
+        })
+        .and_then(|()| allow_for_catching_up(unit, false)),
         EtcdChange::Restore { snapshot, peer_url } => restore(data, name, snapshot, peer_url),
         EtcdChange::SetAside { restored: false } => set_aside(data),
         EtcdChange::SetAside { restored: true } => take_up(data),

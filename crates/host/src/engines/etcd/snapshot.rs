@@ -185,7 +185,9 @@ pub fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) -> Resu
         &[&from, "--data-dir", &to, "--name", name, "--initial-cluster", &alone],
         &["--initial-advertise-peer-urls", peer_url, "--initial-cluster-token", &token],
     ];
-    Running::start("etcdctl", &arguments.concat(), &[("ETCDCTL_API", "3")], Stdio::null(), Stdio::null())?.end()?;
+    // 3.4 has the one alone, and from 3.6 on the other alone can do it.
+    let program = if succeed("etcdutl", &["version"], SHORT).is_ok() { "etcdutl" } else { "etcdctl" };
+    Running::start(program, &arguments.concat(), &[("ETCDCTL_API", "3")], Stdio::null(), Stdio::null())?.end()?;
     succeed("chown", &["--recursive", "etcd:etcd", &to], SHORT).map(drop)
 }
 

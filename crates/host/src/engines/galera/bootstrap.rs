@@ -36,6 +36,30 @@ pub fn lead() -> Result<(), Error> {
     store::replace_with(&path, marked(&text).as_bytes(), 0o660, |f| set_owner(f, "mysql", "mysql"))
 }
 
+/// The same under a new cluster identity. Under the old one its next writes would get numbers that others have for theirs, and
+/// such a member would be sent only what comes after those: both would be synced, with different rows.
+pub fn lead_anew() -> Result<(), Error> {
+    const CHANCE: &str = "/proc/sys/kernel/random/uuid";
+    if runs(&systemd::unit(UNIT).active) {
+        return Ok(());
+    }
+    let identity = fs::read_to_string(CHANCE).map_err(Error::file("cannot read", CHANCE))?;
+    let (data, state) = (Path::new(DATA), saved_state(identity.trim(), true));
+    store::replace_with(&data.join("grastate.dat"), state.as_bytes(), 0o660, |f| set_owner(f, "mysql", "mysql"))?;
+    for name in ["galera.cache", "gvwstate.dat"] {
+        let _ = fs::remove_file(data.join(name));
+    }
+    Ok(())
+}
+
+/// At the beginning of a cluster's history.
+fn saved_state(cluster: &str, leads: bool) -> String {
+    format!(
+        "# GALERA saved state\nversion: 2.1\nuuid:    {cluster}\nseqno:   0\nsafe_to_bootstrap: {}\n",
+        u8::from(leads)
+    )
+}
+
 fn runs(active: &str) -> bool {
     !matches!(active, "inactive" | "failed" | "")
 }
@@ -83,8 +107,7 @@ pub fn seed(member: &str, members: &[String], seed: Option<&GaleraSeed>) -> Resu
         members.iter().filter_map(|m| seed.members.get(m)).map(|uuid| format!("member: {uuid} 0\n")).collect();
     let first = members.iter().filter_map(|m| seed.members.get(m)).min().map_or("", String::as_str);
     let view = format!("my_uuid: {own}\n#vwbeg\nview_id: 3 {first} 1\nbootstrap: 0\n{}#vwend\n", views.concat());
-    let state =
-        format!("# GALERA saved state\nversion: 2.1\nuuid:    {}\nseqno:   0\nsafe_to_bootstrap: 0\n", seed.cluster);
+    let state = saved_state(&seed.cluster, false);
     for (name, content) in [("gvwstate.dat", view), ("grastate.dat", state)] {
         store::replace_with(&data.join(name), content.as_bytes(), 0o660, |f| set_owner(f, "mysql", "mysql"))?;
     }

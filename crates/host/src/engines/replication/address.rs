@@ -7,17 +7,39 @@ use std::time::Duration;
 use nix::net::if_::if_nametoindex;
 use nix::sys::socket::{AddressFamily, LinkAddr, MsgFlags, SockFlag, SockType, sendto, socket};
 
+use serde::{Deserialize, Serialize};
+
 use super::Gate;
 use super::netlink::{self, Address};
 use crate::clock;
 use crate::error::Error;
 
 /// A virtual IP.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Vip {
     pub address: IpAddr,
     pub prefix: u8,
     pub interface: String,
+}
+
+/// The addresses that the agent before this one had, while one of them took the other's place.
+const MOVING: &str = "/run/quorate/moving-addresses.json";
+
+/// Ends the move of an address, for an agent that starts with these. Left to expire, the one that is no longer wanted would take
+/// connections along whose clients never hear of it.
+pub fn end_move(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
+    let before: Vec<Vip> =
+        std::fs::read(MOVING).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default();
+    for vip in before.iter().filter(|vip| wanted.iter().all(|w| w.address != vip.address) && vip.held()) {
+        gate.farewell_to(vip.address)?;
+        crate::network::hang_up(vip.address)?;
+        vip.leave()?;
+    }
+    let moving = if wanted.len() > 1 { wanted } else { &[] };
+    if moving == before {
+        return Ok(());
+    }
+    crate::store::replace(MOVING.as_ref(), &serde_json::to_vec(moving).unwrap_or_default(), 0o644)
 }
 
 impl Vip {

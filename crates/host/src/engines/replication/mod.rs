@@ -25,7 +25,7 @@ use std::net::IpAddr;
 use std::path::PathBuf;
 
 pub use accounts::{beat, provide};
-pub use address::{Vip, announce};
+pub use address::{Vip, announce, end_move};
 pub use copy::{Donor, Trust, give};
 pub(crate) use copy::{Wanted, fetch_logs};
 pub(crate) use events::restore as restore_events;
