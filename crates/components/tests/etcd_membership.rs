@@ -25,12 +25,14 @@ enum Host {
     Gone,
     /// With data, it has come up before, and nobody answers.
     Stopped,
+    /// With data, and it runs as the only member of another cluster.
+    Alone,
     /// With data, left in the middle of a restore.
     Secluded,
     /// With data, and it tells which members have ever started.
     Tells(&'static [&'static str]),
 }
-use Host::{Absent, Data, Empty, Gone, Secluded, Stopped, Tells};
+use Host::{Absent, Alone, Data, Empty, Gone, Secluded, Stopped, Tells};
 
 /// The start of every reached member, in a word.
 fn starts(preset: Preset, hosts: &[Host]) -> String {
@@ -66,7 +68,7 @@ fn decided(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) -> Strin
                 client_urls: started.contains(&name).then(|| format!("https://{name}:2379")).into_iter().collect(),
                 learner: false,
             };
-            members.iter().map(|m| one(m.name.as_str())).collect()
+            members.iter().map(|m| one(m.name.as_str())).collect::<Vec<_>>()
         };
         for query in etcd.queries(&cluster, member) {
             let fact = match &query {
@@ -74,6 +76,11 @@ fn decided(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) -> Strin
                 FactQuery::Exists(_) => Fact::Exists(!matches!(seen, Empty | Gone)),
                 FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(match seen {
                     Tells(started) => Ok(known(started)),
+                    Alone => {
+                        let own =
+                            known(&[member.name.as_str()]).into_iter().filter(|m: &EtcdMember| m.name == member.name.0);
+                        Ok(own.map(|m| EtcdMember { id: "restored".to_owned(), ..m }).collect())
+                    }
                     _ => Err("connection refused".to_owned()),
                 }),
                 _ => continue,
@@ -212,6 +219,19 @@ fn a_restore_that_was_cut_off_goes_on_by_the_operators_word() {
     let two_of_five = [Secluded, Tells(FIVE), Empty, Empty, Empty];
     assert!(decided(five_members(), &two_of_five, None).starts_with(refused), "one that answers is no quorum");
     assert!(decided(five_members(), &two_of_five, Some("node1")).starts_with("node1 goes on alone"));
+}
+
+#[test]
+fn of_two_clusters_that_both_work_the_operator_names_one() {
+    const ALL: &[&str] = &["node1", "node2", "node3"];
+    let split = [Alone, Tells(ALL), Tells(ALL)];
+    let with = |host| recovered(Preset::ThreeNode, &split, host);
+    assert_eq!(with(None).matches("(etcd-two-clusters one=node1 other=node2)").count(), 3);
+    assert_eq!(with(Some("node3")), "node1 joins, node2 plain, node3 plain");
+    assert_eq!(with(Some("node1")), "node1 plain, node2 joins, node3 joins after node2");
+    let outvoted = starts(Preset::ThreeNode, &[Tells(ALL), Alone, Gone]);
+    assert_eq!(outvoted, "node1 joins, node2 plain, node3 joins after node1", "one of three is no cluster");
+    assert!(starts(Preset::ThreeNode, &[Absent, Gone, Gone]).contains("etcd-data-elsewhere absent=node1"));
 }
 
 const FIVE: &[&str] = &["node1", "node2", "node3", "node4", "node5"];

@@ -5,6 +5,7 @@ use wire::facts::EtcdMember;
 use wire::{EtcdChange, Fact, Note, Resource};
 
 use super::Etcd;
+use super::apart::{self, Word};
 use crate::component::ClusterFacts;
 
 pub(super) struct Group<'a> {
@@ -12,10 +13,12 @@ pub(super) struct Group<'a> {
     pub view: ClusterFacts<'a>,
     /// Of the file.
     pub members: Vec<&'a Host>,
-    /// Those that have data.
+    /// Those that have data, of this cluster as far as is known.
     pub populated: Vec<&'a Host>,
     /// One that was to go on alone, in a restore or a recovery that has not ended.
     pub secluded: Option<&'a Host>,
+    /// That there are two clusters which both work, and the operator has not said which one goes on.
+    pub split: Option<Note>,
     /// By the word of a member that runs. It lists the others also when it has lost them.
     pub known: Option<&'a [EtcdMember]>,
 }
@@ -40,17 +43,28 @@ pub(super) enum Case<'a> {
 impl<'a> Group<'a> {
     pub fn of(etcd: Etcd, view: ClusterFacts<'a>) -> Self {
         let members = etcd.members(view.cluster);
-        let has_data =
-            |h: &&Host| matches!(view.fact(&h.name, &etcd.data_query(view.cluster)), Some(Fact::Exists(true)));
-        let known = members.iter().find_map(|h| match view.fact(&h.name, &etcd.members_query(view.cluster, h)) {
-            Some(Fact::EtcdMembers(Ok(known))) => Some(known.as_slice()),
+        let words = members.iter().filter_map(|h| match view.fact(&h.name, &etcd.members_query(view.cluster, h)) {
+            Some(Fact::EtcdMembers(Ok(known))) => Some((*h, known.as_slice())),
             _ => None,
         });
+        let words: Vec<_> = words.collect();
+        let working = apart::with_quorum(&words);
+        let chosen = working.iter().find(|(host, _)| Some(&host.name) == view.recover_with);
+        let goes_on = chosen.or(working.first());
+        let known = goes_on.or(words.first()).map(|(_, known)| *known);
+        let of_another = |(_, own): &&Word<'_>| goes_on.is_some_and(|(_, known)| !apart::same(own, known));
+        let rival = working.iter().find(of_another).filter(|_| chosen.is_none());
+        let split =
+            working.first().zip(rival).map(|((one, _), (other, _))| apart::two_clusters(&one.name, &other.name));
+        let has_data = |h: &&Host| {
+            matches!(view.fact(&h.name, &etcd.data_query(view.cluster)), Some(Fact::Exists(true)))
+                && words.iter().filter(of_another).all(|(host, _)| host.name != h.name)
+        };
         let is_secluded = |h: &&Host| {
             etcd.secluded_query().is_some_and(|query| matches!(view.fact(&h.name, &query), Some(Fact::Exists(true))))
         };
         let (secluded, populated): (Vec<_>, Vec<_>) = members.iter().copied().filter(has_data).partition(is_secluded);
-        let mut group = Self { etcd, view, members, populated, secluded: None, known };
+        let mut group = Self { etcd, view, members, populated, secluded: None, split, known };
         // Beside others that went on without it, its data are those of another cluster.
         if !secluded.is_empty() && !group.agrees() {
             group.populated = group.members.iter().copied().filter(has_data).collect();

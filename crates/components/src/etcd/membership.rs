@@ -23,6 +23,11 @@ use crate::component::{ClusterFacts, Component, Membership, Start};
 /// Decides for every reached member how it starts.
 pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
     let group = Group::of(etcd, view);
+    if let Some(split) = &group.split {
+        let reached = group.members.iter().filter(|host| view.facts.contains_key(&host.name));
+        let starts = reached.map(|host| (host.name.clone(), Start::Refused(split.clone()))).collect();
+        return Membership { starts, ..Membership::default() };
+    }
     // The operator's word, where most members are gone and will not come back.
     let left = view.recover_with.filter(|_| group.lost_quorum());
     if let Some(survivor) = left.and_then(|name| group.populated.iter().find(|h| h.name == *name)) {
@@ -40,6 +45,7 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
     }
     let (mut joining, mut lost): (Vec<HostName>, Vec<&str>) = (vec![], vec![]);
     let mut room_made = false;
+    let absent: Vec<_> = view.absent(&group.members).iter().map(|host| host.name.as_str()).collect();
     for host in group.in_order() {
         let start = match group.case(host) {
             Case::Away => continue,
@@ -58,6 +64,9 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
                 }
                 Err(start) => start,
             },
+            Case::Emptied if group.populated.is_empty() && !absent.is_empty() => Start::Refused(
+                Note::new("etcd-data-elsewhere").with("host", &host.name).with("absent", absent.join(", ")),
+            ),
             // Perhaps only a filesystem that is not mounted: a new cluster beside it would be the second one.
             Case::Emptied => Start::Refused(
                 Note::new("etcd-data-gone")

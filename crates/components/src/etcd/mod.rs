@@ -1,15 +1,17 @@
 //! etcd, with mutual TLS for clients and peers: the cluster's own, for coordination, and a second one for Kubernetes.
 
+mod apart;
 mod group;
 mod instance;
 mod membership;
 
+use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr};
 
 use minijinja::context;
 use model::{Cluster, Host, HostName};
 use wire::resource::Certificate;
-use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
 use crate::agent_config::Access;
 use crate::component::{
@@ -287,6 +289,11 @@ impl Component for Etcd {
             (None, probe)
         };
         self.probes(cluster, host).into_iter().map(by_agent).collect()
+    }
+
+    fn together(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
+        let named = |(host, note)| (host, if self.is_own() { note } else { Note::of_kube_etcd(&note) });
+        apart::seen(self.id(), reports).map(named).into_iter().collect()
     }
 
     fn engine(&self) -> Option<Engine> {

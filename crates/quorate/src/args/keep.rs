@@ -133,7 +133,7 @@ pub struct CleanArgs {
 pub struct UpgradeArgs {
     #[command(flatten)]
     pub file: FileArgs,
-    /// Only this component, such as etcd; may be given several times
+    /// Only this engine or component, such as etcd or mariadb; may be given several times
     #[arg(long, visible_alias = "engine", value_name = "COMPONENT", add = ArgValueCandidates::new(complete::parts))]
     pub only: Vec<String>,
     /// Only on these hosts, such as node1,node2; the reboots too

@@ -1,5 +1,6 @@
 //! `quorate upgrade`: newer engines from the hosts' package sources, and reboots, on one host after another.
 
+use std::collections::BTreeSet;
 use std::io::IsTerminal;
 use std::process::ExitCode;
 use std::sync::atomic::Ordering;
@@ -100,7 +101,7 @@ fn refresh(
 
 fn engines(context: &Context, args: &UpgradeArgs, except: Vec<String>, texts: &Texts) -> Result<(), Failure> {
     let aim = Aim { upgrade: true, shown: true, ..Aim::default() };
-    let mut wanted = plan::of_file(args.file.clone(), args.only.clone());
+    let mut wanted = plan::of_file(args.file.clone(), meant(&context.cluster, &args.only)?);
     wanted.select.except = except;
     let (_runtime, planned) = plan::make(context, &wanted, aim.clone(), texts)?;
     if planned.plan.is_empty() {
@@ -130,6 +131,31 @@ fn engines(context: &Context, args: &UpgradeArgs, except: Vec<String>, texts: &T
     Ok(())
 }
 
+/// Operators call engines by their own names: `mariadb` is whichever component runs it here. Hosts and steps stay as they are.
+fn meant(cluster: &model::Cluster, words: &[String]) -> Result<Vec<String>, Failure> {
+    let here: Vec<_> = components::all().iter().filter(|c| !c.hosts(cluster).is_empty()).collect();
+    let name = |package: &'static str| package.trim_end_matches("-server");
+    let mut meant = Vec::new();
+    for word in words {
+        let called = |package: &'static str| [package, name(package)].contains(&word.to_lowercase().as_str());
+        let runs_it = here.iter().filter(|c| c.engine().is_some_and(|engine| called(engine.package)));
+        let runs_it: Vec<_> = runs_it.map(|c| c.id().to_owned()).collect();
+        if !runs_it.is_empty() {
+            meant.extend(runs_it);
+        } else if components::by_id(word).is_some_and(|c| c.hosts(cluster).is_empty()) {
+            let known: BTreeSet<_> =
+                here.iter().filter_map(|c| c.engine()).map(|engine| name(engine.package)).collect();
+            let note = Note::new("upgrade-no-such-engine")
+                .with("engine", word)
+                .with("known", Vec::from_iter(known).join(", "));
+            return Err(Failure::note(exit::USAGE, note));
+        } else {
+            meant.push(word.clone());
+        }
+    }
+    Ok(meant)
+}
+
 fn back_up(cluster: &model::Cluster, file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
     println!("{}", texts.plain("upgrade-backup"));
     let by_master = !components::backup_masters(cluster).is_empty();
@@ -147,11 +173,15 @@ fn back_up(cluster: &model::Cluster, file: &FileArgs, texts: &Texts) -> Result<(
 /// Reboots hosts one after another: others take over, the host comes back, everything works, then the next one.
 pub fn reboot(hosts: &[String], file: &FileArgs, yes: bool, texts: &Texts) -> Result<ExitCode, Failure> {
     let context = Context::load(&file.file, texts)?;
-    let (context, runtime, fleet) = running::connect(context, file, Limits::default(), texts)?;
+    let (context, runtime, mut fleet) = running::connect(context, file, Limits::default(), texts)?;
     let names: Vec<_> = hosts.iter().map(|name| HostName::from(name.as_str())).collect();
     known(&context.cluster, &names)?;
     if let Some(off) = names.iter().find(|host| fleet.absent.contains_key(host)) {
         return Err(Failure::note(exit::FAILED, Note::new("stop-is-off").with("host", off)));
+    }
+    for resting in runtime.block_on(runner::maintenance::listed(&mut fleet)).iter().filter(|m| hosts.contains(&m.host))
+    {
+        println!("{WARN}!{WARN:#} {}", texts.get("reboot-ends-maintenance", &[("host", resting.host.clone())]));
     }
     drop((fleet, runtime));
     let agreed = yes
@@ -212,5 +242,20 @@ fn restart(host: &HostName, file: &FileArgs, texts: &Texts) -> Result<(), Failur
         }
         drop((fleet, runtime));
         std::thread::sleep(PAUSE);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::meant;
+
+    #[test]
+    fn an_engine_is_known_by_its_own_name() {
+        let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
+        let of = |word: &str| meant(&cluster, &[word.to_owned()]).ok().map(|meant| meant.join(" "));
+        let words = ["MariaDB", "mariadb-server", "replication", "keepalived", "node2", "galera"].map(of);
+        let expected =
+            [Some("replication"), Some("replication"), Some("replication"), Some("vip"), Some("node2"), None];
+        assert_eq!(words.each_ref().map(Option::as_deref), expected);
     }
 }

@@ -1,7 +1,9 @@
 //! etcd goes back to a snapshot, in which an old record says who has every write of the database.
 
+use std::io::{BufRead, BufReader};
 use std::time::Duration;
 
+use crate::cases::proof;
 use crate::support::{Demo, HOSTS, eventually};
 use crate::writer::Writer;
 
@@ -66,7 +68,28 @@ fn a_host_that_missed_the_restore_joins_again() {
     demo.run(&["apply", "--yes", "--recover-with", "node1"]).expect(0);
     assert_eq!(demo.etcd_members("node3"), HOSTS);
     writer.write(20, LIMIT);
+    if proof() {
+        is_restored_twice(&mut demo, path.to_str().unwrap());
+        writer.write(20, LIMIT);
+    }
     writer.stop().assert_on(&demo, "node3");
+}
+
+/// The member that has got the snapshot is lost before the others join it. They get the snapshot, and it comes back.
+fn is_restored_twice(demo: &mut Demo, path: &str) {
+    let restore = ["snapshot", "restore", path, "--replace", "--yes"];
+    let mut restoring = demo.spawn(&restore);
+    let mut said = BufReader::new(restoring.stdout.take().unwrap()).lines();
+    assert!(said.any(|line| line.unwrap().contains("One member has")));
+    restoring.kill().unwrap();
+    restoring.wait().unwrap();
+    demo.lab.kill("node1").unwrap();
+    eventually("the others have it", LIMIT, || demo.run(&restore).stdout.contains("One member has"));
+    demo.lab.start("node1").unwrap();
+    eventually("both are named", LIMIT, || demo.run(&["status"]).stdout.contains("split-brain"));
+    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.contains("split-brain"));
+    demo.run(&["apply", "--yes", "--recover-with", "node2"]).expect(0);
+    assert_eq!(demo.etcd_members("node1"), HOSTS);
 }
 
 /// Everything was switched off, and etcd's data are lost. The members of Galera were cut off one after another: the last of
