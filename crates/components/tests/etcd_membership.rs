@@ -227,10 +227,10 @@ fn of_two_clusters_that_both_work_the_operator_names_one() {
     let split = [Alone, Tells(ALL), Tells(ALL)];
     let with = |host| recovered(Preset::ThreeNode, &split, host);
     assert_eq!(with(None).matches("(etcd-two-clusters one=node1 other=node2)").count(), 3);
-    assert_eq!(with(Some("node3")), "node1 joins, node2 plain, node3 plain");
-    assert_eq!(with(Some("node1")), "node1 plain, node2 joins, node3 joins after node2");
+    assert_eq!(with(Some("node3")), "node1 clears, node2 plain, node3 plain");
+    assert_eq!(with(Some("node1")), "node1 plain, node2 clears, node3 clears");
     let outvoted = starts(Preset::ThreeNode, &[Tells(ALL), Alone, Gone]);
-    assert_eq!(outvoted, "node1 joins, node2 plain, node3 joins after node1", "one of three is no cluster");
+    assert_eq!(outvoted, "node1 clears, node2 plain, node3 joins", "one of three is no cluster");
     assert!(starts(Preset::ThreeNode, &[Absent, Gone, Gone]).contains("etcd-data-elsewhere absent=node1"));
 }
 

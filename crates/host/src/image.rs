@@ -309,7 +309,8 @@ fn first_data(setup: &Setup, digest: &str) -> Result<(), Error> {
     Ok(())
 }
 
-/// Copies what is not there yet, and what is there as the image `before` brought it; everything else is the operator's.
+/// Copies what is not there yet, and what is there as the image `before` brought it, or a package its script;
+/// everything else is the operator's.
 fn copy(from: &Path, to: &Path, before: Option<&Path>) -> Result<(), Error> {
     let unreadable = || Error::file("cannot read", from);
     let kind = fs::symlink_metadata(from).map_err(unreadable())?.file_type();
@@ -323,6 +324,9 @@ fn copy(from: &Path, to: &Path, before: Option<&Path>) -> Result<(), Error> {
     }
     if let Ok(there) = fs::symlink_metadata(to) {
         let untouched = before.is_some_and(|before| fs::read(before).ok() == fs::read(to).ok());
+        // A package's script looks for its own version's files, such as the one that upgrades a server's tables.
+        let untouched =
+            untouched || (there.permissions().mode() & 0o100 != 0 && crate::resources::package::as_installed(to));
         if !(there.is_file() && kind.is_file() && untouched) {
             return Ok(());
         }

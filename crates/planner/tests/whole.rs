@@ -4,16 +4,18 @@
 
 mod common;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 
 use common::World;
 use model::{Cluster, Preset};
 use planner::preflight::refusals;
 use planner::select::Selection;
+use planner::{ChangeKind, desired};
 use secret::Secret;
 use wire::facts::{GaleraPosition, ReplicaFacts};
 use wire::state::ClusterSecrets;
-use wire::{ClusterState, Fact, FactQuery};
+use wire::{Change, ClusterState, Difference, Fact, FactQuery, Resource};
 
 fn state(file: &str) -> ClusterState {
     let secrets = ClusterSecrets {
@@ -199,8 +201,42 @@ fn a_cluster_of_the_first_format_is_taken_over() {
         facts.state = Some(state.clone());
     }
     assert_eq!(all(&world), [""; 0]);
-    let plan = world.plan();
+    let plan = with_first_files(world).plan();
     assert!(plan.leftovers.is_empty(), "{:?}", plan.leftovers);
+    let changes = plan.steps.iter().flat_map(|step| &step.changes);
+    let restarts: BTreeSet<_> = changes.filter(|c| c.kind == ChangeKind::Restart).map(|c| c.key.as_str()).collect();
+    // The server has other settings by now, and Quorate's own daemons have theirs. etcd and keepalived go on.
+    let reasoned = ["unit:mariadb.service", "unit:quorate-agent.service", "unit:quorate-galera-recover.service"];
+    assert_eq!(restarts, reasoned.into());
+    assert!(plan.steps.iter().all(|step| step.blocked.is_none()));
+}
+
+/// The hosts have the configuration files that the first version wrote.
+fn with_first_files(mut world: World) -> World {
+    let written = [
+        ("node1", include_str!("../../wire/fixtures/format-1/node1.files.json")),
+        ("node2", include_str!("../../wire/fixtures/format-1/node2.files.json")),
+        ("node3", include_str!("../../wire/fixtures/format-1/node3.files.json")),
+    ];
+    world.facts.values_mut().for_each(|facts| facts.interfaces[0].name = "host0".to_owned());
+    let wanted = desired::per_host(&desired::parts(&world.cluster, &world.facts, None, desired::Supply::Packages));
+    for (host, files) in written {
+        let files: BTreeMap<PathBuf, String> = serde_json::from_str(files).unwrap();
+        for resource in &wanted[&host.into()] {
+            let Resource::File { path, content, .. } = resource else { continue };
+            let difference = match files.get(path) {
+                Some(before) if before == content => continue,
+                Some(before) => Difference::Differs(vec![Change {
+                    aspect: "content".to_owned(),
+                    before: before.clone(),
+                    after: content.clone(),
+                }]),
+                None => Difference::Missing,
+            };
+            world = world.with(host, &resource.key(), difference);
+        }
+    }
+    world
 }
 
 #[test]

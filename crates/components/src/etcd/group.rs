@@ -17,6 +17,8 @@ pub(super) struct Group<'a> {
     pub populated: Vec<&'a Host>,
     /// One that was to go on alone, in a restore or a recovery that has not ended.
     pub secluded: Option<&'a Host>,
+    /// Those that run in another cluster than the one which goes on.
+    pub astray: Vec<&'a HostName>,
     /// That there are two clusters which both work, and the operator has not said which one goes on.
     pub split: Option<Note>,
     /// By the word of a member that runs. It lists the others also when it has lost them.
@@ -56,15 +58,16 @@ impl<'a> Group<'a> {
         let rival = working.iter().find(of_another).filter(|_| chosen.is_none());
         let split =
             working.first().zip(rival).map(|((one, _), (other, _))| apart::two_clusters(&one.name, &other.name));
+        let astray: Vec<_> = words.iter().filter(of_another).map(|(host, _)| &host.name).collect();
         let has_data = |h: &&Host| {
             matches!(view.fact(&h.name, &etcd.data_query(view.cluster)), Some(Fact::Exists(true)))
-                && words.iter().filter(of_another).all(|(host, _)| host.name != h.name)
+                && !astray.contains(&&h.name)
         };
         let is_secluded = |h: &&Host| {
             etcd.secluded_query().is_some_and(|query| matches!(view.fact(&h.name, &query), Some(Fact::Exists(true))))
         };
         let (secluded, populated): (Vec<_>, Vec<_>) = members.iter().copied().filter(has_data).partition(is_secluded);
-        let mut group = Self { etcd, view, members, populated, secluded: None, split, known };
+        let mut group = Self { etcd, view, members, populated, secluded: None, astray: astray.clone(), split, known };
         // Beside others that went on without it, its data are those of another cluster.
         if !secluded.is_empty() && !group.agrees() {
             group.populated = group.members.iter().copied().filter(has_data).collect();

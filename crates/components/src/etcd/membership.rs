@@ -50,6 +50,10 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
         let start = match group.case(host) {
             Case::Away => continue,
             Case::Other(refusal) => Start::Refused(refusal),
+            // It joins in the next pass of the run.
+            _ if group.astray.contains(&&host.name) => {
+                Start::Clear(vec![etcd.runs(false), group.change(host, EtcdChange::SetAside { restored: false })])
+            }
             Case::Member { learner: false } => Start::Plain,
             Case::Member { learner: true } => {
                 joining.push(host.name.clone());
@@ -83,7 +87,10 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
         membership.starts.insert(host.name.clone(), start);
     }
     let new: Vec<_> = joining.iter().map(HostName::as_str).filter(|name| !lost.contains(name)).collect();
-    let remarks = [("plan-etcd-joins", new), ("plan-etcd-rejoins", lost)].into_iter().filter(|(_, h)| !h.is_empty());
+    let astray = group.astray.iter().map(|host| host.as_str()).collect();
+    let remarks = [("plan-etcd-joins", new), ("plan-etcd-rejoins", lost), ("plan-etcd-astray", astray)]
+        .into_iter()
+        .filter(|(_, h)| !h.is_empty());
     membership.remarks = remarks.map(|(code, hosts)| Note::new(code).with("hosts", hosts.join(", "))).collect();
     membership
 }

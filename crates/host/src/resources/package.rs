@@ -6,6 +6,7 @@ use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use md5::{Digest, Md5};
 use wire::{Difference, Note};
 
 use super::{change, differs};
@@ -86,6 +87,14 @@ fn policy(text: &str) -> BTreeMap<String, String> {
         }
     }
     versions
+}
+
+/// Whether a file under `/etc` is still as its package brought it.
+pub fn as_installed(path: &Path) -> bool {
+    let Ok(content) = fs::read(path) else { return false };
+    let sum = store::hex(&Md5::digest(content));
+    let noted = format!(" {} {sum}", path.display());
+    fs::read_to_string("/var/lib/dpkg/status").is_ok_and(|status| status.lines().any(|line| line == noted))
 }
 
 fn version(status: &str, name: &str) -> Option<String> {

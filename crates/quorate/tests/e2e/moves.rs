@@ -180,8 +180,7 @@ fn hosts_that_were_removed_as_lost_come_back_to_nothing() {
     for vip in [demo.platform_vip(), demo.database_vip()] {
         eventually("they hold no address", LIMIT, || demo.holders(lost, &vip).is_empty());
     }
-    let own =
-        "cd /etc/quorate/mariadb && timeout 5 openssl s_client -tls1_2 -cert server.crt -key server.key </dev/null";
+    let own = "cd /etc/quorate/mariadb && timeout 5 openssl s_client -tls1_2 -cert server.crt -cert_chain server.crt -key server.key </dev/null";
     let shakes_hands =
         |host: &str, port: u16| demo.try_sh(host, &format!("{own} -connect {}13:{port}", demo.prefix())).0 == 0;
     for port in [2379, 2380, 4567] {
@@ -195,11 +194,13 @@ fn hosts_that_were_removed_as_lost_come_back_to_nothing() {
     assert_ne!(demo.try_sh("node1", "mariadb -e 'INSERT INTO platform.written VALUES (987654321)'").0, 0);
     assert_equal_copies(&demo, writer, stay);
 
-    // They knew the passwords, too.
-    let former = demo.password("platform");
-    demo.run(&["secret", "rotate", "--all", "--yes"]).expect(0);
-    assert!(connect(&demo.database_vip(), &former).is_err());
-    assert_members(&demo, stay);
+    if proof() {
+        // They knew the passwords, too.
+        let former = demo.password("platform");
+        demo.run(&["secret", "rotate", "--all", "--yes"]).expect(0);
+        assert!(connect(&demo.database_vip(), &former).is_err());
+        assert_members(&demo, stay);
+    }
 }
 
 /// The operator's program is killed before the authorities are replaced, and somebody switches the lost host on.

@@ -19,6 +19,7 @@ watch-etcd-disk-filling = { watch-disk-filling }
 watch-etcd-disk-full = { watch-disk-full }
 note-etcd-members-unchanged = etcd's members could not be changed for { $member } ({ $error }): see that most members run (`quorate status`), and run `quorate apply` again
 note-plan-etcd-joins = { $hosts } will join etcd: each gets the data first, then a vote, one after another
+note-plan-etcd-astray = etcd on { $hosts } runs in another cluster: it is stopped, its data are set aside there, and it joins this one
 note-plan-etcd-rejoins = etcd on { $hosts } has lost its data: the old vote is removed, and the member rejoins. If only a disk is not mounted, say no and mount it
 note-etcd-restore-unfinished = a restore or recovery of etcd on { $host } has not ended, and until then it serves no other host. If that command was interrupted, `quorate apply --recover-with { $host }` goes on with the data that are there; to go back to a snapshot for certain, run `quorate snapshot restore --replace` again
 note-etcd-recovery-learner = { $host } was still joining etcd and has no vote, so etcd cannot go on from it. Name a member that had joined, or use `quorate snapshot restore`

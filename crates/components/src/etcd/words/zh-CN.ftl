@@ -19,6 +19,7 @@ watch-etcd-disk-filling = { watch-disk-filling }
 watch-etcd-disk-full = { watch-disk-full }
 note-etcd-members-unchanged = 无法为 { $member } 更改 etcd 的成员（{ $error }）：请确认多数成员正在运行（`quorate status`），然后再次运行 `quorate apply`
 note-plan-etcd-joins = { $hosts } 将加入 etcd：逐个先取得数据，再获得投票权
+note-plan-etcd-astray = { $hosts } 上的 etcd 运行在另一个集群中：将停止它，把数据留存在该主机上，再让它加入本集群
 note-plan-etcd-rejoins = { $hosts } 上的 etcd 数据已丢失：其旧的投票权会被移除，然后重新加入。如果只是磁盘未挂载，请选择否并挂载它
 note-etcd-restore-unfinished = { $host } 上 etcd 的恢复尚未结束，在此之前它不为其他主机提供服务。如果那条命令被中断了，`quorate apply --recover-with { $host }` 会用那里现有的数据继续；若要确保回到快照，请再次运行 `quorate snapshot restore --replace`
 note-etcd-recovery-learner = { $host } 当时仍在加入 etcd，没有投票权，因此 etcd 无法从它继续。请指定一个已加入的成员，或使用 `quorate snapshot restore`
