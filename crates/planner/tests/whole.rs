@@ -205,13 +205,13 @@ fn a_cluster_of_the_first_format_is_taken_over() {
     assert!(plan.leftovers.is_empty(), "{:?}", plan.leftovers);
     let changes = plan.steps.iter().flat_map(|step| &step.changes);
     let restarts: BTreeSet<_> = changes.filter(|c| c.kind == ChangeKind::Restart).map(|c| c.key.as_str()).collect();
-    // The server has other settings by now, and Quorate's own daemons have theirs. etcd and keepalived go on.
+    // The server has other settings by now, and Quorate's own daemons another program. etcd and keepalived go on.
     let reasoned = ["unit:mariadb.service", "unit:quorate-agent.service", "unit:quorate-galera-recover.service"];
     assert_eq!(restarts, reasoned.into());
     assert!(plan.steps.iter().all(|step| step.blocked.is_none()));
 }
 
-/// The hosts have the configuration files that the first version wrote.
+/// The hosts have the first version's program, and the configuration files that it wrote.
 fn with_first_files(mut world: World) -> World {
     let written = [
         ("node1", include_str!("../../wire/fixtures/format-1/node1.files.json")),
@@ -223,6 +223,9 @@ fn with_first_files(mut world: World) -> World {
     for (host, files) in written {
         let files: BTreeMap<PathBuf, String> = serde_json::from_str(files).unwrap();
         for resource in &wanted[&host.into()] {
+            if matches!(resource, Resource::Program { .. }) {
+                world = world.with(host, &resource.key(), Difference::Differs(vec![]));
+            }
             let Resource::File { path, content, .. } = resource else { continue };
             let difference = match files.get(path) {
                 Some(before) if before == content => continue,
