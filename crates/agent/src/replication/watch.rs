@@ -10,7 +10,7 @@ use failover::{Event, Order, Server};
 use host::clock;
 use host::mariadb::Session;
 use host::processes::observe;
-use host::replication::{Inspection, Site, end_stale, inspect};
+use host::replication::{Inspection, Site, end_dead, end_stale, inspect};
 use wire::replication::FOUND_FLAG;
 
 use super::canary::Canary;
@@ -18,6 +18,8 @@ use super::store::Store;
 use super::{Inbox, Input};
 use crate::{Error, worker};
 
+/// Between two looks for connections of replicas that are gone: sooner than a host boots.
+const SWEEP: Duration = Duration::from_secs(3);
 /// An order to found that is older was for another time.
 const FOUND: Duration = Duration::from_secs(300);
 /// Commits that have waited in vain for so long make the next look connect anew, and again after as long.
@@ -139,6 +141,15 @@ pub fn server(
     pace: Pace,
     rung: Receiver<()>,
 ) -> Result<(), Error> {
+    let port = site.replication_port;
+    worker::start("dead-replicas", move || {
+        loop {
+            std::thread::sleep(SWEEP);
+            if let Ok(count @ 1..) = end_dead(port) {
+                tracing::info!(count, "the connections of replicas that are gone were ended");
+            }
+        }
+    })?;
     worker::start("server-look", move || {
         let (mut session, mut resolved): (Option<Session>, _) = (None, 0);
         loop {

@@ -174,10 +174,14 @@ fn caught_up<E>(
     written: &[(Value, u64)],
     read: impl Fn() -> Result<Vec<(Value, u64)>, E>,
 ) -> Result<Vec<(Value, u64)>, E> {
-    let deadline = Instant::now() + PATIENCE;
+    let (mut deadline, mut most) = (Instant::now() + PATIENCE, 0);
     loop {
         let values = read();
         let there: HashSet<_> = values.iter().flatten().map(|(value, _)| *value).collect();
+        // One that is still catching up has lost nothing.
+        if there.len() > most {
+            (deadline, most) = (Instant::now() + PATIENCE, there.len());
+        }
         if written.iter().all(|(value, _)| there.contains(value)) || Instant::now() >= deadline {
             return values;
         }

@@ -36,7 +36,7 @@ pub use gate::Gate;
 pub use inspect::{Inspection, inspect};
 pub(crate) use probe::member;
 pub use server::start;
-pub use stale::end_stale;
+pub use stale::{end_dead, end_stale};
 pub use tasks::Tasks;
 
 /// Directory of everything that must not outlive a boot.

@@ -12,16 +12,28 @@ use crate::error::Error;
 
 /// A source says something twice a second, and the replica's kernel confirms it at once.
 const SILENCE: Duration = Duration::from_millis(1500);
+/// Longer than any replica that runs waits for its source.
+const DEAD: Duration = Duration::from_secs(5);
 const LIMIT: Duration = Duration::from_secs(2);
 
 /// Ends connections to this port that the other side has not confirmed anything on for a while; how many. A kernel without
 /// `CONFIG_INET_DIAG_DESTROY` ends none.
 pub fn end_stale(port: u16) -> Result<usize, Error> {
+    end(port, stale)
+}
+
+/// The same while no commit waits, for those alone that are dead beyond doubt. The thread that sends to one cannot be ended
+/// while it waits for room, up to `net_write_timeout`, and its replica gets nothing over a new connection until it has.
+pub fn end_dead(port: u16) -> Result<usize, Error> {
+    end(port, dead)
+}
+
+fn end(port: u16, chosen: fn(&str) -> Vec<&str>) -> Result<usize, Error> {
     let local = format!(":{port}");
     let established = ["state", "established", "sport", "=", &local];
     let listed = command::succeed("ss", &[&["-tinH"], &established[..]].concat(), LIMIT)?;
     let mut ended = 0;
-    for peer in stale(&listed.stdout) {
+    for peer in chosen(&listed.stdout) {
         let told = command::succeed("ss", &[&["-KtnH"], &established[..], &["dst", peer]].concat(), LIMIT)?;
         // It tells of those that it could end.
         ended += told.stdout.lines().count();
@@ -29,16 +41,23 @@ pub fn end_stale(port: u16) -> Result<usize, Error> {
     Ok(ended)
 }
 
-/// The other ends of such connections, as `ss -tin` prints them: a line with the addresses, one with what TCP knows.
 fn stale(listed: &str) -> Vec<&str> {
+    peers(listed, |known| confirmed(known).is_some_and(|ago| ago > SILENCE))
+}
+
+/// A replica that merely reads nothing has confirmed all that was sent to it.
+fn dead(listed: &str) -> Vec<&str> {
+    peers(listed, |known| known.contains(" unacked:") && confirmed(known).is_some_and(|ago| ago > DEAD))
+}
+
+/// The other ends of such connections, as `ss -tin` prints them: a line with the addresses, one with what TCP knows.
+fn peers(listed: &str, such: fn(&str) -> bool) -> Vec<&str> {
     let mut peer = None;
     let mut stale = Vec::new();
     for line in listed.lines() {
         if !line.starts_with(char::is_whitespace) {
             peer = line.split_whitespace().nth(3);
-        } else if let (Some(peer), Some(ago)) = (peer.take(), confirmed(line))
-            && ago > SILENCE
-        {
+        } else if let Some(peer) = peer.take().filter(|_| such(line)) {
             stale.push(peer);
         }
     }
@@ -65,6 +84,8 @@ mod tests {
 0      0              [fd00::b]:3307          [fd00::c]:40000\n\
 \t cubic lastack:1501 minrtt:0.06\n";
         assert_eq!(stale(listed), ["10.88.0.12:45088", "[fd00::c]:40000"]);
+        assert_eq!(dead(listed), ["10.88.0.12:45088"]);
+        assert_eq!(dead(&listed.replace(" unacked:9", "")), [""; 0], "its window is full");
         assert_eq!(stale(""), Vec::<&str>::new());
     }
 }
