@@ -111,6 +111,19 @@ impl Demo {
         }
     }
 
+    /// No commit waits for this one, and the primary's thread for it would stand in the way of its return.
+    fn the_connection_to_a_dead_replica_ends(&mut self) {
+        let (primary, sync) = self.pair();
+        let replica = HOSTS.into_iter().find(|host| *host != primary && *host != sync).unwrap();
+        let connections = |demo: &Self| demo.sh(&primary, "ss -Htn state established sport = :3307 | wc -l");
+        eventually("both replicas are connected", LIMIT, || connections(self) == "2\n");
+        let cut = lab::Cut::Host(replica.to_owned());
+        self.lab.cut(cut.clone()).unwrap();
+        eventually("one is left", Duration::from_secs(20), || connections(self) == "1\n");
+        self.lab.heal_cut(&cut).unwrap();
+        self.whole_again("the replica follows again");
+    }
+
     pub fn hands_over_for_maintenance(&self, primary: &str) {
         self.run(&["maintenance", "enter", primary]).expect(0);
         let status = self.db_status();
@@ -165,6 +178,7 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     demo.nothing_is_lost(&written);
     println!("host killed: {} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
 
+    demo.the_connection_to_a_dead_replica_ends();
     demo.who_asks_the_old_holder_is_refused();
 
     // A changed setting is taken up by one server after another, and the writer hardly notices.
