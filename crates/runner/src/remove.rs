@@ -26,6 +26,7 @@ const FAREWELL: Duration = Duration::from_secs(90);
 pub(crate) const DRAIN: Duration = Duration::from_secs(1200);
 /// For a host to stop everything: a database writes back what it has in memory.
 const STOP: Duration = Duration::from_secs(600);
+const SECOND_LOOK: Duration = Duration::from_secs(1);
 const PROBES: Duration = Duration::from_secs(4);
 
 /// Which hosts go, and how.
@@ -69,8 +70,7 @@ pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeM
         return Err(note.into());
     }
     keeps_its_group(before, after.database_members().len())?;
-    let reports = reports(before, fleet).await;
-    guard::shrinks(Snapshot { cluster: before, reports: &reports, absent: &fleet.absent, moving: None }, after)?;
+    allowed(before, fleet, |seen| guard::shrinks(seen, after)).await?;
     Ok(facts)
 }
 
@@ -103,9 +103,23 @@ async fn gone_for_the_others(cluster: &Cluster, lost: &Host, fleet: &mut Fleet) 
 
 /// Refuses where something that works now would not, if these hosts were switched off.
 pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
-    let reports = reports(cluster, fleet).await;
-    let seen = Snapshot { cluster, reports: &reports, absent: &fleet.absent, moving: None };
-    Ok(guard::without(seen, hosts)?)
+    Ok(allowed(cluster, fleet, |seen| guard::without(seen, hosts)).await?)
+}
+
+/// What speaks against it must be seen twice: a probe fails, too, when it meets the election of a leader.
+async fn allowed(
+    cluster: &Cluster,
+    fleet: &mut Fleet,
+    judge: impl Fn(Snapshot<'_>) -> Result<(), Note>,
+) -> Result<(), Note> {
+    let first = reports(cluster, fleet).await;
+    let judged = judge(Snapshot { cluster, reports: &first, absent: &fleet.absent, moving: None });
+    if judged.is_ok() || first.values().flatten().all(|report| report.ok) {
+        return judged;
+    }
+    tokio::time::sleep(SECOND_LOOK).await;
+    let second = reports(cluster, fleet).await;
+    judge(Snapshot { cluster, reports: &second, absent: &fleet.absent, moving: None })
 }
 
 pub(crate) async fn reports(cluster: &Cluster, fleet: &mut Fleet) -> BTreeMap<HostName, Vec<ProbeReport>> {
