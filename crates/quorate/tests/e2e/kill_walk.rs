@@ -47,6 +47,8 @@ const SAMPLES: [usize; 2] = [3, 1];
 /// A helper that ended with its connection has given the run's lock up by then, and the lock of one that was killed
 /// has expired; with the slack of a busy machine.
 const LOCK_LIMIT: Duration = Duration::from_secs(45);
+/// Until a run has come to a step: two members may have to copy a database before it, one after the other.
+const STEP_LIMIT: Duration = Duration::from_secs(300);
 
 fn host_of(step: &str) -> &str {
     step.split('/').nth(1).unwrap()
@@ -59,7 +61,7 @@ pub fn stand_still(demo: &Demo, step: &str, point: Point) -> Child {
         let mut child = demo.spawn(&["apply", "--yes", "--json", "--hold-at", &format!("{step}:{}", point.word())]);
         let mark = format!("-{} {step}\n", child.id());
         let mut over = false;
-        eventually(&format!("{step} stands still at {point:?}"), Duration::from_secs(120), || {
+        eventually(&format!("{step} stands still at {point:?}"), STEP_LIMIT, || {
             over = child.try_wait().unwrap().is_some();
             over || match point {
                 Point::Operator => demo.intent_stands(child.id(), step),
