@@ -76,7 +76,8 @@ fn shared_files_come_back_as_they_were() {
     let restore = |words: &[&str]| demo.run(&[&["storage", "restore"], words].concat());
     restore(&[first]).expect(0);
     assert_eq!(described(&demo, &format!("/grdata/restored-{first}")), before);
-    assert_eq!(demo.sh("node3", "cat /grdata/other/f"), "two\n");
+    // A host that has read a file sees another one's change up to a second late.
+    eventually("the live file stays", Duration::from_secs(5), || demo.sh("node3", "cat /grdata/other/f") == "two\n");
     assert!(restore(&["latest", "--as", "other"]).expect(1).stderr.contains("left as it is"));
     restore(&[first, "--path", "/grdata/app/上传 [1]/-a\\b", "--as", "part"]).expect(0);
     assert_eq!(demo.sh("node1", "cd /grdata/part && find . -type f"), "./app/上传 [1]/-a\\b\n");
