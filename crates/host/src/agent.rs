@@ -1,9 +1,11 @@
-//! Asking this host's agent over its own socket.
+//! Asking this host's agent over its own socket, and reading what it was told.
 
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::net::UnixStream;
 use std::time::Duration;
 
+use components::agent_config::Replication;
+use serde::Deserialize;
 use wire::replication::{AGENT_SOCKET, Ask, Status, Told};
 
 /// For the agent to answer; it answers from memory.
@@ -13,6 +15,15 @@ const LIMIT: Duration = Duration::from_millis(900);
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the agent does not answer at {AGENT_SOCKET}: {0}")]
 pub struct Silent(String);
+
+/// This host's part in a replicated database, if it has one.
+pub fn replication() -> Option<Replication> {
+    #[derive(Deserialize)]
+    struct Part {
+        replication: Option<Replication>,
+    }
+    serde_json::from_slice::<Part>(&std::fs::read(components::AGENT_CONFIGURATION).ok()?).ok()?.replication
+}
 
 /// Asks, and waits for the answer.
 pub fn ask(ask: &Ask) -> Result<Told, Silent> {

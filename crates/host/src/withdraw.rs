@@ -25,8 +25,8 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
         let note = wire::Note::new("withdraw-other-cluster").with("cluster", &manifest.cluster).with("asked", cluster);
         return Err(Error::Noted(note));
     }
-    let manifest =
-        if piloted::adopt_unnoted(store, cluster)? { store.manifest()?.unwrap_or(manifest) } else { manifest };
+    piloted::adopt_unnoted(store, cluster)?;
+    let manifest = store.manifest()?.unwrap_or(manifest);
     let (mut removed, mut kept) = (Vec::new(), Vec::new());
     kept.extend(engines::glusterfs::brick::data().map(|path| format!("data:{}", path.display())));
     kept.extend(crate::bootstrap::data().map(|path| format!("data:{path}")));

@@ -1,43 +1,20 @@
 //! Binary logs of the other database hosts, for the one whose directory has the backups: while its own server is down, or
 //! was copied anew, its own logs do not go on from the latest backup, and the moment that can be reached would stand still.
 
-use std::collections::BTreeMap;
-use std::fs;
-use std::net::IpAddr;
-
 use backup::{Binlog, Gap, replay};
-use serde::Deserialize;
 use wire::backup::{BackupRecord, Until};
-
-use components::AGENT_CONFIGURATION;
 
 use super::context::Context;
 use super::take::seal_into;
 use super::target::Target;
+use crate::agent;
 use crate::error::Error;
 use crate::etcd::Access;
 use crate::replication::{Donor, Trust, Wanted, fetch_logs};
 
-#[derive(Deserialize)]
-struct Agent {
-    replication: Option<Agents>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Agents {
-    addresses: BTreeMap<String, IpAddr>,
-    copy_port: u16,
-    etcd: Access,
-}
-
-fn agents() -> Option<Agents> {
-    serde_json::from_slice::<Agent>(&fs::read(AGENT_CONFIGURATION).ok()?).ok()?.replication
-}
-
 /// Whether the database has a primary and replicas.
 pub(super) fn is_replicated() -> bool {
-    agents().is_some()
+    agent::replication().is_some()
 }
 
 /// Whether this cluster's logs at the target go on from its latest backup up to this second. Without a backup there is
@@ -55,7 +32,7 @@ fn latest(context: &Context) -> Result<Option<BackupRecord>, Error> {
 /// Brings what another host has written since the latest backup; until when. `None`: there is nobody to ask, or the others
 /// bring their logs to the store themselves.
 pub(super) fn bring(context: &Context) -> Result<Option<i64>, Error> {
-    let (Some(agents), Target::Directory(_)) = (agents(), &context.target) else { return Ok(None) };
+    let (Some(agents), Target::Directory(_)) = (agent::replication(), &context.target) else { return Ok(None) };
     let since_s = latest(context)?.map_or(0, |record| record.begun_s);
     let there: Vec<Binlog> =
         context.binlogs()?.into_iter().filter(|l| l.cluster == context.credentials.cluster).collect();

@@ -49,15 +49,21 @@ pub fn adopt(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
     own_ways(store, cluster, address)
 }
 
-/// The same of a server that no step has come to: the agent starts it as soon as the agent itself runs.
-pub fn adopt_unnoted(store: &Store, cluster: &str) -> Result<bool, Error> {
-    let noted = store.owns(&format!("unit:{UNIT}"))?;
-    let piloted =
-        Path::new(DATA).join(DATA_FILE).exists() && store.owns(&format!("unit:{}", components::AGENT_UNIT))?;
-    if noted || !piloted || !unit::runs(&systemd::unit(UNIT).active) {
-        return Ok(false);
+/// Notes what the agent has made without any step: the addresses that it was told since, which concern no server, and a server
+/// that it has started as soon as it ran itself.
+pub fn adopt_unnoted(store: &Store, cluster: &str) -> Result<(), Error> {
+    if !store.owns(&format!("unit:{}", components::AGENT_UNIT))? {
+        return Ok(());
     }
-    adopt(store, cluster, UNIT, None).map(|()| true)
+    for vip in agent::replication().iter().flat_map(|told| told.vip.iter().chain(&told.former_vips)) {
+        own_ways(store, cluster, Some(&format!("{}/{}", vip.address, vip.prefix)))?;
+    }
+    let noted = store.owns(&format!("unit:{UNIT}"))?;
+    let piloted = Path::new(DATA).join(DATA_FILE).exists();
+    if noted || !piloted || !unit::runs(&systemd::unit(UNIT).active) {
+        return Ok(());
+    }
+    adopt(store, cluster, UNIT, None)
 }
 
 /// What the agent makes on the host for clients of the server.
