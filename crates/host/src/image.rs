@@ -27,9 +27,10 @@ use crate::store::{self, Before, Store, hex};
 
 /// Which package comes from which image.
 const TAKEN: &str = "engines.json";
-const TOOLS: [&str; 11] = [
+const TOOLS: [&str; 12] = [
     "chronyc",
     "etcdctl",
+    "etcdutl",
     "mariabackup",
     "mariadb",
     "mariadb-admin",
