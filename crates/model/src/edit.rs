@@ -68,6 +68,62 @@ pub fn with_successor(text: &str, former: &str, name: &str, address: IpAddr) -> 
     has_hosts(&changed, names).then_some(changed)
 }
 
+/// The file with a host of the `next` one behind the host that it replaces, and without one of its roles; `None` as above.
+pub fn with_both(text: &str, next: &str, (former, successor): (&str, &str), without: Option<Role>) -> Option<String> {
+    let next = replacing(next, former, successor, without)?;
+    let (named, theirs) = (names(text)?, names(&next)?);
+    let place = |named: &[(String, Span)], host: &str| named.iter().position(|(name, _)| name == host);
+    let (lines, their_lines): (Vec<&str>, Vec<&str>) = (text.split_inclusive('\n').collect(), next.lines().collect());
+    let at = place(&named, former)?;
+    let behind = entry(&lines, named.get(at)?.1)?;
+    let new = their_lines.get(entry(&their_lines, theirs.get(place(&theirs, successor)?)?.1)?)?;
+    let (outer, theirs) = (" ".repeat(indent(lines.get(behind.start)?)), indent(new.first()?));
+    let moved = |line: &&str| format!("{outer}{}\n", line.get(theirs.min(indent(line))..).unwrap_or_default());
+    let before = lines.get(..behind.end)?.concat();
+    let gap = if before.ends_with('\n') { "" } else { "\n" };
+    let changed =
+        format!("{before}{gap}{}{}", new.iter().map(moved).collect::<String>(), lines.get(behind.end..)?.concat());
+    let mut expected: Vec<&str> = named.iter().map(|(name, _)| name.as_str()).collect();
+    expected.insert(at + 1, successor);
+    has_hosts(&changed, expected.into_iter()).then_some(changed)
+}
+
+/// The file in which a host says whom it replaces, and lacks a role.
+fn replacing(text: &str, former: &str, successor: &str, without: Option<Role>) -> Option<String> {
+    let mut text = Source::new(text).text.to_string();
+    let file: raw::File = yaml::read(&text).ok()?;
+    let host = file.spec.hosts.value.iter().find(|h| h.name.value == successor)?;
+    let line_of = |offset: usize| {
+        let start = text.get(..offset)?.rfind('\n').map_or(0, |end| end + 1);
+        Some(start..text.get(offset..)?.find('\n').map_or(text.len(), |end| offset + end))
+    };
+    let mut edits = Vec::new();
+    if host.replaces.is_none() {
+        let (name, former) = (host.name.span, scalar(former));
+        let (line, end) = (line_of(name.offset)?, name.offset + name.len);
+        let key = text.get(line.start..name.offset)?;
+        let in_braces = key.contains(['{', ',']) || text.get(end..line.end)?.trim_start().starts_with([',', '}']);
+        let column = key.len() - key.trim_start_matches([' ', '-']).len();
+        edits.push(match in_braces {
+            true => (end..end, format!(", replaces: {former}")),
+            false => (line.end..line.end, format!("\n{}replaces: {former}", " ".repeat(column))),
+        });
+    }
+    let roles = &host.roles.value;
+    if let Some(at) = roles.iter().position(|role| without.is_some() && Role::from_word(&role.value) == without) {
+        let span = |at: usize| roles.get(at).map(|role| (role.span.offset, role.span.offset + role.span.len));
+        // With what stands between it and its neighbour, be that a comma or a new line.
+        let gone = if at == 0 { span(0)?.0..span(1)?.0 } else { span(at - 1)?.1..span(at)?.1 };
+        edits.push((gone, String::new()));
+    }
+    edits.sort_by_key(|(range, _)| std::cmp::Reverse(range.start));
+    for (range, new) in edits {
+        text.get(range.clone())?;
+        text.replace_range(range, &new);
+    }
+    Some(text)
+}
+
 /// A name as other readers of YAML take it for text, too.
 fn scalar(name: &str) -> String {
     let number = name.bytes().all(|b| b.is_ascii_digit() || b"+-._eExXoOaAbBcCdDfF".contains(&b))
@@ -180,6 +236,45 @@ spec:
         let changed = with_successor(&text, "node3", "node7", "10.88.0.17".parse().unwrap()).unwrap();
         assert!(changed.contains("candidates: [node1, node7]"), "{changed}");
         assert_eq!(crate::parse(&changed).unwrap().name, "node3");
+    }
+
+    #[test]
+    fn a_successor_stands_behind_the_former_one_for_a_while() {
+        let address = "10.88.0.17".parse().unwrap();
+        let two_roles =
+            TEXT.replace("[control]", "[control, build]").replace("- control", "- build\n        - control");
+        for text in [
+            two_roles.replace('\n', "\r\n"),
+            two_roles.replace("  endpoints: []\n", "").trim_end().to_owned(),
+            two_roles,
+        ] {
+            for (at, former) in ["node1", "node2", "node3"].into_iter().enumerate() {
+                let next = with_successor(&text, former, "node7", address).unwrap().replace("\n    ", "\n      ");
+                for (without, roles) in [(None, 2), (Some(Role::Build), 1)] {
+                    let both = with_both(&text, &next, (former, "node7"), without).unwrap();
+                    let file: raw::File = yaml::read(&Source::new(&both).text).unwrap();
+                    let new = &file.spec.hosts.value[at + 1];
+                    assert_eq!((new.address.value.as_str(), new.roles.value.len()), ("10.88.0.17", roles), "{both}");
+                    assert_eq!(new.replaces.as_ref().unwrap().value, former);
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn only_a_replacement_makes_an_even_number_of_members_right() {
+        let text = crate::preset(crate::Preset::ThreeNode);
+        let next = with_successor(text, "node2", "node7", "10.88.0.17".parse().unwrap()).unwrap();
+        let both = with_both(text, &next, ("node2", "node7"), None).unwrap();
+        assert_eq!(crate::parse(&both).unwrap().successor(&"node2".into()).unwrap().name.as_str(), "node7");
+        for other in ["node7", "node9"] {
+            assert_eq!(
+                crate::parse(&both.replace("replaces: node2", &format!("replaces: {other}"))).unwrap_err().0.len(),
+                2
+            );
+        }
+        let ended = without_hosts(&both, &["node2"]).unwrap();
+        assert_eq!(crate::parse(&ended).unwrap(), crate::parse(&next).unwrap());
     }
 
     #[test]

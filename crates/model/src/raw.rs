@@ -198,6 +198,8 @@ pub(crate) struct Host {
     pub ssh: Option<Ssh>,
     /// How often this host fails and how long that lasts.
     pub availability: Option<Availability>,
+    /// The host that is to leave once this one has joined; until then etcd and Galera may have an even number of members.
+    pub replaces: Option<At<String>>,
 }
 
 /// A stable endpoint: exactly one of vip, external, dns and host.

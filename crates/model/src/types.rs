@@ -209,6 +209,9 @@ pub struct Host {
     pub ssh: Ssh,
     /// How often this very host fails, where the file says so.
     pub availability: Option<Availability>,
+    /// The host that is to leave once this one has joined, for as long as the file has both.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaces: Option<HostName>,
 }
 
 impl Host {
@@ -516,6 +519,16 @@ impl Cluster {
             }
             Some(DatabaseMode::External { .. }) | None => Vec::new(),
         }
+    }
+
+    /// The host that stands beside this one to take its place.
+    pub fn successor(&self, host: &HostName) -> Option<&Host> {
+        self.hosts.iter().find(|other| other.replaces.as_ref() == Some(host))
+    }
+
+    /// Whether machines that Quorate does not reach are given the cluster's root authority to trust.
+    pub fn is_trusted_outside(&self) -> bool {
+        self.bootstrap.is_some() || self.endpoints.iter().any(|e| e.tls.as_ref().is_some_and(|tls| tls.files.is_none()))
     }
 
     /// The host that has a vote in Galera's group and no data.

@@ -6,6 +6,7 @@ use std::path::Path;
 use model::{BackupTo, Cluster, Host, HostName, Owner};
 use wire::{Facts, Note};
 
+use crate::leave::dropped;
 use crate::moving::not_left;
 
 const ADDRESS_MOVES: &str = "plan-address-moves";
@@ -13,8 +14,7 @@ const ADDRESS_MOVES: &str = "plan-address-moves";
 /// From the file that was applied last to this one.
 pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
     let mut remarks = Vec::new();
-    let known = |host: &&Host| before.hosts.iter().any(|b| b.name == host.name || b.address == host.address);
-    let added: Vec<_> = after.hosts.iter().filter(|h| !known(h)).map(|h| h.name.as_str()).collect();
+    let added: Vec<_> = dropped(after, before).into_iter().map(|h| h.name.as_str()).collect();
     if !added.is_empty() {
         remarks.push(Note::new("plan-hosts-added").with("hosts", added.join(", ")));
     }

@@ -8,6 +8,7 @@ use model::{Cluster, HostName};
 use wire::Note;
 
 use crate::health::MARGIN_LIMIT;
+use crate::leave::stands_in;
 use crate::plan::{ChangeKind, Plan, Step};
 
 type Up<'a> = &'a dyn Fn(&str, &HostName) -> bool;
@@ -53,6 +54,10 @@ pub fn of_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
 
 /// What tolerates fewer failures from this change on, with all hosts well.
 pub fn lost_for_good(before: &Cluster, after: &Cluster) -> Vec<Note> {
+    // Hosts that stood beside their successors were never meant to count.
+    if before.hosts.iter().any(|host| host.replaces.is_some()) {
+        return vec![];
+    }
     let rules = components::capabilities(after);
     let lower = |(capability, rule): (Capability, Rule)| {
         let (_, new) = rules.iter().find(|(c, new)| *c == capability && *new != rule)?;
@@ -68,14 +73,24 @@ pub fn lost_for_good(before: &Cluster, after: &Cluster) -> Vec<Note> {
     components::capabilities(before).into_iter().filter_map(lower).collect()
 }
 
-/// For a host that leaves before its successor comes.
-pub fn of_replacement(before: &Cluster, after: &Cluster, leaving: &HostName, absent: &[&HostName]) -> Vec<Note> {
+/// For hosts that leave before their successors do all that they did. `both`: the cluster in which successors have joined first.
+pub fn of_replacement(
+    before: &Cluster,
+    both: Option<&Cluster>,
+    after: &Cluster,
+    leaving: &[HostName],
+    absent: &[&HostName],
+) -> Vec<Note> {
     let now = |_: &str, host: &HostName| !absent.contains(&host);
+    let stood_in =
+        |leaf: &str, host| both.zip(components::of_leaf(leaf)).is_some_and(|(both, c)| stands_in(both, c, host));
+    let stays = |leaf: &str, host: &HostName| leaving.iter().all(|former| former != host || stood_in(leaf, former));
+    let names = leaving.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ");
     let lower = |(capability, rule): (Capability, Rule)| {
         let rule = rule.as_settled(&now);
         let was = margin(before, &rule, &now, MARGIN_LIMIT)?;
-        let during = margin(before, &rule, &|c, host| now(c, host) && host != leaving, was).filter(|m| *m < was)?;
-        let note = Note::new("plan-tolerance-replaced").with("host", leaving).with("during", during);
+        let during = margin(before, &rule, &|c, host| now(c, host) && stays(c, host), was).filter(|m| *m < was)?;
+        let note = Note::new("plan-tolerance-replaced").with("host", &names).with("during", during);
         Some(between(note, capability, was, after, &now))
     };
     components::capabilities(before).into_iter().filter_map(lower).collect()

@@ -57,13 +57,22 @@ fn a_single_server_is_down_during_its_restart() {
 fn a_host_leaves_before_its_successor_comes() {
     let (before, leaving) = (cluster(Preset::ThreeNode), HostName::from("node3"));
     let after = model::parse(&model::preset(Preset::ThreeNode).replace("node3", "node4")).unwrap();
-    let said = |absent: &[&HostName]| of_replacement(&before, &after, &leaving, absent);
+    let said = |absent: &[&HostName]| of_replacement(&before, None, &after, std::slice::from_ref(&leaving), absent);
     let database = said(&[]).into_iter().find(|note| note.args["capability"] == "database").unwrap();
     assert_eq!(
         database.to_string(),
         "plan-tolerance-replaced after=1 before=1 capability=database during=0 host=node3"
     );
     assert_eq!(said(&[&leaving]), [], "one that is lost has cost it already");
+}
+
+#[test]
+fn a_successor_that_comes_first_costs_nothing() {
+    let text = model::preset(Preset::ThreeNode);
+    let next = model::edit::with_successor(text, "node3", "node4", "10.88.0.14".parse().unwrap()).unwrap();
+    let (_, both) = planner::leave::with_successors(text, &next).unwrap();
+    let after = model::parse(&next).unwrap();
+    assert_eq!(of_replacement(&cluster(Preset::ThreeNode), Some(&both), &after, &["node3".into()], &[]), []);
 }
 
 #[test]

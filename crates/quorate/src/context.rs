@@ -33,6 +33,7 @@ pub enum Who {
 }
 
 /// A cluster file that was read and found right.
+#[derive(Clone)]
 pub struct Context {
     pub cluster: Cluster,
     pub text: String,

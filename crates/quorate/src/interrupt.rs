@@ -46,6 +46,18 @@ pub fn noted(said: String) -> Arc<AtomicBool> {
     came
 }
 
+/// The first Ctrl-C lets the host under way finish, the second leaves at once.
+pub async fn until_ctrl_c(stop: watch::Sender<bool>, said: String) {
+    let Ok(mut signals) = signal(SignalKind::interrupt()) else { return };
+    while signals.recv().await.is_some() {
+        if *stop.borrow() {
+            std::process::exit(i32::from(exit::INTERRUPTED));
+        }
+        eprintln!("{said}");
+        let _ = stop.send(true);
+    }
+}
+
 /// What a run and its question know of Ctrl-C.
 pub struct Interrupt {
     stop: watch::Sender<bool>,

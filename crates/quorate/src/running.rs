@@ -36,11 +36,25 @@ pub fn connect_to(
     limits: Limits,
     texts: &Texts,
 ) -> Result<(Context, tokio::runtime::Runtime, Fleet), Failure> {
+    let differs = |generation: u64| {
+        eprintln!("{WARN}!{WARN:#} {}", texts.get("file-differs", &[("generation", generation.to_string())]));
+    };
+    as_applied(who, context, (file, limits), differs, texts)
+}
+
+/// The same, for whoever has his own words for a file that differs.
+pub fn as_applied(
+    who: Who,
+    context: Context,
+    (file, limits): (&FileArgs, Limits),
+    differs: impl FnOnce(u64),
+    texts: &Texts,
+) -> Result<(Context, tokio::runtime::Runtime, Fleet), Failure> {
     let (runtime, mut fleet) = context.connect_to(who, file, limits, texts)?;
     let Some((cluster, state)) = runtime.block_on(other_than(&context, &mut fleet)) else {
         return Ok((context, runtime, fleet));
     };
-    eprintln!("{WARN}!{WARN:#} {}", texts.get("file-differs", &[("generation", state.generation.to_string())]));
+    differs(state.generation);
     let same_hosts = hosts(&cluster).eq(hosts(&context.cluster));
     let cluster = with_logins_of(cluster, &context.cluster);
     let running = context.with_file(cluster, state.file, same_hosts);
@@ -55,12 +69,28 @@ pub fn connect_to(
 /// Refuses a file that is not what was applied last: what is reckoned from it is not true of the cluster that runs.
 pub fn is_applied(context: &Context, file: &FileArgs, limits: Limits, texts: &Texts) -> Result<(), Failure> {
     let (runtime, mut fleet) = context.connect(file, limits, texts)?;
-    match runtime.block_on(other_than(context, &mut fleet)) {
-        Some((_, state)) => {
-            Err(Failure::note(exit::USAGE, Note::new("file-not-applied").with("generation", state.generation)))
-        }
-        None => Ok(()),
-    }
+    runtime.block_on(other_than(context, &mut fleet)).map_or(Ok(()), |(_, state)| Err(not_applied(&state)))
+}
+
+/// The same, except that the file may name other engines.
+pub fn is_applied_but_for_engines(
+    context: &Context,
+    file: &FileArgs,
+    limits: Limits,
+    texts: &Texts,
+) -> Result<(), Failure> {
+    let (runtime, mut fleet) = context.connect(file, limits, texts)?;
+    let differs = |(applied, _): &(Cluster, _)| {
+        Cluster { engines: context.cluster.engines.clone(), ..applied.clone() } != context.cluster
+    };
+    runtime
+        .block_on(other_than(context, &mut fleet))
+        .filter(differs)
+        .map_or(Ok(()), |(_, state)| Err(not_applied(&state)))
+}
+
+fn not_applied(state: &ClusterState) -> Failure {
+    Failure::note(exit::USAGE, Note::new("file-not-applied").with("generation", state.generation))
 }
 
 /// The cluster as it was applied last, where the file means another one.
@@ -75,7 +105,7 @@ fn hosts(cluster: &Cluster) -> impl Iterator<Item = (&model::HostName, std::net:
 }
 
 /// How one logs in may have changed since, and the file knows it.
-fn with_logins_of(mut applied: Cluster, file: &Cluster) -> Cluster {
+pub fn with_logins_of(mut applied: Cluster, file: &Cluster) -> Cluster {
     for host in &mut applied.hosts {
         if let Some(now) = file.hosts.iter().find(|h| h.address == host.address) {
             host.ssh = now.ssh.clone();

@@ -92,6 +92,9 @@ pub struct Report {
     pub elapsed_ms: u64,
     /// The operator declined the plan: nothing was done.
     pub declined: bool,
+    /// The operator has asked to stop, also if everything got done.
+    #[serde(skip)]
+    pub stopped: bool,
 }
 
 impl Report {
@@ -368,6 +371,7 @@ async fn locked(
         round_trips: fleet.round_trips(),
         elapsed_ms: 0,
         declined,
+        stopped: *options.stop.borrow(),
     })
 }
 

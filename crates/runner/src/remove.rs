@@ -8,9 +8,10 @@ use components::Replicas;
 use model::{Cluster, Host, HostName};
 use planner::guard;
 use planner::health::{Snapshot, probes};
+use planner::leave::{Move, moves};
 use tokio::sync::watch;
 use wire::replication::Ask;
-use wire::{Facts, Note, Probe, ProbeReport, Reply, Request};
+use wire::{Facts, Note, Probe, ProbeReport, Reply, Request, Resource};
 
 use crate::apply::FACTS_LIMIT;
 use crate::fleet::Fleet;
@@ -44,7 +45,7 @@ pub struct Removal<'a> {
     pub delete_data: bool,
 }
 
-/// Refuses what would cost the cluster something that works; nothing is changed. What the hosts told.
+/// Refuses what no cluster could do without; nothing is changed. What the hosts told.
 pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeMap<HostName, Facts>, Error> {
     let Removal { before, after, hosts, lost, .. } = removal;
     let facts = observe::facts(before, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
@@ -70,8 +71,12 @@ pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeM
         return Err(note.into());
     }
     keeps_its_group(before, after.database_members().len())?;
-    allowed(before, fleet, |seen| guard::shrinks(seen, after)).await?;
     Ok(facts)
+}
+
+/// Refuses what would cost the cluster something that works now.
+pub async fn harmless(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
+    Ok(allowed(removal.before, fleet, |seen| guard::shrinks(seen, removal.after)).await?)
 }
 
 /// Refuses to leave one server of a database that has several: it would not serve by itself.
@@ -171,14 +176,21 @@ async fn all(
             return Err(Note::new("remove-stopped").with("hosts", names().collect::<Vec<_>>().join(",")).into());
         }
         tell(Note::new("remove-begins").with("host", host));
-        // A drain may be refused, so it comes while the host still has all its votes.
-        farewells(removal, fleet, host, (token, run), true).await?;
-        hand_over(removal, fleet, host).await?;
-        database::relieve(removal.before, fleet, host).await?;
-        farewells(removal, fleet, host, (token, run), false).await?;
-        if let Some(link) = fleet.links.get(host) {
-            let (cluster, delete_data) = (removal.before.name.clone(), removal.delete_data);
-            link.request(Request::Withdraw { token, cluster, delete_data }, STOP).await?;
+        for step in moves(removal.before, host) {
+            match step {
+                Move::Farewell { component, resources } => {
+                    farewell(removal, fleet, host, (token, run), component, resources).await?;
+                }
+                Move::HandOver => {
+                    hand_over(removal, fleet, host).await?;
+                    database::relieve(removal.before, fleet, host).await?;
+                }
+                Move::Withdraw => {
+                    let Some(link) = fleet.links.get(host) else { continue };
+                    let (cluster, delete_data) = (removal.before.name.clone(), removal.delete_data);
+                    link.request(Request::Withdraw { token, cluster, delete_data }, STOP).await?;
+                }
+            }
         }
     }
     state.left.extend(std::mem::take(&mut state.leaving));
@@ -218,27 +230,21 @@ async fn hand_over(removal: &Removal<'_>, fleet: &Fleet, host: &HostName) -> Res
     }
 }
 
-/// Another member of each of its groups lets the host go.
-async fn farewells(
+/// Another member of the component's group lets the host go.
+async fn farewell(
     removal: &Removal<'_>,
     fleet: &Fleet,
     host: &HostName,
     (token, run): (u64, &str),
-    drains: bool,
+    component: &str,
+    resources: Vec<Resource>,
 ) -> Result<(), Error> {
-    for component in components::all() {
-        let resources = component.farewell(removal.before, host);
-        if resources.is_empty() || resources.iter().any(wire::Resource::takes_long) != drains {
-            continue;
-        }
-        let others = component.hosts(removal.before).into_iter().filter(|h| !removal.hosts.contains(&h.name));
-        let others: Vec<_> = others.map(|h| &h.name).collect();
-        let names = || others.iter().map(|h| h.as_str()).collect::<Vec<_>>().join(", ");
-        let link = others.iter().find_map(|h| fleet.links.get(*h));
-        let link = link.ok_or_else(|| Note::new("host-absent").with("host", names()))?;
-        let step = format!("{}/{host}/leave", component.id());
-        let limit = if drains { DRAIN } else { FAREWELL };
-        link.act(removal.before, (token, run), step, resources, limit).await?;
-    }
+    let members = components::by_id(component).map(|c| c.hosts(removal.before)).unwrap_or_default();
+    let others: Vec<_> = members.iter().map(|h| &h.name).filter(|name| !removal.hosts.contains(name)).collect();
+    let names = || others.iter().map(|h| h.as_str()).collect::<Vec<_>>().join(", ");
+    let link = others.iter().find_map(|h| fleet.links.get(*h));
+    let link = link.ok_or_else(|| Note::new("host-absent").with("host", names()))?;
+    let limit = if resources.iter().any(Resource::takes_long) { DRAIN } else { FAREWELL };
+    link.act(removal.before, (token, run), format!("{component}/{host}/leave"), resources, limit).await?;
     Ok(())
 }

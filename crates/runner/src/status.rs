@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use model::{Cluster, HostName};
 use planner::health::{Health, Snapshot, State, health_from, probes};
+use planner::leave::not_ended;
 use planner::moving::not_left;
 use planner::moving::probes_of_former;
 use planner::owed::owed;
@@ -64,7 +65,9 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
         .map(|state| Note::new("removal-not-ended").with("hosts", state.leaving.join(",")));
     let owed = match state {
         Some(state) => {
-            owed(state.generation, &keepers(cluster), &progress).into_iter().chain(leaving).chain(rotating).collect()
+            let replacing = not_ended(cluster).filter(|_| state.leaving.is_empty());
+            let lacks = owed(state.generation, &keepers(cluster), &progress);
+            lacks.into_iter().chain(replacing).chain(leaving).chain(rotating).collect()
         }
         None if fleet.absent.is_empty() => vec![Note::new(NOT_DEPLOYED)],
         None => vec![],

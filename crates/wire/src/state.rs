@@ -29,7 +29,7 @@ pub struct ClusterState {
     /// Hosts that are being taken out: what was begun is to be brought to its end.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub leaving: Vec<String>,
-    /// Hosts that were removed as lost, until the replacement of the authorities has begun.
+    /// Hosts that were removed and are still trusted, until the replacement of the authorities has begun.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost: Vec<String>,
 }

@@ -143,11 +143,16 @@ pub fn server(
 ) -> Result<(), Error> {
     let port = site.replication_port;
     worker::start("dead-replicas", move || {
+        let mut failing = false;
         loop {
             std::thread::sleep(SWEEP);
-            if let Ok(count @ 1..) = end_dead(port) {
-                tracing::info!(count, "the connections of replicas that are gone were ended");
+            let ended = end_dead(port);
+            match &ended {
+                Ok(count @ 1..) => tracing::info!(count, "the connections of replicas that are gone were ended"),
+                Err(error) if !failing => tracing::warn!(%error, "a replica that comes back may wait for its data"),
+                _ => {}
             }
+            failing = ended.is_err();
         }
     })?;
     worker::start("server-look", move || {

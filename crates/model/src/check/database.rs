@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::hosts::Checked;
+use super::hosts::{Checked, lasting};
 use super::{Findings, accounts, backup, names, platform, quorum, settings, ssh};
 use crate::charset::Charset;
 use crate::problem::Problem;
@@ -69,15 +69,20 @@ fn mode(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut Findings) -> 
     if let Some(replication) = &raw.replication {
         // The primary waits for one replica; a third member stands by. More would only follow.
         let few_or_many = |count| !(2..=3).contains(&count);
-        count(hosts, found, |count| few_or_many(count).then(|| codes::REPLICATION_COUNT.at(replication.span)));
+        count(
+            hosts,
+            |all| all.len(),
+            found,
+            |count| few_or_many(count).then(|| codes::REPLICATION_COUNT.at(replication.span)),
+        );
         server_ids(hosts, found);
         Some(DatabaseMode::Replication(self::replication(&replication.value, found)))
     } else if let Some(single) = &raw.single {
-        count(hosts, found, |count| (count != 1).then(|| codes::SINGLE_COUNT.at(single.span)));
+        count(hosts, |all| all.len(), found, |count| (count != 1).then(|| codes::SINGLE_COUNT.at(single.span)));
         Some(DatabaseMode::Single)
     } else if let Some(galera) = &raw.galera {
         let arbitrator = galera.value.arbitrator.as_ref();
-        count(hosts, found, |count| match arbitrator {
+        count(hosts, lasting, found, |count| match arbitrator {
             _ if count < 2 => Some(codes::GALERA_FEW.at(galera.span)),
             None if count.is_multiple_of(2) => {
                 let finding = codes::GALERA_EVEN.at(galera.span).arg("need", quorum::majority(count));
@@ -104,16 +109,21 @@ fn mode(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut Findings) -> 
 }
 
 /// Holds the number of database hosts against what the mode needs.
-fn count(hosts: &[Checked<'_>], found: &mut Findings, judge: impl Fn(usize) -> Option<Problem>) {
+fn count(
+    hosts: &[Checked<'_>],
+    counted: fn(&[&Checked<'_>]) -> usize,
+    found: &mut Findings,
+    judge: impl Fn(usize) -> Option<Problem>,
+) {
     if hosts.iter().any(|h| h.roles_unclear) {
         return;
     }
     let members: Vec<_> = hosts.iter().filter(|h| h.roles.contains(&Role::Database)).collect();
-    if let Some(mut finding) = judge(members.len()) {
+    if let Some(mut finding) = judge(counted(&members)) {
         for member in &members {
             finding = finding.related(member.raw.roles.span, member.name());
         }
-        found.add(finding.arg("count", members.len()));
+        found.add(finding.arg("count", counted(&members)));
     }
 }
 

@@ -39,7 +39,12 @@ impl Checked<'_> {
         self.raw.failure_domain.iter().filter(same).count()
     }
 
-    fn finish(self, domains: BTreeMap<String, String>) -> Option<Host> {
+    fn replaces(&self) -> Option<&str> {
+        self.raw.replaces.as_ref().map(|at| at.value.as_str()).filter(|name| *name != self.name())
+    }
+
+    fn finish(self, domains: BTreeMap<String, String>, names: &BTreeSet<&str>) -> Option<Host> {
+        let replaces = self.replaces().filter(|name| names.contains(name)).map(HostName::from);
         Some(Host {
             name: HostName(self.raw.name.value.clone()),
             address: self.address?,
@@ -48,6 +53,7 @@ impl Checked<'_> {
             failure_domain: domains,
             ssh: self.ssh,
             availability: self.availability,
+            replaces,
         })
     }
 }
@@ -56,7 +62,14 @@ impl Checked<'_> {
 pub(super) fn finish(hosts: Vec<Checked<'_>>) -> (Vec<Host>, Vec<Respelled>) {
     let raw: Vec<&raw::Host> = hosts.iter().map(|host| host.raw).collect();
     let (domains, respelled) = domains::settle(&raw);
-    (hosts.into_iter().zip(domains).filter_map(|(host, domains)| host.finish(domains)).collect(), respelled)
+    let names = raw.iter().map(|host| host.name.value.as_str()).collect();
+    (hosts.into_iter().zip(domains).filter_map(|(host, domains)| host.finish(domains, &names)).collect(), respelled)
+}
+
+/// How many members of a group stay when those have left whom another member replaces.
+pub(super) fn lasting(members: &[&Checked<'_>]) -> usize {
+    let replaced: BTreeSet<&str> = members.iter().filter_map(|member| member.replaces()).collect();
+    members.iter().filter(|member| !replaced.contains(member.name())).count()
 }
 
 pub(super) fn role(at: &At<String>, found: &mut Findings) -> Option<Role> {
@@ -97,6 +110,9 @@ fn host<'a>(raw: &'a raw::Host, common: &ssh::Layer, networks: &[Network<'_>], f
     }
     let (roles, roles_unclear) = roles(raw, found);
     domains::check(raw, found);
+    if let Some(former) = &raw.replaces {
+        names::label("host", former, found);
+    }
     let own = raw.ssh.as_ref().map(|s| ssh::Layer::read(s, found)).unwrap_or_default();
     Checked {
         raw,

@@ -7,7 +7,7 @@
 use std::net::IpAddr;
 
 use super::Findings;
-use super::hosts::Checked;
+use super::hosts::{self, Checked};
 use crate::problem::Span;
 use crate::types::Role;
 use crate::yaml::At;
@@ -60,7 +60,7 @@ fn family<'h, 'a: 'h>(members: impl Iterator<Item = (&'static str, &'h Checked<'
 }
 
 fn etcd(place: Span, members: &[&Checked<'_>], found: &mut Findings) {
-    let count = members.len();
+    let count = hosts::lasting(members);
     let Some(last) = members.last() else {
         found.add(codes::ETCD_NONE.at(place));
         return;

@@ -8,7 +8,7 @@ use model::{Cluster, HostName};
 use wire::{Fact, Facts, Note};
 
 use super::{Check, Severity};
-use crate::{desired, leftovers, select::Selection};
+use crate::{desired, leave, leftovers, select::Selection};
 
 /// The cluster as the hosts were last told to be, by the newest file that any of them keeps.
 pub fn applied<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<Cluster> {
@@ -50,8 +50,11 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     }
     // Who recovers with one host says that the others are lost for good: new machines may have any names.
     if !strangers.is_empty() && recover_with.is_none() {
+        // Nobody has tried to reach them.
+        let only_those = |absent: &String| absent.split(", ").all(|host| strangers.contains(host));
+        check.findings.retain(|finding| !finding.note.args.get("absent").is_some_and(only_those));
         let hosts: Vec<_> = strangers.into_iter().collect();
-        check.over_all(Severity::Error, Note::new("preflight-host-left").with("hosts", hosts.join(", ")));
+        check.over_all(Severity::Error, Note::new(leave::NOT_IN_FILE).with("hosts", hosts.join(", ")));
     }
     newcomers(check, applied.as_ref());
     unwanted_data(check, &exchanged, recover_with, applied.as_ref());
@@ -136,21 +139,17 @@ fn hosts_that_left(check: &Check<'_>, applied: Option<&Cluster>) -> BTreeSet<Str
     if check.facts.values().all(|f| f.came_up.is_empty()) {
         return BTreeSet::new();
     }
-    let stays =
-        |host: &model::Host| check.cluster.hosts.iter().any(|h| h.name == host.name || h.address == host.address);
     let taken_out = newest(check.facts.values()).map(|state| state.left.as_slice()).unwrap_or_default();
-    let before = applied.into_iter().flat_map(|a| &a.hosts);
-    let before = before.filter(|h| !taken_out.contains(&h.name.0));
-    before.filter(|h| !stays(h)).map(|h| h.name.to_string()).collect()
+    let dropped = applied.into_iter().flat_map(|applied| leave::dropped(applied, check.cluster));
+    dropped.map(|host| host.name.to_string()).filter(|name| !taken_out.contains(name)).collect()
 }
 
 /// Hosts that a cluster which runs is to take in, and that nobody reached: a slip in an address would make the others wait for
 /// somebody who never comes.
 fn newcomers(check: &mut Check<'_>, applied: Option<&Cluster>) {
     let Some(applied) = applied else { return };
-    let known = |host: &model::Host| applied.hosts.iter().any(|h| h.name == host.name || h.address == host.address);
-    let silent = check.cluster.hosts.iter().filter(|h| !known(h) && !check.facts.contains_key(&h.name));
-    for host in silent.collect::<Vec<_>>() {
+    let (cluster, facts) = (check.cluster, check.facts);
+    for host in leave::dropped(cluster, applied).into_iter().filter(|host| !facts.contains_key(&host.name)) {
         let note = Note::new("preflight-newcomer-silent").with("address", host.address);
         check.on(Severity::Error, host, note);
     }

@@ -3,8 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, HostName};
+use planner::leave::{Move, moves};
+use planner::moving::{between, first, last};
 use planner::preflight::refusals;
-use planner::select::Selection;
+use planner::select::{Selection, select};
 use planner::steps::{Comparisons, plan};
 use planner::{Plan, Step, check, desired};
 
@@ -39,6 +41,14 @@ pub struct Site {
     /// The version of every package that the hosts' source has; above 0, runs are upgrades.
     pub offered: usize,
     pub guard: Guard,
+    /// Addresses move without the time in which both are served: to see that the tests would notice.
+    pub at_once: bool,
+    /// How often a name led to an address that nobody has.
+    pub astray: usize,
+    /// The cluster with both addresses, until a run has ended their move.
+    former: Option<Cluster>,
+    /// Hosts that have lost their power at some time.
+    struck: Vec<HostName>,
     /// Of the present run.
     moment: usize,
     strike: Option<Strike>,
@@ -59,39 +69,20 @@ impl Site {
             self.world.machines.entry(host.name.clone()).or_default();
         }
         for round in 0..ROUNDS {
-            let facts: BTreeMap<_, _> = cluster
-                .hosts
-                .iter()
-                .filter(|h| !self.world.machines[&h.name].off)
-                .map(|h| (h.name.clone(), self.facts(&cluster, h)))
-                .collect();
-            let absent = cluster.hosts.iter().filter(|h| !facts.contains_key(&h.name));
-            let absent = absent.map(|h| (h.name.clone(), wire::Note::new("ssh-timeout"))).collect();
-            let refused = refusals(&cluster, &facts, None, &Selection::default());
-            let said: Vec<String> = refused.iter().map(|f| f.note.to_string()).collect();
-            let supply = if self.offered > 0 { desired::Supply::Newest } else { desired::Supply::Packages };
-            let parts = desired::parts(&cluster, &facts, None, supply);
-            self.guard.learn(&parts);
-            let wanted = desired::per_host(&parts);
-            let observed =
-                wanted.iter().map(|(host, list)| (host.clone(), list.iter().map(|r| self.compare(host, r)).collect()));
-            let observed = observed.collect();
-            let seen = Comparisons { facts: &facts, observed: &observed, absent: &absent, recover_with: None, supply };
-            let plan = plan(&cluster, seen);
-            assert_eq!(check::check(&plan), []);
-            if plan.is_empty() && absent.is_empty() && refused.is_empty() {
+            let (plan, refused) = self.plan(&cluster, &cluster);
+            if plan.is_empty() && plan.absent.is_empty() && refused.is_empty() {
+                self.former = None;
                 return;
             }
-            self.log.push(format!(
-                "run {round}: {} steps, refused {said:?}, away {:?}",
-                plan.steps.len(),
-                absent.keys()
-            ));
+            let away = plan.absent.keys();
+            self.log.push(format!("run {round}: {} steps, refused {refused:?}, away {away:?}", plan.steps.len()));
             if refused.is_empty() {
-                self.applied = Some((text.to_owned(), vec![]));
+                let before = self.applied.replace((text.to_owned(), vec![])).filter(|(before, _)| before != text);
+                let before = before.map(|(before, _)| model::parse(&before).unwrap());
+                self.former = before.and_then(|before| between(&before, &cluster)).or(self.former.take());
                 self.moment = 0;
                 self.strike = strikes.get(round).copied();
-                self.carry_out(&cluster, &plan);
+                self.run(&cluster, plan);
             }
             // Whoever was lost in the run before is there again in the next but one.
             if round % 2 == 1 {
@@ -100,6 +91,54 @@ impl Site {
             self.wait(&cluster);
         }
         panic!("not as the file says after {ROUNDS} runs:\n{}\n{:#?}", self.log.join("\n"), self.database);
+    }
+
+    /// What brings the hosts of a cluster towards this one, and why the cluster's file is refused.
+    fn plan(&mut self, cluster: &Cluster, towards: &Cluster) -> (Plan, Vec<String>) {
+        let reached = cluster.hosts.iter().filter(|h| !self.world.machines[&h.name].off);
+        let facts: BTreeMap<_, _> = reached.map(|h| (h.name.clone(), self.facts(cluster, h))).collect();
+        let absent = cluster.hosts.iter().filter(|h| !facts.contains_key(&h.name));
+        let absent = absent.map(|h| (h.name.clone(), wire::Note::new("ssh-timeout"))).collect();
+        let refused = refusals(cluster, &facts, None, &Selection::default());
+        let supply = if self.offered > 0 { desired::Supply::Newest } else { desired::Supply::Packages };
+        let parts = desired::parts(towards, &facts, None, supply);
+        self.guard.learn(&parts);
+        let wanted = desired::per_host(&parts);
+        let observed =
+            wanted.iter().map(|(host, list)| (host.clone(), list.iter().map(|r| self.compare(host, r)).collect()));
+        let observed = observed.collect();
+        let seen = Comparisons { facts: &facts, observed: &observed, absent: &absent, recover_with: None, supply };
+        let plan = plan(towards, seen);
+        assert_eq!(check::check(&plan), []);
+        (plan, refused.iter().map(|f| f.note.to_string()).collect())
+    }
+
+    /// Addresses that move are served at both places first, then the names follow. `None`: it ended early.
+    fn run(&mut self, cluster: &Cluster, mut plan: Plan) -> Option<()> {
+        if let Some(between) = self.former.clone().filter(|_| !self.at_once) {
+            let to_both = select(self.plan(cluster, &between).0, &first(&between));
+            self.carry_out(cluster, &to_both)?.then_some(())?;
+            let names = select(self.plan(cluster, cluster).0, &last(&between));
+            self.carry_out(cluster, &names)?;
+            plan = self.plan(cluster, cluster).0;
+        }
+        self.carry_out(cluster, &plan)?.then_some(())?;
+        self.former = None;
+        Some(())
+    }
+
+    /// Counts the moments in which a host has the database's name at an address that nobody is told to hold.
+    fn look_for_the_database(&mut self) {
+        let Some(between) = &self.former else { return };
+        let has = |machine: &crate::etcd::Machine, keys: &[&str], address: &str| {
+            machine.made.iter().any(|(key, made)| keys.iter().any(|k| key.contains(k)) && made.contains(address))
+        };
+        let there = || self.world.machines.iter().filter(|(host, _)| !self.struck.contains(host)).map(|(_, m)| m);
+        let astray = |address: String| {
+            there().any(|machine| has(machine, &["/etc/hosts"], &address))
+                && !self.world.machines.values().any(|m| has(m, &["keepalived.conf", "agent.json"], &address))
+        };
+        self.astray += usize::from(between.vips().map(|(_, vip)| vip.address.to_string()).any(astray));
     }
 
     fn power_on(&mut self) {
@@ -158,22 +197,39 @@ impl Site {
         self.applied.iter_mut().for_each(|(_, left)| left.extend(leaving.iter().map(|name| (*name).to_owned())));
     }
 
-    /// As `runner::remove` does: another member lets each go, then it is cleared. `None`: it was cut off.
+    /// A host that nobody will ever see again.
+    pub fn lose(&mut self, text: &str, host: &str) {
+        let host = HostName::from(host);
+        self.database.stop(&host, false);
+        self.database.servers.remove(&host);
+        self.world.machines.remove(&host);
+        self.wait(&model::parse(text).unwrap());
+    }
+
+    /// `None`: it was cut off.
     fn take_out(&mut self, cluster: &Cluster, leaving: &[&str]) -> Option<()> {
         for host in leaving.iter().map(|name| HostName::from(*name)) {
-            self.moment_passes(cluster, &format!("the farewell of {host}"))?;
-            for resource in components::all().iter().flat_map(|c| c.farewell(cluster, &host)) {
-                self.effect(cluster, &host, &resource).ok()?;
+            for step in moves(cluster, &host) {
+                self.moment_passes(cluster, &format!("{step:?} of {host}"))?;
+                match step {
+                    Move::Farewell { resources, .. } => {
+                        resources.iter().try_for_each(|resource| self.effect(cluster, &host, resource)).ok()?;
+                    }
+                    Move::HandOver if self.database.record.as_ref() == Some(&host) => {
+                        let mut members = self.database.those(State::Member).into_iter();
+                        self.database.record = Some(members.find(|other| !leaving.contains(&other.as_str()))?);
+                    }
+                    Move::HandOver => {}
+                    Move::Withdraw if self.world.machines.get(&host).is_some_and(|machine| machine.off) => return None,
+                    Move::Withdraw => {
+                        self.database.stop(&host, true);
+                        self.database.servers.remove(&host);
+                        self.world.machines.remove(&host);
+                    }
+                }
                 self.world.sound();
+                self.tick(1);
             }
-            self.moment_passes(cluster, &format!("{host} is cleared"))?;
-            if self.world.machines.get(&host).is_some_and(|machine| machine.off) {
-                return None;
-            }
-            self.database.stop(&host, true);
-            self.database.servers.remove(&host);
-            self.world.machines.remove(&host);
-            self.tick(1);
         }
         Some(())
     }
@@ -188,6 +244,7 @@ impl Site {
                 let struck = cluster.hosts[place % cluster.hosts.len()].name.clone();
                 self.log.push(format!("  {struck} loses its power before {before}"));
                 self.guard.outdated = true;
+                self.struck.push(struck.clone());
                 if let Some(machine) = self.world.machines.get_mut(&struck) {
                     (machine.off, machine.running, machine.flag) = (true, false, None);
                     self.database.stop(&struck, false);
@@ -198,7 +255,8 @@ impl Site {
         Some(())
     }
 
-    fn carry_out(&mut self, cluster: &Cluster, plan: &Plan) {
+    /// Whether every step was done. `None`: the operator's program is gone.
+    fn carry_out(&mut self, cluster: &Cluster, plan: &Plan) -> Option<bool> {
         let (mut open, mut awaited): (Vec<&Step>, Vec<&Step>) = (plan.steps.iter().collect(), vec![]);
         let (mut done, mut failed) = (BTreeSet::new(), BTreeSet::new());
         loop {
@@ -211,13 +269,12 @@ impl Site {
                 {
                     open.push(step);
                 } else {
-                    match self.act(cluster, step) {
-                        Some(Ok(())) => awaited.push(step),
-                        Some(Err(why)) => {
+                    match self.act(cluster, step)? {
+                        Ok(()) => awaited.push(step),
+                        Err(why) => {
                             self.log.push(format!("  {} fails: {why}", step.id));
                             failed.insert(step.id.clone());
                         }
-                        None => return,
                     }
                 }
             }
@@ -236,7 +293,7 @@ impl Site {
             }
             awaited = waiting;
             if (open.len(), awaited.len()) == before {
-                return;
+                return Some(done.len() == plan.steps.len());
             }
         }
     }
@@ -254,6 +311,7 @@ impl Site {
                 return Some(Err(format!("{}: {why}", resource.key())));
             }
             self.world.sound();
+            self.look_for_the_database();
             self.tick(1);
         }
         Some(Ok(()))

@@ -1,5 +1,5 @@
-//! Whole changes of a cluster's members without any host: founding, growing, shrinking, new disks, upgrades. At any moment a host may
-//! lose its power or the operator's program be killed; the next runs end what was begun, and all the time there is one etcd,
+//! Whole changes of a cluster's members without any host: founding, growing, shrinking, new disks, successors, other addresses,
+//! upgrades. At any moment a host may lose its power or the operator's program be killed; the next runs end what was begun, and all the time there is one etcd,
 //! and one database with every acknowledged write.
 
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
@@ -73,6 +73,8 @@ fn names(hosts: &[u8]) -> Vec<String> {
 const STAGES: [&[u8]; 5] = [&[1], &[1, 2, 3], &[1, 2, 3, 4, 5], &[3, 4, 5], &[3, 4, 5]];
 
 const LEAVING: [&str; 2] = ["n1", "n2"];
+/// By which each of them leaves.
+const MOVES: usize = 3;
 
 fn next(mut site: Site, kind: Kind, stage: usize, strikes: &[Strike]) -> Site {
     match stage {
@@ -83,11 +85,14 @@ fn next(mut site: Site, kind: Kind, stage: usize, strikes: &[Strike]) -> Site {
     bring(site, kind, stage, strikes)
 }
 
-fn bring(mut site: Site, kind: Kind, stage: usize, strikes: &[Strike]) -> Site {
-    let hosts = STAGES[stage];
-    site.log = vec![format!("{kind:?}, stage {stage}, {strikes:?}")];
+fn bring(site: Site, kind: Kind, stage: usize, strikes: &[Strike]) -> Site {
+    bring_to(site, kind, (&file(kind, STAGES[stage]), STAGES[stage]), strikes)
+}
+
+fn bring_to(mut site: Site, kind: Kind, (text, hosts): (&str, &[u8]), strikes: &[Strike]) -> Site {
+    site.log = vec![format!("{kind:?}, {hosts:?}, {strikes:?}")];
     site.longest = 0;
-    site.bring(&file(kind, hosts), strikes);
+    site.bring(text, strikes);
     assert_eq!(voters(&site), names(hosts), "{}", site.log.join("\n"));
     let all = vec![Some(site.database.acknowledged); with_data(kind, hosts).len()];
     assert_eq!(site.copies(), all, "{}", site.log.join("\n"));
@@ -144,7 +149,7 @@ fn a_replicated_database_is_founded_once_through_any_one_loss() {
 fn a_removal_is_ended_after_any_one_loss_at_any_moment() {
     for kind in [Kind::EtcdAlone, Kind::Galera, Kind::Replication] {
         let grown = (0..3).fold(Site::default(), |site, stage| next(site, kind, stage, &[]));
-        for moment in 1..=2 * LEAVING.len() {
+        for moment in 1..=MOVES * LEAVING.len() {
             for strike in (0..STAGES[2].len()).map(|host| Strike::Host(host, moment)).chain([Strike::Operator(moment)])
             {
                 let mut site = grown.clone();
@@ -156,9 +161,76 @@ fn a_removal_is_ended_after_any_one_loss_at_any_moment() {
     }
 }
 
+fn three(kind: Kind, struck_in: &'static [&'static str]) -> Site {
+    (0..2).fold(Site::struck_in(struck_in), |site, stage| next(site, kind, stage, &[]))
+}
+
+/// n4 has the place of n1, which has founded everything.
+const SUCCEEDED: &[u8] = &[2, 3, 4];
+const WITH_DATA: &[&str] = &["etcd", "galera", "replication"];
+
+/// Every moment of one host's removal, whatever the seed.
+fn strikes_of_removal(hosts: usize) -> impl Iterator<Item = Strike> {
+    (1..=MOVES).flat_map(move |moment| {
+        (0..hosts).map(move |host| Strike::Host(host, moment)).chain([Strike::Operator(moment)])
+    })
+}
+
+#[test]
+fn a_successor_joins_before_its_host_leaves_through_any_one_loss() {
+    for kind in [Kind::Galera, Kind::Replication] {
+        let (site, after) = (three(kind, WITH_DATA), file(kind, SUCCEEDED));
+        let (both, _) = planner::leave::with_successors(&file(kind, STAGES[1]), &after).unwrap();
+        let join = |strikes: &[Strike]| bring_to(site.clone(), kind, (&both, &[1, 2, 3, 4]), strikes);
+        let joined = join(&[]);
+        for strike in strikes(joined.longest, 4, 5) {
+            join(&[strike]);
+        }
+        for strike in strikes_of_removal(4) {
+            let mut site = joined.clone();
+            site.remove(&both, &["n1"], strike);
+            bring_to(site, kind, (&after, SUCCEEDED), &[]);
+        }
+    }
+}
+
+#[test]
+fn a_lost_host_is_replaced_through_any_other_loss() {
+    for kind in [Kind::Galera, Kind::Replication] {
+        let (mut site, before, after) = (three(kind, WITH_DATA), file(kind, STAGES[1]), file(kind, SUCCEEDED));
+        site.lose(&before, "n1");
+        let replace = |removal: Strike, join: &[Strike]| {
+            let mut site = site.clone();
+            site.remove(&before, &["n1"], removal);
+            bring_to(site, kind, (&after, SUCCEEDED), join)
+        };
+        for strike in strikes_of_removal(STAGES[1].len()) {
+            replace(strike, &[]);
+        }
+        for strike in strikes(replace(Strike::Nothing, &[]).longest, SUCCEEDED.len(), 5) {
+            replace(Strike::Nothing, &[strike]);
+        }
+    }
+}
+
+#[test]
+fn no_name_leads_to_nobody_while_an_address_moves_through_any_one_loss() {
+    for kind in [Kind::Galera, Kind::Replication] {
+        let (site, moved) = (three(kind, &[]), file(kind, STAGES[1]).replace("10.0.0.101", "10.0.0.111"));
+        let moves = |site: &Site, strikes: &[Strike]| bring_to(site.clone(), kind, (&moved, STAGES[1]), strikes);
+        for strike in strikes(moves(&site, &[]).longest, STAGES[1].len(), 5) {
+            let site = moves(&site, &[strike]);
+            assert_eq!(site.astray, 0, "{}", site.log.join("\n"));
+        }
+        let mut hasty = site;
+        hasty.at_once = true;
+        assert_ne!(moves(&hasty, &[]).astray, 0, "{kind:?}: without the time between one would");
+    }
+}
+
 /// Three hosts whose package source has newer engines.
 fn before_an_upgrade(kind: Kind) -> Site {
-    let mut site = (0..2).fold(Site::default(), |site, stage| next(site, kind, stage, &[]));
+    let mut site = three(kind, &[]);
     // Those of the single host.
     (site.offered, site.guard.outages) = (1, 0);
     site

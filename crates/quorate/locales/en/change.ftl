@@ -1,7 +1,7 @@
 ## What the file changes in a cluster that stands, and cannot be done
 
 change-remove = remove
-note-preflight-host-left = part of the cluster, but no longer in the file: { $hosts }. It would keep running and take virtual IPs. `quorate node remove` takes hosts out of the cluster, also with this file; or put them back
+note-preflight-host-left = part of the cluster, but no longer in the file: { $hosts }. If that is meant, `quorate apply --remove-hosts` takes it out, or `quorate node remove --lost` where it is gone for good; otherwise put it back
 note-preflight-newcomer-silent = this host is new in the file, and could not be reached at { $address }: correct its address, switch it on, or leave it out of the file for now
 note-preflight-engine-exchanged = the database runs as { $was ->
     [mariadb] a single server
@@ -60,14 +60,21 @@ note-settling = waiting at most { $seconds } s until everything works{ $host ->
 
 node-remove = { $hosts } will leave the cluster: what is led there passes to other hosts, then everything that `apply` made there is stopped and removed. Data of the database and shared files stay on its disk.
 node-remove-lost = { $hosts } will count as lost for good. Make sure that it is never switched on again as it is: it would still take itself for a part of the cluster, and might answer at its addresses. Wipe it first.
-node-successor = { $host } ({ $address }) takes its place.
+node-successor = Then { $host } ({ $address }) joins.
+node-successor-first = { $host } ({ $address }) joins first, and { $former } leaves after it.
+node-after-that = After that:
+node-leaves = { $host } is a member no longer of: { $groups }.
+node-successor-copies = Then { $host } gets its copy of the database, which has no room for one more host before.
+node-authorities-stay = The certificate authorities stay, since clients outside the cluster trust their root. A copy of the disks keeps valid certificates until `quorate secret rotate --authorities`.
+note-node-not-joined = the successor has not joined completely, so { $hosts } stays for now. Run the same command again to go on
+note-replacement-not-ended = { $successor } was to replace { $host }, which is still there. To go on: `quorate node replace { $host } { $successor }={ $address }`, or `quorate apply --remove-hosts` with a file that no longer names { $host }
 node-lost-then = Then the certificate authorities are replaced on all hosts, and the servers that trust them restart, one at a time (`--keep-authorities` leaves them).
 node-remove-refused = Without { $hosts } the cluster file would be wrong, as said below. Put a new host in the place of one with `quorate node replace HOST NAME=ADDRESS`, or name all that are to leave at once: `quorate node remove HOST,HOST`. Add `--lost` where they are gone for good.
 node-removed = The hosts have left. The others are now told to do without them.
 node-keys-deleted = The keys of { $hosts } were deleted there. If copies of its disks exist, such as snapshots of a virtual machine, `quorate secret rotate --authorities` makes them worthless.
 node-ok-to-stop = { $hosts } can be switched off now: everything that works goes on.
 note-remove-begins = { $host } leaves
-note-remove-host-silent = { $host } cannot be reached. Switch it on, so that it can hand over and stop; if it is gone for good, use `--lost`
+note-remove-host-silent = { $host } cannot be reached. Switch it on, so that it can hand over and stop; if it is gone for good, use `node remove` or `node replace` with `--lost`
 note-remove-host-serves = { $host } is not lost: { $witness } still reaches its { $component }, which would take writes that its successor never gets. Nothing was changed. Switch { $host } off and run this again; or mend its SSH and leave out `--lost`
 note-remove-host-answers = { $host } can be reached, so nothing is lost: leave out `--lost`, and it hands over what it has before it stops
 note-remove-to-single = one database host would be left, and neither Galera nor replication becomes a single server again. Nothing was changed. Let another host take the place (`quorate node replace`), or dump and load the data: see "Another kind of database" in docs/changing.md
@@ -124,6 +131,7 @@ note-maintenance-still-leads = { $host } still has: { $what }. No other host can
 note-drain-nobody-left = no host would be left to take over, so nothing was changed
 note-maintenance-yields = others have what this host could lead, for it is in maintenance
 note-host-maintenance = { $host } is in maintenance since { $since }, by { $by }: it leads nothing, and alerts about missing members wait. When it is back: `quorate maintenance exit { $host }`
+note-db-switchover-to = there is no file { $host }. The new primary is named with `--to { $host }`
 note-db-successor-rests = { $host } is in maintenance or drained, so it takes no writes; nothing was changed. Name another host with --to, or first run `quorate { $ends } { $host }`
 maintenance-ended-too = { $hosts } was in maintenance, which has ended with this: alerts count it again, and restarts elsewhere may rely on it.
 stop-has-backups = The backups are in a directory on { $host }: while it is off, none can be made or restored.
@@ -133,6 +141,8 @@ note-host-drained = { $host } is drained since { $since }, by { $by }: it leads 
 
 upgrade-looking = Looking for newer versions on all hosts
 upgrade-newest = The engines are the newest that the hosts' package sources offer.
+upgrade-image-same = The hosts have the engines of this image already. `quorate engines build` makes a newer one.
+note-upgrade-image-whole = all engines of an image go to all hosts together: leave out `--engine` and `--hosts`
 upgrade-backup = A backup before anything is changed
 upgrade-no-reboot = No host needs a reboot.
 upgrade-wants-reboot = { $host } needs a reboot: { $why }
@@ -142,7 +152,7 @@ reboot-ends-maintenance = { $host } is in maintenance or drained: that ends when
 note-upgrade-no-such-engine = this cluster does not run { $engine }; it has { $known }
 reboot-begun = { $host } reboots
 reboot-done = { $host } is back, and everything works.
-note-upgrade-of-image = this cluster has its engines from an image: make a newer one with `quorate engines build`, then run `quorate apply --engines IMAGE`. For reboots: `quorate upgrade --reboot`
+note-upgrade-of-image = this cluster has its engines from an image: make a newer one with `quorate engines build`, then run `quorate upgrade --engines IMAGE`. For reboots: `quorate upgrade --reboot`
 note-upgrade-no-source = { $host } cannot fetch its package lists, so nobody knows which versions are newer; nothing was changed. Check /etc/apt and the way to its sources: { $error }
 note-upgrade-unsaved = no backup is made first, for the file asks for none
 note-upgrade-unfinished = not all hosts have the newer engines; the versions work together. Correct what is reported above, then run `quorate upgrade` again

@@ -29,13 +29,16 @@ authority-replace = Step 2 of 3: all certificates are reissued
 authority-forget = Step 3 of 3: the old authorities are accepted no longer
 authority-replaced = The authorities are replaced. No certificate of the former ones is accepted any more. The new root's key is in the state directory: keep a copy of `root-ca.key` out of reach.
 note-authority-unfinished = the authorities are not replaced yet: certificates from before are still accepted, and the cluster works with both. `quorate secret rotate --authorities` goes on from there, once all hosts can be reached
+authority-pauses = A database or an etcd that runs on one host alone is down during its restarts.
+authority-locks = The bricks restart for new authorities: file locks on the shared storage are lost.
+authority-outside = Clients outside the cluster that trust `root-ca.crt` refuse its servers until they have the new one.
 authority-stopping = No further step is begun.
-note-authority-owed = Certificates of the lost { $hosts } are still accepted: keep it off until `quorate secret rotate --authorities` has run.
+note-authority-owed = Certificates of { $hosts } count until the authorities are replaced (`quorate secret rotate --authorities`). A lost host must stay off until then.
 note-authority-foreign-member = the authorities were not replaced any further, for the database has a member that the file does not name (look at { $addresses }). It has a vote until it is shut out, so the restarts would cost the quorum. Switch it off, block its address, or run `quorate node clean NAME=ADDRESS`; then `quorate secret rotate --authorities` again
 note-authority-under-way = The authorities that issue certificates are being replaced; `quorate secret rotate --authorities` does the rest if nobody is at it.
 note-authority-needs-all = the authorities can only be replaced while all hosts can be reached, and { $hosts } cannot: afterwards the others would refuse it. Bring it back, or take it out of the cluster, then run `quorate secret rotate --authorities`
 note-authority-expiring = the authority that issues certificates comes to its end, and the root's key is not on this machine: run `apply` where `root-ca.key` is, or replace both with `quorate secret rotate --authorities`
-node-lost-certificates = Whoever has { $hosts } has its certificates, so the authorities are replaced now. The servers that trust them restart, one at a time.
+node-lost-certificates = Whoever has the disks of { $hosts }, or a copy, has its certificates, so the authorities are replaced now. The servers that trust them restart, one at a time.
 
 ## Snapshots of etcd
 

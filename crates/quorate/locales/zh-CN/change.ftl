@@ -1,7 +1,7 @@
 ## 文件对运行中的集群提出、但无法完成的改动
 
 change-remove = 移除
-note-preflight-host-left = { $hosts } 属于该集群，但文件中已没有它：它会继续运行，并可能抢占虚拟 IP。`quorate node remove` 可将它移出集群，也可直接使用当前文件；或者把它写回文件
+note-preflight-host-left = { $hosts } 属于该集群，但文件中已没有它。若确实如此，`quorate apply --remove-hosts` 会将它移出；它已永久丢失时请用 `quorate node remove --lost`；否则请把它写回文件
 note-preflight-newcomer-silent = 该主机是文件中新增的，但无法通过 { $address } 连接：请更正地址、开机，或先不写入文件
 note-preflight-engine-exchanged = 数据库目前为{ $was ->
     [mariadb] 单台服务器
@@ -57,14 +57,21 @@ note-settling = 最多等待 { $seconds } 秒，直到一切正常{ $host ->
 
 node-remove = { $hosts } 将离开集群：由它主导的服务先移交给其他主机，然后停止并移除 `apply` 在其上创建的全部内容。数据库的数据和共享文件保留在磁盘上。
 node-remove-lost = { $hosts } 将被视为永久丢失。请确保它不会再以现有状态开机：它仍会认为自己属于集群，并可能在其地址上应答。请先清空它。
-node-successor = { $host }（{ $address }）接替它的工作。
+node-successor = 随后 { $host }（{ $address }）加入。
+node-successor-first = { $host }（{ $address }）先加入，之后 { $former } 离开。
+node-after-that = 之后：
+node-leaves = { $host } 不再是以下各组的成员：{ $groups }。
+node-successor-copies = 随后 { $host } 复制数据库；在此之前数据库容不下更多主机。
+node-authorities-stay = 证书颁发机构保持不变，因为集群之外的客户端信任它的根证书。在运行 `quorate secret rotate --authorities` 之前，磁盘副本中的证书仍然有效。
+note-node-not-joined = 接替的主机尚未完全加入，因此 { $hosts } 暂时保留。再次运行同一条命令即可继续
+note-replacement-not-ended = { $successor } 本应接替 { $host }，而后者仍在集群中。要继续：`quorate node replace { $host } { $successor }={ $address }`，或用已不含 { $host } 的文件运行 `quorate apply --remove-hosts`
 node-lost-then = 随后在所有主机上更换证书颁发机构，信任它们的服务器逐台重启（`--keep-authorities` 则不更换）。
 node-remove-refused = 去掉 { $hosts } 之后集群文件会有错误，见下文。可以用 `quorate node replace 主机 名称=地址` 换上新主机，或一次指明所有要离开的主机：`quorate node remove 主机,主机`。主机已永久丢失时加上 `--lost`。
 node-removed = 主机已离开。现在通知其余主机不再依赖它们。
 node-keys-deleted = { $hosts } 上的密钥已删除。如果它的磁盘还有副本（例如虚拟机快照），`quorate secret rotate --authorities` 可以让这些副本失效。
 node-ok-to-stop = 现在可以关闭 { $hosts }：目前正常的一切都会继续。
 note-remove-begins = { $host } 正在离开
-note-remove-host-silent = 无法连接 { $host }。请开机，以便它移交并停止；如果它已永久丢失，请使用 `--lost`
+note-remove-host-silent = 无法连接 { $host }。请开机，以便它移交并停止；如果它已永久丢失，请使用带 `--lost` 的 `node remove` 或 `node replace`
 note-remove-host-serves = { $host } 并未丢失：{ $witness } 仍能连上它的 { $component }，写到那里的内容其继任者将永远得不到。未做任何更改。请关闭 { $host } 后重新运行；或修复它的 SSH 并去掉 `--lost`
 note-remove-host-answers = { $host } 可以连接，并未丢失：请去掉 `--lost`，它会先移交再停止
 note-remove-to-single = 将只剩一台数据库主机，而 Galera 和主从复制都不能变回单台服务器。未做任何改动。请用另一台主机接替（`quorate node replace`），或者导出再导入数据：见 docs/zh-CN/changing.md 的“更换数据库方式”
@@ -121,6 +128,7 @@ note-maintenance-still-leads = { $host } 仍在承担：{ $what }。目前没有
 note-drain-nobody-left = 没有剩余主机可以接管，因此未做任何更改
 note-maintenance-yields = 本机处于维护状态，它可以主导的工作由其他主机承担
 note-host-maintenance = { $host } 自 { $since } 起处于维护状态（{ $by }）：它不主导任何工作，成员缺失的告警暂停。恢复后请运行：`quorate maintenance exit { $host }`
+note-db-switchover-to = 没有名为 { $host } 的文件。新的主库请用 `--to { $host }` 指定
 note-db-successor-rests = { $host } 正在维护或已排空，因此不接受写入；未做任何更改。请用 --to 指定另一台主机，或先运行 `quorate { $ends } { $host }`
 maintenance-ended-too = { $hosts } 原本处于维护状态，现已一并结束：告警会重新计入它，其他主机的重启也可能依赖它。
 stop-has-backups = 备份存放在 { $host } 的目录中：它关机期间，无法备份，也无法恢复。
@@ -130,6 +138,8 @@ note-host-drained = { $host } 自 { $since } 起已排空（{ $by }）：它不�
 
 upgrade-looking = 正在所有主机上查找新版本
 upgrade-newest = 引擎已是各主机软件源提供的最新版本。
+upgrade-image-same = 各主机已在使用该镜像中的引擎。`quorate engines build` 可制作更新的镜像。
+note-upgrade-image-whole = 镜像中的引擎只能一起换到所有主机上：请去掉 `--engine` 和 `--hosts`
 upgrade-backup = 在改动之前先备份
 upgrade-no-reboot = 没有主机需要重启。
 upgrade-wants-reboot = { $host } 需要重启：{ $why }
@@ -139,7 +149,7 @@ reboot-ends-maintenance = { $host } 正在维护或已排空：它重启完成�
 note-upgrade-no-such-engine = 本集群没有运行 { $engine }；它有 { $known }
 reboot-begun = { $host } 正在重启
 reboot-done = { $host } 已恢复，一切正常。
-note-upgrade-of-image = 本集群的引擎来自镜像：请用 `quorate engines build` 制作更新的镜像，再运行 `quorate apply --engines 镜像`。只需重启时：`quorate upgrade --reboot`
+note-upgrade-of-image = 本集群的引擎来自镜像：请用 `quorate engines build` 制作更新的镜像，再运行 `quorate upgrade --engines 镜像`。只需重启时：`quorate upgrade --reboot`
 note-upgrade-no-source = { $host } 无法获取软件包列表，因此不知道有哪些新版本；没有改动任何内容。请检查 /etc/apt 以及到软件源的网络：{ $error }
 note-upgrade-unsaved = 文件没有要求备份，因此升级前不会备份
 note-upgrade-unfinished = 并非所有主机都已换用新引擎；各版本可以共同工作。请先处理上面报告的问题，再运行 `quorate upgrade`

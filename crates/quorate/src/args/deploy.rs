@@ -68,6 +68,12 @@ pub struct SelectArgs {
     pub numbers: Option<String>,
 }
 
+impl SelectArgs {
+    pub fn is_empty(&self) -> bool {
+        self.only.is_empty() && self.except.is_empty() && self.numbers.is_none()
+    }
+}
+
 #[derive(Debug, Args)]
 pub struct PlanArgs {
     #[command(flatten)]
@@ -90,6 +96,9 @@ pub struct PlanArgs {
     /// The file is based on this configuration revision of the cluster
     #[arg(long, value_name = "N")]
     pub from_generation: Option<u64>,
+    /// Hosts that the file no longer names are meant to leave the cluster
+    #[arg(long, conflicts_with_all = ["output", "json", "only", "except", "numbers", "recover_with"])]
+    pub remove_hosts: bool,
     /// Print JSON
     #[arg(long)]
     pub json: bool,
@@ -126,6 +135,12 @@ pub struct ApplyArgs {
     /// Take no snapshot before Kubernetes goes to its next minor version
     #[arg(long)]
     pub no_backup: bool,
+    /// Hosts that the file no longer names are meant to leave the cluster
+    #[arg(long, conflicts_with_all = ["plan", "json", "only", "except", "numbers", "recover_with", "from"])]
+    pub remove_hosts: bool,
+    /// With --remove-hosts: leave the authorities as they are; the certificates of those hosts go on being accepted
+    #[arg(long, requires = "remove_hosts")]
+    pub keep_authorities: bool,
     /// Print JSON
     #[arg(long)]
     pub json: bool,

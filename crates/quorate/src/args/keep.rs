@@ -139,6 +139,9 @@ pub struct UpgradeArgs {
     /// Only on these hosts, such as node1,node2; the reboots too
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub hosts: Option<Listed>,
+    /// Take the newer engines from this image, in the place of the one that the file names
+    #[arg(long, value_name = "IMAGE")]
+    pub engines: Option<std::path::PathBuf>,
     /// Reboot the hosts that run an older kernel or C library than they have
     #[arg(long)]
     pub reboot: bool,
@@ -257,8 +260,8 @@ pub struct GoingArgs {
     /// Delete etcd's data there as well; without it, data stay on the hosts
     #[arg(long)]
     pub delete_data: bool,
-    /// With --lost: leave the authorities as they are; the certificates of lost hosts go on being accepted
-    #[arg(long, requires = "lost")]
+    /// Leave the authorities as they are; the certificates of these hosts go on being accepted
+    #[arg(long)]
     pub keep_authorities: bool,
     /// Do not ask
     #[arg(long, short)]

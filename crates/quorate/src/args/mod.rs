@@ -43,7 +43,7 @@ pub enum Command {
     Apply(ApplyArgs),
     /// Take hosts into the cluster, and out of it
     Node(NodeArgs),
-    /// Bring newer engines from the hosts' package sources, and reboot hosts that need it, one after another
+    /// Bring newer engines from the hosts' package sources or an image, and reboot hosts that need it, one after another
     Upgrade(UpgradeArgs),
     /// Keep hosts free of what others can do while somebody works on them
     Maintenance(MaintenanceArgs),

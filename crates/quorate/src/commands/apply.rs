@@ -20,6 +20,7 @@ use wire::Note;
 use wire::message::Hold;
 
 use crate::args::{ApplyArgs, FileArgs, SelectArgs};
+use crate::commands::leave;
 use crate::context::{self, Context};
 use crate::failure::Failure;
 use crate::interrupt::Interrupt;
@@ -42,7 +43,13 @@ pub struct Aim {
 
 pub fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let (file, json) = (args.file.file.clone(), args.json);
-    let Some(report) = carry_out(args, Aim::default(), texts)? else { return Ok(ExitCode::from(exit::INTERRUPTED)) };
+    let report = match carry_out(args.clone(), Aim::default(), texts) {
+        Err(refusal) if args.remove_hosts && leave::is_all_that_lacks(&refusal) => {
+            return leave::by_file(args, refusal, texts);
+        }
+        other => other?,
+    };
+    let Some(report) = report else { return Ok(ExitCode::from(exit::INTERRUPTED)) };
     if !json && report.complete() && !report.outcomes.is_empty() {
         render::next::step("next-apply", &file, texts);
         if report.generation == 1
@@ -83,7 +90,11 @@ pub fn recovered(host: Option<&str>, cluster: &Cluster) -> Result<Option<HostNam
 
 /// Brings the hosts to the file, and shows what became of it. `None`: Ctrl-C came before anything was changed.
 pub fn carry_out(args: ApplyArgs, aim: Aim, texts: &Texts) -> Result<Option<Report>, Failure> {
-    let context = Context::load(&args.file.file, texts)?;
+    bring_to(&Context::load(&args.file.file, texts)?, args, aim, texts)
+}
+
+/// The same for a file that need not be the saved one.
+pub fn bring_to(context: &Context, args: ApplyArgs, aim: Aim, texts: &Texts) -> Result<Option<Report>, Failure> {
     if let Some(note) = later(&context.cluster, texts) {
         return Err(Failure::note(exit::FAILED, note));
     }
@@ -166,7 +177,7 @@ pub fn carry_out(args: ApplyArgs, aim: Aim, texts: &Texts) -> Result<Option<Repo
     } else {
         render::report::show(&report, &told.borrow(), texts);
     }
-    commands::bootstrap::after_run(&context, &args.file, &report, texts);
+    commands::bootstrap::after_run(context, &args.file, &report, texts);
     Ok(Some(report))
 }
 
@@ -184,6 +195,8 @@ pub fn of_file(file: FileArgs, yes: bool) -> ApplyArgs {
         engines: None,
         from: None,
         no_backup: false,
+        remove_hosts: false,
+        keep_authorities: false,
         json: false,
         hold_at: None,
     }

@@ -16,6 +16,7 @@ pub mod handover;
 pub mod init;
 pub mod kubeconfig;
 pub mod lab;
+pub mod leave;
 pub mod maintenance;
 pub mod node;
 pub mod notify;

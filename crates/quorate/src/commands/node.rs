@@ -1,27 +1,21 @@
 //! `quorate node`: hosts that come into the cluster and leave it.
 //!
-//! The cluster file is changed in place. Whoever changes it by hand gets the same: `apply` takes new hosts in, and `remove`
-//! takes out what the file names no longer.
+//! The cluster file is changed in place. Whoever changes it by hand gets the same from `apply`.
 
-use std::io::IsTerminal;
 use std::net::IpAddr;
 use std::path::Path;
 use std::process::ExitCode;
 
-use model::{Cluster, DatabaseMode, Host, HostName, Role};
-use planner::tolerance;
+use model::{Cluster, DatabaseMode, HostName, Role};
 use runner::keeps_out;
 use runner::maintenance::spare;
-use runner::remove::{Removal, keeps_its_group, possible, remove};
+use runner::remove::keeps_its_group;
 use ssh::Limits;
-use tokio::signal::unix::{SignalKind, signal};
-use tokio::sync::watch;
 use wire::Note;
 
 use crate::args::{FileArgs, GoingArgs, NodeAction, NodeArgs, RemoveArgs};
-use crate::commands::apply::{self, Aim};
-use crate::commands::{clean, engines, maintenance, plan, secret, status, upgrade};
-use crate::context::{self, Context, Who};
+use crate::commands::{clean, engines, leave, maintenance, plan, status, upgrade};
+use crate::context::Context;
 use crate::failure::Failure;
 use crate::render::WARN;
 use crate::render::file::Refused;
@@ -97,11 +91,11 @@ fn add(hosts: &[String], roles: &[String], file: FileArgs, texts: &Texts) -> Res
 }
 
 /// `done`: what has happened on the hosts by now, for whoever has saved the file meanwhile.
-fn rewrite(path: &Path, former: &str, text: &str, done: &str) -> Result<(), Failure> {
+pub fn rewrite(path: &Path, former: &str, text: &str, done: &str) -> Result<(), Failure> {
     if files::replace(path, former, text)? { Ok(()) } else { Err(saved_meanwhile(path, done)) }
 }
 
-fn saved_meanwhile(path: &Path, done: &str) -> Failure {
+pub fn saved_meanwhile(path: &Path, done: &str) -> Failure {
     Failure::note(exit::FAILED, Note::new("node-file-changed").with("path", path.display()).with("done", done))
 }
 
@@ -163,7 +157,7 @@ fn take_out(args: RemoveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         eprintln!("{WARN}!{WARN:#} {}\n", texts.get("node-remove-refused", &[("hosts", names.join(","))]));
         return Err(refused);
     }
-    go(context, &names, &text, args.going, || Ok(()), texts)
+    leave::by_name(context, &names, text, args.going, || Ok(()), texts)
 }
 
 fn replace(host: &str, successor: &str, going: GoingArgs, texts: &Texts) -> Result<ExitCode, Failure> {
@@ -200,119 +194,7 @@ fn replace(host: &str, successor: &str, going: GoingArgs, texts: &Texts) -> Resu
         drop((fleet, runtime));
         Ok(equipped?)
     };
-    go(context, &[host], &text, going, equip, texts)
-}
-
-/// Takes hosts out of the cluster, and brings the others to the file without them. `first` comes after the question, before
-/// anybody leaves.
-fn go(
-    context: Context,
-    names: &[&str],
-    text: &str,
-    going: GoingArgs,
-    first: impl FnOnce() -> Result<(), Failure>,
-    texts: &Texts,
-) -> Result<ExitCode, Failure> {
-    let path = going.file.file.clone();
-    let after = checked(&path, text, texts)?;
-    let former = context.text.clone();
-    let leaving: Vec<HostName> = names.iter().map(|name| HostName::from(*name)).collect();
-    let written: Vec<_> = leaving.iter().filter_map(|name| Some(context.cluster.host(name)?.address)).collect();
-
-    // Where a lost host was, another machine may answer: it is none of the cluster's, and nothing is sent to it.
-    let who = if going.lost { Who::Any } else { Who::All };
-    let (context, runtime, mut fleet) = running::connect_to(who, context, &going.file, Limits::default(), texts)?;
-    let before = &context.cluster;
-    let applied = |host: &Host| leaving.contains(&host.name) || written.contains(&host.address);
-    if written.len() == leaving.len() && !before.hosts.iter().any(applied) {
-        rewrite(&path, &former, text, "nothing")?;
-        println!("{}", texts.get("node-never-applied", &[("hosts", names.join(", "))]));
-        return Ok(ExitCode::SUCCESS);
-    }
-    known(before, &leaving)?;
-    let refuses = |(host, note): &(&HostName, &Note)| note.code == "host-refuses" && !leaving.contains(host);
-    if let Some((_, note)) = fleet.absent.iter().find(refuses) {
-        return Err(Failure::note(exit::FAILED, note.clone()));
-    }
-    let stays = |host: &&Host| after.hosts.iter().any(|h| h.name == host.name || h.address == host.address);
-    let also = before.hosts.iter().filter(|h| !stays(h) && !leaving.contains(&h.name));
-    let also: Vec<_> = also.map(|h| h.name.as_str()).collect();
-    if !also.is_empty() {
-        let all = [names, also.as_slice()].concat().join(",");
-        let note = Note::new("node-also-left").with("hosts", also.join(", ")).with("all", all);
-        return Err(Failure::note(exit::USAGE, note));
-    }
-    let (lost, delete_data, distrusted) = (going.lost, going.delete_data, going.lost && !going.keep_authorities);
-    let removal = Removal { before, after: &after, hosts: &leaving, lost, distrusted, delete_data };
-    let facts = runtime.block_on(possible(&removal, &mut fleet))?;
-    let question = if going.lost { "node-remove-lost" } else { "node-remove" };
-    println!("{}", texts.get(question, &[("hosts", names.join(", "))]));
-    let new: Vec<_> = after.hosts.iter().filter(|h| before.host(&h.name).is_none()).collect();
-    for host in &new {
-        let arguments = [("host", host.name.to_string()), ("address", host.address.to_string())];
-        println!("{}", texts.get("node-successor", &arguments));
-    }
-    if let ([leaves], [_]) = (leaving.as_slice(), new.as_slice()) {
-        for note in tolerance::of_replacement(before, &after, leaves, &fleet.absent.keys().collect::<Vec<_>>()) {
-            println!("{WARN}!{WARN:#} {}", texts.note(&note));
-        }
-    }
-    if distrusted {
-        println!("{}", texts.plain("node-lost-then"));
-        secret::warn_of_kubernetes(before, texts);
-    }
-    plan::survives(Some(before), &after, texts)?;
-    let agreed = going.yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("apply-question")));
-    if !agreed {
-        return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
-    }
-    if path.is_file() && files::cluster(&path)? != former {
-        return Err(saved_meanwhile(&path, "nothing"));
-    }
-    first()?;
-    let (stopper, stop) = watch::channel(false);
-    let listening = runtime.spawn(until_ctrl_c(stopper, texts.plain("node-remove-stopping")));
-    let tell = |note: Note| println!("{}", texts.note(&note));
-    let removed = runtime.block_on(remove(&removal, &mut fleet, &facts, context::holder(), &stop, tell));
-    listening.abort();
-    removed?;
-    drop((fleet, runtime));
-
-    if text != former {
-        rewrite(&path, &former, text, "left")?;
-    }
-    if *stop.borrow() {
-        return Err(Failure::note(exit::INTERRUPTED, Note::new("remove-then-apply").with("hosts", names.join(", "))));
-    }
-    println!("{}", texts.plain("node-removed"));
-    let file = going.file.clone();
-    let Some(report) = apply::carry_out(apply::of_file(going.file, true), Aim::default(), texts)? else {
-        return Ok(ExitCode::from(exit::INTERRUPTED));
-    };
-    if !going.lost {
-        println!("{}", texts.get("node-keys-deleted", &[("hosts", names.join(", "))]));
-    }
-    if !distrusted {
-        return Ok(apply::ended(&report));
-    }
-    if !report.complete() {
-        return Err(Failure::note(exit::FAILED, Note::new("node-lost-then-rotate").with("hosts", names.join(", "))));
-    }
-    // Whoever has a lost host has its certificates.
-    println!("\n{}", texts.get("node-lost-certificates", &[("hosts", names.join(", "))]));
-    secret::replace_authorities(&file, true, texts)
-}
-
-/// The first Ctrl-C lets the host under way finish, the second leaves at once.
-pub async fn until_ctrl_c(stop: watch::Sender<bool>, said: String) {
-    let Ok(mut signals) = signal(SignalKind::interrupt()) else { return };
-    while signals.recv().await.is_some() {
-        if *stop.borrow() {
-            std::process::exit(i32::from(exit::INTERRUPTED));
-        }
-        eprintln!("{said}");
-        let _ = stop.send(true);
-    }
+    leave::by_name(context, &[host], text, going, equip, texts)
 }
 
 fn by_hand(path: &Path) -> Failure {
@@ -320,7 +202,7 @@ fn by_hand(path: &Path) -> Failure {
 }
 
 /// The file as it would be, or what would be wrong with it: then it is left as it is.
-fn checked(path: &Path, text: &str, texts: &Texts) -> Result<Cluster, Failure> {
+pub fn checked(path: &Path, text: &str, texts: &Texts) -> Result<Cluster, Failure> {
     let shown = || texts.get("node-file-then", &[("path", path.display().to_string())]);
     model::parse(text)
         .map_err(|problems| Failure::file(Refused { path: shown().into(), text: text.to_owned(), problems }))

@@ -10,6 +10,7 @@ use tokio::runtime::Runtime;
 
 use crate::args::{FileArgs, PlanArgs, SelectArgs};
 use crate::commands::apply::Aim;
+use crate::commands::leave;
 use crate::context::Context;
 use crate::failure::Failure;
 use crate::render::WARN;
@@ -30,7 +31,12 @@ pub fn survives(before: Option<&Cluster>, after: &Cluster, texts: &Texts) -> Res
 }
 
 pub fn run(args: &PlanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    show(&Context::load(&args.file.file, texts)?, args, texts)
+    let context = Context::load(&args.file.file, texts)?;
+    let whole = !args.json && args.output.is_none() && args.select.is_empty();
+    match show(&context, args, texts) {
+        Err(refusal) if whole && leave::is_all_that_lacks(&refusal) => leave::plan(context, args, refusal, texts),
+        other => other,
+    }
 }
 
 /// The plan for a file, which need not have been saved yet.
@@ -105,6 +111,7 @@ pub fn of_file(file: FileArgs, only: Vec<String>) -> PlanArgs {
         recover_with: None,
         output: None,
         from_generation: None,
+        remove_hosts: false,
         json: false,
     }
 }

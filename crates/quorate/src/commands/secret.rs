@@ -59,7 +59,11 @@ fn rotate(what: &RotateArgs, yes: bool, file: &FileArgs, texts: &Texts) -> Resul
         everywhere(Renew::BackupKey, yes, file, texts)?;
         println!("{}", texts.plain("secret-backup-key-rotated"));
     }
-    if what.authorities { replace_authorities(file, yes, texts) } else { Ok(ExitCode::SUCCESS) }
+    if !what.authorities {
+        return Ok(ExitCode::SUCCESS);
+    }
+    warn_of_restarts(&Context::load(&file.file, texts)?.cluster, texts);
+    replace_authorities(file, yes, texts)
 }
 
 /// Makes secrets anew that one run brings to all hosts.
@@ -114,6 +118,19 @@ fn no_foreign_member(file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
             Err(Failure::note(exit::FAILED, Note::new("authority-foreign-member").with("addresses", addresses)))
         }
         None => Ok(()),
+    }
+}
+
+/// What a new root costs beyond restarts that nobody notices.
+pub fn warn_of_restarts(cluster: &model::Cluster, texts: &Texts) {
+    let alone = cluster.database_members().len() == 1 || cluster.etcd_members().len() == 1;
+    let costs = [
+        (alone, "authority-pauses"),
+        (cluster.glusterfs().is_some_and(|volume| volume.tls), "authority-locks"),
+        (cluster.is_trusted_outside(), "authority-outside"),
+    ];
+    for (_, said) in costs.into_iter().filter(|(holds, _)| *holds) {
+        println!("{WARN}!{WARN:#} {}", texts.plain(said));
     }
 }
 

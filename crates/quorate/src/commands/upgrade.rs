@@ -1,4 +1,4 @@
-//! `quorate upgrade`: newer engines from the hosts' package sources, and reboots, on one host after another.
+//! `quorate upgrade`: newer engines from the hosts' package sources or an image, and reboots, on one host after another.
 
 use std::collections::BTreeSet;
 use std::io::IsTerminal;
@@ -34,13 +34,18 @@ const PAUSE: Duration = Duration::from_secs(2);
 pub fn run(args: UpgradeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let context = Context::load(&args.file.file, texts)?;
     let except = left_out(&context.cluster, &args)?;
-    running::is_applied(&context, &args.file, Limits::default(), texts)?;
-    let (from_image, wanting) = refresh(&context, &args.file, &except, texts)?;
-    if from_image && !args.reboot {
+    running::is_applied_but_for_engines(&context, &args.file, Limits::default(), texts)?;
+    let named = args.engines.is_some() || matches!(context.cluster.engines, Some(model::Engines::Image { .. }));
+    let (from_image, wanting) = refresh(&context, &args.file, (named, &except), texts)?;
+    if from_image && !named && !args.reboot {
         return Err(Failure::note(exit::USAGE, Note::new("upgrade-of-image")));
     }
-    if !from_image {
-        engines(&context, &args, except, texts)?;
+    let part = !(args.only.is_empty() && except.is_empty());
+    if named && part && !args.reboot {
+        return Err(Failure::note(exit::USAGE, Note::new("upgrade-image-whole")));
+    }
+    if !from_image || (named && !part) {
+        engines(&context, &args, (named, except), texts)?;
     }
     if wanting.is_empty() {
         println!("{}", texts.plain("upgrade-no-reboot"));
@@ -69,7 +74,7 @@ fn left_out(cluster: &model::Cluster, args: &UpgradeArgs) -> Result<Vec<String>,
 fn refresh(
     context: &Context,
     file: &FileArgs,
-    except: &[String],
+    (image_named, except): (bool, &[String]),
     texts: &Texts,
 ) -> Result<(bool, Vec<(HostName, String)>), Failure> {
     let (runtime, mut fleet) = context.connect(file, Limits::default(), texts)?;
@@ -77,7 +82,7 @@ fn refresh(
         let state = runner::status::kept(&mut fleet, LISTS).await.0;
         let state = state.ok_or_else(|| Failure::note(exit::FAILED, Note::new("state-none")))?;
         fleet.links.retain(|host, _| !except.iter().any(|name| name == host.as_str()));
-        let from_image = state.engines.is_some();
+        let from_image = image_named || state.engines.is_some();
         if !from_image {
             eprintln!("{}", texts.plain("upgrade-looking"));
         }
@@ -99,20 +104,27 @@ fn refresh(
     })
 }
 
-fn engines(context: &Context, args: &UpgradeArgs, except: Vec<String>, texts: &Texts) -> Result<(), Failure> {
-    let aim = Aim { upgrade: true, shown: true, ..Aim::default() };
+fn engines(
+    context: &Context,
+    args: &UpgradeArgs,
+    (image, except): (bool, Vec<String>),
+    texts: &Texts,
+) -> Result<(), Failure> {
+    let aim = Aim { upgrade: !image, shown: true, ..Aim::default() };
     let mut wanted = plan::of_file(args.file.clone(), meant(&context.cluster, &args.only)?);
     wanted.select.except = except;
+    wanted.engines.clone_from(&args.engines);
     let (_runtime, planned) = plan::make(context, &wanted, aim.clone(), texts)?;
     if planned.plan.is_empty() {
-        println!("{}", texts.plain("upgrade-newest"));
+        println!("{}", texts.plain(if image { "upgrade-image-same" } else { "upgrade-newest" }));
         return Ok(());
     }
     let warnings =
         upgrades(&context.cluster, &planned.plan).map_err(|(host, note)| runner::Error::AtHost { host, note })?;
     render::plan::show(&context.cluster, &planned.plan, false, texts);
     let unsaved = context.cluster.backups_to().is_none() && !args.no_backup;
-    for note in warnings.into_iter().chain(unsaved.then(|| Note::new("upgrade-unsaved"))) {
+    let warnings = warnings.into_iter().filter(|note| !planned.plan.remarks.contains(note));
+    for note in warnings.chain(unsaved.then(|| Note::new("upgrade-unsaved"))) {
         println!("{WARN}!{WARN:#} {}", texts.note(&note));
     }
     let agreed = args.yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("apply-question")));
@@ -123,7 +135,7 @@ fn engines(context: &Context, args: &UpgradeArgs, except: Vec<String>, texts: &T
         back_up(&context.cluster, &args.file, texts)?;
     }
     let mut applied = of_file(args.file.clone(), true);
-    applied.select = wanted.select;
+    (applied.select, applied.engines) = (wanted.select, wanted.engines);
     let report = carry_out(applied, aim, texts)?;
     if report.is_none_or(|report| !report.complete()) {
         return Err(Failure::note(exit::FAILED, Note::new("upgrade-unfinished")));

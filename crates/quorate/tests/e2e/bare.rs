@@ -149,7 +149,7 @@ fn a_live_database_moves_to_newer_engines() {
     writer.write(20, Duration::from_secs(20));
 
     demo.edit(old, new);
-    let under_way = demo.spawn(&["apply", "--yes"]);
+    let under_way = demo.spawn(&["upgrade", "--yes"]);
     eventually("a replica has the new version", Duration::from_secs(180), || {
         HOSTS.into_iter().any(|host| version(&demo, host) == "11.8.")
     });
@@ -178,9 +178,12 @@ fn a_live_database_moves_to_newer_engines() {
         });
     }
 
+    assert!(demo.run(&["upgrade", "--yes"]).expect(0).stdout.contains("this image already"));
     demo.edit(new, old);
-    let refused = demo.run(&["apply", "--yes"]);
-    assert!(refused.code != 0 && refused.stderr.contains("cannot go back"), "{}", refused.stderr);
+    for command in ["apply", "upgrade"] {
+        let refused = demo.run(&[command, "--yes"]);
+        assert!(refused.code != 0 && refused.stderr.contains("cannot go back"), "{}", refused.stderr);
+    }
     if proof() {
         drop(demo);
         galera_moves_from_packages_to(new);
@@ -190,7 +193,7 @@ fn a_live_database_moves_to_newer_engines() {
 fn galera_moves_from_packages_to(image: &str) {
     let demo = Demo::deployed("e2e-newer-galera");
     let writer = Writer::start(&demo);
-    let done = demo.run(&["apply", "--yes", "--engines", image]).expect(0);
+    let done = demo.run(&["upgrade", "--yes", "--engines", image]).expect(0);
     let said = [done.stdout, done.stderr].concat().split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(said.contains("cannot get a full copy") && said.contains("the older ones cannot read them"), "{said}");
     writer.write(20, Duration::from_secs(20));

@@ -32,7 +32,9 @@ impl Demo {
 /// New hosts come and those who founded the cluster leave, all but one.
 #[test]
 fn a_cluster_outlives_those_who_founded_it() {
-    cases([grows_and_shrinks as fn(), is_replaced_host_by_host], 1).into_iter().for_each(|case| case());
+    cases([grows_and_shrinks as fn(), is_replaced_host_by_host, is_replaced_in_the_file], 1)
+        .into_iter()
+        .for_each(|case| case());
 }
 
 /// A replicated database has three hosts at most, so others take their places.
@@ -41,7 +43,8 @@ fn is_replaced_host_by_host() {
     let writer = Writer::start(&demo);
     for (old, new) in [("node1", 4), ("node2", 5)] {
         let new = format!("node{new}={}1{new}", demo.prefix());
-        demo.run(&["node", "replace", old, &new, "--yes"]).expect(0);
+        let said = demo.run(&["node", "replace", old, &new, "--yes", "--keep-authorities"]).expect(0).stdout;
+        assert!(said.contains("joins first") && said.contains("gets its copy of the database"), "{said}");
         writer.write(20, Duration::from_secs(20));
         survives(&demo, "node3");
     }
@@ -52,6 +55,42 @@ fn is_replaced_host_by_host() {
     for host in ["node3", "node4", "node5"] {
         written.assert_on(&demo, host);
     }
+}
+
+/// Somebody writes another host in the place of the first one. The run is killed while that joins; etcd never has fewer than
+/// three members, and a copy of the old host's disks opens nothing afterwards.
+fn is_replaced_in_the_file() {
+    let demo = Demo::deployed_as("e2e-in-the-file", EXAMPLE, 4);
+    let writer = Writer::start(&demo);
+    demo.sh("node1", "cp -r /etc/quorate/etcd /root/copy");
+    let copy = "cd /root/copy && ETCDCTL_API=3 etcdctl --insecure-skip-tls-verify --cert member.crt --key member.key";
+    let opens = || demo.try_sh("node1", &format!("{copy} --endpoints https://{}12:2379 get any", demo.prefix())).0 == 0;
+    assert!(opens());
+    demo.edit("name: node1", "name: node4");
+    demo.edit(&format!("{}11", demo.prefix()), &format!("{}14", demo.prefix()));
+    let planned = demo.run(&["plan"]).expect(1);
+    assert!(planned.stderr.contains("--remove-hosts"), "{}", planned.stderr);
+    assert!(planned.stdout.contains("joins first, and node1 leaves after it"), "{}", planned.stderr);
+    assert!(!planned.stdout.contains("until its successor has joined"), "{}", planned.stdout);
+
+    let words = ["apply", "--yes", "--remove-hosts"];
+    let mut operator = demo.spawn(&words);
+    eventually("it is in etcd", Duration::from_secs(90), || demo.etcd_members("node2").len() == 4);
+    operator.kill().unwrap();
+    operator.wait().unwrap();
+    assert!(demo.run(&["status"]).stdout.contains("node4 was to replace node1"));
+    again(|| demo.run(&words));
+    let changes = demo.sh("node2", "journalctl -u etcd -o cat | grep -o 'promote member\\|removed member'");
+    assert_eq!(changes, "promote member\nremoved member\n");
+    assert_eq!(demo.etcd_members("node4"), ["node2", "node3", "node4"]);
+    assert_eq!(demo.galera("node4").1, "3");
+    assert!(!opens(), "its certificate is accepted");
+    demo.whole_again("all is healthy");
+    assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
+    writer.write(20, Duration::from_secs(20));
+    let written = writer.stop();
+    assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
+    written.assert_on(&demo, "node4");
 }
 
 fn grows_and_shrinks() {
@@ -81,7 +120,7 @@ fn grows_and_shrinks() {
     // What would cost a quorum is refused, and nothing is changed.
     let refused = demo.run(&["node", "remove", "node1,node2,node3", "--yes"]);
     assert_ne!(refused.code, 0, "{}", refused.stdout);
-    demo.run(&["node", "remove", "node1,node2", "--yes"]).expect(0);
+    demo.run(&["node", "remove", "node1,node2", "--yes", "--keep-authorities"]).expect(0);
     for host in ["node1", "node2"] {
         demo.sh(host, "! pgrep -x 'etcd|mariadbd|keepalived|haproxy|quorate' && test ! -e /etc/quorate");
     }

@@ -23,7 +23,7 @@ fn add_two(demo: &Demo, roles: &str) {
 
 /// Killed when etcd has let the first of them go.
 fn remove_with_a_kill(demo: &Demo, hosts: &str, witness: &str) {
-    let words = ["node", "remove", hosts, "--yes"];
+    let words = ["node", "remove", hosts, "--yes", "--keep-authorities"];
     let mut removing = demo.spawn(&words);
     eventually("the first host has left etcd", LIMIT, || {
         demo.try_sh(witness, "journalctl -b -u etcd -o cat | grep -q 'removed member'").0 == 0

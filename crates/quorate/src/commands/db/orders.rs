@@ -64,6 +64,10 @@ pub struct ReinitArgs {
 
 /// Hands the lead over to a host that has everything.
 pub fn switchover(args: &SwitchoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let path = &args.file.file;
+    if !path.exists() && path.extension().is_none() {
+        return Err(Failure::note(exit::USAGE, Note::new("db-switchover-to").with("host", path.display())));
+    }
     let mut connected = Connected::to(&args.file, texts)?;
     let successor = runner::database::successor(&connected.context.cluster, &connected.fleet, args.to.as_deref());
     let (from, to) = connected.runtime.block_on(successor).map_err(|note| Failure::note(exit::FAILED, note))?;

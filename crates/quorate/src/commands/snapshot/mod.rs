@@ -21,10 +21,10 @@ use wire::snapshot::{Of, SnapshotRequest};
 
 use super::apply::{self, Aim};
 use super::db::backup::Connected;
-use super::node::until_ctrl_c;
 use crate::args::{FileArgs, SnapshotAction};
 use crate::context::{self, Context};
 use crate::failure::Failure;
+use crate::interrupt::until_ctrl_c;
 use crate::render::WARN;
 use crate::text::Texts;
 use crate::{exit, render, running};
