@@ -98,7 +98,9 @@ fn replacing(text: &str, former: &str, successor: &str, without: Option<Role>) -
         Some(start..text.get(offset..)?.find('\n').map_or(text.len(), |end| offset + end))
     };
     let mut edits = Vec::new();
-    if host.replaces.is_none() {
+    if let Some(earlier) = &host.replaces {
+        edits.push((earlier.span.offset..earlier.span.offset + earlier.span.len, scalar(former)));
+    } else {
         let (name, former) = (host.name.span, scalar(former));
         let (line, end) = (line_of(name.offset)?, name.offset + name.len);
         let key = text.get(line.start..name.offset)?;

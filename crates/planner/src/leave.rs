@@ -1,11 +1,19 @@
 //! How hosts leave a cluster that runs: who joins before they go, and the moves by which each one goes.
 
-use components::Component;
+use components::{Component, Losses};
 use model::{Cluster, Host, HostName, Role};
 use wire::{Note, Resource};
 
+use crate::health::Snapshot;
+
 /// The refusal of a file that does without hosts which are still there.
 pub const NOT_IN_FILE: &str = "preflight-host-left";
+
+/// A successor stands beside its host; also the refusal of a file that does without it.
+pub const NOT_ENDED: &str = "replacement-not-ended";
+
+/// A host stays, for its successor is not there yet.
+pub const NOT_JOINED: &str = "node-not-joined";
 
 /// One thing that is done so that a host can go.
 #[derive(Clone, Debug, PartialEq)]
@@ -36,26 +44,49 @@ pub fn dropped<'c>(before: &'c Cluster, after: &Cluster) -> Vec<&'c Host> {
     before.hosts.iter().filter(|host| !stays(host)).collect()
 }
 
+/// The hosts of a file that the cluster has neither by name nor by address.
+pub fn added<'c>(before: &Cluster, after: &'c Cluster) -> Vec<&'c Host> {
+    dropped(after, before)
+}
+
 /// The components that keep data on a host.
 pub fn groups<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'static dyn Component> + 'c {
     components::on(cluster, host).filter(|component| component.data_unit().is_some())
 }
 
-/// Whether a successor runs this component beside the host that it replaces.
-pub fn stands_in(both: &Cluster, component: &dyn Component, former: &HostName) -> bool {
-    both.successor(former).is_some_and(|successor| component.hosts(both).iter().any(|h| h.name == successor.name))
-}
-
 /// The groups of a host in which its successor does not stand beside it.
 pub fn lacking(both: &Cluster, former: &HostName) -> Vec<&'static dyn Component> {
-    both.host(former).into_iter().flat_map(|host| groups(both, host)).filter(|c| !stands_in(both, *c, former)).collect()
+    let joins =
+        |c: &&dyn Component| both.successor(former).is_some_and(|new| c.hosts(both).iter().any(|h| h.name == new.name));
+    both.host(former).into_iter().flat_map(|host| groups(both, host)).filter(|c| !joins(c)).collect()
+}
+
+/// Whether everything of the last file can work with what its hosts do while they stand beside those that leave. It cannot where
+/// the file names such a host for something that nobody else does.
+pub fn covers(both: &Cluster, after: &Cluster) -> bool {
+    let rules = components::capabilities(both);
+    components::capabilities(after).into_iter().all(|(capability, rule)| {
+        let leaves: Vec<_> =
+            rules.iter().filter(|(c, _)| *c == capability).flat_map(|(_, rule)| rule.leaves()).collect();
+        rule.holds(Losses::AtOnce, &|leaf, host| leaves.contains(&(leaf, host)))
+    })
+}
+
+/// Refuses while a successor does not work in a group of the host that it is to replace.
+pub fn joined(seen: Snapshot<'_>, leaving: &[HostName]) -> Result<(), Note> {
+    for (former, new) in leaving.iter().filter_map(|former| Some((former, seen.cluster.successor(former)?))) {
+        if !seen.reports.contains_key(&new.name) || groups(seen.cluster, new).any(|c| !seen.up(c.id(), &new.name)) {
+            return Err(Note::new(NOT_JOINED).with("host", former).with("successor", &new.name));
+        }
+    }
+    Ok(())
 }
 
 /// The file between the `applied` one and the `next`: new hosts stand beside those whose place they take, so that no group
 /// has fewer members at any time. `None` where nobody has a successor, or a group has no room for one more.
 pub fn with_successors(applied: &str, next: &str) -> Option<(String, Cluster)> {
     let (before, after) = (model::parse(applied).ok()?, model::parse(next).ok()?);
-    let mut new = dropped(&after, &before);
+    let mut new = added(&before, &after);
     let mut both = None;
     for former in dropped(&before, &after) {
         let Some(at) = new.iter().position(|host| host.roles == former.roles) else { continue };
@@ -83,14 +114,8 @@ fn grows(before: &Cluster, both: &Cluster, former: &HostName) -> bool {
 
 /// Replacements that were begun.
 pub fn not_ended(cluster: &Cluster) -> impl Iterator<Item = Note> {
-    let note = |host: &Host| {
-        Some(
-            Note::new("replacement-not-ended")
-                .with("host", host.replaces.as_ref()?)
-                .with("successor", &host.name)
-                .with("address", host.address),
-        )
-    };
+    let note =
+        |host: &Host| Some(Note::new(NOT_ENDED).with("host", host.replaces.as_ref()?).with("successor", &host.name));
     cluster.hosts.iter().filter_map(note)
 }
 
@@ -117,6 +142,18 @@ mod tests {
         let bricks = GALERA.replace("roles: [control", "roles: [storage, control") + "  storage: { glusterfs: {} }\n";
         assert_eq!(later(&bricks, "node3"), None);
         assert_eq!(with_successors(GALERA, GALERA), None);
+        let kubernetes = model::preset(model::Preset::Kubernetes);
+        assert_eq!(later(kubernetes, model::parse(kubernetes).unwrap().masters()[0].name.as_str()), None);
+    }
+
+    #[test]
+    fn a_successor_does_not_yet_do_what_the_file_names_the_former_host_for() {
+        let covered = |text: &str| {
+            let next = model::edit::with_successor(text, "node3", "new", "10.88.0.77".parse().unwrap()).unwrap();
+            covers(&with_successors(text, &next).unwrap().1, &model::parse(&next).unwrap())
+        };
+        assert!(covered(GALERA) && covered(REPLICATION));
+        assert!(!covered(&GALERA.replace("vip: 10.88.0.100", "vip: 10.88.0.100, candidates: [node3]")));
     }
 
     #[test]
@@ -125,9 +162,7 @@ mod tests {
             GALERA.replace("node1", "node4").replace("0.11", "0.14").replace("node2", "node5").replace("0.12", "0.15");
         let (_, both) = with_successors(GALERA, &next).unwrap();
         let said: Vec<_> = not_ended(&both).map(|note| note.to_string()).collect();
-        let each = |old: u8, new: u8| {
-            format!("replacement-not-ended address=10.88.0.1{new} host=node{old} successor=node{new}")
-        };
+        let each = |old: u8, new: u8| format!("replacement-not-ended host=node{old} successor=node{new}");
         assert_eq!(said, [each(1, 4), each(2, 5)]);
     }
 

@@ -21,3 +21,4 @@ pub mod steps;
 pub mod tolerance;
 
 pub use plan::{ChangeKind, Plan, PlannedChange, Stage, Step};
+pub use remarks::backups_move;

@@ -10,7 +10,7 @@ use crate::health::{Health, State};
 
 /// So many steps are named; of the rest the number says enough.
 const NAMED: usize = 4;
-const UNDER_WAY: &str = "run-under-way";
+pub const UNDER_WAY: &str = "run-under-way";
 
 /// What is to be said of it; `applied` is the generation that the keepers of the state and of the run lock have.
 pub fn owed(applied: u64, keepers: &[HostName], hosts: &BTreeMap<HostName, Progress>) -> Vec<Note> {

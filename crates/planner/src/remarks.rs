@@ -6,7 +6,7 @@ use std::path::Path;
 use model::{BackupTo, Cluster, Host, HostName, Owner};
 use wire::{Facts, Note};
 
-use crate::leave::dropped;
+use crate::leave::added;
 use crate::moving::not_left;
 
 const ADDRESS_MOVES: &str = "plan-address-moves";
@@ -14,7 +14,7 @@ const ADDRESS_MOVES: &str = "plan-address-moves";
 /// From the file that was applied last to this one.
 pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
     let mut remarks = Vec::new();
-    let added: Vec<_> = dropped(after, before).into_iter().map(|h| h.name.as_str()).collect();
+    let added: Vec<_> = added(before, after).into_iter().map(|h| h.name.as_str()).collect();
     if !added.is_empty() {
         remarks.push(Note::new("plan-hosts-added").with("hosts", added.join(", ")));
     }
@@ -83,14 +83,18 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
                 .with("statements", statements.collect::<Vec<_>>().join(" ")),
         );
     }
-    if let (Some((from, path)), Some((to, _))) = (backups_in(before), backups_in(after))
-        && from != to
-    {
-        let moved = Note::new("plan-backups-elsewhere").with("from", from).with("to", to);
-        let stays = if after.host(from).is_some() { "yes" } else { "no" };
-        remarks.push(moved.with("path", path.display()).with("stays", stays));
-    }
+    remarks.extend(backups_move(before, after));
     remarks
+}
+
+/// Backups are made on another host from now on, and those that exist stay behind.
+pub fn backups_move(before: &Cluster, after: &Cluster) -> Option<Note> {
+    let ((from, path), (to, _)) =
+        backups_in(before).zip(backups_in(after)).filter(|((from, _), (to, _))| from != to)?;
+    // A host that has a successor is about to leave.
+    let stays = if after.host(from).is_some() && after.successor(from).is_none() { "yes" } else { "no" };
+    let moved = Note::new("plan-backups-elsewhere").with("from", from).with("to", to);
+    Some(moved.with("path", path.display()).with("stays", stays))
 }
 
 /// Addresses of the file before the last one, whose move has not ended: clients may know no other yet.

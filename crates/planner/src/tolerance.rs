@@ -8,7 +8,6 @@ use model::{Cluster, HostName};
 use wire::Note;
 
 use crate::health::MARGIN_LIMIT;
-use crate::leave::stands_in;
 use crate::plan::{ChangeKind, Plan, Step};
 
 type Up<'a> = &'a dyn Fn(&str, &HostName) -> bool;
@@ -55,7 +54,7 @@ pub fn of_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
 /// What tolerates fewer failures from this change on, with all hosts well.
 pub fn lost_for_good(before: &Cluster, after: &Cluster) -> Vec<Note> {
     // Hosts that stood beside their successors were never meant to count.
-    if before.hosts.iter().any(|host| host.replaces.is_some()) {
+    if before.hosts.iter().any(|host| host.replaces.as_ref().is_some_and(|former| after.host(former).is_none())) {
         return vec![];
     }
     let rules = components::capabilities(after);
@@ -82,11 +81,15 @@ pub fn of_replacement(
     absent: &[&HostName],
 ) -> Vec<Note> {
     let now = |_: &str, host: &HostName| !absent.contains(&host);
-    let stood_in =
-        |leaf: &str, host| both.zip(components::of_leaf(leaf)).is_some_and(|(both, c)| stands_in(both, c, host));
-    let stays = |leaf: &str, host: &HostName| leaving.iter().all(|former| former != host || stood_in(leaf, former));
+    let beside = both.map(components::capabilities).unwrap_or_default();
     let names = leaving.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ");
     let lower = |(capability, rule): (Capability, Rule)| {
+        let leaves: Vec<_> =
+            beside.iter().filter(|(c, _)| *c == capability).flat_map(|(_, rule)| rule.leaves()).collect();
+        let stood_in = |leaf: &str, former| {
+            both.and_then(|both| both.successor(former)).is_some_and(|new| leaves.contains(&(leaf, &new.name)))
+        };
+        let stays = |leaf: &str, host: &HostName| leaving.iter().all(|former| former != host || stood_in(leaf, former));
         let rule = rule.as_settled(&now);
         let was = margin(before, &rule, &now, MARGIN_LIMIT)?;
         let during = margin(before, &rule, &|c, host| now(c, host) && stays(c, host), was).filter(|m| *m < was)?;

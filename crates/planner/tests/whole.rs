@@ -84,6 +84,8 @@ fn a_host_that_left_is_named() {
         .replace("  endpoints:\n", "    - { name: worker1, address: 10.88.0.21, roles: [gateway] }\n  endpoints:\n");
     assert_ne!(four, THREE);
     assert_eq!(all(&after(&four, THREE)), ["preflight-host-left hosts=worker1"]);
+    let both = four.replace("roles: [gateway] }", "roles: [gateway], replaces: node1 }");
+    assert_eq!(all(&after(&both, THREE)), ["replacement-not-ended host=node1 successor=worker1"]);
     let mut recovers = after(&four, THREE);
     recovers.recover_with = Some("node1".into());
     assert_eq!(all(&recovers), [""; 0], "the others are lost for good, by the operator's word");

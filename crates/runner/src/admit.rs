@@ -10,7 +10,7 @@ use secret::Secret;
 use tokio::task::JoinHandle;
 use wire::{Fact, FactQuery, Facts, Note};
 
-use crate::apply::{ApplyOptions, FACTS_LIMIT, tell};
+use crate::apply::{ApplyOptions, FACTS_LIMIT};
 use crate::engines::Source;
 use crate::fleet::Fleet;
 use crate::link::Link;
@@ -154,11 +154,13 @@ async fn gone(
 ///
 /// Hosts are not looked at in one moment: a member that was just being started may seem to have no data, while another one
 /// counts it already. So what speaks against the file must be seen twice.
+///
+/// What comes back is to be known before anybody agrees.
 pub async fn possible(
     options: &ApplyOptions,
     fleet: &mut Fleet,
     fleet_facts: &mut observe::FleetFacts,
-) -> Result<(), Error> {
+) -> Result<Vec<Note>, Error> {
     let refusals = |facts: &BTreeMap<HostName, Facts>| {
         preflight::refusals(&options.cluster, facts, options.recover_with.as_ref(), &options.selection)
     };
@@ -178,7 +180,7 @@ pub async fn possible(
     if let Some(survivor) = &options.recover_with {
         gone(&options.cluster, fleet, survivor, &fleet_facts.facts).await?;
     }
-    tell(options, other_source(options, fleet, &fleet_facts.facts).await?.into_iter().collect());
+    let notes = other_source(options, fleet, &fleet_facts.facts).await?.into_iter().collect();
     let newcomers = preflight::newcomers(&options.cluster, &fleet_facts.facts);
     if !newcomers.is_empty() {
         let answers = ask(&options.cluster, &fleet.links, &options.passwords, &newcomers).await;
@@ -189,12 +191,12 @@ pub async fn possible(
         }
     }
     if refusals(&fleet_facts.facts).is_empty() {
-        return Ok(());
+        return Ok(notes);
     }
     tokio::time::sleep(SECOND_LOOK).await;
     *fleet_facts = observe::facts(&options.cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
     match refusals(&fleet_facts.facts) {
-        none if none.is_empty() => Ok(()),
+        none if none.is_empty() => Ok(notes),
         refusals => Err(Error::NotReady(refusals)),
     }
 }

@@ -115,7 +115,7 @@ pub struct Planned {
 pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Planned, Error> {
     let mut fleet_facts = observe::facts(&options.cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
     let Intended { state, notes, .. } = intended(options, &fleet_facts.facts)?;
-    possible(options, fleet, &mut fleet_facts).await?;
+    let notes = [notes, possible(options, fleet, &mut fleet_facts).await?].concat();
     let (plan, _) =
         observe::compare(&options.cluster, fleet, &fleet_facts.facts, &state, options.wanted(&state), None).await;
     checked(&plan)?;
@@ -202,7 +202,7 @@ pub async fn apply(options: ApplyOptions, mut fleet: Fleet, confirm: impl Fn(&Pl
     } else if !refusals.is_empty() {
         return Err(Error::NotReady(refusals));
     }
-    possible(&options, &mut fleet, &mut fleet_facts).await?;
+    tell(&options, possible(&options, &mut fleet, &mut fleet_facts).await?);
     let token = next_token(&fleet_facts.facts);
 
     let acquire = |host: &HostName| LockRequest::Acquire {

@@ -1,9 +1,11 @@
 //! The state that a run is to bring about, and how it is committed: to the control hosts, and to this machine.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
-use model::HostName;
-use planner::preflight::{distrusted, outdated, upgrade};
+use model::{Cluster, HostName};
+use planner::leave::not_ended;
+use planner::preflight::{applied, distrusted, outdated, upgrade};
 use time::OffsetDateTime;
 use wire::{ClusterState, Facts, Note};
 
@@ -27,10 +29,32 @@ pub struct Intended {
     pub notes: Vec<Note>,
 }
 
+fn memory(directory: &Path) -> Option<Memory> {
+    serde_json::from_slice(&std::fs::read(directory.join("memory.json")).ok()?).ok()
+}
+
+/// The hosts' latest generation, if this file was derived from it; for changes that take several runs. `said`: the operator's word
+/// on it. The file in which successors stand beside their hosts is nobody's own, so the one before it counts as well.
+pub fn based_on(
+    (cluster, text): (&Cluster, &str),
+    directory: &Path,
+    facts: &BTreeMap<HostName, Facts>,
+    said: Option<u64>,
+) -> Result<Option<u64>, Error> {
+    let replacing = applied(facts.values()).is_some_and(|applied| not_ended(&applied).next().is_some());
+    let states = facts.values().filter_map(|f| f.state.as_ref());
+    let before = states
+        .max_by_key(|state| state.generation)
+        .filter(|state| replacing && state.previous.as_deref() == Some(text));
+    Ok(match relate(cluster, text, facts, memory(directory).as_ref(), said.or(before.map(|state| state.generation)))? {
+        Relation::New => None,
+        Relation::Same(state) | Relation::Next(state) => Some(state.generation),
+    })
+}
+
 /// The state that this run is to bring about.
 pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Result<Intended, Error> {
-    let memory: Option<Memory> =
-        std::fs::read(options.directory.join("memory.json")).ok().and_then(|b| serde_json::from_slice(&b).ok());
+    let memory = memory(&options.directory);
     let relation = relate(&options.cluster, &options.text, facts, memory.as_ref(), options.from_generation)?;
     let (mut state, mut root) = match relation {
         Relation::New => {

@@ -37,6 +37,7 @@ pub mod targets;
 
 pub use admit::keeps_out;
 pub use apply::{ApplyOptions, Report, apply};
+pub use commit::based_on;
 pub use execute::{Event, StepOutcome};
 pub use fleet::Fleet;
 pub use observe::FleetFacts;

@@ -8,7 +8,7 @@ use components::Replicas;
 use model::{Cluster, Host, HostName};
 use planner::guard;
 use planner::health::{Snapshot, probes};
-use planner::leave::{Move, moves};
+use planner::leave::{Move, joined, moves};
 use tokio::sync::watch;
 use wire::replication::Ask;
 use wire::{Facts, Note, Probe, ProbeReport, Reply, Request, Resource};
@@ -77,6 +77,12 @@ pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeM
 /// Refuses what would cost the cluster something that works now.
 pub async fn harmless(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
     Ok(allowed(removal.before, fleet, |seen| guard::shrinks(seen, removal.after)).await?)
+}
+
+/// The same, and refuses while a successor does not work.
+pub async fn succeeded(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
+    let judge = |seen: Snapshot<'_>| joined(seen, removal.hosts).and_then(|()| guard::shrinks(seen, removal.after));
+    Ok(allowed(removal.before, fleet, judge).await?)
 }
 
 /// Refuses to leave one server of a database that has several: it would not serve by itself.
@@ -182,7 +188,7 @@ async fn all(
                     farewell(removal, fleet, host, (token, run), component, resources).await?;
                 }
                 Move::HandOver => {
-                    hand_over(removal, fleet, host).await?;
+                    hand_over(removal, fleet, host, &tell).await?;
                     database::relieve(removal.before, fleet, host).await?;
                 }
                 Move::Withdraw => {
@@ -209,7 +215,7 @@ async fn end_maintenance(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(),
 }
 
 /// The primary of a replicated database hands over before its host goes.
-async fn hand_over(removal: &Removal<'_>, fleet: &Fleet, host: &HostName) -> Result<(), Error> {
+async fn hand_over(removal: &Removal<'_>, fleet: &Fleet, host: &HostName, tell: impl Fn(Note)) -> Result<(), Error> {
     let (told, _) = database::statuses(removal.before, fleet).await;
     let replicas = Replicas::new(removal.before, &told);
     // Where nobody leads now, the last one may have what no other host has.
@@ -222,6 +228,7 @@ async fn hand_over(removal: &Removal<'_>, fleet: &Fleet, host: &HostName) -> Res
     let others = synchronous.chain(replicas.all().map(|(host, _)| host.clone()));
     let heir = others.into_iter().find(|other| stays(&other));
     let heir = heir.ok_or_else(|| Note::new("remove-no-heir").with("host", host))?;
+    tell(Note::new("remove-hands-over").with("host", host).with("to", &heir));
     database::order(fleet, host, Ask::Switchover { to: Some(heir.to_string()) }).await?;
     let led = |told: &BTreeMap<_, _>| Replicas::new(removal.before, told).primary() == Some(&heir);
     match database::until(removal.before, fleet, HAND_OVER, led).await {

@@ -8,7 +8,7 @@ use planner::health::{Health, Snapshot, State, health_from, probes};
 use planner::leave::not_ended;
 use planner::moving::not_left;
 use planner::moving::probes_of_former;
-use planner::owed::owed;
+use planner::owed::{UNDER_WAY, owed};
 use wire::engines::Image;
 use wire::maintenance::{Maintained, Maintenance};
 use wire::state::ClusterSecrets;
@@ -65,9 +65,14 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
         .map(|state| Note::new("removal-not-ended").with("hosts", state.leaving.join(",")));
     let owed = match state {
         Some(state) => {
-            let replacing = not_ended(cluster).filter(|_| state.leaving.is_empty());
-            let lacks = owed(state.generation, &keepers(cluster), &progress);
-            lacks.into_iter().chain(replacing).chain(leaving).chain(rotating).collect()
+            let mut lacks = owed(state.generation, &keepers(cluster), &progress);
+            let replacing = not_ended(cluster).filter(|_| state.leaving.is_empty() && state.left.is_empty());
+            let replacing: Vec<_> = replacing.collect();
+            // Their advice is a plain `apply`, which does not end a replacement.
+            lacks.retain(|note| replacing.is_empty() || note.code == UNDER_WAY);
+            let left =
+                (!state.left.is_empty()).then(|| Note::new("remove-then-apply").with("hosts", state.left.join(", ")));
+            lacks.into_iter().chain(replacing).chain(leaving).chain(left).chain(rotating).collect()
         }
         None if fleet.absent.is_empty() => vec![Note::new(NOT_DEPLOYED)],
         None => vec![],

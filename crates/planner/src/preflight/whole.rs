@@ -34,6 +34,9 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     let view = ClusterFacts { cluster: check.cluster, facts: check.facts, recover_with };
     let exchanged = engines(check, view, applied.as_ref());
     let mut strangers = hosts_that_left(check, applied.as_ref());
+    // Nobody has asked the hosts that left, so their groups seem to have no room for new ones.
+    let unjudged = applied.as_ref().filter(|_| !strangers.is_empty() && recover_with.is_none());
+    let unjudged = unjudged.map(|applied| leave::added(applied, check.cluster)).unwrap_or_default();
     for component in components::all() {
         let membership = component.membership(view);
         // A host that only lost a role is told of by the data that it serves.
@@ -42,7 +45,9 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
         for (host, start) in membership.starts {
             let Start::Refused(note) = start else { continue };
             // Whose data are in the way is said by the exchange of the engines.
-            let explained = exchanged.contains(component.id()) || (is_foreign(&note) && !exchanged.is_empty());
+            let explained = exchanged.contains(component.id())
+                || (is_foreign(&note) && !exchanged.is_empty())
+                || (!is_foreign(&note) && unjudged.iter().any(|new| new.name == host));
             if selection.covers(component.id(), &host) && !explained {
                 member(check, &host, note);
             }
@@ -50,11 +55,12 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     }
     // Who recovers with one host says that the others are lost for good: new machines may have any names.
     if !strangers.is_empty() && recover_with.is_none() {
-        // Nobody has tried to reach them.
-        let only_those = |absent: &String| absent.split(", ").all(|host| strangers.contains(host));
-        check.findings.retain(|finding| !finding.note.args.get("absent").is_some_and(only_those));
+        let successors = applied.iter().flat_map(leave::not_ended);
+        let begun: Vec<_> =
+            successors.filter(|note| note.args.get("successor").is_some_and(|new| strangers.remove(new))).collect();
         let hosts: Vec<_> = strangers.into_iter().collect();
-        check.over_all(Severity::Error, Note::new(leave::NOT_IN_FILE).with("hosts", hosts.join(", ")));
+        let others = (!hosts.is_empty()).then(|| Note::new(leave::NOT_IN_FILE).with("hosts", hosts.join(", ")));
+        begun.into_iter().chain(others).for_each(|note| check.over_all(Severity::Error, note));
     }
     newcomers(check, applied.as_ref());
     unwanted_data(check, &exchanged, recover_with, applied.as_ref());
@@ -149,7 +155,7 @@ fn hosts_that_left(check: &Check<'_>, applied: Option<&Cluster>) -> BTreeSet<Str
 fn newcomers(check: &mut Check<'_>, applied: Option<&Cluster>) {
     let Some(applied) = applied else { return };
     let (cluster, facts) = (check.cluster, check.facts);
-    for host in leave::dropped(cluster, applied).into_iter().filter(|host| !facts.contains_key(&host.name)) {
+    for host in leave::added(applied, cluster).into_iter().filter(|host| !facts.contains_key(&host.name)) {
         let note = Note::new("preflight-newcomer-silent").with("address", host.address);
         check.on(Severity::Error, host, note);
     }

@@ -45,7 +45,7 @@ note-plan-tolerance-replaced = { $capability }: the failure tolerance is { $befo
 note-plan-backup-missing = backups go to { $path } on { $host }, which does not exist: create it, or mount the disk that belongs there, or no backup can be made
 note-plan-backups-elsewhere = backups will be made on { $to } instead of { $from }; those in { $path } on { $from } stay there, and no restore finds them. { $stays ->
     [yes] To go on where they are: `host: { $from }` under `backup.to.directory`
-   *[no] To keep them, copy them away before that host goes
+   *[no] To keep them, copy what is in that directory to { $to }
 }
 note-plan-schemas-empty = { $new } will be empty: schemas are not renamed, and the data stay in { $old }. To use them on, leave the old name in the file
 note-plan-ports-close = { $ports } will be published no longer: clients must use the new ports from then on
@@ -62,13 +62,17 @@ node-remove = { $hosts } will leave the cluster: what is led there passes to oth
 node-remove-lost = { $hosts } will count as lost for good. Make sure that it is never switched on again as it is: it would still take itself for a part of the cluster, and might answer at its addresses. Wipe it first.
 node-successor = Then { $host } ({ $address }) joins.
 node-successor-first = { $host } ({ $address }) joins first, and { $former } leaves after it.
+node-backup = Backups are made on another host now, so the first one is made there.
+note-node-no-backup = the hosts have left, but there is no backup on { $to }. Correct what is said above and run `quorate db backup`. The earlier ones are still in { $path } on { $from }
+note-remove-hands-over = { $host } hands the database over to { $to }: clients must connect again
 node-after-that = After that:
 node-leaves = { $host } is a member no longer of: { $groups }.
 node-successor-copies = Then { $host } gets its copy of the database, which has no room for one more host before.
 node-authorities-stay = The certificate authorities stay, since clients outside the cluster trust their root. A copy of the disks keeps valid certificates until `quorate secret rotate --authorities`.
-note-node-not-joined = the successor has not joined completely, so { $hosts } stays for now. Run the same command again to go on
-note-replacement-not-ended = { $successor } was to replace { $host }, which is still there. To go on: `quorate node replace { $host } { $successor }={ $address }`, or `quorate apply --remove-hosts` with a file that no longer names { $host }
-node-lost-then = Then the certificate authorities are replaced on all hosts, and the servers that trust them restart, one at a time (`--keep-authorities` leaves them).
+note-node-other-successor = { $successor } was to replace { $host }, and that has not ended. End it by the same command, or give it up first: `quorate node remove { $successor }`, with `--lost` if it is gone. Nothing was changed
+note-node-not-joined = { $successor } has not joined completely, so { $host } stays for now. To go on, run the same command again. To give it up: `quorate node remove { $successor }`, with `--lost` if it is gone
+note-replacement-not-ended = { $successor } was to replace { $host }, which is still there. To go on, run the same `quorate node replace` or `quorate apply --remove-hosts` again. To give it up: `quorate node remove { $successor }`
+node-then-authorities = Then the certificate authorities are replaced on all hosts (`--keep-authorities` leaves them). The servers that trust them restart one at a time: meanwhile the failure tolerance is lower by one. There will be a new `root-ca.key` to keep.
 node-remove-refused = Without { $hosts } the cluster file would be wrong, as said below. Put a new host in the place of one with `quorate node replace HOST NAME=ADDRESS`, or name all that are to leave at once: `quorate node remove HOST,HOST`. Add `--lost` where they are gone for good.
 node-removed = The hosts have left. The others are now told to do without them.
 node-keys-deleted = The keys of { $hosts } were deleted there. If copies of its disks exist, such as snapshots of a virtual machine, `quorate secret rotate --authorities` makes them worthless.
@@ -155,7 +159,7 @@ reboot-done = { $host } is back, and everything works.
 note-upgrade-of-image = this cluster has its engines from an image: make a newer one with `quorate engines build`, then run `quorate upgrade --engines IMAGE`. For reboots: `quorate upgrade --reboot`
 note-upgrade-no-source = { $host } cannot fetch its package lists, so nobody knows which versions are newer; nothing was changed. Check /etc/apt and the way to its sources: { $error }
 note-upgrade-unsaved = no backup is made first, for the file asks for none
-note-upgrade-unfinished = not all hosts have the newer engines; the versions work together. Correct what is reported above, then run `quorate upgrade` again
+note-upgrade-unfinished = not all hosts have the newer engines; the versions work together. Correct what is reported above, then run the same command again
 note-reboot-declined = no host was rebooted; use --yes where nobody can answer
 note-reboot-no-return = { $host } has not come back within 20 minutes. It is in maintenance, and no other host was rebooted. Look at its console; when it is back, run the same command for the hosts that are left
 note-reboot-not-well = { $host } is back, but not everything works, so no other host was rebooted: see `quorate status`
@@ -178,7 +182,7 @@ note-guard-maintenance = { $component } on { $host } would restart while { $rest
 note-settling-copy = waiting until { $host } has its copy of the data; the copy goes on if you stop waiting with Ctrl-C
 note-maintenance-nobody = no host can be reached, so nothing was changed: { $why }
 note-maintenance-unseen = the other hosts were told, but { $host } cannot be reached: { $why }. If it runs, it may still lead something: run this again before you stop it
-note-node-replaced-already = the cluster file names { $successor } and no { $host }. If this replacement was interrupted, `quorate apply` completes it
+note-node-replaced-already = the cluster file names { $successor } and no { $host }. If this replacement was interrupted, `quorate status` says what is left to do
 note-run-tries-again = looking at the hosts again, to retry what failed (attempt { $pass } of at most { $passes }); Ctrl-C ends the run
 note-plan-address-known = the platform's installer may have been given { $from }: change it in the platform's settings and certificates too
 note-plan-address-left = Quorate gives { $vip } up: nobody answers there until the platform takes it

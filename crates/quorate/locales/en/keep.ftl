@@ -21,7 +21,7 @@ restore-lead-stays = { $host } remains the primary for now. To switch back: quor
 
 secret-rotated = New passwords: { $accounts }. Clients need them for every new connection; `quorate secret show ACCOUNT` prints them.
 note-secret-given = the password of { $name } comes from `passwordFrom` in the cluster file: change it there and run `quorate apply`
-secret-backup-key-rotated = New backups are encrypted to a new key; `quorate db backup` makes the first. Those made before need the old one: it is kept beside the new one, on the control hosts too. If it was stolen, delete them once you can do without them.
+secret-backup-key-rotated = New backups are encrypted to a new key: keep a copy of the new `backup.key` elsewhere. `quorate db backup` makes the first. Those made before need the old one: it is kept beside the new one, on the control hosts too. If it was stolen, delete those backups once you can do without them.
 note-secret-as-before = stopped before anything was changed: the old secret still counts. To replace it, run the same command again
 note-secret-not-everywhere = the new secret is on its way, and not on all hosts yet. Correct what is reported above, then run `quorate apply`. Clients may need a new password already: `quorate secret show ACCOUNT` prints it
 authority-announce = Step 1 of 3: all hosts accept the new authorities beside the old ones
@@ -38,7 +38,7 @@ note-authority-foreign-member = the authorities were not replaced any further, f
 note-authority-under-way = The authorities that issue certificates are being replaced; `quorate secret rotate --authorities` does the rest if nobody is at it.
 note-authority-needs-all = the authorities can only be replaced while all hosts can be reached, and { $hosts } cannot: afterwards the others would refuse it. Bring it back, or take it out of the cluster, then run `quorate secret rotate --authorities`
 note-authority-expiring = the authority that issues certificates comes to its end, and the root's key is not on this machine: run `apply` where `root-ca.key` is, or replace both with `quorate secret rotate --authorities`
-node-lost-certificates = Whoever has the disks of { $hosts }, or a copy, has its certificates, so the authorities are replaced now. The servers that trust them restart, one at a time.
+node-now-authorities = Whoever has the disks of { $hosts }, or a copy, has its certificates, so the authorities are replaced now. The servers that trust them restart, one at a time.
 
 ## Snapshots of etcd
 

@@ -42,7 +42,7 @@ note-plan-tolerance-replaced = { $capability }：可容忍故障数当前为 { $
 note-plan-backup-missing = 备份写入 { $host } 上的 { $path }，但该目录不存在：请创建它，或挂载应在那里的磁盘，否则无法制作备份
 note-plan-backups-elsewhere = 备份将改在 { $to } 上进行，不再在 { $from } 上；{ $from } 上 { $path } 中已有的备份留在原处，恢复时找不到它们。{ $stays ->
     [yes] 要继续使用原处：在 `backup.to.directory` 下写 `host: { $from }`
-   *[no] 要保留它们，请在该主机离开之前复制到别处
+   *[no] 要保留它们，请把该目录的内容复制到 { $to }
 }
 note-plan-schemas-empty = { $new } 将是空的：不会重命名库，数据仍在 { $old } 中。如需继续使用这些数据，请在文件中保留原名
 note-plan-ports-close = { $ports } 将不再发布：此后客户端必须使用新端口
@@ -59,13 +59,17 @@ node-remove = { $hosts } 将离开集群：由它主导的服务先移交给其�
 node-remove-lost = { $hosts } 将被视为永久丢失。请确保它不会再以现有状态开机：它仍会认为自己属于集群，并可能在其地址上应答。请先清空它。
 node-successor = 随后 { $host }（{ $address }）加入。
 node-successor-first = { $host }（{ $address }）先加入，之后 { $former } 离开。
+node-backup = 备份现在改在另一台主机上进行，因此先在那里做第一次备份。
+note-node-no-backup = 主机已离开，但 { $to } 上还没有备份。请处理上面的问题，然后运行 `quorate db backup`。以前的备份仍在 { $from } 的 { $path } 中
+note-remove-hands-over = { $host } 将数据库移交给 { $to }：客户端需要重新连接
 node-after-that = 之后：
 node-leaves = { $host } 不再是以下各组的成员：{ $groups }。
 node-successor-copies = 随后 { $host } 复制数据库；在此之前数据库容不下更多主机。
 node-authorities-stay = 证书颁发机构保持不变，因为集群之外的客户端信任它的根证书。在运行 `quorate secret rotate --authorities` 之前，磁盘副本中的证书仍然有效。
-note-node-not-joined = 接替的主机尚未完全加入，因此 { $hosts } 暂时保留。再次运行同一条命令即可继续
-note-replacement-not-ended = { $successor } 本应接替 { $host }，而后者仍在集群中。要继续：`quorate node replace { $host } { $successor }={ $address }`，或用已不含 { $host } 的文件运行 `quorate apply --remove-hosts`
-node-lost-then = 随后在所有主机上更换证书颁发机构，信任它们的服务器逐台重启（`--keep-authorities` 则不更换）。
+note-node-other-successor = { $successor } 本应接替 { $host }，而这次替换尚未完成。请用同一条命令完成它，或先放弃：`quorate node remove { $successor }`，它已丢失时加上 `--lost`。未做任何改动
+note-node-not-joined = { $successor } 尚未完全加入，因此 { $host } 暂时保留。要继续，请再次运行同一条命令。要放弃：`quorate node remove { $successor }`，它已丢失时加上 `--lost`
+note-replacement-not-ended = { $successor } 本应接替 { $host }，而后者仍在集群中。要继续，请再次运行同一条 `quorate node replace` 或 `quorate apply --remove-hosts`。要放弃：`quorate node remove { $successor }`
+node-then-authorities = 随后在所有主机上更换证书颁发机构（`--keep-authorities` 则不更换）。信任它们的服务器逐台重启，其间可容忍故障数减一。届时需要保管新的 `root-ca.key`。
 node-remove-refused = 去掉 { $hosts } 之后集群文件会有错误，见下文。可以用 `quorate node replace 主机 名称=地址` 换上新主机，或一次指明所有要离开的主机：`quorate node remove 主机,主机`。主机已永久丢失时加上 `--lost`。
 node-removed = 主机已离开。现在通知其余主机不再依赖它们。
 node-keys-deleted = { $hosts } 上的密钥已删除。如果它的磁盘还有副本（例如虚拟机快照），`quorate secret rotate --authorities` 可以让这些副本失效。
@@ -152,7 +156,7 @@ reboot-done = { $host } 已恢复，一切正常。
 note-upgrade-of-image = 本集群的引擎来自镜像：请用 `quorate engines build` 制作更新的镜像，再运行 `quorate upgrade --engines 镜像`。只需重启时：`quorate upgrade --reboot`
 note-upgrade-no-source = { $host } 无法获取软件包列表，因此不知道有哪些新版本；没有改动任何内容。请检查 /etc/apt 以及到软件源的网络：{ $error }
 note-upgrade-unsaved = 文件没有要求备份，因此升级前不会备份
-note-upgrade-unfinished = 并非所有主机都已换用新引擎；各版本可以共同工作。请先处理上面报告的问题，再运行 `quorate upgrade`
+note-upgrade-unfinished = 并非所有主机都已换用新引擎；各版本可以共同工作。请先处理上面报告的问题，再次运行同一条命令
 note-reboot-declined = 没有重启任何主机；无人应答时请使用 --yes
 note-reboot-no-return = { $host } 在 20 分钟内没有恢复。它仍处于维护状态，其他主机均未重启。请查看它的控制台；恢复后，对其余主机再次运行同一命令
 note-reboot-not-well = { $host } 已恢复，但并非一切正常，因此没有重启其他主机：见 `quorate status`
@@ -175,7 +179,7 @@ note-guard-maintenance = { $host } 上的 { $component } 需要重启，而 { $r
 note-settling-copy = 正在等待 { $host } 完成数据复制；按 Ctrl-C 停止等待后复制仍会继续
 note-maintenance-nobody = 没有任何主机可以连接，因此没有做任何改动：{ $why }
 note-maintenance-unseen = 已通知其他主机，但无法连接 { $host }：{ $why }。如果它仍在运行，可能还担任着某些角色：停止它之前请再次运行本命令
-note-node-replaced-already = 集群文件中有 { $successor } 而没有 { $host }。如果这次替换曾被中断，`quorate apply` 会完成它
+note-node-replaced-already = 集群文件中有 { $successor } 而没有 { $host }。如果这次替换曾被中断，`quorate status` 会说明还需要做什么
 note-run-tries-again = 重新检查各主机，重试失败的步骤（第 { $pass } 次，最多 { $passes } 次）；按 Ctrl-C 可结束运行
 note-plan-address-known = 平台的安装程序可能已经拿到了 { $from }：请同时修改平台的配置和证书
 note-plan-address-left = Quorate 将放弃 { $vip }：在平台接管之前，该地址无人应答

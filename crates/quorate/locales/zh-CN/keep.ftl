@@ -21,7 +21,7 @@ restore-lead-stays = { $host } 暂时继续担任主库。切换回去：quorate
 
 secret-rotated = 新密码：{ $accounts }。客户端新建连接时需要它；`quorate secret show 账号` 可显示。
 note-secret-given = { $name } 的密码来自集群文件中的 `passwordFrom`：请在那里修改，然后运行 `quorate apply`
-secret-backup-key-rotated = 新备份改用新密钥加密；`quorate db backup` 会立即生成第一份。之前的备份仍需要旧密钥：它与新密钥一起保留，控制主机上也有。如果旧密钥被盗，请在不再需要旧备份时将其删除。
+secret-backup-key-rotated = 新备份改用新密钥加密：请在别处保存一份新的 `backup.key`。`quorate db backup` 会立即生成第一份。之前的备份仍需要旧密钥：它与新密钥一起保留，控制主机上也有。如果旧密钥被盗，请在不再需要旧备份时将其删除。
 note-secret-as-before = 在做出任何更改之前已停止：旧的密码或密钥仍然有效。要更换，请再次运行同一命令
 note-secret-not-everywhere = 新的密码或密钥正在生效，但尚未到达所有主机。请先处理上面报告的问题，再运行 `quorate apply`。客户端可能已经需要新密码：`quorate secret show 账号` 可显示
 authority-announce = 第 1 步（共 3 步）：所有主机在旧的证书颁发机构之外也接受新的
@@ -38,7 +38,7 @@ note-authority-foreign-member = 没有继续更换证书颁发机构，因为数
 note-authority-under-way = 正在更换签发证书的机构；如果没有人在执行，可用 `quorate secret rotate --authorities` 完成其余步骤。
 note-authority-needs-all = 只有能连接所有主机时才能更换证书颁发机构，而 { $hosts } 无法连接：更换后其余主机会拒绝它。请先恢复它，或将其移出集群，再运行 `quorate secret rotate --authorities`
 note-authority-expiring = 签发证书的机构即将到期，而本机没有根密钥：请在存有 `root-ca.key` 的机器上运行 `apply`，或用 `quorate secret rotate --authorities` 一并更换
-node-lost-certificates = 谁拿到 { $hosts } 的磁盘或其副本，谁就有它的证书，因此现在更换证书颁发机构。信任它们的服务器将逐台重启。
+node-now-authorities = 谁拿到 { $hosts } 的磁盘或其副本，谁就有它的证书，因此现在更换证书颁发机构。信任它们的服务器将逐台重启。
 
 ## etcd 快照
 

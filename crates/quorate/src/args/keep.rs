@@ -263,6 +263,9 @@ pub struct GoingArgs {
     /// Leave the authorities as they are; the certificates of these hosts go on being accepted
     #[arg(long)]
     pub keep_authorities: bool,
+    /// The file is based on this configuration revision of the cluster
+    #[arg(long, value_name = "N")]
+    pub from_generation: Option<u64>,
     /// Do not ask
     #[arg(long, short)]
     pub yes: bool,

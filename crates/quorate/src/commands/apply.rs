@@ -44,7 +44,7 @@ pub struct Aim {
 pub fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let (file, json) = (args.file.file.clone(), args.json);
     let report = match carry_out(args.clone(), Aim::default(), texts) {
-        Err(refusal) if args.remove_hosts && leave::is_all_that_lacks(&refusal) => {
+        Err(refusal) if args.remove_hosts && leave::only_drops_hosts(&refusal) => {
             return leave::by_file(args, refusal, texts);
         }
         other => other?,

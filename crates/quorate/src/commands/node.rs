@@ -14,7 +14,7 @@ use ssh::Limits;
 use wire::Note;
 
 use crate::args::{FileArgs, GoingArgs, NodeAction, NodeArgs, RemoveArgs};
-use crate::commands::{clean, engines, leave, maintenance, plan, status, upgrade};
+use crate::commands::{clean, leave, maintenance, plan, status, upgrade};
 use crate::context::Context;
 use crate::failure::Failure;
 use crate::render::WARN;
@@ -157,7 +157,7 @@ fn take_out(args: RemoveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         eprintln!("{WARN}!{WARN:#} {}\n", texts.get("node-remove-refused", &[("hosts", names.join(","))]));
         return Err(refused);
     }
-    leave::by_name(context, &names, text, args.going, || Ok(()), texts)
+    leave::by_name(context, &names, text, args.going, texts)
 }
 
 fn replace(host: &str, successor: &str, going: GoingArgs, texts: &Texts) -> Result<ExitCode, Failure> {
@@ -168,8 +168,16 @@ fn replace(host: &str, successor: &str, going: GoingArgs, texts: &Texts) -> Resu
         let note = Note::new("node-replaced-already").with("host", host).with("successor", name);
         return Err(Failure::note(exit::USAGE, note));
     }
-    known(&context.cluster, &[HostName::from(host)])?;
-    let text = model::edit::with_successor(&context.text, host, name, address).ok_or_else(|| by_hand(path))?;
+    if let Err(unknown) = known(&context.cluster, &[HostName::from(host)]) {
+        return Err(leave::of_successor(context, host, &going.file, texts).unwrap_or(unknown));
+    }
+    let written =
+        context.cluster.successor(&host.into()).is_some_and(|h| h.name.as_str() == name && h.address == address);
+    let text = match written {
+        true => model::edit::without_hosts(&context.text, &[host]),
+        false => model::edit::with_successor(&context.text, host, name, address),
+    };
+    let text = text.ok_or_else(|| by_hand(path))?;
     let after = checked(path, &text, texts)?;
     if let Some(through) = after.host(&name.into()).and_then(|successor| successor.external_address) {
         let note = Note::new("node-successor-reached").with("host", name).with("address", through);
@@ -188,13 +196,8 @@ fn replace(host: &str, successor: &str, going: GoingArgs, texts: &Texts) -> Resu
     if !findings.is_empty() {
         return Err(runner::Error::NotReady(findings).into());
     }
-    let source = engines::wanted(None, path, &mut new.cluster.clone(), texts)?;
-    let equip = move || {
-        let equipped = runtime.block_on(runner::engines::equip(&mut fleet, &HostName::from(name), source.as_ref()));
-        drop((fleet, runtime));
-        Ok(equipped?)
-    };
-    leave::by_name(context, &[host], text, going, equip, texts)
+    drop((fleet, runtime));
+    leave::by_name(context, &[host], text, going, texts)
 }
 
 fn by_hand(path: &Path) -> Failure {

@@ -34,7 +34,7 @@ pub fn run(args: &PlanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let context = Context::load(&args.file.file, texts)?;
     let whole = !args.json && args.output.is_none() && args.select.is_empty();
     match show(&context, args, texts) {
-        Err(refusal) if whole && leave::is_all_that_lacks(&refusal) => leave::plan(context, args, refusal, texts),
+        Err(refusal) if whole && leave::only_drops_hosts(&refusal) => leave::plan(context, args, refusal, texts),
         other => other,
     }
 }

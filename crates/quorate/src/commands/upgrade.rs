@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use model::HostName;
 use planner::health::State;
 use planner::preflight::upgrades;
+use runner::engines::Source;
 use ssh::Limits;
 use wire::{Fact, FactQuery, Note, Reply, Request};
 
@@ -41,8 +42,16 @@ pub fn run(args: UpgradeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         return Err(Failure::note(exit::USAGE, Note::new("upgrade-of-image")));
     }
     let part = !(args.only.is_empty() && except.is_empty());
-    if named && part && !args.reboot {
+    if named && part && (args.engines.is_some() || !args.reboot) {
         return Err(Failure::note(exit::USAGE, Note::new("upgrade-image-whole")));
+    }
+    if named
+        && !args.reboot
+        && args.engines.is_none()
+        && let Some(Source::Elsewhere(note)) =
+            super::engines::wanted(None, &args.file.file, &mut context.cluster.clone(), texts)?
+    {
+        return Err(note.into());
     }
     if !from_image || (named && !part) {
         engines(&context, &args, (named, except), texts)?;
@@ -132,6 +141,7 @@ fn engines(
         return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
     }
     if !args.no_backup && context.cluster.backups_to().is_some() {
+        println!("{}", texts.plain("upgrade-backup"));
         back_up(&context.cluster, &args.file, texts)?;
     }
     let mut applied = of_file(args.file.clone(), true);
@@ -168,8 +178,7 @@ fn meant(cluster: &model::Cluster, words: &[String]) -> Result<Vec<String>, Fail
     Ok(meant)
 }
 
-fn back_up(cluster: &model::Cluster, file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
-    println!("{}", texts.plain("upgrade-backup"));
+pub fn back_up(cluster: &model::Cluster, file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
     let by_master = !components::backup_masters(cluster).is_empty();
     if by_master {
         super::snapshot::take(file, texts)?;

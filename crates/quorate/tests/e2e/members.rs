@@ -32,7 +32,7 @@ impl Demo {
 /// New hosts come and those who founded the cluster leave, all but one.
 #[test]
 fn a_cluster_outlives_those_who_founded_it() {
-    cases([grows_and_shrinks as fn(), is_replaced_host_by_host, is_replaced_in_the_file], 1)
+    cases([is_replaced_in_the_file as fn(), grows_and_shrinks, is_replaced_host_by_host], 1)
         .into_iter()
         .for_each(|case| case());
 }
@@ -60,14 +60,15 @@ fn is_replaced_host_by_host() {
 /// Somebody writes another host in the place of the first one. The run is killed while that joins; etcd never has fewer than
 /// three members, and a copy of the old host's disks opens nothing afterwards.
 fn is_replaced_in_the_file() {
-    let demo = Demo::deployed_as("e2e-in-the-file", EXAMPLE, 4);
+    let mut demo = Demo::deployed_as("e2e-in-the-file", EXAMPLE, 6);
     let writer = Writer::start(&demo);
     demo.sh("node1", "cp -r /etc/quorate/etcd /root/copy");
     let copy = "cd /root/copy && ETCDCTL_API=3 etcdctl --insecure-skip-tls-verify --cert member.crt --key member.key";
-    let opens = || demo.try_sh("node1", &format!("{copy} --endpoints https://{}12:2379 get any", demo.prefix())).0 == 0;
-    assert!(opens());
-    demo.edit("name: node1", "name: node4");
-    demo.edit(&format!("{}11", demo.prefix()), &format!("{}14", demo.prefix()));
+    let opens = |demo: &Demo| {
+        demo.try_sh("node1", &format!("{copy} --endpoints https://{}12:2379 get any", demo.prefix())).0 == 0
+    };
+    assert!(opens(&demo));
+    swap(&demo, 1, 4);
     let planned = demo.run(&["plan"]).expect(1);
     assert!(planned.stderr.contains("--remove-hosts"), "{}", planned.stderr);
     assert!(planned.stdout.contains("joins first, and node1 leaves after it"), "{}", planned.stderr);
@@ -79,18 +80,39 @@ fn is_replaced_in_the_file() {
     operator.kill().unwrap();
     operator.wait().unwrap();
     assert!(demo.run(&["status"]).stdout.contains("node4 was to replace node1"));
+    demo.lab.kill("node4").unwrap();
+    eventually("the old host stays while its successor is away", Duration::from_secs(120), || {
+        let refused = demo.run(&words).expect(1).stderr;
+        refused.contains("so node1 stays")
+    });
+    demo.lab.start("node4").unwrap();
+    eventually("it has booted", Duration::from_secs(60), || {
+        demo.try_sh("node4", "systemctl is-system-running").1 != "starting\n"
+    });
     again(|| demo.run(&words));
     let changes = demo.sh("node2", "journalctl -u etcd -o cat | grep -o 'promote member\\|removed member'");
     assert_eq!(changes, "promote member\nremoved member\n");
     assert_eq!(demo.etcd_members("node4"), ["node2", "node3", "node4"]);
     assert_eq!(demo.galera("node4").1, "3");
-    assert!(!opens(), "its certificate is accepted");
+    assert!(!opens(&demo), "its certificate is accepted");
     demo.whole_again("all is healthy");
+    if proof() {
+        // Most members at once.
+        swap(&demo, 2, 5);
+        swap(&demo, 3, 6);
+        demo.run(&["apply", "--yes", "--remove-hosts", "--keep-authorities"]).expect(0);
+        assert_eq!(demo.etcd_members("node4"), ["node4", "node5", "node6"]);
+    }
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
     writer.write(20, Duration::from_secs(20));
     let written = writer.stop();
     assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
     written.assert_on(&demo, "node4");
+}
+
+fn swap(demo: &Demo, old: u8, new: u8) {
+    demo.edit(&format!("name: node{old}"), &format!("name: node{new}"));
+    demo.edit(&format!("{}1{old}", demo.prefix()), &format!("{}1{new}", demo.prefix()));
 }
 
 fn grows_and_shrinks() {

@@ -1,30 +1,31 @@
 //! Hosts that leave, be it by `node remove`, `node replace` or a file that names them no longer: successors join, the hosts
 //! go, the others are told, and the authorities are replaced.
 
+mod show;
+
 use std::collections::BTreeMap;
 use std::io::IsTerminal;
 use std::process::ExitCode;
 
 use model::{Cluster, HostName};
-use planner::leave::{NOT_IN_FILE, dropped, groups, lacking, with_successors};
-use planner::tolerance;
+use planner::leave::{NOT_ENDED, NOT_IN_FILE, NOT_JOINED, added, covers, dropped, lacking, with_successors};
 use runner::Fleet;
-use runner::remove::{Removal, harmless, possible, remove};
+use runner::remove::{Removal, harmless, possible, remove, succeeded};
 use ssh::Limits;
 use tokio::runtime::Runtime;
 use tokio::sync::watch;
 use wire::{Facts, Note};
 
-use crate::args::{ApplyArgs, GoingArgs, PlanArgs};
+use crate::args::{ApplyArgs, FileArgs, GoingArgs, PlanArgs};
 use crate::commands::apply::{self, Aim};
 use crate::commands::node::{checked, known, rewrite, saved_meanwhile};
-use crate::commands::{plan, secret};
+use crate::commands::{engines, secret, upgrade};
 use crate::context::{self, Context, Who};
 use crate::failure::{Failure, Message};
 use crate::interrupt::until_ctrl_c;
 use crate::render::WARN;
 use crate::text::Texts;
-use crate::{exit, files, render, running};
+use crate::{exit, files, running};
 
 /// What is asked for.
 struct Wish {
@@ -57,18 +58,18 @@ struct Leaving {
     both: Option<Context>,
 }
 
-/// Takes these hosts out, and changes the file to `text`. `first` comes after the question, before anything is changed.
+/// Takes these hosts out, and changes the file to `text`.
 pub fn by_name(
     saved: Context,
     names: &[&str],
     text: String,
     going: GoingArgs,
-    first: impl FnOnce() -> Result<(), Failure>,
     texts: &Texts,
 ) -> Result<ExitCode, Failure> {
-    let GoingArgs { file, lost, delete_data, keep_authorities, yes } = going;
+    let GoingArgs { file, lost, delete_data, keep_authorities, from_generation, yes } = going;
     let after = checked(&file.file, &text, texts)?;
-    let wish = Wish { saved, text, after, lost, delete_data, keep_authorities, run: apply::of_file(file, yes) };
+    let run = ApplyArgs { from_generation, ..apply::of_file(file, yes) };
+    let wish = Wish { saved, text, after, lost, delete_data, keep_authorities, run };
     let hosts: Vec<HostName> = names.iter().map(|name| HostName::from(*name)).collect();
     let running = wish.connect(wish.saved.clone(), texts)?;
     let before = &running.context.cluster;
@@ -81,37 +82,52 @@ pub fn by_name(
     }
     known(before, &hosts)?;
     let also = dropped(before, &wish.after).into_iter().filter(|host| !hosts.contains(&host.name));
-    let also: Vec<_> = also.map(|host| host.name.as_str()).collect();
+    let also: Vec<_> = also.collect();
+    if let Some(refusal) = also.iter().copied().find_map(unended) {
+        return Err(refusal);
+    }
+    let also: Vec<_> = also.iter().map(|host| host.name.as_str()).collect();
     if !also.is_empty() {
         let all = [names, also.as_slice()].concat().join(",");
         let note = Note::new("node-also-left").with("hosts", also.join(", ")).with("all", all);
         return Err(Failure::note(exit::USAGE, note));
     }
-    Leaving::of(wish, running, hosts)?.carry_out(first, texts)
+    Leaving::of(wish, running, hosts)?.carry_out(texts)
+}
+
+/// Why a host that the file does not name cannot be replaced, if it is a successor itself.
+pub fn of_successor(saved: Context, host: &str, file: &FileArgs, texts: &Texts) -> Option<Failure> {
+    let (applied, ..) = running::as_applied(Who::Any, saved, (file, Limits::default()), drop, texts).ok()?;
+    unended(applied.cluster.host(&host.into())?)
+}
+
+fn unended(successor: &model::Host) -> Option<Failure> {
+    let note = Note::new("node-other-successor").with("host", successor.replaces.as_ref()?);
+    Some(Failure::note(exit::USAGE, note.with("successor", &successor.name)))
 }
 
 /// Whether a file is refused only for the hosts that it no longer names.
-pub fn is_all_that_lacks(refusal: &Failure) -> bool {
-    matches!(&refusal.message, Message::Findings(all) if all.iter().all(|finding| finding.note.code == NOT_IN_FILE))
+pub fn only_drops_hosts(refusal: &Failure) -> bool {
+    matches!(&refusal.message, Message::Findings(all) if all.iter().all(|finding| [NOT_IN_FILE, NOT_ENDED].contains(&finding.note.code.as_str())))
 }
 
 /// `apply` of such a file.
 pub fn by_file(run: ApplyArgs, refusal: Failure, texts: &Texts) -> Result<ExitCode, Failure> {
     let saved = Context::load(&run.file.file, texts)?;
-    not_in(saved, run, texts)?.ok_or(refusal)?.carry_out(|| Ok(()), texts)
+    of_dropped(saved, run, texts)?.ok_or(refusal)?.carry_out(texts)
 }
 
 /// `plan` of such a file. The refusal stands until the operator says that they are meant to leave.
 pub fn plan(saved: Context, args: &PlanArgs, refusal: Failure, texts: &Texts) -> Result<ExitCode, Failure> {
     let (details, from_generation, engines) = (args.details, args.from_generation, args.engines.clone());
     let run = ApplyArgs { details, from_generation, engines, ..apply::of_file(args.file.clone(), false) };
-    let Some(leaving) = not_in(saved, run, texts)? else { return Err(refusal) };
+    let Some(leaving) = of_dropped(saved, run, texts)? else { return Err(refusal) };
     leaving.show(texts)?;
     if args.remove_hosts { Ok(ExitCode::SUCCESS) } else { Err(refusal) }
 }
 
 /// `None`: those that the file lacks were never in one, and only their engine knows them.
-fn not_in(saved: Context, run: ApplyArgs, texts: &Texts) -> Result<Option<Leaving>, Failure> {
+fn of_dropped(saved: Context, run: ApplyArgs, texts: &Texts) -> Result<Option<Leaving>, Failure> {
     let (text, after, keep_authorities) = (saved.text.clone(), saved.cluster.clone(), run.keep_authorities);
     let wish = Wish { saved, text, after, lost: false, delete_data: false, keep_authorities, run };
     let running = wish.connect(wish.saved.clone(), texts)?;
@@ -139,31 +155,37 @@ impl Wish {
     }
 
     /// The file in which successors stand beside the hosts. That of a replacement which was cut off is applied once more.
-    fn both(&self, applied: &Context, hosts: &[HostName]) -> Option<Context> {
-        if hosts.iter().any(|host| applied.cluster.successor(host).is_some_and(|h| self.after.host(&h.name).is_some()))
-        {
-            return Some(applied.clone());
-        }
-        let (text, cluster) = with_successors(&applied.text, &self.text)?;
-        Some(applied.clone().with_file(running::with_logins_of(cluster, &self.saved.cluster), text, false))
+    fn with_successors(&self, applied: &Context, hosts: &[HostName]) -> Option<Context> {
+        let begun = |host| applied.cluster.successor(host).is_some_and(|new| self.after.host(&new.name).is_some());
+        let (text, cluster) = match hosts.iter().any(begun) {
+            true => (applied.text.clone(), applied.cluster.clone()),
+            false => with_successors(&applied.text, &self.text)?,
+        };
+        // How one logs in and where the image lies is this machine's to know.
+        let cluster = Cluster { engines: self.after.engines.clone(), ..running::with_logins_of(cluster, &self.after) };
+        Some(applied.clone().with_file(cluster, text, false))
     }
 }
 
 impl Leaving {
-    fn of(wish: Wish, mut running: Running, hosts: Vec<HostName>) -> Result<Self, Failure> {
+    fn of(mut wish: Wish, mut running: Running, hosts: Vec<HostName>) -> Result<Self, Failure> {
         let Running { context, fleet, runtime } = &mut running;
         let refuses = |(host, note): &(&HostName, &Note)| note.code == "host-refuses" && !hosts.contains(host);
         if let Some((_, note)) = fleet.absent.iter().find(refuses) {
             return Err(Failure::note(exit::FAILED, note.clone()));
         }
-        let removal = wish.removal(&context.cluster, &hosts);
-        let facts = runtime.block_on(possible(&removal, fleet))?;
+        let facts = runtime.block_on(possible(&wish.removal(&context.cluster, &hosts), fleet))?;
+        let Context { cluster, text, directory, .. } = &wish.saved;
+        let based_on = runner::based_on((cluster, text), directory, &facts, wish.run.from_generation);
+        wish.run.from_generation = based_on.map_err(|e| Failure::of_run(e, text))?;
         let begun =
             facts.values().filter_map(|f| f.state.as_ref()).any(|s| !s.leaving.is_empty() || !s.left.is_empty());
-        let both = if wish.lost || begun { None } else { wish.both(context, &hosts) };
-        // Where successors have all the data, it shows only once they are there.
-        if !both.as_ref().is_some_and(|both| hosts.iter().all(|host| lacking(&both.cluster, host).is_empty())) {
-            runtime.block_on(harmless(&removal, fleet))?;
+        let both = if wish.lost || begun { None } else { wish.with_successors(context, &hosts) };
+        // Where successors can keep everything going, it shows only once they are there.
+        if !both.as_ref().is_some_and(|both| {
+            covers(&both.cluster, &wish.after) && hosts.iter().all(|host| lacking(&both.cluster, host).is_empty())
+        }) {
+            runtime.block_on(harmless(&wish.removal(&context.cluster, &hosts), fleet))?;
         }
         Ok(Self { wish, running, hosts, facts, both })
     }
@@ -172,65 +194,7 @@ impl Leaving {
         self.hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ")
     }
 
-    /// What is to happen, in its order.
-    fn show(&self, texts: &Texts) -> Result<(), Failure> {
-        let Self { wish, hosts, .. } = self;
-        let (before, both) = (&self.running.context.cluster, self.both.as_ref().map(|both| &both.cluster));
-        if let Some(both) = &self.both {
-            self.show_joining(both, texts)?;
-        }
-        let question = if wish.lost { "node-remove-lost" } else { "node-remove" };
-        println!("{}", texts.get(question, &[("hosts", self.names())]));
-        for host in hosts.iter().filter_map(|host| before.host(host)) {
-            let of: Vec<_> = groups(before, host).map(|c| texts.plain(&format!("component-{}", c.id()))).collect();
-            if !of.is_empty() {
-                println!("{}", texts.get("node-leaves", &[("host", host.name.to_string()), ("groups", of.join(", "))]));
-            }
-        }
-        let later = dropped(&wish.after, both.unwrap_or(before));
-        for host in &later {
-            let arguments = [("host", host.name.to_string()), ("address", host.address.to_string())];
-            println!("{}", texts.get("node-successor", &arguments));
-        }
-        for successor in both
-            .iter()
-            .flat_map(|both| hosts.iter().filter(|h| !lacking(both, h).is_empty()).filter_map(|h| both.successor(h)))
-        {
-            println!("{}", texts.get("node-successor-copies", &[("host", successor.name.to_string())]));
-        }
-        if !dropped(&wish.after, before).is_empty() {
-            let absent: Vec<_> = self.running.fleet.absent.keys().collect();
-            for note in tolerance::of_replacement(before, both, &wish.after, hosts, &absent) {
-                println!("{WARN}!{WARN:#} {}", texts.note(&note));
-            }
-        }
-        if wish.distrusts() {
-            println!("{}", texts.plain("node-lost-then"));
-            secret::warn_of_restarts(&wish.after, texts);
-            secret::warn_of_kubernetes(before, texts);
-        } else if !wish.keep_authorities {
-            println!("{WARN}!{WARN:#} {}", texts.plain("node-authorities-stay"));
-        }
-        plan::survives(Some(before), &wish.after, texts)
-    }
-
-    fn show_joining(&self, both: &Context, texts: &Texts) -> Result<(), Failure> {
-        let run = &self.wish.run;
-        let (from_generation, engines) = (run.from_generation, run.engines.clone());
-        let args = PlanArgs { from_generation, engines, ..plan::of_file(run.file.clone(), vec![]) };
-        let (runtime, planned) = plan::make(both, &args, Aim::default(), texts)?;
-        for (former, host) in self.hosts.iter().filter_map(|former| Some((former, both.cluster.successor(former)?))) {
-            let (address, former) = (("address", host.address.to_string()), ("former", former.to_string()));
-            println!("{}", texts.get("node-successor-first", &[("host", host.name.to_string()), address, former]));
-        }
-        // The pager's Ctrl-C needs the runtime to listen.
-        let _listening = runtime.enter();
-        render::plan::show(&both.cluster, &planned.plan, run.details, texts);
-        println!("\n{}", texts.plain("node-after-that"));
-        Ok(())
-    }
-
-    fn carry_out(mut self, first: impl FnOnce() -> Result<(), Failure>, texts: &Texts) -> Result<ExitCode, Failure> {
+    fn carry_out(mut self, texts: &Texts) -> Result<ExitCode, Failure> {
         self.show(texts)?;
         let Wish { saved, run, .. } = &self.wish;
         if !(run.yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("apply-question")))) {
@@ -241,7 +205,8 @@ impl Leaving {
         }
         // What else somebody has written into the file was not shown yet.
         let all_shown = saved.cluster == self.running.context.cluster;
-        first()?;
+        let backups_move = planner::backups_move(&self.running.context.cluster, &self.wish.after);
+        self.equip(texts)?;
         if let Some(both) = self.both.take() {
             self.join(both, texts)?;
         }
@@ -256,7 +221,31 @@ impl Leaving {
             return Err(Failure::note(exit::INTERRUPTED, Note::new("remove-then-apply").with("hosts", names)));
         }
         wish.run.yes |= all_shown;
-        tell_the_others(&wish, names, texts)
+        let ended = tell_the_others(&wish, names, texts)?;
+        // Or the cluster would be without any until the next one is due.
+        if let Some(moved) = backups_move.filter(|_| ended == ExitCode::SUCCESS) {
+            println!("\n{}", texts.plain("node-backup"));
+            if let Err(why) = upgrade::back_up(&wish.after, &wish.run.file, texts) {
+                why.print(texts);
+                return Err(Failure::note(exit::DEGRADED, Note { code: "node-no-backup".into(), ..moved }));
+            }
+        }
+        Ok(ended)
+    }
+
+    /// New hosts get the image with the engines while nobody has left for them.
+    fn equip(&self, texts: &Texts) -> Result<(), Failure> {
+        let Wish { saved, text, after, run, .. } = &self.wish;
+        let new = added(&self.running.context.cluster, after);
+        if new.is_empty() {
+            return Ok(());
+        }
+        let source = engines::wanted(run.engines.as_deref(), &run.file.file, &mut after.clone(), texts)?;
+        let next = saved.clone().with_file(after.clone(), text.clone(), false);
+        let (runtime, mut fleet) = next.connect(&run.file, Limits::default(), texts)?;
+        Ok(new
+            .iter()
+            .try_for_each(|host| runtime.block_on(runner::engines::equip(&mut fleet, &host.name, source.as_ref())))?)
     }
 
     /// Successors join, and the cluster is looked at again.
@@ -267,13 +256,15 @@ impl Leaving {
         let stopped = report.as_ref().is_none_or(|report| report.stopped);
         if stopped || report.is_none_or(|report| !report.complete()) {
             let code = if stopped { exit::INTERRUPTED } else { exit::FAILED };
-            return Err(Failure::note(code, Note::new("node-not-joined").with("hosts", self.names())));
+            let successors = self.hosts.iter().filter_map(|host| Some(both.cluster.successor(host)?.name.as_str()));
+            let note = Note::new(NOT_JOINED).with("successor", successors.collect::<Vec<_>>().join(","));
+            return Err(Failure::note(code, note.with("host", self.names())));
         }
         self.running = self.wish.connect(both, texts)?;
         let Running { context, fleet, runtime } = &mut self.running;
         let removal = self.wish.removal(&context.cluster, &self.hosts);
         self.facts = runtime.block_on(possible(&removal, fleet))?;
-        Ok(runtime.block_on(harmless(&removal, fleet))?)
+        Ok(runtime.block_on(succeeded(&removal, fleet))?)
     }
 
     /// The hosts go; whether the operator wants no more than that.
@@ -317,6 +308,6 @@ fn tell_the_others(wish: &Wish, names: String, texts: &Texts) -> Result<ExitCode
         println!("{WARN}!{WARN:#} {}", texts.note(&Note::new("authority-owed").with("hosts", names)));
         return Ok(apply::ended(&report));
     }
-    println!("\n{}", texts.get("node-lost-certificates", &[("hosts", names)]));
+    println!("\n{}", texts.get("node-now-authorities", &[("hosts", names)]));
     secret::replace_authorities(&wish.run.file, true, texts)
 }

@@ -1,0 +1,76 @@
+//! What a removal will do, before its question and for `plan`.
+
+use planner::leave::{added, groups, lacking};
+use planner::tolerance;
+
+use super::Leaving;
+use crate::args::PlanArgs;
+use crate::commands::apply::Aim;
+use crate::commands::{plan, secret};
+use crate::context::Context;
+use crate::failure::Failure;
+use crate::render::{self, WARN};
+use crate::text::Texts;
+
+impl Leaving {
+    /// What is to happen, in its order.
+    pub(super) fn show(&self, texts: &Texts) -> Result<(), Failure> {
+        let Self { wish, hosts, .. } = self;
+        let (before, both) = (&self.running.context.cluster, self.both.as_ref().map(|both| &both.cluster));
+        if let Some(both) = &self.both {
+            self.show_joining(both, texts)?;
+        }
+        let question = if wish.lost { "node-remove-lost" } else { "node-remove" };
+        println!("{}", texts.get(question, &[("hosts", self.names())]));
+        for host in hosts.iter().filter_map(|host| before.host(host)) {
+            let of: Vec<_> = groups(before, host).map(|c| texts.plain(&format!("component-{}", c.id()))).collect();
+            if !of.is_empty() {
+                println!("{}", texts.get("node-leaves", &[("host", host.name.to_string()), ("groups", of.join(", "))]));
+            }
+        }
+        let later = added(both.unwrap_or(before), &wish.after);
+        for host in &later {
+            let arguments = [("host", host.name.to_string()), ("address", host.address.to_string())];
+            println!("{}", texts.get("node-successor", &arguments));
+        }
+        for successor in both
+            .iter()
+            .flat_map(|both| hosts.iter().filter(|h| !lacking(both, h).is_empty()).filter_map(|h| both.successor(h)))
+        {
+            println!("{}", texts.get("node-successor-copies", &[("host", successor.name.to_string())]));
+        }
+        if !added(before, &wish.after).is_empty() {
+            let absent: Vec<_> = self.running.fleet.absent.keys().collect();
+            for note in tolerance::of_replacement(before, both, &wish.after, hosts, &absent) {
+                println!("{WARN}!{WARN:#} {}", texts.note(&note));
+            }
+        }
+        if let Some(note) = planner::backups_move(both.unwrap_or(before), &wish.after) {
+            println!("{WARN}!{WARN:#} {}", texts.note(&note));
+        }
+        if wish.distrusts() {
+            println!("{}", texts.plain("node-then-authorities"));
+            secret::warn_of_restarts(&wish.after, texts);
+            secret::warn_of_kubernetes(before, texts);
+        } else if !wish.keep_authorities {
+            println!("{WARN}!{WARN:#} {}", texts.plain("node-authorities-stay"));
+        }
+        plan::survives(Some(before), &wish.after, texts)
+    }
+
+    fn show_joining(&self, both: &Context, texts: &Texts) -> Result<(), Failure> {
+        let run = &self.wish.run;
+        let (from_generation, engines) = (run.from_generation, run.engines.clone());
+        let args = PlanArgs { from_generation, engines, ..plan::of_file(run.file.clone(), vec![]) };
+        let (runtime, planned) = plan::make(both, &args, Aim::default(), texts)?;
+        for (former, host) in self.hosts.iter().filter_map(|former| Some((former, both.cluster.successor(former)?))) {
+            let (address, former) = (("address", host.address.to_string()), ("former", former.to_string()));
+            println!("{}", texts.get("node-successor-first", &[("host", host.name.to_string()), address, former]));
+        }
+        // The pager's Ctrl-C needs the runtime to listen.
+        let _listening = runtime.enter();
+        render::plan::show(&both.cluster, &planned.plan, run.details, texts);
+        println!("\n{}", texts.plain("node-after-that"));
+        Ok(())
+    }
+}
