@@ -35,8 +35,8 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     let exchanged = engines(check, view, applied.as_ref());
     let mut strangers = hosts_that_left(check, applied.as_ref());
     // Nobody has asked the hosts that left, so their groups seem to have no room for new ones.
-    let unjudged = applied.as_ref().filter(|_| !strangers.is_empty() && recover_with.is_none());
-    let unjudged = unjudged.map(|applied| leave::added(applied, check.cluster)).unwrap_or_default();
+    let asked_in_part = applied.as_ref().filter(|_| !strangers.is_empty() && recover_with.is_none());
+    let is_new = |applied: &Cluster, host: &HostName| applied.host(host).is_none_or(|host| host.replaces.is_some());
     for component in components::all() {
         let membership = component.membership(view);
         // A host that only lost a role is told of by the data that it serves.
@@ -47,7 +47,7 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
             // Whose data are in the way is said by the exchange of the engines.
             let explained = exchanged.contains(component.id())
                 || (is_foreign(&note) && !exchanged.is_empty())
-                || (!is_foreign(&note) && unjudged.iter().any(|new| new.name == host));
+                || (!is_foreign(&note) && asked_in_part.is_some_and(|applied| is_new(applied, &host)));
             if selection.covers(component.id(), &host) && !explained {
                 member(check, &host, note);
             }
