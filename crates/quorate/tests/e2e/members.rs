@@ -68,6 +68,8 @@ fn is_replaced_in_the_file() {
         demo.try_sh("node1", &format!("{copy} --endpoints https://{}12:2379 get any", demo.prefix())).0 == 0
     };
     assert!(opens(&demo));
+    let list = demo.etcdctl("node2", "member list");
+    let former = list.lines().find(|line| line.contains("node1")).unwrap().split(',').next().unwrap();
     swap(&demo, 1, 4);
     let planned = demo.run(&["plan"]).expect(1);
     assert!(planned.stderr.contains("--remove-hosts"), "{}", planned.stderr);
@@ -90,8 +92,9 @@ fn is_replaced_in_the_file() {
         demo.try_sh("node4", "systemctl is-system-running").1 != "starting\n"
     });
     again(|| demo.run(&words));
-    let changes = demo.sh("node2", "journalctl -u etcd -o cat | grep -o 'promote member\\|removed member'");
-    assert_eq!(changes, "promote member\nremoved member\n");
+    let either = format!("promote member|removed member {former}");
+    let changes = demo.sh("node2", &format!("journalctl -u etcd -o cat | grep -oE '{either}'"));
+    assert!(changes.starts_with("promote") && changes.contains("removed"), "{changes}");
     assert_eq!(demo.etcd_members("node4"), ["node2", "node3", "node4"]);
     assert_eq!(demo.galera("node4").1, "3");
     assert!(!opens(&demo), "its certificate is accepted");
