@@ -32,9 +32,8 @@ impl Demo {
 /// New hosts come and those who founded the cluster leave, all but one.
 #[test]
 fn a_cluster_outlives_those_who_founded_it() {
-    cases([is_replaced_in_the_file as fn(), grows_and_shrinks, is_replaced_host_by_host], 1)
-        .into_iter()
-        .for_each(|case| case());
+    let all = [is_replaced_in_the_file as fn(), grows_and_shrinks, is_replaced_host_by_host, outlives_a_successor];
+    cases(all, 1).into_iter().for_each(|case| case());
 }
 
 /// A replicated database has three hosts at most, so others take their places.
@@ -111,6 +110,43 @@ fn is_replaced_in_the_file() {
     let written = writer.stop();
     assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
     written.assert_on(&demo, "node4");
+}
+
+/// The host with the backups is to be replaced. The first successor dies while it joins, and is given up as the messages say; the
+/// second one has a backup when the command ends.
+fn outlives_a_successor() {
+    let mut demo = Demo::deployed_as("e2e-second-successor", EXAMPLE, 5);
+    for host in ["node3", "node5"] {
+        demo.sh(host, "mkdir /srv/backup");
+    }
+    demo.add_backups("    galera: {}", "    backup: { to: { directory: { path: /srv/backup } } }\n    galera: {}");
+    demo.apply().expect(0);
+    let writer = Writer::start(&demo);
+    let [first, second] = [4, 5].map(|n| format!("node{n}={}1{n}", demo.prefix()));
+    let mut operator = demo.spawn(&["node", "replace", "node3", &first, "--yes"]);
+    eventually("it is a member of Galera", Duration::from_secs(120), || demo.galera("node1").1 == "4");
+    operator.kill().unwrap();
+    operator.wait().unwrap();
+    demo.lab.kill("node4").unwrap();
+    eventually("its donor serves again", Duration::from_secs(180), || {
+        let state = "mariadb -NBe \"SHOW STATUS LIKE 'wsrep_local_state_comment'\"";
+        demo.galera("node1").1 == "3" && HOSTS.iter().all(|host| demo.try_sh(host, state).1.contains("Synced"))
+    });
+    writer.write(20, Duration::from_secs(60));
+    let replace = ["node", "replace", "node3", &second, "--yes", "--keep-authorities"];
+    for words in [&["apply", "--yes"][..], &replace, &["node", "replace", "--lost", "node4", &second]] {
+        let refused = demo.run(words);
+        assert!(refused.code != 0 && refused.stderr.contains("quorate node remove node4"), "{refused:?}");
+    }
+    again(|| demo.run(&["node", "remove", "node4", "--lost", "--yes", "--keep-authorities"]));
+    assert_eq!(demo.etcd_members("node1"), HOSTS);
+
+    assert!(demo.run(&replace).expect(0).stdout.contains("copy what is in that directory to node5"));
+    assert_eq!(demo.etcd_members("node1"), ["node1", "node2", "node5"]);
+    let listed = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
+    assert!(!listed["backups"].as_array().unwrap().is_empty(), "{listed:#}");
+    writer.write(20, Duration::from_secs(20));
+    writer.stop().assert_on(&demo, "node5");
 }
 
 fn swap(demo: &Demo, old: u8, new: u8) {
