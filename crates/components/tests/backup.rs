@@ -90,8 +90,16 @@ fn the_service_sees_the_directory_that_it_writes_to() {
 fn binary_logs_are_written_where_backups_are_asked_for_and_numbered_alike() {
     let with = cluster(STORE);
     let of = |host| files(&with, "galera", host);
-    assert!(of(0).contains("wsrep_gtid_domain_id = 100\ngtid_domain_id = 101\n"), "{}", of(0));
-    assert!(of(2).contains("wsrep_gtid_domain_id = 100\ngtid_domain_id = 103\n"));
+    assert!(of(0).contains("wsrep_gtid_domain_id = 100\ngtid_domain_id = 173539539\n"), "{}", of(0));
+    assert!(of(2).contains("wsrep_gtid_domain_id = 100\ngtid_domain_id = 173539541\n"));
+    // A member keeps the number that it has, whoever comes and leaves.
+    let (galera, host) = (components::by_id("galera").unwrap(), &with.hosts[0]);
+    let present =
+        galera.queries(&with, host).into_iter().find(|query| matches!(query, wire::FactQuery::File(_))).unwrap();
+    let text = wire::Fact::File(Some("wsrep_gtid_domain_id = 100\ngtid_domain_id = 102\n".to_owned()));
+    let facts = wire::Facts { answers: [(present.key(), text)].into(), ..wire::Facts::default() };
+    let desired = galera.desired(components::At { cluster: &with, host, facts: &facts });
+    assert!(format!("{desired:?}").contains("\\ngtid_domain_id = 102\\n"));
     assert!(!files(&common::cluster(Preset::ThreeNode), "galera", 0).contains("log_bin"));
 }
 

@@ -6,11 +6,14 @@ mod membership;
 mod watching;
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
 use minijinja::context;
 use model::{Charset, Cluster, DatabaseMode, Host, HostName, OWN_SCHEMA};
 use wire::reach::Choice;
-use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{
+    AGENT_PORT, Fact, FactQuery, Fault, Grant, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect,
+};
 
 use crate::component::{
     At, Caller, ClusterFacts, Component, Engine, Finding, Membership, Once, Port, Rollout, Start, Steps, Verdict,
@@ -70,7 +73,8 @@ impl Component for Galera {
     }
 
     fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![FactQuery::Galera, server::neighbours(cluster)]
+        let own_domain = crate::backup::wants_binlogs(cluster).then(settings_file);
+        [FactQuery::Galera, server::neighbours(cluster)].into_iter().chain(own_domain).collect()
     }
 
     fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
@@ -253,12 +257,23 @@ impl Component for Galera {
 /// The domains of transaction numbers, where binary logs are written: the group's, and this member's own for what it does
 /// not replicate. `None`: no logs.
 fn binlogs(at: At<'_>) -> Option<minijinja::Value> {
-    const GROUP: usize = 100;
-    let mut members = at.cluster.database_members();
-    members.sort_by_key(|h| h.address);
-    let position = members.iter().position(|h| h.name == at.host.name)?;
-    crate::backup::wants_binlogs(at.cluster)
-        .then(|| context! { group_domain => GROUP, own_domain => GROUP + 1 + position })
+    const GROUP: u32 = 100;
+    // It stays what it is, or hosts that come and leave would restart the others.
+    let present = match at.fact(&settings_file()) {
+        Some(Fact::File(Some(text))) => text.lines().find_map(|line| line.strip_prefix("gtid_domain_id = ")),
+        _ => None,
+    };
+    let own = present.and_then(|number| number.parse().ok()).filter(|own| *own > GROUP);
+    let by_address = match at.host.address {
+        IpAddr::V4(address) => address.to_bits(),
+        IpAddr::V6(address) => address.to_bits() as u32,
+    };
+    let own = own.unwrap_or(by_address.saturating_add(2 * GROUP));
+    crate::backup::wants_binlogs(at.cluster).then(|| context! { group_domain => GROUP, own_domain => own })
+}
+
+fn settings_file() -> FactQuery {
+    FactQuery::File(SETTINGS.into())
 }
 
 pub(crate) fn packages() -> Vec<Resource> {

@@ -163,6 +163,7 @@ fn facts(cluster: &Cluster, host: &Host, settled: bool) -> Facts {
                 let facts = if settled && !single { follower(host, "node1") } else { ReplicaFacts::default() };
                 Fact::Replication(Box::new(facts))
             }
+            FactQuery::File(_) => Fact::File(None),
             FactQuery::Directory(_) => Fact::Directory { exists: true, own_disk: true },
             FactQuery::ServerSettings { .. } => Fact::ServerSettings(None),
             FactQuery::OtherServer { .. } | FactQuery::Kernel { .. } => Fact::Obstacle(None),
