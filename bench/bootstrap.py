@@ -114,7 +114,8 @@ class Bench:
         found["push"] = self.carry(lab)
         image(large, [*layers[1:], layer(large, size)])
         self.create()
-        found["1 % changed"] = (self.carry(lab)[0], found["push"][1])
+        found["again"] = self.carry(lab)
+        found["1 % changed"] = (found["again"][0], found["push"][1])
         return found
 
 
@@ -146,9 +147,9 @@ def main() -> int:
                     sh(lab, host, BY_HAND)
                 rounds = [bench.one_round(lab, chosen.mib) for _ in range(chosen.rounds)]
             lost[front] = first_pulls(lab)
-    for what, aim in {"create": 1.25, "verify": 1.25, "push": 0.6, "1 % changed": 0.05}.items():
+    for what, aim in {"create": 1.25, "verify": 1.25, "push": 0.6, "1 % changed": 0.05, "again": None}.items():
         ours, theirs = (median(one[what][side] for one in rounds) for side in (0, 1))
-        print(f"{what:<12}{ours:6.2f} s  beside {theirs:6.2f} s  {ours / theirs:.2f} x (aim {aim})")
+        print(f"{what:<12}{ours:6.2f} s  beside {theirs:6.2f} s  {ours / theirs:.2f} x ({f'aim {aim}' if aim else 'skopeo sends only the change too'})")
     for (front, seconds), aim in zip(lost.items(), (1.5, 7)):
         print(f"five hosts have pulled after the loss, by {front}: {seconds:.2f} s (aim {aim})")
     keep("bootstrap", {"rounds": rounds, "lost": lost})

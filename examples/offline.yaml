@@ -25,3 +25,5 @@ spec:
     # In its place, the line that `quorate bundle create` prints.
     signer: AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA
     mirrors: [registry.example.com]
+    # Clients may push images of their own:
+    # uploads: true

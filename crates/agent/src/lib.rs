@@ -20,6 +20,7 @@ pub mod replication;
 mod routes;
 mod server;
 mod servers;
+pub mod uploads;
 mod worker;
 
 use std::path::{Path, PathBuf};

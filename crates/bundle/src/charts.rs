@@ -41,10 +41,22 @@ pub struct Listed {
     kind: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     deprecated: Option<bool>,
+    #[serde(skip_deserializing, skip_serializing_if = "Vec::is_empty")]
+    keywords: Vec<String>,
+    #[serde(skip_deserializing, skip_serializing_if = "BTreeMap::is_empty")]
+    annotations: BTreeMap<String, String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     urls: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     digest: Option<String>,
+}
+
+/// What Rancher's and DCE's catalogues go by. It is read by itself, so that one odd chart spoils no index.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Marks {
+    keywords: Vec<String>,
+    annotations: BTreeMap<String, String>,
 }
 
 #[derive(Default, Serialize, Deserialize)]
@@ -86,8 +98,9 @@ fn described(packed: &[u8]) -> Result<Listed, Note> {
     if unpacked.limit() == 0 {
         return Err(Note::new("bundle-chart-bursts").with("mib", LARGEST >> 20));
     }
-    let listed: Listed = yaml(&found.map_err(no_chart)?.ok_or_else(|| no_chart("Chart.yaml"))?)?;
-    Ok(Listed { urls: vec![], digest: None, ..listed })
+    let text = found.map_err(no_chart)?.ok_or_else(|| no_chart("Chart.yaml"))?;
+    let Marks { keywords, annotations } = yaml(&text).unwrap_or_default();
+    Ok(Listed { keywords, annotations, urls: vec![], digest: None, ..yaml(&text)? })
 }
 
 fn from_index(into: &Collector<'_>, repository: &str, name: &str, version: &str) -> Result<Vec<u8>, Note> {

@@ -112,7 +112,9 @@ impl Collector<'_> {
     /// Something small, which is looked into.
     pub fn fetch(&self, request: Request<'_>, expected: Option<&Digest>, most: u64) -> Result<Vec<u8>, Note> {
         let spool = self.work.join("download");
-        download::to_file(request, &spool, false, most)?;
+        let _ = fs::remove_file(&spool);
+        // Only a digest tells that two parts are of the same thing.
+        download::to_file(request, &spool, expected.is_some(), most)?;
         let bytes = fs::read(&spool).and_then(|bytes| fs::remove_file(&spool).map(|()| bytes)).map_err(unwritable)?;
         checked(bytes, expected)
     }

@@ -11,7 +11,6 @@ mod download;
 mod files;
 mod images;
 mod kubernetes;
-mod oci;
 mod open;
 mod packages;
 mod parts;
@@ -21,6 +20,8 @@ mod registry;
 #[cfg(test)]
 mod tests;
 mod writer;
+
+use host::bootstrap::oci;
 
 pub use create::{Order, create};
 pub use open::{Bundle, Difference};

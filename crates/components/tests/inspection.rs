@@ -195,6 +195,36 @@ fn both_bootstrap_hosts_serve_and_dns_leads_to_the_first() {
 }
 
 #[test]
+fn coredns_has_no_address_of_its_own_for_the_bootstrap_name() {
+    let by_dns = |file: &str| {
+        file.replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: seed.example.com }")
+    };
+    let own = by_dns(include_str!("../../../examples/offline.yaml")).replace(
+        "  endpoints:\n",
+        "  platform: { kind: kubernetes, version: 1.29.4 }\n  endpoints:\n    - { name: control, vip: 10.88.0.100 }\n",
+    );
+    assert!(inspection::is_wanted(&model::parse(&own).unwrap()));
+    let pinned = ["coredns 0/1", "node1 platform-name-in-coredns name=seed.example.com"];
+    let cases: [(&str, &[&str]); 4] = [
+        ("hosts {\n  10.88.0.11 other SEED.example.com\n}", &pinned),
+        ("answer \"seed.example.com. 60 IN A 10.88.0.11\"", &pinned),
+        ("# 10.88.0.11 seed.example.com\n10.88.0.11 my.seed.example.com", &["coredns 1/1"]),
+        ("seed.example.com:53 {\n  forward seed.example.com 10.88.0.11\n}", &["coredns 1/1"]),
+    ];
+    for (corefile, expected) in cases {
+        let settings = json!({ "data": { "Corefile": corefile } }).to_string();
+        let world = [
+            ("*", "configmaps/coredns", settings.as_str()),
+            ("*", "exists:/etc/kubernetes", ""),
+            ("*", "exists:/usr/bin", ""),
+        ];
+        assert_eq!(seen(&own, &world), expected, "{corefile}");
+        let of_dce = seen(&by_dns(DCE), &world);
+        assert!(expected.iter().all(|line| of_dce.iter().any(|seen| seen == line)), "{of_dce:?}");
+    }
+}
+
+#[test]
 fn only_the_addresses_of_this_clusters_region_change() {
     let cluster: Cluster = model::parse(RAINBOND).unwrap();
     let rows = [

@@ -120,6 +120,13 @@ fn a_bootstrap_pair_behind_a_dns_name() {
 }
 
 #[test]
+fn a_bootstrap_host_that_takes_uploads() {
+    let text = include_str!("../../../examples/offline.yaml").replace("# uploads:", "uploads:");
+    let alone = text.replacen("[control, bootstrap]", "[control]", 1);
+    snapshots_of(&model::parse(&alone).unwrap(), "uploads", |component| component == "bootstrap");
+}
+
+#[test]
 fn kubernetes() {
     let text = include_str!("../../../examples/kubernetes.yaml");
     let alone: Vec<_> =

@@ -13,6 +13,9 @@ pub struct Bootstrap {
     pub signer: String,
     /// Whether it is a package source of the hosts.
     pub packages: bool,
+    /// Whether clients may upload images.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub uploads: bool,
     /// Registries whose images the hosts look for there first.
     pub mirrors: Vec<String>,
     /// That Quorate points the endpoint's DNS name.
@@ -38,6 +41,8 @@ pub struct DnsServer {
 impl Bootstrap {
     /// The name of the TSIG key among the cluster's secrets.
     pub const DNS_KEY: &str = "bootstrap/dns-key";
+    /// The same of the password for uploads.
+    pub const UPLOAD: &str = "bootstrap/upload";
 
     pub fn dns_server(&self) -> Option<&DnsServer> {
         self.dns.as_ref()?.server.as_ref()

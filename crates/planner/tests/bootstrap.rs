@@ -48,3 +48,17 @@ fn what_clients_of_the_pair_lose_is_announced() {
     assert_eq!(said(&EXAMPLE.replace("12, roles: [control, bootstrap", "12, roles: [control")), "plan-bootstrap-alone");
     assert_eq!(said(EXAMPLE.split("  endpoints:").next().unwrap()), "plan-bootstrap-ends");
 }
+
+#[test]
+fn a_pair_with_another_name_or_port_is_not_kept_at_its_old_address() {
+    let file = include_str!("../../../examples/offline.yaml");
+    let both = |to: &str| {
+        let after = model::parse(&file.replace("102, names: [bootstrap.example.com]", to)).unwrap();
+        planner::moving::between(&model::parse(file).unwrap(), &after).is_some()
+    };
+    let same = "103, names: [bootstrap.example.com]";
+    assert_eq!(
+        [same, "103, names: [hub.example.com]", &format!("{same}, ports: [5443]")].map(both),
+        [true, false, false]
+    );
+}

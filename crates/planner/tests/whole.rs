@@ -23,6 +23,7 @@ fn state(file: &str) -> ClusterState {
         intermediate_certificate: String::new(),
         intermediate_key: Secret::new(String::new()),
         next_authority: None,
+        outside: None,
         passwords: BTreeMap::new(),
         backup: None,
     };

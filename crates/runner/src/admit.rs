@@ -3,9 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use components::ClusterFacts;
 use futures_util::future::OptionFuture;
 use model::{Cluster, HostName};
 use planner::preflight::{self, Finding};
+use planner::select::Selection;
 use secret::Secret;
 use tokio::task::JoinHandle;
 use wire::{Fact, FactQuery, Facts, Note};
@@ -33,7 +35,7 @@ pub async fn ready(
         Some(Ok(answers)) => answers,
         _ => ask(cluster, &fleet.links, passwords, &everybody(cluster)).await,
     };
-    match unready(cluster, fleet, clocks, answers) {
+    match unready(cluster, &observe::told(fleet, answers).facts, clocks) {
         none if none.is_empty() => Ok(()),
         findings => Err(Error::NotReady(findings)),
     }
@@ -101,9 +103,8 @@ async fn ask(
 }
 
 /// What is wrong with them before anything is made on them.
-fn unready(cluster: &Cluster, fleet: &mut Fleet, clocks: &observe::FleetFacts, answers: Answers) -> Vec<Finding> {
-    let found = observe::told(fleet, answers);
-    let mut findings = preflight::preflight(cluster, &found.facts, &BTreeMap::new(), &clocks.skew_ms);
+fn unready(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, clocks: &observe::FleetFacts) -> Vec<Finding> {
+    let mut findings = preflight::preflight(cluster, facts, &BTreeMap::new(), &clocks.skew_ms);
     findings.retain(|f| f.severity == preflight::Severity::Error);
     findings
 }
@@ -112,15 +113,18 @@ fn unready(cluster: &Cluster, fleet: &mut Fleet, clocks: &observe::FleetFacts, a
 /// would not let it in now does not count: another member has still to make room.
 pub async fn keeps_out(cluster: &Cluster, fleet: &mut Fleet, host: &HostName) -> Vec<Finding> {
     let seen = observe::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
-    let answers = ask(cluster, &fleet.links, &BTreeMap::new(), std::slice::from_ref(host)).await;
-    let mut findings = unready(cluster, fleet, &seen, answers);
-    findings.retain(|f| is_about(f, host));
-    findings
+    let hosts = std::slice::from_ref(host);
+    let answers = ask(cluster, &fleet.links, &BTreeMap::new(), hosts).await;
+    let view = ClusterFacts { cluster, facts: &observe::told(fleet, answers).facts, recover_with: None };
+    about(hosts, view, &seen, &Selection::default())
 }
 
-/// Whether something is wrong with the host itself, and not with the groups that are to take it in.
-fn is_about(finding: &Finding, host: &HostName) -> bool {
-    finding.host.as_ref() == Some(host) && finding.note.code.starts_with("preflight-")
+/// What is wrong with new hosts themselves, and not with the groups that are to take them in.
+fn about(hosts: &[HostName], view: ClusterFacts<'_>, clocks: &observe::FleetFacts, of: &Selection) -> Vec<Finding> {
+    let mut findings = unready(view.cluster, view.facts, clocks);
+    findings
+        .retain(|f| f.host.as_ref().is_some_and(|host| hosts.contains(host)) && f.note.code.starts_with("preflight-"));
+    if findings.is_empty() { preflight::refused_on(view, hosts, of) } else { findings }
 }
 
 /// Refuses to go on with one survivor while a host that left the file answers on its network: it would go on beside this
@@ -172,7 +176,12 @@ pub async fn possible(
         let answers = observe::ask_facts(&options.cluster, &asked, FACTS_LIMIT, queries).await;
         let mut facts = fleet_facts.facts.clone();
         facts.extend(observe::told(fleet, answers).facts);
-        let taken = preflight::taken(&options.cluster, &facts);
+        let mut taken = preflight::taken(&options.cluster, &facts);
+        if taken.is_empty() {
+            let view =
+                ClusterFacts { cluster: &options.cluster, facts: &facts, recover_with: options.recover_with.as_ref() };
+            taken = preflight::refused_on(view, &Vec::from_iter(of_new.into_keys()), &options.selection);
+        }
         if !taken.is_empty() {
             return Err(Error::NotReady(taken));
         }
@@ -184,8 +193,9 @@ pub async fn possible(
     let newcomers = preflight::newcomers(&options.cluster, &fleet_facts.facts);
     if !newcomers.is_empty() {
         let answers = ask(&options.cluster, &fleet.links, &options.passwords, &newcomers).await;
-        let mut findings = unready(&options.cluster, fleet, fleet_facts, answers);
-        findings.retain(|f| newcomers.iter().any(|host| is_about(f, host)));
+        let facts = &observe::told(fleet, answers).facts;
+        let view = ClusterFacts { cluster: &options.cluster, facts, recover_with: options.recover_with.as_ref() };
+        let findings = about(&newcomers, view, fleet_facts, &options.selection);
         if !findings.is_empty() {
             return Err(Error::NotReady(findings));
         }

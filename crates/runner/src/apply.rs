@@ -189,7 +189,7 @@ pub async fn apply(options: ApplyOptions, mut fleet: Fleet, confirm: impl Fn(&Pl
             .collect()
     })
     .await;
-    if options.renew == Renew::Authorities && !fleet.absent.is_empty() {
+    if matches!(options.renew, Renew::Authorities { .. }) && !fleet.absent.is_empty() {
         let hosts = fleet.absent.keys().map(HostName::as_str).collect::<Vec<_>>().join(", ");
         return Err(Note::new("authority-needs-all").with("hosts", hosts).into());
     }

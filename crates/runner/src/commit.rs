@@ -16,7 +16,7 @@ use crate::journal::write_private;
 use crate::moving::names_at_former;
 use crate::renew::{Renew, owed, prolong, renew};
 use crate::state::{Memory, Relation, relate};
-use crate::{Error, keyring, observe, secrets};
+use crate::{Error, keyring, observe, outside, secrets};
 
 /// What a run is to bring about.
 pub struct Intended {
@@ -90,6 +90,9 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
     if options.recover_with.is_some() {
         let lost = planner::preflight::left(&options.cluster, facts).into_iter().map(|host| host.name.to_string());
         let lost: Vec<_> = lost.filter(|name| !state.lost.contains(name)).collect();
+        if !lost.is_empty() {
+            outside::decide(&mut state.secrets, false);
+        }
         state.lost.extend(lost);
     }
     match &options.engines {
@@ -116,15 +119,14 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
     if !new {
         // Whose backups these are is known by the present authority: that is noted before another takes its place.
         secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);
-        let certificate = state.secrets.root_certificate.clone();
-        let at_hand = || keyring::root(&options.directory, &certificate);
-        notes.extend(prolong(&options.cluster.name, &mut state.secrets, at_hand, now)?);
+        let at_hand = |certificate: &str| keyring::root(&options.directory, certificate);
+        notes.extend(prolong(&options.cluster.name, &mut state.secrets, at_hand, now));
         root = renew(&options.cluster, &mut state.secrets, &options.renew, now)?;
         // Only a root that was made after their loss is unknown to them.
         if root.is_some() {
             state.lost.clear();
         }
-        if options.renew != Renew::Authorities {
+        if !matches!(options.renew, Renew::Authorities { .. } | Renew::AsBegun) {
             notes.extend(owed(&state));
         }
     }
@@ -152,7 +154,8 @@ pub async fn commit(
 ) -> Result<(), Error> {
     if let Some(root) = root {
         // Before any host trusts it: a key that is lost afterwards could not renew the intermediate.
-        tell(options, keyring::keep_root(&options.directory, &root, OffsetDateTime::now_utc())?);
+        let outside = state.secrets.outside.as_ref().filter(|outside| !outside.ends).map(|it| it.root.as_str());
+        tell(options, keyring::keep_root(&options.directory, &root, outside, OffsetDateTime::now_utc())?);
     }
     let missing = keepers
         .iter()

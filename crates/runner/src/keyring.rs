@@ -16,7 +16,8 @@ use crate::journal::write_private;
 
 /// The key that opens backups.
 pub const BACKUP_KEY: &str = "backup.key";
-const ROOT_CERTIFICATE: &str = "root-ca.crt";
+/// What clients trust.
+pub const ROOT_CERTIFICATE: &str = "root-ca.crt";
 const ROOT_KEY: &str = "root-ca.key";
 
 /// What a file holds; `None`: there is none.
@@ -65,19 +66,26 @@ pub fn keep_backup_key(directory: &Path, backup: &BackupSecrets, now: OffsetDate
 
 /// Keeps the root authority of a new cluster here. It is a new one each time: the hosts of an earlier cluster may be in
 /// anybody's hands, and their certificates must not count in this one.
-pub fn keep_root(directory: &Path, root: &pki::Root, now: OffsetDateTime) -> Result<Vec<Note>, Error> {
+///
+/// The certificate's file is what clients are given. So the root for those `outside` stays in it, and first, for some read no more.
+pub fn keep_root(
+    directory: &Path,
+    root: &pki::Root,
+    outside: Option<&str>,
+    now: OffsetDateTime,
+) -> Result<Vec<Note>, Error> {
     let (certificate, key) = (directory.join(ROOT_CERTIFICATE), directory.join(ROOT_KEY));
     let aside = set_aside(&[&certificate, &key], now)?;
-    write_private(&certificate, root.certificate.as_bytes())?;
+    write_private(&certificate, [outside.unwrap_or_default(), &root.certificate].concat().as_bytes())?;
     write_private(&key, root.key.expose().as_bytes())?;
     Ok(told("key-kept-root", &aside))
 }
 
-/// The root authority with this certificate, where its key is here.
+/// The root authority with this certificate, where its key is here, also among those that made room.
 pub fn root(directory: &Path, certificate: &str) -> Option<pki::Root> {
-    let here = fs::read_to_string(directory.join(ROOT_CERTIFICATE)).ok()?;
-    let key = fs::read_to_string(directory.join(ROOT_KEY)).map(Secret::new).ok()?;
-    (here.trim_end() == certificate.trim_end()).then_some(pki::Root { certificate: here, key })
+    let keys = key_files(directory, "root-ca").into_iter().filter_map(|path| fs::read_to_string(path).ok());
+    let key = keys.map(Secret::new).find(|key| pki::fits(certificate, key))?;
+    Some(pki::Root { certificate: certificate.to_owned(), key })
 }
 
 fn told(code: &str, aside: &[PathBuf]) -> Vec<Note> {
@@ -111,13 +119,17 @@ fn set_aside(paths: &[&Path], now: OffsetDateTime) -> Result<Vec<PathBuf>, Error
 
 /// Every key here that may open a backup: that of the cluster, and those that made room for it.
 pub fn backup_keys(directory: &Path) -> Vec<Secret> {
+    key_files(directory, "backup").iter().filter_map(|p| keys(&fs::read(p).ok()?)).collect()
+}
+
+fn key_files(directory: &Path, stem: &str) -> Vec<PathBuf> {
     let mut paths: Vec<PathBuf> = fs::read_dir(directory).into_iter().flatten().flatten().map(|e| e.path()).collect();
     let named = |p: &PathBuf| {
-        p.file_name().and_then(|n| n.to_str()).is_some_and(|n| n.starts_with("backup") && n.ends_with(".key"))
+        p.file_name().and_then(|n| n.to_str()).is_some_and(|n| n.starts_with(stem) && n.ends_with(".key"))
     };
     paths.retain(named);
     paths.sort();
-    paths.iter().filter_map(|p| keys(&fs::read(p).ok()?)).collect()
+    paths
 }
 
 #[cfg(test)]
@@ -157,6 +169,18 @@ mod tests {
     }
 
     #[test]
+    fn the_root_for_clients_outside_stays_in_their_file_and_its_key_is_found() {
+        let directory = tempfile::tempdir().unwrap();
+        let [old, new, other] = [(); 3].map(|()| pki::new_root("demo", OffsetDateTime::now_utc()).unwrap());
+        keep_root(directory.path(), &old, None, NOW).unwrap();
+        keep_root(directory.path(), &new, Some(&old.certificate), NOW).unwrap();
+        let given = fs::read_to_string(directory.path().join(ROOT_CERTIFICATE)).unwrap();
+        assert_eq!(given, old.certificate.clone() + &new.certificate);
+        let found = [&old, &new, &other].map(|wanted| root(directory.path(), &wanted.certificate));
+        assert_eq!(found, [Some(old), Some(new), None]);
+    }
+
+    #[test]
     fn no_key_is_ever_overwritten() {
         let directory = tempfile::tempdir().unwrap();
         let mut identities = Vec::new();
@@ -168,7 +192,7 @@ mod tests {
             assert_eq!(said[0].code, if identities.is_empty() { "key-made-backup" } else { "key-kept-backup" });
             identities.push(backup.identity.expose().to_owned());
             let (_, root) = crate::secrets::generate(&cluster(), OffsetDateTime::now_utc()).unwrap();
-            let told = keep_root(directory.path(), &root, NOW).unwrap();
+            let told = keep_root(directory.path(), &root, None, NOW).unwrap();
             identities.push(root.key.expose().to_owned());
             assert_eq!(told.len(), usize::from(identities.len() > 2));
         }

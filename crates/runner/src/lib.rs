@@ -23,6 +23,7 @@ pub mod lock;
 pub mod maintenance;
 mod moving;
 pub mod observe;
+pub mod outside;
 mod passes;
 pub mod platform;
 mod progress;

@@ -22,7 +22,7 @@ pub async fn checks(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
 }
 
 async fn installed(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
-    if inspection::platform(cluster).is_none() {
+    if !inspection::is_wanted(cluster) {
         return vec![];
     }
     let mut facts = observe::facts(cluster, fleet, LIMIT, |host| inspection::present(cluster, host)).await.facts;

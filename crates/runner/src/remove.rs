@@ -17,7 +17,7 @@ use crate::apply::FACTS_LIMIT;
 use crate::fleet::Fleet;
 use crate::lock::Held;
 use crate::state::keepers;
-use crate::{Error, database, maintenance, observe};
+use crate::{Error, database, maintenance, observe, outside};
 
 /// For the lead of a database to pass on.
 const HAND_OVER: Duration = Duration::from_secs(60);
@@ -201,6 +201,8 @@ async fn all(
     }
     state.left.extend(std::mem::take(&mut state.leaving));
     if removal.distrusted {
+        let stays = outside::stays_after(&state, removal.before, removal.hosts, removal.lost);
+        outside::decide(&mut state.secrets, stays);
         state.lost.retain(|name| !removal.hosts.iter().any(|host| host.as_str() == name));
         state.lost.extend(names());
     }

@@ -9,10 +9,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use model::{Cluster, DatabaseMode};
 use secret::Secret;
 use time::OffsetDateTime;
-use wire::state::{Authority, ClusterSecrets};
+use wire::state::{Authority, ClusterSecrets, Outside};
 use wire::{ClusterState, Note};
 
-use crate::Error;
+use crate::{Error, outside};
 
 /// What a run is to make anew.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,8 +23,10 @@ pub enum Renew {
     Passwords(Vec<String>),
     /// The key that backups are encrypted to.
     BackupKey,
-    /// The next step on the way to new authorities.
-    Authorities,
+    /// The next step on the way to new authorities. Its first decides whether those for clients `outside` go too.
+    Authorities { outside: bool },
+    /// The step that was begun, on the hosts that lack it.
+    AsBegun,
 }
 
 /// How far a replacement of the authorities has come.
@@ -51,10 +53,12 @@ impl Phase {
 
 /// What is still to be done about the authorities.
 pub fn owed(state: &ClusterState) -> Option<Note> {
-    if Phase::of(&state.secrets) != Phase::Settled {
-        return Some(Note::new("authority-under-way"));
-    }
-    (!state.lost.is_empty()).then(|| Note::new("authority-owed").with("hosts", state.lost.join(", ")))
+    let outside = if outside::stays_in_what_is_due(state)? { "stays" } else { "other" };
+    let note = match Phase::of(&state.secrets) {
+        Phase::Settled => Note::new("authority-owed").with("hosts", state.lost.join(", ")),
+        Phase::Announced | Phase::Replaced => Note::new("authority-under-way"),
+    };
+    Some(note.with("outside", outside))
 }
 
 /// The names of the passwords that can be made anew: the file asks for them, and the operator does not give them.
@@ -73,7 +77,7 @@ pub fn renew(
     now: OffsetDateTime,
 ) -> Result<Option<pki::Root>, Error> {
     match wanted {
-        Renew::Nothing => Ok(None),
+        Renew::Nothing | Renew::AsBegun => Ok(None),
         Renew::Passwords(accounts) => {
             if let Some(unknown) = accounts.iter().find(|account| !secrets.passwords.contains_key(*account)) {
                 let known = secrets.passwords.keys().cloned().collect::<Vec<_>>().join(", ");
@@ -92,7 +96,12 @@ pub fn renew(
             backup.identity = Secret::new(keys);
             Ok(None)
         }
-        Renew::Authorities => advance(&cluster.name, secrets, now),
+        Renew::Authorities { outside } => {
+            if Phase::of(secrets) == Phase::Settled {
+                outside::decide(secrets, !outside && cluster.is_trusted_outside());
+            }
+            advance(&cluster.name, secrets, now)
+        }
     }
 }
 
@@ -115,38 +124,41 @@ fn advance(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> 
                 secrets.intermediate_key = next.key;
             }
         }
-        Phase::Replaced => secrets.root_certificate = first,
+        Phase::Replaced => {
+            secrets.root_certificate = first;
+            secrets.outside.take_if(|outside| outside.ends);
+        }
     }
     Ok(None)
 }
 
-/// Makes the intermediate authority anew where it comes to its end and `root`'s key is at hand: hosts need not be told.
-/// Otherwise, what the operator should know.
+/// Makes intermediate authorities anew where they come to their end and `root` has the key to the certificate above them:
+/// hosts need not be told. Otherwise, what the operator should know.
 pub fn prolong(
     cluster: &str,
     secrets: &mut ClusterSecrets,
-    root: impl FnOnce() -> Option<pki::Root>,
+    root: impl Fn(&str) -> Option<pki::Root>,
     now: OffsetDateTime,
-) -> Result<Option<Note>, Error> {
-    let present = pki::Intermediate {
-        certificate: secrets.intermediate_certificate.clone(),
-        key: secrets.intermediate_key.clone(),
-    };
-    if Phase::of(secrets) != Phase::Settled
-        || pki::intermediate_needs_renewal(&present, &secrets.root_certificate, now) != Some(pki::Reason::Expiring)
-    {
-        return Ok(None);
+) -> Option<Note> {
+    if Phase::of(secrets) != Phase::Settled {
+        return None;
     }
-    let Some(next) = root().and_then(|root| pki::new_intermediate(cluster, &root, now).ok()) else {
-        return Ok(Some(Note::new("authority-expiring")));
+    let lasts = |above: &str, certificate: &mut String, key: &mut Secret| {
+        let present = pki::Intermediate { certificate: certificate.clone(), key: key.clone() };
+        if pki::intermediate_needs_renewal(&present, above, now) != Some(pki::Reason::Expiring) {
+            return true;
+        }
+        let next = root(above).and_then(|root| pki::new_intermediate(cluster, &root, now).ok());
+        // A root that ends as soon can do nothing about it.
+        let next = next.filter(|next| pki::intermediate_needs_renewal(next, above, now).is_none());
+        next.map(|next| (*certificate, *key) = (next.certificate, next.key)).is_some()
     };
-    // A root that ends as soon can do nothing about it.
-    if pki::intermediate_needs_renewal(&next, &secrets.root_certificate, now).is_some() {
-        return Ok(Some(Note::new("authority-expiring")));
+    if !lasts(&secrets.root_certificate, &mut secrets.intermediate_certificate, &mut secrets.intermediate_key) {
+        return Some(Note::new("authority-expiring"));
     }
-    secrets.intermediate_certificate = next.certificate;
-    secrets.intermediate_key = next.key;
-    Ok(None)
+    let Outside { root: above, intermediate, .. } = secrets.outside.as_mut()?;
+    (!lasts(above, &mut intermediate.certificate, &mut intermediate.key))
+        .then(|| Note::new("authority-outside-expiring"))
 }
 
 #[cfg(test)]
@@ -186,7 +198,7 @@ mod tests {
         let mut made = Vec::new();
         for expected in [Phase::Announced, Phase::Replaced, Phase::Settled] {
             let mut next = steps.last().unwrap().clone();
-            made.extend(renew(&cluster, &mut next, &Renew::Authorities, now).unwrap());
+            made.extend(renew(&cluster, &mut next, &Renew::Authorities { outside: true }, now).unwrap());
             assert_eq!(Phase::of(&next), expected);
             steps.push(next);
         }
@@ -206,13 +218,26 @@ mod tests {
         let (secrets, root) = generate(&cluster, begun).unwrap();
         let after = |years: i64, root: Option<pki::Root>| {
             let mut later = secrets.clone();
-            let told = prolong("demo", &mut later, || root, begun + Duration::days(365 * years)).unwrap();
+            let told = prolong("demo", &mut later, |_| root.clone(), begun + Duration::days(365 * years));
             (told.map(|note| note.code), later.intermediate_certificate != secrets.intermediate_certificate)
         };
         assert_eq!(after(3, Some(root.clone())), (None, false));
         assert_eq!(after(4, Some(root.clone())), (None, true));
         assert_eq!(after(4, None), (Some("authority-expiring".to_owned()), false));
         assert_eq!(after(11, Some(root)), (Some("authority-expiring".to_owned()), false));
+    }
+
+    #[test]
+    fn so_is_that_for_clients_outside() {
+        let (cluster, begun) = (cluster(), OffsetDateTime::now_utc());
+        let (mut former, root) = generate(&cluster, begun).unwrap();
+        outside::decide(&mut former, true);
+        let later = begun + Duration::days(365 * 4);
+        let mut secrets = ClusterSecrets { outside: former.outside.clone(), ..generate(&cluster, later).unwrap().0 };
+        assert_eq!(prolong("demo", &mut secrets, |_| None, later).unwrap().code, "authority-outside-expiring");
+        let at_hand = |certificate: &str| (certificate == root.certificate).then(|| root.clone());
+        assert_eq!(prolong("demo", &mut secrets, at_hand, later), None);
+        assert_ne!(secrets.outside, former.outside);
     }
 
     #[test]

@@ -15,7 +15,7 @@ use wire::service::{Escape, Piece};
 use wire::state::{BackupSecrets, ClusterSecrets};
 use wire::{ExternalServer, FactQuery, Note, Resource, SqlAuth};
 
-use crate::{Error, kubernetes};
+use crate::{Error, kubernetes, outside};
 
 /// Length of a generated password: 32 letters and digits are 190 bits.
 const PASSWORD_LENGTH: usize = 32;
@@ -29,6 +29,7 @@ pub fn generate(cluster: &Cluster, now: OffsetDateTime) -> Result<(ClusterSecret
         intermediate_certificate: intermediate.certificate,
         intermediate_key: intermediate.key,
         next_authority: None,
+        outside: None,
         passwords: BTreeMap::new(),
         backup: None,
     };
@@ -156,7 +157,11 @@ pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
         Resource::Certificate(Certificate { authority: Some(stem), root, .. }) => {
             *root = kubernetes::authority(secrets, stem).map(|it| it.certificate).unwrap_or_default();
         }
-        Resource::Certificate(certificate) => certificate.root.clone_from(&secrets.root_certificate),
+        Resource::Certificate(Certificate { trusts_servers: true, root, .. }) => *root = outside::roots(secrets),
+        Resource::Certificate(certificate) => {
+            let outside = outside::issuer(secrets).filter(|_| certificate.serves_only);
+            certificate.root.clone_from(outside.map_or(&secrets.root_certificate, |outside| &outside.root));
+        }
         Resource::BackupCredentials { credentials: filled, .. } => *filled = credentials(secrets),
         Resource::SecretFile { pieces, value, .. } if !pieces.is_empty() => {
             let text = |piece: &Piece| match piece {
@@ -212,10 +217,11 @@ pub fn fill_and_issue(
         *issued = Some(kubernetes::client(secrets, Holder::client(&user, Some("system:nodes")), now)?.0);
     }
     if let Resource::Certificate(certificate) = &mut filled {
-        let intermediate = pki::Intermediate {
-            certificate: secrets.intermediate_certificate.clone(),
-            key: secrets.intermediate_key.clone(),
+        let (chain, key) = match outside::issuer(secrets).filter(|_| certificate.serves_only) {
+            Some(outside) => (&outside.intermediate.certificate, &outside.intermediate.key),
+            None => (&secrets.intermediate_certificate, &secrets.intermediate_key),
         };
+        let intermediate = pki::Intermediate { certificate: chain.clone(), key: key.clone() };
         let issue = if certificate.serves_only { pki::issue_server } else { pki::issue };
         let Certificate { common_name, subjects, authority, .. } = &*certificate;
         let issued = match authority {

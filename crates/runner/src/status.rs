@@ -192,8 +192,12 @@ impl Probing<'_> {
 
 /// The secrets that the control hosts keep, for an operator who must hand out an account.
 pub async fn kept_secrets(fleet: &mut Fleet) -> Result<ClusterSecrets, Error> {
-    let (state, _) = kept(fleet, FACTS_LIMIT).await;
-    state.map(|s| s.secrets).ok_or_else(|| Note::new("state-none").into())
+    Ok(kept_state(fleet).await?.secrets)
+}
+
+/// The cluster as the control hosts keep it.
+pub async fn kept_state(fleet: &mut Fleet) -> Result<wire::ClusterState, Error> {
+    kept(fleet, FACTS_LIMIT).await.0.ok_or_else(|| Note::new("state-none").into())
 }
 
 #[cfg(test)]

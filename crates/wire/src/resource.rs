@@ -262,6 +262,9 @@ pub struct Certificate {
     /// For a server that anybody may speak to: etcd and the database let nobody in by it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub serves_only: bool,
+    /// Its root file is for the clients of such servers too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub trusts_servers: bool,
     /// What a root that is trusted no more needs instead, where that is more than a new certificate does.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub distrust: Vec<Touch>,

@@ -38,6 +38,7 @@ impl Resource {
                 with_root: _,
                 read_each_time: _,
                 serves_only: _,
+                trusts_servers: _,
                 distrust: _,
                 authority: _,
             }) => issued.is_some(),

@@ -46,6 +46,9 @@ pub struct ClusterSecrets {
     /// Takes the place of the intermediate once every host accepts its root.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_authority: Option<Authority>,
+    /// Since a host has left a cluster whose servers are trusted outside.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outside: Option<Outside>,
     /// Account name → password.
     pub passwords: BTreeMap<String, Secret>,
     /// Where the file asks for backups.
@@ -59,6 +62,17 @@ pub struct Authority {
     /// PEM.
     pub certificate: String,
     pub key: Secret,
+}
+
+/// Former authorities of the cluster, which go on issuing what clients outside are shown.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Outside {
+    /// PEM.
+    pub root: String,
+    pub intermediate: Authority,
+    /// They go with the next replacement of the authorities.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub ends: bool,
 }
 
 /// What backups need. Only the control hosts and the operators have the key that opens them.

@@ -41,6 +41,10 @@ pub fn service(cluster: &Cluster) -> Option<Service> {
     Some(Service { name: names::known_as(cluster, endpoint), port: *endpoint.ports.first()? })
 }
 
+fn takes_uploads(cluster: &Cluster) -> bool {
+    cluster.bootstrap.as_ref().is_some_and(|pair| pair.uploads)
+}
+
 /// Under which registry's name images lie at the pair: a repository has no colon.
 pub fn folder(registry: &str) -> String {
     registry.replace(':', "-")
@@ -152,7 +156,8 @@ impl Component for Pair {
     }
 
     fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
-        dns::asked(cluster).map(|_| model::Bootstrap::DNS_KEY).into_iter().collect()
+        let upload = takes_uploads(cluster).then_some(model::Bootstrap::UPLOAD);
+        dns::asked(cluster).map(|_| model::Bootstrap::DNS_KEY).into_iter().chain(upload).collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {

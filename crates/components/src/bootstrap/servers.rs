@@ -4,11 +4,15 @@ use std::net::SocketAddr;
 
 use minijinja::context;
 use model::EndpointKind;
-use wire::bootstrap::{DIRECTORY, Front, GENERATION, Member, RUNTIME, SERVES, SETTINGS, STANDING, Service, Settings};
+use wire::bootstrap::{
+    ANONYMOUS, DIRECTORY, Front, GENERATION, Member, RUNTIME, SERVES, SETTINGS, STANDING, Service, Settings,
+    UPLOAD_PASSWORD, UPLOAD_SOCKET, UPLOADS,
+};
 use wire::resource::Certificate;
+use wire::service::{Escape, Piece};
 use wire::{Fact, FactQuery, Resource, Touch, UnitEffect};
 
-use super::dns;
+use super::{dns, takes_uploads};
 use crate::component::At;
 use crate::files::{directory, kernel_settings, plain_file};
 use crate::gateway::{self, page};
@@ -60,6 +64,7 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
         listens => addresses.map(|address| SocketAddr::new(address, service.port).to_string()).collect::<Vec<_>>(),
         configuration => CONFIGURATION, directory => DIRECTORY, runtime => RUNTIME, registry_port => REGISTRY_PORT,
         serves => SERVES, standing => STANDING, generation => GENERATION, program => wire::PROGRAM,
+        takes_uploads => takes_uploads(at.cluster), uploads => UPLOADS, socket => UPLOAD_SOCKET, anonymous => ANONYMOUS,
     };
     let text = |template| render(template, values.clone());
     let reload = || touch(WEB_UNIT, UnitEffect::Reload);
@@ -82,6 +87,17 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
         // It is read again and again.
         plain_file(SETTINGS, agent::config::text(&settings(at, service)), vec![]),
     ];
+    resources.extend(takes_uploads(at.cluster).then(|| Resource::SecretFile {
+        path: UPLOAD_PASSWORD.into(),
+        owner: "root".to_owned(),
+        group: "root".to_owned(),
+        mode: 0o600,
+        secret: model::Bootstrap::UPLOAD.to_owned(),
+        around: None,
+        pieces: vec![Piece::Secret(model::Bootstrap::UPLOAD.to_owned(), Escape::None)],
+        touches: vec![],
+        value: None,
+    }));
     if at.cluster.vips().any(|(endpoint, vip)| endpoint.pair && vip.address.is_ipv6()) {
         resources.extend(kernel_settings("/etc/sysctl.d/92-quorate-bootstrap.conf", include_str!("ipv6.conf")));
     }

@@ -115,7 +115,7 @@ impl Component for Sources {
         let values = |folder: Option<String>| {
             context! {
                 service => service.to_string(), name => service.name.as_str(), authority => AUTHORITY, keyring => KEYRING,
-                mirrors => mirrors.clone(), folder,
+                mirrors => mirrors.clone(), folder, uploads => pair.uploads,
             }
         };
         let file = |path, template| plain_file(path, render(template, values(None)), vec![]);

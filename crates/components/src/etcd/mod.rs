@@ -103,6 +103,7 @@ impl Component for Etcd {
                 with_root: false,
                 read_each_time: true,
                 serves_only: false,
+                trusts_servers: false,
                 distrust: vec![],
                 authority: (!self.is_own()).then(|| wire::kubernetes::ETCD_CA.to_owned()),
             }),

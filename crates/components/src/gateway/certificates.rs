@@ -92,6 +92,7 @@ pub(super) fn desired(at: At<'_>, reload: &Touch) -> Vec<Resource> {
             with_root: false,
             read_each_time: false,
             serves_only: true,
+            trusts_servers: false,
             distrust: vec![],
             authority: None,
         }));

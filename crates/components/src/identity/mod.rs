@@ -30,16 +30,11 @@ impl Component for Identity {
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let own = certificate(at, (DIR, "host"), "root", format!("{}.{}", at.host.name, at.cluster.name), vec![]);
         vec![
             directory(wire::CONFIG_DIR, "root", "root", 0o755),
             directory(DIR, "root", "root", 0o755),
-            Resource::Certificate(certificate(
-                at,
-                (DIR, "host"),
-                "root",
-                format!("{}.{}", at.host.name, at.cluster.name),
-                vec![],
-            )),
+            Resource::Certificate(Certificate { trusts_servers: true, ..own }),
         ]
     }
 }
@@ -64,6 +59,7 @@ pub fn certificate(
         with_root: false,
         read_each_time: false,
         serves_only: false,
+        trusts_servers: false,
         distrust: vec![],
         authority: None,
     }

@@ -120,6 +120,7 @@ pub(crate) fn certificate(at: At<'_>, group: bool) -> Resource {
         with_root: true,
         read_each_time: false,
         serves_only: false,
+        trusts_servers: false,
         distrust: if group { vec![touch(UnitEffect::Restart)] } else { vec![] },
         authority: None,
     })

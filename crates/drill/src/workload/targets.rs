@@ -106,7 +106,7 @@ impl Targets {
             bootstrap: bootstrap(cluster).map(|(service, address)| Bootstrap {
                 service,
                 address,
-                ca: secrets.root_certificate.clone(),
+                ca: runner::outside::roots(secrets),
             }),
         })
     }

@@ -13,7 +13,7 @@ use super::hash;
 use crate::error::Error;
 
 /// Left free beside what comes: for a generation's links, and for whatever else writes to that disk.
-const SPARE: u64 = 64 << 20;
+pub(super) const SPARE: u64 = 64 << 20;
 /// What a blob takes beside its bytes: its directory, and its names in two generations.
 const EACH: u64 = 32 << 10;
 
@@ -34,7 +34,7 @@ pub(super) fn entries(directory: &Path) -> impl Iterator<Item = PathBuf> + use<>
     fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path())
 }
 
-fn named(path: &Path) -> Option<Digest> {
+pub(super) fn named(path: &Path) -> Option<Digest> {
     Digest::from_hex(path.file_name()?.to_str()?)
 }
 
@@ -71,35 +71,50 @@ impl Depot {
         lacking.map(|(digest, size)| (digest.clone(), begun(digest).min(*size))).collect()
     }
 
-    /// The same, where they fit. If they do not, what other pushes have left unfinished goes; and the generation before,
-    /// if that is enough, for the next flip would drop it anyway.
+    pub(super) fn free(&self) -> u64 {
+        crate::disk::room(&self.root).map_or(u64::MAX, |disk| disk.free)
+    }
+
+    /// The room that it takes to get them.
+    fn needed(&self, blobs: &BTreeMap<Digest, u64>) -> u64 {
+        let to_come =
+            self.lacking(blobs).into_iter().map(|(digest, here)| (blobs[&digest] - here).saturating_add(EACH));
+        to_come.fold(SPARE, u64::saturating_add)
+    }
+
+    pub(super) fn no_room(&self, needed: u64) -> Error {
+        let note = Note::new("bootstrap-no-room").with("directory", self.root.display());
+        Error::Noted(note.with("free", self.free() >> 20).with("needed", needed >> 20))
+    }
+
+    /// Those that are lacking, where they fit.
+    pub(super) fn fitting(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
+        let (lacking, needed) = (self.lacking(blobs), self.needed(blobs));
+        if lacking.is_empty() || self.free() >= needed { Ok(lacking) } else { Err(self.no_room(needed)) }
+    }
+
+    /// The same for a generation. If they do not fit, what other pushes have left unfinished goes; and the generation
+    /// before, if that is enough, for the next flip would drop it anyway.
     pub(super) fn make_room(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
-        let lacking = self.lacking(blobs);
-        let to_come = lacking.iter().map(|(digest, here)| (blobs[digest] - here).saturating_add(EACH));
-        let needed = to_come.fold(SPARE, u64::saturating_add);
-        let free = || crate::disk::room(&self.root).map_or(u64::MAX, |disk| disk.free);
-        if lacking.is_empty() || free() >= needed {
+        if let Ok(lacking) = self.fitting(blobs) {
             return Ok(lacking);
         }
         let _turn = self.turn()?;
         self.collect(blobs.keys().cloned().collect());
-        let before = self.of_previous_alone(blobs);
-        if free() < needed && before.values().fold(free(), |sum, size| sum.saturating_add(*size)) >= needed {
+        let (before, needed, free) = (self.of_previous_alone(blobs), self.needed(blobs), self.free());
+        if free < needed && before.values().fold(free, |sum, size| sum.saturating_add(*size)) >= needed {
             before.keys().for_each(|digest| drop(self.remove(digest)));
         }
-        if free() >= needed {
-            return Ok(lacking);
-        }
-        let note = Note::new("bootstrap-no-room").with("directory", self.root.display());
-        Err(Error::Noted(note.with("free", free() >> 20).with("needed", needed >> 20)))
+        self.fitting(blobs)
     }
 
-    /// The blobs here that the generation before needs, and neither the one that is served nor these.
+    /// The blobs here that the generation before needs, and neither what is served nor these.
     pub(super) fn of_previous_alone(&self, wanted: &BTreeMap<Digest, u64>) -> BTreeMap<Digest, u64> {
         let both = self.current().and_then(|now| self.needs(&now.previous?).ok().zip(self.needs(&now.content).ok()));
-        let (mut before, served) = both.unwrap_or_default();
+        let ((mut before, served), uploaded) = both.zip(self.of_uploads()).unwrap_or_default();
         before.retain(|digest, size| {
-            !served.contains_key(digest) && !wanted.contains_key(digest) && self.has(digest, *size)
+            let needed = served.contains_key(digest) || wanted.contains_key(digest) || uploaded.contains(digest);
+            !needed && self.has(digest, *size)
         });
         before
     }
@@ -113,7 +128,7 @@ impl Depot {
         at: u64,
         from: &mut dyn Read,
     ) -> Result<(u64, bool), Error> {
-        let (path, place) = (self.incoming().join(digest.hex()), self.blob(digest));
+        let path = self.incoming().join(digest.hex());
         let failed = || Error::file("cannot write", &path);
         make(&self.incoming()).map_err(failed())?;
         let mut file = File::options().create(true).read(true).append(true).open(&path).map_err(failed())?;
@@ -130,16 +145,23 @@ impl Depot {
         if here < size {
             return Ok((here, false));
         }
-        if file.rewind().and_then(|()| hash::all(&mut file)).map_err(failed())? != (digest.clone(), size) {
-            fs::remove_file(&path).map_err(failed())?;
+        self.place(&mut file, &path, digest).map(|size| (size, true))
+    }
+
+    /// Makes a blob of a file that has this digest, and removes one that has another. Its size.
+    pub(super) fn place(&self, file: &mut File, path: &Path, digest: &Digest) -> Result<u64, Error> {
+        let (failed, place) = (|| Error::file("cannot write", path), self.blob(digest));
+        let (found, size) = file.rewind().and_then(|()| hash::all(file)).map_err(failed())?;
+        if found != *digest {
+            fs::remove_file(path).map_err(failed())?;
             return Err(Error::Noted(Note::new("bootstrap-blob-differs").with("digest", digest)));
         }
         file.set_permissions(Permissions::from_mode(0o644))
             .and_then(|()| file.sync_all())
             .and_then(|()| place.parent().map_or(Ok(()), make))
-            .and_then(|()| fs::rename(&path, &place))
+            .and_then(|()| fs::rename(path, &place))
             .map_err(failed())?;
-        Ok((size, true))
+        Ok(size)
     }
 
     pub(super) fn remove(&self, digest: &Digest) -> io::Result<()> {
@@ -149,16 +171,19 @@ impl Depot {
         removed.or_else(|error| if path.exists() { Err(error) } else { Ok(()) })
     }
 
-    /// Removes all blobs, whole or begun, but these and those of the two generations that are kept.
+    /// The blobs of the two generations that are kept, and of the uploads. `None`: a list is damaged, so nobody knows.
+    pub(super) fn in_use(&self) -> Option<BTreeSet<Digest>> {
+        let mut blobs = self.of_uploads()?;
+        let Some(current) = self.current() else { return (!self.is_flipped()).then_some(blobs) };
+        blobs.extend(self.needs(&current.content).ok()?.into_keys());
+        blobs.extend(current.previous.and_then(|content| self.needs(&content).ok()).unwrap_or_default().into_keys());
+        Some(blobs)
+    }
+
+    /// Removes all blobs, whole or begun, but these and those in use.
     pub(super) fn collect(&self, mut kept: BTreeSet<Digest>) {
-        if let Some(current) = self.current() {
-            // Without its catalogue nobody knows what it needs.
-            let Ok(needed) = self.needs(&current.content) else { return };
-            let before = current.previous.and_then(|content| self.needs(&content).ok());
-            kept.extend(needed.into_keys().chain(before.into_iter().flat_map(BTreeMap::into_keys)));
-        } else if self.is_flipped() {
-            return;
-        }
+        let Some(in_use) = self.in_use() else { return };
+        kept.extend(in_use);
         self.held().filter(|digest| !kept.contains(digest)).for_each(|digest| drop(self.remove(&digest)));
         for path in entries(&self.incoming()).filter(|path| named(path).is_some_and(|digest| !kept.contains(&digest))) {
             let _ = fs::remove_file(path);

@@ -11,13 +11,17 @@ use ureq::http::{Response, Uri};
 use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
 use wire::Note;
-use wire::bootstrap::{AUTHORITY, Digest, GENERATION, Generation, STANDING, Service, Standing};
+use wire::bootstrap::{
+    ANONYMOUS, AUTHORITY, Digest, GENERATION, Generation, STANDING, Service, Standing, UPLOADS, Uploads,
+};
 
+use super::oci::{LONGEST, LONGEST_LIST};
+use super::uploads;
 use crate::probes::http::straight;
 use crate::web;
 
-/// Of a manifest, as registries have it.
-const LONGEST: u64 = 4 << 20;
+/// The code of the note that a host does not answer.
+pub(super) const SILENT: &str = "bootstrap-silent";
 const MANIFESTS: &str = "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, \
     application/vnd.docker.distribution.manifest.list.v2+json, application/vnd.docker.distribution.manifest.v2+json";
 
@@ -76,7 +80,7 @@ impl Client {
     }
 
     fn silent(&self, path: &str, error: impl ToString) -> Note {
-        self.about(Note::new("bootstrap-silent"), path).with("error", error)
+        self.about(Note::new(SILENT), path).with("error", error)
     }
 
     fn refused(&self, path: &str, answer: &Response<Body>) -> Note {
@@ -85,13 +89,18 @@ impl Client {
 
     fn get(&self, path: &str, range: Option<(u64, u64)>) -> Result<Response<Body>, Note> {
         let mut request = self.agent.get(format!("https://{}/{path}", self.service)).header("accept", MANIFESTS);
+        request = request.header("authorization", format!("Bearer {ANONYMOUS}"));
         if let Some((first, last)) = range {
             request = request.header("range", format!("bytes={first}-{last}"));
         }
-        request.call().map_err(|error| match error {
+        request.call().map_err(|error| self.failed(path, error))
+    }
+
+    fn failed(&self, path: &str, error: ureq::Error) -> Note {
+        match error {
             ureq::Error::Io(error) => self.silent(path, error),
             other => self.silent(path, web::plain(other)),
-        })
+        }
     }
 
     /// `None`: there is no such thing.
@@ -147,6 +156,28 @@ impl Client {
             }
             served => served.map(|()| seen),
         }
+    }
+
+    /// `None`: it has none, or its list is damaged.
+    pub(super) fn uploads(&self) -> Result<Option<Uploads>, Note> {
+        let path = format!("quorate/{UPLOADS}");
+        let mut answer = self.get(&path, None)?;
+        match answer.status().as_u16() {
+            200 => {
+                let list = answer.body_mut().with_config().limit(LONGEST_LIST).read_to_vec();
+                Ok(uploads::read(&list.map_err(|error| self.failed(&path, error))?))
+            }
+            404 => Ok(None),
+            _ => Err(self.refused(&path, &answer)),
+        }
+    }
+
+    /// Has it take uploads over from this host; its status, and what it has said.
+    pub(super) fn offer(&self, news: &Uploads, token: &str) -> Result<(u16, String), Note> {
+        let request = self.agent.post(format!("https://{}{}", self.service, uploads::OFFER));
+        let request = request.header("authorization", format!("Bearer {token}"));
+        let mut answer = request.send_json(news).map_err(|error| self.failed(&uploads::OFFER[1..], error))?;
+        Ok((answer.status().as_u16(), answer.body_mut().read_to_string().unwrap_or_default()))
     }
 
     /// Bytes of a blob, from the first to the last.

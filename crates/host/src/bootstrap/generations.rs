@@ -7,7 +7,7 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
 use wire::Note;
-use wire::bootstrap::{Catalogue, Content, Digest, GENERATION, Generation, some_of};
+use wire::bootstrap::{Catalogue, Content, Digest, GENERATION, Generation, Uploads, some_of};
 
 use super::blobs::{Depot, entries};
 use super::{hash, read, tree, write};
@@ -17,7 +17,7 @@ const CURRENT: &str = "current";
 /// What a generation's own catalogue is called among the things that are damaged.
 const CATALOGUE: &str = "catalogue";
 
-fn not_whole(names: &[String]) -> Error {
+pub(super) fn not_whole(names: &[String]) -> Error {
     Error::Noted(Note::new("bootstrap-not-whole").with("names", some_of(names)))
 }
 
@@ -68,9 +68,10 @@ impl Depot {
         catalogue.needing(&self.lacking(&catalogue.sizes).into_keys().collect())
     }
 
-    /// The same of the generation that is served.
+    /// The same of all that is served.
     pub(super) fn damaged(&self) -> Vec<String> {
-        self.current().map(|current| self.missing(&current.content)).unwrap_or_default()
+        [self.current().map(|current| self.missing(&current.content)).unwrap_or_default(), self.damaged_uploads()]
+            .concat()
     }
 
     fn whole(&self, content: &Content) -> Result<(), Error> {
@@ -88,10 +89,25 @@ impl Depot {
         tree::make(self, directory, &catalogue, before.as_ref()).map_err(Error::file("cannot write", directory))
     }
 
+    /// Uploads come and go in a generation that is served already.
+    pub(super) fn link_uploads(&self, generation: &Generation, uploads: &Uploads, news: &Uploads) -> Result<(), Error> {
+        if news.0.is_empty() {
+            return Ok(());
+        }
+        let (catalogue, directory) = (self.catalogue(&generation.content.catalogue)?, self.directory(generation));
+        tree::uploads(&directory, &catalogue, uploads, news).map_err(Error::file("cannot write", &directory))
+    }
+
+    fn link_all_uploads(&self, generation: &Generation) -> Result<(), Error> {
+        let uploads = self.uploads().unwrap_or_default();
+        self.link_uploads(generation, &uploads, &uploads)
+    }
+
     /// Makes those links of the served generation anew that are missing or wrong.
     pub(super) fn relink(&self) -> Result<(), Error> {
         let _turn = self.turn()?;
-        self.current().map_or(Ok(()), |current| self.link(&current, &self.directory(&current)))
+        let Some(current) = self.current() else { return Ok(()) };
+        self.link(&current, &self.directory(&current)).and_then(|()| self.link_all_uploads(&current))
     }
 
     pub(super) fn stage(&self, generation: &Generation) -> Result<(), Error> {
@@ -124,6 +140,7 @@ impl Depot {
         if !self.is_staged(generation) {
             return Err(not_whole(&[GENERATION.to_owned()]));
         }
+        self.link_all_uploads(generation)?;
         let (place, next, current) = (self.directory(generation), self.root.join("next"), self.root.join(CURRENT));
         let _ = fs::remove_file(&next);
         File::open(self.generations())

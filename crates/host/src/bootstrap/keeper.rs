@@ -8,9 +8,11 @@ use std::net::{IpAddr, SocketAddr};
 use std::os::unix::fs::MetadataExt;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread::{self, sleep};
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
 
-use wire::bootstrap::{Choice, DIRECTORY, Front, Generation, PUSHED_METRIC, SERVES, STANDING, Settings, Standing};
+use wire::bootstrap::{
+    Choice, DIRECTORY, Digest, Front, Generation, PUSHED_METRIC, SERVES, STANDING, Settings, Standing, UPLOADS,
+};
 use wire::{AGENT_PORT, Note, PROGRAM};
 
 use super::blobs::Depot;
@@ -44,6 +46,8 @@ struct Board {
     standing: Standing,
     /// The other host's generation, while it is the newer one.
     wanted: Option<Generation>,
+    /// The digest of its uploads.
+    their_uploads: Option<Digest>,
 }
 
 /// When things were last so.
@@ -59,18 +63,19 @@ struct Keeper {
     board: Mutex<Board>,
 }
 
-/// Runs until the program on the host is another one.
+/// Runs until the program on the host is another one. `take_uploads` gets a thread too.
 ///
 /// # Errors
 /// When it has no settings, or cannot say what it has found.
-pub fn keep() -> Result<(), Error> {
+pub fn keep(take_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
     settings()?;
-    let board = Board { standing: standing().unwrap_or_default(), wanted: None };
+    let board = Board { standing: standing().unwrap_or_default(), ..Board::default() };
     let keeper: &Keeper = Box::leak(Box::new(Keeper { depot: Depot::at(DIRECTORY), board: Mutex::new(board) }));
     let helpers = [Keeper::scrub, Keeper::mend, Keeper::point].map(|work| thread::spawn(move || work(keeper)));
+    let uploads = thread::spawn(move || take_uploads().unwrap_or_else(|error| tracing::error!(%error, "no uploads")));
     let program = || fs::metadata(PROGRAM).ok().map(|file| file.ino());
     let (started_as, mut since) = (program(), Since { begun: Instant::now(), peer_served: None, worse: None });
-    while program() == started_as && !helpers.iter().any(thread::JoinHandle::is_finished) {
+    while program() == started_as && !helpers.iter().chain([&uploads]).any(thread::JoinHandle::is_finished) {
         keeper.round(&settings()?, &mut since)?;
         sleep(ROUND);
     }
@@ -125,6 +130,8 @@ impl Keeper {
             _ => {}
         }
         let peer_lost = in_doubt && !peer_serves && since.peer_served.unwrap_or(since.begun).elapsed() > PATIENCE;
+        let their_uploads = peer.as_ref().and_then(|seen| seen.standing.uploads.clone());
+        let uploads = self.depot.uploads_digest();
         let choice = self.choose(settings, peer.and_then(|seen| seen.standing.choice), peer_serves, peer_lost);
         let host = settings.me.host.clone();
         let on_standby = choice.host == host && host != settings.primary;
@@ -141,9 +148,11 @@ impl Keeper {
                     peer_serves,
                     choice,
                     on_standby,
+                    uploads,
                     ..standing
                 },
                 wanted,
+                their_uploads,
             };
             board.standing.clone()
         };
@@ -198,6 +207,10 @@ impl Keeper {
         let path = self.depot.root.join(SCRUBBED);
         let mut whole_s: i64 = read(&path).unwrap_or(0);
         let mut looked_s = whole_s;
+        // Their list is on the disk before their links are.
+        if self.depot.uploads_digest().is_some() {
+            let _ = self.depot.relink();
+        }
         loop {
             let now_s = now_ms() / 1000;
             let due = !(0..SCRUB_S).contains(&(now_s - whole_s));
@@ -205,6 +218,7 @@ impl Keeper {
             // A quarter of the time, so that clients do not notice. A file's time may be a tick behind the clock.
             let passed = scrub::pass(&self.depot, (!due).then_some(looked_s - 1), |took| sleep(3 * took));
             looked_s = now_s;
+            self.depot.forget_unused(SystemTime::now());
             if passed.map_err(withhold).is_ok() && due {
                 whole_s = now_s;
                 let _ = write(&path, &whole_s);
@@ -216,6 +230,9 @@ impl Keeper {
     /// Looks what is missing; whether anything is.
     fn count_damage(&self) -> bool {
         let mut damaged = self.depot.damaged();
+        // Until it has copied them, the other host must not go.
+        let none_yet = self.board().their_uploads.is_some() && self.depot.uploads_size() == 0;
+        damaged.extend(none_yet.then(|| UPLOADS.to_owned()));
         let count = damaged.len();
         damaged.truncate(NAMED);
         let standing = &mut self.board().standing;
@@ -223,7 +240,20 @@ impl Keeper {
         count > 0
     }
 
+    /// Takes over the other host's uploads where they are not those that it has seen last, or its own list is lost.
+    fn follow_uploads(&self, settings: &Settings, damaged: bool, seen: &mut Option<Digest>) -> Result<(), Error> {
+        let (theirs, own) = (self.board().their_uploads.clone(), self.depot.uploads_digest());
+        let is_lost = || own.is_none() || (damaged && self.depot.uploads().is_none());
+        if theirs.is_some() && ((theirs != *seen && theirs != own) || is_lost()) {
+            mend::uploads(&self.depot, settings)?;
+            *seen = theirs;
+        }
+        let lacking = damaged.then(|| self.depot.uploads().unwrap_or_default().catalogue().sizes);
+        lacking.map_or(Ok(()), |blobs| mend::fetch(&self.depot, settings, &blobs))
+    }
+
     fn mend(&self) {
+        let mut seen = None;
         while let Ok(settings) = settings() {
             let begun = Instant::now();
             let (damaged, looking) = (self.count_damage(), begun.elapsed());
@@ -233,6 +263,7 @@ impl Keeper {
                 (None, Some(current)) if damaged => mend::complete(&self.depot, &settings, &current.content),
                 (None, _) => Ok(()),
             };
+            let mended = mended.and(self.follow_uploads(&settings, damaged, &mut seen));
             let well = mended.is_ok();
             self.board().standing.unmended = mended.err().map(|error| error.note());
             if let Some(before) = wanted.and_then(|wanted| wanted.previous).filter(|_| well) {

@@ -7,25 +7,43 @@ use wire::Note;
 use wire::bootstrap::{Content, Digest, Generation, Settings};
 
 use super::blobs::Depot;
-use super::client::Client;
+use super::client::{Client, SILENT};
 use crate::error::Error;
 
 /// What is asked for at once, and how long that may take.
 const PIECE: u64 = 16 << 20;
 const LIMIT: Duration = Duration::from_secs(30);
 
-/// Fetches those of these blobs that are not here. One that the other host lacks too does not keep the rest away.
+/// Fetches those of these blobs of a generation that are not here.
 pub(super) fn borrow(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
+    depot.make_room(blobs).and_then(|_| fetch(depot, settings, blobs))
+}
+
+/// The same without making room. One that the other host lacks too does not keep the rest away.
+pub(super) fn fetch(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
     let mut outcome = Ok(());
     let peer = settings.peer.as_ref().map(|peer| Client::here(&settings.service, peer.address, LIMIT));
-    for (digest, here) in depot.make_room(blobs)? {
+    for (digest, here) in depot.fitting(blobs)? {
         let peer = peer.as_ref().ok_or_else(|| Error::Noted(Note::new("bootstrap-no-peer")))?;
         match one(depot, peer, &digest, blobs[&digest], here) {
-            Err(Error::Noted(note)) if note.code != "bootstrap-silent" => outcome = Err(Error::Noted(note)),
+            Err(Error::Noted(note)) if note.code != SILENT => outcome = Err(Error::Noted(note)),
             other => other?,
         }
     }
     outcome
+}
+
+/// Takes over what the other host knows of uploads. Those whose blobs cannot be had count as damaged from then on.
+pub(super) fn uploads(depot: &Depot, settings: &Settings) -> Result<(), Error> {
+    let Some(peer) = &settings.peer else { return Ok(()) };
+    let Some(theirs) = Client::here(&settings.service, peer.address, LIMIT).uploads().map_err(Error::Noted)? else {
+        return Ok(());
+    };
+    let blobs = depot.uploads().unwrap_or_default().news(&theirs).catalogue().sizes;
+    match depot.hold(blobs.keys()).and_then(|()| fetch(depot, settings, &blobs)) {
+        Err(Error::Noted(note)) if note.code == SILENT => Err(Error::Noted(note)),
+        _ => depot.restore_uploads(&theirs),
+    }
 }
 
 fn one(depot: &Depot, peer: &Client, digest: &Digest, size: u64, mut at: u64) -> Result<(), Error> {
@@ -52,6 +70,7 @@ pub(super) fn complete(depot: &Depot, settings: &Settings, content: &Content) ->
 /// Comes to serve a generation that the other host serves.
 pub(super) fn catch_up(depot: &Depot, settings: &Settings, generation: &Generation) -> Result<(), Error> {
     complete(depot, settings, &generation.content)?;
+    uploads(depot, settings)?;
     depot.stage(generation)?;
     follow(depot, generation)
 }

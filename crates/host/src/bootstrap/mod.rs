@@ -7,11 +7,13 @@ pub mod hash;
 pub mod keeper;
 mod mend;
 mod name;
+pub mod oci;
 mod probe;
 mod scrub;
 #[cfg(test)]
 mod tests;
 mod tree;
+pub mod uploads;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -84,8 +86,14 @@ pub(crate) fn answer(ask: Ask) -> Result<Told, Error> {
         settings()?;
     }
     match ask {
-        Ask::Look => return Ok(Told::Holding { generation: depot.current().map(Box::new), newest: newest() }),
+        Ask::Look => {
+            let uploads = depot.uploads().unwrap_or_default().catalogue();
+            let manifests = uploads.images.keys().filter(|name| name.contains('@')).count();
+            let uploaded = (manifests, uploads.sizes.values().sum());
+            return Ok(Told::Holding { generation: depot.current().map(Box::new), newest: newest(), uploaded });
+        }
         Ask::Catalogue(digest) => return depot.catalogue(&digest).map(Told::Catalogue),
+        Ask::Uploads => return depot.whole_uploads().map(Told::Uploads),
         Ask::Lacks(blobs) => return depot.make_room(&blobs).map(Told::Lacking),
         Ask::Put { digest, size, at, data } => {
             let (bytes, whole) = depot.receive(&digest, size, at, &mut data.as_slice())?;

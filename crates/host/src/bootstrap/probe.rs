@@ -43,20 +43,28 @@ fn by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult
         return ProbeResult::bad(note.with("name", &service.name).with("resolvers", listed(resolvers)));
     };
     let mut seen = serves(service, found.ip());
-    let missing = unlisted(&std::fs::read_to_string("/etc/resolv.conf").unwrap_or_default(), resolvers);
+    let asked = asked(&std::fs::read_to_string("/etc/resolv.conf").unwrap_or_default());
+    let missing: Vec<_> = resolvers.iter().filter(|resolver| !asked.contains(resolver)).copied().collect();
     if by_dns && names::is_listed(&service.name) {
         seen.note = Some(Note::new("platform-name-pinned").with("name", &service.name));
     } else if seen.ok && !missing.is_empty() && missing.len() < resolvers.len() {
         seen.note = Some(Note::new("bootstrap-one-resolver").with("missing", listed(&missing)));
+    } else if let [only] = asked[..]
+        && seen.ok
+        && by_dns
+        // One on the host itself passes questions on, and a single bootstrap host is no pair.
+        && !only.is_loopback()
+        && !resolvers.contains(&only)
+    {
+        seen.note = Some(Note::new("bootstrap-only-resolver").with("resolver", only));
     }
     seen
 }
 
-/// Those that the C library would not ask: it knows the first three (DCE-16).
-fn unlisted(resolv_conf: &str, resolvers: &[IpAddr]) -> Vec<IpAddr> {
+/// The resolvers that the C library asks: the first three (DCE-16).
+fn asked(resolv_conf: &str) -> Vec<IpAddr> {
     let lines = resolv_conf.lines().filter_map(|line| line.strip_prefix("nameserver")?.split_whitespace().next());
-    let asked: Vec<IpAddr> = lines.filter_map(|address| address.parse().ok()).take(3).collect();
-    resolvers.iter().filter(|resolver| !asked.contains(resolver)).copied().collect()
+    lines.filter_map(|address| address.parse().ok()).take(3).collect()
 }
 
 fn whole(standing: &Standing) -> ProbeResult {
@@ -83,8 +91,8 @@ mod tests {
     #[test]
     fn a_fourth_resolver_is_never_asked() {
         let pair = [11, 12].map(|last| IpAddr::from([10, 0, 0, last]));
-        assert!(unlisted("nameserver 10.0.0.11\nnameserver\t10.0.0.12 # standby\n", &pair).is_empty());
+        assert_eq!(asked("nameserver 10.0.0.11\nnameserver\t10.0.0.12 # standby\n"), pair);
         let late = "nameserver 10.0.0.11\nnameserver 10.0.0.1\nnameserver 10.0.0.2\nnameserver 10.0.0.12\n";
-        assert_eq!(unlisted(late, &pair), [pair[1]]);
+        assert_eq!(pair.map(|host| asked(late).contains(&host)), [true, false]);
     }
 }

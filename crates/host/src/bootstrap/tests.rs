@@ -12,13 +12,13 @@ fn code(done: Result<impl Sized, Error>) -> String {
     done.err().map(|error| error.note().code).unwrap_or_default()
 }
 
-fn put(depot: &Depot, bytes: &[u8]) {
+pub(super) fn put(depot: &Depot, bytes: &[u8]) {
     let size = bytes.len() as u64;
     assert_eq!(depot.receive(&hash::of(bytes), size, 0, &mut &*bytes).unwrap(), (size, true));
 }
 
 /// The next generation, with one file. Its catalogue is put, and the file is not.
-fn next(depot: &Depot, path: &str, text: &str) -> Generation {
+pub(super) fn next(depot: &Depot, path: &str, text: &str) -> Generation {
     let digest = hash::of(text.as_bytes());
     let (files, sizes) = ([(path.to_owned(), digest.clone())].into(), [(digest, text.len() as u64)].into());
     let bytes = serde_json::to_vec(&Catalogue { images: BTreeMap::new(), files, sizes }).unwrap();
@@ -30,11 +30,11 @@ fn next(depot: &Depot, path: &str, text: &str) -> Generation {
     Generation { number, pushed_ms: 0, content, previous: current.map(|current| current.content) }
 }
 
-fn flip(depot: &Depot, generation: &Generation) -> Result<(), Error> {
+pub(super) fn flip(depot: &Depot, generation: &Generation) -> Result<(), Error> {
     depot.flip(generation, |current| generation.number > current.number)
 }
 
-fn push(depot: &Depot, text: &str) -> Generation {
+pub(super) fn push(depot: &Depot, text: &str) -> Generation {
     let generation = next(depot, "files/a", text);
     put(depot, text.as_bytes());
     depot.stage(&generation).and_then(|()| flip(depot, &generation)).unwrap();

@@ -6,9 +6,13 @@ use std::io;
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::Path;
 
-use wire::bootstrap::{Catalogue, Digest, Image};
+use wire::bootstrap::{Catalogue, Digest, Image, Uploads};
 
 use super::blobs::{self, Depot};
+
+const REGISTRY: &str = "registry/docker/registry/v2";
+const REVISIONS: &str = "_manifests/revisions/sha256";
+const TAGS: &str = "_manifests/tags";
 
 /// What is right already stays as it is.
 pub(super) fn make(
@@ -17,7 +21,7 @@ pub(super) fn make(
     catalogue: &Catalogue,
     before: Option<&Catalogue>,
 ) -> io::Result<()> {
-    let (www, registry) = (directory.join("www"), directory.join("registry/docker/registry/v2"));
+    let (www, registry) = (directory.join("www"), directory.join(REGISTRY));
     let repositories = registry.join("repositories");
     blobs::make(&www)?;
     blobs::make(&repositories)?;
@@ -27,14 +31,8 @@ pub(super) fn make(
     }
     let mut known = BTreeSet::new();
     for (name, image) in &catalogue.images {
-        let (repository, tag) = Image::split(name);
-        known.insert(repository);
-        let repository = repositories.join(repository);
-        by_digest(&repository, image)?;
-        blobs::make(&repository.join("_manifests/tags"))?;
-        if let Some(tag) = tag {
-            link(&repository.join("_manifests/tags").join(tag).join("current"), &image.manifest)?;
-        }
+        known.insert(Image::split(name).0);
+        by_name(&repositories, name, image)?;
     }
     // A pull that has read its tag just before the flip gets the rest of that image.
     let former = before.iter().flat_map(|before| &before.images).map(|(name, image)| (Image::split(name).0, image));
@@ -43,10 +41,43 @@ pub(super) fn make(
         .try_for_each(|(name, image)| by_digest(&repositories.join(name), image))
 }
 
+/// Brings the names in `news` to what `uploads` say of them. What the bundle names stays as it is.
+pub(super) fn uploads(directory: &Path, bundle: &Catalogue, uploads: &Uploads, news: &Uploads) -> io::Result<()> {
+    let repositories = directory.join(REGISTRY).join("repositories");
+    let images = bundle.images.iter().chain(uploads.live().map(|(name, is)| (name, &is.image)));
+    let manifests =
+        images.flat_map(|(name, image)| image.manifests().map(|digest| (Image::split(name).0, digest.hex())));
+    let needed: BTreeSet<_> = manifests.collect();
+    for (name, upload) in news.0.iter().filter(|(name, _)| !bundle.images.contains_key(*name)) {
+        let (repository, hex) = (Image::split(name).0, name.rsplit(':').next().unwrap_or_default());
+        let is_empty = needed.range((repository, "")..).next().is_none_or(|(next, _)| *next != repository);
+        let gone = match (&upload.is, Image::split(name).1) {
+            (Some(is), _) => by_name(&repositories, name, &is.image).map(|()| vec![])?,
+            // Other repositories may lie below it.
+            (None, _) if is_empty => vec!["_manifests".into(), "_layers".into()],
+            (None, Some(tag)) => vec![Path::new(TAGS).join(tag)],
+            (None, None) if needed.contains(&(repository, hex)) => vec![],
+            (None, None) => vec![Path::new(REVISIONS).join(hex)],
+        };
+        let gone = gone.into_iter().map(|gone| repositories.join(repository).join(gone));
+        gone.filter(|path| path.exists()).try_for_each(fs::remove_dir_all)?;
+    }
+    Ok(())
+}
+
+/// The tag last: who finds it, finds all.
+fn by_name(repositories: &Path, name: &str, image: &Image) -> io::Result<()> {
+    let (repository, tag) = Image::split(name);
+    let repository = repositories.join(repository);
+    by_digest(&repository, image)?;
+    blobs::make(&repository.join(TAGS))?;
+    tag.map_or(Ok(()), |tag| link(&repository.join(TAGS).join(tag).join("current"), &image.manifest))
+}
+
 fn by_digest(repository: &Path, image: &Image) -> io::Result<()> {
-    let manifests = image.manifests().map(|digest| ("_manifests/revisions/sha256", digest));
+    let manifests = image.platforms.iter().chain([&image.manifest]).map(|digest| (REVISIONS, digest));
     let layers = image.layers.iter().map(|digest| ("_layers/sha256", digest));
-    manifests.chain(layers).try_for_each(|(kind, digest)| link(&repository.join(kind).join(digest.hex()), digest))
+    layers.chain(manifests).try_for_each(|(kind, digest)| link(&repository.join(kind).join(digest.hex()), digest))
 }
 
 fn point(path: &Path, to: &Path) -> io::Result<()> {
@@ -64,6 +95,9 @@ fn link(directory: &Path, digest: &Digest) -> io::Result<()> {
         return Ok(());
     }
     blobs::make(directory)?;
-    fs::write(&path, digest.to_string())?;
-    fs::set_permissions(path, Permissions::from_mode(0o644))
+    // The registry may be reading it.
+    let new = directory.join("new");
+    fs::write(&new, digest.to_string())?;
+    fs::set_permissions(&new, Permissions::from_mode(0o644))?;
+    fs::rename(new, path)
 }

@@ -39,7 +39,7 @@ pub(super) fn check(
     mirrors.sort();
     mirrors.dedup();
     let dns = raw.dns.as_ref().map(|at| dns(&at.value, found));
-    Bootstrap { signer, packages: raw.packages.unwrap_or(true), mirrors, dns }
+    Bootstrap { signer, packages: raw.packages.unwrap_or(true), uploads: raw.uploads.unwrap_or(false), mirrors, dns }
 }
 
 fn endpoint(at: &At<raw::Bootstrap>, spec: &raw::Spec, endpoints: &[Endpoint], found: &mut Findings) {

@@ -14,6 +14,8 @@ pub(crate) struct Bootstrap {
     pub signer: At<String>,
     /// Whether the pair is a package source of every host that has apt; true unless said otherwise.
     pub packages: Option<bool>,
+    /// Whether the account `upload` may push images to the pair; false unless said otherwise.
+    pub uploads: Option<bool>,
     /// Registries whose images containerd and podman look for at the pair first.
     #[serde(default)]
     pub mirrors: Vec<At<String>>,

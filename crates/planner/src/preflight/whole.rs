@@ -7,7 +7,7 @@ use components::{ClusterFacts, Component, Start};
 use model::{Cluster, HostName};
 use wire::{Fact, Facts, Note};
 
-use super::{Check, Severity};
+use super::{Check, Finding, Severity};
 use crate::{desired, leave, leftovers, select::Selection};
 
 /// The cluster as the hosts were last told to be, by the newest file that any of them keeps.
@@ -47,7 +47,9 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
             // Whose data are in the way is said by the exchange of the engines.
             let explained = exchanged.contains(component.id())
                 || (is_foreign(&note) && !exchanged.is_empty())
-                || (!is_foreign(&note) && asked_in_part.is_some_and(|applied| is_new(applied, &host)));
+                || (component.data_unit().is_some()
+                    && !is_foreign(&note)
+                    && asked_in_part.is_some_and(|applied| is_new(applied, &host)));
             if selection.covers(component.id(), &host) && !explained {
                 member(check, &host, note);
             }
@@ -121,6 +123,21 @@ fn settings(check: &mut Check<'_>, selection: &Selection) {
 
 fn is_foreign(note: &Note) -> bool {
     note.code.ends_with("-foreign-data")
+}
+
+/// What components refuse on these hosts, whoever else is in their groups. Some know it only from preflight's facts.
+pub fn refused_on(view: ClusterFacts<'_>, hosts: &[HostName], selection: &Selection) -> Vec<Finding> {
+    let mut check = Check { cluster: view.cluster, facts: view.facts, findings: Vec::new() };
+    for component in components::all() {
+        let starts = component.membership(view).starts.into_iter();
+        for (host, start) in starts.filter(|(host, _)| hosts.contains(host) && selection.covers(component.id(), host)) {
+            match start {
+                Start::Refused(note) if component.data_unit().is_none() => member(&mut check, &host, note),
+                _ => {}
+            }
+        }
+    }
+    check.findings
 }
 
 /// A member that cannot come. What several components or hosts say alike is said once, of the host that it is about.

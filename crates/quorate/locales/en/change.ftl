@@ -68,10 +68,11 @@ note-remove-hands-over = { $host } hands the database over to { $to }: clients m
 node-after-that = After that:
 node-leaves = { $host } is a member no longer of: { $groups }.
 node-successor-copies = Then { $host } gets its copy of the database, which has no room for one more host before.
-node-authorities-stay = The certificate authorities stay, since clients outside the cluster trust their root. A copy of the disks keeps valid certificates until `quorate secret rotate --authorities`.
 note-node-other-successor = { $successor } was to replace { $host }, and that has not ended. End it by the same command, or give it up first: `quorate node remove { $successor }`, with `--lost` if it is gone. Nothing was changed
 note-node-not-joined = { $successor } has not joined completely, so { $host } stays for now. To go on, run the same command again. To give it up: `quorate node remove { $successor }`, with `--lost` if it is gone
 note-replacement-not-ended = { $successor } was to replace { $host }, which is still there. To go on, run the same `quorate node replace` or `quorate apply --remove-hosts` again. To give it up: `quorate node remove { $successor }`, with a file that names { $host }
+node-had-outside-key = { $hosts } had a key that these clients accept. It is deleted there. If copies of its disks exist, run `quorate secret rotate --authorities` afterwards, and give the clients the new root.
+node-had-passwords = The cluster's passwords stay, and the disks of { $hosts } may have them. If these can get into other hands, run `quorate secret rotate --all` afterwards.
 node-then-authorities = Then the certificate authorities are replaced on all hosts (`--keep-authorities` leaves them). The servers that trust them restart one at a time: meanwhile the failure tolerance is lower by one. There will be a new `root-ca.key` to keep.
 node-remove-refused = Without { $hosts } the cluster file would be wrong, as said below. Put a new host in the place of one with `quorate node replace HOST NAME=ADDRESS`, or name all that are to leave at once: `quorate node remove HOST,HOST`. Add `--lost` where they are gone for good.
 node-removed = The hosts have left. The others are now told to do without them.

@@ -28,14 +28,27 @@ authority-announce = Step 1 of 3: all hosts accept the new authorities beside th
 authority-replace = Step 2 of 3: all certificates are reissued
 authority-forget = Step 3 of 3: the old authorities are accepted no longer
 authority-replaced = The authorities are replaced. No certificate of the former ones is accepted any more. The new root's key is in the state directory: keep a copy of `root-ca.key` out of reach.
-note-authority-unfinished = the authorities are not replaced yet: certificates from before are still accepted, and the cluster works with both. `quorate secret rotate --authorities` goes on from there, once all hosts can be reached
+note-authority-unfinished = the authorities are not replaced yet: certificates from before are still accepted, and the cluster works with both. `quorate secret rotate --authorities` ends what was begun, and is all that you need to run. It needs all hosts
 authority-pauses = A database or an etcd that runs on one host alone is down during its restarts.
 authority-locks = The bricks restart for new authorities: file locks on the shared storage are lost.
-authority-outside = Clients outside the cluster that trust `root-ca.crt` refuse its servers until they have the new one.
+authority-outside = The gateways (`tls: {"{}"}`) and the bootstrap pair get certificates of the new root too. From the second of three steps on, clients outside the cluster refuse them until they have that root. Without --yes you are asked before that step.
+authority-outside-stays = The gateways and the bootstrap pair keep their certificates: their clients outside the cluster notice nothing.
+authority-replaced-inside = The authorities are replaced. No engine accepts a certificate of the former ones any more. The gateways and the bootstrap pair keep the root that clients outside trust; `quorate secret rotate --authorities` would replace that too. The keys of both roots are in the state directory: keep a copy of `root-ca*.key` out of reach.
+note-authority-outside-expiring = the authority for the gateways and the bootstrap pair comes to its end, and its root's key is not on this machine: run `apply` where the files `root-ca-until-….key` are, or replace it with `quorate secret rotate --authorities`, and give clients outside the new root
+note-authority-outside-due = the root for clients outside cannot stay: a lost host has a key for it, or its replacement has begun. Nothing was changed. Run the command without `--keep-outside`, and give those clients the new `root-ca.crt`
+authority-hand-out = The new root is { $path }. Give it to clients outside the cluster now, beside the one that they have: the next step shows them certificates of the new one.
+authority-hand-out-question = Go on? [y/N]
+authority-handed-out = Clients outside the cluster need { $path }, and should drop the former root.
 authority-stopping = No further step is begun.
-note-authority-owed = Certificates of { $hosts } count until the authorities are replaced (`quorate secret rotate --authorities`). A lost host must stay off until then.
+note-authority-owed = Certificates of { $hosts } count until the authorities are replaced (`quorate secret rotate --authorities`). A lost host must stay off until then.{ $outside ->
+        [stays] {" "}Clients outside keep their root.
+       *[other] {""}
+    }
 note-authority-foreign-member = the authorities were not replaced any further, for the database has a member that the file does not name (look at { $addresses }). It has a vote until it is shut out, so the restarts would cost the quorum. Switch it off, block its address, or run `quorate node clean NAME=ADDRESS`; then `quorate secret rotate --authorities` again
-note-authority-under-way = The authorities that issue certificates are being replaced; `quorate secret rotate --authorities` does the rest if nobody is at it.
+note-authority-under-way = The authorities that issue certificates are being replaced, and former certificates are still accepted. If nobody is at it, `quorate secret rotate --authorities` does all the rest.{ $outside ->
+        [stays] {" "}Clients outside keep their root.
+       *[other] {""}
+    }
 note-authority-needs-all = the authorities can only be replaced while all hosts can be reached, and { $hosts } cannot: afterwards the others would refuse it. Bring it back, or take it out of the cluster, then run `quorate secret rotate --authorities`
 note-authority-expiring = the authority that issues certificates comes to its end, and the root's key is not on this machine: run `apply` where `root-ca.key` is, or replace both with `quorate secret rotate --authorities`
 node-now-authorities = Whoever has the disks of { $hosts }, or a copy, has its certificates, so the authorities are replaced now. The servers that trust them restart, one at a time.

@@ -109,6 +109,9 @@ pub enum NodeAction {
         /// The new host, such as node7=10.88.0.17
         #[arg(value_name = "NAME=ADDRESS")]
         successor: String,
+        /// The image with the engines for the new host, where the file names none
+        #[arg(long, value_name = "IMAGE")]
+        engines: Option<std::path::PathBuf>,
         #[command(flatten)]
         going: GoingArgs,
     },
@@ -290,8 +293,11 @@ pub struct RotateArgs {
     /// restart, one at a time
     #[arg(long)]
     pub authorities: bool,
+    /// With --authorities: the gateways and the bootstrap pair keep their certificates, so clients outside need no new root
+    #[arg(long, requires = "authorities")]
+    pub keep_outside: bool,
     /// All of these: every generated password, the backups' key and the authorities
-    #[arg(long, conflicts_with_all = ["account", "backup_key", "authorities"])]
+    #[arg(long, conflicts_with_all = ["account", "backup_key", "authorities", "keep_outside"])]
     pub all: bool,
 }
 

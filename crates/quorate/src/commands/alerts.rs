@@ -155,13 +155,32 @@ mod tests {
             ] }],
         });
         let files = [("well.json", rules("well")), ("ill.json", rules("ill")), ("tests.json", tests)];
-        // Annotations are for people; what is compared is who is woken.
-        let files = files.map(|(name, mut content)| {
+        assert_fire(&files);
+    }
+
+    #[test]
+    fn the_standby_of_the_bootstrap_pair_may_serve_for_an_hour() {
+        let cluster = model::parse(include_str!("../../../../examples/offline.yaml")).unwrap();
+        let series = json!({ "series": "quorate_bootstrap_standby_seconds{cluster=\"demo\"}", "values": "0+60x70" });
+        let at =
+            |time, alerts| json!({ "eval_time": time, "alertname": "QuorateBootstrapStandby", "exp_alerts": alerts });
+        let fired = json!([{ "exp_labels": { "cluster": "demo", "severity": "warning" } }]);
+        let cases = [at("59m", json!([])), at("65m", fired)];
+        let tests = json!({
+            "rule_files": ["rules.json"],
+            "tests": [{ "interval": "1m", "input_series": [series], "alert_rule_test": cases }],
+        });
+        assert_fire(&[("rules.json", document(&cluster, &Texts::choose(Some("en")))), ("tests.json", tests)]);
+    }
+
+    /// Annotations are for people; what is compared is who is woken.
+    fn assert_fire(files: &[(&str, serde_json::Value)]) {
+        let mut files = files.to_vec();
+        for (_, content) in &mut files {
             for rule in content.pointer_mut("/groups/0/rules").and_then(|r| r.as_array_mut()).into_iter().flatten() {
                 rule.as_object_mut().unwrap().remove("annotations");
             }
-            (name, content)
-        });
+        }
         if let Some((well, said)) = promtool(&["test", "rules", "tests.json"], &files) {
             assert!(well, "{said}");
         }

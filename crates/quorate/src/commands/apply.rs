@@ -157,7 +157,7 @@ pub fn bring_to(context: &Context, args: ApplyArgs, aim: Aim, texts: &Texts) -> 
         report
     });
     progress.end();
-    let report = report.map_err(|e| Failure::of_run(e, &context.text))?;
+    let mut report = report.map_err(|e| Failure::of_run(e, &context.text))?;
     if report.declined && interrupt.came() {
         eprintln!("{}", texts.plain("apply-stopped-before"));
         return Ok(None);
@@ -172,12 +172,12 @@ pub fn bring_to(context: &Context, args: ApplyArgs, aim: Aim, texts: &Texts) -> 
     if aim.first_part && report.complete() {
         return Ok(Some(report));
     }
+    commands::bootstrap::after_run(context, &args.file, &mut report, texts);
     if args.json {
         println!("{}", serde_json::to_string_pretty(&report).unwrap_or_default());
     } else {
         render::report::show(&report, &told.borrow(), texts);
     }
-    commands::bootstrap::after_run(context, &args.file, &report, texts);
     Ok(Some(report))
 }
 

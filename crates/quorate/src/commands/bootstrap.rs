@@ -49,6 +49,14 @@ pub enum Work {
     },
     /// Serve again what was served before the last push
     Rollback(How),
+    /// List the images that clients have uploaded, also those whose tag has moved on
+    Uploads {
+        #[command(flatten)]
+        file: FileArgs,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
+    },
     /// Lead the name to the standby
     Switch(FileArgs),
     /// Lead the name back to the primary
@@ -79,11 +87,14 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
             push(context, Wish::Bundle { bundle: &bundle, older: *allow_older }, how, texts)
         }
         Work::Rollback(how) => push(load(&how.file, texts)?, Wish::Back, how, texts),
+        Work::Uploads { file, json } => commands::uploads::list(load(file, texts)?, file, *json, texts),
         Work::Switch(file) => switch(file, 1, texts),
         Work::Failback(file) => switch(file, 0, texts),
         Work::Keep => {
             crate::log();
-            host::bootstrap::keeper::keep().map(|()| ExitCode::SUCCESS).map_err(|error| error.note().into())
+            host::bootstrap::keeper::keep(agent::uploads::serve)
+                .map(|()| ExitCode::SUCCESS)
+                .map_err(|error| error.note().into())
         }
     }
 }
@@ -155,6 +166,9 @@ fn push(context: Context, wish: Wish<'_, Bundle>, how: &How, texts: &Texts) -> R
     if prepared.is_new {
         commands::bundle::difference(&prepared.difference, 10, texts);
     }
+    if !prepared.hides.is_empty() {
+        println!("{WARN}!{WARN:#} {}", texts.get("bootstrap-hides", &[("names", some_of(&prepared.hides))]));
+    }
     let agreed = || std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("bootstrap-question"));
     if !prepared.difference.removed.is_empty() && !how.yes && !agreed() {
         let note = Note::new("bootstrap-declined").with("names", some_of(&prepared.difference.removed));
@@ -173,16 +187,27 @@ fn push(context: Context, wish: Wish<'_, Bundle>, how: &How, texts: &Texts) -> R
         Step::Sent(bytes) => bar.inc(bytes),
         Step::Flipped => flipped.set(true),
     };
-    let pushed = runtime.block_on(pair::carry_out(&context.cluster, &fleet, &prepared, &tell));
+    let pushed = runtime.block_on(async {
+        tokio::select! {
+            pushed = pair::carry_out(&context.cluster, &fleet, &prepared, &tell) => Some(pushed),
+            Ok(()) = tokio::signal::ctrl_c() => None,
+        }
+    });
     bar.finish_and_clear();
-    pushed.map(|seen| show(&seen, texts)).map_err(|error| {
-        Failure::from(error).print(texts);
-        if flipped.get() { Note::new("bootstrap-half-flipped") } else { Note::new("bootstrap-push-stopped") }.into()
-    })
+    let code = match pushed {
+        Some(Ok(seen)) => return Ok(show(&seen, texts)),
+        Some(Err(error)) => {
+            Failure::from(error).print(texts);
+            exit::FAILED
+        }
+        None => exit::INTERRUPTED,
+    };
+    let note = if flipped.get() { Note::new("bootstrap-half-flipped") } else { Note::new("bootstrap-push-stopped") };
+    Err(Failure::note(code, note))
 }
 
 /// Which host takes a new address first, or goes on through the other's restart, is chance: a run ends with the primary (DCE-1).
-pub fn after_run(context: &Context, file: &FileArgs, report: &runner::Report, texts: &Texts) {
+pub fn after_run(context: &Context, file: &FileArgs, report: &mut runner::Report, texts: &Texts) {
     let just_now = |note: &Note| {
         let minutes = note.args.get("minutes").and_then(|minutes| minutes.parse::<u64>().ok());
         note.code == "bootstrap-on-standby" && minutes.unwrap_or(0) * 60_000 <= report.elapsed_ms
@@ -193,6 +218,7 @@ pub fn after_run(context: &Context, file: &FileArgs, report: &runner::Report, te
         && let Ok((runtime, mut fleet)) = context.connect_to(Who::Any, file, Limits::default(), texts)
         && runtime.block_on(pair::bring_back(&context.cluster, &mut fleet))
     {
+        report.health.remarks.retain(|note| note.code != "bootstrap-on-standby");
         eprintln!("{}", texts.plain("bootstrap-brought-back"));
     }
 }
@@ -254,8 +280,10 @@ fn show(seen: &Survey, texts: &Texts) -> ExitCode {
                 &[("number", number), ("bundle", bundle), ("pushed", clock(generation.pushed_ms))],
             )
         });
+        let about = [("count", host.uploaded.to_string()), ("size", size(host.uploaded_bytes))];
+        let uploaded = (host.uploaded > 0).then(|| texts.get("bootstrap-uploaded", &about));
         let role = if host.primary { "bootstrap-primary" } else { "bootstrap-standby" };
-        [host.host.to_string(), texts.plain(role), texts.plain(state)].into_iter().chain(has).collect()
+        [host.host.to_string(), texts.plain(role), texts.plain(state)].into_iter().chain(has).chain(uploaded).collect()
     };
     render::table(&seen.hosts.iter().map(row).collect::<Vec<_>>()).iter().for_each(|line| println!("{line}"));
     let (style, sign) = if seen.served == seen.tried && !seen.is_lost() { (GOOD, '✔') } else { (BAD, '✘') };

@@ -2,6 +2,7 @@
 
 pub mod alerts;
 pub mod apply;
+pub mod authorities;
 pub mod bootstrap;
 pub mod bundle;
 pub mod check;
@@ -29,6 +30,7 @@ pub mod status;
 pub mod storage;
 pub mod survive;
 pub mod upgrade;
+mod uploads;
 
 use std::process::ExitCode;
 

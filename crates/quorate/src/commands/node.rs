@@ -3,7 +3,7 @@
 //! The cluster file is changed in place. Whoever changes it by hand gets the same from `apply`.
 
 use std::net::IpAddr;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use model::{Cluster, DatabaseMode, HostName, Role};
@@ -14,7 +14,7 @@ use ssh::Limits;
 use wire::Note;
 
 use crate::args::{FileArgs, GoingArgs, NodeAction, NodeArgs, RemoveArgs};
-use crate::commands::{clean, leave, maintenance, plan, status, upgrade};
+use crate::commands::{clean, engines, leave, maintenance, plan, status, upgrade};
 use crate::context::Context;
 use crate::failure::Failure;
 use crate::render::WARN;
@@ -38,7 +38,7 @@ pub fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         NodeAction::OkToStop { hosts, file } => ok_to_stop(&hosts.0, &file, texts),
         NodeAction::Remove(args) => take_out(args, texts),
         NodeAction::Clean(args) => clean::run(&args, texts),
-        NodeAction::Replace { host, successor, going } => replace(&host, &successor, going, texts),
+        NodeAction::Replace { host, successor, engines, going } => replace(&host, &successor, engines, going, texts),
     }
 }
 
@@ -157,10 +157,16 @@ fn take_out(args: RemoveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         eprintln!("{WARN}!{WARN:#} {}\n", texts.get("node-remove-refused", &[("hosts", names.join(","))]));
         return Err(refused);
     }
-    leave::by_name(context, &names, text, args.going, texts)
+    leave::by_name(context, &names, text, (args.going, None), texts)
 }
 
-fn replace(host: &str, successor: &str, going: GoingArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+fn replace(
+    host: &str,
+    successor: &str,
+    image: Option<PathBuf>,
+    going: GoingArgs,
+    texts: &Texts,
+) -> Result<ExitCode, Failure> {
     let path = &going.file.file;
     let context = Context::load(path, texts)?;
     let (name, address) = named(successor)?;
@@ -178,7 +184,10 @@ fn replace(host: &str, successor: &str, going: GoingArgs, texts: &Texts) -> Resu
         false => model::edit::with_successor(&context.text, host, name, address),
     };
     let text = text.ok_or_else(|| by_hand(path))?;
-    let after = checked(path, &text, texts)?;
+    let mut after = checked(path, &text, texts)?;
+    if image.is_some() {
+        engines::wanted(image.as_deref(), path, &mut after, texts)?;
+    }
     if let Some(through) = after.host(&name.into()).and_then(|successor| successor.external_address) {
         let note = Note::new("node-successor-reached").with("host", name).with("address", through);
         eprintln!("{WARN}!{WARN:#} {}", texts.note(&note));
@@ -197,7 +206,7 @@ fn replace(host: &str, successor: &str, going: GoingArgs, texts: &Texts) -> Resu
         return Err(runner::Error::NotReady(findings).into());
     }
     drop((fleet, runtime));
-    leave::by_name(context, &[host], text, going, texts)
+    leave::by_name(context, &[host], text, (going, image), texts)
 }
 
 fn by_hand(path: &Path) -> Failure {

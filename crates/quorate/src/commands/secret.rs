@@ -1,21 +1,19 @@
 //! `quorate secret`: hands out the passwords that were generated for accounts, and makes secrets anew.
 
 use std::process::ExitCode;
-use std::sync::atomic::Ordering;
 
 use runner::Report;
-use runner::renew::{Phase, Renew};
+use runner::renew::Renew;
 use ssh::Limits;
 use wire::Note;
 
 use crate::args::{FileArgs, RotateArgs, SecretAction, SecretArgs};
 use crate::commands::apply::{self, Aim};
-use crate::commands::status;
+use crate::commands::authorities::{Replacement, warn_of_restarts};
 use crate::context::Context;
+use crate::exit;
 use crate::failure::Failure;
-use crate::render::WARN;
 use crate::text::Texts;
-use crate::{exit, interrupt};
 
 pub fn run(args: SecretArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match args.action {
@@ -40,7 +38,8 @@ fn show(name: &str, file: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure>
 fn everything(file: &FileArgs, texts: &Texts) -> Result<RotateArgs, Failure> {
     let context = Context::load(&file.file, texts)?;
     let account = runner::renew::generated(&context.cluster, &context.passwords()?);
-    Ok(RotateArgs { account, backup_key: context.cluster.backups_to().is_some(), authorities: true, all: false })
+    let backup_key = context.cluster.backups_to().is_some();
+    Ok(RotateArgs { account, backup_key, authorities: true, keep_outside: false, all: false })
 }
 
 fn rotate(what: &RotateArgs, yes: bool, file: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure> {
@@ -62,8 +61,9 @@ fn rotate(what: &RotateArgs, yes: bool, file: &FileArgs, texts: &Texts) -> Resul
     if !what.authorities {
         return Ok(ExitCode::SUCCESS);
     }
-    warn_of_restarts(&Context::load(&file.file, texts)?.cluster, texts);
-    replace_authorities(file, yes, texts)
+    let replacement = Replacement::of(file, what.keep_outside, texts)?;
+    warn_of_restarts(&replacement.cluster, replacement.outside_stays, texts);
+    replacement.carry_out(file, (yes, yes), texts)
 }
 
 /// Makes secrets anew that one run brings to all hosts.
@@ -76,72 +76,7 @@ fn everywhere(renew: Renew, yes: bool, file: &FileArgs, texts: &Texts) -> Result
     if whole(ended) { Ok(()) } else { Err(Failure::note(exit::FAILED, Note::new("secret-not-everywhere"))) }
 }
 
-/// Replaces the authorities, from wherever an earlier attempt was cut off.
-pub fn replace_authorities(file: &FileArgs, yes: bool, texts: &Texts) -> Result<ExitCode, Failure> {
-    let context = Context::load(&file.file, texts)?;
-    let (runtime, mut fleet) = context.connect(file, Limits::default(), texts)?;
-    let phase = Phase::of(&runtime.block_on(runner::status::kept_secrets(&mut fleet))?);
-    drop((runtime, fleet));
-    // What was begun is brought to all hosts before the next step.
-    let steps = ["authority-announce", "authority-replace", "authority-forget"];
-    let (left, mut next) = match phase {
-        Phase::Settled => (&steps[..], Renew::Authorities),
-        Phase::Announced => (&steps[..], Renew::Nothing),
-        Phase::Replaced => (&steps[1..], Renew::Nothing),
-    };
-    let interrupted = interrupt::noted(texts.plain("authority-stopping"));
-    for (done, step) in left.iter().enumerate() {
-        if interrupted.load(Ordering::SeqCst) {
-            return Err(Failure::note(exit::INTERRUPTED, Note::new("authority-unfinished")));
-        }
-        no_foreign_member(file, texts)?;
-        println!("\n{}", texts.plain(step));
-        let aim = Aim { renew: std::mem::replace(&mut next, Renew::Authorities), ..Aim::default() };
-        let ended = apply::carry_out(apply::of_file(file.clone(), yes || done > 0), aim, texts)?;
-        if !whole(ended) {
-            return Err(Failure::note(exit::FAILED, Note::new("authority-unfinished")));
-        }
-    }
-    println!("\n{}", texts.plain("authority-replaced"));
-    warn_of_kubernetes(&context.cluster, texts);
-    Ok(ExitCode::SUCCESS)
-}
-
-/// Such as a lost host that was switched on again: it would drop out of its group just when a member restarts.
-fn no_foreign_member(file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
-    let health = status::look(file, texts)?;
-    let notes: Vec<_> =
-        health.components.into_iter().flat_map(|component| component.notes).map(|(_, note)| note).collect();
-    let told = |(code, argument): (&str, &str)| notes.iter().find(|note| note.code == code)?.args.get(argument);
-    match [(wire::STRANGER, "address"), (wire::FOREIGN_MEMBER, "addresses")].into_iter().find_map(told) {
-        Some(addresses) => {
-            Err(Failure::note(exit::FAILED, Note::new("authority-foreign-member").with("addresses", addresses)))
-        }
-        None => Ok(()),
-    }
-}
-
-/// What a new root costs beyond restarts that nobody notices.
-pub fn warn_of_restarts(cluster: &model::Cluster, texts: &Texts) {
-    let alone = cluster.database_members().len() == 1 || cluster.etcd_members().len() == 1;
-    let costs = [
-        (alone, "authority-pauses"),
-        (cluster.glusterfs().is_some_and(|volume| volume.tls), "authority-locks"),
-        (cluster.is_trusted_outside(), "authority-outside"),
-    ];
-    for (_, said) in costs.into_iter().filter(|(holds, _)| *holds) {
-        println!("{WARN}!{WARN:#} {}", texts.plain(said));
-    }
-}
-
-/// Wherever an operator could believe that a lost host opens nothing any more.
-pub fn warn_of_kubernetes(cluster: &model::Cluster, texts: &Texts) {
-    if cluster.kubernetes.is_some() {
-        println!("{WARN}!{WARN:#} {}", texts.plain("kubernetes-authorities-stay"));
-    }
-}
-
 /// Whether every step was done on every host.
-fn whole(report: Option<Report>) -> bool {
+pub fn whole(report: Option<Report>) -> bool {
     report.is_some_and(|report| report.complete() && report.absent.is_empty())
 }

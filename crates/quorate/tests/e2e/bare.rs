@@ -193,6 +193,9 @@ fn a_live_database_moves_to_newer_engines() {
 fn galera_moves_from_packages_to(image: &str) {
     let demo = Demo::deployed("e2e-newer-galera");
     let writer = Writer::start(&demo);
+    let asked = demo.run(&["upgrade", "--engines", image]).expect(2);
+    let before = [asked.stdout, asked.stderr].concat().split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(before.contains("the older ones cannot read them"), "it is said before the question: {before}");
     let done = demo.run(&["upgrade", "--yes", "--engines", image]).expect(0);
     let said = [done.stdout, done.stderr].concat().split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(said.contains("cannot get a full copy") && said.contains("the older ones cannot read them"), "{said}");

@@ -13,9 +13,9 @@ use crate::drill::{assert_as_predicted, said};
 use crate::support::{Demo, Ended, HOSTS, eventually, options};
 use crate::wares::{chart, image, noise};
 
-const EXAMPLE: &str = include_str!("../../../../examples/offline.yaml");
-const NAME: &str = "bootstrap.example.com";
-const LIMIT: Duration = Duration::from_secs(60);
+pub const EXAMPLE: &str = include_str!("../../../../examples/offline.yaml");
+pub const NAME: &str = "bootstrap.example.com";
+pub const LIMIT: Duration = Duration::from_secs(60);
 const RECIPE: &str = "archives: [{ from: image, as: registry.example.com/team/web:1 }]
 charts: [{ from: web.tgz }]
 files: [{ from: 说明 1.txt, as: read me }, { from: big }]
@@ -28,20 +28,20 @@ except r.HTTPError as error: answer = error
 print(answer.status, answer.read().decode(errors='replace') if answer.status < 300 else '', end='')";
 
 #[track_caller]
-fn says(ended: Ended, code: i32, words: &str) {
+pub fn says(ended: Ended, code: i32, words: &str) {
     let ended = ended.expect(code);
     assert!(ended.stdout.contains(words) || ended.stderr.contains(words), "{words}: {ended:?}");
 }
 
 impl Demo {
-    fn stock(&self) {
+    pub fn stock(&self) {
         image(&self.directory().join("image"), &noise(1, 3 << 20));
         chart(self.directory(), "1.0.0");
         fs::write(self.directory().join("big"), noise(2, 5 << 20)).unwrap();
     }
 
     /// A bundle whose text file has its name; the cluster file trusts the first one's key.
-    fn bundle(&self, name: &str, more: &str, words: &[&str]) -> String {
+    pub fn bundle(&self, name: &str, more: &str, words: &[&str]) -> String {
         fs::write(self.directory().join("说明 1.txt"), format!("this is {name}")).unwrap();
         fs::write(self.directory().join("bundle.yaml"), format!("name: {name}\n{RECIPE}{more}")).unwrap();
         let mut create = Command::new(env!("CARGO_BIN_EXE_quorate"));
@@ -56,42 +56,54 @@ impl Demo {
         self.directory().join(name).display().to_string()
     }
 
-    fn ask_pair(&self, words: &[&str]) -> String {
+    pub fn ask_pair(&self, words: &[&str]) -> String {
         self.lab.exec("node3", &[&["python3", "-c", GET], words].concat()).unwrap().stdout
     }
 
     /// The text file, by the name or from one host.
-    fn text_at(&self, server: &str) -> String {
+    pub fn text_at(&self, server: &str) -> String {
         self.ask_pair(&["GET", &format!("https://{server}/files/read%20me")])
     }
 
-    fn address(&self, host: &str) -> String {
+    pub fn address(&self, host: &str) -> String {
         format!("{}1{}", self.prefix(), &host[4..])
     }
 
     #[track_caller]
-    fn both_serve(&self, bundle: &str) {
+    pub fn both_serve(&self, bundle: &str) {
         assert_eq!(
             ["node1", "node2"].map(|host| self.text_at(&self.address(host))),
             [0; 2].map(|_| format!("200 this is {bundle}"))
         );
     }
 
+    /// With a storage driver that works in a lab host.
+    pub fn install_podman(&self, host: &str, beside: &[&str]) {
+        self.install(host, &[&["podman"], beside].concat());
+        let storage = "[storage]\ndriver='vfs'\nrunroot='/run/podman'\ngraphroot='/var/lib/podman'";
+        self.sh(host, &format!("echo \"{storage}\" > /etc/containers/storage.conf"));
+    }
+
     /// By the name that it has outside, which leads nowhere here.
-    fn pulls(&self) -> bool {
+    pub fn pulls(&self) -> bool {
         self.try_sh("node3", "rm -rf /tmp/pulled; skopeo --command-timeout 20s copy -q docker://registry.example.com/team/web:1 dir:/tmp/pulled").0 == 0
     }
 
     #[track_caller]
-    fn pair_is_well(&self) {
+    pub fn pair_is_well(&self) {
         eventually("the pair is well", LIMIT, || self.run(&["bootstrap", "status"]).code == 0);
     }
 
     /// A host that is busy for a second loses the name, and pushes want it with the primary.
     #[track_caller]
-    fn on_primary(&self) {
+    pub fn on_primary(&self) {
         self.pair_is_well();
         self.run(&["bootstrap", "failback"]).expect(0);
+    }
+
+    fn metric(&self, host: &str, name: &str) -> Option<u64> {
+        let all = "import urllib.request as r; print(r.urlopen('http://127.0.0.1:9346/metrics').read().decode())";
+        self.try_sh(host, &format!("python3 -c \"{all}\" | grep ^{name}")).1.split_whitespace().last()?.parse().ok()
     }
 
     /// Loses the host that has the name.
@@ -103,6 +115,10 @@ impl Demo {
         println!("served again after {:?}", begun.elapsed());
         assert!(self.pulls());
         says(self.run(&["bootstrap", "status"]), 3, "leads to the standby node2");
+        eventually("it says since when", LIMIT, || {
+            self.metric("node2", "quorate_bootstrap_standby_seconds") > Some(0)
+                && self.run(&["bootstrap", "status"]).stdout.contains("node2, since 0 min")
+        });
     }
 }
 
@@ -138,13 +154,22 @@ fn clients_are_served(demo: &Demo) {
     assert_eq!(demo.ask_pair(&["GET", &at("files/read%20me"), "Range: bytes=5-6"]), "206 is");
     assert!(demo.ask_pair(&["GET", &at("charts/index.yaml")]).contains("web-1.0.0.tgz"));
     assert!(demo.sh("node3", &format!("skopeo list-tags docker://{NAME}/charts/web")).contains("1.0.0"));
+    let chart = format!(
+        "skopeo copy -q docker://{NAME}/charts/web:1.0.0 dir:/tmp/chart && cat /tmp/chart/* | grep -ac helm.chart"
+    );
+    assert_eq!(demo.sh("node3", &chart), "1\n");
     assert_eq!(demo.ask_pair(&["POST", &at("v2/a/blobs/uploads/")]), "405 ");
+    assert!(
+        demo.try_sh("node3", &format!("skopeo copy -q dir:/tmp/pulled docker://{NAME}/a:1 2>&1"))
+            .1
+            .contains("uploads are off")
+    );
     assert!(demo.run(&["status"]).expect(0).stdout.contains("image registry"));
 }
 
-/// The host with the name is switched off while it sends, slowly, to three clients. Each may try once more.
+/// The host with the name is switched off while it sends, slowly, to four clients. Each may try once more.
 fn lost_in_mid_transfer(demo: &mut Demo) {
-    demo.install("node3", &["containerd"]);
+    demo.install_podman("node3", &["containerd"]);
     demo.sh("node3", "systemctl start containerd");
     demo.on_primary();
     let slow = format!("ip daddr {} tcp sport 443 limit rate over 400 kbytes/second drop", demo.address("node3"));
@@ -152,6 +177,7 @@ fn lost_in_mid_transfer(demo: &mut Demo) {
     let clients = [
         ("skopeo", "skopeo copy -q docker://registry.example.com/team/web:1 dir:/tmp/slowly"),
         ("containerd", "ctr content fetch --hosts-dir /etc/containerd/certs.d registry.example.com/team/web:1"),
+        ("podman", "podman pull -q registry.example.com/team/web:1"),
         ("apt", "apt-get -qy install --reinstall --download-only libc6"),
     ];
     for (name, line) in clients {
@@ -160,12 +186,12 @@ fn lost_in_mid_transfer(demo: &mut Demo) {
             &format!("systemd-run --quiet --unit try-{name} sh -c '({line} || {line}) && touch /run/{name}-done'"),
         );
     }
-    eventually("all three are fetching", LIMIT, || {
+    eventually("all four are fetching", LIMIT, || {
         demo.sh("node1", &format!("ss -Htn sport = :443 dst {} | awk '$3 > 0' | wc -l", demo.address("node3")))
             .trim()
             .parse::<u8>()
             .unwrap()
-            >= 3
+            >= 4
     });
     demo.lab.kill("node1").unwrap();
     for (name, _) in clients {
@@ -221,6 +247,12 @@ fn pushes_that_stop(demo: &Demo) {
     fs::write(demo.directory().join("big"), noise(3, 48 << 20)).unwrap();
     let third = demo.bundle("third", "", &[]);
     demo.on_primary();
+    let (tampered, mut bytes) = (format!("{third}-tampered"), fs::read(&third).unwrap());
+    let in_big = bytes.windows(16).position(|some| some == noise(3, 16)).unwrap();
+    bytes[in_big] ^= 1;
+    fs::write(&tampered, bytes).unwrap();
+    says(demo.run(&["bootstrap", "push", &tampered]), 1, "files/big");
+    demo.both_serve("whole");
     demo.sh("node2", &format!("fallocate -l 160M {DIRECTORY}/theirs"));
     says(demo.run(&["bootstrap", "push", &third]), 1, "MiB must come");
     demo.sh("node2", &format!("rm {DIRECTORY}/theirs"));
@@ -239,17 +271,14 @@ fn a_host_misses_a_generation(demo: &mut Demo) {
     demo.fails_over("third", Duration::from_secs(10));
     says(demo.run(&["bootstrap", "push", &fourth]), 1, "--only node2");
     demo.run(&["bootstrap", "push", &fourth, "--only", "node2"]).expect(3);
-    eventually("the third host tells of it", LIMIT, || {
-        let metrics = "import urllib.request as r; print(r.urlopen('http://127.0.0.1:9346/metrics').read().decode())";
-        demo.sh("node3", &format!("python3 -c \"{metrics}\" | grep ^{}", wire::bootstrap::PUSHED_METRIC))
-            .ends_with(" 6\n")
-    });
+    eventually("the third host tells of it", LIMIT, || demo.metric("node3", wire::bootstrap::PUSHED_METRIC) == Some(6));
     demo.lab.kill("node2").unwrap();
     demo.lab.start("node1").unwrap();
     eventually("it says that it is behind", LIMIT, || {
         assert!(!demo.text_at(&demo.address("node1")).starts_with("200"));
         demo.run(&["bootstrap", "status"]).stdout.contains("node1 has generation 5 and has missed 6")
     });
+    says(demo.run(&["bootstrap", "failback"]), 1, "has missed 6");
     demo.lab.start("node2").unwrap();
     demo.pair_is_well();
     demo.both_serve("fourth");
@@ -292,6 +321,9 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
     };
     assert_eq!(answers(&demo, NAME), [0; 2].map(|_| format!("{primary}\n")));
     assert_eq!(answers(&demo, &format!("-x {standby}")), [0; 2].map(|_| format!("{NAME}.\n")));
+    for host in HOSTS {
+        assert_eq!(demo.sh(host, &format!("dig +short -x {primary} -x {standby}")), format!("{NAME}.\n").repeat(2));
+    }
     let other = format!("server {primary}\nupdate add x.{NAME} 5 A 192.0.2.1\nsend");
     demo.sh(
         "node1",
@@ -318,10 +350,31 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
         let secret = format!("secretFrom: {{ file: {}/secret }}", demo.directory().display());
         demo.edit("dns: {}", &format!("dns: {{ server: {{ address: {third}, key: theirs, {secret} }} }}"));
         HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&third]));
+        says(demo.apply(), 3, "Add a second `nameserver`");
+        HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&third, &standby]));
         demo.apply().expect(0);
         demo.run(&["bootstrap", "failback"]).expect(0);
         demo.fails_over("first", Duration::from_secs(15));
+        demo.lab.start("node1").unwrap();
+        demo.on_primary();
+        by_hand(&demo, &primary);
     }
+}
+
+/// Nobody changes the record for the operator.
+fn by_hand(demo: &Demo, primary: &str) {
+    let text = fs::read_to_string(demo.file()).unwrap();
+    fs::write(demo.file(), text.lines().filter(|line| !line.contains("theirs")).collect::<Vec<_>>().join("\n"))
+        .unwrap();
+    demo.apply().expect(0);
+    says(demo.run(&["bootstrap", "switch"]), 1, &format!("Lead {NAME} to {}", demo.address("node2")));
+    let certificate = "/etc/quorate/bootstrap/tls/server";
+    demo.sh("node2", &format!("for end in crt key; do cp /etc/quorate/pki/host.$end {certificate}.$end; done; systemctl restart quorate-bootstrap"));
+    says(demo.run(&["bootstrap", "switch"]), 1, "certificate");
+    demo.sh("node3", "systemctl stop named");
+    let refused = demo.run(&["bootstrap", "push", &demo.bundle("second", "", &[])]);
+    says(refused, 1, "leads no host to the primary");
+    assert_eq!(demo.text_at(primary), "200 this is first");
 }
 
 #[test]

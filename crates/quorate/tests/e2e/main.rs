@@ -58,6 +58,7 @@ mod operator;
 mod outage;
 mod outside;
 mod packages;
+mod pair;
 mod platform;
 mod power;
 mod proxy;

@@ -64,7 +64,7 @@ fn a_bundle_in_parts_is_an_image_layout_with_a_signed_repository() {
          sed '/^[-=]/d' key.asc | base64 -d > key.gpg; gpgv --keyring ./key.gpg {release}",
         blob("files/big.iso")
     );
-    ends(0, place.shell(&by_hand), &["Good signature", r#""appVersion": "1.10""#]);
+    ends(0, place.shell(&by_hand), &["Good signature", r#""appVersion": "1.10""#, r#""hidden": "true""#]);
 
     ends(
         2,
@@ -122,6 +122,7 @@ fn awkward_server(directory: &Path) -> (String, Arc<Mutex<Vec<String>>>) {
                 "v2" if authorization != "Bearer good" => {
                     (format!("401 No\r\nwww-authenticate: Bearer realm=\"http://{own}/token/\""), vec![])
                 }
+                "v2" if last == "1.2.0_b" => ("200 OK".to_owned(), read("chart.json")),
                 "v2" if last == "1" => ("200 OK".to_owned(), blob(&read, top().as_str().unwrap())),
                 "v2" if path.contains("/manifests/sha256") => ("200 OK".to_owned(), blob(&read, last)),
                 "v2" if path.contains("/blobs/") => (format!("307 Go\r\nlocation: /store/{last}"), vec![]),
@@ -186,6 +187,28 @@ fn all_that_fails_is_listed_and_the_next_run_fetches_only_the_rest() {
     ends(0, create("1", "1.2.0+b", ""), &["images 1, charts 1"]);
     assert_eq!(stored(), [""; 0]);
     ends(0, place.shell("$quorate bundle verify && ! ls -d .bundle.tar*"), &[]);
+}
+
+#[test]
+fn a_chart_comes_from_a_registry() {
+    let place = stocked();
+    let (packed, blobs) = (fs::read(place.path().join("web.tgz")).unwrap(), place.path().join("image/blobs/sha256"));
+    let digest = host::bootstrap::hash::of(&packed);
+    fs::write(blobs.join(digest.hex()), &packed).unwrap();
+    let kind = "application/vnd.cncf.helm.chart.content.v1.tar+gzip";
+    let layer = serde_json::json!({ "mediaType": kind, "digest": digest, "size": packed.len() });
+    let config = serde_json::json!({ "digest": digest, "size": 0 });
+    let manifest = serde_json::json!({ "schemaVersion": 2, "config": config, "layers": [layer] });
+    fs::write(place.path().join("chart.json"), manifest.to_string()).unwrap();
+    let (server, _) = awkward_server(place.path());
+    fs::create_dir(place.path().join(".docker")).unwrap();
+    let login = serde_json::json!({ "auths": { &server: { "auth": "bWU6aHVudGVyMg==" } } });
+    fs::write(place.path().join(".docker/config.json"), login.to_string()).unwrap();
+    let chart = format!("{{ from: 'oci://{server}/charts', name: web, version: 1.2.0+b }}");
+    fs::write(place.path().join("bundle.yaml"), format!("name: a\nplainHttp: ['{server}']\ncharts: [{chart}]"))
+        .unwrap();
+    ends(0, place.run(&["bundle", "create"]), &["charts 1"]);
+    ends(0, place.run(&["bundle", "inspect", "--json"]), &["charts/web-1.2.0+b.tgz", digest.hex()]);
 }
 
 #[test]

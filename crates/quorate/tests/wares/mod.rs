@@ -62,7 +62,7 @@ pub fn chart(directory: &Path, version: &str) {
     fs::create_dir_all(directory.join("web")).unwrap();
     fs::write(
         directory.join("web/Chart.yaml"),
-        format!("apiVersion: v2\nname: web\nversion: {version}\nappVersion: 1.10\n"),
+        format!("apiVersion: v2\nname: web\nversion: {version}\nappVersion: 1.10\nannotations: {{ hidden: true }}\n"),
     )
     .unwrap();
     fs::write(directory.join("web.tgz"), packed(directory, "web", "-cz")).unwrap();

@@ -8,7 +8,7 @@ mod switch;
 use std::time::Duration;
 
 use model::{Cluster, Host};
-use wire::bootstrap::{Ask, Told};
+use wire::bootstrap::{Ask, Told, Uploads};
 use wire::{Note, Reply, Request};
 
 pub use decide::Wish;
@@ -59,4 +59,26 @@ pub fn member<'c>(cluster: &'c Cluster, name: &str) -> Result<&'c Host, Note> {
 fn absent(fleet: &Fleet, host: &Host) -> Note {
     let why = fleet.absent.get(&host.name).map(|note| note.inner("error").unwrap_or_else(|| note.clone()));
     why.unwrap_or_else(|| Note::new("ssh-closed"))
+}
+
+/// What clients have uploaded, by all hosts of the pair that can tell.
+///
+/// # Errors
+/// When none can.
+pub async fn uploads(cluster: &Cluster, fleet: &Fleet) -> Result<Uploads, Error> {
+    let (mut all, mut why) = (None::<Uploads>, Error::from(Note::new("bootstrap-nowhere")));
+    for host in pair(cluster)? {
+        let away = || Error::AtHost { host: host.name.clone(), note: absent(fleet, host) };
+        match fleet.links.get(&host.name) {
+            Some(link) => match ask(link, Ask::Uploads, LONG).await {
+                Ok(Told::Uploads(theirs)) => {
+                    let all = all.get_or_insert_default();
+                    all.0.extend(all.news(&theirs).0);
+                }
+                other => why = other.err().unwrap_or_else(|| other_answer(link)),
+            },
+            None => why = away(),
+        }
+    }
+    all.ok_or(why)
 }

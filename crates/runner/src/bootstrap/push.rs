@@ -27,6 +27,8 @@ pub struct Prepared<'b> {
     /// Whether it is another one than is served.
     pub is_new: bool,
     pub difference: Difference,
+    /// Tags of uploads that will lead to its images instead.
+    pub hides: Vec<String>,
     bundle: Option<&'b Bundle>,
     catalogue: Catalogue,
     links: Vec<Link>,
@@ -68,7 +70,7 @@ pub async fn prepare<'b>(
     let (mut served, mut newest) = (None::<Generation>, 0);
     for (host, answer) in fleet::ask(&fleet.links, LOOK, |_| Some(Request::Bootstrap(Ask::Look))).await {
         match answer {
-            Ok(Reply::Bootstrap(Told::Holding { generation, newest: known })) => {
+            Ok(Reply::Bootstrap(Told::Holding { generation, newest: known, .. })) => {
                 let held =
                     generation.map(|held| *held).filter(|_| cluster.pair().iter().any(|member| member.name == host));
                 served = served.into_iter().chain(held).max_by_key(Generation::rank);
@@ -98,7 +100,11 @@ pub async fn prepare<'b>(
         None => None,
     };
     let difference = Difference::between(&before.unwrap_or_default(), &catalogue);
-    Ok(Prepared { generation, is_new, difference, bundle, catalogue, links })
+    let uploads = super::uploads(cluster, fleet).await.unwrap_or_default();
+    let other = |name: &String, digest| catalogue.images.get(name).is_some_and(|image| image.manifest != digest);
+    let hidden = uploads.live().filter(|(name, is)| other(name, is.image.manifest.clone()));
+    let hides = hidden.map(|(name, _)| name.clone()).collect();
+    Ok(Prepared { generation, is_new, difference, hides, bundle, catalogue, links })
 }
 
 fn is_switched(cluster: &Cluster) -> bool {
@@ -110,8 +116,16 @@ fn is_switched(cluster: &Cluster) -> bool {
 /// DCE-12.
 async fn on_primary(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
     let seen = survey(cluster, fleet).await?;
-    let standby = seen.hosts.iter().find(|host| host.active && !host.primary).filter(|_| is_switched(cluster));
-    standby.map_or(Ok(()), |standby| Err(Note::new("bootstrap-upgrade-on-standby").with("standby", &standby.host)))
+    match (seen.hosts.iter().find(|host| host.active && !host.primary), seen.hosts.first()) {
+        (Some(standby), _) if is_switched(cluster) => {
+            Err(Note::new("bootstrap-upgrade-on-standby").with("standby", &standby.host))
+        }
+        // A primary that does not serve may need this very push.
+        (None, Some(primary)) if primary.ready && !primary.active => {
+            Err(Note::new("bootstrap-upgrade-nowhere").with("name", &seen.name).with("primary", &primary.host))
+        }
+        _ => Ok(()),
+    }
 }
 
 async fn catalogue_of(cluster: &Cluster, fleet: &Fleet, generation: &Generation) -> Option<Catalogue> {

@@ -26,6 +26,9 @@ pub struct Member {
     /// Whether it serves, and knows of no damage.
     pub ready: bool,
     pub generation: Option<Generation>,
+    /// The manifests that clients have brought, and all that these need.
+    pub uploaded: usize,
+    pub uploaded_bytes: u64,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -81,18 +84,21 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
         let names = [fetches(cluster, host), Some(whole())].map(|probe| probe.map(|probe| probe.name));
         let own =
             reports.get(&host.name).map(|all| all.iter().filter(|report| names.contains(&Some(report.name.clone()))));
+        let (generation, (uploaded, uploaded_bytes)) = match held.remove(&host.name) {
+            Some(Ok(Reply::Bootstrap(Told::Holding { generation, uploaded, .. }))) => {
+                (generation.map(|it| *it), uploaded)
+            }
+            _ => (None, (0, 0)),
+        };
         Member {
             host: host.name.clone(),
             primary: place == 0,
             reached: own.is_some(),
             active: by_name().any(|report| report.readings.get(ANSWERED_BY) == Some(&host.name.0)),
             ready: own.is_some_and(|mut own| own.all(|report| report.ok)),
-            generation: match held.remove(&host.name) {
-                Some(Ok(Reply::Bootstrap(Told::Holding { generation, .. }))) => {
-                    generation.map(|generation| *generation)
-                }
-                _ => None,
-            },
+            generation,
+            uploaded,
+            uploaded_bytes,
         }
     };
     Ok(Survey {

@@ -3,6 +3,7 @@
 //! A host keeps blobs by their digests. A [`Catalogue`] gives them names, and a [`Generation`] says which catalogue is served.
 
 mod catalogue;
+mod uploads;
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -10,6 +11,7 @@ use std::net::IpAddr;
 use serde::{Deserialize, Serialize};
 
 pub use catalogue::{CHARTS, Catalogue, Digest, ENGINES, FILES, Image, PACKAGES, is_path, is_repository, is_tag};
+pub use uploads::{Upload, Uploaded, Uploads};
 
 use crate::note::Note;
 
@@ -23,6 +25,15 @@ pub const STANDING: &str = "standing.json";
 pub const SERVES: &str = "serves";
 /// In a generation's directory: the [`Generation`].
 pub const GENERATION: &str = "generation.json";
+/// In [`DIRECTORY`]: the [`Uploads`], behind a line with their digest.
+pub const UPLOADS: &str = "uploads";
+/// In [`RUNTIME`]: where the keeper takes uploads from nginx.
+pub const UPLOAD_SOCKET: &str = "uploads.sock";
+/// The one account that may upload, and the file with its password.
+pub const UPLOADER: &str = "upload";
+pub const UPLOAD_PASSWORD: &str = "/etc/quorate/bootstrap/upload-password";
+/// The token of a client without an account.
+pub const ANONYMOUS: &str = "anonymous";
 /// The keeper's [`Settings`].
 pub const SETTINGS: &str = "/etc/quorate/bootstrap/keeper.json";
 /// The authority that every host knows the pair by.
@@ -104,6 +115,8 @@ pub struct Standing {
     pub unmended: Option<Note>,
     /// Why the name could not be pointed.
     pub unpointed: Option<Note>,
+    /// The digest of its [`Uploads`], if there were any.
+    pub uploads: Option<Digest>,
 }
 
 /// Where clients come.
@@ -179,6 +192,7 @@ pub enum Ask {
     /// Of any host.
     Look,
     Catalogue(Digest),
+    Uploads,
     /// Which of these blobs, with their sizes, it lacks; refused where there is no room for them.
     Lacks(BTreeMap<Digest, u64>),
     /// The next piece of a blob.
@@ -209,8 +223,11 @@ pub enum Told {
     Holding {
         generation: Option<Box<Generation>>,
         newest: u64,
+        /// How many manifests were uploaded, and the bytes of all that they need.
+        uploaded: (usize, u64),
     },
     Catalogue(Catalogue),
+    Uploads(Uploads),
     /// With the bytes that it has of each.
     Lacking(BTreeMap<Digest, u64>),
     /// Bytes of the blob that are there; `whole`: all, and their digest is right.

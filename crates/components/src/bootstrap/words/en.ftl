@@ -19,6 +19,7 @@ note-bootstrap-yields = this host leaves the bootstrap name to the other one
 note-bootstrap-unresolved = { $name } does not resolve here, so this host gets no images or packages. Point it at the primary bootstrap host in your DNS
 note-bootstrap-unasked = { $name } does not resolve here, so this host gets no images or packages. Delegate it to the bootstrap hosts in your DNS, or begin /etc/resolv.conf with a `nameserver` line for each of { $resolvers }, and add `options timeout:1`
 note-bootstrap-one-resolver = /etc/resolv.conf names one bootstrap host and not { $missing }: without the first, this host finds neither. Add `nameserver { $missing }` behind it
+note-bootstrap-only-resolver = /etc/resolv.conf names { $resolver } alone: without it, this host finds neither bootstrap host. Add a second `nameserver`
 note-bootstrap-nowhere = no host gets anything by the bootstrap name
 note-bootstrap-no-room = { $directory } has { $free } MiB free, and { $needed } MiB must come. Make room there, or mount a larger filesystem; it keeps two generations
 note-bootstrap-blob-differs = what came as { $digest } has another digest, and was thrown away

@@ -19,6 +19,7 @@ note-bootstrap-yields = 这台主机把火种节点的名称让给另一台
 note-bootstrap-unresolved = { $name } 在这里无法解析，这台主机取不到镜像和软件包。请在你的 DNS 中把它指向主火种节点
 note-bootstrap-unasked = { $name } 在这里无法解析，这台主机取不到镜像和软件包。请在你的 DNS 中把它委派给火种节点，或在 /etc/resolv.conf 开头为 { $resolvers } 各写一行 `nameserver`，并加上 `options timeout:1`
 note-bootstrap-one-resolver = /etc/resolv.conf 只写了一台火种节点，没有 { $missing }：那一台丢失后，这台主机哪台也找不到。请在其后加上 `nameserver { $missing }`
+note-bootstrap-only-resolver = /etc/resolv.conf 只写了 { $resolver }：它丢失后，这台主机哪台火种节点也找不到。请再加一个 `nameserver`
 note-bootstrap-nowhere = 没有任何主机能通过火种节点的名称取到内容
 note-bootstrap-no-room = { $directory } 还剩 { $free } MiB，而需要 { $needed } MiB。请腾出空间，或挂载更大的文件系统；它保留两代内容
 note-bootstrap-blob-differs = 收到的 { $digest } 摘要不符，已丢弃

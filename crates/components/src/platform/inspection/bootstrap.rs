@@ -2,15 +2,14 @@
 
 use std::net::IpAddr;
 
-use model::{Cluster, EndpointKind, Host, PlatformKind, Role};
+use model::{Cluster, Host, PlatformKind, Role};
 use wire::{FactQuery, Note};
 
-use super::{Check, is, printed, reached, run, tied};
+use super::{Check, coredns, is, printed, reached, run, tied};
 use crate::component::ClusterFacts;
 
 fn name(cluster: &Cluster) -> Option<&str> {
-    let EndpointKind::Dns { name } = &cluster.endpoint(model::BOOTSTRAP)?.kind else { return None };
-    is(cluster, PlatformKind::Dce).then_some(name)
+    coredns::name(cluster).filter(|_| is(cluster, PlatformKind::Dce))
 }
 
 fn query(name: &str) -> FactQuery {

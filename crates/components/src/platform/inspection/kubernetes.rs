@@ -104,9 +104,17 @@ pub(super) fn is_installed(view: ClusterFacts<'_>) -> bool {
     reached(view).any(|host| has_console(host) || ACCESS.iter().any(|path| has(view, host, path)))
 }
 
+/// Asks the API with what a host has for it.
+pub(super) fn get(view: ClusterFacts<'_>, host: &Host, what: &str) -> Option<FactQuery> {
+    let first = |paths: &[&'static str]| match view.cluster.kubernetes {
+        Some(_) => is_manager(host).then_some(paths[0]),
+        None => paths.iter().copied().find(|path| has(view, host, path)),
+    };
+    Some(run(&[first(&KUBECTL)?, "--kubeconfig", first(&ACCESS)?, "get", "--raw", what]))
+}
+
 fn query(view: ClusterFacts<'_>, host: &Host) -> Option<FactQuery> {
-    let first = |paths: &[&'static str]| paths.iter().copied().find(|path| has(view, host, path));
-    Some(run(&[first(&KUBECTL)?, "--kubeconfig", first(&ACCESS)?, "get", "--raw", NODES]))
+    get(view, host, NODES).filter(|_| view.cluster.kubernetes.is_none())
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {

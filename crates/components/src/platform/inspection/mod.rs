@@ -4,6 +4,7 @@
 //! installed gives no check at all.
 
 mod bootstrap;
+mod coredns;
 mod grctl;
 mod kubernetes;
 mod pages;
@@ -45,6 +46,11 @@ pub fn platform(cluster: &Cluster) -> Option<Platform> {
     cluster.platform.filter(|platform| platform.has_installer())
 }
 
+/// Whether there may be anything to look at.
+pub fn is_wanted(cluster: &Cluster) -> bool {
+    platform(cluster).is_some() || (cluster.kubernetes.is_some() && coredns::name(cluster).is_some())
+}
+
 fn is(cluster: &Cluster, kind: PlatformKind) -> bool {
     cluster.platform.is_some_and(|platform| platform.kind == kind)
 }
@@ -56,7 +62,8 @@ pub fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
 
 /// What it is asked when all have answered that.
 pub fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    let asked = [kubernetes::queries, grctl::queries, tied::queries, pages::queries, bootstrap::queries];
+    let asked =
+        [kubernetes::queries, grctl::queries, tied::queries, pages::queries, bootstrap::queries, coredns::queries];
     asked.iter().flat_map(|queries| queries(view, host)).collect()
 }
 
@@ -72,6 +79,7 @@ pub fn checks(view: ClusterFacts<'_>) -> Vec<Check> {
         pages::check(view, installed),
         sources,
         name,
+        coredns::check(view),
     ];
     checks.into_iter().chain([tied::check(view).filter(|_| installed)]).flatten().collect()
 }

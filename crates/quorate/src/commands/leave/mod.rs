@@ -5,12 +5,13 @@ mod show;
 
 use std::collections::BTreeMap;
 use std::io::IsTerminal;
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use model::{Cluster, HostName};
 use planner::leave::{NOT_ENDED, NOT_IN_FILE, NOT_JOINED, added, covers, dropped, lacking, with_successors};
-use runner::Fleet;
 use runner::remove::{Removal, harmless, possible, remove, succeeded};
+use runner::{Fleet, Report};
 use ssh::Limits;
 use tokio::runtime::Runtime;
 use tokio::sync::watch;
@@ -18,8 +19,9 @@ use wire::{Facts, Note};
 
 use crate::args::{ApplyArgs, FileArgs, GoingArgs, PlanArgs};
 use crate::commands::apply::{self, Aim};
+use crate::commands::authorities::Replacement;
 use crate::commands::node::{checked, known, rewrite, saved_meanwhile};
-use crate::commands::{engines, secret, upgrade};
+use crate::commands::{engines, upgrade};
 use crate::context::{self, Context, Who};
 use crate::failure::{Failure, Message};
 use crate::interrupt::until_ctrl_c;
@@ -63,12 +65,12 @@ pub fn by_name(
     saved: Context,
     names: &[&str],
     text: String,
-    going: GoingArgs,
+    (going, engines): (GoingArgs, Option<PathBuf>),
     texts: &Texts,
 ) -> Result<ExitCode, Failure> {
     let GoingArgs { file, lost, delete_data, keep_authorities, from_generation, yes } = going;
     let after = checked(&file.file, &text, texts)?;
-    let run = ApplyArgs { from_generation, ..apply::of_file(file, yes) };
+    let run = ApplyArgs { from_generation, engines, ..apply::of_file(file, yes) };
     let wish = Wish { saved, text, after, lost, delete_data, keep_authorities, run };
     let hosts: Vec<HostName> = names.iter().map(|name| HostName::from(*name)).collect();
     let running = wish.connect(wish.saved.clone(), texts)?;
@@ -143,15 +145,9 @@ impl Wish {
         Ok(Running { context, fleet, runtime })
     }
 
-    /// Whoever has a host's disks has its certificates, and only a new root shuts them out. Nobody can tell clients outside
-    /// of it, so they are worth more than a host that has deleted its keys.
-    fn distrusts(&self) -> bool {
-        !self.keep_authorities && (self.lost || !self.after.is_trusted_outside())
-    }
-
     fn removal<'a>(&'a self, before: &'a Cluster, hosts: &'a [HostName]) -> Removal<'a> {
         let (lost, delete_data) = (self.lost, self.delete_data);
-        Removal { before, after: &self.after, hosts, lost, distrusted: self.distrusts(), delete_data }
+        Removal { before, after: &self.after, hosts, lost, distrusted: !self.keep_authorities, delete_data }
     }
 
     /// The file in which successors stand beside the hosts. That of a replacement which was cut off is applied once more.
@@ -220,17 +216,20 @@ impl Leaving {
         if stopped {
             return Err(Failure::note(exit::INTERRUPTED, Note::new("remove-then-apply").with("hosts", names)));
         }
+        let unattended = wish.run.yes;
         wish.run.yes |= all_shown;
-        let ended = tell_the_others(&wish, names, texts)?;
-        // Or the cluster would be without any until the next one is due.
-        if let Some(moved) = backups_move.filter(|_| ended == ExitCode::SUCCESS) {
+        let report = tell_the_others(&wish, &names, texts)?;
+        // Or the cluster would be without any until the next one is due. The authorities take longer, and are owed if cut off.
+        let mut no_backup = None;
+        if let Some(moved) = backups_move.filter(|_| apply::ended(&report) == ExitCode::SUCCESS) {
             println!("\n{}", texts.plain("node-backup"));
             if let Err(why) = upgrade::back_up(&wish.after, &wish.run.file, texts) {
                 why.print(texts);
-                return Err(Failure::note(exit::DEGRADED, Note { code: "node-no-backup".into(), ..moved }));
+                no_backup = Some(Failure::note(exit::DEGRADED, Note { code: "node-no-backup".into(), ..moved }));
             }
         }
-        Ok(ended)
+        let ended = shut_out(&wish, &report, (names, unattended), texts)?;
+        no_backup.map_or(Ok(ended), Err)
     }
 
     /// New hosts get the image with the engines while nobody has left for them.
@@ -281,23 +280,30 @@ impl Leaving {
     }
 }
 
-/// Brings those that stay to the file, and shuts out those that have left.
-fn tell_the_others(wish: &Wish, names: String, texts: &Texts) -> Result<ExitCode, Failure> {
+/// Brings those that stay to the file.
+fn tell_the_others(wish: &Wish, names: &str, texts: &Texts) -> Result<Report, Failure> {
     println!("{}", texts.plain("node-removed"));
-    let untold = |code| Failure::note(code, Note::new("remove-then-apply").with("hosts", &names));
-    let report = match apply::carry_out(wish.run.clone(), Aim::default(), texts) {
-        Ok(Some(report)) => report,
-        Ok(None) => return Err(untold(exit::INTERRUPTED)),
-        Err(Failure { code, message: Message::Note(note) }) if note.code == "apply-declined" => {
-            return Err(untold(code));
-        }
-        Err(other) => return Err(other),
-    };
-    if !wish.distrusts() {
+    let untold = |code| Failure::note(code, Note::new("remove-then-apply").with("hosts", names));
+    match apply::carry_out(wish.run.clone(), Aim::default(), texts) {
+        Ok(Some(report)) => Ok(report),
+        Ok(None) => Err(untold(exit::INTERRUPTED)),
+        Err(Failure { code, message: Message::Note(note) }) if note.code == "apply-declined" => Err(untold(code)),
+        Err(other) => Err(other),
+    }
+}
+
+/// After that, those that have left are refused.
+fn shut_out(
+    wish: &Wish,
+    report: &Report,
+    (names, unattended): (String, bool),
+    texts: &Texts,
+) -> Result<ExitCode, Failure> {
+    if wish.keep_authorities {
         if !wish.lost {
             println!("{}", texts.get("node-keys-deleted", &[("hosts", names)]));
         }
-        return Ok(apply::ended(&report));
+        return Ok(apply::ended(report));
     }
     if !report.complete() || report.stopped {
         let code = if report.stopped { exit::INTERRUPTED } else { exit::FAILED };
@@ -305,9 +311,12 @@ fn tell_the_others(wish: &Wish, names: String, texts: &Texts) -> Result<ExitCode
     }
     // Its keys are deleted, so this can wait until all hosts are back: `status` asks for it.
     if !wish.lost && !report.absent.is_empty() {
-        println!("{WARN}!{WARN:#} {}", texts.note(&Note::new("authority-owed").with("hosts", names)));
-        return Ok(apply::ended(&report));
+        println!(
+            "{WARN}!{WARN:#} {}",
+            texts.note(&Note::new("authority-owed").with("hosts", names).with("outside", "other"))
+        );
+        return Ok(apply::ended(report));
     }
     println!("\n{}", texts.get("node-now-authorities", &[("hosts", names)]));
-    secret::replace_authorities(&wish.run.file, true, texts)
+    Replacement::of(&wish.run.file, false, texts)?.carry_out(&wish.run.file, (true, unattended), texts)
 }

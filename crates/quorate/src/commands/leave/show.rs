@@ -1,12 +1,14 @@
 //! What a removal will do, before its question and for `plan`.
 
+use model::HostName;
 use planner::leave::{added, groups, lacking};
 use planner::tolerance;
+use runner::outside;
 
 use super::Leaving;
 use crate::args::PlanArgs;
 use crate::commands::apply::Aim;
-use crate::commands::{plan, secret};
+use crate::commands::{authorities, plan};
 use crate::context::Context;
 use crate::failure::Failure;
 use crate::render::{self, WARN};
@@ -48,14 +50,27 @@ impl Leaving {
         if let Some(note) = planner::backups_move(both.unwrap_or(before), &wish.after) {
             println!("{WARN}!{WARN:#} {}", texts.note(&note));
         }
-        if wish.distrusts() {
-            println!("{}", texts.plain("node-then-authorities"));
-            secret::warn_of_restarts(&wish.after, texts);
-            secret::warn_of_kubernetes(before, texts);
-        } else if !wish.keep_authorities {
-            println!("{WARN}!{WARN:#} {}", texts.plain("node-authorities-stay"));
+        if !wish.keep_authorities {
+            self.show_authorities(texts);
         }
         plan::survives(Some(before), &wish.after, texts)
+    }
+
+    fn show_authorities(&self, texts: &Texts) {
+        let Self { wish, hosts, facts, .. } = self;
+        let before = &self.running.context.cluster;
+        let state = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
+        let stays = state.is_some_and(|state| outside::stays_after(state, before, hosts, wish.lost));
+        println!("{}", texts.plain("node-then-authorities"));
+        authorities::warn_of_restarts(&wish.after, stays, texts);
+        let had_keys: Vec<_> = outside::trusted_with_keys(before, hosts).into_iter().map(HostName::as_str).collect();
+        if stays && !had_keys.is_empty() {
+            println!("{WARN}!{WARN:#} {}", texts.get("node-had-outside-key", &[("hosts", had_keys.join(", "))]));
+        }
+        if wish.lost && !had_keys.is_empty() {
+            println!("{WARN}!{WARN:#} {}", texts.get("node-had-passwords", &[("hosts", had_keys.join(", "))]));
+        }
+        authorities::warn_of_kubernetes(before, texts);
     }
 
     fn show_joining(&self, both: &Context, texts: &Texts) -> Result<(), Failure> {

@@ -151,11 +151,24 @@ pub fn walk(
     platforms: &[String],
     read: &mut dyn FnMut(&Descriptor) -> Result<Vec<u8>, Note>,
 ) -> Result<(Image, Vec<Descriptor>), Note> {
+    walk_for(top, Some(platforms), read)
+}
+
+/// `None`: for all that it has.
+pub(super) fn walk_for(
+    top: &Descriptor,
+    platforms: Option<&[String]>,
+    read: &mut dyn FnMut(&Descriptor) -> Result<Vec<u8>, Note>,
+) -> Result<(Image, Vec<Descriptor>), Note> {
     let manifest = Manifest::read(&read(top)?)?;
     let mut blobs: Vec<_> = manifest.blobs().cloned().collect();
-    let chosen: Vec<_> = manifest.manifests.iter().flatten().filter(|child| child.is_for(platforms)).collect();
+    let is_chosen = |child: &&Descriptor| platforms.is_none_or(|platforms| child.is_for(platforms));
+    let chosen: Vec<_> = manifest.manifests.iter().flatten().filter(is_chosen).collect();
     if manifest.manifests.is_some() && !(1..=64).contains(&chosen.len()) {
-        return Err(lacks(platforms, manifest.manifests.iter().flatten().filter_map(|child| child.platform.as_ref())));
+        return Err(lacks(
+            platforms.unwrap_or_default(),
+            manifest.manifests.iter().flatten().filter_map(|child| child.platform.as_ref()),
+        ));
     }
     for child in &chosen {
         let child = Manifest::read(&read(child)?)?;

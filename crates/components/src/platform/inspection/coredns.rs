@@ -1,0 +1,47 @@
+//! Where DNS leads to the bootstrap hosts, pods follow a switch only if CoreDNS has no address of its own for the name (DCE-4).
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use model::{Cluster, EndpointKind, Host};
+use serde::Deserialize;
+use wire::{FactQuery, Note};
+
+use super::{Check, kubernetes, printed, reached};
+use crate::component::ClusterFacts;
+
+const SETTINGS: &str = "/api/v1/namespaces/kube-system/configmaps/coredns";
+
+#[derive(Deserialize)]
+struct ConfigMap {
+    data: BTreeMap<String, String>,
+}
+
+pub(super) fn name(cluster: &Cluster) -> Option<&str> {
+    let EndpointKind::Dns { name } = &cluster.endpoint(model::BOOTSTRAP)?.kind else { return None };
+    Some(name)
+}
+
+pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
+    name(view.cluster).and_then(|_| kubernetes::get(view, host, SETTINGS)).into_iter().collect()
+}
+
+/// A line of the plugin `hosts`, a zone's record or a template's answer. A zone that is forwarded has no address beside it.
+fn pins(line: &str, name: &str) -> bool {
+    let words: Vec<_> = line.split('#').next().unwrap_or_default().split([' ', '\t', '"']).collect();
+    let is_address = |word: &&str| word.parse::<IpAddr>().is_ok();
+    !words.contains(&"forward")
+        && words.iter().any(is_address)
+        && words.iter().any(|word| word.trim_end_matches('.').eq_ignore_ascii_case(name))
+}
+
+pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
+    let name = name(view.cluster)?;
+    let settings = |host: &Host| {
+        let text = printed(view, host, queries(view, host).first()?)?.as_ref().ok()?;
+        Some((host.name.clone(), serde_json::from_str::<ConfigMap>(text).ok()?))
+    };
+    let (host, settings) = reached(view).find_map(settings)?;
+    let pinned = settings.data.values().flat_map(|text| text.lines()).any(|line| pins(line, name));
+    Check::of("coredns", [pinned.then(|| (host, Note::new("platform-name-in-coredns").with("name", name)))])
+}

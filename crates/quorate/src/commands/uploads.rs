@@ -1,0 +1,63 @@
+//! `quorate bootstrap uploads`: what clients have brought to the pair, for whoever has to make room.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::process::ExitCode;
+
+use serde::Serialize;
+use wire::bootstrap::{Image, Uploads};
+
+use crate::args::FileArgs;
+use crate::context::{Context, Who};
+use crate::failure::Failure;
+use crate::render::backup::size;
+use crate::text::{Texts, clock};
+use crate::{commands, render, running};
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Listed<'u> {
+    /// `repository@digest`.
+    name: &'u str,
+    tags: Vec<&'u str>,
+    /// With the layers that others have too.
+    bytes: u64,
+    uploaded_ms: i64,
+}
+
+/// Without the manifests that go with their index.
+fn listed(uploads: &Uploads) -> Vec<Listed<'_>> {
+    let (mut tags, mut parts) = (BTreeMap::<_, Vec<_>>::new(), BTreeSet::new());
+    for (name, is) in uploads.live() {
+        let (repository, tag) = Image::split(name);
+        tags.entry((repository, &is.image.manifest)).or_default().extend(tag);
+        parts.extend(is.image.platforms.iter().map(|digest| (repository, digest)));
+    }
+    let pinned = uploads.0.iter().filter(|(name, _)| Image::split(name).1.is_none());
+    let mut all = Vec::new();
+    for (name, is, uploaded_ms) in pinned.filter_map(|(name, it)| Some((name, it.is.as_ref()?, it.at_ms))) {
+        let key = (Image::split(name).0, &is.image.manifest);
+        if is.tagged || !parts.contains(&key) {
+            let tags = tags.remove(&key).unwrap_or_default();
+            all.push(Listed { name, tags, bytes: is.sizes.values().sum(), uploaded_ms });
+        }
+    }
+    all.sort_by_key(|image| (Image::split(image.name).0, image.uploaded_ms));
+    all
+}
+
+pub fn list(context: Context, file: &FileArgs, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (context, runtime, fleet) = running::connect_to(Who::Any, context, file, commands::status::LIMITS, texts)?;
+    let uploads = runtime.block_on(runner::bootstrap::uploads(&context.cluster, &fleet))?;
+    let images = listed(&uploads);
+    let row = |image: &Listed<'_>| {
+        vec![image.name.to_owned(), clock(image.uploaded_ms), size(image.bytes), image.tags.join(", ")]
+    };
+    if json {
+        println!("{}", serde_json::to_string_pretty(&images).unwrap_or_default());
+    } else if images.is_empty() {
+        println!("{}", texts.plain("bootstrap-no-uploads"));
+    } else {
+        render::table(&images.iter().map(row).collect::<Vec<_>>()).iter().for_each(|line| println!("{line}"));
+    }
+    Ok(ExitCode::SUCCESS)
+}

@@ -1,0 +1,153 @@
+//! The images that clients have uploaded to the pair. They stand beside the generations, and outlive each of them.
+//!
+//! Two such lists merge in any order: of each name the later word counts, and a name that was deleted stays as such.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::catalogue::{Catalogue, Digest, Image};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Uploaded {
+    pub image: Image,
+    pub sizes: BTreeMap<Digest, u64>,
+    /// It has had a tag, so it did not come as a part of an index alone.
+    pub tagged: bool,
+}
+
+/// The last word on a name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Upload {
+    pub at_ms: i64,
+    /// `None`: it was deleted.
+    pub is: Option<Uploaded>,
+}
+
+impl Upload {
+    /// Two hosts may have had a word in the same millisecond.
+    fn rank(&self) -> (i64, Option<&Digest>) {
+        (self.at_ms, self.is.as_ref().map(|is| &is.image.manifest))
+    }
+}
+
+/// By `repository:tag` and by `repository@digest`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Uploads(pub BTreeMap<String, Upload>);
+
+impl Uploads {
+    pub fn live(&self) -> impl Iterator<Item = (&String, &Uploaded)> {
+        self.0.iter().filter_map(|(name, upload)| Some((name, upload.is.as_ref()?)))
+    }
+
+    pub fn catalogue(&self) -> Catalogue {
+        Catalogue {
+            images: self.live().map(|(name, is)| (name.clone(), is.image.clone())).collect(),
+            files: BTreeMap::new(),
+            sizes: self.live().flat_map(|(_, is)| is.sizes.clone()).collect(),
+        }
+    }
+
+    /// What of `other` is later than the word here.
+    #[must_use]
+    pub fn news(&self, other: &Self) -> Self {
+        let later =
+            |(name, theirs): &(&String, &Upload)| self.0.get(*name).is_none_or(|own| theirs.rank() > own.rank());
+        Self(other.0.iter().filter(later).map(|(name, upload)| (name.clone(), upload.clone())).collect())
+    }
+
+    /// Without deletions of long ago. Both hosts have taken each, so none is needed for long.
+    #[must_use]
+    pub fn worth_keeping(&self) -> Self {
+        const MONTH_MS: i64 = 30 * 86_400_000;
+        let since = self.0.values().map(|upload| upload.at_ms).max().unwrap_or(0).saturating_sub(MONTH_MS);
+        let kept = self.0.iter().filter(|(_, upload)| upload.is.is_some() || upload.at_ms > since);
+        Self(kept.map(|(name, upload)| (name.clone(), upload.clone())).collect())
+    }
+
+    /// A word on these names that is later than the ones here, whatever the clock says.
+    fn word(&self, names: impl Iterator<Item = String>, is: Option<&Uploaded>, now_ms: i64) -> Self {
+        let word = |name: String| {
+            let at_ms = self.0.get(&name).map_or(now_ms, |before| now_ms.max(before.at_ms.saturating_add(1)));
+            (name, Upload { at_ms, is: is.cloned() })
+        };
+        Self(names.map(word).collect())
+    }
+
+    /// An image comes. It has its digest for a name too, so it stays for those who have pinned it when its tag moves on.
+    #[must_use]
+    pub fn with(&self, repository: &str, tag: Option<&str>, is: &Uploaded, now_ms: i64) -> Self {
+        let pinned = format!("{repository}@{}", is.image.manifest);
+        let before = self.0.get(&pinned).and_then(|upload| upload.is.as_ref());
+        let is = Uploaded { tagged: tag.is_some() || before.is_some_and(|before| before.tagged), ..is.clone() };
+        self.word(tag.map(|tag| format!("{repository}:{tag}")).into_iter().chain([pinned]), Some(&is), now_ms)
+    }
+
+    /// A name goes. A digest takes its tags along, and the manifests of its platforms that never had a tag. Empty: there is none.
+    #[must_use]
+    pub fn without(&self, name: &str, now_ms: i64) -> Self {
+        let Some(gone) = self.0.get(name).and_then(|upload| upload.is.as_ref()) else { return Self::default() };
+        let (repository, tag) = Image::split(name);
+        let beside = self.live().filter(|(other, _)| Image::split(other).0 == repository);
+        let goes = |(other, is): &(&String, &Uploaded)| match (tag, &is.image.manifest) {
+            (Some(_), _) => *other == name,
+            (None, digest) => *digest == gone.image.manifest || (gone.image.platforms.contains(digest) && !is.tagged),
+        };
+        self.word(beside.filter(goes).map(|(other, _)| other.clone()), None, now_ms)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn image(manifest: u8, platforms: &[u8]) -> Uploaded {
+        let platforms = platforms.iter().map(|n| Digest::new([*n; 32])).collect();
+        let image = Image { manifest: Digest::new([manifest; 32]), platforms, layers: vec![] };
+        Uploaded { image, sizes: BTreeMap::new(), tagged: false }
+    }
+
+    fn merged(lists: &[&Uploads]) -> Uploads {
+        let mut all = Uploads::default();
+        for list in lists {
+            all.0.extend(all.news(list).0);
+        }
+        all
+    }
+
+    fn names(uploads: &Uploads) -> Vec<String> {
+        uploads.live().map(|(name, _)| name.replace("sha256:0", "").chars().take(3).collect()).collect()
+    }
+
+    #[test]
+    fn lists_merge_in_any_order_and_no_clock_undoes_a_later_word() {
+        let none = Uploads::default();
+        let (first, rival) =
+            (none.with("a", Some("x"), &image(1, &[]), 9), none.with("a", Some("x"), &image(2, &[]), 9));
+        assert_eq!(merged(&[&first, &rival]), merged(&[&rival, &first]));
+        let deleted = first.without("a:x", 0);
+        assert_eq!(merged(&[&first, &deleted]), merged(&[&deleted, &first, &first]));
+        assert_eq!(names(&merged(&[&deleted, &first])), ["a@1"]);
+        let kept = |later| merged(&[&first, &deleted, &none.with("b", None, &image(2, &[]), later)]).worth_keeping();
+        assert_eq!([1 << 30, 1 << 32].map(|later| kept(later).0.len()), [3, 2]);
+    }
+
+    #[test]
+    fn a_digest_takes_along_its_tags_and_its_platforms_that_never_had_one() {
+        let none = Uploads::default();
+        let all = merged(&[
+            &none.with("a", None, &image(1, &[]), 0),
+            &none.with("a", Some("y"), &image(2, &[]), 0),
+            &none.with("a", Some("x"), &image(3, &[1, 2]), 0),
+            &none.with("b", Some("x"), &image(3, &[1, 2]), 0),
+        ]);
+        let index = format!("a@{}", Digest::new([3; 32]));
+        let untagged = merged(&[&all, &all.without("a:y", 0)]);
+        let again = merged(&[&untagged, &untagged.with("a", None, &image(2, &[]), 0)]);
+        assert_eq!(names(&merged(&[&again, &again.without(&index, 0)])), ["a@2", "b:x", "b@3"]);
+        let deleted = all.without(&index, 0);
+        assert_eq!(names(&merged(&[&all, &deleted])), ["a:y", "a@2", "b:x", "b@3"]);
+        assert_eq!(all.without("a:z", 0), none);
+    }
+}
