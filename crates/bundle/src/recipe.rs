@@ -1,8 +1,11 @@
 //! What goes into a bundle, as the operator writes it. Paths begin at the recipe's directory.
 
+use std::marker::PhantomData;
 use std::path::PathBuf;
 
-use serde::Deserialize;
+use serde::de::value::{MapAccessDeserializer, MapDeserializer};
+use serde::de::{Error, MapAccess, Visitor};
+use serde::{Deserialize, Deserializer};
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -18,9 +21,9 @@ pub struct Recipe {
     /// Images on this machine.
     #[serde(default)]
     pub archives: Vec<Archive>,
-    #[serde(default)]
+    #[serde(default, deserialize_with = "with_or_without_keys")]
     pub charts: Vec<Chart>,
-    #[serde(default)]
+    #[serde(default, deserialize_with = "with_or_without_keys")]
     pub files: Vec<File>,
     pub packages: Option<Packages>,
     /// Releases of Kubernetes, each with its programs and images, and the packages that nodes need.
@@ -83,4 +86,34 @@ pub struct Packages {
     pub release: Option<String>,
     /// An apt source list, in place of this machine's own.
     pub sources: Option<PathBuf>,
+}
+
+/// A list in which `a` stands for `{ from: a }`. Unlike an untagged enum, it keeps the errors of the keys.
+fn with_or_without_keys<'de, D: Deserializer<'de>, T: Deserialize<'de>>(list: D) -> Result<Vec<T>, D::Error> {
+    struct Entry<T>(T);
+    struct Either<T>(PhantomData<T>);
+
+    impl<'de, T: Deserialize<'de>> Visitor<'de> for Either<T> {
+        type Value = T;
+
+        fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+            f.write_str("a path, an address, or `{ from: … }`")
+        }
+
+        fn visit_str<E: Error>(self, from: &str) -> Result<T, E> {
+            T::deserialize(MapDeserializer::new([("from", from)].into_iter()))
+        }
+
+        fn visit_map<A: MapAccess<'de>>(self, keys: A) -> Result<T, A::Error> {
+            T::deserialize(MapAccessDeserializer::new(keys))
+        }
+    }
+
+    impl<'de, T: Deserialize<'de>> Deserialize<'de> for Entry<T> {
+        fn deserialize<D: Deserializer<'de>>(entry: D) -> Result<Self, D::Error> {
+            entry.deserialize_any(Either(PhantomData)).map(Self)
+        }
+    }
+
+    Ok(Vec::<Entry<T>>::deserialize(list)?.into_iter().map(|Entry(entry)| entry).collect())
 }

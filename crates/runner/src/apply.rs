@@ -27,7 +27,7 @@ use crate::lock::{Keeper, fence, give_back, granted, next_token, release};
 use crate::moving::under_way;
 use crate::passes::{Passes, selected};
 use crate::progress::{Noted, addressed, ends, take_untouched};
-use crate::renew::Renew;
+use crate::renew::{Phase, Renew, owed};
 use crate::settle::{Settle, settle};
 use crate::state::keepers;
 use crate::status::status;
@@ -355,6 +355,10 @@ async fn locked(
     let moving = between.filter(|_| !all_done);
     let wanted = Settle { unchanged: outcomes.is_empty(), patience, touched, moving, untouched };
     let mut health = settle(options, fleet, token, wanted).await;
+    // One that is owed for a host is begun by the command that runs this.
+    if Phase::of(&state.secrets) != Phase::Settled && !options.renew.is_of_authorities() {
+        health.remarks.extend(owed(&state));
+    }
     if health.state == State::Lost && *options.stop.borrow() {
         // Clients may be served as the file before says.
         let seen = status(&options.cluster, fleet, LAST_LOOK).await;

@@ -126,7 +126,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         if root.is_some() {
             state.lost.clear();
         }
-        if !matches!(options.renew, Renew::Authorities { .. } | Renew::AsBegun) {
+        if !options.renew.is_of_authorities() {
             notes.extend(owed(&state));
         }
     }

@@ -29,6 +29,13 @@ pub enum Renew {
     AsBegun,
 }
 
+impl Renew {
+    /// Whether the run is one of the three that replace the authorities.
+    pub fn is_of_authorities(&self) -> bool {
+        matches!(self, Self::Authorities { .. } | Self::AsBegun)
+    }
+}
+
 /// How far a replacement of the authorities has come.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {

@@ -68,8 +68,9 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
             let mut lacks = owed(state.generation, &keepers(cluster), &progress);
             let replacing = not_ended(cluster).filter(|_| state.leaving.is_empty() && state.left.is_empty());
             let replacing: Vec<_> = replacing.collect();
-            // Their advice is a plain `apply`, which does not end a replacement.
-            lacks.retain(|note| replacing.is_empty() || note.code == UNDER_WAY);
+            // Their advice is a plain `apply`, which ends no replacement, be it of a host or of the authorities.
+            let plain = replacing.is_empty() && renew::Phase::of(&state.secrets) == renew::Phase::Settled;
+            lacks.retain(|note| plain || note.code == UNDER_WAY);
             let left =
                 (!state.left.is_empty()).then(|| Note::new("remove-then-apply").with("hosts", state.left.join(", ")));
             lacks.into_iter().chain(replacing).chain(leaving).chain(left).chain(rotating).collect()

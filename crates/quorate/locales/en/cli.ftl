@@ -40,6 +40,7 @@ apply-first-part = This is the first of two plans. Kubernetes, storage and servi
 apply-unchanged = nothing to change, { $seconds } s
 apply-done = { counted-done } done in { $seconds } s; log in { $directory }
 apply-incomplete = { $done } of { counted-total } done in { $seconds } s. Correct what is reported above, then run apply again: it does the rest. Log in { $directory }
+apply-part-stopped = { $done } of { counted-total } done in { $seconds } s. Log in { $directory }
 apply-stopped = { $done } of { counted-total } done in { $seconds } s, then stopped. `quorate apply` does the rest. Log in { $directory }
 apply-stopped-before = Stopped; nothing was changed.
 step-skipped = not started, because { $needs } did not complete

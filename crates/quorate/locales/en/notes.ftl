@@ -103,7 +103,7 @@ note-lock-held = another run holds the lock: { $holder }, since { $since } (seen
 note-lock-no-majority = only { $granted } of { $keepers } control hosts granted the run lock (not: { $missing }): a majority must be reachable; nothing was done. If the others are lost for good, put new machines in their places, then `quorate apply --recover-with HOST`
 note-lock-lost = refused: this run's lock (token { $token }) has passed to a later run (token { $seen }, { $holder }); nothing was changed by this step
 note-run-lock-lost = not started: this run has lost its lock, because a majority of the control hosts no longer grants it; run again
-note-run-stopped = not started: stopped by the operator; the next apply continues from here
+note-run-stopped = not started: stopped by the operator
 note-journal-failed = the journal on this machine cannot be written, so no further step is started: { $error }
 
 ## Hosts and steps

@@ -40,6 +40,7 @@ apply-first-part = 这是两份计划中的第一份。离线包推送之后再�
 apply-unchanged = 没有需要改动的内容，用时 { $seconds } 秒
 apply-done = { $done } 步完成，用时 { $seconds } 秒；日志在 { $directory }
 apply-incomplete = { $total } 步中完成 { $done } 步，用时 { $seconds } 秒。请解决上面指出的问题，再执行一次 apply 即可完成其余步骤。日志在 { $directory }
+apply-part-stopped = { $total } 步中完成 { $done } 步，用时 { $seconds } 秒。日志在 { $directory }
 apply-stopped = { $total } 步中完成 { $done } 步，用时 { $seconds } 秒，随后停止。`quorate apply` 可完成其余步骤。日志在 { $directory }
 apply-stopped-before = 已停止；未作任何更改。
 step-skipped = 未开始，因为 { $needs } 没有完成

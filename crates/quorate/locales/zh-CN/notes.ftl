@@ -103,7 +103,7 @@ note-lock-held = 另一次运行持有锁：{ $holder }，自 { $since } 起（�
 note-lock-no-majority = { $keepers } 台控制主机中只有 { $granted } 台授予运行锁（未授予：{ $missing }）：必须联系上多数派；未做任何操作。如果其余主机已永久丢失：请换上新机器，然后运行 `quorate apply --recover-with HOST`
 note-lock-lost = 已拒绝：本次运行的锁（令牌 { $token }）已被后来的运行取得（令牌 { $seen }，{ $holder }）；此步骤未做改动
 note-run-lock-lost = 未开始：本次运行已失去锁，多数控制主机不再授予；请重新运行
-note-run-stopped = 未开始：操作者已停止；下次 apply 从这里继续
+note-run-stopped = 未开始：操作者已停止
 note-journal-failed = 本机日志无法写入，因此不再开始新的步骤：{ $error }
 
 ## 主机与步骤

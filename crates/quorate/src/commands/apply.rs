@@ -105,6 +105,7 @@ pub fn bring_to(context: &Context, args: ApplyArgs, aim: Aim, texts: &Texts) -> 
     let engines = commands::engines::wanted(args.engines.as_deref(), &args.file.file, &mut cluster, texts)?;
     let (stopper, stop) = tokio::sync::watch::channel(false);
     let interrupt = Interrupt::new(stopper);
+    let part_of_more = aim.renew.is_of_authorities();
     let options = runner::ApplyOptions {
         cluster,
         text: context.text.clone(),
@@ -129,7 +130,8 @@ pub fn bring_to(context: &Context, args: ApplyArgs, aim: Aim, texts: &Texts) -> 
     let (runtime, fleet) = context.connect(&args.file, Limits::default(), texts)?;
     let progress = render::progress::Progress::new(!args.json);
     let follow = if aim.first_part { components::after_the_push(&context.cluster) } else { vec![] };
-    let told = RefCell::new(Told { absent: BTreeSet::new(), follow, failures: !args.json && read_as_one() });
+    let told =
+        RefCell::new(Told { absent: BTreeSet::new(), follow, failures: !args.json && read_as_one(), part_of_more });
     let unsaved = RefCell::new(None);
     let confirm = |plan: &Plan| {
         told.borrow_mut().absent.extend(plan.absent.keys().cloned());

@@ -82,7 +82,7 @@ impl Replacement {
                     texts.get("authority-hand-out", &[("path", path.display().to_string())])
                 );
                 if !unattended && !context::ask_yes(&texts.plain("authority-hand-out-question")) {
-                    return Err(Failure::note(exit::USAGE, Note::new("authority-unfinished")));
+                    return Err(Failure::note(exit::USAGE, Note::new("authority-paused").with("path", path.display())));
                 }
             }
         }

@@ -50,14 +50,19 @@ pub fn list(context: Context, file: &FileArgs, json: bool, texts: &Texts) -> Res
     let uploads = runtime.block_on(runner::bootstrap::uploads(&context.cluster, &fleet))?;
     let images = listed(&uploads);
     let row = |image: &Listed<'_>| {
-        vec![image.name.to_owned(), clock(image.uploaded_ms), size(image.bytes), image.tags.join(", ")]
+        let tags = if image.tags.is_empty() { "-".to_owned() } else { image.tags.join(", ") };
+        vec![image.name.to_owned(), tags, size(image.bytes), clock(image.uploaded_ms)]
     };
     if json {
         println!("{}", serde_json::to_string_pretty(&images).unwrap_or_default());
     } else if images.is_empty() {
         println!("{}", texts.plain("bootstrap-no-uploads"));
     } else {
-        render::table(&images.iter().map(row).collect::<Vec<_>>()).iter().for_each(|line| println!("{line}"));
+        let head = ["image", "tags", "size", "time"].map(|column| texts.plain(&format!("uploads-column-{column}")));
+        let rows: Vec<_> = std::iter::once(head.to_vec()).chain(images.iter().map(row)).collect();
+        render::table(&rows).iter().for_each(|line| println!("{line}"));
+        let service = components::bootstrap::service(&context.cluster).map(|it| it.to_string()).unwrap_or_default();
+        println!("{}", texts.get("uploads-how-to-delete", &[("service", service)]));
     }
     Ok(ExitCode::SUCCESS)
 }

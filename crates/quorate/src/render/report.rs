@@ -18,6 +18,8 @@ pub struct Told {
     pub follow: Vec<&'static str>,
     /// Failures, as they happened: on a terminal, or wherever both outputs go to the same place.
     pub failures: bool,
+    /// Whether another command than `apply` goes on after this run, and says so itself.
+    pub part_of_more: bool,
 }
 
 /// Whether standard output and standard error are read as one.
@@ -104,6 +106,7 @@ pub fn show(report: &Report, told: &Told, texts: &Texts) {
     let id = match (report.outcomes.is_empty(), report.complete()) {
         (true, _) => "apply-unchanged",
         (false, true) => "apply-done",
+        (false, false) if told.part_of_more => "apply-part-stopped",
         (false, false) if only_stopped(&report.outcomes) => "apply-stopped",
         (false, false) => "apply-incomplete",
     };

@@ -110,6 +110,7 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     assert_eq!((demo.upload("1", 8), demo.have_own("1")), ((0, String::new()), [true; 2]));
     assert!(demo.sh("node3", &format!("skopeo list-tags docker://{NAME}/team/own")).contains("\"1\""));
     says(demo.run(&["bootstrap", "status"]), 0, "uploaded manifests: 3");
+    says(demo.run(&["bootstrap", "uploads"]), 0, "UPLOADED\nteam/own@sha256:");
     let listed = demo.run(&["bootstrap", "uploads", "--json"]).expect(0).json();
     assert!(
         listed[0]["tags"][0] == "1" && listed[0]["bytes"].as_u64() > Some(8 << 20) && listed[1].is_null(),
@@ -402,11 +403,25 @@ fn hosts_leave_and_clients_outside_notice_nothing() {
     demo.lab.kill("node5").unwrap();
     says(demo.run(&["node", "remove", "node5", "--lost", "--yes"]), 0, "notice nothing");
     assert!(served(&first));
+    cut_off_in_its_first_step(&demo);
+    assert!(served(&first));
     says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, "Give it to clients outside");
     let last = fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
     assert!(!served(&first) && !served(&second) && served(&last) && demo.pulls());
     assert_eq!(demo.sh("node3", "grep -c BEGIN /etc/quorate/pki/ca.crt"), "1\n");
     demo.nothing_to_do();
+}
+
+/// One command goes on, and keeps what was begun.
+fn cut_off_in_its_first_step(demo: &Demo) {
+    let rotate = demo.spawn(&["secret", "rotate", "--authorities", "--keep-outside", "--yes"]);
+    eventually("it has begun", LIMIT, || demo.steps_under_way(rotate.id()) > 0);
+    assert!(Command::new("kill").args(["-INT", &rotate.id().to_string()]).status().unwrap().success());
+    for said in [ended(rotate).expect(130), demo.status().expect(3), demo.apply()] {
+        let said = said.stdout + &said.stderr;
+        assert!(said.contains("secret rotate --authorities") && !said.contains("`quorate apply"), "{said}");
+    }
+    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, "notice nothing");
 }
 
 /// The pair has no room for a third, so its host leaves first: not for a successor that could not serve.

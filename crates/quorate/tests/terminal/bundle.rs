@@ -190,6 +190,20 @@ fn all_that_fails_is_listed_and_the_next_run_fetches_only_the_rest() {
 }
 
 #[test]
+fn a_file_or_chart_needs_no_keys() {
+    let place = stocked();
+    fs::write(
+        place.path().join("bundle.yaml"),
+        "name: a\ncharts: [web.tgz]\nfiles:\n- big.iso\n- { from: web.tgz, as: 1.10 }",
+    )
+    .unwrap();
+    ends(0, place.run(&["bundle", "create"]), &["charts 1"]);
+    ends(0, place.run(&["bundle", "inspect"]), &["files/big.iso", "files/1.10"]);
+    fs::write(place.path().join("bundle.yaml"), "name: a\nfiles: [{ form: a }]").unwrap();
+    ends(2, place.run(&["bundle", "create", "-o", "next.tar"]), &["form", "from"]);
+}
+
+#[test]
 fn a_chart_comes_from_a_registry() {
     let place = stocked();
     let (packed, blobs) = (fs::read(place.path().join("web.tgz")).unwrap(), place.path().join("image/blobs/sha256"));
