@@ -1,15 +1,23 @@
-//! Digests of what passes by.
+//! Digests of what passes by. By ring, which has vector code for processors without SHA instructions.
 
 use std::io::{self, Read};
 
-use sha2::{Digest as _, Sha256};
+use ring::digest::{Context, SHA256};
 use wire::bootstrap::Digest;
 
 /// What is read at once; it stays in the processor's cache until it is passed on.
 const PIECE: usize = 256 << 10;
 
 pub fn of(bytes: &[u8]) -> Digest {
-    Digest::new(Sha256::digest(bytes).into())
+    let mut hash = Context::new(&SHA256);
+    hash.update(bytes);
+    finish(hash)
+}
+
+fn finish(hash: Context) -> Digest {
+    let mut bytes = [0; 32];
+    bytes.copy_from_slice(hash.finish().as_ref());
+    Digest::new(bytes)
 }
 
 /// The digest and the size of all that there is to read; `each` gets every piece.
@@ -17,10 +25,10 @@ pub fn of(bytes: &[u8]) -> Digest {
 /// # Errors
 /// Those of the reader and of `each`.
 pub fn through(from: &mut dyn Read, each: &mut dyn FnMut(&[u8]) -> io::Result<()>) -> io::Result<(Digest, u64)> {
-    let (mut hash, mut size, mut buffer) = (Sha256::new(), 0, vec![0; PIECE]);
+    let (mut hash, mut size, mut buffer) = (Context::new(&SHA256), 0, vec![0; PIECE]);
     loop {
         match from.read(&mut buffer) {
-            Ok(0) => return Ok((Digest::new(hash.finalize().into()), size)),
+            Ok(0) => return Ok((finish(hash), size)),
             Ok(count) => {
                 hash.update(&buffer[..count]);
                 each(&buffer[..count])?;
