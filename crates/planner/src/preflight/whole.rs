@@ -132,7 +132,10 @@ pub fn refused_on(view: ClusterFacts<'_>, hosts: &[HostName], selection: &Select
         let starts = component.membership(view).starts.into_iter();
         for (host, start) in starts.filter(|(host, _)| hosts.contains(host) && selection.covers(component.id(), host)) {
             match start {
-                Start::Refused(note) if component.data_unit().is_none() => member(&mut check, &host, note),
+                // Whose data are foreign is the groups' matter, also where an agent passes it on.
+                Start::Refused(note) if component.data_unit().is_none() && !is_foreign(&note) => {
+                    member(&mut check, &host, note);
+                }
                 _ => {}
             }
         }
