@@ -43,15 +43,44 @@ pub fn new_root(cluster: &str, now: OffsetDateTime) -> Result<Root, Error> {
 /// # Errors
 /// When the root cannot be read, has expired, or its key is not its certificate's.
 pub fn new_intermediate(cluster: &str, root: &Root, now: OffsetDateTime) -> Result<Intermediate, Error> {
-    let cluster = name::cluster(cluster)?;
+    intermediate_with(&template::key()?, cluster, root, now)
+}
+
+/// The same intermediate for another five years. It keeps its key, so its [`anchor`] stays good.
+///
+/// # Errors
+/// As of [`new_intermediate`].
+pub fn prolonged(cluster: &str, key: &Secret, root: &Root, now: OffsetDateTime) -> Result<Intermediate, Error> {
+    intermediate_with(&key_of(key)?, cluster, root, now)
+}
+
+fn intermediate_with(key: &KeyPair, cluster: &str, root: &Root, now: OffsetDateTime) -> Result<Intermediate, Error> {
     let signer = Signer::load("root", &root.certificate, &root.key, now)?;
-    let common_name = format!("{cluster} intermediate");
-    let params = authority(&common_name, now, template::INTERMEDIATE_DAYS, Some(signer.until), 0)?;
-    let key = template::key()?;
+    let params = authority(&intermediate_name(cluster)?, now, template::INTERMEDIATE_DAYS, Some(signer.until), 0)?;
     Ok(Intermediate {
-        certificate: signer.sign("intermediate certificate", &params, &key)?,
+        certificate: signer.sign("intermediate certificate", &params, key)?,
         key: Secret::new(key.serialize_pem()),
     })
+}
+
+/// An intermediate's name and key as a root of their own. Whoever trusts it accepts what this intermediate issues, and nothing
+/// else that its root stands for. It is self-signed, for OpenSSL ends a chain at nothing else unless it is told to.
+///
+/// # Errors
+/// When the key cannot be read.
+pub fn anchor(cluster: &str, intermediate: &Intermediate, now: OffsetDateTime) -> Result<String, Error> {
+    let params = authority(&intermediate_name(cluster)?, now, template::ROOT_DAYS, None, 0)?;
+    let certificate = params.self_signed(&key_of(&intermediate.key)?);
+    Ok(certificate.map_err(|e| Error::Make { what: "root certificate", reason: e.to_string() })?.pem())
+}
+
+fn intermediate_name(cluster: &str) -> Result<String, Error> {
+    Ok(format!("{} intermediate", name::cluster(cluster)?))
+}
+
+fn key_of(intermediate: &Secret) -> Result<KeyPair, Error> {
+    KeyPair::from_pem(intermediate.expose())
+        .map_err(|_| Error::Authority { authority: "intermediate", reason: "its key is no PKCS#8 PEM text".to_owned() })
 }
 
 /// An authority's parameters; below it stand at most `below` further authorities.

@@ -17,7 +17,7 @@ mod read;
 mod renewal;
 mod template;
 
-pub use authority::{Intermediate, Root, new_intermediate, new_root};
+pub use authority::{Intermediate, Root, anchor, new_intermediate, new_root, prolonged};
 pub use error::Error;
 pub use given::{covers, given, valid_until};
 pub use leaf::{issue, issue_client, issue_server};

@@ -67,7 +67,8 @@ pub fn needs_renewal(
     }
     let root_blocks = read::blocks(root_pem).unwrap_or_default();
     let Some(root) = root_blocks.first().and_then(read::certificate) else { return Some(Reason::OtherRoot) };
-    if !read::signed_by(intermediate, &root) {
+    let is_its_anchor = root.public_key().raw == intermediate.public_key().raw;
+    if !is_its_anchor && !read::signed_by(intermediate, &root) {
         return Some(Reason::OtherRoot);
     }
     if !names(leaf, common_name, subjects) {

@@ -121,7 +121,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);
         let at_hand = |certificate: &str| keyring::root(&options.directory, certificate);
         notes.extend(prolong(&options.cluster.name, &mut state.secrets, at_hand, now));
-        root = renew(&options.cluster, &mut state.secrets, &options.renew, now)?;
+        root = renew(&options.cluster, &mut state.secrets, &options.renew, at_hand, now)?;
         // Only a root that was made after their loss is unknown to them.
         if root.is_some() {
             state.lost.clear();

@@ -1,15 +1,20 @@
 //! The root that clients outside the cluster trust: browsers at a gateway, Helm at the bootstrap pair.
 //!
-//! A host that leaves costs the authorities, and nobody can tell those clients of a new root. So the former authorities
-//! go on issuing the certificates of these servers, and nothing else: no engine accepts them any more.
+//! A host that leaves costs the authorities, and nobody can tell those clients of a new root. So the former root goes on
+//! standing for these servers, by a new intermediate. The cluster's own hosts trust that intermediate and not the root, so
+//! they refuse what the former host had. No engine accepts either.
+
+use std::path::Path;
 
 use components::At;
 use model::{Cluster, HostName};
+use time::OffsetDateTime;
 use wire::state::{Authority, ClusterSecrets, Outside};
 use wire::{ClusterState, Facts, Resource};
 
 use crate::renew::Phase;
 use crate::state::keepers;
+use crate::{Error, keyring};
 
 /// The authorities of those servers, where they are not the cluster's.
 pub(crate) fn issuer(secrets: &ClusterSecrets) -> Option<&Outside> {
@@ -18,7 +23,7 @@ pub(crate) fn issuer(secrets: &ClusterSecrets) -> Option<&Outside> {
 
 /// What a client of any server of the cluster trusts.
 pub fn roots(secrets: &ClusterSecrets) -> String {
-    let further = secrets.outside.iter().map(|outside| outside.root.as_str());
+    let further = secrets.outside.iter().flat_map(|outside| pki::each(&outside.accepted));
     let further = further.filter(|root| !secrets.root_certificate.contains(root.trim_end()));
     std::iter::once(secrets.root_certificate.as_str()).chain(further).collect()
 }
@@ -27,12 +32,47 @@ pub fn roots(secrets: &ClusterSecrets) -> String {
 pub(crate) fn decide(secrets: &mut ClusterSecrets, stays: bool) {
     if stays && secrets.outside.is_none() {
         let (certificate, key) = (secrets.intermediate_certificate.clone(), secrets.intermediate_key.clone());
-        let root = secrets.root_certificate.clone();
-        secrets.outside = Some(Outside { root, intermediate: Authority { certificate, key }, ends: false });
+        let (root, intermediate) = (secrets.root_certificate.clone(), Authority { certificate, key });
+        let accepted = root.clone();
+        secrets.outside = Some(Outside { root, intermediate, next: None, accepted, exposed: false, ends: false });
     }
     if let Some(outside) = &mut secrets.outside {
         outside.ends = !stays;
     }
+}
+
+/// Their part in the step that follows `phase`: a new intermediate comes as a new root does. It takes the root's key.
+pub(crate) fn advance(
+    cluster: &str,
+    outside: &mut Outside,
+    phase: Phase,
+    root: impl Fn(&str) -> Option<pki::Root>,
+    now: OffsetDateTime,
+) -> Result<(), Error> {
+    let first = pki::first(&outside.accepted).to_owned();
+    match phase {
+        Phase::Settled => {
+            let Some(root) = root(&outside.root).filter(|_| !outside.ends) else { return Ok(()) };
+            let next = pki::new_intermediate(cluster, &root, now)?;
+            outside.accepted = first + &pki::anchor(cluster, &next, now)?;
+            outside.next = Some(Authority { certificate: next.certificate, key: next.key });
+            outside.exposed = false;
+        }
+        Phase::Announced => {
+            let Some(next) = outside.next.take() else { return Ok(()) };
+            outside.accepted = pki::each(&outside.accepted).skip(1).collect::<String>() + &first;
+            outside.intermediate = next;
+        }
+        Phase::Replaced => outside.accepted = first,
+    }
+    Ok(())
+}
+
+/// Whether they cannot stay, for a new intermediate is needed and the root's key is not in this directory.
+pub fn lacks_key(secrets: &ClusterSecrets, directory: &Path) -> bool {
+    let lacks =
+        |outside: &Outside| outside.exposed && !outside.ends && keyring::root(directory, &outside.root).is_none();
+    Phase::of(secrets) == Phase::Settled && secrets.outside.as_ref().is_some_and(lacks)
 }
 
 fn is_due(state: &ClusterState) -> bool {
@@ -54,16 +94,21 @@ pub fn trusted_with_keys<'h>(cluster: &Cluster, hosts: &'h [HostName]) -> Vec<&'
     hosts.iter().filter(|name| keepers.contains(name) || cluster.host(name).is_some_and(serves)).collect()
 }
 
-/// Whether they stay when hosts leave. One that leaves in order deletes its keys; a lost one has them still.
-pub fn stays_after(state: &ClusterState, before: &Cluster, hosts: &[HostName], lost: bool) -> bool {
-    before.is_trusted_outside()
-        && stays_in_what_is_due(state) != Some(false)
-        && (!lost || trusted_with_keys(before, hosts).is_empty())
+/// Notes that hosts leave and are to be shut out. One that leaves in order deletes its keys. A lost one has them still, and
+/// must not be accepted outside either.
+pub fn shut_out(state: &mut ClusterState, before: &Cluster, hosts: &[HostName], lost: bool) {
+    let had_keys = !trusted_with_keys(before, hosts).is_empty();
+    let stays = before.is_trusted_outside() && stays_in_what_is_due(state) != Some(false) && !(lost && had_keys);
+    decide(&mut state.secrets, stays);
+    if let Some(outside) = &mut state.secrets.outside {
+        outside.exposed |= had_keys;
+    }
+    state.lost.retain(|name| !hosts.iter().any(|host| host.as_str() == name));
+    state.lost.extend(hosts.iter().map(HostName::to_string));
 }
 
 #[cfg(test)]
 mod tests {
-    use time::OffsetDateTime;
     use wire::resource::Certificate;
 
     use super::*;
@@ -76,10 +121,10 @@ mod tests {
         model::parse(&offline.replace("  endpoints:", with_worker)).unwrap()
     }
 
-    fn state() -> ClusterState {
-        let secrets = generate(&cluster(), OffsetDateTime::now_utc()).unwrap().0;
+    fn state() -> (ClusterState, pki::Root) {
+        let (secrets, root) = generate(&cluster(), OffsetDateTime::now_utc()).unwrap();
         let state = serde_json::json!({ "cluster": "demo", "generation": 1, "file": "", "secrets": secrets });
-        serde_json::from_value(state).unwrap()
+        (serde_json::from_value(state).unwrap(), root)
     }
 
     /// As the primary of the pair has it.
@@ -105,11 +150,12 @@ mod tests {
     }
 
     /// Before a replacement, and after each of its steps. Hosts reach the pair all along.
-    fn steps(first: &ClusterSecrets, outside: bool) -> Vec<ClusterSecrets> {
+    fn steps(first: &ClusterSecrets, outside: bool, root: Option<&pki::Root>) -> Vec<ClusterSecrets> {
         let mut steps = vec![first.clone()];
         for _ in 0..3 {
             let (before, mut next) = (steps.last().unwrap(), steps.last().unwrap().clone());
-            renew(&cluster(), &mut next, &Renew::Authorities { outside }, OffsetDateTime::now_utc()).unwrap();
+            let wanted = Renew::Authorities { outside };
+            renew(&cluster(), &mut next, &wanted, |_| root.cloned(), OffsetDateTime::now_utc()).unwrap();
             for (client, server) in [(before, &next), (&next, before), (&next, &next)] {
                 assert!(accepts(("host", client), ("server", server)));
             }
@@ -120,30 +166,30 @@ mod tests {
 
     #[test]
     fn clients_outside_keep_their_root_until_it_is_replaced_too() {
-        let first = state().secrets;
-        let once = steps(&first, false);
-        let twice = steps(&once[3], false);
-        for secrets in once.iter().chain(&twice) {
-            assert!(accepts(("host", &first), ("server", secrets)));
-            assert_eq!(
-                fill(&certificate("server"), secrets),
-                fill(&certificate("server"), &first),
-                "nor is it touched"
-            );
-        }
-        assert!(
-            !accepts(("agent", &once[3]), ("agent", &first)) && !accepts(("agent", &twice[3]), ("agent", &once[3]))
-        );
-        assert!(!accepts(("agent", &twice[3]), ("server", &twice[3])));
+        let (ClusterState { secrets: first, .. }, root) = state();
+        for root in [None, Some(&root)] {
+            let once = steps(&first, false, root);
+            let twice = steps(&once[3], false, root);
+            assert!(once.iter().chain(&twice).all(|secrets| accepts(("host", &first), ("server", secrets))));
+            for (after, before) in [(&once[3], &first), (&twice[3], &once[3]), (&twice[3], &first)] {
+                assert!(!accepts(("agent", after), ("agent", before)));
+                assert_eq!(accepts(("host", after), ("server", before)), root.is_none());
+            }
+            assert!(!accepts(("agent", &twice[3]), ("server", &twice[3])));
 
-        let last = &steps(&twice[3], true)[3];
-        assert!(last.outside.is_none() && !accepts(("host", last), ("server", &first)));
+            let last = &steps(&twice[3], true, root)[3];
+            assert!(last.outside.is_none() && !accepts(("host", last), ("server", &twice[3])));
+        }
     }
 
     #[test]
     fn only_a_lost_host_with_a_key_for_them_costs_their_root() {
-        let stays = |state: &ClusterState, host: &str, lost| stays_after(state, &cluster(), &[host.into()], lost);
-        let mut state = state();
+        let stays = |state: &ClusterState, host: &str, lost| {
+            let mut state = state.clone();
+            shut_out(&mut state, &cluster(), &[host.into()], lost);
+            stays_in_what_is_due(&state).unwrap()
+        };
+        let mut state = state().0;
         for (host, when_lost) in [("node1", false), ("node2", false), ("worker", true)] {
             assert_eq!((stays(&state, host, false), stays(&state, host, true)), (true, when_lost), "{host}");
         }
@@ -153,5 +199,18 @@ mod tests {
             decide(&mut state.secrets, earlier);
             assert_eq!(stays(&state, "worker", false), earlier);
         }
+    }
+
+    #[test]
+    fn so_does_one_that_leaves_in_order_where_the_roots_key_is_away() {
+        let (directory, (mut state, root)) = (tempfile::tempdir().unwrap(), state());
+        for (host, lacks) in [("worker", false), ("node1", true), ("worker", true)] {
+            shut_out(&mut state, &cluster(), &[host.into()], false);
+            assert_eq!(lacks_key(&state.secrets, directory.path()), lacks, "{host}");
+        }
+        let replaced = &steps(&state.secrets, false, Some(&root))[3];
+        assert!(!lacks_key(replaced, directory.path()));
+        keyring::keep_root(directory.path(), &root, None, OffsetDateTime::now_utc()).unwrap();
+        assert!(!lacks_key(&state.secrets, directory.path()));
     }
 }

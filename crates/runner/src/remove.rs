@@ -201,10 +201,7 @@ async fn all(
     }
     state.left.extend(std::mem::take(&mut state.leaving));
     if removal.distrusted {
-        let stays = outside::stays_after(&state, removal.before, removal.hosts, removal.lost);
-        outside::decide(&mut state.secrets, stays);
-        state.lost.retain(|name| !removal.hosts.iter().any(|host| host.as_str() == name));
-        state.lost.extend(names());
+        outside::shut_out(&mut state, removal.before, removal.hosts, removal.lost);
     }
     observe::store(fleet, &stay, token, &state).await
 }

@@ -76,11 +76,13 @@ pub fn generated(cluster: &Cluster, given: &BTreeMap<String, Secret>) -> Vec<Str
     names.filter(|name| !given.contains_key(name)).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
-/// Makes anew what is wanted. A new root is returned: its key must be kept before any host accepts it.
+/// Makes anew what is wanted; `root` finds the key to a root's certificate. A new root is returned: its key must be kept before
+/// any host accepts it.
 pub fn renew(
     cluster: &Cluster,
     secrets: &mut ClusterSecrets,
     wanted: &Renew,
+    root: impl Fn(&str) -> Option<pki::Root>,
     now: OffsetDateTime,
 ) -> Result<Option<pki::Root>, Error> {
     match wanted {
@@ -104,8 +106,12 @@ pub fn renew(
             Ok(None)
         }
         Renew::Authorities { outside } => {
-            if Phase::of(secrets) == Phase::Settled {
+            let phase = Phase::of(secrets);
+            if phase == Phase::Settled {
                 outside::decide(secrets, !outside && cluster.is_trusted_outside());
+            }
+            if let Some(outside) = &mut secrets.outside {
+                outside::advance(&cluster.name, outside, phase, root, now)?;
             }
             advance(&cluster.name, secrets, now)
         }
@@ -150,21 +156,25 @@ pub fn prolong(
     if Phase::of(secrets) != Phase::Settled {
         return None;
     }
-    let lasts = |above: &str, certificate: &mut String, key: &mut Secret| {
+    let lasts = |above: &str, certificate: &mut String, key: &mut Secret, keeps_key: bool| {
         let present = pki::Intermediate { certificate: certificate.clone(), key: key.clone() };
         if pki::intermediate_needs_renewal(&present, above, now) != Some(pki::Reason::Expiring) {
             return true;
         }
-        let next = root(above).and_then(|root| pki::new_intermediate(cluster, &root, now).ok());
+        let next = root(above).and_then(|root| match keeps_key {
+            true => pki::prolonged(cluster, key, &root, now).ok(),
+            false => pki::new_intermediate(cluster, &root, now).ok(),
+        });
         // A root that ends as soon can do nothing about it.
         let next = next.filter(|next| pki::intermediate_needs_renewal(next, above, now).is_none());
         next.map(|next| (*certificate, *key) = (next.certificate, next.key)).is_some()
     };
-    if !lasts(&secrets.root_certificate, &mut secrets.intermediate_certificate, &mut secrets.intermediate_key) {
+    if !lasts(&secrets.root_certificate, &mut secrets.intermediate_certificate, &mut secrets.intermediate_key, false) {
         return Some(Note::new("authority-expiring"));
     }
     let Outside { root: above, intermediate, .. } = secrets.outside.as_mut()?;
-    (!lasts(above, &mut intermediate.certificate, &mut intermediate.key))
+    // Hosts know this one by its key.
+    (!lasts(above, &mut intermediate.certificate, &mut intermediate.key, true))
         .then(|| Note::new("authority-outside-expiring"))
 }
 
@@ -205,7 +215,7 @@ mod tests {
         let mut made = Vec::new();
         for expected in [Phase::Announced, Phase::Replaced, Phase::Settled] {
             let mut next = steps.last().unwrap().clone();
-            made.extend(renew(&cluster, &mut next, &Renew::Authorities { outside: true }, now).unwrap());
+            made.extend(renew(&cluster, &mut next, &Renew::Authorities { outside: true }, |_| None, now).unwrap());
             assert_eq!(Phase::of(&next), expected);
             steps.push(next);
         }
@@ -244,7 +254,8 @@ mod tests {
         assert_eq!(prolong("demo", &mut secrets, |_| None, later).unwrap().code, "authority-outside-expiring");
         let at_hand = |certificate: &str| (certificate == root.certificate).then(|| root.clone());
         assert_eq!(prolong("demo", &mut secrets, at_hand, later), None);
-        assert_ne!(secrets.outside, former.outside);
+        let [before, after] = [former, secrets].map(|secrets| secrets.outside.unwrap().intermediate);
+        assert!(before.certificate != after.certificate && pki::fits(&after.certificate, &before.key));
     }
 
     #[test]
@@ -254,7 +265,7 @@ mod tests {
         let with_backups = model::parse(&file.replace("single: {}", backup)).unwrap();
         let now = OffsetDateTime::now_utc();
         let (mut secrets, _) = generate(&with_backups, now).unwrap();
-        assert!(renew(&with_backups, &mut secrets, &Renew::BackupKey, now).is_err(), "there are none yet");
+        assert!(renew(&with_backups, &mut secrets, &Renew::BackupKey, |_| None, now).is_err(), "there are none yet");
         crate::secrets::complete(&with_backups, &mut secrets, &Default::default());
         let mut recipients = vec![];
         for _ in 0..3 {
@@ -262,7 +273,7 @@ mod tests {
             recipients.insert(0, backup::seal::recipient(&keys).unwrap());
             let each = keys.expose().lines().map(|key| backup::seal::recipient(&Secret::new(key.to_owned())).unwrap());
             assert_eq!(each.collect::<Vec<_>>(), recipients);
-            renew(&with_backups, &mut secrets, &Renew::BackupKey, now).unwrap();
+            renew(&with_backups, &mut secrets, &Renew::BackupKey, |_| None, now).unwrap();
         }
     }
 
@@ -273,8 +284,8 @@ mod tests {
         crate::secrets::complete(&cluster, &mut secrets, &Default::default());
         let before = secrets.passwords["platform"].clone();
         let wanted = |name: &str| Renew::Passwords(vec![name.to_owned()]);
-        assert!(renew(&cluster, &mut secrets, &wanted("nobody"), now).is_err());
-        renew(&cluster, &mut secrets, &wanted("platform"), now).unwrap();
+        assert!(renew(&cluster, &mut secrets, &wanted("nobody"), |_| None, now).is_err());
+        renew(&cluster, &mut secrets, &wanted("platform"), |_| None, now).unwrap();
         crate::secrets::complete(&cluster, &mut secrets, &Default::default());
         assert_ne!(secrets.passwords["platform"].expose(), before.expose());
     }

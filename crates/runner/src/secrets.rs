@@ -160,7 +160,7 @@ pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
         Resource::Certificate(Certificate { trusts_servers: true, root, .. }) => *root = outside::roots(secrets),
         Resource::Certificate(certificate) => {
             let outside = outside::issuer(secrets).filter(|_| certificate.serves_only);
-            certificate.root.clone_from(outside.map_or(&secrets.root_certificate, |outside| &outside.root));
+            certificate.root.clone_from(outside.map_or(&secrets.root_certificate, |outside| &outside.accepted));
         }
         Resource::BackupCredentials { credentials: filled, .. } => *filled = credentials(secrets),
         Resource::SecretFile { pieces, value, .. } if !pieces.is_empty() => {

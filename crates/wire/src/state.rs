@@ -64,12 +64,20 @@ pub struct Authority {
     pub key: Secret,
 }
 
-/// Former authorities of the cluster, which go on issuing what clients outside are shown.
+/// A former root of the cluster, which goes on standing for what clients outside are shown.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Outside {
     /// PEM.
     pub root: String,
     pub intermediate: Authority,
+    /// Takes the place of the intermediate once every host accepts it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<Authority>,
+    /// PEM: what the cluster's own hosts trust of these servers. The first stands for the intermediate.
+    pub accepted: String,
+    /// A host has left that had the intermediate's key, or one that was issued by it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub exposed: bool,
     /// They go with the next replacement of the authorities.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub ends: bool,

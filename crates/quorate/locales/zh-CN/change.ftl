@@ -68,7 +68,7 @@ node-successor-copies = 随后 { $host } 复制数据库；在此之前数据库
 note-node-other-successor = { $successor } 本应接替 { $host }，而这次替换尚未完成。请用同一条命令完成它，或先放弃：`quorate node remove { $successor }`，它已丢失时加上 `--lost`。未做任何改动
 note-node-not-joined = { $successor } 尚未完全加入，因此 { $host } 暂时保留。要继续，请再次运行同一条命令。要放弃：`quorate node remove { $successor }`，它已丢失时加上 `--lost`
 note-replacement-not-ended = { $successor } 本应接替 { $host }，而后者仍在集群中。要继续，请再次运行同一条 `quorate node replace` 或 `quorate apply --remove-hosts`。要放弃：用仍含 { $host } 的文件运行 `quorate node remove { $successor }`
-node-had-outside-key = { $hosts } 曾持有这些客户端接受的密钥，该密钥会在其上删除。如果它的磁盘还有副本，请随后运行 `quorate secret rotate --authorities`，并把新的根证书交给客户端。
+node-had-outside-key = { $hosts } 曾持有这些服务器的密钥。集群内的主机将拒绝它；集群之外的客户端只要仍信任该根证书，就会接受它。该密钥会在其上删除。如果它的磁盘还有副本，请随后运行 `quorate secret rotate --authorities`，并把新的根证书交给这些客户端。
 node-had-passwords = 集群的各个密码不变，而 { $hosts } 的磁盘上可能存有它们。如果这些磁盘可能落入他人之手，请随后运行 `quorate secret rotate --all`。
 node-then-authorities = 随后在所有主机上更换证书颁发机构（`--keep-authorities` 则不更换）。信任它们的服务器逐台重启，其间可容忍故障数减一。届时需要保管新的 `root-ca.key`。
 node-remove-refused = 去掉 { $hosts } 之后集群文件会有错误，见下文。可以用 `quorate node replace 主机 名称=地址` 换上新主机，或一次指明所有要离开的主机：`quorate node remove 主机,主机`。主机已永久丢失时加上 `--lost`。

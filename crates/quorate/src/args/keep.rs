@@ -293,7 +293,7 @@ pub struct RotateArgs {
     /// restart, one at a time
     #[arg(long)]
     pub authorities: bool,
-    /// With --authorities: the gateways and the bootstrap pair keep their certificates, so clients outside need no new root
+    /// With --authorities: the gateways and the bootstrap pair keep their root, so clients outside need no new root
     #[arg(long, requires = "authorities")]
     pub keep_outside: bool,
     /// All of these: every generated password, the backups' key and the authorities

@@ -8,7 +8,7 @@ use model::Cluster;
 use runner::keyring::ROOT_CERTIFICATE;
 use runner::renew::{Phase, Renew};
 use ssh::Limits;
-use wire::Note;
+use wire::{ClusterState, Note};
 
 use crate::args::FileArgs;
 use crate::commands::apply::{self, Aim};
@@ -41,7 +41,7 @@ impl Replacement {
         if keep_outside && due == Some(false) && context.cluster.is_trusted_outside() {
             return Err(Failure::note(exit::USAGE, Note::new("authority-outside-due")));
         }
-        let stays = due.unwrap_or(keep_outside);
+        let stays = due.unwrap_or(keep_outside) && has_key(&state, &context, texts);
         let (outside, root) = (context.cluster.is_trusted_outside(), context.directory.join(ROOT_CERTIFICATE));
         let for_outside = (outside && !stays).then_some(root);
         Ok(Self { outside_stays: outside && stays, cluster: context.cluster, phase, for_outside })
@@ -94,6 +94,16 @@ impl Replacement {
         warn_of_kubernetes(&self.cluster, texts);
         Ok(ExitCode::SUCCESS)
     }
+}
+
+/// Whether the root for clients outside has its key here, where it needs one to stay. Says so if not.
+pub fn has_key(state: &ClusterState, context: &Context, texts: &Texts) -> bool {
+    let lacks = runner::outside::lacks_key(&state.secrets, &context.directory);
+    if lacks {
+        let path = ("path", context.directory.display().to_string());
+        println!("{WARN}!{WARN:#} {}", texts.get("authority-outside-no-key", &[path]));
+    }
+    !lacks
 }
 
 /// Such as a lost host that was switched on again: it would drop out of its group just when a member restarts.

@@ -437,7 +437,18 @@ fn a_host_of_the_pair_is_replaced_and_no_upload_is_lost() {
     demo.both_serve("first");
     demo.sh("node4", "systemctl stop nginx");
     let root = fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
+    demo.sh("node1", "cp -r /etc/quorate/bootstrap/tls /root/copy");
+    let pose = "systemd-run -q openssl s_server -www -accept 8443 -key /root/copy/server.key -cert /root/copy/server.crt \
+                -cert_chain /root/copy/server.crt";
+    demo.sh("node1", pose);
+    let ask = |port: u16, host: &str| {
+        let at = format!("--resolve {NAME}:{port}:{} https://{NAME}:{port}/", demo.address(host));
+        demo.try_sh("node3", &format!("curl -s --cacert /etc/quorate/pki/ca.crt {at}")).0
+    };
+    eventually("the copy is accepted", LIMIT, || ask(8443, "node1") == 0);
     says(demo.run(&["node", "replace", "node1", &successor, "--yes"]), 0, "node1 had a key");
+    // 60: the certificate is not trusted.
+    assert_eq!((ask(8443, "node1"), ask(443, "node4")), (60, 0));
     demo.pair_is_well();
     assert!(demo.pulls_own(&demo.address("node4"), "1") && demo.upload("2", 1).0 == 0);
     assert!(fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap().starts_with(&root));

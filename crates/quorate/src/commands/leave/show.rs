@@ -60,8 +60,12 @@ impl Leaving {
         let Self { wish, hosts, facts, .. } = self;
         let before = &self.running.context.cluster;
         let state = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
-        let stays = state.is_some_and(|state| outside::stays_after(state, before, hosts, wish.lost));
         println!("{}", texts.plain("node-then-authorities"));
+        let stays = state.cloned().is_some_and(|mut state| {
+            outside::shut_out(&mut state, before, hosts, wish.lost);
+            outside::stays_in_what_is_due(&state) == Some(true)
+                && authorities::has_key(&state, &self.running.context, texts)
+        });
         authorities::warn_of_restarts(&wish.after, stays, texts);
         let had_keys: Vec<_> = outside::trusted_with_keys(before, hosts).into_iter().map(HostName::as_str).collect();
         if stays && !had_keys.is_empty() {
