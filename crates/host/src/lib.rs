@@ -5,6 +5,7 @@ pub mod agent;
 pub mod backup;
 pub mod bootstrap;
 pub mod clock;
+pub mod dns;
 pub mod faults;
 pub mod helper;
 pub mod once;

@@ -1,11 +1,9 @@
 //! The pair behind a DNS name (DCE-2, DCE-3, DCE-16). Each host's BIND is a primary for that one name, and its keeper changes
 //! it there: a secondary would take no update while its primary is dead. Or the keepers change it on somebody else's server.
 
-use std::net::IpAddr;
-
 use minijinja::context;
 use model::{Bootstrap, BootstrapDns, Cluster, Engines};
-use wire::bootstrap::Service;
+use wire::bootstrap::{Service, reverse};
 use wire::service::{Escape, Piece};
 use wire::{Fact, FactQuery, Note, Resource, UnitEffect};
 
@@ -63,17 +61,6 @@ pub(super) fn lacks(at: At<'_>) -> Option<Note> {
     (from_image && !missing.is_empty()).then(|| Note::new("bootstrap-no-bind").with("packages", missing.join(", ")))
 }
 
-/// The name under which an address is looked up.
-fn reverse(address: IpAddr) -> String {
-    match address {
-        IpAddr::V4(v4) => v4.octets().iter().rev().map(|part| format!("{part}.")).collect::<String>() + "in-addr.arpa",
-        IpAddr::V6(v6) => {
-            let nibbles = v6.octets().into_iter().rev().map(|byte| format!("{:x}.{:x}.", byte & 15, byte >> 4));
-            nibbles.collect::<String>() + "ip6.arpa"
-        }
-    }
-}
-
 pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
     let Some(dns) = asked(at.cluster) else { return vec![] };
     let own = dns.server.is_none();
@@ -115,15 +102,4 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
     resources.extend(servers::unused(at, USUAL));
     resources.extend(servers::unit(UNIT, include_str!("dns.service").to_owned()));
     resources
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn addresses_are_written_backwards() {
-        assert_eq!(reverse([10, 88, 0, 11].into()), "11.0.88.10.in-addr.arpa");
-        assert_eq!(reverse("fd00::1a".parse().unwrap()), format!("a.1.{}0.0.d.f.ip6.arpa", "0.".repeat(26)));
-    }
 }

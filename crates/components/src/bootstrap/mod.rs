@@ -6,9 +6,10 @@ mod servers;
 mod sources;
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
 use model::{Cluster, EndpointKind, Host, HostName};
-use wire::bootstrap::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, ON_STANDBY, SERVED, Service};
+use wire::bootstrap::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NAMELESS, ON_STANDBY, SERVED, Service, some_of};
 use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 pub(crate) use servers::WEB_UNIT;
@@ -83,7 +84,21 @@ pub fn remarks(cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>
         let note = Note::new("bootstrap-on-standby").with("standby", &standby.name).with("primary", &primary.name);
         notes.push(note.with("minutes", minutes));
     }
+    let lacks = |(_, told): &(_, &Vec<ProbeReport>)| told.iter().any(|report| report.readings.contains_key(NAMELESS));
+    let hosts: Vec<_> = reports.iter().filter(lacks).map(|(host, _)| host.to_string()).collect();
+    notes.extend(
+        reading(NAMELESS)
+            .next()
+            .map(|address| Note::new("bootstrap-nameless").with("address", address).with("hosts", some_of(&hosts))),
+    );
     notes
+}
+
+/// The DNS servers on which the keepers point the name, and its TTL in seconds.
+pub fn name_servers(cluster: &Cluster) -> Option<(Vec<IpAddr>, u32)> {
+    let dns = dns::asked(cluster)?;
+    let own = || cluster.pair().iter().map(|host| host.address).collect();
+    Some((dns.server.as_ref().map_or_else(own, |server| vec![server.address]), dns.ttl_s))
 }
 
 /// What a change of the file means for those who fetch from the pair.

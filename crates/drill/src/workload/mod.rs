@@ -25,7 +25,7 @@ use recorder::Recorder;
 
 pub use error::Error;
 pub use pace::Pace;
-pub use targets::{Bootstrap, Coordination, Database, Ingress, Kubernetes, Targets};
+pub use targets::{Bootstrap, Coordination, Database, Found, Ingress, Kubernetes, Targets};
 pub(crate) use targets::{api, bootstrap, service, storage};
 pub use traces::Traces;
 

@@ -1,8 +1,9 @@
 //! Probes through the platform's endpoint: a page and a bare connection, each anew and each at its time, whatever
 //! became of those before. One thread for all of them, for many may hang at once.
 
+use std::net::IpAddr;
 use std::net::SocketAddr;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use components::Capability;
@@ -13,7 +14,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 use super::pace::{bound, micros};
 use super::recorder::Recorder;
-use super::{Bootstrap, Error, Ingress, Kubernetes, Pace, Work};
+use super::{Bootstrap, Error, Found, Ingress, Kubernetes, Pace, Work};
 use crate::history::{Act, Client, Kind, Operation, Outcome};
 
 /// No page that a probe reads is longer.
@@ -90,9 +91,31 @@ pub(super) fn any(
 
 /// One client that fetches a manifest, a chart, a file and a package from the bootstrap pair, over a new connection each time.
 pub(super) fn fetches(recorder: &Arc<Recorder>, target: &Bootstrap, pace: &Pace) -> Result<Work, Error> {
-    let (Bootstrap { service, address, ca }, patience) = (target.clone(), pace.patience);
-    let fetch = move || host::bootstrap::Client::new(&service, address, ca.as_bytes(), patience).fetch();
+    let (Bootstrap { service, found, ca }, patience) = (target.clone(), pace.patience);
+    let remembered = Mutex::default();
+    let fetch = move || {
+        let address = match &found {
+            Found::At(address) => *address,
+            Found::ByName(servers) => resolve(&remembered, || host::dns::address(servers, &service.name, patience))
+                .ok_or_else(|| wire::Note::new("bootstrap-unresolved").with("name", &service.name))?,
+        };
+        host::bootstrap::Client::new(&service, address, ca.as_bytes(), patience).fetch()
+    };
     blocking(recorder, ("bootstrap-fetch", Capability::Artifacts), pace, move || Ok(Some(fetch()?.standing.host)))
+}
+
+/// An answer is kept for its TTL, as a site's resolver does it: that is most of a failover's pause.
+fn resolve(
+    remembered: &Mutex<Option<(IpAddr, std::time::Instant)>>,
+    ask: impl FnOnce() -> Option<(IpAddr, Duration)>,
+) -> Option<IpAddr> {
+    let kept = || remembered.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some((address, _)) = kept().filter(|(_, until)| std::time::Instant::now() < *until) {
+        return Some(address);
+    }
+    let (address, ttl) = ask()?;
+    *kept() = Some((address, std::time::Instant::now() + ttl));
+    Some(address)
 }
 
 /// One client that writes to Kubernetes, over a new connection each time.

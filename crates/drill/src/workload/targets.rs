@@ -14,6 +14,9 @@ use super::Error;
 /// For longer than any drill, and not much.
 const CERTIFICATE_LIFE: Duration = Duration::hours(24);
 
+/// With a longer one, clients come back later than a trial waits for them.
+const LONGEST_TTL_S: u32 = 10;
+
 /// So many hosts are asked of the shared storage.
 const MOUNTS: usize = 8;
 
@@ -46,10 +49,17 @@ pub struct Kubernetes {
 #[derive(Clone, Debug)]
 pub struct Bootstrap {
     pub service: wire::bootstrap::Service,
-    /// The stable endpoint.
-    pub address: IpAddr,
+    pub found: Found,
     /// PEM.
     pub ca: String,
+}
+
+/// How a client comes to a server's address.
+#[derive(Clone, Debug)]
+pub enum Found {
+    At(IpAddr),
+    /// It asks these DNS servers.
+    ByName(Vec<SocketAddr>),
 }
 
 /// MariaDB, with an account that may make and drop tables in a schema.
@@ -103,9 +113,9 @@ impl Targets {
             service,
             kubernetes: api(cluster).map(|address| kubernetes(address, secrets, now)).transpose()?.flatten(),
             storage: storage(cluster).into_iter().map(|host| verdict(host, components::STORAGE_VERDICT)).collect(),
-            bootstrap: bootstrap(cluster).map(|(service, address)| Bootstrap {
+            bootstrap: bootstrap(cluster).map(|(service, found)| Bootstrap {
                 service,
-                address,
+                found,
                 ca: runner::outside::roots(secrets),
             }),
         })
@@ -181,10 +191,13 @@ pub(crate) fn storage(cluster: &Cluster) -> Vec<&Host> {
     components::hosts_of(cluster, components::MOUNT).into_iter().filter(|_| !by_page).take(MOUNTS).collect()
 }
 
-/// Where the pair is fetched from, if it has an address and no service's page stands for it.
-pub(crate) fn bootstrap(cluster: &Cluster) -> Option<(wire::bootstrap::Service, IpAddr)> {
+/// Where the pair is fetched from, if its name follows by itself and no service's page stands for it.
+pub(crate) fn bootstrap(cluster: &Cluster) -> Option<(wire::bootstrap::Service, Found)> {
     let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Artifacts);
-    components::bootstrap::service(cluster).zip(address_of(cluster, model::BOOTSTRAP)).filter(|_| !by_page)
+    let named = components::bootstrap::name_servers(cluster).filter(|(_, ttl_s)| *ttl_s <= LONGEST_TTL_S);
+    let named = named.map(|(servers, _)| servers.into_iter().map(|at| SocketAddr::new(at, host::dns::PORT)).collect());
+    let found = address_of(cluster, model::BOOTSTRAP).map(Found::At).or(named.map(Found::ByName));
+    components::bootstrap::service(cluster).zip(found).filter(|_| !by_page)
 }
 
 /// Where Kubernetes is written to, if its endpoint has an address and no service's page stands for it.

@@ -1,14 +1,18 @@
 //! The probes of the bootstrap pair, on its hosts and on its clients.
 
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
+use std::time::Duration;
 
 use wire::Note;
-use wire::bootstrap::{ANSWERED_BY, Check, DAMAGED, ON_STANDBY, PUSHED, SERVED, Service, Standing, some_of};
+use wire::bootstrap::{ANSWERED_BY, Check, DAMAGED, NAMELESS, ON_STANDBY, PUSHED, SERVED, Service, Standing, some_of};
 
 use super::client::Client;
 use super::{newest, order, standing};
 use crate::probes::{LIMIT, ProbeResult, names};
-use crate::{now_ms, web};
+use crate::{dns, now_ms, web};
+
+/// For a reverse record. Where there is none, a lost resolver is waited for so long.
+const REVERSE: Duration = Duration::from_millis(500);
 
 pub(crate) fn probe(check: &Check) -> ProbeResult {
     match check {
@@ -58,7 +62,9 @@ fn by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult
     {
         seen.note = Some(Note::new("bootstrap-only-resolver").with("resolver", only));
     }
-    seen
+    let servers: Vec<_> = asked.iter().map(|resolver| SocketAddr::new(*resolver, dns::PORT)).collect();
+    let nameless = seen.ok && by_dns && !servers.is_empty() && dns::name(&servers, found.ip(), REVERSE).is_none();
+    if nameless { seen.reading(NAMELESS, found.ip()) } else { seen }
 }
 
 /// The resolvers that the C library asks: the first three (DCE-16).

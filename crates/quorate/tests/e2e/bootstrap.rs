@@ -120,6 +120,13 @@ impl Demo {
                 && self.run(&["bootstrap", "status"]).stdout.contains("node2, since 0 min")
         });
     }
+
+    fn is_drilled(&self) {
+        let faults = ["kill host node1", "kill host node2", "freeze bootstrap node1", "stop bootstrap node2"];
+        let report = assert_as_predicted(&self.drill(&faults.map(|fault| ["--fault", fault]).concat()), faults.len());
+        assert!(faults.iter().all(|fault| said(&report, fault, "artifacts").0));
+        self.run(&["bootstrap", "failback"]).expect(0);
+    }
 }
 
 #[test]
@@ -138,10 +145,7 @@ fn both_hosts_serve_the_same_or_nothing() {
     damage_is_mended(&demo, &second);
     pushes_that_stop(&demo);
     if proof() {
-        let faults = ["kill host node1", "kill host node2", "freeze bootstrap node1", "stop bootstrap node2"];
-        let report = assert_as_predicted(&demo.drill(&faults.map(|fault| ["--fault", fault]).concat()), faults.len());
-        assert!(faults.iter().all(|fault| said(&report, fault, "artifacts").0));
-        demo.run(&["bootstrap", "failback"]).expect(0);
+        demo.is_drilled();
     }
     a_host_misses_a_generation(&mut demo);
 }
@@ -330,6 +334,7 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
         &format!("! grep {NAME} /etc/hosts && echo '{other}' | nsupdate -k /etc/bind/quorate.key 2>&1 | grep REFUSED"),
     );
 
+    assert!(!demo.run(&["bootstrap", "status"]).expect(0).stdout.contains("know no name"));
     resolvers(&demo, "node3", &[&primary]);
     says(demo.run(&["bootstrap", "status"]), 3, &format!("Add `nameserver {standby}`"));
     resolvers(&demo, "node3", &[&primary, &standby]);
@@ -345,6 +350,7 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
     assert_eq!(demo.sh("node3", &format!("dig +short {NAME}")), format!("{primary}\n"));
 
     if proof() {
+        demo.is_drilled();
         demo.sh("node3", THEIR_SERVER);
         fs::write(demo.directory().join("secret"), "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3\n").unwrap();
         let secret = format!("secretFrom: {{ file: {}/secret }}", demo.directory().display());
@@ -354,6 +360,7 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
         HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&third, &standby]));
         demo.apply().expect(0);
         demo.run(&["bootstrap", "failback"]).expect(0);
+        says(demo.run(&["bootstrap", "status"]), 0, &format!("node1, node2, node3 know no name for {primary}"));
         demo.fails_over("first", Duration::from_secs(15));
         demo.lab.start("node1").unwrap();
         demo.on_primary();

@@ -41,6 +41,8 @@ pub const AUTHORITY: &str = "/etc/quorate/pki/ca.crt";
 
 /// The reading that names the host which answered.
 pub const ANSWERED_BY: &str = "answeredBy";
+/// The reading with the address of the pair for which a host's resolvers know no name.
+pub const NAMELESS: &str = "nameless";
 /// The reading with the number of the generation that is served.
 pub const SERVED: &str = "generation";
 /// The reading with the number of images and files that are not served, for they are damaged.
@@ -245,4 +247,26 @@ pub fn some_of(names: &[String]) -> String {
     const FEW: usize = 5;
     let more = (names.len() > FEW).then_some("…");
     names.iter().take(FEW).map(String::as_str).chain(more).collect::<Vec<_>>().join(", ")
+}
+
+/// The name under which an address is looked up.
+pub fn reverse(address: IpAddr) -> String {
+    match address {
+        IpAddr::V4(v4) => v4.octets().iter().rev().map(|part| format!("{part}.")).collect::<String>() + "in-addr.arpa",
+        IpAddr::V6(v6) => {
+            let nibbles = v6.octets().into_iter().rev().map(|byte| format!("{:x}.{:x}.", byte & 15, byte >> 4));
+            nibbles.collect::<String>() + "ip6.arpa"
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn addresses_are_written_backwards() {
+        assert_eq!(reverse([10, 88, 0, 11].into()), "11.0.88.10.in-addr.arpa");
+        assert_eq!(reverse("fd00::1a".parse().unwrap()), format!("a.1.{}0.0.d.f.ip6.arpa", "0.".repeat(26)));
+    }
 }
