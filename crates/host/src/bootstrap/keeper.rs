@@ -4,7 +4,8 @@
 //! Each of these has a thread, so that a long copy holds up no failover.
 
 use std::fs;
-use std::net::{IpAddr, SocketAddr};
+use std::io::ErrorKind;
+use std::net::{IpAddr, SocketAddr, TcpStream};
 use std::os::unix::fs::MetadataExt;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread::{self, sleep};
@@ -96,6 +97,11 @@ fn ask(settings: &Settings, address: IpAddr) -> Option<(Seen, bool)> {
     Some((seen, serves))
 }
 
+/// Whether not even its kernel answers, which it does on a busy host and during a restart. Clients add a TTL to every wait here.
+fn is_gone(server: SocketAddr) -> bool {
+    TcpStream::connect_timeout(&server, LIMIT).is_err_and(|error| error.kind() != ErrorKind::ConnectionRefused)
+}
+
 impl Keeper {
     fn board(&self) -> MutexGuard<'_, Board> {
         self.board.lock().unwrap_or_else(PoisonError::into_inner)
@@ -103,11 +109,14 @@ impl Keeper {
 
     fn round(&self, settings: &Settings, since: &mut Since) -> Result<(), Error> {
         let in_doubt = settings.peer.is_some() && (since.peer_served.is_none() || !self.board().standing.peer_serves);
-        let (peer, told) = thread::scope(|scope| {
+        let (peer, told, gone) = thread::scope(|scope| {
+            let by_dns = settings.peer.as_ref().filter(|_| matches!(settings.front, Front::Dns { .. }));
+            let gone = by_dns.map(|peer| scope.spawn(|| is_gone(SocketAddr::new(peer.address, settings.service.port))));
             let witnesses = settings.witnesses.iter().filter(|_| in_doubt);
             let asked: Vec<_> = witnesses.map(|address| scope.spawn(|| witness(*address))).collect();
             let peer = settings.peer.as_ref().and_then(|peer| ask(settings, peer.address));
-            (peer, asked.into_iter().filter_map(|asked| asked.join().ok()?).max())
+            let told = asked.into_iter().filter_map(|asked| asked.join().ok()?).max();
+            (peer, told, gone.is_some_and(|gone| gone.join().unwrap_or(false)))
         });
         let peer_serves = peer.as_ref().is_some_and(|(_, serves)| *serves);
         if peer_serves {
@@ -129,7 +138,8 @@ impl Keeper {
             (false, false) => write(&flag, &true)?,
             _ => {}
         }
-        let peer_lost = in_doubt && !peer_serves && since.peer_served.unwrap_or(since.begun).elapsed() > PATIENCE;
+        let overdue = in_doubt && since.peer_served.unwrap_or(since.begun).elapsed() > PATIENCE;
+        let peer_lost = !peer_serves && (overdue || (gone && since.peer_served.is_some()));
         let their_uploads = peer.as_ref().and_then(|seen| seen.standing.uploads.clone());
         let uploads = self.depot.uploads_digest();
         let choice = self.choose(settings, peer.and_then(|seen| seen.standing.choice), peer_serves, peer_lost);
@@ -292,7 +302,7 @@ impl Keeper {
                 (Front::Dns { .. }, None) => {}
                 _ => self.board().standing.unpointed = None,
             }
-            sleep(ROUND / 2);
+            sleep(ROUND / 4);
         }
     }
 }

@@ -56,7 +56,7 @@ pub struct DrillArgs {
     /// Use this seed: the same seed draws the same faults
     #[arg(long, value_name = "NUMBER", requires = "soak")]
     pub seed: Option<u64>,
-    /// Seconds for which a fault lasts: 15 unless said otherwise, 20 with shared storage
+    /// Seconds for which a fault lasts: 15 unless said otherwise, 20 with shared storage or a bootstrap pair in DNS
     #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(5..=600))]
     pub hold: Option<u64>,
     /// Write a self-contained page for the browser

@@ -98,7 +98,8 @@ fn finish(report: &Report, args: &DrillArgs, directory: &Path, texts: &Texts) ->
 
 /// Failovers must be over before the time that is judged.
 fn hold_s(cluster: &Cluster, args: &DrillArgs) -> u64 {
-    args.hold.unwrap_or(if cluster.glusterfs().is_some() { 20 } else { 15 })
+    let slow = cluster.glusterfs().is_some() || components::bootstrap::name_servers(cluster).is_some();
+    args.hold.unwrap_or(if slow { 20 } else { 15 })
 }
 
 /// What is tried, and what is not because it is predicted to end badly.

@@ -121,9 +121,10 @@ impl Demo {
         });
     }
 
-    fn is_drilled(&self) {
+    fn is_drilled(&self, hold: &str) {
         let faults = ["kill host node1", "kill host node2", "freeze bootstrap node1", "stop bootstrap node2"];
-        let report = assert_as_predicted(&self.drill(&faults.map(|fault| ["--fault", fault]).concat()), faults.len());
+        let drilled = self.drill_for(hold, &faults.map(|fault| ["--fault", fault]).concat());
+        let report = assert_as_predicted(&drilled, faults.len());
         assert!(faults.iter().all(|fault| said(&report, fault, "artifacts").0));
         self.run(&["bootstrap", "failback"]).expect(0);
     }
@@ -145,7 +146,7 @@ fn both_hosts_serve_the_same_or_nothing() {
     damage_is_mended(&demo, &second);
     pushes_that_stop(&demo);
     if proof() {
-        demo.is_drilled();
+        demo.is_drilled("10");
     }
     a_host_misses_a_generation(&mut demo);
 }
@@ -350,7 +351,7 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
     assert_eq!(demo.sh("node3", &format!("dig +short {NAME}")), format!("{primary}\n"));
 
     if proof() {
-        demo.is_drilled();
+        demo.is_drilled("20");
         demo.sh("node3", THEIR_SERVER);
         fs::write(demo.directory().join("secret"), "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3\n").unwrap();
         let secret = format!("secretFrom: {{ file: {}/secret }}", demo.directory().display());

@@ -441,14 +441,14 @@ fn a_host_of_the_pair_is_replaced_and_no_upload_is_lost() {
     let pose = "systemd-run -q openssl s_server -www -accept 8443 -key /root/copy/server.key -cert /root/copy/server.crt \
                 -cert_chain /root/copy/server.crt";
     demo.sh("node1", pose);
-    let ask = |port: u16, host: &str| {
-        let at = format!("--resolve {NAME}:{port}:{} https://{NAME}:{port}/", demo.address(host));
-        demo.try_sh("node3", &format!("curl -s --cacert /etc/quorate/pki/ca.crt {at}")).0
+    let verdict = |host: &str, port: u16| {
+        let ask = format!("openssl s_client -CAfile /etc/quorate/pki/ca.crt -connect {}:{port}", demo.address(host));
+        demo.try_sh("node3", &format!("{ask} </dev/null | grep -m1 '^Verification'")).1
     };
-    eventually("the copy is accepted", LIMIT, || ask(8443, "node1") == 0);
+    eventually("the copy is accepted", LIMIT, || verdict("node1", 8443) == "Verification: OK\n");
     says(demo.run(&["node", "replace", "node1", &successor, "--yes"]), 0, "node1 had a key");
-    // 60: the certificate is not trusted.
-    assert_eq!((ask(8443, "node1"), ask(443, "node4")), (60, 0));
+    assert!(verdict("node1", 8443).starts_with("Verification error"));
+    assert_eq!(verdict("node4", 443), "Verification: OK\n");
     demo.pair_is_well();
     assert!(demo.pulls_own(&demo.address("node4"), "1") && demo.upload("2", 1).0 == 0);
     assert!(fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap().starts_with(&root));
