@@ -533,6 +533,11 @@ pub trait Component: Sync {
         vec![]
     }
 
+    /// What it wants of a host that gets the engines from this image. The operator's own packages are no engines.
+    fn in_image(&self, resources: Vec<Resource>, image: &wire::engines::Image) -> Vec<Resource> {
+        if self.packages().is_empty() { resources } else { crate::installed::inside(resources, image) }
+    }
+
     /// Whether clients are connected through it and lose their connections soon after it takes up another configuration.
     fn cuts_connections(&self) -> bool {
         false

@@ -18,6 +18,9 @@ rm -rf include src games local share/apport share/bash-completion share/bug shar
   share/perl share/perl5 share/pixmaps share/polkit-1 share/python3 share/vim share/zoneinfo share/zsh lib/apt lib/dpkg \
   lib/udev lib/x86_64-linux-gnu/gconv lib/x86_64-linux-gnu/perl lib/x86_64-linux-gnu/perl-base lib/python3 lib/sysusers.d \
   lib/tmpfiles.d bin/perl*
+# What GlusterFS brings for glusterd and its scripts, which do not run.
+rm -rf bin/py* lib/python3.* share/glusterfs libexec/glusterfs/python sbin/xfs_* sbin/*.xfs sbin/*.ext[234] sbin/e2* \
+  sbin/debugfs sbin/mke2fs sbin/tune2fs sbin/resize2fs lib/*/glusterfs/*/xlator/mgmt
 # Licences stay, the rest of the documentation goes.
 find share/doc -type f ! -name copyright -delete
 find share/doc -type l -delete

@@ -41,6 +41,8 @@ const TOOLS: [&str; 12] = [
     "my_print_defaults",
     "nft",
 ];
+/// At the top of a root, these are links into `/usr`.
+pub(crate) const INTO_USR: [&str; 4] = ["bin", "lib", "lib64", "sbin"];
 /// How much is unpacked between two flushes of the disk, where a cluster runs already.
 const STRIDE: u64 = 8 << 20;
 /// First data may be written to a slow disk.
@@ -175,7 +177,7 @@ fn skeleton(root: &Path) -> Result<(), Error> {
         let place = root.join(path.trim_start_matches('/'));
         fs::create_dir_all(&place).map_err(Error::file("cannot make the directory", &place))?;
     }
-    for name in ["bin", "lib", "lib64", "sbin"] {
+    for name in INTO_USR {
         let link = root.join(name);
         symlink(Path::new("usr").join(name), &link).map_err(Error::file("cannot link", &link))?;
     }
@@ -244,6 +246,12 @@ pub fn apply(store: &Store, cluster: &str, package: &str, digest: &str) -> Resul
 /// Whether a package's programs are out of an image.
 pub fn has(store: &Store, package: &str) -> Result<bool, Error> {
     Ok(store.read::<BTreeMap<String, String>>(TAKEN)?.is_some_and(|taken| taken.contains_key(package)))
+}
+
+/// The image that they are out of.
+pub(crate) fn of(package: &str) -> Option<PathBuf> {
+    let taken: BTreeMap<String, String> = Store::new(wire::STATE_DIR).read(TAKEN).ok()??;
+    taken.get(package).map(|digest| directory(digest))
 }
 
 /// Leaves a package's units to the distribution, whose programs are installed by now. Those that run go on in the image

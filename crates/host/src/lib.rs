@@ -14,6 +14,7 @@ pub mod processes;
 pub mod service;
 pub mod storage;
 
+mod chroot;
 mod command;
 mod disk;
 mod engines;

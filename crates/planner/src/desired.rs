@@ -69,9 +69,8 @@ pub fn parts(
             let Some(facts) = facts.get(&host.name) else { continue };
             let resources = component.desired(At { cluster, host, facts });
             let resources = match supply {
-                // The operator's own packages are no engines.
+                Supply::Image(image) => component.in_image(resources, image),
                 _ if component.packages().is_empty() => resources,
-                Supply::Image(image) => installed::inside(resources, image),
                 Supply::Newest => installed::newest(resources),
                 Supply::Packages if installed::is_inside(&facts.owned) => installed::outside(resources),
                 Supply::Packages => resources,

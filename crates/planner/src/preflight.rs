@@ -22,7 +22,7 @@ pub use clocks::{outvoted, unsignable};
 pub use components::Severity;
 pub use room::Room;
 pub use upgrade::{distrusted, judged as upgrade, of_plan as upgrades, outdated};
-pub use versions::{of_image, offered, queries as offer, uninstallable};
+pub use versions::{lacking, of_image, offered, queries as offer, uninstallable};
 pub use whole::{applied, refused_on};
 
 use std::collections::BTreeMap;

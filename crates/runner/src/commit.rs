@@ -5,7 +5,7 @@ use std::path::Path;
 
 use model::{Cluster, HostName};
 use planner::leave::not_ended;
-use planner::preflight::{applied, distrusted, outdated, upgrade};
+use planner::preflight::{applied, distrusted, lacking, outdated, upgrade};
 use time::OffsetDateTime;
 use wire::{ClusterState, Facts, Note};
 
@@ -113,6 +113,9 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         Some(Source::Elsewhere(note)) if state.engines.is_none() => return Err(note.clone().into()),
         Some(Source::Elsewhere(_)) => {}
         None => {}
+    }
+    if let Some((host, note)) = state.engines.as_ref().and_then(|image| lacking(&options.cluster, facts, image)) {
+        return Err(Error::AtHost { host, note });
     }
     keyring::take_over(&options.cluster, &options.directory, &mut state.secrets)?;
     let (new, now) = (root.is_some(), OffsetDateTime::now_utc());

@@ -6,6 +6,12 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
+/// Brings the bricks' program too.
+pub const PACKAGE: &str = "glusterfs-client";
+pub const CLIENT_PROGRAM: &str = "/usr/sbin/glusterfs";
+/// Before one of GlusterFS's programs: runs it in the image of the engines.
+pub const INSIDE: [&str; 3] = [crate::PROGRAM, "storage", "inside"];
+
 pub const VOLUME: &str = "shared";
 /// GlusterFS serves no directory without it, so a brick whose disk is missing does not start. Whose brick it is stands in
 /// [`PLACE`].

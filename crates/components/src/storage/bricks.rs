@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 
 use minijinja::context;
 use model::{Cluster, Host, HostName, ReplicaSet};
+use wire::engines::Image;
 use wire::storage::{
     BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT, DATA, HEAL_UNIT, JOIN, PORT, VOLUME,
 };
@@ -16,6 +17,7 @@ use crate::component::{
     At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Watch, Words, unit_failures,
 };
 use crate::files::plain_file;
+use crate::installed::Package;
 use crate::render::render;
 use crate::room;
 use crate::rule::{Capability, Rule};
@@ -105,6 +107,15 @@ impl Component for Bricks {
         }));
         resources.extend(units.map(|(touch, _)| Resource::Unit { name: touch.unit, enabled: true, active: true }));
         resources
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        vec![volume::PACKAGE]
+    }
+
+    fn in_image(&self, resources: Vec<Resource>, image: &Image) -> Vec<Resource> {
+        // So that they restart for another one.
+        volume::in_image(resources, image, &format!("\n# Image {}\n", image.digest))
     }
 
     fn after(&self) -> &'static [&'static str] {

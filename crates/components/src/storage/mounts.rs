@@ -2,6 +2,7 @@
 
 use minijinja::context;
 use model::{Cluster, Glusterfs, Host, HostName, Storage};
+use wire::engines::Image;
 use wire::storage::{BRICK_UNIT, CLIENT, MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, NAMES, NAMES_MARKER, SOURCE, WATCH};
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
@@ -124,6 +125,11 @@ impl Component for Mounts {
         let runs = |name: &str| Resource::Unit { name: name.to_owned(), enabled: true, active: true };
         resources.extend([MOUNT_WATCH_UNIT, MOUNT_UNIT].map(runs));
         resources
+    }
+
+    fn in_image(&self, resources: Vec<Resource>, image: &Image) -> Vec<Resource> {
+        // Another image counts from the next mount.
+        volume::in_image(resources, image, "")
     }
 
     fn after(&self) -> &'static [&'static str] {

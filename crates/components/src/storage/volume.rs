@@ -3,23 +3,24 @@
 use std::collections::BTreeSet;
 
 use minijinja::{Value, context};
-use model::{Cluster, Engines, Glusterfs, Host, HostName, ReplicaSet};
-use wire::storage::{CERTIFICATE, PORT, VOLUME, VOLUME_ID, name, subvolume};
+use model::{Cluster, Glusterfs, Host, HostName, ReplicaSet};
+use wire::engines::Image;
+use wire::storage::{CERTIFICATE, CLIENT_PROGRAM, INSIDE, PORT, VOLUME, VOLUME_ID, name, subvolume};
 use wire::{Fact, FactQuery, Note, Resource, Touch};
 
 use crate::component::At;
 use crate::files::directory;
 use crate::identity;
+use crate::installed::{self, Package};
 use crate::render::render;
 
-/// Brings the bricks' program too.
-const PACKAGE: &str = "glusterfs-client";
-const PROGRAM: &str = "/usr/sbin/glusterfs";
+pub(super) const PACKAGE: Package =
+    Package { directories: "d /var/log/glusterfs 0755 root root\n", ..Package::plain(wire::storage::PACKAGE) };
 /// Seconds without an answer after which clients go on without a brick. GlusterFS's own 42 stop all writers for a minute.
 const PING_TIMEOUT: u32 = 5;
 
 pub(super) fn installed() -> FactQuery {
-    FactQuery::Exists(PROGRAM.into())
+    FactQuery::Exists(CLIENT_PROGRAM.into())
 }
 
 pub(super) fn fuse() -> FactQuery {
@@ -28,11 +29,25 @@ pub(super) fn fuse() -> FactQuery {
 
 /// Why GlusterFS cannot run on a host.
 pub(super) fn lacks(at: At<'_>) -> Option<Note> {
-    let missing = |query| at.fact(&query) == Some(&Fact::Exists(false));
-    if missing(installed()) && matches!(at.cluster.engines, Some(Engines::Image { .. })) {
-        return Some(Note::new("glusterfs-not-in-image").with("package", PACKAGE));
+    (at.fact(&fuse()) == Some(&Fact::Exists(false))).then(|| Note::new("glusterfs-no-fuse"))
+}
+
+/// Has the units run the image's programs, on a host that has none of its own. `remark` ends their files.
+pub(super) fn in_image(resources: Vec<Resource>, image: &Image, remark: &str) -> Vec<Resource> {
+    if !resources.contains(&Resource::package(PACKAGE.name)) {
+        return resources;
     }
-    missing(fuse()).then(|| Note::new("glusterfs-no-fuse"))
+    let (own, inside) =
+        (format!("ExecStart={CLIENT_PROGRAM}"), format!("ExecStart={} {CLIENT_PROGRAM}", INSIDE.join(" ")));
+    let mut resources = installed::inside(resources, image);
+    for resource in &mut resources {
+        if let Resource::File { content, .. } = resource
+            && content.contains(&own)
+        {
+            *content = content.replace(&own, &inside) + remark;
+        }
+    }
+    resources
 }
 
 /// The hosts of these names, in the order of the file.
@@ -59,8 +74,8 @@ pub(crate) fn quorum(set: &ReplicaSet) -> usize {
 pub(super) fn basics(at: At<'_>, volume: &Glusterfs, dir: &str, touches: Vec<Touch>) -> Vec<Resource> {
     let certificate =
         || identity::certificate(at, (dir, CERTIFICATE), "root", format!("{}.{CERTIFICATE}", at.host.name), touches);
-    // A host without a package source may have it all the same.
-    let package = (at.fact(&installed()) != Some(&Fact::Exists(true))).then(|| Resource::package(PACKAGE));
+    // A host that has it keeps its own, also beside an image: the change would cost every open file.
+    let package = (at.fact(&installed()) != Some(&Fact::Exists(true))).then(|| Resource::package(PACKAGE.name));
     let mut resources: Vec<_> = package.into_iter().collect();
     resources.push(directory(dir, "root", "root", 0o755));
     resources.extend(volume.tls.then(certificate).map(Resource::Certificate));

@@ -3,8 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use components::{Deployable, Engine};
+use components::{At, Deployable, Engine};
 use model::{Cluster, Engines, Host, HostName};
+use wire::engines::Image;
 use wire::{Fact, FactQuery, Facts, Note, Resource};
 
 use super::{Check, Finding, Severity, upgrade};
@@ -40,6 +41,24 @@ pub fn of_image(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let mut queries = upgrade::noted(cluster, host);
     queries.extend([version_of_systemd(), FactQuery::Exists(TAR.into())]);
     queries
+}
+
+/// A host that needs a package which an earlier version has left out of its images.
+pub fn lacking(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, image: &Image) -> Option<(HostName, Note)> {
+    let lacks = |name: &str| !image.packages.contains_key(name);
+    if !components::installed::packages().iter().any(|package| lacks(package.name)) {
+        return None;
+    }
+    cluster.hosts.iter().find_map(|host| {
+        let at = At { cluster, host, facts: facts.get(&host.name)? };
+        let mut wanted = components::on(cluster, host).flat_map(|c| c.in_image(c.desired(at), image));
+        wanted.find_map(|resource| match resource {
+            Resource::Package { name, image: Some(_), .. } if lacks(&name) => {
+                Some((host.name.clone(), Note::new("engines-lack").with("package", name)))
+            }
+            _ => None,
+        })
+    })
 }
 
 /// Why an image cannot run on a host, whatever its distribution is called.

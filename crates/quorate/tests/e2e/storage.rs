@@ -3,12 +3,12 @@
 
 use std::time::Duration;
 
-use lab::{Cut, Options};
+use lab::{Cut, Options, Release};
 use serde_json::{Value, json};
 
 use crate::cases::{cases, proof};
 use crate::drill::assert_as_predicted;
-use crate::support::{Demo, eventually, options};
+use crate::support::{Demo, eventually, options, untouched};
 
 const FILE: &str = "\
 apiVersion: quorate.dev/v1alpha1
@@ -36,12 +36,21 @@ const PAUSE: f64 = 15.0;
 
 fn fresh(name: &str, file: &str, hosts: usize) -> Demo {
     let filesystems = vec!["/srv/glusterfs=2G".parse().unwrap()];
-    // The image of the engines has no GlusterFS.
+    // Bare hosts have no Python for the writers.
     let demo = Demo::of_options(file, Options { filesystems, bare: false, ..options(name, hosts) });
     for host in demo.lab.hosts() {
         demo.lab.exec_with_stdin(&host.name, &["sh", "-c", "cat > /srv/files.py"], include_bytes!("files.py")).unwrap();
     }
     demo
+}
+
+impl Demo {
+    /// As on hosts that never had it.
+    fn take_glusterfs_from_the_image(&self) {
+        let remove = "rm -rf /usr/sbin/gluster* /usr/libexec/glusterfs /usr/lib/*/glusterfs /usr/lib/*/libglusterfs*";
+        self.lab.hosts().iter().for_each(|host| drop(self.sh(&host.name, remove)));
+        self.edit("spec:\n", &format!("spec:\n  engines: {}\n", crate::bare::image().display()));
+    }
 }
 
 /// Writers, readers and askers for one lock on all hosts; the last host has the lock.
@@ -188,7 +197,14 @@ const SERVICE: &str = "  services:
 
 #[test]
 fn disks_hosts_and_authorities_are_replaced_under_open_files() {
+    cases([false, true], 1).into_iter().for_each(replaced_under_open_files);
+}
+
+fn replaced_under_open_files(from_image: bool) {
     let mut demo = fresh("e2e-bricks", FILE, 5);
+    if from_image {
+        demo.take_glusterfs_from_the_image();
+    }
     demo.apply().expect(0);
     demo.sh("node4", "echo kept > /grdata/note");
     demo.append(SERVICE);
@@ -279,8 +295,12 @@ fn disks_hosts_and_authorities_are_replaced_under_open_files() {
 /// Writers on both sides of a cut change the same file.
 #[test]
 fn only_two_copies_without_an_arbiter_part_ways() {
-    for (arbiters, parts) in cases([("[node3]", false), ("[]", true)], 1) {
+    for (arbiters, parts, from_image) in cases([("[node3]", false, false), ("[]", true, false), ("[]", true, true)], 1)
+    {
         let mut demo = fresh("e2e-split-brain", &FILE.replace("[node3] }", &format!("{arbiters} }}")), ALL.len());
+        if from_image {
+            demo.take_glusterfs_from_the_image();
+        }
         demo.apply().expect(0);
         demo.sh("node1", "echo before > /grdata/file; sync /grdata/file");
         let side = |hosts: &[&str]| hosts.iter().map(|host| (*host).to_owned()).collect();
@@ -306,6 +326,33 @@ fn only_two_copies_without_an_arbiter_part_ways() {
         demo.healed(["node1", "node2"]);
         assert!(demo.sh("node4", "cat /grdata/file").starts_with(if parts { "node1" } else { "node2" }));
     }
+}
+
+/// With another C library, no package manager, and links on the way to the brick and the mount point.
+#[test]
+fn bare_hosts_mount_it_in_their_own_namespace() {
+    let filesystems = vec!["/srv/glusterfs=2G".parse().unwrap()];
+    let bare =
+        Options { filesystems, bare: true, release: Release::Trixie, ..untouched("e2e-storage-bare", ALL.len()) };
+    let mut demo = Demo::of_options(&FILE.replace("/grdata", "/var/data/shared"), bare);
+    demo.take_glusterfs_from_the_image();
+    ALL.into_iter().for_each(|host| drop(demo.sh(host, "mkdir /mnt/data; ln -s /mnt/data /var/data")));
+    let mounts = |demo: &Demo| demo.sh("node1", "findmnt -rno TARGET | grep -v '^/run/' | sort");
+    let before = mounts(&demo);
+    demo.apply().expect(0);
+    demo.nothing_to_do();
+    let now = mounts(&demo);
+    assert_eq!(now.replacen("/mnt/data/shared\n", "", 1), before, "nothing else has come to the host");
+    assert_eq!(demo.sh("node4", "findmnt -no PROPAGATION /mnt/data/shared").trim(), "shared");
+
+    demo.lab.kill("node1").unwrap();
+    demo.sh("node4", "echo kept | dd of=/var/data/shared/note conv=fsync");
+    demo.lab.start("node1").unwrap();
+    demo.healed(["node1", "node2"]);
+    assert_eq!(demo.sh("node1", "cat /var/data/shared/note"), "kept\n");
+    demo.run(&["destroy", "--yes", "demo"]).expect(0);
+    assert_eq!(mounts(&demo), before);
+    assert_eq!(demo.try_sh("node1", &format!("ls -d /opt/quorate; pgrep gluster; cat {BRICK}/note")).1, "kept\n");
 }
 
 #[test]

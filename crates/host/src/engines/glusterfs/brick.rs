@@ -10,9 +10,9 @@ use std::time::{Duration, Instant};
 use nix::mount::{MntFlags, umount2};
 use rustix::fs::{XattrFlags, getxattr, listxattr, setxattr};
 use wire::Note;
-use wire::storage::{BRICK_DIR, BrickFacts, DATA, JOIN, NewBrick, PLACE, VOLUME_ID};
+use wire::storage::{BRICK_DIR, BrickFacts, CLIENT_PROGRAM, DATA, JOIN, NewBrick, PLACE, VOLUME_ID};
 
-use super::connected;
+use super::{connected, program};
 use crate::command::Running;
 use crate::error::Error;
 use crate::{mounts, queries, store};
@@ -126,8 +126,8 @@ fn call_empty(brick: &NewBrick) -> Result<(), String> {
     DirBuilder::new().recursive(true).create(point).map_err(|e| e.to_string())?;
     let volfile = format!("--volfile={BRICK_DIR}/{JOIN}");
     let args = ["--no-daemon", "--log-file=-", "--log-level=ERROR", REPLACING, &volfile, JOIN_POINT];
-    let client =
-        Running::start("/usr/sbin/glusterfs", &args, &[], Stdio::null(), Stdio::null()).map_err(|e| e.to_string())?;
+    let words = [&program::words(&[CLIENT_PROGRAM])[..], &args].concat();
+    let client = Running::start(words[0], &words[1..], &[], Stdio::null(), Stdio::null()).map_err(|e| e.to_string())?;
     let missing = || brick.sources.iter().find(|source| connected(point, source) != Some(true));
     let deadline = Instant::now() + JOIN_LIMIT;
     while missing().is_some() && Instant::now() < deadline {

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use wire::storage::{BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT, DATA, HEAL_UNIT, VOLUME, Watch, subvolume};
 use wire::{BEHIND, COPY, Note};
 
-use super::handles;
+use super::{handles, program};
 use crate::error::Error;
 use crate::probes::{ProbeResult, unit};
 use crate::storage::{ROUND, publish, read, superseded, told};
@@ -66,10 +66,6 @@ fn look(watch: &Watch) -> Seen {
     Seen { at: clock::now(), unhealed: if behind.is_empty() { 0 } else { files.len() }, behind, split: 0 }
 }
 
-fn judge() -> &'static str {
-    JUDGES.into_iter().find(|path| Path::new(path).exists()).unwrap_or(JUDGES[0])
-}
-
 /// The files in what `glfsheal … split-brain-info` prints, brick by brick.
 fn split_files(printed: &str) -> BTreeSet<String> {
     printed.lines().filter(|line| line.starts_with(['/', '<'])).map(command::tame).collect()
@@ -89,11 +85,9 @@ fn find_split(seen: &Mutex<Seen>) {
         if (1..=waiting).contains(&std::mem::replace(&mut before, waiting)) {
             let begun = clock::now();
             let volfile = format!("{BRICK_DIR}/{CLIENT}");
-            let Ok(output) =
-                command::run(judge(), &[VOLUME, "split-brain-info", "--nolog", "volfile-path", &volfile], SPLIT_LIMIT)
-            else {
-                continue;
-            };
+            let question = [VOLUME, "split-brain-info", "--nolog", "volfile-path", &volfile];
+            let words = [&program::words(&JUDGES)[..], &question].concat();
+            let Ok(output) = command::run(words[0], &words[1..], SPLIT_LIMIT) else { continue };
             let files = split_files(&output.stdout);
             let named = files.iter().take(NAMED).cloned().collect::<Vec<_>>().join(", ");
             let _ = crate::store::replace(&split_list(), named.as_bytes(), 0o600);
@@ -151,7 +145,8 @@ pub fn probe() -> ProbeResult {
     } else if has_just_started() {
         ProbeResult::bad(Note::new("brick-starting"))
     } else if split > 0 && seen.unhealed > 0 {
-        let keep = format!("{} {VOLUME} source-brick ADDRESS:brick FILE volfile-path {BRICK_DIR}/{CLIENT}", judge());
+        let judge = program::words(&JUDGES).join(" ");
+        let keep = format!("{judge} {VOLUME} source-brick ADDRESS:brick FILE volfile-path {BRICK_DIR}/{CLIENT}");
         let note = Note::new("brick-split-brain").with("count", split).with("path", directory.join(DATA).display());
         remark(note.with("files", fs::read_to_string(split_list()).unwrap_or_default()).with("command", keep))
     } else if let Some((unit, task)) = helpers.find(|(unit, _)| !unit::active(unit).ok) {

@@ -5,6 +5,7 @@ pub mod client;
 mod handles;
 pub mod healing;
 pub mod names;
+pub mod program;
 
 use std::fs;
 use std::path::Path;

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Subcommand;
-use host::glusterfs::{brick, client, healing, names};
+use host::glusterfs::{brick, client, healing, names, program};
 use host::nfs;
 use host::storage::{point, writing};
 
@@ -22,6 +22,12 @@ pub enum Work {
     Restore(backup::RestoreArgs),
     #[command(hide = true)]
     BrickStarting { directory: PathBuf },
+    #[command(hide = true)]
+    Inside {
+        program: String,
+        #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
+        arguments: Vec<String>,
+    },
     #[command(hide = true)]
     WatchBrick,
     #[command(hide = true)]
@@ -52,6 +58,7 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
         Work::Backup(args) => backup::take(args, texts)?,
         Work::Restore(args) => backup::restore(args, texts)?,
         Work::BrickStarting { directory } => brick::starting(directory).map_err(failed)?,
+        Work::Inside { program, arguments } => match program::inside(program, arguments).map_err(failed)? {},
         Work::WatchBrick => healing::watch().map_err(failed)?,
         Work::MountStarting { path } => client::starting(path).map_err(failed)?,
         Work::MountStarted => client::started(),
