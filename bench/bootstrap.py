@@ -10,7 +10,6 @@ import shutil
 import sys
 import tempfile
 import time
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from statistics import median
 
@@ -31,21 +30,31 @@ echo '{ version: 0.1, log: { level: error, accesslog: { disabled: true } }, stor
   http: { addr: ":5000", tls: { certificate: /etc/quorate/bootstrap/tls/server.crt, key: /etc/quorate/bootstrap/tls/server.key } } }' > /srv/registry.yml
 systemd-run --quiet docker-registry serve /srv/registry.yml
 """
-# A pull that was led to the lost host waits for long, so one begins each second until the first has ended well.
+# A pull that was led to the lost host waits for long, and many at once would measure this machine. So a client knocks until the
+# name answers again, and pulls then. It notes when that has ended.
 PULL = f"""
-for n in $(seq 400); do
-  [ $((n % 20)) != 1 ] || (skopeo --command-timeout 10s copy -q docker://{NAME}/example.com/small:1 dir:/tmp/$n && touch /tmp/pulled) >/dev/null 2>&1 &
-  sleep 0.05
-  [ ! -e /tmp/pulled ] || exit 0
-done
-exit 1
+import pathlib, socket, subprocess, time
+def answers():
+    try:
+        socket.create_connection(("{NAME}", 443), 0.1).close()
+    except OSError:
+        return False
+    return True
+pathlib.Path("/run/knocking").touch()
+while answers():
+    time.sleep(0.02)
+pull = "skopeo --command-timeout 10s copy -q docker://{NAME}/example.com/small:1 dir:/tmp/small".split()
+while not answers() or subprocess.run(pull).returncode:
+    time.sleep(0.02)
+pathlib.Path("/run/pulled").write_text(str(time.time()))
 """
 
 
-def sh(lab: Lab, host: str, script: str, *arguments: str) -> None:
+def sh(lab: Lab, host: str, script: str, *arguments: str) -> str:
     done = lab.run(host, "sh", "-ec", script, "-", *arguments, limit=60)
     if done.returncode != 0:
         raise Failed(f"{host}: {script}: {done.stderr}")
+    return done.stdout
 
 
 def blob(layout: Path, kind: str, content: bytes) -> dict[str, object]:
@@ -100,9 +109,10 @@ class Bench:
 
     def carry(self, lab: Lab) -> tuple[float, float]:
         """Seconds of Quorate, and of skopeo."""
-        ours = self.timed(self.program, "bootstrap", "push", "bundle.tar")
+        # skopeo first: after a push the hosts read it all back from their disks.
         copy = ["skopeo", "copy", "-q", "--dest-tls-verify=false", "oci:large"]
-        return ours, sum(self.timed(*copy, f"docker://{lab.hosts[host]}:5000/large:1") for host in PAIR)
+        theirs = sum(self.timed(*copy, f"docker://{lab.hosts[host]}:5000/large:1") for host in PAIR)
+        return self.timed(self.program, "bootstrap", "push", "bundle.tar"), theirs
 
     def one_round(self, lab: Lab, mib: int) -> dict[str, tuple[float, float]]:
         large, size = self.folder / "large", (mib << 20) // LAYERS
@@ -121,11 +131,13 @@ class Bench:
 
 def first_pulls(lab: Lab) -> float:
     """Seconds from the loss of the host that has the name until each client has pulled."""
+    wait = 'until [ -e "$1" ]; do sleep 0.5; done; sleep 0.1; cat "$1"'
+    for host in CLIENTS:
+        sh(lab, host, 'systemd-run --quiet python3 -c "$1"', PULL)
+        sh(lab, host, wait, "/run/knocking")
+    begun = time.time()
     lab.kill(PAIR[0])
-    begun = time.monotonic()
-    with ThreadPoolExecutor(len(CLIENTS)) as pool:
-        list(pool.map(lambda host: sh(lab, host, PULL), CLIENTS))
-    return time.monotonic() - begun
+    return max(float(sh(lab, host, wait, "/run/pulled")) for host in CLIENTS) - begun
 
 
 def main() -> int:

@@ -5,6 +5,7 @@ use std::fs::{self, File, Permissions};
 use std::io::{self, Read, Seek};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use wire::Note;
 use wire::bootstrap::Digest;
@@ -53,6 +54,12 @@ impl Depot {
 
     fn incoming(&self) -> PathBuf {
         self.root.join("incoming")
+    }
+
+    /// Whether a blob has begun to come, or got its place, so short a time ago.
+    pub(super) fn received_within(&self, time: Duration) -> bool {
+        let changed = fs::metadata(self.incoming()).and_then(|directory| directory.modified());
+        changed.is_ok_and(|at| at.elapsed().is_ok_and(|age| age < time))
     }
 
     /// Every blob that is here.

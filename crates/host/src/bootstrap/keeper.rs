@@ -35,7 +35,9 @@ const MENDS_WITHIN: Duration = Duration::from_secs(15);
 const PAUSE: Duration = Duration::from_secs(2);
 /// Every blob is hashed so often.
 const SCRUB_S: i64 = 86_400;
-/// In the depot: when that was begun last, and the choice.
+/// For so long at most a push goes before that.
+const SPARES_PUSH_S: i64 = 600;
+/// In the depot: when hashing them all was begun last, and the choice.
 const SCRUBBED: &str = "scrubbed";
 const CHOICE: &str = "choice.json";
 /// So many damaged things are named.
@@ -224,6 +226,11 @@ impl Keeper {
         loop {
             let now_s = now_ms() / 1000;
             let due = !(0..SCRUB_S).contains(&(now_s - whole_s));
+            // What has just come was hashed on its way, and the push needs the disk and the processor.
+            if self.depot.received_within(PAUSE) && (0..SPARES_PUSH_S).contains(&(now_s - looked_s)) {
+                sleep(PAUSE);
+                continue;
+            }
             let begun = Instant::now();
             // A quarter of the time, so that clients do not notice. A file's time may be a tick behind the clock.
             let passed = scrub::pass(&self.depot, (!due).then_some(looked_s - 1), |took| sleep(3 * took));
