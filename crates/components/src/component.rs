@@ -353,6 +353,11 @@ pub trait Component: Sync {
         Membership::default()
     }
 
+    /// Whether each of those refusals is about its host alone, and never about the group or the room in it.
+    fn refuses_hosts_alone(&self) -> bool {
+        self.data_unit().is_none()
+    }
+
     /// Why a cluster that runs cannot be brought from one file to the other, whatever its hosts say.
     fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
         let _ = (before, after);

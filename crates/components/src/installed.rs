@@ -56,6 +56,11 @@ impl Package {
         Self { name, units: &[], accounts: "", directories: "", configuration: &[], written: &[], first: None }
     }
 
+    /// Whether a host has it from an image, by what Quorate has made there. Only for one with directories.
+    pub fn is_taken(&self, owned: &[String]) -> bool {
+        owned.contains(&format!("file:{DECLARED}{}.conf", self.name))
+    }
+
     /// The same for whoever carries it out.
     pub fn setup(&self) -> Setup {
         let words = |words: &[&str]| words.iter().map(|&w| w.to_owned()).collect();

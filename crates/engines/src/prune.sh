@@ -20,7 +20,7 @@ rm -rf include src games local share/apport share/bash-completion share/bug shar
   lib/tmpfiles.d bin/perl*
 # What GlusterFS brings for glusterd and its scripts, which do not run.
 rm -rf bin/py* lib/python3.* share/glusterfs libexec/glusterfs/python sbin/xfs_* sbin/*.xfs sbin/*.ext[234] sbin/e2* \
-  sbin/debugfs sbin/mke2fs sbin/tune2fs sbin/resize2fs lib/*/glusterfs/*/xlator/mgmt
+  sbin/debugfs sbin/mke2fs sbin/tune2fs sbin/resize2fs lib/*/libsqlite3.* lib/*/glusterfs/*/xlator/mgmt
 # Licences stay, the rest of the documentation goes.
 find share/doc -type f ! -name copyright -delete
 find share/doc -type l -delete

@@ -4,7 +4,6 @@ use std::convert::Infallible;
 use std::fs;
 use std::io;
 use std::os::unix::fs::{chroot, symlink};
-use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 
 use nix::mount::{MsFlags, mount};
@@ -29,7 +28,7 @@ pub(crate) enum Needs<'a> {
 /// Becomes a program of an image.
 pub(crate) fn exec(image: &Path, needs: Needs<'_>, program: &str, arguments: &[String]) -> Result<Infallible, Error> {
     enter(image, needs).map_err(Error::file("cannot enter the image", image))?;
-    Err(Error::file("cannot start", program)(command::engine(program).args(arguments).exec()))
+    command::exec(program, arguments)
 }
 
 /// The root is no directory of the image: when that is removed, the kernel takes away what is mounted in it.

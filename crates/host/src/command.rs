@@ -29,6 +29,11 @@ pub fn engine(program: &str) -> Command {
     Command::new(crate::image::program(program))
 }
 
+/// Becomes a program.
+pub fn exec(program: &str, arguments: &[String]) -> Result<std::convert::Infallible, Error> {
+    Err(Error::file("cannot start", program)(engine(program).args(arguments).exec()))
+}
+
 /// Runs a program to its end, or kills it at the deadline.
 pub fn run(program: &str, args: &[&str], limit: Duration) -> Result<Output, Error> {
     fed(program, args, None, None, limit)

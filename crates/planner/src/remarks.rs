@@ -52,6 +52,7 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
         remarks.extend(after.services.iter().filter(|now| now.name == was.name).flat_map(|now| of_once(was, now)));
     }
     remarks.extend(components::bootstrap::changes(before, after));
+    remarks.extend(components::bootstrap::name_servers_change(before, after));
     let closed = closed(before, after);
     if !closed.is_empty() {
         remarks.push(Note::new("plan-ports-close").with("ports", closed.join(", ")));

@@ -109,11 +109,10 @@ fn unready(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, clocks: &observ
     findings
 }
 
-/// What about a host itself would keep it out of this cluster, before anything is given up for it. Why its engines' groups
-/// would not let it in now does not count: another member has still to make room.
-pub async fn keeps_out(cluster: &Cluster, fleet: &mut Fleet, host: &HostName) -> Vec<Finding> {
+/// What about these hosts themselves would keep them out of this cluster, before anything is given up for them. Why their
+/// engines' groups would not let them in now does not count: another member has still to make room.
+pub async fn keeps_out(cluster: &Cluster, fleet: &mut Fleet, hosts: &[HostName]) -> Vec<Finding> {
     let seen = observe::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
-    let hosts = std::slice::from_ref(host);
     let answers = ask(cluster, &fleet.links, &BTreeMap::new(), hosts).await;
     let view = ClusterFacts { cluster, facts: &observe::told(fleet, answers).facts, recover_with: None };
     about(hosts, view, &seen, &Selection::default())

@@ -88,6 +88,16 @@ pub fn root(directory: &Path, certificate: &str) -> Option<pki::Root> {
     Some(pki::Root { certificate: certificate.to_owned(), key })
 }
 
+/// Where the key of this root is, or belongs: beside the certificate's file that was made with it.
+pub fn root_key_file(directory: &Path, certificate: &str) -> PathBuf {
+    let is_its = |path: &PathBuf| {
+        let made_with = |text: String| pki::each(&text).last().is_some_and(|last| last == certificate);
+        path.extension().is_some_and(|kind| kind == "crt") && fs::read_to_string(path).is_ok_and(made_with)
+    };
+    let mut files = fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
+    files.find(is_its).map_or_else(|| directory.join("root-ca-outside.key"), |path| path.with_extension("key"))
+}
+
 fn told(code: &str, aside: &[PathBuf]) -> Vec<Note> {
     let paths: Vec<_> = aside.iter().map(|p| p.display().to_string()).collect();
     if paths.is_empty() { vec![] } else { vec![Note::new(code).with("paths", paths.join(", "))] }
@@ -177,6 +187,10 @@ mod tests {
         let given = fs::read_to_string(directory.path().join(ROOT_CERTIFICATE)).unwrap();
         assert_eq!(given, old.certificate.clone() + &new.certificate);
         let found = [&old, &new, &other].map(|wanted| root(directory.path(), &wanted.certificate));
+        for made in [&old, &new] {
+            let key = fs::read_to_string(root_key_file(directory.path(), &made.certificate)).unwrap();
+            assert_eq!(key, made.key.expose());
+        }
         assert_eq!(found, [Some(old), Some(new), None]);
     }
 

@@ -4,7 +4,7 @@
 //! standing for these servers, by a new intermediate. The cluster's own hosts trust that intermediate and not the root, so
 //! they refuse what the former host had. No engine accepts either.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use components::At;
 use model::{Cluster, HostName};
@@ -34,10 +34,14 @@ pub(crate) fn decide(secrets: &mut ClusterSecrets, stays: bool) {
         let (certificate, key) = (secrets.intermediate_certificate.clone(), secrets.intermediate_key.clone());
         let (root, intermediate) = (secrets.root_certificate.clone(), Authority { certificate, key });
         let accepted = root.clone();
-        secrets.outside = Some(Outside { root, intermediate, next: None, accepted, exposed: false, ends: false });
+        secrets.outside =
+            Some(Outside { root, intermediate, next: None, accepted, exposed: false, lost: false, ends: false });
     }
-    if let Some(outside) = &mut secrets.outside {
-        outside.ends = !stays;
+    match (Phase::of(secrets), &mut secrets.outside) {
+        (Phase::Settled, Some(outside)) => outside.ends = !stays,
+        // Its first step is over, and with it the time in which clients can be given another root.
+        (_, Some(outside)) => outside.lost |= !stays,
+        (_, None) => {}
     }
 }
 
@@ -68,11 +72,28 @@ pub(crate) fn advance(
     Ok(())
 }
 
-/// Whether they cannot stay, for a new intermediate is needed and the root's key is not in this directory.
-pub fn lacks_key(secrets: &ClusterSecrets, directory: &Path) -> bool {
-    let lacks =
-        |outside: &Outside| outside.exposed && !outside.ends && keyring::root(directory, &outside.root).is_none();
-    Phase::of(secrets) == Phase::Settled && secrets.outside.as_ref().is_some_and(lacks)
+/// When a replacement has ended.
+pub(crate) fn settle(outside: &mut Option<Outside>) {
+    outside.take_if(|outside| outside.ends);
+    if let Some(outside) = outside {
+        outside.ends = std::mem::take(&mut outside.lost);
+    }
+}
+
+/// The root that they have now.
+pub fn root(secrets: &ClusterSecrets) -> &str {
+    secrets.outside.as_ref().map_or(pki::first(&secrets.root_certificate), |outside| &outside.root)
+}
+
+/// The file for its key, if that is not in this directory.
+pub fn missing_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
+    keyring::root(directory, root(secrets)).is_none().then(|| keyring::root_key_file(directory, root(secrets)))
+}
+
+/// The same, if they cannot stay without it, for they need a new intermediate.
+pub fn lacks_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
+    secrets.outside.as_ref().filter(|outside| outside.exposed && !outside.ends)?;
+    missing_key(secrets, directory)
 }
 
 fn is_due(state: &ClusterState) -> bool {
@@ -81,7 +102,7 @@ fn is_due(state: &ClusterState) -> bool {
 
 /// Whether a replacement that is owed or under way leaves them; `None`: there is none.
 pub fn stays_in_what_is_due(state: &ClusterState) -> Option<bool> {
-    is_due(state).then(|| state.secrets.outside.as_ref().is_some_and(|outside| !outside.ends))
+    is_due(state).then(|| state.secrets.outside.as_ref().is_some_and(|outside| !outside.ends && !outside.lost))
 }
 
 /// Those of these hosts with whose disks somebody could pose as such a server.
@@ -202,15 +223,32 @@ mod tests {
     }
 
     #[test]
-    fn so_does_one_that_leaves_in_order_where_the_roots_key_is_away() {
+    fn a_loss_during_a_replacement_costs_it_in_the_next_one() {
+        let (mut state, root) = state();
+        let first = state.secrets.clone();
+        for (done, secrets) in steps(&first, false, Some(&root)).into_iter().enumerate().take(3).skip(1) {
+            (state.secrets, state.lost) = (secrets, vec![]);
+            shut_out(&mut state, &cluster(), &["node1".into()], true);
+            for _ in done..3 {
+                assert_eq!(stays_in_what_is_due(&state), Some(false));
+                let (wanted, now) = (Renew::Authorities { outside: true }, OffsetDateTime::now_utc());
+                renew(&cluster(), &mut state.secrets, &wanted, |_| None, now).unwrap();
+                assert!(accepts(("host", &first), ("server", &state.secrets)));
+            }
+            assert_eq!((Phase::of(&state.secrets), stays_in_what_is_due(&state)), (Phase::Settled, Some(false)));
+        }
+    }
+
+    #[test]
+    fn after_a_host_with_a_key_for_them_their_root_stays_only_with_its_own_key() {
         let (directory, (mut state, root)) = (tempfile::tempdir().unwrap(), state());
         for (host, lacks) in [("worker", false), ("node1", true), ("worker", true)] {
             shut_out(&mut state, &cluster(), &[host.into()], false);
-            assert_eq!(lacks_key(&state.secrets, directory.path()), lacks, "{host}");
+            assert_eq!(lacks_key(&state.secrets, directory.path()).is_some(), lacks, "{host}");
         }
         let replaced = &steps(&state.secrets, false, Some(&root))[3];
-        assert!(!lacks_key(replaced, directory.path()));
+        assert_eq!(lacks_key(replaced, directory.path()), None);
         keyring::keep_root(directory.path(), &root, None, OffsetDateTime::now_utc()).unwrap();
-        assert!(!lacks_key(&state.secrets, directory.path()));
+        assert_eq!(lacks_key(&state.secrets, directory.path()), None);
     }
 }

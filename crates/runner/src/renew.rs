@@ -60,7 +60,11 @@ impl Phase {
 
 /// What is still to be done about the authorities.
 pub fn owed(state: &ClusterState) -> Option<Note> {
-    let outside = if outside::stays_in_what_is_due(state)? { "stays" } else { "other" };
+    let outside = match outside::stays_in_what_is_due(state)? {
+        true => "stays",
+        false if model::parse(&state.file).is_ok_and(|cluster| cluster.is_trusted_outside()) => "goes",
+        false => "other",
+    };
     let note = match Phase::of(&state.secrets) {
         Phase::Settled => Note::new("authority-owed").with("hosts", state.lost.join(", ")),
         Phase::Announced | Phase::Replaced => Note::new("authority-under-way"),
@@ -139,7 +143,7 @@ fn advance(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> 
         }
         Phase::Replaced => {
             secrets.root_certificate = first;
-            secrets.outside.take_if(|outside| outside.ends);
+            outside::settle(&mut secrets.outside);
         }
     }
     Ok(None)

@@ -78,7 +78,10 @@ pub struct Outside {
     /// A host has left that had the intermediate's key, or one that was issued by it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub exposed: bool,
-    /// They go with the next replacement of the authorities.
+    /// Such a host was lost during a replacement that leaves them: they go with the one after it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lost: bool,
+    /// They go with the replacement of the authorities that is under way, or else with the next one.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub ends: bool,
 }

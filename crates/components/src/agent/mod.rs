@@ -53,6 +53,11 @@ impl Component for Agent {
         cluster.hosts.iter().collect()
     }
 
+    fn refuses_hosts_alone(&self) -> bool {
+        // It passes on what the database's group says.
+        false
+    }
+
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         // Where a server holds data of somebody else, no agent may begin to care for it.
         if !replicated::chosen(view.cluster) {

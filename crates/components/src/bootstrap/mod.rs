@@ -111,6 +111,15 @@ pub fn changes(before: &Cluster, after: &Cluster) -> Option<Note> {
     }
 }
 
+/// Where resolvers and delegations name the pair's hosts, nobody but the operator can tell them of other ones.
+pub fn name_servers_change(before: &Cluster, after: &Cluster) -> Option<Note> {
+    let own = |cluster| dns::unit(cluster).and(name_servers(cluster)).map(|(addresses, _)| addresses);
+    let (was, now) = (own(before)?, own(after)?);
+    let listed = |all: &[IpAddr]| all.iter().map(IpAddr::to_string).collect::<Vec<_>>().join(", ");
+    let differ = was.len() != now.len() || was.iter().any(|address| !now.contains(address));
+    differ.then(|| Note::new("plan-bootstrap-resolvers").with("was", listed(&was)).with("now", listed(&now)))
+}
+
 /// Another component that wants one of its ports on a host (DCE-15).
 fn clash(cluster: &Cluster, host: &Host) -> Option<Note> {
     let number = |port| match port {

@@ -127,6 +127,10 @@ impl Component for Bricks {
         membership::decide(view)
     }
 
+    fn refuses_hosts_alone(&self) -> bool {
+        true
+    }
+
     fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
         membership::unchangeable(before, after)
     }

@@ -75,7 +75,8 @@ pub(super) fn basics(at: At<'_>, volume: &Glusterfs, dir: &str, touches: Vec<Tou
     let certificate =
         || identity::certificate(at, (dir, CERTIFICATE), "root", format!("{}.{CERTIFICATE}", at.host.name), touches);
     // A host that has it keeps its own, also beside an image: the change would cost every open file.
-    let package = (at.fact(&installed()) != Some(&Fact::Exists(true))).then(|| Resource::package(PACKAGE.name));
+    let has_own = at.fact(&installed()) == Some(&Fact::Exists(true)) && !PACKAGE.is_taken(&at.facts.owned);
+    let package = (!has_own).then(|| Resource::package(PACKAGE.name));
     let mut resources: Vec<_> = package.into_iter().collect();
     resources.push(directory(dir, "root", "root", 0o755));
     resources.extend(volume.tls.then(certificate).map(Resource::Certificate));

@@ -146,16 +146,17 @@ fn installs_nothing(facts: &Facts) -> bool {
 /// The hosts that cannot have what the plan brings them: packages without a package manager, or an image that does not run
 /// there.
 pub fn uninstallable(plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
+    let is_engine = |name: &str| components::installed::packages().iter().any(|package| package.name == name);
     let mut refused = BTreeMap::new();
     for step in &plan.steps {
         let Some(facts) = facts.get(&step.host) else { continue };
-        let images = step.resources.iter().filter_map(|r| match r {
-            Resource::Package { image, .. } => Some(image.is_some()),
+        let note = step.resources.iter().find_map(|resource| match resource {
+            Resource::Package { image: Some(_), .. } => unfit(facts),
+            Resource::Package { name, .. } if installs_nothing(facts) => Some(match is_engine(name) {
+                true => Note::new("preflight-installs-nothing"),
+                false => Note::new("preflight-not-in-image").with("package", name),
+            }),
             _ => None,
-        });
-        let note = images.into_iter().find_map(|from_image| match from_image {
-            true => unfit(facts),
-            false => installs_nothing(facts).then(|| Note::new("preflight-installs-nothing")),
         });
         refused.extend(note.map(|note| (step.host.clone(), note)));
     }

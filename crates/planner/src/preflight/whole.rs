@@ -26,8 +26,7 @@ fn newest<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<&'f wire::Cluste
 
 pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, selection: &Selection) {
     let applied = applied(check.facts.values());
-    let unchangeable = |before| components::all().iter().find_map(|c| c.unchangeable(before, check.cluster));
-    if let Some(note) = applied.as_ref().and_then(unchangeable) {
+    if let Some(note) = unchangeable(check, applied.as_ref()) {
         // The hosts were asked as the new file has it, so what else they seem to say is not true.
         return check.over_all(Severity::Error, note);
     }
@@ -128,19 +127,26 @@ fn is_foreign(note: &Note) -> bool {
 /// What components refuse on these hosts, whoever else is in their groups. Some know it only from preflight's facts.
 pub fn refused_on(view: ClusterFacts<'_>, hosts: &[HostName], selection: &Selection) -> Vec<Finding> {
     let mut check = Check { cluster: view.cluster, facts: view.facts, findings: Vec::new() };
-    for component in components::all() {
-        let starts = component.membership(view).starts.into_iter();
-        for (host, start) in starts.filter(|(host, _)| hosts.contains(host) && selection.covers(component.id(), host)) {
-            match start {
-                // Whose data are foreign is the groups' matter, also where an agent passes it on.
-                Start::Refused(note) if component.data_unit().is_none() && !is_foreign(&note) => {
-                    member(&mut check, &host, note);
-                }
-                _ => {}
+    // What else they seem to say of such a file is not true.
+    if unchangeable(&check, applied(view.facts.values()).as_ref()).is_some() {
+        return vec![];
+    }
+    for component in components::all().iter().filter(|component| component.refuses_hosts_alone()) {
+        for (host, start) in component.membership(view).starts {
+            if let Start::Refused(note) = start
+                && selection.covers(component.id(), &host)
+            {
+                member(&mut check, &host, note);
             }
         }
     }
+    obstacles(&mut check, selection);
+    check.findings.retain(|finding| finding.host.as_ref().is_some_and(|host| hosts.contains(host)));
     check.findings
+}
+
+fn unchangeable(check: &Check<'_>, applied: Option<&Cluster>) -> Option<Note> {
+    components::all().iter().find_map(|c| c.unchangeable(applied?, check.cluster))
 }
 
 /// A member that cannot come. What several components or hosts say alike is said once, of the host that it is about.

@@ -76,6 +76,7 @@ node-had-passwords = The cluster's passwords stay, and the disks of { $hosts } m
 node-then-authorities = Then the certificate authorities are replaced on all hosts (`--keep-authorities` leaves them). The servers that trust them restart one at a time: meanwhile the failure tolerance is lower by one. There will be a new `root-ca.key` to keep.
 node-remove-refused = Without { $hosts } the cluster file would be wrong, as said below. Put a new host in the place of one with `quorate node replace HOST NAME=ADDRESS`, or name all that are to leave at once: `quorate node remove HOST,HOST`. Add `--lost` where they are gone for good.
 node-removed = The hosts have left. The others are now told to do without them.
+node-keys-kept = The certificates of { $hosts } still count, as you wished. If its disks can get into other hands, `quorate secret rotate --authorities` makes them worthless.
 node-keys-deleted = The keys of { $hosts } were deleted there. If copies of its disks exist, such as snapshots of a virtual machine, `quorate secret rotate --authorities` makes them worthless.
 node-ok-to-stop = { $hosts } can be switched off now: everything that works goes on.
 note-remove-begins = { $host } leaves

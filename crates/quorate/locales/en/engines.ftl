@@ -39,6 +39,7 @@ note-engines-exists = { $path } is there already: name another file with `--outp
 note-engines-no-image = { $path } is no image of engines: make one with `quorate engines build`
 note-engines-file-damaged = { $path } was cut off or has changed since it was made: copy it again
 note-engines-stopped = stopped while the image of the engines was sent: no host was changed, and the next run sends only the rest
+note-preflight-not-in-image = this host needs the package { $package }, which no image of the engines has, and has no package manager that Quorate knows (apt-get). Install that program by hand, or take out of the file what needs it
 note-preflight-installs-nothing = this host has no package manager that Quorate knows (apt-get): make an image with all engines (`quorate engines build`), and run `quorate apply --engines IMAGE`
 note-preflight-systemd-old = systemd { $version } cannot run units in an image: { $oldest } or later is needed. Use a newer release of the distribution
 note-preflight-no-tar = /bin/tar is missing: the image of the engines cannot be unpacked. Install tar

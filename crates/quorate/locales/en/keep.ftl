@@ -32,9 +32,12 @@ note-authority-unfinished = the authorities are not replaced yet: certificates f
 authority-pauses = A database or an etcd that runs on one host alone is down during its restarts.
 authority-locks = The bricks restart for new authorities: file locks on the shared storage are lost.
 authority-outside = The gateways (`tls: {"{}"}`) and the bootstrap pair get certificates of the new root too. From the second of three steps on, clients outside the cluster refuse them until they have that root. Without --yes you are asked before that step.
-authority-outside-no-key = The root that clients outside trust can stay only where its key is, and { $path } has none that fits. To keep that root, put its `root-ca….key` there first.
+authority-outside-no-key = The root that clients outside trust can stay only with its key, which is not on this machine. To keep that root, put it back first: { $path }
+note-authority-outside-needs-key = the root that clients outside trust can stay only with its key, which is not on this machine. Nothing was changed. Put it back as { $path }, or run the command without `--keep-outside`
+note-authority-waits-for-key = The authorities were not replaced, for that would cut off clients outside: certificates of { $hosts } still count. Put the key of their root back as { $path }, and run `quorate secret rotate --authorities`. Without the key, that command replaces their root too.
+authority-once-more = That replacement had begun before { $hosts } left, so its keys are known there too. The authorities are replaced once more.
 authority-outside-stays = The gateways and the bootstrap pair keep their root: their clients outside the cluster notice nothing.
-authority-replaced-inside = The authorities are replaced. No engine accepts a certificate of the former ones any more. The gateways and the bootstrap pair keep the root that clients outside trust; `quorate secret rotate --authorities` would replace that too. The keys of both roots are in the state directory: keep a copy of `root-ca*.key` out of reach.
+authority-replaced-inside = The authorities are replaced. No engine accepts a certificate of the former ones any more. The gateways and the bootstrap pair keep the root that clients outside trust; a further `quorate secret rotate --authorities` would replace that too. Keep copies of two keys out of reach: `root-ca.key`, and that root's, { $path }
 note-authority-outside-expiring = the authority for the gateways and the bootstrap pair comes to its end, and its root's key is not on this machine: run `apply` where the files `root-ca-until-….key` are, or replace it with `quorate secret rotate --authorities`, and give clients outside the new root
 note-authority-outside-due = the root for clients outside cannot stay: a lost host has a key for it, or its replacement has begun. Nothing was changed. Run the command without `--keep-outside`, and give those clients the new `root-ca.crt`
 authority-hand-out = The new root is { $path }. Give it to clients outside the cluster now, beside the one that they have: the next step shows them certificates of the new one.
@@ -44,11 +47,13 @@ note-authority-paused = stopped after the first step, as you wished. The cluster
 authority-stopping = No further step is begun.
 note-authority-owed = Certificates of { $hosts } count until the authorities are replaced (`quorate secret rotate --authorities`). A lost host must stay off until then.{ $outside ->
         [stays] {" "}Clients outside keep their root.
+        [goes] {" "}Clients outside will need the new root.
        *[other] {""}
     }
 note-authority-foreign-member = the authorities were not replaced any further, for the database has a member that the file does not name (look at { $addresses }). It has a vote until it is shut out, so the restarts would cost the quorum. Switch it off, block its address, or run `quorate node clean NAME=ADDRESS`; then `quorate secret rotate --authorities` again
 note-authority-under-way = The authorities that issue certificates are being replaced, and former certificates are still accepted. If nobody is at it, `quorate secret rotate --authorities` does all the rest.{ $outside ->
         [stays] {" "}Clients outside keep their root.
+        [goes] {" "}Clients outside will need the new root.
        *[other] {""}
     }
 note-authority-needs-all = the authorities can only be replaced while all hosts can be reached, and { $hosts } cannot: afterwards the others would refuse it. Bring it back, or take it out of the cluster, then run `quorate secret rotate --authorities`

@@ -73,6 +73,7 @@ node-had-passwords = 集群的各个密码不变，而 { $hosts } 的磁盘上�
 node-then-authorities = 随后在所有主机上更换证书颁发机构（`--keep-authorities` 则不更换）。信任它们的服务器逐台重启，其间可容忍故障数减一。届时需要保管新的 `root-ca.key`。
 node-remove-refused = 去掉 { $hosts } 之后集群文件会有错误，见下文。可以用 `quorate node replace 主机 名称=地址` 换上新主机，或一次指明所有要离开的主机：`quorate node remove 主机,主机`。主机已永久丢失时加上 `--lost`。
 node-removed = 主机已离开。现在通知其余主机不再依赖它们。
+node-keys-kept = 按您的要求，{ $hosts } 的证书仍然有效。如果它的磁盘可能落入他人之手，`quorate secret rotate --authorities` 可以让这些证书失效。
 node-keys-deleted = { $hosts } 上的密钥已删除。如果它的磁盘还有副本（例如虚拟机快照），`quorate secret rotate --authorities` 可以让这些副本失效。
 node-ok-to-stop = 现在可以关闭 { $hosts }：目前正常的一切都会继续。
 note-remove-begins = { $host } 正在离开

@@ -39,6 +39,7 @@ note-engines-exists = { $path } 已存在：请用 `--output` 指定另一个文
 note-engines-no-image = { $path } 不是引擎镜像：请用 `quorate engines build` 制作
 note-engines-file-damaged = { $path } 不完整，或制作之后内容有变：请重新复制
 note-engines-stopped = 在发送引擎镜像时停止：没有更改任何主机，下次运行只发送其余部分
+note-preflight-not-in-image = 该主机需要软件包 { $package }，而引擎镜像中没有它，主机上也没有 Quorate 认识的软件包管理器（apt-get）。请手工安装该程序，或从文件中去掉需要它的部分
 note-preflight-installs-nothing = 该主机没有 Quorate 认识的软件包管理器（apt-get）：请制作包含全部引擎的镜像（`quorate engines build`），然后运行 `quorate apply --engines IMAGE`
 note-preflight-systemd-old = systemd { $version } 无法在镜像中运行服务：需要 { $oldest } 或更高版本。请使用更新的发行版
 note-preflight-no-tar = 缺少 /bin/tar：无法解开引擎镜像。请安装 tar

@@ -32,9 +32,12 @@ note-authority-unfinished = 证书颁发机构尚未更换完：之前的证书�
 authority-pauses = 只在一台主机上运行的数据库或 etcd 在重启期间不可用。
 authority-locks = 更换证书颁发机构时 brick 会重启：共享存储上的文件锁将丢失。
 authority-outside = 网关（`tls: {"{}"}`）和火种节点也会改用新根证书签发的证书。从三步中的第二步起，集群之外的客户端在得到新的根证书之前会拒绝它们。不加 --yes 时，会在这一步之前询问。
-authority-outside-no-key = 只有在存有其密钥的机器上，才能保留集群之外的客户端所信任的根证书，而 { $path } 中没有匹配的密钥。如需保留，请先把它的 `root-ca….key` 放入该目录。
+authority-outside-no-key = 只有持有其密钥才能保留集群之外的客户端所信任的根证书，而本机没有该密钥。如需保留，请先把它放回：{ $path }
+note-authority-outside-needs-key = 只有持有其密钥才能保留集群之外的客户端所信任的根证书，而本机没有该密钥。未做任何改动。请把它放回 { $path }，或去掉 `--keep-outside` 再运行
+note-authority-waits-for-key = 没有更换证书颁发机构，因为这会使集群之外的客户端无法访问：{ $hosts } 的证书仍然有效。请把它们所信任的根证书的密钥放回 { $path }，再运行 `quorate secret rotate --authorities`。没有该密钥时，这条命令会连同它们的根证书一并更换。
+authority-once-more = 那次更换在 { $hosts } 离开之前就已开始，因此它也持有新的密钥。现在再更换一次证书颁发机构。
 authority-outside-stays = 网关和火种节点保留原根证书：集群之外的客户端不受影响。
-authority-replaced-inside = 证书颁发机构已更换，各引擎不再接受之前签发的证书。网关和火种节点仍使用集群之外的客户端所信任的根证书；`quorate secret rotate --authorities` 可将它一并更换。两个根密钥都在状态目录中：请把 `root-ca*.key` 的副本存放在他人接触不到的地方。
+authority-replaced-inside = 证书颁发机构已更换，各引擎不再接受之前签发的证书。网关和火种节点仍使用集群之外的客户端所信任的根证书；再运行一次 `quorate secret rotate --authorities` 可将它一并更换。请把两个密钥的副本存放在他人接触不到的地方：`root-ca.key`，以及该根证书的密钥 { $path }
 note-authority-outside-expiring = 为网关和火种节点签发证书的机构即将到期，而本机没有它的根密钥：请在存有 `root-ca-until-….key` 文件的机器上运行 `apply`，或用 `quorate secret rotate --authorities` 更换它，并把新的根证书交给集群之外的客户端
 note-authority-outside-due = 不能保留供集群之外的客户端使用的根证书：丢失的主机持有它的密钥，或者它的更换已经开始。未做任何改动。请去掉 `--keep-outside` 再运行，并把新的 `root-ca.crt` 交给这些客户端
 authority-hand-out = 新的根证书是 { $path }。请现在把它交给集群之外的客户端，与原有的并存：下一步起它们看到的是新根证书签发的证书。
@@ -44,11 +47,13 @@ note-authority-paused = 已按您的要求在第一步之后停止。集群工�
 authority-stopping = 不再开始后续步骤。
 note-authority-owed = 在更换证书颁发机构（`quorate secret rotate --authorities`）之前，{ $hosts } 的证书仍然有效。丢失的主机在此之前不得开机。{ $outside ->
         [stays] 集群之外的客户端保留原根证书。
+        [goes] 集群之外的客户端将需要新的根证书。
        *[other] {""}
     }
 note-authority-foreign-member = 没有继续更换证书颁发机构，因为数据库有一个集群文件中没有的成员（请查看 { $addresses }）。它在被拒之门外之前仍有投票权，重启会因此破坏法定人数。请将它关机、屏蔽它的地址，或运行 `quorate node clean 名称=地址`；然后再次运行 `quorate secret rotate --authorities`
 note-authority-under-way = 正在更换签发证书的机构，之前的证书仍被接受。如果没有人在执行，`quorate secret rotate --authorities` 可完成其余全部步骤。{ $outside ->
         [stays] 集群之外的客户端保留原根证书。
+        [goes] 集群之外的客户端将需要新的根证书。
        *[other] {""}
     }
 note-authority-needs-all = 只有能连接所有主机时才能更换证书颁发机构，而 { $hosts } 无法连接：更换后其余主机会拒绝它。请先恢复它，或将其移出集群，再运行 `quorate secret rotate --authorities`

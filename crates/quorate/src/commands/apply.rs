@@ -161,7 +161,10 @@ pub fn bring_to(context: &Context, args: ApplyArgs, aim: Aim, texts: &Texts) -> 
     progress.end();
     let mut report = report.map_err(|e| Failure::of_run(e, &context.text))?;
     if report.declined && interrupt.came() {
-        eprintln!("{}", texts.plain("apply-stopped-before"));
+        // The runs before it have changed something, and the command says what is left.
+        if !part_of_more {
+            eprintln!("{}", texts.plain("apply-stopped-before"));
+        }
         return Ok(None);
     }
     if let Some(why) = unsaved.take() {

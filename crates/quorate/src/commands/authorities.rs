@@ -1,14 +1,15 @@
 //! New certificate authorities, for `secret rotate` and after a host has left: three runs, and what they cost.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::atomic::Ordering;
 
 use model::Cluster;
-use runner::keyring::ROOT_CERTIFICATE;
+use runner::keyring::{self, ROOT_CERTIFICATE};
+use runner::outside;
 use runner::renew::{Phase, Renew};
 use ssh::Limits;
-use wire::{ClusterState, Note};
+use wire::Note;
 
 use crate::args::FileArgs;
 use crate::commands::apply::{self, Aim};
@@ -22,10 +23,17 @@ use crate::{exit, interrupt};
 
 /// A replacement, from wherever an earlier attempt was cut off.
 pub struct Replacement {
-    pub cluster: Cluster,
+    cluster: Cluster,
     /// Whether the servers for clients outside keep their root.
-    pub outside_stays: bool,
+    outside_stays: bool,
+    /// The key with which they would, and which is missing.
+    pub lacks_key: Option<PathBuf>,
+    /// Hosts that have left since it began, and so know the new authorities too.
+    known_to: Vec<String>,
     phase: Phase,
+    /// The root that they have, and where its key is kept.
+    outside_root: String,
+    directory: PathBuf,
     /// Where the new root is, if clients outside need it.
     for_outside: Option<PathBuf>,
 }
@@ -37,21 +45,44 @@ impl Replacement {
         let (runtime, mut fleet) = context.connect(file, Limits::default(), texts)?;
         let state = runtime.block_on(runner::status::kept_state(&mut fleet))?;
         let phase = Phase::of(&state.secrets);
-        let due = runner::outside::stays_in_what_is_due(&state);
-        if keep_outside && due == Some(false) && context.cluster.is_trusted_outside() {
+        let (due, trusted) = (outside::stays_in_what_is_due(&state), context.cluster.is_trusted_outside());
+        if keep_outside && trusted && due == Some(false) {
             return Err(Failure::note(exit::USAGE, Note::new("authority-outside-due")));
         }
-        let stays = due.unwrap_or(keep_outside) && has_key(&state, &context, texts);
-        let (outside, root) = (context.cluster.is_trusted_outside(), context.directory.join(ROOT_CERTIFICATE));
-        let for_outside = (outside && !stays).then_some(root);
-        Ok(Self { outside_stays: outside && stays, cluster: context.cluster, phase, for_outside })
+        let begins = phase == Phase::Settled;
+        let missing = outside::missing_key(&state.secrets, &context.directory);
+        if let Some(path) = missing.filter(|_| keep_outside && trusted && begins) {
+            let note = Note::new("authority-outside-needs-key").with("path", path.display());
+            return Err(Failure::note(exit::USAGE, note));
+        }
+        let lacks_key = outside::lacks_key(&state.secrets, &context.directory).filter(|_| begins);
+        let stays = match begins {
+            true => due.unwrap_or(keep_outside) && lacks_key.is_none(),
+            false => state.secrets.outside.as_ref().is_some_and(|outside| !outside.ends),
+        };
+        Ok(Self {
+            outside_stays: trusted && stays,
+            lacks_key,
+            for_outside: (trusted && !stays).then(|| context.directory.join(ROOT_CERTIFICATE)),
+            outside_root: outside::root(&state.secrets).to_owned(),
+            directory: context.directory,
+            known_to: if begins { vec![] } else { state.lost },
+            cluster: context.cluster,
+            phase,
+        })
+    }
+
+    /// What it costs.
+    pub fn warn(&self, texts: &Texts) {
+        self.lacks_key.iter().for_each(|path| warn_of_key(path, texts));
+        warn_of_restarts(&self.cluster, self.outside_stays, texts);
     }
 
     /// `agreed`: the operator has said yes to it already. `unattended`: nobody is there to hand the new root out.
     pub fn carry_out(
         self,
         file: &FileArgs,
-        (agreed, unattended): (bool, bool),
+        (mut agreed, unattended): (bool, bool),
         texts: &Texts,
     ) -> Result<ExitCode, Failure> {
         let onward = Renew::Authorities { outside: !self.outside_stays };
@@ -63,14 +94,16 @@ impl Replacement {
             Phase::Replaced => (&steps[1..], Renew::AsBegun),
         };
         let interrupted = interrupt::noted(texts.plain("authority-stopping"));
-        for (done, step) in left.iter().enumerate() {
+        for step in left {
             if interrupted.load(Ordering::SeqCst) {
                 return Err(Failure::note(exit::INTERRUPTED, Note::new("authority-unfinished")));
             }
             no_foreign_member(file, texts)?;
             println!("\n{}", texts.plain(step));
             let aim = Aim { renew: std::mem::replace(&mut next, onward.clone()), ..Aim::default() };
-            let ended = apply::carry_out(apply::of_file(file.clone(), agreed || done > 0), aim, texts)?;
+            let ended = apply::carry_out(apply::of_file(file.clone(), agreed), aim, texts)?;
+            // A step that had ended before asks nothing.
+            agreed |= ended.as_ref().is_some_and(|report| !report.outcomes.is_empty());
             let code =
                 if ended.as_ref().is_none_or(|report| report.stopped) { exit::INTERRUPTED } else { exit::FAILED };
             if !whole(ended) {
@@ -86,8 +119,18 @@ impl Replacement {
                 }
             }
         }
-        let ended = if self.outside_stays { "authority-replaced-inside" } else { "authority-replaced" };
-        println!("\n{}", texts.plain(ended));
+        if !self.known_to.is_empty() {
+            println!("\n{}", texts.get("authority-once-more", &[("hosts", self.known_to.join(", "))]));
+            let next = Self::of(file, false, texts)?;
+            next.warn(texts);
+            return next.carry_out(file, (true, unattended), texts);
+        }
+        if self.outside_stays {
+            let path = keyring::root_key_file(&self.directory, &self.outside_root).display().to_string();
+            println!("\n{}", texts.get("authority-replaced-inside", &[("path", path)]));
+        } else {
+            println!("\n{}", texts.plain("authority-replaced"));
+        }
         if let Some(path) = &self.for_outside {
             println!("{WARN}!{WARN:#} {}", texts.get("authority-handed-out", &[("path", path.display().to_string())]));
         }
@@ -96,14 +139,9 @@ impl Replacement {
     }
 }
 
-/// Whether the root for clients outside has its key here, where it needs one to stay. Says so if not.
-pub fn has_key(state: &ClusterState, context: &Context, texts: &Texts) -> bool {
-    let lacks = runner::outside::lacks_key(&state.secrets, &context.directory);
-    if lacks {
-        let path = ("path", context.directory.display().to_string());
-        println!("{WARN}!{WARN:#} {}", texts.get("authority-outside-no-key", &[path]));
-    }
-    !lacks
+/// Where the root for clients outside would stay, if this key were there.
+pub fn warn_of_key(path: &Path, texts: &Texts) {
+    println!("{WARN}!{WARN:#} {}", texts.get("authority-outside-no-key", &[("path", path.display().to_string())]));
 }
 
 /// Such as a lost host that was switched on again: it would drop out of its group just when a member restarts.

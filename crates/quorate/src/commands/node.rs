@@ -7,7 +7,6 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use model::{Cluster, DatabaseMode, HostName, Role};
-use runner::keeps_out;
 use runner::maintenance::spare;
 use runner::remove::keeps_its_group;
 use ssh::Limits;
@@ -192,20 +191,8 @@ fn replace(
         let note = Note::new("node-successor-reached").with("host", name).with("address", through);
         eprintln!("{WARN}!{WARN:#} {}", texts.note(&note));
     }
-    // The old one goes only when the new one is there.
-    let new = Context::load(path, texts)?.with_file(after, text.clone(), false);
-    let (runtime, mut fleet) = new.connect(&going.file, Limits::default(), texts)?;
-    if fleet.absent.contains_key(&HostName::from(name)) {
-        return Err(Failure::note(
-            exit::FAILED,
-            Note::new("node-successor-silent").with("host", name).with("address", address),
-        ));
-    }
-    let findings = runtime.block_on(keeps_out(&new.cluster, &mut fleet, &HostName::from(name)));
-    if !findings.is_empty() {
-        return Err(runner::Error::NotReady(findings).into());
-    }
-    drop((fleet, runtime));
+    let new = context.clone().with_file(after, text.clone(), false);
+    leave::could_join(&new, &[name.into()], &going.file, texts)?;
     leave::by_name(context, &[host], text, (going, image), texts)
 }
 

@@ -9,7 +9,7 @@ use wire::Note;
 
 use crate::args::{FileArgs, RotateArgs, SecretAction, SecretArgs};
 use crate::commands::apply::{self, Aim};
-use crate::commands::authorities::{Replacement, warn_of_restarts};
+use crate::commands::authorities::Replacement;
 use crate::context::Context;
 use crate::exit;
 use crate::failure::Failure;
@@ -62,7 +62,7 @@ fn rotate(what: &RotateArgs, yes: bool, file: &FileArgs, texts: &Texts) -> Resul
         return Ok(ExitCode::SUCCESS);
     }
     let replacement = Replacement::of(file, what.keep_outside, texts)?;
-    warn_of_restarts(&replacement.cluster, replacement.outside_stays, texts);
+    replacement.warn(texts);
     replacement.carry_out(file, (yes, yes), texts)
 }
 

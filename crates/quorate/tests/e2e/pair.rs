@@ -404,6 +404,7 @@ fn hosts_leave_and_clients_outside_notice_nothing() {
     says(demo.run(&["node", "remove", "node5", "--lost", "--yes"]), 0, "notice nothing");
     assert!(served(&first));
     cut_off_in_its_first_step(&demo);
+    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, "notice nothing");
     assert!(served(&first));
     says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, "Give it to clients outside");
     let last = fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
@@ -421,7 +422,35 @@ fn cut_off_in_its_first_step(demo: &Demo) {
         let said = said.stdout + &said.stderr;
         assert!(said.contains("secret rotate --authorities") && !said.contains("`quorate apply"), "{said}");
     }
-    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, "notice nothing");
+}
+
+/// Neither a key that is locked away nor a replacement that was cut off leaves a host accepted in silence, or cuts a client off.
+#[test]
+fn a_host_of_the_pair_leaves_at_a_bad_time() {
+    let mut demo = deployed("e2e-pair-bad-time", EXAMPLE, 4, "");
+    let (key, away) = (demo.state().join("quorate/demo/root-ca.key"), demo.directory().join("away"));
+    let first = fs::read_to_string(key.with_extension("crt")).unwrap();
+    let _ = rustls::crypto::ring::default_provider().install_default();
+    let (service, at) = (components::bootstrap::service(&demo.cluster()).unwrap(), demo.address("node4"));
+    let accepted =
+        |by: &str| host::bootstrap::Client::new(&service, at.parse().unwrap(), by.as_bytes(), LIMIT).fetch().is_ok();
+    let trusted = |demo: &Demo| demo.sh("node3", "cat /etc/quorate/pki/ca.crt");
+    fs::rename(&key, &away).unwrap();
+    says(demo.run(&["secret", "rotate", "--authorities", "--keep-outside", "--yes"]), 2, "root-ca.key");
+    let successor = format!("node4={}", demo.address("node4"));
+    says(demo.run(&["node", "replace", "node1", &successor, "--yes"]), 0, "certificates of node1 still count");
+    says(demo.run(&["status"]), 3, "secret rotate --authorities");
+    assert!(accepted(&first));
+
+    fs::rename(&away, &key).unwrap();
+    cut_off_in_its_first_step(&demo);
+    let known = trusted(&demo);
+    demo.lab.kill("node2").unwrap();
+    let removed = demo.run(&["node", "remove", "node2", "--lost", "--yes"]).expect(0).stdout;
+    let (once, again) = removed.split_once("replaced once more").unwrap();
+    assert!(!once.contains("Give it to clients") && again.contains("Give it to clients"), "{removed}");
+    assert!(!accepted(&known) && accepted(&trusted(&demo)));
+    demo.nothing_to_do();
 }
 
 /// The pair has no room for a third, so its host leaves first: not for a successor that could not serve.

@@ -250,6 +250,23 @@ fn replaced_under_open_files(from_image: bool) {
             "host" => {
                 let successor = format!("node5={}15", demo.prefix());
                 let replace = ["node", "replace", "node2", &successor, "--yes", "--lost", "--keep-authorities"];
+                // No copy goes for a successor that could not serve.
+                let in_order = ["node", "replace", "node2", &successor, "--yes"];
+                for (spoil, mend, said) in [
+                    ("mkdir /grdata; touch /grdata/theirs", "rm -r /grdata", "/grdata has files"),
+                    ("mkdir -p /srv/glusterfs/brick/theirs", "rm -r /srv/glusterfs/brick", BRICK),
+                ] {
+                    demo.sh("node5", spoil);
+                    let refused = demo.run(&in_order).expect(1).stderr;
+                    assert!(refused.contains("node5") && refused.contains(said), "{refused}");
+                    let (old, new) =
+                        (format!("node2, address: {}12", demo.prefix()), successor.replace('=', ", address: "));
+                    demo.edit(&old, &new);
+                    assert!(demo.run(&["apply", "--yes", "--remove-hosts"]).expect(1).stderr.contains(said));
+                    demo.edit(&new, &old);
+                    demo.sh("node2", "systemctl is-active quorate-brick");
+                    demo.sh("node5", mend);
+                }
                 demo.sh("node2", "systemctl stop 'ssh.*'");
                 assert!(demo.run(&replace).expect(1).stderr.contains("still reaches its GlusterFS"));
                 demo.lab.kill("node2").unwrap();
@@ -344,6 +361,11 @@ fn bare_hosts_mount_it_in_their_own_namespace() {
     let now = mounts(&demo);
     assert_eq!(now.replacen("/mnt/data/shared\n", "", 1), before, "nothing else has come to the host");
     assert_eq!(demo.sh("node4", "findmnt -no PROPAGATION /mnt/data/shared").trim(), "shared");
+
+    let export = "    export: { vip: 10.88.0.106 }\n    mounts:".replace("10.88.0.", &demo.prefix());
+    demo.edit("    mounts:", &export);
+    demo.refuses("nfs-ganesha-gluster, which no image");
+    demo.edit(&export, "    mounts:");
 
     demo.lab.kill("node1").unwrap();
     demo.sh("node4", "echo kept | dd of=/var/data/shared/note conv=fsync");

@@ -19,6 +19,7 @@ note-bootstrap-yields = this host leaves the bootstrap name to the other one
 note-bootstrap-unresolved = { $name } does not resolve here, so this host gets no images or packages. Point it at the primary bootstrap host in your DNS
 note-bootstrap-unasked = { $name } does not resolve here, so this host gets no images or packages. Delegate it to the bootstrap hosts in your DNS, or begin /etc/resolv.conf with a `nameserver` line for each of { $resolvers }, and add `options timeout:1`
 note-bootstrap-one-resolver = /etc/resolv.conf names one bootstrap host and not { $missing }: without the first, this host finds neither. Add `nameserver { $missing }` behind it
+note-plan-bootstrap-resolvers = The pair's name will be answered for by { $now } instead of { $was }. Change your delegation or every /etc/resolv.conf to that: Quorate writes neither
 note-bootstrap-nameless = The resolvers of { $hosts } know no name for { $address }. Pulls work without one, but DCE's guide asks for it: add reverse records (PTR) for both bootstrap hosts to your DNS
 note-bootstrap-only-resolver = /etc/resolv.conf names { $resolver } alone: without it, this host finds neither bootstrap host. Add a second `nameserver`
 note-bootstrap-nowhere = no host gets anything by the bootstrap name

@@ -19,6 +19,7 @@ note-bootstrap-yields = 这台主机把火种节点的名称让给另一台
 note-bootstrap-unresolved = { $name } 在这里无法解析，这台主机取不到镜像和软件包。请在你的 DNS 中把它指向主火种节点
 note-bootstrap-unasked = { $name } 在这里无法解析，这台主机取不到镜像和软件包。请在你的 DNS 中把它委派给火种节点，或在 /etc/resolv.conf 开头为 { $resolvers } 各写一行 `nameserver`，并加上 `options timeout:1`
 note-bootstrap-one-resolver = /etc/resolv.conf 只写了一台火种节点，没有 { $missing }：那一台丢失后，这台主机哪台也找不到。请在其后加上 `nameserver { $missing }`
+note-plan-bootstrap-resolvers = 火种节点的名称将由 { $now } 解析，而不再是 { $was }。请相应修改你的委派或每个 /etc/resolv.conf：Quorate 不会写入它们
 note-bootstrap-nameless = { $hosts } 的 DNS 服务器无法反向解析 { $address }。这不影响拉取，但 DCE 的文档有此要求：请在你的 DNS 中为两台火种节点添加反向记录（PTR）
 note-bootstrap-only-resolver = /etc/resolv.conf 只写了 { $resolver }：它丢失后，这台主机哪台火种节点也找不到。请再加一个 `nameserver`
 note-bootstrap-nowhere = 没有任何主机能通过火种节点的名称取到内容

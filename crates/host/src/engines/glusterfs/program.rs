@@ -3,13 +3,12 @@
 use std::convert::Infallible;
 use std::path::Path;
 
-use wire::Note;
 use wire::storage::{BRICK_DIR, CLIENT_PROGRAM, INSIDE, PACKAGE};
 
 use crate::chroot::{self, Needs};
 use crate::error::Error;
-use crate::image;
 use crate::storage::told;
+use crate::{command, image};
 
 const BRICK_PROGRAM: &str = "/usr/sbin/glusterfsd";
 
@@ -24,9 +23,10 @@ pub(super) fn words(paths: &[&'static str]) -> Vec<&'static str> {
 /// Becomes one of the image.
 ///
 /// # Errors
-/// When this host has no GlusterFS from an image, or cannot enter that.
+/// When it cannot be started.
 pub fn inside(program: &str, arguments: &[String]) -> Result<Infallible, Error> {
-    let image = image::of(PACKAGE).ok_or_else(|| Error::Noted(Note::new("engines-not-here")))?;
+    // On the way back to packages, the mount's unit is the last to learn of them.
+    let Some(image) = image::of(PACKAGE) else { return command::exec(program, arguments) };
     let brick = (program == BRICK_PROGRAM).then(|| told(BRICK_DIR)).transpose()?;
     let point = arguments.last().map(Path::new).filter(|last| program == CLIENT_PROGRAM && last.is_absolute());
     let needs = brick.as_ref().map(|brick| Needs::Directory(&brick.directory)).or(point.map(Needs::MountPoint));

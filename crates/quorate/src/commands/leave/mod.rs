@@ -134,7 +134,30 @@ fn of_dropped(saved: Context, run: ApplyArgs, texts: &Texts) -> Result<Option<Le
     let wish = Wish { saved, text, after, lost: false, delete_data: false, keep_authorities, run };
     let running = wish.connect(wish.saved.clone(), texts)?;
     let hosts: Vec<_> = dropped(&running.context.cluster, &wish.after).iter().map(|host| host.name.clone()).collect();
-    if hosts.is_empty() { Ok(None) } else { Leaving::of(wish, running, hosts).map(Some) }
+    if hosts.is_empty() {
+        return Ok(None);
+    }
+    let new: Vec<_> = added(&running.context.cluster, &wish.after).iter().map(|host| host.name.clone()).collect();
+    if !new.is_empty() {
+        let mut next = wish.saved.clone();
+        engines::wanted(wish.run.engines.as_deref(), &wish.run.file.file, &mut next.cluster, texts)?;
+        could_join(&next, &new, &wish.run.file, texts)?;
+    }
+    Leaving::of(wish, running, hosts).map(Some)
+}
+
+/// Nobody leaves for these hosts of the next file unless they are there, and nothing about them keeps them out.
+pub fn could_join(next: &Context, hosts: &[HostName], file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
+    let (runtime, mut fleet) = next.connect(file, Limits::default(), texts)?;
+    let silent = hosts.iter().filter(|host| fleet.absent.contains_key(*host)).find_map(|host| next.cluster.host(host));
+    if let Some(host) = silent {
+        let note = Note::new("node-successor-silent").with("host", &host.name).with("address", host.address);
+        return Err(Failure::note(exit::FAILED, note));
+    }
+    match runtime.block_on(runner::keeps_out(&next.cluster, &mut fleet, hosts)) {
+        none if none.is_empty() => Ok(()),
+        findings => Err(runner::Error::NotReady(findings).into()),
+    }
 }
 
 impl Wish {
@@ -288,7 +311,10 @@ fn tell_the_others(wish: &Wish, names: &str, texts: &Texts) -> Result<Report, Fa
         Ok(Some(report)) => Ok(report),
         Ok(None) => Err(untold(exit::INTERRUPTED)),
         Err(Failure { code, message: Message::Note(note) }) if note.code == "apply-declined" => Err(untold(code)),
-        Err(other) => Err(other),
+        Err(other) => {
+            other.print(texts);
+            Err(untold(other.code))
+        }
     }
 }
 
@@ -300,9 +326,8 @@ fn shut_out(
     texts: &Texts,
 ) -> Result<ExitCode, Failure> {
     if wish.keep_authorities {
-        if !wish.lost {
-            println!("{}", texts.get("node-keys-deleted", &[("hosts", names)]));
-        }
+        let keys = if wish.lost { "node-keys-kept" } else { "node-keys-deleted" };
+        println!("{}", texts.get(keys, &[("hosts", names)]));
         return Ok(apply::ended(report));
     }
     if !report.complete() || report.stopped {
@@ -317,6 +342,13 @@ fn shut_out(
         );
         return Ok(apply::ended(report));
     }
+    let replacement = Replacement::of(&wish.run.file, false, texts)?;
+    // So can this, which would cut clients off that nobody is there to tell.
+    if let Some(path) = replacement.lacks_key.as_ref().filter(|_| unattended && !wish.lost) {
+        let note = Note::new("authority-waits-for-key").with("hosts", names).with("path", path.display());
+        println!("{WARN}!{WARN:#} {}", texts.note(&note));
+        return Ok(apply::ended(report));
+    }
     println!("\n{}", texts.get("node-now-authorities", &[("hosts", names)]));
-    Replacement::of(&wish.run.file, false, texts)?.carry_out(&wish.run.file, (true, unattended), texts)
+    replacement.carry_out(&wish.run.file, (true, unattended), texts)
 }

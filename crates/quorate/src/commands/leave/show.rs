@@ -47,7 +47,8 @@ impl Leaving {
                 println!("{WARN}!{WARN:#} {}", texts.note(&note));
             }
         }
-        if let Some(note) = planner::backups_move(both.unwrap_or(before), &wish.after) {
+        let resolvers = components::bootstrap::name_servers_change(before, &wish.after);
+        for note in planner::backups_move(both.unwrap_or(before), &wish.after).into_iter().chain(resolvers) {
             println!("{WARN}!{WARN:#} {}", texts.note(&note));
         }
         if !wish.keep_authorities {
@@ -63,8 +64,9 @@ impl Leaving {
         println!("{}", texts.plain("node-then-authorities"));
         let stays = state.cloned().is_some_and(|mut state| {
             outside::shut_out(&mut state, before, hosts, wish.lost);
-            outside::stays_in_what_is_due(&state) == Some(true)
-                && authorities::has_key(&state, &self.running.context, texts)
+            let lacks_key = outside::lacks_key(&state.secrets, &self.running.context.directory);
+            lacks_key.iter().for_each(|path| authorities::warn_of_key(path, texts));
+            outside::stays_in_what_is_due(&state) == Some(true) && lacks_key.is_none()
         });
         authorities::warn_of_restarts(&wish.after, stays, texts);
         let had_keys: Vec<_> = outside::trusted_with_keys(before, hosts).into_iter().map(HostName::as_str).collect();
