@@ -13,6 +13,7 @@ use wire::{Fact, FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch
 use crate::agent::{self, config};
 use crate::component::{At, Component, Watch, Words};
 use crate::files::plain_file;
+use crate::installed::Package;
 use crate::render::render;
 use crate::{etcd, storage};
 
@@ -49,6 +50,8 @@ pub(crate) fn site(At { cluster, host, .. }: At<'_>) -> String {
     })
 }
 
+const PACKAGE: Package = Package::plain("nftables");
+
 fn nft() -> FactQuery {
     FactQuery::Exists("/usr/sbin/nft".into())
 }
@@ -78,13 +81,17 @@ impl Component for Fence {
         let unit = render(include_str!("fence.service.j2"), context! { program => wire::PROGRAM, brick => BRICK_UNIT });
         // It starts anew for a reload, and the kernel keeps its rules meanwhile.
         let reload = vec![Touch { unit: FENCE_UNIT.to_owned(), effect: UnitEffect::Reload }];
-        let package = (at.fact(&nft()) != Some(&Fact::Exists(true))).then(|| Resource::package("nftables"));
+        let package = (at.fact(&nft()) != Some(&Fact::Exists(true))).then(|| Resource::package(PACKAGE.name));
         let own = [
             plain_file(FENCE, site(at), vec![]),
             plain_file(&format!("/etc/systemd/system/{FENCE_UNIT}"), unit, reload),
             Resource::Unit { name: FENCE_UNIT.to_owned(), enabled: true, active: true },
         ];
         package.into_iter().chain(own).collect()
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        vec![PACKAGE]
     }
 
     fn after(&self) -> &'static [&'static str] {

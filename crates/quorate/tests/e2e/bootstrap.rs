@@ -336,7 +336,9 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
     );
 
     assert!(!demo.run(&["bootstrap", "status"]).expect(0).stdout.contains("know no name"));
-    says(demo.run(&["node", "remove", "node1"]), 2, &format!("by {standby} instead of {primary}, {standby}"));
+    demo.edit("12, roles: [control, bootstrap]", "12, roles: [control]");
+    assert!(demo.run(&["plan"]).stdout.contains(&format!("by {primary} instead of {primary}, {standby}")));
+    demo.edit("12, roles: [control]", "12, roles: [control, bootstrap]");
     resolvers(&demo, "node3", &[&primary]);
     says(demo.run(&["bootstrap", "status"]), 3, &format!("Add `nameserver {standby}`"));
     resolvers(&demo, "node3", &[&primary, &standby]);

@@ -427,7 +427,7 @@ fn cut_off_in_its_first_step(demo: &Demo) {
 /// Neither a key that is locked away nor a replacement that was cut off leaves a host accepted in silence, or cuts a client off.
 #[test]
 fn a_host_of_the_pair_leaves_at_a_bad_time() {
-    let mut demo = deployed("e2e-pair-bad-time", EXAMPLE, 4, "");
+    let mut demo = deployed("e2e-pair-bad-time", EXAMPLE, 5, "");
     let (key, away) = (demo.state().join("quorate/demo/root-ca.key"), demo.directory().join("away"));
     let first = fs::read_to_string(key.with_extension("crt")).unwrap();
     let _ = rustls::crypto::ring::default_provider().install_default();
@@ -446,7 +446,8 @@ fn a_host_of_the_pair_leaves_at_a_bad_time() {
     cut_off_in_its_first_step(&demo);
     let known = trusted(&demo);
     demo.lab.kill("node2").unwrap();
-    let removed = demo.run(&["node", "remove", "node2", "--lost", "--yes"]).expect(0).stdout;
+    let successor = format!("node5={}", demo.address("node5"));
+    let removed = demo.run(&["node", "replace", "node2", &successor, "--lost", "--yes"]).expect(0).stdout;
     let (once, again) = removed.split_once("replaced once more").unwrap();
     assert!(!once.contains("Give it to clients") && again.contains("Give it to clients"), "{removed}");
     assert!(!accepted(&known) && accepted(&trusted(&demo)));

@@ -366,6 +366,11 @@ fn bare_hosts_mount_it_in_their_own_namespace() {
     demo.edit("    mounts:", &export);
     demo.refuses("nfs-ganesha-gluster, which no image");
     demo.edit(&export, "    mounts:");
+    // The bricks' fence comes from the image too.
+    demo.append(
+        "  services: [{ name: one, hosts: [node3, node4], run: { command: [/bin/sleep, infinity], once: true } }]\n",
+    );
+    demo.apply().expect(0);
 
     demo.lab.kill("node1").unwrap();
     demo.sh("node4", "echo kept | dd of=/var/data/shared/note conv=fsync");
