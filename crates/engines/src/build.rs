@@ -18,6 +18,8 @@ use crate::{Carried, Error, Key, open};
 const PRUNE: &str = include_str!("prune.sh");
 /// Beyond this it gets slower and hardly smaller.
 const LEVEL: i32 = 12;
+/// MariaDB's programs have much in common, and lie far apart. A host needs two to this power in bytes of memory to unpack it.
+const WINDOW_LOG: u32 = 26;
 
 /// What an image is made of, and who signs it.
 pub struct Recipe<'a> {
@@ -107,6 +109,7 @@ fn pack(beside: &Path, tree: &Path, image: &Image, key: &Key) -> Result<std::pat
         .spawn()
         .map_err(failed())?;
     let mut packed = zstd::Encoder::new(file, LEVEL).map_err(failed())?;
+    packed.long_distance_matching(true).and_then(|()| packed.window_log(WINDOW_LOG)).map_err(failed())?;
     if let Some(mut archive) = tar.stdout.take() {
         io::copy(&mut archive, &mut packed).map_err(failed())?;
     }

@@ -24,7 +24,7 @@ fn image_of(release: &str) -> PathBuf {
         .unwrap();
         assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
     });
-    assert!(std::fs::metadata(&path).unwrap().len() < 100 << 20, "an image is carried by hand");
+    assert!(std::fs::metadata(&path).unwrap().len() < 100_000_000, "an image is carried by hand");
     path
 }
 
