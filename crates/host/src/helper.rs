@@ -14,6 +14,7 @@ use std::sync::{Arc, Mutex, PoisonError, mpsc};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use nix::fcntl::{FcntlArg, fcntl};
 use wire::message::Hold;
 use wire::replication::{Ask, Told};
 use wire::snapshot::{Of, SnapshotReply, SnapshotRequest};
@@ -39,6 +40,9 @@ pub fn serve() -> ExitCode {
     let store = Store::new(STATE_DIR);
     let output = Arc::new(Mutex::new(io::stdout()));
     let mut input = io::stdin().lock();
+    frame::reuse_memory();
+    // So that sshd and this process need not take turns sixteen times for a piece of a blob. It need not be a pipe.
+    let _ = fcntl(&input, FcntlArg::F_SETPIPE_SZ(1 << 20));
     let mut running = Vec::new();
     let connection = Arc::new(Connection::default());
     let code = loop {

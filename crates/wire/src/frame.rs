@@ -53,6 +53,12 @@ pub fn decode_request(bytes: &[u8]) -> Result<Envelope<Request>, FrameError> {
     Ok(request)
 }
 
+/// For a process that is to pass many large frames. The C library returns each one's memory to the kernel, and the next has to
+/// fault it in again, until a still larger block has been freed once (mallopt(3), `M_MMAP_THRESHOLD`).
+pub fn reuse_memory() {
+    drop(std::hint::black_box(Vec::<u8>::with_capacity(24 << 20)));
+}
+
 /// The length that a frame's first four bytes announce.
 pub fn announced(prefix: [u8; 4]) -> Result<usize, FrameError> {
     let length = u32::from_be_bytes(prefix) as usize;

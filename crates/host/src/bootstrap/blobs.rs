@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, Permissions};
-use std::io::{self, Read, Seek};
+use std::io::{self, BufRead, Read, Seek, Write};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -29,6 +29,19 @@ pub(super) fn make(directory: &Path) -> io::Result<()> {
     let missing: Vec<_> = directory.ancestors().take_while(|path| !path.is_dir()).collect();
     fs::create_dir_all(directory)?;
     missing.into_iter().try_for_each(|path| fs::set_permissions(path, Permissions::from_mode(0o755)))
+}
+
+/// In pieces as they come: `io::copy` would make 128 writes of each megabyte.
+fn append(from: &mut impl BufRead, to: &mut File) -> io::Result<u64> {
+    let mut written = 0;
+    loop {
+        let length = from.fill_buf().and_then(|piece| to.write_all(piece).map(|()| piece.len()))?;
+        if length == 0 {
+            return Ok(written);
+        }
+        from.consume(length);
+        written += length as u64;
+    }
 }
 
 pub(super) fn entries(directory: &Path) -> impl Iterator<Item = PathBuf> + use<> {
@@ -133,7 +146,7 @@ impl Depot {
         digest: &Digest,
         size: u64,
         at: u64,
-        from: &mut dyn Read,
+        from: &mut dyn BufRead,
     ) -> Result<(u64, bool), Error> {
         let path = self.incoming().join(digest.hex());
         let failed = || Error::file("cannot write", &path);
@@ -147,7 +160,7 @@ impl Depot {
         }
         let mut here = file.metadata().map_err(failed())?.len();
         if here == at {
-            here += io::copy(&mut from.take(size.saturating_sub(at)), &mut file).map_err(failed())?;
+            here += append(&mut from.take(size.saturating_sub(at)), &mut file).map_err(failed())?;
         }
         if here < size {
             return Ok((here, false));

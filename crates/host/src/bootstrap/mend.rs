@@ -1,6 +1,7 @@
 //! Getting from the other host what this one lacks: blobs that were damaged, or a whole generation that it has missed.
 
 use std::collections::BTreeMap;
+use std::io::BufReader;
 use std::time::Duration;
 
 use wire::Note;
@@ -49,8 +50,8 @@ pub(super) fn uploads(depot: &Depot, settings: &Settings) -> Result<(), Error> {
 fn one(depot: &Depot, peer: &Client, digest: &Digest, size: u64, mut at: u64) -> Result<(), Error> {
     loop {
         let (here, whole) = if at < size {
-            let mut piece = peer.blob(digest, (at, size.min(at + PIECE) - 1)).map_err(Error::Noted)?;
-            depot.receive(digest, size, at, &mut piece)?
+            let piece = peer.blob(digest, (at, size.min(at + PIECE) - 1)).map_err(Error::Noted)?;
+            depot.receive(digest, size, at, &mut BufReader::with_capacity(1 << 20, piece))?
         } else {
             depot.receive(digest, size, at, &mut std::io::empty())?
         };

@@ -150,6 +150,7 @@ pub async fn carry_out(
     tell: &dyn Fn(Step<'_>),
 ) -> Result<Survey, Error> {
     let Prepared { generation, links, .. } = push;
+    wire::frame::reuse_memory();
     let mut blobs = push.catalogue.sizes.clone();
     blobs.insert(generation.content.catalogue.clone(), generation.content.catalogue_size);
     let lacking = try_join_all(links.iter().map(|link| lacks(link, &blobs))).await?;
