@@ -22,6 +22,8 @@ const NEXT_LOOK: Duration = Duration::from_millis(300);
 const LOOKS: usize = 3;
 /// So long. Whatever takes longer may be a host that is too busy for its probes, which more of them would keep so.
 const EAGER: Duration = Duration::from_secs(5);
+/// So long a host may be too busy with what the run has started.
+const BUSY: Duration = Duration::from_secs(15);
 
 /// What is waited for before a run ends.
 pub struct Settle {
@@ -95,6 +97,9 @@ pub async fn settle(options: &ApplyOptions, fleet: &mut Fleet, token: u64, wante
         });
         let works =
             seen.settled(&options.cluster) || seen.settled_without(&options.cluster, &fleet.absent) || part_works;
+        // A probe that the run itself has kept from answering says nothing, also of what is not waited for.
+        let late = seen.components.iter().flat_map(|c| &c.notes).any(|(_, note)| note.code == "probe-hangs");
+        let works = works && !(late && begun.elapsed() < BUSY);
         // A new replica follows for a moment before it turns out to need a copy: no step waits for that.
         let heals =
             healing(&seen).filter(|(_, left)| !unchanged && healed.replace(left.clone()).as_ref() != Some(left));
