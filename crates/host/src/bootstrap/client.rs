@@ -32,7 +32,7 @@ pub struct Client {
 }
 
 /// What a host says of itself.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Seen {
     pub standing: Standing,
     pub generation: Option<Generation>,

@@ -27,6 +27,8 @@ use crate::probes::{LIMIT, holds, http};
 const ROUND: Duration = Duration::from_millis(400);
 /// So long the other host may fail before the name leaves it.
 const PATIENCE: Duration = Duration::from_millis(1500);
+/// So long it is believed that the other host serves, while it answers and says the same. It tries that itself all the time.
+const BELIEVED: Duration = Duration::from_secs(3);
 /// So long a host that has just booted waits for somebody to tell it the newest generation.
 const AFTER_BOOT: Duration = Duration::from_secs(30);
 /// So long a damaged host keeps the name while it fetches from the other one.
@@ -57,6 +59,8 @@ struct Board {
 struct Since {
     begun: Instant,
     peer_served: Option<Instant>,
+    /// Things were fetched from the other host, which said this.
+    fetched: Option<(Instant, Seen)>,
     /// This host has been damaged, and the other one whole.
     worse: Option<Instant>,
 }
@@ -77,7 +81,8 @@ pub fn keep(take_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
     let helpers = [Keeper::scrub, Keeper::mend, Keeper::point].map(|work| thread::spawn(move || work(keeper)));
     let uploads = thread::spawn(move || take_uploads().unwrap_or_else(|error| tracing::error!(%error, "no uploads")));
     let program = || fs::metadata(PROGRAM).ok().map(|file| file.ino());
-    let (started_as, mut since) = (program(), Since { begun: Instant::now(), peer_served: None, worse: None });
+    let (started_as, mut since) =
+        (program(), Since { begun: Instant::now(), peer_served: None, fetched: None, worse: None });
     while program() == started_as && !helpers.iter().chain([&uploads]).any(thread::JoinHandle::is_finished) {
         keeper.round(&settings()?, &mut since)?;
         sleep(ROUND);
@@ -92,11 +97,15 @@ fn witness(address: IpAddr) -> Option<u64> {
 }
 
 /// What a host says, and whether it serves.
-fn ask(settings: &Settings, address: IpAddr) -> Option<(Seen, bool)> {
+fn ask(settings: &Settings, address: IpAddr, fetched: &mut Option<(Instant, Seen)>) -> Option<(Seen, bool)> {
     let client = Client::here(&settings.service, address, LIMIT);
+    let last = fetched.take();
     let seen = client.look().ok()?;
-    let serves = client.serves(&seen).is_ok();
-    Some((seen, serves))
+    *fetched = last.filter(|(when, then)| when.elapsed() < BELIEVED && *then == seen);
+    if fetched.is_none() && client.serves(&seen).is_ok() {
+        *fetched = Some((Instant::now(), seen.clone()));
+    }
+    Some((seen, fetched.is_some()))
 }
 
 /// Whether not even its kernel answers, which it does on a busy host and during a restart. Clients add a TTL to every wait here.
@@ -116,7 +125,7 @@ impl Keeper {
             let gone = by_dns.map(|peer| scope.spawn(|| is_gone(SocketAddr::new(peer.address, settings.service.port))));
             let witnesses = settings.witnesses.iter().filter(|_| in_doubt);
             let asked: Vec<_> = witnesses.map(|address| scope.spawn(|| witness(*address))).collect();
-            let peer = settings.peer.as_ref().and_then(|peer| ask(settings, peer.address));
+            let peer = settings.peer.as_ref().and_then(|peer| ask(settings, peer.address, &mut since.fetched));
             let told = asked.into_iter().filter_map(|asked| asked.join().ok()?).max();
             (peer, told, gone.is_some_and(|gone| gone.join().unwrap_or(false)))
         });
