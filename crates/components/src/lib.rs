@@ -66,6 +66,7 @@ pub use names::HOSTS_FILE;
 pub use outside::export::{Balancer, export};
 pub use platform::handover::{Handover, Site, prepare as handover, queries as handover_queries};
 pub use platform::listeners::listener;
+pub use platform::wants_etcd_secret;
 pub use platform::{inspection, installers_login};
 pub use reach::{Published, gateways_of, published, used_by_hosts};
 pub use replication::replicas::Replicas;

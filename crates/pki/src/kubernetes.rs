@@ -93,7 +93,13 @@ pub fn issue_member(
     now: OffsetDateTime,
 ) -> Result<Issued, Error> {
     let issued = issue(by, Holder { subjects, ..Holder::client(name::cut(common_name), None) }, key, now)?;
-    Ok(Issued { chain: issued.chain + &by.certificate, ..issued })
+    Ok(Issued { chain: issued.chain + crate::first(&by.certificate), ..issued })
+}
+
+/// Of the authorities in a text, the one with this key.
+pub fn with_key(authorities: &str, key: &Secret) -> Option<Intermediate> {
+    let certificate = crate::each(authorities).find(|one| crate::fits(one, key))?;
+    Some(Intermediate { certificate: certificate.to_owned(), key: key.clone() })
 }
 
 /// Until when the first certificate in a text is valid, if this authority has signed it. Keys may stand beside it.

@@ -128,6 +128,9 @@ impl Step {
         if self.rolls_back() && self.disturbs {
             return true;
         }
+        if self.resources.iter().any(Resource::is_authority_of_kubernetes) {
+            return true;
+        }
         // What a group tells of other components is known only when it works.
         self.stage == Stage::Run
             && !self.resources.is_empty()

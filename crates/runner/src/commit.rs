@@ -7,14 +7,16 @@ use model::{Cluster, HostName};
 use planner::leave::not_ended;
 use planner::preflight::{applied, distrusted, lacking, outdated, upgrade};
 use time::OffsetDateTime;
+use wire::kubernetes::REPLACEABLE;
 use wire::{ClusterState, Facts, Note};
 
 use crate::apply::{ApplyOptions, tell};
 use crate::engines::Source;
 use crate::fleet::Fleet;
 use crate::journal::write_private;
+use crate::kubernetes::replace;
 use crate::moving::names_at_former;
-use crate::renew::{Renew, owed, prolong, renew};
+use crate::renew::{Phase, Renew, owed, prolong, renew};
 use crate::state::{Memory, Relation, relate};
 use crate::{Error, keyring, observe, outside, secrets};
 
@@ -92,6 +94,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         let lost: Vec<_> = lost.filter(|name| !state.lost.contains(name)).collect();
         if !lost.is_empty() {
             outside::decide(&mut state.secrets, false);
+            replace::expose(&mut state.secrets, &REPLACEABLE);
         }
         state.lost.extend(lost);
     }
@@ -124,6 +127,10 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);
         let at_hand = |certificate: &str| keyring::root(&options.directory, certificate);
         notes.extend(prolong(&options.cluster.name, &mut state.secrets, at_hand, now));
+        if options.renew.is_of_authorities() && Phase::of(&state.secrets) == Phase::Settled {
+            let due = replace::due(&state);
+            replace::expose(&mut state.secrets, &due);
+        }
         root = renew(&options.cluster, &mut state.secrets, &options.renew, at_hand, now)?;
         // Only a root that was made after their loss is unknown to them.
         if root.is_some() {

@@ -12,6 +12,7 @@ use time::OffsetDateTime;
 use wire::state::{Authority, ClusterSecrets, Outside};
 use wire::{ClusterState, Facts, Resource};
 
+use crate::kubernetes::replace;
 use crate::renew::Phase;
 use crate::state::keepers;
 use crate::{Error, keyring};
@@ -124,6 +125,7 @@ pub fn shut_out(state: &mut ClusterState, before: &Cluster, hosts: &[HostName], 
     if let Some(outside) = &mut state.secrets.outside {
         outside.exposed |= had_keys;
     }
+    replace::expose(&mut state.secrets, replace::known_to(before, hosts));
     state.lost.retain(|name| !hosts.iter().any(|host| host.as_str() == name));
     state.lost.extend(hosts.iter().map(HostName::to_string));
 }

@@ -12,7 +12,7 @@ use time::OffsetDateTime;
 use wire::state::{Authority, ClusterSecrets, Outside};
 use wire::{ClusterState, Note};
 
-use crate::{Error, outside};
+use crate::{Error, kubernetes, outside};
 
 /// What a run is to make anew.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -117,6 +117,7 @@ pub fn renew(
             if let Some(outside) = &mut secrets.outside {
                 outside::advance(&cluster.name, outside, phase, root, now)?;
             }
+            kubernetes::replace::advance(&cluster.name, secrets, phase, now)?;
             advance(&cluster.name, secrets, now)
         }
     }

@@ -45,15 +45,30 @@ pub const ETCD_QUOTA: &str = "etcdQuota";
 pub const ETCD_TIGHT: u64 = 80;
 
 /// The stems of the authorities' files in [`PKI`]. Certificate and key are secrets of the cluster ([`secret`]).
-pub const AUTHORITIES: [&str; 3] = [CA, FRONT_PROXY_CA, ETCD_CA];
+pub const AUTHORITIES: [&str; 4] = [CA, CLIENT_CA, FRONT_PROXY_CA, ETCD_CA];
+/// Those that are replaced with the cluster's. Meanwhile a file has two certificates; new ones come from the first.
+pub const REPLACEABLE: [&str; 3] = [CLIENT_CA, FRONT_PROXY_CA, ETCD_CA];
+/// Of the API servers. Pods read it once, so no other one can take its place.
 pub const CA: &str = "ca";
+/// Of their clients, and of the kubelets'. Until it is first replaced it is a copy of [`CA`].
+pub const CLIENT_CA: &str = "client-ca";
 pub const FRONT_PROXY_CA: &str = "front-proxy-ca";
 pub const ETCD_CA: &str = "etcd-ca";
 /// The key that signs the tokens of service accounts, and its public half.
 pub const SIGNING: [&str; 2] = ["sa.key", "sa.pub"];
 /// Those files in [`PKI`] that the contents of its etcd rest on: tokens are signed by them, and pods are told to trust them.
-pub const WITH_SNAPSHOTS: [&str; 6] =
-    ["ca.crt", "ca.key", "front-proxy-ca.crt", "front-proxy-ca.key", SIGNING[0], SIGNING[1]];
+pub const WITH_SNAPSHOTS: [&str; 8] = [
+    "ca.crt",
+    "ca.key",
+    "client-ca.crt",
+    "client-ca.key",
+    "front-proxy-ca.crt",
+    "front-proxy-ca.key",
+    SIGNING[0],
+    SIGNING[1],
+];
+/// In [`PKI`]: what signs the kubelets' requests, with its key. The controller manager takes no file with two authorities.
+pub const CLIENT_SIGNER: &str = "client-signer.pem";
 /// Namespace and name of the Secret with which Rainbond reaches Kubernetes' etcd (R517-10).
 pub const ETCD_SECRET: [&str; 2] = ["rbd-system", "rbd-etcd-secret"];
 /// The group of those who got a kubeconfig from Quorate. Unlike `system:masters`, its rights can be taken away.
@@ -62,6 +77,11 @@ pub const ADMINS: &str = "quorate:admins";
 /// The name among the cluster's secrets of a file in [`PKI`].
 pub fn secret(file: &str) -> String {
     format!("kubernetes/{file}")
+}
+
+/// A file in [`PKI`], wherever `read` has it from. Earlier versions had one authority for servers and clients.
+pub fn pki_file<T>(name: &str, read: impl Fn(&str) -> Option<T>) -> Option<T> {
+    read(name).or_else(|| read(&format!("{CA}{}", name.strip_prefix(CLIENT_CA)?)))
 }
 
 /// Of a version such as `v1.30.3`.
@@ -198,6 +218,8 @@ pub enum Work {
     Addons { addons: Addons, nodes: BTreeMap<String, Roles>, ready: bool },
     /// Through a master: the Secret [`ETCD_SECRET`] gets a certificate for Kubernetes' etcd.
     EtcdSecret,
+    /// Through a master: the servers in pods are told of no authority that the masters do not accept.
+    ForgetAuthorities,
     /// The kubelet gives up its certificate, whose authority is about to be replaced.
     Unenrol { node: String },
     /// The kubelet and Kubernetes' own pods end, until the next run: what they have seen of its etcd will be untrue.
@@ -216,6 +238,7 @@ impl Work {
             Self::Kubelet { version, .. } => format!("kubelet:{version}"),
             Self::Addons { .. } => "kubernetesAddons:kube-system".to_owned(),
             Self::EtcdSecret => format!("kubernetesSecret:{}", ETCD_SECRET.join("/")),
+            Self::ForgetAuthorities => "kubernetesFormerAuthorities:kube-system".to_owned(),
             Self::Unenrol { node } => format!("kubeletCertificateEnd:{node}"),
             Self::Halt { node } => format!("kubernetesHalt:{node}"),
             Self::Leave { node } => format!("kubernetesLeave:{node}"),
@@ -256,6 +279,9 @@ pub struct ClusterFacts {
     /// [`ETCD_SECRET`] is good, or the operator's own.
     #[serde(default)]
     pub etcd_secret: bool,
+    /// Servers in pods are still told to accept an authority that has gone.
+    #[serde(default)]
+    pub former_authorities: bool,
     /// By version, the nodes whose kubelet has it.
     pub kubelets: BTreeMap<String, BTreeSet<String>>,
 }

@@ -452,6 +452,11 @@ impl Resource {
         matches!(self, Self::EtcdMember { .. })
     }
 
+    /// Whether a host tells only after it is written what must take it up.
+    pub fn is_authority_of_kubernetes(&self) -> bool {
+        matches!(self, Self::SecretFile { path, .. } if path.starts_with(crate::kubernetes::PKI))
+    }
+
     /// Whether it acts once and leaves no state to compare: such resources stand in steps, never in what a host must
     /// look like.
     pub fn is_act(&self) -> bool {

@@ -51,6 +51,7 @@ impl Resource {
                 | Work::EtcdSecret
                 | Work::Unenrol { node: _ }
                 | Work::Halt { node: _ }
+                | Work::ForgetAuthorities
                 | Work::Leave { node: _ } => false,
             },
             Self::GaleraSeed { seed, member: _, members: _ } => seed.is_some(),

@@ -1,6 +1,6 @@
 //! What a cluster remembers of itself, kept on its control hosts, and the journal of what was done.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use secret::Secret;
 use serde::{Deserialize, Serialize};
@@ -49,6 +49,9 @@ pub struct ClusterSecrets {
     /// Since a host has left a cluster whose servers are trusted outside.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outside: Option<Outside>,
+    /// Those of [Kubernetes' authorities](crate::kubernetes::REPLACEABLE) that the next replacement is to take in.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub exposed: BTreeSet<String>,
     /// Account name → password.
     pub passwords: BTreeMap<String, Secret>,
     /// Where the file asks for backups.

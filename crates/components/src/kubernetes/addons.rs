@@ -47,7 +47,12 @@ impl Component for Addons {
         };
         let (done, ready) = (has.cluster.as_ref().is_some_and(is_so), wanted.plugin != NetworkPlugin::None);
         let secret = platform::wants_etcd_secret(cluster) && !has.cluster.as_ref().is_some_and(|has| has.etcd_secret);
-        let work = [(!done).then_some(Work::Addons { addons, nodes, ready }), secret.then_some(Work::EtcdSecret)];
+        let former = has.cluster.as_ref().is_some_and(|has| has.former_authorities);
+        let work = [
+            (!done).then_some(Work::Addons { addons, nodes, ready }),
+            secret.then_some(Work::EtcdSecret),
+            former.then_some(Work::ForgetAuthorities),
+        ];
         membership.then.insert(through.name.clone(), work.into_iter().flatten().map(act).collect());
         membership
     }

@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host, Kubernetes, NetworkPlugin};
-use wire::kubernetes::Master;
+use wire::kubernetes::{CLIENT_CA, CLIENT_SIGNER, Master, PKI};
 
 use crate::component::At;
 use crate::etcd::Etcd;
@@ -51,13 +51,19 @@ fn api(kubernetes: &Kubernetes) -> &'static str {
 /// The part that is the same on all masters.
 pub(super) fn of_cluster(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
     // It calls itself not ready for so long before it ends: the address and the balancers have left it by then.
-    let mut arguments = vec![("shutdown-delay-duration", "5s")];
-    arguments.extend((kubernetes.minor >= 27).then_some(("shutdown-watch-termination-grace-period", "2s")));
+    let mut arguments = vec![("shutdown-delay-duration", "5s".to_owned())];
+    arguments.extend((kubernetes.minor >= 27).then_some(("shutdown-watch-termination-grace-period", "2s".to_owned())));
+    let (clients, signer) = (format!("{PKI}/{CLIENT_CA}.crt"), format!("{PKI}/{CLIENT_SIGNER}"));
+    let accepted = ("client-ca-file", clients);
+    arguments.push(accepted.clone());
+    let of_controllers =
+        vec![accepted, ("cluster-signing-cert-file", signer.clone()), ("cluster-signing-key-file", signer)];
+    let programs = [("apiServer", arguments), ("controllerManager", of_controllers)];
     let etcd = Etcd::under_kubernetes(cluster);
     render(
         include_str!("kubeadm.yaml.j2"),
         context! {
-            api => api(kubernetes), cluster => cluster.name.as_str(), version => kubernetes.version(), arguments,
+            api => api(kubernetes), cluster => cluster.name.as_str(), version => kubernetes.version(), programs,
             endpoint => endpoint(cluster), repository => kubernetes.image_repository.as_str(),
             pods => kubernetes.pods.to_string(), services => kubernetes.services.to_string(),
             bridge => kubernetes.plugin == NetworkPlugin::Bridge,

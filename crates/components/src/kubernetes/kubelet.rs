@@ -7,11 +7,11 @@ use minijinja::context;
 use model::{Cluster, Host, HostName};
 use wire::bootstrap::some_of;
 use wire::kubernetes::{
-    BALANCER, CURRENT, Check, KUBELET, KUBELET_IDENTITY, KUBELET_VERSION, PKI, RELEASES, Work, minor,
+    BALANCER, CLIENT_CA, CURRENT, Check, KUBELET, KUBELET_IDENTITY, KUBELET_VERSION, PKI, RELEASES, Work, minor,
 };
 use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect};
 
-use super::{act, among, balancer, probe, roles, running, runtime, seen, touch};
+use super::{act, among, balancer, pki_file_in, probe, roles, running, runtime, seen, touch};
 use crate::component::{
     At, Caller, ClusterFacts, Component, Finding, Membership, Port, Rollout, Severity, Verdict, unit_failures,
 };
@@ -82,10 +82,13 @@ impl Component for Kubelet {
         let file = |path: &str, template| {
             plain_file(path, render(template, values.clone()), touch(KUBELET, UnitEffect::Restart))
         };
-        let mut resources =
-            ["/etc/kubernetes", "/etc/quorate/kubernetes"].map(|path| directory(path, "root", "root", 0o755)).to_vec();
+        let mut resources = ["/etc/kubernetes", PKI, "/etc/quorate/kubernetes"]
+            .map(|path| directory(path, "root", "root", 0o755))
+            .to_vec();
         resources.extend((resolver(at) == OWN_RESOLVER).then(|| file(OWN_RESOLVER, include_str!("resolv.conf.j2"))));
         resources.extend([
+            // Some releases take a minute to read it again.
+            pki_file_in(PKI, &format!("{CLIENT_CA}.crt"), touch(KUBELET, UnitEffect::Restart)),
             file("/etc/quorate/kubernetes/kubelet.yaml", include_str!("kubelet.yaml.j2")),
             file("/etc/kubernetes/kubelet.conf", include_str!("kubelet.conf.j2")),
             file(&format!("/etc/systemd/system/{KUBELET}"), include_str!("kubelet.service.j2")),

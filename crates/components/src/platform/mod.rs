@@ -41,7 +41,7 @@ pub(crate) fn on_our_kubernetes(cluster: &Cluster) -> bool {
 }
 
 /// Whether the platform keeps data of its own in the etcd of Quorate's Kubernetes.
-pub(crate) fn wants_etcd_secret(cluster: &Cluster) -> bool {
+pub fn wants_etcd_secret(cluster: &Cluster) -> bool {
     on_our_kubernetes(cluster) && cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Rainbond)
 }
 

@@ -7,6 +7,7 @@ use pki::kubernetes::Holder;
 use secret::Secret;
 use time::{Duration, OffsetDateTime};
 use wire::ProbeKind;
+use wire::kubernetes::{ADMINS, CA, CLIENT_CA};
 use wire::state::ClusterSecrets;
 
 use super::Error;
@@ -207,9 +208,10 @@ pub(crate) fn api(cluster: &Cluster) -> Option<SocketAddr> {
 }
 
 fn kubernetes(address: SocketAddr, secrets: &ClusterSecrets, now: OffsetDateTime) -> Result<Option<Kubernetes>, Error> {
-    let Some(ca) = runner::kubernetes::authority(secrets, wire::kubernetes::CA) else { return Ok(None) };
-    let holder = Holder { days: 1, ..Holder::client("quorate:drill", Some(wire::kubernetes::ADMINS)) };
-    let issued = pki::kubernetes::issue(&ca, holder, None, now)?;
+    let [ca, clients] = [CA, CLIENT_CA].map(|stem| runner::kubernetes::authority(secrets, stem));
+    let Some((ca, clients)) = ca.zip(clients) else { return Ok(None) };
+    let holder = Holder { days: 1, ..Holder::client("quorate:drill", Some(ADMINS)) };
+    let issued = pki::kubernetes::issue(&clients, holder, None, now)?;
     Ok(Some(Kubernetes { address, ca: ca.certificate, identity: Secret::new(issued.chain + issued.key.expose()) }))
 }
 

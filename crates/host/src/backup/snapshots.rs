@@ -1,9 +1,7 @@
 //! Snapshots of etcd, which go to the cluster's place for backups.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::io::Write;
-use std::path::Path;
 
 use backup::snapshot::{Snapshot, folder, is_due, outdated};
 use secret::Secret;
@@ -16,7 +14,7 @@ use super::context::{self, Context};
 use super::take::{self, now_s};
 use super::{status, whose};
 use crate::error::Error;
-use crate::etcd;
+use crate::{etcd, kubernetes};
 
 /// Every snapshot at the target, oldest first.
 fn all(context: &Context, of: Of) -> Result<Vec<Snapshot>, Error> {
@@ -93,14 +91,14 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
 
 /// An etcd runs before the Kubernetes in it has come.
 fn is_founded() -> bool {
-    WITH_SNAPSHOTS.iter().all(|name| Path::new(PKI).join(name).exists())
+    WITH_SNAPSHOTS.into_iter().all(|name| kubernetes::authorities::read(name).is_some())
 }
 
 /// As this master has them.
 fn authorities() -> Result<Secret, Error> {
     let read = |name| {
-        let path = Path::new(PKI).join(name);
-        fs::read_to_string(&path).map(|text| (name, text)).map_err(Error::file("cannot read", path))
+        let text = kubernetes::authorities::read(name).map(|text| (name, text));
+        text.ok_or_else(|| Error::Damaged(format!("{PKI}/{name} cannot be read")))
     };
     let files = WITH_SNAPSHOTS.into_iter().map(read).collect::<Result<BTreeMap<_, _>, _>>()?;
     Ok(Secret::new(serde_json::to_string_pretty(&files).unwrap_or_default()))

@@ -6,10 +6,12 @@ use std::sync::atomic::Ordering;
 
 use model::Cluster;
 use runner::keyring::{self, ROOT_CERTIFICATE};
+use runner::kubernetes::replace;
 use runner::outside;
 use runner::renew::{Phase, Renew};
 use ssh::Limits;
 use wire::Note;
+use wire::kubernetes::ETCD_CA;
 
 use crate::args::FileArgs;
 use crate::commands::apply::{self, Aim};
@@ -31,6 +33,8 @@ pub struct Replacement {
     /// Hosts that have left since it began, and so know the new authorities too.
     known_to: Vec<String>,
     phase: Phase,
+    /// Those of Kubernetes' authorities that go too.
+    of_kubernetes: Vec<&'static str>,
     /// The root that they have, and where its key is kept.
     outside_root: String,
     directory: PathBuf,
@@ -60,7 +64,9 @@ impl Replacement {
             true => due.unwrap_or(keep_outside) && lacks_key.is_none(),
             false => state.secrets.outside.as_ref().is_some_and(|outside| !outside.ends),
         };
+        let of_kubernetes = replace::due(&state);
         Ok(Self {
+            of_kubernetes,
             outside_stays: trusted && stays,
             lacks_key,
             for_outside: (trusted && !stays).then(|| context.directory.join(ROOT_CERTIFICATE)),
@@ -76,6 +82,7 @@ impl Replacement {
     pub fn warn(&self, texts: &Texts) {
         self.lacks_key.iter().for_each(|path| warn_of_key(path, texts));
         warn_of_restarts(&self.cluster, self.outside_stays, texts);
+        warn_of_kubernetes(&self.cluster, &self.of_kubernetes, texts);
     }
 
     /// `agreed`: the operator has said yes to it already. `unattended`: nobody is there to hand the new root out.
@@ -134,7 +141,9 @@ impl Replacement {
         if let Some(path) = &self.for_outside {
             println!("{WARN}!{WARN:#} {}", texts.get("authority-handed-out", &[("path", path.display().to_string())]));
         }
-        warn_of_kubernetes(&self.cluster, texts);
+        if self.cluster.kubernetes.is_some() && !self.of_kubernetes.is_empty() {
+            println!("{WARN}!{WARN:#} {}", texts.plain("kubernetes-kubeconfigs-ended"));
+        }
         Ok(ExitCode::SUCCESS)
     }
 }
@@ -174,9 +183,15 @@ pub fn warn_of_restarts(cluster: &Cluster, outside_stays: bool, texts: &Texts) {
     }
 }
 
-/// Wherever an operator could believe that a lost host opens nothing any more.
-pub fn warn_of_kubernetes(cluster: &Cluster, texts: &Texts) {
-    if cluster.kubernetes.is_some() {
-        println!("{WARN}!{WARN:#} {}", texts.plain("kubernetes-authorities-stay"));
+/// What it costs that these of its authorities go; and, where a master's keys are feared for, what they still open.
+pub fn warn_of_kubernetes(cluster: &Cluster, going: &[&str], texts: &Texts) {
+    let all = going.contains(&ETCD_CA);
+    let said = [
+        (!going.is_empty(), "kubernetes-authorities-go"),
+        (all && components::wants_etcd_secret(cluster), "kubernetes-etcd-secret-goes"),
+        (all, "kubernetes-authorities-stay"),
+    ];
+    for (_, said) in said.into_iter().filter(|(holds, _)| *holds && cluster.kubernetes.is_some()) {
+        println!("{WARN}!{WARN:#} {}", texts.plain(said));
     }
 }

@@ -26,7 +26,7 @@ note-plan-kubernetes-version = Kubernetes goes from { $from } to { $to }: the ma
    *[no] Pods go on
 }
 note-kubernetes-swap = this host has swap. The kubelet runs all the same, but pods may be swapped out, and their memory limits mean less: `swapoff -a`, and take it out of /etc/fstab
-note-kubernetes-secret-stays = { $name } belongs to Kubernetes' authorities, which cannot be replaced: every node and every token would stop working
+note-kubernetes-secret-stays = { $name } belongs to Kubernetes' authorities, none of which changes by itself: `quorate secret rotate --authorities` replaces those that can be replaced
 note-kubernetes-waited = not within { $seconds } s: { $why }
 note-kubernetes-certificate = this host's certificate for Kubernetes cannot be used ({ $error }): run `quorate apply`, which makes a new one
 note-kubernetes-silent = no API server answers at { $address } ({ $error }); on a master see `journalctl -u kubelet` and /var/log/pods/kube-system_kube-apiserver-*, and run `quorate apply`
@@ -78,6 +78,10 @@ note-kubernetes-unscheduled = a new pod was given no node ({ $said }), so no pod
 note-kubernetes-no-pod = the API is ready, and no pod can be made: see admission webhooks (`kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`) and the quotas of kube-system. The cause: { $why }
 note-kubernetes-snapshots-down = { $hosts } could not be reached ({ $error }), and no other host reaches the place of the snapshots. `quorate snapshot save --kubernetes FILE` takes one now. If a directory's host is lost for good, mount it on another master, name that one under `backup.to.directory.host`, and apply
 snapshot-without-authorities = No authorities lie beside this snapshot, for no master took it. It can be restored into this cluster; for a total loss take another one.
-kubernetes-authorities-stay = Kubernetes' own authorities are not replaced: its kubeconfigs go on working, and the disks of a lost master give all rights in it. If those may be in other hands, do as “After a total loss” in docs/kubernetes.md says, without the file `.pki`.
+kubernetes-authorities-go = Kubernetes gets a new authority for its clients: every kubeconfig with a certificate ends, and `quorate kubeconfig` makes new ones. In each of the three steps the masters and the kubelets restart, one at a time. Pods and tokens go on.
+kubernetes-etcd-secret-goes = Kubernetes' etcd gets a new authority: the pods that mount `rbd-etcd-secret` restart in each step. If you have made that Secret yourself, delete it first; `quorate apply` makes it anew.
+kubernetes-kubeconfigs-ended = Former kubeconfigs are refused now: make new ones with `quorate kubeconfig`.
+note-kubernetes-secret-users = a pod that was restarted for the new Secret { $secret } is not ready again: see `kubectl get pods` in that namespace
+kubernetes-authorities-stay = The key that signs Kubernetes' tokens and the authority of its API servers stay, for pods rest on them. So the disks of a former master still give all rights in Kubernetes. If they may be in other hands, do as “After a total loss” in docs/kubernetes.md says, without the file `.pki`.
 note-kubernetes-left-drained = an upgrade has drained this node, and it takes no pods; unless that run is under way, `quorate apply` goes on with it
 check-dns = CoreDNS is ready

@@ -26,7 +26,7 @@ note-plan-kubernetes-version = Kubernetes 将从 { $from } 变更到 { $to }：�
    *[no] Pod 不受影响
 }
 note-kubernetes-swap = 此主机启用了交换空间。kubelet 仍会运行，但 Pod 可能被换出，其内存限制也会打折扣：请执行 `swapoff -a`，并从 /etc/fstab 中删除
-note-kubernetes-secret-stays = { $name } 属于 Kubernetes 的证书颁发机构，不能更换：否则所有节点和令牌都会失效
+note-kubernetes-secret-stays = { $name } 属于 Kubernetes 的证书颁发机构，不能单独更换：`quorate secret rotate --authorities` 会更换其中可以更换的部分
 note-kubernetes-waited = 在 { $seconds } 秒内未完成：{ $why }
 note-kubernetes-certificate = 此主机访问 Kubernetes 的证书无法使用（{ $error }）：请运行 `quorate apply` 重新生成
 note-kubernetes-silent = { $address } 上没有 API 服务器应答（{ $error }）；请在主节点上查看 `journalctl -u kubelet` 和 /var/log/pods/kube-system_kube-apiserver-*，并运行 `quorate apply`
@@ -78,6 +78,10 @@ note-kubernetes-unscheduled = 新的 Pod 没有分配到节点（{ $said }），
 note-kubernetes-no-pod = API 已就绪，但无法创建 Pod：请检查准入 Webhook（`kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`）和 kube-system 的配额。原因：{ $why }
 note-kubernetes-snapshots-down = 无法连接 { $hosts }（{ $error }），而其他主机都无法访问快照的存放位置。`quorate snapshot save --kubernetes FILE` 可以立即制作一份。若目录所在的主机永久丢失，请把目录挂载到另一台主节点，在 `backup.to.directory.host` 中写上该主机，然后执行 apply
 snapshot-without-authorities = 此快照旁没有证书颁发机构，因为它不是由主节点制作的。它可以恢复到本集群；全部丢失时请改用其他快照。
-kubernetes-authorities-stay = Kubernetes 自己的证书颁发机构不会更换：它的 kubeconfig 仍然有效，丢失的主节点的磁盘仍能给出其中的全部权限。如果这些磁盘可能已落入他人之手，请按 docs/zh-CN/kubernetes.md 中“全部丢失之后”一段操作，且不要使用 `.pki` 文件。
+kubernetes-authorities-go = Kubernetes 的客户端将使用新的证书颁发机构：所有带证书的 kubeconfig 都会失效，可用 `quorate kubeconfig` 重新生成。三步中的每一步都会逐台重启主节点和 kubelet。Pod 和令牌不受影响。
+kubernetes-etcd-secret-goes = Kubernetes 的 etcd 将使用新的证书颁发机构：挂载 `rbd-etcd-secret` 的 Pod 在每一步都会重启。如果这个 Secret 是你自己创建的，请先删除它；`quorate apply` 会重新创建。
+kubernetes-kubeconfigs-ended = 以前的 kubeconfig 现在会被拒绝：请用 `quorate kubeconfig` 重新生成。
+note-kubernetes-secret-users = 为新的 Secret { $secret } 而重启的 Pod 还没有重新就绪：请在该命名空间查看 `kubectl get pods`
+kubernetes-authorities-stay = 签发 Kubernetes 令牌的密钥和 API 服务器的证书颁发机构保持不变，因为 Pod 依赖它们。所以原主节点的磁盘仍能给出 Kubernetes 中的全部权限。如果这些磁盘可能已落入他人之手，请按 docs/zh-CN/kubernetes.md 中“全部丢失之后”一段操作，且不要使用 `.pki` 文件。
 note-kubernetes-left-drained = 一次升级排空了此节点，它不再接收 Pod；除非那次运行仍在进行，请用 `quorate apply` 继续
 check-dns = CoreDNS 已就绪

@@ -37,6 +37,7 @@ fn roles(node: &Value) -> Option<Roles> {
 pub(super) fn look(api: &Api) -> Result<ClusterFacts, Note> {
     let addons = api.written(RECORD)?.and_then(|text| serde_json::from_str(&text).ok());
     let mut facts = ClusterFacts { addons, etcd_secret: super::etcd_secret::is_good(api)?, ..ClusterFacts::default() };
+    facts.former_authorities = super::authorities::former_are_published(api)?;
     for node in api.list("/api/v1/nodes")? {
         let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
         let name = text(&node["metadata"]["name"]);

@@ -4,18 +4,22 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use pki::kubernetes::{AUTHORITY_DAYS, Holder, issue, valid_until};
-use serde_json::json;
+use pki::kubernetes::{AUTHORITY_DAYS, Holder, issue};
+use serde_json::{Value, json};
 use time::OffsetDateTime;
 use wire::Note;
 use wire::kubernetes::{ETCD_CA, ETCD_SECRET};
 
-use super::credentials::{authority, unissued};
+use super::authorities::{accepted, current, issuer};
+use super::credentials::unissued;
 use super::{Api, patiently};
 use crate::error::Error;
 
 const MANAGER: &str = "app.kubernetes.io/managed-by";
+/// The annotation with the pods that have read what was in it before.
+const OUTDATED: &str = "quorate.dev/outdated-pods";
 const LIMIT: Duration = Duration::from_secs(120);
+const RESTART: Duration = Duration::from_secs(600);
 
 fn namespace() -> String {
     format!("/api/v1/namespaces/{}", ETCD_SECRET[0])
@@ -25,35 +29,82 @@ fn path() -> String {
     format!("{}/secrets/{}", namespace(), ETCD_SECRET[1])
 }
 
-/// One that somebody else has made is never replaced.
-pub(super) fn is_good(api: &Api) -> Result<bool, Note> {
-    let Some(secret) = api.get(&path())? else { return Ok(false) };
+/// The pods that mount it, and that a controller would make anew.
+fn users(api: &Api) -> Result<Vec<Value>, Note> {
+    let mounts = |volume: &Value| volume["secret"]["secretName"] == ETCD_SECRET[1];
+    let uses = |pod: &Value| {
+        pod["spec"]["volumes"].as_array().is_some_and(|volumes| volumes.iter().any(mounts))
+            && pod["metadata"]["ownerReferences"].is_array()
+            && pod["metadata"]["deletionTimestamp"].is_null()
+    };
+    Ok(api.list(&format!("{}/pods", namespace()))?.into_iter().filter(uses).collect())
+}
+
+fn uid(pod: &Value) -> &str {
+    pod["metadata"]["uid"].as_str().unwrap_or_default()
+}
+
+fn is_ready(pod: &Value) -> bool {
+    let conditions = pod["status"]["conditions"].as_array();
+    conditions.is_some_and(|all| all.iter().any(|it| it["type"] == "Ready" && it["status"] == "True"))
+}
+
+/// Whether it needs no new certificate. One that somebody else has made is never replaced.
+fn works(secret: &Value) -> bool {
     let file = |name: &str| {
         let bytes = STANDARD.decode(secret["data"][name].as_str().unwrap_or_default()).unwrap_or_default();
         String::from_utf8(bytes).unwrap_or_default()
     };
-    let (ca, certificate) = (authority(ETCD_CA).certificate, file("cert-file"));
+    let certificate = file("cert-file");
     let fits = pki::fits(&certificate, &secret::Secret::new(file("key-file")));
-    let works = file("ca-file") == ca && valid_until(&certificate, &ca).is_some() && fits;
-    Ok(works || secret["metadata"]["labels"][MANAGER] != "quorate")
+    let works = file("ca-file") == accepted(ETCD_CA) && current(&certificate, ETCD_CA).is_some() && fits;
+    works || secret["metadata"]["labels"][MANAGER] != "quorate"
+}
+
+fn outdated<'p>(secret: &Value, users: &'p [Value]) -> Option<&'p Value> {
+    let listed = secret["metadata"]["annotations"][OUTDATED].as_str()?;
+    users.iter().find(|pod| listed.split(',').any(|it| it == uid(pod)))
+}
+
+pub(super) fn is_good(api: &Api) -> Result<bool, Note> {
+    let Some(secret) = api.get(&path())? else { return Ok(false) };
+    Ok(works(&secret) && outdated(&secret, &users(api)?).is_none())
 }
 
 pub(super) fn make() -> Result<(), Error> {
     let ([space, name], api) = (ETCD_SECRET, Api::any_master().map_err(Error::Noted)?);
     // The platform's pods read it once, so a renewal would not reach them: it ends with its authority.
-    let (ca, holder) = (authority(ETCD_CA), Holder { days: AUTHORITY_DAYS, ..Holder::client(name, None) });
-    let issued = issue(&ca, holder, None, OffsetDateTime::now_utc()).map_err(unissued)?;
+    let holder = Holder { days: AUTHORITY_DAYS, ..Holder::client(name, None) };
+    let issued = issue(&issuer(ETCD_CA), holder, None, OffsetDateTime::now_utc()).map_err(unissued)?;
     let [ca, certificate, key] =
-        [&ca.certificate, &issued.chain, issued.key.expose()].map(|pem: &str| STANDARD.encode(pem));
-    let secret = json!({
-        "apiVersion": "v1", "kind": "Secret", "metadata": { "name": name, "labels": { MANAGER: "quorate" } },
-        "data": { "ca-file": ca, "cert-file": certificate, "key-file": key },
-    });
-    patiently(LIMIT, || {
-        if is_good(&api)? {
-            return Ok(());
+        [&accepted(ETCD_CA), &issued.chain, issued.key.expose()].map(|pem: &str| STANDARD.encode(pem));
+    let secret = patiently(LIMIT, || {
+        if let Some(secret) = api.get(&path())?.filter(works) {
+            return Ok(secret);
         }
         api.apply(&namespace(), &json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": space } }))?;
-        api.apply(&path(), &secret)
-    })
+        let outdated = users(&api)?.iter().map(uid).collect::<Vec<_>>().join(",");
+        let secret = json!({
+            "apiVersion": "v1", "kind": "Secret",
+            "metadata": { "name": name, "labels": { MANAGER: "quorate" }, "annotations": { OUTDATED: outdated } },
+            "data": { "ca-file": ca, "cert-file": certificate, "key-file": key },
+        });
+        api.apply(&path(), &secret).map(|()| secret)
+    })?;
+    restart_outdated(&api, &secret)
+}
+
+/// One at a time, each when as many are ready as were before.
+fn restart_outdated(api: &Api, secret: &Value) -> Result<(), Error> {
+    let ready = |users: &[Value]| users.iter().filter(|pod| is_ready(pod)).count();
+    let before = ready(&patiently(LIMIT, || users(api))?);
+    let enough = || match users(api)? {
+        users if ready(&users) >= before => Ok(users),
+        _ => Err(Note::new("kubernetes-secret-users").with("secret", ETCD_SECRET.join("/"))),
+    };
+    while let Some(pod) = outdated(secret, &patiently(RESTART, enough)?) {
+        let path = format!("{}/pods/{}", namespace(), pod["metadata"]["name"].as_str().unwrap_or_default());
+        patiently(LIMIT, || api.ask("DELETE", &path, None, &[404]))?;
+    }
+    Ok(())
 }

@@ -8,9 +8,9 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use time::OffsetDateTime;
 use wire::Note;
-use wire::kubernetes::{CURRENT, Master};
+use wire::kubernetes::{CURRENT, KUBELET, Master};
 
-use super::{Api, credentials, directory, note_file, patiently, put, read, release, write};
+use super::{Api, authorities, credentials, directory, note_file, patiently, put, read, release, write};
 use crate::command;
 use crate::error::Error;
 
@@ -32,6 +32,8 @@ const AUTHORITIES: [&str; 5] = [
     "/usr/local/share/ca-certificates",
 ];
 const START: Duration = Duration::from_secs(300);
+/// A kubelet whose pods change in its first moments waits two minutes for the volumes of the former ones.
+const SETTLED: Duration = Duration::from_secs(6);
 
 /// What was written last.
 #[derive(Serialize, Deserialize)]
@@ -44,6 +46,9 @@ pub(super) struct Written {
     /// [`credentials::roots`] at the start. One that has gone since is no reason to restart.
     #[serde(default)]
     roots: BTreeSet<String>,
+    /// [`authorities::stamp`] at the start.
+    #[serde(default)]
+    authorities: Option<String>,
 }
 
 fn record() -> PathBuf {
@@ -56,6 +61,10 @@ pub(super) fn manifest(pod: &str) -> PathBuf {
 
 fn labelled(manifest: &str, revision: &str) -> String {
     manifest.replacen("\n  labels:\n", &format!("\n  labels:\n    {REVISION}: {revision}\n"), 1)
+}
+
+fn is_due(master: &Master, now: OffsetDateTime) -> bool {
+    credentials::left(master, now) < DUE || !credentials::are_current(master)
 }
 
 fn has_sandbox(pod: &str, revision: &str) -> Result<(), Note> {
@@ -72,7 +81,8 @@ impl Written {
     }
 
     fn revision(&self) -> String {
-        let all = self.manifests.values().chain(&self.roots).cloned().collect::<String>() + &credentials::stamp();
+        let all = self.manifests.values().chain(&self.roots).chain(&self.authorities);
+        let all = all.cloned().collect::<String>() + &credentials::stamp();
         format!("r{:.16}", crate::bootstrap::hash::of(all.as_bytes()).hex())
     }
 
@@ -81,9 +91,10 @@ impl Written {
         self.running == Some(self.revision())
     }
 
-    /// Whether they know every authority that a shared etcd may show.
+    /// Whether they know Kubernetes' authorities as they are now, and every one that a shared etcd may show.
     pub fn knows_roots(&self) -> bool {
-        credentials::roots(&self.master).is_subset(&self.roots)
+        self.authorities.as_ref().is_none_or(|stamp| *stamp == authorities::stamp())
+            && credentials::roots(&self.master).is_subset(&self.roots)
     }
 
     pub fn is_whole(&self) -> bool {
@@ -94,7 +105,7 @@ impl Written {
         self.runs()
             && self.knows_roots()
             && self.manifests.iter().all(there)
-            && credentials::left(&self.master, OffsetDateTime::now_utc()) >= DUE
+            && !is_due(&self.master, OffsetDateTime::now_utc())
     }
 
     /// Notes that they are to be started again.
@@ -105,9 +116,13 @@ impl Written {
     /// Hands the pods to the kubelet, and waits until they run.
     pub fn start(mut self) -> Result<(), Error> {
         self.roots = credentials::roots(&self.master);
+        self.authorities = Some(authorities::stamp());
         let revision = self.revision();
         self.running = None;
         write(&record(), &self)?;
+        if manifest(PODS[0]).exists() {
+            std::thread::sleep(SETTLED.saturating_sub(crate::systemd::starting_for(KUBELET)));
+        }
         for (pod, text) in &self.manifests {
             put(&manifest(pod), labelled(text, &revision).as_bytes(), 0o600)?;
         }
@@ -154,12 +169,12 @@ fn manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> {
 pub(super) fn bring_about(master: &Master) -> Result<(), Error> {
     let (_alone, now) = (alone()?, OffsetDateTime::now_utc());
     let manifests = manifests(master)?;
-    if Written::load().is_none_or(|before| before.master != *master) || credentials::left(master, now) < DUE {
+    if Written::load().is_none_or(|before| before.master != *master) || is_due(master, now) {
         credentials::renew(master, now)?;
     }
     for (path, to) in [(KUBECTL, release::place(CURRENT).join("kubectl")), (ROOTS_CONFIG, credentials::ADMIN.into())] {
         let _ = Path::new(path).parent().map(fs::create_dir_all);
         let _ = std::os::unix::fs::symlink(to, path);
     }
-    Written { master: master.clone(), manifests, running: None, roots: BTreeSet::new() }.start()
+    Written { master: master.clone(), manifests, running: None, roots: BTreeSet::new(), authorities: None }.start()
 }

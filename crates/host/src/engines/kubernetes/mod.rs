@@ -2,6 +2,7 @@
 
 mod addons;
 mod api;
+pub(crate) mod authorities;
 mod credentials;
 mod drain;
 mod etcd_secret;
@@ -46,6 +47,7 @@ pub(crate) fn perform(work: &Work) -> Result<(), Error> {
         Work::Kubelet { version, drain } => node::switch(version, *drain),
         Work::Addons { addons, nodes, ready } => addons::apply(addons, nodes, *ready),
         Work::EtcdSecret => etcd_secret::make(),
+        Work::ForgetAuthorities => authorities::forget_former(),
         Work::Unenrol { .. } => node::unenrol(),
         Work::Halt { .. } => reset::halt(),
         Work::Leave { node } => drain::forget(node),

@@ -8,13 +8,13 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use time::OffsetDateTime;
 use wire::Note;
-use wire::kubernetes::{KUBELET, KUBELET_IDENTITY, Node, PKI};
+use wire::kubernetes::{CLIENT_CA, KUBELET, KUBELET_IDENTITY, Node};
 use wire::resource::Issued;
 
 use super::api::{is_ready, node_path};
 use super::drain::{ANSWER, cordon, evict};
 use super::master::{self, Written};
-use super::{Api, link, note_file, patiently, put, read, release, reset, settings, write};
+use super::{Api, authorities, link, note_file, patiently, put, read, release, reset, settings, write};
 use crate::error::Error;
 use crate::resources::unit::systemctl;
 
@@ -84,8 +84,7 @@ impl Pause {
 }
 
 pub(super) fn is_enrolled() -> bool {
-    let text = |path: &str| fs::read_to_string(path).unwrap_or_default();
-    let until = pki::kubernetes::valid_until(&text(KUBELET_IDENTITY), &text(&format!("{PKI}/ca.crt")));
+    let until = authorities::current(&fs::read_to_string(KUBELET_IDENTITY).unwrap_or_default(), CLIENT_CA);
     until.is_some_and(|until| until - OffsetDateTime::now_utc() >= DUE)
 }
 

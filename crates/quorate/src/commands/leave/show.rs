@@ -76,7 +76,9 @@ impl Leaving {
         if wish.lost && !had_keys.is_empty() {
             println!("{WARN}!{WARN:#} {}", texts.get("node-had-passwords", &[("hosts", had_keys.join(", "))]));
         }
-        authorities::warn_of_kubernetes(before, texts);
+        let owed = state.iter().flat_map(|state| &state.secrets.exposed).map(String::as_str);
+        let going: Vec<_> = owed.chain(runner::kubernetes::replace::known_to(before, hosts).iter().copied()).collect();
+        authorities::warn_of_kubernetes(before, &going, texts);
     }
 
     fn show_joining(&self, both: &Context, texts: &Texts) -> Result<(), Failure> {

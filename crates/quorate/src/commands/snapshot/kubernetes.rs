@@ -92,7 +92,8 @@ pub(super) fn to_take(snapshot: &Path, own: &Authorities) -> Result<(Option<Auth
     };
     match textfile::decode(&bytes).ok().and_then(|text| Authorities::read(&Secret::new(text))).filter(has) {
         None => Err(Failure::note(exit::USAGE, note("kubernetes-authorities-unfit"))),
-        Some(theirs) if theirs == *own => Ok((None, None)),
+        // Those that the cluster has replaced since must not come back.
+        Some(theirs) if theirs.mark() == own.mark() => Ok((None, None)),
         Some(theirs) => Ok((Some(theirs), Some(note("kubernetes-authorities-return")))),
     }
 }

@@ -27,8 +27,8 @@ fn the_control_plane_survives_its_masters() {
     for master in MASTERS {
         assert_eq!(demo.nodes(master), NODES.map(|node| format!("{node} Ready v1.29.4")));
     }
-    // No worker has more than the authority's certificate, and nothing lets another one in.
-    assert_eq!(demo.sh("node5", "ls /etc/kubernetes/pki"), "ca.crt\n");
+    // No worker has more than the authorities' certificates, and nothing lets another one in.
+    assert_eq!(demo.sh("node5", "ls /etc/kubernetes/pki"), "ca.crt\nclient-ca.crt\n");
     eventually("no token is left", LIMIT, || {
         !demo.kubectl("node1", "-n kube-system get secrets").contains("bootstrap-token")
     });

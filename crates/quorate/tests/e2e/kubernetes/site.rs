@@ -137,6 +137,12 @@ impl Demo {
 
     /// One write through the virtual IP, over a new connection, with what `quorate kubeconfig` prints.
     pub fn api_write(&self) -> impl Fn() -> bool + Send + Sync + use<> {
+        let write = self.api_answer();
+        move || write().is_ok()
+    }
+
+    /// The same, with why it has failed.
+    pub fn api_answer(&self) -> impl Fn() -> Result<(), wire::Note> + Send + Sync + use<> {
         let text = self.run(&["kubeconfig"]).expect(0).stdout;
         let value = |key: &str| text.lines().find_map(|line| line.trim().strip_prefix(key)).unwrap().trim_matches('"');
         let data =
@@ -147,7 +153,6 @@ impl Demo {
             Api::new(address, &ca, &identity, Duration::from_secs(2))
                 .unwrap()
                 .write("written", &host::now_ms().to_string())
-                .is_ok()
         }
     }
 

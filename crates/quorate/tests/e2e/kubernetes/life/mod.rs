@@ -1,6 +1,8 @@
 //! The life of a Kubernetes: hosts come and go, versions change, certificates end. For a proof alone.
 
+mod authorities;
 mod cloudpods;
+mod pinned;
 mod rainbond;
 mod recovery;
 mod shared;
@@ -67,7 +69,7 @@ fn masters_and_workers_come_and_go() {
     assert_eq!(demo.etcdctl("node3", "member list").lines().count(), 3, "a refused drain has cost a member");
     demo.kubectl("node7", "delete pod bare --now");
     demo.settles(&["node", "replace", "node2", &format!("node8={}18", demo.prefix()), "--yes", "--keep-authorities"]);
-    demo.settles(&["node", "remove", "node5", "--yes"]);
+    demo.settles(&["node", "remove", "node5", "--yes", "--keep-authorities"]);
     let left = ["node3", "node4", "node6", "node7", "node8"];
     assert_eq!(demo.nodes("node7"), left.map(|node| format!("{node} Ready v1.30.3")));
     demo.pods_answer("node7", &left);

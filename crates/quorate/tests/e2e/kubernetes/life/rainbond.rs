@@ -5,6 +5,7 @@ use std::net::TcpListener;
 use std::sync::mpsc;
 
 use lab::Release;
+use serde_json::json;
 
 use crate::kubernetes::site::{LIMIT, MASTERS};
 use crate::support::{Demo, eventually};
@@ -39,6 +40,8 @@ fn helm_is_all_that_is_left() {
     demo.kubectl("node1", &format!("-n rbd-system patch secret {name} -p '{{\"data\":{{\"key-file\":\"eA==\"}}}}'"));
     demo.settles(&["apply", "--yes"]);
     all_take_writes();
+    its_users_get_a_new_authority(&demo, name);
+    all_take_writes();
     demo.kubectl(
         "node1",
         &format!("-n rbd-system delete secret {name}; kubectl -n rbd-system create secret generic {name}"),
@@ -46,6 +49,23 @@ fn helm_is_all_that_is_left() {
     demo.nothing_to_do();
     images_come_through_the_proxy(&demo);
     the_keeper_takes_up_a_new_program(&demo);
+}
+
+fn its_users_get_a_new_authority(demo: &Demo, secret: &str) {
+    let container = json!({ "name": "api", "image": "registry.k8s.io/pause:3.9", "volumeMounts": [{ "name": "etcd", "mountPath": "/etcd" }] });
+    let pod = json!({ "containers": [container], "terminationGracePeriodSeconds": 1, "volumes": [{ "name": "etcd", "secret": { "secretName": secret } }] });
+    let labels = json!({ "app": "api" });
+    let spec = json!({ "replicas": 2, "selector": { "matchLabels": labels }, "template": { "metadata": { "labels": labels }, "spec": pod } });
+    let users = json!({ "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": "api" }, "spec": spec });
+    demo.sh("node1", &format!("echo '{users}' | kubectl -n rbd-system create -f -"));
+    demo.kubectl("node1", "-n rbd-system rollout status deployment/api");
+    let before = demo.kubectl("node1", "-n rbd-system get pods -o name");
+    assert!(demo.settles(&["secret", "rotate", "--authorities", "--yes"]).stdout.contains(secret));
+    let now = demo.kubectl("node1", "-n rbd-system get pods -o name");
+    assert!(before.lines().all(|pod| !now.contains(pod)), "{before}{now}");
+    let has = demo.kubectl("node1", "-n rbd-system exec deployment/api -- cat /etcd/ca-file");
+    assert_eq!(has, demo.sh("node1", "cat /etc/kubernetes/pki/etcd-ca.crt"));
+    demo.nothing_to_do();
 }
 
 fn images_come_through_the_proxy(demo: &Demo) {

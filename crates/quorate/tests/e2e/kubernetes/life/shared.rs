@@ -23,7 +23,7 @@ fn it_lives_beside_the_database_in_one_etcd() {
 
     // An API server that knew the former root alone would not come back to its member.
     let rotated = demo.settles(&["secret", "rotate", "--authorities", "--yes"]);
-    assert!(rotated.stdout.contains("own authorities are not replaced"), "{rotated:?}");
+    assert!(rotated.stdout.contains("Former kubeconfigs are refused"), "{rotated:?}");
     demo.nothing_to_do();
     goes_back_with_the_clusters_snapshot(&demo);
     a_quota_that_is_nearly_used_is_told(&demo);

@@ -1,15 +1,17 @@
 //! Kubernetes from the operator's machine: its authorities among the cluster's secrets, what is issued by them, a look at it.
 
+pub mod replace;
+
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use components::inspection::Check;
 use model::Cluster;
 use pki::Intermediate;
-use pki::kubernetes::{Holder, issue, new_authority, new_signing_key, public_half};
+use pki::kubernetes::{Holder, issue, new_authority, new_signing_key, public_half, with_key};
 use secret::Secret;
 use time::OffsetDateTime;
-use wire::kubernetes::{AUTHORITIES, CA, FRONT_PROXY_CA, SIGNING, WITH_SNAPSHOTS, Work, secret};
+use wire::kubernetes::{CA, CLIENT_CA, ETCD_CA, FRONT_PROXY_CA, SIGNING, WITH_SNAPSHOTS, Work, pki_file, secret};
 use wire::resource::Issued;
 use wire::state::ClusterSecrets;
 use wire::{Note, Probe, Reply, Request, Resource};
@@ -26,18 +28,25 @@ pub struct Authorities(BTreeMap<String, Secret>);
 
 impl Authorities {
     pub fn of(secrets: &ClusterSecrets) -> Option<Self> {
-        let kept = |name: &str| Some((name.to_owned(), secrets.passwords.get(&secret(name))?.clone()));
-        WITH_SNAPSHOTS.into_iter().map(kept).collect::<Option<_>>().map(Self)
+        Self::gather(|name| secrets.passwords.get(&secret(name)).cloned())
     }
 
     /// `None`: one is missing, or a key is not its certificate's.
     pub fn read(text: &Secret) -> Option<Self> {
         let files: BTreeMap<String, String> = serde_json::from_str(text.expose()).ok()?;
-        let one = |name: &str| Some((name.to_owned(), Secret::new(files.get(name)?.clone())));
-        let all: BTreeMap<_, _> = WITH_SNAPSHOTS.into_iter().map(one).collect::<Option<_>>()?;
-        let fits = |stem: &str| Some(pki::fits(files.get(&format!("{stem}.crt"))?, all.get(&format!("{stem}.key"))?));
-        let signs = public_half(all.get(SIGNING[0])?).as_ref() == files.get(SIGNING[1]);
-        (fits(CA)? && fits(FRONT_PROXY_CA)? && signs).then_some(Self(all))
+        Self::gather(|name| files.get(name).cloned().map(Secret::new))
+    }
+
+    /// Of a replacement that is under way, the authority that issues.
+    fn gather(read: impl Fn(&str) -> Option<Secret>) -> Option<Self> {
+        let one = |name: &str| Some((name.to_owned(), pki_file(name, &read)?));
+        let mut all: BTreeMap<_, _> = WITH_SNAPSHOTS.into_iter().map(one).collect::<Option<_>>()?;
+        for stem in [CA, CLIENT_CA, FRONT_PROXY_CA] {
+            let [certificate, key] = ["crt", "key"].map(|kind| format!("{stem}.{kind}"));
+            let issues = with_key(all.get(&certificate)?.expose(), all.get(&key)?)?;
+            all.insert(certificate, Secret::new(issues.certificate));
+        }
+        (public_half(all.get(SIGNING[0])?)? == all.get(SIGNING[1])?.expose()).then_some(Self(all))
     }
 
     pub fn text(&self) -> Secret {
@@ -71,18 +80,30 @@ pub fn complete(
 }
 
 fn make(cluster: &Cluster, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<(), Error> {
-    if cluster.kubernetes.is_none() || authority(secrets, CA).is_some() {
-        return Ok(());
+    if cluster.kubernetes.is_some() && authority(secrets, CA).is_none() {
+        found(&cluster.name, secrets, now)?;
     }
-    let mut keep = |file: &str, value| secrets.passwords.insert(secret(file), value);
-    for stem in AUTHORITIES {
-        let made = new_authority(&format!("kubernetes {stem} {}", cluster.name), now)?;
-        keep(&format!("{stem}.crt"), Secret::new(made.certificate));
-        keep(&format!("{stem}.key"), made.key);
+    if let Some(clients) = authority(secrets, CLIENT_CA) {
+        keep(secrets, CLIENT_CA, clients);
+    }
+    Ok(())
+}
+
+fn keep(secrets: &mut ClusterSecrets, stem: &str, authority: Intermediate) {
+    secrets.passwords.insert(secret(&format!("{stem}.crt")), Secret::new(authority.certificate));
+    secrets.passwords.insert(secret(&format!("{stem}.key")), authority.key);
+}
+
+fn another(cluster: &str, stem: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
+    Ok(new_authority(&format!("kubernetes {stem} {cluster}"), now)?)
+}
+
+fn found(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<(), Error> {
+    for stem in [CA, FRONT_PROXY_CA, ETCD_CA] {
+        keep(secrets, stem, another(cluster, stem, now)?);
     }
     let (key, public) = new_signing_key()?;
-    keep(SIGNING[0], key);
-    keep(SIGNING[1], Secret::new(public));
+    secrets.passwords.extend([(secret(SIGNING[0]), key), (secret(SIGNING[1]), Secret::new(public))]);
     Ok(())
 }
 
@@ -92,16 +113,18 @@ pub fn unenrol(cluster: &Cluster) -> crate::snapshot::Steps {
     cluster.nodes().into_iter().map(|host| (host.name.clone(), vec![work(host)])).collect()
 }
 
-/// One of them, by the stem of its files.
+/// One of them, by the stem of its files. While it is replaced, another certificate follows its own.
 pub fn authority(secrets: &ClusterSecrets, stem: &str) -> Option<Intermediate> {
-    let kept = |kind: &str| secrets.passwords.get(&secret(&format!("{stem}.{kind}")));
+    let kept = |kind: &str| pki_file(&format!("{stem}.{kind}"), |name| secrets.passwords.get(&secret(name)));
     Some(Intermediate { certificate: kept("crt")?.expose().to_owned(), key: kept("key")?.clone() })
 }
 
 /// A certificate that the API servers take, and their authority.
 pub fn client(secrets: &ClusterSecrets, holder: Holder<'_>, now: OffsetDateTime) -> Result<(Issued, String), Note> {
-    let ca = authority(secrets, CA).ok_or_else(|| Note::new("kubernetes-none"))?;
-    let issued = issue(&ca, holder, None, now).map_err(|e| Note::new("certificate-not-issued").with("error", e))?;
+    let [ca, clients] = [CA, CLIENT_CA].map(|stem| authority(secrets, stem));
+    let (ca, clients) = ca.zip(clients).ok_or_else(|| Note::new("kubernetes-none"))?;
+    let issued =
+        issue(&clients, holder, None, now).map_err(|e| Note::new("certificate-not-issued").with("error", e))?;
     Ok((issued, ca.certificate))
 }
 
@@ -152,7 +175,10 @@ mod tests {
             mixed.0.insert(name.to_owned(), own.0[name].clone());
             assert_eq!(Authorities::read(&mixed.text()), None, "{name}");
         }
-        let of_etcd = |secrets: &ClusterSecrets| authority(secrets, wire::kubernetes::ETCD_CA).unwrap().certificate;
+        let mut earlier = lost.clone();
+        earlier.0.retain(|name, _| !name.starts_with(CLIENT_CA));
+        assert_eq!(Authorities::read(&earlier.text()).as_ref(), Some(&lost), "those of an earlier version");
+        let of_etcd = |secrets: &ClusterSecrets| authority(secrets, ETCD_CA).unwrap().certificate;
         let before = of_etcd(&secrets);
         complete(&cluster, &mut secrets, &lost.given().collect(), now).unwrap();
         assert_eq!((Authorities::of(&secrets), of_etcd(&secrets)), (Some(lost), before));

@@ -1,0 +1,110 @@
+//! What a node had is refused once it has left, and no pod notices.
+
+use std::time::Duration;
+
+use lab::Release;
+
+use crate::kubernetes::FAILOVER;
+use crate::kubernetes::site::{EXAMPLE, LIMIT, Requests, web};
+use crate::support::{Demo, eventually};
+
+/// Prints the status with which a port answers a certificate: 0 where the handshake fails.
+const ASK: &str = r#"import http.client, ssl, sys
+pem, address, port, path = sys.argv[1:]
+context = ssl._create_unverified_context()
+context.load_cert_chain(pem)
+try:
+    connection = http.client.HTTPSConnection(address, int(port), context=context, timeout=10)
+    connection.request("GET", path, headers={"X-Remote-User": "thief", "X-Remote-Group": "system:masters"})
+    print(connection.getresponse().status)
+except (ssl.SSLError, ConnectionResetError, BrokenPipeError):
+    print(0)
+"#;
+const API: (&str, &str) = ("6443", "/api/v1/services");
+/// The stems of a master's certificates, each with what it opens.
+const OF_MASTER: [(&str, (&str, &str)); 4] = [
+    ("/etc/kubernetes/pki/apiserver-kubelet-client", API),
+    ("/etc/kubernetes/pki/apiserver-kubelet-client", ("10250", "/pods")),
+    ("/etc/kubernetes/pki/front-proxy-client", API),
+    ("/etc/quorate/kube-etcd/member", ("2479", "/version")),
+];
+
+fn answers(demo: &Demo, from: &str, pem: &str, (port, path): (&str, &str)) -> [String; 2] {
+    ["node2", "node3"].map(|master| {
+        let ask = ["python3", "-", pem, &demo.address(master), port, path];
+        demo.lab.exec_with_stdin(from, &ask, ASK.as_bytes()).unwrap().stdout.trim().to_owned()
+    })
+}
+
+/// Runs a command under requests; those of a kubeconfig that it ends count when they are refused.
+fn unnoticed(demo: &Demo, words: &[&str]) -> String {
+    let (write, address) = (demo.api_answer(), demo.web_at("node4"));
+    let is_refused = |note: wire::Note| note.args.get("status").is_some_and(|status| status == "401");
+    let former = demo.api_answer();
+    let requests =
+        [Requests::start(move || write().err().is_none_or(is_refused)), Requests::start(move || web(address))];
+    let said = demo.settles(words).stdout;
+    let gaps = requests.map(Requests::longest_gap);
+    println!("{words:?}: no answer of the API, and no page, for {gaps:.2?}");
+    assert!(gaps.iter().all(|gap| *gap <= FAILOVER));
+    assert!(former().is_err_and(is_refused) && demo.api_write()());
+    demo.nothing_to_do();
+    said
+}
+
+#[test]
+fn the_certificates_of_a_former_worker_and_of_a_former_master_open_nothing() {
+    let demo = Demo::with_kubernetes("e2e-kube-trust", (EXAMPLE, "node4"), 7, &["1.29.4"], Release::Bookworm);
+    demo.start_pods();
+    let pods =
+        || demo.kubectl("node2", "get pods -A -o wide --field-selector spec.nodeName=node4 | awk '{ print $2, $5 }'");
+    demo.run(&["node", "drain", "node5"]).expect(0);
+    demo.kubectl("node2", "rollout status deployment/web && kubectl -n kube-system rollout status deployment/coredns");
+    let (before, etcd) = (pods(), demo.invocation("node2", "quorate-kube-etcd"));
+
+    demo.sh("node5", "cp -L /var/lib/kubelet/pki/kubelet-client-current.pem /root/copy");
+    assert_eq!(answers(&demo, "node5", "/root/copy", API), ["200"; 2]);
+    let said = unnoticed(&demo, &["node", "replace", "node5", &format!("node7={}", demo.address("node7")), "--yes"]);
+    assert!(said.contains("every kubeconfig") && !said.contains("former master"), "{said}");
+    assert_eq!(answers(&demo, "node5", "/root/copy", API), ["401"; 2]);
+    assert_eq!(demo.invocation("node2", "quorate-kube-etcd"), etcd, "a worker knows nothing of it");
+
+    let copied = |n: usize| answers(&demo, "node1", &format!("/root/copy{n}"), OF_MASTER[n].1);
+    for (n, (stem, _)) in OF_MASTER.iter().enumerate() {
+        demo.sh("node1", &format!("cat {stem}.crt {stem}.key > /root/copy{n}"));
+        assert_eq!(copied(n), ["200"; 2], "{stem}");
+    }
+    let snapshot = demo.directory().join("saved").display().to_string();
+    demo.run(&["snapshot", "save", "--kubernetes", &snapshot]).expect(0);
+    let successor = format!("node6={}", demo.address("node6"));
+    assert!(unnoticed(&demo, &["node", "replace", "node1", &successor, "--yes"]).contains("former master"));
+    let are_refused = || {
+        assert_eq!([0, 1, 2, 3].map(copied), [["401"; 2], ["401"; 2], ["401"; 2], ["0"; 2]]);
+        let published = "-n kube-system get configmap extension-apiserver-authentication -o yaml | grep -c BEGIN";
+        assert_eq!(demo.kubectl("node2", published), "2\n");
+    };
+    are_refused();
+    assert_eq!(pods(), before);
+    demo.kubectl("node6", "logs deployment/web");
+    the_new_authority_signs_for_kubelets(&demo);
+
+    demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    are_refused();
+    demo.pods_answer("node2", &["node4"]);
+}
+
+fn the_new_authority_signs_for_kubelets(demo: &Demo) {
+    let request = r#"cd /root; openssl req -new -newkey rsa:2048 -nodes -keyout asked.key -subj /O=system:nodes/CN=system:node:node2 -out csr
+kubectl --kubeconfig /etc/kubernetes/kubelet.conf create -f - <<END
+{ "apiVersion": "certificates.k8s.io/v1", "kind": "CertificateSigningRequest", "metadata": { "name": "asked" },
+  "spec": { "request": "$(base64 -w0 csr)", "signerName": "kubernetes.io/kube-apiserver-client-kubelet", "usages": ["digital signature", "client auth"] } }
+END"#;
+    demo.sh("node2", request);
+    let keep =
+        "cd /root; kubectl get csr asked -o jsonpath={.status.certificate} | base64 -d | cat - asked.key > asked";
+    eventually("it is signed", LIMIT, || {
+        std::thread::sleep(Duration::from_secs(1));
+        demo.sh("node2", &format!("{keep}; cat asked")).contains("CERTIFICATE")
+    });
+    assert_eq!(answers(demo, "node2", "/root/asked", API), ["200"; 2]);
+}
