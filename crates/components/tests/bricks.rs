@@ -134,13 +134,25 @@ fn only_a_host_that_has_left_gives_up_its_place() {
     let last = "  storage:";
     let swapped = model::parse(&FILE.replace(a, "").replace(last, &format!("{a}{last}"))).unwrap();
     let more = "    - { name: d, address: 10.88.0.15, roles: [storage] }\n    - { name: e, address: 10.88.0.16, roles: [storage] }\n";
+    let grown = cluster(last, &format!("{more}{last}"));
+    assert_eq!(bricks().unchangeable(&grown, &before).unwrap().code, "glusterfs-places-fixed");
     for (after, expected) in [
         (cluster("name: b, address: 10.88.0.12", "name: b2, address: 10.88.0.22"), ""),
         (cluster("name: c, address: 10.88.0.14", "name: c2, address: 10.88.0.24"), ""),
         (cluster("glusterfs: {}", "glusterfs: { arbiters: [c] }, mounts: [{ path: /files }]"), ""),
         (cluster("glusterfs: {}", "glusterfs: { arbiters: [near] }"), "glusterfs-places-fixed"),
         (cluster("glusterfs: {}", "glusterfs: { arbiters: [] }"), "glusterfs-places-fixed"),
-        (cluster(last, &format!("{more}{last}")), "glusterfs-places-fixed"),
+        (cluster(last, &format!("{more}{last}")), ""),
+        (cluster(a, &format!("{more}{a}")), "glusterfs-places-fixed"),
+        (
+            model::parse(
+                &FILE
+                    .replace("roles: [compute]", "roles: [storage]")
+                    .replace("roles: [control]", "roles: [control, storage]"),
+            )
+            .unwrap(),
+            "glusterfs-no-arbiter",
+        ),
         (swapped, "glusterfs-places-fixed"),
         (cluster("glusterfs: {}", "glusterfs: { directory: /data }"), "glusterfs-key-fixed"),
         (cluster("glusterfs: {}", "glusterfs: { tls: false }"), "glusterfs-key-fixed"),

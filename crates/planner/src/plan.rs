@@ -136,6 +136,11 @@ impl Step {
             && !self.resources.is_empty()
             && (self.resources.iter().all(Resource::is_act) || self.resources.iter().any(Resource::changes_members))
     }
+
+    /// Whether clients go without something from this step until the next pass.
+    pub fn suspends(&self) -> bool {
+        self.resources.iter().any(Resource::suspends)
+    }
 }
 
 impl Plan {

@@ -54,6 +54,7 @@ pub fn plan(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     steps.extend(leftovers::steps(&leftovers));
     connect(&mut steps, &memberships);
     follow_replacements(&mut steps);
+    suspend_last(&mut steps);
     let mut remarks = applied(seen.facts.values()).map(|before| remarks(&before, cluster)).unwrap_or_default();
     let served: Vec<_> = still_served(cluster, seen.facts).into_iter().filter(|note| !remarks.contains(note)).collect();
     remarks.extend(served);
@@ -374,15 +375,38 @@ fn follow_replacements(steps: &mut [Step]) {
         if followed.is_empty() || step.stage != Stage::Configure || !steps.iter().any(reloads) {
             continue;
         }
-        let mut waiting = BTreeSet::from([&step.id]);
-        while let Some(next) =
-            steps.iter().find(|s| !waiting.contains(&s.id) && s.needs.iter().any(|n| waiting.contains(n)))
-        {
-            waiting.insert(&next.id);
-        }
+        let waiting = with_followers(steps, |s| s.id == step.id);
         let replaces = |s: &&Step| s.disturbs && followed.contains(&s.component.as_str()) && !waiting.contains(&s.id);
         let needs: Vec<_> = steps.iter().filter(replaces).map(|s| s.id.clone()).collect();
         steps[at].needs.extend(needs);
+    }
+}
+
+/// These steps, and all that come after one of them.
+fn with_followers(steps: &[Step], these: impl Fn(&Step) -> bool) -> BTreeSet<String> {
+    let mut all: BTreeSet<_> = steps.iter().filter(|s| these(s)).map(|s| s.id.clone()).collect();
+    while let Some(next) = steps.iter().find(|s| !all.contains(&s.id) && s.needs.iter().any(|n| all.contains(n))) {
+        all.insert(next.id.clone());
+    }
+    all
+}
+
+/// Keeps an outage short that lasts until the next pass: it begins when all else is done, and nothing waits in it.
+fn suspend_last(steps: &mut [Step]) {
+    if !steps.iter().any(Step::suspends) {
+        return;
+    }
+    let later = with_followers(steps, Step::suspends);
+    let not_now = with_followers(steps, |step| step.suspends() || step.blocked.is_some());
+    let before: Vec<_> = steps.iter().map(|step| step.id.clone()).filter(|id| !not_now.contains(id)).collect();
+    for step in steps.iter_mut().filter(|step| later.contains(&step.id)) {
+        if step.suspends() {
+            step.needs.extend(before.iter().cloned());
+            step.needs.sort_unstable();
+            step.needs.dedup();
+        } else {
+            step.blocked.get_or_insert_with(|| Note::new("step-next-pass"));
+        }
     }
 }
 

@@ -44,20 +44,22 @@ impl Passes<'_> {
         }
         // What failed on a host that has gone meanwhile stays said: nothing is planned for it any more.
         let mut gone = BTreeSet::new();
-        for pass in 1..=PASSES {
+        for pass in 1..=PASSES + 1 {
             noted.begin(&self.fleet.links, &self.plan).await;
             let done = execute(Arc::clone(run), &self.plan).await;
             let progress = done.values().any(is_done);
             // Also when a step did nothing but clear the way for what only another look can decide.
             let open = !done.values().all(is_done) || self.plan.steps.iter().any(Step::clears_the_way);
+            let suspended = self.plan.steps.iter().any(|s| s.suspends() && done.get(&s.id).is_some_and(is_done));
             self.outcomes.extend(done);
             let passes_on = self.failed(&Note::is_elsewhere);
             let waited = self.failed(&|note| note.code == "step-timeout") || passes_on;
             let open = open && !self.failed(&Note::is_rollback);
-            if pass == PASSES || !(progress || waited) || !open || *self.options.stop.borrow() {
+            let last = pass >= PASSES + usize::from(suspended);
+            if last || !(progress || waited) || !open || *self.options.stop.borrow() {
                 break;
             }
-            if self.failed(&|_| true) {
+            if pass < PASSES && self.failed(&|_| true) {
                 tell(self.options, vec![Note::new("run-tries-again").with("pass", pass + 1).with("passes", PASSES)]);
             }
             if passes_on {

@@ -178,6 +178,7 @@ pub enum Resource {
     },
     /// Makes an empty directory a brick of GlusterFS.
     NewBrick(crate::storage::NewBrick),
+    Growth(crate::storage::Growth),
     /// A database (schema) with its character set.
     SqlSchema {
         name: String,
@@ -387,6 +388,7 @@ impl Resource {
             Self::GaleraSeed { member, .. } => format!("galeraSeed:{member}"),
             Self::MountPoint { path } => format!("mountPoint:{}", path.display()),
             Self::NewBrick(brick) => format!("newBrick:{}", brick.directory.display()),
+            Self::Growth(growth) => growth.key(),
             Self::GaleraLead { member, .. } => format!("galeraLead:{member}"),
             Self::EtcdMember { member, change, .. } => match change {
                 EtcdChange::Join { .. } => format!("etcdJoin:{member}"),
@@ -467,6 +469,7 @@ impl Resource {
                 | Self::GaleraSeed { .. }
                 | Self::GaleraLead { .. }
                 | Self::NewBrick(_)
+                | Self::Growth(_)
                 | Self::EtcdMember { .. }
                 | Self::Kubernetes(_)
                 | Self::TakeBack { .. }
@@ -476,6 +479,11 @@ impl Resource {
     /// Whether an act takes away for a while what serves.
     pub fn disturbs(&self) -> bool {
         matches!(self, Self::Kubernetes(Work::Master { restarts: true, .. } | Work::Kubelet { .. }))
+    }
+
+    /// Whether an act takes away what serves until the next pass of the run.
+    pub fn suspends(&self) -> bool {
+        matches!(self, Self::Growth(crate::storage::Growth::Hold))
     }
 
     /// Whether an act downloads, or waits for pods.

@@ -7,7 +7,7 @@ use crate::external::ExternalServer;
 use crate::kubernetes::Work;
 use crate::probe::{Probe, ProbeKind};
 use crate::resource::{Certificate, Resource, SqlAuth};
-use crate::storage::NewBrick;
+use crate::storage::{Growth, NewBrick};
 
 impl Resource {
     /// Whether a secret is in it, as on the way to a host.
@@ -75,6 +75,7 @@ impl Resource {
             | Self::Kill { unit: _ }
             | Self::MountPoint { path: _ }
             | Self::NewBrick(NewBrick { directory: _, place: _, subvolume: _, generation: _, sources: _ })
+            | Self::Growth(Growth::Place { directory: _, place: _ } | Growth::Hold | Growth::Release)
             | Self::TakeBack { key: _ }
             | Self::GaleraLead { member: _, anew: _ }
             | Self::EtcdMember { member: _, through: _, change: _, of_kubernetes: _ }

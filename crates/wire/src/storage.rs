@@ -44,6 +44,10 @@ pub const SOURCE: &str = "quorate/shared";
 pub const NAMES: &str = "hosts";
 pub const NAMES_MARKER: &str = "shared storage";
 
+/// While this file is there the host does not mount the volume, also after a boot. It has [`STOPPED`] once the mount has ended.
+pub const HELD: &str = "/var/lib/quorate/mount-held";
+pub const STOPPED: &str = "stopped\n";
+
 /// The note of a brick that is being healed, with how much is left.
 pub const HEALING: &str = "brick-behind";
 
@@ -101,4 +105,27 @@ pub struct NewBrick {
     pub generation: u64,
     /// The subvolumes that have the files, and must note first that this one lacks them all; none in a new volume.
     pub sources: Vec<String>,
+}
+
+/// What a host does when the volume gets further replica sets.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Growth {
+    /// A brick's [`PLACE`] is told of them, so that it is never served without them.
+    Place { directory: PathBuf, place: String },
+    /// The mount ends, and is [`HELD`].
+    Hold,
+    /// It may start again.
+    Release,
+}
+
+impl Growth {
+    /// As a plan shows it.
+    pub fn key(&self) -> String {
+        match self {
+            Self::Place { directory, .. } => format!("brickPlace:{}", directory.display()),
+            Self::Hold => format!("mountHold:{VOLUME}"),
+            Self::Release => format!("mountRelease:{VOLUME}"),
+        }
+    }
 }

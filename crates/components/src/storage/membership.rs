@@ -4,7 +4,7 @@
 //! with the files have noted that, and a brick with files of unknown age never.
 
 use model::{Cluster, Glusterfs, HostName, ReplicaSet};
-use wire::storage::{BRICK_DIR, BRICK_UNIT, BrickFacts, DATA, NewBrick, subvolume};
+use wire::storage::{BRICK_DIR, BRICK_UNIT, BrickFacts, DATA, Growth, NewBrick, subvolume};
 use wire::{Fact, FactQuery, Note, Resource};
 
 use super::volume;
@@ -58,6 +58,11 @@ pub(super) fn decide(view: ClusterFacts<'_>) -> Membership {
             if matches!(&start, Start::With { after, .. } if !after.is_empty()) {
                 membership.remarks.push(Note::new("plan-brick-copies").with("host", member.name()));
             }
+            let place = label(volume, member);
+            if start == Start::Plain && member.brick.place.as_ref() != Some(&place) {
+                let grown = Growth::Place { directory: volume.directory.clone().into(), place };
+                membership.then.insert(member.name().clone(), vec![Resource::Growth(grown)]);
+            }
             membership.starts.insert(member.name().clone(), start);
         }
         if let Some(arbiter) = members.iter().find(|m| m.arbiter && !m.has_served) {
@@ -68,19 +73,33 @@ pub(super) fn decide(view: ClusterFacts<'_>) -> Membership {
     membership
 }
 
-fn listed<'h>(hosts: impl Iterator<Item = &'h HostName>) -> String {
+pub(super) fn listed<'h>(hosts: impl Iterator<Item = &'h HostName>) -> String {
     hosts.map(HostName::as_str).collect::<Vec<_>>().join(", ")
 }
 
 /// What a brick's directory says of it.
 fn label(volume: &Glusterfs, member: &Member<'_>) -> String {
-    let (cluster, bricks) = (&member.at.cluster.name, volume.bricks().count());
-    format!("cluster {cluster}, brick {} of {bricks}, {} copies", member.place + 1, volume.replicas)
+    label_among(volume.bricks().count(), volume, member)
+}
+
+fn label_among(bricks: usize, volume: &Glusterfs, member: &Member<'_>) -> String {
+    format!("cluster {}, brick {} of {bricks}, {} copies", member.at.cluster.name, member.place + 1, volume.replicas)
+}
+
+/// Whether it was made for its place, also when the volume had fewer replica sets.
+fn is_in_place(volume: &Glusterfs, member: &Member<'_>) -> bool {
+    let each = volume.sets.first().map_or(0, |set| set.bricks().count());
+    let made_for = |sets| member.brick.place == Some(label_among(sets * each, volume, member));
+    member.brick.prepared && (1..=volume.sets.len()).any(made_for)
 }
 
 /// The generation of the latest brick that anybody knows of at a member's place.
 fn latest(member: &Member<'_>, members: &[Member<'_>]) -> u64 {
     members.iter().filter_map(|other| other.brick.generations.get(&subvolume(member.place))).copied().max().unwrap_or(0)
+}
+
+fn lacks_arbiters(volume: &Glusterfs) -> bool {
+    volume.replicas == 2 && !volume.may_split && volume.sets.iter().any(|set| set.arbiter.is_none())
 }
 
 /// Why a host cannot serve its directory, whatever the others do.
@@ -89,11 +108,11 @@ fn unfit(volume: &Glusterfs, member: &Member<'_>, members: &[Member<'_>]) -> Opt
     let data = |code: &str| Note::new(code).with("path", format!("{directory}/{DATA}"));
     let label = label(volume, member);
     let newcomer = !member.configured && members.iter().any(|other| other.configured && other.has_served);
-    if volume.replicas == 2 && !volume.may_split && volume.sets.iter().any(|set| set.arbiter.is_none()) {
+    if lacks_arbiters(volume) {
         Some(Note::new("glusterfs-no-arbiter"))
     } else if let Some(mount) = &brick.unmounted {
         Some(Note::new("brick-unmounted").with("mount", mount.display()))
-    } else if brick.filled && !(brick.prepared && brick.place.as_ref() == Some(&label)) {
+    } else if brick.filled && !is_in_place(volume, member) {
         Some(data("brick-of-another").with("found", brick.place.as_deref().unwrap_or("none")).with("wanted", label))
     } else if brick.filled && (brick.generation < latest(member, members) || newcomer) {
         Some(data("brick-outdated"))
@@ -116,8 +135,7 @@ fn empty(
     members: &[Member<'_>],
 ) -> Start {
     // One that was prepared for this place has been noted by the others, if they had anything.
-    let brick = member.brick;
-    if brick.prepared && brick.place == Some(label(volume, member)) && brick.generation >= latest(member, members) {
+    if is_in_place(volume, member) && member.brick.generation >= latest(member, members) {
         return Start::Plain;
     }
     let absent: Vec<_> = set.bricks().filter(|host| members.iter().all(|m| m.name() != *host)).collect();
@@ -163,7 +181,11 @@ pub(super) fn unchangeable(before: &Cluster, after: &Cluster) -> Option<Note> {
     let moved = |(old, new): (&HostName, &HostName)| {
         old != new && (after.host(old).is_some() || was.bricks().any(|b| b == new))
     };
-    let other = was.bricks().count() != is.bricks().count() || was.bricks().zip(is.bricks()).any(moved);
+    if is.sets.len() > was.sets.len() && lacks_arbiters(is) {
+        return Some(Note::new("glusterfs-no-arbiter"));
+    }
+    let size = |of: &Glusterfs| of.sets.first().map(|set| set.bricks().count());
+    let other = size(was) != size(is) || is.sets.len() < was.sets.len() || was.bricks().zip(is.bricks()).any(moved);
     let arbiters = listed(was.sets.iter().filter_map(|set| set.arbiter.as_ref()));
     let copies = listed(was.sets.iter().flat_map(|set| &set.copies));
     let arbiters = if arbiters.is_empty() { "none".to_owned() } else { arbiters };

@@ -6,6 +6,7 @@
 mod bricks;
 mod class;
 mod export;
+mod growth;
 mod membership;
 mod mounts;
 mod volume;

@@ -7,7 +7,7 @@ use wire::storage::{BRICK_UNIT, CLIENT, MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT,
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::volume::{self, Client};
-use super::{bricks, export};
+use super::{bricks, export, growth};
 use crate::agent::config;
 use crate::component::{
     At, ClusterFacts, Component, Finding, Membership, Metric, Rollout, Severity, Start, Verdict, Watch, unit_failures,
@@ -74,7 +74,8 @@ fn of_volume(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
         watch => MOUNT_WATCH_UNIT, brick => BRICK_UNIT,
     };
     let unit = render(include_str!("quorate-mount.service.j2"), values);
-    let (client, names) = (volume::client(at, volume, MOUNT_DIR, Client::Mount), volume::names(at.cluster, volume));
+    let client = volume::client(at, &growth::known(at, volume), MOUNT_DIR, Client::Mount);
+    let names = volume::names(at.cluster, volume);
     // The client reads its certificates for each connection. Its volume file changes only with a release, which is not worth
     // anybody's open files: it counts from the next mount.
     let mut resources = volume::basics(at, volume, MOUNT_DIR, vec![]);
@@ -109,7 +110,7 @@ impl Component for Mounts {
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         let point = path(cluster, host).map(|path| FactQuery::MountPoint(path.into()));
         let client = export::queries(cluster, host).unwrap_or_else(|| [volume::installed(), volume::fuse()]);
-        point.into_iter().chain(client).collect()
+        point.into_iter().chain(client).chain(cluster.glusterfs().into_iter().flat_map(|_| growth::queries())).collect()
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
@@ -169,6 +170,7 @@ impl Component for Mounts {
         let source = |cluster: &Cluster| export::of(cluster).map(|export| export.source());
         let former = before.as_ref().and_then(source).filter(|former| Some(former) != source(cluster).as_ref());
         membership.remarks.extend(former.map(|former| Note::new("plan-export-left").with("export", former)));
+        growth::decide(view, &self.hosts(cluster), before.as_ref(), &mut membership);
         membership
     }
 

@@ -57,6 +57,7 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
         | Resource::GaleraSeed { .. }
         | Resource::GaleraLead { .. }
         | Resource::NewBrick(_)
+        | Resource::Growth(_)
         | Resource::EtcdMember { .. }
         | Resource::Kubernetes(_)
         | Resource::TakeBack { .. } => Ok(Difference::Missing),
@@ -212,6 +213,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         | Resource::GaleraSeed { .. }
         | Resource::GaleraLead { .. }
         | Resource::NewBrick(_)
+        | Resource::Growth(_)
         | Resource::EtcdMember { .. }
         | Resource::Kubernetes(_)
         | Resource::TakeBack { .. } => act(resource),
@@ -264,6 +266,7 @@ fn act(resource: &Resource) -> Result<(), Error> {
         Resource::GaleraSeed { member, members, seed } => galera::seed(member, members, seed.as_ref()),
         Resource::GaleraLead { anew: false, .. } => galera::mark_leader(),
         Resource::GaleraLead { anew: true, .. } => galera::lead_anew(),
+        Resource::Growth(growth) => glusterfs::growth::perform(growth),
         Resource::NewBrick(brick) => glusterfs::brick::prepare(brick),
         Resource::EtcdMember { member, through, change, of_kubernetes: false } => etcd::change(member, through, change),
         Resource::EtcdMember { member, through, change, .. } => etcd::change_of_kubernetes(member, through, change),

@@ -13,7 +13,7 @@ use wire::{BEHIND, Disk, Note};
 use super::point::mounted;
 use super::{ROUND, publish, read, superseded, told};
 use crate::error::Error;
-use crate::glusterfs::{client, names};
+use crate::glusterfs::{client, growth, names};
 use crate::probes::{ProbeResult, unit};
 use crate::{clock, command, disk, nfs};
 
@@ -108,6 +108,9 @@ pub fn watch() -> Result<(), Error> {
 }
 
 pub fn probe() -> ProbeResult {
+    if let Some(note) = growth::held() {
+        return ProbeResult::bad(note);
+    }
     if let Some(stopped) = [MOUNT_UNIT, MOUNT_WATCH_UNIT].into_iter().map(unit::active).find(|runs| !runs.ok) {
         return stopped;
     }

@@ -1,6 +1,9 @@
 //! Changes of the members that are cut short, while a client writes: the program is killed, or a host loses its power. The same
 //! command ends them, with one etcd, one database and every acknowledged write. `planner/tests/moves` tries every moment.
 
+mod gateway;
+mod growth;
+
 use std::time::Duration;
 
 use lab::Cut;

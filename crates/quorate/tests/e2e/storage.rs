@@ -10,7 +10,7 @@ use crate::cases::{cases, proof};
 use crate::drill::assert_as_predicted;
 use crate::support::{Demo, eventually, options, untouched};
 
-const FILE: &str = "\
+pub const FILE: &str = "\
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata: { name: demo }
@@ -26,15 +26,15 @@ spec:
     glusterfs: { replicas: 2, arbiters: [node3] }
     mounts: [{ path: /grdata }]
 ";
-const ALL: [&str; 4] = ["node1", "node2", "node3", "node4"];
+pub const ALL: [&str; 4] = ["node1", "node2", "node3", "node4"];
 const BRICKS: [&str; 3] = ["node1", "node2", "node3"];
-const BRICK: &str = "/srv/glusterfs/brick";
+pub const BRICK: &str = "/srv/glusterfs/brick";
 const LIMIT: Duration = Duration::from_secs(60);
 const HEALING: Duration = Duration::from_secs(120);
 /// Seconds for which writers may wait after the loss of a host.
 const PAUSE: f64 = 15.0;
 
-fn fresh(name: &str, file: &str, hosts: usize) -> Demo {
+pub fn fresh(name: &str, file: &str, hosts: usize) -> Demo {
     let filesystems = vec!["/srv/glusterfs=2G".parse().unwrap()];
     // Bare hosts have no Python for the writers.
     let demo = Demo::of_options(file, Options { filesystems, bare: false, ..options(name, hosts) });
@@ -54,13 +54,13 @@ impl Demo {
 }
 
 /// Writers, readers and askers for one lock on all hosts; the last host has the lock.
-struct Users {
+pub struct Users {
     directory: String,
     hosts: Vec<&'static str>,
 }
 
 impl Users {
-    fn start(demo: &Demo, name: &str, hosts: &[&'static str]) -> Self {
+    pub fn start(demo: &Demo, name: &str, hosts: &[&'static str]) -> Self {
         let users = Self { directory: format!("/grdata/{name}"), hosts: hosts.iter().rev().copied().collect() };
         demo.sh(users.hosts[0], &format!("mkdir {}", users.directory));
         let start = "rm -f /srv/log; systemd-run --quiet --collect --unit files -p StandardOutput=append:/srv/log python3 /srv/files.py";
@@ -73,14 +73,14 @@ impl Users {
     }
 
     /// Waits for some more writes on every host but this one.
-    fn go_on(&self, demo: &Demo, but: &str) {
+    pub fn go_on(&self, demo: &Demo, but: &str) {
         let written = |host: &str| demo.sh(host, "cat /srv/log").matches("wrote").count();
         let before: Vec<_> = self.hosts.iter().filter(|host| **host != but).map(|host| (host, written(host))).collect();
         eventually("files are written", LIMIT, || before.iter().all(|(host, count)| written(host) >= count + 5));
     }
 
     /// Nobody but those on the host that was lost has noticed more than a pause.
-    fn stop(self, demo: &Demo, lost: &str) {
+    pub fn stop(self, demo: &Demo, lost: &str) {
         self.hosts.iter().rev().for_each(|host| drop(demo.try_sh(host, "systemctl stop files")));
         let logs: Vec<_> = self.hosts.iter().map(|host| (*host, demo.sh(host, "cat /srv/log"))).collect();
         for (host, log) in &logs {
@@ -98,14 +98,14 @@ impl Users {
 
 impl Demo {
     /// The state and the failure tolerance.
-    fn storage(&self) -> (Value, Value) {
+    pub fn storage(&self) -> (Value, Value) {
         let status = self.status().json();
         let storage = status["capabilities"].as_array().unwrap().iter().find(|c| c["capability"] == "storage").unwrap();
         (storage["state"].clone(), storage["margin"].clone())
     }
 
     #[track_caller]
-    fn healed(&self, copies: [&str; 2]) {
+    pub fn healed(&self, copies: [&str; 2]) {
         eventually("all is healed", HEALING, || self.status().code == 0);
         let sums = format!("cd {BRICK} && find * -type f -exec sha256sum {{}} + | sort");
         let [one, other] = copies.map(|host| self.sh(host, &sums));
@@ -113,7 +113,7 @@ impl Demo {
     }
 
     #[track_caller]
-    fn refuses(&self, said: &str) {
+    pub fn refuses(&self, said: &str) {
         let refused = self.apply().expect(1);
         assert!(refused.stderr.contains(said), "{refused:?}");
     }
@@ -189,7 +189,7 @@ fn a_copy_that_is_behind_is_left_alone(demo: &mut Demo) {
     assert_eq!(demo.sh("node1", "sha256sum < /grdata/big"), sum);
 }
 
-const SERVICE: &str = "  services:
+pub const SERVICE: &str = "  services:
     - name: notes
       hosts: [node3, node4]
       run: { command: [/bin/sh, -c, 'cat /grdata/note > /var/lib/quorate-services/notes/read && exec sleep infinity'], storage: true }

@@ -4,10 +4,10 @@ component-nfs = NFS server
 note-glusterfs-no-arbiter = two copies need a third host as their arbiter, and the file has too few hosts without the role storage. Add one; it keeps no content. Or write `arbiters: []` under `storage.glusterfs`: then both sides of a cut go on writing, a file that both change can be read by nobody until you choose a copy, and a host that was away serves old content while it is alone
 note-glusterfs-no-fuse = this host has no /dev/fuse, through which GlusterFS is mounted: load the kernel's module with `modprobe fuse`
 note-glusterfs-key-fixed = `{ $key }` under `storage.glusterfs` cannot change over existing files; nothing was changed. Put back `{ $key }: { $value }`
-note-glusterfs-places-fixed = the bricks of GlusterFS keep their number and order; nothing was changed. Put back the storage hosts { $copies }, in this order{ $arbiters ->
+note-glusterfs-places-fixed = the bricks of GlusterFS keep their places, and none can go; nothing was changed. Put back the storage hosts { $copies }, in this order{ $arbiters ->
         [none] , without an arbiter
        *[other] , and keep their arbiters with `arbiters: [{ $arbiters }]` under `storage.glusterfs`
-    }. `quorate node replace` gives a host's place to a new one
+    }. `quorate node replace` gives a host's place to a new one. A further replica set, and its arbiter, follow these in the file
 note-brick-unmounted = { $mount } should be mounted here and is not, and this host's brick lies on it. Mount it; on an empty disk `quorate apply` copies the files from the other hosts
 note-brick-on-system-disk = { $directory } is on the disk of the system or of the database, which the shared files could fill. Mount a filesystem of its own there, or write `systemDisk: true` under `storage.glusterfs`
 note-brick-of-another = { $path } has files, and is not this host's brick ({ $wanted }){ $found ->
@@ -37,6 +37,12 @@ note-mount-names = the names of the bricks in /etc/hosts are wrong or missing, s
 note-mount-hangs = the shared storage has not answered here for { $seconds } s. After the loss of a brick's host that ends within 15 s; otherwise see `journalctl -u quorate-mount`
 note-plan-arbiter = { $host } is the arbiter of { $copies }: it keeps the names of the shared files and no content, and decides which copy is current
 note-plan-brick-copies = the brick on { $host } is empty and gets all files from the others; until it has them, it stands in for none of them
+note-growth-needs-all = a replica set is added only when all hosts answer, for a mount on { $absent } would go on without it: bring it back, or remove it with `quorate node remove --lost`
+note-growth-waits = it is mounted with the new replica set when the former mounts on { $hosts } have ended
+note-step-next-pass = it follows when the shared storage is mounted again
+note-growth-unproved = the shared storage stays unmounted, for { $absent } may still have it mounted without the new replica set. Bring it back and run `quorate apply`, or remove it with `quorate node remove --lost`
+note-mount-held = the shared storage is unmounted here until no host has it without the new replica set: run `quorate apply`
+note-plan-growth = the shared storage grows to { $sets } replica sets. For that it is unmounted on { $hosts } at the same time, for some seconds: open files and locks end. The services of this file restart by themselves; stop other programs and containers that use it first. No file is moved
 note-plan-unmount = the shared storage is unmounted on { $hosts }: what programs there still write to it fails, so stop them first
 note-plan-remount = the shared storage is mounted anew on { $hosts }: programs and containers that use it must be restarted, but for the services of this file
 watch-glusterfs-disk-filling = { watch-disk-filling }

@@ -4,10 +4,10 @@ component-nfs = NFS 服务器
 note-glusterfs-no-arbiter = 两份副本需要第三台主机作为仲裁节点，而文件中没有 storage 角色的主机不够。请添加一台，它不保存文件内容。或在 `storage.glusterfs` 下写 `arbiters: []`：这样网络分区时两边都会继续写入，两边都改过的文件在您选定副本之前无法读取，而离开过的主机单独运行时会提供旧内容
 note-glusterfs-no-fuse = 此主机没有挂载 GlusterFS 所需的 /dev/fuse：请用 `modprobe fuse` 加载内核模块
 note-glusterfs-key-fixed = 已有文件时，`storage.glusterfs` 下的 `{ $key }` 不能更改；未做任何更改。请改回 `{ $key }: { $value }`
-note-glusterfs-places-fixed = GlusterFS 的 brick 数量和顺序不能改变；未做任何更改。请把存储主机依次改回 { $copies }{ $arbiters ->
+note-glusterfs-places-fixed = GlusterFS 的 brick 位置不能改变，也不能减少；未做任何更改。请把存储主机依次改回 { $copies }{ $arbiters ->
         [none] ，且不用仲裁节点
        *[other] ，并在 `storage.glusterfs` 下写 `arbiters: [{ $arbiters }]` 以保留其仲裁节点
-    }。`quorate node replace` 可以让新主机接替某台主机的位置
+    }。`quorate node replace` 可以让新主机接替某台主机的位置。新增的副本组及其仲裁节点在文件中排在它们之后
 note-brick-unmounted = { $mount } 应当挂载却未挂载，而此主机的 brick 在其上。请挂载它；若是空盘，`quorate apply` 会从其他主机复制文件
 note-brick-on-system-disk = { $directory } 位于系统盘或数据库所在的磁盘上，共享文件可能把它写满。请在该处挂载独立的文件系统，或在 `storage.glusterfs` 下写 `systemDisk: true`
 note-brick-of-another = { $path } 中有文件，但不是此主机的 brick（{ $wanted }）{ $found ->
@@ -37,6 +37,12 @@ note-mount-names = /etc/hosts 中 brick 的名称有误或缺失，连接一旦�
 note-mount-hangs = 共享存储在此已有 { $seconds } 秒没有应答。若是某个 brick 的主机丢失，15 秒内会恢复；否则请查看 `journalctl -u quorate-mount`
 note-plan-arbiter = { $host } 是 { $copies } 的仲裁节点：它只保存共享文件的名称而不保存内容，并裁决哪份副本是最新的
 note-plan-brick-copies = { $host } 上的 brick 为空，将从其他 brick 获得全部文件；完成之前它不能顶替其他 brick
+note-growth-needs-all = 只有所有主机都有应答时才能新增副本组，否则 { $absent } 上的挂载会在不知道新副本组的情况下继续运行：请恢复该主机，或用 `quorate node remove --lost` 移除它
+note-growth-waits = 等 { $hosts } 上原有的挂载结束之后，才会带着新副本组挂载
+note-step-next-pass = 等共享存储重新挂载之后再进行
+note-growth-unproved = 共享存储保持未挂载，因为 { $absent } 上可能仍有不含新副本组的挂载。请恢复该主机后运行 `quorate apply`，或用 `quorate node remove --lost` 移除它
+note-mount-held = 在所有主机都不再使用不含新副本组的挂载之前，这里的共享存储保持未挂载：请运行 `quorate apply`
+note-plan-growth = 共享存储将扩展到 { $sets } 个副本组。为此它会在 { $hosts } 上同时卸载数秒：已打开的文件和锁都会失效。本文件中的服务会自行重启；使用它的其他程序和容器请先停止。不会迁移任何文件
 note-plan-unmount = 共享存储将从 { $hosts } 上卸载：那里的程序再写入就会失败，请先停止它们
 note-plan-remount = 共享存储将在 { $hosts } 上重新挂载：除本文件中的服务外，使用它的程序和容器须重新启动
 watch-glusterfs-disk-filling = { watch-disk-filling }

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use wire::storage::{SOURCE, subvolume};
 
-use super::{connected, names};
+use super::{connected, growth, names};
 use crate::error::Error;
 use crate::mounts::Mount;
 use crate::storage::point::{self, PAUSE};
@@ -17,6 +17,9 @@ pub(crate) fn has_made(mount: &Mount) -> bool {
 pub fn starting(path: &Path) -> Result<(), Error> {
     point::unmount();
     point::make(path)?;
+    if let Some(note) = growth::held() {
+        return Err(Error::Noted(note));
+    }
     // The watcher says what fails, and tries again.
     let _ = names::keep();
     Ok(())

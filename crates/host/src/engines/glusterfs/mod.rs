@@ -2,6 +2,7 @@
 
 pub mod brick;
 pub mod client;
+pub(crate) mod growth;
 mod handles;
 pub mod healing;
 pub mod names;

@@ -1,0 +1,87 @@
+//! No mount starts with a further replica set while one without it may run.
+
+#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
+
+use std::collections::BTreeMap;
+
+use components::{At, ClusterFacts, Start};
+use model::HostName;
+use wire::storage::{CLIENT, Growth, HELD, MOUNT_DIR, MOUNT_UNIT, STOPPED};
+use wire::{Fact, FactQuery, Facts, Resource};
+
+const FILE: &str = "
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: a, address: 10.88.0.11, roles: [control, storage] }
+    - { name: b, address: 10.88.0.12, roles: [control, storage] }
+    - { name: c, address: 10.88.0.13, roles: [control, storage] }
+    - { name: d, address: 10.88.0.14, roles: [storage] }
+  storage: { glusterfs: { replicas: 2, arbiters: [] }, mounts: [{ path: /files, roles: [control] }] }
+";
+
+/// A host in one word.
+fn facts(word: &str) -> Option<Facts> {
+    let (sets, held) = match word {
+        "away" => return None,
+        "new" => (0, None),
+        "former" => (1, None),
+        "stopping" => (1, Some("")),
+        "held" => (1, Some(STOPPED)),
+        "current" => (2, None),
+        other => panic!("{other}"),
+    };
+    let answer = |path: &str, text: Option<String>| (FactQuery::File(path.into()).key(), Fact::File(text));
+    let file = (sets > 0).then(|| "    type cluster/replicate\n".repeat(sets));
+    Some(Facts {
+        came_up: file.iter().map(|_| MOUNT_UNIT.to_owned()).collect(),
+        owned: file.iter().map(|_| format!("unit:{MOUNT_UNIT}")).collect(),
+        answers: [answer(&format!("{MOUNT_DIR}/{CLIENT}"), file), answer(HELD, held.map(str::to_owned))].into(),
+        ..Facts::default()
+    })
+}
+
+#[test]
+fn every_mount_ends_before_the_first_starts_anew() {
+    let (cluster, mounts) = (&model::parse(FILE).unwrap(), components::by_id("mount").unwrap());
+    // The last host has no mount in the file. Behind each start: how many sets the host is told of.
+    for (hosts, expected) in [
+        ("new new new new", "-2 -2 -2"),
+        ("new away new new", "-2 -2"),
+        ("current away new new", "-2 -2"),
+        ("former former new new", "hold1 hold1 growth-waits2"),
+        ("former away new new", "-1 growth-needs-all2"),
+        ("held stopping new new", "growth-waits2 hold1 growth-waits2"),
+        ("held held new former", "growth-waits2 growth-waits2 growth-waits2"),
+        ("held away new new", "growth-unproved2 growth-unproved2"),
+        ("held held new away", "release2 release2 -2"),
+        ("held away current new", "release2 -2"),
+        ("current current former new", "-2 -2 hold1"),
+    ] {
+        let each = ["a", "b", "c", "d"].into_iter().zip(hosts.split(' '));
+        let facts: BTreeMap<HostName, _> = each.filter_map(|(host, word)| Some((host.into(), facts(word)?))).collect();
+        let starts = mounts.membership(ClusterFacts { cluster, facts: &facts, recover_with: None }).starts;
+        let word = |host: &model::Host| {
+            let sets = |resource| match resource {
+                Resource::File { path, content, .. } if path.ends_with(CLIENT) => {
+                    Some(content.matches("cluster/replicate").count())
+                }
+                _ => None,
+            };
+            let sets =
+                mounts.desired(At { cluster, host, facts: facts.get(&host.name)? }).into_iter().find_map(sets)?;
+            let start = match starts.get(&host.name) {
+                None => "-",
+                Some(Start::Clear(acts)) if *acts == [Resource::Growth(Growth::Hold)] => "hold",
+                Some(Start::With { flags, .. }) if *flags == [Resource::Growth(Growth::Release)] => "release",
+                Some(Start::Waits(note)) => &note.code,
+                other => panic!("{other:?}"),
+            };
+            Some(format!("{start}{sets}"))
+        };
+        assert_eq!(cluster.hosts.iter().filter_map(word).collect::<Vec<_>>().join(" "), expected, "{hosts}");
+    }
+}

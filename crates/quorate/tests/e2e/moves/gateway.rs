@@ -1,0 +1,49 @@
+//! A gateway leaves a cluster whose certificates browsers trust.
+
+use std::time::Duration;
+
+use crate::support::{Demo, eventually};
+
+const FILE: &str = "\
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  ssh: { user: root, keyFile: ~/.ssh/id_ed25519 }
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: node1, address: 10.88.0.11, roles: [control, gateway] }
+    - { name: node2, address: 10.88.0.12, roles: [gateway] }
+    - { name: node3, address: 10.88.0.13, roles: [gateway] }
+  endpoints:
+    - { name: platform, vip: 10.88.0.100, names: [platform.example.com], tls: {} }
+  services:
+    - { name: web, hosts: [node1], publish: [{ port: 8080 }], run: { command: [/usr/bin/python3, -m, http.server, 8080] } }
+";
+const TRUSTED: &str = "/etc/quorate/pki/ca.crt";
+
+#[test]
+fn the_hosts_refuse_a_former_gateway_and_browsers_keep_their_root() {
+    let demo = Demo::of_options(FILE, lab::Options { bare: false, ..crate::support::options("e2e-gateway-leaves", 3) });
+    demo.apply().expect(0);
+    demo.sh("node1", &format!("cp {TRUSTED} /root/browser.crt"));
+    let pose = "cd /root; cp /etc/quorate/gateway/issued/gateway.* .; \
+        systemd-run -q -d openssl s_server -www -accept 8443 -key gateway.key -cert gateway.crt -cert_chain gateway.crt";
+    demo.sh("node3", pose);
+    let accepts = |roots: &str, server: &str| {
+        let ask = "openssl s_client -verify_return_error -verify_hostname platform.example.com";
+        demo.try_sh("node1", &format!("{ask} -CAfile {roots} -connect {server} </dev/null")).0 == 0
+    };
+    let (copy, gateways) = (format!("{}:8443", demo.address("node3")), format!("{}:443", demo.platform_vip()));
+    eventually("the copy is accepted", Duration::from_secs(10), || accepts(TRUSTED, &copy));
+
+    assert!(demo.run(&["node", "remove", "node3", "--yes"]).expect(0).stdout.contains("node3 had a key"));
+    assert!(!accepts(TRUSTED, &copy) && accepts(TRUSTED, &gateways) && accepts("/root/browser.crt", &gateways));
+    assert!(accepts("/root/browser.crt", &copy), "as the command has said");
+
+    demo.run(&["secret", "rotate", "--authorities", "--yes"]).expect(0);
+    let root = std::fs::read_to_string(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
+    demo.sh("node1", &format!("echo '{root}' > /root/browser.crt"));
+    assert!(!accepts("/root/browser.crt", &copy) && accepts("/root/browser.crt", &gateways));
+    demo.nothing_to_do();
+}
