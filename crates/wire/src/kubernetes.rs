@@ -185,7 +185,7 @@ impl Master {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Addons {
-    /// The part of kubeadm's configuration that is the same on all masters.
+    /// The lines of kubeadm's configuration that they depend on.
     pub kubeadm: String,
     pub manifest: Option<String>,
 }

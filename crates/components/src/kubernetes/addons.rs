@@ -39,7 +39,7 @@ impl Component for Addons {
             return membership;
         };
         let manifest = if let NetworkPlugin::Manifest(place) = &wanted.plugin { Some(place.clone()) } else { None };
-        let addons = kubernetes::Addons { kubeadm: configuration::of_cluster(cluster, wanted), manifest };
+        let addons = kubernetes::Addons { kubeadm: configuration::of_addons(cluster, wanted), manifest };
         let nodes: BTreeMap<_, _> =
             seen(view, cluster.nodes()).map(|(host, _)| (host.name.to_string(), roles(cluster, host))).collect();
         let is_so = |has: &kubernetes::ClusterFacts| {

@@ -48,17 +48,26 @@ fn api(kubernetes: &Kubernetes) -> &'static str {
     }
 }
 
+type Flags = Vec<(&'static str, String)>;
+
+/// What the add-ons are made of: where it changes, they are applied again.
+pub(super) fn of_addons(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
+    of_cluster(cluster, kubernetes, vec![], vec![])
+}
+
 /// The part that is the same on all masters.
-pub(super) fn of_cluster(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
+fn of_masters(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
+    let accepted = ("client-ca-file", format!("{PKI}/{CLIENT_CA}.crt"));
+    let signs =
+        ["cluster-signing-cert-file", "cluster-signing-key-file"].map(|f| (f, format!("{PKI}/{CLIENT_SIGNER}")));
+    of_cluster(cluster, kubernetes, vec![accepted.clone()], [accepted].into_iter().chain(signs).collect())
+}
+
+fn of_cluster(cluster: &Cluster, kubernetes: &Kubernetes, mut of_server: Flags, of_controllers: Flags) -> String {
     // It calls itself not ready for so long before it ends: the address and the balancers have left it by then.
-    let mut arguments = vec![("shutdown-delay-duration", "5s".to_owned())];
-    arguments.extend((kubernetes.minor >= 27).then_some(("shutdown-watch-termination-grace-period", "2s".to_owned())));
-    let (clients, signer) = (format!("{PKI}/{CLIENT_CA}.crt"), format!("{PKI}/{CLIENT_SIGNER}"));
-    let accepted = ("client-ca-file", clients);
-    arguments.push(accepted.clone());
-    let of_controllers =
-        vec![accepted, ("cluster-signing-cert-file", signer.clone()), ("cluster-signing-key-file", signer)];
-    let programs = [("apiServer", arguments), ("controllerManager", of_controllers)];
+    of_server.push(("shutdown-delay-duration", "5s".to_owned()));
+    of_server.extend((kubernetes.minor >= 27).then(|| ("shutdown-watch-termination-grace-period", "2s".to_owned())));
+    let programs = [("apiServer", of_server), ("controllerManager", of_controllers)];
     let etcd = Etcd::under_kubernetes(cluster);
     render(
         include_str!("kubeadm.yaml.j2"),
@@ -91,7 +100,7 @@ pub(super) fn master(at: At<'_>, kubernetes: &Kubernetes) -> Master {
     Master {
         cluster: cluster.name.clone(),
         version: kubernetes.version(),
-        kubeadm: of_cluster(cluster, kubernetes) + &render(include_str!("kubeadm-master.yaml.j2"), values),
+        kubeadm: of_masters(cluster, kubernetes) + &render(include_str!("kubeadm-master.yaml.j2"), values),
         address: server(cluster, host),
         endpoint: endpoint(cluster),
         subjects,

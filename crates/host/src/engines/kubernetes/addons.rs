@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 use wire::Note;
-use wire::kubernetes::{ADMINS, Addons, BALANCER, ClusterFacts, Roles};
+use wire::kubernetes::{ADMINS, Addons, BALANCER, ClusterFacts, Master, Roles};
 
 use super::api::{is_ready, node_path};
 use super::master::Written;
@@ -119,8 +119,8 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
         return Ok(());
     }
     // An older kubeadm would put older add-ons in the place of newer ones.
-    let master =
-        Written::load().map(|written| written.master).filter(|master| master.kubeadm.starts_with(&addons.kubeadm));
+    let has_all = |master: &Master| addons.kubeadm.lines().all(|line| master.kubeadm.lines().any(|it| it == line));
+    let master = Written::load().map(|written| written.master).filter(has_all);
     let master = master.ok_or_else(|| Error::Noted(Note::new("kubernetes-master-first")))?;
     let file = note_file("kubeadm.yaml");
     put(&file, master.kubeadm.as_bytes(), 0o644)?;

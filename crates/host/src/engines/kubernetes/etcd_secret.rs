@@ -16,8 +16,9 @@ use super::{Api, patiently};
 use crate::error::Error;
 
 const MANAGER: &str = "app.kubernetes.io/managed-by";
-/// The annotation with the pods that have read what was in it before.
+/// The annotations with the pods that have read what was in it before, and with how many of them were ready.
 const OUTDATED: &str = "quorate.dev/outdated-pods";
+const READY: &str = "quorate.dev/ready-pods";
 const LIMIT: Duration = Duration::from_secs(120);
 const RESTART: Duration = Duration::from_secs(600);
 
@@ -47,6 +48,10 @@ fn uid(pod: &Value) -> &str {
 fn is_ready(pod: &Value) -> bool {
     let conditions = pod["status"]["conditions"].as_array();
     conditions.is_some_and(|all| all.iter().any(|it| it["type"] == "Ready" && it["status"] == "True"))
+}
+
+fn ready(pods: &[Value]) -> usize {
+    pods.iter().filter(|pod| is_ready(pod)).count()
 }
 
 /// Whether it needs no new certificate. One that somebody else has made is never replaced.
@@ -83,10 +88,12 @@ pub(super) fn make() -> Result<(), Error> {
             return Ok(secret);
         }
         api.apply(&namespace(), &json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": space } }))?;
-        let outdated = users(&api)?.iter().map(uid).collect::<Vec<_>>().join(",");
+        let users = users(&api)?;
+        let annotations =
+            json!({ OUTDATED: users.iter().map(uid).collect::<Vec<_>>().join(","), READY: ready(&users).to_string() });
         let secret = json!({
             "apiVersion": "v1", "kind": "Secret",
-            "metadata": { "name": name, "labels": { MANAGER: "quorate" }, "annotations": { OUTDATED: outdated } },
+            "metadata": { "name": name, "labels": { MANAGER: "quorate" }, "annotations": annotations },
             "data": { "ca-file": ca, "cert-file": certificate, "key-file": key },
         });
         api.apply(&path(), &secret).map(|()| secret)
@@ -96,8 +103,7 @@ pub(super) fn make() -> Result<(), Error> {
 
 /// One at a time, each when as many are ready as were before.
 fn restart_outdated(api: &Api, secret: &Value) -> Result<(), Error> {
-    let ready = |users: &[Value]| users.iter().filter(|pod| is_ready(pod)).count();
-    let before = ready(&patiently(LIMIT, || users(api))?);
+    let before = secret["metadata"]["annotations"][READY].as_str().and_then(|count| count.parse().ok()).unwrap_or(0);
     let enough = || match users(api)? {
         users if ready(&users) >= before => Ok(users),
         _ => Err(Note::new("kubernetes-secret-users").with("secret", ETCD_SECRET.join("/"))),
