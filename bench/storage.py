@@ -19,8 +19,7 @@ PROGRAM = Path(__file__).resolve().parent.parent / "target/x86_64-unknown-linux-
 BRICKS = ["node1", "node2", "node3"]
 MOUNTS = {"Quorate": "/shared", "by hand": "/by-hand"}
 WITH_TLS = {"by hand with TLS": "/by-hand-tls"}
-# The guide has each host make a certificate. Quorate's are of the same kind, and at hand.
-CERTIFICATES = "cd /etc/quorate/mount; cp storage.crt /etc/ssl/glusterfs.pem; cp storage.key /etc/ssl/glusterfs.key; cp ca.crt /etc/ssl/glusterfs.ca"
+CERTIFICATE = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=gluster -keyout - 2>/dev/null"
 MIB = 256
 FILES = 500
 WRITER = """
@@ -59,9 +58,10 @@ def deploy(program: Path, lab: Lab, folder: Path, tls: bool) -> None:
     for host in BRICKS:
         sh(lab, host, "systemctl start glusterd")
     sh(lab, "node1", f"gluster peer probe {second}; gluster peer probe {third}; sleep 2")
-    for host in lab.hosts if tls else []:
-        sh(lab, host, CERTIFICATES)
-    volumes = {"by-hand": "", **({"by-hand-tls": "client.ssl on server.ssl on ssl.certificate-depth 3"} if tls else {})}
+    both = sh(lab, "node1", CERTIFICATE)
+    for host in lab.hosts:
+        sh(lab, host, 'for kind in pem key ca; do echo "$1" > /etc/ssl/glusterfs.$kind; done', both)
+    volumes = {"by-hand": "", **({"by-hand-tls": "client.ssl on server.ssl on"} if tls else {})}
     for name, options in volumes.items():
         sh(lab, "node1", f"gluster volume create {name} replica 3 arbiter 1 {first}:/srv/{name} {second}:/srv/{name} {third}:/srv/{name} force")
         if options:

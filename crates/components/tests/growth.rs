@@ -27,7 +27,7 @@ spec:
 fn facts(word: &str) -> Option<Facts> {
     let (sets, held) = match word {
         "away" => return None,
-        "new" => (0, None),
+        "new" | "forgotten" => (0, None),
         "former" => (1, None),
         "stopping" => (1, Some("")),
         "held" => (1, Some(STOPPED)),
@@ -38,7 +38,7 @@ fn facts(word: &str) -> Option<Facts> {
     let file = (sets > 0).then(|| "    type cluster/replicate\n".repeat(sets));
     Some(Facts {
         came_up: file.iter().map(|_| MOUNT_UNIT.to_owned()).collect(),
-        owned: file.iter().map(|_| format!("unit:{MOUNT_UNIT}")).collect(),
+        owned: (word != "new").then(|| format!("unit:{MOUNT_UNIT}")).into_iter().collect(),
         answers: [answer(&format!("{MOUNT_DIR}/{CLIENT}"), file), answer(HELD, held.map(str::to_owned))].into(),
         ..Facts::default()
     })
@@ -55,9 +55,11 @@ fn every_mount_ends_before_the_first_starts_anew() {
         ("former former new new", "hold1 hold1 growth-waits2"),
         ("former away new new", "-1 growth-needs-all2"),
         ("held stopping new new", "growth-waits2 hold1 growth-waits2"),
-        ("held held new former", "growth-waits2 growth-waits2 growth-waits2"),
+        ("former former new former", "growth-keeps-mounts1 -1 -2"),
+        ("held forgotten new new", "growth-waits2 hold2 growth-waits2"),
         ("held away new new", "growth-unproved2 growth-unproved2"),
-        ("held held new away", "release2 release2 -2"),
+        ("held held new new", "release2 release2 release2"),
+        ("held held new away", "growth-unproved2 growth-unproved2 growth-unproved2"),
         ("held away current new", "release2 -2"),
         ("current current former new", "-2 -2 hold1"),
     ] {
@@ -77,7 +79,7 @@ fn every_mount_ends_before_the_first_starts_anew() {
                 None => "-",
                 Some(Start::Clear(acts)) if *acts == [Resource::Growth(Growth::Hold)] => "hold",
                 Some(Start::With { flags, .. }) if *flags == [Resource::Growth(Growth::Release)] => "release",
-                Some(Start::Waits(note)) => &note.code,
+                Some(Start::Waits(note) | Start::Refused(note)) => &note.code,
                 other => panic!("{other:?}"),
             };
             Some(format!("{start}{sets}"))

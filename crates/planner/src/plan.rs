@@ -128,13 +128,18 @@ impl Step {
         if self.rolls_back() && self.disturbs {
             return true;
         }
-        if self.resources.iter().any(Resource::is_authority_of_kubernetes) {
+        if self.is_half() {
             return true;
         }
         // What a group tells of other components is known only when it works.
         self.stage == Stage::Run
             && !self.resources.is_empty()
             && (self.resources.iter().all(Resource::is_act) || self.resources.iter().any(Resource::changes_members))
+    }
+
+    /// Whether a run must not end with it: only the next pass can do the other half.
+    pub fn is_half(&self) -> bool {
+        self.suspends() || self.resources.iter().any(Resource::is_authority_of_kubernetes)
     }
 
     /// Whether clients go without something from this step until the next pass.

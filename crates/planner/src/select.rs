@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use model::HostName;
+use wire::{Note, Resource};
 
 use crate::plan::{Plan, Stage, Step};
 
@@ -48,6 +49,11 @@ pub fn parse_numbers(text: &str) -> Result<Vec<(usize, usize)>, SelectionError> 
 /// needs in its turn still comes before, so that hosts which take turns do so without the one between them.
 pub fn select(mut plan: Plan, selection: &Selection) -> Plan {
     let mut inherited: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    let joint = |step: &Step| step.resources.iter().any(Resource::is_joint);
+    if plan.steps.iter().any(|step| joint(step) && !wants(selection, step)) {
+        let rest = plan.steps.iter_mut().filter(|step| joint(step));
+        rest.for_each(|step| step.blocked = Some(Note::new("growth-selected")));
+    }
     plan.steps.retain_mut(|step| {
         let mut needs: Vec<String> = Vec::new();
         for need in std::mem::take(&mut step.needs) {

@@ -52,6 +52,8 @@ pub fn plan(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     }
     let leftovers = leftovers::leftovers(&parts, seen.facts);
     steps.extend(leftovers::steps(&leftovers));
+    // The guard would let all but the last one stop.
+    steps.iter_mut().filter(|step| step.suspends()).for_each(|step| step.disturbs = false);
     connect(&mut steps, &memberships);
     follow_replacements(&mut steps);
     suspend_last(&mut steps);
@@ -391,22 +393,18 @@ fn with_followers(steps: &[Step], these: impl Fn(&Step) -> bool) -> BTreeSet<Str
     all
 }
 
-/// Keeps an outage short that lasts until the next pass: it begins when all else is done, and nothing waits in it.
-fn suspend_last(steps: &mut [Step]) {
-    if !steps.iter().any(Step::suspends) {
-        return;
-    }
-    let later = with_followers(steps, Step::suspends);
+/// Keeps an outage short that lasts until the next pass: it begins when all else is done, and what would wait in
+/// it is left to that pass.
+fn suspend_last(steps: &mut Vec<Step>) {
+    let Some(component) = steps.iter().find(|step| step.suspends()).map(|step| step.component.clone()) else { return };
+    let next_pass = with_followers(steps, |s| s.suspends() || (s.component == component && s.blocked.is_some()));
+    steps.retain(|step| step.suspends() || !next_pass.contains(&step.id));
     let not_now = with_followers(steps, |step| step.suspends() || step.blocked.is_some());
     let before: Vec<_> = steps.iter().map(|step| step.id.clone()).filter(|id| !not_now.contains(id)).collect();
-    for step in steps.iter_mut().filter(|step| later.contains(&step.id)) {
-        if step.suspends() {
-            step.needs.extend(before.iter().cloned());
-            step.needs.sort_unstable();
-            step.needs.dedup();
-        } else {
-            step.blocked.get_or_insert_with(|| Note::new("step-next-pass"));
-        }
+    for step in steps.iter_mut().filter(|step| step.suspends()) {
+        step.needs.extend(before.iter().cloned());
+        step.needs.sort_unstable();
+        step.needs.dedup();
     }
 }
 

@@ -15,6 +15,7 @@ use secret::Secret;
 use serde::Serialize;
 use time::OffsetDateTime;
 use tokio::sync::{mpsc, watch};
+use wire::state::ClusterSecrets;
 use wire::{ClusterState, Facts, LockRequest, Note};
 
 use crate::admit::{ask_ahead, possible, ready};
@@ -95,6 +96,9 @@ pub struct Report {
     /// The operator has asked to stop, also if everything got done.
     #[serde(skip)]
     pub stopped: bool,
+    /// That was before its last pass had ended: another one may have had more to do.
+    #[serde(skip)]
+    pub cut_short: bool,
 }
 
 impl Report {
@@ -331,16 +335,22 @@ async fn locked(
         passes.carry_out(&run, &noted, between.as_ref()).await?;
     }
     let Passes { fleet, fleet_facts, partly, outcomes, .. } = passes;
+    let all_done = outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. }));
+    let cut_short = *options.stop.borrow();
+    let everywhere = all_done && whole_file && fleet.absent.is_empty() && !declined && !cut_short;
+    if state.secrets.forgetting && everywhere {
+        let secrets = ClusterSecrets { forgetting: false, ..state.secrets.clone() };
+        observe::store(fleet, &keepers, token, &ClusterState { secrets, ..state.clone() }).await?;
+    }
     // A run that was stopped stays noted, also on hosts that have nothing left to do: until the others are as far, an address
     // that has moved may still be answered at its old place.
     let mut untouched = BTreeMap::new();
-    if !declined && !*options.stop.borrow() {
+    if !declined && !cut_short {
         let mut ends = ends(&fleet_facts.facts, &outcomes, &partly, state.generation);
         untouched = take_untouched(&mut ends, &outcomes, &keepers);
         noted.end(&fleet.links, &ends).await;
         noted.addressed(&fleet.links, &addressed(&options.cluster, &fleet_facts.facts, &outcomes, &partly)).await;
     }
-    let all_done = outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. }));
     // What hosts that are away would bring is not waited for either.
     let whole = all_done && !outcomes.is_empty() && fleet.absent.is_empty();
     let patience = match (declined, whole) {
@@ -376,6 +386,7 @@ async fn locked(
         elapsed_ms: 0,
         declined,
         stopped: *options.stop.borrow(),
+        cut_short,
     })
 }
 

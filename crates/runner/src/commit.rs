@@ -16,7 +16,7 @@ use crate::fleet::Fleet;
 use crate::journal::write_private;
 use crate::kubernetes::replace;
 use crate::moving::names_at_former;
-use crate::renew::{Phase, Renew, owed, prolong, renew};
+use crate::renew::{Renew, owed, prolong, renew};
 use crate::state::{Memory, Relation, relate};
 use crate::{Error, keyring, observe, outside, secrets};
 
@@ -127,10 +127,6 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);
         let at_hand = |certificate: &str| keyring::root(&options.directory, certificate);
         notes.extend(prolong(&options.cluster.name, &mut state.secrets, at_hand, now));
-        if options.renew.is_of_authorities() && Phase::of(&state.secrets) == Phase::Settled {
-            let due = replace::due(&state);
-            replace::expose(&mut state.secrets, &due);
-        }
         root = renew(&options.cluster, &mut state.secrets, &options.renew, at_hand, now)?;
         // Only a root that was made after their loss is unknown to them.
         if root.is_some() {

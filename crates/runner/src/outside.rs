@@ -177,7 +177,7 @@ mod tests {
         let mut steps = vec![first.clone()];
         for _ in 0..3 {
             let (before, mut next) = (steps.last().unwrap(), steps.last().unwrap().clone());
-            let wanted = Renew::Authorities { outside };
+            let wanted = Renew::Authorities { outside, kubernetes: &[] };
             renew(&cluster(), &mut next, &wanted, |_| root.cloned(), OffsetDateTime::now_utc()).unwrap();
             for (client, server) in [(before, &next), (&next, before), (&next, &next)] {
                 assert!(accepts(("host", client), ("server", server)));
@@ -233,7 +233,7 @@ mod tests {
             shut_out(&mut state, &cluster(), &["node1".into()], true);
             for _ in done..3 {
                 assert_eq!(stays_in_what_is_due(&state), Some(false));
-                let (wanted, now) = (Renew::Authorities { outside: true }, OffsetDateTime::now_utc());
+                let (wanted, now) = (Renew::Authorities { outside: true, kubernetes: &[] }, OffsetDateTime::now_utc());
                 renew(&cluster(), &mut state.secrets, &wanted, |_| None, now).unwrap();
                 assert!(accepts(("host", &first), ("server", &state.secrets)));
             }

@@ -50,12 +50,12 @@ impl Passes<'_> {
             let progress = done.values().any(is_done);
             // Also when a step did nothing but clear the way for what only another look can decide.
             let open = !done.values().all(is_done) || self.plan.steps.iter().any(Step::clears_the_way);
-            let suspended = self.plan.steps.iter().any(|s| s.suspends() && done.get(&s.id).is_some_and(is_done));
+            let half = self.plan.steps.iter().any(|s| s.is_half() && done.get(&s.id).is_some_and(is_done));
             self.outcomes.extend(done);
             let passes_on = self.failed(&Note::is_elsewhere);
             let waited = self.failed(&|note| note.code == "step-timeout") || passes_on;
             let open = open && !self.failed(&Note::is_rollback);
-            let last = pass >= PASSES + usize::from(suspended);
+            let last = pass >= PASSES + usize::from(half);
             if last || !(progress || waited) || !open || *self.options.stop.borrow() {
                 break;
             }

@@ -23,8 +23,9 @@ pub enum Renew {
     Passwords(Vec<String>),
     /// The key that backups are encrypted to.
     BackupKey,
-    /// The next step on the way to new authorities. Its first decides whether those for clients `outside` go too.
-    Authorities { outside: bool },
+    /// The next step on the way to new authorities. Its first decides whether those for clients `outside` go too, and which
+    /// of Kubernetes' beside those that a former host knew.
+    Authorities { outside: bool, kubernetes: &'static [&'static str] },
     /// The step that was begun, on the hosts that lack it.
     AsBegun,
 }
@@ -109,10 +110,11 @@ pub fn renew(
             backup.identity = Secret::new(keys);
             Ok(None)
         }
-        Renew::Authorities { outside } => {
+        Renew::Authorities { outside, kubernetes: further } => {
             let phase = Phase::of(secrets);
             if phase == Phase::Settled {
                 outside::decide(secrets, !outside && cluster.is_trusted_outside());
+                kubernetes::replace::expose(secrets, further);
             }
             if let Some(outside) = &mut secrets.outside {
                 outside::advance(&cluster.name, outside, phase, root, now)?;
@@ -126,6 +128,7 @@ pub fn renew(
 fn advance(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<Option<pki::Root>, Error> {
     let ended = |text: &str| format!("{}\n", text.trim_end());
     let first = ended(pki::first(&secrets.root_certificate));
+    secrets.forgetting = Phase::of(secrets) == Phase::Replaced;
     match Phase::of(secrets) {
         Phase::Settled => {
             let root = pki::new_root(cluster, now)?;
@@ -220,7 +223,10 @@ mod tests {
         let mut made = Vec::new();
         for expected in [Phase::Announced, Phase::Replaced, Phase::Settled] {
             let mut next = steps.last().unwrap().clone();
-            made.extend(renew(&cluster, &mut next, &Renew::Authorities { outside: true }, |_| None, now).unwrap());
+            made.extend(
+                renew(&cluster, &mut next, &Renew::Authorities { outside: true, kubernetes: &[] }, |_| None, now)
+                    .unwrap(),
+            );
             assert_eq!(Phase::of(&next), expected);
             steps.push(next);
         }

@@ -29,6 +29,7 @@ pub fn generate(cluster: &Cluster, now: OffsetDateTime) -> Result<(ClusterSecret
         intermediate_certificate: intermediate.certificate,
         intermediate_key: intermediate.key,
         next_authority: None,
+        forgetting: false,
         exposed: std::collections::BTreeSet::new(),
         outside: None,
         passwords: BTreeMap::new(),

@@ -101,6 +101,7 @@ mod tests {
                 intermediate_certificate: String::new(),
                 intermediate_key: Secret::new(String::new()),
                 next_authority: None,
+                forgetting: false,
                 exposed: std::collections::BTreeSet::new(),
                 outside: None,
                 passwords: BTreeMap::new(),

@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::external::ExternalServer;
 use crate::firewall::Opening;
 use crate::kubernetes::Work;
+use crate::storage::Growth;
 
 /// One piece of a host's desired state.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -178,7 +179,7 @@ pub enum Resource {
     },
     /// Makes an empty directory a brick of GlusterFS.
     NewBrick(crate::storage::NewBrick),
-    Growth(crate::storage::Growth),
+    Growth(Growth),
     /// A database (schema) with its character set.
     SqlSchema {
         name: String,
@@ -481,14 +482,19 @@ impl Resource {
         matches!(self, Self::Kubernetes(Work::Master { restarts: true, .. } | Work::Kubelet { .. }))
     }
 
-    /// Whether an act takes away what serves until the next pass of the run.
-    pub fn suspends(&self) -> bool {
-        matches!(self, Self::Growth(crate::storage::Growth::Hold))
+    /// Whether an act is safe only in a run with all others of its kind.
+    pub fn is_joint(&self) -> bool {
+        matches!(self, Self::Growth(_))
     }
 
-    /// Whether an act downloads, or waits for pods.
+    /// Whether an act takes away what serves until the next pass of the run.
+    pub fn suspends(&self) -> bool {
+        matches!(self, Self::Growth(Growth::Hold))
+    }
+
+    /// Whether an act downloads, waits for pods, or goes through all of a brick.
     pub fn takes_long(&self) -> bool {
-        matches!(self, Self::Kubernetes(_))
+        matches!(self, Self::Kubernetes(_) | Self::Growth(Growth::Mark { .. }))
     }
 
     /// Fills in identities that are made up for one run, by `identity`: the same for a name on every host.

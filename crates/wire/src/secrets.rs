@@ -75,7 +75,12 @@ impl Resource {
             | Self::Kill { unit: _ }
             | Self::MountPoint { path: _ }
             | Self::NewBrick(NewBrick { directory: _, place: _, subvolume: _, generation: _, sources: _ })
-            | Self::Growth(Growth::Place { directory: _, place: _ } | Growth::Hold | Growth::Release)
+            | Self::Growth(
+                Growth::Place { directory: _, place: _ }
+                | Growth::Mark { directory: _ }
+                | Growth::Hold
+                | Growth::Release,
+            )
             | Self::TakeBack { key: _ }
             | Self::GaleraLead { member: _, anew: _ }
             | Self::EtcdMember { member: _, through: _, change: _, of_kubernetes: _ }

@@ -46,6 +46,9 @@ pub struct ClusterSecrets {
     /// Takes the place of the intermediate once every host accepts its root.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_authority: Option<Authority>,
+    /// The former authorities have gone from here, and no run has yet taken them from all hosts.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub forgetting: bool,
     /// Since a host has left a cluster whose servers are trusted outside.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outside: Option<Outside>,

@@ -6,6 +6,8 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
+use crate::once::ReplicaSet;
+
 /// Brings the bricks' program too.
 pub const PACKAGE: &str = "glusterfs-client";
 pub const CLIENT_PROGRAM: &str = "/usr/sbin/glusterfs";
@@ -68,6 +70,9 @@ pub struct Watch {
     pub host: String,
     /// The hosts with a brick, by their places; none where the storage is somebody else's.
     pub bricks: Vec<String>,
+    /// Where there are several replica sets: a write reaches only one of them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub sets: Vec<ReplicaSet>,
     pub directory: PathBuf,
     /// Milliseconds from one write through a mount to the next.
     pub every_ms: u64,
@@ -111,6 +116,8 @@ pub struct NewBrick {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Growth {
+    /// A brick of the only set gives its directories the attributes that a volume of several sets goes by.
+    Mark { directory: PathBuf },
     /// A brick's [`PLACE`] is told of them, so that it is never served without them.
     Place { directory: PathBuf, place: String },
     /// The mount ends, and is [`HELD`].
@@ -123,6 +130,7 @@ impl Growth {
     /// As a plan shows it.
     pub fn key(&self) -> String {
         match self {
+            Self::Mark { directory } => format!("brickDirectories:{}", directory.display()),
             Self::Place { directory, .. } => format!("brickPlace:{}", directory.display()),
             Self::Hold => format!("mountHold:{VOLUME}"),
             Self::Release => format!("mountRelease:{VOLUME}"),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use minijinja::context;
-use model::{Cluster, Host, HostName, ReplicaSet};
+use model::{Cluster, Host, HostName};
 use serde::{Deserialize, Serialize};
 use wire::once::{FENCE, FENCE_UNIT, FENCED};
 use wire::storage::BRICK_UNIT;
@@ -37,15 +37,11 @@ pub(crate) fn needed(cluster: &Cluster) -> bool {
 }
 
 pub(crate) fn site(At { cluster, host, .. }: At<'_>) -> String {
-    let set = |set: &ReplicaSet| wire::once::ReplicaSet {
-        bricks: set.bricks().map(HostName::to_string).collect(),
-        quorum: storage::quorum(set),
-    };
     config::text(&Site {
         host: host.name.to_string(),
         etcd: agent::etcd_access(cluster),
         services: cluster.services.iter().filter(|s| s.runs_once()).map(|s| s.name.clone()).collect(),
-        sets: cluster.glusterfs().iter().flat_map(|volume| &volume.sets).map(set).collect(),
+        sets: cluster.glusterfs().map(storage::sets).unwrap_or_default(),
         addresses: cluster.hosts.iter().map(|host| (host.name.to_string(), host.address)).collect(),
     })
 }

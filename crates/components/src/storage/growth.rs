@@ -1,12 +1,15 @@
 //! Further replica sets. A client that knows of fewer sets than another one would make and rename directories in those alone,
 //! and miss the files in the others. So every mount ends before the first one starts with more.
 
-use model::{Cluster, Glusterfs, Host};
-use wire::storage::{CLIENT, Growth, HELD, MOUNT_DIR, MOUNT_UNIT, STOPPED};
-use wire::{Fact, FactQuery, Note, Resource};
+use std::path::PathBuf;
 
-use super::membership::listed;
-use crate::component::{At, ClusterFacts, Membership, Start};
+use model::{Cluster, Glusterfs, Host, HostName};
+use wire::storage::{CLIENT, Growth, HELD, MOUNT_DIR, MOUNT_UNIT, STOPPED};
+use wire::{Fact, FactQuery, Facts, Note, Resource};
+
+use super::Mounts;
+use super::membership::{self, listed};
+use crate::component::{At, ClusterFacts, Component, Membership, Start};
 
 /// Once in a volume file for each replica set.
 const SET: &str = "type cluster/replicate";
@@ -27,6 +30,10 @@ enum Mount {
     Current,
 }
 
+fn has_unit(facts: &Facts) -> bool {
+    facts.owned.contains(&format!("unit:{MOUNT_UNIT}"))
+}
+
 fn of(at: At<'_>, volume: &Glusterfs) -> Mount {
     let [file, held] = queries().map(|query| match at.fact(&query) {
         Some(Fact::File(text)) => text.as_deref(),
@@ -38,6 +45,8 @@ fn of(at: At<'_>, volume: &Glusterfs) -> Mount {
         _ if (1..volume.sets.len()).contains(&sets) => Mount::Former(sets),
         // A stop that was cut off.
         Some(_) => Mount::Former(volume.sets.len()),
+        // Nobody can tell with how many it has started.
+        None if sets == 0 && volume.sets.len() > 1 && has_unit(at.facts) => Mount::Former(volume.sets.len()),
         None if at.facts.came_up.iter().any(|unit| unit == MOUNT_UNIT) => Mount::Current,
         None => Mount::New,
     }
@@ -52,12 +61,38 @@ pub(super) fn known(at: At<'_>, volume: &Glusterfs) -> Glusterfs {
     known
 }
 
+/// Those of the hosts that mount it and were reached.
+fn mounts<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<(&'c Host, Mount)> {
+    let cluster = view.cluster;
+    let seen = |host| Some((host, of(At { cluster, host, facts: view.facts.get(&host.name)? }, volume)));
+    Mounts.hosts(cluster).into_iter().filter_map(seen).collect()
+}
+
+/// The hosts with a mount or a brick that were not reached, and are waited for.
+fn unproved<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<&'c HostName> {
+    // One that runs with all sets has started when all of them were ready.
+    let begun = mounts(view, volume).iter().any(|(_, mount)| *mount == Mount::Current);
+    let with_mount = Mounts.hosts(view.cluster);
+    let concerned = |host: &&Host| with_mount.contains(host) || volume.bricks().any(|brick| *brick == host.name);
+    let names = view.cluster.hosts.iter().filter(concerned).map(|host| &host.name);
+    names.filter(|name| !begun && !view.facts.contains_key(name)).collect()
+}
+
+/// What a brick does that was made for so many sets, and is to have this place. Directories that are made after it has gone
+/// through them would lack their attributes: so it does that again when no mount runs, which is quick then.
+pub(super) fn of_brick(view: ClusterFacts<'_>, volume: &Glusterfs, sets: usize, place: String) -> Vec<Resource> {
+    let (mounts, directory) = (mounts(view, volume), PathBuf::from(&volume.directory));
+    let in_use = mounts.iter().any(|(_, mount)| *mount == Mount::Current);
+    let mark = (sets == 1 && !in_use).then(|| Growth::Mark { directory: directory.clone() });
+    let quiet = unproved(view, volume).is_empty() && !mounts.iter().any(|(_, mount)| matches!(mount, Mount::Former(_)));
+    mark.into_iter().chain(quiet.then_some(Growth::Place { directory, place })).map(Resource::Growth).collect()
+}
+
 /// `before`: the file that was applied last.
-pub(super) fn decide(view: ClusterFacts<'_>, hosts: &[&Host], before: Option<&Cluster>, membership: &mut Membership) {
+pub(super) fn decide(view: ClusterFacts<'_>, before: Option<&Cluster>, membership: &mut Membership) {
     let cluster = view.cluster;
     let Some(volume) = cluster.glusterfs() else { return };
-    let seen = |host| Some((host, of(At { cluster, host, facts: view.facts.get(&host.name)? }, volume)));
-    let mounts: Vec<_> = hosts.iter().copied().filter_map(seen).collect();
+    let (hosts, mounts) = (Mounts.hosts(cluster), mounts(view, volume));
     let absent: Vec<_> = cluster.hosts.iter().map(|h| &h.name).filter(|name| !view.facts.contains_key(name)).collect();
     let begins = before.and_then(Cluster::glusterfs).is_some_and(|was| was.sets.len() < volume.sets.len());
     let needs_all = Note::new("growth-needs-all").with("absent", listed(absent.iter().copied()));
@@ -68,7 +103,16 @@ pub(super) fn decide(view: ClusterFacts<'_>, hosts: &[&Host], before: Option<&Cl
     let is_former = |mount: &Mount| matches!(mount, Mount::Former(_));
     let former: Vec<_> = mounts.iter().filter(|(_, mount)| is_former(mount)).map(|(host, _)| &host.name).collect();
     let any = |wanted| mounts.iter().any(|(_, mount)| *mount == wanted);
-    if former.is_empty() && !any(Mount::Held) {
+    if former.is_empty() && !any(Mount::Held) && !membership::has_grown(view, volume) {
+        return;
+    }
+    // A mount that the file no longer has goes last in a run, and the new ones would wait for it.
+    let lingers = |host: &&Host| {
+        hosts.iter().all(|other| other.name != host.name) && view.facts.get(&host.name).is_some_and(has_unit)
+    };
+    if let Some(((first, _), host)) = mounts.first().zip(cluster.hosts.iter().find(lingers)) {
+        let note = Note::new("growth-keeps-mounts").with("other", &host.name);
+        membership.starts.insert(first.name.clone(), Start::Refused(note));
         return;
     }
     // The mounts would end for a start that cannot come.
@@ -78,27 +122,20 @@ pub(super) fn decide(view: ClusterFacts<'_>, hosts: &[&Host], before: Option<&Cl
         membership.remarks.push(needs_all);
         return;
     }
-    // One that is no longer to mount it, and has yet to be told.
-    let lingers = |host: &&Host| {
-        let has = |facts: &wire::Facts| facts.owned.contains(&format!("unit:{MOUNT_UNIT}"));
-        hosts.iter().all(|other| other.name != host.name) && view.facts.get(&host.name).is_some_and(has)
-    };
-    let mut running = former.clone();
-    running.extend(cluster.hosts.iter().filter(lingers).map(|host| &host.name));
-    let unproved: Vec<_> = view.absent(hosts).into_iter().map(|host| &host.name).collect();
-    let waits = if !running.is_empty() {
-        Some(Note::new("growth-waits").with("hosts", listed(running.into_iter())))
+    let unproved = unproved(view, volume);
+    let waits = if !former.is_empty() {
+        Some(Note::new("growth-waits").with("hosts", listed(former.iter().copied())))
     } else {
-        // One that runs with all sets has started when every former mount had ended.
-        (!unproved.is_empty() && !any(Mount::Current))
-            .then(|| Note::new("growth-unproved").with("absent", listed(unproved.into_iter())))
+        (!unproved.is_empty()).then(|| Note::new("growth-unproved").with("absent", listed(unproved.into_iter())))
     };
     for (host, mount) in &mounts {
         let start = match (mount, &waits) {
             (Mount::Former(_), _) => Start::Clear(vec![Resource::Growth(Growth::Hold)]),
             (Mount::Held | Mount::New, Some(note)) => Start::Waits(note.clone()),
-            (Mount::Held, None) => Start::With { flags: vec![Resource::Growth(Growth::Release)], after: vec![] },
-            (Mount::New | Mount::Current, _) => continue,
+            (Mount::Held | Mount::New, None) => {
+                Start::With { flags: vec![Resource::Growth(Growth::Release)], after: vec![] }
+            }
+            (Mount::Current, _) => continue,
         };
         membership.starts.entry(host.name.clone()).or_insert(start);
     }

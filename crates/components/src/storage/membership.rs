@@ -4,10 +4,10 @@
 //! with the files have noted that, and a brick with files of unknown age never.
 
 use model::{Cluster, Glusterfs, HostName, ReplicaSet};
-use wire::storage::{BRICK_DIR, BRICK_UNIT, BrickFacts, DATA, Growth, NewBrick, subvolume};
+use wire::storage::{BRICK_DIR, BRICK_UNIT, BrickFacts, DATA, NewBrick, subvolume};
 use wire::{Fact, FactQuery, Note, Resource};
 
-use super::volume;
+use super::{growth, volume};
 use crate::component::{At, ClusterFacts, Membership, Start};
 
 pub(super) fn query(volume: &Glusterfs) -> FactQuery {
@@ -35,18 +35,24 @@ impl Member<'_> {
     }
 }
 
+/// Of the replica set with this number.
+fn members<'a>(view: ClusterFacts<'a>, volume: &Glusterfs, number: usize) -> Vec<Member<'a>> {
+    let Some(set) = volume.sets.get(number) else { return vec![] };
+    let member = |(place, host): (usize, &HostName)| {
+        let at = At { cluster: view.cluster, host: view.cluster.host(host)?, facts: view.facts.get(host)? };
+        let Some(Fact::Brick(brick)) = at.fact(&query(volume)) else { return None };
+        let configured = at.facts.owned.contains(&format!("directory:{BRICK_DIR}"));
+        let arbiter = set.arbiter.as_ref() == Some(host);
+        Some(Member { at, brick, place, arbiter, configured, has_served: view.came_up(host, BRICK_UNIT) })
+    };
+    (number * set.bricks().count()..).zip(set.bricks()).filter_map(member).collect()
+}
+
 pub(super) fn decide(view: ClusterFacts<'_>) -> Membership {
     let Some(volume) = view.cluster.glusterfs() else { return Membership::default() };
     let mut membership = Membership::default();
     for (number, set) in volume.sets.iter().enumerate() {
-        let member = |(place, host): (usize, &HostName)| {
-            let at = At { cluster: view.cluster, host: view.cluster.host(host)?, facts: view.facts.get(host)? };
-            let Some(Fact::Brick(brick)) = at.fact(&query(volume)) else { return None };
-            let configured = at.facts.owned.contains(&format!("directory:{BRICK_DIR}"));
-            let arbiter = set.arbiter.as_ref() == Some(host);
-            Some(Member { at, brick, place, arbiter, configured, has_served: view.came_up(host, BRICK_UNIT) })
-        };
-        let members: Vec<_> = (number * set.bricks().count()..).zip(set.bricks()).filter_map(member).collect();
+        let members = members(view, volume, number);
         for member in &members {
             let start = match unfit(volume, member, &members) {
                 // Mending the rest of a cluster must not wait for a disk.
@@ -58,10 +64,10 @@ pub(super) fn decide(view: ClusterFacts<'_>) -> Membership {
             if matches!(&start, Start::With { after, .. } if !after.is_empty()) {
                 membership.remarks.push(Note::new("plan-brick-copies").with("host", member.name()));
             }
-            let place = label(volume, member);
-            if start == Start::Plain && member.brick.place.as_ref() != Some(&place) {
-                let grown = Growth::Place { directory: volume.directory.clone().into(), place };
-                membership.then.insert(member.name().clone(), vec![Resource::Growth(grown)]);
+            if let Some(sets) = fewer_sets(volume, member).filter(|_| start == Start::Plain) {
+                membership
+                    .then
+                    .insert(member.name().clone(), growth::of_brick(view, volume, sets, label(volume, member)));
             }
             membership.starts.insert(member.name().clone(), start);
         }
@@ -86,11 +92,21 @@ fn label_among(bricks: usize, volume: &Glusterfs, member: &Member<'_>) -> String
     format!("cluster {}, brick {} of {bricks}, {} copies", member.at.cluster.name, member.place + 1, volume.replicas)
 }
 
-/// Whether it was made for its place, also when the volume had fewer replica sets.
+/// How many replica sets the volume had, if it was made for its place when there were fewer.
+fn fewer_sets(volume: &Glusterfs, member: &Member<'_>) -> Option<usize> {
+    let each = volume.sets.first()?.bricks().count();
+    (1..volume.sets.len()).find(|sets| member.brick.place == Some(label_among(sets * each, volume, member)))
+}
+
 fn is_in_place(volume: &Glusterfs, member: &Member<'_>) -> bool {
-    let each = volume.sets.first().map_or(0, |set| set.bricks().count());
-    let made_for = |sets| member.brick.place == Some(label_among(sets * each, volume, member));
-    member.brick.prepared && (1..=volume.sets.len()).any(made_for)
+    let now = member.brick.place == Some(label(volume, member));
+    member.brick.prepared && (now || fewer_sets(volume, member).is_some())
+}
+
+/// Whether a brick has yet to be told of further replica sets.
+pub(super) fn has_grown(view: ClusterFacts<'_>, volume: &Glusterfs) -> bool {
+    let mut all = (0..volume.sets.len()).flat_map(|number| members(view, volume, number));
+    all.any(|member| fewer_sets(volume, &member).is_some())
 }
 
 /// The generation of the latest brick that anybody knows of at a member's place.

@@ -21,7 +21,7 @@ pub use class::storage_class;
 pub(crate) use class::{for_containers, options as mount_options};
 pub(crate) use export::of as export_of;
 pub use mounts::{ID as MOUNT, Mounts, VERDICT};
-pub(crate) use volume::quorum;
+pub(crate) use volume::sets;
 
 pub struct Nfs;
 

@@ -55,6 +55,7 @@ pub(super) fn watch(at: At<'_>, dir: &str) -> Resource {
     let watch = wire::storage::Watch {
         host: at.host.name.to_string(),
         bricks: volume.iter().flat_map(|volume| volume.bricks()).map(HostName::to_string).collect(),
+        sets: volume.filter(|volume| volume.sets.len() > 1).map(volume::sets).unwrap_or_default(),
         directory: volume.map(|volume| volume.directory.clone()).unwrap_or_default().into(),
         every_ms: (names(at.cluster).count() as u64 * WRITE_MS).max(1000),
     };
@@ -170,7 +171,7 @@ impl Component for Mounts {
         let source = |cluster: &Cluster| export::of(cluster).map(|export| export.source());
         let former = before.as_ref().and_then(source).filter(|former| Some(former) != source(cluster).as_ref());
         membership.remarks.extend(former.map(|former| Note::new("plan-export-left").with("export", former)));
-        growth::decide(view, &self.hosts(cluster), before.as_ref(), &mut membership);
+        growth::decide(view, before.as_ref(), &mut membership);
         membership
     }
 

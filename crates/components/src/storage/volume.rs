@@ -63,11 +63,20 @@ pub(super) fn place<'v>(volume: &'v Glusterfs, host: &HostName) -> Option<(&'v R
 }
 
 /// How many bricks of a set must take a write.
-pub(crate) fn quorum(set: &ReplicaSet) -> usize {
+pub(super) fn quorum(set: &ReplicaSet) -> usize {
     match set.bricks().count() {
         2 => 1,
         bricks => bricks / 2 + 1,
     }
+}
+
+/// The replica sets as hosts are told of them.
+pub(crate) fn sets(volume: &Glusterfs) -> Vec<wire::once::ReplicaSet> {
+    let told = |set: &ReplicaSet| wire::once::ReplicaSet {
+        bricks: set.bricks().map(HostName::to_string).collect(),
+        quorum: quorum(set),
+    };
+    volume.sets.iter().map(told).collect()
 }
 
 /// What bricks and mounts both need, in their directory.

@@ -414,7 +414,10 @@ fn wrong(health: &Health) -> String {
     let hosts = health.hosts.iter().filter(|h| h.state != State::Healthy).map(|h| h.host.to_string());
     let capabilities =
         health.capabilities.iter().filter(|c| c.state != State::Healthy).map(|c| c.capability.id().to_owned());
-    hosts.chain(capabilities).collect::<Vec<_>>().join(", ")
+    let components = health.components.iter().filter(|c| !c.notes.is_empty()).map(|c| c.component.clone());
+    let named: Vec<_> = hosts.chain(capabilities).collect();
+    let named = if named.is_empty() { components.collect() } else { named };
+    if named.is_empty() { "none".to_owned() } else { named.join(", ") }
 }
 
 /// What is not well, each with where that is.

@@ -67,7 +67,15 @@ fn of_volume(watch: &Watch, due: bool) -> Seen {
         return names.map_or_else(|| fails("mount-fails", &error), failed);
     }
     let unreached = client::unreached(&mount, &watch.bricks);
-    Seen { at: clock::now(), unreached, names, ..Seen::default() }
+    Seen { at: clock::now(), failure: lost_set(watch, &unreached), unreached, names, ..Seen::default() }
+}
+
+fn lost_set(watch: &Watch, unreached: &[String]) -> Option<Note> {
+    watch.sets.iter().find_map(|set| {
+        let lacks: Vec<_> = set.bricks.iter().filter(|host| unreached.contains(host)).map(String::as_str).collect();
+        (set.bricks.len() - lacks.len() < set.quorum)
+            .then(|| Note::new("mount-set-lost").with("hosts", lacks.join(", ")))
+    })
 }
 
 fn of_export(watch: &Watch, due: bool) -> Seen {

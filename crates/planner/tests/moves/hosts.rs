@@ -198,6 +198,7 @@ fn kept(file: &str, left: &[String]) -> ClusterState {
         intermediate_certificate: String::new(),
         intermediate_key: Secret::new(String::new()),
         next_authority: None,
+        forgetting: false,
         exposed: std::collections::BTreeSet::new(),
         outside: None,
         passwords: std::collections::BTreeMap::new(),

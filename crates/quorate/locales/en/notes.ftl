@@ -167,7 +167,10 @@ note-drill-stopped = stopped by the operator
 note-drill-ended-early = the drill ended before: the cluster had not recovered
 note-drill-no-hosts = the hosts cannot be reached: { $error }
 note-drill-no-clients = the clients that would use the cluster cannot start: { $error }
-note-drill-not-steady = the cluster is not healthy, so no fault was injected: { $what }. See `quorate status`
+note-drill-not-steady = the cluster is not healthy, so no fault was injected{ $what ->
+        [none] {""}
+       *[other] : { $what }
+    }. See `quorate status`
 note-drill-not-served = the drill's clients get no service from { $capability }, so no fault was injected
 note-drill-no-lab = only test hosts can be killed or paused from outside; name their lab with --lab
 note-drill-not-broken = the fault could not be injected: { $error }

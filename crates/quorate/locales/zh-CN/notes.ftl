@@ -167,7 +167,10 @@ note-drill-stopped = 已被操作者停止
 note-drill-ended-early = 演练已提前结束：集群没有恢复正常
 note-drill-no-hosts = 无法连接主机：{ $error }
 note-drill-no-clients = 使用集群的客户端无法启动：{ $error }
-note-drill-not-steady = 集群不健康，因此未注入任何故障：{ $what }。请查看 `quorate status`
+note-drill-not-steady = 集群不健康，因此未注入任何故障{ $what ->
+        [none] {""}
+       *[other] ：{ $what }
+    }。请查看 `quorate status`
 note-drill-not-served = 演练的客户端无法使用{ $capability }，因此未注入任何故障
 note-drill-no-lab = 只有测试主机能从外部断电或冻结；请用 --lab 指明所属实验环境
 note-drill-not-broken = 无法注入该故障：{ $error }

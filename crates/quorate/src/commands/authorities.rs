@@ -11,7 +11,7 @@ use runner::outside;
 use runner::renew::{Phase, Renew};
 use ssh::Limits;
 use wire::Note;
-use wire::kubernetes::ETCD_CA;
+use wire::kubernetes::{ETCD_CA, REPLACEABLE};
 
 use crate::args::FileArgs;
 use crate::commands::apply::{self, Aim};
@@ -32,7 +32,9 @@ pub struct Replacement {
     pub lacks_key: Option<PathBuf>,
     /// Hosts that have left since it began, and so know the new authorities too.
     known_to: Vec<String>,
-    phase: Phase,
+    /// `None`: the last step was begun.
+    phase: Option<Phase>,
+    cause: Cause,
     /// Those of Kubernetes' authorities that go too.
     of_kubernetes: Vec<&'static str>,
     /// The root that they have, and where its key is kept.
@@ -42,18 +44,29 @@ pub struct Replacement {
     for_outside: Option<PathBuf>,
 }
 
+/// Why there is a replacement.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Cause {
+    /// Hosts have left: what they did not know can stay.
+    Removal,
+    Word {
+        keep_outside: bool,
+    },
+}
+
 impl Replacement {
     /// One that is owed stays what it was announced as.
-    pub fn of(file: &FileArgs, keep_outside: bool, texts: &Texts) -> Result<Self, Failure> {
+    pub fn of(file: &FileArgs, cause: Cause, texts: &Texts) -> Result<Self, Failure> {
+        let keep_outside = cause == Cause::Word { keep_outside: true };
         let context = Context::load(&file.file, texts)?;
         let (runtime, mut fleet) = context.connect(file, Limits::default(), texts)?;
         let state = runtime.block_on(runner::status::kept_state(&mut fleet))?;
-        let phase = Phase::of(&state.secrets);
+        let phase = Some(Phase::of(&state.secrets)).filter(|_| !(state.secrets.forgetting && state.lost.is_empty()));
         let (due, trusted) = (outside::stays_in_what_is_due(&state), context.cluster.is_trusted_outside());
         if keep_outside && trusted && due == Some(false) {
             return Err(Failure::note(exit::USAGE, Note::new("authority-outside-due")));
         }
-        let begins = phase == Phase::Settled;
+        let begins = phase == Some(Phase::Settled);
         let missing = outside::missing_key(&state.secrets, &context.directory);
         if let Some(path) = missing.filter(|_| keep_outside && trusted && begins) {
             let note = Note::new("authority-outside-needs-key").with("path", path.display());
@@ -64,8 +77,9 @@ impl Replacement {
             true => due.unwrap_or(keep_outside) && lacks_key.is_none(),
             false => state.secrets.outside.as_ref().is_some_and(|outside| !outside.ends),
         };
-        let of_kubernetes = replace::due(&state);
+        let of_kubernetes = replace::due(&state.secrets, begins && cause != Cause::Removal);
         Ok(Self {
+            cause,
             of_kubernetes,
             outside_stays: trusted && stays,
             lacks_key,
@@ -92,13 +106,15 @@ impl Replacement {
         (mut agreed, unattended): (bool, bool),
         texts: &Texts,
     ) -> Result<ExitCode, Failure> {
-        let onward = Renew::Authorities { outside: !self.outside_stays };
+        let kubernetes = if self.cause == Cause::Removal { &[][..] } else { &REPLACEABLE };
+        let onward = Renew::Authorities { outside: !self.outside_stays, kubernetes };
         // What was begun is brought to all hosts before the next step.
         let steps = ["authority-announce", "authority-replace", "authority-forget"];
         let (left, mut next) = match self.phase {
-            Phase::Settled => (&steps[..], onward.clone()),
-            Phase::Announced => (&steps[..], Renew::AsBegun),
-            Phase::Replaced => (&steps[1..], Renew::AsBegun),
+            Some(Phase::Settled) => (&steps[..], onward.clone()),
+            Some(Phase::Announced) => (&steps[..], Renew::AsBegun),
+            Some(Phase::Replaced) => (&steps[1..], Renew::AsBegun),
+            None => (&steps[2..], Renew::AsBegun),
         };
         let interrupted = interrupt::noted(texts.plain("authority-stopping"));
         for step in left {
@@ -128,7 +144,7 @@ impl Replacement {
         }
         if !self.known_to.is_empty() {
             println!("\n{}", texts.get("authority-once-more", &[("hosts", self.known_to.join(", "))]));
-            let next = Self::of(file, false, texts)?;
+            let next = Self::of(file, Cause::Removal, texts)?;
             next.warn(texts);
             return next.carry_out(file, (true, unattended), texts);
         }

@@ -9,7 +9,7 @@ use wire::Note;
 
 use crate::args::{FileArgs, RotateArgs, SecretAction, SecretArgs};
 use crate::commands::apply::{self, Aim};
-use crate::commands::authorities::Replacement;
+use crate::commands::authorities::{Cause, Replacement};
 use crate::context::Context;
 use crate::exit;
 use crate::failure::Failure;
@@ -61,7 +61,7 @@ fn rotate(what: &RotateArgs, yes: bool, file: &FileArgs, texts: &Texts) -> Resul
     if !what.authorities {
         return Ok(ExitCode::SUCCESS);
     }
-    let replacement = Replacement::of(file, what.keep_outside, texts)?;
+    let replacement = Replacement::of(file, Cause::Word { keep_outside: what.keep_outside }, texts)?;
     replacement.warn(texts);
     replacement.carry_out(file, (yes, yes), texts)
 }
@@ -78,5 +78,5 @@ fn everywhere(renew: Renew, yes: bool, file: &FileArgs, texts: &Texts) -> Result
 
 /// Whether every step was done on every host.
 pub fn whole(report: Option<Report>) -> bool {
-    report.is_some_and(|report| report.complete() && report.absent.is_empty())
+    report.is_some_and(|report| report.complete() && !report.cut_short && report.absent.is_empty())
 }

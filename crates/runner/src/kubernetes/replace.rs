@@ -6,7 +6,6 @@ use model::{Cluster, HostName};
 use pki::Intermediate;
 use pki::kubernetes::with_key;
 use time::OffsetDateTime;
-use wire::ClusterState;
 use wire::kubernetes::{CLIENT_CA, REPLACEABLE, secret};
 use wire::state::ClusterSecrets;
 
@@ -39,13 +38,12 @@ fn under_way(secrets: &ClusterSecrets) -> Vec<&'static str> {
     REPLACEABLE.into_iter().filter(has_two).collect()
 }
 
-/// Those that a replacement takes in, if it begins or goes on now.
-pub fn due(state: &ClusterState) -> Vec<&'static str> {
-    if Phase::of(&state.secrets) != Phase::Settled {
-        return under_way(&state.secrets);
+/// Those that a replacement takes in, if it begins or goes on now. `all`: it is the operator's word, and no removal.
+pub fn due(secrets: &ClusterSecrets, all: bool) -> Vec<&'static str> {
+    if Phase::of(secrets) != Phase::Settled {
+        return under_way(secrets);
     }
-    // Where nobody has left it is the operator's word, which means all of them.
-    REPLACEABLE.into_iter().filter(|stem| state.lost.is_empty() || state.secrets.exposed.contains(*stem)).collect()
+    REPLACEABLE.into_iter().filter(|stem| all || secrets.exposed.contains(*stem)).collect()
 }
 
 /// Their part in the step that follows `phase`.
@@ -106,7 +104,8 @@ mod tests {
             expose(&mut secrets, known_to(&cluster, &[host.into()]));
             for step in 1..=3 {
                 let before = secrets.clone();
-                renew(&cluster, &mut secrets, &Renew::Authorities { outside: true }, |_| None, now).unwrap();
+                renew(&cluster, &mut secrets, &Renew::Authorities { outside: true, kubernetes: &[] }, |_| None, now)
+                    .unwrap();
                 complete(&cluster, &mut secrets, &BTreeMap::new(), now).unwrap();
                 let both_ways = |stem| accepts(stem, &before, &secrets) && accepts(stem, &secrets, &before);
                 assert!(AUTHORITIES.into_iter().all(both_ways), "{host}, step {step}");

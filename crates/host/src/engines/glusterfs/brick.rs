@@ -24,7 +24,7 @@ const LATEST: &str = "trusted.quorate.";
 const GENERATION: &str = "generation";
 const LAST_MADE: &str = "/var/lib/quorate/brick-generation";
 /// What GlusterFS keeps in a brick for itself begins so.
-const OWN: &str = ".glusterfs";
+pub(super) const OWN: &str = ".glusterfs";
 /// Only a client that says it is this one may call a brick empty, as glusterd's does in `replace-brick`.
 const REPLACING: &str = "--client-pid=-12";
 const JOIN_POINT: &str = "/run/quorate/brick-join";

@@ -168,7 +168,13 @@ mod tests {
     fn who_lacks_changes_is_read_from_files_and_directories() {
         let directory = tempfile::tempdir().unwrap();
         let (data, bricks) = (directory.path().join(DATA), ["a", "b", "c"].map(str::to_owned).to_vec());
-        let watch = Watch { host: "a".to_owned(), bricks, directory: directory.path().to_owned(), every_ms: 1000 };
+        let watch = Watch {
+            host: "a".to_owned(),
+            bricks,
+            sets: vec![],
+            directory: directory.path().to_owned(),
+            every_ms: 1000,
+        };
         let index = data.join(".glusterfs/indices/xattrop");
         for made in [&index, &data.join(".glusterfs/ab/cd"), &data.join("folder")] {
             fs::create_dir_all(made).unwrap();

@@ -19,7 +19,7 @@ use wire::{Facts, Note};
 
 use crate::args::{ApplyArgs, FileArgs, GoingArgs, PlanArgs};
 use crate::commands::apply::{self, Aim};
-use crate::commands::authorities::Replacement;
+use crate::commands::authorities::{Cause, Replacement};
 use crate::commands::node::{checked, known, rewrite, saved_meanwhile};
 use crate::commands::{engines, upgrade};
 use crate::context::{self, Context, Who};
@@ -342,7 +342,7 @@ fn shut_out(
         );
         return Ok(apply::ended(report));
     }
-    let replacement = Replacement::of(&wish.run.file, false, texts)?;
+    let replacement = Replacement::of(&wish.run.file, Cause::Removal, texts)?;
     // So can this, which would cut clients off that nobody is there to tell.
     if let Some(path) = replacement.lacks_key.as_ref().filter(|_| unattended && !wish.lost) {
         let note = Note::new("authority-waits-for-key").with("hosts", names).with("path", path.display());

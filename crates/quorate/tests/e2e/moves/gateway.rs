@@ -1,5 +1,7 @@
 //! A gateway leaves a cluster whose certificates browsers trust.
 
+use std::io::{BufRead, BufReader};
+use std::process::Command;
 use std::time::Duration;
 
 use crate::support::{Demo, eventually};
@@ -41,9 +43,30 @@ fn the_hosts_refuse_a_former_gateway_and_browsers_keep_their_root() {
     assert!(!accepts(TRUSTED, &copy) && accepts(TRUSTED, &gateways) && accepts("/root/browser.crt", &gateways));
     assert!(accepts("/root/browser.crt", &copy), "as the command has said");
 
+    // The command that ends a replacement must not begin another one, with another root for browsers.
+    if is_interrupted_in_the_last_step(&demo) {
+        assert!(!demo.run(&["secret", "rotate", "--authorities", "--yes"]).expect(0).stdout.contains("Step 1"));
+    }
+    assert!(accepts("/root/browser.crt", &gateways));
+
     demo.run(&["secret", "rotate", "--authorities", "--yes"]).expect(0);
     let root = std::fs::read_to_string(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
     demo.sh("node1", &format!("echo '{root}' > /root/browser.crt"));
     assert!(!accepts("/root/browser.crt", &copy) && accepts("/root/browser.crt", &gateways));
     demo.nothing_to_do();
+}
+
+/// Unless that has ended before the signal came.
+fn is_interrupted_in_the_last_step(demo: &Demo) -> bool {
+    let (said, says) = std::io::pipe().unwrap();
+    let words = ["secret", "rotate", "--authorities", "--keep-outside", "--yes"];
+    let mut rotate = demo.command(&words).stdout(says.try_clone().unwrap()).stderr(says).spawn().unwrap();
+    let mut lines = BufReader::new(said).lines().map(Result::unwrap);
+    lines.find(|line| line.contains("Step 3")).and_then(|_| lines.find(|line| line.contains('✔'))).unwrap();
+    assert!(Command::new("kill").args(["-INT", &rotate.id().to_string()]).status().unwrap().success());
+    let rest: String = lines.collect();
+    let code = rotate.wait().unwrap().code();
+    println!("interrupted in the last step: {code:?}");
+    assert!(code == Some(0) || (code == Some(130) && rest.contains("secret rotate --authorities")), "{rest}");
+    code != Some(0)
 }

@@ -5,11 +5,13 @@ use std::time::{Duration, Instant};
 use serde_json::json;
 
 use crate::cases::cases;
+use crate::drill::assert_as_predicted;
 use crate::storage::{ALL, BRICK, FILE, SERVICE, Users, fresh};
 use crate::support::{Demo, eventually};
 
 const LIMIT: Duration = Duration::from_secs(60);
-const SUMS: &str = "cd /grdata && find old -type f | sort | xargs sha256sum";
+const SUMS: &str =
+    "cd /grdata && find old -type f | sort | xargs sha256sum; stat -c '%n %a %u:%g' . $(find old busy -type d | sort)";
 
 #[test]
 fn a_volume_grows_and_no_host_misses_a_file() {
@@ -21,12 +23,18 @@ fn grows(cut_off: bool) {
     demo.edit("cat /grdata/note", "ls /grdata");
     demo.apply().expect(0);
     demo.sh("node4", "for d in $(seq 8); do mkdir -p /grdata/old/$d/in; for f in $(seq 8); do head -c 9000 /dev/urandom > /grdata/old/$d/in/$f; done; done");
+    demo.sh("node4", "cd /grdata; mkdir busy; chown 1000:50 . old/[1-4]; chmod 2775 . old/[3-6]");
+    // It looks directories up again and again, from the first moment of each mount.
+    let looks = "systemd-run -q sh -c 'while sleep 0.1; do mkdir -p /grdata/busy /grdata/old/5/in; done'";
+    ["node1", "node4"].into_iter().for_each(|host| drop(demo.sh(host, looks)));
     let (sums, first) = (demo.sh("node4", SUMS), std::fs::read_to_string(demo.file()).unwrap());
 
     let both = ["node5", "node6"].map(|host| format!("{host}={}", demo.address(host)));
     assert_ne!(demo.run(&["node", "add", &both[0], "--roles", "storage"]).code, 0, "one host is no replica set");
     let said = demo.run(&["node", "add", &both.join(","), "--roles", "storage"]).stdout;
-    assert!(said.contains("grows to 2 replica sets"), "{said}");
+    assert!(said.contains("grows to 2 replica sets") && !said.contains("blocked"), "{said}");
+    demo.run(&["apply", "--yes", "--only", "node1"]);
+    demo.sh("node1", "findmnt /grdata");
     if cut_off {
         is_cut_off(&mut demo);
     }
@@ -37,7 +45,8 @@ fn grows(cut_off: bool) {
     assert!(begun.elapsed() < 2 * LIMIT);
     demo.nothing_to_do();
     assert_eq!(demo.storage(), (json!("healthy"), json!(1)));
-    for host in ["node1", "node4", "node6"] {
+    for host in ["node1", "node4", "node6", "node1", "node4", "node6"] {
+        std::thread::sleep(Duration::from_millis(400));
         assert_eq!(demo.sh(host, SUMS), sums, "{host}");
     }
 
@@ -70,6 +79,9 @@ fn grows(cut_off: bool) {
     demo.healed(["node1", "node2"]);
     demo.healed(["node5", "node6"]);
 
+    let both = ["--fault", "stop glusterfs node5 + stop glusterfs node6", "--expect-loss"];
+    assert_as_predicted(&demo.drill_for("8", &both), 1);
+
     assert_ne!(demo.run(&["node", "remove", "node5,node6", "--yes"]).code, 0);
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     std::fs::write(demo.file(), first).unwrap();
@@ -79,7 +91,9 @@ fn grows(cut_off: bool) {
 /// One host has still the former mount when the others have ended theirs, and is then lost.
 fn is_cut_off(demo: &mut Demo) {
     demo.lab.kill("node3").unwrap();
-    demo.refuses("only when all hosts answer");
+    let said = demo.apply();
+    assert!((said.stdout + &said.stderr).contains("only when all hosts answer"));
+    demo.sh("node1", "findmnt /grdata");
     demo.lab.start("node3").unwrap();
     let stays = "mkdir /run/systemd/system/quorate-mount.service.d; \
         printf '[Unit]\\nRefuseManualStop=yes\\n' > /run/systemd/system/quorate-mount.service.d/stays.conf; systemctl daemon-reload";
@@ -88,7 +102,7 @@ fn is_cut_off(demo: &mut Demo) {
     demo.lab.kill_all(&["node1", "node2"]).unwrap();
     demo.lab.start("node1").unwrap();
     let said = demo.apply();
-    assert!((said.stdout + &said.stderr).contains("node2 may still have it mounted"));
+    assert!((said.stdout + &said.stderr).contains("node2 may not be ready"));
     for host in ["node1", "node3", "node4", "node5"] {
         assert_ne!(demo.try_sh(host, "findmnt /grdata").0, 0, "{host}");
     }
