@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::{self, Read, Write};
+use std::io::{self, BufRead, Read, Write};
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, mpsc};
@@ -46,14 +46,8 @@ pub fn serve() -> ExitCode {
     let mut running = Vec::new();
     let connection = Arc::new(Connection::default());
     let code = loop {
-        let request: Envelope<Request> = match read_frame(&mut input) {
-            Ok(Some(bytes)) => match frame::decode_request(&bytes) {
-                Ok(request) => request,
-                Err(error) => {
-                    let _ = writeln!(io::stderr(), "quorate helper: {error}");
-                    break ExitCode::from(2);
-                }
-            },
+        let request = match read_request(&mut input) {
+            Ok(Some(request)) => request,
             Ok(None) => break ExitCode::SUCCESS,
             Err(error) => {
                 let _ = writeln!(io::stderr(), "quorate helper: {error}");
@@ -121,16 +115,21 @@ fn acquired(request: &Request) -> Option<u64> {
     }
 }
 
-fn read_frame(input: &mut impl Read) -> Result<Option<Vec<u8>>, Box<dyn std::error::Error>> {
+fn read_request(input: &mut impl BufRead) -> Result<Option<Envelope<Request>>, Box<dyn std::error::Error>> {
     let mut prefix = [0u8; 4];
     match input.read_exact(&mut prefix) {
         Ok(()) => {}
         Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => return Ok(None),
         Err(e) => return Err(e.into()),
     }
-    let mut bytes = vec![0; frame::announced(prefix)?];
-    input.read_exact(&mut bytes)?;
-    Ok(Some(bytes))
+    let (mut rest, mut head) = (input.take(frame::announced(prefix)? as u64), Vec::new());
+    rest.read_until(0, &mut head)?;
+    let mut tail = Vec::with_capacity(usize::try_from(rest.limit())?);
+    rest.read_to_end(&mut tail)?;
+    if rest.limit() > 0 {
+        return Err(io::Error::from(io::ErrorKind::UnexpectedEof).into());
+    }
+    Ok(Some(frame::decode_request(&head, tail)?))
 }
 
 fn answer(store: &Store, request: Request, connection: &Arc<Connection>) -> Reply {

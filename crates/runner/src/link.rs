@@ -92,7 +92,7 @@ impl Link {
     pub async fn request(&self, request: Request, limit: Duration) -> Result<Reply, Note> {
         let id = self.inner.next.fetch_add(1, Ordering::Relaxed);
         let lost = |why: &Note| Note::new("host-lost").with("host", &self.host).with_note("error", why);
-        let bytes = frame::encode_request(&Envelope { id, body: request }).map_err(|e| lost(&said(e)))?;
+        let (head, tail) = frame::encode_request(Envelope { id, body: request }).map_err(|e| lost(&said(e)))?;
         let (sender, receiver) = oneshot::channel();
         {
             let mut waiting = self.inner.waiting.lock().unwrap_or_else(PoisonError::into_inner);
@@ -103,7 +103,7 @@ impl Link {
         }
         self.inner.trips.fetch_add(1, Ordering::Relaxed);
         let exchange = async {
-            self.inner.sender.lock().await.send(bytes).await.map_err(|e| lost(&e.note()))?;
+            self.inner.sender.lock().await.send_both(head, tail).await.map_err(|e| lost(&e.note()))?;
             receiver.await.map_err(|_| {
                 let waiting = self.inner.waiting.lock().unwrap_or_else(PoisonError::into_inner);
                 lost(waiting.ended.as_ref().unwrap_or(&Note::new("ssh-helper-done")))

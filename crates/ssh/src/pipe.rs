@@ -115,16 +115,23 @@ impl HelperSender {
     /// Sends one frame of at most [`MAX_FRAME`] bytes. Not cancel-safe: half a frame may be sent, so use the pipe no
     /// more after giving up on it.
     pub async fn send(&mut self, frame: Vec<u8>) -> Result<(), Error> {
-        let host = || self.link.session.target().host.clone();
-        let Some(length) = u32::try_from(frame.len()).ok().filter(|_| frame.len() <= MAX_FRAME) else {
-            let reason = Note::new("ssh-frame-large").with("bytes", frame.len()).with("limit", MAX_FRAME);
+        self.send_both(frame, vec![]).await
+    }
+
+    /// The same of a frame in two parts, of which the second is not copied.
+    pub async fn send_both(&mut self, head: Vec<u8>, tail: Vec<u8>) -> Result<(), Error> {
+        let (host, bytes) = (|| self.link.session.target().host.clone(), head.len() + tail.len());
+        let Some(length) = u32::try_from(bytes).ok().filter(|_| bytes <= MAX_FRAME) else {
+            let reason = Note::new("ssh-frame-large").with("bytes", bytes).with("limit", MAX_FRAME);
             return Err(Error::Frame { host: host(), reason });
         };
-        let mut packet = BytesMut::with_capacity(4 + frame.len());
+        let mut packet = BytesMut::with_capacity(4 + head.len());
         packet.put_u32(length);
-        packet.extend_from_slice(&frame);
-        let size = packet.len() as u64;
-        self.link.control.send(packet.freeze()).await.map_err(|exit| self.link.ended(exit))?;
+        packet.extend_from_slice(&head);
+        for part in [packet.freeze(), tail.into()].into_iter().filter(|part| !part.is_empty()) {
+            self.link.control.send(part).await.map_err(|exit| self.link.ended(exit))?;
+        }
+        let size = 4 + u64::from(length);
         self.link.traffic.sent.fetch_add(size, Ordering::Relaxed);
         Ok(())
     }

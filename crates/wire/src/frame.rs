@@ -33,24 +33,33 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, FrameError> {
     Ok(serde_json::from_slice(bytes)?)
 }
 
-/// A request with what follows it.
-pub fn encode_request(request: &Envelope<Request>) -> Result<Vec<u8>, FrameError> {
-    let mut bytes = encode(request)?;
-    if let Request::Engines { data, .. } | Request::Bootstrap(Ask::Put { data, .. }) = &request.body {
-        bytes.push(0);
-        bytes.extend_from_slice(data);
+/// A request up to what follows it, and that, which is not copied.
+pub fn encode_request(mut request: Envelope<Request>) -> Result<(Vec<u8>, Vec<u8>), FrameError> {
+    let mut head = encode(&request)?;
+    let tail = piece(&mut request).map(std::mem::take);
+    head.extend(tail.as_ref().map(|_| 0));
+    let tail = tail.unwrap_or_default();
+    if head.len() + tail.len() > MAX_FRAME {
+        Err(FrameError::TooLarge(head.len() + tail.len()))
+    } else {
+        Ok((head, tail))
     }
-    if bytes.len() > MAX_FRAME { Err(FrameError::TooLarge(bytes.len())) } else { Ok(bytes) }
 }
 
-/// The request in one frame's bytes, with what follows it.
-pub fn decode_request(bytes: &[u8]) -> Result<Envelope<Request>, FrameError> {
-    let mut parts = bytes.splitn(2, |byte| *byte == 0);
-    let mut request: Envelope<Request> = decode(parts.next().unwrap_or_default())?;
-    if let Request::Engines { data, .. } | Request::Bootstrap(Ask::Put { data, .. }) = &mut request.body {
-        *data = parts.next().unwrap_or_default().to_vec();
+/// The request in a frame's bytes up to its first zero, with those behind that.
+pub fn decode_request(head: &[u8], tail: Vec<u8>) -> Result<Envelope<Request>, FrameError> {
+    let mut request = decode(head.strip_suffix(&[0]).unwrap_or(head))?;
+    if let Some(data) = piece(&mut request) {
+        *data = tail;
     }
     Ok(request)
+}
+
+fn piece(request: &mut Envelope<Request>) -> Option<&mut Vec<u8>> {
+    match &mut request.body {
+        Request::Engines { data, .. } | Request::Bootstrap(Ask::Put { data, .. }) => Some(data),
+        _ => None,
+    }
 }
 
 /// For a process that is to pass many large frames. The C library returns each one's memory to the kernel, and the next has to
@@ -73,7 +82,9 @@ mod tests {
     fn a_piece_of_an_image_travels_as_it_is() {
         for data in [vec![], vec![0, b'}', 0, 0xff]] {
             let message = Envelope { id: 7, body: Request::Engines { digest: "\0".to_owned(), size: 9, at: 5, data } };
-            assert_eq!(decode_request(&encode_request(&message).unwrap()).unwrap(), message);
+            let (head, tail) = encode_request(message.clone()).unwrap();
+            assert_eq!(head.iter().position(|byte| *byte == 0), Some(head.len() - 1));
+            assert_eq!(decode_request(&head, tail).unwrap(), message);
         }
     }
 

@@ -181,6 +181,8 @@ impl Depot {
             .and_then(|()| place.parent().map_or(Ok(()), make))
             .and_then(|()| fs::rename(path, &place))
             .map_err(failed())?;
+        // The next blob takes its pages, and not those of what else runs here.
+        let _ = rustix::fs::fadvise(&*file, 0, None, rustix::fs::Advice::DontNeed);
         Ok(size)
     }
 
