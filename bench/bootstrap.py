@@ -22,6 +22,7 @@ PROGRAM = Path(__file__).resolve().parent.parent / "target/x86_64-unknown-linux-
 PAIR = ["node1", "node2"]
 CLIENTS = ["node3", "node4", "node5", "node6", "node7"]
 LAYERS = 100
+LOSSES = 5
 NAME = "bootstrap.example.com"
 # The same registry with the same certificate, as it is run by hand.
 BY_HAND = """
@@ -36,12 +37,15 @@ PULL = f"""
 import pathlib, socket, subprocess, time
 def answers():
     try:
-        socket.create_connection(("{NAME}", 443), 0.1).close()
+        with socket.create_connection(("{NAME}", 443), 0.1) as connection:
+            return connection.getpeername()
     except OSError:
-        return False
-    return True
+        return None
+while not (first := answers()):
+    time.sleep(0.02)
 pathlib.Path("/run/knocking").touch()
-while answers():
+# DNS may have switched before a lookup has given up on the lost resolver.
+while answers() == first:
     time.sleep(0.02)
 pull = "skopeo --command-timeout 10s copy -q docker://{NAME}/example.com/small:1 dir:/tmp/small".split()
 while not answers() or subprocess.run(pull).returncode:
@@ -107,6 +111,20 @@ class Bench:
         shutil.rmtree(Path(environment(self.folder)["XDG_STATE_HOME"]) / "quorate/bench", ignore_errors=True)
         self.timed(self.program, "apply", "--yes", "--accept-new-host-keys", "--from", "bundle.tar")
 
+    def bring_back(self, lab: Lab) -> None:
+        lab.start(PAIR[0])
+        again = 'for try in $(seq 30); do "$0" bootstrap failback && exit; sleep 1; done; exit 1'
+        self.timed("sh", "-c", again, self.program)
+        # Until every cache has let go of the standby.
+        time.sleep(5)
+
+    def losses(self, lab: Lab) -> list[float]:
+        seconds = [first_pulls(lab)]
+        while len(seconds) < LOSSES:
+            self.bring_back(lab)
+            seconds.append(first_pulls(lab))
+        return seconds
+
     def carry(self, lab: Lab) -> tuple[float, float]:
         """Seconds of Quorate, and of skopeo."""
         # skopeo first: after a push the hosts read it all back from their disks.
@@ -133,7 +151,7 @@ def first_pulls(lab: Lab) -> float:
     """Seconds from the loss of the host that has the name until each client has pulled."""
     wait = 'until [ -e "$1" ]; do sleep 0.5; done; sleep 0.1; cat "$1"'
     for host in CLIENTS:
-        sh(lab, host, 'systemd-run --quiet python3 -c "$1"', PULL)
+        sh(lab, host, 'rm -f /run/knocking /run/pulled; systemd-run --quiet python3 -c "$1"', PULL)
         sh(lab, host, wait, "/run/knocking")
     begun = time.time()
     lab.kill(PAIR[0])
@@ -158,12 +176,13 @@ def main() -> int:
                 for host in PAIR:
                     sh(lab, host, BY_HAND)
                 rounds = [bench.one_round(lab, chosen.mib) for _ in range(chosen.rounds)]
-            lost[front] = first_pulls(lab)
+            lost[front] = bench.losses(lab)
+            print(f"by {front}:", ", ".join(f"{seconds:.2f} s" for seconds in lost[front]), flush=True)
     for what, aim in {"create": 1.25, "verify": 1.25, "push": 0.6, "1 % changed": 0.05, "again": None}.items():
         ours, theirs = (median(one[what][side] for one in rounds) for side in (0, 1))
         print(f"{what:<12}{ours:6.2f} s  beside {theirs:6.2f} s  {ours / theirs:.2f} x ({f'aim {aim}' if aim else 'skopeo sends only the change too'})")
     for (front, seconds), aim in zip(lost.items(), (1.5, 7)):
-        print(f"five hosts have pulled after the loss, by {front}: {seconds:.2f} s (aim {aim})")
+        print(f"five hosts have pulled after the loss, by {front}: {median(seconds):.2f} s, at worst {max(seconds):.2f} s (aim {aim})")
     keep("bootstrap", {"rounds": rounds, "lost": lost})
     return 0
 

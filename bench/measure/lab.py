@@ -51,6 +51,11 @@ class Lab:
         """Switches a host off."""
         self._call("kill", host)
 
+    def start(self, host: str) -> None:
+        """Switches a host on again."""
+        self._call("start", host)
+        self._wait_for_boot(host)
+
     def _wait_for_boot(self, host: str):
         # sshd answers before the last unit is up; no tool should pay for the rest of the boot.
         state = self.run(host, "systemctl", "is-system-running", "--wait").stdout.strip()

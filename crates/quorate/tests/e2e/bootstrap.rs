@@ -354,6 +354,12 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
     assert_eq!(demo.sh("node3", &format!("dig +short {NAME}")), format!("{primary}\n"));
 
     if proof() {
+        // In the first moments of a primary that is back, its own server still names it.
+        demo.fails_over("first", Duration::from_secs(15));
+        demo.lab.start("node1").unwrap();
+        eventually("it goes back", LIMIT, || demo.run(&["bootstrap", "failback"]).code == 0);
+        std::thread::sleep(Duration::from_secs(3));
+        assert_eq!(answers(&demo, NAME), [0; 2].map(|_| format!("{primary}\n")));
         demo.is_drilled("20");
         demo.sh("node3", THEIR_SERVER);
         fs::write(demo.directory().join("secret"), "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3\n").unwrap();

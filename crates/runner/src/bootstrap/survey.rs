@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use components::bootstrap::{SOURCES, by_name, fetches, remarks, service, whole};
 use model::{Cluster, Host, HostName};
 use serde::Serialize;
-use wire::bootstrap::{ANSWERED_BY, Ask, Generation, Told};
+use wire::bootstrap::{ANSWERED_BY, Ask, Generation, ON_STANDBY, Told};
 use wire::{Note, ProbeReport, Reply, Request};
 
 use super::{LOOK, absent, pair};
@@ -23,6 +23,9 @@ pub struct Member {
     pub reached: bool,
     /// Whether the name leads any host to it.
     pub active: bool,
+    /// It is the standby, and its keeper points the name at it in DNS.
+    #[serde(skip)]
+    pub pointed_at: bool,
     /// Whether it serves, and knows of no damage.
     pub ready: bool,
     pub generation: Option<Generation>,
@@ -80,6 +83,7 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
         }
     }
     let by_name = || reports.values().flatten().filter(|report| report.component == SOURCES);
+    let by_dns = cluster.bootstrap.as_ref().is_some_and(|pair| pair.dns.is_some());
     let member = |(place, host): (usize, &&Host)| {
         let names = [fetches(cluster, host), Some(whole())].map(|probe| probe.map(|probe| probe.name));
         let own =
@@ -90,7 +94,9 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
             }
             _ => (None, (0, 0)),
         };
+        let on_standby = |report: &ProbeReport| report.readings.get(ON_STANDBY).is_some_and(|seconds| seconds != "0");
         Member {
+            pointed_at: by_dns && reports.get(&host.name).is_some_and(|all| all.iter().any(on_standby)),
             host: host.name.clone(),
             primary: place == 0,
             reached: own.is_some(),

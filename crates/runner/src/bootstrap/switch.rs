@@ -75,8 +75,9 @@ pub async fn bring_back(cluster: &Cluster, fleet: &mut Fleet) -> bool {
     can && !is_drained(fleet, primary).await && order(cluster, fleet, primary).await.is_ok()
 }
 
+/// A primary that has just come back answers with its former record for a moment, whatever the keepers have chosen.
 fn leads_to(seen: &Survey, to: &Host) -> bool {
-    seen.hosts.iter().all(|host| host.active == (host.host == to.name))
+    seen.hosts.iter().all(|host| if host.host == to.name { host.active } else { !host.active && !host.pointed_at })
 }
 
 pub(super) async fn order(cluster: &Cluster, fleet: &Fleet, to: &Host) -> Result<Survey, Error> {
