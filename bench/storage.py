@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Throughput, small files and the pause after a host's loss through Quorate's mount, beside a volume that glusterd serves from
-the same hosts with its defaults. With TLS it is also set beside one that has TLS, as GlusterFS's guide sets that up."""
+the same hosts with its defaults."""
 
 import argparse
 import json
@@ -18,8 +18,6 @@ from measure.report import keep
 PROGRAM = Path(__file__).resolve().parent.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
 BRICKS = ["node1", "node2", "node3"]
 MOUNTS = {"Quorate": "/shared", "by hand": "/by-hand"}
-WITH_TLS = {"by hand with TLS": "/by-hand-tls"}
-CERTIFICATE = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=gluster -keyout - 2>/dev/null"
 MIB = 256
 FILES = 500
 WRITER = """
@@ -57,18 +55,11 @@ def deploy(program: Path, lab: Lab, folder: Path, tls: bool) -> None:
     first, second, third = (lab.hosts[host] for host in BRICKS)
     for host in BRICKS:
         sh(lab, host, "systemctl start glusterd")
-    sh(lab, "node1", f"gluster peer probe {second}; gluster peer probe {third}; sleep 2")
-    both = sh(lab, "node1", CERTIFICATE)
-    for host in lab.hosts:
-        sh(lab, host, 'for kind in pem key ca; do echo "$1" > /etc/ssl/glusterfs.$kind; done', both)
-    volumes = {"by-hand": "", **({"by-hand-tls": "client.ssl on server.ssl on"} if tls else {})}
-    for name, options in volumes.items():
-        sh(lab, "node1", f"gluster volume create {name} replica 3 arbiter 1 {first}:/srv/{name} {second}:/srv/{name} {third}:/srv/{name} force")
-        if options:
-            sh(lab, "node1", f"gluster volume set {name} {options}")
-        sh(lab, "node1", f"gluster volume start {name}")
-        for host in ["node3", "node4"]:
-            sh(lab, host, f"mkdir /{name}; mount -t glusterfs -o backup-volfile-servers={third} {second}:/{name} /{name}")
+    sh(lab, "node1", f"""gluster peer probe {second}; gluster peer probe {third}; sleep 2
+        gluster volume create hand replica 3 arbiter 1 {first}:/srv/hand {second}:/srv/hand {third}:/srv/hand force
+        gluster volume start hand""")
+    for host in ["node3", "node4"]:
+        sh(lab, host, f"mkdir /by-hand; mount -t glusterfs -o backup-volfile-servers={third} {second}:/hand /by-hand")
 
 
 def one_round(lab: Lab, mount: str) -> dict[str, float]:
@@ -107,15 +98,13 @@ def main() -> int:
     for tls in (False, True):
         with tempfile.TemporaryDirectory() as made, Lab(program, "bench-storage", 4) as lab:
             deploy(program, lab, Path(made), tls)
-            mounts = list({**MOUNTS, **(WITH_TLS if tls else {})}.items())
             # Each begins in turn: the one before has left files to be removed.
-            turns = [mounts[n % len(mounts):] + mounts[:n % len(mounts)] for n in range(chosen.rounds)]
+            turns = [sorted(MOUNTS.items(), reverse=n % 2 == 1) for n in range(chosen.rounds)]
             rounds = [{name: one_round(lab, mount) for name, mount in turn} for turn in turns]
             results["tls" if tls else "plain"] = rounds
-            for other, _ in mounts[1:]:
-                for what in rounds[0]["Quorate"]:
-                    ours, theirs = (median(one[name][what] for one in rounds) for name in ("Quorate", other))
-                    print(f"tls: {tls!s:<6}{what:<12}{ours:7.0f}/s  {other} {theirs:7.0f}/s  {ours / theirs:.2f} x (aim 0.95)")
+            for what in rounds[0]["Quorate"]:
+                ours, theirs = (median(one[name][what] for one in rounds) for name in MOUNTS)
+                print(f"tls: {tls!s:<6}{what:<12}{ours:7.0f}/s  by hand {theirs:7.0f}/s  {ours / theirs:.2f} x (aim 0.95)")
             if tls:
                 waited = pauses(lab)
                 ours, theirs = waited.values()
