@@ -12,6 +12,23 @@ use crate::support::{Demo, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../../../examples/rainbond-5.17-kubernetes.yaml");
 
+const ONE_HOST: &str = "\
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  ssh: { user: root, keyFile: ~/.ssh/id_ed25519 }
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: node1, address: 10.88.0.11, roles: [control, gateway, compute, database] }
+  endpoints:
+    - { name: control, vip: 10.88.0.100 }
+    - { name: platform, vip: 10.88.0.101, portsBy: platform }
+    - { name: database, vip: 10.88.0.102 }
+  database: { single: {}, schemas: [{ name: console }, { name: region }] }
+  platform: { kind: rainbond, version: 5.17, kubernetes: 1.20.3 }
+";
+
 #[test]
 fn helm_is_all_that_is_left() {
     let file = EXAMPLE.replace("1.27.16", "1.20.3").replace("glusterfs: {}", "glusterfs: { systemDisk: true }");
@@ -40,8 +57,6 @@ fn helm_is_all_that_is_left() {
     demo.kubectl("node1", &format!("-n rbd-system patch secret {name} -p '{{\"data\":{{\"key-file\":\"eA==\"}}}}'"));
     demo.settles(&["apply", "--yes"]);
     all_take_writes();
-    its_users_get_a_new_authority(&demo, name);
-    all_take_writes();
     demo.kubectl(
         "node1",
         &format!("-n rbd-system delete secret {name}; kubectl -n rbd-system create secret generic {name}"),
@@ -51,7 +66,10 @@ fn helm_is_all_that_is_left() {
     the_keeper_takes_up_a_new_program(&demo);
 }
 
-fn its_users_get_a_new_authority(demo: &Demo, secret: &str) {
+#[test]
+fn the_pods_with_its_secret_get_a_new_authority() {
+    let demo = Demo::with_kubernetes("e2e-kube-secret", (ONE_HOST, "node1"), 1, &["1.20.3"], Release::Bookworm);
+    let secret = wire::kubernetes::ETCD_SECRET[1];
     let container = json!({ "name": "api", "image": "registry.k8s.io/pause:3.9", "volumeMounts": [{ "name": "etcd", "mountPath": "/etcd" }] });
     let pod = json!({ "containers": [container], "terminationGracePeriodSeconds": 1, "volumes": [{ "name": "etcd", "secret": { "secretName": secret } }] });
     let labels = json!({ "app": "api" });
