@@ -81,7 +81,7 @@ fn the_pods_with_its_secret_get_a_new_authority() {
     assert!(demo.settles(&["secret", "rotate", "--authorities", "--yes"]).stdout.contains(secret));
     let now = demo.kubectl("node1", "-n rbd-system get pods -o name");
     assert!(before.lines().all(|pod| !now.contains(pod)), "{before}{now}");
-    let has = demo.kubectl("node1", "-n rbd-system exec deployment/api -- cat /etcd/ca-file");
+    let has = demo.kubectl("node1", "-n rbd-system exec deployment/api -- sh -c 'cat /etcd/ca-file'");
     assert_eq!(has, demo.sh("node1", "cat /etc/kubernetes/pki/etcd-ca.crt"));
     demo.nothing_to_do();
 }
