@@ -9,8 +9,9 @@ libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
     if let Some(prefix) = bytes.first_chunk::<4>() {
         assert!(frame::announced(*prefix).is_ok_and(|n| n <= frame::MAX_FRAME) || frame::announced(*prefix).is_err());
     }
-    if let Ok(request) = frame::decode_request(bytes) {
-        let again = frame::encode_request(&request).and_then(|b| frame::decode_request(&b));
+    let (head, tail) = bytes.split_at(bytes.iter().position(|byte| *byte == 0).map_or(bytes.len(), |zero| zero + 1));
+    if let Ok(request) = frame::decode_request(head, tail.to_vec()) {
+        let again = frame::encode_request(request.clone()).and_then(|(head, tail)| frame::decode_request(&head, tail));
         assert!(again.is_ok_and(|a| a == request));
     }
     if let Ok(reply) = frame::decode::<Envelope<Reply>>(bytes) {
