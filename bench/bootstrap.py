@@ -150,6 +150,8 @@ class Bench:
 def first_pulls(lab: Lab) -> float:
     """Seconds from the loss of the host that has the name until each client has pulled."""
     wait = 'until [ -e "$1" ]; do sleep 0.5; done; sleep 0.1; cat "$1"'
+    # All hosts share this machine's disk, and what a push has left to be written is not this loss's.
+    os.sync()
     for host in CLIENTS:
         sh(lab, host, 'rm -f /run/knocking /run/pulled; systemd-run --quiet python3 -c "$1"', PULL)
         sh(lab, host, wait, "/run/knocking")

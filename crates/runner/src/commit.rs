@@ -7,7 +7,7 @@ use model::{Cluster, HostName};
 use planner::leave::not_ended;
 use planner::preflight::{applied, distrusted, lacking, outdated, upgrade};
 use time::OffsetDateTime;
-use wire::kubernetes::REPLACEABLE;
+use wire::kubernetes::AUTHORITIES;
 use wire::{ClusterState, Facts, Note};
 
 use crate::apply::{ApplyOptions, tell};
@@ -94,7 +94,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         let lost: Vec<_> = lost.filter(|name| !state.lost.contains(name)).collect();
         if !lost.is_empty() {
             outside::decide(&mut state.secrets, false);
-            replace::expose(&mut state.secrets, &REPLACEABLE);
+            replace::expose(&mut state.secrets, &AUTHORITIES);
         }
         state.lost.extend(lost);
     }

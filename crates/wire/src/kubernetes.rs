@@ -44,17 +44,18 @@ pub const ETCD_SIZE: &str = "etcdSize";
 pub const ETCD_QUOTA: &str = "etcdQuota";
 pub const ETCD_TIGHT: u64 = 80;
 
-/// The stems of the authorities' files in [`PKI`]. Certificate and key are secrets of the cluster ([`secret`]).
+/// The stems of the authorities' files in [`PKI`]. Certificate and key are secrets of the cluster ([`secret`]). While one is
+/// replaced, its file has two certificates; new ones come from the first.
 pub const AUTHORITIES: [&str; 4] = [CA, CLIENT_CA, FRONT_PROXY_CA, ETCD_CA];
-/// Those that are replaced with the cluster's. Meanwhile a file has two certificates; new ones come from the first.
-pub const REPLACEABLE: [&str; 3] = [CLIENT_CA, FRONT_PROXY_CA, ETCD_CA];
-/// Of the API servers. Pods read it once, so no other one can take its place.
+/// Of the API servers. The key for tokens is replaced with it, for pods rest on both.
 pub const CA: &str = "ca";
+/// In [`PKI`]: the certificates of those that it had before, and of the one that is going.
+pub const FORMER: &str = "ca.former";
 /// Of their clients, and of the kubelets'. Until it is first replaced it is a copy of [`CA`].
 pub const CLIENT_CA: &str = "client-ca";
 pub const FRONT_PROXY_CA: &str = "front-proxy-ca";
 pub const ETCD_CA: &str = "etcd-ca";
-/// The key that signs the tokens of service accounts, and its public half.
+/// The key that signs the tokens of service accounts, and its public half. While it is replaced, another one follows that.
 pub const SIGNING: [&str; 2] = ["sa.key", "sa.pub"];
 /// Those files in [`PKI`] that the contents of its etcd rest on: tokens are signed by them, and pods are told to trust them.
 pub const WITH_SNAPSHOTS: [&str; 8] = [
@@ -220,6 +221,10 @@ pub enum Work {
     EtcdSecret,
     /// Through a master: the servers in pods are told of no authority that the masters do not accept.
     ForgetAuthorities,
+    /// Through a master: what pods are given to speak to the API comes to be of its present authority and key.
+    TellPods,
+    /// Through a master: the pods that have read something before it was replaced are made anew.
+    RestartPods,
     /// The kubelet gives up its certificate, whose authority is about to be replaced.
     Unenrol { node: String },
     /// The kubelet and Kubernetes' own pods end, until the next run: what they have seen of its etcd will be untrue.
@@ -239,6 +244,8 @@ impl Work {
             Self::Addons { .. } => "kubernetesAddons:kube-system".to_owned(),
             Self::EtcdSecret => format!("kubernetesSecret:{}", ETCD_SECRET.join("/")),
             Self::ForgetAuthorities => "kubernetesFormerAuthorities:kube-system".to_owned(),
+            Self::TellPods => "kubernetesTokens:all".to_owned(),
+            Self::RestartPods => "kubernetesOutdatedPods:all".to_owned(),
             Self::Unenrol { node } => format!("kubeletCertificateEnd:{node}"),
             Self::Halt { node } => format!("kubernetesHalt:{node}"),
             Self::Leave { node } => format!("kubernetesLeave:{node}"),
@@ -266,6 +273,9 @@ pub struct NodeFacts {
     pub master: Option<Master>,
     /// It was seen to run so, its manifests are unchanged and no certificate is due.
     pub whole: bool,
+    /// Equal on masters that have the same authorities.
+    #[serde(default)]
+    pub authorities: String,
     /// On a master whose API server answers.
     pub cluster: Option<ClusterFacts>,
 }
@@ -282,6 +292,12 @@ pub struct ClusterFacts {
     /// Servers in pods are still told to accept an authority that has gone.
     #[serde(default)]
     pub former_authorities: bool,
+    /// [`Work::TellPods`] is due.
+    #[serde(default)]
+    pub untold_pods: bool,
+    /// [`Work::RestartPods`] is due.
+    #[serde(default)]
+    pub outdated_pods: bool,
     /// By version, the nodes whose kubelet has it.
     pub kubelets: BTreeMap<String, BTreeSet<String>>,
 }

@@ -52,6 +52,8 @@ impl Resource {
                 | Work::Unenrol { node: _ }
                 | Work::Halt { node: _ }
                 | Work::ForgetAuthorities
+                | Work::TellPods
+                | Work::RestartPods
                 | Work::Leave { node: _ } => false,
             },
             Self::GaleraSeed { seed, member: _, members: _ } => seed.is_some(),

@@ -52,7 +52,7 @@ pub struct ClusterSecrets {
     /// Since a host has left a cluster whose servers are trusted outside.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outside: Option<Outside>,
-    /// Those of [Kubernetes' authorities](crate::kubernetes::REPLACEABLE) that the next replacement is to take in.
+    /// Those of [Kubernetes' authorities](crate::kubernetes::AUTHORITIES) that the next replacement is to take in.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub exposed: BTreeSet<String>,
     /// Account name → password.

@@ -3,7 +3,7 @@
 
 use minijinja::context;
 use model::{Bootstrap, BootstrapDns, Cluster, Engines};
-use wire::bootstrap::{Service, reverse};
+use wire::bootstrap::{RECORD, RUNTIME, Service, reverse};
 use wire::service::{Escape, Piece};
 use wire::{Fact, FactQuery, Note, Resource, UnitEffect};
 
@@ -91,7 +91,7 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
     };
     let values = context! {
         name => service.name.as_str(), ttl => dns.ttl_s, key, key_file => key_file(dns), own => at.host.address.to_string(),
-        ipv4 => at.host.address.is_ipv4(), pair => at.cluster.pair().iter().map(member).collect::<Vec<_>>(),
+        record => format!("{RUNTIME}/{RECORD}"), ipv4 => at.host.address.is_ipv4(), pair => at.cluster.pair().iter().map(member).collect::<Vec<_>>(),
     };
     let text = |template| render(template, values.clone());
     resources.extend([
@@ -100,6 +100,6 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
         plain_file("/etc/bind/quorate-reverse.zone", text(include_str!("reverse.zone.j2")), restart()),
     ]);
     resources.extend(servers::unused(at, USUAL));
-    resources.extend(servers::unit(UNIT, include_str!("dns.service").to_owned()));
+    resources.extend(servers::unit(UNIT, text(include_str!("dns.service.j2"))));
     resources
 }

@@ -47,11 +47,17 @@ impl Component for Addons {
         };
         let (done, ready) = (has.cluster.as_ref().is_some_and(is_so), wanted.plugin != NetworkPlugin::None);
         let secret = platform::wants_etcd_secret(cluster) && !has.cluster.as_ref().is_some_and(|has| has.etcd_secret);
-        let former = has.cluster.as_ref().is_some_and(|has| has.former_authorities);
+        let lags = |of: fn(&kubernetes::ClusterFacts) -> bool| has.cluster.as_ref().is_some_and(of);
+        // Any master's controllers may be those that act, so all must have the files first.
+        let alike = seen(view, cluster.masters()).all(|(_, other)| other.authorities == has.authorities);
+        let tell = alike && lags(|has| has.untold_pods);
+        let restart = tell || (secret && has.cluster.is_some()) || lags(|has| has.outdated_pods);
         let work = [
             (!done).then_some(Work::Addons { addons, nodes, ready }),
             secret.then_some(Work::EtcdSecret),
-            former.then_some(Work::ForgetAuthorities),
+            lags(|has| has.former_authorities).then_some(Work::ForgetAuthorities),
+            tell.then_some(Work::TellPods),
+            restart.then_some(Work::RestartPods),
         ];
         membership.then.insert(through.name.clone(), work.into_iter().flatten().map(act).collect());
         membership

@@ -5,8 +5,8 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use model::{Cluster, EndpointKind, Host, HostName};
 use wire::kubernetes::{
-    AUTHORITIES, Check, ETCD_CA, ETCD_PORTS, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, FRONT_PROXY_CA, KUBELET, PKI, SIGNING,
-    Work, minor,
+    AUTHORITIES, Check, ETCD_CA, ETCD_PORTS, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, FORMER, FRONT_PROXY_CA, KUBELET, PKI,
+    SIGNING, Work, minor,
 };
 use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
 
@@ -69,7 +69,8 @@ impl Component for Masters {
         let keys = AUTHORITIES.map(|stem| format!("{stem}.key"));
         // Every node has the other two certificates.
         let certificates = [FRONT_PROXY_CA, ETCD_CA].map(|stem| format!("{stem}.crt"));
-        let files = certificates.into_iter().chain(keys).chain(SIGNING.map(str::to_owned)).map(|name| pki_file(&name));
+        let of_pods = SIGNING.into_iter().chain([FORMER]).map(str::to_owned);
+        let files = certificates.into_iter().chain(keys).chain(of_pods).map(|name| pki_file(&name));
         ["/etc/kubernetes", PKI].map(|path| directory(path, "root", "root", 0o755)).into_iter().chain(files).collect()
     }
 

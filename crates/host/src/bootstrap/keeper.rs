@@ -27,6 +27,10 @@ use crate::probes::{LIMIT, holds, http};
 const ROUND: Duration = Duration::from_millis(400);
 /// So long the other host may fail before the name leaves it.
 const PATIENCE: Duration = Duration::from_millis(1500);
+/// So long not even its kernel may be silent, which answers on a busy host and during a restart. Clients add a TTL to every wait.
+const SILENCE: Duration = Duration::from_millis(700);
+/// A lost packet costs one knock.
+const KNOCK: Duration = Duration::from_millis(200);
 /// So long it is believed that the other host serves, while it answers and says the same. It tries that itself all the time.
 const BELIEVED: Duration = Duration::from_secs(3);
 /// So long a host that has just booted waits for somebody to tell it the newest generation.
@@ -53,6 +57,8 @@ struct Board {
     wanted: Option<Generation>,
     /// The digest of its uploads.
     their_uploads: Option<Digest>,
+    /// Since when no knock at the other host was answered.
+    silent: Option<Instant>,
 }
 
 /// When things were last so.
@@ -78,7 +84,8 @@ pub fn keep(take_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
     settings()?;
     let board = Board { standing: standing().unwrap_or_default(), ..Board::default() };
     let keeper: &Keeper = Box::leak(Box::new(Keeper { depot: Depot::at(DIRECTORY), board: Mutex::new(board) }));
-    let helpers = [Keeper::scrub, Keeper::mend, Keeper::point].map(|work| thread::spawn(move || work(keeper)));
+    let helpers =
+        [Keeper::scrub, Keeper::mend, Keeper::knock, Keeper::point].map(|work| thread::spawn(move || work(keeper)));
     let uploads = thread::spawn(move || take_uploads().unwrap_or_else(|error| tracing::error!(%error, "no uploads")));
     let program = || fs::metadata(PROGRAM).ok().map(|file| file.ino());
     let (started_as, mut since) =
@@ -108,11 +115,6 @@ fn ask(settings: &Settings, address: IpAddr, fetched: &mut Option<(Instant, Seen
     Some((seen, fetched.is_some()))
 }
 
-/// Whether not even its kernel answers, which it does on a busy host and during a restart. Clients add a TTL to every wait here.
-fn is_gone(server: SocketAddr) -> bool {
-    TcpStream::connect_timeout(&server, LIMIT).is_err_and(|error| error.kind() != ErrorKind::ConnectionRefused)
-}
-
 impl Keeper {
     fn board(&self) -> MutexGuard<'_, Board> {
         self.board.lock().unwrap_or_else(PoisonError::into_inner)
@@ -120,14 +122,12 @@ impl Keeper {
 
     fn round(&self, settings: &Settings, since: &mut Since) -> Result<(), Error> {
         let in_doubt = settings.peer.is_some() && (since.peer_served.is_none() || !self.board().standing.peer_serves);
-        let (peer, told, gone) = thread::scope(|scope| {
-            let by_dns = settings.peer.as_ref().filter(|_| matches!(settings.front, Front::Dns { .. }));
-            let gone = by_dns.map(|peer| scope.spawn(|| is_gone(SocketAddr::new(peer.address, settings.service.port))));
+        let (peer, told) = thread::scope(|scope| {
             let witnesses = settings.witnesses.iter().filter(|_| in_doubt);
             let asked: Vec<_> = witnesses.map(|address| scope.spawn(|| witness(*address))).collect();
             let peer = settings.peer.as_ref().and_then(|peer| ask(settings, peer.address, &mut since.fetched));
             let told = asked.into_iter().filter_map(|asked| asked.join().ok()?).max();
-            (peer, told, gone.is_some_and(|gone| gone.join().unwrap_or(false)))
+            (peer, told)
         });
         let peer_serves = peer.as_ref().is_some_and(|(_, serves)| *serves);
         if peer_serves {
@@ -150,6 +150,7 @@ impl Keeper {
             _ => {}
         }
         let overdue = in_doubt && since.peer_served.unwrap_or(since.begun).elapsed() > PATIENCE;
+        let gone = self.board().silent.is_some_and(|since| since.elapsed() > SILENCE);
         let peer_lost = !peer_serves && (overdue || (gone && since.peer_served.is_some()));
         let their_uploads = peer.as_ref().and_then(|seen| seen.standing.uploads.clone());
         let uploads = self.depot.uploads_digest();
@@ -174,6 +175,7 @@ impl Keeper {
                 },
                 wanted,
                 their_uploads,
+                silent: board.silent,
             };
             board.standing.clone()
         };
@@ -300,6 +302,21 @@ impl Keeper {
         }
     }
 
+    /// Beside the rounds, in which a question to a lost host takes a second.
+    fn knock(&self) {
+        while let Ok(Settings { service, peer, front, .. }) = settings() {
+            let begun = Instant::now();
+            let knocked = peer
+                .filter(|_| matches!(front, Front::Dns { .. }))
+                .and_then(|peer| TcpStream::connect_timeout(&SocketAddr::new(peer.address, service.port), KNOCK).err());
+            let unanswered = knocked.is_some_and(|error| error.kind() != ErrorKind::ConnectionRefused);
+            let mut board = self.board();
+            board.silent = unanswered.then(|| board.silent.unwrap_or(begun));
+            drop(board);
+            sleep(KNOCK.saturating_sub(begun.elapsed()));
+        }
+    }
+
     fn point(&self) {
         let mut last: Option<(IpAddr, Instant)> = None;
         while let Ok(Settings { service, me, peer, front, .. }) = settings() {
@@ -308,6 +325,9 @@ impl Keeper {
             let due = |to: &IpAddr| last.is_none_or(|(was, when)| was != *to || when.elapsed() > PAUSE);
             match (front, to.map(|member| member.address).filter(due)) {
                 (Front::Dns { server, ttl_s, key }, Some(to)) => {
+                    if last.is_none_or(|(was, _)| was != to) {
+                        name::note_for_bind(to);
+                    }
                     // The other keeper may have made the same change in the same moment.
                     let point = || name::point(&service.name, to, server, (ttl_s, &key));
                     let note = Note::new("bootstrap-unpointed").with("name", &service.name).with("server", server);

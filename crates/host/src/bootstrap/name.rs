@@ -9,9 +9,11 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use secret::Secret;
-use wire::bootstrap::Choice;
+use wire::bootstrap::{Choice, RECORD};
 
+use super::runtime;
 use crate::command;
+use crate::store::replace;
 
 const LIMIT: Duration = Duration::from_secs(5);
 
@@ -46,6 +48,11 @@ pub(super) fn moved(known: Choice, host: &str, now_ms: i64) -> Choice {
 
 fn kind(address: IpAddr) -> &'static str {
     if address.is_ipv4() { "A" } else { "AAAA" }
+}
+
+/// So that a BIND which starts on this host never gives the primary's address while the name leads elsewhere.
+pub(super) fn note_for_bind(to: IpAddr) {
+    let _ = replace(&runtime(RECORD), format!("@ {} {to}\n", kind(to)).as_bytes(), 0o644);
 }
 
 /// Changes the record unless it is right; only if nobody else has changed it since it was read.

@@ -11,7 +11,7 @@ use runner::outside;
 use runner::renew::{Phase, Renew};
 use ssh::Limits;
 use wire::Note;
-use wire::kubernetes::{ETCD_CA, REPLACEABLE};
+use wire::kubernetes::{AUTHORITIES, CA, ETCD_CA};
 
 use crate::args::FileArgs;
 use crate::commands::apply::{self, Aim};
@@ -106,7 +106,7 @@ impl Replacement {
         (mut agreed, unattended): (bool, bool),
         texts: &Texts,
     ) -> Result<ExitCode, Failure> {
-        let kubernetes = if self.cause == Cause::Removal { &[][..] } else { &REPLACEABLE };
+        let kubernetes = if self.cause == Cause::Removal { &[][..] } else { &AUTHORITIES };
         let onward = Renew::Authorities { outside: !self.outside_stays, kubernetes };
         // What was begun is brought to all hosts before the next step.
         let steps = ["authority-announce", "authority-replace", "authority-forget"];
@@ -199,13 +199,12 @@ pub fn warn_of_restarts(cluster: &Cluster, outside_stays: bool, texts: &Texts) {
     }
 }
 
-/// What it costs that these of its authorities go; and, where a master's keys are feared for, what they still open.
+/// What it costs that these of its authorities go.
 pub fn warn_of_kubernetes(cluster: &Cluster, going: &[&str], texts: &Texts) {
-    let all = going.contains(&ETCD_CA);
     let said = [
         (!going.is_empty(), "kubernetes-authorities-go"),
-        (all && components::wants_etcd_secret(cluster), "kubernetes-etcd-secret-goes"),
-        (all, "kubernetes-authorities-stay"),
+        (going.contains(&CA), "kubernetes-tokens-go"),
+        (going.contains(&ETCD_CA) && components::wants_etcd_secret(cluster), "kubernetes-etcd-secret-goes"),
     ];
     for (_, said) in said.into_iter().filter(|(holds, _)| *holds && cluster.kubernetes.is_some()) {
         println!("{WARN}!{WARN:#} {}", texts.plain(said));

@@ -6,7 +6,8 @@ use std::time::{Duration, Instant};
 
 use host::bootstrap::hash;
 use lab::{Options, Release};
-use wire::bootstrap::DIRECTORY;
+use serde_json::json;
+use wire::bootstrap::{DIRECTORY, RUNTIME, STANDING};
 
 use crate::cases::proof;
 use crate::drill::{assert_as_predicted, said};
@@ -101,9 +102,13 @@ impl Demo {
         self.run(&["bootstrap", "failback"]).expect(0);
     }
 
-    fn metric(&self, host: &str, name: &str) -> Option<u64> {
+    fn exported(&self, host: &str, name: &str) -> String {
         let all = "import urllib.request as r; print(r.urlopen('http://127.0.0.1:9346/metrics').read().decode())";
-        self.try_sh(host, &format!("python3 -c \"{all}\" | grep ^{name}")).1.split_whitespace().last()?.parse().ok()
+        self.try_sh(host, &format!("python3 -c \"{all}\" | grep ^{name}")).1
+    }
+
+    fn metric(&self, host: &str, name: &str) -> Option<u64> {
+        self.exported(host, name).split_whitespace().last()?.parse().ok()
     }
 
     /// Loses the host that has the name.
@@ -347,14 +352,18 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
     demo.sh("node3", "sed -i '$d' /etc/hosts");
 
     demo.fails_over("first", Duration::from_secs(15));
+    an_hour_on_standby_wakes_somebody(&demo);
     demo.lab.start("node1").unwrap();
+    let first_answer =
+        format!("until dig +short +tries=1 +time=1 @{primary} {NAME} > /tmp/answer; do sleep 0.02; done");
+    assert_eq!(demo.sh("node3", &format!("{first_answer}; cat /tmp/answer")), format!("{standby}\n"));
     demo.pair_is_well();
     eventually("it stays with the standby", LIMIT, || answers(&demo, NAME) == [0; 2].map(|_| format!("{standby}\n")));
     demo.run(&["bootstrap", "failback"]).expect(0);
     assert_eq!(demo.sh("node3", &format!("dig +short {NAME}")), format!("{primary}\n"));
 
     if proof() {
-        // In the first moments of a primary that is back, its own server still names it.
+        // In the first moments of a primary that is back.
         demo.fails_over("first", Duration::from_secs(15));
         demo.lab.start("node1").unwrap();
         eventually("it goes back", LIMIT, || demo.run(&["bootstrap", "failback"]).code == 0);
@@ -376,6 +385,33 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
         demo.on_primary();
         by_hand(&demo, &primary);
     }
+}
+
+/// Prometheus' own judge is given the cluster's rules, and what the standby exports.
+fn an_hour_on_standby_wakes_somebody(demo: &Demo) {
+    const METRIC: &str = "quorate_bootstrap_standby_seconds";
+    fs::write(demo.directory().join("rules.yaml"), demo.run(&["alerts"]).expect(0).stdout).unwrap();
+    let fires = || {
+        let (series, seconds) = (demo.exported("node2", METRIC), demo.metric("node2", METRIC).unwrap());
+        let input = json!([{ "series": series.split(' ').next(), "values": format!("{seconds}x5") }]);
+        let firing = r#"count(ALERTS{alertstate="firing", alertname=~"(?i).*standby.*"})"#;
+        let expected = json!([{ "expr": firing, "eval_time": "3m", "exp_samples": [{ "labels": "{}", "value": 1 }] }]);
+        let test = json!({ "interval": "1m", "input_series": input, "promql_expr_test": expected });
+        let all = json!({ "rule_files": ["rules.yaml"], "tests": [test] });
+        fs::write(demo.directory().join("test.json"), all.to_string()).unwrap();
+        let mut judge = Command::new("promtool");
+        judge.args(["test", "rules", "test.json"]).current_dir(demo.directory()).output().unwrap().status.success()
+    };
+    assert!(!fires());
+    let chosen_at = |ms: i64| {
+        let edit = format!(r#"sed -Ei 's/("sinceMs":)[0-9]+/\1{ms}/' {DIRECTORY}/choice.json {RUNTIME}/{STANDING}"#);
+        demo.sh("node2", &format!("k=quorate-bootstrap-keeper; systemctl stop $k; {edit}; systemctl start $k"));
+    };
+    chosen_at(host::now_ms() - 3_700_000);
+    eventually("it is exported", LIMIT, || demo.metric("node2", METRIC) > Some(3600));
+    assert!(fires());
+    // The primary's own choice is of a moment ago, and would be the later one.
+    chosen_at(host::now_ms());
 }
 
 /// Nobody changes the record for the operator.

@@ -11,7 +11,9 @@ use pki::Intermediate;
 use pki::kubernetes::{Holder, issue, new_authority, new_signing_key, public_half, with_key};
 use secret::Secret;
 use time::OffsetDateTime;
-use wire::kubernetes::{CA, CLIENT_CA, ETCD_CA, FRONT_PROXY_CA, SIGNING, WITH_SNAPSHOTS, Work, pki_file, secret};
+use wire::kubernetes::{
+    CA, CLIENT_CA, ETCD_CA, FORMER, FRONT_PROXY_CA, SIGNING, WITH_SNAPSHOTS, Work, pki_file, secret,
+};
 use wire::resource::Issued;
 use wire::state::ClusterSecrets;
 use wire::{Note, Probe, Reply, Request, Resource};
@@ -37,7 +39,7 @@ impl Authorities {
         Self::gather(|name| files.get(name).cloned().map(Secret::new))
     }
 
-    /// Of a replacement that is under way, the authority that issues.
+    /// Of a replacement that is under way, the authority that issues and the key that signs.
     fn gather(read: impl Fn(&str) -> Option<Secret>) -> Option<Self> {
         let one = |name: &str| Some((name.to_owned(), pki_file(name, &read)?));
         let mut all: BTreeMap<_, _> = WITH_SNAPSHOTS.into_iter().map(one).collect::<Option<_>>()?;
@@ -46,7 +48,8 @@ impl Authorities {
             let issues = with_key(all.get(&certificate)?.expose(), all.get(&key)?)?;
             all.insert(certificate, Secret::new(issues.certificate));
         }
-        (public_half(all.get(SIGNING[0])?)? == all.get(SIGNING[1])?.expose()).then_some(Self(all))
+        let public = public_half(all.get(SIGNING[0])?)?;
+        all.insert(SIGNING[1].to_owned(), Secret::new(public.clone()))?.expose().contains(&public).then_some(Self(all))
     }
 
     pub fn text(&self) -> Secret {
@@ -56,13 +59,22 @@ impl Authorities {
 
     /// What is in every snapshot of a Kubernetes with them, and in no other: the line with the serial number of its authority.
     pub fn mark(&self) -> &str {
-        self.0.get(WITH_SNAPSHOTS[0]).and_then(|pem| pem.expose().lines().nth(1)).unwrap_or_default()
+        self.0.get(WITH_SNAPSHOTS[0]).and_then(|pem| marks(pem.expose()).next()).unwrap_or_default()
     }
 
     /// As [`complete`] is given them.
     pub fn given(&self) -> impl Iterator<Item = (String, Secret)> {
         self.0.iter().map(|(name, text)| (secret(name), text.clone()))
     }
+}
+
+fn marks(certificates: &str) -> impl Iterator<Item = &str> {
+    certificates.split("-----BEGIN CERTIFICATE-----\n").skip(1).filter_map(|rest| rest.lines().next())
+}
+
+/// The [marks](Authorities::mark) that this Kubernetes has had.
+pub fn former_marks(secrets: &ClusterSecrets) -> Vec<String> {
+    secrets.passwords.get(&secret(FORMER)).iter().flat_map(|all| marks(all.expose())).map(str::to_owned).collect()
 }
 
 /// Makes those that are missing; those of a snapshot, if `given`, take the place of the cluster's. They stay when the file has
@@ -85,6 +97,10 @@ fn make(cluster: &Cluster, secrets: &mut ClusterSecrets, now: OffsetDateTime) ->
     }
     if let Some(clients) = authority(secrets, CLIENT_CA) {
         keep(secrets, CLIENT_CA, clients);
+        secrets
+            .passwords
+            .entry(secret(FORMER))
+            .or_insert_with(|| Secret::new("# Authorities that count no more.\n".to_owned()));
     }
     Ok(())
 }

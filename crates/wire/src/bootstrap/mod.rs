@@ -23,6 +23,8 @@ pub const RUNTIME: &str = "/run/quorate-bootstrap";
 pub const STANDING: &str = "standing.json";
 /// In [`RUNTIME`]: without it nginx serves nothing of the generation.
 pub const SERVES: &str = "serves";
+/// In [`RUNTIME`]: the name's line in a zone file, as the keeper has chosen it.
+pub const RECORD: &str = "record";
 /// In a generation's directory: the [`Generation`].
 pub const GENERATION: &str = "generation.json";
 /// In [`DIRECTORY`]: the [`Uploads`], behind a line with their digest.

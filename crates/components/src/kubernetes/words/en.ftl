@@ -26,7 +26,7 @@ note-plan-kubernetes-version = Kubernetes goes from { $from } to { $to }: the ma
    *[no] Pods go on
 }
 note-kubernetes-swap = this host has swap. The kubelet runs all the same, but pods may be swapped out, and their memory limits mean less: `swapoff -a`, and take it out of /etc/fstab
-note-kubernetes-secret-stays = { $name } belongs to Kubernetes' authorities, none of which changes by itself: `quorate secret rotate --authorities` replaces those that can be replaced
+note-kubernetes-secret-stays = { $name } belongs to Kubernetes' authorities, none of which changes by itself: `quorate secret rotate --authorities` replaces them all
 note-kubernetes-waited = not within { $seconds } s: { $why }
 note-kubernetes-certificate = this host's certificate for Kubernetes cannot be used ({ $error }): run `quorate apply`, which makes a new one
 note-kubernetes-silent = no API server answers at { $address } ({ $error }); on a master see `journalctl -u kubelet` and /var/log/pods/kube-system_kube-apiserver-*, and run `quorate apply`
@@ -78,10 +78,14 @@ note-kubernetes-unscheduled = a new pod was given no node ({ $said }), so no pod
 note-kubernetes-no-pod = the API is ready, and no pod can be made: see admission webhooks (`kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`) and the quotas of kube-system. The cause: { $why }
 note-kubernetes-snapshots-down = { $hosts } could not be reached ({ $error }), and no other host reaches the place of the snapshots. `quorate snapshot save --kubernetes FILE` takes one now. If a directory's host is lost for good, mount it on another master, name that one under `backup.to.directory.host`, and apply
 snapshot-without-authorities = No authorities lie beside this snapshot, for no master took it. It can be restored into this cluster; for a total loss take another one.
-kubernetes-authorities-go = Kubernetes gets a new authority for its clients: every kubeconfig with a certificate ends, and `quorate kubeconfig` makes new ones. In each of the three steps the masters restart, one at a time; kubelets restart too. Pods and tokens go on.
+kubernetes-authorities-go = Kubernetes gets a new authority for its clients: every kubeconfig with a certificate ends, and `quorate kubeconfig` makes new ones. In each of the three steps the masters restart, one at a time; kubelets restart too.
+kubernetes-tokens-go = Kubernetes' API servers get a new authority, and its tokens a new key: copies of tokens outside the cluster end. In each step the pods whose service account has a role are evicted, one of each controller at a time and within their disruption budgets. Other pods go on.
+note-kubernetes-authorities-replaced = The snapshot was made before this Kubernetes got new authorities. These stay: its tokens are signed anew, and the pods whose service account has a role restart
+note-kubernetes-tokens-awaited = Kubernetes' controller manager has not yet put the new authority and token into { $names }: see its log on the masters
+note-kubernetes-restart-unready = pods restart for new authorities, and fewer are ready than before of { $controllers }, so no further one of these goes. See `kubectl describe`, mend them or scale them down, and repeat the command
+note-kubernetes-restart-budget = pods must restart for new authorities, and a disruption budget keeps { $pods }. Delete them with kubectl when that suits you, and repeat the command
+note-kubernetes-restart-bare = { $pods } would lose the API with its former authority, and no controller would make them anew. Delete them with kubectl, make them again, and repeat the command
 kubernetes-etcd-secret-goes = Kubernetes' etcd gets a new authority: the pods that mount `rbd-etcd-secret` restart in each step. If you have made that Secret yourself, delete it first; `quorate apply` makes it anew.
 kubernetes-kubeconfigs-ended = Former kubeconfigs are refused now: make new ones with `quorate kubeconfig`.
-note-kubernetes-secret-users = a pod that was restarted for the new Secret { $secret } is not ready again: see `kubectl get pods` in that namespace
-kubernetes-authorities-stay = The key that signs Kubernetes' tokens and the authority of its API servers stay, for pods rest on them. So the disks of a former master still give all rights in Kubernetes. If they may be in other hands, do as “After a total loss” in docs/kubernetes.md says, without the file `.pki`.
 note-kubernetes-left-drained = an upgrade has drained this node, and it takes no pods; unless that run is under way, `quorate apply` goes on with it
 check-dns = CoreDNS is ready

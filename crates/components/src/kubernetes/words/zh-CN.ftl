@@ -26,7 +26,7 @@ note-plan-kubernetes-version = Kubernetes 将从 { $from } 变更到 { $to }：�
    *[no] Pod 不受影响
 }
 note-kubernetes-swap = 此主机启用了交换空间。kubelet 仍会运行，但 Pod 可能被换出，其内存限制也会打折扣：请执行 `swapoff -a`，并从 /etc/fstab 中删除
-note-kubernetes-secret-stays = { $name } 属于 Kubernetes 的证书颁发机构，不能单独更换：`quorate secret rotate --authorities` 会更换其中可以更换的部分
+note-kubernetes-secret-stays = { $name } 属于 Kubernetes 的证书颁发机构，不能单独更换：`quorate secret rotate --authorities` 会把它们全部更换
 note-kubernetes-waited = 在 { $seconds } 秒内未完成：{ $why }
 note-kubernetes-certificate = 此主机访问 Kubernetes 的证书无法使用（{ $error }）：请运行 `quorate apply` 重新生成
 note-kubernetes-silent = { $address } 上没有 API 服务器应答（{ $error }）；请在主节点上查看 `journalctl -u kubelet` 和 /var/log/pods/kube-system_kube-apiserver-*，并运行 `quorate apply`
@@ -78,10 +78,14 @@ note-kubernetes-unscheduled = 新的 Pod 没有分配到节点（{ $said }），
 note-kubernetes-no-pod = API 已就绪，但无法创建 Pod：请检查准入 Webhook（`kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`）和 kube-system 的配额。原因：{ $why }
 note-kubernetes-snapshots-down = 无法连接 { $hosts }（{ $error }），而其他主机都无法访问快照的存放位置。`quorate snapshot save --kubernetes FILE` 可以立即制作一份。若目录所在的主机永久丢失，请把目录挂载到另一台主节点，在 `backup.to.directory.host` 中写上该主机，然后执行 apply
 snapshot-without-authorities = 此快照旁没有证书颁发机构，因为它不是由主节点制作的。它可以恢复到本集群；全部丢失时请改用其他快照。
-kubernetes-authorities-go = Kubernetes 的客户端将使用新的证书颁发机构：所有带证书的 kubeconfig 都会失效，可用 `quorate kubeconfig` 重新生成。三步中的每一步都会逐台重启主节点；kubelet 也会重启。Pod 和令牌不受影响。
+kubernetes-authorities-go = Kubernetes 的客户端将使用新的证书颁发机构：所有带证书的 kubeconfig 都会失效，可用 `quorate kubeconfig` 重新生成。三步中的每一步都会逐台重启主节点；kubelet 也会重启。
+kubernetes-tokens-go = Kubernetes 的 API 服务器将使用新的证书颁发机构，令牌将使用新的密钥：集群之外的令牌副本会失效。每一步都会驱逐服务账号绑定了角色的 Pod：每个控制器一次一个，并遵守其干扰预算。其他 Pod 照常运行。
+note-kubernetes-authorities-replaced = 该快照是在此 Kubernetes 更换证书颁发机构之前生成的。新的证书颁发机构保持不变：快照中的令牌会重新签发，服务账号绑定了角色的 Pod 会重启
+note-kubernetes-tokens-awaited = Kubernetes 的 controller manager 还没有把新的证书颁发机构和令牌写入 { $names }：请查看主节点上它的日志
+note-kubernetes-restart-unready = Pod 正在为新的证书颁发机构重启，而 { $controllers } 就绪的 Pod 比之前少，所以不再驱逐它们的其他 Pod。请查看 `kubectl describe`，修复或缩容后重新执行该命令
+note-kubernetes-restart-budget = Pod 需要为新的证书颁发机构重启，但干扰预算不允许驱逐 { $pods }。请在合适的时候用 kubectl 删除它们，然后重新执行该命令
+note-kubernetes-restart-bare = 原证书颁发机构失效后 { $pods } 将无法访问 API，而没有控制器会重建它们。请用 kubectl 删除并重新创建，然后重新执行该命令
 kubernetes-etcd-secret-goes = Kubernetes 的 etcd 将使用新的证书颁发机构：挂载 `rbd-etcd-secret` 的 Pod 在每一步都会重启。如果这个 Secret 是你自己创建的，请先删除它；`quorate apply` 会重新创建。
 kubernetes-kubeconfigs-ended = 以前的 kubeconfig 现在会被拒绝：请用 `quorate kubeconfig` 重新生成。
-note-kubernetes-secret-users = 为新的 Secret { $secret } 而重启的 Pod 还没有重新就绪：请在该命名空间查看 `kubectl get pods`
-kubernetes-authorities-stay = 签发 Kubernetes 令牌的密钥和 API 服务器的证书颁发机构保持不变，因为 Pod 依赖它们。所以原主节点的磁盘仍能给出 Kubernetes 中的全部权限。如果这些磁盘可能已落入他人之手，请按 docs/zh-CN/kubernetes.md 中“全部丢失之后”一段操作，且不要使用 `.pki` 文件。
 note-kubernetes-left-drained = 一次升级排空了此节点，它不再接收 Pod；除非那次运行仍在进行，请用 `quorate apply` 继续
 check-dns = CoreDNS 已就绪

@@ -10,7 +10,7 @@ use wire::kubernetes::{ADMINS, Addons, BALANCER, ClusterFacts, Master, Roles};
 
 use super::api::{is_ready, node_path};
 use super::master::Written;
-use super::{Api, credentials, note_file, patiently, put, release};
+use super::{Api, authorities, credentials, etcd_secret, note_file, patiently, put, release, tokens};
 use crate::command;
 use crate::error::Error;
 use crate::probes::{self, ProbeResult};
@@ -36,8 +36,15 @@ fn roles(node: &Value) -> Option<Roles> {
 
 pub(super) fn look(api: &Api) -> Result<ClusterFacts, Note> {
     let addons = api.written(RECORD)?.and_then(|text| serde_json::from_str(&text).ok());
-    let mut facts = ClusterFacts { addons, etcd_secret: super::etcd_secret::is_good(api)?, ..ClusterFacts::default() };
-    facts.former_authorities = super::authorities::former_are_published(api)?;
+    let (secret, told) = (etcd_secret::read(api)?, tokens::Told::read(api)?);
+    let mut facts = ClusterFacts {
+        addons,
+        etcd_secret: secret.as_ref().is_some_and(etcd_secret::works),
+        former_authorities: authorities::former_are_published(api)?,
+        untold_pods: tokens::is_due(told.as_ref()),
+        outdated_pods: secret.as_ref().and_then(etcd_secret::outdated).or(told.and_then(|it| it.outdated)).is_some(),
+        ..ClusterFacts::default()
+    };
     for node in api.list("/api/v1/nodes")? {
         let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
         let name = text(&node["metadata"]["name"]);

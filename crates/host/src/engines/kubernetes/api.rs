@@ -4,6 +4,8 @@ use std::fs;
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
 use ureq::http::Request;
 use wire::Note;
@@ -152,10 +154,31 @@ pub(super) fn node_path(name: &str) -> String {
     format!("/api/v1/nodes/{name}")
 }
 
+/// That condition of a node or of a pod.
+pub(super) fn readiness(object: &Value) -> Option<&Value> {
+    items(&object["status"]["conditions"]).find(|it| it["type"] == "Ready")
+}
+
+/// Of a list that may be missing.
+pub(super) fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+/// Namespace and name.
+pub(super) fn name(object: &Value) -> [&str; 2] {
+    ["namespace", "name"].map(|key| object["metadata"][key].as_str().unwrap_or_default())
+}
+
+/// A file in a Secret.
+pub(super) fn file(secret: &Value, name: &str) -> String {
+    let bytes = STANDARD.decode(secret["data"][name].as_str().unwrap_or_default()).unwrap_or_default();
+    String::from_utf8(bytes).unwrap_or_default()
+}
+
 /// A node that is ready; or why it is not.
 pub(super) fn is_ready(name: &str, node: Option<&Value>) -> Result<(), Note> {
     let Some(node) = node else { return Err(Note::new("kubernetes-unregistered").with("node", name)) };
-    let ready = node["status"]["conditions"].as_array().into_iter().flatten().find(|it| it["type"] == "Ready");
+    let ready = readiness(node);
     if ready.is_some_and(|it| it["status"] == "True") {
         return Ok(());
     }

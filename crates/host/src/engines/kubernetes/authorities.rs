@@ -10,7 +10,7 @@ use secret::Secret;
 use serde_json::json;
 use time::OffsetDateTime;
 use wire::Note;
-use wire::kubernetes::{CLIENT_CA, FRONT_PROXY_CA, PKI, REPLACEABLE, pki_file};
+use wire::kubernetes::{AUTHORITIES, CLIENT_CA, FRONT_PROXY_CA, PKI, SIGNING, pki_file};
 
 use super::api::MAPS;
 use super::{Api, patiently};
@@ -46,9 +46,9 @@ fn each(text: &str) -> BTreeSet<String> {
     pki::each(text).map(|one| one.split_whitespace().collect::<String>()).filter(|one| !one.is_empty()).collect()
 }
 
-/// Changes when one comes or goes.
+/// Changes when one comes or goes, and with the keys for tokens.
 pub(super) fn stamp() -> String {
-    let all: String = REPLACEABLE.into_iter().flat_map(|stem| each(&accepted(stem))).collect();
+    let all: String = AUTHORITIES.into_iter().flat_map(|stem| each(&accepted(stem))).chain(read(SIGNING[1])).collect();
     hash::of(all.as_bytes()).hex().to_owned()
 }
 

@@ -93,9 +93,12 @@ pub(super) fn left(master: &Master, now: OffsetDateTime) -> Duration {
     leaves(master).into_iter().map(left).min().unwrap_or_default()
 }
 
-/// Whether none is of an authority that is about to go.
+/// Whether none is of an authority that is about to go, and the kubeconfigs know API servers by all that count now.
 pub(super) fn are_current(master: &Master) -> bool {
-    signer().exists() && leaves(master).iter().all(|(leaf, stem)| current(leaf, stem).is_some())
+    let servers = format!(" {}\n", STANDARD.encode(accepted(CA)));
+    signer().exists()
+        && CONFIGS.iter().all(|(path, ..)| text(path).contains(&servers))
+        && leaves(master).iter().all(|(leaf, stem)| current(leaf, stem).is_some())
 }
 
 pub(super) fn unissued(error: pki::Error) -> Error {

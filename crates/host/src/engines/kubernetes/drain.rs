@@ -6,23 +6,34 @@ use serde_json::{Value, json};
 use wire::Note;
 use wire::bootstrap::some_of;
 
-use super::api::{is_ready, node_path};
+use super::api::{is_ready, items, name, node_path};
 use super::{Api, patiently, settings};
 use crate::error::Error;
 
 /// For an API server to answer at all.
 pub(super) const ANSWER: Duration = Duration::from_secs(60);
 
-/// Whether a pod would come back elsewhere. One without a controller would be gone for good, so it stays.
-fn moves(pod: &Value) -> bool {
-    let owners = pod["metadata"]["ownerReferences"].as_array().into_iter().flatten();
-    let kind = owners.filter(|owner| owner["controller"] == true).find_map(|owner| owner["kind"].as_str());
-    let ended = ["Succeeded", "Failed"].iter().any(|phase| pod["status"]["phase"] == *phase);
-    !ended && kind.is_some_and(|kind| !["DaemonSet", "Node"].contains(&kind))
+pub(super) fn controller(pod: &Value) -> Option<&Value> {
+    items(&pod["metadata"]["ownerReferences"]).find(|owner| owner["controller"] == true)
 }
 
-fn name(pod: &Value) -> [&str; 2] {
-    ["namespace", "name"].map(|key| pod["metadata"][key].as_str().unwrap_or_default())
+pub(super) fn has_ended(pod: &Value) -> bool {
+    ["Succeeded", "Failed"].iter().any(|phase| pod["status"]["phase"] == *phase)
+}
+
+/// Whether a pod would come back elsewhere. One without a controller would be gone for good, so it stays.
+fn moves(pod: &Value) -> bool {
+    let kind = controller(pod).and_then(|owner| owner["kind"].as_str());
+    !has_ended(pod) && kind.is_some_and(|kind| !["DaemonSet", "Node"].contains(&kind))
+}
+
+/// Whether it goes: its budget may allow no disruption now.
+pub(super) fn evict_pod(api: &Api, pod: &Value) -> Result<bool, Note> {
+    let [namespace, name] = name(pod);
+    // Every release still takes the older form here.
+    let eviction = json!({ "apiVersion": "policy/v1beta1", "kind": "Eviction", "metadata": { "name": name, "namespace": namespace } });
+    let path = format!("/api/v1/namespaces/{namespace}/pods/{name}/eviction");
+    Ok(api.ask("POST", &path, Some(("json", &eviction)), &[404, 429])?.is_some())
 }
 
 fn pods(api: &Api, node: &str) -> Result<Vec<Value>, Note> {
@@ -41,12 +52,8 @@ pub(super) fn evict(api: &Api, node: &str, limit: Duration) -> Result<(), Error>
     let leaves = |pod: &Value| present.iter().any(|it| moves(it) && it["metadata"]["uid"] == pod["metadata"]["uid"]);
     patiently(limit, || {
         let pods: Vec<_> = pods(api, node)?.into_iter().filter(leaves).collect();
-        for [namespace, name] in pods.iter().filter(|pod| pod["metadata"]["deletionTimestamp"].is_null()).map(name) {
-            // Every release still takes the older form here.
-            let eviction = json!({ "apiVersion": "policy/v1beta1", "kind": "Eviction", "metadata": { "name": name, "namespace": namespace } });
-            // 429: its budget allows no disruption now.
-            let path = format!("/api/v1/namespaces/{namespace}/pods/{name}/eviction");
-            api.ask("POST", &path, Some(("json", &eviction)), &[404, 429])?;
+        for pod in pods.iter().filter(|pod| pod["metadata"]["deletionTimestamp"].is_null()) {
+            evict_pod(api, pod)?;
         }
         let left: Vec<_> = pods.iter().map(|pod| name(pod).join("/")).collect();
         if left.is_empty() {

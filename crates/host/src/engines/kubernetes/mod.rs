@@ -15,6 +15,8 @@ mod probe;
 mod quota;
 mod release;
 mod reset;
+mod restart;
+mod tokens;
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -48,6 +50,8 @@ pub(crate) fn perform(work: &Work) -> Result<(), Error> {
         Work::Addons { addons, nodes, ready } => addons::apply(addons, nodes, *ready),
         Work::EtcdSecret => etcd_secret::make(),
         Work::ForgetAuthorities => authorities::forget_former(),
+        Work::TellPods => tokens::tell(),
+        Work::RestartPods => restart::outdated(),
         Work::Unenrol { .. } => node::unenrol(),
         Work::Halt { .. } => reset::halt(),
         Work::Leave { node } => drain::forget(node),

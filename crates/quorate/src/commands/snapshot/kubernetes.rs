@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use planner::Plan;
 use runner::Fleet;
-use runner::kubernetes::Authorities;
+use runner::kubernetes::{Authorities, former_marks};
 use secret::Secret;
 use wire::Note;
 use wire::kubernetes::minor;
@@ -66,8 +66,10 @@ pub(super) fn beside(snapshot: &Path) -> PathBuf {
     path.into()
 }
 
-pub(super) async fn present(fleet: &mut Fleet) -> Result<Authorities, runner::Error> {
-    Authorities::of(&runner::status::kept_secrets(fleet).await?).ok_or_else(|| Note::new("kubernetes-none").into())
+/// With the marks of those that it has had before.
+pub(super) async fn present(fleet: &mut Fleet) -> Result<(Authorities, Vec<String>), runner::Error> {
+    let secrets = runner::status::kept_secrets(fleet).await?;
+    Ok((Authorities::of(&secrets).ok_or_else(|| Note::new("kubernetes-none"))?, former_marks(&secrets)))
 }
 
 pub(super) fn keep(snapshot: &Path, text: &Secret) -> Result<PathBuf, Failure> {
@@ -79,14 +81,20 @@ pub(super) fn keep(snapshot: &Path, text: &Secret) -> Result<PathBuf, Failure> {
 }
 
 /// Those that are to take the place of the cluster's `own` with a snapshot, and what the operator must know of that.
-pub(super) fn to_take(snapshot: &Path, own: &Authorities) -> Result<(Option<Authorities>, Option<Note>), Failure> {
+pub(super) fn to_take(
+    snapshot: &Path,
+    (own, former): &(Authorities, Vec<String>),
+) -> Result<(Option<Authorities>, Option<Note>), Failure> {
     let path = beside(snapshot);
     let note = |code: &str| Note::new(code).with("path", path.display());
     let has = |authorities: &Authorities| contains(snapshot, authorities.mark()).unwrap_or(false);
+    let earlier = || Note::new("kubernetes-authorities-replaced");
     let bytes = match fs::read(&path) {
         Ok(bytes) => bytes,
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
-            return Ok((None, (!has(own)).then(|| note("kubernetes-authorities-missing"))));
+            let was_own = || former.iter().any(|mark| contains(snapshot, mark).unwrap_or(false));
+            let said = || if was_own() { earlier() } else { note("kubernetes-authorities-missing") };
+            return Ok((None, (!has(own)).then(said)));
         }
         Err(error) => return Err(Failure::note(exit::USAGE, note("snapshot-unreadable").with("error", error))),
     };
@@ -94,6 +102,7 @@ pub(super) fn to_take(snapshot: &Path, own: &Authorities) -> Result<(Option<Auth
         None => Err(Failure::note(exit::USAGE, note("kubernetes-authorities-unfit"))),
         // Those that the cluster has replaced since must not come back.
         Some(theirs) if theirs.mark() == own.mark() => Ok((None, None)),
+        Some(theirs) if former.iter().any(|mark| mark == theirs.mark()) => Ok((None, Some(earlier()))),
         Some(theirs) => Ok((Some(theirs), Some(note("kubernetes-authorities-return")))),
     }
 }

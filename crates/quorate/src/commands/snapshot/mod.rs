@@ -177,7 +177,7 @@ fn save(to: &Path, file: &FileArgs, flag: bool, texts: &Texts) -> Result<ExitCod
     let link = snapshot::member(meant.which(), &context.cluster, &fleet);
     let take = SnapshotRequest::Take(meant.of);
     let bytes = runtime.block_on(async { snapshot::save(&link?, take, &mut saved.file, to).await });
-    saved.end(bytes, authorities.map(|it| it.text()), texts)
+    saved.end(bytes, authorities.map(|(own, _)| own.text()), texts)
 }
 
 /// One that lies beside the backups.

@@ -1,4 +1,4 @@
-//! What a node had is refused once it has left, and no pod notices.
+//! What a node had is refused once it has left, and applications' pods do not notice.
 
 use std::time::Duration;
 
@@ -36,10 +36,35 @@ fn answers(demo: &Demo, from: &str, pem: &str, (port, path): (&str, &str)) -> [S
     })
 }
 
+/// The status with which the masters answer a token.
+fn answers_token(demo: &Demo, token: &str) -> [String; 2] {
+    let ask = format!(
+        "import http.client, ssl, sys
+connection = http.client.HTTPSConnection(sys.argv[1], 6443, context=ssl._create_unverified_context())
+connection.request('GET', '{}', headers={{'Authorization': 'Bearer {token}'}})
+print(connection.getresponse().status, end='')",
+        API.1
+    );
+    ["node2", "node3"]
+        .map(|master| demo.lab.exec("node4", &["python3", "-c", &ask, &demo.address(master)]).unwrap().stdout)
+}
+
+/// Whether a server with the certificate in this file passes for an API server: with a kubelet, and in a pod.
+fn passes_for_api(demo: &Demo, pem: &str) -> [bool; 2] {
+    demo.lab.exec_with_stdin("node4", &["tee", "/root/server"], pem.as_bytes()).unwrap();
+    let of_pod = "$(ls -d /proc/$(pidof -s kube-proxy)/root/var/run/secrets/kubernetes.io/serviceaccount/ca.crt)";
+    ["/etc/kubernetes/pki/ca.crt", of_pod].map(|trusted| {
+        let said = demo.try_sh("node4", &format!("openssl verify -CAfile {trusted} /root/server 2>&1")).1;
+        assert!(said.contains("OK") || said.contains("verification failed"), "{said}");
+        said.contains("OK")
+    })
+}
+
 /// Runs a command under requests; those of a kubeconfig that it ends count when they are refused.
 fn unnoticed(demo: &Demo, words: &[&str]) -> String {
     let (write, address) = (demo.api_answer(), demo.web_at("node4"));
-    let is_refused = |note: wire::Note| note.args.get("status").is_some_and(|status| status == "401");
+    let is_refused =
+        |note: wire::Note| ["status=401", "invalid peer certificate"].iter().any(|it| note.to_string().contains(it));
     let former = demo.api_answer();
     let requests =
         [Requests::start(move || write().err().is_none_or(is_refused)), Requests::start(move || web(address))];
@@ -57,7 +82,7 @@ fn the_certificates_of_a_former_worker_and_of_a_former_master_open_nothing() {
     let demo = Demo::with_kubernetes("e2e-kube-trust", (EXAMPLE, "node4"), 7, &["1.29.4"], Release::Bookworm);
     demo.start_pods();
     let pods =
-        || demo.kubectl("node2", "get pods -A -o wide --field-selector spec.nodeName=node4 | awk '{ print $2, $5 }'");
+        || demo.kubectl("node2", "get pods -o wide --field-selector spec.nodeName=node4 | awk '{ print $1, $4 }'");
     demo.run(&["node", "drain", "node5"]).expect(0);
     demo.kubectl("node2", "rollout status deployment/web && kubectl -n kube-system rollout status deployment/coredns");
     let (before, etcd) = (pods(), demo.invocation("node2", "quorate-kube-etcd"));
@@ -65,7 +90,7 @@ fn the_certificates_of_a_former_worker_and_of_a_former_master_open_nothing() {
     demo.sh("node5", "cp -L /var/lib/kubelet/pki/kubelet-client-current.pem /root/copy");
     assert_eq!(answers(&demo, "node5", "/root/copy", API), ["200"; 2]);
     let said = unnoticed(&demo, &["node", "replace", "node5", &format!("node7={}", demo.address("node7")), "--yes"]);
-    assert!(said.contains("every kubeconfig") && !said.contains("former master"), "{said}");
+    assert!(said.contains("every kubeconfig") && !said.contains("tokens"), "{said}");
     assert_eq!(answers(&demo, "node5", "/root/copy", API), ["401"; 2]);
     assert_eq!(demo.invocation("node2", "quorate-kube-etcd"), etcd, "a worker knows nothing of it");
 
@@ -74,12 +99,22 @@ fn the_certificates_of_a_former_worker_and_of_a_former_master_open_nothing() {
         demo.sh("node1", &format!("cat {stem}.crt {stem}.key > /root/copy{n}"));
         assert_eq!(copied(n), ["200"; 2], "{stem}");
     }
+    let token = demo.kubectl("node2", "-n kube-system create token coredns").trim().to_owned();
+    let server = demo.sh("node1", "cat /etc/kubernetes/pki/apiserver.crt");
+    assert_eq!(
+        (answers_token(&demo, &token), passes_for_api(&demo, &server)),
+        (["200"; 2].map(String::from), [true; 2])
+    );
     let snapshot = demo.directory().join("saved").display().to_string();
     demo.run(&["snapshot", "save", "--kubernetes", &snapshot]).expect(0);
     let successor = format!("node6={}", demo.address("node6"));
-    assert!(unnoticed(&demo, &["node", "replace", "node1", &successor, "--yes"]).contains("former master"));
+    assert!(unnoticed(&demo, &["node", "replace", "node1", &successor, "--yes"]).contains("tokens a new key"));
     let are_refused = || {
         assert_eq!([0, 1, 2, 3].map(copied), [["401"; 2], ["401"; 2], ["401"; 2], ["0"; 2]]);
+        assert_eq!(
+            (answers_token(&demo, &token), passes_for_api(&demo, &server)),
+            (["401"; 2].map(String::from), [false; 2])
+        );
         let published = "-n kube-system get configmap extension-apiserver-authentication -o yaml | grep -c BEGIN";
         assert_eq!(demo.kubectl("node2", published), "2\n");
     };

@@ -7,6 +7,7 @@ use std::sync::mpsc;
 use lab::Release;
 use serde_json::json;
 
+use crate::bootstrap::says;
 use crate::kubernetes::site::{LIMIT, MASTERS};
 use crate::support::{Demo, eventually};
 
@@ -78,11 +79,32 @@ fn the_pods_with_its_secret_get_a_new_authority() {
     demo.sh("node1", &format!("echo '{users}' | kubectl -n rbd-system create -f -"));
     demo.kubectl("node1", "-n rbd-system rollout status deployment/api");
     let before = demo.kubectl("node1", "-n rbd-system get pods -o name");
-    assert!(demo.settles(&["secret", "rotate", "--authorities", "--yes"]).stdout.contains(secret));
+    // Here tokens lie in Secrets.
+    let of_dns = "-n kube-system get secret $(kubectl -n kube-system get sa coredns -o jsonpath={.secrets[0].name})";
+    let token = || demo.kubectl("node1", &format!("{of_dns} -o jsonpath={{.data.token}} | base64 -d"));
+    let opens = |token: &str| {
+        demo.try_sh("node1", &format!("kubectl --kubeconfig /dev/null --server https://127.0.0.1:6443 --insecure-skip-tls-verify --token {token} get namespaces")).0 == 0
+    };
+    let (former, snapshot) = (token(), demo.directory().join("saved").display().to_string());
+    assert!(opens(&former));
+    demo.run(&["snapshot", "save", "--kubernetes", &snapshot]).expect(0);
+    let bare = r#"-n kube-system run bare --image registry.k8s.io/pause:3.9 --overrides '{"spec":{"serviceAccountName":"coredns"}}'"#;
+    demo.kubectl("node1", bare);
+    let rotate = ["secret", "rotate", "--authorities", "--yes"];
+    says(demo.run(&rotate), 1, "kube-system/bare would lose the API");
+    demo.kubectl("node1", "-n kube-system delete pod bare --now");
+    assert!(demo.settles(&rotate).stdout.contains(secret));
+    assert!(!opens(&former) && opens(&token()));
     let now = demo.kubectl("node1", "-n rbd-system get pods -o name");
     assert!(before.lines().all(|pod| !now.contains(pod)), "{before}{now}");
-    let has = demo.kubectl("node1", "-n rbd-system exec deployment/api -- sh -c 'cat /etcd/ca-file'");
+    let has = demo.kubectl("node1", "-n rbd-system exec deployment/api -- busybox cat /etcd/ca-file");
     assert_eq!(has, demo.sh("node1", "cat /etc/kubernetes/pki/etcd-ca.crt"));
+    demo.nothing_to_do();
+
+    let restored = demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    assert!(restored.stdout.contains("signed anew") && !opens(&former) && opens(&token()));
+    demo.start_pods();
+    demo.pods_answer("node1", &["node1"]);
     demo.nothing_to_do();
 }
 

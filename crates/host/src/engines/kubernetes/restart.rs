@@ -1,0 +1,208 @@
+//! Pods that have read an authority or a token before it was replaced are made anew: a few of each controller at a time, as
+//! far as their disruption budgets allow. Who they are is noted in Kubernetes, so any master goes on after a kill.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use wire::Note;
+use wire::bootstrap::some_of;
+
+use super::api::{name, readiness};
+use super::drain::{ANSWER, controller, evict_pod, has_ended};
+use super::tokens::Told;
+use super::{Api, etcd_secret, patiently};
+use crate::error::Error;
+
+/// For the next pod to be allowed to go.
+const PROGRESS: Duration = Duration::from_secs(300);
+/// Between two lists of all pods.
+const PAUSE: Duration = Duration::from_secs(2);
+/// Of a large controller, one in so many goes at a time.
+const SHARE: usize = 10;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Outdated {
+    pods: BTreeSet<String>,
+    /// Their controllers, with how many ready pods each had.
+    controllers: BTreeMap<String, Controller>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Controller {
+    kind: String,
+    namespace: String,
+    name: String,
+    ready: usize,
+}
+
+fn uid(object: &Value) -> &str {
+    object["uid"].as_str().unwrap_or_default()
+}
+
+fn stays(pod: &&Value) -> bool {
+    !has_ended(pod) && pod["metadata"]["deletionTimestamp"].is_null()
+}
+
+fn is_ready(pod: &&Value) -> bool {
+    readiness(pod).is_some_and(|it| it["status"] == "True")
+}
+
+/// Those without one stand under the empty text.
+fn by_controller(pods: &[Value]) -> BTreeMap<&str, Vec<&Value>> {
+    let mut all: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    pods.iter().filter(stays).for_each(|pod| all.entry(controller(pod).map_or("", uid)).or_default().push(pod));
+    all
+}
+
+impl Controller {
+    /// How many pods it wants now: it may have been scaled down, or deleted. `None`: there is no telling.
+    fn wants(&self, api: &Api) -> Result<Option<usize>, Note> {
+        let count = match self.kind.as_str() {
+            // Its next pod may end before it is seen ready.
+            "Job" => return Ok(Some(0)),
+            "DaemonSet" => "/status/desiredNumberScheduled",
+            "ReplicaSet" | "StatefulSet" => "/spec/replicas",
+            _ => return Ok(None),
+        };
+        let path = format!("/apis/apps/v1/namespaces/{}/{}s/{}", self.namespace, self.kind.to_lowercase(), self.name);
+        Ok(Some(api.get(&path)?.and_then(|it| usize::try_from(it.pointer(count)?.as_u64()?).ok()).unwrap_or(0)))
+    }
+}
+
+/// What is to be done about them now.
+#[derive(Default)]
+struct Round<'p> {
+    evict: Vec<&'p Value>,
+    /// Controllers with fewer ready pods than before.
+    awaited: Vec<String>,
+    bare: Vec<&'p Value>,
+}
+
+impl Outdated {
+    /// Those that `reads` tells, and that a kubelet may have started.
+    pub fn among(pods: &[Value], reads: impl Fn(&Value) -> bool) -> Option<Self> {
+        let (mut outdated, siblings) = (Self::default(), by_controller(pods));
+        for pod in pods.iter().filter(stays).filter(|pod| pod["spec"]["nodeName"].is_string() && reads(pod)) {
+            outdated.pods.insert(uid(&pod["metadata"]).to_owned());
+            let Some(owner) = controller(pod) else { continue };
+            outdated.controllers.entry(uid(owner).to_owned()).or_insert_with(|| {
+                let [kind, owner_name] = ["kind", "name"].map(|key| owner[key].as_str().unwrap_or_default().to_owned());
+                let ready = siblings.get(uid(owner)).into_iter().flatten().copied().filter(is_ready).count();
+                Controller { kind, namespace: name(pod)[0].to_owned(), name: owner_name, ready }
+            });
+        }
+        (!outdated.pods.is_empty()).then_some(outdated)
+    }
+
+    fn and(mut self, other: Self) -> Self {
+        self.pods.extend(other.pods);
+        self.controllers.extend(other.controllers);
+        self
+    }
+
+    fn round<'p>(
+        &self,
+        pods: &'p [Value],
+        wants: impl Fn(&Controller) -> Result<Option<usize>, Note>,
+    ) -> Result<Round<'p>, Note> {
+        let mut all = by_controller(pods);
+        let is_outdated = |pod: &&Value| self.pods.contains(uid(&pod["metadata"]));
+        let bare = all.remove("").into_iter().flatten().filter(is_outdated).collect();
+        let mut round = Round { bare, ..Round::default() };
+        for (id, controller) in &self.controllers {
+            let (ready, unready): (Vec<_>, Vec<_>) = all.remove(id.as_str()).into_iter().flatten().partition(is_ready);
+            // These serve nobody, and may be waiting for just this.
+            round.evict.extend(unready.into_iter().filter(is_outdated));
+            if ready.len() < controller.ready && wants(controller)?.is_none_or(|wanted| ready.len() < wanted) {
+                round.awaited.push(format!("{} {}/{}", controller.kind, controller.namespace, controller.name));
+            } else {
+                round.evict.extend(ready.into_iter().filter(is_outdated).take((controller.ready / SHARE).max(1)));
+            }
+        }
+        Ok(round)
+    }
+}
+
+fn named(pods: &[&Value]) -> String {
+    some_of(&pods.iter().map(|pod| name(pod).join("/")).collect::<Vec<_>>())
+}
+
+/// `None`: one more has gone. Otherwise all have, but for these, which nobody would make anew.
+fn advance(api: &Api, outdated: &Outdated) -> Result<Option<String>, Note> {
+    std::thread::sleep(PAUSE);
+    let pods = api.list("/api/v1/pods")?;
+    let round = outdated.round(&pods, |controller| controller.wants(api))?;
+    let gone = round.evict.iter().map(|pod| evict_pod(api, pod)).collect::<Result<Vec<_>, _>>()?;
+    if gone.contains(&true) {
+        Ok(None)
+    } else if !round.awaited.is_empty() {
+        Err(Note::new("kubernetes-restart-unready").with("controllers", some_of(&round.awaited)))
+    } else if !round.evict.is_empty() {
+        Err(Note::new("kubernetes-restart-budget").with("pods", named(&round.evict)))
+    } else {
+        Ok(Some(if round.bare.is_empty() { String::new() } else { named(&round.bare) }))
+    }
+}
+
+pub(super) fn outdated() -> Result<(), Error> {
+    let api = Api::any_master().map_err(Error::Noted)?;
+    let (secret, mut told) = patiently(ANSWER, || Ok((etcd_secret::read(&api)?, Told::read(&api)?)))?;
+    let (of_secret, of_api) =
+        (secret.as_ref().and_then(etcd_secret::outdated), told.as_mut().and_then(|told| told.outdated.take()));
+    // Together, so that a pod on both lists restarts once.
+    let Some(all) = of_secret.iter().chain(&of_api).cloned().reduce(Outdated::and) else { return Ok(()) };
+    let bare = loop {
+        if let Some(bare) = patiently(PROGRESS, || advance(&api, &all))? {
+            break bare;
+        }
+    };
+    if !bare.is_empty() {
+        return Err(Error::Noted(Note::new("kubernetes-restart-bare").with("pods", bare)));
+    }
+    patiently(ANSWER, || {
+        of_secret.iter().try_for_each(|_| etcd_secret::restarted(&api))?;
+        told.iter().try_for_each(|told| told.write(&api))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    /// `OWNER-N`, and `!` where it is not ready.
+    fn pods(listed: &str) -> Vec<Value> {
+        let pod = |word: &str| {
+            let (name, owner) = (word.trim_end_matches('!'), word.split('-').next().unwrap());
+            let owners = [json!({ "controller": owner != "bare", "uid": owner, "kind": "ReplicaSet", "name": owner })];
+            json!({
+                "metadata": { "uid": name, "name": name, "namespace": "n", "ownerReferences": owners }, "spec": { "nodeName": "a" },
+                "status": { "conditions": [{ "type": "Ready", "status": if word == name { "True" } else { "False" } }] },
+            })
+        };
+        listed.split(' ').map(pod).collect()
+    }
+
+    #[test]
+    fn the_next_pod_of_a_controller_goes_when_as_many_are_ready_as_before() {
+        let outdated =
+            Outdated::among(&pods("a-1 a-2 b-1 b-2! bare-1 other-1"), |pod| name(pod)[1] != "other-1").unwrap();
+        for (now, wanted, evicted, awaited, bare) in [
+            ("a-1 a-2 b-1 b-2! bare-1 other-1", Some(2), "a-1 b-2 b-1", 0, 1),
+            ("a-2 b-3 b-4!", Some(2), "", 1, 0),
+            ("a-2 a-3! b-3", None, "", 1, 0),
+            ("a-2 a-3 b-3", Some(2), "a-2", 0, 0),
+            // Scaled down meanwhile.
+            ("a-2 b-3", Some(1), "a-2", 0, 0),
+            ("bare-2 other-1", Some(0), "", 0, 0),
+        ] {
+            let now = pods(now);
+            let round = outdated.round(&now, |_| Ok(wanted)).unwrap();
+            let names: Vec<_> = round.evict.iter().map(|pod| name(pod)[1]).collect();
+            assert_eq!((names.join(" ").as_str(), round.awaited.len(), round.bare.len()), (evicted, awaited, bare));
+        }
+    }
+}
