@@ -276,6 +276,9 @@ pub struct NodeFacts {
     /// Equal on masters that have the same authorities.
     #[serde(default)]
     pub authorities: String,
+    /// Its API servers have had another authority, or are getting one.
+    #[serde(default)]
+    pub replaced: bool,
     /// On a master whose API server answers.
     pub cluster: Option<ClusterFacts>,
 }

@@ -47,11 +47,12 @@ impl Component for Addons {
         };
         let (done, ready) = (has.cluster.as_ref().is_some_and(is_so), wanted.plugin != NetworkPlugin::None);
         let secret = platform::wants_etcd_secret(cluster) && !has.cluster.as_ref().is_some_and(|has| has.etcd_secret);
-        let lags = |of: fn(&kubernetes::ClusterFacts) -> bool| has.cluster.as_ref().is_some_and(of);
+        // A look that has failed must not let a replacement go on without the pods.
+        let lags = |of: fn(&kubernetes::ClusterFacts) -> bool| has.cluster.as_ref().map_or(has.replaced, of);
         // Any master's controllers may be those that act, so all must have the files first.
         let alike = seen(view, cluster.masters()).all(|(_, other)| other.authorities == has.authorities);
         let tell = alike && lags(|has| has.untold_pods);
-        let restart = tell || (secret && has.cluster.is_some()) || lags(|has| has.outdated_pods);
+        let restart = tell || (secret && has.master.is_some()) || lags(|has| has.outdated_pods);
         let work = [
             (!done).then_some(Work::Addons { addons, nodes, ready }),
             secret.then_some(Work::EtcdSecret),

@@ -390,7 +390,8 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
 /// Prometheus' own judge is given the cluster's rules, and what the standby exports.
 fn an_hour_on_standby_wakes_somebody(demo: &Demo) {
     const METRIC: &str = "quorate_bootstrap_standby_seconds";
-    fs::write(demo.directory().join("rules.yaml"), demo.run(&["alerts"]).expect(0).stdout).unwrap();
+    let rules = Command::new(env!("CARGO_BIN_EXE_quorate")).arg("alerts").arg(demo.file()).output().unwrap();
+    fs::write(demo.directory().join("rules.yaml"), Ended::from(rules).expect(0).stdout).unwrap();
     let fires = || {
         let (series, seconds) = (demo.exported("node2", METRIC), demo.metric("node2", METRIC).unwrap());
         let input = json!([{ "series": series.split(' ').next(), "values": format!("{seconds}x5") }]);

@@ -19,7 +19,8 @@ use crate::web;
 
 /// For one question of a step.
 const ANSWER: Duration = Duration::from_secs(10);
-/// The nodes of a large cluster, with the images that each lists.
+const PAGE: usize = 500;
+/// A page of nodes, with the images that each lists.
 const LONGEST: u64 = 64 << 20;
 pub(super) const MAPS: &str = "/api/v1/namespaces/kube-system/configmaps";
 
@@ -117,8 +118,25 @@ impl Api {
     }
 
     pub(super) fn list(&self, path: &str) -> Result<Vec<Value>, Note> {
-        let items = self.get(path)?.and_then(|mut list| serde_json::from_value(list.get_mut("items")?.take()).ok());
-        Ok(items.unwrap_or_default())
+        self.list_as(path, |item| item)
+    }
+
+    /// Page by page, with no more of each than `keep` leaves.
+    pub(super) fn list_as(&self, path: &str, keep: fn(Value) -> Value) -> Result<Vec<Value>, Note> {
+        let (mut all, mut from) = (Vec::new(), String::new());
+        loop {
+            let sign = if path.contains('?') { '&' } else { '?' };
+            let Some(mut page) = self.get(&format!("{path}{sign}limit={PAGE}&continue={from}"))? else {
+                return Ok(all);
+            };
+            if let Some(Value::Array(items)) = page.get_mut("items").map(Value::take) {
+                all.extend(items.into_iter().map(keep));
+            }
+            match page["metadata"]["continue"].as_str().filter(|token| !token.is_empty()) {
+                Some(token) => token.clone_into(&mut from),
+                None => return Ok(all),
+            }
+        }
     }
 
     pub(super) fn ready(&self) -> Result<(), Note> {

@@ -31,9 +31,13 @@ fn moves(pod: &Value) -> bool {
 pub(super) fn evict_pod(api: &Api, pod: &Value) -> Result<bool, Note> {
     let [namespace, name] = name(pod);
     // Every release still takes the older form here.
-    let eviction = json!({ "apiVersion": "policy/v1beta1", "kind": "Eviction", "metadata": { "name": name, "namespace": namespace } });
+    let eviction = json!({
+        "apiVersion": "policy/v1beta1", "kind": "Eviction", "metadata": { "name": name, "namespace": namespace },
+        // A StatefulSet's next pod has the same name.
+        "deleteOptions": { "preconditions": { "uid": pod["metadata"]["uid"] } },
+    });
     let path = format!("/api/v1/namespaces/{namespace}/pods/{name}/eviction");
-    Ok(api.ask("POST", &path, Some(("json", &eviction)), &[404, 429])?.is_some())
+    Ok(api.ask("POST", &path, Some(("json", &eviction)), &[404, 409, 429])?.is_some())
 }
 
 fn pods(api: &Api, node: &str) -> Result<Vec<Value>, Note> {

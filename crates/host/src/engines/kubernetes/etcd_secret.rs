@@ -13,8 +13,7 @@ use wire::kubernetes::{ETCD_CA, ETCD_SECRET};
 use super::api::{file, items};
 use super::authorities::{accepted, current, issuer};
 use super::credentials::unissued;
-use super::drain::controller;
-use super::restart::Outdated;
+use super::restart::{Outdated, comes_back};
 use super::{Api, patiently};
 use crate::error::Error;
 
@@ -38,7 +37,7 @@ pub(super) fn read(api: &Api) -> Result<Option<Value>, Note> {
 /// The pods that mount it, and that a controller would make anew.
 fn users(api: &Api) -> Result<Option<Outdated>, Note> {
     let mounts = |volume: &Value| volume["secret"]["secretName"] == ETCD_SECRET[1];
-    let uses = |pod: &Value| items(&pod["spec"]["volumes"]).any(mounts) && controller(pod).is_some();
+    let uses = |pod: &Value| items(&pod["spec"]["volumes"]).any(mounts) && comes_back(pod);
     Ok(Outdated::among(&api.list(&format!("{}/pods", namespace()))?, uses))
 }
 

@@ -7,7 +7,7 @@ use wire::kubernetes::{KUBELET, NodeFacts};
 
 use super::master::{self, Written};
 use super::node::{Pause, is_enrolled};
-use super::{Api, addons, authorities, release};
+use super::{Api, addons, authorities, release, tokens};
 use crate::store::Store;
 
 const ANSWER: Duration = Duration::from_secs(3);
@@ -38,6 +38,7 @@ pub(crate) fn facts() -> NodeFacts {
         enrolled: is_enrolled(),
         whole: written.as_ref().is_some_and(Written::is_whole),
         authorities: authorities::stamp(),
+        replaced: tokens::was_replaced(),
         cluster: written.as_ref().and_then(ask),
         master: written.map(|written| written.master),
     }

@@ -2,21 +2,25 @@
 //! far as their disruption budgets allow. Who they are is noted in Kubernetes, so any master goes on after a kill.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
+use std::fs::File;
+use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 use wire::Note;
 use wire::bootstrap::some_of;
+use wire::kubernetes::Work;
 
 use super::api::{name, readiness};
 use super::drain::{ANSWER, controller, evict_pod, has_ended};
 use super::tokens::Told;
-use super::{Api, etcd_secret, patiently};
+use super::{Api, etcd_secret, note_file, patiently};
 use crate::error::Error;
 
 /// For the next pod to be allowed to go.
 const PROGRESS: Duration = Duration::from_secs(300);
+/// One step evicts for so long, which leaves time for the last pod within its limit. The next pass goes on.
+const STEP: Duration = Duration::from_secs(600);
 /// Between two lists of all pods.
 const PAUSE: Duration = Duration::from_secs(2);
 /// Of a large controller, one in so many goes at a time.
@@ -49,19 +53,40 @@ fn is_ready(pod: &&Value) -> bool {
     readiness(pod).is_some_and(|it| it["status"] == "True")
 }
 
-/// Those without one stand under the empty text.
+/// Whether an eviction costs a restart and no more. A Job's pod, for one, would count as failed.
+pub(super) fn comes_back(pod: &Value) -> bool {
+    controller(pod).is_some() && !runs_to_an_end(pod)
+}
+
+fn runs_to_an_end(pod: &Value) -> bool {
+    ["Never", "OnFailure"].iter().any(|policy| pod["spec"]["restartPolicy"] == *policy)
+}
+
+/// All that have not ended, with as much of each as is read here.
+pub(super) fn pods(api: &Api) -> Result<Vec<Value>, Note> {
+    api.list_as("/api/v1/pods?fieldSelector=status.phase!%3DSucceeded,status.phase!%3DFailed", |pod| {
+        let some = |part: &str, keys: &[&str]| Value::from_iter(keys.iter().map(|key| (*key, pod[part][key].clone())));
+        json!({
+            "metadata": some("metadata", &["uid", "namespace", "name", "ownerReferences", "deletionTimestamp"]),
+            "spec": some("spec", &["nodeName", "restartPolicy", "serviceAccountName", "volumes"]),
+            "status": { "conditions": [readiness(&pod)] },
+        })
+    })
+}
+
+/// Those that must not be evicted stand under the empty text.
 fn by_controller(pods: &[Value]) -> BTreeMap<&str, Vec<&Value>> {
     let mut all: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    pods.iter().filter(stays).for_each(|pod| all.entry(controller(pod).map_or("", uid)).or_default().push(pod));
+    for pod in pods {
+        all.entry(controller(pod).filter(|_| comes_back(pod)).map_or("", uid)).or_default().push(pod);
+    }
     all
 }
 
 impl Controller {
-    /// How many pods it wants now: it may have been scaled down, or deleted. `None`: there is no telling.
+    /// How many pods it wants now: it may have been scaled down, or deleted. `None`: only those that it has can tell.
     fn wants(&self, api: &Api) -> Result<Option<usize>, Note> {
         let count = match self.kind.as_str() {
-            // Its next pod may end before it is seen ready.
-            "Job" => return Ok(Some(0)),
             "DaemonSet" => "/status/desiredNumberScheduled",
             "ReplicaSet" | "StatefulSet" => "/spec/replicas",
             _ => return Ok(None),
@@ -77,7 +102,8 @@ struct Round<'p> {
     evict: Vec<&'p Value>,
     /// Controllers with fewer ready pods than before.
     awaited: Vec<String>,
-    bare: Vec<&'p Value>,
+    /// These are the operator's to end.
+    kept: Vec<&'p Value>,
 }
 
 impl Outdated {
@@ -86,10 +112,11 @@ impl Outdated {
         let (mut outdated, siblings) = (Self::default(), by_controller(pods));
         for pod in pods.iter().filter(stays).filter(|pod| pod["spec"]["nodeName"].is_string() && reads(pod)) {
             outdated.pods.insert(uid(&pod["metadata"]).to_owned());
-            let Some(owner) = controller(pod) else { continue };
+            let Some(owner) = controller(pod).filter(|_| comes_back(pod)) else { continue };
             outdated.controllers.entry(uid(owner).to_owned()).or_insert_with(|| {
                 let [kind, owner_name] = ["kind", "name"].map(|key| owner[key].as_str().unwrap_or_default().to_owned());
-                let ready = siblings.get(uid(owner)).into_iter().flatten().copied().filter(is_ready).count();
+                let ready =
+                    siblings.get(uid(owner)).into_iter().flatten().copied().filter(stays).filter(is_ready).count();
                 Controller { kind, namespace: name(pod)[0].to_owned(), name: owner_name, ready }
             });
         }
@@ -109,13 +136,14 @@ impl Outdated {
     ) -> Result<Round<'p>, Note> {
         let mut all = by_controller(pods);
         let is_outdated = |pod: &&Value| self.pods.contains(uid(&pod["metadata"]));
-        let bare = all.remove("").into_iter().flatten().filter(is_outdated).collect();
-        let mut round = Round { bare, ..Round::default() };
+        let kept = all.remove("").into_iter().flatten().filter(stays).filter(is_outdated).collect();
+        let mut round = Round { kept, ..Round::default() };
         for (id, controller) in &self.controllers {
-            let (ready, unready): (Vec<_>, Vec<_>) = all.remove(id.as_str()).into_iter().flatten().partition(is_ready);
+            let has = all.remove(id.as_str()).unwrap_or_default();
+            let (ready, unready): (Vec<_>, Vec<_>) = has.iter().copied().filter(stays).partition(is_ready);
             // These serve nobody, and may be waiting for just this.
             round.evict.extend(unready.into_iter().filter(is_outdated));
-            if ready.len() < controller.ready && wants(controller)?.is_none_or(|wanted| ready.len() < wanted) {
+            if ready.len() < controller.ready && ready.len() < wants(controller)?.unwrap_or(has.len()) {
                 round.awaited.push(format!("{} {}/{}", controller.kind, controller.namespace, controller.name));
             } else {
                 round.evict.extend(ready.into_iter().filter(is_outdated).take((controller.ready / SHARE).max(1)));
@@ -129,37 +157,58 @@ fn named(pods: &[&Value]) -> String {
     some_of(&pods.iter().map(|pod| name(pod).join("/")).collect::<Vec<_>>())
 }
 
-/// `None`: one more has gone. Otherwise all have, but for these, which nobody would make anew.
-fn advance(api: &Api, outdated: &Outdated) -> Result<Option<String>, Note> {
+enum Came {
+    Further,
+    ToTheEnd,
+    /// Waiting would not help.
+    Stuck(Note),
+}
+
+fn advance(api: &Api, outdated: &Outdated) -> Result<Came, Note> {
     std::thread::sleep(PAUSE);
-    let pods = api.list("/api/v1/pods")?;
+    let pods = pods(api)?;
     let round = outdated.round(&pods, |controller| controller.wants(api))?;
-    let gone = round.evict.iter().map(|pod| evict_pod(api, pod)).collect::<Result<Vec<_>, _>>()?;
-    if gone.contains(&true) {
-        Ok(None)
-    } else if !round.awaited.is_empty() {
-        Err(Note::new("kubernetes-restart-unready").with("controllers", some_of(&round.awaited)))
-    } else if !round.evict.is_empty() {
-        Err(Note::new("kubernetes-restart-budget").with("pods", named(&round.evict)))
-    } else {
-        Ok(Some(if round.bare.is_empty() { String::new() } else { named(&round.bare) }))
+    // One that is refused, as under two budgets, holds up no other.
+    let gone: Vec<_> = round.evict.iter().map(|pod| evict_pod(api, pod)).collect();
+    if gone.contains(&Ok(true)) {
+        return Ok(Came::Further);
+    }
+    if !round.awaited.is_empty() {
+        return Err(Note::new("kubernetes-restart-unready").with("controllers", some_of(&round.awaited)));
+    }
+    if !round.evict.is_empty() {
+        gone.into_iter().try_for_each(|gone| gone.map(drop))?;
+        return Err(Note::new("kubernetes-restart-budget").with("pods", named(&round.evict)));
+    }
+    let kept = || Note::new("kubernetes-restart-kept").with("pods", named(&round.kept));
+    match &round.kept[..] {
+        [] => Ok(Came::ToTheEnd),
+        all if all.iter().all(|pod| runs_to_an_end(pod)) => Err(kept()),
+        _ => Ok(Came::Stuck(kept())),
     }
 }
 
 pub(super) fn outdated() -> Result<(), Error> {
-    let api = Api::any_master().map_err(Error::Noted)?;
+    // The step of a run that was killed may still be at it.
+    let path = note_file("restart.lock");
+    let _alone =
+        File::create(&path).and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot lock", path))?;
+    let (api, begun) = (Api::any_master().map_err(Error::Noted)?, Instant::now());
     let (secret, mut told) = patiently(ANSWER, || Ok((etcd_secret::read(&api)?, Told::read(&api)?)))?;
     let (of_secret, of_api) =
         (secret.as_ref().and_then(etcd_secret::outdated), told.as_mut().and_then(|told| told.outdated.take()));
     // Together, so that a pod on both lists restarts once.
     let Some(all) = of_secret.iter().chain(&of_api).cloned().reduce(Outdated::and) else { return Ok(()) };
-    let bare = loop {
-        if let Some(bare) = patiently(PROGRESS, || advance(&api, &all))? {
-            break bare;
+    loop {
+        match patiently(PROGRESS, || advance(&api, &all))? {
+            Came::Further if begun.elapsed() < STEP => {}
+            Came::Further => {
+                let late = Note::new("step-timeout").with("seconds", STEP.as_secs());
+                return Err(Error::Noted(late.with("doing", Work::RestartPods.key())));
+            }
+            Came::ToTheEnd => break,
+            Came::Stuck(why) => return Err(Error::Noted(why)),
         }
-    };
-    if !bare.is_empty() {
-        return Err(Error::Noted(Note::new("kubernetes-restart-bare").with("pods", bare)));
     }
     patiently(ANSWER, || {
         of_secret.iter().try_for_each(|_| etcd_secret::restarted(&api))?;
@@ -169,8 +218,6 @@ pub(super) fn outdated() -> Result<(), Error> {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
 
     /// `OWNER-N`, and `!` where it is not ready.
@@ -179,7 +226,8 @@ mod tests {
             let (name, owner) = (word.trim_end_matches('!'), word.split('-').next().unwrap());
             let owners = [json!({ "controller": owner != "bare", "uid": owner, "kind": "ReplicaSet", "name": owner })];
             json!({
-                "metadata": { "uid": name, "name": name, "namespace": "n", "ownerReferences": owners }, "spec": { "nodeName": "a" },
+                "metadata": { "uid": name, "name": name, "namespace": "n", "ownerReferences": owners },
+                "spec": { "nodeName": "a", "restartPolicy": if owner == "job" { "Never" } else { "Always" } },
                 "status": { "conditions": [{ "type": "Ready", "status": if word == name { "True" } else { "False" } }] },
             })
         };
@@ -189,20 +237,21 @@ mod tests {
     #[test]
     fn the_next_pod_of_a_controller_goes_when_as_many_are_ready_as_before() {
         let outdated =
-            Outdated::among(&pods("a-1 a-2 b-1 b-2! bare-1 other-1"), |pod| name(pod)[1] != "other-1").unwrap();
-        for (now, wanted, evicted, awaited, bare) in [
-            ("a-1 a-2 b-1 b-2! bare-1 other-1", Some(2), "a-1 b-2 b-1", 0, 1),
+            Outdated::among(&pods("a-1 a-2 b-1 b-2! bare-1 job-1 other-1"), |pod| name(pod)[1] != "other-1").unwrap();
+        for (now, wanted, evicted, awaited, kept) in [
+            ("a-1 a-2 b-1 b-2! bare-1 job-1 other-1", Some(2), "a-1 b-2 b-1", 0, 2),
             ("a-2 b-3 b-4!", Some(2), "", 1, 0),
             ("a-2 a-3! b-3", None, "", 1, 0),
             ("a-2 a-3 b-3", Some(2), "a-2", 0, 0),
             // Scaled down meanwhile.
             ("a-2 b-3", Some(1), "a-2", 0, 0),
+            ("a-2 b-3", None, "a-2", 0, 0),
             ("bare-2 other-1", Some(0), "", 0, 0),
         ] {
             let now = pods(now);
             let round = outdated.round(&now, |_| Ok(wanted)).unwrap();
             let names: Vec<_> = round.evict.iter().map(|pod| name(pod)[1]).collect();
-            assert_eq!((names.join(" ").as_str(), round.awaited.len(), round.bare.len()), (evicted, awaited, bare));
+            assert_eq!((names.join(" ").as_str(), round.awaited.len(), round.kept.len()), (evicted, awaited, kept));
         }
     }
 }

@@ -15,8 +15,7 @@ use wire::kubernetes::{CA, FORMER, SIGNING};
 
 use super::api::{file, items, name};
 use super::authorities::{accepted, read};
-use super::drain::controller;
-use super::restart::Outdated;
+use super::restart::{Outdated, comes_back, pods};
 use super::{Api, patiently};
 use crate::bootstrap::hash;
 use crate::error::Error;
@@ -51,7 +50,12 @@ fn stamp() -> String {
 }
 
 pub(super) fn is_due(told: Option<&Told>) -> bool {
-    told.map_or_else(|| read(FORMER).is_some_and(|former| former.contains("-----BEGIN")), |told| told.stamp != stamp())
+    told.map_or_else(was_replaced, |told| told.stamp != stamp())
+}
+
+/// Whether the API servers' authority has ever been, or is being.
+pub(super) fn was_replaced() -> bool {
+    read(FORMER).is_some_and(|former| former.contains("-----BEGIN"))
 }
 
 /// Whether a token names the first of these public keys as its own.
@@ -124,7 +128,8 @@ impl Entitled {
 
     fn has(&self, namespace: &str, account: &Value) -> bool {
         let account = format!("system:serviceaccount:{namespace}:{}", account.as_str().unwrap_or("default"));
-        let groups = ["system:authenticated", "system:serviceaccounts", &format!("system:serviceaccounts:{namespace}")];
+        // Network plugins and others give `system:authenticated` a role, which says nothing of any pod.
+        let groups = ["system:serviceaccounts", &format!("system:serviceaccounts:{namespace}")];
         self.0.contains(&account) || groups.iter().any(|group| self.0.contains(*group))
     }
 
@@ -145,15 +150,18 @@ impl Entitled {
 
 pub(super) fn tell() -> Result<(), Error> {
     let api = Api::any_master().map_err(Error::Noted)?;
-    // A pod without a controller is the operator's to make anew. That is asked once, before it would lose the API.
+    // A pod that would not come back is the operator's to end. That is asked once, before it would lose the API.
     let announces = read(FORMER).is_some_and(|former| former.contains(pki::first(&accepted(CA)).trim()));
     patiently(LIMIT, || {
+        if !is_due(Told::read(&api)?.as_ref()) {
+            return Ok(());
+        }
         let secrets = handed_out(&api)?;
         publish_for_kubeadm(&api)?;
         let bindings = |kind: &str| api.list(&format!("/apis/rbac.authorization.k8s.io/v1/{kind}bindings"));
         let entitled = Entitled::by(&[bindings("clusterrole")?, bindings("role")?].concat());
-        let reads = |pod: &Value| (announces || controller(pod).is_some()) && entitled.uses_api(pod, &secrets);
-        Told { stamp: stamp(), outdated: Outdated::among(&api.list("/api/v1/pods")?, reads) }.write(&api)
+        let reads = |pod: &Value| (announces || comes_back(pod)) && entitled.uses_api(pod, &secrets);
+        Told { stamp: stamp(), outdated: Outdated::among(&pods(&api)?, reads) }.write(&api)
     })
 }
 
@@ -164,10 +172,11 @@ mod tests {
     #[test]
     fn only_pods_whose_token_has_rights_restart() {
         let binding = |subject: Value| json!({ "metadata": { "namespace": "a" }, "subjects": [subject] });
-        let mut default = binding(json!({ "kind": "Group", "name": "system:authenticated" }));
+        let mut default = binding(json!({ "kind": "Group", "name": "system:serviceaccounts" }));
         default["metadata"]["labels"] = json!({ "kubernetes.io/bootstrapping": "rbac-defaults" });
         let entitled = Entitled::by(&[
             default,
+            binding(json!({ "kind": "Group", "name": "system:authenticated" })),
             binding(json!({ "kind": "ServiceAccount", "name": "operator" })),
             binding(json!({ "kind": "Group", "name": "system:serviceaccounts:b" })),
             binding(json!({ "kind": "User", "name": "system:serviceaccount:c:named" })),
