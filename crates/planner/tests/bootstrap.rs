@@ -47,6 +47,18 @@ fn what_clients_of_the_pair_lose_is_announced() {
     assert_eq!(said(&EXAMPLE.replace("[bootstrap.example", "[store.example")), "plan-bootstrap-renamed");
     assert_eq!(said(&EXAMPLE.replace("12, roles: [control, bootstrap", "12, roles: [control")), "plan-bootstrap-alone");
     assert_eq!(said(EXAMPLE.split("  endpoints:").next().unwrap()), "plan-bootstrap-ends");
+    let later = EXAMPLE.replace("11, roles: [control, bootstrap", "11, roles: [control");
+    assert_eq!(said(&later.replace("13, roles: [", "13, roles: [bootstrap, ")), "plan-bootstrap-primary");
+}
+
+#[test]
+fn a_pair_that_answers_for_its_name_needs_nobody_outside() {
+    let by_hand = EXAMPLE.replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: b.example.com }");
+    let [own, by_hand] =
+        [by_hand.replace("    mirrors:", "    dns: {}\n    mirrors:"), by_hand].map(|it| model::parse(&it).unwrap());
+    let needs_others = |cluster| format!("{:?}", components::capabilities(cluster)).contains("Outside");
+    assert_eq!([&own, &by_hand].map(needs_others), [false, true]);
+    assert_eq!(components::bootstrap::name_servers_change(&own, &by_hand).unwrap().code, "plan-bootstrap-no-resolvers");
 }
 
 #[test]

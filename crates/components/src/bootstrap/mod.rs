@@ -82,7 +82,7 @@ pub fn remarks(cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>
         let seconds = reading(ON_STANDBY).filter_map(|seconds| seconds.parse::<u64>().ok()).max().filter(|s| *s > 0);
         let minutes = seconds.map_or_else(|| "none".to_owned(), |seconds| (seconds / 60).to_string());
         let note = Note::new("bootstrap-on-standby").with("standby", &standby.name).with("primary", &primary.name);
-        notes.push(note.with("minutes", minutes));
+        notes.push(note.with("minutes", minutes).with("seconds", seconds.unwrap_or(0)));
     }
     let lacks = |(_, told): &(_, &Vec<ProbeReport>)| told.iter().any(|report| report.readings.contains_key(NAMELESS));
     let hosts: Vec<_> = reports.iter().filter(lacks).map(|(host, _)| host.to_string()).collect();
@@ -92,6 +92,11 @@ pub fn remarks(cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>
             .map(|address| Note::new("bootstrap-nameless").with("address", address).with("hosts", some_of(&hosts))),
     );
     notes
+}
+
+/// Whether the pair has DNS servers of its own.
+pub(crate) fn answers_for_its_name(cluster: &Cluster) -> bool {
+    dns::unit(cluster).is_some()
 }
 
 /// The DNS servers on which the keepers point the name, and its TTL in seconds.
@@ -107,15 +112,22 @@ pub fn changes(before: &Cluster, after: &Cluster) -> Option<Note> {
     match service(after) {
         None => Some(Note::new("plan-bootstrap-ends").with("name", was).with("directory", DIRECTORY)),
         Some(now) if now != was => Some(Note::new("plan-bootstrap-renamed").with("name", was).with("new", now)),
-        Some(_) => (after.pair().len() < before.pair().len()).then(|| Note::new("plan-bootstrap-alone")),
+        Some(_) => match (&before.pair()[..], &after.pair()[..]) {
+            ([_, _], [_]) => Some(Note::new("plan-bootstrap-alone")),
+            ([_, standby], [primary, _]) if standby.name == primary.name => {
+                Some(Note::new("plan-bootstrap-primary").with("host", &primary.name))
+            }
+            _ => None,
+        },
     }
 }
 
 /// Where resolvers and delegations name the pair's hosts, nobody but the operator can tell them of other ones.
 pub fn name_servers_change(before: &Cluster, after: &Cluster) -> Option<Note> {
     let own = |cluster| dns::unit(cluster).and(name_servers(cluster)).map(|(addresses, _)| addresses);
-    let (was, now) = (own(before)?, own(after)?);
     let listed = |all: &[IpAddr]| all.iter().map(IpAddr::to_string).collect::<Vec<_>>().join(", ");
+    let was = own(before)?;
+    let Some(now) = own(after) else { return Some(Note::new("plan-bootstrap-no-resolvers").with("was", listed(&was))) };
     let differ = was.len() != now.len() || was.iter().any(|address| !now.contains(address));
     differ.then(|| Note::new("plan-bootstrap-resolvers").with("was", listed(&was)).with("now", listed(&now)))
 }
@@ -202,6 +214,11 @@ impl Component for Pair {
 
     fn after(&self) -> &'static [&'static str] {
         &["kernel", agent::ID]
+    }
+
+    fn after_everywhere(&self) -> &'static [&'static str] {
+        // A host that restarts for a new second one waits until that serves, and must not hold up that one's agent.
+        &[agent::ID]
     }
 
     fn rollout(&self) -> Rollout {

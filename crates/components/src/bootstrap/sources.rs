@@ -20,6 +20,24 @@ fn apt() -> FactQuery {
     FactQuery::Exists("/usr/bin/apt-get".into())
 }
 
+fn resolvers() -> FactQuery {
+    FactQuery::File("/etc/resolv.conf".into())
+}
+
+/// Only before a host's first run: afterwards a probe tells whether the name was delegated instead.
+fn unasked(at: At<'_>) -> Option<Finding> {
+    let Fact::File(text) = at.fact(&resolvers()).filter(|_| at.facts.owned.is_empty())? else { return None };
+    let pair: Vec<_> = at.cluster.pair().iter().map(|host| host.address.to_string()).collect();
+    let asks = text.iter().flat_map(|text| text.split_whitespace()).any(|word| pair.iter().any(|it| it == word));
+    let note = Note::new("bootstrap-to-be-asked").with("name", service(at.cluster)?.name);
+    let note = note.with("resolvers", pair.join(", "));
+    (dns::unit(at.cluster).is_some() && !asks).then_some(Finding {
+        severity: Severity::Warning,
+        note,
+        of_cluster: true,
+    })
+}
+
 fn probe(name: &str, check: Check) -> Probe {
     Probe { component: ID.to_owned(), name: name.to_owned(), kind: ProbeKind::Bootstrap(check) }
 }
@@ -86,7 +104,8 @@ impl Component for Sources {
     }
 
     fn checks(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        mirrors(cluster).map(|registry| FactQuery::Exists(hosts_toml(registry).into())).collect()
+        let replaced = mirrors(cluster).map(|registry| FactQuery::Exists(hosts_toml(registry).into()));
+        replaced.chain(dns::unit(cluster).map(|_| resolvers())).collect()
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
@@ -97,7 +116,7 @@ impl Component for Sources {
             let theirs = there && !at.facts.owned.contains(&format!("file:{path}"));
             theirs.then_some(Finding { severity: Severity::Warning, note, of_cluster: false })
         };
-        mirrors(at.cluster).filter_map(replaced).collect()
+        mirrors(at.cluster).filter_map(replaced).chain(unasked(at)).collect()
     }
 
     fn names_package_source(&self) -> bool {

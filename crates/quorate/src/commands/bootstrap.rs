@@ -209,8 +209,8 @@ fn push(context: Context, wish: Wish<'_, Bundle>, how: &How, texts: &Texts) -> R
 /// Which host takes a new address first, or goes on through the other's restart, is chance: a run ends with the primary (DCE-1).
 pub fn after_run(context: &Context, file: &FileArgs, report: &mut runner::Report, texts: &Texts) {
     let just_now = |note: &Note| {
-        let minutes = note.args.get("minutes").and_then(|minutes| minutes.parse::<u64>().ok());
-        note.code == "bootstrap-on-standby" && minutes.unwrap_or(0) * 60_000 <= report.elapsed_ms
+        let seconds = note.args.get("seconds").and_then(|seconds| seconds.parse::<u64>().ok());
+        note.code == "bootstrap-on-standby" && seconds.unwrap_or(0) <= report.elapsed_ms.div_ceil(1000)
     };
     if report.complete()
         && !report.outcomes.is_empty()

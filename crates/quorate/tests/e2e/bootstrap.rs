@@ -323,6 +323,7 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
         let lines: String = all.iter().map(|address| format!("nameserver {address}\n")).collect();
         demo.sh(host, &format!("echo '{lines}options timeout:1' > /etc/resolv.conf"));
     };
+    says(demo.run(&["check", "--hosts"]), 0, "names no bootstrap host");
     HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&primary, &standby]));
     demo.run(&["apply", "--yes", "--from", &first]).expect(0);
     demo.nothing_to_do();
@@ -355,14 +356,15 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
     an_hour_on_standby_wakes_somebody(&demo);
     demo.lab.start("node1").unwrap();
     let first_answer =
-        format!("until dig +short +tries=1 +time=1 @{primary} {NAME} > /tmp/answer; do sleep 0.02; done");
-    assert_eq!(demo.sh("node3", &format!("{first_answer}; cat /tmp/answer")), format!("{standby}\n"));
+        format!("until dig +short +tries=1 +time=1 @{primary} {NAME} | grep '^[0-9]'; do sleep 0.02; done");
+    assert_eq!(demo.sh("node3", &first_answer), format!("{standby}\n"));
     demo.pair_is_well();
     eventually("it stays with the standby", LIMIT, || answers(&demo, NAME) == [0; 2].map(|_| format!("{standby}\n")));
     demo.run(&["bootstrap", "failback"]).expect(0);
     assert_eq!(demo.sh("node3", &format!("dig +short {NAME}")), format!("{primary}\n"));
 
     if proof() {
+        changes_are_quiet(&demo);
         // In the first moments of a primary that is back.
         demo.fails_over("first", Duration::from_secs(15));
         demo.lab.start("node1").unwrap();
@@ -385,6 +387,24 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
         demo.on_primary();
         by_hand(&demo, &primary);
     }
+}
+
+/// A run leaves an operator's switch alone, and another standby is there before the primary restarts for it.
+fn changes_are_quiet(demo: &Demo) {
+    demo.run(&["bootstrap", "switch"]).expect(0);
+    std::thread::sleep(Duration::from_secs(8));
+    demo.edit("mirrors: [", "mirrors: [more.example.com, ");
+    assert!(!demo.run(&["apply", "--yes"]).stderr.contains("led back"));
+    says(demo.run(&["bootstrap", "status"]), 0, "leads to the standby");
+    demo.run(&["bootstrap", "failback"]).expect(0);
+    let file = fs::read_to_string(demo.file()).unwrap();
+    let moved = file.replace("12, roles: [control, bootstrap]", "12, roles: [control]");
+    for text in [moved.replace("13, roles: [", "13, roles: [bootstrap, "), file] {
+        fs::write(demo.file(), text).unwrap();
+        let ended = demo.run(&["apply", "--yes"]);
+        assert!([0, 3].contains(&ended.code) && !format!("{ended:?}").contains("was not changed"), "{ended:?}");
+    }
+    demo.on_primary();
 }
 
 /// Prometheus' own judge is given the cluster's rules, and what the standby exports.

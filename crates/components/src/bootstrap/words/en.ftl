@@ -35,4 +35,7 @@ note-bootstrap-port-taken = the bootstrap pair wants port { $port }, where { $pr
 note-bootstrap-replaces = { $path } will be replaced, and the mirrors and accounts in it no longer used. To keep it, take { $registry } out of `bootstrap.mirrors`
 note-plan-bootstrap-ends = { $name } will serve nothing any more, and the hosts lose it as their mirror and package source. What it has stays in { $directory }
 note-plan-bootstrap-renamed = the bootstrap pair will be { $new }. Images and addresses that name { $name } can no longer be fetched
+note-plan-bootstrap-primary = { $host } becomes the primary of the bootstrap pair: pushes and `failback` want the name there
+note-plan-bootstrap-no-resolvers = { $was } will answer no DNS questions any more. Take them out of your delegation and of every /etc/resolv.conf: Quorate writes neither
+note-bootstrap-to-be-asked = /etc/resolv.conf names no bootstrap host. Unless your DNS delegates { $name } to them, begin it on every host with a `nameserver` line for each of { $resolvers }, and add `options timeout:1`
 note-plan-bootstrap-alone = one bootstrap host will be left: when it is lost, no host gets images or packages

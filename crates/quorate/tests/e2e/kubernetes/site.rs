@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
-use std::process::Command;
+use std::process::{Child, Command};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -96,6 +96,14 @@ impl Demo {
         eventually("the cluster is healthy", LIMIT, || {
             thread::sleep(Duration::from_secs(2));
             self.run(&["status"]).code == 0
+        });
+    }
+
+    /// And waits until its lock has ended.
+    pub fn kill_run(&self, mut run: Child) {
+        run.kill().and_then(|()| run.wait()).unwrap();
+        eventually("the lock is free", LIMIT, || {
+            !format!("{:?}", self.run(&["status"])).contains("a run is in progress")
         });
     }
 

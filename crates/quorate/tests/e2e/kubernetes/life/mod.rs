@@ -108,11 +108,10 @@ fn versions_and_certificates_change_under_requests() {
     let listens = |address: &&SocketAddr| TcpStream::connect_timeout(address, FAILOVER / 4).is_ok();
     let two_serve = Requests::start(move || addresses.iter().filter(listens).count() >= 2);
     for step in ["kubernetes/node2/run", "kubelet/node4/run"] {
-        let mut run = demo.spawn(&["apply", "--yes"]);
+        let run = demo.spawn(&["apply", "--yes"]);
         eventually(step, 2 * LIMIT, || demo.intent_stands(run.id(), step));
         std::thread::sleep(Duration::from_secs(2));
-        run.kill().and_then(|()| run.wait()).unwrap();
-        eventually("the lock is free", LIMIT, || !demo.run(&["status"]).stdout.contains("under way"));
+        demo.kill_run(run);
     }
     demo.settles(&["apply", "--yes"]);
     let gaps = [writes, pages, two_serve].map(Requests::longest_gap);

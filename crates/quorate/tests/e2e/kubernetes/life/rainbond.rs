@@ -96,14 +96,13 @@ fn the_pods_with_its_secret_get_a_new_authority() {
     let rotate = ["secret", "rotate", "--authorities", "--yes"];
     says(demo.run(&rotate), 1, "kube-system/bare would lose the API");
     demo.kubectl("node1", "-n kube-system delete pod bare --now");
-    let mut killed = demo.spawn(&rotate);
+    let killed = demo.spawn(&rotate);
     eventually("the second step signs it anew", 3 * LIMIT, || {
         std::thread::sleep(Duration::from_secs(2));
         let (code, now) = demo.try_sh("node1", &format!("kubectl {of_dns} -o jsonpath={{.data.token}}"));
         code == 0 && !now.is_empty() && now != STANDARD.encode(&former)
     });
-    killed.kill().and_then(|()| killed.wait()).unwrap();
-    eventually("the lock is free", LIMIT, || !demo.run(&["status"]).stdout.contains("under way"));
+    demo.kill_run(killed);
     assert!(demo.settles(&rotate).stdout.contains(secret));
     assert!(!opens(&former) && opens(&token()));
     let now = demo.kubectl("node1", "-n rbd-system get pods -o name");
