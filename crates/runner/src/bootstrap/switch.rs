@@ -75,7 +75,7 @@ pub async fn bring_back(cluster: &Cluster, fleet: &mut Fleet) -> bool {
     can && !is_drained(fleet, primary).await && order(cluster, fleet, primary).await.is_ok()
 }
 
-/// A primary that has just come back answers with its former record for a moment, whatever the keepers have chosen.
+/// A name server may follow the keepers' choice a moment later.
 fn leads_to(seen: &Survey, to: &Host) -> bool {
     seen.hosts.iter().all(|host| if host.host == to.name { host.active } else { !host.active && !host.pointed_at })
 }

@@ -49,8 +49,8 @@ fn stays(pod: &&Value) -> bool {
     !has_ended(pod) && pod["metadata"]["deletionTimestamp"].is_null()
 }
 
-fn is_ready(pod: &&Value) -> bool {
-    readiness(pod).is_some_and(|it| it["status"] == "True")
+fn is_ready(object: &&Value) -> bool {
+    readiness(object).is_some_and(|it| it["status"] == "True")
 }
 
 /// Whether an eviction costs a restart and no more. A Job's pod, for one, would count as failed.
@@ -92,7 +92,10 @@ impl Controller {
             _ => return Ok(None),
         };
         let path = format!("/apis/apps/v1/namespaces/{}/{}s/{}", self.namespace, self.kind.to_lowercase(), self.name);
-        Ok(Some(api.get(&path)?.and_then(|it| usize::try_from(it.pointer(count)?.as_u64()?).ok()).unwrap_or(0)))
+        let wanted = api.get(&path)?.and_then(|it| usize::try_from(it.pointer(count)?.as_u64()?).ok()).unwrap_or(0);
+        // It counts nodes that are lost, or that only a snapshot remembers.
+        let nodes = if self.kind == "DaemonSet" { api.list("/api/v1/nodes")? } else { vec![] };
+        Ok(Some(wanted.saturating_sub(nodes.iter().filter(|node| !is_ready(node)).count())))
     }
 }
 
