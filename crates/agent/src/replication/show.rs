@@ -23,6 +23,9 @@ const PAUSE: Duration = Duration::from_secs(1);
 /// knows of no lag meanwhile.
 const CUT_OFF: Duration = Duration::from_secs(5);
 
+/// A primary whose log does not go back far enough says so only after the connection is made.
+const ACCEPTED: Duration = Duration::from_millis(500);
+
 /// What is known besides what the protocol keeps.
 #[derive(Clone, Debug, Default)]
 pub struct Aside {
@@ -41,6 +44,16 @@ pub struct Aside {
     failed: Option<(Tried, Note)>,
     /// Where the server stopped applying, and why.
     halted: Option<(Position, Note)>,
+    joining: Joining,
+}
+
+/// How far a server has come in following a primary for the first time. One that was away for long may need a copy instead.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Joining {
+    #[default]
+    Untried,
+    Asked,
+    Accepted,
 }
 
 /// What gets a server to work.
@@ -85,6 +98,9 @@ impl Aside {
         self.course = match copying {
             Copying::From(_) => {
                 let since = course.map_or(at, |course| course.since);
+                if at.saturating_sub(since) >= ACCEPTED {
+                    self.joining = Joining::Accepted;
+                }
                 Some(Course { source: source.to_owned(), since, paused: None })
             }
             _ => course.map(|course| Course { paused: course.paused.or(Some(at)), ..course }),
@@ -109,6 +125,9 @@ impl Aside {
 
     /// Work on the server ended so.
     pub fn served(&mut self, task: &Task, ended: Ended, error: Option<Note>) {
+        if matches!(task, Task::Follow(_)) && self.joining == Joining::Untried {
+            self.joining = Joining::Asked;
+        }
         let tried = match (task, ended) {
             (Task::Start(_), Ended::Uncut) => Tried::Cut,
             (Task::Start(_), _) => Tried::Start,
@@ -127,6 +146,10 @@ impl Aside {
 
     fn cut_off(&self) -> bool {
         self.unconnected.is_some_and(|since| self.seen.saturating_sub(since) > CUT_OFF)
+    }
+
+    fn may_be_refused(&self) -> bool {
+        self.joining == Joining::Asked && self.awaited.is_some()
     }
 
     /// Why a server whose threads run does not follow.
@@ -294,7 +317,7 @@ fn server(node: &Node, aside: &Aside) -> wire_db::Server {
         instance: up.instance.clone(),
         writable: up.writable,
         source: source.map(|s| s.host.clone()),
-        io: source.is_some_and(|s| s.io) && !aside.cut_off(),
+        io: source.is_some_and(|s| s.io) && !aside.cut_off() && !aside.may_be_refused(),
         sql: source.is_some_and(|s| s.sql) && aside.halted.is_none(),
         position: up.written.to_string(),
         received: source.map(|s| s.received.to_string()).unwrap_or_default(),
@@ -334,6 +357,17 @@ mod tests {
         // Not where that takes long, and not where it is another one's.
         assert!(look(3500, Copying::Paused("a")) && !look(4600, Copying::From("a")));
         assert!(look(6600, Copying::From("a")) && !look(6700, Copying::From("b")));
+    }
+
+    #[test]
+    fn who_joins_from_behind_receives_only_when_the_primary_has_not_refused_it() {
+        let mut aside = Aside { awaited: Some((Position::default(), Duration::ZERO)), ..Aside::default() };
+        let mut follow = |ms| {
+            aside.served(&Task::Follow("a".to_owned()), Ended::Done, None);
+            aside.looked(Duration::from_millis(ms), Copying::From("a"), None);
+            aside.may_be_refused()
+        };
+        assert_eq!([0, 200, 500, 9000].map(&mut follow), [true, true, false, false]);
     }
 
     #[test]

@@ -45,7 +45,7 @@ authority-hand-out-question = Go on? [y/N]
 authority-handed-out = Clients outside the cluster need { $path }, and should drop the former root.
 note-authority-paused = stopped after the first step, as you wished. The cluster works, and former certificates are still accepted. Give { $path } to clients outside, then run `quorate secret rotate --authorities` again
 authority-stopping = No further step is begun.
-note-authority-owed = Certificates of { $hosts } count until the authorities are replaced (`quorate secret rotate --authorities`). A lost host must stay off until then.{ $outside ->
+note-authority-owed = Certificates of { $hosts } count until the authorities are replaced (`quorate secret rotate --authorities`). If one was removed as lost, it must stay off until then.{ $outside ->
         [stays] {" "}Clients outside keep their root.
         [goes] {" "}Clients outside will need the new root.
        *[other] {""}

@@ -45,7 +45,7 @@ authority-hand-out-question = 继续吗？[y/N]
 authority-handed-out = 集群之外的客户端需要 { $path }，并应删除原来的根证书。
 note-authority-paused = 已按您的要求在第一步之后停止。集群工作正常，之前的证书仍被接受。请把 { $path } 交给集群之外的客户端，然后再次运行 `quorate secret rotate --authorities`
 authority-stopping = 不再开始后续步骤。
-note-authority-owed = 在更换证书颁发机构（`quorate secret rotate --authorities`）之前，{ $hosts } 的证书仍然有效。丢失的主机在此之前不得开机。{ $outside ->
+note-authority-owed = 在更换证书颁发机构（`quorate secret rotate --authorities`）之前，{ $hosts } 的证书仍然有效。其中作为丢失主机移除的，在此之前不得开机。{ $outside ->
         [stays] 集群之外的客户端保留原根证书。
         [goes] 集群之外的客户端将需要新的根证书。
        *[other] {""}

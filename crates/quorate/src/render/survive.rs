@@ -71,7 +71,7 @@ pub fn capabilities(survey: &Survey, texts: &Texts) {
 pub fn change(before: &Survey, after: &Survey, texts: &Texts) {
     let of = |survey: &Survey, capability| {
         let found = survey.capabilities.iter().find(|c| c.capability == capability);
-        found.map(|c| (c.margin.map_or(usize::MAX, |m| m), margin(c, texts)))
+        found.map(|c| ([c.margin, c.margin_settled].map(|m| m.unwrap_or(usize::MAX)), margin(c, texts)))
     };
     let all = before.capabilities.iter().chain(&after.capabilities).map(|c| c.capability);
     let all: std::collections::BTreeSet<Capability> = all.collect();
@@ -81,7 +81,7 @@ pub fn change(before: &Survey, after: &Survey, texts: &Texts) {
             continue;
         }
         let worse = old.as_ref().map(|o| o.0) > new.as_ref().map(|n| n.0);
-        let shown = |m: Option<(usize, String)>| m.map_or_else(|| texts.plain("page-none"), |(_, text)| text);
+        let shown = |m: Option<([usize; 2], String)>| m.map_or_else(|| texts.plain("page-none"), |(_, text)| text);
         let arguments =
             [("capability", words::capability(texts, capability)), ("before", shown(old)), ("after", shown(new))];
         let (style, sign) = if worse { (BAD, '▼') } else { (GOOD, '▲') };
