@@ -556,11 +556,12 @@ fn another_interface_and_another_role_concern_one_host_alone() {
         let host = demo.holders(&HOSTS, &demo.database_vip())[0];
         let (address, router) = (demo.lab.host(host).unwrap().address, demo.lab.operator());
         // With a link address of its own, the bridge would be out of reach until neighbours have forgotten the former one.
+        // The pause lets the virtual IP come back to the former interface first.
         demo.sh(
             host,
             &format!(
                 "ip link add br0 address $(cat /sys/class/net/host0/address) up type bridge && \
-                 ip address flush dev host0 && ip link set host0 master br0 && \
+                 ip address flush dev host0 && sleep 0.3 && ip link set host0 master br0 && \
                  ip address add {address}/24 dev br0 && ip route replace default via {router}"
             ),
         );

@@ -30,6 +30,8 @@ const DELETE_ADDRESS: u16 = 21;
 
 /// Of `linux/if_addr.h`: nobody is asked first whether he has the address.
 const NO_DETECTION: u8 = 0x02;
+/// The same: no route to its network comes with it.
+const NO_ROUTE: u32 = 0x200;
 
 /// A change of a set of the packet filter.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -104,6 +106,7 @@ const AF_INET6: u8 = 10;
 const ADDRESS: u16 = 1;
 const LOCAL: u16 = 2;
 const LIFE: u16 = 6;
+const FLAGS: u16 = 8;
 
 impl Address {
     fn header(&self) -> [u8; 8] {
@@ -116,11 +119,14 @@ impl Address {
 }
 
 fn holding(address: &Address, seconds: u32) -> Vec<u8> {
-    let mut message = Message::new(NEW_ADDRESS, REQUEST | ACK | CREATE | REPLACE, 1, &address.header());
+    let header @ [_, _, flags, ..] = address.header();
+    let mut message = Message::new(NEW_ADDRESS, REQUEST | ACK | CREATE | REPLACE, 1, &header);
     message.attribute(LOCAL, &address.bytes);
     message.attribute(ADDRESS, &address.bytes);
     // How long it is preferred and how long valid; when it was made and changed is the kernel's to say.
     message.attribute(LIFE, &[seconds, seconds, 0, 0].map(u32::to_ne_bytes).concat());
+    // A route of its own would cut the host off when the host's address moves to a bridge and this one stays behind.
+    message.attribute(FLAGS, &(u32::from(flags) | NO_ROUTE).to_ne_bytes());
     message.done()
 }
 
@@ -243,11 +249,12 @@ mod tests {
         let four = Address { bytes: vec![10, 0, 0, 7], prefix: 24, interface: 2 };
         assert_eq!(
             hex(&holding(&four, 4)),
-            "3c000000 14000505 01000000 00000000 02180000 02000000 08000200 0a000007 08000100 0a000007 \
-             14000600 04000000 04000000 00000000 00000000"
+            "44000000 14000505 01000000 00000000 02180000 02000000 08000200 0a000007 08000100 0a000007 \
+             14000600 04000000 04000000 00000000 00000000 08000800 00020000"
         );
         let six = Address { bytes: vec![0xfd; 16], prefix: 64, interface: 2 };
-        assert!(hex(&holding(&six, 4)).starts_with("54000000 14000505 01000000 00000000 0a400200 02000000 14000200"));
+        assert!(hex(&holding(&six, 4)).starts_with("5c000000 14000505 01000000 00000000 0a400200 02000000 14000200"));
+        assert!(hex(&holding(&six, 4)).ends_with("08000800 02020000"));
     }
 
     #[test]
