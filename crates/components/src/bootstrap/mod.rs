@@ -14,7 +14,7 @@ use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resourc
 
 pub(crate) use servers::WEB_UNIT;
 pub(crate) use sources::mirror_keys;
-pub use sources::{ID as SOURCES, Sources, by_name};
+pub use sources::{ID as SOURCES, Sources, asked, by_name};
 
 use crate::component::{
     Addresses, At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Start, Verdict, Watch, Words,

@@ -1,5 +1,7 @@
 //! Every host as a client of the pair: apt, containerd, podman and Docker know its name and its authority, and never a host.
 
+use std::net::IpAddr;
+
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host};
 use wire::bootstrap::{AUTHORITY, Check, PUSHED, PUSHED_METRIC, Service};
@@ -24,11 +26,17 @@ fn resolvers() -> FactQuery {
     FactQuery::File("/etc/resolv.conf".into())
 }
 
+/// The resolvers that the C library asks: the first three (DCE-16).
+pub fn asked(resolv_conf: &str) -> Vec<IpAddr> {
+    let lines = resolv_conf.lines().filter_map(|line| line.strip_prefix("nameserver")?.split_whitespace().next());
+    lines.filter_map(|address| address.parse().ok()).take(3).collect()
+}
+
 /// Only before a host's first run: afterwards a probe tells whether the name was delegated instead.
 fn unasked(at: At<'_>) -> Option<Finding> {
     let Fact::File(text) = at.fact(&resolvers()).filter(|_| at.facts.owned.is_empty())? else { return None };
     let pair: Vec<_> = at.cluster.pair().iter().map(|host| host.address.to_string()).collect();
-    let asks = text.iter().flat_map(|text| text.split_whitespace()).any(|word| pair.iter().any(|it| it == word));
+    let asks = text.iter().flat_map(|text| asked(text)).any(|resolver| pair.contains(&resolver.to_string()));
     let note = Note::new("bootstrap-to-be-asked").with("name", service(at.cluster)?.name);
     let note = note.with("resolvers", pair.join(", "));
     (dns::unit(at.cluster).is_some() && !asks).then_some(Finding {
@@ -181,5 +189,19 @@ impl Component for Sources {
             help: "The newest generation of the bootstrap pair that this host was told of.",
             reading: PUSHED,
         }]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_fourth_resolver_is_never_asked() {
+        let pair = [11, 12].map(|last| IpAddr::from([10, 0, 0, last]));
+        assert_eq!(asked("nameserver 10.0.0.11\nnameserver\t10.0.0.12 # standby\n"), pair);
+        let late = "nameserver 10.0.0.11\nnameserver 10.0.0.1\nnameserver 10.0.0.2\nnameserver 10.0.0.12\n";
+        assert_eq!(pair.map(|host| asked(late).contains(&host)), [true, false]);
+        assert!(asked("# nameserver 10.0.0.11\n").is_empty());
     }
 }

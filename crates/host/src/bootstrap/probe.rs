@@ -3,6 +3,7 @@
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
+use components::bootstrap::asked;
 use wire::Note;
 use wire::bootstrap::{ANSWERED_BY, Check, DAMAGED, NAMELESS, ON_STANDBY, PUSHED, SERVED, Service, Standing, some_of};
 
@@ -67,12 +68,6 @@ fn by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult
     if nameless { seen.reading(NAMELESS, found.ip()) } else { seen }
 }
 
-/// The resolvers that the C library asks: the first three (DCE-16).
-fn asked(resolv_conf: &str) -> Vec<IpAddr> {
-    let lines = resolv_conf.lines().filter_map(|line| line.strip_prefix("nameserver")?.split_whitespace().next());
-    lines.filter_map(|address| address.parse().ok()).take(3).collect()
-}
-
 fn whole(standing: &Standing) -> ProbeResult {
     let damaged =
         Note::new("bootstrap-damaged").with("count", standing.damaged_count).with("names", some_of(&standing.damaged));
@@ -88,17 +83,4 @@ fn whole(standing: &Standing) -> ProbeResult {
     let since = standing.choice.as_ref().filter(|_| standing.on_standby).map(|choice| choice.since_ms);
     let seconds = since.map_or(0, |since| ((now_ms() - since) / 1000).max(1));
     seen.reading(DAMAGED, standing.damaged_count).reading(ON_STANDBY, seconds)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_fourth_resolver_is_never_asked() {
-        let pair = [11, 12].map(|last| IpAddr::from([10, 0, 0, last]));
-        assert_eq!(asked("nameserver 10.0.0.11\nnameserver\t10.0.0.12 # standby\n"), pair);
-        let late = "nameserver 10.0.0.11\nnameserver 10.0.0.1\nnameserver 10.0.0.2\nnameserver 10.0.0.12\n";
-        assert_eq!(pair.map(|host| asked(late).contains(&host)), [true, false]);
-    }
 }
