@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Throughput, small files and the pause after a host's loss through Quorate's mount, beside a volume that glusterd serves from
-the same hosts with its defaults."""
+the same hosts with its defaults, and one with TLS as GlusterFS's guide sets it up."""
 
 import argparse
 import json
@@ -17,7 +17,10 @@ from measure.report import keep
 
 PROGRAM = Path(__file__).resolve().parent.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
 BRICKS = ["node1", "node2", "node3"]
-MOUNTS = {"Quorate": "/shared", "by hand": "/by-hand"}
+OURS, PLAIN, WITH_TLS = "/shared", "/by-hand", "/by-hand-tls"
+CERTIFICATE = """cd /usr/lib/ssl
+openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$(hostname) -keyout glusterfs.key -out glusterfs.pem
+cat glusterfs.pem"""
 MIB = 256
 FILES = 500
 WRITER = """
@@ -46,20 +49,30 @@ def deploy(program: Path, lab: Lab, folder: Path, tls: bool) -> None:
     del spec["database"], spec["endpoints"]
     for host, role in zip(spec["hosts"], ["storage", "storage", "control", "compute"]):
         host["roles"] = [role]
-    spec["storage"] = {"glusterfs": {"systemDisk": True, "tls": tls}, "mounts": [{"path": MOUNTS["Quorate"]}]}
+    spec["storage"] = {"glusterfs": {"systemDisk": True, "tls": tls}, "mounts": [{"path": OURS}]}
     file = folder / "cluster.yaml"
     file.write_text(json.dumps(document, indent=2))
     command = [str(program), "apply", str(file), "--yes", "--accept-new-host-keys"]
     measured(command, env=environment(folder), cwd=folder, log=folder / "apply.log", limit=300).expect_success()
 
-    first, second, third = (lab.hosts[host] for host in BRICKS)
+    trusted = "".join(sh(lab, host, CERTIFICATE) for host in lab.hosts)
+    for host in lab.hosts:
+        sh(lab, host, 'printf %s "$1" > /usr/lib/ssl/glusterfs.ca', trusted)
     for host in BRICKS:
         sh(lab, host, "systemctl start glusterd")
-    sh(lab, "node1", f"""gluster peer probe {second}; gluster peer probe {third}; sleep 2
-        gluster volume create hand replica 3 arbiter 1 {first}:/srv/hand {second}:/srv/hand {third}:/srv/hand force
-        gluster volume start hand""")
+    sh(lab, "node1", "; ".join(f"gluster peer probe {lab.hosts[host]}" for host in BRICKS[1:]) + "; sleep 2")
+    by_hand(lab, PLAIN, [])
+    if tls:
+        by_hand(lab, WITH_TLS, ["client.ssl on", "server.ssl on", f"auth.ssl-allow {','.join(lab.hosts)}"])
+
+
+def by_hand(lab: Lab, mount: str, options: list[str]) -> None:
+    name, addresses = mount[1:], [lab.hosts[host] for host in BRICKS]
+    bricks = " ".join(f"{address}:/srv/{name}" for address in addresses)
+    commands = [f"create {name} replica 3 arbiter 1 {bricks} force", *(f"set {name} {it}" for it in options), f"start {name}"]
+    sh(lab, "node1", "; ".join(f"gluster volume {command}" for command in commands))
     for host in ["node3", "node4"]:
-        sh(lab, host, f"mkdir /by-hand; mount -t glusterfs -o backup-volfile-servers={third} {second}:/hand /by-hand")
+        sh(lab, host, f"mkdir {mount}; mount -t glusterfs -o backup-volfile-servers={addresses[2]} {addresses[1]}:/{name} {mount}")
 
 
 def one_round(lab: Lab, mount: str) -> dict[str, float]:
@@ -81,30 +94,32 @@ def one_round(lab: Lab, mount: str) -> dict[str, float]:
 
 def pauses(lab: Lab) -> dict[str, float]:
     """Seconds for which one flushed write waits when a host with a copy is switched off."""
-    for mount in MOUNTS.values():
+    for mount in (OURS, PLAIN):
         sh(lab, "node4", 'systemd-run --quiet python3 -c "$1" "$2"', WRITER, mount)
     time.sleep(3)
     lab.kill("node1")
     wait = 'until [ -s "$1" ]; do sleep 1; done; cat "$1"'
-    return {name: float(sh(lab, "node4", wait, f"/run/pause-{mount[1:]}")) for name, mount in MOUNTS.items()}
+    return {mount: float(sh(lab, "node4", wait, f"/run/pause-{mount[1:]}")) for mount in (OURS, PLAIN)}
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--rounds", type=int, default=6)
     parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH")
     chosen = parser.parse_args()
     program, results = chosen.quorate.absolute(), {}
     for tls in (False, True):
         with tempfile.TemporaryDirectory() as made, Lab(program, "bench-storage", 4) as lab:
             deploy(program, lab, Path(made), tls)
+            mounts = [OURS, WITH_TLS, PLAIN] if tls else [OURS, PLAIN]
             # Each begins in turn: the one before has left files to be removed.
-            turns = [sorted(MOUNTS.items(), reverse=n % 2 == 1) for n in range(chosen.rounds)]
-            rounds = [{name: one_round(lab, mount) for name, mount in turn} for turn in turns]
+            turns = [mounts[n % len(mounts):] + mounts[:n % len(mounts)] for n in range(chosen.rounds)]
+            rounds = [{mount: one_round(lab, mount) for mount in turn} for turn in turns]
             results["tls" if tls else "plain"] = rounds
-            for what in rounds[0]["Quorate"]:
-                ours, theirs = (median(one[name][what] for one in rounds) for name in MOUNTS)
-                print(f"tls: {tls!s:<6}{what:<12}{ours:7.0f}/s  by hand {theirs:7.0f}/s  {ours / theirs:.2f} x (aim 0.95)")
+            for what in rounds[0][OURS]:
+                ours, theirs, *plain = (median(one[mount][what] for one in rounds) for mount in mounts)
+                price = "".join(f"; without TLS {rate:.0f}/s  {ours / rate:.2f} x" for rate in plain)
+                print(f"tls: {tls!s:<6}{what:<12}{ours:7.0f}/s  by hand {theirs:7.0f}/s  {ours / theirs:.2f} x (aim 0.95){price}", flush=True)
             if tls:
                 waited = pauses(lab)
                 ours, theirs = waited.values()
