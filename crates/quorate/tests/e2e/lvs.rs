@@ -63,6 +63,7 @@ fn directors_and_gateways_are_lost_and_clients_go_on() {
     demo.whole_again("the gateway is back, with the address on lo");
 
     too_few_gateways(&demo, &vip);
+    over_tls_alone(&demo, &vip);
 
     // Connections outlast their director.
     let mut socket = WebSocket::open(&address);
@@ -108,4 +109,20 @@ fn too_few_gateways(demo: &Demo, vip: &str) {
     demo.apply().expect(0);
     let first = (0..40).filter(|_| ask(&address, "GET /.quorate/healthz", HOST).1.contains("node1")).count();
     assert!((25..=35).contains(&first), "three quarters of 40 go to the first gateway, not {first}");
+}
+
+/// The directors then ask for the gateways' page over TLS, too.
+fn over_tls_alone(demo: &Demo, vip: &str) {
+    let (plain, secure) = ("through: lvs,", "ports: [443], tls: {}, through: lvs,");
+    demo.edit(plain, secure);
+    demo.apply().expect(0);
+    let client = format!(
+        "printf 'GET / HTTP/1.0\\r\\n\\r\\n' | timeout 5 openssl s_client -quiet -connect {vip}:443 -verify_ip {vip} \
+         -verify_return_error -CAfile /etc/quorate/agent/ca.crt"
+    );
+    let told = demo.sh("node3", &client);
+    assert!(told.contains(&format!(r#""x-forwarded-for": "{}13""#, demo.prefix())), "{told}");
+    assert!(told.contains(r#""x-forwarded-proto": "https""#), "{told}");
+    demo.edit(secure, plain);
+    demo.apply().expect(0);
 }

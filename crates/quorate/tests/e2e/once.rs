@@ -3,10 +3,11 @@
 
 use std::time::{Duration, Instant};
 
-use lab::{Cut, Options};
+use lab::{Cut, Health, Options};
 
 use crate::cases::{cases, proof};
 use crate::drill::assert_as_predicted;
+use crate::services::{IMAGE, PODMAN};
 use crate::support::{Demo, eventually, options};
 
 pub const FILE: &str = "\
@@ -34,6 +35,17 @@ const SERVICE: &str = "  services:
       health: { http: / }
       publish: [{ port: 8080 }]
 ";
+const CONTAINER: &str = r#"    - name: box
+      hosts: [node1, node2]
+      health: { http: /well }
+      ports: [8081]
+      run:
+        once: true
+        image: IMAGE
+        archive: /shared/box.tar
+        args: [/bin/busybox, sh, -c, 'trap exit TERM; echo {{ host.name }} >> /data/starts; /bin/busybox httpd -f -p 8081 -h /www & wait']
+        volumes: ["/shared/box:/data", "/srv/box:/www"]
+"#;
 const SERVERS: [&str; 2] = ["node1", "node2"];
 const LIMIT: Duration = Duration::from_secs(90);
 /// The lease, a new leader of etcd, the fence and a start, on a busy machine.
@@ -145,6 +157,7 @@ fn it_moves_with_its_address_and_its_former_host_writes_no_more() {
         demo.lab.kill_all(&all).unwrap();
         demo.lab.start_all(&all).unwrap();
         demo.serves(demo.places("store")[0], "v2");
+        a_container_moves_with_its_volume(&mut demo);
     }
 
     // What a host leaves that is installed anew, or taken off the service while it is away: a key, and no keeper.
@@ -167,4 +180,36 @@ fn it_moves_with_its_address_and_its_former_host_writes_no_more() {
         demo.prefix()
     );
     assert_eq!(SERVERS.map(|host| demo.try_sh(host, &left).1), ["", ""]);
+}
+
+/// As an image store would: when its health check fails, when its host is shut down, and when that is lost.
+fn a_container_moves_with_its_volume(demo: &mut Demo) {
+    for host in SERVERS {
+        demo.install(host, &["podman", "busybox-static"]);
+        demo.sh(host, &format!("{PODMAN}\nmkdir /srv/box; touch /srv/box/well"));
+    }
+    let id = demo.sh("node1", &format!("{IMAGE}; cp /srv/box.tar /shared; sync /shared/box.tar"));
+    demo.append(&CONTAINER.replace("IMAGE", id.trim()));
+    demo.apply().expect(0);
+    let [first, second] = demo.places("box");
+    let started = |demo: &Demo, hosts: &[&str]| {
+        eventually(&format!("it has started on {hosts:?}"), LIMIT, || {
+            demo.try_sh("node3", "cat /shared/box/starts").1.lines().eq(hosts.iter().copied())
+        });
+    };
+    demo.sh(first, "rm /srv/box/well");
+    started(demo, &[first, second]);
+    demo.sh(first, "touch /srv/box/well");
+    assert_eq!(demo.places("box"), [second, first]);
+
+    demo.sh(second, "systemctl poweroff --no-block");
+    started(demo, &[first, second, first]);
+    eventually("it is off", LIMIT, || demo.lab.status().unwrap().iter().any(|host| host.health == Health::Dead));
+    demo.lab.start(second).unwrap();
+    assert_eq!(demo.places("box"), [first, second]);
+
+    demo.lab.kill(first).unwrap();
+    started(demo, &[first, second, first, second]);
+    demo.lab.start(first).unwrap();
+    assert_eq!(demo.places("box"), [second, first]);
 }

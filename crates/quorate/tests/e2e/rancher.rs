@@ -1,17 +1,15 @@
 //! The Rancher guide's file as a whole. In Rancher's place is OpenStack Keystone, which keeps all its state in the database
 //! too; beside it a server of WebSockets, for the workers.
-//!
-//! Two emulated directors leave a machine of two cores nothing for a drill's clients. So hosts are lost without them here,
-//! and directors in `lvs`.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use lab::Options;
 use serde_json::{Value, json};
 
 use crate::drill::{assert_as_predicted, said};
+use crate::services::comes_and_goes;
 use crate::support::{Demo, eventually, options};
-use crate::web::{HOST, ask, server};
+use crate::web::{HOST, IDLE, WebSocket, ask, server};
 
 const EXAMPLE: &str = include_str!("../../../../examples/rancher-1.6.yaml");
 /// The example's hosts with the ends of their addresses, in the order of the lab's.
@@ -29,6 +27,7 @@ const HOSTS: [(&str, u8); 11] = [
     ("worker2", 52),
 ];
 const DIRECTORS: [&str; 2] = ["node1", "node2"];
+const GATEWAYS: [&str; 2] = ["node3", "node4"];
 const SERVERS: [&str; 2] = ["node5", "node6"];
 const WORKERS: [&str; 2] = ["node10", "node11"];
 const SOCKETS: usize = 150;
@@ -149,13 +148,85 @@ fn all_connected(demo: &Demo) {
     eventually("all agents are connected", LIMIT, || WORKERS.iter().all(|w| sockets(demo, w).len() == SOCKETS));
 }
 
+/// The deployed file, and what must be the same after each loss.
+struct Site<'d> {
+    demo: &'d Demo,
+    keystone: Keystone,
+    projects: Vec<String>,
+    agents: [String; 2],
+    /// The server of this machine's session.
+    session: String,
+}
+
+impl<'d> Site<'d> {
+    fn of(demo: &'d Demo) -> Self {
+        let keystone = deployed(demo);
+        Self { demo, keystone, projects: vec!["before".to_owned()], agents: agents(demo), session: session(demo) }
+    }
+
+    fn loses(&mut self, host: &str) {
+        let fault = format!("kill host {host}");
+        let report = assert_as_predicted(&self.demo.drill(&["--fault", &fault]), 1);
+        for capability in ["control", "ingress", "database"] {
+            assert_eq!(said(&report, &fault, capability), (true, "served"), "{fault}: {capability}");
+        }
+        let project = format!("after-{host}");
+        self.projects.push(project.clone());
+        eventually("Keystone has all that it was given", LIMIT, || {
+            self.keystone.with_project(&project).is_ok_and(|all| self.projects.iter().all(|p| all.contains(p)))
+        });
+        all_connected(self.demo);
+        assert!((0..5).all(|_| session(self.demo) == self.session), "after {fault}, a session is with its server");
+    }
+
+    fn loses_the_databases_address(&mut self) {
+        self.loses(self.demo.holders(&["node7", "node8"], &self.demo.database_vip())[0]);
+    }
+
+    fn assert_untouched_agents_use_the_added_server(&self) {
+        assert!(WORKERS.iter().any(|worker| sockets(self.demo, worker).contains(&"node9".to_owned())));
+        assert_eq!(agents(self.demo), self.agents);
+    }
+}
+
+fn agents(demo: &Demo) -> [String; 2] {
+    WORKERS.map(|worker| demo.invocation(worker, "agent"))
+}
+
+fn address(demo: &Demo) -> String {
+    format!("{}:80", demo.platform_vip())
+}
+
+fn session(demo: &Demo) -> String {
+    let (status, told) = ask(&address(demo), "GET /session", HOST);
+    assert_eq!(status, 200, "{told}");
+    serde_json::from_str::<Value>(&told).unwrap()["HOST"].as_str().unwrap().to_owned()
+}
+
 #[test]
-fn the_guides_file_is_deployed_with_its_directors() {
+fn each_claim_of_the_guide_holds_with_its_directors() {
     let options = Options { vms: DIRECTORS.map(str::to_owned).into(), ..options("e2e-rancher-lvs", HOSTS.len()) };
     let demo = Demo::of_options(&file(), options);
     // Emulated, it needs longer to start than a probe may take.
     DIRECTORS.iter().for_each(|director| drop(demo.sh(director, "rm /usr/sbin/nft")));
-    deployed(&demo);
+    let (mut site, address) = (Site::of(&demo), address(&demo));
+    let gateway = || ask(&address, "GET /.quorate/healthz", HOST).1.trim().replace("rancher ", "");
+    site.loses(&gateway());
+    let kept = gateway();
+
+    let mut idle: Vec<_> = (0..30).map(|_| WebSocket::open(&address)).collect();
+    let opened = Instant::now();
+    idle.retain(|socket| socket.host != SERVERS[0]);
+    site.loses(SERVERS[0]);
+    site.loses_the_databases_address();
+    let mut many = comes_and_goes(&demo, &address, &GATEWAYS, SERVERS[0], "quorate-service-agents");
+    site.loses(demo.holders(&DIRECTORS, &demo.platform_vip())[0]);
+    assert!(many.iter_mut().all(WebSocket::echoes));
+    site.assert_untouched_agents_use_the_added_server();
+
+    std::thread::sleep(IDLE.saturating_sub(opened.elapsed()));
+    assert!(!idle.is_empty() && idle.iter_mut().all(WebSocket::echoes));
+    assert!((0..5).all(|_| gateway() == kept && session(&demo) == site.session), "the client has stayed where it was");
     demo.whole_again("all is healthy");
 }
 
@@ -164,30 +235,9 @@ fn a_server_a_gateway_and_a_database_host_are_lost() {
     let kept = |line: &&str| !line.contains("[balancer]") && !line.contains("through: lvs") && !line.contains("lvs: {");
     let file: String = file().lines().filter(kept).map(|line| format!("{line}\n")).collect();
     let demo = Demo::with("e2e-rancher", &file, HOSTS.len());
-    let (keystone, mut projects) = (deployed(&demo), vec!["before".to_owned()]);
-    let agents = WORKERS.map(|worker| demo.invocation(worker, "agent"));
-    let session = || {
-        let (status, told) = ask(&format!("{}:80", demo.platform_vip()), "GET /session", HOST);
-        assert_eq!(status, 200, "{told}");
-        serde_json::from_str::<Value>(&told).unwrap()["HOST"].clone()
-    };
-    let first = session();
-
-    let gateway = demo.holders(&["node3", "node4"], &demo.platform_vip())[0];
-    let database = demo.holders(&["node7", "node8"], &demo.database_vip())[0];
-    for host in [SERVERS[0], gateway, database] {
-        let fault = format!("kill host {host}");
-        let report = assert_as_predicted(&demo.drill(&["--fault", &fault]), 1);
-        for capability in ["control", "ingress", "database"] {
-            assert_eq!(said(&report, &fault, capability), (true, "served"), "{fault}: {capability}");
-        }
-        projects.push(format!("after-{host}"));
-        eventually("Keystone has all that it was given", LIMIT, || {
-            keystone.with_project(projects.last().unwrap()).is_ok_and(|all| projects.iter().all(|p| all.contains(p)))
-        });
-        all_connected(&demo);
-        assert!((0..5).all(|_| session() == first), "after {fault}, a session is with its server");
-    }
-    assert!(WORKERS.iter().any(|worker| sockets(&demo, worker).contains(&"node9".to_owned())));
-    assert_eq!(WORKERS.map(|worker| demo.invocation(worker, "agent")), agents);
+    let mut site = Site::of(&demo);
+    site.loses(SERVERS[0]);
+    site.loses(demo.holders(&GATEWAYS, &demo.platform_vip())[0]);
+    site.loses_the_databases_address();
+    site.assert_untouched_agents_use_the_added_server();
 }

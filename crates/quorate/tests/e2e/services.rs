@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::cases::proof;
 use crate::support::{Demo, HOSTS, eventually};
-use crate::web::{HOST, Load, WebSocket, ask, server, told};
+use crate::web::{HOST, IDLE, Load, WebSocket, ask, server, told};
 
 const LIMIT: Duration = Duration::from_secs(30);
 const UNIT: &str = "quorate-service-web";
@@ -137,36 +137,41 @@ fn slow_servers(demo: &Demo, address: &str) {
 }
 
 fn servers_come_and_go(demo: &Demo, address: &str) {
-    let mut sockets: Vec<_> = (0..750).map(|_| WebSocket::open(address)).collect();
-    let gateways = || HOSTS.map(|host| demo.sh(host, "pgrep -f gateway/haproxy.cf[g]"));
-    let (before, load) = (gateways(), Load::start(address, "GET"));
-    let mib = || {
-        let of = |host| {
-            demo.sh(host, "ps -o rss= -p $(pgrep -nf gateway/haproxy.cf[g])").trim().parse::<u64>().unwrap() / 1024
-        };
-        HOSTS.map(of).into_iter().max().unwrap()
-    };
-    let at_first = mib();
-    for _ in 0..if proof() { 20 } else { 2 } {
-        let killed = demo.invocation("node1", UNIT);
-        demo.sh("node1", &format!("systemctl kill --signal=KILL {UNIT}"));
-        eventually("it is back", LIMIT, || {
-            demo.invocation("node1", UNIT) != killed
-                && demo.try_sh("node1", &format!("systemctl is-active {UNIT}")).0 == 0
-        });
-    }
-    load.assert_none_failed();
-    assert!(all(address, "HOST").contains("node1"));
-    assert_eq!(gateways(), before, "no process of a gateway has come or gone");
-    assert!(mib() < at_first + 16, "from {at_first} to {} MiB", mib());
+    let mut sockets = comes_and_goes(demo, address, &HOSTS, "node1", UNIT);
     // A reload leaves them, too.
     demo.edit("maxBodyMib: 1", "maxBodyMib: 2");
     demo.apply().expect(0);
     if proof() {
-        std::thread::sleep(Duration::from_secs(14 * 60));
+        std::thread::sleep(IDLE);
     }
-    sockets.retain(|socket| socket.host != "node1");
-    assert!(sockets.len() >= 490 && sockets.iter_mut().all(WebSocket::echoes), "{}", sockets.len());
+    assert!(sockets.iter_mut().all(WebSocket::echoes));
+}
+
+/// Kills one server of three again and again, under requests. Gives the WebSockets that the other two had before.
+pub fn comes_and_goes(demo: &Demo, address: &str, gateways: &[&str], host: &str, unit: &str) -> Vec<WebSocket> {
+    let mut sockets: Vec<_> = (0..750).map(|_| WebSocket::open(address)).collect();
+    let on_gateways = |script: &str| gateways.iter().map(|host| demo.sh(host, script)).collect::<Vec<_>>();
+    let processes = || on_gateways("pgrep -f gateway/haproxy.cf[g]");
+    let (before, load) = (processes(), Load::start(address, "GET"));
+    let mib = || {
+        let kib = on_gateways("ps -o rss= -p $(pgrep -nf gateway/haproxy.cf[g])");
+        kib.iter().map(|kib| kib.trim().parse::<u64>().unwrap() / 1024).max().unwrap()
+    };
+    let at_first = mib();
+    for _ in 0..if proof() { 20 } else { 2 } {
+        let killed = demo.invocation(host, unit);
+        demo.sh(host, &format!("systemctl kill --signal=KILL {unit}"));
+        eventually("it is back", LIMIT, || {
+            demo.invocation(host, unit) != killed && demo.try_sh(host, &format!("systemctl is-active {unit}")).0 == 0
+        });
+    }
+    load.assert_none_failed();
+    assert!(all(address, "HOST").contains(host));
+    assert_eq!(processes(), before, "no process of a gateway has come or gone");
+    assert!(mib() < at_first + 16, "from {at_first} to {} MiB", mib());
+    sockets.retain(|socket| socket.host != host);
+    assert!(sockets.len() >= 490, "{}", sockets.len());
+    sockets
 }
 
 const OTHERS: &str = r#"apiVersion: quorate.dev/v1alpha1
@@ -213,10 +218,12 @@ spec:
 "#;
 
 /// A lab host's root is an overlay already, and it has no keyrings.
-const IMAGE: &str = r#"set -e
+pub const PODMAN: &str = r#"set -e
 printf '[storage]\ndriver="vfs"\nrunroot="/run/containers/storage"\ngraphroot="/var/lib/containers/storage"\n' > /etc/containers/storage.conf
 printf '[containers]\nkeyring=false\n' > /etc/containers/containers.conf
-rm -rf /var/lib/containers/storage
+rm -rf /var/lib/containers/storage"#;
+/// Prints the id of the image in `/srv/box.tar`.
+pub const IMAGE: &str = r#"set -e
 id=$(tar -C / -c bin/busybox | podman import --quiet - box)
 podman save --quiet --output /srv/box.tar box; podman rmi box > /dev/null; echo "$id""#;
 
@@ -224,6 +231,7 @@ podman save --quiet --output /srv/box.tar box; podman rmi box > /dev/null; echo 
 fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     let demo = Demo::with("e2e-services", OTHERS, HOSTS.len());
     demo.install("node3", &["podman", "busybox-static", "nginx-light"]);
+    demo.sh("node3", PODMAN);
     let image = demo.sh("node3", IMAGE);
     demo.edit("IMAGE", image.trim());
     // As a package leaves it: started, at the port that the file names.

@@ -87,6 +87,9 @@ impl Load {
     }
 }
 
+/// For so long a WebSocket must live without a word: a minute less than the gateway's limit.
+pub const IDLE: Duration = Duration::from_secs(14 * 60);
+
 pub struct WebSocket {
     stream: TcpStream,
     /// The one that serves it.
