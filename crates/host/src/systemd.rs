@@ -32,10 +32,28 @@ pub fn unit(name: &str) -> UnitFacts {
 
 /// The same of several, which are asked about at once.
 pub fn units(names: &[&str]) -> BTreeMap<String, UnitFacts> {
-    // Properties come in paragraphs, one for each unit in the order of the question.
-    let text = asked(names);
-    let shown = text.split("\n\n").map(properties);
-    names.iter().zip(shown).map(|(name, shown)| ((*name).to_owned(), understood(name, &shown))).collect()
+    // A third of the time of `show`, for which systemd works out every property of each.
+    let list = [&["list-units", "--all", "--plain", "--no-legend", "--full", "--"], names].concat();
+    let mut units = listed(&command::run("systemctl", &list, command::SHORT).map(|o| o.stdout).unwrap_or_default());
+    // What systemd has not loaded, or knows by another name.
+    let rest: Vec<_> = names.iter().copied().filter(|name| !units.contains_key(*name)).collect();
+    if !rest.is_empty() {
+        // Properties come in paragraphs, one for each unit in the order of the question.
+        let text = asked(&rest);
+        let shown = text.split("\n\n").map(properties);
+        units.extend(rest.iter().zip(shown).map(|(name, shown)| ((*name).to_owned(), understood(name, &shown))));
+    }
+    units
+}
+
+fn listed(text: &str) -> BTreeMap<String, UnitFacts> {
+    let unit = |line: &str| {
+        let mut words = line.split_whitespace();
+        let (name, load, active) = (words.next()?, words.next()?, words.next()?);
+        let unit = UnitFacts { exists: load != "not-found", enabled: enabled(name), active: active.to_owned() };
+        Some((name.to_owned(), unit))
+    };
+    text.lines().filter_map(unit).collect()
 }
 
 /// What its properties mean.
@@ -73,4 +91,18 @@ fn asked(names: &[&str]) -> String {
 
 fn properties(text: &str) -> BTreeMap<String, String> {
     text.lines().filter_map(|l| l.split_once('=')).map(|(k, v)| (k.to_owned(), v.to_owned())).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn listed_units_are_understood() {
+        let units =
+            listed("a.service loaded activating start start An example\nb.socket not-found inactive dead b.socket\n\n");
+        let said: Vec<_> =
+            units.iter().map(|(name, unit)| (name.as_str(), unit.exists, unit.active.as_str())).collect();
+        assert_eq!(said, [("a.service", true, "activating"), ("b.socket", false, "inactive")]);
+    }
 }

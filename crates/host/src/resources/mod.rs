@@ -108,10 +108,15 @@ pub fn observe_all(resources: &[Resource], store: &Store) -> Result<Vec<Comparis
     };
     Ok(std::thread::scope(|scope| {
         let looked_at = &looked_at;
-        let running: Vec<_> = resources.iter().map(|r| (r, scope.spawn(move || looked_at(r)))).collect();
-        let seen = |(resource, thread): (&Resource, std::thread::ScopedJoinHandle<'_, Difference>)| {
+        // To read a file is less work than to start a thread for it.
+        let quick =
+            |r: &Resource| matches!(r, Resource::File { .. } | Resource::Directory { .. } | Resource::Sysctl { .. });
+        let running: Vec<_> =
+            resources.iter().map(|r| (r, (!quick(r)).then(|| scope.spawn(move || looked_at(r))))).collect();
+        let seen = |(resource, thread): (&Resource, Option<std::thread::ScopedJoinHandle<'_, Difference>>)| {
             let key = resource.key();
-            let difference = thread.join().unwrap_or_else(|_| Difference::Unknown("the comparison crashed".to_owned()));
+            let crashed = |_| Difference::Unknown("the comparison crashed".to_owned());
+            let difference = thread.map_or_else(|| looked_at(resource), |thread| thread.join().unwrap_or_else(crashed));
             // A program that differs is an earlier or a later version of this one.
             let versions = matches!(resource, Resource::Program { .. });
             let untouched = left.get(&key).is_some_and(|l| *l == fingerprint(resource));
