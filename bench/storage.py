@@ -21,8 +21,8 @@ OURS, PLAIN, WITH_TLS = "/shared", "/by-hand", "/by-hand-tls"
 CERTIFICATE = """cd /usr/lib/ssl
 openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$(hostname) -keyout glusterfs.key -out glusterfs.pem
 cat glusterfs.pem"""
-MIB = 256
-FILES = 500
+MIB = 128
+FILES = 250
 WRITER = """
 import os, sys, time
 file, longest = os.open(sys.argv[1] + "/pause", os.O_WRONLY | os.O_CREAT), 0.0
@@ -92,6 +92,16 @@ def one_round(lab: Lab, mount: str) -> dict[str, float]:
     return rates
 
 
+def compared(rounds: list[dict[str, dict[str, float]]], what: str, mounts: list[str]) -> str:
+    """Medians. A ratio is of one round's rates, for the machine's speed drifts by more than the aim allows."""
+    def beside(mount: str) -> str:
+        ratio = median(one[OURS][what] / one[mount][what] for one in rounds)
+        return f"{mount[1:]} {median(one[mount][what] for one in rounds):.0f}/s  {ratio:.2f} x"
+
+    like, *others = map(beside, mounts[1:])
+    return "  ".join([f"{median(one[OURS][what] for one in rounds):5.0f}/s", like, "(aim 0.95)", *others])
+
+
 def pauses(lab: Lab) -> dict[str, float]:
     """Seconds for which one flushed write waits when a host with a copy is switched off."""
     for mount in (OURS, PLAIN):
@@ -104,7 +114,7 @@ def pauses(lab: Lab) -> dict[str, float]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--rounds", type=int, default=6)
+    parser.add_argument("--rounds", type=int, default=12)
     parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH")
     chosen = parser.parse_args()
     program, results = chosen.quorate.absolute(), {}
@@ -117,9 +127,7 @@ def main() -> int:
             rounds = [{mount: one_round(lab, mount) for mount in turn} for turn in turns]
             results["tls" if tls else "plain"] = rounds
             for what in rounds[0][OURS]:
-                ours, theirs, *plain = (median(one[mount][what] for one in rounds) for mount in mounts)
-                price = "".join(f"; without TLS {rate:.0f}/s  {ours / rate:.2f} x" for rate in plain)
-                print(f"tls: {tls!s:<6}{what:<12}{ours:7.0f}/s  by hand {theirs:7.0f}/s  {ours / theirs:.2f} x (aim 0.95){price}", flush=True)
+                print(f"tls: {tls!s:<6}{what:<12}{compared(rounds, what, mounts)}", flush=True)
             if tls:
                 waited = pauses(lab)
                 ours, theirs = waited.values()
