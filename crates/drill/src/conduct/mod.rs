@@ -333,14 +333,14 @@ impl Conductor<'_> {
         }
     }
 
-    /// Waits until the cluster is whole; how long that took, or what was not well in the end. The hosts that were lost are
-    /// connected to anew.
+    /// Waits until the cluster is whole; how long that took, or what was not well in the end. It logs in again only while a
+    /// host is missing: a login is work for hosts that are recovering, and a line in their logs.
     fn whole(&self, holders: &Holders) -> Result<Duration, Vec<(String, Note)>> {
         let begun = Instant::now();
         let patience = Duration::from_millis(self.settings.patience_ms);
-        let mut last = vec![];
+        let (mut last, mut connected) = (vec![], None);
         while begun.elapsed() < patience {
-            match self.hosts.connect() {
+            match connected.take().map_or_else(|| self.hosts.connect(), Ok) {
                 Ok((runtime, mut fleet)) => {
                     let health = runtime.block_on(runner::status::status(self.cluster, &mut fleet, LIMIT));
                     holders.look(&runtime, self.cluster, &fleet);
@@ -348,6 +348,7 @@ impl Conductor<'_> {
                         return Ok(begun.elapsed());
                     }
                     last = not_well(&health);
+                    connected = fleet.absent.is_empty().then_some((runtime, fleet));
                 }
                 Err(note) => last = vec![(String::new(), note)],
             }

@@ -44,6 +44,18 @@ impl Default for Pace {
     }
 }
 
+impl Pace {
+    /// The usual one, with no client that asks more often than this.
+    pub fn at_most_every(interval: Duration) -> Self {
+        let mut pace = Self::default();
+        let Self { session, visit, database_read, put, member, etcd_read, probe, .. } = &mut pace;
+        for usual in [session, visit, database_read, put, member, etcd_read, probe] {
+            *usual = interval.max(*usual);
+        }
+        pace
+    }
+}
+
 /// The times at which a client is due.
 pub(super) struct Beat {
     interval: Duration,
@@ -83,4 +95,17 @@ pub(super) fn micros(duration: Duration) -> u64 {
 pub(super) fn bound(interval: Duration, patience: Duration, waits: u32) -> usize {
     let each = interval.as_micros().max(1);
     usize::try_from((patience * waits).as_micros().div_ceil(each)).unwrap_or(usize::MAX).clamp(8, 256)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_longer_interval_slows_the_quicker_clients_alone() {
+        let ms = Duration::from_millis;
+        assert_eq!(Pace::at_most_every(ms(20)), Pace::default());
+        let slower = Pace::at_most_every(ms(80));
+        assert_eq!([slower.probe, slower.visit, slower.member, slower.patience], [80, 80, 100, 1000].map(ms));
+    }
 }

@@ -72,6 +72,7 @@ help-drill--rounds = 每项测试做几次
 help-drill--soak = 持续这么多分钟注入随机故障，一次一处或两处
 help-drill--seed = 使用这个种子：种子相同则故障相同
 help-drill--hold = 故障持续的秒数：默认 15，有共享存储或通过 DNS 切换的火种节点时 20
+help-drill--interval = 每个客户端两次请求之间至少间隔的毫秒数。间隔越长，负载越小，中断时间也越不精确
 help-db = 操作集群的数据库：状态、主从切换、备份、恢复
 help-db-status = 显示谁是主库、谁拥有全部已确认的写入，以及此刻每台主机故障意味着什么
 help-db-switchover = 主从切换：由拥有全部数据的主机担任主库；客户端会重新连接

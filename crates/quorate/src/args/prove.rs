@@ -59,6 +59,9 @@ pub struct DrillArgs {
     /// Seconds for which a fault lasts: 15 unless said otherwise, 20 with shared storage or a bootstrap pair in DNS
     #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(5..=600))]
     pub hold: Option<u64>,
+    /// No client asks more often than this. A longer interval is less load, and gives less exact downtimes
+    #[arg(long, default_value_t = 20, value_name = "MILLISECONDS", value_parser = clap::value_parser!(u64).range(20..=250))]
+    pub interval: u64,
     /// Write a self-contained page for the browser
     #[arg(long, value_name = "FILE.HTML")]
     pub html: Option<PathBuf>,

@@ -67,7 +67,7 @@ pub fn run(args: &DrillArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             patience_ms: PATIENCE_MS,
             undo_after_ms: hold_ms + SLACK_MS,
         },
-        pace: Pace::default(),
+        pace: Pace::at_most_every(Duration::from_millis(args.interval)),
         directory: directory.clone(),
         holder: context::holder(),
         until: args.soak.map(|m| Instant::now() + Duration::from_secs(u64::from(m) * 60)),

@@ -166,7 +166,8 @@ impl<'d> Site<'d> {
 
     fn loses(&mut self, host: &str) {
         let fault = format!("kill host {host}");
-        let report = assert_as_predicted(&self.demo.drill(&["--fault", &fault]), 1);
+        // Keystone's server for trials answers a dozen requests a second here.
+        let report = assert_as_predicted(&self.demo.drill(&["--fault", &fault, "--interval", "200"]), 1);
         for capability in ["control", "ingress", "database"] {
             assert_eq!(said(&report, &fault, capability), (true, "served"), "{fault}: {capability}");
         }
