@@ -162,7 +162,7 @@ fn the_primary_holds_the_address_itself_and_replicas_are_read_from_beside_it() {
     let haproxy = file("haproxy.cfg").unwrap();
     assert!(haproxy.contains("bind 10.88.0.102:3308") && !haproxy.contains("10.88.0.101"), "{haproxy}");
     let keepalived = file("keepalived.conf").unwrap();
-    assert!(keepalived.contains("10.88.0.102/24") && !keepalived.contains("10.88.0.101"), "{keepalived}");
+    assert!(keepalived.contains("10.88.0.102/32") && !keepalived.contains("10.88.0.101"), "{keepalived}");
     assert!(file("agent.json").unwrap().contains("\"address\": \"10.88.0.101\""), "the agent's still");
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
 
+use ipnet::IpNet;
 use minijinja::context;
 use model::{Cluster, Endpoint, Host, HostName, Owner, Through};
 use serde::{Deserialize, Serialize};
@@ -107,6 +108,12 @@ fn choice(endpoint: &Endpoint) -> String {
     format!("{ID}-{}", endpoint.name)
 }
 
+/// An address without its network. With it, it would bring a route, and could become the primary address of the host's own: when
+/// that one moves to a bridge or comes back, the host would be cut off.
+fn alone(address: IpAddr) -> String {
+    IpNet::from(address).to_string()
+}
+
 impl Component for Vip {
     fn id(&self) -> &'static str {
         ID
@@ -143,13 +150,13 @@ impl Component for Vip {
                     .collect();
                 context! {
                     name => endpoint.tag(), vrid => vip.vrid, priority => 200 - place.min(150),
-                    address => format!("{}/{}", vip.address, vip.prefix), peers, choice => choice(endpoint),
+                    address => alone(vip.address), peers, choice => choice(endpoint),
                 }
             })
             .collect();
         // Of a former address the same is asked as of the one that takes its place.
         let scripts: Vec<_> = mine.iter().filter(|(e, _)| !e.former).map(|(endpoint, _)| choice(endpoint)).collect();
-        let addresses: Vec<_> = mine.iter().map(|(_, v)| format!("{}/{}", v.address, v.prefix)).collect();
+        let addresses: Vec<_> = mine.iter().map(|(_, v)| alone(v.address)).collect();
         let (program, directed) = (wire::PROGRAM, lvs::virtual_servers(at.cluster, at.host));
         vec![
             Resource::package("keepalived"),
