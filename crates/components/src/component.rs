@@ -454,6 +454,12 @@ pub trait Component: Sync {
         Vec::new()
     }
 
+    /// Where both sides of a network partition would go on writing.
+    fn split_brains(&self, cluster: &Cluster) -> Vec<Note> {
+        let _ = cluster;
+        Vec::new()
+    }
+
     /// Which capabilities (the first of each pair) also need all that another one needs.
     fn rests_on(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
         let _ = cluster;

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use components::{Capability, Losses, Rule};
 use model::{Cluster, HostName};
 use serde::Serialize;
+use wire::Note;
 
 use crate::capability_tree::{CapabilityTree, Grain, capability_tree};
 use crate::diagram::{Analysis, AnalysisError, Limits};
@@ -40,6 +41,9 @@ pub struct Survey {
     pub single_points: Vec<SinglePoint>,
     /// What is left on each side when a failure domain is cut off.
     pub cuts: Vec<Sides>,
+    /// Where both sides of a network partition would go on writing.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub split_brains: Vec<Note>,
 }
 
 /// What one capability survives.
@@ -112,6 +116,7 @@ fn within(cluster: &Cluster, question: &Question, limits: Limits) -> Result<Surv
         capabilities,
         single_points,
         cuts: domain_cuts(cluster),
+        split_brains: components::all().iter().flat_map(|component| component.split_brains(cluster)).collect(),
     })
 }
 

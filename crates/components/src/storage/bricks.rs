@@ -153,6 +153,14 @@ impl Component for Bricks {
         cluster.glusterfs().iter().flat_map(|volume| &volume.sets).map(writable).collect()
     }
 
+    fn split_brains(&self, cluster: &Cluster) -> Vec<Note> {
+        let between = |set: &ReplicaSet| match set.bricks().collect::<Vec<_>>()[..] {
+            [one, other] => Some(Note::new("glusterfs-may-split").with("one", one).with("other", other)),
+            _ => None,
+        };
+        cluster.glusterfs().iter().flat_map(|volume| &volume.sets).filter_map(between).collect()
+    }
+
     fn failures(&self, cluster: &Cluster, _host: &Host) -> Vec<Fault> {
         unit_failures(BRICK_UNIT, cluster.glusterfs().map(|volume| volume.directory.as_str()))
     }

@@ -32,6 +32,9 @@ pub fn show(cluster: &Cluster, survey: &Survey, texts: &Texts) {
     }
     println!();
     single_points(survey, texts);
+    for note in &survey.split_brains {
+        println!("{BAD}✘{BAD:#} {}", texts.note(note));
+    }
     cuts(survey, texts);
 }
 

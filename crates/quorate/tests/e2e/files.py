@@ -1,9 +1,10 @@
 """A user of the shared storage on a lab host: `write DIRECTORY` until it is ended, or `check DIRECTORY` what a writer has logged.
 
-A writer makes and flushes one file after another, and reads the other writers' files. The first one to come keeps a lock, for
-which the others go on asking.
+A writer makes and flushes one file after another, and reads the other writers' files. Each keeps a lock of its own, and
+the first one to come a common one; the others go on asking for them.
 """
 
+import contextlib
 import fcntl
 import hashlib
 import os
@@ -26,9 +27,20 @@ def flushed(path: Path, data: bytes) -> None:
         os.fsync(file.fileno())
 
 
+def ask_for_lock(path: Path) -> None:
+    with contextlib.suppress(BlockingIOError, FileNotFoundError), open(path, "r+") as theirs:
+        fcntl.lockf(theirs, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        if not Path("/srv/ending").exists():
+            print("took the lock of", path.stem, flush=True)
+
+
 def write(directory: Path) -> None:
     me = socket.gethostname()
     lock = open(directory / "lock", "a")
+    own = open(directory / f".{me}.lock", "a")
+    fcntl.lockf(own, fcntl.LOCK_EX)
+    os.rename(own.name, directory / f"{me}.lock")
+    others = [directory / f"node{n}.lock" for n in range(1, 5) if f"node{n}" != me]
     held, number, last = False, 0, time.monotonic()
     while True:
         number += 1
@@ -41,6 +53,7 @@ def write(directory: Path) -> None:
             other = directory / f"node{random.randint(1, 4)}-{random.randint(1, number)}"
             if other.exists() and other.read_bytes() != content(other.name):
                 print("wrong", other.name, flush=True)
+            ask_for_lock(others[number % len(others)])
             if not held:
                 fcntl.lockf(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 held = True

@@ -53,7 +53,7 @@ impl Demo {
     }
 }
 
-/// Writers, readers and askers for one lock on all hosts; the last host has the lock.
+/// Writers, readers and lock holders on all hosts. Each asks for the others' locks, and for a common one that the last host has.
 pub struct Users {
     directory: String,
     hosts: Vec<&'static str>,
@@ -63,7 +63,7 @@ impl Users {
     pub fn start(demo: &Demo, name: &str, hosts: &[&'static str]) -> Self {
         let users = Self { directory: format!("/grdata/{name}"), hosts: hosts.iter().rev().copied().collect() };
         demo.sh(users.hosts[0], &format!("mkdir {}", users.directory));
-        let start = "rm -f /srv/log; systemd-run --quiet --collect --unit files -p StandardOutput=append:/srv/log python3 /srv/files.py";
+        let start = "rm -f /srv/log /srv/ending; systemd-run --quiet --collect --unit files -p StandardOutput=append:/srv/log python3 /srv/files.py";
         for host in &users.hosts {
             demo.sh(host, &format!("{start} write {}", users.directory));
             eventually("the lock is taken", LIMIT, || demo.sh(users.hosts[0], "cat /srv/log").contains("locked"));
@@ -81,10 +81,14 @@ impl Users {
 
     /// Nobody but those on the host that was lost has noticed more than a pause.
     pub fn stop(self, demo: &Demo, lost: &str) {
-        self.hosts.iter().rev().for_each(|host| drop(demo.try_sh(host, "systemctl stop files")));
+        for script in ["touch /srv/ending", "systemctl stop files"] {
+            self.hosts.iter().rev().for_each(|host| drop(demo.try_sh(host, script)));
+        }
         let logs: Vec<_> = self.hosts.iter().map(|host| (*host, demo.sh(host, "cat /srv/log"))).collect();
         for (host, log) in &logs {
             assert!(!log.contains("wrong") && log.contains("locked") == (*host == self.hosts[0]), "{host}: {log}");
+            let mut taken = log.lines().filter_map(|line| line.strip_prefix("took the lock of "));
+            assert!(taken.all(|holder| holder == lost), "{host}: {log}");
             let waited = log.lines().filter_map(|line| line.strip_prefix("wrote ")?.split(' ').nth(1)?.parse().ok());
             let longest = waited.fold(0.0, f64::max);
             println!("{host} waited {longest} s at most");
@@ -153,7 +157,7 @@ fn what_was_flushed_outlives_any_host_and_nothing_old_is_served() {
             _ => drop(demo.sh(host, "rm /srv/glusterfs/full")),
         }
         users.go_on(&demo, host);
-        users.stop(&demo, host);
+        users.stop(&demo, if fault == "fill" { "" } else { host });
         demo.healed(["node1", "node2"]);
     }
     a_copy_that_is_behind_is_left_alone(&mut demo);
@@ -280,9 +284,10 @@ fn replaced_under_open_files(from_image: bool) {
         assert_eq!(demo.sh("node4", "ls /grdata/.meta/graphs | wc -l"), "2\n", "a second graph can crash the client");
         // A lock is kept by the bricks, and goes when each of them has restarted.
         if change == "authorities" {
+            demo.sh(users.hosts[0], "systemctl stop files; sed -i /lock.of/d /srv/log");
             users.hosts[1..]
                 .iter()
-                .for_each(|host| drop(demo.sh(host, "systemctl stop files; sed -i /locked/d /srv/log")));
+                .for_each(|host| drop(demo.sh(host, "systemctl stop files; sed -i /lock/d /srv/log")));
         }
         users.stop(&demo, "");
         demo.healed(copies);
@@ -318,6 +323,8 @@ fn only_two_copies_without_an_arbiter_part_ways() {
         if from_image {
             demo.take_glusterfs_from_the_image();
         }
+        let foretold = "split-brain is possible: if the network is cut between node1 and node2";
+        assert_eq!(demo.run(&["survive"]).expect(0).stdout.contains(foretold), parts);
         demo.apply().expect(0);
         demo.sh("node1", "echo before > /grdata/file; sync /grdata/file");
         let side = |hosts: &[&str]| hosts.iter().map(|host| (*host).to_owned()).collect();

@@ -1,6 +1,7 @@
 component-glusterfs = GlusterFS
 component-mount = mount of the shared storage
 component-nfs = NFS server
+note-glusterfs-may-split = split-brain is possible: if the network is cut between { $one } and { $other }, both go on writing shared files. A file that both change can be read by nobody until you choose a copy. An arbiter on a third host prevents that
 note-glusterfs-no-arbiter = two copies need a third host as their arbiter, and the file has too few hosts without the role storage. Add one; it keeps no content. Or write `arbiters: []` under `storage.glusterfs`: then both sides of a cut go on writing, a file that both change can be read by nobody until you choose a copy, and a host that was away serves old content while it is alone
 note-glusterfs-no-fuse = this host has no /dev/fuse, through which GlusterFS is mounted: load the kernel's module with `modprobe fuse`
 note-glusterfs-key-fixed = `{ $key }` under `storage.glusterfs` cannot change over existing files; nothing was changed. Put back `{ $key }: { $value }`

@@ -1,6 +1,7 @@
 component-glusterfs = GlusterFS
 component-mount = 共享存储挂载
 component-nfs = NFS 服务器
+note-glusterfs-may-split = 可能发生脑裂：如果 { $one } 与 { $other } 之间的网络中断，两边都会继续写入共享文件。两边都改过的文件在您选定副本之前无法读取。在第三台主机上设置仲裁节点可以避免这种情况
 note-glusterfs-no-arbiter = 两份副本需要第三台主机作为仲裁节点，而文件中没有 storage 角色的主机不够。请添加一台，它不保存文件内容。或在 `storage.glusterfs` 下写 `arbiters: []`：这样网络分区时两边都会继续写入，两边都改过的文件在您选定副本之前无法读取，而离开过的主机单独运行时会提供旧内容
 note-glusterfs-no-fuse = 此主机没有挂载 GlusterFS 所需的 /dev/fuse：请用 `modprobe fuse` 加载内核模块
 note-glusterfs-key-fixed = 已有文件时，`storage.glusterfs` 下的 `{ $key }` 不能更改；未做任何更改。请改回 `{ $key }: { $value }`

@@ -24,8 +24,12 @@ pub fn page(cluster: &Cluster, survey: &Survey, trees: &[(Capability, Capability
             (tree::tree(*capability, of, texts))
         }
     };
+    let single = html! {
+        (verdict::single_points(survey, texts))
+        @for note in &survey.split_brains { p { strong { (texts.note(note)) } } }
+    };
     let mut sections: Vec<(&str, &str, Markup)> = vec![
-        ("single", "page-heading-single", verdict::single_points(survey, texts)),
+        ("single", "page-heading-single", single),
         ("capabilities", "page-heading-capabilities", tables::capabilities(survey, texts)),
         (
             "architecture-section",
