@@ -83,6 +83,7 @@ const PAUSE: Duration = Duration::from_millis(100);
 /// For how long everything must have served before something is broken.
 const STEADY: Duration = Duration::from_secs(2);
 const STEADY_LIMIT: Duration = Duration::from_secs(60);
+const CONNECT_LIMIT: Duration = Duration::from_secs(20);
 /// Nothing good for so long: it does not serve.
 const SILENT: Duration = Duration::from_secs(1);
 /// A pause that begins so shortly before the time that is judged is one like any in it.
@@ -184,7 +185,7 @@ impl Conductor<'_> {
         number: usize,
         prediction: &Prediction,
     ) -> Result<(Observation, crate::report::Timeline), Note> {
-        let (runtime, mut fleet) = self.hosts.connect()?;
+        let (runtime, mut fleet) = self.all_hosts()?;
         let facts = runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
         let (holder, run) = (self.holder.clone(), format!("drill-{}-{number}", std::process::id()));
         let held = runtime.block_on(runner::lock::Held::take(self.cluster, &fleet, &facts, holder, run))?;
@@ -258,6 +259,18 @@ impl Conductor<'_> {
             residue: left,
         };
         Ok((observation, seen::timeline(&history, &asked)))
+    }
+
+    /// Connects until every host has answered, for a while: one that was too busy once would stay missing.
+    fn all_hosts(&self) -> Result<(Runtime, Fleet), Note> {
+        let deadline = Instant::now() + CONNECT_LIMIT;
+        loop {
+            let (runtime, fleet) = self.hosts.connect()?;
+            if fleet.absent.is_empty() || Instant::now() >= deadline || self.stopped() {
+                return Ok((runtime, fleet));
+            }
+            std::thread::sleep(Duration::from_secs(1));
+        }
     }
 
     /// Waits until every part of the cluster is well.

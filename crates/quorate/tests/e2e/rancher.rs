@@ -220,8 +220,8 @@ fn each_claim_of_the_guide_holds_with_its_directors() {
     idle.retain(|socket| socket.host != SERVERS[0]);
     site.loses(SERVERS[0]);
     site.loses_the_databases_address();
-    let mut many = comes_and_goes(&demo, &address, &GATEWAYS, SERVERS[0], "quorate-service-agents");
     site.loses(demo.holders(&DIRECTORS, &demo.platform_vip())[0]);
+    let mut many = comes_and_goes(&demo, &address, &GATEWAYS, SERVERS[0], "quorate-service-agents");
     assert!(many.iter_mut().all(WebSocket::echoes));
     site.assert_untouched_agents_use_the_added_server();
 
