@@ -160,7 +160,18 @@ fn what_was_flushed_outlives_any_host_and_nothing_old_is_served() {
         users.stop(&demo, if fault == "fill" { "" } else { host });
         demo.healed(["node1", "node2"]);
     }
+    a_file_that_was_half_made_is_healed(&demo);
     a_copy_that_is_behind_is_left_alone(&mut demo);
+}
+
+/// A brick has ended between making a file and the link under its identifier.
+fn a_file_that_was_half_made_is_healed(demo: &Demo) {
+    demo.sh("node4", "echo whole > /grdata/half; sync /grdata/half");
+    demo.sh("node1", &format!("systemctl stop quorate-brick; find {BRICK}/.glusterfs -samefile {BRICK}/half -delete"));
+    demo.sh("node4", "mv /grdata/half /grdata/whole");
+    demo.sh("node1", "systemctl start quorate-brick");
+    eventually("it has its new name", HEALING, || demo.try_sh("node1", &format!("test ! -e {BRICK}/half")).0 == 0);
+    demo.healed(["node1", "node2"]);
 }
 
 /// node1 misses much, and node2 is lost before it has handed that over.
@@ -324,7 +335,8 @@ fn only_two_copies_without_an_arbiter_part_ways() {
             demo.take_glusterfs_from_the_image();
         }
         let foretold = "split-brain is possible: if the network is cut between node1 and node2";
-        assert_eq!(demo.run(&["survive"]).expect(0).stdout.contains(foretold), parts);
+        let said = crate::survive::run(demo.directory(), &["survive", demo.file().to_str().unwrap()]).expect(0).stdout;
+        assert_eq!(said.contains(foretold), parts, "{said}");
         demo.apply().expect(0);
         demo.sh("node1", "echo before > /grdata/file; sync /grdata/file");
         let side = |hosts: &[&str]| hosts.iter().map(|host| (*host).to_owned()).collect();

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::support::Ended;
 
-fn run(directory: &Path, words: &[&str]) -> Ended {
+pub fn run(directory: &Path, words: &[&str]) -> Ended {
     Command::new(env!("CARGO_BIN_EXE_quorate"))
         .args(words)
         .current_dir(directory)

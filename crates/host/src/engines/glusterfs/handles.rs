@@ -1,5 +1,5 @@
-//! What a full disk leaves undone in a brick. GlusterFS makes a file, and then a link to it under the file's identifier. Where
-//! there was no room for that, healing never finds the file, and the brick stays behind for good.
+//! What a full disk or a sudden end leaves undone in a brick. GlusterFS makes a file, and then a link to it under the file's
+//! identifier. Where it did not come to that, healing never finds the file, and the brick stays behind for good.
 
 use std::fs;
 use std::io;
@@ -7,6 +7,7 @@ use std::os::unix::fs::{DirBuilderExt, MetadataExt, symlink};
 use std::path::{Path, PathBuf};
 
 use rustix::fs::lgetxattr;
+use wire::storage::BRICK_UNIT;
 
 use crate::store;
 
@@ -26,13 +27,19 @@ pub(super) fn note_if_full(data: &Path) {
     }
 }
 
-/// Once there is room again. It reads the whole brick's directories.
-pub(super) fn mend_if_due(data: &Path) {
-    if Path::new(WAS_FULL).exists() && !full(data) {
+/// After each start of the brick, and once there is room again. It reads the whole brick's directories. `mended`: the start
+/// after which that was done last.
+pub(super) fn mend_if_due(data: &Path, mended: &mut Option<PathBuf>) {
+    let start = fs::read_link(format!("/run/systemd/units/invocation:{BRICK_UNIT}")).ok();
+    let started = start.is_some() && start != *mended;
+    if (started || Path::new(WAS_FULL).exists()) && !full(data) {
         match mend(data, crate::now_ms() / 1000 - SETTLED) {
-            Ok(true) => drop(fs::remove_file(WAS_FULL)),
+            Ok(true) => {
+                *mended = start;
+                let _ = fs::remove_file(WAS_FULL);
+            }
             Ok(false) => {}
-            Err(error) => tracing::warn!(%error, "what the full disk left undone in the brick cannot be made up for"),
+            Err(error) => tracing::warn!(%error, "links that are missing in the brick cannot be made"),
         }
     }
 }
@@ -71,7 +78,7 @@ fn mend(data: &Path, changed_before: i64) -> io::Result<bool> {
             match made {
                 Err(error) if error.kind() == io::ErrorKind::StorageFull => return Err(error),
                 Err(error) => tracing::warn!(%error, ?path, "not linked"),
-                Ok(()) => tracing::info!(?path, "linked after a full disk"),
+                Ok(()) => tracing::info!(?path, "a missing link was made"),
             }
         }
     }

@@ -106,8 +106,9 @@ pub fn watch() -> Result<(), Error> {
     let data = told(BRICK_DIR)?.directory.join(DATA);
     let mended = data.clone();
     std::thread::spawn(move || {
+        let mut start = None;
         loop {
-            handles::mend_if_due(&mended);
+            handles::mend_if_due(&mended, &mut start);
             std::thread::sleep(MEND_EVERY);
         }
     });
