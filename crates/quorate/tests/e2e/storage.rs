@@ -250,16 +250,21 @@ fn replaced_under_open_files(from_image: bool) {
         let mounted = demo.invocation("node4", "quorate-mount");
         match change {
             "disk" => {
+                demo.sh("node4", "touch /grdata/early-name");
                 demo.sh(
                     "node2",
                     "systemctl stop quorate-brick; mkdir /srv/glusterfs/.old; mv /srv/glusterfs/* /srv/glusterfs/.old; ! systemctl start quorate-brick",
                 );
                 assert!(demo.run(&["status"]).expect(3).stdout.contains("holds no brick"));
                 assert!(demo.run(&["apply", "--yes"]).stdout.contains("the brick on node2 is empty"));
-                // The old disk is put back.
+                eventually("it has the file", HEALING, || {
+                    demo.try_sh("node2", &format!("ls {BRICK}/early-name")).0 == 0
+                });
+                // The old disk is put back, and the new one misses a renaming.
                 let swap = "systemctl stop quorate-brick; cd /srv/glusterfs; mkdir .new; mv * .new; mv .old/* .; rmdir .old; mv .new .old";
                 demo.sh("node2", &format!("{swap}; ! systemctl start quorate-brick"));
                 demo.refuses("is a brick that another host or disk has replaced");
+                demo.sh("node4", "mv /grdata/early-name /grdata/late-name");
                 demo.sh("node2", &format!("{swap}; systemctl start quorate-brick"));
             }
             "host" => {
@@ -417,7 +422,8 @@ fn rainbonds_files_are_deployed_whole_and_drilled() {
                 .replace(&format!("{},", host.address), &format!("10.88.0.{},", 10 + n));
         }
         let keeper = hosts.len() + 1;
-        let demo = fresh("e2e-rainbond", &file.replace("10.88.0.201", &format!("10.88.0.{}", 10 + keeper)), keeper);
+        let demo =
+            fresh("e2e-rainbond-files", &file.replace("10.88.0.201", &format!("10.88.0.{}", 10 + keeper)), keeper);
         let password = demo.directory().join("password");
         std::fs::write(&password, "of-the-keeper").unwrap();
         demo.edit("PASSWORD", password.to_str().unwrap());

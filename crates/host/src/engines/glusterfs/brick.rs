@@ -52,7 +52,7 @@ fn number(path: &Path) -> u64 {
     fs::read_to_string(path).ok().and_then(|text| text.trim().parse().ok()).unwrap_or(0)
 }
 
-fn generations(data: &Path) -> BTreeMap<String, u64> {
+pub(super) fn generations(data: &Path) -> BTreeMap<String, u64> {
     let mut names = vec![0; 64 << 10];
     let length = listxattr(data, &mut names[..]).unwrap_or(0);
     let of = |name: &str| {

@@ -1,7 +1,7 @@
 //! What a brick has noted of the others: which of them lack changes, of how many files, and where nobody can say which copy is
 //! right.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use wire::storage::{BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT, DATA, HEAL_UNIT, VOLUME, Watch, subvolume};
 use wire::{BEHIND, COPY, Note};
 
-use super::{handles, program};
+use super::{brick, handles, program};
 use crate::error::Error;
 use crate::probes::{ProbeResult, unit};
 use crate::storage::{ROUND, publish, read, superseded, told};
@@ -98,6 +98,16 @@ fn find_split(seen: &Mutex<Seen>) {
     }
 }
 
+/// The self-heal daemon makes a directory of its own in each brick, once. Without it, it heals no renamed file there.
+fn restart_for_a_new_brick(known: &mut BTreeMap<String, u64>, now: BTreeMap<String, u64>) {
+    if *known != now {
+        match command::succeed("systemctl", &["try-restart", "--no-block", HEAL_UNIT], command::SHORT) {
+            Ok(_) => *known = now,
+            Err(error) => tracing::warn!(%error, "the self-heal daemon has not learnt of the new brick"),
+        }
+    }
+}
+
 /// Runs until the program is replaced.
 pub fn watch() -> Result<(), Error> {
     let seen = Arc::new(Mutex::new(Seen::default()));
@@ -112,8 +122,10 @@ pub fn watch() -> Result<(), Error> {
             std::thread::sleep(MEND_EVERY);
         }
     });
+    let mut generations = brick::generations(&data);
     while !superseded() {
         handles::note_if_full(&data);
+        restart_for_a_new_brick(&mut generations, brick::generations(&data));
         let now = look(&told(BRICK_DIR)?);
         {
             let mut seen = seen.lock().unwrap_or_else(PoisonError::into_inner);
@@ -141,7 +153,7 @@ pub fn probe() -> ProbeResult {
     let mut helpers = [(HEAL_UNIT, "heal"), (BRICK_WATCH_UNIT, "watch")].into_iter();
     let remark = |note| ProbeResult { note: Some(note), ..ProbeResult::good() };
     let result = if !runs.ok {
-        let lost = rustix::process::geteuid().is_root().then(|| super::brick::starting(&directory).err()).flatten();
+        let lost = rustix::process::geteuid().is_root().then(|| brick::starting(&directory).err()).flatten();
         lost.map_or(runs, |error| ProbeResult::bad(error.note()))
     } else if has_just_started() {
         ProbeResult::bad(Note::new("brick-starting"))
