@@ -51,6 +51,10 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
     for was in before.services.iter().filter(|service| service.runs_once()) {
         remarks.extend(after.services.iter().filter(|now| now.name == was.name).flat_map(|now| of_once(was, now)));
     }
+    for was in &before.services {
+        remarks
+            .extend(after.services.iter().filter(|now| now.name == was.name).filter_map(|now| unpublished(was, now)));
+    }
     remarks.extend(components::bootstrap::changes(before, after));
     remarks.extend(components::bootstrap::name_servers_change(before, after));
     let closed = closed(before, after);
@@ -163,6 +167,23 @@ fn spare_comes_late(was: &model::Service, now: &model::Service) -> bool {
     now.spare_port().is_some_and(|port| was.spare_port() != Some(port)) && version(was) != version(now)
 }
 
+/// The names and paths that no longer lead to a service.
+fn unpublished(was: &model::Service, now: &model::Service) -> Option<Note> {
+    let leads = |old: &model::Route, name: &str| {
+        now.routes.iter().any(|new| {
+            let below = old.path.strip_prefix(&new.path).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
+            let covers = |host: &String| host == name || host.strip_prefix('*').is_some_and(|end| name.ends_with(end));
+            new.endpoint == old.endpoint && below && (new.hosts.is_empty() || new.hosts.iter().any(covers))
+        })
+    };
+    let mut gone = Vec::new();
+    for old in &was.routes {
+        let names = old.hosts.iter().map(String::as_str).chain(old.hosts.is_empty().then_some("*"));
+        gone.extend(names.filter(|name| !leads(old, name)).map(|name| format!("{name}{}", old.path)));
+    }
+    (!gone.is_empty()).then(|| Note::new("plan-routes-end").with("service", &was.name).with("routes", gone.join(", ")))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -203,6 +224,23 @@ mod tests {
         assert_eq!(codes(theirs.clone(), changed(".101", ".111")), ["plan-address-moves", "plan-address-known"]);
         let stays = remarks(&theirs, &changed("kind: cloudpods, version: 3.11.9", "kind: rainbond"));
         assert_eq!(stays[0].args["statements"], "DROP USER 'quorate-installer'@'%';");
+    }
+
+    #[test]
+    fn routes_that_end_are_named() {
+        let with = |route: &str| {
+            let service =
+                format!("  services: [{{ name: api, role: control, publish: [{{ port: 8080, {route} }}] }}]\n");
+            model::parse(&(model::preset(model::Preset::ThreeNode).to_owned() + &service)).unwrap()
+        };
+        let ends = |from, to| remarks(&with(from), &with(to)).first().map(|note| note.args["routes"].clone());
+        let first = "hosts: [app.example.com], path: /api";
+        assert_eq!(ends(first, "hosts: [app.example.com], path: /ap").as_deref(), Some("app.example.com/api"));
+        assert_eq!(ends("path: /api", first).as_deref(), Some("*/api"));
+        assert_eq!(
+            [ends(first, first), ends(first, "path: /"), ends(first, "hosts: ['*.example.com']")],
+            [None, None, None]
+        );
     }
 
     #[test]

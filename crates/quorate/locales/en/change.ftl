@@ -27,7 +27,7 @@ note-run-not-ended = the run of { $holder } that began at { $at } did not comple
 } not done yet: { $named }{ $more ->
     [0] {""}
    *[other] {" "}and { $more } more
-}. `quorate apply` completes the run
+}. `quorate apply` completes the run; if a step failed, mend its cause first
 note-run-under-way = a run is in progress: { $holder }, since { $at }
 note-reach-outdated = this host missed a change of the cluster file (configuration revision { $generation }): this address ({ $choice }) is no longer its own, and it does not take it. Run `quorate apply`
 

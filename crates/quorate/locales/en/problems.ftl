@@ -879,7 +879,7 @@ problem-bad-value = { $what ->
         [option] It is unknown, named twice, or has a value that the kernel refuses. A mount is always hard, by TCP, and takes its locks at the server.
         [vers] The version of NFS has a key of its own.
         [volume] A volume is two absolute paths with a colon between them.
-        [path] A path begins with a slash, and has no spaces or quotes.
+        [path] A path begins with a slash, and has no spaces, quotes or wildcards. A route takes all that lies below its path.
         [host] It is no DNS name.
         [line] A variable has one line.
         [variable] The name of a variable has letters, digits and underscores, and no digit first.

@@ -322,7 +322,6 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
 
 /// The same image by its digest, from a registry on another host.
 fn from_a_registry(demo: &Demo, id: &str) {
-    demo.install("node2", &["docker-registry"]);
     let open = "version: 0.1\\nstorage: { filesystem: { rootdirectory: /var/lib/docker-registry } }\\nhttp: { addr: \":5000\" }\\n";
     demo.sh("node2", &format!("printf '{open}' > /etc/docker/registry/config.yml; systemctl restart docker-registry"));
     let trusted =

@@ -24,6 +24,7 @@ note-container-image-failed = cannot get the image { $image }: { $error }. No se
 note-container-image-other = the archive does not hold the image { $image }: { $said }. No server was restarted. Write the id that `{ $runtime } images --no-trunc` shows on this host
 note-service-not-reached = this gateway reaches no server of { $service }, although some work: its clients get the maintenance page. Look for a packet filter in front of them, and run `quorate apply` if a change of its port was not completed
 note-plan-service-port = { $service } moves to another port: its clients get the maintenance page from the last restart until the gateways have followed
+note-plan-routes-end = no longer published for { $service }: { $routes }. Clients that ask for that get another service, or none
 note-plan-service-removed = { $service } is stopped and no longer published. Its data and secrets stay; a service of another name gets neither
 note-plan-tls-names = the certificate of { $endpoint } is not for { $names }: clients that ask for that will refuse it
 note-service-page-silent = { $url } does not answer ({ $error })

@@ -24,6 +24,7 @@ note-container-image-failed = 无法获取镜像 { $image }：{ $error }。没�
 note-container-image-other = 归档文件中没有镜像 { $image }：{ $said }。没有重启任何服务进程。请填写此主机上 `{ $runtime } images --no-trunc` 显示的 ID
 note-service-not-reached = 此网关连不上 { $service } 的任何实例，尽管有实例正常：其客户端会看到维护页面。请检查这些实例前面的包过滤规则；若端口变更尚未完成，请运行 `quorate apply`
 note-plan-service-port = { $service } 将改用其他端口：从最后一次重启到网关完成切换期间，其客户端会看到维护页面
+note-plan-routes-end = 不再为 { $service } 发布：{ $routes }。请求它的客户端会被转到其他服务，或得不到服务
 note-plan-service-removed = { $service } 将被停止且不再发布。它的数据和密钥保留；改了名称的服务不会沿用它们
 note-plan-tls-names = { $endpoint } 的证书不包含 { $names }：用该名称访问的客户端会拒绝此证书
 note-service-page-silent = { $url } 没有应答（{ $error }）
