@@ -21,8 +21,8 @@ OURS, PLAIN, WITH_TLS = "/shared", "/by-hand", "/by-hand-tls"
 CERTIFICATE = """cd /usr/lib/ssl
 openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$(hostname) -keyout glusterfs.key -out glusterfs.pem
 cat glusterfs.pem"""
-MIB = 128
-FILES = 250
+MIB = 256
+FILES = 500
 WRITER = """
 import os, sys, time
 file, longest = os.open(sys.argv[1] + "/pause", os.O_WRONLY | os.O_CREAT), 0.0
@@ -114,7 +114,7 @@ def pauses(lab: Lab) -> dict[str, float]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--rounds", type=int, default=12)
+    parser.add_argument("--rounds", type=int, default=6)
     parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH")
     chosen = parser.parse_args()
     program, results = chosen.quorate.absolute(), {}
