@@ -4,6 +4,7 @@
 use std::io::{Read, Write};
 use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
+use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
 use secret::Secret;
@@ -12,6 +13,7 @@ use crate::error::Error;
 use crate::names;
 
 const NOBODY: u32 = 65_534;
+const LONGEST_PAUSE: Duration = Duration::from_millis(20);
 
 /// How long an ordinary command may take.
 pub const SHORT: Duration = Duration::from_secs(30);
@@ -98,10 +100,11 @@ fn fed(
         // On a thread of its own: a program that does not read must not keep this one. What it leaves unread is its business.
         std::thread::spawn(move || pipe.write_all(input.expose().as_bytes()));
     }
-    let stdout = collect(child.stdout.take());
-    let stderr = collect(child.stderr.take());
+    let (open, closed) = mpsc::channel();
+    let stdout = collect(child.stdout.take(), open.clone());
+    let stderr = collect(child.stderr.take(), open);
     let deadline = Instant::now() + limit;
-    let mut pause = Duration::from_millis(1);
+    let mut pause = Duration::from_micros(200);
     let status = loop {
         match child.try_wait() {
             Ok(Some(status)) => break status,
@@ -110,9 +113,11 @@ fn fed(
                 let _ = child.wait();
                 return Err(failed(format!("did not end within {} s", limit.as_secs()), String::new()));
             }
+            // Its pipes close a moment before it has ended, unless it has handed them on.
+            Ok(None) if closed.recv_timeout(LONGEST_PAUSE) == Err(mpsc::RecvTimeoutError::Timeout) => {}
             Ok(None) => {
                 std::thread::sleep(pause);
-                pause = (pause * 2).min(Duration::from_millis(20));
+                pause = (pause * 2).min(LONGEST_PAUSE);
             }
             Err(e) => return Err(failed("could not be waited for".to_owned(), e.to_string())),
         }
@@ -135,12 +140,13 @@ pub fn succeed(program: &str, args: &[&str], limit: Duration) -> Result<Output, 
     })
 }
 
-/// Reads a pipe on a thread of its own, so that a full pipe cannot block the program.
-fn collect<R: Read + Send + 'static>(pipe: Option<R>) -> impl FnOnce() -> String {
+/// Reads a pipe on a thread of its own, so that a full pipe cannot block the program. `open` is dropped at its end.
+fn collect<R: Read + Send + 'static>(pipe: Option<R>, open: mpsc::Sender<()>) -> impl FnOnce() -> String {
     let reader = pipe.map(|mut pipe| {
         std::thread::spawn(move || {
             let mut bytes = Vec::new();
             let _ = pipe.read_to_end(&mut bytes);
+            drop(open);
             String::from_utf8_lossy(&bytes).into_owned()
         })
     });

@@ -34,8 +34,14 @@ pub fn unit(name: &str) -> UnitFacts {
 pub fn units(names: &[&str]) -> BTreeMap<String, UnitFacts> {
     // A third of the time of `show`, for which systemd works out every property of each.
     let list = [&["list-units", "--all", "--plain", "--no-legend", "--full", "--"], names].concat();
-    let mut units = listed(&command::run("systemctl", &list, command::SHORT).map(|o| o.stdout).unwrap_or_default());
-    // What systemd has not loaded, or knows by another name.
+    let answer = command::succeed("systemctl", &list, command::SHORT);
+    let mut units = answer.as_ref().map(|o| listed(&o.stdout)).unwrap_or_default();
+    // What systemd has not loaded does not run.
+    for name in names.iter().filter(|name| answer.is_ok() && has_own_file(name)) {
+        let at_rest = || UnitFacts { exists: true, enabled: enabled(name), active: "inactive".to_owned() };
+        units.entry((*name).to_owned()).or_insert_with(at_rest);
+    }
+    // What it may know by another name.
     let rest: Vec<_> = names.iter().copied().filter(|name| !units.contains_key(*name)).collect();
     if !rest.is_empty() {
         // Properties come in paragraphs, one for each unit in the order of the question.
@@ -44,6 +50,13 @@ pub fn units(names: &[&str]) -> BTreeMap<String, UnitFacts> {
         units.extend(rest.iter().zip(shown).map(|(name, shown)| ((*name).to_owned(), understood(name, &shown))));
     }
     units
+}
+
+/// Whether the first file that systemd finds under this name is no link to another unit's.
+fn has_own_file(name: &str) -> bool {
+    let directories = ["/etc", "/run", "/usr/local/lib", "/lib", "/usr/lib"].into_iter();
+    let mut found = directories.filter_map(|top| fs::symlink_metadata(format!("{top}/systemd/system/{name}")).ok());
+    found.next().is_some_and(|file| file.is_file())
 }
 
 fn listed(text: &str) -> BTreeMap<String, UnitFacts> {

@@ -95,11 +95,21 @@ fn with_zone(mut shut: Shut, interfaces: &[Interface], openings: &[Opening]) -> 
 fn tables() -> Vec<Table> {
     let listed =
         |program: &str, args: &[&str]| command::run(program, args, SHORT).map(|o| o.stdout).unwrap_or_default();
+    let ruleset = listed("nft", &["-j", "list", "ruleset"]);
+    // iptables keeps its tables in nftables, or else where the kernel lists them.
+    let none_in_nft = ruleset.contains("\"nftables\"") && !ruleset.contains("\"table\"");
+    let has_own = |list: &str| match std::fs::read(list) {
+        Ok(names) => !names.is_empty(),
+        Err(error) => error.kind() != std::io::ErrorKind::NotFound,
+    };
+    if none_in_nft && !["/proc/net/ip_tables_names", "/proc/net/ip6_tables_names"].into_iter().any(has_own) {
+        return vec![];
+    }
     let legacy: Vec<Table> = [("iptables-save", false), ("ip6tables-save", true)]
         .into_iter()
         .filter_map(|(program, v6)| iptables::table(&listed(program, &[]), v6))
         .collect();
-    let mut tables = nft::tables(&listed("nft", &["-j", "list", "ruleset"]));
+    let mut tables = nft::tables(&ruleset);
     tables.retain(|t| legacy.iter().all(|l| l.name != t.name));
     tables.extend(legacy);
     tables
