@@ -58,6 +58,11 @@ pub fn subvolume(place: usize) -> String {
     format!("{VOLUME}-client-{place}")
 }
 
+/// In a brick's configuration: the volume file for the brick at this place alone, with which its own is compared.
+pub fn alone(place: usize) -> String {
+    format!("{}.vol", subvolume(place))
+}
+
 /// The name under which mounts look up the brick at this place, in a domain for which no name server answers.
 pub fn name(place: usize) -> String {
     format!("brick-{}.quorate.invalid", place + 1)

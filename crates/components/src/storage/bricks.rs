@@ -7,7 +7,7 @@ use minijinja::context;
 use model::{Cluster, Host, HostName, ReplicaSet};
 use wire::engines::Image;
 use wire::storage::{
-    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT, DATA, HEAL_UNIT, JOIN, PORT, VOLUME,
+    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT, DATA, HEAL_UNIT, JOIN, PORT, VOLUME, alone,
 };
 use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
@@ -89,6 +89,9 @@ impl Component for Bricks {
             file(JOIN, client(Client::Join), vec![]),
             file(CLIENT, client(Client::Files), vec![]),
         ]);
+        let set = volume::place(volume, &at.host.name).into_iter().flat_map(|(set, _)| set.bricks());
+        let others = set.filter(|host| **host != at.host.name).filter_map(|host| volume::place(volume, host));
+        resources.extend(others.map(|(_, place)| file(&alone(place), client(Client::Alone(place)), vec![])));
         let values = context! {
             program => wire::PROGRAM, dir => BRICK_DIR, directory => volume.directory.as_str(), volume => VOLUME,
             brick => BRICK_UNIT, what => "brick", part_of => None::<&str>,

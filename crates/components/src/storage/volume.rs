@@ -114,6 +114,8 @@ pub(super) enum Client {
     Heal,
     /// See [`wire::storage::JOIN`].
     Join,
+    /// The brick at this place, and no other.
+    Alone(usize),
 }
 
 pub(super) fn client(at: At<'_>, volume: &Glusterfs, dir: &str, kind: Client) -> String {
@@ -124,16 +126,21 @@ pub(super) fn client(at: At<'_>, volume: &Glusterfs, dir: &str, kind: Client) ->
         };
         Some(context! { name => subvolume(place), host, address })
     };
+    let alone = if let Client::Alone(place) = kind { Some(place) } else { None };
+    let replicate = |number: usize| format!("{VOLUME}-replicate-{number}");
     let set = |(number, set): (usize, &ReplicaSet)| {
         let places = number * set.bricks().count()..;
-        let bricks: Vec<_> = places.zip(set.bricks()).filter_map(brick).collect();
-        let name = format!("{VOLUME}-replicate-{number}");
-        context! { name, bricks, arbiter => set.arbiter.is_some(), quorum => quorum(set) }
+        let wanted = |(place, _): &(usize, &HostName)| alone.is_none_or(|alone| alone == *place);
+        let bricks: Vec<_> = places.zip(set.bricks()).filter(wanted).filter_map(brick).collect();
+        context! { name => replicate(number), bricks, arbiter => set.arbiter.is_some(), quorum => quorum(set) }
     };
     let (heal, join) = (kind == Client::Heal, kind == Client::Join);
-    let wanted = |(_, set): &(usize, &ReplicaSet)| !(heal || join) || set.bricks().any(|b| *b == at.host.name);
+    let whole = matches!(kind, Client::Files | Client::Mount);
+    let own = volume.sets.iter().position(|set| set.bricks().any(|b| *b == at.host.name)).filter(|_| !whole);
+    let wanted = |(number, _): &(usize, &ReplicaSet)| own.is_none_or(|own| own == *number);
     let sets: Vec<_> = volume.sets.iter().enumerate().filter(wanted).map(set).collect();
-    let more = context! { sets, heal, join, ping_timeout => PING_TIMEOUT };
+    let top = alone.map(subvolume).or(own.map(replicate)).unwrap_or_else(|| format!("{VOLUME}-md-cache"));
+    let more = context! { sets, heal, join, whole, top, alone => alone.is_some(), ping_timeout => PING_TIMEOUT };
     file(include_str!("client.vol.j2"), at, volume, dir, more)
 }
 

@@ -161,6 +161,7 @@ fn what_was_flushed_outlives_any_host_and_nothing_old_is_served() {
         demo.healed(["node1", "node2"]);
     }
     a_file_that_was_half_made_is_healed(&demo);
+    removals_that_some_bricks_refused_are_healed(&demo, "/grdata");
     a_copy_that_is_behind_is_left_alone(&mut demo);
 }
 
@@ -171,6 +172,25 @@ fn a_file_that_was_half_made_is_healed(demo: &Demo) {
     demo.sh("node4", "mv /grdata/half /grdata/whole");
     demo.sh("node1", "systemctl start quorate-brick");
     eventually("it has its new name", HEALING, || demo.try_sh("node1", &format!("test ! -e {BRICK}/half")).0 == 0);
+    demo.healed(["node1", "node2"]);
+}
+
+/// A brick is back and not healed yet, when directories are removed that are empty on some bricks only.
+fn removals_that_some_bricks_refused_are_healed(demo: &Demo, mount: &str) {
+    let user = |script: &str| demo.try_sh("node4", &format!("set -e; cd {mount}; {script}")).0;
+    let healers = |verb: &str| BRICKS.map(|host| demo.sh(host, &format!("systemctl {verb} quorate-brick-heal")));
+    assert_eq!(user("mkdir -p a/emptied b/filled c/left/moved; echo old > a/emptied/file"), 0);
+    healers("stop");
+    demo.sh("node1", "systemctl stop quorate-brick");
+    assert_eq!(user("rm a/emptied/file; echo new > b/filled/file; mv c/left/moved c"), 0);
+    demo.sh("node1", "systemctl start quorate-brick");
+    let connected = "grep -x 'connected = 1' .meta/graphs/active/shared-client-0/private";
+    eventually("the client has the brick again", LIMIT, || user(connected) == 0);
+    user("rmdir a/emptied b/filled c/left");
+    let names = |host: &str| demo.sh(host, &format!("cd {BRICK}; find a b c -mindepth 1 | sort | xargs"));
+    assert!(names("node1").starts_with("a/emptied a/emptied/file c/left"), "{}", names("node1"));
+    healers("start");
+    eventually("all agree", HEALING, || BRICKS.iter().all(|host| names(host) == "b/filled b/filled/file c/moved\n"));
     demo.healed(["node1", "node2"]);
 }
 
@@ -400,6 +420,9 @@ fn bare_hosts_mount_it_in_their_own_namespace() {
     demo.sh("node4", "echo kept | dd of=/var/data/shared/note conv=fsync");
     demo.lab.start("node1").unwrap();
     demo.healed(["node1", "node2"]);
+    if proof() {
+        removals_that_some_bricks_refused_are_healed(&demo, "/var/data/shared");
+    }
     assert_eq!(demo.sh("node1", "cat /var/data/shared/note"), "kept\n");
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     assert_eq!(mounts(&demo), before);

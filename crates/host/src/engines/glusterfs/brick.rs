@@ -4,16 +4,12 @@ use std::collections::BTreeMap;
 use std::fs::{self, DirBuilder};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
-use std::process::Stdio;
-use std::time::{Duration, Instant};
 
-use nix::mount::{MntFlags, umount2};
 use rustix::fs::{XattrFlags, getxattr, listxattr, setxattr};
 use wire::Note;
-use wire::storage::{BRICK_DIR, BrickFacts, CLIENT_PROGRAM, DATA, JOIN, NewBrick, PLACE, VOLUME_ID};
+use wire::storage::{BRICK_DIR, BrickFacts, DATA, NewBrick, PLACE, VOLUME_ID};
 
-use super::{connected, program};
-use crate::command::Running;
+use super::aside::Aside;
 use crate::error::Error;
 use crate::{mounts, queries, store};
 
@@ -25,10 +21,7 @@ const GENERATION: &str = "generation";
 const LAST_MADE: &str = "/var/lib/quorate/brick-generation";
 /// What GlusterFS keeps in a brick for itself begins so.
 pub(super) const OWN: &str = ".glusterfs";
-/// Only a client that says it is this one may call a brick empty, as glusterd's does in `replace-brick`.
-const REPLACING: &str = "--client-pid=-12";
 const JOIN_POINT: &str = "/run/quorate/brick-join";
-const JOIN_LIMIT: Duration = Duration::from_secs(30);
 
 fn volume_id() -> [u8; 16] {
     u128::from_str_radix(&VOLUME_ID.replace('-', ""), 16).unwrap_or_default().to_be_bytes()
@@ -120,31 +113,12 @@ pub fn prepare(brick: &NewBrick) -> Result<(), Error> {
 
 /// Has every brick with the files note that this one lacks them all.
 fn call_empty(brick: &NewBrick) -> Result<(), String> {
-    let point = Path::new(JOIN_POINT);
-    // A helper that was killed here has left it mounted.
-    let _ = umount2(point, MntFlags::MNT_DETACH);
-    DirBuilder::new().recursive(true).create(point).map_err(|e| e.to_string())?;
-    let volfile = format!("--volfile={BRICK_DIR}/{JOIN}");
-    let args = ["--no-daemon", "--log-file=-", "--log-level=ERROR", REPLACING, &volfile, JOIN_POINT];
-    let words = [&program::words(&[CLIENT_PROGRAM])[..], &args].concat();
-    let client = Running::start(words[0], &words[1..], &[], Stdio::null(), Stdio::null()).map_err(|e| e.to_string())?;
-    let missing = || brick.sources.iter().find(|source| connected(point, source) != Some(true));
-    let deadline = Instant::now() + JOIN_LIMIT;
-    while missing().is_some() && Instant::now() < deadline {
-        std::thread::sleep(Duration::from_millis(100));
-    }
-    let all_there = || missing().map_or(Ok(()), |source| Err(format!("no connection to {source}")));
-    let set = |name: &str, value: &[u8]| setxattr(point, name, value, XattrFlags::empty());
-    let mark = || {
-        set(&format!("{LATEST}{}", brick.subvolume), &brick.generation.to_be_bytes())?;
-        set("trusted.replace-brick", brick.subvolume.as_bytes())
-    };
-    // It is noted by those that are connected, however few.
-    let noted = all_there().and_then(|()| mark().map_err(|e| e.to_string())).and_then(|()| all_there());
-    let _ = umount2(point, MntFlags::MNT_DETACH);
-    drop(client);
-    let _ = fs::remove_dir(point);
-    noted
+    let set = Aside::of_set(Path::new(JOIN_POINT))?;
+    set.wait_for(&brick.sources)?;
+    let (latest, generation) = (format!("{LATEST}{}", brick.subvolume), brick.generation.to_be_bytes());
+    setxattr(&set.point, latest, &generation, XattrFlags::empty()).map_err(|e| e.to_string())?;
+    set.blame(&brick.subvolume, Path::new(".")).map_err(|e| e.to_string())?;
+    set.reaches(&brick.sources)
 }
 
 #[cfg(test)]

@@ -12,12 +12,13 @@ use serde::{Deserialize, Serialize};
 use wire::storage::{BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT, DATA, HEAL_UNIT, VOLUME, Watch, subvolume};
 use wire::{BEHIND, COPY, Note};
 
-use super::{brick, handles, program};
+use super::{brick, handles, program, removals};
 use crate::error::Error;
 use crate::probes::{ProbeResult, unit};
 use crate::storage::{ROUND, publish, read, superseded, told};
 use crate::{clock, command};
 
+pub(super) const INDEX: &str = ".glusterfs/indices/xattrop";
 const SEEN: &str = "/run/quorate-brick/seen.json";
 /// Files are counted up to here each second, and of so many it is read who lacks them.
 const COUNTED: usize = 20_000;
@@ -42,13 +43,16 @@ struct Seen {
     split: usize,
 }
 
-fn look(watch: &Watch) -> Seen {
-    let own = watch.directory.join(DATA).join(".glusterfs");
-    let entries = fs::read_dir(own.join("indices/xattrop")).into_iter().flatten().flatten();
+/// The identifiers of the files that wait for healing.
+pub(super) fn waiting(data: &Path) -> impl Iterator<Item = String> + use<> {
+    let entries = fs::read_dir(data.join(INDEX)).into_iter().flatten().flatten();
     // The others are links to this one.
-    let files =
-        entries.filter_map(|entry| entry.file_name().into_string().ok()).filter(|name| !name.starts_with("xattrop-"));
-    let files: Vec<_> = files.take(COUNTED).collect();
+    entries.filter_map(|entry| entry.file_name().into_string().ok()).filter(|name| !name.starts_with("xattrop-"))
+}
+
+fn look(watch: &Watch) -> Seen {
+    let own = watch.directory.join(DATA).join(brick::OWN);
+    let files: Vec<_> = waiting(&watch.directory.join(DATA)).take(COUNTED).collect();
     let mut behind = BTreeSet::new();
     for id in files.iter().take(SAMPLE) {
         let (Some(first), Some(second)) = (id.get(..2), id.get(2..4)) else { continue };
@@ -114,7 +118,8 @@ pub fn watch() -> Result<(), Error> {
     let shared = Arc::clone(&seen);
     std::thread::spawn(move || find_split(&shared));
     let data = told(BRICK_DIR)?.directory.join(DATA);
-    let mended = data.clone();
+    let (mended, compared) = (data.clone(), data.clone());
+    std::thread::spawn(move || removals::watch(&compared));
     std::thread::spawn(move || {
         let mut start = None;
         loop {
@@ -188,7 +193,7 @@ mod tests {
             directory: directory.path().to_owned(),
             every_ms: 1000,
         };
-        let index = data.join(".glusterfs/indices/xattrop");
+        let index = data.join(INDEX);
         for made in [&index, &data.join(".glusterfs/ab/cd"), &data.join("folder")] {
             fs::create_dir_all(made).unwrap();
         }

@@ -1,5 +1,6 @@
 //! GlusterFS on a host: its brick and its client.
 
+mod aside;
 pub mod brick;
 pub mod client;
 pub(crate) mod growth;
@@ -7,6 +8,7 @@ mod handles;
 pub mod healing;
 pub mod names;
 pub mod program;
+mod removals;
 
 use std::fs;
 use std::path::Path;
