@@ -72,7 +72,8 @@ pub use reach::{Published, gateways_of, published, used_by_hosts};
 pub use replication::replicas::Replicas;
 pub use rule::{Capability, Losses, Rule, quorum, succession};
 pub use services::{
-    ID as SERVICE, leaf as service_leaf, routes_cut_off, runs as service_runs, served_by, unit as service_unit,
+    ID as SERVICE, clash as service_clash, leaf as service_leaf, routes_cut_off, runs as service_runs, served_by,
+    unit as service_unit,
 };
 pub use settings::query as settings_query;
 pub use storage::{MOUNT, VERDICT as STORAGE_VERDICT, storage_class};

@@ -9,6 +9,7 @@ use std::ops::Range;
 use crate::problem::Span;
 use crate::typed::source::Source;
 use crate::types::Role;
+use crate::yaml::At;
 use crate::{raw, yaml};
 
 /// The file without these hosts; `None` where it is written in a way that only a person can change.
@@ -19,9 +20,32 @@ pub fn without_hosts(text: &str, leaving: &[&str]) -> Option<String> {
         named.iter().filter(|(name, _)| leaving.contains(&name.as_str())).map(|(_, at)| entry(&lines, *at)).collect();
     let entries = entries?;
     let stays = |line: &usize| !entries.iter().any(|e| e.contains(line));
-    let changed: String = (0..lines.len()).filter(stays).map(|line| lines[line]).collect();
+    let mut changed: String = (0..lines.len()).filter(stays).map(|line| lines[line]).collect();
     let expected = named.iter().map(|(name, _)| name).filter(|name| !leaving.contains(&name.as_str()));
+    while let Some(shorter) = without_a_server(&changed, leaving) {
+        changed = shorter;
+    }
     has_hosts(&changed, expected).then_some(changed)
+}
+
+/// The file with one of these hosts less among those of a service, unless it is the last.
+fn without_a_server(text: &str, leaving: &[&str]) -> Option<String> {
+    let mut text = Source::new(text).text.to_string();
+    let file: raw::File = yaml::read(&text).ok()?;
+    let mut lists = file.spec.services.iter().filter_map(|service| service.hosts.as_ref());
+    let gone = lists.find_map(|hosts| {
+        let at = hosts.value.iter().position(|host| leaving.contains(&host.value.as_str()))?;
+        with_its_gap(&hosts.value, at)
+    })?;
+    text.get(gone.clone()).filter(|gone| !gone.is_empty())?;
+    text.replace_range(gone, "");
+    Some(text)
+}
+
+/// Where an entry of a list stands, with what is between it and its neighbour, be that a comma or a new line.
+fn with_its_gap(list: &[At<String>], at: usize) -> Option<Range<usize>> {
+    let span = |at: usize| list.get(at).map(|entry| (entry.span.offset, entry.span.offset + entry.span.len));
+    Some(if at == 0 { span(0)?.0..span(1)?.0 } else { span(at - 1)?.1..span(at)?.1 })
 }
 
 /// The file with one more host, behind the others; `None` as above.
@@ -113,10 +137,7 @@ fn replacing(text: &str, former: &str, successor: &str, without: Option<Role>) -
     }
     let roles = &host.roles.value;
     if let Some(at) = roles.iter().position(|role| without.is_some() && Role::from_word(&role.value) == without) {
-        let span = |at: usize| roles.get(at).map(|role| (role.span.offset, role.span.offset + role.span.len));
-        // With what stands between it and its neighbour, be that a comma or a new line.
-        let gone = if at == 0 { span(0)?.0..span(1)?.0 } else { span(at - 1)?.1..span(at)?.1 };
-        edits.push((gone, String::new()));
+        edits.push((with_its_gap(roles, at)?, String::new()));
     }
     edits.sort_by_key(|(range, _)| std::cmp::Reverse(range.start));
     for (range, new) in edits {
@@ -195,6 +216,17 @@ spec:
       roles: [control]
   endpoints: []
 ";
+
+    #[test]
+    fn a_host_that_goes_runs_no_service_any_more() {
+        let with = |first: &str, second: &str| {
+            format!("  services:\n    - {{ name: a, hosts: {first} }} # kept\n    - name: b\n      hosts:{second}\n")
+        };
+        let text = TEXT.to_owned() + &with("[node1, \"node2\", node3]", "\n        - node2\n        - node3");
+        let left = |names: &[&str]| without_hosts(&text, names).unwrap().split_once("[]\n").unwrap().1.to_owned();
+        assert_eq!(left(&["node2"]), with("[node1, node3]", "\n        - node3"));
+        assert_eq!(left(&["node2", "node3"]), with("[node1]", "\n        - node3"), "the check names the last one");
+    }
 
     #[test]
     fn a_host_goes_with_its_lines_and_nothing_else() {

@@ -187,7 +187,7 @@ impl Context {
     }
 
     /// The operator's certificates for the gateways, with their keys.
-    fn certificates(&self) -> Result<Vec<(String, Secret)>, Failure> {
+    pub fn certificates(&self) -> Result<Vec<(String, Secret)>, Failure> {
         let mut secrets = Vec::new();
         for endpoint in &self.cluster.endpoints {
             let Some((certificate, key)) = endpoint.tls.as_ref().and_then(|tls| tls.files.as_ref()) else { continue };

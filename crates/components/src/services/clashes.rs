@@ -1,11 +1,23 @@
 //! What a service wants of a host that something else has there already.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use wire::{Fault, Note, Resource};
+use model::{Cluster, Host};
+use wire::{Facts, Fault, Note, Resource};
 
 use super::{ID, checked, server};
 use crate::component::{At, Port};
+
+/// What the file alone tells of that: the first one, with its host.
+pub fn in_file(cluster: &Cluster) -> Option<(&Host, Note)> {
+    let (facts, mut kinds) = (Facts::default(), BTreeSet::new());
+    // Of thousands of hosts with the same roles and services, one stands for all.
+    let mut differ = cluster.hosts.iter().filter(|host| {
+        let services: Vec<_> = checked(cluster, host).map(|service| service.name.clone()).collect();
+        !services.is_empty() && kinds.insert((services, host.roles.clone()))
+    });
+    differ.find_map(|host| Some((host, on(At { cluster, host, facts: &facts })?)))
+}
 
 /// The first port, unit or file that is wanted twice.
 pub(super) fn on(at: At<'_>) -> Option<Note> {

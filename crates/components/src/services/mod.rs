@@ -24,6 +24,7 @@ use crate::rule::{Capability, Rule};
 use crate::{MOUNT, balancer, behind, external, fence, galera, leftovers, mariadb, maxscale, replication, vip};
 use values::Values;
 
+pub use clashes::in_file as clash;
 pub use keeper::served_by;
 
 pub struct Services;

@@ -119,4 +119,5 @@ note-file-not-text = { $path } { $why ->
 note-model-unreadable = { $path } cannot be read: { $error }; name a fault tree in the Open-PSA format
 note-predictions-unreadable = { $path } has no predictions that can be read: { $error }; take those that an earlier drill saved
 note-key-unreadable = { $path } cannot be read: { $error }; name the file that has the key of the backups
+apply-would-refuse = `apply` would refuse this: { $why }
 key-public-missing = `keyFile: { $path }` names a public key, and this machine has no such file. Name the private key, usually the same path without its ending

@@ -15,7 +15,7 @@ use wire::{FactQuery, Facts};
 use crate::args::CheckArgs;
 use crate::commands::engines;
 use crate::context::Context;
-use crate::failure::Failure;
+use crate::failure::{Failure, Message};
 use crate::text::Texts;
 use crate::{exit, render};
 
@@ -45,15 +45,17 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         render::warning(note, texts);
     }
     if !args.hosts {
+        let refusals = foreseen(&context, texts);
         if args.json {
             let mut right =
                 serde_json::json!({ "cluster": context.cluster.name, "hosts": context.cluster.hosts.len() });
-            let warnings = render::file::warnings(&context.cluster, texts);
+            let warnings = [render::file::warnings(&context.cluster, texts), refusals].concat();
             if !warnings.is_empty() {
                 right["warnings"] = warnings.into();
             }
             println!("{right}");
         } else {
+            render::file::show_warnings(&refusals, texts);
             render::file_is_right(&context.cluster, texts);
             render::next::step("next-check", &args.file.file, texts);
         }
@@ -82,6 +84,17 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         }
     }
     Ok(ExitCode::from(if worst == Some(Severity::Error) { exit::FAILED } else { exit::DONE }))
+}
+
+/// What `apply` would refuse here, as far as that is known without the hosts.
+fn foreseen(context: &Context, texts: &Texts) -> Vec<String> {
+    let clash = components::service_clash(&context.cluster);
+    let clash = clash.map(|(host, note)| format!("{}: {}", host.name, texts.note(&note)));
+    let certificate = context.certificates().err().and_then(|failure| match failure.message {
+        Message::Note(note) => Some(texts.note(&note)),
+        _ => None,
+    });
+    clash.into_iter().chain(certificate).map(|why| texts.get("apply-would-refuse", &[("why", why)])).collect()
 }
 
 /// The hosts' answers to preflight's questions and to some more, and by how many milliseconds each one's clock is ahead.

@@ -184,7 +184,11 @@ fn missing_public_key(cluster: &Cluster) -> Option<String> {
 
 /// Shows the warnings.
 pub fn warn(cluster: &Cluster, texts: &Texts) {
-    for warning in warnings(cluster, texts) {
+    show_warnings(&warnings(cluster, texts), texts);
+}
+
+pub fn show_warnings(warnings: &[String], texts: &Texts) {
+    for warning in warnings {
         eprintln!("{WARN}{}{WARN:#} {warning}", texts.plain("label-warning"));
     }
 }

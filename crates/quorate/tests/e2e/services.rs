@@ -138,9 +138,11 @@ fn slow_servers(demo: &Demo, address: &str) {
 
 fn servers_come_and_go(demo: &Demo, address: &str) {
     let mut sockets = comes_and_goes(demo, address, &HOSTS, "node1", UNIT);
-    // A reload leaves them, too.
+    // A reload leaves them, too, and every request.
+    let load = Load::start(address, "POST");
     demo.edit("maxBodyMib: 1", "maxBodyMib: 2");
     demo.apply().expect(0);
+    load.assert_none_failed();
     if proof() {
         std::thread::sleep(IDLE);
     }
@@ -367,6 +369,12 @@ fn tls(demo: &Demo) {
     let authority = "-CAfile /etc/quorate/agent/ca.crt";
     assert!(client(authority).contains("site https"), "{}", client(authority));
     assert!(client(&format!("{authority} -alpn h2")).contains("ALPN protocol: h2"));
+    if proof() {
+        demo.install("node1", &["curl"]);
+        let curl =
+            "curl -sS --http2 --cacert /etc/quorate/agent/ca.crt -w ' %{http_version}' https://platform.example.com/";
+        assert_eq!(demo.sh("node1", curl), "site https 2");
+    }
     let purposes = demo.sh("node1", "openssl x509 -noout -purpose -in /etc/quorate/gateway/issued/gateway.crt");
     assert!(purposes.contains("SSL client : No"), "{purposes}");
 

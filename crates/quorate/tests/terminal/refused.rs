@@ -56,6 +56,19 @@ fn racks_that_are_respelled_are_named_once() {
 }
 
 #[test]
+fn a_port_that_is_wanted_twice_and_a_missing_certificate_are_named_without_hosts() {
+    let place = Place::new();
+    let service = "  services: [{ name: web, role: control, ports: [9346], run: { command: [/bin/web] } }]\n";
+    let vip = "vip: 10.88.0.100";
+    let tls = format!("tls: {{ certificateFile: site.pem, keyFile: site.key }}, {vip}");
+    std::fs::write(place.path().join("cluster.yaml"), EXAMPLE.replacen(vip, &tls, 1) + service).unwrap();
+    let ended = place.run(&["check"]).stderr;
+    assert!(ended.contains("node1: web and agent both need tcp/9346") && ended.contains("read site.pem"), "{ended}");
+    let said: serde_json::Value = serde_json::from_str(&place.run(&["check", "--json"]).stdout).unwrap();
+    assert_eq!(said["warnings"].as_array().map(Vec::len), Some(2));
+}
+
+#[test]
 fn a_public_key_that_is_not_there_is_named() {
     let place = Place::new();
     std::fs::write(place.path().join("cluster.yaml"), crate::run::EXAMPLE.replace("id_ed25519 ", "id.PUB ")).unwrap();
