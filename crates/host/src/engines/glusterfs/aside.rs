@@ -16,7 +16,7 @@ use crate::command::Running;
 
 /// Only a client that says it is this one may blame a brick, as glusterd's does in `replace-brick`.
 const REPLACING: &str = "--client-pid=-12";
-/// It changes nothing, and remembers nothing.
+/// Each look goes to the brick.
 const LOOKING: [&str; 4] = ["--read-only", "--entry-timeout=0", "--attribute-timeout=0", "--use-readdirp=no"];
 const LIMIT: Duration = Duration::from_secs(30);
 

@@ -27,8 +27,11 @@ const EVERY: Duration = Duration::from_secs(2);
 /// Seconds: a watcher may start anew in the middle of healing.
 const BEFORE_THE_START: i64 = 600;
 
-/// A brick, and a directory of which it has other subdirectories than it should.
+/// A brick, and a directory that it should have and has not, or the other way round.
 type Odd = (usize, PathBuf);
+
+/// The subdirectories of one directory, by the place of the brick.
+type Listed = BTreeMap<usize, BTreeSet<OsString>>;
 
 /// The bricks of a replica set by their places, each as a directory of this host.
 struct Set {
@@ -54,6 +57,20 @@ impl Set {
         Ok(blamed)
     }
 
+    /// The same of a directory and all that is in it.
+    fn blamed_within(&self, by: usize, directory: PathBuf) -> io::Result<BTreeSet<usize>> {
+        let (mut blamed, mut open) = (self.blamed(by, &directory)?, vec![directory]);
+        while let Some(directory) = open.pop() {
+            for entry in fs::read_dir(self.tops[&by].join(&directory))? {
+                let entry = entry?;
+                let path = directory.join(entry.file_name());
+                blamed.extend(self.blamed(by, &path)?);
+                open.extend(entry.file_type()?.is_dir().then_some(path));
+            }
+        }
+        Ok(blamed)
+    }
+
     fn subdirectories(&self, place: usize, directory: &Path) -> io::Result<BTreeSet<OsString>> {
         let mut names = BTreeSet::new();
         for entry in fs::read_dir(self.tops[&place].join(directory))? {
@@ -71,8 +88,7 @@ impl Set {
         while let Some((directory, above)) = open.pop() {
             let Ok(metadata) = fs::symlink_metadata(self.tops[&self.own].join(&directory)) else { continue };
             let blamed = self.blamed(self.own, &directory).unwrap_or_default();
-            let parent = directory.parent().filter(|parent| !parent.as_os_str().is_empty());
-            found.extend(parent.filter(|_| !blamed.is_subset(&above)).map(Path::to_owned));
+            found.extend(parent(&directory).filter(|_| !blamed.is_subset(&above)));
             // With two links it has no subdirectory, however many files.
             if metadata.nlink() != 2 {
                 let names = self.subdirectories(self.own, &directory).unwrap_or_default();
@@ -83,40 +99,55 @@ impl Set {
         found
     }
 
-    fn odd_in(&self, directory: &Path) -> io::Result<BTreeSet<usize>> {
-        let listed = self.tops.keys().map(|place| Ok((*place, self.subdirectories(*place, directory)?)));
-        let listed = listed.collect::<io::Result<BTreeMap<_, _>>>()?;
-        let (here, mut odd) = (&listed[&self.own], BTreeSet::new());
-        for (place, there) in listed.iter().filter(|(_, there)| *there != here) {
-            let noted = self.lacks(self.own, directory, *place)?;
-            // Healing goes through all entries where it finds a change of content noted. And whoever knows of changes that another
-            // one lacks may be the only one that is right.
-            if noted[..4] != [0; 4] || !self.blamed(*place, directory)?.is_empty() {
-                continue;
-            }
-            for name in here.symmetric_difference(there) {
-                let as_here = listed.values().filter(|names| names.contains(name) == here.contains(name)).count();
-                let is_wrong = if there.contains(name) {
-                    self.blamed(*place, &directory.join(name))?.is_empty()
-                } else {
-                    noted == [0; 12] && self.blamed(self.own, &directory.join(name))?.contains(place)
-                };
-                if is_wrong && (listed.len() == 2 || as_here * 2 > listed.len()) {
-                    odd.insert(*place);
-                    break;
-                }
+    /// Whether nothing would be lost if the brick at `place` were made equal to any other one in this directory. GlusterFS
+    /// removes what it has more without a look at what is noted there.
+    fn may_be_blamed(&self, place: usize, directory: &Path, listed: &Listed) -> io::Result<bool> {
+        let more = listed[&place].iter().filter(|name| listed.values().any(|names| !names.contains(*name)));
+        for name in more {
+            if !self.blamed_within(place, directory.join(name))?.is_empty() {
+                return Ok(false);
             }
         }
-        Ok(odd)
+        Ok(self.blamed(place, directory)?.is_empty())
     }
 
-    fn odd(&self, directories: impl Iterator<Item = PathBuf>) -> BTreeSet<Odd> {
-        // What a brick does not have yet, or any more, is the business of the directory above.
-        let of = |directory: PathBuf| {
-            self.odd_in(&directory).unwrap_or_default().into_iter().map(move |place| (place, directory.clone()))
-        };
-        directories.flat_map(of).collect()
+    fn odd_in(&self, directory: &Path, listed: &Listed, place: usize) -> io::Result<Vec<Odd>> {
+        let (here, there, mut odd) = (&listed[&self.own], &listed[&place], Vec::new());
+        let noted = self.lacks(self.own, directory, place)?;
+        // Healing goes through all entries already where it finds a change of content noted.
+        for name in here.symmetric_difference(there).filter(|_| noted[..4] == [0; 4]) {
+            let as_here = listed.values().filter(|names| names.contains(name) == here.contains(name)).count();
+            let path = directory.join(name);
+            // What it lacks is this brick's to give if something in it waits for that, and healing has no way to it.
+            if (listed.len() == 2 || as_here * 2 > listed.len())
+                && (there.contains(name)
+                    || (noted == [0; 12] && self.blamed_within(self.own, path.clone())?.contains(&place)))
+            {
+                odd.push((place, path));
+            }
+        }
+        Ok(if odd.is_empty() || self.may_be_blamed(place, directory, listed)? { odd } else { vec![] })
     }
+
+    fn odd(&self, mut directories: BTreeSet<PathBuf>) -> BTreeSet<Odd> {
+        let mut odd = BTreeSet::new();
+        while let Some(directory) = directories.pop_last() {
+            let listed = self.tops.keys().map(|place| Ok((*place, self.subdirectories(*place, &directory)?)));
+            match listed.collect::<io::Result<Listed>>() {
+                // What cannot be read is not blamed.
+                Ok(listed) => {
+                    odd.extend(listed.keys().flat_map(|place| self.odd_in(&directory, &listed, *place)).flatten());
+                }
+                // A brick lacks it.
+                Err(_) => directories.extend(parent(&directory)),
+            }
+        }
+        odd
+    }
+}
+
+fn parent(path: &Path) -> Option<PathBuf> {
+    path.parent().filter(|parent| !parent.as_os_str().is_empty()).map(Path::to_owned)
 }
 
 fn now() -> i64 {
@@ -161,12 +192,13 @@ fn compare_while_due(since: &mut i64) -> Result<(), String> {
     while is_due(&data, from) || !before.is_empty() {
         let (begun, started) = (now(), clock::now());
         let mut directories = set.worth_a_look(from);
-        directories.extend(before.iter().map(|(_, directory)| directory.clone()));
-        let odd = set.odd(directories.into_iter());
+        directories.extend(before.iter().filter_map(|(_, path)| parent(path)));
+        let odd = set.odd(directories);
         others.iter().try_for_each(|(place, brick)| brick.reaches(&[subvolume(*place)]))?;
         // A tenth of the time at most.
         let pause = EVERY.max(clock::now().saturating_sub(started) * 9);
-        blame(&odd.intersection(&before).collect::<Vec<_>>(), &places, &point("set"))?;
+        let lasting = odd.intersection(&before).filter_map(|(place, path)| Some((*place, parent(path)?)));
+        blame(&lasting.collect(), &places, &point("set"))?;
         (from, before) = (begun, odd.difference(&before).cloned().collect());
         if before.is_empty() {
             *since = from;
@@ -176,7 +208,8 @@ fn compare_while_due(since: &mut i64) -> Result<(), String> {
     Ok(())
 }
 
-fn blame(odd: &[&Odd], places: &[usize], point: &Path) -> Result<(), String> {
+/// `odd`: bricks, each with a directory that is to be healed whole.
+fn blame(odd: &BTreeSet<(usize, PathBuf)>, places: &[usize], point: &Path) -> Result<(), String> {
     if odd.is_empty() {
         return Ok(());
     }
@@ -198,7 +231,7 @@ mod tests {
 
     use super::*;
 
-    /// Which bricks have `p/d`; who blames whom for what; which bricks the first one finds odd.
+    /// Which bricks have `p/d/e/file`; who blames whom for what; which bricks the first one finds odd.
     type Case = (&'static str, &'static [bool], &'static [(usize, &'static str, usize)], &'static [usize]);
 
     const CASES: &[Case] = &[
@@ -214,13 +247,18 @@ mod tests {
         ("this one has removed it", &[false, true, true], &[], &[]),
         ("this one of two has, and the other has the only copy of a file in it", &[false, true], &[(1, "p/d", 0)], &[]),
         ("two have, and the third has the only copy", &[false, true, false], &[(1, "p/d", 0), (1, "p/d", 2)], &[]),
+        ("the only copy lies deeper", &[false, true], &[(1, "p/d/e/file", 0)], &[]),
+        ("one has removed all of a path", &[true, false, true], &[(0, "p/d/e", 1)], &[1]),
         ("it is new, and two are behind", &[false, true, false], &[(1, "p", 0), (1, "p", 2)], &[]),
     ];
 
     fn set(root: &Path, has: &[bool]) -> Set {
         let tops: BTreeMap<_, _> = (0..has.len()).map(|place| (place, root.join(place.to_string()))).collect();
         for (top, has) in tops.values().zip(has) {
-            fs::create_dir_all(top.join(if *has { "p/d" } else { "p" })).unwrap();
+            fs::create_dir_all(top.join(if *has { "p/d/e" } else { "p" })).unwrap();
+            if *has {
+                fs::write(top.join("p/d/e/file"), "").unwrap();
+            }
         }
         fs::create_dir(tops[&1].join(".glusterfs-anonymous-inode")).unwrap();
         Set { own: 0, tops }
@@ -239,9 +277,20 @@ mod tests {
             let root = tempfile::tempdir().unwrap();
             let set = set(root.path(), has);
             blames.iter().for_each(|blame| note(&set, *blame, ENTRY));
-            let expected = expected.iter().map(|place| (*place, PathBuf::from("./p"))).collect();
-            assert_eq!(set.odd(set.worth_a_look(0).into_iter()), expected, "{name}");
+            let expected = expected.iter().map(|place| (*place, PathBuf::from("./p/d"))).collect();
+            assert_eq!(set.odd(set.worth_a_look(0)), expected, "{name}");
         }
+    }
+
+    #[test]
+    fn one_only_copy_protects_its_whole_directory() {
+        let root = tempfile::tempdir().unwrap();
+        let set = set(root.path(), &[true, false]);
+        note(&set, (0, "p/d", 1), ENTRY);
+        ["p/stale", "p/theirs"].iter().for_each(|name| fs::create_dir(set.tops[&1].join(name)).unwrap());
+        assert_eq!(set.odd(set.worth_a_look(0)).len(), 3);
+        note(&set, (1, "p/theirs", 0), ENTRY);
+        assert_eq!(set.odd(set.worth_a_look(0)), BTreeSet::new());
     }
 
     #[test]
@@ -249,7 +298,7 @@ mod tests {
         let root = tempfile::tempdir().unwrap();
         let set = set(root.path(), &[false, true, false]);
         note(&set, (0, "p", 1), [0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1]);
-        assert_eq!(set.odd(set.worth_a_look(0).into_iter()), BTreeSet::new());
+        assert_eq!(set.odd(set.worth_a_look(0)), BTreeSet::new());
     }
 
     #[test]
