@@ -23,7 +23,7 @@ use serde::{Deserialize, Deserializer};
 
 use crate::charset::Charset;
 use crate::types::{Firewall, OnReplicaLoss, Owner, Role, Through, Timing};
-use crate::yaml::At;
+use crate::yaml::{At, Written};
 
 pub(crate) use backup::*;
 pub(crate) use bootstrap::{Bootstrap, BootstrapDns};
@@ -245,7 +245,9 @@ pub(crate) struct Endpoint {
     #[schemars(with = "Option<Owner>")]
     pub ports_by: Option<At<String>>,
     /// TLS at the gateways, with your certificate or one of the cluster's authority.
-    pub tls: Option<At<Tls>>,
+    #[serde(default, deserialize_with = "crate::yaml::written")]
+    #[schemars(with = "Option<Tls>")]
+    pub tls: Written<At<Tls>>,
     /// Settings of the directors, where connections go through lvs.
     pub lvs: Option<At<Lvs>>,
     /// DNS names that every host resolves to this endpoint.

@@ -4,7 +4,7 @@
 const MAX_CHARS: usize = 64;
 
 /// What other tools call things, and what they are called here.
-const ELSEWHERE: [(&str, &[&str]); 14] = [
+const ELSEWHERE: [(&str, &[&str]); 15] = [
     ("control", &["master", "masters", "manage", "manager", "controlplane", "controller", "server"]),
     ("compute", &["worker", "workers", "agent", "slave", "minion"]),
     ("database", &["db", "mysql", "mariadb", "databases"]),
@@ -16,6 +16,7 @@ const ELSEWHERE: [(&str, &[&str]); 14] = [
     ("hosts", &["node", "nodes", "machines", "servers"]),
     ("name", &["hostname", "hostnameoverride", "nodename"]),
     ("roles", &["role"]),
+    ("env", &["environment"]),
     ("kubernetes", &["k8s", "kube", "kubeadm"]),
     ("zh-CN", &["cn", "zh", "zhcn", "chinese", "中文"]),
     ("keyFile", &["sshkeypath", "privatekey", "privatekeypath", "identityfile", "sshkey"]),

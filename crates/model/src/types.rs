@@ -143,6 +143,9 @@ pub struct Cluster {
     /// Where the platform is Kubernetes and cannot be deployed as the file has it: a word for the reason.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kubernetes_lacks: Option<String>,
+    /// The endpoints whose `tls` has no value, and so asks for none.
+    #[serde(skip)]
+    pub empty_tls: Vec<String>,
 }
 
 /// A failure domain of a host that looks like one that was written differently before, and is taken for it.

@@ -52,6 +52,23 @@ impl<T: schemars::JsonSchema> schemars::JsonSchema for At<T> {
     }
 }
 
+/// A key that may be left out, where one without a value is worth a word.
+#[derive(Debug)]
+pub(crate) struct Written<T> {
+    pub value: Option<T>,
+    pub empty: bool,
+}
+
+impl<T> Default for Written<T> {
+    fn default() -> Self {
+        Self { value: None, empty: false }
+    }
+}
+
+pub(crate) fn written<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deserializer: D) -> Result<Written<T>, D::Error> {
+    Option::deserialize(deserializer).map(|value| Written { empty: value.is_none(), value })
+}
+
 /// The problem of a file with so many bytes.
 pub(crate) fn too_large(size: usize) -> Problem {
     codes::FILE_TOO_LARGE.at(Span::START).arg("size", size).arg("limit", MAX_BYTES)

@@ -33,7 +33,7 @@ pub(super) fn check(
         one_kind(raw, found);
         let through = through(raw, spec, found);
         let ports = ports(raw, spec, found);
-        let tls = raw.tls.as_ref().map(|at| front::tls(at, &ports, found));
+        let tls = raw.tls.value.as_ref().map(|at| front::tls(at, &ports, found));
         let lvs = front::lvs(raw, through, hosts, found);
         let mut published = spec.services.iter().flat_map(|service| &service.publish);
         let proxied =
@@ -78,7 +78,7 @@ pub(super) fn check(
                 lvs,
                 former: false,
             };
-            if let Some(at) = &raw.tls {
+            if let Some(at) = &raw.tls.value {
                 front::served(&endpoint, hosts, at.span, found);
             }
             endpoints.push(endpoint);
@@ -234,7 +234,7 @@ fn ports(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Vec<u16
     let missing = |span| codes::PORTS_MISSING.at(span).arg("endpoint", &raw.name.value);
     let Some(list) = &raw.ports else {
         match raw.name.value.as_str() {
-            PLATFORM if raw.tls.is_some() => return vec![HTTP, front::HTTPS],
+            PLATFORM if raw.tls.value.is_some() => return vec![HTTP, front::HTTPS],
             PLATFORM => return vec![HTTP],
             DATABASE | DATABASE_READ => return vec![DATABASE_PORT],
             CONTROL if owners::has_kubernetes(spec) => return vec![crate::Kubernetes::PORT],

@@ -178,6 +178,7 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
             offline,
             kubernetes,
             kubernetes_lacks,
+            empty_tls: spec.endpoints.iter().filter(|raw| raw.tls.empty).map(|raw| raw.name.value.clone()).collect(),
         })
     } else {
         found.problems.sort_by_key(|p| (p.span, p.code));

@@ -138,6 +138,8 @@ impl Tidy {
             self.begin_entry();
         }
         let mut before = ' ';
+        // Where the word ends that is being read, and whether all of it has an ASCII form.
+        let mut word = (0, false);
         while let Some((at, c)) = chars.next() {
             let rest = &line[at + c.len_utf8()..];
             let next = rest.chars().find(|c| !is_invisible(*c)).unwrap_or('\n');
@@ -174,7 +176,11 @@ impl Tidy {
                 (self.fresh, before) = (false, '\'');
                 continue;
             }
-            let meant = if at < indent { self.in_indent(c) } else { self.meant(c, before, next) };
+            if at >= word.0 {
+                let length = line[at..].find(parts_words).unwrap_or(line.len() - at);
+                word = (at + length, line[at..at + length].chars().all(|c| plain(c).is_some() || is_invisible(c)));
+            }
+            let meant = if at < indent { self.in_indent(c) } else { self.meant(c, (before, next), word.1) };
             let meant = meant.unwrap_or(c);
             let spaced = matches!(meant, ':' | ',') && meant != c && !next.is_whitespace();
             self.put(c, Some(meant));
@@ -197,13 +203,13 @@ impl Tidy {
     }
 
     /// What stands for a character outside of quotes, where that is beyond doubt.
-    fn meant(&self, c: char, before: char, next: char) -> Option<char> {
+    fn meant(&self, c: char, (before, next): (char, char), in_latin_word: bool) -> Option<char> {
         if c.is_ascii() {
             return None;
         }
         let meant = plain(c)?;
         let latin = |c: char| plain(c).is_some();
-        let word = |c: char| plain(c).is_some_and(|c| c.is_ascii_alphanumeric());
+        let word = |c: char| in_latin_word && plain(c).is_some_and(|c| c.is_ascii_alphanumeric());
         let sure = match meant {
             ' ' => latin(before) || latin(next),
             ':' => self.after_key(),
@@ -212,9 +218,9 @@ impl Tidy {
             '[' | '{' => self.fresh,
             ']' | '}' => self.open.last().is_some_and(|wide| *wide || latin(before)),
             '~' => self.fresh && plain(next) == Some('/'),
-            '/' => latin(before) && latin(next),
+            '/' => in_latin_word && latin(before) && latin(next),
             '.' | '_' => word(before) && word(next),
-            c if c.is_ascii_alphanumeric() => latin(before) && latin(next),
+            c if c.is_ascii_alphanumeric() => in_latin_word && latin(before) && latin(next),
             _ => false,
         };
         sure.then_some(meant)
@@ -243,6 +249,10 @@ impl Tidy {
             _ => self.fresh = false,
         }
     }
+}
+
+fn parts_words(c: char) -> bool {
+    plain(c).is_some_and(|c| c.is_ascii_whitespace() || ":,[]{}".contains(c))
 }
 
 /// Whether an invisible character joins letters of a script that needs it, such as Persian, or chooses a letter's form.
@@ -300,6 +310,8 @@ mod tests {
             "prompt: \"a：b，c\u{3000}d ａ\"\n",
             "rack: 机柜，一\n",
             "rack: 第Ａ排\n",
+            "export: /资料２０２４－０１\n",
+            "env: { KEY: ＡＢｃ密码１２３ }\n",
             "# 集群：“三台”　主机\n",
             "　　name: a\n",
             "rack: “a” und “b”\n",

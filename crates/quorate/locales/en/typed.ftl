@@ -120,4 +120,5 @@ note-model-unreadable = { $path } cannot be read: { $error }; name a fault tree 
 note-predictions-unreadable = { $path } has no predictions that can be read: { $error }; take those that an earlier drill saved
 note-key-unreadable = { $path } cannot be read: { $error }; name the file that has the key of the backups
 apply-would-refuse = `apply` would refuse this: { $why }
+tls-empty = `tls` of the endpoint { $endpoint } has no value, so it has no TLS. Write `tls: {"{}"}` for a certificate of the cluster's authority, or leave the key out
 key-public-missing = `keyFile: { $path }` names a public key, and this machine has no such file. Name the private key, usually the same path without its ending

@@ -120,4 +120,5 @@ note-model-unreadable = 无法读取 { $path }：{ $error }；请指定 Open-PSA
 note-predictions-unreadable = { $path } 中没有可读取的预测：{ $error }；请使用先前演练保存的预测
 note-key-unreadable = 无法读取 { $path }：{ $error }；请指定存放备份密钥的文件
 apply-would-refuse = `apply` 会因此拒绝：{ $why }
+tls-empty = 端点 { $endpoint } 的 `tls` 没有值，因此不启用 TLS。若要使用集群证书机构签发的证书，请写 `tls: {"{}"}`；否则请删去该键
 key-public-missing = `keyFile: { $path }` 指向公钥，而且本机没有这个文件。请指定私钥，通常是去掉扩展名的同一路径

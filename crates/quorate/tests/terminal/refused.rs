@@ -69,6 +69,15 @@ fn a_port_that_is_wanted_twice_and_a_missing_certificate_are_named_without_hosts
 }
 
 #[test]
+fn tls_without_a_value_is_named() {
+    let place = Place::new();
+    let vip = "vip: 10.88.0.100";
+    std::fs::write(place.path().join("cluster.yaml"), EXAMPLE.replacen(vip, &format!("tls: , {vip}"), 1)).unwrap();
+    let ended = place.run(&["check"]);
+    assert!(ended.code == 0 && ended.stderr.contains("platform has no value, so it has no TLS"), "{ended:?}");
+}
+
+#[test]
 fn a_public_key_that_is_not_there_is_named() {
     let place = Place::new();
     std::fs::write(place.path().join("cluster.yaml"), crate::run::EXAMPLE.replace("id_ed25519 ", "id.PUB ")).unwrap();
