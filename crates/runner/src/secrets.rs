@@ -188,9 +188,20 @@ pub fn scrub(mut note: Note, secrets: &ClusterSecrets) -> Note {
     let passwords = secrets.passwords.values().map(Secret::expose).filter(|password| password.len() > 3);
     for written in passwords.flat_map(|password| [Escape::None, Escape::Url].map(|escape| escape.of(password))) {
         let texts = note.args.iter_mut().filter(|(name, _)| !name.ends_with(".code"));
-        texts.for_each(|(_, text)| *text = text.replace(&written, "***"));
+        texts.for_each(|(_, text)| *text = without(text, &written));
     }
     note
+}
+
+/// Hosts cut long lines short, also in the middle of a password.
+fn without(text: &str, password: &str) -> String {
+    let mended = |part: &str| {
+        let Some(cut) = part.strip_suffix('…') else { return part.to_owned() };
+        let beginnings = password.char_indices().skip(3).map(|(end, _)| &password[..end]);
+        let kept = beginnings.filter_map(|beginning| cut.strip_suffix(beginning)).last();
+        kept.map_or_else(|| part.to_owned(), |kept| format!("{kept}***…"))
+    };
+    text.replace(password, "***").split_inclusive('…').map(mended).collect()
 }
 
 /// A query as a host needs it: with the password of the database's account.
@@ -237,4 +248,14 @@ pub fn fill_and_issue(
         certificate.issued = Some(issued);
     }
     Ok(filled)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_password_is_hidden_also_where_its_line_was_cut() {
+        assert_eq!(without("a:abab密码 b:abab密…; and so… c:aba…", "abab密码"), "a:*** b:***…; and so… c:***…");
+    }
 }
