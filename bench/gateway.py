@@ -10,6 +10,7 @@ import sys
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 from statistics import median
 from urllib.request import ProxyHandler, build_opener
@@ -104,6 +105,29 @@ def after_a_kill(lab: Lab, whole_host: bool) -> float:
     return max(0.0, max(failed, default=0.0) - killed.result())
 
 
+def without_a_gateway(lab: Lab, whole_host: bool) -> float:
+    """The longest time without an answer when the gateway with the virtual IP is lost."""
+    answered: list[float] = []
+    opener, url = build_opener(ProxyHandler({})), f"http://{lab.address(PLATFORM_VIP)}/"
+    holder = opener.open(url + ".quorate/healthz").read().decode().split()[1]
+
+    def post() -> None:
+        with suppress(OSError), opener.open(url, data=b"x", timeout=3):
+            answered.append(time.monotonic())
+
+    with ThreadPoolExecutor(400) as clients:
+        for n in range(1000):
+            if n == 200 and whole_host:
+                clients.submit(lab.kill, holder)
+            elif n == 200:
+                clients.submit(lab.run, holder, "systemctl", "kill", "--signal=KILL", "quorate-gateway")
+            clients.submit(post)
+            time.sleep(0.005)
+        ended = time.monotonic()
+    times = sorted([*(at for at in answered if at < ended), ended])
+    return max(later - earlier for earlier, later in zip(times, times[1:]))
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--rounds", type=int, default=5)
@@ -112,7 +136,7 @@ def main() -> int:
     parser.add_argument("--lvs", action="store_true")
     chosen = parser.parse_args()
     program = chosen.quorate.absolute()
-    hosts = Lab(program, "bench-gateway", 6, "--vm", DIRECTOR) if chosen.lvs else Lab(program, "bench-gateway", 4)
+    hosts = Lab(program, "bench-gateway", 6, "--vm", DIRECTOR) if chosen.lvs else Lab(program, "bench-gateway", 5)
     with tempfile.TemporaryDirectory() as made, hosts as lab:
         deploy(program, lab, Path(made), chosen.lvs)
         nginx = lab.hosts["node2"]
@@ -123,6 +147,8 @@ def main() -> int:
         if not chosen.lvs:
             worst = max(after_a_kill(lab, False) for _ in range(chosen.rounds))
             print(f"last failed request after a killed server {worst:.2f} s, after its host {after_a_kill(lab, True):.2f} s (aim 1)")
+            worst = max(without_a_gateway(lab, False) for _ in range(chosen.rounds))
+            print(f"no answer after a killed gateway for {worst:.2f} s, after its host {without_a_gateway(lab, True):.2f} s (aim 0.8)")
     middle = {name: [median(one[name][n] for one in rounds) for n in (0, 1)] for name in places}
     for name, (rate, p99) in middle.items():
         aim = " (aim 0.98)" if name == "the guide's nginx" else ""

@@ -55,4 +55,4 @@ spec:
       role: control
       ports: [9345]
       health: { http: /ping }
-      publish: [{ port: 8080, protocol: websocket }]
+      publish: [{ port: 8080, protocol: websocket, sticky: true }]

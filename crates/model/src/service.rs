@@ -238,7 +238,7 @@ impl Run {
         if let Program::Image { runtime, .. } = self.program { Some(runtime) } else { None }
     }
 
-    pub(crate) fn templates(&self) -> impl Iterator<Item = &Template> {
+    pub fn templates(&self) -> impl Iterator<Item = &Template> {
         let args = match &self.program {
             Program::Image { args, .. } | Program::Command(args) => args.as_slice(),
             Program::Unit(_) | Program::Export { .. } => &[],

@@ -2,7 +2,7 @@
 //! and no process stays behind for the WebSockets to the others.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 
 use minijinja::{Value, context};
@@ -161,10 +161,20 @@ fn frontend(at: At<'_>, endpoint: &Endpoint, port: u16) -> Value {
     }
 }
 
+/// The number by which HAProxy gives a server its sticky clients: of its name, so that it stays when other hosts come and go.
+fn server_id(name: &str, taken: &mut BTreeSet<u32>) -> u32 {
+    // HAProxy hashes it in twenty bits.
+    const IDS: u32 = (1 << 20) - 1;
+    let fnv = name.bytes().fold(0x811c_9dc5_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193));
+    (0..IDS).map(|further| (fnv % IDS + further) % IDS + 1).find(|id| taken.insert(*id)).unwrap_or(1)
+}
+
 fn backend(cluster: &Cluster, name: &str, service: &Service, route: &Route) -> Value {
+    let mut ids = BTreeSet::new();
     let server = |host: &Host| {
         let at = |port| SocketAddr::new(host.address, port).to_string();
-        context! { name => host.name.as_str(), address => at(route.port), beside => service.spare_port().map(at) }
+        let id = server_id(host.name.as_str(), &mut ids);
+        context! { name => host.name.as_str(), id, address => at(route.port), beside => service.spare_port().map(at) }
     };
     let servers: Vec<_> = service.hosts().iter().filter_map(|host| cluster.host(host)).map(server).collect();
     let balance = match route.protocol {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::net::SocketAddr;
 
 use minijinja::{Value, context};
-use model::{Cluster, Endpoint, Host, HostName, Role, Vip};
+use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Role, Vip};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{At, ClusterFacts, Component, Membership, Port, Start, Verdict, Words};
@@ -32,9 +32,14 @@ fn of_host<'c>(cluster: &'c Cluster, host: &Host) -> impl Iterator<Item = (&'c E
     directed(cluster).filter(|(_, vip, _)| vip.candidates.contains(&host.name))
 }
 
-/// Whether a host learns nothing by trying an endpoint, and others can: a gateway behind directors answers itself.
+/// Whether a host learns nothing by trying an endpoint, and others can: a gateway behind directors answers itself, and a
+/// director passes its own connections on, whoever has the address.
 pub(crate) fn blind(cluster: &Cluster, endpoint: &Endpoint, host: &Host) -> bool {
-    endpoint.lvs.is_some() && host.roles.contains(&Role::Gateway) && cluster.gateways().len() < cluster.hosts.len()
+    let (EndpointKind::Vip(vip), Some(_)) = (&endpoint.kind, &endpoint.lvs) else { return false };
+    let hops = |host: &Host| {
+        if host.roles.contains(&Role::Gateway) { 0 } else { 2 - u8::from(vip.candidates.contains(&host.name)) }
+    };
+    hops(host) < 2 && cluster.hosts.iter().any(|other| hops(other) > hops(host))
 }
 
 /// What a director's keepalived is told.

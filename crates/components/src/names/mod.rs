@@ -41,7 +41,7 @@ fn full_name(cluster: &Cluster, host: &Host) -> String {
 }
 
 /// The addresses of the endpoints, each with its names.
-fn named(cluster: &Cluster) -> impl Iterator<Item = (IpAddr, Vec<String>)> {
+pub(crate) fn named(cluster: &Cluster) -> impl Iterator<Item = (IpAddr, Vec<String>)> {
     // Names point to an address that moves until the new one answers.
     let stays = |name: &str| cluster.endpoints.iter().any(|e| e.former && e.name == name);
     cluster.endpoints.iter().filter(move |e| e.former || !stays(&e.name)).filter_map(|e| {

@@ -214,6 +214,7 @@ fn units(of: Values<'_>, run: &Run, unit: &str, restart: &[Touch]) -> Vec<Resour
         command => command(of, run).iter().map(|text| word(text)).collect::<Vec<_>>().join(" "),
         user => account(service, run).or(run.user.clone()), zone => run.time_zone.as_deref(),
         privileged_port => service.ports.iter().any(|port| of.port(*port) < 1024), start_s => run.start_s, drain_s => run.drain_s,
+        names => of.names(run), owner => run.user.as_deref().filter(|user| user.bytes().all(|b| b.is_ascii_digit() || b == b':')),
         mount => run.storage.then_some(wire::storage::MOUNT_UNIT),
         docker => (run.runtime() == Some(Runtime::Docker)).then_some(container::DOCKER_UNIT),
         permit => run.once.then(|| wire::once::permit(&name).display().to_string()),

@@ -1,6 +1,6 @@
 //! What `{{ name }}` stands for on one host.
 
-use model::{Cluster, DatabaseMode, Host, Part, Service, Template, Variable};
+use model::{Cluster, DatabaseMode, Host, Part, Run, Service, Template, Variable};
 use wire::service::{Escape, Piece};
 
 use crate::names;
@@ -56,6 +56,20 @@ impl<'a> Values<'a> {
     /// Where this server listens for one of the service's ports.
     pub fn port(self, port: u16) -> u16 {
         self.spare.unwrap_or(port)
+    }
+
+    /// The endpoints' names that it is told, as /etc/hosts has them.
+    pub fn names(self, run: &Run) -> Vec<String> {
+        let endpoints = run.templates().flat_map(Template::variables).filter_map(|variable| match variable {
+            Variable::Endpoint(name) => self.cluster.endpoint(name),
+            Variable::DatabaseHost | Variable::DatabaseUrl(_) => self.cluster.endpoint(model::DATABASE),
+            _ => None,
+        });
+        let told: Vec<_> = endpoints.map(|endpoint| name_of(self.cluster, endpoint)).collect();
+        let line = |(address, names): (_, Vec<String>)| {
+            Some(format!("{address} {}", names.iter().find(|name| told.contains(name))?))
+        };
+        names::named(self.cluster).filter_map(line).collect()
     }
 
     /// With the names of its secrets in their places.

@@ -299,6 +299,9 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     }
     managers(&demo);
     tls(&demo);
+    if proof() {
+        names_and_owners(&demo);
+    }
 
     // Without anything to publish, the gateways serve their page again.
     let text = std::fs::read_to_string(demo.file()).unwrap();
@@ -320,6 +323,18 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
         ""
     );
     assert_eq!(demo.sh("node3", "cat /etc/nginx/conf.d/site.conf"), "server { listen 8082; }\n", "as it was found");
+}
+
+/// A container that is not root's gets a volume that it can write, and learns where an endpoint has moved.
+fn names_and_owners(demo: &Demo) {
+    demo.edit("[\"/srv/box:/data\"]", "[\"/srv/box2:/data\"]\n        user: \"1000\"");
+    demo.edit("{ TOKEN:", "{ API: \"{{ endpoint.control }}\", TOKEN:");
+    demo.run(&["apply", "--yes"]).expect(0);
+    assert_eq!(demo.sh("node3", "stat -c %u /srv/box2/token"), "1000\n");
+    let moved = format!("{}112", demo.prefix());
+    demo.edit(&format!("{}102", demo.prefix()), &moved);
+    demo.run(&["apply", "--yes"]).expect(0);
+    assert!(demo.sh("node3", "cat /proc/$(pgrep -f '^/bin/busybox httpd')/root/etc/hosts").contains(&moved));
 }
 
 /// The same image by its digest, from a registry on another host.
