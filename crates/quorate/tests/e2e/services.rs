@@ -143,10 +143,11 @@ fn servers_come_and_go(demo: &Demo, address: &str) {
     demo.edit("maxBodyMib: 1", "maxBodyMib: 2");
     demo.apply().expect(0);
     load.assert_none_failed();
+    assert!(sockets.iter_mut().all(WebSocket::echoes));
     if proof() {
         std::thread::sleep(IDLE);
+        assert!(sockets.iter_mut().all(WebSocket::echoes));
     }
-    assert!(sockets.iter_mut().all(WebSocket::echoes));
 }
 
 /// Kills one server of three again and again, under requests. Gives the WebSockets that the other two had before.
