@@ -152,7 +152,12 @@ fn servers_come_and_go(demo: &Demo, address: &str) {
 
 /// Kills one server of three again and again, under requests. Gives the WebSockets that the other two had before.
 pub fn comes_and_goes(demo: &Demo, address: &str, gateways: &[&str], host: &str, unit: &str) -> Vec<WebSocket> {
-    let mut sockets: Vec<_> = (0..780).map(|_| WebSocket::open(address)).collect();
+    // A server with fewer connections than the others gets more of the new ones.
+    let mut sockets: Vec<WebSocket> = Vec::new();
+    while sockets.iter().filter(|socket| socket.host != host).count() < 500 {
+        assert!(sockets.len() < 1000, "{host} gets most of them");
+        sockets.push(WebSocket::open(address));
+    }
     let on_gateways = |script: &str| gateways.iter().map(|host| demo.sh(host, script)).collect::<Vec<_>>();
     let processes = || on_gateways("pgrep -f gateway/haproxy.cf[g]");
     let (before, load) = (processes(), Load::start(address, "GET"));
@@ -173,7 +178,6 @@ pub fn comes_and_goes(demo: &Demo, address: &str, gateways: &[&str], host: &str,
     assert_eq!(processes(), before, "no process of a gateway has come or gone");
     assert!(mib() < at_first + 16, "from {at_first} to {} MiB", mib());
     sockets.retain(|socket| socket.host != host);
-    assert!(sockets.len() >= 500, "{}", sockets.len());
     sockets
 }
 
