@@ -39,7 +39,8 @@ const SERVICES: &str = r#"  services:
       health: { http: /v3 }
       publish: [{ port: 8080, path: /v3 }]
       run:
-        command: [/bin/sh, -c, "keystone-manage --config-dir /etc/identity db_sync && keystone-manage --config-dir /etc/identity bootstrap && exec keystone-wsgi-public --port 8080"]
+        # Each of these programs takes a minute to start on a busy machine.
+        command: [/bin/sh, -c, "test -e prepared || (keystone-manage --config-dir /etc/identity db_sync && keystone-manage --config-dir /etc/identity bootstrap && touch prepared) && exec keystone-wsgi-public --port 8080"]
         env: { OS_KEYSTONE_CONFIG_DIR: /etc/identity, OS_BOOTSTRAP_PASSWORD: "{{ secret.admin }}" }
         secrets: [{ name: admin }, { name: tokens }]
         startSeconds: 240
