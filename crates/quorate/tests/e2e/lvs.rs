@@ -2,6 +2,7 @@
 //! machines, for IPVS.
 
 use std::collections::BTreeSet;
+use std::net::TcpStream;
 use std::time::{Duration, Instant};
 
 use lab::Options;
@@ -56,9 +57,13 @@ fn directors_and_gateways_are_lost_and_clients_go_on() {
     let other = if first == "node1" { "node2" } else { "node1" };
     demo.lab.kill(first).unwrap();
     let killed = Instant::now();
-    eventually("the other gateway answers", LIMIT, || gateway() == other);
-    println!("a killed gateway cost {:?}", killed.elapsed());
-    assert!(killed.elapsed() < Duration::from_secs(3), "{:?}", killed.elapsed());
+    // A client that waits a second for each connection would measure in whole seconds.
+    let connects = || TcpStream::connect_timeout(&address.parse().unwrap(), Duration::from_millis(200)).is_ok();
+    eventually("the other gateway answers", LIMIT, || connects() && gateway() == other);
+    let cost = killed.elapsed();
+    println!("a killed gateway cost {cost:?}");
+    let log = || demo.sh(demo.holders(&DIRECTORS, &vip)[0], "journalctl -u keepalived -n 20 -o short-precise");
+    assert!(cost < Duration::from_secs(3), "{cost:?}\n{}", log());
     demo.lab.start(first).unwrap();
     demo.whole_again("the gateway is back, with the address on lo");
 
