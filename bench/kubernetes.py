@@ -22,6 +22,8 @@ PROGRAM = ROOT / "target/x86_64-unknown-linux-gnu/release/quorate"
 VERSION = "1.29.4"
 MASTERS, WORKERS = ["node1", "node2", "node3"], ["node4", "node5"]
 AIM = 1.15
+# What kubeadm finds there: etcd, containerd, the programs, and the rest of the foundation.
+BEFORE = "foundation"
 # Exit codes. On two cores the last look of a run may find a master slow.
 DEGRADED, DOWN = 3, 4
 APPLY = ["apply", "--yes", "--accept-new-host-keys"]
@@ -122,10 +124,8 @@ def write_file(lab: Lab, folder: Path, signer: str | None) -> None:
     (folder / "cluster.yaml").write_text(json.dumps(document, indent=2))
 
 
-def with_kubeadm(lab: Lab, folder: Path) -> dict[str, float]:
-    """Its etcd is there already, and its endpoint is the first master: neither costs it any time."""
-    left_out = [word for it in ("kubernetes", "kubelet", "kube-addons") for word in ("--except", it)]
-    quorate(lab, folder, *APPLY, *left_out, ends=(0, DEGRADED, DOWN))
+def with_kubeadm(lab: Lab) -> dict[str, float]:
+    """Its endpoint is the first master."""
     for host in lab.hosts:
         sh(lab, host, AS_PACKAGED)
     first = lab.hosts[MASTERS[0]]
@@ -148,7 +148,9 @@ def one_round(program: Path, folder: Path, signer: str) -> dict[str, float]:
         took["quorate"] = quorate(lab, folder, *APPLY)
         print(*(line for line in (folder / "last.log").read_text().splitlines() if "/run " in line and " ms" in line), sep="\n")
         quorate(lab, folder, "destroy", "--delete-data", "--yes", "bench")
-        steps = with_kubeadm(lab, folder)
+        left_out = [word for it in ("kubernetes", "kubelet", "kube-addons") for word in ("--except", it)]
+        took[BEFORE] = quorate(lab, folder, *APPLY, *left_out, ends=(0, DEGRADED, DOWN))
+        steps = with_kubeadm(lab)
         return took | steps | {"kubeadm": sum(steps.values())}
 
 

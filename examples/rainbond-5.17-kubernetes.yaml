@@ -1,5 +1,5 @@
 # Rainbond 5.17 with all that it stands on from this one file: Kubernetes, its etcd, the database and shared files.
-# After `quorate apply`, `quorate handover` prints the two Helm commands that are left. Any one host may be lost.
+# After `quorate apply`, `quorate handover` prints the Helm commands that are left. Any one host may be lost.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -29,9 +29,8 @@ spec:
 
   storage:
     glusterfs: {}                           # needs a filesystem of its own at /srv/glusterfs
-    export: { vip: 10.88.0.106 }
 
-  platform: { kind: rainbond, version: 5.17, kubernetes: 1.27.16 }
+  platform: { kind: rainbond, version: 5.17, kubernetes: 1.27.16, storageClass: shared }
 
   services:
     # The one that comes with Rainbond runs on one host.

@@ -110,7 +110,11 @@ fn rke_and_helm_get_the_hosts_and_what_is_outside() {
 
 #[test]
 fn on_quorates_kubernetes_only_helm_is_left() {
-    let handover = prepared("rainbond-5.17-kubernetes", &[]).unwrap();
+    let with_class = prepared("rainbond-5.17-kubernetes", &[]).unwrap();
+    assert_eq!(yaml(&with_class, "values.yaml")["Cluster"]["RWX"]["config"]["storageClassName"], "shared");
+    assert!(!commands(&with_class).contains("nfs"));
+    let by_nfs = [(", storageClass: shared", ""), ("  storage:\n", "  storage:\n    export: { vip: 10.88.0.106 }\n")];
+    let handover = prepared("rainbond-5.17-kubernetes", &by_nfs).unwrap();
     assert_eq!(handover.files.iter().map(|(name, _)| *name).collect::<Vec<_>>(), ["values.yaml"]);
     let values = yaml(&handover, "values.yaml");
     let members = ["10.88.0.11:2479", "10.88.0.12:2479", "10.88.0.13:2479"];

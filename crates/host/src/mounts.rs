@@ -4,6 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 pub(crate) struct Mount {
+    /// The same for all mounts of one filesystem.
+    pub device: String,
     /// The directory of the filesystem that is seen there.
     pub root: PathBuf,
     pub point: PathBuf,
@@ -13,13 +15,22 @@ pub(crate) struct Mount {
 }
 
 pub(crate) fn all() -> Vec<Mount> {
+    of("self")
+}
+
+/// Those that a process sees.
+pub(crate) fn of(process: &str) -> Vec<Mount> {
     let mount = |line: &str| {
         let (place, filesystem) = line.split_once(" - ")?;
         let mut paths = place.split(' ').skip(3).map(unescaped);
         let mut words = filesystem.split(' ').map(str::to_owned);
-        Some(Mount { root: paths.next()?, point: paths.next()?, kind: words.next()?, source: words.next()? })
+        let device = place.split(' ').nth(2)?.to_owned();
+        Some(Mount { device, root: paths.next()?, point: paths.next()?, kind: words.next()?, source: words.next()? })
     };
-    String::from_utf8_lossy(&fs::read("/proc/self/mountinfo").unwrap_or_default()).lines().filter_map(mount).collect()
+    String::from_utf8_lossy(&fs::read(format!("/proc/{process}/mountinfo")).unwrap_or_default())
+        .lines()
+        .filter_map(mount)
+        .collect()
 }
 
 /// The filesystem that should be mounted above the directory, or at it, and is not.

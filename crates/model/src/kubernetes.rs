@@ -32,6 +32,11 @@ pub struct Kubernetes {
     pub shares_etcd: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup: Option<Snapshots>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub storage_class: Option<String>,
+    /// Workers have its etcd on their loopback.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub etcd_proxy: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,6 +64,11 @@ impl Kubernetes {
         } else {
             &[Role::Compute]
         }
+    }
+
+    /// Those, and the masters'.
+    pub fn node_roles(platform: Option<Platform>) -> Vec<Role> {
+        [&[Role::Control], Self::worker_roles(platform)].concat()
     }
 
     /// As Kubernetes writes it.

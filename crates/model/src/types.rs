@@ -143,9 +143,17 @@ pub struct Cluster {
     /// Where the platform is Kubernetes and cannot be deployed as the file has it: a word for the reason.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kubernetes_lacks: Option<String>,
-    /// The endpoints whose `tls` has no value, and so asks for none.
     #[serde(skip)]
-    pub empty_tls: Vec<String>,
+    pub doubts: Vec<Doubt>,
+}
+
+/// What a file may say, and probably does not mean.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Doubt {
+    /// The `tls` of this endpoint has no value, and so asks for none.
+    EmptyTls(String),
+    /// Numbers that are no address, and so are a name.
+    NoAddress(String),
 }
 
 /// A failure domain of a host that looks like one that was written differently before, and is taken for it.

@@ -312,3 +312,15 @@ fn another_repository_counts_only_once_its_images_are_there() {
     has(&mut hosts, "node1").releases[0].repository = "new.example.com/k8s".to_owned();
     assert_eq!(told(&hosts), [true, true]);
 }
+
+#[test]
+fn no_node_loses_the_mount_under_its_volumes() {
+    let with = |class: &str, mounts: &str| {
+        let file = EXAMPLE.replace("[control]", "[control, storage]").replace("1.29.4", &format!("1.29.4, {class}"));
+        model::parse(&format!("{file}  storage: {{ glusterfs: {{}}, {mounts} }}\n")).unwrap()
+    };
+    let before = with("storageClass: a", "");
+    let refused = |after| components::by_id("containerd").unwrap().unchangeable(&before, &after).is_some();
+    assert!(refused(with("storageClass: a", "mounts: [{ path: /other }]")) && refused(with("", "")));
+    assert!(!refused(with("storageClass: b", "")) && !refused(with("", "mounts: [{ path: /shared }]")));
+}

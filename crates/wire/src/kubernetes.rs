@@ -75,6 +75,10 @@ pub const ETCD_SECRET: [&str; 2] = ["rbd-system", "rbd-etcd-secret"];
 /// The group of those who got a kubeconfig from Quorate. Unlike `system:masters`, its rights can be taken away.
 pub const ADMINS: &str = "quorate:admins";
 
+/// Of the storage class; and the directory of the shared storage that has its volumes.
+pub const PROVISIONER: &str = "quorate.dev/shared-storage";
+pub const VOLUMES: &str = "kube-volumes";
+
 /// The name among the cluster's secrets of a file in [`PKI`].
 pub fn secret(file: &str) -> String {
     format!("kubernetes/{file}")
@@ -131,6 +135,9 @@ pub struct Node {
     pub other_masters: Vec<SocketAddr>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy: Option<Proxy>,
+    /// With a storage class: where the shared storage is mounted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub storage: Option<String>,
 }
 
 /// The way to programs and images outside.
@@ -219,6 +226,8 @@ pub enum Work {
     Addons { addons: Addons, nodes: BTreeMap<String, Roles>, ready: bool },
     /// Through a master: the Secret [`ETCD_SECRET`] gets a certificate for Kubernetes' etcd.
     EtcdSecret,
+    /// Through a master: there is a class of [`PROVISIONER`] with this name.
+    StorageClass { name: String },
     /// Through a master: the servers in pods are told of no authority that the masters do not accept.
     ForgetAuthorities,
     /// Through a master: what pods are given to speak to the API comes to be of its present authority and key.
@@ -243,6 +252,7 @@ impl Work {
             Self::Kubelet { version, .. } => format!("kubelet:{version}"),
             Self::Addons { .. } => "kubernetesAddons:kube-system".to_owned(),
             Self::EtcdSecret => format!("kubernetesSecret:{}", ETCD_SECRET.join("/")),
+            Self::StorageClass { name } => format!("kubernetesStorageClass:{name}"),
             Self::ForgetAuthorities => "kubernetesFormerAuthorities:kube-system".to_owned(),
             Self::TellPods => "kubernetesTokens:all".to_owned(),
             Self::RestartPods => "kubernetesOutdatedPods:all".to_owned(),
@@ -292,6 +302,9 @@ pub struct ClusterFacts {
     /// [`ETCD_SECRET`] is good, or the operator's own.
     #[serde(default)]
     pub etcd_secret: bool,
+    /// By name, each with its provisioner.
+    #[serde(default)]
+    pub storage_classes: BTreeMap<String, String>,
     /// Servers in pods are still told to accept an authority that has gone.
     #[serde(default)]
     pub former_authorities: bool,
@@ -323,6 +336,8 @@ pub enum Check {
     Schedules { image: String },
     /// A pod of CoreDNS is ready.
     Resolves,
+    /// This storage class is there, and no claim waits long for a volume.
+    Binds { class: String },
     /// Kubernetes calls this node ready, as far as it can be asked.
     Ready,
     /// The API answers at the address of its service, so kube-proxy has done its work on this node.

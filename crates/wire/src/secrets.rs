@@ -49,6 +49,7 @@ impl Resource {
                 | Work::Kubelet { version: _, drain: _ }
                 | Work::Addons { addons: _, nodes: _, ready: _ }
                 | Work::EtcdSecret
+                | Work::StorageClass { name: _ }
                 | Work::Unenrol { node: _ }
                 | Work::Halt { node: _ }
                 | Work::ForgetAuthorities

@@ -1,12 +1,14 @@
 //! HAProxy on every node, between its kubelet and the API servers that are ready. So no node depends on the virtual IP, and
-//! none waits for a master that hangs.
+//! none waits for a master that hangs. On request it leads to their etcd too.
+
+use std::net::SocketAddr;
 
 use minijinja::context;
 use model::{Cluster, Host};
-use wire::kubernetes::BALANCER;
+use wire::kubernetes::{BALANCER, ETCD_PORTS};
 use wire::{Probe, ProbeKind, Resource, UnitEffect};
 
-use super::{configuration, pki_file_in, probe, running, touch};
+use super::{configuration, pki_file_in, probe, roles, running, touch};
 use crate::component::{At, Caller, Component, Port, Rollout};
 use crate::files::{directory, plain_file};
 use crate::installed::Package;
@@ -19,6 +21,13 @@ pub const UNIT: &str = "quorate-kube-balancer.service";
 const FOLDER: &str = "/etc/quorate/kubernetes";
 const SETTINGS: &str = "/etc/quorate/kubernetes/haproxy.cfg";
 
+/// Where a worker has Kubernetes' etcd (R51-21). Connections pass as they are: etcd's grpc-proxy would need a key to all of
+/// Kubernetes, and lend it to every process of the host.
+fn etcd_proxy(cluster: &Cluster, host: &Host) -> Option<SocketAddr> {
+    let wanted = cluster.kubernetes.as_ref()?.etcd_proxy && roles(cluster, host).worker;
+    wanted.then(|| SocketAddr::new(BALANCER.ip(), model::ETCD_PORTS[0]))
+}
+
 impl Component for Balancer {
     fn id(&self) -> &'static str {
         ID
@@ -29,10 +38,13 @@ impl Component for Balancer {
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let server = |master: &Host| (master.name.to_string(), configuration::server(at.cluster, master).to_string());
+        let server = |master: &Host| (master.name.to_string(), master.address.to_string());
         let mut servers: Vec<_> = at.cluster.masters().into_iter().map(server).collect();
         servers.sort();
-        let values = context! { servers, bind => BALANCER.to_string(), pki => FOLDER, configuration => SETTINGS };
+        let values = context! {
+            servers, port => configuration::port(at.cluster), bind => BALANCER.to_string(), pki => FOLDER, configuration => SETTINGS,
+            etcd => etcd_proxy(at.cluster, at.host).map(|address| address.to_string()), etcd_port => ETCD_PORTS[0],
+        };
         let file =
             |path: &str, template, effect| plain_file(path, render(template, values.clone()), touch(UNIT, effect));
         vec![
@@ -63,8 +75,8 @@ impl Component for Balancer {
         vec![probe(ID, "listens", ProbeKind::Listens { address: BALANCER })]
     }
 
-    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        vec![Port::Tcp(BALANCER.port(), Caller::Host)]
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        [BALANCER].into_iter().chain(etcd_proxy(cluster, host)).map(|it| Port::Tcp(it.port(), Caller::Host)).collect()
     }
 
     fn processes(&self) -> &'static [&'static str] {

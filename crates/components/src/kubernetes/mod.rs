@@ -34,13 +34,18 @@ pub(crate) const ADDONS: &str = addons::ID;
 pub const COMPONENTS: [&str; 7] =
     [runtime::ID, balancer::ID, ETCD, ID, kubelet::ID, addons::ID, crate::backup::SNAPSHOTS];
 
-/// What shows on a master that pods are given nodes, and find services by name. For `status` alone: all others would wait for
+/// What shows on a master that pods are given nodes and volumes, and find services by name. For `status` alone: all others would wait for
 /// the scheduler's election, or for a pod.
 pub fn for_status(cluster: &Cluster) -> Vec<(&'static str, Probe)> {
     let Some(kubernetes) = &cluster.kubernetes else { return vec![] };
     let image = format!("{}/{PAUSE}", kubernetes.image_repository);
     let checks = [("pod", Check::Schedules { image }), ("dns", Check::Resolves)];
-    checks.map(|(name, check)| (name, probe(ID, name, ProbeKind::Kubernetes(check)))).into()
+    let volumes = kubernetes.storage_class.clone().map(|class| ("volumes", Check::Binds { class }));
+    checks
+        .into_iter()
+        .chain(volumes)
+        .map(|(name, check)| (name, probe(ID, name, ProbeKind::Kubernetes(check))))
+        .collect()
 }
 
 /// Those of these hosts that were reached, with what they have.

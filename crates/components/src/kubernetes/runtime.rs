@@ -39,7 +39,14 @@ fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
         routes: cluster.nodes().into_iter().filter(other).filter_map(route).collect(),
         other_masters,
         proxy: proxy(cluster, kubernetes),
+        storage: storage(cluster).map(str::to_owned),
     }
+}
+
+/// Where all nodes have the storage class's volumes.
+fn storage(cluster: &Cluster) -> Option<&str> {
+    cluster.kubernetes.as_ref()?.storage_class.as_ref()?;
+    cluster.storage.as_ref()?.mount_on(&cluster.masters().first()?.name)
 }
 
 fn proxy(cluster: &Cluster, kubernetes: &Kubernetes) -> Option<Proxy> {
@@ -197,6 +204,11 @@ impl Component for Runtime {
         ];
         if let Some((key, was, _)) = fixed.into_iter().find(|(.., differs)| *differs) {
             return Some(Note::new("kubernetes-fixed").with("key", key).with("was", was));
+        }
+        let mounts = |node: &Host| after.storage.as_ref().and_then(|storage| storage.mount_on(&node.name));
+        if let Some(was) = storage(before).filter(|was| after.nodes().into_iter().any(|node| mounts(node) != Some(was)))
+        {
+            return Some(Note::new("kubernetes-volumes-stay").with("was", was));
         }
         let stays = |was: &Host| {
             let same = after.hosts.iter().find(|host| host.name == was.name || host.address == was.address);

@@ -129,11 +129,25 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
     Ok(Handover { files: vec![(PASSWORD, database.password.clone())], steps })
 }
 
+/// The step that makes a storage class over an NFS export.
+fn provisioner(site: Site<'_>) -> Result<Note, Note> {
+    let storage = crate::storage::for_containers(site.cluster).map_or_else(|| storage(site), Ok)?;
+    let lines = format!(
+        "helm repo add {PROVISIONER} https://kubernetes-sigs.github.io/{PROVISIONER}\n\
+         helm install nfs {PROVISIONER}/{PROVISIONER} -n kube-system \\\n  --set-literal {} --set-literal {} --set {}",
+        word(&format!("nfs.server={}", storage.server)),
+        word(&format!("nfs.path={}", storage.path)),
+        word(&format!("nfs.mountOptions={{{}}}", options(&storage))),
+    );
+    Ok(Note::new("handover-rainbond-storage").with("path", path(site)).with("lines", lines))
+}
+
 fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     let cluster = site.cluster;
     let (first, endpoint) = (first(cluster)?, site.endpoint(model::PLATFORM)?);
     let (region, console) = (site.login_to("region")?, site.login_to("console")?);
-    let storage = crate::storage::for_containers(cluster).map_or_else(|| storage(site), Ok)?;
+    let class = cluster.kubernetes.as_ref().and_then(|kubernetes| kubernetes.storage_class.as_ref());
+    let provisioner = class.is_none().then(|| provisioner(site)).transpose()?;
     let node = |host: &Host| {
         let words: [(&[Role], _); 3] = [
             (&[Role::Control], "controlplane"),
@@ -165,7 +179,7 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     let port = if ours { wire::kubernetes::ETCD_PORTS[0] } else { model::ETCD_PORTS[0] };
     let members = cluster.with_role(Role::Control).into_iter().map(|host| SocketAddr::new(host.address, port));
     let values = context! {
-        containerd => ours, secret => wire::kubernetes::ETCD_SECRET[1],
+        containerd => ours, class => class.map(text), secret => wire::kubernetes::ETCD_SECRET[1],
         cluster => cluster.name.as_str(), version => text(format!("v5.17.{patch}-release")),
         endpoint => text(site.address(endpoint)), registry => registry.map(text), user => text(user), password => text(password),
         nodes => nodes(cluster.hosts.iter().filter(|host| is_node(cluster, host)).collect()), gateways => nodes(cluster.gateways()),
@@ -180,18 +194,11 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     let kubernetes = "rke up --config cluster.yml\nexport KUBECONFIG=$PWD/kube_config_cluster.yml\nkubectl create namespace rbd-system\n\
         kubectl create secret generic rbd-etcd-secret -n rbd-system --from-file=ca-file=/etc/kubernetes/ssl/kube-ca.pem \\\n  \
         --from-file=cert-file=/etc/kubernetes/ssl/kube-node.pem --from-file=key-file=/etc/kubernetes/ssl/kube-node-key.pem";
-    let provisioner = format!(
-        "helm repo add {PROVISIONER} https://kubernetes-sigs.github.io/{PROVISIONER}\n\
-         helm install nfs {PROVISIONER}/{PROVISIONER} -n kube-system \\\n  --set-literal {} --set-literal {} --set {}",
-        word(&format!("nfs.server={}", storage.server)),
-        word(&format!("nfs.path={}", storage.path)),
-        word(&format!("nfs.mountOptions={{{}}}", options(&storage))),
-    );
     let mut steps = vec![
         if ours { Note::new("handover-rainbond-ready") } else { Note::new("handover-rke").with("lines", kubernetes) }
             .with("host", &first.name),
-        Note::new("handover-rainbond-storage").with("path", path(site)).with("lines", provisioner),
     ];
+    steps.extend(provisioner);
     steps.extend(
         registry
             .filter(|_| account.is_none())

@@ -11,6 +11,7 @@ use super::networks::Checked as Network;
 use super::{Findings, backup, names};
 use crate::kubernetes::{Kubernetes, NetworkPlugin};
 use crate::platform::{Platform, PlatformKind};
+use crate::storage::Storage;
 use crate::types::{CONTROL, Endpoint, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
@@ -26,6 +27,7 @@ pub(super) struct Around<'h, 'a> {
     pub hosts: &'h [Host<'a>],
     pub endpoints: &'h [Endpoint],
     pub database: Option<&'h raw::Database>,
+    pub storage: Option<&'h Storage>,
 }
 
 /// `None` for other platforms; the error names what the file lacks.
@@ -45,12 +47,14 @@ pub(super) fn check(
         ("networkPlugin", &raw.network_plugin),
         ("podNetwork", &raw.pod_network),
         ("serviceNetwork", &raw.service_network),
+        ("storageClass", &raw.storage_class),
     ];
     let texts = texts.into_iter().filter_map(|(key, at)| Some((key, at.as_ref()?.span)));
     let others = [
         ("drainSeconds", raw.drain_seconds.as_ref().map(|at| at.span)),
         ("noProxy", raw.no_proxy.as_ref().map(|at| at.span)),
         ("backup", raw.backup.as_ref().map(|at| at.span)),
+        ("etcdProxy", raw.etcd_proxy.as_ref().map(|at| at.span)),
     ];
     let written: Vec<_> = texts.chain(others.into_iter().filter_map(|(key, span)| Some((key, span?)))).collect();
     let takes_one = platform.has_chart();
@@ -81,6 +85,7 @@ pub(super) fn check(
             "version" => version.as_ref(),
             "overlap" | "crowded" => raw.pod_network.as_ref().or(raw.service_network.as_ref()),
             "members" | "rights" => raw.etcd.as_ref(),
+            "mount" => raw.storage_class.as_ref(),
             _ => None,
         };
         found.add(codes::KUBERNETES_LACKS.at(about.unwrap_or(&raw.kind).span).arg("why", why));
@@ -119,6 +124,7 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
     let services = read("serviceNetwork", raw.service_network.as_ref(), &range(12..=24));
     let etcd = read("etcd", raw.etcd.as_ref(), &|text| ["own", "shared"].contains(&text));
     let proxy = read("proxy", raw.proxy.as_ref(), &is_proxy);
+    let storage_class = read("storageClass", raw.storage_class.as_ref(), &names::is_dns_name);
     let exempt = raw.no_proxy.iter().flat_map(|at| &at.value).filter_map(|at| read("noProxy", Some(at), &is_exemption));
     let no_proxy = exempt.map(|text| text.trim_start_matches(['*', '.']).to_ascii_lowercase()).collect();
     Some(Kubernetes {
@@ -128,6 +134,8 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
         no_proxy,
         shares_etcd: etcd.as_deref() == Some("shared"),
         backup: None,
+        storage_class,
+        etcd_proxy: raw.etcd_proxy.as_ref().is_some_and(|at| at.value),
         programs,
         image_repository: image_repository.unwrap_or_else(|| Kubernetes::IMAGES.to_owned()),
         plugin: match plugin.as_deref() {
@@ -182,8 +190,16 @@ fn is_repository(text: &str) -> bool {
     is_host(name) && registry.contains(['.', ':']) && port.parse::<u16>().is_ok() && path.bytes().all(plain)
 }
 
+/// A volume has one path on all nodes. The keeper, which makes it, sees no home directory.
+fn mounted_alike(around: Around<'_, '_>, roles: &[Role]) -> bool {
+    let nodes = around.hosts.iter().filter(|host| host.has_any(roles));
+    let paths: BTreeSet<_> = nodes.map(|host| around.storage?.mount_on(&host.name().into())).collect();
+    let seen = |path: &str| !["/home", "/root"].iter().any(|home| std::path::Path::new(path).starts_with(home));
+    paths.len() == 1 && paths.into_iter().all(|path| path.is_some_and(seen))
+}
+
 fn lacks(kubernetes: &Kubernetes, platform: Platform, around: Around<'_, '_>) -> Option<&'static str> {
-    let roles = [&[Role::Control], Kubernetes::worker_roles(Some(platform))].concat();
+    let roles = Kubernetes::node_roles(Some(platform));
     let direct = |e: &Endpoint| e.name == CONTROL && !e.proxied && matches!(e.ports[..], [port] if !is_taken(port));
     let nodes = around.hosts.iter().filter(|host| host.has_any(&roles));
     let nodes: Vec<_> = nodes.filter_map(|host| host.address).collect();
@@ -199,6 +215,8 @@ fn lacks(kubernetes: &Kubernetes, platform: Platform, around: Around<'_, '_>) ->
         ("even", around.hosts.iter().filter(|host| host.has_any(&[Role::Control])).count().is_multiple_of(2)),
         ("members", kubernetes.shares_etcd && has(Role::Etcd, &[]) && has(Role::Control, &[Role::Etcd])),
         ("rights", kubernetes.shares_etcd && platform.kind == PlatformKind::Rainbond),
+        ("mount", kubernetes.storage_class.is_some() && !mounted_alike(around, &roles)),
+        ("secret", kubernetes.etcd_proxy && platform.kind != PlatformKind::Rainbond),
         ("ipv6", nodes.iter().any(std::net::IpAddr::is_ipv6)),
         ("overlap", overlap(pods, services) || networks().any(|net| overlap(net, pods) || overlap(net, services))),
         ("apart", bridge && !networks().any(|net| nodes.iter().all(|node| net.contains(node)))),

@@ -34,7 +34,7 @@ mod vips;
 pub use names::is_database_name;
 
 use crate::problem::{Problem, Problems, Span};
-use crate::types::{Cluster, ETCD_PORTS, Engines, Etcd, Firewall, Owner};
+use crate::types::{Cluster, Doubt, ETCD_PORTS, Engines, Etcd, Firewall, Owner};
 use crate::yaml::At;
 use crate::{codes, raw, suggest};
 
@@ -48,13 +48,14 @@ const ETCD_VERSIONS: [&str; 1] = [ETCD_VERSION];
 /// What was found so far.
 struct Findings<'t> {
     problems: Vec<Problem>,
+    doubts: Vec<Doubt>,
     /// The file, for the few checks of how a value is written.
     text: &'t str,
 }
 
 impl<'t> Findings<'t> {
     fn new(text: &'t str) -> Self {
-        Self { problems: Vec::new(), text }
+        Self { problems: Vec::new(), doubts: Vec::new(), text }
     }
 
     fn add(&mut self, problem: Problem) {
@@ -121,7 +122,8 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
     quorum::check(&spec.hosts, spec.database.as_ref(), &hosts, &mut found);
     let mut database = spec.database.as_ref().and_then(|d| database::check(d, &hosts, &mut found));
     let platform = platform::check(spec, &hosts, &mut found);
-    let storage = spec.storage.as_ref().and_then(|s| storage::check(s, &hosts, platform, &mut found));
+    let for_pods = spec.platform.as_ref().is_some_and(|at| at.value.storage_class.is_some());
+    let storage = spec.storage.as_ref().and_then(|s| storage::check(s, &hosts, platform, for_pods, &mut found));
     if let Some((raw, storage)) = spec.storage.as_ref().zip(storage.as_ref()) {
         storage::backups(&raw.value, storage, &hosts, database.as_mut(), &mut found);
     }
@@ -142,7 +144,13 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
     let time = spec.time.as_ref().map(|raw| time::check(raw, file, &mut found));
     let mut bootstrap = spec.bootstrap.as_ref().map(|at| bootstrap::check(at, spec, (&hosts, &endpoints), &mut found));
     let written = spec.database.as_ref().map(|at| &at.value);
-    let around = kubernetes::Around { networks: &networks, hosts: &hosts, endpoints: &endpoints, database: written };
+    let around = kubernetes::Around {
+        networks: &networks,
+        hosts: &hosts,
+        endpoints: &endpoints,
+        database: written,
+        storage: storage.as_ref(),
+    };
     let asked = spec.platform.as_ref().zip(platform).and_then(|(at, it)| kubernetes::check(at, it, around, &mut found));
     let (kubernetes, kubernetes_lacks) =
         asked.map_or((None, None), |it| (it.clone().ok(), it.err().map(str::to_owned)));
@@ -159,6 +167,8 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
     let etcd = etcd(spec.etcd.as_ref(), by, beside, &mut found);
     if found.problems.is_empty() {
         let (hosts, respelled) = hosts::finish(hosts);
+        let empty_tls =
+            spec.endpoints.iter().filter(|raw| raw.tls.empty).map(|raw| Doubt::EmptyTls(raw.name.value.clone()));
         Ok(Cluster {
             name: file.metadata.name.value.clone(),
             networks: networks.into_iter().filter_map(networks::Checked::finish).collect(),
@@ -179,7 +189,7 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
             offline,
             kubernetes,
             kubernetes_lacks,
-            empty_tls: spec.endpoints.iter().filter(|raw| raw.tls.empty).map(|raw| raw.name.value.clone()).collect(),
+            doubts: empty_tls.chain(found.doubts).collect(),
         })
     } else {
         found.problems.sort_by_key(|p| (p.span, p.code));

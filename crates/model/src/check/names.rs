@@ -7,6 +7,7 @@ use super::Findings;
 use crate::codes;
 use crate::problem::Code;
 use crate::typed::character::{is_invisible, is_lost};
+use crate::types::Doubt;
 use crate::yaml::At;
 
 /// A DNS label (RFC 1123, in lower case): names of hosts end up in host names, certificates and file names.
@@ -46,10 +47,13 @@ pub(super) fn dns_name(name: &At<String>, found: &mut Findings) {
 
 /// Refuses what is neither a DNS name nor an address.
 pub(super) fn server(name: &At<String>, found: &mut Findings) {
-    // No name ends in a number: that is an address with a mistake in it.
-    let numeric = name.value.rsplit('.').next().is_some_and(|last| last.bytes().all(|b| b.is_ascii_digit()));
-    if (numeric || !is_dns_name(&name.value)) && name.value.parse::<IpAddr>().is_err() {
+    if name.value.parse::<IpAddr>().is_ok() {
+        return;
+    }
+    if !is_dns_name(&name.value) {
         found.add(codes::BAD_SERVER.at(name.span).arg("value", &name.value));
+    } else if name.value.bytes().all(|b| b.is_ascii_digit() || b == b'.') {
+        found.doubts.push(Doubt::NoAddress(name.value.clone()));
     }
 }
 

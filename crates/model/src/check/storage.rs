@@ -8,6 +8,7 @@ use super::run::is_path;
 use super::services::{count, only_with, value};
 use super::{Findings, database, names};
 use crate::backup::BackupTo;
+use crate::kubernetes::Kubernetes;
 use crate::platform::{Platform, PlatformKind};
 use crate::problem::Problem;
 use crate::service::{Program, Service};
@@ -40,10 +41,12 @@ const RESERVED: [&str; 15] = [
 /// So many hosts are looked at for each arbiter.
 const CANDIDATES: usize = 64;
 
+/// `for_pods`: the nodes of Kubernetes need it.
 pub(super) fn check(
     at: &At<raw::Storage>,
     hosts: &[Checked<'_>],
     platform: Option<Platform>,
+    for_pods: bool,
     found: &mut Findings,
 ) -> Option<Storage> {
     let raw = &at.value;
@@ -61,7 +64,7 @@ pub(super) fn check(
     if let Some(At { value: external, .. }) = &raw.external {
         names::server(&external.address, found);
         let export = export(external, found).map(|export| {
-            let usual = || vec![usual_mount(hosts, platform, &Role::ALL)];
+            let usual = || vec![usual_mount(hosts, platform, for_pods, &Role::ALL)];
             Export { mounts: raw.mounts.as_ref().map_or_else(usual, |at| mounts(at, None, hosts, found)), ..export }
         });
         return Some(Storage::External { address: external.address.value.clone(), export });
@@ -70,7 +73,7 @@ pub(super) fn check(
         let volume = self::glusterfs(glusterfs, hosts, found)?;
         let mounts = match &raw.mounts {
             Some(at) => mounts(at, Some(&volume.directory), hosts, found),
-            None => vec![usual_mount(hosts, platform, &[Role::Storage])],
+            None => vec![usual_mount(hosts, platform, for_pods, &[Role::Storage])],
         };
         return Some(Storage::Glusterfs(Glusterfs { mounts, ..volume }));
     }
@@ -213,12 +216,16 @@ fn directory(at: &At<String>, found: &mut Findings) -> String {
     value("directory", path, at.span, is_path(path) && !RESERVED.iter().any(|reserved| nested(path, reserved)), found)
 }
 
-fn usual_mount(hosts: &[Checked<'_>], platform: Option<Platform>, otherwise: &[Role]) -> Mount {
+fn usual_mount(hosts: &[Checked<'_>], platform: Option<Platform>, for_pods: bool, otherwise: &[Role]) -> Mount {
     let (path, roles): (_, &[Role]) = match platform.map(|platform| platform.kind) {
         Some(PlatformKind::Rainbond) => ("/grdata", &[Role::Control, Role::Compute]),
         _ => ("/shared", otherwise),
     };
-    Mount { path: path.to_owned(), hosts: names_of(hosts.iter().filter(|host| host.has_any(roles))) }
+    let nodes = if for_pods { Kubernetes::node_roles(platform) } else { vec![] };
+    Mount {
+        path: path.to_owned(),
+        hosts: names_of(hosts.iter().filter(|host| host.has_any(roles) || host.has_any(&nodes))),
+    }
 }
 
 fn mounts(at: &At<Vec<raw::Mount>>, bricks: Option<&str>, hosts: &[Checked<'_>], found: &mut Findings) -> Vec<Mount> {

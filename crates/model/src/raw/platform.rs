@@ -36,6 +36,10 @@ pub(crate) struct Platform {
     /// For kubernetes: how long a drain waits for disruption budgets and for pods to end. Default: 300.
     #[schemars(range(min = 1, max = 900))]
     pub drain_seconds: Option<At<i64>>,
+    /// For kubernetes: the name of a StorageClass whose volumes are directories of the shared storage.
+    pub storage_class: Option<At<String>>,
+    /// For rainbond on Quorate's Kubernetes: whether each worker has Kubernetes' etcd at 127.0.0.1:2379.
+    pub etcd_proxy: Option<At<bool>>,
     /// For kubernetes: the HTTP proxy through which nodes fetch programs and images, as `http://HOST:PORT`.
     pub proxy: Option<At<String>>,
     /// For kubernetes: domains, addresses and networks that nodes reach without the proxy, beside the cluster's own.

@@ -18,7 +18,7 @@ pub(crate) struct Storage {
     /// Storage that somebody else keeps.
     pub external: Option<At<ExternalStorage>>,
     /// Where hosts see the files of GlusterFS or of an export. Default: /grdata on control and compute hosts with Rainbond,
-    /// otherwise /shared on the storage hosts, or an export on all hosts.
+    /// otherwise /shared on the storage hosts, or an export on all hosts. With platform.storageClass, on all nodes too.
     pub mounts: Option<At<Vec<Mount>>>,
     /// Whether the shared files are backed up, to where database.backup says. A host that makes those must mount them.
     pub backup: Option<At<bool>>,

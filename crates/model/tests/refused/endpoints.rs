@@ -289,9 +289,11 @@ fn etcd_is_left_to_the_platform_where_nothing_needs_another() {
 }
 
 #[test]
-fn a_mistyped_address_is_no_name() {
+fn a_mistyped_address_is_doubted_and_a_name_may_end_in_a_number() {
     let example = include_str!("../../../../examples/dce-5.yaml");
+    let doubts = |address| model::parse(&example.replace("10.88.0.100", address)).unwrap().doubts;
     for address in ["10.88.0.300", "10.88.0"] {
-        assert_eq!(model::parse(&example.replace("10.88.0.100", address)).unwrap_err().0[0].code, "bad-server");
+        assert_eq!(doubts(address), [model::Doubt::NoAddress(address.to_owned())]);
     }
+    assert_eq!(doubts("db.01"), []);
 }

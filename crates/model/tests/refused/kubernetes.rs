@@ -128,3 +128,22 @@ fn its_keys_are_shown_their_place() {
         assert_eq!(found(&format!("{EXAMPLE}  {line}\n"), "drainSeconds: 9"), format!("key-of-another key={key}"));
     }
 }
+
+#[test]
+fn a_storage_class_needs_one_mount_on_all_nodes() {
+    let with = |mounts: &str| {
+        format!("{}  storage: {{ glusterfs: {{}}, {mounts} }}\n", EXAMPLE.replace("[control]", "[control, storage]"))
+    };
+    assert_eq!(found(&with(""), "storageClass: shared"), "");
+    assert_eq!(found(&with(""), "storageClass: My_Files"), "kubernetes-value key=storageClass value=My_Files");
+    let apart = "mounts: [{ path: /a, roles: [control] }, { path: /b, roles: [compute] }]";
+    for text in [
+        EXAMPLE.to_owned(),
+        with(apart),
+        with("mounts: [{ path: /a, roles: [compute] }]"),
+        with("mounts: [{ path: /home/a }]"),
+    ] {
+        assert_eq!(found(&text, "storageClass: shared"), "kubernetes-lacks why=mount");
+    }
+    assert_eq!(found(EXAMPLE, "etcdProxy: true"), "kubernetes-lacks why=secret");
+}

@@ -568,6 +568,7 @@ problem-kubernetes-value = `{ $value }` will not do for `{ $key }`.
         [proxy] Write http://, a host and a port, such as http://proxy.example.com:3128. It can have no password, for every account on a node could read it.
         [noProxy] Write a list, each entry a domain, an IPv4 address or a network, such as [example.com, 10.0.0.0/8].
         [etcd] Write own, for an etcd that Kubernetes has alone, or shared, for the cluster's.
+        [storageClass] Write a name of lower-case letters, digits and hyphens, such as shared.
         [podNetwork] Write an IPv4 network from /8 to /22 by its first address, such as 10.244.0.0/16.
        *[serviceNetwork] Write an IPv4 network from /12 to /24 by its first address, such as 10.96.0.0/16.
     }
@@ -593,6 +594,8 @@ kubernetes-needs = { $why ->
     [even] give the role control to an odd number of hosts: each has a member of Kubernetes' etcd, and two tolerate no more failures than one
     [members] give every control host the role etcd too, for an API server speaks to the member on its host; or remove `etcd: shared`
     [rights] remove `etcd: shared`: Rainbond gets all rights in Kubernetes' etcd, and must not have them in the cluster's
+    [mount] for `storageClass`, have all masters and workers mount the shared storage at one path outside /home and /root: write `storage` with `glusterfs` or an `external` export, and see the roles under its `mounts`
+    [secret] remove `etcdProxy`: only Rainbond gets a certificate for Kubernetes' etcd
     [ipv6] give every control and compute host an IPv4 address
     [overlap] choose `podNetwork` (10.244.0.0/16 unless written) and `serviceNetwork` (10.96.0.0/16) so that they overlap neither each other nor the hosts' networks
     [apart] put all control and compute hosts into one network, between whose hosts the bridge routes, or name a `networkPlugin`

@@ -568,6 +568,7 @@ problem-kubernetes-value = `{ $value }` 不能用作 `{ $key }`。
         [proxy] 请写 http://、主机和端口，例如 http://proxy.example.com:3128。其中不能有密码，因为节点上的每个账号都能读到它。
         [noProxy] 请写一个列表，每项是域名、IPv4 地址或网段，例如 [example.com, 10.0.0.0/8]。
         [etcd] 请写 own（Kubernetes 独用一个 etcd）或 shared（使用集群的 etcd）。
+        [storageClass] 请写由小写字母、数字和连字符组成的名称，例如 shared。
         [podNetwork] 请用首地址写一个 /8 到 /22 的 IPv4 网段，例如 10.244.0.0/16。
        *[serviceNetwork] 请用首地址写一个 /12 到 /24 的 IPv4 网段，例如 10.96.0.0/16。
     }
@@ -593,6 +594,8 @@ kubernetes-needs = { $why ->
     [even] 请让具有 control 角色的主机数为奇数：每台都有 Kubernetes 的一个 etcd 成员，而两个成员能容忍的故障并不比一个多
     [members] 请让每台 control 主机也具有 etcd 角色，因为 API 服务器只连接本机的成员；或删除 `etcd: shared`
     [rights] 请删除 `etcd: shared`：Rainbond 会得到 Kubernetes 的 etcd 的全部权限，而它不应拥有集群 etcd 的权限
+    [mount] 使用 `storageClass` 时，所有主节点和工作节点须把共享存储挂载到 /home 和 /root 之外的同一路径：请写带 `glusterfs` 或 `external` 导出的 `storage`，并检查其 `mounts` 下的角色
+    [secret] 请删除 `etcdProxy`：只有 Rainbond 会得到 Kubernetes 的 etcd 的证书
     [ipv6] 请为每台 control 和 compute 主机使用 IPv4 地址
     [overlap] 请选择互不重叠、也不与主机网络重叠的 `podNetwork`（默认 10.244.0.0/16）和 `serviceNetwork`（默认 10.96.0.0/16）
     [apart] 请把所有 control 和 compute 主机放在同一个网络中（网桥只在同一网络的主机间路由），或指定 `networkPlugin`

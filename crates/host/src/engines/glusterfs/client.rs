@@ -9,8 +9,13 @@ use crate::error::Error;
 use crate::mounts::Mount;
 use crate::storage::point::{self, PAUSE};
 
+/// Whether it shows the shared storage, or a directory of it.
+pub(crate) fn is_shared(mount: &Mount) -> bool {
+    mount.source.strip_prefix("glusterfs:") == Some(SOURCE)
+}
+
 pub(crate) fn has_made(mount: &Mount) -> bool {
-    mount.source.strip_prefix("glusterfs:") == Some(SOURCE) && mount.root == Path::new("/")
+    is_shared(mount) && mount.root == Path::new("/")
 }
 
 /// Before each start of the client.

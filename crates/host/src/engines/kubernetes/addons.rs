@@ -10,7 +10,7 @@ use wire::kubernetes::{ADMINS, Addons, BALANCER, ClusterFacts, Master, Roles};
 
 use super::api::{is_ready, node_path};
 use super::master::Written;
-use super::{Api, authorities, credentials, etcd_secret, note_file, patiently, put, release, tokens};
+use super::{Api, authorities, credentials, etcd_secret, note_file, patiently, put, release, tokens, volumes};
 use crate::command;
 use crate::error::Error;
 use crate::probes::{self, ProbeResult};
@@ -40,6 +40,7 @@ pub(super) fn look(api: &Api) -> Result<ClusterFacts, Note> {
     let mut facts = ClusterFacts {
         addons,
         etcd_secret: secret.as_ref().is_some_and(etcd_secret::works),
+        storage_classes: volumes::classes(api)?,
         former_authorities: authorities::former_are_published(api)?,
         untold_pods: tokens::is_due(told.as_ref()),
         outdated_pods: secret.as_ref().and_then(etcd_secret::outdated).or(told.and_then(|it| it.outdated)).is_some(),
@@ -120,10 +121,10 @@ fn network_plugin(version: &str, from: &str) -> Result<(), Error> {
 
 pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: bool) -> Result<(), Error> {
     let api = Api::any_master().map_err(Error::Noted)?;
-    patiently(LIMIT, || nodes.iter().try_for_each(|(name, roles)| mark(&api, name, *roles)))?;
+    let marked = || patiently(LIMIT, || nodes.iter().try_for_each(|(name, roles)| mark(&api, name, *roles)));
     let made = serde_json::to_string(addons).unwrap_or_default();
     if patiently(LIMIT, || api.written(RECORD))?.as_ref() == Some(&made) {
-        return Ok(());
+        return marked();
     }
     // An older kubeadm would put older add-ons in the place of newer ones.
     let has_all = |master: &Master| addons.kubeadm.lines().all(|line| master.kubeadm.lines().any(|it| it == line));
@@ -139,18 +140,23 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
     };
     patiently(LIMIT, || admins(&api))?;
     phase(&["addon", "kube-proxy"])?;
-    phase(&["upload-config", "all"])?;
-    // With it comes the right of kubelets to renew their certificates.
-    phase(&["bootstrap-token", "--skip-token-print"])?;
-    if let Some(from) = &addons.manifest {
-        network_plugin(&master.version, from)?;
-    }
-    if ready {
-        patiently(LIMIT, || nodes.keys().try_for_each(|name| is_ready(name, api.get(&node_path(name))?.as_ref())))?;
-    }
-    phase(&["addon", "coredns"])?;
-    if ready {
-        patiently(LIMIT, || resolves(&api))?;
-    }
+    marked()?;
+    let pods = || {
+        if let Some(from) = &addons.manifest {
+            network_plugin(&master.version, from)?;
+        }
+        if ready {
+            patiently(LIMIT, || nodes.keys().try_for_each(|name| is_ready(name, api.get(&node_path(name))?.as_ref())))?;
+        }
+        phase(&["addon", "coredns"])?;
+        if ready { patiently(LIMIT, || resolves(&api)) } else { Ok(()) }
+    };
+    std::thread::scope(|scope| {
+        // No pod needs these. With the token comes the right of kubelets to renew their certificates.
+        let rest = scope.spawn(|| {
+            phase(&["upload-config", "all"]).and_then(|()| phase(&["bootstrap-token", "--skip-token-print"]))
+        });
+        pods().and(rest.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+    })?;
     patiently(LIMIT, || api.write(RECORD, &made))
 }

@@ -1,19 +1,19 @@
-//! The daemon on every node: it keeps the routes to other nodes' pods, ends a drain, and renews a master's certificates.
+//! The daemon on every node: it keeps the routes to other nodes' pods, ends a drain, looks after volumes, and renews a
+//! master's certificates.
 
 use std::os::unix::fs::MetadataExt;
 use std::thread;
 use std::time::Duration;
 
 use secret::Secret;
-use serde_json::json;
 use time::OffsetDateTime;
 use wire::Note;
 use wire::kubernetes::Node;
 
-use super::api::MAPS;
 use super::master::{Written, alone};
 use super::node::back_in_use;
-use super::{Api, credentials, settings};
+use super::turn::Turn;
+use super::{Api, credentials, settings, stale, volumes};
 use crate::command;
 use crate::error::Error;
 use crate::store::Store;
@@ -23,9 +23,8 @@ const ROUND: Duration = Duration::from_secs(5);
 const DUE: time::Duration = time::Duration::days(90);
 /// From then on it waits for nobody.
 const URGENT: time::Duration = time::Duration::days(1);
-/// The ConfigMap of the master whose turn it is, and for how long that may be.
-const TURN: &str = "quorate-renewal";
-const TURN_MS: i64 = 600_000;
+/// Masters restart one at a time.
+const RENEWAL: Turn = Turn { name: "quorate-renewal", lasts_ms: 600_000 };
 /// The number by which the kernel tells our routes from others.
 pub(super) const PROTOCOL: &str = "113";
 pub(super) const TABLE: &str = "quorate_pods";
@@ -34,12 +33,16 @@ pub(super) const TABLE: &str = "quorate_pods";
 pub fn keep() {
     // A master that waits for its pods must not leave the routes alone meanwhile.
     thread::spawn(|| repeat(|node| network(node).and(back_in_use(&node.name, None).map_err(Error::Noted)), || true));
+    // The shared storage may keep them waiting for long.
+    let (mut served, mut mounted) = (None, None);
+    thread::spawn(move || repeat(|node| volumes::serve(node, &mut served), || true));
+    thread::spawn(move || repeat(|_| stale::restart_containers(&mut mounted), || true));
     let file = |path: &str| std::fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
     repeat(certificates, || file(wire::PROGRAM).zip(file("/proc/self/exe")).is_none_or(|(there, own)| there == own));
 }
 
 /// What goes wrong is logged once.
-fn repeat(work: impl Fn(&Node) -> Result<(), Error>, goes_on: impl Fn() -> bool) {
+fn repeat(mut work: impl FnMut(&Node) -> Result<(), Error>, goes_on: impl Fn() -> bool) {
     let mut said = None;
     while goes_on() {
         let trouble = settings().and_then(|node| work(&node)).err().map(|error| error.to_string());
@@ -91,22 +94,9 @@ fn network(node: &Node) -> Result<(), Error> {
     }
 }
 
-/// Masters restart one at a time.
 fn take_turn(node: &Node) -> Result<(), Note> {
-    let (api, path) = (Api::any_master()?, format!("{MAPS}/{TURN}"));
-    let own =
-        json!({ "metadata": { "name": TURN }, "data": { "master": node.name, "since": crate::now_ms().to_string() } });
-    if api.ask("POST", MAPS, Some(("json", &own)), &[409])?.is_none() {
-        let mut held = api.get(&path)?.unwrap_or_default();
-        let since = held["data"]["since"].as_str().and_then(|since| since.parse::<i64>().ok()).unwrap_or(0);
-        if held["data"]["master"] != node.name.as_str() && (crate::now_ms() - since).abs() < TURN_MS {
-            return Err(Note::new("kubernetes-turn").with("master", held["data"]["master"].as_str().unwrap_or("-")));
-        }
-        // With the version that was read, so that only one takes it over.
-        held["data"] = own["data"].clone();
-        api.ask("PUT", &path, Some(("json", &held)), &[])?;
-    }
-    Ok(())
+    let other = RENEWAL.take(&Api::any_master()?, &node.name)?;
+    other.map_or(Ok(()), |master| Err(Note::new("kubernetes-turn").with("master", master)))
 }
 
 fn certificates(node: &Node) -> Result<(), Error> {
@@ -131,9 +121,7 @@ fn certificates(node: &Node) -> Result<(), Error> {
     tracing::info!("the control plane restarts with its new certificates");
     written.start()?;
     if turn.is_some() {
-        Api::any_master()
-            .and_then(|api| api.ask("DELETE", &format!("{MAPS}/{TURN}"), None, &[404]))
-            .map_err(Error::Noted)?;
+        Api::any_master().and_then(|api| RENEWAL.end(&api)).map_err(Error::Noted)?;
     }
     Ok(())
 }
@@ -145,7 +133,15 @@ mod tests {
     #[test]
     fn only_routes_that_differ_are_touched() {
         let routes = [12, 13, 14].map(|n| (format!("10.244.{n}.0/24"), [10, 0, 0, n].into())).into();
-        let node = Node { name: "a".to_owned(), drain_s: 1, pods: None, routes, other_masters: vec![], proxy: None };
+        let node = Node {
+            name: "a".to_owned(),
+            drain_s: 1,
+            pods: None,
+            routes,
+            other_masters: vec![],
+            proxy: None,
+            storage: None,
+        };
         let listed = "10.244.12.0/24 via 10.0.0.12 dev eth0 \n10.244.13.0/24 via 10.0.0.9 dev eth0 \n10.244.15.0/24 via 10.0.0.15 dev eth0 \n";
         let expected = "route delete 10.244.15.0/24 proto 113\nroute replace 10.244.13.0/24 via 10.0.0.13 proto 113\n\
                         route replace 10.244.14.0/24 via 10.0.0.14 proto 113\n";

@@ -8,11 +8,12 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use time::OffsetDateTime;
 use wire::Note;
-use wire::kubernetes::{CURRENT, KUBELET, Master};
+use wire::kubernetes::{BALANCER, CURRENT, KUBELET, Master};
 
 use super::{Api, authorities, credentials, directory, note_file, patiently, put, read, release, write};
 use crate::command;
 use crate::error::Error;
+use crate::resources::unit::systemctl;
 
 pub(super) const MANIFESTS: &str = "/etc/kubernetes/manifests";
 pub(super) const PODS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
@@ -169,6 +170,7 @@ fn manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> {
 pub(super) fn bring_about(master: &Master) -> Result<(), Error> {
     let (_alone, now) = (alone()?, OffsetDateTime::now_utc());
     let manifests = manifests(master)?;
+    let founds = Written::load().is_none() && Api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
     if Written::load().is_none_or(|before| before.master != *master) || is_due(master, now) {
         credentials::renew(master, now)?;
     }
@@ -176,5 +178,7 @@ pub(super) fn bring_about(master: &Master) -> Result<(), Error> {
         let _ = Path::new(path).parent().map(fs::create_dir_all);
         let _ = std::os::unix::fs::symlink(to, path);
     }
-    Written { master: master.clone(), manifests, running: None, roots: BTreeSet::new(), authorities: None }.start()
+    Written { master: master.clone(), manifests, running: None, roots: BTreeSet::new(), authorities: None }.start()?;
+    // A kubelet that has found no API server waits up to a minute before it asks again, and starts no other pod until then.
+    if founds { systemctl("restart", KUBELET) } else { Ok(()) }
 }

@@ -16,7 +16,10 @@ mod quota;
 mod release;
 mod reset;
 mod restart;
+mod stale;
 mod tokens;
+mod turn;
+mod volumes;
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -49,6 +52,7 @@ pub(crate) fn perform(work: &Work) -> Result<(), Error> {
         Work::Kubelet { version, drain } => node::switch(version, *drain),
         Work::Addons { addons, nodes, ready } => addons::apply(addons, nodes, *ready),
         Work::EtcdSecret => etcd_secret::make(),
+        Work::StorageClass { name } => volumes::make_class(name),
         Work::ForgetAuthorities => authorities::forget_former(),
         Work::TellPods => tokens::tell(),
         Work::RestartPods => restart::outdated(),

@@ -83,6 +83,7 @@ mod tests {
     fn only_an_nfs_mount_at_its_own_place_is_ours() {
         let attempt = Attempt { source: "nas:/a".to_owned(), point: Some("/grdata".into()), failure: None };
         let mount = |kind: &str, point: &str| Mount {
+            device: String::new(),
             root: "/".into(),
             point: point.into(),
             kind: kind.to_owned(),

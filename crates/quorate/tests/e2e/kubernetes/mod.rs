@@ -99,8 +99,7 @@ fn status_schedules_a_pod(demo: &Demo) {
     demo.kubectl("node1", &format!("-n kube-system patch lease kube-scheduler -p '{lease}'"));
     eventually("none is", LIMIT, || checked().to_string().contains("kubernetes-unscheduled"));
     demo.kubectl("node1", "-n kube-system delete lease kube-scheduler");
-    let hook = include_bytes!("webhook.yaml");
-    assert_eq!(demo.lab.exec_with_stdin("node1", &["kubectl", "apply", "-f", "-"], hook).unwrap().code, 0);
+    demo.create("node1", include_str!("webhook.yaml"));
     eventually("none is made", LIMIT, || checked().to_string().contains("kubernetes-no-pod"));
     demo.kubectl("node1", "delete validatingwebhookconfiguration down");
     let nowhere = r#"{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null},"template":{"spec":{"nodeSelector":{"no":"where"}}}}}"#;

@@ -33,7 +33,7 @@ fn recipe(file: &str, versions: &[&str], release: Release) -> Value {
     let each: Vec<Value> = versions.iter().map(|version| of(version).unwrap()).collect();
     let all = |key: &'static str| each.iter().flat_map(move |recipe| recipe[key].as_array().unwrap());
     let archives: BTreeMap<_, _> = all("archives").map(|archive| (archive["as"].to_string(), archive)).collect();
-    let names: &[&str] = if file.contains("export:") { &["glusterfs-server", "nfs-ganesha-gluster"] } else { &[] };
+    let names: &[&str] = if file.contains("glusterfs:") { &["glusterfs-server", "nfs-ganesha-gluster"] } else { &[] };
     json!({
         "name": "kubernetes", "kubernetes": all("kubernetes").collect::<Vec<_>>(), "archives": archives.values().collect::<Vec<_>>(),
         "files": [{ "from": concat!(env!("CARGO_MANIFEST_DIR"), "/tests/e2e/kubernetes/plugin.yaml") }],
@@ -119,10 +119,14 @@ impl Demo {
         self.kubectl(master, "get nodes --no-headers").lines().map(row).collect()
     }
 
-    pub fn start_pods(&self) {
-        let applied =
-            self.lab.exec_with_stdin("node1", &["kubectl", "apply", "-f", "-"], include_bytes!("pods.yaml")).unwrap();
+    #[track_caller]
+    pub fn create(&self, master: &str, manifest: &str) {
+        let applied = self.lab.exec_with_stdin(master, &["kubectl", "apply", "-f", "-"], manifest.as_bytes()).unwrap();
         assert_eq!(applied.code, 0, "{}", applied.stderr);
+    }
+
+    pub fn start_pods(&self) {
+        self.create("node1", include_str!("pods.yaml"));
         self.kubectl("node1", "rollout status deployment/web --timeout=120s");
     }
 

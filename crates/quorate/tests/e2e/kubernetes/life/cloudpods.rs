@@ -34,7 +34,7 @@ fn its_console_is_at_the_virtual_ip() {
     let pages = |demo: &Demo| demo.run(&["status", "--json"]).json()["platform"].to_string().contains("pages");
     assert!(!pages(&demo));
     demo.kubectl("node1", "create namespace onecloud");
-    assert_eq!(demo.lab.exec_with_stdin("node1", &["kubectl", "apply", "-f", "-"], pods.as_bytes()).unwrap().code, 0);
+    demo.create("node1", &pods);
     demo.kubectl("node1", "-n onecloud rollout status deployment/default-cloudpods-web --timeout=120s");
     let greeting = format!(
         "kubectl -n onecloud exec deployment/default-cloudpods-web -- busybox nc -w 2 {} 3306",

@@ -6,6 +6,7 @@ mod pinned;
 mod rainbond;
 mod recovery;
 mod shared;
+mod volumes;
 
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;

@@ -35,7 +35,8 @@ spec:
 
 #[test]
 fn helm_is_all_that_is_left() {
-    let file = EXAMPLE.replace("1.27.16", "1.20.3").replace("glusterfs: {}", "glusterfs: { systemDisk: true }");
+    let storage = "glusterfs: { systemDisk: true }\n    export: { vip: 10.88.0.106 }";
+    let file = EXAMPLE.replace("1.27.16", "1.20.3, etcdProxy: true").replace("glusterfs: {}", storage);
     let demo = Demo::with_kubernetes("e2e-kube-rainbond", (&file, "node3"), 3, &["1.20.3"], Release::Bookworm);
     demo.nothing_to_do();
     let output = demo.directory().join("handover");
@@ -57,6 +58,9 @@ fn helm_is_all_that_is_left() {
     };
     assert_eq!(members.len(), MASTERS.len());
     all_take_writes();
+    workers_reach_etcd_while_a_member_hangs(&demo);
+    let class = values.lines().find_map(|line| line.trim().strip_prefix("storageClassName: ")).unwrap();
+    super::volumes::binds(&demo, "node1", "grdata", Some(class.trim_matches('"')));
 
     demo.kubectl("node1", &format!("-n rbd-system patch secret {name} -p '{{\"data\":{{\"key-file\":\"eA==\"}}}}'"));
     demo.settles(&["apply", "--yes"]);
@@ -116,6 +120,23 @@ fn the_pods_with_its_secret_get_a_new_authority() {
     demo.start_pods();
     demo.pods_answer("node1", &["node1"]);
     demo.nothing_to_do();
+}
+
+/// R51-21, with the Secret's files in /root.
+fn workers_reach_etcd_while_a_member_hangs(demo: &Demo) {
+    let puts = |identity: &str| {
+        let put = format!(
+            "etcdctl --cacert ca {identity} --command-timeout 2s --endpoints https://127.0.0.1:2379 put /rainbond/a c"
+        );
+        demo.try_sh("node2", &format!("cd /root; {put}")).0 == 0
+    };
+    assert!(!puts(""), "it lends no certificate");
+    demo.sh("node1", "systemctl kill --signal STOP quorate-kube-etcd");
+    eventually("every connection leads to another member", Duration::from_secs(30), || {
+        (0..6).all(|_| puts("--cert cert --key key"))
+    });
+    demo.sh("node1", "systemctl kill --signal CONT quorate-kube-etcd");
+    demo.is_well();
 }
 
 fn images_come_through_the_proxy(demo: &Demo) {

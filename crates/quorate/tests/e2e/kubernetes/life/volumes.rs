@@ -1,0 +1,73 @@
+//! Volumes on the shared storage (R517-8).
+
+use std::time::Duration;
+
+use lab::Release;
+use serde_json::{Value, json};
+
+use super::{refused, without};
+use crate::kubernetes::site::{LIMIT, MASTERS};
+use crate::support::{Demo, eventually};
+
+fn claim(demo: &Demo, master: &str, name: &str, mut spec: Value) {
+    (spec["accessModes"], spec["resources"]) = (json!(["ReadWriteMany"]), json!({ "requests": { "storage": "1Gi" } }));
+    let claim =
+        json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": name }, "spec": spec });
+    demo.create(master, &claim.to_string());
+}
+
+#[track_caller]
+fn prints(demo: &Demo, master: &str, words: &str, wanted: &str) {
+    eventually(&format!("{words}: {wanted}"), LIMIT, || {
+        std::thread::sleep(Duration::from_secs(1));
+        demo.try_sh(master, &format!("timeout 10 kubectl {words}")).1.contains(wanted)
+    });
+}
+
+/// A claim of this class, or of the default one.
+pub fn binds(demo: &Demo, master: &str, name: &str, class: Option<&str>) {
+    claim(demo, master, name, json!({ "storageClassName": class }));
+    prints(demo, master, &format!("get pvc {name}"), "Bound");
+}
+
+#[test]
+fn a_claim_binds_and_its_data_follow_the_pod() {
+    let file = without(&["node4", "node5"])
+        .replace("[control]", "[control, storage]")
+        .replace("1.29.4", "1.29.4, storageClass: shared")
+        + "  storage: { glusterfs: { systemDisk: true } }\n";
+    let mut demo = Demo::with_kubernetes("e2e-kube-volumes", (&file, "node3"), 3, &["1.29.4"], Release::Bookworm);
+    demo.nothing_to_do();
+    claim(&demo, "node1", "raw", json!({ "volumeMode": "Block" }));
+    binds(&demo, "node1", "data", None);
+    prints(&demo, "node1", "describe pvc raw", "without `volumeMode: Block`");
+    demo.create("node1", include_str!("volumes.yaml"));
+    demo.kubectl("node1", "rollout status deployment/keeps --timeout=120s");
+    demo.kubectl("node1", "exec deployment/keeps -- sh -c 'echo kept > /part/file && busybox sync /part/file'");
+    assert_ne!(demo.try_sh("node2", "setpriv --reuid 1234 ls /shared/kube-volumes").0, 0);
+    let reads = |demo: &Demo, master| {
+        prints(demo, master, "exec deployment/keeps -- busybox cat /data/part/file /part/file", "kept\nkept");
+    };
+
+    let node = demo.kubectl("node1", "get pods -o jsonpath={.items[0].spec.nodeName}");
+    demo.sh(&node, "systemctl kill --signal KILL quorate-mount");
+    reads(&demo, "node1");
+
+    let other = MASTERS.into_iter().find(|master| *master != node).unwrap();
+    demo.lab.kill(&node).unwrap();
+    reads(&demo, other);
+    binds(&demo, other, "later", Some("shared"));
+    demo.lab.start(&node).unwrap();
+    demo.is_well();
+
+    demo.kubectl("node1", "delete deployment/keeps pvc/data storageclass/shared");
+    assert!(demo.run(&["status", "--json"]).expect(3).stdout.contains("kubernetes-no-class"));
+    demo.create("node1", r#"{"apiVersion":"storage.k8s.io/v1","kind":"StorageClass","metadata":{"name":"shared"},"provisioner":"a.b/c"}"#);
+    refused(&demo, &["apply", "--yes"], "a.b/c");
+    demo.edit("Class: shared", "Class: files");
+    demo.settles(&["apply", "--yes"]);
+    binds(&demo, "node1", "data", None);
+    assert_eq!(demo.sh("node2", "cd /shared/kube-volumes; ls | wc -l; cat default_data_*/part/file"), "3\nkept\n");
+    demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);
+    assert_eq!(demo.sh("node2", "cat /srv/glusterfs/brick/kube-volumes/*/part/file"), "kept\n");
+}
