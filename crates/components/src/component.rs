@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use wire::reach::Choice;
 use wire::{Fact, FactQuery, Facts, Fault, Note, Probe, ProbeReport, Resource};
 
+use crate::authorities::OwnAuthorities;
 use crate::installed::Package;
 use crate::rule::{Capability, Rule};
 
@@ -303,6 +304,12 @@ pub trait Component: Sync {
         Vec::new()
     }
 
+    /// What preflight says of it by the file alone, whichever hosts answer.
+    fn findings_in_file(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
+        let _ = cluster;
+        Vec::new()
+    }
+
     /// The memory that the file gives it for a buffer pool, in MiB.
     fn pool_mib(&self, cluster: &Cluster) -> Option<u32> {
         let _ = cluster;
@@ -426,6 +433,27 @@ pub trait Component: Sync {
         None
     }
 
+    /// Directories that it alone has made for its data: `destroy` names them, and removes them with `--delete-data`.
+    fn data_directories(&self) -> &'static [&'static str] {
+        &[]
+    }
+
+    /// Whether a successor may get its copy after the host before it has left, where the group has no room for both.
+    fn joins_afterwards(&self) -> bool {
+        false
+    }
+
+    /// Those of these hosts from which it moves others' work away before they stop, provided that it works on any host.
+    fn drains<'c>(&self, cluster: &'c Cluster, hosts: &[HostName]) -> Vec<&'c Host> {
+        let _ = (cluster, hosts);
+        Vec::new()
+    }
+
+    /// The authorities that it has apart from the cluster's.
+    fn authorities(&self) -> Option<OwnAuthorities> {
+        None
+    }
+
     /// Whether a restart of it interrupts nobody, for what it looks after goes on for longer.
     fn restarts_unnoticed(&self, cluster: &Cluster) -> bool {
         let _ = cluster;
@@ -482,6 +510,13 @@ pub trait Component: Sync {
     /// How one sees that it works on a host.
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let _ = (cluster, host);
+        Vec::new()
+    }
+
+    /// What only `status` asks, of any one of its hosts, each with the name of its line. A report that is not ok says that this
+    /// host cannot tell; a note beside ok is the fault.
+    fn status_probes(&self, cluster: &Cluster) -> Vec<(&'static str, Probe)> {
+        let _ = cluster;
         Vec::new()
     }
 

@@ -38,6 +38,8 @@ pub struct Package {
     pub name: &'static str,
     /// The units that run its programs: its own, or Quorate's.
     pub units: &'static [&'static str],
+    /// Those of its programs that probes and people call on the host.
+    pub programs: &'static [&'static str],
     /// As sysusers.d(5) has them.
     pub accounts: &'static str,
     /// As tmpfiles.d(5) has them.
@@ -53,7 +55,16 @@ pub struct Package {
 impl Package {
     /// One whose programs are all that it brings.
     pub const fn plain(name: &'static str) -> Self {
-        Self { name, units: &[], accounts: "", directories: "", configuration: &[], written: &[], first: None }
+        Self {
+            name,
+            units: &[],
+            programs: &[],
+            accounts: "",
+            directories: "",
+            configuration: &[],
+            written: &[],
+            first: None,
+        }
     }
 
     /// Whether a host has it from an image, by what Quorate has made there. Only for one with directories.

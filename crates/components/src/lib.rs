@@ -5,6 +5,7 @@
 
 mod agent;
 mod arbitrator;
+pub mod authorities;
 mod backup;
 mod balancer;
 pub mod bootstrap;
@@ -41,17 +42,18 @@ mod vip;
 
 pub use agent::{CONFIGURATION as AGENT_CONFIGURATION, UNIT as AGENT_UNIT, config as agent_config};
 pub use backup::{
-    keepers as backup_keepers, kept_in as backups_in, masters as backup_masters, unsaved as kubernetes_unsaved,
+    keepers as backup_keepers, keepers_down as backup_keepers_down, kept_in as backups_in, masters as backup_masters,
+    unsaved as kubernetes_unsaved, without_keepers as without_backups,
 };
 pub use component::{
     Addresses, At, COPY_LIMIT, Caller, ClusterFacts, Component, Deployable, Engine, Finding, Membership, Metric, Once,
     Port, Rollout, Severity, Snapshots, Start, Steps, Verdict, Watch, Words,
 };
 pub use etcd::{
-    DATA_DIRS as ETCD_DATA, SECLUDED as ETCD_SECLUDED, SETTINGS as ETCD_SETTINGS, UNITS as ETCD_UNITS,
-    access as etcd_access, access_of_agent as etcd_access_of_agent, access_of_kubernetes as kube_etcd_access,
-    data_dir as etcd_data, environment as etcdctl_environment, own_address as etcd_own_address,
-    own_data as etcd_own_data, own_secluded as etcd_own_secluded,
+    SECLUDED as ETCD_SECLUDED, SETTINGS as ETCD_SETTINGS, UNITS as ETCD_UNITS, access as etcd_access,
+    access_of_agent as etcd_access_of_agent, access_of_kubernetes as kube_etcd_access, data_dir as etcd_data,
+    environment as etcdctl_environment, own_address as etcd_own_address, own_data as etcd_own_data,
+    own_secluded as etcd_own_secluded,
 };
 pub use external::version as external_version;
 pub use fence::{ID as FENCE, Site as OnceSite};
@@ -76,7 +78,6 @@ pub use services::{
     ID as SERVICE, clash as service_clash, leaf as service_leaf, routes_cut_off, runs as service_runs, served_by,
     unit as service_unit,
 };
-pub use settings::query as settings_query;
 pub use storage::{MOUNT, VERDICT as STORAGE_VERDICT, storage_class};
 pub use time::ID as TIME;
 pub use vip::{Held, UNIT as VIP_UNIT, held_while_deaf};

@@ -1,15 +1,16 @@
 //! The operator's own settings of the database servers, in a file that is read after ours.
 
 use std::fmt::Write;
+use std::path::Path;
 
 use model::{Cluster, Database, Host};
 use wire::{FactQuery, Resource, Touch, UnitEffect};
 
 use crate::component::At;
 use crate::files::directory;
-use crate::mariadb::server::UNIT;
+use crate::mariadb::server::{OPTIONS, UNIT};
 
-const PATH: &str = "/etc/mysql/mariadb.conf.d/95-quorate-settings.cnf";
+const FILE: &str = "95-quorate-settings.cnf";
 /// Where the distribution rotates the logs that such settings switch on; Debian 13 no longer makes it.
 const LOGS: &str = "/var/log/mysql";
 
@@ -18,7 +19,7 @@ const LOGS: &str = "/var/log/mysql";
 pub(crate) fn files(at: At<'_>) -> Vec<Resource> {
     let Some(database) = &at.cluster.database else { return vec![] };
     let resource = |content| Resource::ServerSettings {
-        path: PATH.into(),
+        path: Path::new(OPTIONS).join(FILE),
         content,
         touches: vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }],
     };
@@ -40,8 +41,8 @@ fn content(database: &Database) -> String {
 
 /// Whether the server on a host would take them: asked before anything is planned, for it would not start again with one that
 /// it does not know.
-pub fn query(cluster: &Cluster, host: &Host) -> Option<FactQuery> {
+pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<FactQuery> {
     let database = cluster.database.as_ref().filter(|d| !d.settings.is_empty())?;
     cluster.database_members().iter().find(|h| h.name == host.name)?;
-    Some(FactQuery::ServerSettings { path: PATH.into(), content: content(database) })
+    Some(FactQuery::ServerSettings { path: Path::new(OPTIONS).join(FILE), content: content(database) })
 }

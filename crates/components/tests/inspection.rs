@@ -30,7 +30,7 @@ fn answer(world: &World<'_>, host: &HostName, query: &FactQuery) -> Fact {
     match query {
         FactQuery::Exists(_) => Fact::Exists(found.is_some()),
         FactQuery::File(_) => Fact::File(found),
-        FactQuery::Printed(_) => Fact::Printed(said),
+        FactQuery::Printed { .. } => Fact::Printed(said),
         FactQuery::Page(_) => Fact::Page(said.map(|text| (text[..3].parse().unwrap(), text[3..].trim().to_owned()))),
         other => panic!("{other:?}"),
     }

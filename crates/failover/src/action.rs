@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use crate::{LocalState, Position, Record, Report, View};
+use crate::{EtcdFacts, LocalState, Position, Record, Report};
 
 /// How a server is started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -131,7 +131,7 @@ pub enum Event {
     Tick,
     /// A read of etcd that was sent at `asked`.
     Viewed {
-        view: View,
+        view: EtcdFacts,
         asked: Duration,
     },
     /// A look at the server that began at `asked`.

@@ -25,5 +25,5 @@ pub use action::{Action, Amendment, Ended, Event, Order, Role, Stored, Task};
 pub use local::{LocalState, Server, Source, Up};
 pub use node::{Lease, Needed, Node, Standing};
 pub use position::{Gtid, NoPosition, Position};
-pub use record::{Leader, Member, Place, Record, Report, View};
+pub use record::{EtcdFacts, Leader, Member, Place, Record, Report};
 pub use settings::{OnReplicaLoss, Settings, Timing};

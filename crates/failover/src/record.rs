@@ -84,7 +84,7 @@ pub struct Report {
 
 /// One consistent read of all that etcd keeps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct View {
+pub struct EtcdFacts {
     /// etcd's revision at the read: of two views the one with the smaller is the older.
     pub revision: u64,
     pub leader: Option<Leader>,
@@ -94,7 +94,7 @@ pub struct View {
     pub reports: BTreeMap<String, (Report, u64)>,
 }
 
-impl View {
+impl EtcdFacts {
     /// The record's revision; 0 when there is none, as etcd compares.
     pub fn record_revision(&self) -> u64 {
         self.record.as_ref().map_or(0, |(_, revision)| *revision)

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use failover::once::{Ending, Keeper, Key, LEASE, Order, Records, Server, Sight, Standing};
+use failover::once::{Ending, Keeper, KeeperFacts, Key, LEASE, Order, Records, Server, Standing};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use wire::once::ReplicaSet;
@@ -98,7 +98,8 @@ impl World {
         host.server = host.server.filter(|_| !host.broken);
         let server = if host.server.is_some() { Server::Works } else { Server::Gone };
         let (now, maintenance, ending) = (host.clock, host.maintenance, host.ending);
-        let sight = Sight { now, records: records.as_ref(), sets: &self.sets, server, storage, maintenance, ending };
+        let sight =
+            KeeperFacts { now, records: records.as_ref(), sets: &self.sets, server, storage, maintenance, ending };
         let order = host.keeper.step(sight);
         host.order = order.map(|order| (order, records, host.keeper.term().map_or(0, |term| term.revision)));
     }

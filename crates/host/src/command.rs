@@ -3,6 +3,7 @@
 
 use std::io::{Read, Write};
 use std::os::unix::process::CommandExt;
+use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
@@ -44,6 +45,12 @@ pub fn run(program: &str, args: &[&str], limit: Duration) -> Result<Output, Erro
 /// The same for a list that begins with the program; `input` is what it reads.
 pub fn of_list(list: &[String], input: Option<&Secret>, limit: Duration) -> Result<Output, Error> {
     listed(list, input, None, limit)
+}
+
+/// The same, and it reads this file.
+pub fn reading(list: &[String], input: Option<&Path>, limit: Duration) -> Result<Output, Error> {
+    let read = |path| std::fs::read_to_string(path).map(Secret::new).map_err(Error::file("cannot read", path));
+    of_list(list, input.map(read).transpose()?.as_ref(), limit)
 }
 
 /// The same as the agent's account, also where root asks: for programs that others may be able to change.

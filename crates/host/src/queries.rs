@@ -42,7 +42,7 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::External { server, schemas } => Fact::External(external::look(server, schemas)),
         FactQuery::Firewall(openings) => Fact::Firewall(firewall::refusal(openings)),
         FactQuery::Disk(directory) => Fact::Disk(disk::under(directory)),
-        FactQuery::Printed(run) => Fact::Printed(printed(run)),
+        FactQuery::Printed { run, input } => Fact::Printed(printed(run, input.as_deref())),
         FactQuery::ServerSettings { path, content } => Fact::ServerSettings(mariadb::settings::refused(path, content)),
         FactQuery::OtherServer { from_image } => Fact::Obstacle(mariadb::neighbours::in_the_way(*from_image)),
         FactQuery::ServiceCheck { name, check, published } => {
@@ -57,8 +57,8 @@ fn answer(query: &FactQuery) -> Fact {
     }
 }
 
-fn printed(run: &[String]) -> Result<String, String> {
-    let output = command::of_list(run, None, command::SHORT).map_err(|e| e.to_string())?;
+fn printed(run: &[String], input: Option<&Path>) -> Result<String, String> {
+    let output = command::reading(run, input, command::SHORT).map_err(|e| e.to_string())?;
     let last_words = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
     if output.success { Ok(output.stdout) } else { Err(command::tame(last_words)) }
 }

@@ -11,9 +11,6 @@ use crate::resources::unit;
 use crate::store::{self, Before, Entry, Store};
 use crate::{command, engines, faults, image, journal, mariadb};
 
-/// Directories that engines fill with data. They are kept unless the operator asks for their deletion.
-const DATA: [&str; 3] = [components::ETCD_DATA[0], components::ETCD_DATA[1], wire::kubernetes::ETCD_DATA];
-
 /// Takes everything of the cluster back; what was removed and what was left, as resource keys.
 ///
 /// Interrupted, it goes on where it stopped: every entry is struck out only after it was taken back.
@@ -48,7 +45,7 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
         }
         store.disown(&entry.key)?;
     }
-    for path in DATA {
+    for path in components::all().iter().flat_map(|component| component.data_directories()) {
         if Path::new(path).exists() {
             if delete_data {
                 fs::remove_dir_all(path).map_err(Error::file("cannot remove", path))?;

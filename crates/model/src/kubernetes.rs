@@ -53,6 +53,9 @@ impl Kubernetes {
     /// The minor versions whose configuration is known.
     pub const MINORS: RangeInclusive<u32> = 20..=37;
     pub const PORT: u16 = 6443;
+    pub const KUBELET_PORT: u16 = 10250;
+    pub const CONTROLLERS_PORT: u16 = 10257;
+    pub const SCHEDULER_PORT: u16 = 10259;
     /// Where Kubernetes publishes its programs, and its images.
     pub const PROGRAMS: &str = "https://dl.k8s.io/release";
     pub const IMAGES: &str = "registry.k8s.io";

@@ -22,8 +22,7 @@ pub const PACKAGE_MANAGER: &str = "/usr/bin/apt-get";
 
 /// What must be known of a host before anything can be planned for it.
 pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-    let mut queries: Vec<FactQuery> = components::settings_query(cluster, host).into_iter().collect();
-    queries.push(FactQuery::Exists(PACKAGE_MANAGER.into()));
+    let mut queries = vec![FactQuery::Exists(PACKAGE_MANAGER.into())];
     queries.extend(crate::preflight::of_image(cluster, host));
     for component in components::all() {
         if component.hosts(cluster).iter().any(|h| h.name == host.name) {

@@ -7,7 +7,7 @@ use model::{Cluster, HostName};
 use wire::backup::RESTORE_UNDER_WAY;
 use wire::{BY_WAY_OF, Note, Probe, ProbeReport};
 
-use crate::health::{Snapshot, probes};
+use crate::health::{ClusterReports, probes};
 
 const REFUSED: &str = "guard-refused";
 /// The refusal while a restore writes into the server that the step would restart.
@@ -30,7 +30,7 @@ fn data_unit(component: &str) -> Option<&'static str> {
 ///
 /// Where the file provides no other host that could stand in even when all is well, waiting would change nothing: then
 /// the step is agreed to, and the interruption is the plan's.
-pub fn guard(seen: Snapshot<'_>, component: &str, host: &HostName) -> Result<(), Note> {
+pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Result<(), Note> {
     let unit = data_unit(component);
     let keeps_data = unit.is_some();
     let under_way = |r: &&ProbeReport| data_unit(&r.component) == unit && r.readings.contains_key(RESTORE_UNDER_WAY);
@@ -96,7 +96,7 @@ pub fn while_waiting(refusal: Note) -> Note {
 
 /// Whether one look is too little to restart this member: its quorum seems lost, so that [`guard`] has nothing to keep, but
 /// the member itself works or somebody was merely slow to answer.
-pub fn doubts(seen: Snapshot<'_>, component: &str, host: &HostName) -> Option<Note> {
+pub fn doubts(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Option<Note> {
     data_unit(component)?;
     let now = |c: &str, h: &HostName| seen.up(c, h);
     let at_best = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
@@ -132,7 +132,7 @@ pub fn beside_maintenance(
 }
 
 /// Refuses to do without these hosts where something works now, and would not without them.
-pub fn without(seen: Snapshot<'_>, hosts: &[HostName]) -> Result<(), Note> {
+pub fn without(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note> {
     let now = |c: &str, h: &HostName| seen.up(c, h);
     let lost = |(_, rule): &(Capability, Rule)| {
         let settled = rule.as_settled(&now);
@@ -158,14 +158,14 @@ pub fn without(seen: Snapshot<'_>, hosts: &[HostName]) -> Result<(), Note> {
 }
 
 /// An asynchronous replica stands in for nobody while the synchronous one does not work.
-fn has_a_way(seen: Snapshot<'_>, component: &str, host: &HostName) -> bool {
+fn has_a_way(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
     let reports = seen.reports.get(host).into_iter().flatten().filter(|r| r.component == component);
     let mut ways = reports.filter_map(|r| r.readings.get(BY_WAY_OF));
     ways.all(|hosts| hosts.split(',').any(|other| seen.up(component, &other.into())))
 }
 
 /// Refuses to shrink a cluster where something that works now would not with the hosts that are left.
-pub fn shrinks(seen: Snapshot<'_>, after: &Cluster) -> Result<(), Note> {
+pub fn shrinks(seen: ClusterReports<'_>, after: &Cluster) -> Result<(), Note> {
     let up = |c: &str, h: &HostName| seen.up(c, h);
     let now = components::capabilities(seen.cluster);
     let works = |capability: &Capability| {
@@ -191,7 +191,7 @@ fn parts(rule: &Rule) -> Vec<Rule> {
 }
 
 /// Whether a rule that holds would not without the component on this host, though with all hosts there it would.
-fn would_lose(seen: Snapshot<'_>, rule: &Rule, component: &str, host: &HostName) -> bool {
+fn would_lose(seen: ClusterReports<'_>, rule: &Rule, component: &str, host: &HostName) -> bool {
     let now = |c: &str, h: &HostName| seen.up(c, h);
     let then = |c: &str, h: &HostName| if is_part(c, component) { h != host && seen.up(c, h) } else { seen.runs(c, h) };
     let at_best = |c: &str, h: &HostName| !(is_part(c, component) && h == host);

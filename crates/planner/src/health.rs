@@ -19,7 +19,7 @@ pub(crate) const MARGIN_LIMIT: usize = 4;
 
 /// What was seen of a cluster at one moment.
 #[derive(Clone, Copy)]
-pub struct Snapshot<'a> {
+pub struct ClusterReports<'a> {
     pub cluster: &'a Cluster,
     /// Reports of every reached host.
     pub reports: &'a BTreeMap<HostName, Vec<ProbeReport>>,
@@ -29,7 +29,7 @@ pub struct Snapshot<'a> {
     pub moving: Option<&'a Cluster>,
 }
 
-impl Snapshot<'_> {
+impl ClusterReports<'_> {
     /// Whether a component works on a host, and could stand in for another one.
     pub fn up(&self, component: &str, host: &HostName) -> bool {
         self.runs(component, host) && !self.behind(component, host)
@@ -212,12 +212,12 @@ impl Health {
 }
 
 /// Puts everything together.
-pub fn health(seen: Snapshot<'_>) -> Health {
+pub fn health(seen: ClusterReports<'_>) -> Health {
     health_from(seen, &[])
 }
 
 /// The same, with what the operator's machine saw where clients come.
-pub fn health_from(seen: Snapshot<'_>, here: &[ProbeReport]) -> Health {
+pub fn health_from(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
     // Of what rests on no host of the cluster nothing was seen, unless somebody looks at it from here.
     let watched = components::watched_outside(seen.cluster);
     let seen_of = |rule: &Rule| {
@@ -262,7 +262,7 @@ pub fn health_from(seen: Snapshot<'_>, here: &[ProbeReport]) -> Health {
 }
 
 fn capability(
-    seen: Snapshot<'_>,
+    seen: ClusterReports<'_>,
     here: &[ProbeReport],
     remarks: &mut BTreeSet<Note>,
     (capability, rule): (Capability, Rule),
@@ -335,7 +335,7 @@ fn of_loads(report: &ProbeReport) -> Vec<Note> {
     kinds.into_iter().filter_map(told).chain(failed).collect()
 }
 
-fn notes_of(seen: Snapshot<'_>, component: &str, host: &HostName) -> Vec<(HostName, Note)> {
+fn notes_of(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Vec<(HostName, Note)> {
     let reports = seen.reports.get(host).map(Vec::as_slice).unwrap_or_default();
     reports
         .iter()
@@ -345,7 +345,7 @@ fn notes_of(seen: Snapshot<'_>, component: &str, host: &HostName) -> Vec<(HostNa
         .collect()
 }
 
-fn host_health(seen: Snapshot<'_>, host: &model::Host, components: &[ComponentHealth]) -> HostHealth {
+fn host_health(seen: ClusterReports<'_>, host: &model::Host, components: &[ComponentHealth]) -> HostHealth {
     let reached = seen.reports.contains_key(&host.name);
     let mut notes: Vec<Note> = seen.absent.get(&host.name).cloned().into_iter().collect();
     notes.extend(components.iter().flat_map(|c| &c.notes).filter(|(h, _)| *h == host.name).map(|(_, n)| n.clone()));
@@ -371,7 +371,8 @@ fn host_health(seen: Snapshot<'_>, host: &model::Host, components: &[ComponentHe
 
 /// What a host leads by the word of its agent, and the virtual IPs that it has.
 pub fn leads(reports: &[ProbeReport]) -> BTreeSet<String> {
-    let told = reports.iter().filter_map(|r| r.readings.get("leads")).flat_map(|all| all.split(' ')).map(str::to_owned);
+    let told =
+        reports.iter().filter_map(|r| r.readings.get(wire::LEADS)).flat_map(|all| all.split(' ')).map(str::to_owned);
     let holds = |r: &ProbeReport| r.readings.get("holds").is_some_and(|holds| holds == "yes");
     let held =
         reports.iter().filter(|r| holds(r)).filter_map(|r| Some(format!("vip-{}", r.name.strip_prefix("holds-")?)));

@@ -4,7 +4,7 @@ use components::{Component, Losses};
 use model::{Cluster, Host, HostName, Role};
 use wire::{Note, Resource};
 
-use crate::health::Snapshot;
+use crate::health::ClusterReports;
 
 /// The refusal of a file that does without hosts which are still there.
 pub const NOT_IN_FILE: &str = "preflight-host-left";
@@ -73,7 +73,7 @@ pub fn covers(both: &Cluster, after: &Cluster) -> bool {
 }
 
 /// Refuses while a successor does not work in a group of the host that it is to replace.
-pub fn joined(seen: Snapshot<'_>, leaving: &[HostName]) -> Result<(), Note> {
+pub fn joined(seen: ClusterReports<'_>, leaving: &[HostName]) -> Result<(), Note> {
     for (former, new) in leaving.iter().filter_map(|former| Some((former, seen.cluster.successor(former)?))) {
         if !seen.reports.contains_key(&new.name) || groups(seen.cluster, new).any(|c| !seen.up(c.id(), &new.name)) {
             return Err(Note::new(NOT_JOINED).with("host", former).with("successor", &new.name));
@@ -106,10 +106,9 @@ pub fn with_successors(applied: &str, next: &str) -> Option<(String, Cluster)> {
 /// Whether a run can bring this about, with every copy of data where it is and a successor for those of `former`.
 fn grows(before: &Cluster, both: &Cluster, former: &HostName) -> bool {
     let keeps = |host: &Host| groups(before, host).all(|c| c.hosts(both).iter().any(|h| h.name == host.name));
-    both.kubernetes_lacks.is_none()
-        && before.hosts.iter().all(keeps)
+    before.hosts.iter().all(keeps)
         && components::all().iter().all(|component| component.unchangeable(before, both).is_none())
-        && lacking(both, former).iter().all(|component| component.data_unit() == Some(components::server::UNIT))
+        && lacking(both, former).iter().all(|component| component.joins_afterwards())
 }
 
 /// Replacements that were begun.

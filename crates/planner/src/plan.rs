@@ -139,7 +139,7 @@ impl Step {
 
     /// Whether a run must not end with it: only the next pass can do the other half.
     pub fn is_half(&self) -> bool {
-        self.suspends() || self.resources.iter().any(Resource::is_authority_of_kubernetes)
+        self.suspends() || self.resources.iter().any(Resource::is_taken_up_later)
     }
 
     /// Whether clients go without something from this step until the next pass.

@@ -113,6 +113,9 @@ pub fn preflight(
 
 fn of_components(check: &mut Check<'_>) {
     let cluster = check.cluster;
+    for (severity, note) in components::all().iter().flat_map(|component| component.findings_in_file(cluster)) {
+        check.over_all(severity, note);
+    }
     for (host, facts) in check.hosts() {
         let at = components::At { cluster, host, facts };
         for found in components::on(cluster, host).flat_map(|component| component.findings(at)) {

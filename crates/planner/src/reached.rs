@@ -8,7 +8,7 @@ use components::{FENCE, MOUNT, Published, behind, foundation, gateways_of, liste
 use model::{Capability, Endpoint, EndpointKind, HostName, Owner, Service};
 use wire::{HOSTS_ONLY, Note, ProbeReport};
 
-use crate::health::Snapshot;
+use crate::health::ClusterReports;
 
 /// What follows for whoever needs the endpoint.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,7 +25,7 @@ pub(crate) enum Finding {
 
 /// The endpoints in front of a capability and of what it rests on; `here` is what the operator's machine saw, as far as it
 /// tried.
-pub(crate) fn findings(seen: Snapshot<'_>, here: &[ProbeReport], capability: Capability) -> Vec<Finding> {
+pub(crate) fn findings(seen: ClusterReports<'_>, here: &[ProbeReport], capability: Capability) -> Vec<Finding> {
     let foundation = foundation(seen.cluster, capability);
     let mut all = published(seen.cluster);
     let mut endpoints: Vec<&Endpoint> = all.iter().map(|p| p.endpoint).collect();
@@ -44,14 +44,14 @@ pub(crate) fn findings(seen: Snapshot<'_>, here: &[ProbeReport], capability: Cap
 }
 
 /// The shared storage is lost where no host can write it, whatever its bricks say.
-fn of_mounts(seen: Snapshot<'_>) -> Option<Finding> {
+fn of_mounts(seen: ClusterReports<'_>) -> Option<Finding> {
     let mounts = components::hosts_of(seen.cluster, MOUNT);
     let none = !mounts.is_empty() && !mounts.iter().any(|host| seen.runs(MOUNT, &host.name));
     none.then(|| Finding::Lost(Note::new("mounts-all-fail")))
 }
 
 /// The bootstrap pair is lost where its name leads no host to it. Who waits for a dead resolver may still get there.
-fn of_sources(seen: Snapshot<'_>) -> Option<Finding> {
+fn of_sources(seen: ClusterReports<'_>) -> Option<Finding> {
     let mut tried =
         seen.reports.values().flatten().filter(|r| r.component == components::bootstrap::SOURCES).peekable();
     let fails = |r: &ProbeReport| !r.ok && r.note.as_ref().is_some_and(|note| note.code != "probe-hangs");
@@ -59,7 +59,7 @@ fn of_sources(seen: Snapshot<'_>) -> Option<Finding> {
 }
 
 /// Standbys serve nobody, and take over from a host that is lost only through the fences.
-fn of_once(seen: Snapshot<'_>, service: &Service) -> Option<Finding> {
+fn of_once(seen: ClusterReports<'_>, service: &Service) -> Option<Finding> {
     if !service.runs_once() {
         return None;
     }
@@ -74,7 +74,7 @@ fn of_once(seen: Snapshot<'_>, service: &Service) -> Option<Finding> {
 }
 
 /// A service whose servers work is lost where the gateways that clients come to reach none of them.
-fn of_service(seen: Snapshot<'_>, service: &Service) -> Option<Finding> {
+fn of_service(seen: ClusterReports<'_>, service: &Service) -> Option<Finding> {
     let cut_off = |(route, lacking): (&model::Route, Vec<&HostName>)| {
         let endpoint = seen.cluster.endpoint(&route.endpoint)?;
         let spread =
@@ -96,7 +96,7 @@ fn of_service(seen: Snapshot<'_>, service: &Service) -> Option<Finding> {
 }
 
 /// While an address moves, clients are served at the former one until the new one answers.
-fn moving(seen: Snapshot<'_>, here: &[ProbeReport], endpoint: &Endpoint, found: Vec<Finding>) -> Vec<Finding> {
+fn moving(seen: ClusterReports<'_>, here: &[ProbeReport], endpoint: &Endpoint, found: Vec<Finding>) -> Vec<Finding> {
     let lost = |found: &[Finding]| found.iter().any(|f| matches!(f, Finding::Lost(_)));
     let Some(between) = seen.moving.filter(|_| lost(&found)) else { return found };
     let all = published(between);
@@ -110,7 +110,12 @@ fn moving(seen: Snapshot<'_>, here: &[ProbeReport], endpoint: &Endpoint, found: 
     }
 }
 
-fn of_endpoint(seen: Snapshot<'_>, here: &[ProbeReport], endpoint: &Endpoint, all: &[Published<'_>]) -> Vec<Finding> {
+fn of_endpoint(
+    seen: ClusterReports<'_>,
+    here: &[ProbeReport],
+    endpoint: &Endpoint,
+    all: &[Published<'_>],
+) -> Vec<Finding> {
     let holders = holders(seen, endpoint);
     let note = |code: &str| Note::new(code).with("endpoint", &endpoint.name);
     if matches!(endpoint.kind, EndpointKind::External { .. }) {
@@ -164,7 +169,7 @@ fn of_endpoint(seen: Snapshot<'_>, here: &[ProbeReport], endpoint: &Endpoint, al
 
 /// Hosts that may get a virtual IP, and would let no client in there. Nobody can try that before they have it.
 fn of_standbys(
-    seen: Snapshot<'_>,
+    seen: ClusterReports<'_>,
     here: &[ProbeReport],
     endpoint: &Endpoint,
     all: &[Published<'_>],
@@ -199,7 +204,7 @@ fn of_standbys(
 }
 
 /// The lines that would let clients in, where the holders' filters let in the hosts alone and these are no clients.
-fn hosts_only(seen: Snapshot<'_>, place: &Published<'_>, holders: &[String]) -> Option<String> {
+fn hosts_only(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String]) -> Option<String> {
     if components::used_by_hosts(seen.cluster, place.endpoint) {
         return None;
     }
@@ -210,7 +215,7 @@ fn hosts_only(seen: Snapshot<'_>, place: &Published<'_>, holders: &[String]) -> 
 }
 
 /// Who has the endpoint's address now.
-fn holders(seen: Snapshot<'_>, endpoint: &Endpoint) -> Vec<String> {
+fn holders(seen: ClusterReports<'_>, endpoint: &Endpoint) -> Vec<String> {
     let name = format!("holds-{}", endpoint.tag());
     let holds = |reports: &[ProbeReport]| {
         reports.iter().any(|r| r.name == name && r.readings.get("holds").is_some_and(|h| h == "yes"))
@@ -238,7 +243,7 @@ enum Fate {
     NotFromHere,
 }
 
-fn fate(seen: Snapshot<'_>, here: &[ProbeReport], probe: &str, holders: &[String]) -> Fate {
+fn fate(seen: ClusterReports<'_>, here: &[ProbeReport], probe: &str, holders: &[String]) -> Fate {
     let answered = |reports: &[ProbeReport]| reports.iter().find(|r| r.name == probe).map(|r| r.ok);
     let tried = seen.reports.iter().filter_map(|(host, reports)| Some((host.to_string(), answered(reports)?)));
     let (own, others): (Vec<_>, Vec<_>) = tried.partition(|(host, _)| holders.contains(host));

@@ -6,7 +6,7 @@ mod common;
 
 use std::collections::BTreeMap;
 
-use planner::health::{Snapshot, health};
+use planner::health::{ClusterReports, health};
 use wire::Note;
 use wire::balancer::{ANSWERED, OPEN, UNRESOLVED};
 
@@ -26,7 +26,8 @@ fn judged(through: Result<&str, &str>, shut: &[&str]) -> String {
             _ => {}
         }
     }
-    let health = health(Snapshot { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), moving: None });
+    let health =
+        health(ClusterReports { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), moving: None });
     let ingress = health.capabilities.iter().find(|c| c.capability.id() == "ingress").unwrap();
     let notes: String = ingress.notes.iter().chain(&health.remarks).map(|note| format!(" {note}")).collect();
     let notes = notes.replace("endpoint-external-", "").replace(" endpoint=platform", "");

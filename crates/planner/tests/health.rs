@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use common::{cluster, well};
 use model::{Cluster, HostName, Preset};
 use planner::guard::{beside_maintenance, doubts, guard, hosts_to_probe};
-use planner::health::{Health, Snapshot, State, health};
+use planner::health::{ClusterReports, Health, State, health};
 use wire::{Note, ProbeReport};
 
 type Reports = BTreeMap<HostName, Vec<ProbeReport>>;
@@ -79,8 +79,8 @@ impl Probed {
         self
     }
 
-    fn seen(&self) -> Snapshot<'_> {
-        Snapshot { cluster: &self.cluster, reports: &self.reports, absent: &self.absent, moving: None }
+    fn seen(&self) -> ClusterReports<'_> {
+        ClusterReports { cluster: &self.cluster, reports: &self.reports, absent: &self.absent, moving: None }
     }
 
     fn health(&self) -> Health {
@@ -376,7 +376,7 @@ fn an_address_on_its_way_is_lost_only_when_the_former_one_is() {
                 _ => {}
             }
         }
-        let seen = Snapshot { cluster: &after, reports, absent: &BTreeMap::new(), moving: Some(&between) };
+        let seen = ClusterReports { cluster: &after, reports, absent: &BTreeMap::new(), moving: Some(&between) };
         let health = health(seen);
         let found = health.capabilities.into_iter().find(|c| c.capability.id() == "database").unwrap();
         (found.state, found.notes.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))
@@ -525,7 +525,7 @@ fn the_guard_decides_by_the_hosts_that_it_probes_as_by_all() {
                     let mut reports = all_well.clone();
                     reports.retain(|name, _| *name != away.name && heard(name));
                     let seen =
-                        Snapshot { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
+                        ClusterReports { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
                     (guard(seen, component.id(), host), doubts(seen, component.id(), host))
                 };
                 let by_all = judged(&|_| true);

@@ -64,7 +64,7 @@ fn carry_out(hosts: &mut Hosts, plan: &Plan, until: &str) {
                 Resource::Kubernetes(Work::Kubelet { version, .. }) => has.kubelet = Some(version),
                 Resource::Kubernetes(Work::Addons { addons, nodes, .. }) => {
                     has.cluster =
-                        Some(kubernetes::ClusterFacts { addons: Some(addons), roles: nodes, ..Default::default() });
+                        Some(kubernetes::ApiFacts { addons: Some(addons), roles: nodes, ..Default::default() });
                 }
                 _ => {}
             }
@@ -190,7 +190,7 @@ fn the_skew_policy_is_proved_before_the_first_step() {
 #[test]
 fn etcd_must_be_new_enough_before_anything_else() {
     let mut hosts = running("1.30.3");
-    let asked = FactQuery::Printed(vec!["etcd".into(), "--version".into()]).key();
+    let asked = FactQuery::printed(vec!["etcd".into(), "--version".into()]).key();
     for (etcd, refused) in [("3.4.23", Some("kubernetes-etcd-old")), ("3.5.16", None)] {
         hosts
             .get_mut(&"node2".into())
@@ -323,4 +323,13 @@ fn no_node_loses_the_mount_under_its_volumes() {
     let refused = |after| components::by_id("containerd").unwrap().unchangeable(&before, &after).is_some();
     assert!(refused(with("storageClass: a", "mounts: [{ path: /other }]")) && refused(with("", "")));
     assert!(!refused(with("storageClass: b", "")) && !refused(with("", "mounts: [{ path: /shared }]")));
+
+    let on = |class: &str, server: &str| {
+        let file = EXAMPLE.replace("1.29.4", &format!("1.29.4, {class}"));
+        model::parse(&format!("{file}  storage: {{ external: {{ address: {server}, export: /data }} }}\n")).unwrap()
+    };
+    let refused =
+        |class, server| components::by_id("containerd").unwrap().unchangeable(&on(class, "a"), &on(class, server));
+    assert_eq!(refused("storageClass: a", "b").unwrap().to_string(), "kubernetes-export-stays was=a:/data");
+    assert_eq!([refused("storageClass: a", "a"), refused("", "b")], [None, None]);
 }

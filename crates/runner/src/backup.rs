@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use ::backup::{Maker, choose};
-use model::{BackupTo, Cluster, HostName};
+use model::{Cluster, HostName};
 use wire::backup::{BackupReply, BackupRequest};
 use wire::{Note, Reply, Request};
 
@@ -30,8 +30,7 @@ pub fn makers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
 /// Those that can read what lies there, which may be snapshots of etcd alone.
 pub fn readers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
     let hosts: Vec<_> = components::backup_keepers(cluster).into_iter().map(|host| host.name.clone()).collect();
-    let unasked = || components::kubernetes_unsaved(cluster).unwrap_or_else(|| Note::new("backup-not-asked-for"));
-    if hosts.is_empty() { Err(unasked().into()) } else { Ok(hosts) }
+    if hosts.is_empty() { Err(components::without_backups(cluster).into()) } else { Ok(hosts) }
 }
 
 /// The same for the shared files.
@@ -112,15 +111,7 @@ fn why_nobody(cluster: &Cluster, makers: &[HostName], fleet: &Fleet) -> Note {
         return Note::new("backup-none-serves").with("hosts", silent);
     };
     let hosts = names(&mut down.iter().map(|(h, _)| *h));
-    let backup = cluster.database.as_ref().and_then(|d| d.backup.as_ref());
-    match backup.map(|b| &b.to) {
-        None => Note::new("kubernetes-snapshots-down").with("hosts", hosts).with_note("error", error),
-        Some(BackupTo::Directory { path, .. }) => {
-            let note = Note::new("backup-host-down").with("host", hosts).with("path", path.display());
-            note.with_note("error", error)
-        }
-        Some(BackupTo::S3 { .. }) => Note::new("backup-hosts-down").with("hosts", hosts).with_note("error", error),
-    }
+    components::backup_keepers_down(cluster, &hosts).with_note("error", error)
 }
 
 /// The host that clients write to, if it reaches the backups.

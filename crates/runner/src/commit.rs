@@ -3,18 +3,17 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use components::authorities;
 use model::{Cluster, HostName};
 use planner::leave::not_ended;
 use planner::preflight::{applied, distrusted, lacking, outdated, upgrade};
 use time::OffsetDateTime;
-use wire::kubernetes::AUTHORITIES;
 use wire::{ClusterState, Facts, Note};
 
 use crate::apply::{ApplyOptions, tell};
 use crate::engines::Source;
 use crate::fleet::Fleet;
 use crate::journal::write_private;
-use crate::kubernetes::replace;
 use crate::moving::names_at_former;
 use crate::renew::{Renew, owed, prolong, renew};
 use crate::state::{Memory, Relation, relate};
@@ -94,7 +93,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         let lost: Vec<_> = lost.filter(|name| !state.lost.contains(name)).collect();
         if !lost.is_empty() {
             outside::decide(&mut state.secrets, false);
-            replace::expose(&mut state.secrets, &AUTHORITIES);
+            authorities::expose(&mut state.secrets, |own| own.names);
         }
         state.lost.extend(lost);
     }
@@ -137,7 +136,8 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         }
     }
     secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);
-    crate::kubernetes::complete(&options.cluster, &mut state.secrets, &options.passwords, now)?;
+    authorities::all()
+        .try_for_each(|own| (own.complete)(&options.cluster, &mut state.secrets, &options.passwords, now))?;
     if let Renew::Passwords(accounts) = &options.renew
         && options.cluster.database.iter().flat_map(|d| d.logins()).any(|(user, _)| accounts.iter().any(|a| a == user))
     {

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName};
 use planner::guard::{doubts, guard, hosts_to_probe, while_waiting, will_end};
-use planner::health::{Snapshot, probes};
+use planner::health::{ClusterReports, probes};
 use planner::{Plan, Step};
 use time::OffsetDateTime;
 use tokio::sync::{Mutex, mpsc, watch};
@@ -212,7 +212,7 @@ async fn wait_for_guard(run: &Run, step: &Step) -> Result<(), Note> {
             return Err(Note::new("run-stopped"));
         }
         let (reports, absent) = probe(run, &asked).await;
-        let seen = Snapshot { cluster: &run.cluster, reports: &reports, absent: &absent, moving: None };
+        let seen = ClusterReports { cluster: &run.cluster, reports: &reports, absent: &absent, moving: None };
         let doubt = doubts(seen, &step.component, &step.host);
         doubted = doubt.as_ref().map(|_| doubted.unwrap_or_else(Instant::now));
         match disturbed.iter().try_for_each(|component| guard(seen, component, &step.host)) {

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use model::{Cluster, HostName, Owner};
 use planner::Plan;
 use planner::guard::beside_maintenance;
-use planner::health::{Snapshot, leads, probes};
+use planner::health::{ClusterReports, leads, probes};
 use wire::maintenance::{Maintained, Maintenance};
 use wire::replication::RELIEF;
 use wire::{Facts, Note, ProbeKind, RELIEVABLE, Reply, Request};
@@ -80,22 +80,20 @@ fn stoppable(listed: Vec<Maintained>) -> Vec<HostName> {
     listed.into_iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect()
 }
 
-/// Has Kubernetes move the pods of those of these hosts that are its nodes and were reached, one node after another.
+/// Has components move others' work away from those of these hosts that were reached, one host after another.
 pub async fn drain(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
-    let workers = cluster.workers();
-    // Where all go, no pod has anywhere to go, and no disruption budget can be kept.
-    if workers.iter().all(|worker| hosts.contains(&worker.name)) {
-        return Ok(());
-    }
-    // Nor does any move without a control plane, whose repair may need just this.
-    let reports = remove::reports(cluster, fleet).await;
-    let seen = Snapshot { cluster, reports: &reports, absent: &fleet.absent, moving: None };
-    let works = cluster.masters().iter().any(|master| seen.up(components::kubernetes::ID, &master.name));
-    for host in cluster.nodes().into_iter().filter(|node| works && hosts.contains(&node.name)) {
-        if let Some(link) = fleet.links.get(&host.name) {
-            link.request(Request::Drain, remove::DRAIN)
-                .await
-                .map_err(|note| Error::AtHost { host: host.name.clone(), note })?;
+    for component in components::all() {
+        let drained = component.drains(cluster, hosts);
+        if drained.is_empty() {
+            continue;
+        }
+        // One that is down moves nothing, and its repair may need just this.
+        let reports = remove::reports(cluster, fleet).await;
+        let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None };
+        let works = component.hosts(cluster).iter().any(|host| seen.up(component.id(), &host.name));
+        for link in drained.iter().filter(|_| works).filter_map(|host| fleet.links.get(&host.name)) {
+            let asked = link.request(Request::Drain, remove::DRAIN).await;
+            asked.map_err(|note| Error::AtHost { host: link.host.clone(), note })?;
         }
     }
     Ok(())

@@ -12,7 +12,6 @@ use time::OffsetDateTime;
 use wire::state::{Authority, ClusterSecrets, Outside};
 use wire::{ClusterState, Facts, Resource};
 
-use crate::kubernetes::replace;
 use crate::renew::Phase;
 use crate::state::keepers;
 use crate::{Error, keyring};
@@ -125,7 +124,7 @@ pub fn shut_out(state: &mut ClusterState, before: &Cluster, hosts: &[HostName], 
     if let Some(outside) = &mut state.secrets.outside {
         outside.exposed |= had_keys;
     }
-    replace::expose(&mut state.secrets, replace::known_to(before, hosts));
+    components::authorities::expose(&mut state.secrets, |own| (own.known_to)(before, hosts));
     state.lost.retain(|name| !hosts.iter().any(|host| host.as_str() == name));
     state.lost.extend(hosts.iter().map(HostName::to_string));
 }
@@ -177,7 +176,7 @@ mod tests {
         let mut steps = vec![first.clone()];
         for _ in 0..3 {
             let (before, mut next) = (steps.last().unwrap(), steps.last().unwrap().clone());
-            let wanted = Renew::Authorities { outside, kubernetes: &[] };
+            let wanted = Renew::Authorities { outside, of_engines: false };
             renew(&cluster(), &mut next, &wanted, |_| root.cloned(), OffsetDateTime::now_utc()).unwrap();
             for (client, server) in [(before, &next), (&next, before), (&next, &next)] {
                 assert!(accepts(("host", client), ("server", server)));
@@ -233,7 +232,8 @@ mod tests {
             shut_out(&mut state, &cluster(), &["node1".into()], true);
             for _ in done..3 {
                 assert_eq!(stays_in_what_is_due(&state), Some(false));
-                let (wanted, now) = (Renew::Authorities { outside: true, kubernetes: &[] }, OffsetDateTime::now_utc());
+                let (wanted, now) =
+                    (Renew::Authorities { outside: true, of_engines: false }, OffsetDateTime::now_utc());
                 renew(&cluster(), &mut state.secrets, &wanted, |_| None, now).unwrap();
                 assert!(accepts(("host", &first), ("server", &state.secrets)));
             }

@@ -18,7 +18,7 @@ const LIMIT: Duration = Duration::from_secs(8);
 
 /// Empty where there is none, or it is not installed.
 pub async fn checks(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
-    crate::kubernetes::checks(cluster, fleet).await.into_iter().chain(installed(cluster, fleet).await).collect()
+    crate::checks::of_components(cluster, fleet).await.into_iter().chain(installed(cluster, fleet).await).collect()
 }
 
 async fn installed(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {

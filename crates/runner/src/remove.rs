@@ -7,7 +7,7 @@ use std::time::Duration;
 use components::Replicas;
 use model::{Cluster, Host, HostName};
 use planner::guard;
-use planner::health::{Snapshot, probes};
+use planner::health::{ClusterReports, probes};
 use planner::leave::{Move, joined, moves};
 use tokio::sync::watch;
 use wire::replication::Ask;
@@ -81,7 +81,8 @@ pub async fn harmless(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Er
 
 /// The same, and refuses while a successor does not work.
 pub async fn succeeded(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
-    let judge = |seen: Snapshot<'_>| joined(seen, removal.hosts).and_then(|()| guard::shrinks(seen, removal.after));
+    let judge =
+        |seen: ClusterReports<'_>| joined(seen, removal.hosts).and_then(|()| guard::shrinks(seen, removal.after));
     Ok(allowed(removal.before, fleet, judge).await?)
 }
 
@@ -121,16 +122,16 @@ pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> 
 async fn allowed(
     cluster: &Cluster,
     fleet: &mut Fleet,
-    judge: impl Fn(Snapshot<'_>) -> Result<(), Note>,
+    judge: impl Fn(ClusterReports<'_>) -> Result<(), Note>,
 ) -> Result<(), Note> {
     let first = reports(cluster, fleet).await;
-    let judged = judge(Snapshot { cluster, reports: &first, absent: &fleet.absent, moving: None });
+    let judged = judge(ClusterReports { cluster, reports: &first, absent: &fleet.absent, moving: None });
     if judged.is_ok() || first.values().flatten().all(|report| report.ok) {
         return judged;
     }
     tokio::time::sleep(SECOND_LOOK).await;
     let second = reports(cluster, fleet).await;
-    judge(Snapshot { cluster, reports: &second, absent: &fleet.absent, moving: None })
+    judge(ClusterReports { cluster, reports: &second, absent: &fleet.absent, moving: None })
 }
 
 pub(crate) async fn reports(cluster: &Cluster, fleet: &mut Fleet) -> BTreeMap<HostName, Vec<ProbeReport>> {
@@ -216,17 +217,7 @@ async fn end_maintenance(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(),
 /// The primary of a replicated database hands over before its host goes.
 async fn hand_over(removal: &Removal<'_>, fleet: &Fleet, host: &HostName, tell: impl Fn(Note)) -> Result<(), Error> {
     let (told, _) = database::statuses(removal.before, fleet).await;
-    let replicas = Replicas::new(removal.before, &told);
-    // Where nobody leads now, the last one may have what no other host has.
-    let last = || replicas.record().map(|record| HostName::from(record.primary.as_str()));
-    if replicas.primary().cloned().or_else(last).as_ref() != Some(host) {
-        return Ok(());
-    }
-    let stays = |other: &&HostName| !removal.hosts.contains(other) && replicas.follows(other);
-    let synchronous = replicas.record().into_iter().flat_map(|r| &r.sync).map(|h| HostName::from(h.as_str()));
-    let others = synchronous.chain(replicas.all().map(|(host, _)| host.clone()));
-    let heir = others.into_iter().find(|other| stays(&other));
-    let heir = heir.ok_or_else(|| Note::new("remove-no-heir").with("host", host))?;
+    let Some(heir) = Replicas::new(removal.before, &told).heir(host, removal.hosts)? else { return Ok(()) };
     tell(Note::new("remove-hands-over").with("host", host).with("to", &heir));
     database::order(fleet, host, Ask::Switchover { to: Some(heir.to_string()) }).await?;
     let led = |told: &BTreeMap<_, _>| Replicas::new(removal.before, told).primary() == Some(&heir);

@@ -6,13 +6,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use components::authorities;
+pub use components::authorities::Phase;
 use model::{Cluster, DatabaseMode};
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::state::{Authority, ClusterSecrets, Outside};
 use wire::{ClusterState, Note};
 
-use crate::{Error, kubernetes, outside};
+use crate::{Error, outside};
 
 /// What a run is to make anew.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,9 +25,9 @@ pub enum Renew {
     Passwords(Vec<String>),
     /// The key that backups are encrypted to.
     BackupKey,
-    /// The next step on the way to new authorities. Its first decides whether those for clients `outside` go too, and which
-    /// of Kubernetes' beside those that a former host knew.
-    Authorities { outside: bool, kubernetes: &'static [&'static str] },
+    /// The next step on the way to new authorities. Its first decides whether those for clients `outside` go too, and
+    /// whether all those `of_engines` do, or only those that a former host knew.
+    Authorities { outside: bool, of_engines: bool },
     /// The step that was begun, on the hosts that lack it.
     AsBegun,
 }
@@ -34,28 +36,6 @@ impl Renew {
     /// Whether the run is one of the three that replace the authorities.
     pub fn is_of_authorities(&self) -> bool {
         matches!(self, Self::Authorities { .. } | Self::AsBegun)
-    }
-}
-
-/// How far a replacement of the authorities has come.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Phase {
-    /// There is one root.
-    Settled,
-    /// Certificates come from the old one, and the new one is accepted as well.
-    Announced,
-    /// Certificates come from the new one, and the old one is still accepted.
-    Replaced,
-}
-
-impl Phase {
-    /// Read from the cluster's secrets: whoever comes later goes on from there.
-    pub fn of(secrets: &ClusterSecrets) -> Self {
-        match pki::first(&secrets.root_certificate) {
-            _ if secrets.next_authority.is_some() => Self::Announced,
-            first if first.trim_end() != secrets.root_certificate.trim_end() => Self::Replaced,
-            _ => Self::Settled,
-        }
     }
 }
 
@@ -97,8 +77,10 @@ pub fn renew(
                 let known = secrets.passwords.keys().cloned().collect::<Vec<_>>().join(", ");
                 return Err(Note::new("secret-unknown").with("name", unknown).with("known", known).into());
             }
-            if let Some(name) = accounts.iter().find(|name| name.starts_with(&wire::kubernetes::secret(""))) {
-                return Err(Note::new("kubernetes-secret-stays").with("name", name).into());
+            if let Some(why) =
+                accounts.iter().find_map(|name| authorities::all().find_map(|own| (own.no_password)(name)))
+            {
+                return Err(why.into());
             }
             secrets.passwords.retain(|account, _| !accounts.contains(account));
             Ok(None)
@@ -110,16 +92,16 @@ pub fn renew(
             backup.identity = Secret::new(keys);
             Ok(None)
         }
-        Renew::Authorities { outside, kubernetes: further } => {
+        Renew::Authorities { outside, of_engines } => {
             let phase = Phase::of(secrets);
             if phase == Phase::Settled {
                 outside::decide(secrets, !outside && cluster.is_trusted_outside());
-                kubernetes::replace::expose(secrets, further);
+                authorities::expose(secrets, |own| if *of_engines { own.names } else { &[] });
             }
             if let Some(outside) = &mut secrets.outside {
                 outside::advance(&cluster.name, outside, phase, root, now)?;
             }
-            kubernetes::replace::advance(&cluster.name, secrets, phase, now)?;
+            authorities::all().try_for_each(|own| (own.advance)(&cluster.name, secrets, phase, now))?;
             advance(&cluster.name, secrets, now)
         }
     }
@@ -224,7 +206,7 @@ mod tests {
         for expected in [Phase::Announced, Phase::Replaced, Phase::Settled] {
             let mut next = steps.last().unwrap().clone();
             made.extend(
-                renew(&cluster, &mut next, &Renew::Authorities { outside: true, kubernetes: &[] }, |_| None, now)
+                renew(&cluster, &mut next, &Renew::Authorities { outside: true, of_engines: false }, |_| None, now)
                     .unwrap(),
             );
             assert_eq!(Phase::of(&next), expected);

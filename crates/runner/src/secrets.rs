@@ -3,19 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
+use components::authorities;
 use model::{Cluster, DatabaseMode};
-use pki::kubernetes::Holder;
 use rand::RngExt;
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::backup::Credentials;
-use wire::kubernetes::Work;
 use wire::resource::Certificate;
 use wire::service::{Escape, Piece};
 use wire::state::{BackupSecrets, ClusterSecrets};
 use wire::{ExternalServer, FactQuery, Note, Resource, SqlAuth};
 
-use crate::{Error, kubernetes, outside};
+use crate::{Error, outside};
 
 /// Length of a generated password: 32 letters and digits are 190 bits.
 const PASSWORD_LENGTH: usize = 32;
@@ -157,7 +156,7 @@ pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
     let mut filled = resource.clone();
     match &mut filled {
         Resource::Certificate(Certificate { authority: Some(stem), root, .. }) => {
-            *root = kubernetes::authority(secrets, stem).map(|it| it.certificate).unwrap_or_default();
+            *root = authorities::certificate(secrets, stem).unwrap_or_default();
         }
         Resource::Certificate(Certificate { trusts_servers: true, root, .. }) => *root = outside::roots(secrets),
         Resource::Certificate(certificate) => {
@@ -225,25 +224,15 @@ pub fn fill_and_issue(
 ) -> Result<Resource, Note> {
     let mut filled = fill(resource, secrets);
     filled.identify(|name| identities.of(name));
-    if let Resource::Kubernetes(Work::Enrol { node, issued }) = &mut filled {
-        let user = format!("system:node:{node}");
-        *issued = Some(kubernetes::client(secrets, Holder::client(&user, Some("system:nodes")), now)?.0);
-    }
-    if let Resource::Certificate(certificate) = &mut filled {
+    authorities::all().try_for_each(|own| (own.issue)(&mut filled, secrets, now))?;
+    if let Resource::Certificate(certificate @ Certificate { authority: None, .. }) = &mut filled {
         let (chain, key) = match outside::issuer(secrets).filter(|_| certificate.serves_only) {
             Some(outside) => (&outside.intermediate.certificate, &outside.intermediate.key),
             None => (&secrets.intermediate_certificate, &secrets.intermediate_key),
         };
         let intermediate = pki::Intermediate { certificate: chain.clone(), key: key.clone() };
         let issue = if certificate.serves_only { pki::issue_server } else { pki::issue };
-        let Certificate { common_name, subjects, authority, .. } = &*certificate;
-        let issued = match authority {
-            Some(stem) => {
-                let by = kubernetes::authority(secrets, stem).ok_or_else(|| Note::new("kubernetes-none"))?;
-                pki::kubernetes::issue_member(&by, (common_name, subjects), None, now)
-            }
-            None => issue(&intermediate, common_name, subjects, now),
-        };
+        let issued = issue(&intermediate, &certificate.common_name, &certificate.subjects, now);
         let issued = issued.map_err(|e| Note::new("certificate-not-issued").with("error", e))?;
         certificate.issued = Some(issued);
     }

@@ -146,10 +146,10 @@ fn is_calm(answer: &Result<Reply, Note>) -> bool {
 /// A host that is getting a copy of the data, which takes as long as they are large.
 fn copying(seen: &Health) -> Option<&HostName> {
     let mut notes = seen.components.iter().flat_map(|component| &component.notes);
-    notes.find(|(_, note)| note.code == wire::replication::COPYING).map(|(host, _)| host)
+    notes.find(|(_, note)| note.code == wire::COPYING).map(|(host, _)| host)
 }
 
 /// A copy that is being healed, and how far that is. It is waited for as long as it gets on.
 fn healing(seen: &Health) -> Option<&(HostName, Note)> {
-    seen.components.iter().flat_map(|component| &component.notes).find(|(_, note)| note.code == wire::storage::HEALING)
+    seen.components.iter().flat_map(|component| &component.notes).find(|(_, note)| note.code == wire::HEALING)
 }

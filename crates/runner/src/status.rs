@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use model::{Cluster, HostName};
-use planner::health::{Health, Snapshot, State, health_from, probes};
+use planner::health::{ClusterReports, Health, State, health_from, probes};
 use planner::leave::not_ended;
 use planner::moving::not_left;
 use planner::moving::probes_of_former;
@@ -186,7 +186,7 @@ impl Probing<'_> {
                 }
             }
         }
-        let seen = Snapshot { cluster: self.cluster, reports: &reports, absent: &absent, moving: self.moving };
+        let seen = ClusterReports { cluster: self.cluster, reports: &reports, absent: &absent, moving: self.moving };
         health_from(seen, here)
     }
 }

@@ -122,7 +122,11 @@ pub enum FactQuery {
     /// The filesystem under a directory that an engine fills.
     Disk(PathBuf),
     /// What this program prints. An argument list, never a shell.
-    Printed(Vec<String>),
+    Printed {
+        run: Vec<String>,
+        /// A file that is its standard input, such as one with a password.
+        input: Option<PathBuf>,
+    },
     /// Whether the installed database server would take these settings, which it is to have in this file.
     ServerSettings {
         path: PathBuf,
@@ -159,6 +163,11 @@ pub enum FactQuery {
 }
 
 impl FactQuery {
+    /// What a program prints that reads nothing.
+    pub fn printed(run: Vec<String>) -> Self {
+        Self::Printed { run, input: None }
+    }
+
     /// The key under which [`Facts::answers`] holds the answer.
     pub fn key(&self) -> String {
         match self {
@@ -182,7 +191,7 @@ impl FactQuery {
             Self::Vrids => "vrids".to_owned(),
             Self::Firewall(_) => "firewall".to_owned(),
             Self::Disk(path) => format!("disk:{}", path.display()),
-            Self::Printed(run) => format!("printed:{}", run.join(" ")),
+            Self::Printed { run, .. } => format!("printed:{}", run.join(" ")),
             Self::ServerSettings { .. } => "serverSettings".to_owned(),
             Self::ServiceCheck { name, .. } => format!("serviceCheck:{name}"),
             Self::OtherServer { .. } => "otherServer".to_owned(),

@@ -26,6 +26,9 @@ pub const SETTINGS: &str = "/etc/quorate/kubernetes/node.json";
 pub const PKI: &str = "/etc/kubernetes/pki";
 pub const KUBELET: &str = "kubelet.service";
 pub const KEEPER: &str = "quorate-kube-keeper.service";
+/// The kubeconfigs of a node's kubelet, and of root on a master; kubeadm has them there too.
+pub const KUBELET_CONFIG: &str = "/etc/kubernetes/kubelet.conf";
+pub const ADMIN_CONFIG: &str = "/etc/kubernetes/admin.conf";
 /// The kubelet's certificate and key, which it renews itself.
 pub const KUBELET_IDENTITY: &str = "/var/lib/kubelet/pki/kubelet-client-current.pem";
 /// The reading of a node that is ready: what its kubelet has told Kubernetes.
@@ -228,6 +231,8 @@ pub enum Work {
     EtcdSecret,
     /// Through a master: there is a class of [`PROVISIONER`] with this name.
     StorageClass { name: String },
+    /// Through a master: one that was made so is removed. Its volumes stay.
+    NoStorageClass { name: String },
     /// Through a master: the servers in pods are told of no authority that the masters do not accept.
     ForgetAuthorities,
     /// Through a master: what pods are given to speak to the API comes to be of its present authority and key.
@@ -253,6 +258,7 @@ impl Work {
             Self::Addons { .. } => "kubernetesAddons:kube-system".to_owned(),
             Self::EtcdSecret => format!("kubernetesSecret:{}", ETCD_SECRET.join("/")),
             Self::StorageClass { name } => format!("kubernetesStorageClass:{name}"),
+            Self::NoStorageClass { name } => format!("kubernetesStorageClassEnd:{name}"),
             Self::ForgetAuthorities => "kubernetesFormerAuthorities:kube-system".to_owned(),
             Self::TellPods => "kubernetesTokens:all".to_owned(),
             Self::RestartPods => "kubernetesOutdatedPods:all".to_owned(),
@@ -290,13 +296,13 @@ pub struct NodeFacts {
     #[serde(default)]
     pub replaced: bool,
     /// On a master whose API server answers.
-    pub cluster: Option<ClusterFacts>,
+    pub cluster: Option<ApiFacts>,
 }
 
 /// What Kubernetes says of itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct ClusterFacts {
+pub struct ApiFacts {
     pub addons: Option<Addons>,
     pub roles: BTreeMap<String, Roles>,
     /// [`ETCD_SECRET`] is good, or the operator's own.
@@ -305,6 +311,9 @@ pub struct ClusterFacts {
     /// By name, each with its provisioner.
     #[serde(default)]
     pub storage_classes: BTreeMap<String, String>,
+    /// Those of them that Quorate has made.
+    #[serde(default)]
+    pub own_classes: BTreeSet<String>,
     /// Servers in pods are still told to accept an authority that has gone.
     #[serde(default)]
     pub former_authorities: bool,

@@ -202,6 +202,9 @@ pub enum ProbeKind {
     Prints {
         run: Vec<String>,
         text: String,
+        /// A file that is its standard input, such as one with a password.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        input: Option<PathBuf>,
     },
     /// This host leaves none of these choices to another one because nobody reaches it; asked of its agent.
     Reached {
@@ -216,7 +219,10 @@ pub enum ProbeKind {
 impl ProbeKind {
     /// Whether its readings say what the host leads or holds.
     pub fn tells_who_leads(&self) -> bool {
-        matches!(self, Self::Reached { .. } | Self::Holds { .. } | Self::Etcd { .. } | Self::Service { .. })
+        matches!(
+            self,
+            Self::Reached { .. } | Self::Holds { .. } | Self::Etcd { .. } | Self::Service { .. } | Self::Prints { .. }
+        )
     }
 
     /// Whether its readings decide if a component counts on other hosts: by [`BEHIND`], or for lack of [`AWAITED`].
@@ -232,6 +238,14 @@ pub const NOT_JOINED: &str = "notJoined";
 pub const FOREIGN_MEMBER: &str = "galera-cluster-large";
 /// The same where its address is known.
 pub const STRANGER: &str = "galera-stranger";
+
+/// The note of a member that gets a copy of all data: a run waits for it, however long that takes.
+pub const COPYING: &str = "replication-copying";
+/// The note of a copy that catches up, and says how far it is: a run waits for as long as that changes.
+pub const HEALING: &str = "brick-behind";
+
+/// The reading that names what a host leads, with spaces between: choices, or components that have a leader.
+pub const LEADS: &str = "leads";
 
 /// The reading of a port at which another installer's server has never listened.
 pub const AWAITED: &str = "awaited";

@@ -27,9 +27,6 @@ pub const KEYS: &str = "quorate/database/";
 pub const FILTERED: &str = "replication-filtered";
 pub const WAS_FILTERED: &str = "replication-was-filtered";
 
-/// The trouble of a replica whose data are being replaced by a copy.
-pub const COPYING: &str = "replication-copying";
-
 /// Why a server is needed.
 pub const NEEDED: [&str; 3] = [LEADS, AWAITS_RELIEF, MAY_TAKE_OVER];
 pub const LEADS: &str = "database-leads";

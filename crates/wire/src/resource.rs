@@ -456,7 +456,7 @@ impl Resource {
     }
 
     /// Whether a host tells only after it is written what must take it up.
-    pub fn is_authority_of_kubernetes(&self) -> bool {
+    pub fn is_taken_up_later(&self) -> bool {
         matches!(self, Self::SecretFile { path, .. } if path.starts_with(crate::kubernetes::PKI))
     }
 

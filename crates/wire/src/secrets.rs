@@ -50,6 +50,7 @@ impl Resource {
                 | Work::Addons { addons: _, nodes: _, ready: _ }
                 | Work::EtcdSecret
                 | Work::StorageClass { name: _ }
+                | Work::NoStorageClass { name: _ }
                 | Work::Unenrol { node: _ }
                 | Work::Halt { node: _ }
                 | Work::ForgetAuthorities
@@ -133,7 +134,7 @@ impl Probe {
             | ProbeKind::Kubernetes(_)
             | ProbeKind::Mount
             | ProbeKind::Clock { own: _, sources: _ }
-            | ProbeKind::Prints { run: _, text: _ }
+            | ProbeKind::Prints { run: _, text: _, input: _ }
             | ProbeKind::GaleraWritable
             | ProbeKind::Names { addresses: _ }
             | ProbeKind::Schemas { names: _ }

@@ -50,9 +50,6 @@ pub const NAMES_MARKER: &str = "shared storage";
 pub const HELD: &str = "/var/lib/quorate/mount-held";
 pub const STOPPED: &str = "stopped\n";
 
-/// The note of a brick that is being healed, with how much is left.
-pub const HEALING: &str = "brick-behind";
-
 /// The name by which the brick at this place is known to clients, and in what other bricks note of it.
 pub fn subvolume(place: usize) -> String {
     format!("{VOLUME}-client-{place}")

@@ -5,7 +5,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use failover::{Action, Amendment, Ended, Event, Needed, Node, Order, Report, Standing, Task, View};
+use failover::{Action, Amendment, Ended, EtcdFacts, Event, Needed, Node, Order, Report, Standing, Task};
 use host::clock;
 use host::etcd::Answering;
 use host::replication::{Gate, Site, Tasks};
@@ -324,7 +324,7 @@ impl Driver {
             self.board.publish("database", show::answer(&self.node, &self.me, &self.aside, now));
             self.board.follow(show::following(&self.node, &self.aside));
             self.set_canary(primary);
-            self.set_lead(self.node.view().and_then(View::known).filter(|_| primary).map(|record| record.epoch));
+            self.set_lead(self.node.view().and_then(EtcdFacts::known).filter(|_| primary).map(|record| record.epoch));
             self.settle(settled.then_some(now));
         }
         let resting: BTreeSet<String> = self.board.maintained().hosts.into_iter().map(|m| m.host).collect();

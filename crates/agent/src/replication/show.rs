@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use failover::{Ended, Node, Position, Server, Source, Standing, Task, View};
+use failover::{Ended, EtcdFacts, Node, Position, Server, Source, Standing, Task};
 use wire::replication as wire_db;
 use wire::{Note, ProbeReport};
 
@@ -219,7 +219,7 @@ fn source(node: &Node) -> Option<&Source> {
 }
 
 /// Who leads and owns the record.
-fn owner(view: &View) -> Option<&str> {
+fn owner(view: &EtcdFacts) -> Option<&str> {
     let (leader, record) = (view.leader.as_ref()?, view.known()?);
     (leader.epoch == record.epoch).then_some(leader.host.as_str())
 }
@@ -244,7 +244,7 @@ fn gauges(node: &Node, me: &str, aside: &Aside) -> BTreeMap<&'static str, u64> {
     let primary = matches!(node.standing(), Standing::Primary { .. });
     gauges.insert("quorate_replication_primary", u64::from(primary));
     gauges.insert("quorate_replication_following", u64::from(follows(node) && aside.hindrance(node).is_none()));
-    if let Some(record) = node.view().and_then(View::known) {
+    if let Some(record) = node.view().and_then(EtcdFacts::known) {
         gauges.insert("quorate_replication_epoch", record.epoch);
         if record.primary.host == me {
             gauges.insert("quorate_replication_synchronous", record.sync.len() as u64);
@@ -276,7 +276,7 @@ pub fn status(node: &Node, me: &str, aside: &Aside, now: Duration) -> wire_db::S
         lease_overdue: node.lease_overdue(now),
         relievable: node.needed(now) == Some(failover::Needed::UntilRelieved),
         leader: view.and_then(|v| v.leader.as_ref()).map(|l| l.host.clone()),
-        record: view.and_then(View::known).map(|r| wire_db::RecordSummary {
+        record: view.and_then(EtcdFacts::known).map(|r| wire_db::RecordSummary {
             epoch: r.epoch,
             primary: r.primary.host.clone(),
             sync: r.sync.iter().map(|m| m.host.clone()).collect(),
@@ -290,7 +290,7 @@ pub fn status(node: &Node, me: &str, aside: &Aside, now: Duration) -> wire_db::S
 fn trouble(node: &Node, me: &str, aside: &Aside) -> Option<Note> {
     // A start that failed is what the copy mends. The other failures speak of the copy themselves.
     if let (Some(source), None | Some((Tried::Start, _))) = (node.copies_from(), &aside.failed) {
-        return Some(Note::new(wire_db::COPYING).with("leader", source));
+        return Some(Note::new(wire::COPYING).with("leader", source));
     }
     let Some((tried, error)) = &aside.failed else { return aside.hindrance(node) };
     let up = matches!(node.local().map(|s| &s.server), Some(Server::Up(_)));

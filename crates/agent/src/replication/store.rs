@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use failover::{Amendment, Leader, Report, Stored, View};
+use failover::{Amendment, EtcdFacts, Leader, Report, Stored};
 use host::etcd::{Access, Answering, Change, Client, Compare, Range, Swap, Trouble, Txn};
 use serde::{Deserialize, Serialize};
 
@@ -58,7 +58,7 @@ impl Store {
     }
 
     /// Everything, as of one revision.
-    pub fn view(&mut self) -> Result<View, Trouble> {
+    pub fn view(&mut self) -> Result<EtcdFacts, Trouble> {
         let range = self.client()?.range(PREFIX, Instant::now() + READ)?;
         self.cluster.clone_from(&range.cluster);
         parse(&range).map_err(|key| Trouble::Silent(format!("what etcd keeps under {key} is not understood")))
@@ -159,8 +159,8 @@ fn json(value: &impl Serialize) -> Vec<u8> {
 }
 
 /// The view; the error names the key that is not understood. A record that cannot be read must not pass for none.
-fn parse(range: &Range) -> Result<View, String> {
-    let mut view = View { revision: range.revision, ..View::default() };
+fn parse(range: &Range) -> Result<EtcdFacts, String> {
+    let mut view = EtcdFacts { revision: range.revision, ..EtcdFacts::default() };
     for entry in &range.entries {
         let damaged = |_| entry.key.clone();
         if entry.key == LEADER {

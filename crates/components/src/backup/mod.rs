@@ -61,6 +61,22 @@ pub fn unsaved(cluster: &Cluster) -> Option<Note> {
     lacks.then(|| Note::new("preflight-kubernetes-unsaved").with("why", why))
 }
 
+/// Why no host has any backups.
+pub fn without_keepers(cluster: &Cluster) -> Note {
+    unsaved(cluster).unwrap_or_else(|| Note::new("backup-not-asked-for"))
+}
+
+/// What it means that these hosts, which are all that have them, are down.
+pub fn keepers_down(cluster: &Cluster, hosts: &str) -> Note {
+    match cluster.database.as_ref().and_then(|database| database.backup.as_ref()).map(|backup| &backup.to) {
+        None => Note::new("kubernetes-snapshots-down").with("hosts", hosts),
+        Some(BackupTo::Directory { path, .. }) => {
+            Note::new("backup-host-down").with("host", hosts).with("path", path.display())
+        }
+        Some(BackupTo::S3 { .. }) => Note::new("backup-hosts-down").with("hosts", hosts),
+    }
+}
+
 /// Whether the servers must write binary logs although nobody replicates from them.
 pub(crate) fn wants_binlogs(cluster: &Cluster) -> bool {
     settings(cluster).is_some()

@@ -38,7 +38,7 @@ pub const UNITS: [&str; 2] = [UNIT, KUBERNETES_UNIT];
 /// What it is started with.
 pub const SETTINGS: &str = "/etc/quorate/etcd/etcd.env";
 /// Where its data are: as usual, and beside another etcd. kubeadm wants `/var/lib/etcd` empty, and its reset wipes it.
-pub const DATA_DIRS: [&str; 2] = ["/var/lib/etcd/quorate", "/var/lib/quorate-etcd/quorate"];
+const DATA_DIRS: [&str; 2] = ["/var/lib/etcd/quorate", "/var/lib/quorate-etcd/quorate"];
 const CERTIFICATES: &str = "/etc/quorate/etcd";
 const FLAG: &str = "/run/quorate/etcd-bootstrap.env";
 /// While this file is there, the member serves its own host alone, also after a crash or a reboot.
@@ -161,7 +161,7 @@ impl Component for Etcd {
                 directories: "d /var/lib/etcd 0700 etcd etcd -\n",
                 ..Package::plain(PACKAGE)
             },
-            Package::plain(CLIENT),
+            Package { programs: &["etcdctl", "etcdutl"], ..Package::plain(CLIENT) },
         ]
     }
 
@@ -226,6 +226,10 @@ impl Component for Etcd {
                 restore: |cluster, host, snapshot| membership::go_back(Self::OfKubernetes, cluster, host, snapshot),
             },
         })
+    }
+
+    fn data_directories(&self) -> &'static [&'static str] {
+        if self.is_own() { &DATA_DIRS } else { &[wire::kubernetes::ETCD_DATA] }
     }
 
     fn data_unit(&self) -> Option<&'static str> {

@@ -46,7 +46,7 @@ pub(crate) fn site(At { cluster, host, .. }: At<'_>) -> String {
     })
 }
 
-const PACKAGE: Package = Package::plain("nftables");
+pub(crate) const PACKAGE: Package = Package { programs: &["nft"], ..Package::plain("nftables") };
 
 fn nft() -> FactQuery {
     FactQuery::Exists("/usr/sbin/nft".into())

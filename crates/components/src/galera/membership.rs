@@ -9,7 +9,7 @@ use model::{Host, HostName};
 use wire::facts::GaleraPosition;
 use wire::{Fact, FactQuery, Note, Resource};
 
-use super::{FLAG, LEAD, SETTINGS};
+use super::{FLAG, LEAD, settings_path};
 use crate::component::{COPY_LIMIT, ClusterFacts, Component, Membership, Start};
 use crate::mariadb::server::UNIT;
 
@@ -103,7 +103,7 @@ fn foreign((host, position): &(&Host, &GaleraPosition)) -> Option<Note> {
 /// A group is there: whoever is not in it joins it, and gets its data in the place of his own.
 fn join(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Starts {
     // A copy that was cut off looks like foreign data; it can only be on a host that was made a member.
-    let settings = format!("file:{SETTINGS}");
+    let settings = format!("file:{}", settings_path());
     let ours = |host: &Host| view.facts.get(&host.name).is_some_and(|f| f.owned.contains(&settings));
     // New members come one after another: each has a vote before it has any data, and gives up at the first stall of its copy.
     let mut coming: Vec<HostName> = vec![];

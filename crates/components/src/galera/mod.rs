@@ -40,7 +40,7 @@ const WRITER_TABLE: &str = "writer";
 const MEMBER: &str = "member";
 const NOT_COPIED: Tables = Tables { engines: "engine <> 'InnoDB'", note: || Note::new("preflight-tables-not-copied") };
 /// The server's settings as a member.
-const SETTINGS: &str = "/etc/mysql/mariadb.conf.d/90-quorate-galera.cnf";
+const SETTINGS: &str = "90-quorate-galera.cnf";
 /// Tells one start of the unit something, and what tells it to lead.
 pub(crate) const FLAG: &str = "/run/quorate/galera-bootstrap.env";
 pub(crate) const LEAD: &str = "_WSREP_NEW_CLUSTER=--wsrep-new-cluster\n";
@@ -72,9 +72,13 @@ impl Component for Galera {
         if settings(cluster).is_some() { cluster.database_members() } else { vec![] }
     }
 
-    fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+    fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         let own_domain = crate::backup::wants_binlogs(cluster).then(settings_file);
-        [FactQuery::Galera, server::neighbours(cluster)].into_iter().chain(own_domain).collect()
+        [FactQuery::Galera, server::neighbours(cluster)]
+            .into_iter()
+            .chain(own_domain)
+            .chain(crate::settings::query(cluster, host))
+            .collect()
     }
 
     fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
@@ -97,7 +101,7 @@ impl Component for Galera {
         resources.push(directory(CERTIFICATES, "root", "mysql", 0o750));
         resources.push(certificate(at, true));
         resources.push(Resource::File {
-            path: SETTINGS.into(),
+            path: settings_path().into(),
             content: render(
                 include_str!("90-quorate-galera.cnf.j2"),
                 context! {
@@ -117,15 +121,15 @@ impl Component for Galera {
             // Whom a member looks for when it starts; one that runs learns of others from its group.
             later: vec!["wsrep_cluster_address =".to_owned()],
         });
-        resources.push(directory("/etc/systemd/system/mariadb.service.d", "root", "root", 0o755));
+        resources.push(directory(server::ADDITIONS, "root", "root", 0o755));
         resources.push(server::reload(true));
         resources.push(plain_file(
-            "/etc/systemd/system/mariadb.service.d/quorate-start.conf",
+            &format!("{}/quorate-start.conf", server::ADDITIONS),
             render(include_str!("start.conf.j2"), context! { data => DATA }),
             vec![],
         ));
         resources.push(Resource::File {
-            path: "/etc/systemd/system/mariadb.service.d/quorate.conf".into(),
+            path: format!("{}/quorate.conf", server::ADDITIONS).into(),
             content: render(include_str!("mariadb.service.j2"), context! { flag => FLAG }),
             owner: "root".to_owned(),
             group: "root".to_owned(),
@@ -179,6 +183,10 @@ impl Component for Galera {
 
     fn data_unit(&self) -> Option<&'static str> {
         Some(UNIT)
+    }
+
+    fn joins_afterwards(&self) -> bool {
+        true
     }
 
     fn rollout(&self) -> Rollout {
@@ -273,7 +281,11 @@ fn binlogs(at: At<'_>) -> Option<minijinja::Value> {
 }
 
 fn settings_file() -> FactQuery {
-    FactQuery::File(SETTINGS.into())
+    FactQuery::File(settings_path().into())
+}
+
+fn settings_path() -> String {
+    format!("{}/{SETTINGS}", server::OPTIONS)
 }
 
 pub(crate) fn packages() -> Vec<Resource> {

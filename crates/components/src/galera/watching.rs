@@ -30,7 +30,7 @@ pub fn compare(members: &[&Host], reports: &BTreeMap<HostName, Vec<ProbeReport>>
 }
 
 /// Servers at other addresses than the members'. While a member is missing, the number of all does not show them.
-fn strangers(members: &[&Host], seen: &Seen<'_>) -> Vec<(HostName, Note)> {
+fn strangers(members: &[&Host], seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     let Some((host, report)) = seen.first() else { return vec![] };
     let all = report.readings.get("incoming").into_iter().flat_map(|all| all.split(','));
     let addresses = all.filter_map(|one| Some(one.parse::<SocketAddr>().ok()?.ip()));
@@ -43,10 +43,10 @@ fn is_member(report: &ProbeReport) -> bool {
     report.component == super::ID && report.name == super::MEMBER
 }
 
-type Seen<'a> = [(&'a HostName, &'a ProbeReport)];
+type Reports<'a> = [(&'a HostName, &'a ProbeReport)];
 
 /// All members that say they are in the primary component must mean the same one.
-fn one_group(seen: &Seen<'_>) -> Vec<(HostName, Note)> {
+fn one_group(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     let mut groups: BTreeMap<(&str, &str), Vec<&HostName>> = BTreeMap::new();
     for (host, report) in seen {
         let reading = |name: &str| report.readings.get(name).map_or("", String::as_str);
@@ -61,7 +61,7 @@ fn one_group(seen: &Seen<'_>) -> Vec<(HostName, Note)> {
     apart.map(|host| ((*host).clone(), note.clone().with("others", names.join(", ")))).collect()
 }
 
-fn canary(seen: &Seen<'_>) -> Vec<(HostName, Note)> {
+fn canary(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     let beats: Vec<(&HostName, u64)> =
         seen.iter().filter_map(|(h, r)| Some((*h, r.readings.get("writerBeat")?.parse().ok()?))).collect();
     let newest = beats.iter().map(|(_, beat)| *beat).max().unwrap_or(0);

@@ -42,13 +42,13 @@ impl Component for Addons {
         let addons = kubernetes::Addons { kubeadm: configuration::of_addons(cluster, wanted), manifest };
         let nodes: BTreeMap<_, _> =
             seen(view, cluster.nodes()).map(|(host, _)| (host.name.to_string(), roles(cluster, host))).collect();
-        let is_so = |has: &kubernetes::ClusterFacts| {
+        let is_so = |has: &kubernetes::ApiFacts| {
             has.addons.as_ref() == Some(&addons) && nodes.iter().all(|(name, roles)| has.roles.get(name) == Some(roles))
         };
         let (done, ready) = (has.cluster.as_ref().is_some_and(is_so), wanted.plugin != NetworkPlugin::None);
         let secret = platform::wants_etcd_secret(cluster) && !has.cluster.as_ref().is_some_and(|has| has.etcd_secret);
         // A look that has failed must not let a replacement go on without the pods.
-        let lags = |of: fn(&kubernetes::ClusterFacts) -> bool| has.cluster.as_ref().map_or(has.replaced, of);
+        let lags = |of: fn(&kubernetes::ApiFacts) -> bool| has.cluster.as_ref().map_or(has.replaced, of);
         // Any master's controllers may be those that act, so all must have the files first.
         let alike = seen(view, cluster.masters()).all(|(_, other)| other.authorities == has.authorities);
         let tell = alike && lags(|has| has.untold_pods);
@@ -59,6 +59,10 @@ impl Component for Addons {
             let note = Note::new("kubernetes-class-taken").with("class", name).with("provisioner", other);
             membership.starts.insert(through.name.clone(), Start::Refused(note));
         }
+        // Before another one is made, which is the default only where there is none.
+        let own = has.cluster.iter().flat_map(|has| &has.own_classes);
+        let former = own.filter(|name| wanted.storage_class.as_ref() != Some(name));
+        let former = former.map(|name| Work::NoStorageClass { name: name.clone() });
         let work = [
             (!done).then_some(Work::Addons { addons, nodes, ready }),
             secret.then_some(Work::EtcdSecret),
@@ -67,7 +71,7 @@ impl Component for Addons {
             tell.then_some(Work::TellPods),
             restart.then_some(Work::RestartPods),
         ];
-        membership.then.insert(through.name.clone(), work.into_iter().flatten().map(act).collect());
+        membership.then.insert(through.name.clone(), former.chain(work.into_iter().flatten()).map(act).collect());
         membership
     }
 

@@ -7,7 +7,8 @@ use minijinja::context;
 use model::{Cluster, Host, HostName};
 use wire::bootstrap::some_of;
 use wire::kubernetes::{
-    BALANCER, CLIENT_CA, CURRENT, Check, KUBELET, KUBELET_IDENTITY, KUBELET_VERSION, PKI, RELEASES, Work, minor,
+    BALANCER, CLIENT_CA, CURRENT, Check, KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, KUBELET_VERSION, PKI, RELEASES,
+    Work, minor,
 };
 use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect};
 
@@ -22,7 +23,7 @@ use crate::rule::{Capability, Rule};
 pub struct Kubelet;
 
 pub(super) const ID: &str = "kubelet";
-const PORT: u16 = 10250;
+pub const PORT: u16 = model::Kubernetes::KUBELET_PORT;
 const HEALTH: u16 = 10248;
 const RESOLVER: &str = "/etc/resolv.conf";
 const RESOLVED: &str = "/run/systemd/resolve/resolv.conf";
@@ -90,7 +91,7 @@ impl Component for Kubelet {
             // Some releases take a minute to read it again.
             pki_file_in(PKI, &format!("{CLIENT_CA}.crt"), touch(KUBELET, UnitEffect::Restart)),
             file("/etc/quorate/kubernetes/kubelet.yaml", include_str!("kubelet.yaml.j2")),
-            file("/etc/kubernetes/kubelet.conf", include_str!("kubelet.conf.j2")),
+            file(KUBELET_CONFIG, include_str!("kubelet.conf.j2")),
             file(&format!("/etc/systemd/system/{KUBELET}"), include_str!("kubelet.service.j2")),
             running(KUBELET),
         ]);

@@ -5,12 +5,13 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use model::{Cluster, EndpointKind, Host, HostName};
 use wire::kubernetes::{
-    AUTHORITIES, Check, ETCD_CA, ETCD_PORTS, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, FORMER, FRONT_PROXY_CA, KUBELET, PKI,
-    SIGNING, Work, minor,
+    AUTHORITIES, Check, ETCD_CA, ETCD_PORTS, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, FORMER, FRONT_PROXY_CA, KUBELET, PAUSE,
+    PKI, SIGNING, Work, minor,
 };
 use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 use super::{ID, act, among, balancer, configuration, kubelet, pki_file, probe, running, runtime, seen, skew};
+use crate::authorities::OwnAuthorities;
 use crate::component::{
     At, Caller, ClusterFacts, Component, Finding, Membership, Metric, Port, Rollout, Severity, Start, Verdict, Watch,
     Words,
@@ -22,7 +23,10 @@ use crate::{backup, vip};
 
 pub struct Masters;
 
-const HELPERS: [(&str, u16); 2] = [("kube-controller-manager", 10257), ("kube-scheduler", 10259)];
+const HELPERS: [(&str, u16); 2] = [
+    ("kube-controller-manager", model::Kubernetes::CONTROLLERS_PORT),
+    ("kube-scheduler", model::Kubernetes::SCHEDULER_PORT),
+];
 const SECONDS_LEFT: &str = "quorate_kubernetes_certificate_seconds_left";
 const SIZE: &str = "quorate_kubernetes_etcd_size_bytes";
 const QUOTA: &str = "quorate_kubernetes_etcd_quota_bytes";
@@ -63,6 +67,11 @@ impl Component for Masters {
         let old = skew::etcd_to_come(at).map(|note| Finding { severity: Severity::Error, note, of_cluster: false });
         let shared = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-shares"), of_cluster: true };
         old.into_iter().chain(at.cluster.shares_etcd().then(shared)).collect()
+    }
+
+    fn findings_in_file(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
+        let severity = if cluster.backups_to().is_some() { Severity::Warning } else { Severity::Info };
+        backup::unsaved(cluster).map(|note| (severity, note)).into_iter().collect()
     }
 
     fn desired(&self, _at: At<'_>) -> Vec<Resource> {
@@ -130,6 +139,16 @@ impl Component for Masters {
         among(&cluster.nodes(), leaving).then(|| act(Work::Leave { node: leaving.to_string() })).into_iter().collect()
     }
 
+    fn authorities(&self) -> Option<OwnAuthorities> {
+        Some(super::authorities::OWN)
+    }
+
+    fn drains<'c>(&self, cluster: &'c Cluster, hosts: &[HostName]) -> Vec<&'c Host> {
+        let goes = |host: &&Host| hosts.contains(&host.name);
+        // Where all workers go, no pod has anywhere to go, and no disruption budget can be kept.
+        if cluster.workers().iter().all(goes) { vec![] } else { cluster.nodes().into_iter().filter(goes).collect() }
+    }
+
     fn rollout(&self) -> Rollout {
         Rollout::OneByOne
     }
@@ -156,6 +175,20 @@ impl Component for Masters {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let writes = Check::Writes { address: configuration::server(cluster, host) };
         std::iter::once(probe(ID, "api", ProbeKind::Kubernetes(writes))).chain(helpers()).chain([quota()]).collect()
+    }
+
+    /// That pods are given nodes and volumes, and find services by name: all others than `status` would wait for the scheduler's
+    /// election, or for a pod.
+    fn status_probes(&self, cluster: &Cluster) -> Vec<(&'static str, Probe)> {
+        let Some(kubernetes) = &cluster.kubernetes else { return vec![] };
+        let image = format!("{}/{PAUSE}", kubernetes.image_repository);
+        let checks = [("pod", Check::Schedules { image }), ("dns", Check::Resolves)];
+        let volumes = kubernetes.storage_class.clone().map(|class| ("volumes", Check::Binds { class }));
+        checks
+            .into_iter()
+            .chain(volumes)
+            .map(|(name, check)| (name, probe(ID, name, ProbeKind::Kubernetes(check))))
+            .collect()
     }
 
     fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {

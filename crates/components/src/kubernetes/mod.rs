@@ -4,6 +4,7 @@
 //! host joins by a token. kubeadm writes the manifests and the add-ons of its own release.
 
 mod addons;
+pub mod authorities;
 mod balancer;
 mod configuration;
 mod kubelet;
@@ -12,13 +13,14 @@ mod runtime;
 mod skew;
 
 use model::{Cluster, Host, HostName};
-use wire::kubernetes::{Check, NodeFacts, PAUSE, PKI, Work, secret};
+use wire::kubernetes::{NodeFacts, PKI, Work, secret};
 use wire::{Fact, FactQuery, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 pub(crate) use addons::Addons;
 pub(crate) use balancer::{Balancer, UNIT as BALANCER_UNIT};
 pub use configuration::{endpoint, kubeconfig};
 pub(crate) use kubelet::Kubelet;
+pub use kubelet::PORT as KUBELET_PORT;
 pub(crate) use masters::Masters;
 pub(crate) use runtime::Runtime;
 
@@ -33,20 +35,6 @@ pub(crate) const ADDONS: &str = addons::ID;
 /// All of its components.
 pub const COMPONENTS: [&str; 7] =
     [runtime::ID, balancer::ID, ETCD, ID, kubelet::ID, addons::ID, crate::backup::SNAPSHOTS];
-
-/// What shows on a master that pods are given nodes and volumes, and find services by name. For `status` alone: all others would wait for
-/// the scheduler's election, or for a pod.
-pub fn for_status(cluster: &Cluster) -> Vec<(&'static str, Probe)> {
-    let Some(kubernetes) = &cluster.kubernetes else { return vec![] };
-    let image = format!("{}/{PAUSE}", kubernetes.image_repository);
-    let checks = [("pod", Check::Schedules { image }), ("dns", Check::Resolves)];
-    let volumes = kubernetes.storage_class.clone().map(|class| ("volumes", Check::Binds { class }));
-    checks
-        .into_iter()
-        .chain(volumes)
-        .map(|(name, check)| (name, probe(ID, name, ProbeKind::Kubernetes(check))))
-        .collect()
-}
 
 /// Those of these hosts that were reached, with what they have.
 fn seen<'c>(view: ClusterFacts<'c>, hosts: Vec<&'c Host>) -> impl Iterator<Item = (&'c Host, &'c NodeFacts)> {

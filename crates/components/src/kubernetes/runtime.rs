@@ -210,6 +210,10 @@ impl Component for Runtime {
         {
             return Some(Note::new("kubernetes-volumes-stay").with("was", was));
         }
+        let export = |cluster| crate::storage::export_of(cluster).map(|export| export.source());
+        if let Some(was) = storage(before).and(export(before)).filter(|was| export(after).as_ref() != Some(was)) {
+            return Some(Note::new("kubernetes-export-stays").with("was", was));
+        }
         let stays = |was: &Host| {
             let same = after.hosts.iter().find(|host| host.name == was.name || host.address == was.address);
             same.is_none_or(|host| super::among(&after.nodes(), &host.name))

@@ -10,7 +10,7 @@ use crate::component::{At, ClusterFacts};
 const ETCD: &str = "etcd-server";
 
 pub(super) fn installed_etcd() -> FactQuery {
-    FactQuery::Printed(vec!["etcd".to_owned(), "--version".to_owned()])
+    FactQuery::printed(vec!["etcd".to_owned(), "--version".to_owned()])
 }
 
 pub(super) fn offered_etcd() -> FactQuery {

@@ -123,7 +123,7 @@ impl Component for Lvs {
     }
 
     fn packages(&self) -> Vec<Package> {
-        vec![Package::plain("ipvsadm")]
+        vec![Package { programs: &["ipvsadm"], ..Package::plain("ipvsadm") }]
     }
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {

@@ -39,20 +39,23 @@ impl Component for Mariadb {
         }
     }
 
-    fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![FactQuery::Galera, FactQuery::Replication, server::neighbours(cluster)]
+    fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+        [FactQuery::Galera, FactQuery::Replication, server::neighbours(cluster)]
+            .into_iter()
+            .chain(crate::settings::query(cluster, host))
+            .collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let mut resources = vec![
             Resource::package("mariadb-server"),
-            directory("/etc/quorate/mariadb", "root", "mysql", 0o750),
+            directory(server::CERTIFICATES, "root", "mysql", 0o750),
             server::certificate(at, false),
-            directory("/etc/systemd/system/mariadb.service.d", "root", "root", 0o755),
+            directory(server::ADDITIONS, "root", "root", 0o755),
             server::reload(false),
         ];
         resources.push(Resource::File {
-            path: "/etc/mysql/mariadb.conf.d/90-quorate.cnf".into(),
+            path: format!("{}/90-quorate.cnf", server::OPTIONS).into(),
             content: render(
                 include_str!("90-quorate.cnf.j2"),
                 context! {
@@ -95,6 +98,13 @@ impl Component for Mariadb {
         Membership { starts, last: hosts.first().map(|h| h.name.clone()), ..Membership::default() }
     }
 
+    /// For Galera and replication too: their data are this server's.
+    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        let (was, now) = (&before.database.as_ref()?.settings, &after.database.as_ref()?.settings);
+        let changed = server::OF_DATA.into_iter().find(|name| was.get(*name) != now.get(*name))?;
+        Some(Note::new("preflight-setting-fixed").with("setting", changed))
+    }
+
     fn once(&self, view: ClusterFacts<'_>) -> Option<Once> {
         self.hosts(view.cluster).first()?;
         let through = galera::only_member(view.cluster)?;
@@ -107,6 +117,10 @@ impl Component for Mariadb {
 
     fn data_unit(&self) -> Option<&'static str> {
         Some(server::UNIT)
+    }
+
+    fn joins_afterwards(&self) -> bool {
+        true
     }
 
     fn rollout(&self) -> Rollout {

@@ -26,6 +26,8 @@ pub const SOCKET: &str = "/run/mysqld/mysqld.sock";
 pub const OPTION_FILES: [&str; 2] = ["/etc/my.cnf", "/etc/mysql/my.cnf"];
 /// Where its settings are written.
 pub const OPTIONS: &str = "/etc/mysql/mariadb.conf.d";
+/// Where additions to its unit are.
+pub(crate) const ADDITIONS: &str = "/etc/systemd/system/mariadb.service.d";
 /// Settings that say how data are stored: over other data a server does not start with them, or finds no table.
 pub const OF_DATA: [&str; 3] = ["innodb_data_file_path", "innodb_page_size", "lower_case_table_names"];
 /// For the programs that Debian's own unit starts, such as the one that brings the server's own tables to a new version.
@@ -35,6 +37,7 @@ const MAINTENANCE: &str = "# For programs that look after the server on this hos
 pub(crate) const PACKAGES: &[Package] = &[
     Package {
         units: &[UNIT],
+        programs: &["mariadb-binlog", "mariadbd", "my_print_defaults"],
         accounts: "u mysql - \"MariaDB\" /var/lib/mysql\n",
         directories: "d /var/lib/mysql 0755 mysql mysql -\nd /var/log/mysql 2750 mysql adm -\n\
                       d /run/mysqld 0755 mysql root -\nL /etc/mysql/my.cnf - - - - /etc/mysql/mariadb.cnf\n",
@@ -54,11 +57,11 @@ pub(crate) const PACKAGES: &[Package] = &[
         )),
         ..Package::plain("mariadb-server")
     },
-    Package::plain("mariadb-client"),
-    Package::plain("mariadb-backup"),
+    Package { programs: &["mariadb", "mariadb-admin", "mariadb-dump"], ..Package::plain("mariadb-client") },
+    Package { programs: &["mariabackup", "mbstream"], ..Package::plain("mariadb-backup") },
     Package::plain("galera-4"),
     Package::plain("socat"),
-    Package::plain("nftables"),
+    crate::fence::PACKAGE,
 ];
 pub(crate) const PORT: u16 = model::DATABASE_PORT;
 /// Older ones refuse to start with `binlog_expire_logs_seconds`.
@@ -131,7 +134,7 @@ pub(crate) fn certificate(at: At<'_>, group: bool) -> Resource {
 /// How the server takes up new certificates; `group`: those of Galera's traffic, too.
 pub(crate) fn reload(group: bool) -> Resource {
     let content = render(include_str!("reload.conf.j2"), context! { group => group });
-    plain_file("/etc/systemd/system/mariadb.service.d/quorate-reload.conf", content, vec![])
+    plain_file(&format!("{ADDITIONS}/quorate-reload.conf"), content, vec![])
 }
 
 /// The accounts with which the agents look at their servers: known by the operating system's user, or by the host's address

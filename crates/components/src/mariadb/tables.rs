@@ -27,7 +27,7 @@ impl Tables {
             NAMED + 1
         );
         let run = ["mariadb", "--no-defaults", "--batch", "--skip-column-names", "--execute", &statement];
-        FactQuery::Printed(run.map(str::to_owned).to_vec())
+        FactQuery::printed(run.map(str::to_owned).to_vec())
     }
 
     pub fn finding(self, at: At<'_>) -> Option<Finding> {

@@ -23,7 +23,7 @@ fn overcommit() -> FactQuery {
 }
 
 fn root_size() -> FactQuery {
-    FactQuery::Printed(["df", "--output=size", "--block-size=1G", "/"].map(str::to_owned).into())
+    FactQuery::printed(["df", "--output=size", "--block-size=1G", "/"].map(str::to_owned).into())
 }
 
 /// With which Cloudpods opens the disks of virtual machines.

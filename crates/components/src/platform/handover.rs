@@ -98,7 +98,7 @@ fn login(cluster: &Cluster, host: &Host) -> FactQuery {
     let file = format!("IdentityFile={KEY}");
     let key = ["-F", "/dev/null", "-o", &file, "-o", "IdentitiesOnly=yes"].into_iter().filter(|_| one_key);
     let rest = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=3", "-p", &port, "--", &to, "true"];
-    FactQuery::Printed(["ssh"].into_iter().chain(key).chain(rest).map(str::to_owned).collect())
+    FactQuery::printed(["ssh"].into_iter().chain(key).chain(rest).map(str::to_owned).collect())
 }
 
 fn logins_missing(site: Site<'_>) -> Option<Note> {

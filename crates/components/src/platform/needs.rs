@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use model::{Cluster, ETCD_PORTS, Host, Platform, PlatformKind, Role};
+use model::{Cluster, ETCD_PORTS, Host, Kubernetes, Platform, PlatformKind, Role};
 use wire::{Fact, FactQuery, Note};
 
 use super::inspection::platform;
@@ -10,11 +10,10 @@ use super::{cloudpods, demands, listeners};
 use crate::component::{At, Deployable, Finding, Port, Severity};
 use crate::{etcd, gateway};
 
-/// kube-apiserver, kube-controller-manager, kube-scheduler.
-const CONTROL_PLANE: [u16; 3] = [6443, 10257, 10259];
+const CONTROL_PLANE: [u16; 3] = [Kubernetes::PORT, Kubernetes::CONTROLLERS_PORT, Kubernetes::SCHEDULER_PORT];
 /// The scheduler and the controller manager of Kubernetes 1.15, which ocboot installed before k3s.
 const OLD_CONTROL_PLANE: [u16; 2] = [10251, 10252];
-const KUBELET: u16 = 10250;
+const KUBELET: u16 = Kubernetes::KUBELET_PORT;
 const WEB: [u16; 2] = [80, 443];
 /// Rainbond's.
 pub(super) const CONSOLE: u16 = 7070;

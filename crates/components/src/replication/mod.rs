@@ -89,13 +89,16 @@ impl Component for Replication {
         if chosen(cluster) { cluster.database_members() } else { vec![] }
     }
 
-    fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+    fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         // For the gate, which refuses by the packet filter and empties its sets within a transaction.
         let gate = FactQuery::Kernel {
             oldest: (4, 10),
             modules: ["nf_tables", "nft_reject_inet"].map(str::to_owned).to_vec(),
         };
-        vec![FactQuery::Replication, server::neighbours(cluster), gate]
+        [FactQuery::Replication, server::neighbours(cluster), gate]
+            .into_iter()
+            .chain(crate::settings::query(cluster, host))
+            .collect()
     }
 
     fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
@@ -117,10 +120,10 @@ impl Component for Replication {
         };
         let mut resources = vec![
             // Before the package, whose script would start the server.
-            directory("/etc/systemd/system/mariadb.service.d", "root", "root", 0o755),
+            directory(server::ADDITIONS, "root", "root", 0o755),
             // Says how the server is started and ended: one that runs has nothing to take up.
             plain_file(
-                "/etc/systemd/system/mariadb.service.d/quorate.conf",
+                &format!("{}/quorate.conf", server::ADDITIONS),
                 render(include_str!("mariadb.service.j2"), context! { role => ROLE_FILE }),
                 vec![],
             ),
@@ -130,7 +133,7 @@ impl Component for Replication {
         resources.push(directory(server::CERTIFICATES, "root", "mysql", 0o750));
         resources.push(server::certificate(at, false));
         resources.push(file(
-            "/etc/mysql/mariadb.conf.d/90-quorate-replication.cnf",
+            &format!("{}/90-quorate-replication.cnf", server::OPTIONS),
             render(
                 include_str!("90-quorate-replication.cnf.j2"),
                 context! {
@@ -195,6 +198,10 @@ impl Component for Replication {
 
     fn data_unit(&self) -> Option<&'static str> {
         Some(UNIT)
+    }
+
+    fn joins_afterwards(&self) -> bool {
+        true
     }
 
     fn rollout(&self) -> Rollout {

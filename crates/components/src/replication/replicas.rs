@@ -58,6 +58,19 @@ impl<'a> Replicas<'a> {
         })
     }
 
+    /// Who becomes the primary when this host leaves together with those; `None` where it is not the primary.
+    pub fn heir(&self, host: &HostName, leaving: &[HostName]) -> Result<Option<HostName>, Note> {
+        // Where nobody leads now, the last one may have what no other host has.
+        let last = || self.record().map(|record| HostName::from(record.primary.as_str()));
+        if self.primary().cloned().or_else(last).as_ref() != Some(host) {
+            return Ok(None);
+        }
+        let synchronous = self.record().into_iter().flat_map(|r| &r.sync).map(|h| HostName::from(h.as_str()));
+        let mut others = synchronous.chain(self.hosts.iter().cloned());
+        let heir = others.find(|other| !leaving.contains(other) && self.follows(other));
+        heir.map(Some).ok_or_else(|| Note::new("remove-no-heir").with("host", host))
+    }
+
     /// What would happen if this host died now, while those are `absent`. No primary goes on without etcd.
     pub fn if_lost(&self, host: &HostName, cluster: &Cluster, absent: &BTreeMap<HostName, Note>) -> Note {
         if self.record().is_some() && !self.told.values().any(|status| status.coordinated) {

@@ -180,3 +180,14 @@ fn a_switchover_waits_for_a_replica_that_turns_to_the_primary() {
     told.get_mut(&"c".into()).unwrap().trouble = Some(Note::new("replication-apply-fails"));
     assert!(!settles(&told, "c"));
 }
+
+#[test]
+fn the_heir_of_a_primary_that_leaves_is_synchronous_if_that_one_stays() {
+    let told = told(&[A, B, C], &["c"]);
+    let heir = |leaving: &[&str]| {
+        let leaving: Vec<_> = leaving.iter().map(|host| HostName::from(*host)).collect();
+        replicas(&told).heir(&leaving[0], &leaving).map_err(|note| note.code)
+    };
+    assert_eq!([heir(&["a"]), heir(&["a", "c"]), heir(&["b"])], [Ok(Some("c".into())), Ok(Some("b".into())), Ok(None)]);
+    assert_eq!(heir(&["a", "b", "c"]), Err("remove-no-heir".to_owned()));
+}

@@ -39,7 +39,7 @@ pub(super) fn holds(view: ClusterFacts<'_>, host: &Host, service: &Service) -> b
 pub fn served_by(service: &Service, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Option<HostName> {
     let leaf = leaf(&service.name);
     let mut told = reports.iter().filter_map(|(host, all)| Some((host, all.iter().find(|r| r.component == leaf)?)));
-    let own = told.clone().find(|(_, report)| report.readings.get("leads") == Some(&lead(&service.name)));
+    let own = told.clone().find(|(_, report)| report.readings.get(wire::LEADS) == Some(&lead(&service.name)));
     own.map(|(host, _)| host.clone()).or_else(|| {
         let named = told.find_map(|(_, report)| report.readings.get(STANDBY).filter(|host| !host.is_empty()))?;
         Some(HostName::from(named.as_str()))

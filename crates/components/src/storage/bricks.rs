@@ -200,7 +200,7 @@ impl Component for Bricks {
                 _ if !cut_off.is_empty() => {
                     Note::new("brick-unreached").with("hosts", cut_off.join(", ")).with("port", PORT)
                 }
-                Some(files) => Note::new(wire::storage::HEALING).with("files", files),
+                Some(files) => Note::new(wire::HEALING).with("files", files),
                 None => return None,
             };
             Some((host.clone(), note))

@@ -37,6 +37,7 @@ const RIVALS: [&str; 4] = ["systemd-timesyncd", "ntpsec", "ntp", "openntpd"];
 
 const PACKAGE: Package = Package {
     units: &[UNIT],
+    programs: &["chronyc"],
     accounts: "u _chrony - \"Chrony daemon\" /var/lib/chrony\n",
     directories: "d /var/lib/chrony 0750 _chrony _chrony\n",
     ..Package::plain("chrony")

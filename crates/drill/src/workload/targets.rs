@@ -219,7 +219,7 @@ pub(crate) fn api(cluster: &Cluster) -> Option<SocketAddr> {
 }
 
 fn kubernetes(address: SocketAddr, secrets: &ClusterSecrets, now: OffsetDateTime) -> Result<Option<Kubernetes>, Error> {
-    let [ca, clients] = [CA, CLIENT_CA].map(|stem| runner::kubernetes::authority(secrets, stem));
+    let [ca, clients] = [CA, CLIENT_CA].map(|stem| components::kubernetes::authorities::authority(secrets, stem));
     let Some((ca, clients)) = ca.zip(clients) else { return Ok(None) };
     let holder = Holder { days: 1, ..Holder::client("quorate:drill", Some(ADMINS)) };
     let issued = pki::kubernetes::issue(&clients, holder, None, now)?;

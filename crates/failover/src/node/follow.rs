@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use super::{At, Node, Phase, StoreWork};
-use crate::{Action, Amendment, Leader, Member, Record, Role, Server, Task, Up, View};
+use crate::{Action, Amendment, EtcdFacts, Leader, Member, Record, Role, Server, Task, Up};
 
 /// How long a host for which the primary stood back is left alone with the lead.
 const HANDOVER: Duration = Duration::from_secs(2);
@@ -81,7 +81,7 @@ impl Node {
     }
 
     /// Nothing was ever founded, or etcd has lost everything. Only an order founds.
-    fn without_record(&mut self, now: Duration, view: &View, out: &mut Vec<Action>) -> Option<&'static str> {
+    fn without_record(&mut self, now: Duration, view: &EtcdFacts, out: &mut Vec<Action>) -> Option<&'static str> {
         // Epochs may begin anew with etcd: the number of a lineage that was lost says nothing.
         self.lineage = None;
         let fit = match self.local().map(|s| s.server.clone()) {
@@ -112,7 +112,7 @@ impl Node {
         now: Duration,
         record: &Record,
         leader: &Leader,
-        view: &View,
+        view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
         // Whomever this host stood back for has had the lead, and somebody owns it.
@@ -181,7 +181,7 @@ impl Node {
     }
 
     /// Switches acknowledging on only after etcd has been told, and off as soon as it is not asked for.
-    fn acknowledge(&mut self, record: &Record, up: &Up, view: &View, out: &mut Vec<Action>) {
+    fn acknowledge(&mut self, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) {
         let wanted = self.asked_to_acknowledge(record, up, view);
         let declared = view.report(self.me()).is_some_and(|r| r.semi && r.instance == up.instance);
         if wanted != up.semi_replica && (!wanted || declared) {
@@ -190,7 +190,7 @@ impl Node {
     }
 
     /// Whether this host, as it stands, is one that acknowledges.
-    pub(super) fn asked_to_acknowledge(&self, record: &Record, up: &Up, view: &View) -> bool {
+    pub(super) fn asked_to_acknowledge(&self, record: &Record, up: &Up, view: &EtcdFacts) -> bool {
         let me = self.me();
         match record.member(me) {
             Some(member) if member.instance == up.instance => {
@@ -217,7 +217,7 @@ impl Node {
         &mut self,
         now: Duration,
         record: &Record,
-        view: &View,
+        view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
         let since = self.leaderless.unwrap_or(now);
@@ -245,7 +245,7 @@ impl Node {
     }
 
     /// By what right this host could take the lead now.
-    fn right(&self, record: &Record, view: &View) -> Right {
+    fn right(&self, record: &Record, view: &EtcdFacts) -> Right {
         let Some(At { what: local, .. }) = &self.local else { return Right::None };
         let last = record.primary.host == self.me() && local.data.as_ref() == Some(&record.primary.data);
         match &local.server {
@@ -263,7 +263,7 @@ impl Node {
         }
     }
 
-    fn claim(&mut self, view: &View, out: &mut Vec<Action>) {
+    fn claim(&mut self, view: &EtcdFacts, out: &mut Vec<Action>) {
         // A task under way could receive again after the lead is won.
         if self.store_idle() && self.server_idle() {
             self.lanes.store = Some(StoreWork::Claim);
@@ -273,7 +273,7 @@ impl Node {
     }
 
     /// The operator's word: this host counts as synchronous, whatever it lacks.
-    fn force(&mut self, now: Duration, record: &Record, view: &View, out: &mut Vec<Action>) {
+    fn force(&mut self, now: Duration, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
         let up = match self.local().map(|s| s.server.clone()) {
             Some(Server::Up(up)) if !up.writable => up,
             // With all that it has.

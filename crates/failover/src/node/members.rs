@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::{At, Lead, Lost, Node, Phase, Trail};
-use crate::{Action, Amendment, Member, OnReplicaLoss, Position, Record, Report, Task, Up, View};
+use crate::{Action, Amendment, EtcdFacts, Member, OnReplicaLoss, Position, Record, Report, Task, Up};
 
 /// A host that did not manage to become synchronous is not asked again before this.
 const AGAIN: Duration = Duration::from_secs(4);
@@ -22,7 +22,7 @@ const NEAR: Duration = Duration::from_secs(1);
 const PROGRESS: Duration = Duration::from_millis(1200);
 
 impl Node {
-    pub(super) fn members(&mut self, now: Duration, record: &Record, up: &Up, view: &View, out: &mut Vec<Action>) {
+    pub(super) fn members(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) {
         self.remember(now, up);
         if !self.store_idle() {
             return;
@@ -56,7 +56,7 @@ impl Node {
     /// What commits wait for is on the synchronous host, and yet they wait: it received that before it was asked to
     /// acknowledge, as every host does that copies while nobody acknowledges. The server has no more than two such commits,
     /// or groups of them, and lets nothing further into its log, so nothing comes that could be acknowledged.
-    fn confirm(&mut self, now: Duration, record: &Record, up: &Up, view: &View, out: &mut Vec<Action>) {
+    fn confirm(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) {
         let [one] = record.sync.as_slice() else { return };
         let acknowledges = |r: &&Report| r.instance == one.instance && r.semi && r.io;
         let report = view.report(&one.host).filter(acknowledges).filter(|r| r.received.covers(&up.written));
@@ -69,7 +69,7 @@ impl Node {
     }
 
     /// Nobody is synchronous.
-    fn add(&mut self, now: Duration, record: &Record, up: &Up, view: &View) -> Option<Change> {
+    fn add(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts) -> Option<Change> {
         if let Phase::Lead(lead) = &mut self.phase {
             let unmarked = |lost: &&mut Lost| lost.mark.is_none() && now.saturating_sub(lost.since) >= PROGRESS;
             for lost in lead.lost.values_mut().filter(unmarked) {
@@ -123,7 +123,7 @@ impl Node {
 
     /// Whether a host has everything up to a moment when already nobody but those on the record and it could
     /// acknowledge.
-    fn has_all(&mut self, member: &Member, record: &Record, report: &Report, up: &Up, view: &View) -> bool {
+    fn has_all(&mut self, member: &Member, record: &Record, report: &Report, up: &Up, view: &EtcdFacts) -> bool {
         let closed = match &self.admitted {
             Some(at) if at.what == self.may_copy(record, view) => at.asked,
             _ => return false,
@@ -145,7 +145,7 @@ impl Node {
     }
 
     /// The reports of those that must go on not acknowledging.
-    fn silent_ones(&self, record: &Record, view: &View) -> BTreeMap<String, u64> {
+    fn silent_ones(&self, record: &Record, view: &EtcdFacts) -> BTreeMap<String, u64> {
         let others = self.settings.hosts.iter().filter(|h| *h != self.me() && record.member(h).is_none());
         others
             .filter(|h| self.admitted.as_ref().is_some_and(|a| a.what.contains(*h)))
@@ -154,7 +154,7 @@ impl Node {
     }
 
     /// One host is synchronous: as long as it is, and nobody asked for another.
-    fn keep(&mut self, now: Duration, record: &Record, one: &Member, up: &Up, view: &View) -> Option<Change> {
+    fn keep(&mut self, now: Duration, record: &Record, one: &Member, up: &Up, view: &EtcdFacts) -> Option<Change> {
         let wanted = self.candidate(now, record, view).filter(|c| *c != one.host);
         if self.lost(one, up, view) || (wanted.is_some() && self.unattended(&one.host)) {
             if let Phase::Lead(lead) = &mut self.phase {
@@ -185,7 +185,7 @@ impl Node {
     }
 
     /// Two hosts are synchronous: the wanted one stays.
-    fn move_on(&mut self, now: Duration, record: &Record, up: &Up, view: &View) -> Option<Change> {
+    fn move_on(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts) -> Option<Change> {
         let stays = record.sync.iter().find(|m| record.wanted.as_ref() == Some(&m.host)).cloned();
         let Some(stays) = stays else { return Some(Record { sync: vec![], wanted: None, ..record.clone() }.into()) };
         if self.lost(&stays, up, view) {
@@ -213,7 +213,7 @@ impl Node {
     /// Whether a synchronous host is one no longer: it began a new life, or commits wait for it in vain. They must do so as
     /// of a question to etcd that was answered: a primary that hears nobody misses its replica too, and what it asks of etcd
     /// is done, though it does not learn so. It would take from the record the one host that can follow it.
-    fn lost(&self, member: &Member, up: &Up, view: &View) -> bool {
+    fn lost(&self, member: &Member, up: &Up, view: &EtcdFacts) -> bool {
         let Phase::Lead(lead) = &self.phase else { return false };
         let Some(At { asked, .. }) = self.view else { return false };
         let over = |since: Duration| asked.saturating_sub(since) >= self.settings.timing.patience;
@@ -230,7 +230,7 @@ impl Node {
     }
 
     /// The host that is asked to become synchronous: the one that is already asked, while it is fit, or the first.
-    fn candidate(&self, now: Duration, record: &Record, view: &View) -> Option<String> {
+    fn candidate(&self, now: Duration, record: &Record, view: &EtcdFacts) -> Option<String> {
         let Phase::Lead(lead) = &self.phase else { return None };
         if now < lead.no_adding_before {
             return None;

@@ -23,7 +23,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 pub use self::rest::Needed;
-use crate::{Action, Amendment, Event, LocalState, Record, Report, Server, Settings, Task, Up, View};
+use crate::{Action, Amendment, EtcdFacts, Event, LocalState, Record, Report, Server, Settings, Task, Up};
 
 /// So long an operator's word holds.
 const ORDER: Duration = Duration::from_secs(60);
@@ -68,7 +68,7 @@ pub struct Node {
     settings: Settings,
     phase: Phase,
     /// What etcd showed last.
-    view: Option<At<View>>,
+    view: Option<At<EtcdFacts>>,
     /// What the server showed last.
     local: Option<At<LocalState>>,
     lanes: Lanes,
@@ -388,7 +388,7 @@ impl Node {
     }
 
     /// What etcd showed last.
-    pub fn view(&self) -> Option<&View> {
+    pub fn view(&self) -> Option<&EtcdFacts> {
         self.view.as_ref().map(|at| &at.what)
     }
 
@@ -402,7 +402,7 @@ impl Node {
     }
 
     fn record(&self) -> Option<&Record> {
-        self.view().and_then(View::known)
+        self.view().and_then(EtcdFacts::known)
     }
 
     fn up(&self) -> Option<&Up> {

@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use super::{Node, Phase};
-use crate::{Action, Amendment, Member, Place, Position, Record, Role, Server, Task, Up, View};
+use crate::{Action, Amendment, EtcdFacts, Member, Place, Position, Record, Role, Server, Task, Up};
 
 /// How long the report of the other one of two synchronous hosts is waited for.
 const OTHER: Duration = Duration::from_secs(3);
@@ -53,7 +53,7 @@ impl Node {
         now: Duration,
         since: Duration,
         record: Option<&Record>,
-        view: &View,
+        view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
         let member = record.and_then(|r| r.member(self.me())).cloned();
@@ -94,7 +94,7 @@ impl Node {
         since: Duration,
         record: Option<&Record>,
         up: &Up,
-        view: &View,
+        view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
         if up.source.is_some() {
@@ -130,7 +130,7 @@ impl Node {
         since: Duration,
         member: Option<Member>,
         up: &Up,
-        view: &View,
+        view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
         if member.is_none_or(|m| m.instance != up.instance) {
@@ -188,7 +188,7 @@ impl Node {
 
     /// Whether another synchronous host has received more; `None` while it has not said how far it went when it stopped
     /// receiving for this epoch.
-    fn other_goes_further(&self, received: &Position, view: &View) -> Option<bool> {
+    fn other_goes_further(&self, received: &Position, view: &EtcdFacts) -> Option<bool> {
         let Phase::Lead(lead) = &self.phase else { return None };
         for other in view.known()?.sync.iter().filter(|m| m.host != self.me()) {
             let report = view
@@ -202,7 +202,7 @@ impl Node {
     }
 
     /// Makes the record this epoch's. The log goes on in its lineage, or begins a new one here.
-    fn own(&mut self, sync: Vec<Member>, log: (Option<u64>, Position), view: &View, out: &mut Vec<Action>) {
+    fn own(&mut self, sync: Vec<Member>, log: (Option<u64>, Position), view: &EtcdFacts, out: &mut Vec<Action>) {
         let Phase::Lead(lead) = &self.phase else { return };
         let epoch = lead.lease.epoch;
         let Some(data) = self.local().and_then(|s| s.data.clone()) else { return };

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use super::{Node, Phase};
-use crate::{Record, Report, Server, View};
+use crate::{EtcdFacts, Record, Report, Server};
 
 /// For a report to be read here.
 const UNDER_WAY: Duration = Duration::from_millis(500);
@@ -55,7 +55,7 @@ impl Node {
     }
 
     /// A primary that has just died has its lease for seconds. So it must have spoken since this host was told to rest.
-    fn primary_lives(&self, now: Duration, record: &Record, view: &View) -> bool {
+    fn primary_lives(&self, now: Duration, record: &Record, view: &EtcdFacts) -> bool {
         let primary = &record.primary.host;
         let spoke = |asked| self.heard.get(primary).is_some_and(|(_, heard)| *heard > asked + UNDER_WAY);
         let led = view.leader.as_ref().is_some_and(|leader| leader.epoch == record.epoch);
@@ -63,7 +63,7 @@ impl Node {
     }
 
     /// Whether a host may be stopped at any moment: it is in maintenance, or says so itself.
-    pub(super) fn rests(&self, host: &str, view: &View) -> bool {
+    pub(super) fn rests(&self, host: &str, view: &EtcdFacts) -> bool {
         self.resting.contains(host) || view.report(host).is_some_and(|report| report.rests)
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use super::{At, Handover, Lead, Node, Phase};
-use crate::{Action, Amendment, OnReplicaLoss, Record, Server, Task, Up, View};
+use crate::{Action, Amendment, EtcdFacts, OnReplicaLoss, Record, Server, Task, Up};
 
 /// After so long a handover that does not succeed is taken back.
 const HANDOVER: Duration = Duration::from_secs(3);
@@ -15,7 +15,7 @@ const HEED: Duration = Duration::from_millis(250);
 const PREPARE: Duration = Duration::from_secs(60);
 
 impl Node {
-    pub(super) fn serve(&mut self, now: Duration, record: &Record, view: &View, out: &mut Vec<Action>) {
+    pub(super) fn serve(&mut self, now: Duration, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
         let up = match self.local().map(|s| s.server.clone()) {
             Some(Server::Up(up)) => up,
             Some(Server::Silent) => {
@@ -60,7 +60,7 @@ impl Node {
 
     /// Whether this server, and not its replica, keeps writes from being done, while another host, or this one after a new
     /// start, could do them.
-    fn stuck(&self, now: Duration, record: &Record, view: &View) -> bool {
+    fn stuck(&self, now: Duration, record: &Record, view: &EtcdFacts) -> bool {
         let Phase::Lead(Lead { stuck, stalled, .. }) = &self.phase else { return false };
         let long = |since: Duration| now.saturating_sub(since) >= 2 * self.settings.timing.silence;
         // Nobody is synchronous, so commits were told to go on, and do not: the server hangs for whoever connects to tell it,
@@ -80,7 +80,7 @@ impl Node {
     }
 
     /// Who may copy the log: all but those that might acknowledge without being asked to.
-    pub(super) fn may_copy(&self, record: &Record, view: &View) -> BTreeSet<String> {
+    pub(super) fn may_copy(&self, record: &Record, view: &EtcdFacts) -> BTreeSet<String> {
         let trusted = |host: &&String| {
             let asked =
                 record.member(host).is_some() || (record.sync.is_empty() && record.wanted.as_ref() == Some(*host));
@@ -89,7 +89,7 @@ impl Node {
         self.settings.hosts.iter().filter(|h| *h != self.me()).filter(trusted).cloned().collect()
     }
 
-    fn admit(&mut self, record: &Record, view: &View, out: &mut Vec<Action>) {
+    fn admit(&mut self, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
         let hosts = self.may_copy(record, view);
         if !self.lanes.admitting && self.admitted.as_ref().is_none_or(|at| at.what != hosts) {
             self.lanes.admitting = true;
@@ -102,7 +102,7 @@ impl Node {
     }
 
     /// Takes writes, behind a door that shuts by itself.
-    fn open(&mut self, now: Duration, record: &Record, up: &Up, view: &View, out: &mut Vec<Action>) {
+    fn open(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) {
         let needs_semi = self.needs_semi(now, record, up, view);
         if needs_semi && !up.semi_primary {
             self.serve_task(Task::SemiPrimary(true), out);
@@ -164,7 +164,7 @@ impl Node {
     }
 
     /// One step of a handover; whether it has got so far that nothing else is to be done.
-    fn hand_over(&mut self, now: Duration, record: &Record, up: &Up, view: &View, out: &mut Vec<Action>) -> bool {
+    fn hand_over(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) -> bool {
         let Phase::Lead(Lead { handover: Some(handover), lease, .. }) = &self.phase else {
             // One that was taken back leaves its name in the record.
             return false;
@@ -227,7 +227,7 @@ impl Node {
     }
 
     /// Whether commits must wait for an acknowledgement.
-    fn needs_semi(&self, now: Duration, record: &Record, up: &Up, view: &View) -> bool {
+    fn needs_semi(&self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts) -> bool {
         if !record.sync.is_empty() || self.settings.on_replica_loss == OnReplicaLoss::Block {
             return true;
         }

@@ -118,7 +118,7 @@ impl Node {
         }
     }
 
-    fn viewed(&mut self, now: Duration, view: crate::View, asked: Duration, out: &mut Vec<Action>) {
+    fn viewed(&mut self, now: Duration, view: crate::EtcdFacts, asked: Duration, out: &mut Vec<Action>) {
         if self.view.as_ref().is_some_and(|at| at.what.revision > view.revision) {
             return;
         }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::{Node, Phase};
-use crate::{Action, Report, Server, Task, Up, View};
+use crate::{Action, EtcdFacts, Report, Server, Task, Up};
 
 /// A report that says nothing new is repeated so often: a sign of life.
 const SIGN_OF_LIFE: Duration = Duration::from_secs(2);
@@ -34,7 +34,7 @@ impl Node {
     }
 
     /// The report, and the record's revision that it holds for only.
-    fn report(&self, view: &View) -> Option<(Report, Option<u64>)> {
+    fn report(&self, view: &EtcdFacts) -> Option<(Report, Option<u64>)> {
         let up = match &self.local()?.server {
             Server::Up(up) => up,
             // A server that is gone acknowledges nothing, and starts without.
@@ -71,7 +71,7 @@ impl Node {
     }
 
     /// Whether the primary asks this host to acknowledge.
-    fn asked(&self, up: &Up, view: &View) -> bool {
+    fn asked(&self, up: &Up, view: &EtcdFacts) -> bool {
         let Some(record) = view.known() else { return false };
         let owner = view.leader.as_ref().filter(|l| l.epoch == record.epoch && l.host != self.me());
         let follows = owner.is_some_and(|l| up.source.as_ref().is_some_and(|s| s.host == l.host && s.io && s.sql));
@@ -79,7 +79,7 @@ impl Node {
     }
 
     /// The epoch that this host has stopped receiving for.
-    fn stopped_for(&self, up: &Up, view: &View) -> Option<u64> {
+    fn stopped_for(&self, up: &Up, view: &EtcdFacts) -> Option<u64> {
         let leader = view.leader.as_ref()?;
         let promoted = view.known().is_some_and(|r| r.epoch != leader.epoch && r.primary.host != leader.host);
         let stopped = up.source.as_ref().is_none_or(|s| !s.io) && !matches!(self.lanes.server, Some(Task::StartIo));
@@ -87,7 +87,7 @@ impl Node {
     }
 
     /// Whether somebody waits for this host's positions.
-    pub(super) fn awaited(&self, view: &View) -> bool {
+    pub(super) fn awaited(&self, view: &EtcdFacts) -> bool {
         let me = Some(self.me());
         let Some(record) = view.known() else { return false };
         let promotion = view.leader.as_ref().is_some_and(|l| l.epoch != record.epoch);

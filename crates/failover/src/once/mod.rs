@@ -62,7 +62,7 @@ pub enum Ending {
 
 /// One look.
 #[derive(Clone, Copy, Debug)]
-pub struct Sight<'a> {
+pub struct KeeperFacts<'a> {
     pub now: Duration,
     /// `None`: etcd did not answer.
     pub records: Option<&'a Records>,
@@ -185,8 +185,8 @@ impl Keeper {
         }
     }
 
-    pub fn step(&mut self, sight: Sight<'_>) -> Option<Order> {
-        let Sight { now, records, .. } = sight;
+    pub fn step(&mut self, sight: KeeperFacts<'_>) -> Option<Order> {
+        let KeeperFacts { now, records, .. } = sight;
         if let Some(records) = records {
             self.heard = now;
             self.held = if records.holder.is_some() { now } else { self.held };
@@ -211,8 +211,8 @@ impl Keeper {
     }
 
     /// The next phase; `None` where the lease is given up.
-    fn holding(&mut self, phase: Phase, sight: Sight<'_>) -> (Option<Phase>, Option<Order>) {
-        let Sight { now, server, .. } = sight;
+    fn holding(&mut self, phase: Phase, sight: KeeperFacts<'_>) -> (Option<Phase>, Option<Order>) {
+        let KeeperFacts { now, server, .. } = sight;
         if sight.storage && (phase != Phase::Serving || server == Server::Works) {
             self.well = now;
         }
@@ -246,7 +246,7 @@ impl Keeper {
         (None, Some(Order::Release))
     }
 
-    fn standing_by(&mut self, sight: Sight<'_>) -> Option<Order> {
+    fn standing_by(&mut self, sight: KeeperFacts<'_>) -> Option<Order> {
         if sight.server != Server::Gone {
             return Some(Order::Kill);
         }
@@ -265,7 +265,7 @@ impl Keeper {
         })
     }
 
-    fn judge(&self, Sight { now, records, sets, .. }: Sight<'_>) -> Standing {
+    fn judge(&self, KeeperFacts { now, records, sets, .. }: KeeperFacts<'_>) -> Standing {
         match (self.term.map(|(_, phase)| phase), records) {
             (Some(Phase::Serving), _) => Standing::Serves,
             (Some(Phase::Fencing), Some(records)) if !records.awaited(sets).is_empty() => {

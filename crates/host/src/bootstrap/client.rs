@@ -33,12 +33,12 @@ pub struct Client {
 
 /// What a host says of itself.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Seen {
+pub struct PeerFacts {
     pub standing: Standing,
     pub generation: Option<Generation>,
 }
 
-impl Seen {
+impl PeerFacts {
     pub fn number(&self) -> u64 {
         self.generation.as_ref().map_or(0, |generation| generation.number)
     }
@@ -118,14 +118,14 @@ impl Client {
         Ok(self.body(&format!("quorate/{name}"), None)?.and_then(|bytes| serde_json::from_slice(&bytes).ok()))
     }
 
-    pub(super) fn look(&self) -> Result<Seen, Note> {
+    pub(super) fn look(&self) -> Result<PeerFacts, Note> {
         // In this order: what its keeper knows is then never newer than what it has just flipped to.
         let standing = self.json(STANDING)?.ok_or_else(|| Note::new("bootstrap-no-keeper"))?;
-        Ok(Seen { standing, generation: self.json(GENERATION)? })
+        Ok(PeerFacts { standing, generation: self.json(GENERATION)? })
     }
 
     /// Fetches one thing of each kind, after [`Self::look`].
-    pub(super) fn serves(&self, seen: &Seen) -> Result<(), Note> {
+    pub(super) fn serves(&self, seen: &PeerFacts) -> Result<(), Note> {
         if seen.standing.behind {
             let note = Note::new("bootstrap-behind").with("host", &seen.standing.host);
             return Err(note.with("has", seen.number()).with("newest", seen.standing.newest));
@@ -147,7 +147,7 @@ impl Client {
     ///
     /// # Errors
     /// What was not served.
-    pub fn fetch(&self) -> Result<Seen, Note> {
+    pub fn fetch(&self) -> Result<PeerFacts, Note> {
         let seen = self.look()?;
         match self.serves(&seen) {
             // A flip may have come in between.

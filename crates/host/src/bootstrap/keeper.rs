@@ -17,7 +17,7 @@ use wire::bootstrap::{
 use wire::{AGENT_PORT, Note, PROGRAM};
 
 use super::blobs::Depot;
-use super::client::{Client, Seen};
+use super::client::{Client, PeerFacts};
 use super::name::{self, Round};
 use super::{NEWEST, WITHHELD, mend, newest, order, read, runtime, scrub, settings, standing, withhold, write};
 use crate::error::Error;
@@ -66,7 +66,7 @@ struct Since {
     begun: Instant,
     peer_served: Option<Instant>,
     /// Things were fetched from the other host, which said this.
-    fetched: Option<(Instant, Seen)>,
+    fetched: Option<(Instant, PeerFacts)>,
     /// This host has been damaged, and the other one whole.
     worse: Option<Instant>,
 }
@@ -104,7 +104,7 @@ fn witness(address: IpAddr) -> Option<u64> {
 }
 
 /// What a host says, and whether it serves.
-fn ask(settings: &Settings, address: IpAddr, fetched: &mut Option<(Instant, Seen)>) -> Option<(Seen, bool)> {
+fn ask(settings: &Settings, address: IpAddr, fetched: &mut Option<(Instant, PeerFacts)>) -> Option<(PeerFacts, bool)> {
     let client = Client::here(&settings.service, address, LIMIT);
     let last = fetched.take();
     let seen = client.look().ok()?;
@@ -187,7 +187,7 @@ impl Keeper {
     }
 
     /// The newest generation that anybody knows of; and the other host's, if it has yet to be fetched.
-    fn compare(&self, peer: Option<&Seen>, told: Option<u64>) -> (u64, Option<Generation>) {
+    fn compare(&self, peer: Option<&PeerFacts>, told: Option<u64>) -> (u64, Option<Generation>) {
         let own = self.depot.current();
         let newer = |theirs: &Generation| own.as_ref().is_none_or(|own| theirs.rank() > own.rank());
         // The second host of a push has all at hand, and must not stop serving for the moment between the two flips.

@@ -6,11 +6,11 @@
 
 mod receive;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{LazyLock, Mutex, PoisonError};
 use std::time::Duration;
 
 use wire::engines::{
@@ -27,21 +27,11 @@ pub use receive::{held, receive};
 
 /// Which package comes from which image.
 const TAKEN: &str = "engines.json";
-const TOOLS: [&str; 13] = [
-    "chronyc",
-    "etcdctl",
-    "etcdutl",
-    "ipvsadm",
-    "mariabackup",
-    "mariadb",
-    "mariadb-admin",
-    "mariadb-binlog",
-    "mariadb-dump",
-    "mariadbd",
-    "mbstream",
-    "my_print_defaults",
-    "nft",
-];
+/// The programs of an image that can be called on the host.
+static TOOLS: LazyLock<Vec<&str>> = LazyLock::new(|| {
+    let packages = components::all().iter().flat_map(|component| component.packages());
+    packages.flat_map(|package| package.programs).copied().collect::<BTreeSet<_>>().into_iter().collect()
+});
 /// At the top of a root, these are links into `/usr`.
 pub(crate) const INTO_USR: [&str; 4] = ["bin", "lib", "lib64", "sbin"];
 /// Starts a program of an image in a transient unit. Before version 247, systemd-run wants to find it on the host too.
@@ -247,7 +237,7 @@ fn call(root: &Path) -> Result<(), Error> {
     let Some(loader) = known.into_iter().map(place).find(|loader| root.join(loader).exists()) else { return Ok(()) };
     let libraries = loader.parent().unwrap_or(&loader);
     open(Path::new(PROGRAMS))?;
-    for name in TOOLS {
+    for &name in TOOLS.iter() {
         let Some(path) =
             ["usr/bin", "usr/sbin"].map(|d| Path::new(d).join(name)).into_iter().find(|p| root.join(p).exists())
         else {
@@ -285,7 +275,7 @@ pub fn remove() -> Result<(), Error> {
 
 /// Somebody else may keep programs there too.
 fn uncall(programs: &Path) {
-    for name in TOOLS {
+    for &name in TOOLS.iter() {
         let _ = fs::remove_file(programs.join(name));
     }
     let _ = fs::remove_dir(programs);

@@ -30,7 +30,7 @@ const PATIENCE: Duration = Duration::from_secs(6);
 type Refused = BTreeMap<String, Vec<IpAddr>>;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
-struct Seen {
+struct FenceFacts {
     /// When it last was as etcd says.
     at: Duration,
     error: Option<String>,
@@ -90,7 +90,7 @@ pub(crate) fn lift() -> Result<(), Error> {
 /// When its files cannot be read or written.
 pub fn watch() -> Result<(), Error> {
     let mut link = Link::new(FENCE.into())?;
-    let mut seen = Seen { at: clock::now(), error: None, refused: read(&kept()).unwrap_or_default() };
+    let mut seen = FenceFacts { at: clock::now(), error: None, refused: read(&kept()).unwrap_or_default() };
     let mut loaded = clock::now();
     while !superseded() {
         link.refresh();
@@ -121,7 +121,7 @@ fn follow(link: &mut Link, refused: &mut Refused) -> Result<(), Error> {
         tracing::info!(refused = ?wanted, "changed");
         *refused = wanted;
     }
-    release::of_forsaken(link, &range).map_err(of_etcd)?;
+    release::of_abandoned(link, &range).map_err(of_etcd)?;
     owed.into_iter().try_for_each(|(service, _)| {
         let (key, revision) = (Key::Fenced(&host).of(service), range.revision.to_string());
         link.ask(|etcd, deadline| etcd.put(&key, revision.as_bytes(), deadline)).map(drop).map_err(of_etcd)
@@ -133,7 +133,7 @@ pub(crate) fn probe() -> ProbeResult {
     if !runs.ok {
         return runs;
     }
-    let seen = read::<Seen>(Path::new(SEEN)).unwrap_or_default();
+    let seen = read::<FenceFacts>(Path::new(SEEN)).unwrap_or_default();
     let result = match seen.error {
         _ if clock::now() < seen.at + PATIENCE => ProbeResult::good(),
         Some(error) => ProbeResult::bad(Note::new("fence-fails").with("error", error)),

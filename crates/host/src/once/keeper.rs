@@ -3,7 +3,7 @@
 use std::thread;
 use std::time::Duration;
 
-use failover::once::{Keeper, Key, LEASE, Order, Records, Sight};
+use failover::once::{Keeper, KeeperFacts, Key, LEASE, Order, Records};
 use ipnet::IpNet;
 use sd_notify::NotifyState;
 use wire::once::SITE;
@@ -84,7 +84,7 @@ impl Driver<'_> {
         let server = self.unit.look(records.is_some() && self.keeper.may_run().is_some());
         let (storage, maintenance) = (storage::writing::probe().ok, maintained().has(&self.link.site.host));
         let (sets, ending) = (&self.link.site.sets, state::ending(self.service));
-        self.keeper.step(Sight { now: clock::now(), records, sets, server, storage, maintenance, ending })
+        self.keeper.step(KeeperFacts { now: clock::now(), records, sets, server, storage, maintenance, ending })
     }
 
     fn carry_out(&mut self, order: Order, seen: Option<&Records>) -> Result<(), Error> {

@@ -28,7 +28,7 @@ pub(super) fn release(link: &mut Link, service: &str, seen: &Records) -> Result<
 }
 
 /// Of the services that have neither a lease, a keeper nor a server here.
-pub(super) fn of_forsaken(link: &mut Link, range: &Range) -> Result<(), Trouble> {
+pub(super) fn of_abandoned(link: &mut Link, range: &Range) -> Result<(), Trouble> {
     let host = link.site.host.clone();
     for service in link.site.services.clone() {
         let seen = records(&service, range);
@@ -43,10 +43,10 @@ pub(super) fn of_forsaken(link: &mut Link, range: &Range) -> Result<(), Trouble>
 }
 
 /// The same for a mount that cannot write.
-pub(crate) fn forsaken() {
+pub(crate) fn abandoned() {
     if let Ok(mut link) = Link::new(SITE.into()) {
         // It is tried for as long as the mount fails.
-        let _ = link.range().and_then(|range| of_forsaken(&mut link, &range));
+        let _ = link.range().and_then(|range| of_abandoned(&mut link, &range));
     }
 }
 

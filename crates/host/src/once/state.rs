@@ -136,7 +136,7 @@ pub(crate) fn probe(service: &str, server: &str, judged: impl FnOnce() -> ProbeR
         (Standing::Serves, Some(error)) => note("once-address-fails").with("error", error),
         (Standing::Serves | Standing::Changes, _) => {
             let seen = judged();
-            return if seen.ok { seen.reading("leads", lead(service)) } else { seen };
+            return if seen.ok { seen.reading(wire::LEADS, lead(service)) } else { seen };
         }
         (Standing::Standby { holder, serves }, _) => {
             return ProbeResult::good().reading(STANDBY, holder.filter(|_| serves).unwrap_or_default());

@@ -129,7 +129,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Bootstrap(check) => crate::bootstrap::probe(check),
         ProbeKind::Kubernetes(check) => crate::kubernetes::probe(check),
         ProbeKind::Clock { own, sources } => clock::agrees(*own, sources),
-        ProbeKind::Prints { run, text } => prints::expected(run, text),
+        ProbeKind::Prints { run, text, input } => prints::expected(run, input.as_deref(), text),
         ProbeKind::Reached { agent, choices, theirs } => reached::here(*agent, choices, theirs),
     }
 }

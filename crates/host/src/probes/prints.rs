@@ -1,13 +1,15 @@
 //! Whether a program that an engine brings says that all is well.
 
+use std::path::Path;
+
 use wire::Note;
 
 use super::{LIMIT, ProbeResult};
 use crate::command;
 
-pub(super) fn expected(run: &[String], prints: &str) -> ProbeResult {
+pub(super) fn expected(run: &[String], input: Option<&Path>, prints: &str) -> ProbeResult {
     let name = run.join(" ");
-    match command::of_list(run, None, LIMIT) {
+    match command::reading(run, input, LIMIT) {
         Ok(output) if output.success && output.stdout.contains(prints) => {
             let numbers = output.stdout.lines().filter_map(|line| line.split_once('='));
             numbers.fold(ProbeResult::good(), |seen, (name, value)| seen.reading(name.trim(), value.trim()))
@@ -30,11 +32,19 @@ mod tests {
 
     #[test]
     fn what_is_printed_decides_and_its_pairs_are_readings() {
-        let seen = expected(&list(&["printf", "state = ready\nentries=7\n"]), "ready");
+        let seen = expected(&list(&["printf", "state = ready\nentries=7\n"]), None, "ready");
         assert!(seen.ok && seen.readings["entries"] == "7" && seen.readings["state"] == "ready", "{seen:?}");
-        let seen = expected(&list(&["echo", "starting"]), "ready");
+        let seen = expected(&list(&["echo", "starting"]), None, "ready");
         assert_eq!(seen.note.map(|n| n.code), Some("command-says".to_owned()));
-        let seen = expected(&list(&["sleep", "7"]), "");
+        let seen = expected(&list(&["sleep", "7"]), None, "");
         assert_eq!(seen.note.map(|n| n.code), Some("command-unanswered".to_owned()));
+    }
+
+    #[test]
+    fn a_secret_comes_by_standard_input() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, "seven").unwrap();
+        assert!(expected(&list(&["wc", "--bytes"]), Some(file.path()), "5").ok);
+        assert!(!expected(&list(&["true"]), Some(Path::new("/nowhere")), "").ok);
     }
 }

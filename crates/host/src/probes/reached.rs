@@ -24,6 +24,6 @@ pub(super) fn here(agent: SocketAddr, choices: &[String], theirs: &BTreeMap<Stri
         })
     };
     let seen = choices.iter().find_map(left).map_or_else(ProbeResult::good, ProbeResult::bad);
-    let readings = [("shut", shut), ("leads", leads)].into_iter().filter(|(_, names)| !names.is_empty());
+    let readings = [("shut", shut), (wire::LEADS, leads)].into_iter().filter(|(_, names)| !names.is_empty());
     readings.fold(seen, |seen, (reading, names)| seen.reading(reading, names.join(" ")))
 }

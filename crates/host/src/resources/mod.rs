@@ -270,7 +270,7 @@ fn act(resource: &Resource) -> Result<(), Error> {
         Resource::Kill { unit } => unit::kill(unit),
         Resource::GaleraSeed { member, members, seed } => galera::seed(member, members, seed.as_ref()),
         Resource::GaleraLead { anew: false, .. } => galera::mark_leader(),
-        Resource::GaleraLead { anew: true, .. } => galera::lead_anew(),
+        Resource::GaleraLead { anew: true, .. } => galera::lead_again(),
         Resource::Growth(growth) => glusterfs::growth::perform(growth),
         Resource::NewBrick(brick) => glusterfs::brick::prepare(brick),
         Resource::EtcdMember { member, through, change, of_kubernetes: false } => etcd::change(member, through, change),

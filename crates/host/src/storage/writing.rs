@@ -27,7 +27,7 @@ const PATIENCE: Duration = Duration::from_secs(2);
 const AGAIN: Duration = Duration::from_millis(200);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-struct Seen {
+struct WriteFacts {
     /// When the look ended.
     at: Duration,
     /// Why nothing can be written.
@@ -51,23 +51,23 @@ fn write(mount: &Path, host: &str) -> io::Result<File> {
     file.sync_data().map(|()| file)
 }
 
-fn failed(note: Note) -> Seen {
-    Seen { at: clock::now(), failure: Some(note), ..Seen::default() }
+fn failed(note: Note) -> WriteFacts {
+    WriteFacts { at: clock::now(), failure: Some(note), ..WriteFacts::default() }
 }
 
-fn fails(code: &str, error: &io::Error) -> Seen {
+fn fails(code: &str, error: &io::Error) -> WriteFacts {
     failed(Note::new(code).with("error", command::tame(&error.to_string())))
 }
 
 /// `due`: whether it is time for a write.
-fn of_volume(watch: &Watch, due: bool) -> Seen {
+fn of_volume(watch: &Watch, due: bool) -> WriteFacts {
     let names = names::keep();
     let Some(mount) = mounted() else { return failed(Note::new("mount-missing")) };
     if let Some(Err(error)) = due.then(|| write(&mount, &watch.host)) {
         return names.map_or_else(|| fails("mount-fails", &error), failed);
     }
     let unreached = client::unreached(&mount, &watch.bricks);
-    Seen { at: clock::now(), failure: lost_set(watch, &unreached), unreached, names, ..Seen::default() }
+    WriteFacts { at: clock::now(), failure: lost_set(watch, &unreached), unreached, names, ..WriteFacts::default() }
 }
 
 fn lost_set(watch: &Watch, unreached: &[String]) -> Option<Note> {
@@ -78,7 +78,7 @@ fn lost_set(watch: &Watch, unreached: &[String]) -> Option<Note> {
     })
 }
 
-fn of_export(watch: &Watch, due: bool) -> Seen {
+fn of_export(watch: &Watch, due: bool) -> WriteFacts {
     let Some(mount) = mounted() else {
         let failure = nfs::mount::attempt().and_then(|attempt| attempt.failure);
         return failed(failure.unwrap_or_else(|| Note::new("mount-missing")));
@@ -90,7 +90,7 @@ fn of_export(watch: &Watch, due: bool) -> Seen {
         _ => {
             // Some servers do not tell their size.
             let disk = disk::room(&mount).filter(|disk| disk.size > 0);
-            Seen { disk, at: clock::now(), ..Seen::default() }
+            WriteFacts { disk, at: clock::now(), ..WriteFacts::default() }
         }
     }
 }
@@ -107,7 +107,7 @@ pub fn watch() -> Result<(), Error> {
             next = seen.at + Duration::from_millis(watch.every_ms);
         }
         if seen.failure.is_some() && seen.at >= asked + PATIENCE {
-            crate::once::release::forsaken();
+            crate::once::release::abandoned();
             asked = clock::now();
         }
         std::thread::sleep(if seen.failure.is_some() { AGAIN } else { ROUND });
@@ -126,7 +126,7 @@ pub fn probe() -> ProbeResult {
 }
 
 /// `export`: of somebody else's server.
-fn judge(seen: Option<Seen>, now: Duration, export: Option<String>) -> ProbeResult {
+fn judge(seen: Option<WriteFacts>, now: Duration, export: Option<String>) -> ProbeResult {
     let Some(seen) = seen else { return ProbeResult::bad(Note::new("mount-missing")) };
     let silent = now.saturating_sub(seen.at);
     if silent > ROUND + PATIENCE {
@@ -160,21 +160,22 @@ mod tests {
 
     #[test]
     fn only_a_recent_write_counts() {
-        let well = Seen { at: Duration::from_secs(100), unreached: vec!["b".to_owned()], ..Seen::default() };
-        let judged = |seen: &Seen, now: u64| {
+        let well =
+            WriteFacts { at: Duration::from_secs(100), unreached: vec!["b".to_owned()], ..WriteFacts::default() };
+        let judged = |seen: &WriteFacts, now: u64| {
             let result = judge(Some(seen.clone()), Duration::from_secs(now), None);
             result.note.map_or_else(|| result.readings[BEHIND].clone(), |note| note.to_string())
         };
         assert_eq!(judged(&well, 102), "b");
         assert_eq!(judged(&well, 104), "mount-hangs seconds=4");
-        assert_eq!(judged(&Seen { failure: Some(Note::new("mount-fails")), ..well }, 100), "mount-fails");
+        assert_eq!(judged(&WriteFacts { failure: Some(Note::new("mount-fails")), ..well }, 100), "mount-fails");
     }
 
     #[test]
     fn an_export_is_named_when_it_hangs_and_when_it_fills_up() {
         let said = |free: u64, now: u64| {
             let disk = Some(Disk { size: 100 << 30, free, ..Disk::default() });
-            let seen = Seen { at: Duration::from_secs(100), disk, ..Seen::default() };
+            let seen = WriteFacts { at: Duration::from_secs(100), disk, ..WriteFacts::default() };
             let result = judge(Some(seen), Duration::from_secs(now), Some("nas:/data".to_owned()));
             (result.ok, result.note.map(|note| note.code).unwrap_or_default())
         };

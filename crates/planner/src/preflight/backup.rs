@@ -12,10 +12,6 @@ use super::{Check, Severity};
 const CLEARED: &str = "/var/tmp";
 
 pub(super) fn check(check: &mut Check<'_>) {
-    if let Some(note) = components::kubernetes_unsaved(check.cluster) {
-        let severity = if check.cluster.backups_to().is_some() { Severity::Warning } else { Severity::Info };
-        check.over_all(severity, note);
-    }
     for (host, facts) in check.hosts() {
         let Some(path) = backups_in(check.cluster, host) else { continue };
         let warn = |code: &str| Note::new(code).with("path", path.display());

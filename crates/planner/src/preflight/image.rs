@@ -13,7 +13,7 @@ const FAPOLICYD_RULES: &str = "/etc/fapolicyd/rules.d/25-quorate.rules";
 
 pub(super) fn queries() -> [FactQuery; 4] {
     [
-        FactQuery::Printed(["systemctl", "--version"].map(str::to_owned).to_vec()),
+        FactQuery::printed(["systemctl", "--version"].map(str::to_owned).to_vec()),
         FactQuery::File("/proc/self/mounts".into()),
         FactQuery::Unit("fapolicyd.service".to_owned()),
         FactQuery::Exists(FAPOLICYD_RULES.into()),

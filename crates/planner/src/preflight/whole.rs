@@ -67,7 +67,6 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     unwanted_data(check, &exchanged, recover_with, applied.as_ref());
     obstacles(check, selection);
     settings(check, selection);
-    fixed_settings(check, applied.as_ref());
 }
 
 /// What keeps components from hosts that they are new to. Where one serves its data already, it has found a way.
@@ -87,29 +86,13 @@ fn obstacles(check: &mut Check<'_>, selection: &Selection) {
     }
 }
 
-/// Settings by which the present data were written.
-fn fixed_settings(check: &mut Check<'_>, applied: Option<&Cluster>) {
-    let of = |cluster: &Cluster, name: &str| cluster.database.as_ref().and_then(|d| d.settings.get(name).cloned());
-    let Some(applied) = applied.filter(|a| a.database.is_some() && check.cluster.database.is_some()) else { return };
-    for name in components::server::OF_DATA {
-        if of(applied, name) != of(check.cluster, name) {
-            check.over_all(Severity::Error, Note::new("preflight-setting-fixed").with("setting", name));
-        }
-    }
-}
-
-/// Settings that the database server does not know: it would not start again with them.
+/// Settings that a server does not know: it would not start again with them.
 fn settings(check: &mut Check<'_>, selection: &Selection) {
-    let databases = components::all().iter().filter(|c| c.data_unit() == Some(components::server::UNIT));
-    let engines: Vec<_> = databases.map(|c| (c.id(), c.hosts(check.cluster))).collect();
+    let cluster = check.cluster;
     for (host, facts) in check.hosts() {
-        let here = |(id, hosts): &(&str, Vec<&model::Host>)| {
-            hosts.iter().any(|h| h.name == host.name) && selection.covers(id, &host.name)
-        };
-        let query = components::settings_query(check.cluster, host).and_then(|query| facts.answers.get(&query.key()));
-        if let Some(Fact::ServerSettings(Some(note))) = query
-            && engines.iter().any(here)
-        {
+        let chosen = components::on(cluster, host).filter(|component| selection.covers(component.id(), &host.name));
+        for query in chosen.flat_map(|component| component.queries(cluster, host)) {
+            let Some(Fact::ServerSettings(Some(note))) = facts.answers.get(&query.key()) else { continue };
             // What the server makes of a setting is the same everywhere; directories and room are each host's own.
             if note.code == "settings-refused" {
                 check.once(Severity::Error, note.clone());

@@ -9,13 +9,13 @@ use wire::balancer::{ANSWERED, OPEN, UNRESOLVED};
 use wire::{Note, ProbeReport};
 
 use super::Finding;
-use crate::health::Snapshot;
+use crate::health::ClusterReports;
 
 /// The reports of one probe, each with its host; `None` is the operator's machine.
 struct Reports<'a>(Vec<(Option<&'a HostName>, &'a ProbeReport)>);
 
 impl<'a> Reports<'a> {
-    fn of(seen: Snapshot<'a>, here: &'a [ProbeReport], probe: &str) -> Self {
+    fn of(seen: ClusterReports<'a>, here: &'a [ProbeReport], probe: &str) -> Self {
         let there = seen.reports.iter().flat_map(|(host, reports)| reports.iter().map(move |r| (Some(host), r)));
         Self(here.iter().map(|r| (None, r)).chain(there).filter(|(_, report)| report.name == probe).collect())
     }
@@ -28,7 +28,7 @@ impl<'a> Reports<'a> {
 }
 
 pub(super) fn findings(
-    seen: Snapshot<'_>,
+    seen: ClusterReports<'_>,
     here: &[ProbeReport],
     endpoint: &Endpoint,
     all: &[Published<'_>],

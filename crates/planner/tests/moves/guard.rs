@@ -6,7 +6,7 @@ use model::{Cluster, HostName};
 use planner::Step;
 use planner::desired::Part;
 use planner::guard::{guard, hosts_to_probe};
-use planner::health::{Snapshot, probes};
+use planner::health::{ClusterReports, probes};
 use wire::{Probe, ProbeReport, Resource};
 
 use crate::carry::Site;
@@ -44,7 +44,7 @@ impl Site {
             let seen = probes(cluster, cluster.host(&host).unwrap()).into_iter().map(|probe| self.probe(&host, probe));
             reports.insert(host.clone(), seen.collect());
         }
-        let seen = Snapshot { cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
+        let seen = ClusterReports { cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
         let refused = disturbed.iter().find_map(|component| guard(seen, component, &step.host).err());
         self.log.extend(refused.iter().map(|why| format!("  {} waits: {why}", step.id)));
         refused.is_none() || self.guard.off

@@ -2,10 +2,10 @@
 
 use super::*;
 
-type Snapshot = Result<Box<ExternalFacts>, ExternalTrouble>;
+type Answered = Result<Box<ExternalFacts>, ExternalTrouble>;
 
 /// What is found of an external database when every control host, or only the first, sees something wrong with it.
-fn outside(hosts: &[&str], wrong: impl Fn(&mut Snapshot)) -> (Vec<String>, Vec<String>) {
+fn outside(hosts: &[&str], wrong: impl Fn(&mut Answered)) -> (Vec<String>, Vec<String>) {
     let cluster = model::parse(include_str!("../../../../examples/rainbond-5.17-external.yaml")).unwrap();
     let mut facts = sound(&cluster);
     for host in hosts {
@@ -23,7 +23,7 @@ const ALL: [&str; 3] = ["node1", "node2", "node3"];
 #[test]
 fn an_external_database_as_it_should_be() {
     assert_eq!(outside(&[], |_| ()), (vec![], vec![]));
-    let pattern = |seen: &mut Snapshot| {
+    let pattern = |seen: &mut Answered| {
         let seen = seen.as_mut().unwrap();
         seen.grants = vec![Grant { privileges: "CREATE, INSERT".to_owned(), on: "%".to_owned() + ".*" }];
         seen.schemas.get_mut("region").unwrap().collation = "utf8mb4_bin".to_owned();

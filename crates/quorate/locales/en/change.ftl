@@ -27,7 +27,7 @@ note-run-not-ended = the run of { $holder } that began at { $at } did not comple
 } not done yet: { $named }{ $more ->
     [0] {""}
    *[other] {" "}and { $more } more
-}. `quorate apply` completes the run; if a step failed, mend its cause first
+}. `quorate apply` completes the run; if a step failed, fix its cause first
 note-run-under-way = a run is in progress: { $holder }, since { $at }
 note-reach-outdated = this host missed a change of the cluster file (configuration revision { $generation }): this address ({ $choice }) is no longer its own, and it does not take it. Run `quorate apply`
 
@@ -64,7 +64,7 @@ node-successor = Then { $host } ({ $address }) joins.
 node-successor-first = { $host } ({ $address }) joins first, and { $former } leaves after it.
 node-backup = Backups are made on another host now, so the first one is made there.
 note-node-no-backup = the hosts have left, but there is no backup on { $to }. Correct what is said above and run `quorate db backup`. The earlier ones are still in { $path } on { $from }
-note-remove-hands-over = { $host } hands the database over to { $to }: clients must connect again
+note-remove-hands-over = switchover of the database from { $host } to { $to }: clients must connect again
 node-after-that = After that:
 node-leaves = { $host } is a member no longer of: { $groups }.
 node-successor-copies = Then { $host } gets its copy of the database, which has no room for one more host before.
@@ -80,9 +80,9 @@ node-keys-kept = The certificates of { $hosts } still count, as you wished. If i
 node-keys-deleted = The keys of { $hosts } were deleted there. If copies of its disks exist, such as snapshots of a virtual machine, `quorate secret rotate --authorities` makes them worthless.
 node-ok-to-stop = { $hosts } can be switched off now: everything that works goes on.
 note-remove-begins = { $host } leaves
-note-remove-host-silent = { $host } cannot be reached. Switch it on, so that it can hand over and stop; if it is gone for good, use `node remove` or `node replace` with `--lost`
-note-remove-host-serves = { $host } is not lost: { $witness } still reaches its { $component }, which would take writes that its successor never gets. Nothing was changed. Switch { $host } off and run this again; or mend its SSH and leave out `--lost`
-note-remove-host-answers = { $host } can be reached, so nothing is lost: leave out `--lost`, and it hands over what it has before it stops
+note-remove-host-silent = { $host } cannot be reached. Switch it on, so that it can switch over and stop; if it is gone for good, use `node remove` or `node replace` with `--lost`
+note-remove-host-serves = { $host } is not lost: { $witness } still reaches its { $component }, which would take writes that its successor never gets. Nothing was changed. Switch { $host } off and run this again; or fix its SSH and leave out `--lost`
+note-remove-host-answers = { $host } can be reached, so nothing is lost: leave out `--lost`, and it switches over before it stops
 note-remove-to-single = one database host would be left, and neither Galera nor replication becomes a single server again. Nothing was changed. Let another host take the place (`quorate node replace`), or dump and load the data: see "Another kind of database" in docs/changing.md
 note-remove-last = without these hosts the cluster would no longer have this at all: { $capability }. Nothing was changed
 note-remove-loses = this works now and would not without these hosts: { $capability }{ $down ->
@@ -128,6 +128,7 @@ note-stop-loses = not now: without these hosts there would be no { $capabilities
 
 column-leads = LEADS
 leads-address = address of { $endpoint }
+leads-service = service { $service }
 leads-writes = writes to the database
 maintenance-entered = Others have what { $hosts } led, and alerts about missing members wait, for a day at most. It can be stopped. When it is back: `quorate maintenance exit { $word }`
 node-drained = Others have what { $hosts } led. To let it lead again: `quorate node undrain { $word }`

@@ -55,13 +55,13 @@ note-settling = 最多等待 { $seconds } 秒，直到一切正常{ $host ->
 
 ## 主机的加入与移出
 
-node-remove = { $hosts } 将离开集群：由它主导的服务先移交给其他主机，然后停止并移除 `apply` 在其上创建的全部内容。数据库的数据和共享文件保留在磁盘上。
+node-remove = { $hosts } 将离开集群：由它主导的服务先切换到其他主机，然后停止并移除 `apply` 在其上创建的全部内容。数据库的数据和共享文件保留在磁盘上。
 node-remove-lost = { $hosts } 将被视为永久丢失。请确保它不会再以现有状态开机：它仍会认为自己属于集群，并可能在其地址上应答。请先清空它。
 node-successor = 随后 { $host }（{ $address }）加入。
 node-successor-first = { $host }（{ $address }）先加入，之后 { $former } 离开。
 node-backup = 备份现在改在另一台主机上进行，因此先在那里做第一次备份。
 note-node-no-backup = 主机已离开，但 { $to } 上还没有备份。请处理上面的问题，然后运行 `quorate db backup`。以前的备份仍在 { $from } 的 { $path } 中
-note-remove-hands-over = { $host } 将数据库移交给 { $to }：客户端需要重新连接
+note-remove-hands-over = { $host } 将主库切换到 { $to }：客户端需要重新连接
 node-after-that = 之后：
 node-leaves = { $host } 不再是以下各组的成员：{ $groups }。
 node-successor-copies = 随后 { $host } 复制数据库；在此之前数据库容不下更多主机。
@@ -77,9 +77,9 @@ node-keys-kept = 按您的要求，{ $hosts } 的证书仍然有效。如果它�
 node-keys-deleted = { $hosts } 上的密钥已删除。如果它的磁盘还有副本（例如虚拟机快照），`quorate secret rotate --authorities` 可以让这些副本失效。
 node-ok-to-stop = 现在可以关闭 { $hosts }：目前正常的一切都会继续。
 note-remove-begins = { $host } 正在离开
-note-remove-host-silent = 无法连接 { $host }。请开机，以便它移交并停止；如果它已永久丢失，请使用带 `--lost` 的 `node remove` 或 `node replace`
+note-remove-host-silent = 无法连接 { $host }。请开机，以便它完成切换并停止；如果它已永久丢失，请使用带 `--lost` 的 `node remove` 或 `node replace`
 note-remove-host-serves = { $host } 并未丢失：{ $witness } 仍能连上它的 { $component }，写到那里的内容其继任者将永远得不到。未做任何更改。请关闭 { $host } 后重新运行；或修复它的 SSH 并去掉 `--lost`
-note-remove-host-answers = { $host } 可以连接，并未丢失：请去掉 `--lost`，它会先移交再停止
+note-remove-host-answers = { $host } 可以连接，并未丢失：请去掉 `--lost`，它会先切换再停止
 note-remove-to-single = 将只剩一台数据库主机，而 Galera 和主从复制都不能变回单台服务器。未做任何改动。请用另一台主机接替（`quorate node replace`），或者导出再导入数据：见 docs/zh-CN/changing.md 的“更换数据库方式”
 note-remove-last = 没有这些主机，集群将不再具备：{ $capability }。未做任何改动
 note-remove-loses = 以下功能目前正常，但没有这些主机就会失效：{ $capability }{ $down ->
@@ -101,7 +101,7 @@ note-node-file-changed = 本命令运行期间 { $path } 被保存过，文件�
 }
 note-node-role = “{ $role }”不是角色；可用的角色有 { $roles }
 note-node-address = “{ $host }”不是主机名和地址，应类似 node4=10.88.0.14
-note-node-by-hand = { $path } 中主机的写法只有你能修改，例如写在方括号中的列表，或带有被其他主机引用的锚点：请手工编辑。之后 `quorate apply` 会加入新主机，`quorate node remove 主机` 会移除文件中已没有的主机
+note-node-by-hand = { $path } 中主机的写法只有您能修改，例如写在方括号中的列表，或带有被其他主机引用的锚点：请手工编辑。之后 `quorate apply` 会加入新主机，`quorate node remove 主机` 会移除文件中已没有的主机
 node-to-galera = 单台数据库服务器将成为 Galera 集群的第一个成员（`galera: {"{}"}`）。若要主从复制，请在应用文件之前把它改为 `replication: {"{}"}`。
 node-added = 新主机已写入 { $path }；运行 `quorate apply` 后才会加入。
 node-never-applied = 含有 { $hosts } 的文件从未应用过，因此只修改了文件。
@@ -125,12 +125,13 @@ note-stop-loses = 现在不行：没有这些主机将失去 { $capabilities }{ 
 
 column-leads = 主导
 leads-address = { $endpoint } 的地址
+leads-service = 服务 { $service }
 leads-writes = 数据库写入
 maintenance-entered = { $hosts } 主导的工作已由其他主机接管，成员缺失的告警最多暂停一天。现在可以停机。恢复后请运行：`quorate maintenance exit { $word }`
 node-drained = { $hosts } 主导的工作已由其他主机接管。要让它重新主导：`quorate node undrain { $word }`
 maintenance-left = { $hosts } 可以重新主导。其他主机已接管的工作保持不变。副本可能仍在追赶：处理下一台主机之前请先运行 `quorate node ok-to-stop`。
 maintenance-was-not = { $hosts } 既不在维护中，也未排空。
-note-maintenance-still-leads = { $host } 仍在承担：{ $what }。目前没有其他主机能接管：请查看 `quorate status`，以及还有哪些主机已排空。一旦有主机能接管就会移交；`quorate { $ends } { $hosts }` 可以撤销
+note-maintenance-still-leads = { $host } 仍在承担：{ $what }。目前没有其他主机能接管：请查看 `quorate status`，以及还有哪些主机已排空。一旦有主机能接管就会切换；`quorate { $ends } { $hosts }` 可以撤销
 note-drain-nobody-left = 没有剩余主机可以接管，因此未做任何更改
 note-maintenance-yields = 本机处于维护状态，它可以主导的工作由其他主机承担
 note-host-maintenance = { $host } 自 { $since } 起处于维护状态（{ $by }）：它不主导任何工作，成员缺失的告警暂停。恢复后请运行：`quorate maintenance exit { $host }`

@@ -116,7 +116,7 @@ help-node-add--hosts = 名称和地址，例如 node4=10.88.0.14,node5=10.88.0.1
 help-node-add--roles = 用途，例如 control,gateway,database
 help-node-ok-to-stop = 询问现在能否关闭主机而不影响服务：退出码 0，或 1 并说明会失去什么
 help-node-ok-to-stop--hosts = 主机名，例如 node4,node5
-help-node-remove = 将主机移出运行中的集群及其文件：由它们主导的服务移交给其他主机，`apply` 在其上创建的内容被移除
+help-node-remove = 将主机移出运行中的集群及其文件：由它们主导的服务切换到其他主机，`apply` 在其上创建的内容被移除
 help-node-remove--hosts = 主机名，例如 node4,node5
 help-node-remove--lost = 无法连接的主机已永久丢失，不会再以现有状态开机
 help-node-remove--delete-data = 同时删除其上 etcd 的数据；不写则数据留在主机上

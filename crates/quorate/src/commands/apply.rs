@@ -7,13 +7,13 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
 
+use components::kubernetes::authorities::Authorities;
 use model::{Cluster, HostName};
 use planner::Plan;
 use planner::health::State;
 use planner::select::{Selection, parse_numbers};
 use runner::Report;
 use runner::execute::{HoldAt, HoldPoint};
-use runner::kubernetes::Authorities;
 use runner::renew::Renew;
 use ssh::Limits;
 use wire::Note;

@@ -4,14 +4,14 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::atomic::Ordering;
 
+use components::kubernetes::authorities::replace;
 use model::Cluster;
 use runner::keyring::{self, ROOT_CERTIFICATE};
-use runner::kubernetes::replace;
 use runner::outside;
 use runner::renew::{Phase, Renew};
 use ssh::Limits;
 use wire::Note;
-use wire::kubernetes::{AUTHORITIES, CA, ETCD_CA};
+use wire::kubernetes::{CA, ETCD_CA};
 
 use crate::args::FileArgs;
 use crate::commands::apply::{self, Aim};
@@ -106,8 +106,7 @@ impl Replacement {
         (mut agreed, unattended): (bool, bool),
         texts: &Texts,
     ) -> Result<ExitCode, Failure> {
-        let kubernetes = if self.cause == Cause::Removal { &[][..] } else { &AUTHORITIES };
-        let onward = Renew::Authorities { outside: !self.outside_stays, kubernetes };
+        let onward = Renew::Authorities { outside: !self.outside_stays, of_engines: self.cause != Cause::Removal };
         // What was begun is brought to all hosts before the next step.
         let steps = ["authority-announce", "authority-replace", "authority-forget"];
         let (left, mut next) = match self.phase {

@@ -35,7 +35,7 @@ pub fn run(args: &KubeconfigArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let secrets = runtime.block_on(runner::status::kept_secrets(&mut fleet))?;
     let (cluster, user) = (&context.cluster, format!("quorate:{}", context::operator()));
     let holder = Holder { days: args.days, ..Holder::client(&user, Some(ADMINS)) };
-    let issued = runner::kubernetes::client(&secrets, holder, OffsetDateTime::now_utc());
+    let issued = components::kubernetes::authorities::client(&secrets, holder, OffsetDateTime::now_utc());
     let (issued, ca) = issued.map_err(|note| Failure::note(exit::FAILED, note))?;
     let data = [ca.as_str(), &issued.chain, issued.key.expose()].map(|pem| STANDARD.encode(pem));
     let server = components::kubernetes::endpoint(cluster);

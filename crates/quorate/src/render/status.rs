@@ -249,12 +249,13 @@ pub fn hosts(health: &Health, texts: &Texts) {
     }
 }
 
-/// What a host leads, in words: an address, or the writing to the database.
+/// What a host leads, in words: an address, a service that runs once, a component, or the writing to the database.
 pub fn lead(choice: &str, texts: &Texts) -> String {
-    match choice.strip_prefix("vip-") {
-        Some(endpoint) => texts.get("leads-address", &[("endpoint", endpoint.to_owned())]),
-        None if ["etcd", "kube-etcd"].contains(&choice) => texts.plain(&format!("component-{choice}")),
-        None => texts.plain("leads-writes"),
+    match choice.split_once('-') {
+        Some(("vip", endpoint)) => texts.get("leads-address", &[("endpoint", endpoint.to_owned())]),
+        Some(("service", service)) => texts.get("leads-service", &[("service", service.to_owned())]),
+        _ if components::by_id(choice).is_some() => texts.plain(&format!("component-{choice}")),
+        _ => texts.plain("leads-writes"),
     }
 }
 
@@ -283,5 +284,17 @@ fn add_messages(value: &mut serde_json::Value, texts: &Texts) {
             }
         }
         _ => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_writer_is_said_to_write() {
+        let texts = Texts::choose(Some("en"));
+        let said = ["vip-my-api", &wire::once::lead("my-store"), "etcd", "writer"].map(|choice| lead(choice, &texts));
+        assert_eq!(said, ["address of my-api", "service my-store", "etcd", "writes to the database"]);
     }
 }

@@ -9,11 +9,13 @@ mod cache;
 mod text;
 
 use std::collections::BTreeMap;
+use std::fs;
+use std::path::PathBuf;
 
 use components::Capability;
 use drill::{Expected, Means, Prediction, Trial};
 use model::{Cluster, HostName};
-use planner::health::{Snapshot, State, health, probes};
+use planner::health::{ClusterReports, State, health, probes};
 use planner::steps::{Comparisons, plan};
 use planner::{ChangeKind, check, desired};
 use text::Texts;
@@ -80,7 +82,7 @@ fn one_folder_and_one_line() {
             .collect()
     };
     let reports = cluster.hosts.iter().map(|h| (h.name.clone(), reports(h))).collect();
-    let seen = Snapshot { cluster: &cluster, reports: &reports, absent: &absent, moving: None };
+    let seen = ClusterReports { cluster: &cluster, reports: &reports, absent: &absent, moving: None };
     let health = health(seen);
     let row = health.components.iter().find(|c| c.component == "cache").unwrap();
     assert_eq!((row.healthy, row.total), (1, 3));
@@ -107,4 +109,26 @@ fn one_folder_and_one_line() {
         assert_eq!(texts.plain("component-cache"), name);
         assert!(texts.get("watch-cache-full", &[("host", "node1".to_owned())]).contains("node1"));
     }
+}
+
+/// They would have to learn the name of each new one, too.
+#[test]
+fn planner_and_runner_name_no_engine() {
+    const ENGINES: [&str; 10] =
+        ["etcd", "galera", "mariadb", "maxscale", "haproxy", "keepalived", "nginx", "gluster", "ganesha", "kube"];
+    let mut paths: Vec<_> = ["planner", "runner"].map(|name| PathBuf::from(format!("../{name}/src"))).into();
+    let (mut read, mut named) = (0, vec![]);
+    while let Some(path) = paths.pop() {
+        if path.is_dir() {
+            paths.extend(fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path()));
+            continue;
+        }
+        let text = fs::read_to_string(&path).unwrap().to_lowercase();
+        let code =
+            text.lines().take_while(|line| *line != "#[cfg(test)]").filter(|line| !line.trim().starts_with("//"));
+        let names = |line: &&str| ENGINES.iter().any(|engine| line.contains(engine));
+        named.extend(code.filter(names).map(|line| format!("{}: {line}", path.display())));
+        read += 1;
+    }
+    assert!(read > 0 && named.is_empty(), "{named:#?}");
 }

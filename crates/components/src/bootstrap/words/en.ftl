@@ -1,6 +1,6 @@
 component-bootstrap = bootstrap pair
 component-sources = sources of images and packages
-watch-bootstrap-standby = the bootstrap name has led to the standby for an hour; mend the primary, and run `quorate bootstrap failback`
+watch-bootstrap-standby = the bootstrap name has led to the standby for an hour; fix the primary, and run `quorate bootstrap failback`
 note-bootstrap-empty = The bootstrap pair has nothing yet, and `apt-get update` fails for it. `quorate bootstrap push BUNDLE` brings a bundle
 note-bootstrap-on-standby = The bootstrap name leads to the standby { $standby }{ $minutes ->
         [none] {""}

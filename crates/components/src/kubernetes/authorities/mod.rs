@@ -1,28 +1,33 @@
-//! Kubernetes from the operator's machine: its authorities among the cluster's secrets, what is issued by them, a look at it.
+//! Kubernetes' authorities among the cluster's secrets, and what is issued by them.
 
 pub mod replace;
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
-use components::inspection::Check;
 use model::Cluster;
-use pki::Intermediate;
-use pki::kubernetes::{Holder, issue, new_authority, new_signing_key, public_half, with_key};
+use pki::kubernetes::{Holder, issue, issue_member, new_authority, new_signing_key, public_half, with_key};
+use pki::{Error, Intermediate};
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::kubernetes::{
-    CA, CLIENT_CA, ETCD_CA, FORMER, FRONT_PROXY_CA, SIGNING, WITH_SNAPSHOTS, Work, pki_file, secret,
+    AUTHORITIES, CA, CLIENT_CA, ETCD_CA, FORMER, FRONT_PROXY_CA, SIGNING, WITH_SNAPSHOTS, Work, pki_file, secret,
 };
-use wire::resource::Issued;
+use wire::resource::{Certificate, Issued};
 use wire::state::ClusterSecrets;
-use wire::{Note, Probe, Reply, Request, Resource};
+use wire::{Note, Resource};
 
-use crate::Error;
-use crate::fleet::Fleet;
+use crate::authorities::OwnAuthorities;
+use crate::component::HostWork;
 
-/// For one probe.
-const ANSWER: Duration = Duration::from_secs(3);
+pub(super) const OWN: OwnAuthorities = OwnAuthorities {
+    names: &AUTHORITIES,
+    complete,
+    certificate: |secrets, stem| Some(authority(secrets, stem)?.certificate),
+    issue: issue_for,
+    known_to: replace::known_to,
+    advance: replace::advance,
+    no_password: |name| name.starts_with(&secret("")).then(|| Note::new("kubernetes-secret-stays").with("name", name)),
+};
 
 /// What goes with a snapshot: the files of [`WITH_SNAPSHOTS`], by their names.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -111,7 +116,7 @@ fn keep(secrets: &mut ClusterSecrets, stem: &str, authority: Intermediate) {
 }
 
 fn another(cluster: &str, stem: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
-    Ok(new_authority(&format!("kubernetes {stem} {cluster}"), now)?)
+    new_authority(&format!("kubernetes {stem} {cluster}"), now)
 }
 
 fn found(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<(), Error> {
@@ -124,7 +129,7 @@ fn found(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Re
 }
 
 /// What the nodes do before other authorities come: the next run then gives every kubelet a certificate of theirs.
-pub fn unenrol(cluster: &Cluster) -> crate::snapshot::Steps {
+pub fn unenrol(cluster: &Cluster) -> Vec<HostWork> {
     let work = |host: &model::Host| Resource::Kubernetes(Work::Unenrol { node: host.name.to_string() });
     cluster.nodes().into_iter().map(|host| (host.name.clone(), vec![work(host)])).collect()
 }
@@ -139,64 +144,27 @@ pub fn authority(secrets: &ClusterSecrets, stem: &str) -> Option<Intermediate> {
 pub fn client(secrets: &ClusterSecrets, holder: Holder<'_>, now: OffsetDateTime) -> Result<(Issued, String), Note> {
     let [ca, clients] = [CA, CLIENT_CA].map(|stem| authority(secrets, stem));
     let (ca, clients) = ca.zip(clients).ok_or_else(|| Note::new("kubernetes-none"))?;
-    let issued =
-        issue(&clients, holder, None, now).map_err(|e| Note::new("certificate-not-issued").with("error", e))?;
-    Ok((issued, ca.certificate))
+    Ok((issue(&clients, holder, None, now).map_err(not_issued)?, ca.certificate))
 }
 
-/// What only `status` asks of the masters.
-pub(crate) async fn checks(cluster: &Cluster, fleet: &Fleet) -> Vec<Check> {
-    let mut all = Vec::new();
-    for (name, probe) in components::kubernetes::for_status(cluster) {
-        all.extend(check(cluster, fleet, name, probe).await);
-    }
-    all
+fn not_issued(error: Error) -> Note {
+    Note::new("certificate-not-issued").with("error", error)
 }
 
-/// `None`: no API server was reached, which the masters' own probes tell.
-async fn check(cluster: &Cluster, fleet: &Fleet, name: &'static str, probe: Probe) -> Option<Check> {
-    let mut seen = None;
-    // A probe has one second, which a busy scheduler may miss.
-    let masters: Vec<_> = cluster.masters().into_iter().filter_map(|master| fleet.links.get(&master.name)).collect();
-    for link in masters.into_iter().cycle().take(3) {
-        let asked = link.request(Request::Probe { probes: vec![probe.clone()] }, ANSWER).await;
-        let Ok(Reply::Probed(mut reports)) = asked else { continue };
-        match reports.pop() {
-            Some(report) if report.ok && report.note.is_none() => return Check::of(name, [None]),
-            Some(report) if report.ok => seen = report.note.map(|note| (link.host.clone(), note)),
-            _ => {}
+/// A kubelet's first certificate, and those of its etcd's members.
+fn issue_for(resource: &mut Resource, secrets: &ClusterSecrets, now: OffsetDateTime) -> Result<(), Note> {
+    match resource {
+        Resource::Kubernetes(Work::Enrol { node, issued }) => {
+            let user = format!("system:node:{node}");
+            *issued = Some(client(secrets, Holder::client(&user, Some("system:nodes")), now)?.0);
         }
-    }
-    Check::of(name, seen.map(Some))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn those_of_a_snapshot_are_taken_whole_or_not_at_all() {
-        let (cluster, now) =
-            (model::parse(model::preset(model::Preset::Kubernetes)).unwrap(), OffsetDateTime::now_utc());
-        let fresh = || {
-            let mut secrets = crate::secrets::generate(&cluster, now).unwrap().0;
-            complete(&cluster, &mut secrets, &BTreeMap::new(), now).unwrap();
-            (Authorities::of(&secrets).unwrap(), secrets)
-        };
-        let ((lost, _), (own, mut secrets)) = (fresh(), fresh());
-        assert_eq!(Authorities::read(&lost.text()).as_ref(), Some(&lost));
-        assert_ne!(lost.mark(), own.mark());
-        for name in WITH_SNAPSHOTS {
-            let mut mixed = lost.clone();
-            mixed.0.insert(name.to_owned(), own.0[name].clone());
-            assert_eq!(Authorities::read(&mixed.text()), None, "{name}");
+        Resource::Certificate(Certificate { authority: Some(stem), common_name, subjects, issued, .. })
+            if AUTHORITIES.contains(&stem.as_str()) =>
+        {
+            let by = authority(secrets, stem).ok_or_else(|| Note::new("kubernetes-none"))?;
+            *issued = Some(issue_member(&by, (common_name, subjects), None, now).map_err(not_issued)?);
         }
-        let mut earlier = lost.clone();
-        earlier.0.retain(|name, _| !name.starts_with(CLIENT_CA));
-        assert_eq!(Authorities::read(&earlier.text()).as_ref(), Some(&lost), "those of an earlier version");
-        let of_etcd = |secrets: &ClusterSecrets| authority(secrets, ETCD_CA).unwrap().certificate;
-        let before = of_etcd(&secrets);
-        complete(&cluster, &mut secrets, &lost.given().collect(), now).unwrap();
-        assert_eq!((Authorities::of(&secrets), of_etcd(&secrets)), (Some(lost), before));
+        _ => {}
     }
+    Ok(())
 }

@@ -1,16 +1,15 @@
 //! Kubernetes' authorities are replaced in the three steps of the cluster's, as far as a host that has left knew them.
 
 use model::{Cluster, HostName};
-use pki::Intermediate;
 use pki::kubernetes::{new_signing_key, public_half, with_key};
+use pki::{Error, Intermediate};
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::kubernetes::{AUTHORITIES, CA, CLIENT_CA, FORMER, SIGNING, secret};
 use wire::state::ClusterSecrets;
 
 use super::{another, authority, keep};
-use crate::Error;
-use crate::renew::Phase;
+use crate::authorities::Phase;
 
 fn next_key(stem: &str) -> String {
     secret(&format!("{stem}.next.key"))
@@ -26,13 +25,8 @@ pub fn known_to(cluster: &Cluster, hosts: &[HostName]) -> &'static [&'static str
     }
 }
 
-/// The next replacement is to take these in.
-pub fn expose(secrets: &mut ClusterSecrets, stems: &[&str]) {
-    let there: Vec<_> = stems.iter().filter(|stem| authority(secrets, stem).is_some()).collect();
-    secrets.exposed.extend(there.into_iter().map(|stem| (*stem).to_owned()));
-}
-
-fn under_way(secrets: &ClusterSecrets) -> Vec<&'static str> {
+/// Those that have two certificates now.
+pub fn under_way(secrets: &ClusterSecrets) -> Vec<&'static str> {
     let has_two = |stem: &&str| authority(secrets, stem).is_some_and(|it| pki::each(&it.certificate).count() > 1);
     AUTHORITIES.into_iter().filter(has_two).collect()
 }
@@ -76,7 +70,7 @@ fn advance_signing(secrets: &mut ClusterSecrets, phase: Phase) -> Result<(), Err
 }
 
 /// Their part in the step that follows `phase`.
-pub(crate) fn advance(
+pub(super) fn advance(
     cluster: &str,
     secrets: &mut ClusterSecrets,
     phase: Phase,
@@ -107,56 +101,4 @@ pub(crate) fn advance(
         keep(secrets, stem, Intermediate { certificate, key });
     }
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeMap;
-
-    use pki::kubernetes::{Holder, issue, valid_until};
-
-    use super::*;
-    use crate::kubernetes::{Authorities, complete, former_marks};
-    use crate::renew::{Renew, renew};
-
-    fn accepts(stem: &str, by: &ClusterSecrets, of: &ClusterSecrets) -> bool {
-        let holder = Holder::client("somebody", None);
-        let issued = issue(&authority(of, stem).unwrap(), holder, None, OffsetDateTime::now_utc()).unwrap();
-        pki::each(&authority(by, stem).unwrap().certificate).any(|one| valid_until(&issued.chain, one).is_some())
-    }
-
-    fn takes_tokens(by: &ClusterSecrets, of: &ClusterSecrets) -> bool {
-        let public = public_half(&of.passwords[&secret(SIGNING[0])]).unwrap();
-        by.passwords[&secret(SIGNING[1])].expose().contains(&public)
-    }
-
-    #[test]
-    fn what_a_host_knew_is_refused_in_the_end_and_nobody_meanwhile() {
-        let (cluster, now) =
-            (model::parse(model::preset(model::Preset::Kubernetes)).unwrap(), OffsetDateTime::now_utc());
-        let mut first = crate::secrets::generate(&cluster, now).unwrap().0;
-        complete(&cluster, &mut first, &BTreeMap::new(), now).unwrap();
-        for (host, gone) in [("node1", &AUTHORITIES[..]), ("node5", &[CLIENT_CA]), ("no-node", &[])] {
-            let mut secrets = first.clone();
-            expose(&mut secrets, known_to(&cluster, &[host.into()]));
-            for step in 1..=3 {
-                let before = secrets.clone();
-                renew(&cluster, &mut secrets, &Renew::Authorities { outside: true, kubernetes: &[] }, |_| None, now)
-                    .unwrap();
-                complete(&cluster, &mut secrets, &BTreeMap::new(), now).unwrap();
-                let both_ways = |stem| accepts(stem, &before, &secrets) && accepts(stem, &secrets, &before);
-                assert!(AUTHORITIES.into_iter().all(both_ways), "{host}, step {step}");
-                assert!(takes_tokens(&before, &secrets) && takes_tokens(&secrets, &before), "{host}, step {step}");
-                assert_eq!(under_way(&secrets), if step < 3 { gone } else { &[] });
-                let with_snapshot = Authorities::of(&secrets).unwrap();
-                assert_eq!(Authorities::read(&with_snapshot.text()), Some(with_snapshot));
-            }
-            let refused: Vec<_> = AUTHORITIES.into_iter().filter(|stem| !accepts(stem, &secrets, &first)).collect();
-            assert_eq!(refused, gone, "{host}");
-            assert_eq!(takes_tokens(&secrets, &first), !gone.contains(&CA), "{host}");
-            let former = gone.contains(&CA).then(|| Authorities::of(&first).unwrap().mark().to_owned());
-            assert_eq!(former_marks(&secrets), Vec::from_iter(former), "{host}");
-            assert!(secrets.exposed.is_empty() && secrets.passwords.keys().eq(first.passwords.keys()));
-        }
-    }
 }

@@ -12,7 +12,7 @@ use crate::platform::on_our_kubernetes;
 
 /// Of kubeadm and kubespray, k3s, Rainbond 5.1, RKE.
 const ACCESS: [&str; 4] = [
-    "/etc/kubernetes/admin.conf",
+    wire::kubernetes::ADMIN_CONFIG,
     "/etc/rancher/k3s/k3s.yaml",
     "/opt/rainbond/etc/kubernetes/kubecfg/admin.kubeconfig",
     "/etc/kubernetes/ssl/kubecfg-kube-node.yaml",

@@ -113,7 +113,7 @@ fn has(view: ClusterFacts<'_>, host: &Host, path: &str) -> bool {
 
 /// A program that gets three seconds: `status` does not wait for a platform that hangs.
 fn run(words: &[&str]) -> FactQuery {
-    FactQuery::Printed(["timeout", "3"].iter().chain(words).map(|word| (*word).to_owned()).collect())
+    FactQuery::printed(["timeout", "3"].iter().chain(words).map(|word| (*word).to_owned()).collect())
 }
 
 fn printed<'f>(view: ClusterFacts<'f>, host: &Host, query: &FactQuery) -> Option<&'f Result<String, String>> {

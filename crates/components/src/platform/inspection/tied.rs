@@ -11,7 +11,7 @@ use super::{
 use crate::component::ClusterFacts;
 use crate::names::HOSTS_FILE;
 
-const KUBELET: &str = "/etc/kubernetes/kubelet.conf";
+const KUBELET: &str = wire::kubernetes::KUBELET_CONFIG;
 /// By which Rainbond's hosts find its API, its images and its builders' sources.
 const NAMES: [&str; 6] = [
     "goodrain.me",

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use failover::{Amendment, Event, Leader, Record, Report, Stored, View};
+use failover::{Amendment, EtcdFacts, Event, Leader, Record, Report, Stored};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Store {
@@ -59,7 +59,7 @@ impl Store {
     pub fn carry_out(&mut self, now: Duration, ttl: Duration, host: &str, sent: Duration, request: &Request) -> Event {
         match request {
             Request::Read => Event::Viewed {
-                view: View {
+                view: EtcdFacts {
                     revision: self.revision,
                     leader: self.leader.clone(),
                     record: self.record.clone(),

@@ -45,7 +45,7 @@ pub fn member(address: SocketAddr, access: &Access, expected: &[String]) -> Prob
     if access.ca.starts_with(wire::kubernetes::ETCD_CERTIFICATES) {
         let named = |note: Note| if note.args.contains_key(UNIT) { note.with(UNIT, "quorate-kube-etcd") } else { note };
         seen.note = seen.note.map(named).as_ref().map(Note::of_kube_etcd);
-        seen.readings.entry("leads".to_owned()).and_modify(|what| what.insert_str(0, "kube-"));
+        seen.readings.entry(wire::LEADS.to_owned()).and_modify(|what| what.insert_str(0, "kube-"));
     } else if !seen.ok && Path::new(components::ETCD_SECLUDED).exists() {
         seen.note = Some(components::etcd_own_secluded(&super::settings()));
     }
@@ -82,7 +82,7 @@ fn look(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResul
     if seen.ok {
         *KEPT.lock().unwrap_or_else(PoisonError::into_inner) = Some((access.clone(), client));
     }
-    let seen = if status.leader == status.member() { seen.reading("leads", "etcd") } else { seen };
+    let seen = if status.leader == status.member() { seen.reading(wire::LEADS, "etcd") } else { seen };
     seen.reading("version", &status.version)
         .reading("member", status.member())
         .reading("leader", &status.leader)

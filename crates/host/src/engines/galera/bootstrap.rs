@@ -38,7 +38,7 @@ pub fn lead() -> Result<(), Error> {
 
 /// The same under a new cluster identity. Under the old one its next writes would get numbers that others have for theirs, and
 /// such a member would be sent only what comes after those: both would be synced, with different rows.
-pub fn lead_anew() -> Result<(), Error> {
+pub fn lead_again() -> Result<(), Error> {
     const CHANCE: &str = "/proc/sys/kernel/random/uuid";
     if runs(&systemd::unit(UNIT).active) {
         return Ok(());

@@ -13,7 +13,7 @@ pub use recovery::{Doing, doing, group, has_come_up, hold, join, lead, position,
 pub use status::{Membership, Status, silent};
 
 pub(crate) use arbitrator::counted;
-pub(crate) use bootstrap::{lead as mark_leader, lead_anew, seed};
+pub(crate) use bootstrap::{lead as mark_leader, lead_again, seed};
 pub(crate) use components::GALERA_PORT as GROUP_PORT;
 pub(crate) use hindrance::could_write;
 pub(crate) use recovery::{comes_back, facts, is_held, waits_for_peers};

@@ -2,11 +2,12 @@
 
 use std::path::Path;
 
+use nix::mount::{MntFlags, umount2};
 use wire::storage::{SOURCE, subvolume};
 
 use super::{connected, growth, names};
 use crate::error::Error;
-use crate::mounts::Mount;
+use crate::mounts::{self, Mount};
 use crate::storage::point::{self, PAUSE};
 
 /// Whether it shows the shared storage, or a directory of it.
@@ -21,6 +22,7 @@ pub(crate) fn has_made(mount: &Mount) -> bool {
 /// Before each start of the client.
 pub fn starting(path: &Path) -> Result<(), Error> {
     point::unmount();
+    release_subpaths();
     point::make(path)?;
     if let Some(note) = growth::held() {
         return Err(Error::Noted(note));
@@ -28,6 +30,15 @@ pub fn starting(path: &Path) -> Result<(), Error> {
     // The watcher says what fails, and tries again.
     let _ = names::keep();
     Ok(())
+}
+
+/// A kubelet binds a volume's `subPath` once for the life of its pod, and starts no container on one whose client has ended.
+/// Where there is none, it binds it again.
+fn release_subpaths() {
+    let of_kubelet = |mount: &Mount| mount.point.iter().any(|part| part == "volume-subpaths");
+    for mount in mounts::all().into_iter().filter(|mount| is_shared(mount) && of_kubelet(mount)) {
+        let _ = umount2(&mount.point, MntFlags::MNT_DETACH);
+    }
 }
 
 /// What comes after the unit finds it mounted.

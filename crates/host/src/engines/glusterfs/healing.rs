@@ -36,7 +36,7 @@ const MEND_EVERY: Duration = Duration::from_secs(3);
 const NAMED: usize = 5;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-struct Seen {
+struct HealingFacts {
     at: Duration,
     unhealed: usize,
     behind: BTreeSet<String>,
@@ -50,7 +50,7 @@ pub(super) fn waiting(data: &Path) -> impl Iterator<Item = String> + use<> {
     entries.filter_map(|entry| entry.file_name().into_string().ok()).filter(|name| !name.starts_with("xattrop-"))
 }
 
-fn look(watch: &Watch) -> Seen {
+fn look(watch: &Watch) -> HealingFacts {
     let own = watch.directory.join(DATA).join(brick::OWN);
     let files: Vec<_> = waiting(&watch.directory.join(DATA)).take(COUNTED).collect();
     let mut behind = BTreeSet::new();
@@ -67,7 +67,7 @@ fn look(watch: &Watch) -> Seen {
         };
         behind.extend((0..watch.bricks.len()).filter(lacks).map(|place| watch.bricks[place].clone()));
     }
-    Seen { at: clock::now(), unhealed: if behind.is_empty() { 0 } else { files.len() }, behind, split: 0 }
+    HealingFacts { at: clock::now(), unhealed: if behind.is_empty() { 0 } else { files.len() }, behind, split: 0 }
 }
 
 /// The files in what `glfsheal … split-brain-info` prints, brick by brick.
@@ -80,7 +80,7 @@ fn split_list() -> std::path::PathBuf {
     Path::new(SEEN).with_file_name("split-brain")
 }
 
-fn find_split(seen: &Mutex<Seen>) {
+fn find_split(seen: &Mutex<HealingFacts>) {
     let lock = || seen.lock().unwrap_or_else(PoisonError::into_inner);
     let mut before = 0;
     loop {
@@ -114,7 +114,7 @@ fn restart_for_a_new_brick(known: &mut BTreeMap<String, u64>, now: BTreeMap<Stri
 
 /// Runs until the program is replaced.
 pub fn watch() -> Result<(), Error> {
-    let seen = Arc::new(Mutex::new(Seen::default()));
+    let seen = Arc::new(Mutex::new(HealingFacts::default()));
     let shared = Arc::clone(&seen);
     std::thread::spawn(move || find_split(&shared));
     let data = told(BRICK_DIR)?.directory.join(DATA);
@@ -134,7 +134,7 @@ pub fn watch() -> Result<(), Error> {
         let now = look(&told(BRICK_DIR)?);
         {
             let mut seen = seen.lock().unwrap_or_else(PoisonError::into_inner);
-            *seen = Seen { split: seen.split.min(now.unhealed), ..now };
+            *seen = HealingFacts { split: seen.split.min(now.unhealed), ..now };
             publish(SEEN, &*seen)?;
         }
         std::thread::sleep(ROUND);
@@ -149,7 +149,7 @@ fn has_just_started() -> bool {
 
 pub fn probe() -> ProbeResult {
     let told = told(BRICK_DIR).ok();
-    let watched = read::<Seen>(Path::new(SEEN)).filter(|seen| clock::now().saturating_sub(seen.at) < FRESH);
+    let watched = read::<HealingFacts>(Path::new(SEEN)).filter(|seen| clock::now().saturating_sub(seen.at) < FRESH);
     let split = watched.as_ref().map_or(0, |seen| seen.split);
     // The guard is told what is, and not what was a second ago.
     let seen = told.as_ref().filter(|_| rustix::process::geteuid().is_root()).map(look).or(watched).unwrap_or_default();

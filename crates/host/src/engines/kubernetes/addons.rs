@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 use wire::Note;
-use wire::kubernetes::{ADMINS, Addons, BALANCER, ClusterFacts, Master, Roles};
+use wire::kubernetes::{ADMINS, Addons, ApiFacts, BALANCER, Master, Roles};
 
 use super::api::{is_ready, node_path};
 use super::master::Written;
@@ -34,17 +34,19 @@ fn roles(node: &Value) -> Option<Roles> {
     (taints(node).any(|taint| taint["key"] == MASTER) != worker).then_some(Roles { master, worker })
 }
 
-pub(super) fn look(api: &Api) -> Result<ClusterFacts, Note> {
+pub(super) fn look(api: &Api) -> Result<ApiFacts, Note> {
     let addons = api.written(RECORD)?.and_then(|text| serde_json::from_str(&text).ok());
     let (secret, told) = (etcd_secret::read(api)?, tokens::Told::read(api)?);
-    let mut facts = ClusterFacts {
+    let (storage_classes, own_classes) = volumes::classes(api)?;
+    let mut facts = ApiFacts {
         addons,
         etcd_secret: secret.as_ref().is_some_and(etcd_secret::works),
-        storage_classes: volumes::classes(api)?,
+        storage_classes,
+        own_classes,
         former_authorities: authorities::former_are_published(api)?,
         untold_pods: tokens::is_due(told.as_ref()),
         outdated_pods: secret.as_ref().and_then(etcd_secret::outdated).or(told.and_then(|it| it.outdated)).is_some(),
-        ..ClusterFacts::default()
+        ..ApiFacts::default()
     };
     for node in api.list("/api/v1/nodes")? {
         let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();

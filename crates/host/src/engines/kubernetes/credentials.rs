@@ -17,7 +17,7 @@ use super::put;
 use crate::bootstrap::hash;
 use crate::error::Error;
 
-pub(super) const ADMIN: &str = "/etc/kubernetes/admin.conf";
+pub(super) const ADMIN: &str = wire::kubernetes::ADMIN_CONFIG;
 const ALL_RIGHTS: Option<&str> = Some("system:masters");
 /// Certificates beside their keys: the stem of the files, the authority, user and group.
 const PAIRS: [(&str, &str, &str, Option<&str>); 3] = [

@@ -73,7 +73,8 @@ pub(super) fn forget(node: &str) -> Result<(), Error> {
     let (api, limit) = (Api::any_master().map_err(Error::Noted)?, Duration::from_secs(settings()?.drain_s));
     let Some(seen) = patiently(ANSWER, || api.get(&node_path(node)))? else { return Ok(()) };
     let answers = |address: &str| {
-        let address = address.parse::<std::net::IpAddr>().map(|address| (address, 10250).into());
+        let address =
+            address.parse::<std::net::IpAddr>().map(|address| (address, components::kubernetes::KUBELET_PORT).into());
         address.is_ok_and(|address| std::net::TcpStream::connect_timeout(&address, Duration::from_secs(3)).is_ok())
     };
     // Kubernetes calls a node ready for most of a minute after it is lost.

@@ -16,7 +16,8 @@ const ANSWER: Duration = Duration::from_secs(3);
 fn foreign() -> Option<String> {
     let store = Store::new(wire::STATE_DIR);
     let ours = |path: &str| store.owns(&format!("file:{path}")).unwrap_or(false);
-    let marks = ["/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/ca.crt", "/etc/rancher/k3s", "/etc/rancher/rke2"];
+    let marks =
+        [wire::kubernetes::KUBELET_CONFIG, "/etc/kubernetes/pki/ca.crt", "/etc/rancher/k3s", "/etc/rancher/rke2"];
     let mark = marks.into_iter().find(|path| Path::new(path).exists() && !ours(path)).map(str::to_owned);
     let manifest = master::manifest(master::PODS[0]);
     mark.or_else(|| {

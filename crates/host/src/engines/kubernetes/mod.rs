@@ -53,6 +53,7 @@ pub(crate) fn perform(work: &Work) -> Result<(), Error> {
         Work::Addons { addons, nodes, ready } => addons::apply(addons, nodes, *ready),
         Work::EtcdSecret => etcd_secret::make(),
         Work::StorageClass { name } => volumes::make_class(name),
+        Work::NoStorageClass { name } => volumes::remove_class(name),
         Work::ForgetAuthorities => authorities::forget_former(),
         Work::TellPods => tokens::tell(),
         Work::RestartPods => restart::outdated(),

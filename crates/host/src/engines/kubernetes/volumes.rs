@@ -1,7 +1,7 @@
 //! The storage class: each claim gets a directory of the shared storage, which all nodes have mounted. So pods need no driver
 //! and no image for it. No directory is ever removed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -23,27 +23,42 @@ use crate::probes::{self, ProbeResult};
 
 const CLASSES: &str = "/apis/storage.k8s.io/v1/storageclasses";
 const CLAIMS: &str = "/api/v1/persistentvolumeclaims";
-const DEFAULT: &str = "storageclass.kubernetes.io/is-default-class";
+const DEFAULT: [&str; 2] =
+    ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
+/// The label of the classes that were made here, and its value. People may make others with the same provisioner.
+const OURS: [&str; 2] = ["app.kubernetes.io/managed-by", "quorate"];
 /// Kubernetes writes them when no volume fits a claim; the first one since 1.23.
 const ASKED: [&str; 2] = ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"];
 /// GlusterFS can spoil a directory that two hosts make at once. It lasts longer than the storage's failover.
 const TURN: Turn = Turn { name: "quorate-volumes", lasts_ms: 20_000 };
 const LIMIT: Duration = Duration::from_secs(60);
 
-pub(super) fn classes(api: &Api) -> Result<BTreeMap<String, String>, Note> {
+/// All with their provisioners, and those that were made here.
+pub(super) fn classes(api: &Api) -> Result<(BTreeMap<String, String>, BTreeSet<String>), Note> {
+    let all = api.list(CLASSES)?;
     let named = |class: &Value| Some((name(class)[1].to_owned(), class["provisioner"].as_str()?.to_owned()));
-    Ok(api.list(CLASSES)?.iter().filter_map(named).collect())
+    let own = all
+        .iter()
+        .filter(|class| class["metadata"]["labels"][OURS[0]] == OURS[1] && class["provisioner"] == PROVISIONER);
+    Ok((all.iter().filter_map(named).collect(), own.map(|class| name(class)[1].to_owned()).collect()))
 }
 
 /// It is the default where there is none yet.
 pub(super) fn make_class(name: &str) -> Result<(), Error> {
     let api = Api::any_master().map_err(Error::Noted)?;
     patiently(LIMIT, || {
-        let first = api.list(CLASSES)?.iter().all(|class| class["metadata"]["annotations"][DEFAULT] != "true");
-        let metadata = json!({ "name": name, "annotations": { DEFAULT: first.to_string() } });
+        let is_default = |class: &Value| DEFAULT.iter().any(|key| class["metadata"]["annotations"][key] == "true");
+        let first = !api.list(CLASSES)?.iter().any(is_default);
+        let metadata =
+            json!({ "name": name, "labels": { OURS[0]: OURS[1] }, "annotations": { DEFAULT[0]: first.to_string() } });
         let class = json!({ "metadata": metadata, "provisioner": PROVISIONER, "reclaimPolicy": "Retain" });
         api.ask("POST", CLASSES, Some(("json", &class)), &[409]).map(drop)
     })
+}
+
+pub(super) fn remove_class(name: &str) -> Result<(), Error> {
+    let api = Api::any_master().map_err(Error::Noted)?;
+    patiently(LIMIT, || api.ask("DELETE", &format!("{CLASSES}/{name}"), None, &[404]).map(drop))
 }
 
 fn waits(claim: &Value) -> bool {
@@ -154,7 +169,12 @@ pub(super) fn serve(node: &Node, served: &mut Served) -> Result<(), Error> {
             continue;
         }
         idle = false;
-        if !crate::storage::writing::probe().ok || TURN.take(&api, &node.name).map_err(Error::Noted)?.is_some() {
+        if !crate::storage::writing::probe().ok {
+            let message = format!("{} cannot write to the shared storage: see `quorate status`", node.name);
+            tell(&api, &claim, &format!("storage-{}", node.name), &message).map_err(Error::Noted)?;
+            continue;
+        }
+        if TURN.take(&api, &node.name).map_err(Error::Noted)?.is_some() {
             break;
         }
         let provided = provide(&api, &claim, Path::new(storage));
@@ -165,7 +185,7 @@ pub(super) fn serve(node: &Node, served: &mut Served) -> Result<(), Error> {
 }
 
 fn trouble(api: &Api, class: &str) -> Result<Option<Note>, Note> {
-    if !classes(api)?.contains_key(class) {
+    if !classes(api)?.0.contains_key(class) {
         return Ok(Some(Note::new("kubernetes-no-class").with("class", class)));
     }
     let made = |claim: &Value| OffsetDateTime::parse(claim["metadata"]["creationTimestamp"].as_str()?, &Rfc3339).ok();

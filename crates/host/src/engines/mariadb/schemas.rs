@@ -25,8 +25,7 @@ pub fn there(names: &[String]) -> ProbeResult {
 
 /// A new replica has lost nothing, and nobody should restore a backup for it.
 fn gets_a_copy() -> bool {
-    crate::agent::status()
-        .is_ok_and(|status| status.trouble.is_some_and(|note| note.code == wire::replication::COPYING))
+    crate::agent::status().is_ok_and(|status| status.trouble.is_some_and(|note| note.code == wire::COPYING))
 }
 
 /// `folds`: for this server names in other letter case are the same.

@@ -77,7 +77,8 @@ impl Leaving {
             println!("{WARN}!{WARN:#} {}", texts.get("node-had-passwords", &[("hosts", had_keys.join(", "))]));
         }
         let owed = state.iter().flat_map(|state| &state.secrets.exposed).map(String::as_str);
-        let going: Vec<_> = owed.chain(runner::kubernetes::replace::known_to(before, hosts).iter().copied()).collect();
+        let going: Vec<_> =
+            owed.chain(components::kubernetes::authorities::replace::known_to(before, hosts).iter().copied()).collect();
         authorities::warn_of_kubernetes(before, &going, texts);
     }
 

@@ -6,9 +6,9 @@ use std::io::{self, Read, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
+use components::kubernetes::authorities::{Authorities, former_marks};
 use planner::Plan;
 use runner::Fleet;
-use runner::kubernetes::{Authorities, former_marks};
 use secret::Secret;
 use wire::Note;
 use wire::kubernetes::minor;

@@ -289,7 +289,7 @@ fn restore(
     if !agreed {
         return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
     }
-    let then = authorities.as_ref().map(|_| runner::kubernetes::unenrol(cluster)).unwrap_or_default();
+    let then = authorities.as_ref().map(|_| components::kubernetes::authorities::unenrol(cluster)).unwrap_or_default();
     let restored = snapshot::restore(which, cluster, &mut fleet, &members.facts, (from, then), context::holder());
     let (stopper, stop) = tokio::sync::watch::channel(false);
     let listening = runtime.spawn(until_ctrl_c(stopper, texts.plain("snapshot-finishing")));

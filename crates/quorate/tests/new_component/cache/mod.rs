@@ -1,5 +1,6 @@
 //! A component as its author would write it: a package, a file, a unit, a port, a probe.
 
+use components::installed::Package;
 use components::{At, Caller, Capability, Component, Metric, Port, Rollout, Rule, Watch, Words};
 use model::{Cluster, Host, Role};
 use wire::{Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
@@ -41,8 +42,8 @@ impl Component for Cache {
         ]
     }
 
-    fn packages(&self) -> Vec<components::installed::Package> {
-        vec![components::installed::Package { units: &[UNIT], ..components::installed::Package::plain("memcached") }]
+    fn packages(&self) -> Vec<Package> {
+        vec![Package { units: &[UNIT], programs: &["memcached-tool"], ..Package::plain("memcached") }]
     }
 
     fn rollout(&self) -> Rollout {
@@ -60,7 +61,7 @@ impl Component for Cache {
 
     fn probes(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let run = ["memcached-tool", &format!("{}:{PORT}", host.address), "stats"].map(str::to_owned).to_vec();
-        let kind = ProbeKind::Prints { run, text: "uptime".to_owned() };
+        let kind = ProbeKind::Prints { run, text: "uptime".to_owned(), input: None };
         vec![Probe { component: ID.to_owned(), name: "answers".to_owned(), kind }]
     }
 

@@ -116,7 +116,7 @@ fn the_pods_with_its_secret_get_a_new_authority() {
     demo.nothing_to_do();
 
     let restored = demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
-    assert!(restored.stdout.contains("signed anew") && !opens(&former) && opens(&token()));
+    assert!(restored.stdout.contains("signed again") && !opens(&former) && opens(&token()));
     demo.start_pods();
     demo.pods_answer("node1", &["node1"]);
     demo.nothing_to_do();

@@ -51,6 +51,12 @@ fn a_claim_binds_and_its_data_follow_the_pod() {
 
     let node = demo.kubectl("node1", "get pods -o jsonpath={.items[0].spec.nodeName}");
     demo.sh(&node, "systemctl kill --signal KILL quorate-mount");
+    prints(
+        &demo,
+        "node1",
+        "get pods -o jsonpath=restarts={.items[0].status.containerStatuses[0].restartCount}",
+        "restarts=1",
+    );
     reads(&demo, "node1");
 
     let other = MASTERS.into_iter().find(|master| *master != node).unwrap();
@@ -67,6 +73,14 @@ fn a_claim_binds_and_its_data_follow_the_pod() {
     demo.edit("Class: shared", "Class: files");
     demo.settles(&["apply", "--yes"]);
     binds(&demo, "node1", "data", None);
+    demo.edit(", storageClass: files", "");
+    demo.edit("systemDisk: true }", "systemDisk: true }, mounts: [{ path: /shared }]");
+    demo.settles(&["apply", "--yes"]);
+    assert_eq!(
+        demo.kubectl("node1", "get storageclass -o name"),
+        "storageclass.storage.k8s.io/shared\n",
+        "somebody else's"
+    );
     assert_eq!(demo.sh("node2", "cd /shared/kube-volumes; ls | wc -l; cat default_data_*/part/file"), "3\nkept\n");
     demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);
     assert_eq!(demo.sh("node2", "cat /srv/glusterfs/brick/kube-volumes/*/part/file"), "kept\n");

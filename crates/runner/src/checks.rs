@@ -1,0 +1,42 @@
+//! What only `status` asks of a component, of any one of its hosts.
+
+use std::time::Duration;
+
+use components::inspection::Check;
+use model::Cluster;
+use wire::{Probe, Reply, Request};
+
+use crate::fleet::Fleet;
+use crate::link::Link;
+
+/// For one probe.
+const ANSWER: Duration = Duration::from_secs(3);
+/// A probe has one second, which a busy engine may miss.
+const TRIES: usize = 3;
+
+pub(crate) async fn of_components(cluster: &Cluster, fleet: &Fleet) -> Vec<Check> {
+    let mut all = Vec::new();
+    for component in components::all() {
+        for (name, probe) in component.status_probes(cluster) {
+            let hosts = component.hosts(cluster);
+            let links: Vec<_> = hosts.into_iter().filter_map(|host| fleet.links.get(&host.name)).collect();
+            all.extend(check(&links, name, probe).await);
+        }
+    }
+    all
+}
+
+/// `None`: no host could tell, which their own probes show.
+async fn check(links: &[&Link], name: &'static str, probe: Probe) -> Option<Check> {
+    let mut seen = None;
+    for link in links.iter().cycle().take(TRIES) {
+        let asked = link.request(Request::Probe { probes: vec![probe.clone()] }, ANSWER).await;
+        let Ok(Reply::Probed(mut reports)) = asked else { continue };
+        match reports.pop() {
+            Some(report) if report.ok && report.note.is_none() => return Check::of(name, [None]),
+            Some(report) if report.ok => seen = report.note.map(|note| (link.host.clone(), note)),
+            _ => {}
+        }
+    }
+    Check::of(name, seen.map(Some))
+}

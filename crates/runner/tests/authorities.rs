@@ -1,0 +1,81 @@
+//! An engine's own authorities go through the cluster's three steps, and come back with a snapshot.
+#![allow(clippy::unwrap_used)]
+
+use std::collections::BTreeMap;
+
+use components::authorities::expose;
+use components::kubernetes::authorities::replace::under_way;
+use components::kubernetes::authorities::{Authorities, authority, complete, former_marks};
+use pki::kubernetes::{Holder, issue, public_half, valid_until};
+use runner::renew::{Renew, renew};
+use secret::Secret;
+use time::OffsetDateTime;
+use wire::kubernetes::{AUTHORITIES, CA, CLIENT_CA, ETCD_CA, SIGNING, WITH_SNAPSHOTS, secret};
+use wire::state::ClusterSecrets;
+
+fn accepts(stem: &str, by: &ClusterSecrets, of: &ClusterSecrets) -> bool {
+    let holder = Holder::client("somebody", None);
+    let issued = issue(&authority(of, stem).unwrap(), holder, None, OffsetDateTime::now_utc()).unwrap();
+    pki::each(&authority(by, stem).unwrap().certificate).any(|one| valid_until(&issued.chain, one).is_some())
+}
+
+fn takes_tokens(by: &ClusterSecrets, of: &ClusterSecrets) -> bool {
+    let public = public_half(&of.passwords[&secret(SIGNING[0])]).unwrap();
+    by.passwords[&secret(SIGNING[1])].expose().contains(&public)
+}
+
+#[test]
+fn what_a_host_knew_is_refused_in_the_end_and_nobody_meanwhile() {
+    let (cluster, now) = (model::parse(model::preset(model::Preset::Kubernetes)).unwrap(), OffsetDateTime::now_utc());
+    let mut first = runner::secrets::generate(&cluster, now).unwrap().0;
+    complete(&cluster, &mut first, &BTreeMap::new(), now).unwrap();
+    for (host, gone) in [("node1", &AUTHORITIES[..]), ("node5", &[CLIENT_CA]), ("no-node", &[])] {
+        let mut secrets = first.clone();
+        expose(&mut secrets, |own| (own.known_to)(&cluster, &[host.into()]));
+        for step in 1..=3 {
+            let before = secrets.clone();
+            renew(&cluster, &mut secrets, &Renew::Authorities { outside: true, of_engines: false }, |_| None, now)
+                .unwrap();
+            complete(&cluster, &mut secrets, &BTreeMap::new(), now).unwrap();
+            let both_ways = |stem| accepts(stem, &before, &secrets) && accepts(stem, &secrets, &before);
+            assert!(AUTHORITIES.into_iter().all(both_ways), "{host}, step {step}");
+            assert!(takes_tokens(&before, &secrets) && takes_tokens(&secrets, &before), "{host}, step {step}");
+            assert_eq!(under_way(&secrets), if step < 3 { gone } else { &[] });
+            let with_snapshot = Authorities::of(&secrets).unwrap();
+            assert_eq!(Authorities::read(&with_snapshot.text()), Some(with_snapshot));
+        }
+        let refused: Vec<_> = AUTHORITIES.into_iter().filter(|stem| !accepts(stem, &secrets, &first)).collect();
+        assert_eq!(refused, gone, "{host}");
+        assert_eq!(takes_tokens(&secrets, &first), !gone.contains(&CA), "{host}");
+        let former = gone.contains(&CA).then(|| Authorities::of(&first).unwrap().mark().to_owned());
+        assert_eq!(former_marks(&secrets), Vec::from_iter(former), "{host}");
+        assert!(secrets.exposed.is_empty() && secrets.passwords.keys().eq(first.passwords.keys()));
+    }
+}
+
+#[test]
+fn those_of_a_snapshot_are_taken_whole_or_not_at_all() {
+    let (cluster, now) = (model::parse(model::preset(model::Preset::Kubernetes)).unwrap(), OffsetDateTime::now_utc());
+    let fresh = || {
+        let mut secrets = runner::secrets::generate(&cluster, now).unwrap().0;
+        complete(&cluster, &mut secrets, &BTreeMap::new(), now).unwrap();
+        (Authorities::of(&secrets).unwrap(), secrets)
+    };
+    let ((lost, _), (own, mut secrets)) = (fresh(), fresh());
+    assert_eq!(Authorities::read(&lost.text()).as_ref(), Some(&lost));
+    assert_ne!(lost.mark(), own.mark());
+    let files = |of: &Authorities| serde_json::from_str::<BTreeMap<String, String>>(of.text().expose()).unwrap();
+    let read = |files| Authorities::read(&Secret::new(serde_json::to_string(&files).unwrap()));
+    for name in WITH_SNAPSHOTS {
+        let mut mixed = files(&lost);
+        mixed.insert(name.to_owned(), files(&own)[name].clone());
+        assert_eq!(read(mixed), None, "{name}");
+    }
+    let mut earlier = files(&lost);
+    earlier.retain(|name, _| !name.starts_with(CLIENT_CA));
+    assert_eq!(read(earlier).as_ref(), Some(&lost), "those of an earlier version");
+    let of_etcd = |secrets: &ClusterSecrets| authority(secrets, ETCD_CA).unwrap().certificate;
+    let before = of_etcd(&secrets);
+    complete(&cluster, &mut secrets, &lost.given().collect(), now).unwrap();
+    assert_eq!((Authorities::of(&secrets), of_etcd(&secrets)), (Some(lost), before));
+}
