@@ -314,6 +314,9 @@ pub struct ApiFacts {
     /// Those of them that Quorate has made.
     #[serde(default)]
     pub own_classes: BTreeSet<String>,
+    /// The volumes of [`PROVISIONER`], by the path at which they expect the shared storage.
+    #[serde(default)]
+    pub volumes: BTreeMap<String, Vec<String>>,
     /// Servers in pods are still told to accept an authority that has gone.
     #[serde(default)]
     pub former_authorities: bool,

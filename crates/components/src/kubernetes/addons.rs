@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 
 use model::{Cluster, Host, NetworkPlugin};
-use wire::kubernetes::{self, Check, PROVISIONER, Work};
-use wire::{Note, Probe, ProbeKind};
+use wire::kubernetes::{self, Check, Work};
+use wire::{Probe, ProbeKind};
 
-use super::{act, configuration, kubelet, probe, roles, seen};
+use super::{act, configuration, kubelet, probe, roles, seen, volumes};
 use crate::component::{At, ClusterFacts, Component, Finding, Membership, Start};
 use crate::{platform, vip};
 
@@ -53,25 +53,19 @@ impl Component for Addons {
         let alike = seen(view, cluster.masters()).all(|(_, other)| other.authorities == has.authorities);
         let tell = alike && lags(|has| has.untold_pods);
         let restart = tell || (secret && has.master.is_some()) || lags(|has| has.outdated_pods);
-        let provisioner = |name: &String| has.cluster.as_ref()?.storage_classes.get(name);
-        let class = wanted.storage_class.clone().filter(|name| provisioner(name).is_none_or(|it| it != PROVISIONER));
-        if let Some((name, other)) = class.as_ref().and_then(|name| Some((name, provisioner(name)?))) {
-            let note = Note::new("kubernetes-class-taken").with("class", name).with("provisioner", other);
-            membership.starts.insert(through.name.clone(), Start::Refused(note));
-        }
-        // Before another one is made, which is the default only where there is none.
-        let own = has.cluster.iter().flat_map(|has| &has.own_classes);
-        let former = own.filter(|name| wanted.storage_class.as_ref() != Some(name));
-        let former = former.map(|name| Work::NoStorageClass { name: name.clone() });
+        let classes = volumes::classes(cluster, has.cluster.as_ref()).unwrap_or_else(|why| {
+            membership.starts.insert(through.name.clone(), Start::Refused(why));
+            vec![]
+        });
+        membership.remarks.extend(classes.iter().filter_map(volumes::remark));
         let work = [
             (!done).then_some(Work::Addons { addons, nodes, ready }),
             secret.then_some(Work::EtcdSecret),
-            class.map(|name| Work::StorageClass { name }),
             lags(|has| has.former_authorities).then_some(Work::ForgetAuthorities),
             tell.then_some(Work::TellPods),
             restart.then_some(Work::RestartPods),
         ];
-        membership.then.insert(through.name.clone(), former.chain(work.into_iter().flatten()).map(act).collect());
+        membership.then.insert(through.name.clone(), work.into_iter().flatten().chain(classes).map(act).collect());
         membership
     }
 

@@ -11,6 +11,7 @@ mod kubelet;
 mod masters;
 mod runtime;
 mod skew;
+mod volumes;
 
 use model::{Cluster, Host, HostName};
 use wire::kubernetes::{NodeFacts, PKI, Work, secret};

@@ -7,7 +7,7 @@ use model::{Cluster, Host, Kubernetes, NetworkPlugin};
 use wire::kubernetes::{BRIDGE, FOLDER, KEEPER, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
 use wire::{Fact, FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect};
 
-use super::{act, configuration, pki_file, probe, roles, running, seen, touch};
+use super::{act, configuration, pki_file, probe, roles, running, seen, touch, volumes};
 use crate::component::{At, ClusterFacts, Component, Membership, Rollout, Start};
 use crate::files::{directory, kernel_settings, plain_file};
 use crate::render::render;
@@ -39,14 +39,8 @@ fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
         routes: cluster.nodes().into_iter().filter(other).filter_map(route).collect(),
         other_masters,
         proxy: proxy(cluster, kubernetes),
-        storage: storage(cluster).map(str::to_owned),
+        storage: volumes::mount(cluster).map(str::to_owned),
     }
-}
-
-/// Where all nodes have the storage class's volumes.
-fn storage(cluster: &Cluster) -> Option<&str> {
-    cluster.kubernetes.as_ref()?.storage_class.as_ref()?;
-    cluster.storage.as_ref()?.mount_on(&cluster.masters().first()?.name)
 }
 
 fn proxy(cluster: &Cluster, kubernetes: &Kubernetes) -> Option<Proxy> {
@@ -205,14 +199,8 @@ impl Component for Runtime {
         if let Some((key, was, _)) = fixed.into_iter().find(|(.., differs)| *differs) {
             return Some(Note::new("kubernetes-fixed").with("key", key).with("was", was));
         }
-        let mounts = |node: &Host| after.storage.as_ref().and_then(|storage| storage.mount_on(&node.name));
-        if let Some(was) = storage(before).filter(|was| after.nodes().into_iter().any(|node| mounts(node) != Some(was)))
-        {
-            return Some(Note::new("kubernetes-volumes-stay").with("was", was));
-        }
-        let export = |cluster| crate::storage::export_of(cluster).map(|export| export.source());
-        if let Some(was) = storage(before).and(export(before)).filter(|was| export(after).as_ref() != Some(was)) {
-            return Some(Note::new("kubernetes-export-stays").with("was", was));
+        if let Some(note) = volumes::unchangeable(before, after) {
+            return Some(note);
         }
         let stays = |was: &Host| {
             let same = after.hosts.iter().find(|host| host.name == was.name || host.address == was.address);

@@ -94,4 +94,6 @@ note-kubernetes-class-taken = Kubernetes 中已有存储类 { $class }，其制�
 note-kubernetes-no-class = 存储类 { $class } 已不存在，新的卷声明得不到卷；`quorate apply` 会重新创建它
 note-kubernetes-unbound = 以下卷声明等待卷已超过一分钟，其 Pod 无法启动：{ $claims }。请查看 `kubectl describe pvc` 以及主节点上的 `journalctl -u quorate-kube-keeper`
 note-kubernetes-export-stays = Kubernetes 的卷位于 { $was }，正在运行的 Pod 会继续写入那里。请先保留该导出、删除 `storageClass` 并执行 apply；停止这些 Pod 并复制文件；然后写上新的导出，再写回 `storageClass`
-note-kubernetes-volumes-stay = Kubernetes 的卷位于 { $was } 之下，因此所有节点必须继续把共享存储挂载在那里。如果不再有 Pod 需要它们，请先照此保留 `mounts`、删除 `storageClass` 并执行 apply，然后再修改挂载
+note-kubernetes-volumes-stay = Kubernetes 的卷位于 { $was } 之下，因此所有节点必须继续把共享存储挂载在那里。要移动它，请先照此保留 `mounts`、删除 `storageClass` 并执行 apply；再删除各卷的卷声明和 PersistentVolume（目录会保留）；然后修改挂载
+note-kubernetes-volumes-there = 以下卷位于 { $path } 之下，而文件没有让所有节点把共享存储挂载在那里，Pod 会因此写到各节点自己的磁盘上：{ $volumes }。请保留该挂载，或先删除它们的卷声明和这些卷（`kubectl delete pv`）；目录会保留
+note-plan-kubernetes-class-goes = 存储类 { $class } 将被删除。它的卷保留；新的卷声明得不到卷，StatefulSet 扩容时的卷声明也是如此

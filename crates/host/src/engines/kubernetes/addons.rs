@@ -43,6 +43,7 @@ pub(super) fn look(api: &Api) -> Result<ApiFacts, Note> {
         etcd_secret: secret.as_ref().is_some_and(etcd_secret::works),
         storage_classes,
         own_classes,
+        volumes: volumes::by_mount(api)?,
         former_authorities: authorities::former_are_published(api)?,
         untold_pods: tokens::is_due(told.as_ref()),
         outdated_pods: secret.as_ref().and_then(etcd_secret::outdated).or(told.and_then(|it| it.outdated)).is_some(),

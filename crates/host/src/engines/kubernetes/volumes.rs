@@ -23,6 +23,8 @@ use crate::probes::{self, ProbeResult};
 
 const CLASSES: &str = "/apis/storage.k8s.io/v1/storageclasses";
 const CLAIMS: &str = "/api/v1/persistentvolumeclaims";
+const ALL_VOLUMES: &str = "/api/v1/persistentvolumes";
+const MADE_BY: &str = "pv.kubernetes.io/provisioned-by";
 const DEFAULT: [&str; 2] =
     ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
 /// The label of the classes that were made here, and its value. People may make others with the same provisioner.
@@ -41,6 +43,24 @@ pub(super) fn classes(api: &Api) -> Result<(BTreeMap<String, String>, BTreeSet<S
         .iter()
         .filter(|class| class["metadata"]["labels"][OURS[0]] == OURS[1] && class["provisioner"] == PROVISIONER);
     Ok((all.iter().filter_map(named).collect(), own.map(|class| name(class)[1].to_owned()).collect()))
+}
+
+/// Where a volume that was made here expects the shared storage.
+fn mount_of(volume: &Value) -> Option<&str> {
+    let path = volume["spec"]["hostPath"]["path"]
+        .as_str()
+        .filter(|_| volume["metadata"]["annotations"][MADE_BY] == PROVISIONER)?;
+    Path::new(path).parent().filter(|all| all.ends_with(VOLUMES))?.parent()?.to_str()
+}
+
+pub(super) fn by_mount(api: &Api) -> Result<BTreeMap<String, Vec<String>>, Note> {
+    let mut all = BTreeMap::<String, Vec<String>>::new();
+    for pair in api.list_as(ALL_VOLUMES, |volume| json!([mount_of(&volume), name(&volume)[1]]))? {
+        if let Some((mount, name)) = pair[0].as_str().zip(pair[1].as_str()) {
+            all.entry(mount.to_owned()).or_default().push(name.to_owned());
+        }
+    }
+    Ok(all)
 }
 
 /// It is the default where there is none yet.
@@ -100,7 +120,7 @@ fn volume(claim: &Value, path: &Path) -> Value {
         // With this type no pod starts where the storage is not mounted.
         "hostPath": { "path": path, "type": "Directory" }, "persistentVolumeReclaimPolicy": "Retain",
     });
-    let annotations = json!({ "pv.kubernetes.io/provisioned-by": PROVISIONER });
+    let annotations = json!({ MADE_BY: PROVISIONER });
     json!({ "metadata": { "name": format!("pvc-{}", uid(claim)), "annotations": annotations }, "spec": spec })
 }
 
@@ -137,7 +157,7 @@ fn provide(api: &Api, claim: &Value, storage: &Path) -> Result<(), Error> {
     // Any account of a pod may write, and none of a host gets there.
     make_directory(&all, 0o700).and_then(|()| make_directory(&path, 0o777))?;
     let volume = volume(claim, &path);
-    api.ask("POST", "/api/v1/persistentvolumes", Some(("json", &volume)), &[409]).map(drop).map_err(Error::Noted)
+    api.ask("POST", ALL_VOLUMES, Some(("json", &volume)), &[409]).map(drop).map_err(Error::Noted)
 }
 
 /// Whether no claim has changed since this version of their list.
@@ -217,6 +237,14 @@ mod tests {
         let specs =
             [json!({ "volumeMode": "Filesystem" }), json!({ "volumeMode": "Block" }), json!({ "dataSource": {} })];
         assert_eq!(specs.map(|spec| unsupported(&claim(&spec))), [None, Some("volumeMode: Block"), Some("dataSource")]);
+    }
+
+    #[test]
+    fn a_volume_tells_its_mount_unless_it_is_somebody_elses() {
+        let mut volume = volume(&claim(&json!({})), Path::new("/srv/shared/kube-volumes/a"));
+        assert_eq!(mount_of(&volume), Some("/srv/shared"));
+        volume["metadata"]["annotations"] = json!({});
+        assert_eq!(mount_of(&volume), None);
     }
 
     #[test]

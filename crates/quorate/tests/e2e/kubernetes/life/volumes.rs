@@ -81,6 +81,9 @@ fn a_claim_binds_and_its_data_follow_the_pod() {
         "storageclass.storage.k8s.io/shared\n",
         "somebody else's"
     );
+    demo.edit("path: /shared", "path: /data");
+    refused(&demo, &["apply", "--yes"], "nodes' own disks: pvc-");
+    demo.edit("path: /data", "path: /shared");
     assert_eq!(demo.sh("node2", "cd /shared/kube-volumes; ls | wc -l; cat default_data_*/part/file"), "3\nkept\n");
     demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);
     assert_eq!(demo.sh("node2", "cat /srv/glusterfs/brick/kube-volumes/*/part/file"), "kept\n");
