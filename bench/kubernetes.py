@@ -54,7 +54,7 @@ TOKEN, KEY = "abcdef.0123456789abcdef", "0" * 64
 KUBEADM = "--skip-phases=preflight"
 INIT = f"""
 cp -r /etc/quorate/kube-etcd /root/etcd
-cat - {BIN}/kubelet.yaml <<END | sed 's|^resolvConf: .*|resolvConf: /srv/resolv.conf|' > /root/kubeadm.yaml
+cat - {BIN}/kubelet.yaml <<END | sed 's|^resolvConf: .*|resolvConf: /srv/resolv.conf|; s|client-ca|ca|' > /root/kubeadm.yaml
 apiVersion: kubeadm.k8s.io/v1beta3
 kind: InitConfiguration
 bootstrapTokens: [{{ token: {TOKEN} }}]
