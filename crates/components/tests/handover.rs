@@ -33,7 +33,8 @@ fn prepared(name: &str, changes: &[(&str, &str)]) -> Result<Handover, Vec<String
         (host.name.clone(), Facts { interfaces, ..Facts::default() })
     };
     let facts: BTreeMap<_, _> = cluster.hosts.iter().map(facts).collect();
-    let handover = components::handover(Site { cluster: &cluster, passwords: &passwords, facts: &facts });
+    let handover =
+        components::handover(Site { cluster: &cluster, passwords: &passwords, facts: &facts }, "cluster.yaml");
     let handover = handover.map_err(|notes| notes.iter().map(ToString::to_string).collect::<Vec<_>>())?;
     assert!(handover.steps.iter().all(|step| !step.to_string().contains('密')), "steps are printed");
     for (file, text) in &handover.files {

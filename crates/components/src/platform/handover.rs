@@ -31,13 +31,14 @@ pub struct Site<'a> {
     pub facts: &'a BTreeMap<HostName, Facts>,
 }
 
-/// The input of the installer that the file names, or all that keeps it from working.
-pub fn prepare(site: Site<'_>) -> Result<Handover, Vec<Note>> {
+/// The input of the installer that the file names, or all that keeps it from working. `file` is the path of the cluster
+/// file, for commands that need it.
+pub fn prepare(site: Site<'_>, file: &str) -> Result<Handover, Vec<Note>> {
     let mut obstacles = needs::overlaps(site.cluster);
     match for_installer(site) {
         Ok(mut handover) if obstacles.is_empty() => {
             let closed = (site.cluster.firewall == Firewall::Managed).then(|| Note::new("handover-firewall"));
-            handover.steps.splice(..0, logins_missing(site).into_iter().chain(closed));
+            handover.steps.splice(..0, logins_missing(site, file).into_iter().chain(closed));
             return Ok(handover);
         }
         Ok(_) => {}
@@ -101,16 +102,31 @@ fn login(cluster: &Cluster, host: &Host) -> FactQuery {
     FactQuery::printed(["ssh"].into_iter().chain(key).chain(rest).map(str::to_owned).collect())
 }
 
-fn logins_missing(site: Site<'_>) -> Option<Note> {
+fn logins_missing(site: Site<'_>, file: &str) -> Option<Note> {
     let first = first(site.cluster).ok()?;
     let refused = |host: &&Host| {
         site.at(first).is_some_and(|at| matches!(at.fact(&login(site.cluster, host)), Some(Fact::Printed(Err(_)))))
     };
-    let copy =
-        |host: &Host| format!("ssh-copy-id -i ~/.ssh/id_rsa.pub -p {} {}", host.ssh.port, word(&destination(host)));
-    let copies: Vec<_> = entered(site.cluster).filter(refused).map(copy).collect();
-    let lines = format!("test -e ~/.ssh/id_rsa || ssh-keygen -t rsa -N '' -f ~/.ssh/id_rsa\n{}", copies.join("\n"));
-    (!copies.is_empty()).then(|| Note::new("handover-logins").with("host", &first.name).with("lines", lines))
+    let on = |host: &Host| format!("quorate exec -f {} {} --", word(file), host.name);
+    let there = on(first);
+    // By Quorate's own way to the hosts: they may take no password, and their keys are known by it. Without `/dev/null` a command
+    // would take the lines that were pasted after it.
+    let admit = |host: &Host| {
+        let (here, user) = (on(host), word(&host.ssh.user));
+        let known = if host.ssh.port == 22 {
+            host.address.to_string()
+        } else {
+            format!("[{}]:{}", host.address, host.ssh.port)
+        };
+        format!(
+            "{there} cat {KEY}.pub </dev/null | {here} runuser -u {user} -- sh -c 'umask 077; mkdir -p ~/.ssh; (echo; cat) >> ~/.ssh/authorized_keys'\n\
+             {here} 'sed \"s/^/{known} /\" /etc/ssh/ssh_host_*_key.pub' </dev/null | {there} 'cat >> /root/.ssh/known_hosts'"
+        )
+    };
+    let admitted: Vec<_> = entered(site.cluster).filter(refused).map(admit).collect();
+    let lines =
+        format!("{there} 'test -e {KEY} || ssh-keygen -q -t rsa -N \"\" -f {KEY}' </dev/null\n{}", admitted.join("\n"));
+    (!admitted.is_empty()).then(|| Note::new("handover-logins").with("host", &first.name).with("lines", lines))
 }
 
 /// The host on which the installer runs.

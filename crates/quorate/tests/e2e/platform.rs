@@ -3,6 +3,7 @@
 
 use std::net::TcpStream;
 use std::os::unix::fs::PermissionsExt;
+use std::process::Command;
 use std::time::Duration;
 
 use mysql::prelude::Queryable;
@@ -58,10 +59,13 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     demo.whole_again("all is healthy");
     let said = handover().expect(0).stdout;
     let (file, password) = (output.join("config.yml"), demo.password("quorate-installer"));
-    assert!(
-        said.contains("./ocboot.sh install config.yml") && said.contains("ssh-copy-id") && !said.contains(&password),
-        "{said}"
-    );
+    assert!(said.contains("./ocboot.sh install config.yml") && !said.contains(&password), "{said}");
+    let logins: Vec<_> = said.lines().filter(|line| line.trim().starts_with("quorate exec")).collect();
+    let script = format!("quorate() {{ {} \"$@\"; }}\n{}", env!("CARGO_BIN_EXE_quorate"), logins.join("\n"));
+    let typed = Command::new("sh").args(["-ec", &script]).env("XDG_STATE_HOME", demo.state()).output().unwrap();
+    Ended::from(typed).expect(0);
+    demo.sh("node1", &format!("ssh -o BatchMode=yes {} true", demo.address("node3")));
+    assert!(!handover().expect(0).stdout.contains("quorate exec"));
     assert_eq!(file.metadata().unwrap().permissions().mode() & 0o777, 0o600);
     let written = std::fs::read_to_string(&file).unwrap();
     assert!(written.contains(&password) && written.contains(&format!("host0/br0/{}11", demo.prefix())), "{written}");

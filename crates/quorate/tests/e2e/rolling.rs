@@ -89,7 +89,11 @@ fn refused_setting(demo: &Demo) {
     assert!(said[0].contains("slow_qery_log") && said[0] == said[1], "{said:?}");
     assert!(demo.run(&["check", "--hosts"]).expect(1).stdout.contains("slow_qery_log"));
     assert!(state == kept(), "a refused file was recorded as applied");
-    demo.edit(wrong, sound);
+    demo.edit("slow_qery_log: ON", "default_time_zone: Asia/Shanghai");
+    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.contains("no time zone Asia/Shanghai"));
+    demo.edit("Asia/Shanghai", "'+08:00'");
+    assert!(demo.run(&["plan"]).expect(0).stdout.contains("95-quorate-settings.cnf"));
+    demo.edit("    settings: { default_time_zone: '+08:00' }\n", "");
     no_steps(demo);
     assert_eq!(before, starts(demo, "mariadb"));
 }

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use wire::Note;
 
+use super::{Session, literal};
 use crate::command;
 use crate::error::Error;
 
@@ -39,6 +40,13 @@ fn lacks(content: &str, data: &Path) -> Option<Note> {
             let same = fs::metadata(data.join("ib_logfile0")).is_ok_and(|log| log.len() == wanted);
             let note = Note::new("settings-no-room").with("setting", name).with("directory", data.display());
             (wanted > free && !same).then(|| note.with("needed", wanted >> 20).with("free", free >> 20))
+        }
+        // A server that does not run may get the zones with its copy of the data.
+        "default_time_zone" => {
+            let zone = value.trim_matches(['"', '\'']);
+            let query = format!("SELECT CONVERT_TZ(NOW(), '+00:00', {}) IS NULL", literal(zone));
+            let unknown = Session::open(command::SHORT).and_then(|mut session| session.first::<u8>(&query)).ok()?;
+            (unknown == Some(1)).then(|| Note::new("settings-no-zone").with("zone", zone))
         }
         _ => None,
     };

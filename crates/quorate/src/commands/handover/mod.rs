@@ -49,7 +49,8 @@ pub fn run(args: &HandoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     }
     let besides = |host: &_| components::handover_queries(cluster, host);
     let (facts, clocks) = runtime.block_on(check::ask_hosts(cluster, &mut fleet, &passwords, besides));
-    let handover = components::handover(Site { cluster, passwords: &passwords, facts: &facts }).map_err(|notes| {
+    let site = Site { cluster, passwords: &passwords, facts: &facts };
+    let handover = components::handover(site, &args.file.file.to_string_lossy()).map_err(|notes| {
         runner::Error::NotReady(
             notes.into_iter().map(|note| Finding { severity: Severity::Error, host: None, note }).collect(),
         )
