@@ -65,8 +65,13 @@ fn grows(cut_off: bool) {
     // A directory from before takes the new set when its own is nearly full.
     let fill = "cd /srv/glusterfs; fallocate -l $(( $(df -B1 --output=avail . | tail -1) - 50000000 )) full";
     ["node1", "node2"].into_iter().for_each(|host| drop(demo.sh(host, fill)));
+    // A client asks for the bricks' room once a second, beside the file that it makes then.
+    eventually("it has seen that they are full", LIMIT, || {
+        demo.sh("node3", "echo 1 > $(mktemp -p /grdata/old/4)");
+        kept("node5", "old/4") > 0
+    });
     write("old/3");
-    assert!(kept("node5", "old/3") > 30);
+    assert_eq!(kept("node5", "old/3"), 40);
     assert_eq!(demo.sh("node6", "cat /grdata/old/3/new* | wc -l"), "40\n");
     ["node1", "node2"].into_iter().for_each(|host| drop(demo.sh(host, "rm /srv/glusterfs/full")));
 
