@@ -21,7 +21,7 @@ deps: ## What the lab and the tests need from Debian
 demo: deps build ## Three lab hosts, deployed, proved and broken in front of you
 	demo/run
 
-test: ## Every promise once: decisions, transport, lab hosts, end to end, then a short fuzz; half an hour on two cores, after the first build
+test: ## Every promise once: decisions, transport, lab hosts, end to end, then a short fuzz; 20 to 30 minutes on two cores, after the first build
 	@scripts/deps qemu-system-x86
 	scripts/test
 
