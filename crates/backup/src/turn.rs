@@ -18,22 +18,22 @@ pub struct Maker {
 const TURN: Duration = Duration::from_secs(60);
 
 /// The host to make a backup now, of those that were reached; `None`: none of them serves.
-pub fn choose(makers: &[String], standings: &BTreeMap<String, Maker>) -> Option<String> {
-    let waits = makers.iter().filter_map(|host| Some((patience(makers, host, *standings.get(host)?)?, host)));
+pub fn choose(makers: &[String], seen: &BTreeMap<String, Maker>) -> Option<String> {
+    let waits = makers.iter().filter_map(|host| Some((patience(makers, host, *seen.get(host)?)?, host)));
     waits.min_by_key(|(wait, _)| *wait).map(|(_, host)| host.clone())
 }
 
 /// How long a host waits when the hour has come: those before it go first, then the writer, then those that are behind.
 /// `None`: it does not serve, and leaves it to the others.
-pub fn patience(makers: &[String], host: &str, standing: Maker) -> Option<Duration> {
+pub fn patience(makers: &[String], host: &str, maker: Maker) -> Option<Duration> {
     let rank = makers.iter().position(|m| m == host)?;
-    let rank = match standing {
+    let rank = match maker {
         _ if makers.len() == 1 => 0,
         Maker { behind: true, .. } => makers.len() + 1 + rank,
         Maker { writes: true, .. } => makers.len(),
         _ => rank,
     };
-    standing.serves.then(|| TURN.saturating_mul(rank.try_into().unwrap_or(u32::MAX)))
+    maker.serves.then(|| TURN.saturating_mul(rank.try_into().unwrap_or(u32::MAX)))
 }
 
 /// Whether a scheduled backup is still to be made: none was begun in the latest half of the time between two.
@@ -50,14 +50,14 @@ mod tests {
         ["a", "b", "c"].map(str::to_owned).into()
     }
 
-    fn standing(serves: bool, writes: bool) -> Maker {
+    fn maker(serves: bool, writes: bool) -> Maker {
         Maker { serves, writes, behind: false }
     }
 
     #[test]
     fn the_writer_is_spared_where_another_serves() {
         let choose = |all: [(bool, bool); 3]| {
-            let of = |(m, (s, w)): (String, (bool, bool))| (m, standing(s, w));
+            let of = |(m, (s, w)): (String, (bool, bool))| (m, maker(s, w));
             choose(&makers(), &makers().into_iter().zip(all).map(of).collect())
         };
         assert_eq!(choose([(true, true), (true, false), (true, false)]).as_deref(), Some("b"));
@@ -68,19 +68,19 @@ mod tests {
 
     #[test]
     fn a_replica_that_is_behind_comes_after_the_writer() {
-        let behind = Maker { behind: true, ..standing(true, false) };
+        let behind = Maker { behind: true, ..maker(true, false) };
         let choose = |all: [Maker; 3]| choose(&makers(), &makers().into_iter().zip(all).collect()).unwrap();
-        assert_eq!(choose([behind, standing(true, true), standing(true, false)]), "c");
-        assert_eq!(choose([behind, standing(true, true), behind]), "b");
-        assert_eq!(choose([standing(false, false), behind, behind]), "b");
+        assert_eq!(choose([behind, maker(true, true), maker(true, false)]), "c");
+        assert_eq!(choose([behind, maker(true, true), behind]), "b");
+        assert_eq!(choose([maker(false, false), behind, behind]), "b");
     }
 
     #[test]
     fn one_after_another_comes_forward_the_writer_last() {
-        let wait = |host, serves, writes| patience(&makers(), host, standing(serves, writes)).map(|d| d.as_secs());
+        let wait = |host, serves, writes| patience(&makers(), host, maker(serves, writes)).map(|d| d.as_secs());
         assert_eq!((wait("a", true, false), wait("b", true, false)), (Some(0), Some(60)));
         assert_eq!((wait("a", true, true), wait("c", false, false)), (Some(180), None));
-        assert_eq!(patience(&makers()[..1], "a", standing(true, true)), Some(Duration::ZERO));
+        assert_eq!(patience(&makers()[..1], "a", maker(true, true)), Some(Duration::ZERO));
     }
 
     #[test]

@@ -64,6 +64,7 @@ pub use galera::group::GROUP_PORT as GALERA_PORT;
 pub use gateway::proxy::{HEALTH as GATEWAY_PAGE, UNIT as GATEWAY_UNIT, configuration as gateway_configuration};
 pub use leftovers::ID as LEFTOVERS;
 pub use mariadb::server;
+pub use model::places;
 pub use names::HOSTS_FILE;
 pub use outside::balancer as external_balancer;
 pub use outside::export::{Balancer, export};

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use failover::once::{Ending, Keeper, KeeperFacts, Key, LEASE, Order, Records, Server, Standing};
+use failover::once::{Activity, Ending, Keeper, KeeperFacts, Key, LEASE, Order, Records, Server};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use wire::once::ReplicaSet;
@@ -251,6 +251,6 @@ fn no_host_counts_as_a_standby_for_a_server_that_works_nowhere() {
     world.pass(31);
     for _ in 0..60 {
         world.pass(1);
-        assert!(!world.hosts.iter().any(|host| matches!(host.keeper.standing(), Standing::Standby { .. })));
+        assert!(!world.hosts.iter().any(|host| matches!(host.keeper.activity(), Activity::Standby { .. })));
     }
 }

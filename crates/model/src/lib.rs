@@ -18,6 +18,7 @@ mod keys;
 mod kubernetes;
 mod mask;
 mod notify;
+pub mod places;
 mod platform;
 mod preset;
 mod problem;

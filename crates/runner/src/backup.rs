@@ -74,12 +74,12 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
         return makers.iter().find_map(|m| fleet.links.get(m)).cloned().ok_or_else(|| absent(fleet));
     }
     let answers = fleet.ask_all(LOOK, |h| makers.contains(h).then_some(Request::Backup(BackupRequest::Maker))).await;
-    let mut standings = BTreeMap::new();
+    let mut seen = BTreeMap::new();
     for (host, answer) in answers {
         match answer {
             Ok(Reply::Backup(reply)) => {
                 if let BackupReply::Maker { serves, writes, behind } = *reply {
-                    standings.insert(host.to_string(), Maker { serves, writes, behind });
+                    seen.insert(host.to_string(), Maker { serves, writes, behind });
                 }
             }
             // Not deployed there yet, or with a damaged file: worth more than silence.
@@ -88,10 +88,10 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
         }
     }
     let names: Vec<String> = makers.iter().map(ToString::to_string).collect();
-    let served = choose(&names, &standings);
+    let served = choose(&names, &seen);
     let any_member = cluster.database.as_ref().is_some_and(|d| d.mode.written_anywhere());
     let chosen = match work {
-        For::Writing => loader(&names, &standings).or_else(|| served.clone().filter(|_| any_member)),
+        For::Writing => loader(&names, &seen).or_else(|| served.clone().filter(|_| any_member)),
         _ => served.clone(),
     };
     match (chosen.and_then(|c| fleet.links.get(&HostName(c))), served) {
@@ -115,8 +115,8 @@ fn why_nobody(cluster: &Cluster, makers: &[HostName], fleet: &Fleet) -> Note {
 }
 
 /// The host that clients write to, if it reaches the backups.
-fn loader(names: &[String], standings: &BTreeMap<String, Maker>) -> Option<String> {
-    names.iter().find(|n| standings.get(*n).is_some_and(|s| s.serves && s.writes)).cloned()
+fn loader(names: &[String], seen: &BTreeMap<String, Maker>) -> Option<String> {
+    names.iter().find(|n| seen.get(*n).is_some_and(|s| s.serves && s.writes)).cloned()
 }
 
 /// Asks one host for something that may take long; `seen` hears meanwhile what it is doing, with bytes, and about how

@@ -7,7 +7,7 @@ use components::Capability;
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
 use planner::health::State;
-use wire::replication::{Ask, NEEDED, RELIEF, Standing, Status, Told};
+use wire::replication::{Ask, MemberState, NEEDED, RELIEF, Status, Told};
 use wire::{Note, Reply, Request};
 
 use crate::fleet::{self, Fleet};
@@ -79,7 +79,7 @@ pub async fn until_synchronous(cluster: &Cluster, fleet: &Fleet) -> bool {
 
 /// Whether a replica confirms its writes; `None` of others than the primary.
 fn confirmed(status: &Status) -> Option<bool> {
-    (status.standing == Standing::Primary).then(|| status.record.as_ref().is_some_and(|r| !r.sync.is_empty()))
+    (status.state == MemberState::Primary).then(|| status.record.as_ref().is_some_and(|r| !r.sync.is_empty()))
 }
 
 /// Whether there is a primary that nobody could replace now.
@@ -109,7 +109,7 @@ pub async fn relieve(cluster: &Cluster, fleet: &Fleet, host: &HostName) -> Resul
         let Some(why) = &last else { return Ok(()) };
         if begun.elapsed() >= RELIEF {
             let (told, _) = statuses(cluster, fleet).await;
-            let led = told.iter().any(|(other, status)| other != host && status.standing == Standing::Primary);
+            let led = told.iter().any(|(other, status)| other != host && status.state == MemberState::Primary);
             return if led { Ok(()) } else { Err(why.clone()) };
         }
         tokio::time::sleep(PAUSE).await;

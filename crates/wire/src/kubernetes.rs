@@ -1,7 +1,7 @@
 //! Kubernetes on a host: where its things lie, what is done there, and what is seen of it.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, SocketAddr};
 
 use serde::{Deserialize, Serialize};
 
@@ -34,13 +34,8 @@ pub const KUBELET_IDENTITY: &str = "/var/lib/kubelet/pki/kubelet-client-current.
 /// The reading of a node that is ready: what its kubelet has told Kubernetes.
 pub const KUBELET_VERSION: &str = "kubeletVersion";
 pub const BRIDGE: &str = "quorate0";
-/// Where every node reaches the API servers that are ready.
-pub const BALANCER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 6444);
-/// The certificates of Kubernetes' etcd, and its data.
+/// The certificates of Kubernetes' etcd.
 pub const ETCD_CERTIFICATES: &str = "/etc/quorate/kube-etcd";
-pub const ETCD_DATA: &str = "/var/lib/quorate-kube-etcd/quorate";
-/// For clients, for peers, and for its health and metrics.
-pub const ETCD_PORTS: [u16; 3] = [2479, 2480, 2481];
 
 /// The readings of [`Check::Quota`], in bytes; and the share in percent from which it is told.
 pub const ETCD_SIZE: &str = "etcdSize";

@@ -68,7 +68,8 @@ pub enum Told {
 #[serde(rename_all = "camelCase", default)]
 pub struct Status {
     pub host: String,
-    pub standing: Standing,
+    #[serde(rename = "standing")]
+    pub state: MemberState,
     /// The code of what it waits for or why it shuts itself off.
     pub why: Option<String>,
     /// Writes are acknowledged by this host alone. Only of a primary.
@@ -112,7 +113,7 @@ pub fn last(position: &str) -> u64 {
 /// What a host is doing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Standing {
+pub enum MemberState {
     /// Nothing was read from etcd yet.
     #[default]
     Starting,

@@ -5,7 +5,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use failover::{Action, Amendment, Ended, EtcdFacts, Event, Needed, Node, Order, Report, Standing, Task};
+use failover::{Action, Amendment, Ended, EtcdFacts, Event, Needed, Node, NodeState, Order, Report, Task};
 use host::clock;
 use host::etcd::Answering;
 use host::replication::{Gate, Site, Tasks};
@@ -79,7 +79,7 @@ pub struct Driver {
     handed: Duration,
     /// Hosts that somebody works on.
     resting: BTreeSet<String>,
-    standing: Standing,
+    node_state: NodeState,
     settled: Settled,
     leads: Leads,
 }
@@ -111,7 +111,7 @@ impl Driver {
         socket::start(inbox.clone())?;
         let (me, unit) = (site.me.clone(), site.unit.clone());
         give(config, site)?;
-        let standing = node.standing();
+        let node_state = node.state();
         Ok(Self {
             node,
             me,
@@ -132,7 +132,7 @@ impl Driver {
             published: Duration::ZERO,
             handed: Duration::ZERO,
             resting: BTreeSet::new(),
-            standing,
+            node_state,
             settled,
             leads,
         })
@@ -261,13 +261,13 @@ impl Driver {
     }
 
     fn answer(&mut self, ask: Ask) -> Told {
-        let leads = !matches!(self.node.standing(), Standing::Starting | Standing::Following { .. });
+        let leads = !matches!(self.node.state(), NodeState::Starting | NodeState::Following { .. });
         let order = match ask {
             Ask::Status {} => {
                 let status = show::status(&self.node, &self.me, &self.aside, clock::now());
                 return Told::Status(Box::new(status));
             }
-            Ask::Switchover { to } if matches!(self.node.standing(), Standing::Primary { .. }) => {
+            Ask::Switchover { to } if matches!(self.node.state(), NodeState::Primary { .. }) => {
                 Order::Switchover { to }
             }
             Ask::Switchover { .. } => return Told::Refused(Note::new("database-not-primary").with("host", &self.me)),
@@ -310,15 +310,15 @@ impl Driver {
     /// Lets others know, and sets the pace of the looks.
     fn show(&mut self) {
         let now = clock::now();
-        let standing = self.node.standing();
-        let same = std::mem::discriminant(&standing) == std::mem::discriminant(&self.standing);
+        let node_state = self.node.state();
+        let same = std::mem::discriminant(&node_state) == std::mem::discriminant(&self.node_state);
         if !same {
-            tracing::info!(?standing, "now");
+            tracing::info!(?node_state, "now");
         }
-        let primary = matches!(standing, Standing::Primary { .. });
-        let changed = standing != self.standing;
-        let settled = matches!(standing, Standing::Primary { asynchronous: false, .. });
-        self.standing = standing;
+        let primary = matches!(node_state, NodeState::Primary { .. });
+        let changed = node_state != self.node_state;
+        let settled = matches!(node_state, NodeState::Primary { asynchronous: false, .. });
+        self.node_state = node_state;
         if changed || now.saturating_sub(self.published) >= PUBLISH {
             self.published = now;
             self.board.publish("database", show::answer(&self.node, &self.me, &self.aside, now));

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use failover::{Ended, EtcdFacts, Node, Position, Server, Source, Standing, Task};
+use failover::{Ended, EtcdFacts, Node, NodeState, Position, Server, Source, Task};
 use wire::replication as wire_db;
 use wire::{Note, ProbeReport};
 
@@ -166,10 +166,10 @@ impl Aside {
 
 /// The verdict `database`: whether this host is the open primary.
 pub fn answer(node: &Node, me: &str, aside: &Aside, now: Duration) -> Answer {
-    let standing = node.standing();
+    let state = node.state();
     let leader = node.view().and_then(|v| v.leader.as_ref()).map(|l| l.host.as_str());
-    let (ok, until, note) = match &standing {
-        Standing::Primary { until, asynchronous } => {
+    let (ok, until, note) = match &state {
+        NodeState::Primary { until, asynchronous } => {
             (now < *until, Some(*until), asynchronous.then(|| Note::new("replication-asynchronous")))
         }
         _ => (false, None, Some(why_not(node, leader, me))),
@@ -241,7 +241,7 @@ pub fn following(node: &Node, aside: &Aside) -> Option<Following> {
 
 fn gauges(node: &Node, me: &str, aside: &Aside) -> BTreeMap<&'static str, u64> {
     let mut gauges = BTreeMap::new();
-    let primary = matches!(node.standing(), Standing::Primary { .. });
+    let primary = matches!(node.state(), NodeState::Primary { .. });
     gauges.insert("quorate_replication_primary", u64::from(primary));
     gauges.insert("quorate_replication_following", u64::from(follows(node) && aside.hindrance(node).is_none()));
     if let Some(record) = node.view().and_then(EtcdFacts::known) {
@@ -258,18 +258,18 @@ fn gauges(node: &Node, me: &str, aside: &Aside) -> BTreeMap<&'static str, u64> {
 
 /// The status, as the helper and `quorate db` ask for it.
 pub fn status(node: &Node, me: &str, aside: &Aside, now: Duration) -> wire_db::Status {
-    let (standing, why, asynchronous) = match node.standing() {
-        Standing::Starting => (wire_db::Standing::Starting, None, false),
-        Standing::Following { waits } => (wire_db::Standing::Following, waits.map(str::to_owned), false),
-        Standing::Promoting { waits } => (wire_db::Standing::Promoting, Some(waits.to_owned()), false),
-        Standing::Primary { asynchronous, .. } => (wire_db::Standing::Primary, None, asynchronous),
-        Standing::HandingOver { to } => (wire_db::Standing::HandingOver, Some(to), false),
-        Standing::Fencing { why } => (wire_db::Standing::Fencing, Some(why.to_owned()), false),
+    let (state, why, asynchronous) = match node.state() {
+        NodeState::Starting => (wire_db::MemberState::Starting, None, false),
+        NodeState::Following { waits } => (wire_db::MemberState::Following, waits.map(str::to_owned), false),
+        NodeState::Promoting { waits } => (wire_db::MemberState::Promoting, Some(waits.to_owned()), false),
+        NodeState::Primary { asynchronous, .. } => (wire_db::MemberState::Primary, None, asynchronous),
+        NodeState::HandingOver { to } => (wire_db::MemberState::HandingOver, Some(to), false),
+        NodeState::Fencing { why } => (wire_db::MemberState::Fencing, Some(why.to_owned()), false),
     };
     let view = node.view();
     wire_db::Status {
         host: me.to_owned(),
-        standing,
+        state,
         why,
         asynchronous,
         coordinated: aside.viewed.is_some_and(|at| now.saturating_sub(at) <= VIEW),

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use minijinja::context;
 use model::EndpointKind;
 use wire::bootstrap::{
-    ANONYMOUS, DIRECTORY, Front, GENERATION, Member, RUNTIME, SERVES, SETTINGS, STANDING, Service, Settings,
+    ANONYMOUS, DIRECTORY, Front, GENERATION, Member, RUNTIME, SERVES, SETTINGS, STATUS, Service, Settings,
     UPLOAD_PASSWORD, UPLOAD_SOCKET, UPLOADS,
 };
 use wire::resource::Certificate;
@@ -63,7 +63,7 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
     let values = context! {
         listens => addresses.map(|address| SocketAddr::new(address, service.port).to_string()).collect::<Vec<_>>(),
         configuration => CONFIGURATION, directory => DIRECTORY, runtime => RUNTIME, registry_port => REGISTRY_PORT,
-        serves => SERVES, standing => STANDING, generation => GENERATION, program => wire::PROGRAM,
+        serves => SERVES, status => STATUS, generation => GENERATION, program => wire::PROGRAM,
         takes_uploads => takes_uploads(at.cluster), uploads => UPLOADS, socket => UPLOAD_SOCKET, anonymous => ANONYMOUS,
     };
     let text = |template| render(template, values.clone());

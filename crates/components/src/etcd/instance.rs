@@ -4,8 +4,9 @@
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 
+use model::places::{KUBE_ETCD_DATA, KUBE_ETCD_PORTS};
 use model::{Cluster, Host};
-use wire::kubernetes::{ETCD_CERTIFICATES, ETCD_DATA, ETCD_PORTS};
+use wire::kubernetes::ETCD_CERTIFICATES;
 use wire::{EtcdChange, FactQuery, Note, Resource};
 
 use super::{CERTIFICATES, FLAG, KUBERNETES_UNIT, SECLUDED, SETTINGS, UNIT};
@@ -57,17 +58,21 @@ impl Etcd {
     }
 
     pub(super) fn data_dir(self, cluster: &Cluster) -> &'static str {
-        if self.is_own() { super::data_dir(cluster) } else { ETCD_DATA }
+        if self.is_own() { super::data_dir(cluster) } else { KUBE_ETCD_DATA }
     }
 
     /// For clients, and for peers.
     pub(crate) fn listens(self, cluster: &Cluster) -> [u16; 2] {
-        if self.is_own() { [cluster.etcd.client_port, cluster.etcd.peer_port] } else { [ETCD_PORTS[0], ETCD_PORTS[1]] }
+        if self.is_own() {
+            [cluster.etcd.client_port, cluster.etcd.peer_port]
+        } else {
+            [KUBE_ETCD_PORTS[0], KUBE_ETCD_PORTS[1]]
+        }
     }
 
     /// Where it tells its health to the host itself, without a certificate.
     pub(super) fn health(self, cluster: &Cluster) -> Option<SocketAddr> {
-        self.carries_kubernetes(cluster).then(|| (Ipv4Addr::LOCALHOST, ETCD_PORTS[2]).into())
+        self.carries_kubernetes(cluster).then(|| (Ipv4Addr::LOCALHOST, KUBE_ETCD_PORTS[2]).into())
     }
 
     pub(super) fn certificate(self, file: &str) -> PathBuf {

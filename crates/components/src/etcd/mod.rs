@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr};
 
 use minijinja::context;
+use model::places::{ETCD_DATA, KUBE_ETCD_DATA};
 use model::{Cluster, Host, HostName, Owner};
 use wire::resource::Certificate;
 use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
@@ -37,8 +38,6 @@ const KUBERNETES_UNIT: &str = "quorate-kube-etcd.service";
 pub const UNITS: [&str; 2] = [UNIT, KUBERNETES_UNIT];
 /// What it is started with.
 pub const SETTINGS: &str = "/etc/quorate/etcd/etcd.env";
-/// Where its data are: as usual, and beside another etcd. kubeadm wants `/var/lib/etcd` empty, and its reset wipes it.
-const DATA_DIRS: [&str; 2] = ["/var/lib/etcd/quorate", "/var/lib/quorate-etcd/quorate"];
 const CERTIFICATES: &str = "/etc/quorate/etcd";
 const FLAG: &str = "/run/quorate/etcd-bootstrap.env";
 /// While this file is there, the member serves its own host alone, also after a crash or a reboot.
@@ -229,7 +228,7 @@ impl Component for Etcd {
     }
 
     fn data_directories(&self) -> &'static [&'static str] {
-        if self.is_own() { &DATA_DIRS } else { &[wire::kubernetes::ETCD_DATA] }
+        if self.is_own() { &ETCD_DATA } else { &[KUBE_ETCD_DATA] }
     }
 
     fn data_unit(&self) -> Option<&'static str> {
@@ -355,13 +354,13 @@ pub fn access_of_agent(endpoints: &[SocketAddr]) -> Access {
 
 /// Who leaves the usual port to another etcd leaves it the usual directory too; neither can change later.
 pub fn data_dir(cluster: &Cluster) -> &'static str {
-    DATA_DIRS[usize::from(cluster.etcd.client_port != model::ETCD_PORTS[0])]
+    ETCD_DATA[usize::from(cluster.etcd.client_port != model::ETCD_PORTS[0])]
 }
 
 /// Where the member of a host has its data, by the text of its [`SETTINGS`].
 pub fn own_data(settings: &str) -> &'static str {
     let named = settings.lines().find_map(|line| line.strip_prefix("ETCD_DATA_DIR="));
-    DATA_DIRS.into_iter().find(|directory| Some(*directory) == named).unwrap_or(DATA_DIRS[0])
+    ETCD_DATA.into_iter().find(|directory| Some(*directory) == named).unwrap_or(ETCD_DATA[0])
 }
 
 /// That the member with these [`SETTINGS`] is [`SECLUDED`].

@@ -1,11 +1,11 @@
 //! HAProxy on every node, between its kubelet and the API servers that are ready. So no node depends on the virtual IP, and
 //! none waits for a master that hangs. On request it leads to their etcd too.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use minijinja::context;
+use model::places::{KUBE_BALANCER_PORT, KUBE_ETCD_PORTS};
 use model::{Cluster, Host};
-use wire::kubernetes::{BALANCER, ETCD_PORTS};
 use wire::{Probe, ProbeKind, Resource, UnitEffect};
 
 use super::{configuration, pki_file_in, probe, roles, running, touch};
@@ -18,6 +18,8 @@ pub struct Balancer;
 
 pub(super) const ID: &str = "kube-balancer";
 pub const UNIT: &str = "quorate-kube-balancer.service";
+/// Where every node reaches the API servers that are ready.
+pub const BALANCER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), KUBE_BALANCER_PORT);
 const FOLDER: &str = "/etc/quorate/kubernetes";
 const SETTINGS: &str = "/etc/quorate/kubernetes/haproxy.cfg";
 
@@ -43,7 +45,7 @@ impl Component for Balancer {
         servers.sort();
         let values = context! {
             servers, port => configuration::port(at.cluster), bind => BALANCER.to_string(), pki => FOLDER, configuration => SETTINGS,
-            etcd => etcd_proxy(at.cluster, at.host).map(|address| address.to_string()), etcd_port => ETCD_PORTS[0],
+            etcd => etcd_proxy(at.cluster, at.host).map(|address| address.to_string()), etcd_port => KUBE_ETCD_PORTS[0],
         };
         let file =
             |path: &str, template, effect| plain_file(path, render(template, values.clone()), touch(UNIT, effect));

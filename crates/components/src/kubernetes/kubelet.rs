@@ -7,12 +7,11 @@ use minijinja::context;
 use model::{Cluster, Host, HostName};
 use wire::bootstrap::some_of;
 use wire::kubernetes::{
-    BALANCER, CLIENT_CA, CURRENT, Check, KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, KUBELET_VERSION, PKI, RELEASES,
-    Work, minor,
+    CLIENT_CA, CURRENT, Check, KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, KUBELET_VERSION, PKI, RELEASES, Work, minor,
 };
 use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect};
 
-use super::{act, among, balancer, pki_file_in, probe, roles, running, runtime, seen, touch};
+use super::{BALANCER, act, among, balancer, pki_file_in, probe, roles, running, runtime, seen, touch};
 use crate::component::{
     At, Caller, ClusterFacts, Component, Finding, Membership, Port, Rollout, Severity, Verdict, unit_failures,
 };
@@ -24,7 +23,7 @@ pub struct Kubelet;
 
 pub(super) const ID: &str = "kubelet";
 pub const PORT: u16 = model::Kubernetes::KUBELET_PORT;
-const HEALTH: u16 = 10248;
+const HEALTH: u16 = model::places::KUBELET_HEALTH_PORT;
 const RESOLVER: &str = "/etc/resolv.conf";
 const RESOLVED: &str = "/run/systemd/resolve/resolv.conf";
 const OWN_RESOLVER: &str = "/etc/quorate/kubernetes/resolv.conf";

@@ -5,8 +5,8 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use model::{Cluster, EndpointKind, Host, HostName};
 use wire::kubernetes::{
-    AUTHORITIES, Check, ETCD_CA, ETCD_PORTS, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, FORMER, FRONT_PROXY_CA, KUBELET, PAUSE,
-    PKI, SIGNING, Work, minor,
+    AUTHORITIES, Check, ETCD_CA, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, FORMER, FRONT_PROXY_CA, KUBELET, PAUSE, PKI,
+    SIGNING, Work, minor,
 };
 use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
 
@@ -31,7 +31,7 @@ const SECONDS_LEFT: &str = "quorate_kubernetes_certificate_seconds_left";
 const SIZE: &str = "quorate_kubernetes_etcd_size_bytes";
 const QUOTA: &str = "quorate_kubernetes_etcd_quota_bytes";
 /// Where the member on a master answers without a certificate.
-const MEMBER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), ETCD_PORTS[2]);
+const MEMBER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), model::places::KUBE_ETCD_PORTS[2]);
 
 fn quota() -> Probe {
     probe(ID, "quota", ProbeKind::Kubernetes(Check::Quota { address: MEMBER }))

@@ -18,6 +18,7 @@ use wire::kubernetes::{NodeFacts, PKI, Work, secret};
 use wire::{Fact, FactQuery, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 pub(crate) use addons::Addons;
+pub use balancer::BALANCER;
 pub(crate) use balancer::{Balancer, UNIT as BALANCER_UNIT};
 pub use configuration::{endpoint, kubeconfig};
 pub(crate) use kubelet::Kubelet;

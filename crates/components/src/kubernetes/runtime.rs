@@ -18,7 +18,7 @@ pub struct Runtime;
 pub(super) const ID: &str = "containerd";
 const UNIT: &str = "containerd.service";
 const ADDITIONS: &str = "/etc/systemd/system/containerd.service.d";
-const DATA: &str = "/var/lib/containerd";
+const DATA: &str = model::places::CONTAINERD_DATA;
 
 fn programs(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
     let of_pair = || Some(format!("https://{}/files/{FOLDER}", bootstrap::service(cluster)?));

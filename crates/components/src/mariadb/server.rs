@@ -19,7 +19,7 @@ use crate::{backup, identity, maxscale};
 pub const UNIT: &str = "mariadb.service";
 /// Debian's socket activation holds the port that a member must bind itself.
 pub const SOCKET_UNIT: &str = "mariadb.socket";
-pub const DATA: &str = "/var/lib/mysql";
+pub const DATA: &str = model::places::DATABASE_DATA;
 /// Where it listens on its own host.
 pub const SOCKET: &str = "/run/mysqld/mysqld.sock";
 /// What every server reads first, in this order, unless it is told otherwise.

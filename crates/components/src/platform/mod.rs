@@ -16,9 +16,9 @@ pub(crate) mod rancher;
 mod ranges;
 
 use model::{Cluster, Host, Owner, PlatformKind, Role};
-use wire::FactQuery;
+use wire::{FactQuery, Note};
 
-use crate::component::{At, Component, Deployable, Finding, Words};
+use crate::component::{At, Component, Deployable, Finding, Severity, Words};
 use crate::rule::{Capability, Rule};
 
 pub(crate) use cloudpods::account as installers_account;
@@ -82,6 +82,10 @@ impl Component for Platform {
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
         needs::findings(at)
+    }
+
+    fn findings_in_file(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
+        rainbond::overwrites_etcd(cluster).map(|note| (Severity::Warning, note)).into_iter().collect()
     }
 
     fn logins(&self, cluster: &Cluster) -> Vec<&'static str> {

@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 
 use minijinja::context;
-use model::{Capability, DatabaseMode, Host, Platform, Role, ServicePlace, Storage};
+use model::{Capability, Cluster, DatabaseMode, Host, Platform, PlatformKind, Role, ServicePlace, Storage};
 use secret::Secret;
 use wire::Note;
 use wire::nfs::Export;
@@ -76,15 +76,21 @@ fn roles(host: &Host, words: &[(&[Role], &'static str)]) -> Vec<&'static str> {
         .collect()
 }
 
+/// Where grctl would write its unit over that of Quorate's etcd. It can be mended only before the first `apply`.
+pub(super) fn overwrites_etcd(cluster: &Cluster) -> Option<Note> {
+    cluster.platform.filter(|platform| platform.kind == PlatformKind::Rainbond && platform.version == Some((5, 1)))?;
+    let shared: Vec<_> =
+        cluster.etcd_members().into_iter().filter(|h| is_node(cluster, h)).map(|h| h.name.as_str()).collect();
+    (!shared.is_empty()).then(|| Note::new("handover-rainbond-etcd").with("hosts", shared.join(", ")))
+}
+
 fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
     let cluster = site.cluster;
     if !matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::External { .. })) {
         return Err(Note::new("handover-rainbond-mysql"));
     }
-    let shared: Vec<_> =
-        cluster.etcd_members().into_iter().filter(|h| is_node(cluster, h)).map(|h| h.name.as_str()).collect();
-    if !shared.is_empty() {
-        return Err(Note::new("handover-rainbond-etcd").with("hosts", shared.join(", ")));
+    if let Some(why) = overwrites_etcd(cluster) {
+        return Err(why);
     }
     if let Some(host) = cluster.hosts.iter().find(|h| is_node(cluster, h) && (h.ssh.user != "root" || h.ssh.port != 22))
     {
@@ -176,7 +182,7 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     let (user, password) = account.clone().unwrap_or_default();
     let builders = [Role::Build, Role::Compute, Role::Gateway].map(|role| cluster.with_role(role));
     let ours = cluster.kubernetes.is_some();
-    let port = if ours { wire::kubernetes::ETCD_PORTS[0] } else { model::ETCD_PORTS[0] };
+    let port = if ours { model::places::KUBE_ETCD_PORTS[0] } else { model::ETCD_PORTS[0] };
     let members = cluster.with_role(Role::Control).into_iter().map(|host| SocketAddr::new(host.address, port));
     let values = context! {
         containerd => ours, class => class.map(text), secret => wire::kubernetes::ETCD_SECRET[1],

@@ -5,7 +5,7 @@
 
 use model::HostName;
 use wire::facts::ReplicaFacts;
-use wire::replication::{FOUND_FLAG, Standing};
+use wire::replication::{FOUND_FLAG, MemberState};
 use wire::{Fact, FactQuery, Note, Resource};
 
 use super::Replication;
@@ -32,7 +32,7 @@ fn refusal(host: &HostName, schemas: &[String]) -> Start {
 /// The host that has the lead, by its own agent's word.
 pub(super) fn primary(view: ClusterFacts<'_>) -> Option<HostName> {
     let members = Replication.hosts(view.cluster);
-    let leads = |f: &ReplicaFacts| f.agent.as_ref().is_some_and(|a| a.standing == Standing::Primary);
+    let leads = |f: &ReplicaFacts| f.agent.as_ref().is_some_and(|a| a.state == MemberState::Primary);
     members.iter().find(|h| facts(view, &h.name).is_some_and(leads)).map(|h| h.name.clone())
 }
 

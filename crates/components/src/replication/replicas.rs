@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use model::{Cluster, DatabaseMode, HostName, OnReplicaLoss};
-use wire::replication::{Standing, Status};
+use wire::replication::{MemberState, Status};
 use wire::{Note, replication::RecordSummary};
 
 use crate::rule::{Capability, Losses};
@@ -41,20 +41,20 @@ impl<'a> Replicas<'a> {
 
     /// The record with the highest epoch that anybody has read; the primary knows first what it changes within its epoch.
     pub fn record(&self) -> Option<&'a RecordSummary> {
-        let read = self.told.values().filter_map(|s| Some((s.record.as_ref()?, s.standing == Standing::Primary)));
+        let read = self.told.values().filter_map(|s| Some((s.record.as_ref()?, s.state == MemberState::Primary)));
         read.max_by_key(|(record, primary)| (record.epoch, *primary)).map(|(record, _)| record)
     }
 
     /// The host that takes writes.
     pub fn primary(&self) -> Option<&'a HostName> {
-        self.told.iter().find(|(_, s)| s.standing == Standing::Primary).map(|(host, _)| host)
+        self.told.iter().find(|(_, s)| s.state == MemberState::Primary).map(|(host, _)| host)
     }
 
     /// Whether a host follows the present primary, receiving and applying.
     pub fn follows(&self, host: &HostName) -> bool {
         let primary = self.record().map(|r| &r.primary);
         self.told.get(host).is_some_and(|s| {
-            s.standing == Standing::Following && s.server.io && s.server.sql && s.server.source.as_ref() == primary
+            s.state == MemberState::Following && s.server.io && s.server.sql && s.server.source.as_ref() == primary
         })
     }
 
@@ -107,7 +107,7 @@ impl<'a> Replicas<'a> {
             // It is lost already, or shut: there is nobody to follow, and who has everything says so by what it does.
             let eligible = |s: &Status| s.server.up && s.why.as_deref() != Some("not-eligible");
             let able =
-                |s: &Status| s.standing == Standing::Promoting || (s.standing == Standing::Following && eligible(s));
+                |s: &Status| s.state == MemberState::Promoting || (s.state == MemberState::Following && eligible(s));
             let heir = synchronous().find(|(_, s)| able(s));
             return match heir {
                 Some((heir, _)) => Note::new("db-fate-taking-over").with("heir", heir).with("host", last),
@@ -145,7 +145,7 @@ impl<'a> Replicas<'a> {
     /// Whether a refused switchover may be possible in a moment: after a change of the primary, replicas turn to the new one.
     pub fn settles(&self, refusal: &Note) -> bool {
         let named = |host: &HostName| refusal.args.get("host").is_none_or(|name| *name == host.0);
-        let sound = |status: &Status| status.standing == Standing::Following && status.trouble.is_none();
+        let sound = |status: &Status| status.state == MemberState::Following && status.trouble.is_none();
         ["db-does-not-follow", "db-no-synchronous"].contains(&refusal.code.as_str())
             && self.told.iter().any(|(host, status)| named(host) && sound(status))
     }
@@ -197,7 +197,7 @@ impl<'a> Replicas<'a> {
     /// The host that others copy from: the primary, or the last one where it is shut until a replica has everything.
     fn source(&self) -> Option<&'a HostName> {
         let last = |host: &HostName| self.record().is_some_and(|r| r.primary == host.0);
-        let waits = |s: &Status| s.standing == Standing::Promoting && s.why.as_deref() == Some("synchronous");
+        let waits = |s: &Status| s.state == MemberState::Promoting && s.why.as_deref() == Some("synchronous");
         self.primary().or_else(|| self.told.iter().find(|(h, s)| last(h) && waits(s)).map(|(host, _)| host))
     }
 

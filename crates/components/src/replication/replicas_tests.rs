@@ -2,14 +2,14 @@ use wire::replication::Server;
 
 use super::*;
 
-fn told(hosts: &[(&str, Standing, &str, &str)], sync: &[&str]) -> BTreeMap<HostName, Status> {
+fn told(hosts: &[(&str, MemberState, &str, &str)], sync: &[&str]) -> BTreeMap<HostName, Status> {
     hosts
         .iter()
-        .map(|(host, standing, source, position)| {
+        .map(|(host, state, source, position)| {
             let follows = !source.is_empty();
             let server = Server {
                 up: true,
-                writable: *standing == Standing::Primary,
+                writable: *state == MemberState::Primary,
                 source: follows.then(|| (*source).to_owned()),
                 io: follows,
                 sql: follows,
@@ -21,7 +21,7 @@ fn told(hosts: &[(&str, Standing, &str, &str)], sync: &[&str]) -> BTreeMap<HostN
                 RecordSummary { epoch: 7, primary: "a".into(), sync: sync.iter().map(|s| (*s).into()).collect() };
             let status = Status {
                 host: (*host).into(),
-                standing: *standing,
+                state: *state,
                 record: Some(record),
                 server,
                 coordinated: true,
@@ -36,9 +36,9 @@ fn replicas(told: &BTreeMap<HostName, Status>) -> Replicas<'_> {
     Replicas { hosts: ["a", "b", "c"].map(HostName::from).to_vec(), blocks: false, told }
 }
 
-const A: (&str, Standing, &str, &str) = ("a", Standing::Primary, "", "0-1-9");
-const B: (&str, Standing, &str, &str) = ("b", Standing::Following, "a", "0-1-9");
-const C: (&str, Standing, &str, &str) = ("c", Standing::Following, "a", "0-1-8");
+const A: (&str, MemberState, &str, &str) = ("a", MemberState::Primary, "", "0-1-9");
+const B: (&str, MemberState, &str, &str) = ("b", MemberState::Following, "a", "0-1-9");
+const C: (&str, MemberState, &str, &str) = ("c", MemberState::Following, "a", "0-1-8");
 
 #[test]
 fn what_the_loss_of_a_host_would_mean() {
@@ -71,18 +71,18 @@ fn a_takeover_is_promised_by_what_was_measured() {
     assert_eq!(fate(&lag(None)), "db-fate-takes-over-applied heir=b");
 
     // The primary has died: the synchronous host has everything, although it follows nobody any more.
-    let dead = |standing: Standing, up: bool| {
+    let dead = |state: MemberState, up: bool| {
         move |t: &mut BTreeMap<HostName, Status>| {
             t.remove(&HostName::from("a"));
             let heir = t.get_mut(&"b".into()).unwrap();
-            (heir.standing, heir.server.io, heir.server.up) = (standing, false, up);
+            (heir.state, heir.server.io, heir.server.up) = (state, false, up);
         }
     };
-    assert_eq!(fate(&dead(Standing::Following, true)), "db-fate-taking-over heir=b host=a");
-    assert_eq!(fate(&dead(Standing::Promoting, false)), "db-fate-taking-over heir=b host=a");
-    assert_eq!(fate(&dead(Standing::Following, false)), "db-fate-down host=a");
+    assert_eq!(fate(&dead(MemberState::Following, true)), "db-fate-taking-over heir=b host=a");
+    assert_eq!(fate(&dead(MemberState::Promoting, false)), "db-fate-taking-over heir=b host=a");
+    assert_eq!(fate(&dead(MemberState::Following, false)), "db-fate-down host=a");
     let restarted = |t: &mut BTreeMap<HostName, Status>| {
-        dead(Standing::Following, true)(t);
+        dead(MemberState::Following, true)(t);
         t.get_mut(&"b".into()).unwrap().why = Some("not-eligible".to_owned());
     };
     assert_eq!(fate(&restarted), "db-fate-down host=a");
@@ -113,7 +113,7 @@ fn orders_that_would_do_harm_are_refused() {
     assert_eq!(lost.reinit("c").map_err(code), Err("db-no-primary".into()));
 
     // Shut until somebody has everything: a copy is what it waits for.
-    let mut waits = told(&[("a", Standing::Promoting, "", "0-1-9"), C], &[]);
+    let mut waits = told(&[("a", MemberState::Promoting, "", "0-1-9"), C], &[]);
     assert_eq!(replicas(&waits).reinit("c").map_err(code), Err("db-no-primary".into()));
     waits.values_mut().for_each(|s| s.why = Some("synchronous".into()));
     assert_eq!(replicas(&waits).reinit("c"), Ok("c".into()));
@@ -143,7 +143,7 @@ fn nobody_takes_over_without_etcds_quorum() {
     let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
     let if_lost = |coordinated, absent: &[&str]| {
         let record = RecordSummary { epoch: 1, primary: "node1".into(), sync: vec!["node2".into()] };
-        let status = Status { standing: Standing::Primary, coordinated, record: Some(record), ..Status::default() };
+        let status = Status { state: MemberState::Primary, coordinated, record: Some(record), ..Status::default() };
         let told = [("node1".into(), status)].into();
         let absent = absent.iter().map(|host| ((*host).into(), Note::new("ssh-timeout"))).collect();
         Replicas::new(&cluster, &told).if_lost(&"node2".into(), &cluster, &absent).code

@@ -101,7 +101,7 @@ pub(super) fn fetches(recorder: &Arc<Recorder>, target: &Bootstrap, pace: &Pace)
         };
         host::bootstrap::Client::new(&service, address, ca.as_bytes(), patience).fetch()
     };
-    blocking(recorder, ("bootstrap-fetch", Capability::Artifacts), pace, move || Ok(Some(fetch()?.standing.host)))
+    blocking(recorder, ("bootstrap-fetch", Capability::Artifacts), pace, move || Ok(Some(fetch()?.status.host)))
 }
 
 /// An answer is kept for its TTL, as a site's resolver does it: that is most of a failover's pause.

@@ -47,7 +47,7 @@ fn unknown() -> bool {
 /// What a host is doing, in words for `status`, verdicts and logs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Standing {
+pub enum NodeState {
     /// Nothing was read from etcd yet.
     Starting,
     /// It follows, or waits; the code says what for.
@@ -292,25 +292,25 @@ impl Node {
     }
 
     /// What this host is doing.
-    pub fn standing(&self) -> Standing {
+    pub fn state(&self) -> NodeState {
         match &self.phase {
-            Phase::Follow { .. } if self.view.is_none() => Standing::Starting,
-            Phase::Follow { waits } => Standing::Following { waits: *waits },
-            Phase::Claim => Standing::Promoting { waits: "claim" },
-            Phase::Fence { why, .. } => Standing::Fencing { why },
+            Phase::Follow { .. } if self.view.is_none() => NodeState::Starting,
+            Phase::Follow { waits } => NodeState::Following { waits: *waits },
+            Phase::Claim => NodeState::Promoting { waits: "claim" },
+            Phase::Fence { why, .. } => NodeState::Fencing { why },
             Phase::Lead(lead) => match (&lead.handover, self.door.open_until) {
-                (Some(Handover { to, shut: Some(_), .. }), _) => Standing::HandingOver { to: to.clone() },
+                (Some(Handover { to, shut: Some(_), .. }), _) => NodeState::HandingOver { to: to.clone() },
                 (_, Some(until)) if self.serves(lead) => {
-                    Standing::Primary { until, asynchronous: self.record().is_some_and(|r| r.sync.is_empty()) }
+                    NodeState::Primary { until, asynchronous: self.record().is_some_and(|r| r.sync.is_empty()) }
                 }
-                _ => Standing::Promoting { waits: lead.waits },
+                _ => NodeState::Promoting { waits: lead.waits },
             },
         }
     }
 
     /// Whether this is the primary, and its lease has missed a renewal.
     pub fn lease_overdue(&self, now: Duration) -> bool {
-        matches!(self.standing(), Standing::Primary { until, .. } if self.settings.timing.overdue(until, now))
+        matches!(self.state(), NodeState::Primary { until, .. } if self.settings.timing.overdue(until, now))
     }
 
     /// The host whose data are being copied to this one.

@@ -91,7 +91,7 @@ pub enum Order {
 /// What a keeper says of its host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Standing {
+pub enum Activity {
     /// With the host that has the lease, and whether that serves.
     Standby {
         holder: Option<String>,
@@ -138,7 +138,7 @@ pub struct Keeper {
     rest: Duration,
     /// It took the lease in maintenance, as nobody else did.
     last_resort: bool,
-    standing: Standing,
+    activity: Activity,
 }
 
 impl Keeper {
@@ -155,7 +155,7 @@ impl Keeper {
             rests_until: Duration::ZERO,
             rest: REST,
             last_resort: false,
-            standing: Standing::Standby { holder: None, serves: false },
+            activity: Activity::Standby { holder: None, serves: false },
         }
     }
 
@@ -168,8 +168,8 @@ impl Keeper {
         self.term.filter(|(_, phase)| *phase != Phase::Fencing).map(|(term, _)| term.until)
     }
 
-    pub fn standing(&self) -> &Standing {
-        &self.standing
+    pub fn activity(&self) -> &Activity {
+        &self.activity
     }
 
     /// `asked`: before the lease was.
@@ -206,7 +206,7 @@ impl Keeper {
             }
             None => self.standing_by(sight),
         };
-        self.standing = self.judge(sight);
+        self.activity = self.judge(sight);
         order
     }
 
@@ -265,20 +265,20 @@ impl Keeper {
         })
     }
 
-    fn judge(&self, KeeperFacts { now, records, sets, .. }: KeeperFacts<'_>) -> Standing {
+    fn judge(&self, KeeperFacts { now, records, sets, .. }: KeeperFacts<'_>) -> Activity {
         match (self.term.map(|(_, phase)| phase), records) {
-            (Some(Phase::Serving), _) => Standing::Serves,
+            (Some(Phase::Serving), _) => Activity::Serves,
             (Some(Phase::Fencing), Some(records)) if !records.awaited(sets).is_empty() => {
-                Standing::Fencing(records.awaited(sets))
+                Activity::Fencing(records.awaited(sets))
             }
-            (Some(_), _) => Standing::Changes,
-            (None, _) if now < self.rests_until => Standing::Rests,
-            (None, None) if now >= self.heard + SILENT => Standing::NoEtcd,
-            (None, _) if now >= self.served + NOWHERE => Standing::Nowhere,
+            (Some(_), _) => Activity::Changes,
+            (None, _) if now < self.rests_until => Activity::Rests,
+            (None, None) if now >= self.heard + SILENT => Activity::NoEtcd,
+            (None, _) if now >= self.served + NOWHERE => Activity::Nowhere,
             (None, records) => {
                 let holder = records.and_then(|records| records.holder.as_ref()).map(|holder| holder.host.clone());
                 let holder = holder.filter(|holder| *holder != self.host);
-                Standing::Standby { serves: holder.is_some() && records.is_some_and(|records| records.serves), holder }
+                Activity::Standby { serves: holder.is_some() && records.is_some_and(|records| records.serves), holder }
             }
         }
     }

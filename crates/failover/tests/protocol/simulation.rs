@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use failover::{Action, OnReplicaLoss, Order, Standing, Timing};
+use failover::{Action, NodeState, OnReplicaLoss, Order, Timing};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
@@ -207,11 +207,11 @@ fn told(world: &World, what: &What, fate: Fate) -> String {
                 })
                 .map(|a| format!("{a:?}"))
                 .collect();
-            let standing: Standing = agent.node.standing();
+            let state: NodeState = agent.node.state();
             if actions.is_empty() {
                 String::new()
             } else {
-                format!("{} ({standing:?}, {}) does {}", name(*host), end(*host), actions.join(", "))
+                format!("{} ({state:?}, {}) does {}", name(*host), end(*host), actions.join(", "))
             }
         }
         What::Serve { host, task, .. } => format!("{}'s server{fate}, {}: {task:?}", name(*host), end(*host)),

@@ -71,7 +71,7 @@ fn has_successor(status: &replication::Status) -> bool {
 }
 
 /// Whether the local server has the data, and whether clients write to it. A server that does not answer has neither.
-pub(super) fn standing(host: &str) -> Maker {
+pub(super) fn maker(host: &str) -> Maker {
     read_standing(host).unwrap_or_default()
 }
 

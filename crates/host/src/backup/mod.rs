@@ -57,8 +57,8 @@ pub fn answer(request: BackupRequest, alone: &dyn Fn() -> bool) -> Result<Backup
     let context = Context::load()?;
     Ok(match request {
         BackupRequest::Maker => {
-            let standing = live::standing(&context.config.host);
-            BackupReply::Maker { serves: standing.serves, writes: standing.writes, behind: standing.behind }
+            let maker = live::maker(&context.config.host);
+            BackupReply::Maker { serves: maker.serves, writes: maker.writes, behind: maker.behind }
         }
         BackupRequest::Take { identity, etcd } => {
             let has = catch_up::catch_up().or_else(|error| status::noted(&context, || Err(error)))?;

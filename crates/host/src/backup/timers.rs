@@ -25,8 +25,8 @@ const NOT_DUE: &str = "none is due: the latest was begun less than half a period
 pub fn take_here() -> ExitCode {
     told(|| {
         let context = Context::load()?;
-        let standing = live::standing(&context.config.host);
-        let Some(patience) = backup::patience(&context.config.makers, &context.config.host, standing) else {
+        let maker = live::maker(&context.config.host);
+        let Some(patience) = backup::patience(&context.config.makers, &context.config.host, maker) else {
             return Ok("this host's server does not serve; the others make it".to_owned());
         };
         std::thread::sleep(patience);

@@ -12,7 +12,7 @@ use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
 use wire::Note;
 use wire::bootstrap::{
-    ANONYMOUS, AUTHORITY, Digest, GENERATION, Generation, STANDING, Service, Standing, UPLOADS, Uploads,
+    ANONYMOUS, AUTHORITY, Digest, GENERATION, Generation, KeeperStatus, STATUS, Service, UPLOADS, Uploads,
 };
 
 use super::oci::{LONGEST, LONGEST_LIST};
@@ -34,7 +34,7 @@ pub struct Client {
 /// What a host says of itself.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PeerFacts {
-    pub standing: Standing,
+    pub status: KeeperStatus,
     pub generation: Option<Generation>,
 }
 
@@ -120,23 +120,23 @@ impl Client {
 
     pub(super) fn look(&self) -> Result<PeerFacts, Note> {
         // In this order: what its keeper knows is then never newer than what it has just flipped to.
-        let standing = self.json(STANDING)?.ok_or_else(|| Note::new("bootstrap-no-keeper"))?;
-        Ok(PeerFacts { standing, generation: self.json(GENERATION)? })
+        let status = self.json(STATUS)?.ok_or_else(|| Note::new("bootstrap-no-keeper"))?;
+        Ok(PeerFacts { status, generation: self.json(GENERATION)? })
     }
 
     /// Fetches one thing of each kind, after [`Self::look`].
     pub(super) fn serves(&self, seen: &PeerFacts) -> Result<(), Note> {
-        if seen.standing.behind {
-            let note = Note::new("bootstrap-behind").with("host", &seen.standing.host);
-            return Err(note.with("has", seen.number()).with("newest", seen.standing.newest));
+        if seen.status.behind {
+            let note = Note::new("bootstrap-behind").with("host", &seen.status.host);
+            return Err(note.with("has", seen.number()).with("newest", seen.status.newest));
         }
-        if let Some(why) = &seen.standing.withheld {
-            return Err(why.clone().with("host", &seen.standing.host));
+        if let Some(why) = &seen.status.withheld {
+            return Err(why.clone().with("host", &seen.status.host));
         }
         let samples = seen.generation.iter().flat_map(|generation| &generation.content.samples);
         for path in std::iter::once("v2/").chain(samples.map(String::as_str)) {
             // Damage is told by itself; all that is whole is served meanwhile.
-            if self.body(path, Some((0, 0)))?.is_none() && seen.standing.damaged_count == 0 {
+            if self.body(path, Some((0, 0)))?.is_none() && seen.status.damaged_count == 0 {
                 return Err(self.about(Note::new("bootstrap-status"), path).with("status", 404));
             }
         }

@@ -12,14 +12,14 @@ use std::thread::{self, sleep};
 use std::time::{Duration, Instant, SystemTime};
 
 use wire::bootstrap::{
-    Choice, DIRECTORY, Digest, Front, Generation, PUSHED_METRIC, SERVES, STANDING, Settings, Standing, UPLOADS,
+    Choice, DIRECTORY, Digest, Front, Generation, KeeperStatus, PUSHED_METRIC, SERVES, STATUS, Settings, UPLOADS,
 };
 use wire::{AGENT_PORT, Note, PROGRAM};
 
 use super::blobs::Depot;
 use super::client::{Client, PeerFacts};
 use super::name::{self, Round};
-use super::{NEWEST, WITHHELD, mend, newest, order, read, runtime, scrub, settings, standing, withhold, write};
+use super::{NEWEST, WITHHELD, mend, newest, order, read, runtime, scrub, settings, status, withhold, write};
 use crate::error::Error;
 use crate::now_ms;
 use crate::probes::{LIMIT, holds, http};
@@ -52,7 +52,7 @@ const NAMED: usize = 6;
 /// What the threads tell each other.
 #[derive(Default)]
 struct Board {
-    standing: Standing,
+    status: KeeperStatus,
     /// The other host's generation, while it is the newer one.
     wanted: Option<Generation>,
     /// The digest of its uploads.
@@ -82,7 +82,7 @@ struct Keeper {
 /// When it has no settings, or cannot say what it has found.
 pub fn keep(take_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
     settings()?;
-    let board = Board { standing: standing().unwrap_or_default(), ..Board::default() };
+    let board = Board { status: status().unwrap_or_default(), ..Board::default() };
     let keeper: &Keeper = Box::leak(Box::new(Keeper { depot: Depot::at(DIRECTORY), board: Mutex::new(board) }));
     let helpers =
         [Keeper::scrub, Keeper::mend, Keeper::knock, Keeper::point].map(|work| thread::spawn(move || work(keeper)));
@@ -121,7 +121,7 @@ impl Keeper {
     }
 
     fn round(&self, settings: &Settings, since: &mut Since) -> Result<(), Error> {
-        let in_doubt = settings.peer.is_some() && (since.peer_served.is_none() || !self.board().standing.peer_serves);
+        let in_doubt = settings.peer.is_some() && (since.peer_served.is_none() || !self.board().status.peer_serves);
         let (peer, told) = thread::scope(|scope| {
             let witnesses = settings.witnesses.iter().filter(|_| in_doubt);
             let asked: Vec<_> = witnesses.map(|address| scope.spawn(|| witness(*address))).collect();
@@ -140,8 +140,8 @@ impl Keeper {
         let alone = settings.peer.is_some() && peer.is_none() && told.is_none();
         let unsure = alone && newest > 0 && !flag.exists() && since.begun.elapsed() < AFTER_BOOT;
         let withheld = read(runtime(WITHHELD)).or_else(|| unsure.then(|| Note::new("bootstrap-unsure")));
-        let peer_whole = peer_serves && peer.as_ref().is_some_and(|seen| seen.standing.damaged_count == 0);
-        let worse = peer_whole && self.board().standing.damaged_count > 0;
+        let peer_whole = peer_serves && peer.as_ref().is_some_and(|seen| seen.status.damaged_count == 0);
+        let worse = peer_whole && self.board().status.damaged_count > 0;
         since.worse = worse.then(|| since.worse.unwrap_or_else(Instant::now));
         let yields = since.worse.is_some_and(|since| since.elapsed() > MENDS_WITHIN);
         match (behind || withheld.is_some(), flag.exists()) {
@@ -152,16 +152,16 @@ impl Keeper {
         let overdue = in_doubt && since.peer_served.unwrap_or(since.begun).elapsed() > PATIENCE;
         let gone = self.board().silent.is_some_and(|since| since.elapsed() > SILENCE);
         let peer_lost = !peer_serves && (overdue || (gone && since.peer_served.is_some()));
-        let their_uploads = peer.as_ref().and_then(|seen| seen.standing.uploads.clone());
+        let their_uploads = peer.as_ref().and_then(|seen| seen.status.uploads.clone());
         let uploads = self.depot.uploads_digest();
-        let choice = self.choose(settings, peer.and_then(|seen| seen.standing.choice), peer_serves, peer_lost);
+        let choice = self.choose(settings, peer.and_then(|seen| seen.status.choice), peer_serves, peer_lost);
         let host = settings.me.host.clone();
         let on_standby = choice.host == host && host != settings.primary;
         let now = {
             let mut board = self.board();
-            let (standing, choice) = (board.standing.clone(), Some(choice));
+            let (status, choice) = (board.status.clone(), Some(choice));
             *board = Board {
-                standing: Standing {
+                status: KeeperStatus {
                     host,
                     newest,
                     behind,
@@ -171,17 +171,17 @@ impl Keeper {
                     choice,
                     on_standby,
                     uploads,
-                    ..standing
+                    ..status
                 },
                 wanted,
                 their_uploads,
                 silent: board.silent,
             };
-            board.standing.clone()
+            board.status.clone()
         };
-        if standing().as_ref() != Some(&now) {
+        if status().as_ref() != Some(&now) {
             tracing::info!(newest, behind, peer_serves, on_standby, damaged = now.damaged_count);
-            write(&runtime(STANDING), &now)?;
+            write(&runtime(STATUS), &now)?;
         }
         Ok(())
     }
@@ -193,9 +193,9 @@ impl Keeper {
         // The second host of a push has all at hand, and must not stop serving for the moment between the two flips.
         let followed = |theirs: &Generation| self.depot.is_staged(theirs) && mend::follow(&self.depot, theirs).is_ok();
         let wanted = peer.and_then(|seen| seen.generation.clone()).filter(|theirs| newer(theirs) && !followed(theirs));
-        let heard = peer.map(|seen| seen.number().max(seen.standing.newest)).max(told).unwrap_or(0);
+        let heard = peer.map(|seen| seen.number().max(seen.status.newest)).max(told).unwrap_or(0);
         // A full disk must not make it forget.
-        let (known, heard) = (newest(), heard.max(self.board().standing.newest));
+        let (known, heard) = (newest(), heard.max(self.board().status.newest));
         if heard > known {
             let _ = write(&self.depot.root.join(NEWEST), &heard);
         }
@@ -206,7 +206,7 @@ impl Keeper {
         let (path, me) = (self.depot.root.join(CHOICE), settings.me.host.as_str());
         let peer = settings.peer.as_ref().map(|peer| peer.host.as_str());
         let kept = read::<Choice>(&path);
-        let all = [kept.clone(), self.board().standing.choice.clone(), theirs].into_iter().flatten();
+        let all = [kept.clone(), self.board().status.choice.clone(), theirs].into_iter().flatten();
         let known = all.filter(|choice| choice.host == me || Some(choice.host.as_str()) == peer).max();
         let known = known.unwrap_or_else(|| Choice { since_ms: 0, host: settings.primary.clone() });
         let choice = match settings.front {
@@ -214,7 +214,7 @@ impl Keeper {
             Front::Vip(_) | Front::Outside => known,
             Front::Dns { .. } => {
                 let fetched = Client::here(&settings.service, settings.me.address, LIMIT).fetch();
-                let (serves, order) = (fetched.is_ok_and(|seen| !seen.standing.yields), order());
+                let (serves, order) = (fetched.is_ok_and(|seen| !seen.status.yields), order());
                 let round =
                     Round { me, peer, serves, peer_serves, peer_lost, order: order.as_deref(), now_ms: now_ms() };
                 name::choose(known, round)
@@ -263,8 +263,8 @@ impl Keeper {
         damaged.extend(none_yet.then(|| UPLOADS.to_owned()));
         let count = damaged.len();
         damaged.truncate(NAMED);
-        let standing = &mut self.board().standing;
-        (standing.damaged, standing.damaged_count) = (damaged, count);
+        let status = &mut self.board().status;
+        (status.damaged, status.damaged_count) = (damaged, count);
         count > 0
     }
 
@@ -293,7 +293,7 @@ impl Keeper {
             };
             let mended = mended.and(self.follow_uploads(&settings, damaged, &mut seen));
             let well = mended.is_ok();
-            self.board().standing.unmended = mended.err().map(|error| error.note());
+            self.board().status.unmended = mended.err().map(|error| error.note());
             if let Some(before) = wanted.and_then(|wanted| wanted.previous).filter(|_| well) {
                 // The way back, where there is room for it and the other host still has it.
                 let _ = mend::complete(&self.depot, &settings, &before);
@@ -320,7 +320,7 @@ impl Keeper {
     fn point(&self) {
         let mut last: Option<(IpAddr, Instant)> = None;
         while let Ok(Settings { service, me, peer, front, .. }) = settings() {
-            let chosen = self.board().standing.choice.clone();
+            let chosen = self.board().status.choice.clone();
             let to = chosen.and_then(|choice| [Some(me), peer].into_iter().flatten().find(|m| m.host == choice.host));
             let due = |to: &IpAddr| last.is_none_or(|(was, when)| was != *to || when.elapsed() > PAUSE);
             match (front, to.map(|member| member.address).filter(due)) {
@@ -332,11 +332,11 @@ impl Keeper {
                     let point = || name::point(&service.name, to, server, (ttl_s, &key));
                     let note = Note::new("bootstrap-unpointed").with("name", &service.name).with("server", server);
                     let unpointed = point().or_else(|_| point()).err().map(|error| note.with("error", error));
-                    self.board().standing.unpointed = unpointed;
+                    self.board().status.unpointed = unpointed;
                     last = Some((to, Instant::now()));
                 }
                 (Front::Dns { .. }, None) => {}
-                _ => self.board().standing.unpointed = None,
+                _ => self.board().status.unpointed = None,
             }
             sleep(ROUND / 4);
         }

@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use serde::de::DeserializeOwned;
-use wire::bootstrap::{Ask, DIRECTORY, RUNTIME, SETTINGS, STANDING, Settings, Standing, Told};
+use wire::bootstrap::{Ask, DIRECTORY, KeeperStatus, RUNTIME, SETTINGS, STATUS, Settings, Told};
 use wire::{Note, STATE_DIR};
 
 pub use blobs::Depot;
@@ -55,8 +55,8 @@ fn settings() -> Result<Settings, Error> {
     read(SETTINGS).ok_or_else(|| Error::Noted(Note::new("bootstrap-not-deployed")))
 }
 
-fn standing() -> Option<Standing> {
-    read(runtime(STANDING))
+fn status() -> Option<KeeperStatus> {
+    read(runtime(STATUS))
 }
 
 /// The newest generation that this host has heard of, from an operator or by its keeper.

@@ -5,10 +5,12 @@ use std::time::Duration;
 
 use components::bootstrap::asked;
 use wire::Note;
-use wire::bootstrap::{ANSWERED_BY, Check, DAMAGED, NAMELESS, ON_STANDBY, PUSHED, SERVED, Service, Standing, some_of};
+use wire::bootstrap::{
+    ANSWERED_BY, Check, DAMAGED, KeeperStatus, NAMELESS, ON_STANDBY, PUSHED, SERVED, Service, some_of,
+};
 
 use super::client::Client;
-use super::{newest, order, standing};
+use super::{newest, order, status};
 use crate::probes::{LIMIT, ProbeResult, names};
 use crate::{dns, now_ms, web};
 
@@ -23,10 +25,10 @@ pub(crate) fn probe(check: &Check) -> ProbeResult {
             seen => seen,
         },
         Check::ByName { service, by_dns, resolvers } => by_name(service, *by_dns, resolvers),
-        Check::Whole => standing().map_or_else(|| ProbeResult::bad(Note::new("bootstrap-no-keeper")), |s| whole(&s)),
+        Check::Whole => status().map_or_else(|| ProbeResult::bad(Note::new("bootstrap-no-keeper")), |s| whole(&s)),
         Check::Stands => {
-            let told = |here: &Standing| here.peer_serves && order().is_some_and(|host| host != here.host);
-            let yields = standing().is_some_and(|here| here.yields || told(&here));
+            let told = |here: &KeeperStatus| here.peer_serves && order().is_some_and(|host| host != here.host);
+            let yields = status().is_some_and(|here| here.yields || told(&here));
             if yields { ProbeResult::bad(Note::new("bootstrap-yields")) } else { ProbeResult::good() }
         }
         Check::Pushed => ProbeResult::good().reading(PUSHED, newest()),
@@ -35,7 +37,7 @@ pub(crate) fn probe(check: &Check) -> ProbeResult {
 
 fn serves(service: &Service, address: IpAddr) -> ProbeResult {
     match Client::here(service, address, LIMIT).fetch() {
-        Ok(seen) => ProbeResult::good().reading(SERVED, seen.number()).reading(ANSWERED_BY, seen.standing.host),
+        Ok(seen) => ProbeResult::good().reading(SERVED, seen.number()).reading(ANSWERED_BY, seen.status.host),
         Err(note) => ProbeResult::bad(note),
     }
 }
@@ -68,19 +70,19 @@ fn by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult
     if nameless { seen.reading(NAMELESS, found.ip()) } else { seen }
 }
 
-fn whole(standing: &Standing) -> ProbeResult {
+fn whole(status: &KeeperStatus) -> ProbeResult {
     let damaged =
-        Note::new("bootstrap-damaged").with("count", standing.damaged_count).with("names", some_of(&standing.damaged));
-    let seen = match (standing.damaged_count > 0, &standing.unmended, &standing.unpointed) {
+        Note::new("bootstrap-damaged").with("count", status.damaged_count).with("names", some_of(&status.damaged));
+    let seen = match (status.damaged_count > 0, &status.unmended, &status.unpointed) {
         (true, Some(why), _) => {
             ProbeResult::bad(Note::new("bootstrap-unmended").with_note("what", &damaged).with_note("why", why))
         }
         (true, None, _) => ProbeResult::bad(damaged),
-        (false, Some(why), _) if standing.behind => ProbeResult::bad(why.clone()),
+        (false, Some(why), _) if status.behind => ProbeResult::bad(why.clone()),
         (false, _, Some(why)) => ProbeResult::bad(why.clone()),
         (false, _, None) => ProbeResult::good(),
     };
-    let since = standing.choice.as_ref().filter(|_| standing.on_standby).map(|choice| choice.since_ms);
+    let since = status.choice.as_ref().filter(|_| status.on_standby).map(|choice| choice.since_ms);
     let seconds = since.map_or(0, |since| ((now_ms() - since) / 1000).max(1));
-    seen.reading(DAMAGED, standing.damaged_count).reading(ON_STANDBY, seconds)
+    seen.reading(DAMAGED, status.damaged_count).reading(ON_STANDBY, seconds)
 }

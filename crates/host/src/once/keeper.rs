@@ -49,14 +49,14 @@ pub fn keep(service: &str, server: &str, stop: Duration, vip: Option<IpNet>) -> 
         if let Some(order) = order {
             driver.carry_out(order, seen.as_ref().ok())?;
         }
-        let standing = driver.keeper.standing().clone();
-        if said.replace((standing.clone(), order)) != Some((standing.clone(), order)) {
-            tracing::info!(?standing, ?order, "changed");
+        let activity = driver.keeper.activity().clone();
+        if said.replace((activity.clone(), order)) != Some((activity.clone(), order)) {
+            tracing::info!(?activity, ?order, "changed");
         }
         let (etcd, address) =
             (seen.err().map(|e| e.to_string()).unwrap_or_default(), held.err().map(|e| e.to_string()));
         let (process, at, term) = (std::process::id(), clock::now(), driver.keeper.term());
-        State { process, at, term, standing, etcd, address }.write(service)?;
+        State { process, at, term, activity, etcd, address }.write(service)?;
         match order {
             Some(Order::End) => return Ok(()),
             Some(_) => thread::sleep(SOON),

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use std::{fs, thread};
 
-use failover::once::{Ending, Standing, Term};
+use failover::once::{Activity, Ending, Term};
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use wire::Note;
@@ -29,7 +29,8 @@ pub(super) struct State {
     pub process: u32,
     pub at: Duration,
     pub term: Option<Term>,
-    pub standing: Standing,
+    #[serde(rename = "standing")]
+    pub activity: Activity,
     /// Why etcd did not answer.
     pub etcd: String,
     /// Why the address is not held.
@@ -71,10 +72,10 @@ fn main_process() -> Option<u32> {
 pub fn started(service: &str) -> Result<(), Error> {
     let begun = clock::now();
     while let Some(process) = main_process() {
-        match State::read(service).filter(|state| state.process == process).map(|state| state.standing) {
-            Some(Standing::Serves | Standing::Standby { holder: Some(_), .. }) => break,
-            Some(Standing::Rests) => return Err(Error::Noted(Note::new("service-ended"))),
-            Some(Standing::Changes) if storage::writing::probe().ok => {}
+        match State::read(service).filter(|state| state.process == process).map(|state| state.activity) {
+            Some(Activity::Serves | Activity::Standby { holder: Some(_), .. }) => break,
+            Some(Activity::Rests) => return Err(Error::Noted(Note::new("service-ended"))),
+            Some(Activity::Changes) if storage::writing::probe().ok => {}
             _ if clock::now() >= begun + PATIENCE => break,
             _ => {}
         }
@@ -132,18 +133,18 @@ pub(crate) fn probe(service: &str, server: &str, judged: impl FnOnce() -> ProbeR
     let Some(state) = State::read(service).filter(|state| clock::now() < state.at + STALE) else {
         return ProbeResult::bad(note("once-keeper-silent").with("unit", own));
     };
-    ProbeResult::bad(match (state.standing, state.address) {
-        (Standing::Serves, Some(error)) => note("once-address-fails").with("error", error),
-        (Standing::Serves | Standing::Changes, _) => {
+    ProbeResult::bad(match (state.activity, state.address) {
+        (Activity::Serves, Some(error)) => note("once-address-fails").with("error", error),
+        (Activity::Serves | Activity::Changes, _) => {
             let seen = judged();
             return if seen.ok { seen.reading(wire::LEADS, lead(service)) } else { seen };
         }
-        (Standing::Standby { holder, serves }, _) => {
+        (Activity::Standby { holder, serves }, _) => {
             return ProbeResult::good().reading(STANDBY, holder.filter(|_| serves).unwrap_or_default());
         }
-        (Standing::Nowhere, _) => note("once-no-standby"),
-        (Standing::NoEtcd, _) => note("once-no-etcd").with("error", state.etcd),
-        (Standing::Rests, _) => note("once-failed").with("unit", server),
-        (Standing::Fencing(bricks), _) => note("once-fencing").with("bricks", bricks.join(", ")),
+        (Activity::Nowhere, _) => note("once-no-standby"),
+        (Activity::NoEtcd, _) => note("once-no-etcd").with("error", state.etcd),
+        (Activity::Rests, _) => note("once-failed").with("unit", server),
+        (Activity::Fencing(bricks), _) => note("once-fencing").with("bricks", bricks.join(", ")),
     })
 }

@@ -8,7 +8,7 @@ use crate::backup::{Backup, BackupTo, Schedule, Snapshots};
 use crate::suggest::nearest;
 use crate::types::{HostName, Role};
 use crate::yaml::At;
-use crate::{codes, raw};
+use crate::{codes, places, raw};
 
 const SCHEDULE: Schedule = Schedule::Daily { hour: 2, minute: 30 };
 const DAILY: u32 = 7;
@@ -17,10 +17,12 @@ const BINLOG_EVERY: u32 = 5;
 const REGION: &str = "us-east-1";
 /// What is lost together with what is backed up, what Quorate deletes, and what is not for files.
 const NOT_BELOW: [&str; 10] =
-    ["/var/lib/mysql", "/var/lib/quorate", "/etc", "/usr", "/proc", "/sys", "/dev", "/run", "/boot", "/tmp"];
+    [places::DATABASE_DATA, "/var/lib/quorate", "/etc", "/usr", "/proc", "/sys", "/dev", "/run", "/boot", "/tmp"];
+
 /// The same on a master.
-const OF_KUBERNETES: [&str; 5] =
-    ["/var/lib/etcd", "/var/lib/quorate-etcd", "/var/lib/quorate-kube-etcd", "/var/lib/kubelet", "/var/lib/containerd"];
+fn of_kubernetes() -> impl Iterator<Item = &'static str> {
+    places::of_etcd().chain([places::KUBELET_DATA, places::CONTAINERD_DATA])
+}
 
 pub(super) fn check(raw: &raw::Backup, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Backup> {
     let to = to(&raw.to, (hosts, Role::Database), found);
@@ -70,7 +72,7 @@ fn directory(raw: &raw::BackupDirectory, (hosts, role): Makers<'_, '_>, found: &
     let fine = path.is_absolute()
         && plain
         && !raw.path.value.chars().any(char::is_control)
-        && !NOT_BELOW.iter().chain(OF_KUBERNETES.iter().filter(|_| role == Role::Control)).any(|d| path.starts_with(d));
+        && !NOT_BELOW.into_iter().chain(of_kubernetes().filter(|_| role == Role::Control)).any(|d| path.starts_with(d));
     let slip = paths::slip(&raw.path.value, &raw.path);
     let fine = fine && slip.is_none();
     if let Some(slip) = slip {

@@ -10,6 +10,7 @@ use super::once::Site;
 use super::services::{named, only_with};
 use super::{Findings, run};
 use crate::capability::Capability;
+use crate::places::NFS_PORT;
 use crate::platform::{Platform, PlatformKind};
 use crate::problem::Span;
 use crate::service::{Health, Program, Run, Service, ServicePlace};
@@ -19,7 +20,6 @@ use crate::yaml::At;
 use crate::{codes, raw};
 
 const NAME: &str = "nfs-export";
-const PORT: u16 = 2049;
 /// So many hosts stand for it where no storage host mounts the files.
 const SERVERS: usize = 3;
 
@@ -57,8 +57,8 @@ pub(super) fn check(
         place: ServicePlace::Hosts { hosts: servers(raw.hosts.as_ref(), storage, hosts, found), needs: 1 },
         capability: Capability::Export,
         run: Some(run),
-        health: Some(Health::Nfs { port: PORT }),
-        ports: vec![PORT],
+        health: Some(Health::Nfs { port: NFS_PORT }),
+        ports: vec![NFS_PORT],
         routes: vec![],
         vip: None,
         account: None,

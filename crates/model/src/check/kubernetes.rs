@@ -10,6 +10,7 @@ use super::hosts::Checked as Host;
 use super::networks::Checked as Network;
 use super::{Findings, backup, names};
 use crate::kubernetes::{Kubernetes, NetworkPlugin};
+use crate::places::{KUBE_BALANCER_PORT, KUBE_ETCD_PORTS, KUBELET_HEALTH_PORT};
 use crate::platform::{Platform, PlatformKind};
 use crate::storage::Storage;
 use crate::types::{CONTROL, Endpoint, Role};
@@ -179,7 +180,8 @@ fn is_host(text: &str) -> bool {
 
 /// By etcd, and by the other parts of Kubernetes.
 fn is_taken(port: u16) -> bool {
-    matches!(port, 2379 | 2380 | 2479..=2481 | 6444 | 10248..=10259)
+    crate::ETCD_PORTS.into_iter().chain(KUBE_ETCD_PORTS).chain([KUBE_BALANCER_PORT]).any(|taken| taken == port)
+        || (KUBELET_HEALTH_PORT..=Kubernetes::SCHEDULER_PORT).contains(&port)
 }
 
 fn is_repository(text: &str) -> bool {

@@ -15,13 +15,13 @@ use crate::service::{Program, Service};
 use crate::storage::{Export, Glusterfs, Mount, NfsVersion, ReplicaSet, Storage};
 use crate::types::{Database, HostName, Role};
 use crate::yaml::At;
-use crate::{codes, raw};
+use crate::{codes, places, raw};
 
 /// More copies make every write slower and nothing safer.
 const MAX_REPLICAS: i64 = 9;
 const DIRECTORY: &str = "/srv/glusterfs";
 /// What a host needs to start, and what Quorate needs to mount anything.
-const RESERVED: [&str; 15] = [
+const RESERVED: [&str; 14] = [
     "/bin",
     "/boot",
     "/dev",
@@ -33,8 +33,7 @@ const RESERVED: [&str; 15] = [
     "/sys",
     "/tmp",
     "/usr",
-    "/var/lib/etcd",
-    "/var/lib/mysql",
+    places::DATABASE_DATA,
     "/var/lib/quorate",
     "/var/tmp",
 ];
@@ -213,7 +212,8 @@ fn nested(one: &str, other: &str) -> bool {
 
 fn directory(at: &At<String>, found: &mut Findings) -> String {
     let path = at.value.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(&at.value);
-    value("directory", path, at.span, is_path(path) && !RESERVED.iter().any(|reserved| nested(path, reserved)), found)
+    let taken = RESERVED.into_iter().chain(places::of_etcd()).any(|reserved| nested(path, reserved));
+    value("directory", path, at.span, is_path(path) && !taken, found)
 }
 
 fn usual_mount(hosts: &[Checked<'_>], platform: Option<Platform>, for_pods: bool, otherwise: &[Role]) -> Mount {

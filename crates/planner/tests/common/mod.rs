@@ -8,7 +8,7 @@ use model::{Cluster, Host, HostName, Preset};
 use planner::steps::{Comparisons, plan};
 use planner::{Plan, check, desired};
 use wire::facts::{GaleraPosition, ReplicaFacts};
-use wire::replication::{RecordSummary, Standing, Status};
+use wire::replication::{MemberState, RecordSummary, Status};
 use wire::{
     Change, Comparison, Difference, Fact, FactQuery, Facts, Interface, Note, ProbeKind, ProbeReport, Resource,
     UnitFacts,
@@ -197,10 +197,10 @@ pub fn primary() -> GaleraPosition {
 
 /// A member of a replicated database whose primary this is.
 pub fn follower(host: &Host, primary: &str) -> ReplicaFacts {
-    let standing = if host.name.as_str() == primary { Standing::Primary } else { Standing::Following };
+    let state = if host.name.as_str() == primary { MemberState::Primary } else { MemberState::Following };
     let agent = Status {
         host: host.name.to_string(),
-        standing,
+        state,
         coordinated: true,
         leader: Some(primary.to_owned()),
         record: Some(RecordSummary { epoch: 7, primary: primary.to_owned(), sync: vec!["node2".to_owned()] }),

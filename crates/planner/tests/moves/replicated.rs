@@ -3,7 +3,7 @@
 
 use model::HostName;
 use wire::facts::ReplicaFacts;
-use wire::replication::{RecordSummary, Standing, Status};
+use wire::replication::{MemberState, RecordSummary, Status};
 
 use crate::database::{Database, Mode, State};
 
@@ -15,7 +15,7 @@ impl Database {
         let leader = record.filter(|primary| self.serves(primary));
         let agent = Status {
             host: host.to_string(),
-            standing: if leader == Some(host) { Standing::Primary } else { Standing::Following },
+            state: if leader == Some(host) { MemberState::Primary } else { MemberState::Following },
             coordinated,
             leader: leader.map(HostName::to_string),
             record: record.map(|primary| RecordSummary { epoch: 1, primary: primary.to_string(), sync: vec![] }),

@@ -65,6 +65,6 @@ note-engines-not-here = the image of the engines is not on this host: run `quora
 note-engines-lack = the image has no { $package }: rebuild it with this version of Quorate
 note-engines-file-differs = { $path } names other engines: change its `engines:` too, or the next run goes back to them
 note-settings-no-directory = `{ $setting }` under `database.settings` names { $path }, and this host has no such directory: the server would not start; nothing was changed. Make it on every database host, for the account mysql
-note-settings-no-zone = the database server on this host knows no time zone { $zone }, and would not start with it as `default_time_zone` under `database.settings`; nothing was changed. Write an offset, such as "+08:00"; or load the zones first (`mariadb-tzinfo-to-sql`)
+note-settings-no-zone = the database server on this host knows no time zone { $zone }, and would not start with it as `default_time_zone` under `database.settings`; nothing was changed. Write an offset, such as "+08:00"; or first load the zones into the database (`mariadb-tzinfo-to-sql`, of the package mariadb-client; the engines' image does not have it)
 note-settings-no-room = `{ $setting }` under `database.settings` needs { $needed } MiB in { $directory }, and this host has { $free } MiB free there: the server would not start; nothing was changed. Choose less, or make room
 note-settings-fatal = { $why }. This host alone has the new `database.settings`: correct them or take them back in the file, and apply it again

@@ -65,6 +65,6 @@ note-engines-not-here = 该主机上没有引擎镜像：请用集群所用的�
 note-engines-lack = 镜像中没有 { $package }：请用此版本的 Quorate 重新制作
 note-engines-file-differs = { $path } 中指定的是其他引擎：请同时修改其中的 `engines:`，否则下次运行会改回去
 note-settings-no-directory = `database.settings` 中的 `{ $setting }` 指向 { $path }，而此主机上没有这个目录：数据库将无法启动；未做任何更改。请在每台数据库主机上为 mysql 账号创建该目录
-note-settings-no-zone = 此主机上的数据库不认识时区 { $zone }，以它作为 `database.settings` 中的 `default_time_zone` 将无法启动；未做任何更改。请写成偏移量，例如 "+08:00"；或先导入时区表（`mariadb-tzinfo-to-sql`）
+note-settings-no-zone = 此主机上的数据库不认识时区 { $zone }，以它作为 `database.settings` 中的 `default_time_zone` 将无法启动；未做任何更改。请写成偏移量，例如 "+08:00"；或先把时区表导入数据库（`mariadb-tzinfo-to-sql`，在软件包 mariadb-client 中；引擎镜像里没有它）
 note-settings-no-room = `database.settings` 中的 `{ $setting }` 需要 { $directory } 中有 { $needed } MiB，而此主机上只剩 { $free } MiB：数据库将无法启动；未做任何更改。请调小该值或腾出空间
 note-settings-fatal = { $why }。只有这台主机写入了新的 `database.settings`：请在文件中改正或撤回它们，然后再次 apply

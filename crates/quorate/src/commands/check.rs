@@ -45,17 +45,17 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         render::warning(note, texts);
     }
     if !args.hosts {
-        let refusals = foreseen(&context, texts);
+        let foreseen = foreseen(&context, texts);
         if args.json {
             let mut right =
                 serde_json::json!({ "cluster": context.cluster.name, "hosts": context.cluster.hosts.len() });
-            let warnings = [render::file::warnings(&context.cluster, texts), refusals].concat();
+            let warnings = [render::file::warnings(&context.cluster, texts), foreseen].concat();
             if !warnings.is_empty() {
                 right["warnings"] = warnings.into();
             }
             println!("{right}");
         } else {
-            render::file::show_warnings(&refusals, texts);
+            render::file::show_warnings(&foreseen, texts);
             render::file_is_right(&context.cluster, texts);
             render::next::step("next-check", &args.file.file, texts);
         }
@@ -92,7 +92,7 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     Ok(ExitCode::from(if worst == Some(Severity::Error) { exit::FAILED } else { exit::DONE }))
 }
 
-/// What `apply` would refuse here, as far as that is known without the hosts.
+/// What `apply` would refuse here or warn of, as far as that is known without the hosts.
 fn foreseen(context: &Context, texts: &Texts) -> Vec<String> {
     let clash = components::service_clash(&context.cluster);
     let clash = clash.map(|(host, note)| format!("{}: {}", host.name, texts.note(&note)));
@@ -100,7 +100,10 @@ fn foreseen(context: &Context, texts: &Texts) -> Vec<String> {
         Message::Note(note) => Some(texts.note(&note)),
         _ => None,
     });
-    clash.into_iter().chain(certificate).map(|why| texts.get("apply-would-refuse", &[("why", why)])).collect()
+    let refusals = clash.into_iter().chain(certificate).map(|why| texts.get("apply-would-refuse", &[("why", why)]));
+    let found = components::all().iter().flat_map(|component| component.findings_in_file(&context.cluster));
+    let warnings = found.filter(|(severity, _)| *severity != Severity::Info).map(|(_, note)| texts.note(&note));
+    refusals.chain(warnings).collect()
 }
 
 /// The hosts' answers to preflight's questions and to some more, and by how many milliseconds each one's clock is ahead.

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use host::bootstrap::hash;
 use lab::{Options, Release};
 use serde_json::json;
-use wire::bootstrap::{DIRECTORY, RUNTIME, STANDING};
+use wire::bootstrap::{DIRECTORY, RUNTIME, STATUS};
 
 use crate::cases::proof;
 use crate::drill::{assert_as_predicted, said};
@@ -425,7 +425,7 @@ fn an_hour_on_standby_wakes_somebody(demo: &Demo) {
     };
     assert!(!fires());
     let chosen_at = |ms: i64| {
-        let edit = format!(r#"sed -Ei 's/("sinceMs":)[0-9]+/\1{ms}/' {DIRECTORY}/choice.json {RUNTIME}/{STANDING}"#);
+        let edit = format!(r#"sed -Ei 's/("sinceMs":)[0-9]+/\1{ms}/' {DIRECTORY}/choice.json {RUNTIME}/{STATUS}"#);
         demo.sh("node2", &format!("k=quorate-bootstrap-keeper; systemctl stop $k; {edit}; systemctl start $k"));
     };
     chosen_at(host::now_ms() - 3_700_000);
@@ -469,7 +469,7 @@ fn one_bundle_is_all_that_bare_hosts_need() {
     let client =
         host::bootstrap::Client::new(&service, format!("{}103", demo.prefix()).parse().unwrap(), ca.as_bytes(), LIMIT);
     let seen = client.fetch().unwrap();
-    assert_eq!((seen.standing.host.as_str(), seen.generation.unwrap().content.samples.len()), ("node1", 5));
+    assert_eq!((seen.status.host.as_str(), seen.generation.unwrap().content.samples.len()), ("node1", 5));
     demo.run(&["node", "drain", "node2"]).expect(0);
     says(demo.run(&["bootstrap", "switch"]), 1, "node undrain node2");
     says(demo.run(&["destroy", "--yes", "demo"]), 0, DIRECTORY);

@@ -83,4 +83,9 @@ fn the_package_has_all_that_an_operator_needs() {
     for file in ["man/man1/quorate.1.gz", "man/man1/quorate-apply.1.gz", "bash-completion/completions/quorate"] {
         assert!(files.contains(&format!("/usr/share/{file}\n")), "{files}");
     }
+    let links =
+        include_str!("../../../../README.md").split("](").skip(1).filter_map(|rest| rest.split([')', '#']).next());
+    for page in links.filter(|link| !link.is_empty() && !link.starts_with("http") && !link.starts_with("examples")) {
+        assert!(files.contains(&format!("/usr/share/doc/quorate/{}\n", page.trim_end_matches('/'))), "{page}");
+    }
 }

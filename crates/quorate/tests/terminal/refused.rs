@@ -69,6 +69,18 @@ fn a_port_that_is_wanted_twice_and_a_missing_certificate_are_named_without_hosts
 }
 
 #[test]
+fn an_etcd_that_rainbonds_installer_would_overwrite_is_named_before_it_is_deployed() {
+    let (place, example) = (Place::new(), include_str!("../../../../examples/rainbond-5.1-shared.yaml"));
+    let warns = |text: &str| {
+        std::fs::write(place.path().join("cluster.yaml"), text).unwrap();
+        let ended = place.run(&["check"]);
+        assert_eq!(ended.code, 0, "{ended:?}");
+        ended.stderr.contains("over that of Quorate on manage1, manage2, manage3")
+    };
+    assert!(warns(&example.replace("etcd: { by: platform }", "")) && !warns(example));
+}
+
+#[test]
 fn tls_without_a_value_is_named() {
     let place = Place::new();
     let vip = "vip: 10.88.0.100";

@@ -19,8 +19,8 @@ use crate::note::Note;
 pub const DIRECTORY: &str = "/var/lib/quorate-bootstrap";
 /// What its keeper has found out since the boot.
 pub const RUNTIME: &str = "/run/quorate-bootstrap";
-/// In [`RUNTIME`]: the [`Standing`].
-pub const STANDING: &str = "standing.json";
+/// In [`RUNTIME`]: the [`KeeperStatus`].
+pub const STATUS: &str = "standing.json";
 /// In [`RUNTIME`]: without it nginx serves nothing of the generation.
 pub const SERVES: &str = "serves";
 /// In [`RUNTIME`]: the name's line in a zone file, as the keeper has chosen it.
@@ -98,7 +98,7 @@ pub struct Choice {
 /// What a keeper says of its host.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub struct Standing {
+pub struct KeeperStatus {
     pub host: String,
     /// The newest generation that it knows of.
     pub newest: u64,

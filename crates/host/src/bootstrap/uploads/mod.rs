@@ -21,7 +21,7 @@ use self::account::Account;
 pub(super) use self::list::read;
 use self::protocol::Registry;
 use self::refusal::Refusal;
-use super::{Client, Depot, mend, settings, standing};
+use super::{Client, Depot, mend, settings, status};
 use crate::error::Error;
 use crate::now_ms;
 
@@ -44,7 +44,7 @@ trait Peer {
 
 impl Peer for Settings {
     fn is_there(&self) -> Result<(), Refusal> {
-        let away = self.peer.as_ref().filter(|_| !standing().is_some_and(|here| here.peer_serves));
+        let away = self.peer.as_ref().filter(|_| !status().is_some_and(|here| here.peer_serves));
         away.map_or(Ok(()), |peer| Err(Refusal::without(&peer.host)))
     }
 

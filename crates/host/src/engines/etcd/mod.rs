@@ -33,7 +33,7 @@ pub(crate) fn own() -> Access {
 
 /// The same to the member of Kubernetes' etcd, on a master.
 pub(crate) fn of_kubernetes() -> Access {
-    components::kube_etcd_access(&[([127, 0, 0, 1], wire::kubernetes::ETCD_PORTS[0]).into()])
+    components::kube_etcd_access(&[([127, 0, 0, 1], components::places::KUBE_ETCD_PORTS[0]).into()])
 }
 
 /// Where the host's own member has its data.

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::io::Read;
 use std::time::Duration;
 
+use components::kubernetes::BALANCER;
 use serde_json::{Value, json};
 use wire::Note;
-use wire::kubernetes::{ADMINS, Addons, ApiFacts, BALANCER, Master, Roles};
+use wire::kubernetes::{ADMINS, Addons, ApiFacts, Master, Roles};
 
 use super::api::{is_ready, node_path};
 use super::master::Written;

@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use components::kubernetes::BALANCER;
 use serde_json::{Value, json};
 use ureq::http::Request;
 use wire::Note;
-use wire::kubernetes::{BALANCER, KUBELET_IDENTITY, PKI};
+use wire::kubernetes::{KUBELET_IDENTITY, PKI};
 
 use super::credentials;
 use crate::command::tame;

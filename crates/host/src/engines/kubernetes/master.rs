@@ -5,10 +5,11 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use components::kubernetes::BALANCER;
 use serde::{Deserialize, Serialize};
 use time::OffsetDateTime;
 use wire::Note;
-use wire::kubernetes::{BALANCER, CURRENT, KUBELET, Master};
+use wire::kubernetes::{CURRENT, KUBELET, Master};
 
 use super::{Api, authorities, credentials, directory, note_file, patiently, put, read, release, write};
 use crate::command;

@@ -3,9 +3,9 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
+use components::kubernetes::BALANCER;
 use serde_json::{Value, json};
 use wire::Note;
-use wire::kubernetes::BALANCER;
 
 use super::Api;
 use crate::command::tame;

@@ -7,12 +7,13 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 use std::{fs, io};
 
+use components::kubernetes::BALANCER;
 use serde_json::{Value, json};
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 use wire::Note;
 use wire::bootstrap::some_of;
-use wire::kubernetes::{BALANCER, Node, PROVISIONER, VOLUMES};
+use wire::kubernetes::{Node, PROVISIONER, VOLUMES};
 
 use super::api::name;
 use super::master::Written;

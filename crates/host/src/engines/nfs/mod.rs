@@ -18,13 +18,16 @@ use wire::nfs::Export;
 
 use crate::command::tame;
 
-const PORT: u16 = 2049;
 /// The kernel would try for minutes.
 const CONNECT: Duration = Duration::from_secs(3);
 
 /// The address at which the server answers, and this host's own on the way there.
 fn reach(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
-    let port = export.options.iter().find_map(|option| option.strip_prefix("port=")?.parse().ok()).unwrap_or(PORT);
+    let port = export
+        .options
+        .iter()
+        .find_map(|option| option.strip_prefix("port=")?.parse().ok())
+        .unwrap_or(components::places::NFS_PORT);
     let connect = || {
         let mut last = std::io::Error::from(std::io::ErrorKind::NotFound);
         for address in (export.server.as_str(), port).to_socket_addrs()? {

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use wire::replication::{Ask, DATA_FILE, Standing, Told};
+use wire::replication::{Ask, DATA_FILE, MemberState, Told};
 use wire::{Difference, Note, UnitEffect};
 
 use crate::error::Error;
@@ -116,7 +116,7 @@ pub fn only_primary() -> Result<(), Error> {
         return Ok(());
     }
     match agent::status() {
-        Ok(status) if status.standing == Standing::Primary && status.server.writable => Ok(()),
+        Ok(status) if status.state == MemberState::Primary && status.server.writable => Ok(()),
         Ok(status) => {
             let leader = status.leader.unwrap_or_else(|| "-".to_owned());
             Err(Error::Noted(Note::elsewhere(&leader)))

@@ -1,6 +1,6 @@
 //! The local member of a replicated database, as its agent sees it, which is the only one that knows who the primary is.
 
-use wire::replication::{Standing, Status};
+use wire::replication::{MemberState, Status};
 use wire::{BY_WAY_OF, Note, RELIEVABLE};
 
 use crate::agent;
@@ -23,27 +23,27 @@ fn judge(status: &Status) -> ProbeResult {
     let server = &status.server;
     let why = || status.why.clone().unwrap_or_default();
     let bad = |code: &str| Some((false, Note::new(code)));
-    let verdict = match status.standing {
-        Standing::Primary if !server.writable => bad("replication-primary-shut"),
-        Standing::Primary if status.asynchronous => Some((true, Note::new("replication-asynchronous"))),
-        Standing::Primary if !status.coordinated => Some((true, Note::new("replication-no-etcd"))),
-        Standing::Primary if status.lease_overdue => Some((true, Note::new("replication-lease-overdue"))),
-        Standing::Primary => None,
+    let verdict = match status.state {
+        MemberState::Primary if !server.writable => bad("replication-primary-shut"),
+        MemberState::Primary if status.asynchronous => Some((true, Note::new("replication-asynchronous"))),
+        MemberState::Primary if !status.coordinated => Some((true, Note::new("replication-no-etcd"))),
+        MemberState::Primary if status.lease_overdue => Some((true, Note::new("replication-lease-overdue"))),
+        MemberState::Primary => None,
         _ if status.trouble.is_some() => status.trouble.clone().map(|trouble| (false, trouble)),
-        Standing::Starting => bad("replication-no-etcd"),
-        Standing::Promoting | Standing::HandingOver => {
+        MemberState::Starting => bad("replication-no-etcd"),
+        MemberState::Promoting | MemberState::HandingOver => {
             Some((false, Note::new("replication-changes").with("why", why())))
         }
-        Standing::Fencing => Some((false, Note::new("replication-fenced").with("why", why()))),
-        Standing::Following => follower(status),
+        MemberState::Fencing => Some((false, Note::new("replication-fenced").with("why", why()))),
+        MemberState::Following => follower(status),
     };
     let mut seen = match verdict {
         None => ProbeResult::good(),
         Some((ok, note)) => ProbeResult { ok, note: Some(note), ..ProbeResult::default() },
     };
-    let role = match status.standing {
-        Standing::Primary => "primary",
-        Standing::Following => "replica",
+    let role = match status.state {
+        MemberState::Primary => "primary",
+        MemberState::Following => "replica",
         _ => "none",
     };
     let record = status.record.as_ref();
@@ -118,7 +118,7 @@ mod tests {
         let record = RecordSummary { epoch: 7, primary: "node1".to_owned(), sync: vec!["node2".to_owned()] };
         Status {
             host: "node2".to_owned(),
-            standing: Standing::Following,
+            state: MemberState::Following,
             coordinated: true,
             leader: Some("node1".to_owned()),
             record: Some(record),
@@ -135,7 +135,7 @@ mod tests {
     }
 
     fn primary(status: &mut Status) {
-        status.standing = Standing::Primary;
+        status.state = MemberState::Primary;
         status.host = "node1".to_owned();
         status.server = Server { up: true, writable: true, ..Server::default() };
     }
@@ -173,8 +173,8 @@ mod tests {
         assert_eq!(judged(|s| s.server.io = false), "false replication-not-receiving");
         assert_eq!(judged(|s| s.server.sql = false), "false replication-not-applying");
         assert_eq!(judged(|s| s.record.as_mut().unwrap().sync.clear()), "false replication-not-synchronous");
-        assert_eq!(judged(|s| s.standing = Standing::Fencing), "false replication-fenced");
-        assert_eq!(judged(|s| s.standing = Standing::Starting), "false replication-no-etcd");
+        assert_eq!(judged(|s| s.state = MemberState::Fencing), "false replication-fenced");
+        assert_eq!(judged(|s| s.state = MemberState::Starting), "false replication-no-etcd");
         let shut = |s: &mut Status| {
             primary(s);
             s.server.writable = false;

@@ -4,7 +4,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use wire::Note;
-use wire::replication::{Ask, LEADS, MAY_TAKE_OVER, NEEDED, RELIEF, Standing, Told};
+use wire::replication::{Ask, LEADS, MAY_TAKE_OVER, MemberState, NEEDED, RELIEF, Told};
 
 use crate::agent;
 use crate::error::Error;
@@ -28,7 +28,7 @@ pub(super) fn wait() -> Result<(), Error> {
         // No agent, or one of a version that does not know the question.
         let Some(why) = &last else { return hand_over() };
         // It may have been promoted while this waited.
-        if !handed_over && agent::status().is_ok_and(|status| status.standing == Standing::Primary) {
+        if !handed_over && agent::status().is_ok_and(|status| status.state == MemberState::Primary) {
             hand_over()?;
             (handed_over, begun) = (true, Instant::now());
             continue;
@@ -46,9 +46,9 @@ pub(super) fn wait() -> Result<(), Error> {
 
 /// Gives the lead to another host, if it is here. Without an agent nobody has it here for long.
 fn hand_over() -> Result<(), Error> {
-    let leads = |standing| matches!(standing, Standing::Primary | Standing::Promoting | Standing::HandingOver);
+    let leads = |state| matches!(state, MemberState::Primary | MemberState::Promoting | MemberState::HandingOver);
     let Ok(status) = agent::status() else { return Ok(()) };
-    if !leads(status.standing) {
+    if !leads(status.state) {
         return Ok(());
     }
     let refused = |note: Note| Error::Noted(note.with("host", &status.host));
@@ -61,7 +61,7 @@ fn hand_over() -> Result<(), Error> {
     }
     let deadline = Instant::now() + HANDOVER;
     while Instant::now() < deadline {
-        if agent::status().is_ok_and(|s| !leads(s.standing) && s.leader.is_some_and(|l| l != s.host)) {
+        if agent::status().is_ok_and(|s| !leads(s.state) && s.leader.is_some_and(|l| l != s.host)) {
             return Ok(());
         }
         thread::sleep(PAUSE);

@@ -10,7 +10,7 @@ use runner::Fleet;
 use runner::backup::{For, host_for};
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest};
-use wire::replication::{Ask, Standing, Status};
+use wire::replication::{Ask, MemberState, Status};
 
 use super::backup::{Connected, odd};
 use crate::exit;
@@ -96,7 +96,7 @@ pub(super) fn ask(
 async fn lend(cluster: &Cluster, fleet: &Fleet, to: &HostName) -> Result<Lent, Note> {
     let (from, to) = runner::database::successor(cluster, fleet, Some(to.as_str())).await?;
     runner::database::order(fleet, &from, Ask::Switchover { to: Some(to.0.clone()) }).await?;
-    let leads = |told: &BTreeMap<HostName, Status>| told.get(&to).is_some_and(|s| s.standing == Standing::Primary);
+    let leads = |told: &BTreeMap<HostName, Status>| told.get(&to).is_some_and(|s| s.state == MemberState::Primary);
     match runner::database::until(cluster, fleet, SWITCHOVER, leads).await {
         Some(_) => Ok(Lent { from, to }),
         None => {

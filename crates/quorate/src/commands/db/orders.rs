@@ -10,7 +10,7 @@ use clap_complete::engine::ArgValueCandidates;
 use components::Replicas;
 use model::HostName;
 use wire::Note;
-use wire::replication::{Ask, Standing};
+use wire::replication::{Ask, MemberState};
 
 use super::Connected;
 use crate::args::FileArgs;
@@ -141,7 +141,7 @@ fn confirm(yes: bool, texts: &Texts) -> Result<(), Failure> {
 impl Connected {
     fn until_primary(&self, to: &HostName, limit: Duration, done: &str, texts: &Texts) -> Result<ExitCode, Failure> {
         let leads = |told: &std::collections::BTreeMap<HostName, wire::replication::Status>| {
-            told.get(to).is_some_and(|s| s.standing == Standing::Primary)
+            told.get(to).is_some_and(|s| s.state == MemberState::Primary)
         };
         self.report(limit, leads, done, to, texts)
     }

@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use clap::Args;
 use components::Replicas;
-use wire::replication::{Standing, Status};
+use wire::replication::{MemberState, Status};
 
 use super::Connected;
 use crate::args::FileArgs;
@@ -25,7 +25,7 @@ pub struct DbStatusArgs {
 pub fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let mut connected = Connected::to(&args.file, texts)?;
     let (told, silent) = connected.statuses();
-    let unserved = if silent.is_empty() && told.values().any(|status| status.standing == Standing::Primary) {
+    let unserved = if silent.is_empty() && told.values().any(|status| status.state == MemberState::Primary) {
         connected.runtime.block_on(runner::database::unserved(&connected.context.cluster, &mut connected.fleet))
     } else {
         vec![]
@@ -95,16 +95,16 @@ pub fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 
 fn role(status: &Status, alone: &str, synchronous: bool, texts: &Texts) -> String {
     let why = status.why.as_deref().map(|why| texts.reason(why)).unwrap_or_default();
-    let word = match status.standing {
-        Standing::Primary if status.asynchronous => texts.plain(alone),
-        Standing::Primary => texts.plain("db-role-primary"),
-        Standing::Following if !why.is_empty() => return texts.get("db-role-waiting", &[("why", why)]),
-        Standing::Following if synchronous => texts.plain("db-role-synchronous"),
-        Standing::Following => texts.plain("db-role-asynchronous"),
-        Standing::Promoting => return texts.get("db-role-promoting", &[("why", why)]),
-        Standing::HandingOver => texts.plain("db-role-handing-over"),
-        Standing::Fencing => return texts.get("db-role-fencing", &[("why", why)]),
-        Standing::Starting => texts.plain("db-role-starting"),
+    let word = match status.state {
+        MemberState::Primary if status.asynchronous => texts.plain(alone),
+        MemberState::Primary => texts.plain("db-role-primary"),
+        MemberState::Following if !why.is_empty() => return texts.get("db-role-waiting", &[("why", why)]),
+        MemberState::Following if synchronous => texts.plain("db-role-synchronous"),
+        MemberState::Following => texts.plain("db-role-asynchronous"),
+        MemberState::Promoting => return texts.get("db-role-promoting", &[("why", why)]),
+        MemberState::HandingOver => texts.plain("db-role-handing-over"),
+        MemberState::Fencing => return texts.get("db-role-fencing", &[("why", why)]),
+        MemberState::Starting => texts.plain("db-role-starting"),
     };
     if status.coordinated { word } else { format!("{word} {}", texts.plain("db-role-uncoordinated")) }
 }

@@ -50,7 +50,13 @@ impl Demo {
         versions: &[&str],
         release: Release,
     ) -> Self {
-        let demo = Self::of_options(file, Options { nested: true, bare: false, release, ..options(name, hosts) });
+        Self::with_kubernetes_on(Options { nested: true, release, ..options(name, hosts) }, (file, source), versions)
+    }
+
+    /// The same on these hosts.
+    pub fn with_kubernetes_on(options: Options, (file, source): (&str, &str), versions: &[&str]) -> Self {
+        let release = options.release;
+        let demo = Self::of_options(file, Options { bare: false, ..options });
         fs::write(demo.directory().join("bundle.yaml"), recipe(file, versions, release).to_string()).unwrap();
         let mut create = Command::new(env!("CARGO_BIN_EXE_quorate"));
         create

@@ -2,6 +2,7 @@
 
 mod authorities;
 mod cloudpods;
+mod emulated;
 mod pinned;
 mod rainbond;
 mod recovery;
