@@ -44,7 +44,7 @@ kill-walk: deps ## Kill the program and its helpers at every step of a deploymen
 soak: deps build ## Break lab hosts at random for HOURS (1), again as SEED did; FILE=examples/three-node.yaml
 	scripts/soak
 
-bench: build ## Deploying beside Ansible and pyinfra, reckoning beside SCRAM, growth, failover times, the cost of safety
+bench: build ## Deploying beside Ansible and pyinfra, calculating beside SCRAM, growth, failover times, the cost of safety
 	@scripts/deps scram skopeo sysbench wrk qemu-system-x86
 	bench/run.py
 	bench/engines.py

@@ -45,6 +45,7 @@ spec:
     # Mounted at /grdata on manage and compute hosts. Either storage host may be lost: manage1 becomes their arbiter.
     glusterfs: { replicas: 2 }
 
+  time: {}                                  # the control hosts are the site's source of time
   platform: { kind: rainbond, version: 5.1 } # installed by grctl
   etcd: { by: platform }                    # grctl brings one, and nothing here needs another
 

@@ -118,7 +118,7 @@ pub enum Rollout {
 
 /// A question that a host's agent answers at any moment, by its name: whether something here serves. Balancers ask it, and
 /// the virtual IPs that may come to the host.
-pub type Verdict = &'static str;
+pub type VerdictName = &'static str;
 
 /// What a component has to do with the addresses at which clients come: it matters when one of them moves.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -255,7 +255,8 @@ pub enum Deployable {
 
 /// One engine, or one piece of a host's configuration, that Quorate deploys.
 ///
-/// All answers are pure functions: the same file and the same observations give the same answers.
+/// All answers are pure functions: the same file and the same observations give the same answers. Only the functions in
+/// [`OwnAuthorities`] make keys.
 pub trait Component: Sync {
     /// The identifier in steps, probes and rules.
     fn id(&self) -> &'static str;
@@ -532,7 +533,7 @@ pub trait Component: Sync {
     }
 
     /// What the host's agent sees of it all the time, with the verdict that rests on it: alerts and metrics come from there.
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         let probes = if self.counted() { self.probes(cluster, host) } else { vec![] };
         probes.into_iter().map(|probe| (None, probe)).collect()
     }
@@ -593,6 +594,12 @@ pub trait Component: Sync {
     fn takes_along(&self, cluster: &Cluster, host: &HostName, act: &Resource) -> Option<&'static str> {
         let _ = (cluster, host, act);
         None
+    }
+
+    /// The endpoints that are its own, by their names, each with what users come for. Unless the file leads one through
+    /// something else, its virtual IP comes after this component, to a host where the verdict of its identifier is good.
+    fn endpoints(&self) -> &'static [(&'static str, Capability)] {
+        &[]
     }
 
     /// Its part where a virtual IP moves.

@@ -47,7 +47,7 @@ pub use backup::{
 };
 pub use component::{
     Addresses, At, COPY_LIMIT, Caller, ClusterFacts, Component, Deployable, Engine, Finding, Membership, Metric, Once,
-    Port, Rollout, Severity, Snapshots, Start, Steps, Verdict, Watch, Words,
+    Port, Rollout, Severity, Snapshots, Start, Steps, VerdictName, Watch, Words,
 };
 pub use etcd::{
     SECLUDED as ETCD_SECLUDED, SETTINGS as ETCD_SETTINGS, UNITS as ETCD_UNITS, access as etcd_access,
@@ -128,6 +128,7 @@ const OWN: &[&dyn Component] = &[
     &kubernetes::Addons,
     &etcd::Etcd::OfKubernetes,
     &backup::Snapshots,
+    &backup::Files,
 ];
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();
 
@@ -217,13 +218,20 @@ pub fn secrets(cluster: &Cluster) -> Vec<&'static str> {
 
 /// What users of an endpoint come for.
 pub fn behind(endpoint: &Endpoint) -> Capability {
-    match endpoint.name.as_str() {
-        model::DATABASE => Capability::Database,
-        model::DATABASE_READ => Capability::Reads,
-        model::CONTROL => Capability::Control,
-        model::BOOTSTRAP if endpoint.pair || endpoint.ports_by == model::Owner::Platform => Capability::Artifacts,
-        _ => Capability::Ingress,
+    if endpoint.name == model::BOOTSTRAP && (endpoint.pair || endpoint.ports_by == model::Owner::Platform) {
+        return Capability::Artifacts;
     }
+    owner(endpoint).map_or(Capability::Ingress, |(_, capability)| capability)
+}
+
+/// The component that calls an endpoint its own, and what for.
+fn owner(endpoint: &Endpoint) -> Option<(&'static str, Capability)> {
+    all().iter().find_map(|c| Some((c.id(), c.endpoints().iter().find(|(name, _)| *name == endpoint.name)?.1)))
+}
+
+/// The hosts that keep data of any component.
+pub fn hosts_with_data(cluster: &Cluster) -> impl Iterator<Item = &Host> {
+    all().iter().filter(|c| c.data_unit().is_some()).flat_map(|c| c.hosts(cluster))
 }
 
 /// The capability and all those that it rests on, directly or through others.

@@ -1,4 +1,4 @@
-//! Backups of the database: where to, when, and how long they are kept.
+//! Backups: where to, when, and how long they are kept.
 
 use std::path::PathBuf;
 
@@ -29,11 +29,29 @@ pub struct Snapshots {
     pub weekly: u32,
 }
 
+/// Backups of the shared files, where no database is backed up.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FilesBackup {
+    pub to: BackupTo,
+    pub schedule: Schedule,
+    pub daily: u32,
+    pub weekly: u32,
+    /// The control hosts that make them, in the order in which they come forward.
+    pub hosts: Vec<HostName>,
+}
+
 impl Cluster {
     /// The one place of its backups and snapshots.
     pub fn backups_to(&self) -> Option<&BackupTo> {
         let of_database = self.database.as_ref().and_then(|database| Some(&database.backup.as_ref()?.to));
-        of_database.or_else(|| Some(&self.kubernetes.as_ref()?.backup.as_ref()?.to))
+        let of_kubernetes = || Some(&self.kubernetes.as_ref()?.backup.as_ref()?.to);
+        of_database.or_else(of_kubernetes).or(self.files_backup.as_ref().map(|files| &files.to))
+    }
+
+    /// The hosts that back the shared files up, in the order in which they come forward.
+    pub fn files_makers(&self) -> &[HostName] {
+        let with_database = self.database.as_ref().and_then(|database| Some(&database.backup.as_ref()?.files));
+        with_database.or(self.files_backup.as_ref().map(|files| &files.hosts)).map_or(&[], Vec::as_slice)
     }
 }
 
@@ -41,7 +59,7 @@ impl Cluster {
 pub enum BackupTo {
     /// A directory on the host that makes the backups.
     Directory { host: HostName, path: PathBuf },
-    /// A bucket of an S3-compatible store; any host with the role `database` makes them.
+    /// A bucket of an S3-compatible store; any host with the role `database`, or else `control`, makes them.
     S3 {
         /// Without a slash at its end.
         endpoint: String,

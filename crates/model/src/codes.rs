@@ -144,6 +144,7 @@ codes! {
     MOUNT_NOWHERE = "mount-nowhere" [];
     MOUNT_TWICE = "mount-twice" ["host", "other"];
     MOUNT_IN_BRICK = "mount-in-brick" ["path", "directory"];
+    FILES_BACKUP_PLACE = "files-backup-place" ["other"];
     BACKUP_UNMOUNTED = "backup-without-mount" ["hosts"];
     SERVICE_UNMOUNTED = "service-without-mount" ["service", "host"];
     NFS_COUNT = "nfs-count" ["count"];

@@ -1,5 +1,6 @@
 //! The same slip on several hosts is several things to correct. The reader stops at the first key that does not exist; so the
-//! file is gone through once more by its schema, which knows every key.
+//! file is gone through once more by its schema, which knows every key. That also finds keys without a value, which the reader
+//! passes over.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -10,6 +11,8 @@ use serde_json::Value;
 
 use crate::problem::Problem;
 use crate::schema::schema;
+use crate::typed::source::Source;
+use crate::types::Doubt;
 use crate::yaml::{self, At};
 
 /// Generated once, for it takes longer than to read most files.
@@ -18,10 +21,7 @@ static SCHEMA: LazyLock<Value> = LazyLock::new(schema);
 /// All keys of the file that do not exist, in its order; up to what cannot be read at all. `first` is the one at which the
 /// reader stopped.
 pub(crate) fn unknown(text: &str, first: &Problem) -> Vec<Problem> {
-    let schema: &Value = &SCHEMA;
-    let mut found = Vec::new();
-    // How the reading ends has been said already.
-    let _ = yaml::read_with(text, Keys { root: schema, here: Some(schema), found: &mut found });
+    let mut found = Found::in_file(text).unknown;
     found.sort_by_key(|problem| problem.span);
     // The reader knows the keys in the order in which they are explained, the schema by their letters.
     if let Some(keys) = first.args.get("expected") {
@@ -36,9 +36,32 @@ pub(crate) fn unknown(text: &str, first: &Problem) -> Vec<Problem> {
     found
 }
 
+/// The keys of a file that have no value, although they were written.
+pub fn without_value(text: &str) -> Vec<Doubt> {
+    let empty = Found::in_file(&Source::new(text).text).empty.into_iter();
+    // The checks know what that one means.
+    empty.filter(|key| key.value != "tls").map(|key| Doubt::NoValue(key.value, key.span.line)).collect()
+}
+
+#[derive(Default)]
+struct Found {
+    unknown: Vec<Problem>,
+    empty: Vec<At<String>>,
+}
+
+impl Found {
+    fn in_file(text: &str) -> Self {
+        let (schema, mut found): (&Value, _) = (&SCHEMA, Self::default());
+        // How the reading ends is for the reader to say.
+        let _ = yaml::read_with(text, Keys { root: schema, here: Some(schema), found: &mut found });
+        found
+    }
+}
+
 /// Whether this is a key of the cluster's description.
 pub(crate) fn is_of_spec(key: &str) -> bool {
-    let spec = Keys { root: &SCHEMA, here: SCHEMA.pointer("/properties/spec"), found: &mut Vec::new() }.resolved();
+    let spec =
+        Keys { root: &SCHEMA, here: SCHEMA.pointer("/properties/spec"), found: &mut Found::default() }.resolved();
     spec.and_then(|spec| spec.get("properties")?.get(key)).is_some()
 }
 
@@ -47,7 +70,7 @@ struct Keys<'s, 'f> {
     root: &'s Value,
     /// `None`: anything may stand here.
     here: Option<&'s Value>,
-    found: &'f mut Vec<Problem>,
+    found: &'f mut Found,
 }
 
 impl<'s> Keys<'s, '_> {
@@ -67,9 +90,10 @@ impl<'s> Keys<'s, '_> {
 }
 
 impl<'de> DeserializeSeed<'de> for Keys<'_, '_> {
-    type Value = ();
+    /// Whether there is any.
+    type Value = bool;
 
-    fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
+    fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<bool, D::Error> {
         match self.resolved() {
             Some(here)
                 if here.get("properties").is_some()
@@ -78,19 +102,19 @@ impl<'de> DeserializeSeed<'de> for Keys<'_, '_> {
                 deserializer.deserialize_any(self)
             }
             Some(here) if here.get("items").is_some() => deserializer.deserialize_any(self),
-            _ => IgnoredAny::deserialize(deserializer).map(|_| ()),
+            _ => Option::<IgnoredAny>::deserialize(deserializer).map(|value| value.is_some()),
         }
     }
 }
 
 impl<'de> Visitor<'de> for Keys<'_, '_> {
-    type Value = ();
+    type Value = bool;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("anything")
     }
 
-    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
+    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<bool, A::Error> {
         let here = self.resolved();
         let known = here.and_then(|here| here.get("properties")).and_then(Value::as_object);
         let others = here.and_then(|here| here.get("additionalProperties"));
@@ -100,56 +124,68 @@ impl<'de> Visitor<'de> for Keys<'_, '_> {
                 && value.is_none()
                 && others == Some(&Value::Bool(false))
             {
-                self.found.push(yaml::unknown_key(&key.value, known.keys().map(String::as_str), key.span));
+                self.found.unknown.push(yaml::unknown_key(&key.value, known.keys().map(String::as_str), key.span));
             }
             let here = value.or(others.filter(|others| others.is_object()));
-            map.next_value_seed(Keys { root: self.root, here, found: self.found })?;
+            if !map.next_value_seed(Keys { root: self.root, here, found: self.found })? {
+                self.found.empty.push(key);
+            }
         }
-        Ok(())
+        Ok(true)
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<(), A::Error> {
+    fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<bool, A::Error> {
         let here = self.resolved().and_then(|here| here.get("items"));
         while list.next_element_seed(Keys { root: self.root, here, found: self.found })?.is_some() {}
-        Ok(())
+        Ok(true)
     }
 
-    fn visit_str<E>(self, _: &str) -> Result<(), E> {
-        Ok(())
+    fn visit_str<E>(self, _: &str) -> Result<bool, E> {
+        Ok(true)
     }
 
-    fn visit_bool<E>(self, _: bool) -> Result<(), E> {
-        Ok(())
+    fn visit_bool<E>(self, _: bool) -> Result<bool, E> {
+        Ok(true)
     }
 
-    fn visit_i64<E>(self, _: i64) -> Result<(), E> {
-        Ok(())
+    fn visit_i64<E>(self, _: i64) -> Result<bool, E> {
+        Ok(true)
     }
 
-    fn visit_u64<E>(self, _: u64) -> Result<(), E> {
-        Ok(())
+    fn visit_u64<E>(self, _: u64) -> Result<bool, E> {
+        Ok(true)
     }
 
-    fn visit_i128<E>(self, _: i128) -> Result<(), E> {
-        Ok(())
+    fn visit_i128<E>(self, _: i128) -> Result<bool, E> {
+        Ok(true)
     }
 
-    fn visit_u128<E>(self, _: u128) -> Result<(), E> {
-        Ok(())
+    fn visit_u128<E>(self, _: u128) -> Result<bool, E> {
+        Ok(true)
     }
 
-    fn visit_f64<E>(self, _: f64) -> Result<(), E> {
-        Ok(())
+    fn visit_f64<E>(self, _: f64) -> Result<bool, E> {
+        Ok(true)
     }
 
-    fn visit_unit<E>(self) -> Result<(), E> {
-        Ok(())
+    fn visit_unit<E>(self) -> Result<bool, E> {
+        Ok(false)
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::{Preset, parse, preset};
+    use crate::{Doubt, Preset, parse, preset, without_value};
+
+    #[test]
+    fn keys_that_were_left_without_a_value_are_found() {
+        let text = preset(Preset::ThreeNode);
+        assert_eq!(without_value(text), []);
+        let more = "  notify:\n  services:\n    - { name: a, role: control, run: { once: , command: [/a], files: { a: \"b:\\n\" } } }\n";
+        let empty =
+            |key: &str, line: usize| Doubt::NoValue(key.to_owned(), crate::yaml::number(text.lines().count() + line));
+        assert_eq!(without_value(&format!("{text}{more}")), [empty("notify", 1), empty("once", 3)]);
+    }
 
     #[test]
     fn a_key_misspelt_on_each_host_is_named_on_each() {

@@ -35,13 +35,14 @@ mod types;
 mod yaml;
 
 pub use availability::{Availabilities, Availability};
-pub use backup::{Backup, BackupTo, Schedule, Snapshots};
+pub use backup::{Backup, BackupTo, FilesBackup, Schedule, Snapshots};
 pub use bootstrap::{Bootstrap, BootstrapDns, DnsServer};
 pub use capability::Capability;
 pub use charset::Charset;
 pub use check::is_database_name;
 pub use codes::CODES;
 pub use front::{Lvs, Scheduler, Tls};
+pub use keys::without_value;
 pub use kubernetes::{Kubernetes, NetworkPlugin};
 pub use mask::mask_secrets;
 pub use notify::{Channel, Email, Hook, MailTls, Notify};

@@ -94,7 +94,8 @@ fn mask(text: &str) -> String {
         let secret_start = |from| secret_start(&lower, from, &words);
         let mut done = 0;
         // A robot's URL is its password.
-        let hook = line.find("://").filter(|_| notify.is_some()).map(|at| (at + 3, line.len()));
+        let hook = line.find("://").map(|at| at + 3).or_else(|| of_hook(&lower));
+        let hook = hook.filter(|_| notify.is_some()).map(|at| (at, line.len()));
         let address = hook.filter(|(at, _)| secret_start(0).is_none_or(|start| start >= *at));
         if let Some((start, end)) = address.or_else(|| in_address(line).filter(|_| secret_start(0).is_none())) {
             masked.push_str(&line[..start]);
@@ -121,7 +122,10 @@ fn mask(text: &str) -> String {
 
 /// Where the value of the next password key begins, unless it is the mapping that is asked for.
 fn secret_start(lower: &str, mut from: usize, words: &[&str]) -> Option<usize> {
-    while let Some(found) = words.iter().filter_map(|word| lower[from..].find(word)).min() {
+    // The usual short form of a store's secret key, which other words end in.
+    let short = |rest: &str| rest.find(" sk:").or(rest.find("{sk:")).map(|at| at + 1);
+    while let Some(found) = words.iter().filter_map(|word| lower[from..].find(word)).chain(short(&lower[from..])).min()
+    {
         let key = from + found;
         let rest = lower[key..].trim_start_matches(|c: char| c.is_alphanumeric() || "_-".contains(c));
         from = lower.len() - rest.len();
@@ -144,13 +148,25 @@ fn is_source(entry: &str) -> bool {
     SOURCES.iter().any(|source| entry.starts_with(source)) && !name.is_some_and(odd)
 }
 
-/// Where the password in `scheme://user:password@host` stands.
+/// Where the password in `scheme://user:password@host` stands, also without the scheme.
 fn in_address(line: &str) -> Option<(usize, usize)> {
-    let begin = line.find("://")? + 3;
-    let authority = line[begin..].split(|c: char| c == '/' || c.is_whitespace()).next()?;
-    let (user, _) = authority.rsplit_once('@')?;
-    let colon = user.find(':')?;
-    Some((begin + colon + 1, begin + user.len()))
+    let mut begin = 0;
+    line.split_inclusive(char::is_whitespace).find_map(|word| {
+        begin += word.len();
+        let (before, host) = word.rsplit_once('@')?;
+        let user = before.split_once("//").map_or(before, |(_, user)| user);
+        let (_, password) = user.split_once([':', '：'])?;
+        let port = password.split_once('/').is_some_and(|(port, _)| port.parse::<u16>().is_ok());
+        let end = begin - host.len() - 1;
+        (!port && !host.starts_with("sha256:")).then(|| (end - password.len(), end))
+    })
+}
+
+/// Where the value of a channel begins that is no mapping: whoever writes one there writes the robot's URL or key.
+fn of_hook(lower: &str) -> Option<usize> {
+    let (key, value) = lower.split_once(": ")?;
+    let hook = ["webhook", "dingtalk", "feishu", "wecom"].contains(&key.trim_start());
+    (hook && !value.trim_start().starts_with(['{', '#', '&', '*'])).then_some(key.len() + 2)
 }
 
 /// Where a value on one line ends: at its closing quote, or at what ends a plain value inside braces.
@@ -227,6 +243,12 @@ mod tests {
             ("密码: hunter2\n", "密码: *******\n"),
             ("密码说明\n", "密码说明\n"),
             ("dsn: mysql://root:hunter2@db/x\n", "dsn: mysql://root:*******@db/x\n"),
+            ("proxy: admin:hunter2@10.0.0.1:3128\n", "proxy: admin:*******@10.0.0.1:3128\n"),
+            ("proxy: http://u:hun/ter2@p:3128\n", "proxy: http://u:********@p:3128\n"),
+            ("at: \"//u:hunter2@nas/a\"\n", "at: \"//u:*******@nas/a\"\n"),
+            ("image: a:1@sha256:0f\nto: [a@b]\n", "image: a:1@sha256:0f\nto: [a@b]\n"),
+            ("notify:\n  wecom: 693a\n  feishu: # no\n", "notify:\n  wecom: ****\n  feishu: # no\n"),
+            ("  sk: a1\n  disk: b\n", "  sk: **\n  disk: b\n"),
             ("at: https://example.com:80/a@b\n", "at: https://example.com:80/a@b\n"),
             ("notify:\n  lark: https://a/b\nat: http://c\n", "notify:\n  lark: https://***\nat: http://c\n"),
             ("notify: { wecom: { key: a1 } }\nkey: b\n", "notify: { wecom: { key: ** * *\nkey: b\n"),

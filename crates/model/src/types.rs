@@ -143,6 +143,8 @@ pub struct Cluster {
     /// Where the platform is Kubernetes and cannot be deployed as the file has it: a word for the reason.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kubernetes_lacks: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub files_backup: Option<crate::FilesBackup>,
     #[serde(skip)]
     pub doubts: Vec<Doubt>,
 }
@@ -154,6 +156,8 @@ pub enum Doubt {
     EmptyTls(String),
     /// Numbers that are no address, and so are a name.
     NoAddress(String),
+    /// A key in this line has no value.
+    NoValue(String, u32),
 }
 
 /// A failure domain of a host that looks like one that was written differently before, and is taken for it.

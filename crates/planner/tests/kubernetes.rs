@@ -202,6 +202,30 @@ fn etcd_must_be_new_enough_before_anything_else() {
 }
 
 #[test]
+fn containerd_and_the_kubelet_must_have_a_protocol_in_common() {
+    let needs = |version: &str, has: Option<&str>, offered: &str| {
+        let (cluster, mut facts) = (cluster(version), Facts::default());
+        let printed =
+            has.map(|has| Fact::Printed(Ok(format!("containerd github.com/containerd/containerd {has} 0f\n"))));
+        let asked = FactQuery::printed(vec!["containerd".into(), "--version".into()]);
+        facts.answers.extend(printed.map(|fact| (asked.key(), fact)));
+        let offered = Fact::Packages([("containerd".to_owned(), offered.to_owned())].into());
+        facts.answers.insert(FactQuery::Offered(vec!["containerd".into()]).key(), offered);
+        let at = At { cluster: &cluster, host: &cluster.hosts[4], facts: &facts };
+        components::by_id("containerd")
+            .unwrap()
+            .findings(at)
+            .iter()
+            .map(|it| it.note.args["needs"].clone())
+            .collect::<String>()
+    };
+    assert_eq!(needs("1.20.3", Some("1.6.20~ds1"), "2.1.4"), "");
+    assert_eq!([needs("1.22.1", Some("v2.0.0"), "1.7.1"), needs("1.20.3", None, "2.1.4-0ubuntu1")], ["< 2.0"; 2]);
+    assert_eq!([needs("1.26.0", None, "1.4.13~ds1"), needs("1.25.9", None, "1.4.13~ds1")], ["≥ 1.6", ""]);
+    assert_eq!(needs("1.23.0", Some("v2.0.0"), "2.0.0"), "");
+}
+
+#[test]
 fn what_pods_and_certificates_have_cannot_change() {
     let before = cluster("1.29.4");
     let refusal = |from: &str, to: &str| {

@@ -226,7 +226,8 @@ impl Context {
 pub fn read(path: &Path, texts: &Texts) -> Result<(Cluster, String), Failure> {
     let text = files::cluster(path)?;
     match model::parse(&text) {
-        Ok(cluster) => {
+        Ok(mut cluster) => {
+            cluster.doubts.extend(model::without_value(&text));
             render::file::warn(&cluster, texts);
             Ok((cluster, text))
         }

@@ -24,7 +24,7 @@ use crate::engines::{Source, at_hand, bring};
 use crate::execute::{Event, HoldAt, Run, StepOutcome};
 use crate::fleet::Fleet;
 use crate::journal::Journal;
-use crate::lock::{Keeper, fence, give_back, granted, next_token, release};
+use crate::lock::{Renewer, fence, give_back, granted, next_token, release};
 use crate::moving::under_way;
 use crate::passes::{Passes, selected};
 use crate::progress::{Noted, addressed, ends, take_untouched};
@@ -234,7 +234,7 @@ pub async fn apply(options: ApplyOptions, mut fleet: Fleet, confirm: impl Fn(&Pl
         let _ = options.events.send(Event::Resumed { entry });
     }
     fence(&fleet.links, &granted_by, token).await;
-    let keeper = Keeper::start(fleet.links.clone(), keepers.clone(), token);
+    let keeper = Renewer::start(fleet.links.clone(), keepers.clone(), token);
     let outcome = locked(
         &options,
         &mut fleet,
@@ -265,7 +265,7 @@ struct Locked {
     root: Option<pki::Root>,
     token: u64,
     keepers: Vec<HostName>,
-    keeper: Keeper,
+    keeper: Renewer,
 }
 
 async fn locked(

@@ -35,8 +35,9 @@ pub fn readers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
 
 /// The same for the shared files.
 pub fn makers_of_files(cluster: &Cluster) -> Result<&[HostName], Error> {
-    let hosts = cluster.database.as_ref().and_then(|d| d.backup.as_ref()).map(|backup| backup.files.as_slice());
-    hosts.filter(|hosts| !hosts.is_empty()).ok_or_else(|| Note::new("files-not-asked-for").into())
+    Some(cluster.files_makers())
+        .filter(|hosts| !hosts.is_empty())
+        .ok_or_else(|| Note::new("files-not-asked-for").into())
 }
 
 /// What work should go to a host that does what.

@@ -7,7 +7,7 @@ use model::{Cluster, HostName};
 use wire::{LockRequest, Note, Reply, Request};
 
 use crate::fleet::Fleet;
-use crate::lock::{Keeper, fence, give_back, granted, grants, next_token, release};
+use crate::lock::{Renewer, fence, give_back, granted, grants, next_token, release};
 use crate::state::keepers;
 use crate::{Error, observe};
 
@@ -52,7 +52,7 @@ pub async fn destroy(
         return Err(note.into());
     }
     fence(&fleet.links, &granted_by, token).await;
-    let keeper = Keeper::start(fleet.links.clone(), keepers, token);
+    let keeper = Renewer::start(fleet.links.clone(), keepers, token);
     let answers = fleet
         .ask_all(LIMIT, |host| {
             ours.contains(host).then(|| Request::Withdraw { token, cluster: cluster.name.clone(), delete_data })

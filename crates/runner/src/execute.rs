@@ -19,7 +19,7 @@ use wire::{Act, JournalEntry, Note, Outcome, ProbeReport, Reply, Request};
 use crate::fleet::ask;
 use crate::journal::Journal;
 use crate::link::Link;
-use crate::lock::Keeper;
+use crate::lock::Renewer;
 use crate::secrets::{self, Identities};
 
 /// How long the guard waits for a cluster that is still settling before it refuses.
@@ -97,7 +97,7 @@ pub struct Run {
     pub secrets: ClusterSecrets,
     pub token: u64,
     pub journal: Arc<Journal>,
-    pub keeper: Keeper,
+    pub keeper: Renewer,
     pub hold: Option<HoldAt>,
     pub events: mpsc::UnboundedSender<Event>,
     /// True once the operator wants to stop: steps under way are finished, none is begun.

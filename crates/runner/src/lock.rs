@@ -49,12 +49,12 @@ pub fn next_token(facts: &BTreeMap<HostName, Facts>) -> u64 {
 }
 
 /// Renews the lock until dropped. When a majority no longer grants it, `lost` is set and nothing more may begin.
-pub struct Keeper {
+pub struct Renewer {
     task: tokio::task::JoinHandle<()>,
     lost: Arc<AtomicBool>,
 }
 
-impl Keeper {
+impl Renewer {
     pub fn start(mut links: BTreeMap<HostName, Link>, keepers: Vec<HostName>, token: u64) -> Self {
         // The others have the token, and no grant that could expire.
         links.retain(|host, _| keepers.contains(host));
@@ -82,7 +82,7 @@ impl Keeper {
     }
 }
 
-impl Drop for Keeper {
+impl Drop for Renewer {
     fn drop(&mut self) {
         self.task.abort();
     }
@@ -119,7 +119,7 @@ pub async fn fence(links: &BTreeMap<HostName, Link>, grants: &BTreeMap<HostName,
 pub struct Held {
     pub token: u64,
     links: BTreeMap<HostName, Link>,
-    keeper: Keeper,
+    keeper: Renewer,
 }
 
 impl Held {
@@ -146,7 +146,7 @@ impl Held {
             return Err(note);
         }
         fence(&links, &grants, token).await;
-        let keeper = Keeper::start(links.clone(), keepers, token);
+        let keeper = Renewer::start(links.clone(), keepers, token);
         Ok(Self { token, links, keeper })
     }
 

@@ -44,7 +44,7 @@ enum Names {
 
 /// What the file says of a key that a host offers.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Verdict<'a> {
+pub(crate) enum KeyMatch<'a> {
     Known,
     /// Nothing speaks of this host.
     New,
@@ -62,30 +62,30 @@ impl KnownHosts {
     }
 
     /// `location` is the address, or `[address]:port` where the port is not 22.
-    pub(crate) fn judge(&self, location: &str, offered: &PublicKey) -> Verdict<'_> {
+    pub(crate) fn judge(&self, location: &str, offered: &PublicKey) -> KeyMatch<'_> {
         let same = |key: &PublicKey| key.key_data() == offered.key_data();
         for entry in self.0.iter().filter(|e| matches!(e.marker, Marker::Revoked | Marker::Unknown)) {
             match &entry.key {
                 Some(key) if entry.marker == Marker::Revoked => {
                     let revoked = same(key) && entry.names.matches(location) != Some(false);
                     if revoked {
-                        return Verdict::Revoked(entry.line);
+                        return KeyMatch::Revoked(entry.line);
                     }
                 }
-                _ if entry.may_speak_of(location) => return Verdict::Unreadable(entry.line),
+                _ if entry.may_speak_of(location) => return KeyMatch::Unreadable(entry.line),
                 _ => {}
             }
         }
         let pinned: Vec<_> = self.pinned(location).collect();
         if pinned.iter().any(|(_, key)| same(key)) {
-            return Verdict::Known;
+            return KeyMatch::Known;
         }
         if !pinned.is_empty() {
-            return Verdict::Changed(pinned);
+            return KeyMatch::Changed(pinned);
         }
         let unreadable =
             self.0.iter().find(|e| e.marker == Marker::None && e.is_unreadable() && e.may_speak_of(location));
-        unreadable.map_or(Verdict::New, |entry| Verdict::Unreadable(entry.line))
+        unreadable.map_or(KeyMatch::New, |entry| KeyMatch::Unreadable(entry.line))
     }
 
     /// The kinds of the keys that stand there for a host.

@@ -14,11 +14,11 @@ fn key(openssh: &str) -> PublicKey {
 /// The verdict on key A, in a word.
 fn says(text: &str, location: &str) -> &'static str {
     match KnownHosts::parse(text).judge(location, &key(A)) {
-        Verdict::Known => "known",
-        Verdict::New => "new",
-        Verdict::Changed(_) => "changed",
-        Verdict::Revoked(_) => "revoked",
-        Verdict::Unreadable(_) => "unreadable",
+        KeyMatch::Known => "known",
+        KeyMatch::New => "new",
+        KeyMatch::Changed(_) => "changed",
+        KeyMatch::Revoked(_) => "revoked",
+        KeyMatch::Unreadable(_) => "unreadable",
     }
 }
 

@@ -15,7 +15,7 @@ use russh::keys::{Algorithm, HashAlg, PublicKey};
 use wire::Note;
 
 use crate::error::{Error, foreign, not_text};
-use crate::known_hosts::{KnownHosts, Verdict};
+use crate::known_hosts::{KeyMatch, KnownHosts};
 use crate::target::Target;
 
 /// What happens at first contact with a host.
@@ -118,14 +118,14 @@ impl Trust {
     fn is_known(&self, known: &KnownHosts, key: &HostKey) -> Result<bool, Error> {
         let (offered, file) = (Box::new(key.clone()), self.path.clone());
         Err(match known.judge(&key.location(), &key.key) {
-            Verdict::Known => return Ok(true),
-            Verdict::New => return Ok(false),
-            Verdict::Changed(pinned) => {
+            KeyMatch::Known => return Ok(true),
+            KeyMatch::New => return Ok(false),
+            KeyMatch::Changed(pinned) => {
                 let pinned = pinned.into_iter().map(|(line, key)| (line, fingerprint(key))).collect();
                 Error::HostKeyChanged { offered, pinned, file }
             }
-            Verdict::Revoked(line) => Error::HostKeyRevoked { offered, file, line },
-            Verdict::Unreadable(line) => Error::HostKeyUnclear { offered, file, line },
+            KeyMatch::Revoked(line) => Error::HostKeyRevoked { offered, file, line },
+            KeyMatch::Unreadable(line) => Error::HostKeyUnclear { offered, file, line },
         })
     }
 

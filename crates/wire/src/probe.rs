@@ -136,6 +136,11 @@ pub enum ProbeKind {
     Snapshots {
         directory: Option<PathBuf>,
     },
+    /// The same of the shared files, where no database is backed up.
+    FilesBackup {
+        interval_s: u64,
+        directory: Option<PathBuf>,
+    },
     /// The host's firewall refuses none of these. Ports for clients at which it lets nobody in but the cluster's hosts and
     /// these virtual IPs are readings ([`HOSTS_ONLY`]).
     Firewall {

@@ -119,6 +119,7 @@ impl Probe {
             | ProbeKind::SqlGreeting { address: _ }
             | ProbeKind::Backup { status: _, interval_s: _, directory: _, binlogs_every_s: _ }
             | ProbeKind::Snapshots { directory: _ }
+            | ProbeKind::FilesBackup { interval_s: _, directory: _ }
             | ProbeKind::Firewall { openings: _, vips: _ }
             | ProbeKind::Disk { directory: _ }
             | ProbeKind::Service { name: _, notes: _ }

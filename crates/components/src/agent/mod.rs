@@ -13,7 +13,7 @@ use model::{Cluster, DatabaseMode, Host, HostName};
 use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{
-    Addresses, At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Start, Verdict, Words,
+    Addresses, At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Start, VerdictName, Words,
     unit_failures,
 };
 use crate::etcd;
@@ -159,7 +159,7 @@ impl Component for Agent {
         probes
     }
 
-    fn watched(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         // Whoever reads what it says has seen it answer.
         vec![]
     }
@@ -198,7 +198,7 @@ pub(crate) fn certificate() -> (PathBuf, PathBuf, PathBuf) {
 fn configuration(at: At<'_>) -> String {
     let here = |c: &&&dyn Component| c.hosts(at.cluster).iter().any(|h| h.name == at.host.name);
     let components: Vec<_> = crate::all().iter().filter(here).collect();
-    let mut probes: BTreeMap<Option<Verdict>, Vec<Probe>> = BTreeMap::new();
+    let mut probes: BTreeMap<Option<VerdictName>, Vec<Probe>> = BTreeMap::new();
     for (verdict, probe) in components.iter().flat_map(|c| c.watched(at.cluster, at.host)) {
         // Whether others reach this host is found out by the agent itself, what is in the database takes root to see,
         // and a remark on its interface is no metric.
@@ -218,7 +218,7 @@ fn configuration(at: At<'_>) -> String {
     // What another host has is a verdict here too: the answer is that this host has none.
     let watched = |c: &&dyn Component| c.hosts(at.cluster).first().map(|host| c.watched(at.cluster, host));
     let elsewhere: Vec<_> = crate::all().iter().filter_map(watched).flatten().map(|(verdict, _)| verdict).collect();
-    let asked: BTreeSet<Verdict> = elsewhere.into_iter().chain(probes.keys().copied()).flatten().collect();
+    let asked: BTreeSet<VerdictName> = elsewhere.into_iter().chain(probes.keys().copied()).flatten().collect();
     let mut of = |verdict| probes.remove(&verdict).unwrap_or_default();
     let metric = |id: &str, m: &Metric| config::Metric {
         component: id.to_owned(),

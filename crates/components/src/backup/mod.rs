@@ -3,6 +3,7 @@
 //!
 //! Only the hosts that make backups have it: the one whose directory they go to, or all members where they go to a store.
 
+mod files;
 mod snapshots;
 
 use std::collections::BTreeMap;
@@ -19,6 +20,7 @@ use crate::files::{directory, plain_file};
 use crate::installed::Package;
 use crate::render::render;
 
+pub(crate) use files::Files;
 pub(crate) use snapshots::{ID as SNAPSHOTS, Snapshots};
 
 pub struct Backup;
@@ -116,14 +118,11 @@ impl Component for Backup {
             ),
         ];
         if settings.files.contains(&at.host.name) {
-            works.push((
-                Work { unit: FILES, word: "files", what: "a backup of the shared files", limit: "24h" },
-                scheduled,
-            ));
+            works.push((FILES, scheduled));
         }
         let mount = at.cluster.storage.as_ref().and_then(|storage| storage.mount_on(&at.host.name));
         for (work, when) in &works {
-            let reads = mount.filter(|_| work.unit == FILES).map(Path::new);
+            let reads = mount.filter(|_| work.unit == FILES.unit).map(Path::new);
             let uses: Vec<_> = kept_in(at.cluster, at.host).into_iter().chain(reads).collect();
             resources.extend(work.files(when, &uses));
         }
@@ -189,7 +188,8 @@ fn probe(cluster: &Cluster, settings: &Settings) -> Probe {
 
 const TAKE: &str = "quorate-backup";
 const SHIP: &str = "quorate-binlogs";
-const FILES: &str = "quorate-backup-files";
+const FILES: Work =
+    Work { unit: "quorate-backup-files", word: "files", what: "a backup of the shared files", limit: "24h" };
 
 /// When a timer goes off each so many minutes. The calendar knows only what divides an hour or a day; the rest is counted
 /// from one time to the next.
@@ -240,7 +240,8 @@ impl Work {
 fn configuration(at: At<'_>) -> Option<String> {
     let (cluster, settings) = (at.cluster, settings(at.cluster));
     let of_kubernetes = || cluster.kubernetes.as_ref()?.backup.as_ref().map(|it| (it.daily, it.weekly));
-    let (daily, weekly) = settings.map(|it| (it.daily, it.weekly)).or_else(of_kubernetes)?;
+    let of_files = cluster.files_backup.as_ref().map(|it| (it.daily, it.weekly));
+    let (daily, weekly) = settings.map(|it| (it.daily, it.weekly)).or_else(of_kubernetes).or(of_files)?;
     let makers = if settings.is_some() { Backup.hosts(cluster) } else { Snapshots.hosts(cluster) };
     let config = BackupConfig {
         cluster: at.cluster.name.clone(),
@@ -259,7 +260,7 @@ fn configuration(at: At<'_>) -> Option<String> {
         etcd: at.cluster.etcd_members().into_iter().map(|host| etcd::client(at.cluster, host)).collect(),
         masters: masters(at.cluster).iter().map(|h| h.name.to_string()).collect(),
         shared_etcd: cluster.shares_etcd(),
-        files: settings.iter().flat_map(|it| &it.files).map(ToString::to_string).collect(),
+        files: cluster.files_makers().iter().map(ToString::to_string).collect(),
         makers: makers.iter().map(|h| h.name.to_string()).collect(),
     };
     let text = serde_json::to_string_pretty(&config);

@@ -9,7 +9,9 @@ use minijinja::context;
 use model::{Cluster, Endpoint, Host, Vip};
 use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::component::{Addresses, At, Caller, Component, Engine, Port, Rollout, Steps, Verdict, Words, unit_failures};
+use crate::component::{
+    Addresses, At, Caller, Component, Engine, Port, Rollout, Steps, VerdictName, Words, unit_failures,
+};
 use crate::installed::Package;
 use crate::mariadb::server;
 use crate::render::render;
@@ -108,7 +110,11 @@ impl Component for Balancer {
         unit_failures(UNIT, None)
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn endpoints(&self) -> &'static [(&'static str, Capability)] {
+        &[(model::DATABASE, Capability::Database), (model::DATABASE_READ, Capability::Reads)]
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         alive(cluster, host).into_iter().map(|probe| (Some(ID), probe)).collect()
     }
 

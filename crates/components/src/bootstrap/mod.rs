@@ -17,8 +17,8 @@ pub(crate) use sources::mirror_keys;
 pub use sources::{ID as SOURCES, Sources, asked, by_name};
 
 use crate::component::{
-    Addresses, At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Start, Verdict, Watch, Words,
-    unit_failures,
+    Addresses, At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Start, VerdictName, Watch,
+    Words, unit_failures,
 };
 use crate::installed::Package;
 use crate::rule::{Capability, Rule};
@@ -255,7 +255,7 @@ impl Component for Pair {
         fetches(cluster, host).into_iter().chain([whole(), keeper, room]).chain(name).collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         // A host with a full disk or one damaged blob serves better than none.
         let decides = |probe: &Probe| matches!(probe.kind, ProbeKind::Bootstrap(Check::Serves { .. } | Check::Stands));
         let all = self.probes(cluster, host).into_iter().chain([probe("stands", ProbeKind::Bootstrap(Check::Stands))]);

@@ -8,7 +8,7 @@ use wire::bootstrap::{AUTHORITY, Check, PUSHED, PUSHED_METRIC, Service};
 use wire::{Fact, FactQuery, Note, Probe, ProbeKind, Resource};
 
 use super::{dns, folder, service};
-use crate::component::{At, Component, Finding, Metric, Severity, Verdict};
+use crate::component::{At, Component, Finding, Metric, Severity, VerdictName};
 use crate::files::{directory, plain_file};
 use crate::render::render;
 
@@ -178,7 +178,7 @@ impl Component for Sources {
         false
     }
 
-    fn watched(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         // Fetches by every host all the time would be most of the pair's work.
         vec![(None, probe("pushed", Check::Pushed))]
     }

@@ -17,7 +17,7 @@ use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Re
 use crate::agent_config::Access;
 use crate::component::{
     At, Caller, ClusterFacts, Component, Engine, Finding, Membership, Port, Rollout, Severity, Snapshots, Start, Steps,
-    Verdict, Watch, Words, unit_failures,
+    VerdictName, Watch, Words, unit_failures,
 };
 use crate::files::{directory, plain_file};
 use crate::identity;
@@ -186,6 +186,22 @@ impl Component for Etcd {
         ports.filter_map(shared).map(|note| Finding { severity: Severity::Error, note, of_cluster: true }).collect()
     }
 
+    fn findings_in_file(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
+        let chosen = |port: &u16| !model::ETCD_PORTS.contains(port);
+        let ports: Vec<_> = [cluster.etcd.client_port, cluster.etcd.peer_port].into_iter().filter(chosen).collect();
+        let clash = |host: &Host| {
+            // A service is told itself.
+            let others = crate::on(cluster, host).filter(|c| ![ID, crate::SERVICE].contains(&c.id()));
+            let taken = others.flat_map(|c| c.ports(cluster, host).into_iter().map(|port| (c.id(), port)));
+            let taken =
+                taken.filter_map(|(by, port)| if let Port::Tcp(port, _) = port { Some((by, port)) } else { None });
+            let (other, port) = taken.chain([("SSH", host.ssh.port)]).find(|(_, port)| ports.contains(port))?;
+            Some(Note::new("etcd-port-clash").with("host", &host.name).with("other", other).with("port", port))
+        };
+        let members = if self.is_own() && !ports.is_empty() { self.hosts(cluster) } else { vec![] };
+        members.into_iter().find_map(clash).map(|note| (Severity::Warning, note)).into_iter().collect()
+    }
+
     fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
         let (was, wanted) = (&before.etcd, &after.etcd);
         if self.is_own() && (was.by, wanted.by) == (Owner::Quorate, Owner::Platform) {
@@ -280,7 +296,7 @@ impl Component for Etcd {
         awaited
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         // The member's own certificate is for etcd alone to read.
         let by_agent = |mut probe: Probe| {
             match (&mut probe.kind, self.health(cluster).filter(|_| !self.is_own())) {

@@ -25,7 +25,7 @@ pub struct Server {
 
 /// What a platform's documents say of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Verdict {
+pub enum Support {
     Allowed,
     /// They do not say: these are the servers that they name.
     Unnamed(&'static str),
@@ -71,9 +71,9 @@ impl Server {
 }
 
 /// Whether the platform's documents allow the server.
-pub fn verdict(platform: Option<Platform>, server: Server) -> Verdict {
+pub fn verdict(platform: Option<Platform>, server: Server) -> Support {
     use Family::{Lookalike, MariaDb, MySql};
-    use Verdict::{Allowed, Depends, Refused, Unnamed};
+    use Support::{Allowed, Depends, Refused, Unnamed};
     /// Without a name in anybody's documents: what has utf8mb4 and is not out of all care.
     const ANY: &str = "MySQL 5.6+, MariaDB 10+";
     const OLD: &str = "MySQL 5.6, 5.7";
@@ -153,10 +153,10 @@ mod tests {
         let of = |platform: Option<(PlatformKind, Option<(u32, u32)>)>, version: &str| {
             let platform = platform.map(|(kind, version)| Platform { kind, version, patch: None });
             match verdict(platform, Server::of(version, "").unwrap()) {
-                Verdict::Allowed => "allowed",
-                Verdict::Unnamed(_) => "unnamed",
-                Verdict::Refused(_) => "refused",
-                Verdict::Depends => "depends",
+                Support::Allowed => "allowed",
+                Support::Unnamed(_) => "unnamed",
+                Support::Refused(_) => "refused",
+                Support::Depends => "depends",
             }
         };
         let servers = [

@@ -16,7 +16,7 @@ use wire::{
 };
 
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Engine, Finding, Membership, Once, Port, Rollout, Start, Steps, Verdict,
+    At, Caller, ClusterFacts, Component, Engine, Finding, Membership, Once, Port, Rollout, Start, Steps, VerdictName,
     Watch, Words, unit_failures,
 };
 use crate::files::{directory, plain_file};
@@ -227,7 +227,7 @@ impl Component for Galera {
         std::iter::once(member).chain(left).chain(server::contents(ID, cluster)).collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         of_server(self.probes(cluster, host))
     }
 

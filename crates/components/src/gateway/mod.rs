@@ -9,7 +9,9 @@ use std::collections::BTreeMap;
 use model::{Cluster, EndpointKind, Host, HostName};
 use wire::{Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
-use crate::component::{Addresses, At, Caller, Component, Metric, Port, Rollout, Verdict, Watch, Words, unit_failures};
+use crate::component::{
+    Addresses, At, Caller, Component, Metric, Port, Rollout, VerdictName, Watch, Words, unit_failures,
+};
 use crate::installed::Package;
 use crate::rule::{Capability, Rule};
 use crate::{behind, lvs, services};
@@ -110,7 +112,7 @@ impl Component for Gateway {
             .collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         // A connection twice a second would be passed on to the servers, and fill their logs.
         let quiet = self
             .probes(cluster, host)

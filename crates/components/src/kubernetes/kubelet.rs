@@ -13,7 +13,7 @@ use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource
 
 use super::{BALANCER, act, among, balancer, pki_file_in, probe, roles, running, runtime, seen, touch};
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Finding, Membership, Port, Rollout, Severity, Verdict, unit_failures,
+    At, Caller, ClusterFacts, Component, Finding, Membership, Port, Rollout, Severity, VerdictName, unit_failures,
 };
 use crate::files::{directory, plain_file};
 use crate::render::render;
@@ -171,7 +171,7 @@ impl Component for Kubelet {
         roles(cluster, host).worker
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         // Without these a worker starts no pod, and a master none of its control plane.
         let counts_for = if self.counted_on(cluster, host) { ID } else { super::ID };
         let below = runtime::Runtime.probes(cluster, host).into_iter().chain(balancer::Balancer.probes(cluster, host));

@@ -13,8 +13,8 @@ use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
 use super::{ID, act, among, balancer, configuration, kubelet, pki_file, probe, running, runtime, seen, skew};
 use crate::authorities::OwnAuthorities;
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Finding, Membership, Metric, Port, Rollout, Severity, Start, Verdict, Watch,
-    Words,
+    At, Caller, ClusterFacts, Component, Finding, Membership, Metric, Port, Rollout, Severity, Start, VerdictName,
+    Watch, Words,
 };
 use crate::etcd::{self, Etcd, OF_KUBERNETES};
 use crate::files::directory;
@@ -191,7 +191,7 @@ impl Component for Masters {
             .collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         let serves = ProbeKind::Kubernetes(Check::Serves { address: configuration::server(cluster, host) });
         // A member that has ended is not waited for like one that elects.
         let member = ProbeKind::Listens { address: MEMBER };

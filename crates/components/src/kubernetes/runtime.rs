@@ -7,8 +7,8 @@ use model::{Cluster, Host, Kubernetes, NetworkPlugin};
 use wire::kubernetes::{BRIDGE, FOLDER, KEEPER, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
 use wire::{Fact, FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect};
 
-use super::{act, configuration, pki_file, probe, roles, running, seen, touch, volumes};
-use crate::component::{At, ClusterFacts, Component, Membership, Rollout, Start};
+use super::{act, configuration, pki_file, probe, roles, running, seen, skew, touch, volumes};
+use crate::component::{At, ClusterFacts, Component, Finding, Membership, Rollout, Severity, Start};
 use crate::files::{directory, kernel_settings, plain_file};
 use crate::render::render;
 use crate::{bootstrap, room};
@@ -86,6 +86,17 @@ impl Component for Runtime {
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         vec![FactQuery::Kubernetes]
+    }
+
+    fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        skew::containerds().into()
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        skew::containerd(at)
+            .map(|note| Finding { severity: Severity::Error, note, of_cluster: false })
+            .into_iter()
+            .collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {

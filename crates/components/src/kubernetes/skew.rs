@@ -8,6 +8,7 @@ use super::seen;
 use crate::component::{At, ClusterFacts};
 
 const ETCD: &str = "etcd-server";
+const CONTAINERD: &str = "containerd";
 
 pub(super) fn installed_etcd() -> FactQuery {
     FactQuery::printed(vec!["etcd".to_owned(), "--version".to_owned()])
@@ -30,6 +31,41 @@ pub(super) fn etcd_to_come(at: At<'_>) -> Option<Note> {
     too_old(at, offered.get(ETCD).filter(|_| !decided)?)
 }
 
+fn numbers(version: &str) -> Vec<u32> {
+    version.split(|c: char| !c.is_ascii_digit()).take(3).map_while(|n| n.parse().ok()).collect()
+}
+
+/// The one that a node has, and the one that it would install.
+pub(super) fn containerds() -> [FactQuery; 2] {
+    [
+        FactQuery::printed([CONTAINERD, "--version"].map(str::to_owned).into()),
+        FactQuery::Offered(vec![CONTAINERD.to_owned()]),
+    ]
+}
+
+/// Why a node's containerd and its kubelet would have no version of their protocol in common.
+pub(super) fn containerd(at: At<'_>) -> Option<Note> {
+    let kubernetes = at.cluster.kubernetes.as_ref()?;
+    let version = match containerds().map(|query| at.fact(&query)) {
+        // Its name, where it is from, its version.
+        [Some(Fact::Printed(Ok(text))), _] => text.split(' ').nth(2)?.trim_start_matches('v'),
+        [_, Some(Fact::Packages(offered))] => offered.get(CONTAINERD)?,
+        _ => return None,
+    };
+    let [major, its_minor, ..] = numbers(version)[..] else { return None };
+    let needs = match (kubernetes.minor, major, its_minor) {
+        (..23, 2.., _) => "< 2.0",
+        (26.., 1, ..6) => "≥ 1.6",
+        _ => return None,
+    };
+    Some(
+        Note::new("kubernetes-containerd")
+            .with("version", kubernetes.version())
+            .with("needs", needs)
+            .with("has", version),
+    )
+}
+
 fn too_old(at: At<'_>, version: &str) -> Option<Note> {
     let kubernetes = at.cluster.kubernetes.as_ref()?;
     let oldest = match kubernetes.minor {
@@ -37,8 +73,7 @@ fn too_old(at: At<'_>, version: &str) -> Option<Note> {
         31..35 => [3, 5, 11],
         _ => [3, 5, 13],
     };
-    let numbers: Vec<u32> =
-        version.split(|c: char| !c.is_ascii_digit()).take(3).map_while(|n| n.parse().ok()).collect();
+    let numbers = numbers(version);
     let note = Note::new("kubernetes-etcd-old").with("version", kubernetes.version()).with("has", version);
     (numbers.len() == 3 && numbers[..] < oldest[..])
         .then(|| note.with("oldest", oldest.map(|n| n.to_string()).join(".")))

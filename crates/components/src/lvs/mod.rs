@@ -8,7 +8,7 @@ use minijinja::{Value, context};
 use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Role, Vip};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::component::{At, ClusterFacts, Component, Membership, Port, Start, Verdict, Words};
+use crate::component::{At, ClusterFacts, Component, Membership, Port, Start, VerdictName, Words};
 use crate::files::{kernel_settings, plain_file};
 use crate::gateway::proxy::{self, Speaks};
 use crate::installed::Package;
@@ -147,7 +147,7 @@ impl Component for Lvs {
         vec![Probe { component: ID.to_owned(), name: "forwards".to_owned(), kind }]
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         self.probes(cluster, host).into_iter().map(|probe| (Some(ID), probe)).collect()
     }
 

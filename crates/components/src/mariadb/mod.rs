@@ -8,7 +8,8 @@ use model::{Cluster, DatabaseMode, Host, HostName};
 use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{
-    At, ClusterFacts, Component, Engine, Membership, Once, Port, Rollout, Start, Verdict, Watch, Words, unit_failures,
+    At, ClusterFacts, Component, Engine, Membership, Once, Port, Rollout, Start, VerdictName, Watch, Words,
+    unit_failures,
 };
 use crate::files::directory;
 use crate::galera;
@@ -148,7 +149,7 @@ impl Component for Mariadb {
         std::iter::once(server).chain(left).chain(server::contents(ID, cluster)).collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         server::of_server(self.probes(cluster, host))
     }
 

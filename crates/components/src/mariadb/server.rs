@@ -10,7 +10,7 @@ use wire::reach::{Candidate, Choice};
 use wire::resource::Certificate;
 use wire::{FactQuery, Grant, Probe, ProbeKind, Resource, SqlAuth, Touch, UnitEffect};
 
-use crate::component::{At, Caller, Engine, Port, Steps, Verdict};
+use crate::component::{At, Caller, Engine, Port, Steps, VerdictName};
 use crate::files::plain_file;
 use crate::installed::Package;
 use crate::render::render;
@@ -166,7 +166,7 @@ pub(crate) fn reserve(cluster: &Cluster, host: &Host) -> Option<(SocketAddr, &'s
 }
 
 /// A server's probes as the agent sees them: the first says what the database does, the others what it has left.
-pub(crate) fn of_server(probes: Vec<Probe>) -> Vec<(Option<Verdict>, Probe)> {
+pub(crate) fn of_server(probes: Vec<Probe>) -> Vec<(Option<VerdictName>, Probe)> {
     let verdict = |place| (place == 0).then_some(model::DATABASE);
     probes.into_iter().enumerate().map(|(place, probe)| (verdict(place), probe)).collect()
 }

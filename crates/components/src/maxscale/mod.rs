@@ -11,7 +11,7 @@ use wire::resource::SECRET;
 use wire::{Fault, Grant, Probe, ProbeKind, Resource, SqlAuth, Touch, UnitEffect};
 
 use crate::balancer;
-use crate::component::{At, Caller, Component, Port, Rollout, Verdict, Words, unit_failures};
+use crate::component::{At, Caller, Component, Port, Rollout, VerdictName, Words, unit_failures};
 use crate::mariadb::server;
 use crate::render::render;
 use crate::rule::{Capability, Rule};
@@ -143,7 +143,7 @@ impl Component for Maxscale {
         chosen(cluster).then_some(ACCOUNT).into_iter().collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         alive(cluster, host).into_iter().map(|probe| (Some(balancer::ID), probe)).collect()
     }
 

@@ -7,7 +7,7 @@ use std::path::Path;
 use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner, PlatformKind, Role};
 use wire::{AWAITED, Note, Probe, ProbeKind, ProbeReport};
 
-use crate::component::{Caller, Component, Deployable, Port, Verdict};
+use crate::component::{Caller, Component, Deployable, Port, VerdictName};
 use crate::reach::ENDPOINT;
 use crate::rule::{Capability, Rule};
 use crate::{behind, gateway};
@@ -94,7 +94,7 @@ impl Component for Listeners {
         expected(cluster, host, false).into_iter().chain(on(cluster, host).filter_map(holds)).collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         // The platform needs its address in order to start, so any host may hold it, also where nothing listens. The agents
         // compare who is reached, and leave it to the best.
         let here = Probe {

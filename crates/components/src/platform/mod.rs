@@ -84,6 +84,10 @@ impl Component for Platform {
         needs::findings(at)
     }
 
+    fn endpoints(&self) -> &'static [(&'static str, Capability)] {
+        &[(model::CONTROL, Capability::Control)]
+    }
+
     fn findings_in_file(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
         rainbond::overwrites_etcd(cluster).map(|note| (Severity::Warning, note)).into_iter().collect()
     }

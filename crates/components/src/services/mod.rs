@@ -16,7 +16,8 @@ use wire::service::{DIRECTORY, Spec, spec_file};
 use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Deployable, Membership, Port, Rollout, Start, Verdict, Words, unit_failures,
+    At, Caller, ClusterFacts, Component, Deployable, Membership, Port, Rollout, Start, VerdictName, Words,
+    unit_failures,
 };
 use crate::files::directory;
 use crate::gateway::proxy;
@@ -290,7 +291,7 @@ impl Component for Services {
         checked(cluster, host).map(|service| probe(service, false)).collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         checked(cluster, host).map(|service| (Some(ID), probe(service, true))).collect()
     }
 

@@ -10,7 +10,8 @@ use super::volume::{self, Client};
 use super::{bricks, export, growth};
 use crate::agent::config;
 use crate::component::{
-    At, ClusterFacts, Component, Finding, Membership, Metric, Rollout, Severity, Start, Verdict, Watch, unit_failures,
+    At, ClusterFacts, Component, Finding, Membership, Metric, Rollout, Severity, Start, VerdictName, Watch,
+    unit_failures,
 };
 use crate::fence;
 use crate::files::plain_file;
@@ -23,7 +24,7 @@ pub struct Mounts;
 
 pub const ID: &str = "mount";
 /// Whether a shared file can be written on a host.
-pub const VERDICT: Verdict = "storage";
+pub const VERDICT: VerdictName = "storage";
 
 /// That more mounts than these all fail by themselves changes no figure, and would make the fault tree of a large cluster too
 /// large to calculate. `status` sees it all the same.
@@ -199,7 +200,7 @@ impl Component for Mounts {
         vec![Probe { component: ID.to_owned(), name: "writes".to_owned(), kind: ProbeKind::Mount }]
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<Verdict>, Probe)> {
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         self.probes(cluster, host).into_iter().map(|probe| (Some(VERDICT), probe)).collect()
     }
 

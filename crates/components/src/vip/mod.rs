@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
+use std::sync::LazyLock;
 
 use ipnet::IpNet;
 use minijinja::context;
@@ -33,10 +34,9 @@ fn service(cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
         (Some(Through::Lvs), _) => lvs::ID,
         _ if endpoint.proxied => gateway::ID,
         (Some(Through::Maxscale), _) => maxscale::ID,
-        (Some(Through::Haproxy), _) | (None, Capability::Database | Capability::Reads) => balancer::ID,
+        (Some(Through::Haproxy), _) => balancer::ID,
         (None, Capability::Control) if cluster.kubernetes.is_some() => kubernetes::ID,
-        (None, Capability::Control) => platform::ID,
-        (None, _) => gateway::ID,
+        (None, _) => crate::owner(endpoint).map_or(gateway::ID, |(component, _)| component),
     }
 }
 
@@ -202,7 +202,11 @@ impl Component for Vip {
     }
 
     fn after(&self) -> &'static [&'static str] {
-        &["agent", "balancer", "gateway", "maxscale", lvs::ID, bootstrap::ID]
+        static AFTER: LazyLock<Vec<&str>> = LazyLock::new(|| {
+            let owners = crate::all().iter().filter(|c| !c.endpoints().is_empty()).map(|c| c.id());
+            ["agent"].into_iter().chain(owners).chain([gateway::ID, maxscale::ID, lvs::ID, bootstrap::ID]).collect()
+        });
+        &AFTER
     }
 
     fn after_everywhere(&self) -> &'static [&'static str] {

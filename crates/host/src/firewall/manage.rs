@@ -11,7 +11,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 use wire::{Difference, Note, Opening};
 
-use super::keepers::{self, Keeper, MARK, Place};
+use super::frontends::{self, Frontend, MARK, Place};
 use super::{Shut, look};
 use crate::command::{self, SHORT};
 use crate::error::Error;
@@ -27,17 +27,18 @@ const RECORD: &str = "openings.json";
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Opened {
-    keeper: Keeper,
+    #[serde(rename = "keeper")]
+    frontend: Frontend,
     openings: Vec<Opening>,
     place: Place,
 }
 
 /// Whether it can be opened so that it lasts: not where nobody knows what loads the rules.
 pub(super) fn possible(shut: &Shut) -> bool {
-    match shut.keeper {
-        Keeper::Ufw | Keeper::Firewalld => true,
-        Keeper::Iptables => false,
-        Keeper::Nftables => fs::read_to_string(RULES).is_ok_and(|rules| {
+    match shut.frontend {
+        Frontend::Ufw | Frontend::Firewalld => true,
+        Frontend::Iptables => false,
+        Frontend::Nftables => fs::read_to_string(RULES).is_ok_and(|rules| {
             let mut lines = rules.lines().map(str::trim_start).filter(|l| !l.starts_with('#'));
             lines.any(|l| l.contains("hook input") || l.starts_with("include"))
         }),
@@ -47,7 +48,7 @@ pub(super) fn possible(shut: &Shut) -> bool {
 pub fn observe(store: &Store, openings: &[Opening]) -> Result<Difference, Error> {
     let opened: Option<Opened> = store.read(RECORD)?;
     let shut = look(openings);
-    let lasts = |o: &Opened| o.keeper != Keeper::Nftables || holds_block(Path::new(RULES), MARKER, &block(o));
+    let lasts = |o: &Opened| o.frontend != Frontend::Nftables || holds_block(Path::new(RULES), MARKER, &block(o));
     Ok(match (opened, shut) {
         (None, None) => Difference::None,
         (Some(opened), None) if opened.openings == openings && lasts(&opened) => Difference::None,
@@ -68,25 +69,25 @@ pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), E
     }
     store.own(cluster, KEY, || Ok(Before::Nothing))?;
     let before: Option<Opened> = store.read(RECORD)?;
-    let (keeper, mut place) = match (&shut, &before) {
-        (Some(shut), _) => (shut.keeper, shut.place.clone()),
-        (None, Some(before)) => (before.keeper, before.place.clone()),
+    let (frontend, mut place) = match (&shut, &before) {
+        (Some(shut), _) => (shut.frontend, shut.place.clone()),
+        (None, Some(before)) => (before.frontend, before.place.clone()),
         (None, None) => return Ok(()),
     };
-    let same = before.as_ref().filter(|b| b.keeper == keeper);
+    let same = before.as_ref().filter(|b| b.frontend == frontend);
     place.chains.extend(same.into_iter().flat_map(|b| b.place.chains.clone()));
-    let opened = Opened { keeper, openings: openings.to_vec(), place };
+    let opened = Opened { frontend, openings: openings.to_vec(), place };
     // Before the first change: what is on record and not there is taken back without harm.
     store.write(RECORD, &opened)?;
-    match keeper {
-        Keeper::Nftables => open_nftables(&opened)?,
-        Keeper::Ufw => {
-            for rule in keepers::ufw(openings) {
+    match frontend {
+        Frontend::Nftables => open_nftables(&opened)?,
+        Frontend::Ufw => {
+            for rule in frontends::ufw(openings) {
                 ufw(&[], &rule, &["comment", MARK])?;
             }
         }
-        Keeper::Firewalld => each_rich_rule(&opened, &keepers::rich_rules(openings), "add")?,
-        Keeper::Iptables => {}
+        Frontend::Firewalld => each_rich_rule(&opened, &frontends::rich_rules(openings), "add")?,
+        Frontend::Iptables => {}
     }
     if let Some(before) = &before {
         shut_again(before, Some(&opened))?;
@@ -105,24 +106,24 @@ pub fn take_back(store: &Store) -> Result<bool, Error> {
 }
 
 fn refused(code: &str, shut: &Shut) -> Error {
-    let lines = shut.keeper.lines(&shut.refused, &shut.place).join("\n");
-    let note = Note::new(code).with("by", shut.keeper.name()).with("what", super::named(shut));
+    let lines = shut.frontend.lines(&shut.refused, &shut.place).join("\n");
+    let note = Note::new(code).with("by", shut.frontend.name()).with("what", super::named(shut));
     Error::Noted(note.with("lines", lines))
 }
 
 /// Takes back what was opened before and is not wanted now.
 fn shut_again(before: &Opened, now: Option<&Opened>) -> Result<(), Error> {
-    let now = now.filter(|now| now.keeper == before.keeper);
-    match before.keeper {
-        // The rules of a keeper that goes on were replaced as a whole.
-        Keeper::Nftables if now.is_none() => {
+    let now = now.filter(|now| now.frontend == before.frontend);
+    match before.frontend {
+        // The rules of a frontend that goes on were replaced as a whole.
+        Frontend::Nftables if now.is_none() => {
             remove_block(Path::new(RULES), MARKER)?;
             let deletions = marked(&before.place.chains);
             if deletions.is_empty() { Ok(()) } else { nft(&deletions) }
         }
-        Keeper::Ufw => {
-            let wanted = now.map(|n| keepers::ufw(&n.openings)).unwrap_or_default();
-            for rule in keepers::ufw(&before.openings).iter().filter(|r| !wanted.contains(r)) {
+        Frontend::Ufw => {
+            let wanted = now.map(|n| frontends::ufw(&n.openings)).unwrap_or_default();
+            for rule in frontends::ufw(&before.openings).iter().filter(|r| !wanted.contains(r)) {
                 // One that the operator has deleted is gone, and that is all.
                 if let Err(error) = ufw(&["delete"], rule, &[]) {
                     tracing::warn!(%error, "a rule of ufw was not there any more");
@@ -130,14 +131,14 @@ fn shut_again(before: &Opened, now: Option<&Opened>) -> Result<(), Error> {
             }
             Ok(())
         }
-        Keeper::Firewalld => {
+        Frontend::Firewalld => {
             let wanted = now.filter(|n| n.place.zone == before.place.zone);
-            let wanted = wanted.map(|n| keepers::rich_rules(&n.openings)).unwrap_or_default();
-            let mut rules = keepers::rich_rules(&before.openings);
+            let wanted = wanted.map(|n| frontends::rich_rules(&n.openings)).unwrap_or_default();
+            let mut rules = frontends::rich_rules(&before.openings);
             rules.retain(|r| !wanted.contains(r));
             each_rich_rule(before, &rules, "remove")
         }
-        Keeper::Nftables | Keeper::Iptables => Ok(()),
+        Frontend::Nftables | Frontend::Iptables => Ok(()),
     }
 }
 
@@ -148,7 +149,7 @@ fn block(opened: &Opened) -> String {
         lines.push(format!("add table {table}"));
         lines.push(format!("add chain {table} {chain}"));
     }
-    lines.extend(keepers::insertions(&opened.openings, &opened.place.chains));
+    lines.extend(frontends::insertions(&opened.openings, &opened.place.chains));
     lines.join("\n") + "\n"
 }
 
@@ -161,7 +162,7 @@ fn open_nftables(opened: &Opened) -> Result<(), Error> {
         return Err(error);
     }
     let mut changes = marked(&opened.place.chains);
-    changes.extend(keepers::insertions(&opened.openings, &opened.place.chains));
+    changes.extend(frontends::insertions(&opened.openings, &opened.place.chains));
     nft(&changes)
 }
 

@@ -4,8 +4,8 @@
 //! loaded by hand. In nftables an accept ends its own chain only, and a drop anywhere is final, so nothing is opened by a
 //! table beside the operator's: the opening stands among his rules, put there in the way of whoever keeps them.
 
+mod frontends;
 mod iptables;
-mod keepers;
 mod manage;
 mod nft;
 mod outsiders;
@@ -21,13 +21,13 @@ pub use manage::{apply, observe, take_back};
 
 use crate::command::{self, SHORT};
 use crate::probes::ProbeResult;
-use keepers::{Keeper, Place};
+use frontends::{Frontend, Place};
 use rules::{Packet, TCP, Table, UDP, VRRP};
 
 /// What a firewall refuses, and where.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Shut {
-    keeper: Keeper,
+    frontend: Frontend,
     refused: Vec<Opening>,
     place: Place,
 }
@@ -39,8 +39,8 @@ pub fn refusal(openings: &[Opening]) -> Option<Refusal> {
 
 fn told(shut: Shut) -> Refusal {
     Refusal {
-        by: shut.keeper.name().to_owned(),
-        lines: shut.keeper.lines(&shut.refused, &shut.place),
+        by: shut.frontend.name().to_owned(),
+        lines: shut.frontend.lines(&shut.refused, &shut.place),
         manageable: manage::possible(&shut),
         refused: shut.refused,
     }
@@ -58,7 +58,7 @@ pub fn lets_in(openings: &[Opening], vips: &[IpAddr]) -> ProbeResult {
     let inside = openings.iter().flat_map(|o| &o.from).chain(vips).chain(&own).copied().collect();
     for (port, shut) in outsiders::shut_out(&tables, &inside, openings) {
         let shut = in_zone(shut);
-        let lines = shut.keeper.lines(&shut.refused, &shut.place);
+        let lines = shut.frontend.lines(&shut.refused, &shut.place);
         seen = seen.reading(&format!("{HOSTS_ONLY}{port}"), lines.join("\n"));
     }
     seen
@@ -80,7 +80,7 @@ fn addresses(interfaces: &[Interface]) -> BTreeSet<IpAddr> {
 
 /// firewalld is opened in the zone of the interface by which the other hosts come.
 fn with_zone(mut shut: Shut, interfaces: &[Interface], openings: &[Opening]) -> Shut {
-    if shut.keeper == Keeper::Firewalld {
+    if shut.frontend == Frontend::Firewalld {
         let peers = |a: &IpAddr| openings.iter().any(|o| o.from.contains(a));
         let of_peers = interfaces.iter().find(|i| i.addresses.iter().any(|(a, _)| peers(a)));
         shut.place.zone = of_peers.and_then(|i| {
@@ -123,14 +123,14 @@ fn comes_by_v6(openings: &[Opening]) -> bool {
 fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Option<Shut> {
     let v6 = comes_by_v6(openings);
     let mut place = Place::default();
-    let mut keeper = None;
+    let mut frontend = None;
     // Of several firewalls the first is named; once it is open, the next.
     let mut refuses = |source: Option<IpAddr>, protocol: u8, port: Option<u16>| {
         let packet = Packet { source, local: source.is_some_and(|s| own.contains(&s)), v6, protocol, port };
         let mut refused = false;
         for table in tables {
             if let Some(chain) = table.refuses(&packet)
-                && *keeper.get_or_insert(Keeper::of(table)) == Keeper::of(table)
+                && *frontend.get_or_insert(Frontend::of(table)) == Frontend::of(table)
             {
                 place.chains.insert((table.name.clone(), chain.to_owned()));
                 refused = true;
@@ -164,7 +164,7 @@ fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Optio
         };
         refused.extend(what.map(|what| Opening { what, from }));
     }
-    Some(Shut { keeper: keeper?, refused, place })
+    Some(Shut { frontend: frontend?, refused, place })
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use ipnet::IpNet;
 use wire::{Inlet, Opening};
 
-use super::keepers::{Keeper, Place};
+use super::frontends::{Frontend, Place};
 use super::rules::{Packet, TCP, Table};
 use super::{Shut, comes_by_v6};
 
@@ -18,16 +18,16 @@ pub(super) fn shut_out(tables: &[Table], inside: &BTreeSet<IpAddr>, openings: &[
     let v6 = comes_by_v6(openings);
     let sources = outsiders(tables, inside, v6);
     let shut = |port: u16| {
-        let (mut keeper, mut place) = (None, Place::default());
+        let (mut frontend, mut place) = (None, Place::default());
         for source in &sources {
             let packet = Packet { source: Some(*source), local: false, v6, protocol: TCP, port: Some(port) };
             let (table, chain) = tables.iter().find_map(|table| Some((table, table.refuses(&packet)?)))?;
-            if *keeper.get_or_insert(Keeper::of(table)) == Keeper::of(table) {
+            if *frontend.get_or_insert(Frontend::of(table)) == Frontend::of(table) {
                 place.chains.insert((table.name.clone(), chain.to_owned()));
             }
         }
         let refused = vec![Opening { what: Inlet::Tcp([port].into()), from: BTreeSet::new() }];
-        Some((port, Shut { keeper: keeper?, refused, place }))
+        Some((port, Shut { frontend: frontend?, refused, place }))
     };
     let for_clients = openings.iter().filter(|o| o.from.is_empty()).filter_map(|o| match &o.what {
         Inlet::Tcp(ports) => Some(ports),

@@ -38,7 +38,7 @@ fn needed() -> Vec<Opening> {
 fn judged(tables: &[Table]) -> String {
     let own = ["10.0.0.1".parse().unwrap(), "127.0.0.1".parse().unwrap()].into();
     let shut = shut(tables, &own, &needed());
-    shut.map_or_else(|| "nothing".to_owned(), |s| format!("{}: {}", s.keeper.name(), named(&s)))
+    shut.map_or_else(|| "nothing".to_owned(), |s| format!("{}: {}", s.frontend.name(), named(&s)))
 }
 
 #[test]
@@ -123,9 +123,9 @@ fn ufw_is_asked_in_its_own_words() {
 fn the_lines_open_what_is_refused() {
     let place =
         Place { chains: [("inet filter".to_owned(), "input".to_owned())].into(), zone: Some("internal".to_owned()) };
-    let lines = |keeper: Keeper| keeper.lines(&needed(), &place);
+    let lines = |frontend: Frontend| frontend.lines(&needed(), &place);
     assert_eq!(
-        lines(Keeper::Nftables),
+        lines(Frontend::Nftables),
         [
             "nft 'insert rule inet filter input ip saddr { 10.0.0.1, 10.0.0.2 } tcp dport { 2379, 2380 } accept comment \"quorate\"'",
             "nft 'insert rule inet filter input tcp dport { 80 } accept comment \"quorate\"'",
@@ -133,7 +133,7 @@ fn the_lines_open_what_is_refused() {
         ]
     );
     assert_eq!(
-        lines(Keeper::Ufw),
+        lines(Frontend::Ufw),
         [
             "ufw allow proto tcp from 10.0.0.1 to any port 2379,2380",
             "ufw allow proto tcp from 10.0.0.2 to any port 2379,2380",
@@ -141,7 +141,7 @@ fn the_lines_open_what_is_refused() {
             "ufw allow proto vrrp from 10.0.0.2",
         ]
     );
-    let firewalld = lines(Keeper::Firewalld);
+    let firewalld = lines(Frontend::Firewalld);
     assert_eq!(
         firewalld[0],
         "firewall-cmd --permanent --zone=internal --add-rich-rule='rule family=\"ipv4\" source address=\"10.0.0.1\" \
@@ -149,7 +149,7 @@ fn the_lines_open_what_is_refused() {
     );
     assert_eq!(firewalld.last().unwrap(), "firewall-cmd --reload");
     assert_eq!(
-        lines(Keeper::Iptables)[0],
+        lines(Frontend::Iptables)[0],
         "iptables -I INPUT -s 10.0.0.1,10.0.0.2 -p tcp -m multiport --dports 2379,2380 -j ACCEPT"
     );
 }
@@ -161,7 +161,7 @@ fn rules_that_let_in_the_hosts_and_nobody_else_are_known() {
         let from = r#"{"match": {"op": "==", "left": {"payload": {"protocol": "ip", "field": "saddr"}}, "right": "#;
         let rules = rule("input", &format!(r#"{from}{source}}}}}, {{"accept": null}}"#));
         let shut = outsiders::shut_out(&nft::tables(&DROPS.replace("RULES", &rules)), &hosts, &needed());
-        shut.iter().flat_map(|(_, shut)| shut.keeper.lines(&shut.refused, &shut.place)).collect::<Vec<_>>().join("; ")
+        shut.iter().flat_map(|(_, shut)| shut.frontend.lines(&shut.refused, &shut.place)).collect::<Vec<_>>().join("; ")
     };
     for only_hosts in [
         r#"{"set": ["10.0.0.1", "10.0.0.2", "10.0.0.9"]}"#,
@@ -183,7 +183,7 @@ fn rules_that_let_in_the_hosts_and_nobody_else_are_known() {
 fn a_port_of_udp_is_not_that_of_tcp() {
     let ntp = [Opening { what: Inlet::Udp([123].into()), from: ["10.0.0.2".parse().unwrap()].into() }];
     let lines = |tables: &[Table]| {
-        shut(tables, &BTreeSet::new(), &ntp).map(|shut| shut.keeper.lines(&shut.refused, &shut.place))
+        shut(tables, &BTreeSet::new(), &ntp).map(|shut| shut.frontend.lines(&shut.refused, &shut.place))
     };
     let by_nft = |protocol: &str| {
         let port = format!(

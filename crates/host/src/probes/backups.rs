@@ -28,6 +28,10 @@ pub(super) fn snapshots(directory: Option<&Path>) -> ProbeResult {
     by_status(Path::new(STATUS), directory, judge_snapshots)
 }
 
+pub(super) fn files(interval_s: u64, directory: Option<&Path>) -> ProbeResult {
+    by_status(Path::new(STATUS), directory, |status, now_s| judge_files(status, interval_s, now_s))
+}
+
 fn by_status(path: &Path, directory: Option<&Path>, judge: impl Fn(&BackupStatus, i64) -> ProbeResult) -> ProbeResult {
     let status: BackupStatus = match fs::read(path) {
         Ok(bytes) => serde_json::from_slice(&bytes).unwrap_or_default(),
@@ -62,6 +66,27 @@ fn late_snapshots(status: &BackupStatus, binlogs_every_s: u64, now_s: i64) -> Op
     Some(Note::new(code).with("at", stamp(at_s)).with("hours", (now_s - at_s) / 3600).with("error", why))
 }
 
+fn late_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> Option<Note> {
+    let last_s = status.files_s.filter(|last_s| backup::files::late(*last_s, interval_s, now_s))?;
+    let why = status.files_failed.as_ref().map_or_else(|| "-".to_owned(), |failed| failed.why.to_string());
+    Some(Note::new("files-late").with("at", stamp(last_s)).with("error", why))
+}
+
+fn failed_files(status: &BackupStatus) -> Option<Note> {
+    let failed = status.files_failed.as_ref()?;
+    Some(Note::new("files-failed").with("at", stamp(failed.at_s)).with_note("error", &failed.why))
+}
+
+fn judge_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> ProbeResult {
+    // A place that was never reached has no time from which a backup could be late.
+    let unreached = || failed_files(status).filter(|_| status.files_s.is_none());
+    let seen = match status.gone.clone().or_else(|| late_files(status, interval_s, now_s)).or_else(unreached) {
+        Some(note) => ProbeResult::bad(note),
+        None => ProbeResult { note: failed_files(status), ..ProbeResult::good() },
+    };
+    status.files_s.into_iter().fold(seen, |seen, at_s| seen.reading("files", stamp(at_s)))
+}
+
 fn judge_snapshots(status: &BackupStatus, now_s: i64) -> ProbeResult {
     let seen = match status.gone.clone().or_else(|| late_snapshots(status, 0, now_s)) {
         Some(note) => ProbeResult::bad(note),
@@ -83,7 +108,7 @@ fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, n
     let (why, why_none) = (said(status.trouble.as_ref()), said(failed.map(|f| &f.why).or(status.trouble.as_ref())));
     let late = binlogs_every_s.and_then(|every_s| binlogs_late(status, every_s, now_s));
     let snapshots = late_snapshots(status, binlogs_every_s.unwrap_or_default(), now_s);
-    let files = status.files_s.filter(|last_s| backup::files::late(*last_s, interval_s, now_s));
+    let files = late_files(status, interval_s, now_s);
     let mut seen = match freshness(status, interval_s, now_s) {
         _ if status.gone.is_some() => ProbeResult { note: status.gone.clone(), ..ProbeResult::default() },
         Freshness::Fresh if late.is_some() => {
@@ -92,16 +117,11 @@ fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, n
             ProbeResult::bad(note.with("error", why))
         }
         Freshness::Fresh if snapshots.is_some() => ProbeResult { note: snapshots, ..ProbeResult::default() },
-        Freshness::Fresh if files.is_some() => {
-            let note = Note::new("files-late").with("at", stamp(files.unwrap_or_default()));
-            ProbeResult::bad(note.with("error", said(status.files_failed.as_ref().map(|f| &f.why))))
-        }
+        Freshness::Fresh if files.is_some() => ProbeResult { note: files, ..ProbeResult::default() },
         Freshness::Fresh => {
             let failed =
                 failed.map(|f| Note::new("backup-failed-last").with("at", stamp(f.at_s)).with_note("error", &f.why));
-            let of_files = status.files_failed.as_ref();
-            let failed = failed
-                .or(of_files.map(|f| Note::new("files-failed").with("at", stamp(f.at_s)).with_note("error", &f.why)));
+            let failed = failed.or_else(|| failed_files(status));
             // A transfer that met a restart of the server is made up for by the next one.
             let passing = status.first_trouble && binlogs_every_s.is_some_and(|every_s| every_s <= SOON_S);
             ProbeResult { note: status.trouble.clone().filter(|_| !passing).or(failed), ..ProbeResult::good() }
@@ -131,6 +151,20 @@ fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, n
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn files_alone_are_late_after_twice_their_schedule_and_at_once_where_their_place_was_never_reached() {
+        const DAY: i64 = 86_400;
+        let said = |files_s: Option<i64>, failed: bool| {
+            let files_failed = failed.then(|| wire::backup::FailedBackup { at_s: 9 * DAY, why: Note::new("x") });
+            let seen = judge_files(&BackupStatus { files_s, files_failed, ..Default::default() }, 86_400, 10 * DAY);
+            (seen.ok, seen.note.map(|note| note.code).unwrap_or_default())
+        };
+        assert_eq!(said(Some(8 * DAY), false), (true, String::new()));
+        assert_eq!(said(Some(8 * DAY), true), (true, "files-failed".to_owned()));
+        assert_eq!(said(Some(8 * DAY - 1), false), (false, "files-late".to_owned()));
+        assert_eq!(said(None, true), (false, "files-failed".to_owned()));
+    }
 
     #[test]
     fn what_was_never_restored_is_as_good_as_none() {

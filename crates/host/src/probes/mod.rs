@@ -110,6 +110,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Backup { status, interval_s, directory, binlogs_every_s } => {
             backups::fresh(status, *interval_s, directory.as_deref(), *binlogs_every_s)
         }
+        ProbeKind::FilesBackup { interval_s, directory } => backups::files(*interval_s, directory.as_deref()),
         ProbeKind::Snapshots { directory } => backups::snapshots(directory.as_deref()),
         ProbeKind::Firewall { openings, vips } => crate::firewall::lets_in(openings, vips),
         ProbeKind::Disk { directory } => crate::disk::has_room(directory),

@@ -4,7 +4,7 @@ use std::path::{Component, Path, PathBuf};
 
 use super::hosts::Checked;
 use super::{Findings, names, paths, ssh};
-use crate::backup::{Backup, BackupTo, Schedule, Snapshots};
+use crate::backup::{Backup, BackupTo, FilesBackup, Schedule, Snapshots};
 use crate::suggest::nearest;
 use crate::types::{HostName, Role};
 use crate::yaml::At;
@@ -26,13 +26,7 @@ fn of_kubernetes() -> impl Iterator<Item = &'static str> {
 
 pub(super) fn check(raw: &raw::Backup, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Backup> {
     let to = to(&raw.to, (hosts, Role::Database), found);
-    let schedule = raw.schedule.as_ref().map_or(Some(SCHEDULE), |at| {
-        let schedule = Schedule::parse(&at.value);
-        if schedule.is_none() {
-            found.add(codes::BACKUP_SCHEDULE.at(at.span).arg("schedule", &at.value));
-        }
-        schedule
-    });
+    let schedule = schedule(raw.schedule.as_ref(), found);
     let (daily, weekly) = keep(raw.keep.as_ref(), found);
     let binlog_every = raw.binlog_every.as_ref().and_then(|at| found.number("binlogEvery", at, 1, 1440));
     let binlog_every = binlog_every.unwrap_or(BINLOG_EVERY);
@@ -42,6 +36,27 @@ pub(super) fn check(raw: &raw::Backup, hosts: &[Checked<'_>], found: &mut Findin
 pub(super) fn snapshots(raw: &raw::Snapshots, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Snapshots> {
     let (daily, weekly) = keep(raw.keep.as_ref(), found);
     Some(Snapshots { to: to(&raw.to, (hosts, Role::Control), found)?, daily, weekly })
+}
+
+/// Those of the shared files alone; the hosts are still to be chosen.
+pub(super) fn files(raw: &raw::FilesAlone, hosts: &[Checked<'_>], found: &mut Findings) -> Option<FilesBackup> {
+    let (to, schedule) = (to(&raw.to, (hosts, Role::Control), found), schedule(raw.schedule.as_ref(), found));
+    let (daily, weekly) = keep(raw.keep.as_ref(), found);
+    Some(FilesBackup { to: to?, schedule: schedule?, daily, weekly, hosts: vec![] })
+}
+
+/// The same where they go with Kubernetes' snapshots.
+pub(super) fn files_beside(Snapshots { to, daily, weekly }: &Snapshots) -> FilesBackup {
+    FilesBackup { to: to.clone(), schedule: SCHEDULE, daily: *daily, weekly: *weekly, hosts: vec![] }
+}
+
+fn schedule(raw: Option<&At<String>>, found: &mut Findings) -> Option<Schedule> {
+    let Some(at) = raw else { return Some(SCHEDULE) };
+    let schedule = Schedule::parse(&at.value);
+    if schedule.is_none() {
+        found.add(codes::BACKUP_SCHEDULE.at(at.span).arg("schedule", &at.value));
+    }
+    schedule
 }
 
 /// Days and weeks.

@@ -89,7 +89,8 @@ pub(super) fn check(
             "mount" => raw.storage_class.as_ref(),
             _ => None,
         };
-        found.add(codes::KUBERNETES_LACKS.at(about.unwrap_or(&raw.kind).span).arg("why", why));
+        let about = about.map(|at| at.span).or(raw.etcd_proxy.as_ref().filter(|_| why == "secret").map(|at| at.span));
+        found.add(codes::KUBERNETES_LACKS.at(about.unwrap_or(raw.kind.span)).arg("why", why));
     }
     Some(lacks.map_or(Ok(kubernetes), Err))
 }
@@ -125,7 +126,9 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
     let services = read("serviceNetwork", raw.service_network.as_ref(), &range(12..=24));
     let etcd = read("etcd", raw.etcd.as_ref(), &|text| ["own", "shared"].contains(&text));
     let proxy = read("proxy", raw.proxy.as_ref(), &is_proxy);
-    let storage_class = read("storageClass", raw.storage_class.as_ref(), &names::is_dns_name);
+    let storage_class = read("storageClass", raw.storage_class.as_ref(), &|text| {
+        names::is_dns_name(text) && !["true", "false"].contains(&text)
+    });
     let exempt = raw.no_proxy.iter().flat_map(|at| &at.value).filter_map(|at| read("noProxy", Some(at), &is_exemption));
     let no_proxy = exempt.map(|text| text.trim_start_matches(['*', '.']).to_ascii_lowercase()).collect();
     Some(Kubernetes {

@@ -11,6 +11,7 @@ mod database;
 mod domains;
 mod endpoints;
 mod export;
+mod files_backup;
 mod front;
 mod hosts;
 mod kubernetes;
@@ -124,9 +125,6 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
     let platform = platform::check(spec, &hosts, &mut found);
     let for_pods = spec.platform.as_ref().is_some_and(|at| at.value.storage_class.is_some());
     let storage = spec.storage.as_ref().and_then(|s| storage::check(s, &hosts, platform, for_pods, &mut found));
-    if let Some((raw, storage)) = spec.storage.as_ref().zip(storage.as_ref()) {
-        storage::backups(&raw.value, storage, &hosts, database.as_mut(), &mut found);
-    }
     let availability = spec.availability.as_ref().map(|a| availability::for_all(a, &mut found)).unwrap_or_default();
     let endpoints = endpoints::check(spec, &networks, &hosts, &mut found);
     let around = services::Around { spec, hosts: &hosts, endpoints: &endpoints, database: database.as_ref() };
@@ -160,6 +158,12 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
         pair.mirrors.sort();
         pair.mirrors.dedup();
     }
+    let others = files_backup::Others {
+        of_database: database.as_mut().and_then(|database| database.backup.as_mut()),
+        of_kubernetes: kubernetes.as_ref().and_then(|kubernetes| kubernetes.backup.as_ref()),
+    };
+    let asked = spec.storage.as_ref().and_then(|at| at.value.backup.as_ref()).zip(storage.as_ref());
+    let files_backup = asked.and_then(|(at, storage)| files_backup::check(at, (storage, &hosts), others, &mut found));
     let offline = platform::offline(spec, &mut found);
     let brings_etcd = platform.is_some_and(|p| p.kind.uses_etcd());
     let beside = brings_etcd && endpoints.iter().any(|e| e.ports_by == Owner::Platform);
@@ -189,6 +193,7 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
             offline,
             kubernetes,
             kubernetes_lacks,
+            files_backup,
             doubts: empty_tls.chain(found.doubts).collect(),
         })
     } else {

@@ -5,6 +5,8 @@ use crate::notify::{Channel, Email, Hook, MailTls, Notify};
 use crate::yaml::At;
 use crate::{codes, raw};
 
+const IMPLICIT: u16 = 465;
+
 pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
     // All by name: a channel that is added and not read here would be accepted and never told.
     let raw @ raw::Notify { language: _, email: _, webhook, wecom, dingtalk, feishu } = &at.value;
@@ -31,10 +33,14 @@ pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
 fn email(raw: &raw::Email, found: &mut Findings) -> Email {
     names::server(&raw.server, found);
     ssh::hidden(raw.password.as_ref(), found);
-    let tls = database::choice("tls", raw.tls.as_ref(), &MailTls::ALL, MailTls::word, found);
+    let tls = match (&raw.tls, &raw.port) {
+        // No server begins in the clear at this port.
+        (None, Some(port)) if port.value == i64::from(IMPLICIT) => MailTls::Implicit,
+        (tls, _) => database::choice("tls", tls.as_ref(), &MailTls::ALL, MailTls::word, found),
+    };
     let usual = match tls {
         MailTls::Starttls => 587,
-        MailTls::Implicit => 465,
+        MailTls::Implicit => IMPLICIT,
         MailTls::None => 25,
     };
     if raw.to.value.is_empty() {

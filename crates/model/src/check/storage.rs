@@ -7,13 +7,12 @@ use super::hosts::{self, Checked};
 use super::run::is_path;
 use super::services::{count, only_with, value};
 use super::{Findings, database, names};
-use crate::backup::BackupTo;
 use crate::kubernetes::Kubernetes;
 use crate::platform::{Platform, PlatformKind};
 use crate::problem::Problem;
 use crate::service::{Program, Service};
 use crate::storage::{Export, Glusterfs, Mount, NfsVersion, ReplicaSet, Storage};
-use crate::types::{Database, HostName, Role};
+use crate::types::{HostName, Role};
 use crate::yaml::At;
 use crate::{codes, places, raw};
 
@@ -271,34 +270,6 @@ pub(super) fn users(services: &mut [Service], raw: &[raw::Service], storage: Opt
         if let Some((host, raw)) = lacking.filter(|_| run.storage && !told).and_then(|host| Some((host, written()?))) {
             found.add(codes::SERVICE_UNMOUNTED.at(raw.name.span).arg("service", &service.name).arg("host", host));
         }
-    }
-}
-
-/// Notes the hosts that back the files up: those that make the database's backups and mount them.
-pub(super) fn backups(
-    raw: &raw::Storage,
-    storage: &Storage,
-    hosts: &[Checked<'_>],
-    database: Option<&mut Database>,
-    found: &mut Findings,
-) {
-    // Where something else is wrong, that may be why there is no such host.
-    let Some(at) = raw.backup.as_ref().filter(|at| at.value && found.problems.is_empty()) else { return };
-    let Some(backup) = database.and_then(|database| database.backup.as_mut()) else {
-        return only_with("database.backup", [("backup", Some(at.span))], found);
-    };
-    let makes = |host: &&Checked<'_>| match &backup.to {
-        BackupTo::Directory { host: only, .. } => only.as_str() == host.name(),
-        BackupTo::S3 { .. } => host.roles.contains(&Role::Database),
-    };
-    let mut makers: Vec<_> = hosts.iter().filter(makes).collect();
-    // Only these have the key, without which a backup is not verified.
-    makers.sort_by_key(|host| !host.roles.contains(&Role::Control));
-    let makers = names_of(makers.into_iter());
-    backup.files = makers.iter().filter(|host| storage.mount_on(host).is_some()).cloned().collect();
-    if backup.files.is_empty() {
-        let makers: Vec<_> = makers.iter().map(HostName::as_str).collect();
-        found.add(codes::BACKUP_UNMOUNTED.at(at.span).arg("hosts", makers.join(", ")));
     }
 }
 

@@ -1,7 +1,8 @@
-//! Backups of the database, as they are written.
+//! Backups of the database and of the shared files, as they are written.
 
 use schemars::JsonSchema;
-use serde::Deserialize;
+use serde::de::{Error, MapAccess, Unexpected, Visitor, value::MapAccessDeserializer};
+use serde::{Deserialize, Deserializer};
 
 use super::SecretSource;
 use crate::yaml::At;
@@ -22,6 +23,58 @@ pub(crate) struct Backup {
     pub binlog_every: Option<At<i64>>,
 }
 
+/// Backups of the shared files.
+#[derive(Debug, JsonSchema)]
+#[schemars(untagged)]
+pub(crate) enum FilesBackup {
+    Alone(Box<FilesAlone>),
+    /// Whether they go with the cluster's other backups.
+    Beside(bool),
+}
+
+/// Backups of the shared files in a cluster that has no others. They are encrypted; the key is kept by the control hosts and by
+/// you.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct FilesAlone {
+    /// Where they are kept: exactly one of directory and s3.
+    pub to: At<BackupTo>,
+    /// When they are made, as in database.backup; twice a day at most. Default: daily 02:30.
+    pub schedule: Option<At<String>>,
+    /// How many stay.
+    pub keep: Option<Keep>,
+}
+
+// By hand, for `untagged` would lose the positions, and which key was wrong.
+impl<'de> Deserialize<'de> for FilesBackup {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_any(FilesVisitor)
+    }
+}
+
+struct FilesVisitor;
+
+impl<'de> Visitor<'de> for FilesVisitor {
+    type Value = FilesBackup;
+
+    fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("a boolean")
+    }
+
+    fn visit_bool<E>(self, wanted: bool) -> Result<FilesBackup, E> {
+        Ok(FilesBackup::Beside(wanted))
+    }
+
+    /// In quotes, as every other boolean of the file may be.
+    fn visit_str<E: Error>(self, text: &str) -> Result<FilesBackup, E> {
+        crate::yaml::read(text).map(FilesBackup::Beside).map_err(|_| E::invalid_type(Unexpected::Other("text"), &self))
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<FilesBackup, A::Error> {
+        Box::deserialize(MapAccessDeserializer::new(map)).map(FilesBackup::Alone)
+    }
+}
+
 /// Where backups are kept: exactly one of directory and s3.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -33,7 +86,7 @@ pub(crate) struct BackupTo {
     pub s3: Option<BackupS3>,
 }
 
-/// A directory of a database host; for platform.backup, of a master.
+/// A directory of a database host; for platform.backup and storage.backup, of a control host.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct BackupDirectory {

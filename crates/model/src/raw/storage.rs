@@ -3,6 +3,7 @@
 use schemars::JsonSchema;
 use serde::Deserialize;
 
+use super::FilesBackup;
 use crate::types::Role;
 use crate::yaml::At;
 
@@ -20,8 +21,9 @@ pub(crate) struct Storage {
     /// Where hosts see the files of GlusterFS or of an export. Default: /grdata on control and compute hosts with Rainbond,
     /// otherwise /shared on the storage hosts, or an export on all hosts. With platform.storageClass, on all nodes too.
     pub mounts: Option<At<Vec<Mount>>>,
-    /// Whether the shared files are backed up, to where database.backup says. A host that makes those must mount them.
-    pub backup: Option<At<bool>>,
+    /// Backups of the shared files: true, to where database.backup or platform.backup says; without those, where they go. A
+    /// host that makes them must mount the files.
+    pub backup: Option<At<FilesBackup>>,
     /// An NFS server in front of GlusterFS, which moves with its address: for containers and Kubernetes.
     pub export: Option<At<OwnExport>>,
 }

@@ -44,7 +44,38 @@ fn shared_files_are_backed_up_by_a_host_that_has_them_and_the_databases_backups(
     let backup = " backup: { to: { directory: { path: /mnt/backup, host: node1 } } },";
     assert_eq!(found(backup, ", export: /"), "");
     assert_eq!(found(backup, ""), "backup-without-mount hosts=node1");
-    assert_eq!(found("", ", export: /"), "key-needs key=backup needed=database.backup");
+    assert_eq!(found("", ", export: /"), "files-backup-place other=none");
+}
+
+#[test]
+fn shared_files_are_backed_up_where_no_database_is() {
+    let place = |more: &str| format!("{{ to: {{ directory: {{ path: /mnt/backup{more} }} }} }}");
+    let made = |text: String| match model::parse(&text) {
+        Ok(cluster) => cluster.files_makers().iter().map(ToString::to_string).collect::<Vec<_>>().join(" "),
+        Err(_) => findings(&text).iter().map(|finding| finding.split_once(' ').unwrap().1).collect(),
+    };
+    let rainbond = |backup: &str| {
+        let example = include_str!("../../../../examples/rainbond-5.1-shared.yaml");
+        made(
+            example
+                .replace("glusterfs: { replicas: 2 }", &format!("glusterfs: {{ replicas: 2 }}\n    backup: {backup}")),
+        )
+    };
+    let keys = "accessKeyFrom: { env: A }, secretKeyFrom: { env: S }";
+    let store = format!("{{ to: {{ s3: {{ endpoint: 'https://s3.example.com', bucket: files, {keys} }} }} }}");
+    assert_eq!((rainbond(&place("")), rainbond(&store)), ("manage3".into(), "manage1 manage2 manage3".into()));
+    assert_eq!(["no", "'false'", "yes"].map(rainbond), ["", "", "files-backup-place other=none"]);
+    assert!(rainbond("daily").starts_with("wrong-type expected=boolean"));
+    assert!(rainbond(&place(", host: compute1")).starts_with("snapshots-host "));
+    assert!(rainbond(&place(", hosst: manage1")).starts_with("unknown-key "));
+    assert_eq!(rainbond(&place("").replace("/mnt", "/grdata")), "backup-path path=/grdata/backup");
+
+    let kubernetes = |backup: &str| {
+        let platform = format!("1.29.4, storageClass: shared, backup: {} }}\n", place(", host: node2"));
+        let text = model::preset(model::Preset::Kubernetes).replacen("1.29.4 }\n", &platform, 1);
+        made(format!("{text}  storage: {{ external: {{ address: nas, export: / }}, backup: {backup} }}\n"))
+    };
+    assert_eq!([kubernetes("true"), kubernetes(&place(""))], ["node2", "files-backup-place other=platform"]);
 }
 
 #[test]

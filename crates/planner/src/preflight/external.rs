@@ -8,7 +8,7 @@ use model::{Cluster, DatabaseMode, Host, Schema};
 use wire::{ExternalFacts, ExternalTrouble, Fact, Grant, Note, SchemaFacts};
 
 use super::{Check, Severity};
-use components::external_version::{Server, Verdict, verdict};
+use components::external_version::{Server, Support, verdict};
 
 /// Microseconds for a statement that does nothing. One page of a console, or one change by a controller, is tens of
 /// statements one after another: a hundred of them take half a second at the first bound and two seconds at the second.
@@ -84,14 +84,14 @@ fn version(check: &mut Check<'_>, seen: &ExternalFacts) {
     };
     let judged = Server::of(&seen.version, &seen.comment).map(|server| verdict(platform, server));
     match judged {
-        Some(Verdict::Allowed) => {}
-        Some(Verdict::Refused(named)) => {
+        Some(Support::Allowed) => {}
+        Some(Support::Refused(named)) => {
             check.once(Severity::Error, note("preflight-external-version").with("named", named));
         }
-        Some(Verdict::Unnamed(named)) => {
+        Some(Support::Unnamed(named)) => {
             check.once(Severity::Warning, note("preflight-external-unnamed").with("named", named));
         }
-        Some(Verdict::Depends) => check.once(Severity::Warning, note("preflight-external-depends")),
+        Some(Support::Depends) => check.once(Severity::Warning, note("preflight-external-depends")),
         None => check.once(Severity::Warning, note("preflight-external-unknown")),
     }
 }

@@ -445,7 +445,7 @@ problem-backup-schedule = `{ $schedule }` is not a schedule.
     .hint = Write hourly, every 6h (a divisor of 24), daily 02:30 or weekly sun 02:30; times are UTC.
 
 problem-backup-path = Backups cannot be kept in `{ $path }`.
-    .reason = The path must be absolute, and must not lie in a directory of MariaDB, Quorate or the system: a backup beside the data is lost with them.
+    .reason = The path must be absolute, and must not lie in a directory of MariaDB, Quorate or the system, or in the files that are backed up: a backup beside the data is lost with them.
     .hint = Mount another machine's disk, for instance under /mnt/backup, and write that path.
 
 problem-backup-host = `{ $name }` is no host with the role database.
@@ -516,7 +516,7 @@ problem-mount-in-brick = The mount { $path } and the bricks' directory { $direct
     .hint = Choose a path beside it, such as /shared.
 
 problem-backup-without-mount = The shared storage is not mounted on { $hosts }.
-    .reason = The shared files are backed up by a host that makes the database's backups.
+    .reason = The shared files are backed up by a host that reaches the cluster's place for backups.
     .hint = Add a role of that host under `storage.mounts`.
 
 problem-service-without-mount = { $service } needs the shared storage, and { $host } does not mount it.
@@ -568,16 +568,26 @@ problem-kubernetes-value = `{ $value }` will not do for `{ $key }`.
         [proxy] Write http://, a host and a port, such as http://proxy.example.com:3128. It can have no password, for every account on a node could read it.
         [noProxy] Write a list, each entry a domain, an IPv4 address or a network, such as [example.com, 10.0.0.0/8].
         [etcd] Write own, for an etcd that Kubernetes has alone, or shared, for the cluster's.
-        [storageClass] Write a name of lower-case letters, digits and hyphens, such as shared.
+        [storageClass] Write a name of lower-case letters, digits and hyphens, such as shared; for no class, leave the key out.
         [podNetwork] Write an IPv4 network from /8 to /22 by its first address, such as 10.244.0.0/16.
        *[serviceNetwork] Write an IPv4 network from /12 to /24 by its first address, such as 10.96.0.0/16.
     }
 
 problem-snapshots-host = `{ $name }` is no host with the role control.
-    .reason = The host that has the directory takes the snapshots, and only masters reach Kubernetes' etcd.
+    .reason = The host that has the directory makes what goes there, and only control hosts have the key and reach Kubernetes' etcd.
     .hint = { $nearest ->
-        [none] Masters: { $expected }.
-       *[other] Did you mean `{ $nearest }`? Masters: { $expected }.
+        [none] Control hosts: { $expected }.
+       *[other] Did you mean `{ $nearest }`? Control hosts: { $expected }.
+    }
+
+problem-files-backup-place = { $other ->
+        [none] The file does not say where backups go.
+       *[other] The shared files have a place for backups of their own, beside that under `{ $other }`.
+    }
+    .reason = A cluster has one place for all its backups.
+    .hint = { $other ->
+        [none] Write it here: backup: {"{ to: { directory: { path: /mnt/backup } } }"}
+       *[other] Write `backup: true` here, and they go there too.
     }
 
 problem-snapshots-twice = `backup` stands under `platform` and under `database`.
@@ -585,7 +595,7 @@ problem-snapshots-twice = `backup` stands under `platform` and under `database`.
     .hint = Remove this one. A master must reach the other: send those backups to a store, or have a host with both roles keep their directory.
 
 problem-kubernetes-lacks = Kubernetes cannot be deployed as the file has it.
-    .reason = Its certificates and its nodes are made for this from the first day.
+    .reason = What is written here does not go with the rest of the file.
     .hint = In the file, { kubernetes-needs }.
 
 kubernetes-needs = { $why ->

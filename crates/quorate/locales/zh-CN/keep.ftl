@@ -50,7 +50,7 @@ note-authority-owed = 在更换证书颁发机构（`quorate secret rotate --aut
         [goes] 集群之外的客户端将需要新的根证书。
        *[other] {""}
     }
-note-authority-foreign-member = 没有继续更换证书颁发机构，因为数据库有一个集群文件中没有的成员（请查看 { $addresses }）。它在被拒之门外之前仍有投票权，重启会因此破坏法定人数。请将它关机、屏蔽它的地址，或运行 `quorate node clean 名称=地址`；然后再次运行 `quorate secret rotate --authorities`
+note-authority-foreign-member = 没有继续更换证书颁发机构，因为数据库有一个集群文件中没有的成员（请查看 { $addresses }）。它在被拒之门外之前仍有投票权，重启会因此破坏多数派。请将它关机、屏蔽它的地址，或运行 `quorate node clean 名称=地址`；然后再次运行 `quorate secret rotate --authorities`
 note-authority-under-way = 正在更换签发证书的机构，之前的证书仍被接受。如果没有人在执行，`quorate secret rotate --authorities` 可完成其余全部步骤。{ $outside ->
         [stays] 集群之外的客户端保留原根证书。
         [goes] 集群之外的客户端将需要新的根证书。

@@ -445,7 +445,7 @@ problem-backup-schedule = `{ $schedule }` 不是时间表。
     .hint = 请写 hourly、every 6h（24 的约数）、daily 02:30 或 weekly sun 02:30；时间为 UTC。
 
 problem-backup-path = 备份不能存放在 `{ $path }`。
-    .reason = 路径必须是绝对路径，且不得位于 MariaDB、Quorate 或系统自己的目录中：与数据放在一起的备份会与数据一起丢失。
+    .reason = 路径必须是绝对路径，且不得位于 MariaDB、Quorate 或系统自己的目录中，也不得位于被备份的文件之中：与数据放在一起的备份会与数据一起丢失。
     .hint = 请挂载另一台机器的磁盘（例如挂载到 /mnt/backup），再写该路径。
 
 problem-backup-host = `{ $name }` 不是具有 database 角色的主机。
@@ -516,7 +516,7 @@ problem-mount-in-brick = 挂载点 { $path } 与 brick 目录 { $directory } 互
     .hint = 请选择它之外的路径，例如 /shared。
 
 problem-backup-without-mount = { $hosts } 上没有挂载共享存储。
-    .reason = 共享文件由负责数据库备份的主机来备份。
+    .reason = 共享文件由能访问集群备份位置的主机来备份。
     .hint = 请在 `storage.mounts` 下加入该主机的某个角色。
 
 problem-service-without-mount = { $service } 需要共享存储，而 { $host } 没有挂载它。
@@ -568,16 +568,26 @@ problem-kubernetes-value = `{ $value }` 不能用作 `{ $key }`。
         [proxy] 请写 http://、主机和端口，例如 http://proxy.example.com:3128。其中不能有密码，因为节点上的每个账号都能读到它。
         [noProxy] 请写一个列表，每项是域名、IPv4 地址或网段，例如 [example.com, 10.0.0.0/8]。
         [etcd] 请写 own（Kubernetes 独用一个 etcd）或 shared（使用集群的 etcd）。
-        [storageClass] 请写由小写字母、数字和连字符组成的名称，例如 shared。
+        [storageClass] 请写由小写字母、数字和连字符组成的名称，例如 shared；不需要存储类时请删去该键。
         [podNetwork] 请用首地址写一个 /8 到 /22 的 IPv4 网段，例如 10.244.0.0/16。
        *[serviceNetwork] 请用首地址写一个 /12 到 /24 的 IPv4 网段，例如 10.96.0.0/16。
     }
 
 problem-snapshots-host = `{ $name }` 不是具有 control 角色的主机。
-    .reason = 拥有该目录的主机负责制作快照，而只有主节点能访问 Kubernetes 的 etcd。
+    .reason = 拥有该目录的主机负责制作存放到那里的内容，而只有控制主机持有密钥并能访问 Kubernetes 的 etcd。
     .hint = { $nearest ->
-        [none] 主节点：{ $expected }。
-       *[other] 您要写的是 `{ $nearest }` 吗？主节点：{ $expected }。
+        [none] 控制主机：{ $expected }。
+       *[other] 您要写的是 `{ $nearest }` 吗？控制主机：{ $expected }。
+    }
+
+problem-files-backup-place = { $other ->
+        [none] 文件没有说明备份存放在哪里。
+       *[other] 除了 `{ $other }` 下的备份位置，共享文件又写了自己的备份位置。
+    }
+    .reason = 一个集群的所有备份只有一个位置。
+    .hint = { $other ->
+        [none] 请写在这里：backup: {"{ to: { directory: { path: /mnt/backup } } }"}
+       *[other] 请在这里写 `backup: true`，它们也会存放到那里。
     }
 
 problem-snapshots-twice = `platform` 和 `database` 下都写了 `backup`。
@@ -585,7 +595,7 @@ problem-snapshots-twice = `platform` 和 `database` 下都写了 `backup`。
     .hint = 请删除这一处。必须有主节点能访问另一处：请把那些备份发往对象存储，或把其目录放在同时具有两个角色的主机上。
 
 problem-kubernetes-lacks = 按文件现在的写法无法部署 Kubernetes。
-    .reason = 它的证书和节点从第一天起就依赖这些设置。
+    .reason = 这里写的内容与文件的其余部分不相符。
     .hint = 在文件中，{ kubernetes-needs }。
 
 kubernetes-needs = { $why ->

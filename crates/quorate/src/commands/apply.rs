@@ -78,14 +78,7 @@ pub fn ended(report: &Report) -> ExitCode {
 /// The host of `--recover-with`, if it can have such data.
 pub fn recovered(host: Option<&str>, cluster: &Cluster) -> Result<Option<HostName>, Failure> {
     let Some(host) = host else { return Ok(None) };
-    let members = [
-        cluster.database_members(),
-        cluster.etcd_members(),
-        cluster.masters(),
-        cluster.with_role(model::Role::Storage),
-    ]
-    .concat();
-    if members.iter().any(|member| member.name.as_str() == host) {
+    if components::hosts_with_data(cluster).any(|member| member.name.as_str() == host) {
         return Ok(Some(HostName::from(host)));
     }
     Err(Failure::note(exit::USAGE, Note::new("galera-recover-with-unfit").with("host", host)))

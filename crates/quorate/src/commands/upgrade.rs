@@ -131,7 +131,8 @@ fn engines(
     let warnings =
         upgrades(&context.cluster, &planned.plan).map_err(|(host, note)| runner::Error::AtHost { host, note })?;
     render::plan::show(&context.cluster, &planned.plan, false, texts);
-    let unsaved = context.cluster.backups_to().is_none() && !args.no_backup;
+    let saves = !components::backup_keepers(&context.cluster).is_empty();
+    let unsaved = !saves && !args.no_backup;
     let warnings = warnings.into_iter().filter(|note| !planned.plan.remarks.contains(note));
     for note in warnings.chain(unsaved.then(|| Note::new("upgrade-unsaved"))) {
         println!("{WARN}!{WARN:#} {}", texts.note(&note));
@@ -140,7 +141,7 @@ fn engines(
     if !agreed {
         return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
     }
-    if !args.no_backup && context.cluster.backups_to().is_some() {
+    if !args.no_backup && saves {
         println!("{}", texts.plain("upgrade-backup"));
         back_up(&context.cluster, &args.file, texts)?;
     }

@@ -164,9 +164,10 @@ pub fn warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     warnings.extend(missing_public_key(cluster).map(|path| texts.get("key-public-missing", &[("path", path)])));
     warnings
         .extend(cluster.kubernetes_lacks.iter().map(|why| texts.get("note-kubernetes-lacks", &[("why", why.clone())])));
-    warnings.extend(cluster.doubts.iter().map(|doubt| match doubt {
+    warnings.extend(cluster.doubts.iter().take(FEW).map(|doubt| match doubt {
         model::Doubt::EmptyTls(endpoint) => texts.get("tls-empty", &[("endpoint", endpoint.clone())]),
         model::Doubt::NoAddress(name) => texts.get("no-address", &[("name", name.clone())]),
+        model::Doubt::NoValue(key, line) => texts.get("no-value", &[("key", key.clone()), ("line", line.to_string())]),
     }));
     let apart = cluster.kinds_apart();
     if !apart.is_empty() {

@@ -102,3 +102,38 @@ fn shared_files_come_back_as_they_were() {
     while_files_are_replaced(&demo);
     eventually("all is well", LIMIT, || demo.status().code == 0);
 }
+
+/// As beside Rainbond 5.1, whose database is somebody else's.
+#[test]
+fn without_a_database_they_have_a_place_of_their_own() {
+    let file = FILE
+        .replace("control, database", "control")
+        .replace("  database:\n    single: {}\n    schemas: [{ name: app }]\n", "");
+    let file =
+        file.replace("backup: true", "backup: { to: { directory: { path: /srv/backup } }, schedule: every 12h }");
+    let filesystems = vec!["/srv/glusterfs=256M".parse().unwrap()];
+    let demo = Demo::of_options(&file, lab::Options { filesystems, bare: false, ..options("e2e-files-alone", 3) });
+    demo.refuses("/srv/backup");
+    demo.sh("node1", "mkdir /srv/backup");
+    demo.apply().expect(0);
+    demo.nothing_to_do();
+    demo.sh("node2", MAKE);
+    let before = described(&demo, "/grdata");
+
+    demo.sh("node1", "systemctl is-active quorate-backup-files.timer && systemctl start quorate-backup-files");
+    let listed = demo.run(&["storage", "backup", "--list", "--json"]).expect(0).json();
+    assert_eq!(listed["backups"][0]["verified"]["missed"], 0, "{listed:#}");
+    demo.sh("node2", "rm -r /grdata/app /grdata/other");
+    demo.run(&["storage", "restore", "latest", "--as", "back"]).expect(0);
+    assert_eq!(described(&demo, "/grdata/back"), before);
+
+    demo.sh("node1", "mv /srv/backup /srv/gone");
+    assert!(demo.run(&["status"]).expect(3).stdout.contains("/srv/backup"));
+    demo.sh("node1", "mv /srv/gone /srv/backup");
+    demo.status().expect(0);
+
+    // The backups outlast the wish for more.
+    demo.edit("backup: { to: { directory: { path: /srv/backup } }, schedule: every 12h }", "backup: false");
+    demo.apply().expect(0);
+    demo.sh("node1", &format!("! systemctl is-active quorate-backup-files.timer && ls {TARGET}/*.age"));
+}

@@ -137,32 +137,63 @@ fn what_was_flushed_outlives_any_host_and_nothing_old_is_served() {
     demo.nothing_to_do();
     assert_eq!(demo.sh("node4", "findmnt -no PROPAGATION /grdata").trim(), "shared", "RA16-23");
 
+    bricks_are_lost(&mut demo, ["node1", "node2"]);
+    a_file_that_was_half_made_is_healed(&demo);
+    removals_that_some_bricks_refused_are_healed(&demo, "/grdata");
+    a_copy_that_is_behind_is_left_alone(&mut demo);
+}
+
+/// Their quorum is counted in another way than that of two with an arbiter.
+#[test]
+fn three_copies_outlive_any_host_too() {
+    let file = FILE.replace("[compute]", "[storage]").replace("replicas: 2, arbiters: [node3]", "replicas: 3");
+    let mut demo = fresh("e2e-three-copies", &file, ALL.len());
+    demo.apply().expect(0);
+    bricks_are_lost(&mut demo, ["node2", "node3"]);
+    demo.healed(["node1", "node2"]);
+
+    // The only copy that is left is behind.
+    demo.sh("node4", "echo old > /grdata/late; sync /grdata/late");
+    demo.lab.kill("node1").unwrap();
+    demo.sh("node4", "echo new > /grdata/late; sync /grdata/late");
+    demo.lab.kill_all(&["node2", "node3"]).unwrap();
+    demo.lab.start("node1").unwrap();
+    eventually("its brick runs", LIMIT, || {
+        demo.try_sh("node1", "systemctl is-active quorate-brick quorate-mount").0 == 0
+    });
+    for host in ["node1", "node4"] {
+        assert_ne!(demo.try_sh(host, "dd if=/grdata/late iflag=direct bs=1M count=1").1, "old\n", "{host}");
+    }
+    demo.lab.start_all(&["node2", "node3"]).unwrap();
+    demo.healed(["node1", "node2"]);
+    assert_eq!(demo.sh("node1", "cat /grdata/late"), "new\n");
+}
+
+/// One at a time, under users on all hosts; after each, these copies are equal.
+fn bricks_are_lost(demo: &mut Demo, copies: [&str; 2]) {
     let faults = ["kill", "cut", "pause", "fill"].into_iter().flat_map(|fault| BRICKS.map(|host| (fault, host)));
     for (fault, host) in cases(faults, 2) {
         println!("{fault} {host}");
-        let users = Users::start(&demo, &format!("{fault}-{host}"), &ALL);
+        let users = Users::start(demo, &format!("{fault}-{host}"), &ALL);
         match fault {
             "kill" => demo.lab.kill(host).unwrap(),
             "cut" => demo.lab.cut(Cut::Host(host.to_owned())).unwrap(),
             "pause" => demo.lab.pause(host).unwrap(),
             _ => drop(demo.try_sh(host, "cd /srv/glusterfs; fallocate -l 2G full; cat /dev/zero >> full")),
         }
-        users.go_on(&demo, host);
+        users.go_on(demo, host);
         eventually("no further host may fail", LIMIT, || demo.storage() == (json!("degraded"), json!(0)));
-        users.go_on(&demo, host);
+        users.go_on(demo, host);
         match fault {
             "kill" => demo.lab.start(host).unwrap(),
             "cut" => demo.lab.heal().unwrap(),
             "pause" => demo.lab.resume(host).unwrap(),
             _ => drop(demo.sh(host, "rm /srv/glusterfs/full")),
         }
-        users.go_on(&demo, host);
-        users.stop(&demo, if fault == "fill" { "" } else { host });
-        demo.healed(["node1", "node2"]);
+        users.go_on(demo, host);
+        users.stop(demo, if fault == "fill" { "" } else { host });
+        demo.healed(copies);
     }
-    a_file_that_was_half_made_is_healed(&demo);
-    removals_that_some_bricks_refused_are_healed(&demo, "/grdata");
-    a_copy_that_is_behind_is_left_alone(&mut demo);
 }
 
 /// A brick has ended between making a file and the link under its identifier.

@@ -30,7 +30,9 @@ fn facts(cluster: &Cluster) -> BTreeMap<HostName, Facts> {
 #[test]
 fn one_folder_and_one_line() {
     assert!(components::add(&cache::Cache));
-    let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
+    let endpoint =
+        "  endpoints:\n    - { name: cache, vip: 10.88.0.102, ports: [11211], candidates: [node1, node2, node3] }\n";
+    let cluster = model::parse(&model::preset(model::Preset::ThreeNode).replace("  endpoints:\n", endpoint)).unwrap();
     let (facts, absent) = (facts(&cluster), BTreeMap::new());
 
     // The plan: configured on each host, started, and seen to answer before the step is done.
@@ -54,6 +56,11 @@ fn one_folder_and_one_line() {
     let run = plan.step("cache/node1/run").unwrap();
     assert!(run.changes[0].kind == ChangeKind::Start && run.awaits[0].component == "cache", "{run:?}");
 
+    // Its virtual IP comes after it, to a host on which it answers.
+    assert!(plan.step("vip/node1/run").unwrap().needs.contains(&run.id));
+    let choices = components::by_id("vip").unwrap().choices(&cluster);
+    assert_eq!((choices[0].name.as_str(), choices[0].verdict.as_str()), ("vip-cache", "cache"));
+
     // The hosts' firewalls, and the agent with its metrics.
     assert!(components::openings(&cluster, &cluster.hosts[0]).iter().any(|o| format!("{o:?}").contains("11211")));
     let agent = wanted.values().next().unwrap().iter().find(|r| r.key() == "file:/etc/quorate/agent.json").unwrap();
@@ -65,8 +72,8 @@ fn one_folder_and_one_line() {
         ProbeKind::Holds { .. } => [("holds".to_owned(), if here { "yes" } else { "no" }.to_owned())].into(),
         _ => BTreeMap::new(),
     };
-    let report = |probe: wire::Probe, ok: bool, first: bool| ProbeReport {
-        readings: holds(&probe, first),
+    let report = |probe: wire::Probe, ok: bool, holder: bool| ProbeReport {
+        readings: holds(&probe, holder),
         note: (!ok).then(|| Note::new("command-says").with("command", "memcached-tool").with("said", "down")),
         component: probe.component,
         name: probe.name,
@@ -78,7 +85,7 @@ fn one_folder_and_one_line() {
         probes(&cluster, h)
             .into_iter()
             .map(|p| (well(&p), p))
-            .map(|(ok, p)| report(p, ok, h.name == "node1".into()))
+            .map(|(ok, p)| report(p, ok, h.name == "node3".into()))
             .collect()
     };
     let reports = cluster.hosts.iter().map(|h| (h.name.clone(), reports(h))).collect();

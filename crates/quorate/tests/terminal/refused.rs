@@ -81,6 +81,24 @@ fn an_etcd_that_rainbonds_installer_would_overwrite_is_named_before_it_is_deploy
 }
 
 #[test]
+fn a_port_of_etcd_that_another_one_has_and_a_key_without_a_value_are_named() {
+    let place = Place::new();
+    for (more, said) in [
+        ("etcd: { clientPort: 22 }", "etcd and SSH both need TCP port 22 on node1"),
+        ("etcd: { peerPort: 4567 }", "etcd and galera both need TCP port 4567"),
+        ("notify:", "`notify` in line"),
+        ("etcd: { clientPort: 12379 }", ""),
+    ] {
+        std::fs::write(place.path().join("cluster.yaml"), format!("{EXAMPLE}  {more}\n")).unwrap();
+        let ended = place.run(&["check"]);
+        assert!(
+            ended.code == 0 && ended.stderr.contains(said) && ended.stderr.is_empty() == said.is_empty(),
+            "{ended:?}"
+        );
+    }
+}
+
+#[test]
 fn tls_without_a_value_is_named() {
     let place = Place::new();
     let vip = "vip: 10.88.0.100";

@@ -33,3 +33,4 @@ note-etcd-port-shared = etcd cannot listen at port { $port }, where { $component
 note-plan-etcd-recovers-nodes = reboot the nodes of Kubernetes afterwards: they may have seen changes that are gone
 note-etcd-stays = the etcd of a cluster that runs is not taken away. Remove `by` under `etcd`; or, before the platform is installed, run `quorate destroy` with the former file and apply this one
 note-etcd-theirs = the file leaves etcd to the platform, so Quorate has none. Use the platform's own tools for its snapshots
+note-etcd-port-clash = etcd and { $other } both need TCP port { $port } on { $host }. Choose another one under `etcd` before the first `apply`: its ports cannot change later

@@ -33,3 +33,4 @@ note-etcd-port-shared = etcd 不能监听端口 { $port }，{ $component } 要�
 note-plan-etcd-recovers-nodes = 之后请重启 Kubernetes 的各个节点：它们可能已经看到了如今丢失的变更
 note-etcd-stays = 运行中集群的 etcd 不会被移除。请删除 `etcd` 下的 `by`；或者在安装平台之前，用原来的文件运行 `quorate destroy`，再应用本文件
 note-etcd-theirs = 文件把 etcd 交给了平台，Quorate 没有自己的 etcd。请用平台自己的工具制作快照
+note-etcd-port-clash = 在 { $host } 上，etcd 和 { $other } 都需要 TCP 端口 { $port }。请在第一次 `apply` 之前在 `etcd` 下另选一个：它的端口以后不能更改

@@ -14,6 +14,7 @@ note-kubernetes-foreign = this host has a Kubernetes that Quorate did not set up
 note-kubernetes-fixed = Kubernetes runs with the { $key } { $was }, which cannot change: its certificates, pods and services have it. Put that back into the file
 note-kubernetes-node-stays = { $host } is a node of Kubernetes, and the file leaves it neither the role control nor compute: its pods would end without a drain. Put the role back, run `quorate node remove { $host }`, then add the host again
 note-kubernetes-etcd-old = Kubernetes { $version } needs etcd { $oldest } or later, and this host has { $has }. Give the masters a package source with a newer etcd-server (on a running cluster then `quorate upgrade`), or name an older Kubernetes
+note-kubernetes-containerd = Kubernetes { $version } needs containerd { $needs }, and this host has or would install { $has }: its kubelet would not start. Give it such a containerd, or name another Kubernetes
 note-kubernetes-skew = Kubernetes cannot go to { $version } now: { $why ->
     [back] all masters run 1.{ $runs } or later, and its data have no way back to an earlier minor version. Name 1.{ $runs } again, or see “To go back” in docs/kubernetes.md
     [jump] a master runs 1.{ $runs }, and no minor version can be left out. Apply a release of 1.{ $next } first

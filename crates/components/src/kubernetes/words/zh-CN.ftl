@@ -14,6 +14,7 @@ note-kubernetes-foreign = 此主机上有一个并非 Quorate 部署的 Kubernet
 note-kubernetes-fixed = Kubernetes 正以 { $key } { $was } 运行，此项不能更改：证书、Pod 和服务都在使用它。请在文件中改回原值
 note-kubernetes-node-stays = { $host } 是 Kubernetes 的节点，而文件中它既没有 control 也没有 compute 角色：其 Pod 会未经排空就被终止。请恢复该角色，运行 `quorate node remove { $host }`，然后重新添加这台主机
 note-kubernetes-etcd-old = Kubernetes { $version } 需要 etcd { $oldest } 或更高版本，而此主机上是 { $has }。请为主节点提供带有更新 etcd-server 的软件源（运行中的集群随后执行 `quorate upgrade`），或改用较旧的 Kubernetes
+note-kubernetes-containerd = Kubernetes { $version } 需要 containerd { $needs }，而此主机已有或将要安装的是 { $has }：它的 kubelet 将无法启动。请为它提供这样的 containerd，或改用其他版本的 Kubernetes
 note-kubernetes-skew = Kubernetes 现在不能变更到 { $version }：{ $why ->
     [back] 所有主节点都已运行 1.{ $runs } 或更高版本，数据无法回退到更早的次版本。请改回 1.{ $runs }；或参见 docs/zh-CN/kubernetes.md 中的“回退”
     [jump] 有主节点运行 1.{ $runs }，次版本不能跳过。请先应用 1.{ $next } 的某个版本

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use wire::Note;
 use wire::kubernetes::{ADMINS, Addons, ApiFacts, Master, Roles};
 
-use super::api::{is_ready, node_path};
+use super::api::{is_ready, node_path, readiness};
 use super::master::Written;
 use super::{Api, authorities, credentials, etcd_secret, note_file, patiently, put, release, tokens, volumes};
 use crate::command;
@@ -104,6 +104,37 @@ pub(super) fn probe() -> ProbeResult {
     }
 }
 
+/// Pods stay where they are, so a cluster that has grown from one node would lose its DNS with that one for minutes. The nodes
+/// have joined whatever comes of this.
+fn spread_dns(api: &Api, awaited: bool) {
+    let attempt = || {
+        let pods = api.list("/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns")?;
+        let Some(pod) = crowded(&pods) else { return Ok(()) };
+        let others: Vec<_> = api
+            .list("/api/v1/nodes")?
+            .into_iter()
+            .filter(|node| node["metadata"]["name"] != pod["spec"]["nodeName"])
+            .collect();
+        // A new node is tainted until some seconds after it is ready.
+        if others.iter().any(|node| taints(node).all(|taint| taint["key"] == MASTER)) {
+            return super::drain::evict_pod(api, pod).map(drop);
+        }
+        if others.is_empty() { Ok(()) } else { Err(Note::new("kubernetes-no-dns")) }
+    };
+    if let Err(error) = patiently(if awaited { LIMIT / 8 } else { Duration::ZERO }, attempt) {
+        tracing::warn!("CoreDNS stays on one node: {error}");
+    }
+}
+
+/// One of several pods that are all ready, and all on one node.
+fn crowded(pods: &[Value]) -> Option<&Value> {
+    let [first, .., last] = pods else { return None };
+    let serves = |pod: &Value| {
+        readiness(pod).is_some_and(|it| it["status"] == "True") && pod["metadata"]["deletionTimestamp"].is_null()
+    };
+    pods.iter().all(|pod| serves(pod) && pod["spec"]["nodeName"] == first["spec"]["nodeName"]).then_some(last)
+}
+
 /// Runs a program that speaks to the endpoint, which may be moving just then.
 fn run(program: &str, words: &[&str]) -> Result<(), Error> {
     let words = [words, &["--kubeconfig", credentials::ADMIN]].concat();
@@ -128,7 +159,7 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
     let marked = || patiently(LIMIT, || nodes.iter().try_for_each(|(name, roles)| mark(&api, name, *roles)));
     let made = serde_json::to_string(addons).unwrap_or_default();
     if patiently(LIMIT, || api.written(RECORD))?.as_ref() == Some(&made) {
-        return marked();
+        return marked().map(|()| spread_dns(&api, ready));
     }
     // An older kubeadm would put older add-ons in the place of newer ones.
     let has_all = |master: &Master| addons.kubeadm.lines().all(|line| master.kubeadm.lines().any(|it| it == line));

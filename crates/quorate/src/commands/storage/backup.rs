@@ -1,4 +1,4 @@
-//! `quorate storage backup` and `restore`: the shared files, where the database's backups are.
+//! `quorate storage backup` and `restore`: the shared files, at the cluster's place for backups.
 
 use std::path::{Component, Path, PathBuf};
 

@@ -47,7 +47,9 @@ fn the_control_plane_survives_its_masters() {
         holder_is_lost(&mut demo, fault);
     }
     let holder = demo.api_holder();
-    let faults = cases(["kill host", "freeze kube-etcd", "stop kubelet"].map(|fault| format!("{fault} {holder}")), 1);
+    let other = MASTERS.into_iter().find(|master| *master != holder).unwrap();
+    let of_holder = ["kill host", "freeze kube-etcd", "stop kubelet"].map(|fault| format!("{fault} {holder}"));
+    let faults = cases(of_holder.into_iter().chain([format!("cut host {other}"), format!("pause host {other}")]), 1);
     let words: Vec<_> = faults.iter().flat_map(|fault| ["--fault", fault]).collect();
     let report = assert_as_predicted(&demo.drill_for("15", &words), faults.len());
     assert!(faults.iter().all(|fault| said(&report, fault, "control") == (true, "served")));

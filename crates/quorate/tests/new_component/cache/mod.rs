@@ -1,7 +1,7 @@
 //! A component as its author would write it: a package, a file, a unit, a port, a probe.
 
 use components::installed::Package;
-use components::{At, Caller, Capability, Component, Metric, Port, Rollout, Rule, Watch, Words};
+use components::{At, Caller, Capability, Component, Metric, Port, Rollout, Rule, VerdictName, Watch, Words};
 use model::{Cluster, Host, Role};
 use wire::{Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
@@ -63,6 +63,14 @@ impl Component for Cache {
         let run = ["memcached-tool", &format!("{}:{PORT}", host.address), "stats"].map(str::to_owned).to_vec();
         let kind = ProbeKind::Prints { run, text: "uptime".to_owned(), input: None };
         vec![Probe { component: ID.to_owned(), name: "answers".to_owned(), kind }]
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+        self.probes(cluster, host).into_iter().map(|probe| (Some(ID), probe)).collect()
+    }
+
+    fn endpoints(&self) -> &'static [(&'static str, Capability)] {
+        &[(ID, Capability::Ingress)]
     }
 
     fn metrics(&self) -> &'static [Metric] {

@@ -3,6 +3,7 @@
 mod authorities;
 mod cloudpods;
 mod emulated;
+mod grown;
 mod pinned;
 mod rainbond;
 mod recovery;

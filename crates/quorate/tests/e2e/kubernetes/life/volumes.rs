@@ -34,8 +34,8 @@ pub fn binds(demo: &Demo, master: &str, name: &str, class: Option<&str>) {
 fn a_claim_binds_and_its_data_follow_the_pod() {
     let file = without(&["node4", "node5"])
         .replace("[control]", "[control, storage]")
-        .replace("1.29.4", "1.29.4, storageClass: shared")
-        + "  storage: { glusterfs: { systemDisk: true } }\n";
+        .replace("1.29.4", "1.29.4, storageClass: shared, backup: { to: { directory: { path: /srv/backup } } }")
+        + "  storage: { glusterfs: { systemDisk: true }, backup: true }\n";
     let mut demo = Demo::with_kubernetes("e2e-kube-volumes", (&file, "node3"), 3, &["1.29.4"], Release::Bookworm);
     demo.nothing_to_do();
     claim(&demo, "node1", "raw", json!({ "volumeMode": "Block" }));
@@ -45,6 +45,9 @@ fn a_claim_binds_and_its_data_follow_the_pod() {
     demo.kubectl("node1", "rollout status deployment/keeps --timeout=120s");
     demo.kubectl("node1", "exec deployment/keeps -- sh -c 'echo kept > /part/file && busybox sync /part/file'");
     assert_ne!(demo.try_sh("node2", "setpriv --reuid 1234 ls /shared/kube-volumes").0, 0);
+    demo.run(&["storage", "backup"]).expect(0);
+    demo.run(&["storage", "restore", "latest", "--path", "kube-volumes", "--as", "back"]).expect(0);
+    assert_eq!(demo.sh("node3", "cat /shared/back/kube-volumes/default_data_*/part/file"), "kept\n");
     let reads = |demo: &Demo, master| {
         prints(demo, master, "exec deployment/keeps -- busybox cat /data/part/file /part/file", "kept\nkept");
     };

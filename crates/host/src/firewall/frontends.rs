@@ -1,4 +1,4 @@
-//! Who keeps a host's rules, and the commands by which he opens something so that it lasts.
+//! The programs that own a host's rules, and the commands by which each opens something so that it lasts.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -13,7 +13,7 @@ pub const MARK: &str = "quorate";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Keeper {
+pub enum Frontend {
     Firewalld,
     Ufw,
     /// Rules that were loaded by iptables, by hand or by netfilter-persistent.
@@ -21,7 +21,7 @@ pub enum Keeper {
     Nftables,
 }
 
-impl Keeper {
+impl Frontend {
     pub fn of(table: &Table) -> Self {
         let has = |prefix: &str| table.chains.keys().any(|c| c.starts_with(prefix));
         match table.name.as_str() {

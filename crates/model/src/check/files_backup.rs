@@ -1,0 +1,76 @@
+//! Backups of the shared files: a cluster has one place for backups, and a host that reaches it must mount them.
+
+use super::hosts::Checked;
+use super::{Findings, backup};
+use crate::backup::{Backup, BackupTo, FilesBackup, Snapshots};
+use crate::problem::Span;
+use crate::storage::Storage;
+use crate::types::{HostName, Role};
+use crate::yaml::At;
+use crate::{codes, raw};
+
+/// The cluster's other backups.
+pub(super) struct Others<'a> {
+    pub of_database: Option<&'a mut Backup>,
+    pub of_kubernetes: Option<&'a Snapshots>,
+}
+
+/// Those that are made apart from the database's. Where that has any, their hosts are noted there instead.
+pub(super) fn check(
+    at: &At<raw::FilesBackup>,
+    (storage, hosts): (&Storage, &[Checked<'_>]),
+    others: Others<'_>,
+    found: &mut Findings,
+) -> Option<FilesBackup> {
+    // Where something else is wrong, that may be why there is no such host.
+    if !found.problems.is_empty() {
+        return None;
+    }
+    let makers = |to: &BackupTo, role, found: &mut Findings| makers((to, role), (storage, hosts), at.span, found);
+    let refuse = |why: &str, found: &mut Findings| {
+        found.add(codes::FILES_BACKUP_PLACE.at(Span { len: 0, ..at.span }).arg("other", why));
+        None
+    };
+    let alone = match (&at.value, others.of_database, others.of_kubernetes) {
+        (raw::FilesBackup::Beside(false), ..) => None,
+        (raw::FilesBackup::Beside(true), Some(of_database), _) => {
+            of_database.files = makers(&of_database.to, Role::Database, found);
+            None
+        }
+        (raw::FilesBackup::Beside(true), None, Some(snapshots)) => Some(backup::files_beside(snapshots)),
+        (raw::FilesBackup::Beside(true), None, None) => refuse("none", found),
+        (raw::FilesBackup::Alone(_), Some(_), _) => refuse("database", found),
+        (raw::FilesBackup::Alone(_), None, Some(_)) => refuse("platform", found),
+        (raw::FilesBackup::Alone(raw), None, None) => backup::files(raw, hosts, found),
+    }?;
+    // Each backup would have all before it in it.
+    if let BackupTo::Directory { host, path } = &alone.to
+        && storage.mount_on(host).is_some_and(|mount| path.starts_with(mount))
+    {
+        found.add(codes::BACKUP_PATH.at(Span { len: 0, ..at.span }).arg("path", path.display()));
+    }
+    Some(FilesBackup { hosts: makers(&alone.to, Role::Control, found), ..alone })
+}
+
+/// The hosts that reach the place and mount the files.
+fn makers(
+    (to, role): (&BackupTo, Role),
+    (storage, hosts): (&Storage, &[Checked<'_>]),
+    span: Span,
+    found: &mut Findings,
+) -> Vec<HostName> {
+    let reaches = |host: &&Checked<'_>| match to {
+        BackupTo::Directory { host: only, .. } => only.as_str() == host.name(),
+        BackupTo::S3 { .. } => host.roles.contains(&role),
+    };
+    let mut reach: Vec<_> = hosts.iter().filter(reaches).collect();
+    // Only these have the key, without which a backup is not verified.
+    reach.sort_by_key(|host| !host.roles.contains(&Role::Control));
+    let reach: Vec<_> = reach.into_iter().map(Checked::name).collect();
+    let makers: Vec<_> =
+        reach.iter().map(|name| HostName::from(*name)).filter(|host| storage.mount_on(host).is_some()).collect();
+    if makers.is_empty() {
+        found.add(codes::BACKUP_UNMOUNTED.at(span).arg("hosts", reach.join(", ")));
+    }
+    makers
+}
