@@ -92,6 +92,15 @@ pub fn alarms(cluster: &Cluster, alerts: &[Alert], metrics: &BTreeMap<HostName, 
     alarms
 }
 
+/// What a message says of them. Beside an outage the rest is only counted: it would hide that one.
+pub fn said(alarms: &Alarms) -> Vec<Note> {
+    let (down, rest): (Vec<_>, Vec<_>) = alarms.values().partition(|alarm| alarm.down);
+    let further = (!down.is_empty() && !rest.is_empty()).then(|| Note::new("event-further").with("count", rest.len()));
+    let named = if down.is_empty() { rest } else { down };
+    let advice = (!named.is_empty()).then(|| Note::new("event-advice"));
+    named.into_iter().map(|alarm| alarm.note.clone()).chain(further).chain(advice).collect()
+}
+
 /// The hosts that did not answer and were expected to.
 pub fn silent(cluster: &Cluster, metrics: &BTreeMap<HostName, Metrics>) -> Vec<String> {
     let maintained = |host: &str| metrics.values().any(|m| m.maintained.contains(host));
@@ -166,6 +175,14 @@ mod tests {
         assert_eq!(news(&[(100, 1), (500, 2), (510, 3)]), [115, 540]);
         assert_eq!(news(&[(100, 2), (600, 1)]), [160, 615], "one, and later another");
         assert_eq!(news(&[(100, 2), (150, 3), (300, 1), (310, 3)]), [0; 0], "a reboot, a failover");
+    }
+
+    #[test]
+    fn an_outage_is_not_hidden_among_lesser_things() {
+        let codes = |answer| said(&with(answer, "")).into_iter().map(|note| note.code).collect::<Vec<_>>();
+        assert_eq!(codes(1), ["alert-lost", "alert-lost", "event-further", "event-advice"]);
+        assert_eq!(codes(2).len(), with(2, "").len() + 1);
+        assert_eq!(codes(3), [""; 0]);
     }
 
     #[test]

@@ -17,7 +17,7 @@ use survival::alerts::Alert;
 use wire::{AGENT_PORT, Note};
 
 use crate::Error;
-use crate::alarms::{Alarms, Metrics, Patience, alarms, silent};
+use crate::alarms::{Alarms, Metrics, Patience, alarms, said, silent};
 use crate::ledger::{Event, Ledger, State, TURN_S, has_turn};
 use crate::message::Words;
 use crate::peers::{self, side_by_side};
@@ -161,15 +161,13 @@ impl Notifier<'_> {
             Some(false) => State::Degraded,
             Some(true) => State::Lost,
         };
-        let mut gravest_first: Vec<_> = alarms.values().collect();
-        gravest_first.sort_by_key(|alarm| !alarm.down);
         let mut notes = vec![subject(self.sender.cluster, state)];
         notes.extend(first.then(|| Note::new("event-first")));
         if silent.len() > NAMED {
             silent.splice(NAMED.., ["…".to_owned()]);
         }
         notes.extend((!silent.is_empty()).then(|| Note::new("event-silent").with("hosts", silent.join(", "))));
-        notes.extend(gravest_first.into_iter().map(|alarm| alarm.note.clone()));
+        notes.extend(said(alarms));
         due.then(|| Event {
             mailed,
             ..Event::now(self.host.as_str(), state, alarms.keys().cloned().collect(), notes, channels)

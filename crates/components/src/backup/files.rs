@@ -1,11 +1,12 @@
 //! Backups of the shared files by control hosts, where no database is backed up beside which they could be made.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
-use model::{Cluster, Host};
-use wire::{FactQuery, Probe, ProbeKind, Resource};
+use model::{Cluster, Host, HostName};
+use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
 
-use super::{Backup, FILES, Snapshots, folder, kept_in, told};
+use super::{Backup, FILES, Snapshots, folder, kept_in, none_yet, told};
 use crate::component::{At, Component};
 
 pub struct Files;
@@ -45,6 +46,10 @@ impl Component for Files {
             kind: ProbeKind::FilesBackup { interval_s: settings.schedule.interval_s(), directory: folder(cluster) },
         };
         cluster.files_backup.iter().map(probe).collect()
+    }
+
+    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+        none_yet(reports, ID, "files").then(|| Note::new("files-none-yet")).into_iter().collect()
     }
 
     fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {

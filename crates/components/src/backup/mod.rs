@@ -143,16 +143,19 @@ impl Component for Backup {
     }
 
     fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
-        // Until the first one is due, the probe has nothing to object to.
-        let own: Vec<_> = reports.values().flatten().filter(|report| report.component == ID).collect();
-        let none = !own.is_empty() && own.iter().all(|report| report.ok && !report.readings.contains_key("latest"));
-        none.then(|| Note::new("backup-none-yet")).into_iter().collect()
+        none_yet(reports, ID, "latest").then(|| Note::new("backup-none-yet")).into_iter().collect()
     }
 
     fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         // The first backup comes with the first schedule, or when the operator asks for it.
         vec![]
     }
+}
+
+/// Until the first backup is due, a probe has nothing to object to, and lacks this reading.
+fn none_yet(reports: &BTreeMap<HostName, Vec<ProbeReport>>, component: &str, reading: &str) -> bool {
+    let own: Vec<_> = reports.values().flatten().filter(|report| report.component == component).collect();
+    !own.is_empty() && own.iter().all(|report| report.ok && !report.readings.contains_key(reading))
 }
 
 /// The cluster's own in the directory.

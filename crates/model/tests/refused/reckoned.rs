@@ -68,7 +68,9 @@ fn shared_files_are_backed_up_where_no_database_is() {
     assert!(rainbond("daily").starts_with("wrong-type expected=boolean"));
     assert!(rainbond(&place(", host: compute1")).starts_with("snapshots-host "));
     assert!(rainbond(&place(", hosst: manage1")).starts_with("unknown-key "));
-    assert_eq!(rainbond(&place("").replace("/mnt", "/grdata")), "backup-path path=/grdata/backup");
+    for files in ["/grdata", "/srv/glusterfs"] {
+        assert_eq!(rainbond(&place("").replace("/mnt", files)), format!("backup-path path={files}/backup"));
+    }
 
     let kubernetes = |backup: &str| {
         let platform = format!("1.29.4, storageClass: shared, backup: {} }}\n", place(", host: node2"));

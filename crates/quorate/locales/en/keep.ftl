@@ -21,7 +21,7 @@ restore-lead-stays = { $host } remains the primary for now. To switch back: quor
 
 secret-rotated = New passwords: { $accounts }. Clients need them for every new connection; `quorate secret show ACCOUNT` prints them.
 note-secret-given = the password of { $name } comes from `passwordFrom` in the cluster file: change it there and run `quorate apply`
-secret-backup-key-rotated = New backups are encrypted to a new key: keep a copy of the new `backup.key` elsewhere. `quorate db backup` makes the first. Those made before need the old one: it is kept beside the new one, on the control hosts too. If it was stolen, delete those backups once you can do without them.
+secret-backup-key-rotated = New backups are encrypted to a new key: keep a copy of the new `backup.key` elsewhere. `quorate db backup` and `quorate storage backup` make the first. Those made before need the old one: it is kept beside the new one, on the control hosts too. If it was stolen, delete those backups once you can do without them.
 note-secret-as-before = stopped before anything was changed: the old secret still counts. To replace it, run the same command again
 note-secret-not-everywhere = the new secret is on its way, and not on all hosts yet. Correct what is reported above, then run `quorate apply`. Clients may need a new password already: `quorate secret show ACCOUNT` prints it
 authority-announce = Step 1 of 3: all hosts accept the new authorities beside the old ones

@@ -21,7 +21,7 @@ restore-lead-stays = { $host } 暂时继续担任主库。切换回去：quorate
 
 secret-rotated = 新密码：{ $accounts }。客户端新建连接时需要它；`quorate secret show 账号` 可显示。
 note-secret-given = { $name } 的密码来自集群文件中的 `passwordFrom`：请在那里修改，然后运行 `quorate apply`
-secret-backup-key-rotated = 新备份改用新密钥加密：请在别处保存一份新的 `backup.key`。`quorate db backup` 会立即生成第一份。之前的备份仍需要旧密钥：它与新密钥一起保留，控制主机上也有。如果旧密钥被盗，请在不再需要旧备份时将其删除。
+secret-backup-key-rotated = 新备份改用新密钥加密：请在别处保存一份新的 `backup.key`。`quorate db backup` 和 `quorate storage backup` 会立即生成第一份。之前的备份仍需要旧密钥：它与新密钥一起保留，控制主机上也有。如果旧密钥被盗，请在不再需要旧备份时将其删除。
 note-secret-as-before = 在做出任何更改之前已停止：旧的密码或密钥仍然有效。要更换，请再次运行同一命令
 note-secret-not-everywhere = 新的密码或密钥正在生效，但尚未到达所有主机。请先处理上面报告的问题，再运行 `quorate apply`。客户端可能已经需要新密码：`quorate secret show 账号` 可显示
 authority-announce = 第 1 步（共 3 步）：所有主机在旧的证书颁发机构之外也接受新的

@@ -117,6 +117,7 @@ fn without_a_database_they_have_a_place_of_their_own() {
     demo.sh("node1", "mkdir /srv/backup");
     demo.apply().expect(0);
     demo.nothing_to_do();
+    assert!(demo.run(&["status"]).expect(0).stdout.contains("no backup of the shared files yet"));
     demo.sh("node2", MAKE);
     let before = described(&demo, "/grdata");
 

@@ -63,6 +63,11 @@ impl Connected {
     /// Also where there are snapshots of etcd alone.
     pub fn for_reading(context: Context, file: &FileArgs, texts: &Texts) -> Result<Self, Failure> {
         runner::backup::readers(&context.cluster).map_err(usage)?;
+        Self::of(context, file, texts)
+    }
+
+    /// For a caller that has seen to what the file must ask for.
+    pub fn of(context: Context, file: &FileArgs, texts: &Texts) -> Result<Self, Failure> {
         let (runtime, fleet) = context.connect(file, Limits::default(), texts)?;
         Ok(Self { context, runtime, fleet })
     }

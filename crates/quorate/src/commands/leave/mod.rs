@@ -21,7 +21,7 @@ use crate::args::{ApplyArgs, FileArgs, GoingArgs, PlanArgs};
 use crate::commands::apply::{self, Aim};
 use crate::commands::authorities::{Cause, Replacement};
 use crate::commands::node::{checked, known, rewrite, saved_meanwhile};
-use crate::commands::{engines, upgrade};
+use crate::commands::{engines, storage, upgrade};
 use crate::context::{self, Context, Who};
 use crate::failure::{Failure, Message};
 use crate::interrupt::until_ctrl_c;
@@ -246,7 +246,8 @@ impl Leaving {
         let mut no_backup = None;
         if let Some(moved) = backups_move.filter(|_| apply::ended(&report) == ExitCode::SUCCESS) {
             println!("\n{}", texts.plain("node-backup"));
-            if let Err(why) = upgrade::back_up(&wish.after, &wish.run.file, texts) {
+            let files = || wish.after.files_backup.iter().try_for_each(|_| storage::back_up(&wish.run.file, texts));
+            if let Err(why) = upgrade::back_up(&wish.after, &wish.run.file, texts).and_then(|()| files()) {
                 why.print(texts);
                 no_backup = Some(Failure::note(exit::DEGRADED, Note { code: "node-no-backup".into(), ..moved }));
             }

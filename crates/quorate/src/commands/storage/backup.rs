@@ -46,10 +46,10 @@ pub struct RestoreArgs {
     key: Option<PathBuf>,
 }
 
-fn asked_for(file: &FileArgs, texts: &Texts) -> Result<model::Cluster, Failure> {
-    let cluster = Context::load(&file.file, texts)?.cluster;
-    makers_of_files(&cluster).map_err(usage)?;
-    Ok(cluster)
+fn asked_for(file: &FileArgs, texts: &Texts) -> Result<Context, Failure> {
+    let context = Context::load(&file.file, texts)?;
+    makers_of_files(&context.cluster).map_err(usage)?;
+    Ok(context)
 }
 
 fn listed(connected: &mut Connected, request: BackupRequest, texts: &Texts) -> Result<Vec<ListedFiles>, Failure> {
@@ -63,8 +63,7 @@ fn listed(connected: &mut Connected, request: BackupRequest, texts: &Texts) -> R
 }
 
 pub fn take(args: &BackupArgs, texts: &Texts) -> Result<(), Failure> {
-    asked_for(&args.file, texts)?;
-    let mut connected = Connected::to(&args.file, texts)?;
+    let mut connected = Connected::of(asked_for(&args.file, texts)?, &args.file, texts)?;
     let request =
         if args.list { BackupRequest::ListFiles } else { BackupRequest::TakeFiles { identity: connected.key()? } };
     let backups = listed(&mut connected, request, texts)?;
@@ -76,16 +75,22 @@ pub fn take(args: &BackupArgs, texts: &Texts) -> Result<(), Failure> {
     Ok(())
 }
 
+/// As `quorate storage backup` does it.
+pub fn back_up(file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
+    take(&BackupArgs { file: file.clone(), list: false, json: false }, texts)
+}
+
 pub fn restore(args: &RestoreArgs, texts: &Texts) -> Result<(), Failure> {
-    let cluster = asked_for(&args.file, texts)?;
+    let context = asked_for(&args.file, texts)?;
     let refused = |code: &str, key: &str, text: &str| Failure::note(exit::USAGE, Note::new(code).with(key, text));
-    let mounts: Vec<_> = cluster.storage.iter().flat_map(Storage::mounts).map(|mount| mount.path.as_str()).collect();
+    let mounts: Vec<_> =
+        context.cluster.storage.iter().flat_map(Storage::mounts).map(|mount| mount.path.as_str()).collect();
     let path = |typed: &String| inside(typed, &mounts).ok_or_else(|| refused("files-bad-path", "path", typed));
     let paths = args.path.iter().map(path).collect::<Result<_, _>>()?;
     if let Some(name) = args.under.as_ref().filter(|name| name.contains('/') || inside(name, &[]).is_none()) {
         return Err(refused("files-bad-name", "name", name));
     }
-    let mut connected = Connected::to(&args.file, texts)?;
+    let mut connected = Connected::of(context, &args.file, texts)?;
     let identity = connected.keys(args.key.as_deref())?;
     let mut backup = args.backup.clone();
     if backup == "latest" {

@@ -14,6 +14,8 @@ use crate::exit;
 use crate::failure::Failure;
 use crate::text::Texts;
 
+pub use backup::back_up;
+
 #[derive(Debug, Subcommand)]
 pub enum Work {
     /// Back the shared files up now and verify that, or list their backups
