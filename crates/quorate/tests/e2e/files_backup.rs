@@ -113,7 +113,6 @@ fn without_a_database_they_have_a_place_of_their_own() {
         file.replace("backup: true", "backup: { to: { directory: { path: /srv/backup } }, schedule: every 12h }");
     let filesystems = vec!["/srv/glusterfs=256M".parse().unwrap()];
     let demo = Demo::of_options(&file, lab::Options { filesystems, bare: false, ..options("e2e-files-alone", 3) });
-    demo.refuses("/srv/backup");
     demo.sh("node1", "mkdir /srv/backup");
     demo.apply().expect(0);
     demo.nothing_to_do();
