@@ -196,7 +196,7 @@ fn dces_standby_takes_the_name_over() {
     demo.whole_again("all is healthy");
     let output = demo.directory().join("handover");
     let said = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
-    assert!(said.contains("As root on node4") && said.contains("clusterConfig-standby.yaml -m"), "{said}");
+    assert!(said.contains("logs in from node4") && said.contains("clusterConfig-standby.yaml -m"), "{said}");
     assert!(output.join("clusterConfig.yaml").exists() && checks(&demo).is_empty());
     for (kind, is_named) in [("ed25519", false), ("rsa", true)] {
         let public =
@@ -206,7 +206,7 @@ fn dces_standby_takes_the_name_over() {
         demo.sh("node4", &format!("ssh -n -o StrictHostKeyChecking=accept-new {there} true"));
         eventually("only the key counts that the installer is given", LIMIT, || {
             let said = demo.run(&["handover", "--output", output.to_str().unwrap()]);
-            said.code == 0 && said.stdout.contains(&there) != is_named
+            said.code == 0 && said.stdout.contains("node2 -- runuser") != is_named
         });
     }
 
