@@ -85,14 +85,25 @@ impl Users {
             self.hosts.iter().rev().for_each(|host| drop(demo.try_sh(host, script)));
         }
         let logs: Vec<_> = self.hosts.iter().map(|host| (*host, demo.sh(host, "cat /srv/log"))).collect();
+        // A host that is lost in the middle of a renaming may have brought the new name to the arbiter alone.
+        let own = logs.iter().filter(|(host, _)| *host == lost).flat_map(|(_, log)| log.lines());
+        let numbers =
+            own.filter_map(|line| line.strip_prefix(&format!("wrote {lost}-"))?.split(' ').next()?.parse::<u32>().ok());
+        let written: Vec<_> = numbers.collect();
+        let unfinished = |line: &str| {
+            let number =
+                line.rsplit_once(&format!("/{lost}-")).and_then(|(_, n)| n.trim_end_matches('\'').parse().ok());
+            number.is_some_and(|number| !written.contains(&number))
+        };
         for (host, log) in &logs {
+            let failed = log.lines().any(|line| line.starts_with("failed") && !unfinished(line));
             assert!(!log.contains("wrong") && log.contains("locked") == (*host == self.hosts[0]), "{host}: {log}");
             let mut taken = log.lines().filter_map(|line| line.strip_prefix("took the lock of "));
             assert!(taken.all(|holder| holder == lost), "{host}: {log}");
             let waited = log.lines().filter_map(|line| line.strip_prefix("wrote ")?.split(' ').nth(1)?.parse().ok());
             let longest = waited.fold(0.0, f64::max);
             println!("{host} waited {longest} s at most");
-            assert!(*host == lost || (longest <= PAUSE && !log.contains("failed")), "{host}: {log}");
+            assert!(*host == lost || (longest <= PAUSE && !failed), "{host}: {log}");
             let check = ["python3", "/srv/files.py", "check", &self.directory];
             let checked = demo.lab.exec_with_stdin(self.hosts[0], &check, log.as_bytes()).unwrap();
             assert_eq!(checked.code, 0, "{host}: {}", checked.stderr);
