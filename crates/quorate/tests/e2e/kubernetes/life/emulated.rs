@@ -11,7 +11,14 @@ fn a_year_less_a_week_later_its_certificates_are_renewed_and_it_outlasts_the_old
     let file = without(&["node3", "node4", "node5"]).replace("0.12, roles: [control]", "0.12, roles: [build]");
     let (vms, vm_size) = (vec!["node1".to_owned()], Size { processors: 2, mib: 3072 });
     let options = Options { vms, vm_size, release: Release::Bookworm, ..options("e2e-kube-year", 2) };
-    let demo = Demo::with_kubernetes_on(options, (&file.replace("1.29.4", "1.20.3"), "node2"), &["1.20.3"]);
+    // An emulated host begins with a clock that is seconds off.
+    let file = file.replace("1.29.4", "1.20.3")
+        + "  time: {}
+";
+    let demo = Demo::with_bundle(options, (&file, "node2"), &["1.20.3"]);
+    // It answers some probes too late to be called healthy.
+    let applied = demo.run(&["apply", "--yes", "--from", demo.directory().join("site.tar").to_str().unwrap()]);
+    assert!([0, 3].contains(&applied.code), "{}{}", applied.stdout, applied.stderr);
     let served =
         "openssl s_client -connect 127.0.0.1:6443 </dev/null 2>/dev/null | openssl x509 -noout -checkend 31104000";
     let works = |script: &str| {
