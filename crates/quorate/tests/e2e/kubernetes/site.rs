@@ -50,16 +50,7 @@ impl Demo {
         versions: &[&str],
         release: Release,
     ) -> Self {
-        let demo =
-            Self::with_bundle(Options { nested: true, release, ..options(name, hosts) }, (file, source), versions);
-        demo.settles(&["apply", "--yes", "--from", demo.directory().join("site.tar").to_str().unwrap()]);
-        demo
-    }
-
-    /// The same on these hosts, with nothing deployed yet: the bundle is `site.tar`.
-    pub fn with_bundle(options: Options, (file, source): (&str, &str), versions: &[&str]) -> Self {
-        let release = options.release;
-        let demo = Self::of_options(file, Options { bare: false, ..options });
+        let demo = Self::of_options(file, Options { nested: true, bare: false, release, ..options(name, hosts) });
         fs::write(demo.directory().join("bundle.yaml"), recipe(file, versions, release).to_string()).unwrap();
         let mut create = Command::new(env!("CARGO_BIN_EXE_quorate"));
         create
@@ -79,6 +70,8 @@ impl Demo {
         if file.contains("/srv/backup") {
             demo.sh("node3", "mkdir /srv/backup");
         }
+        let bundle = demo.directory().join("site.tar");
+        demo.settles(&["apply", "--yes", "--from", bundle.to_str().unwrap()]);
         demo
     }
 

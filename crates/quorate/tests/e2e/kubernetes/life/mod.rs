@@ -2,7 +2,6 @@
 
 mod authorities;
 mod cloudpods;
-mod emulated;
 mod grown;
 mod pinned;
 mod rainbond;
