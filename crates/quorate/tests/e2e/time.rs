@@ -105,7 +105,12 @@ mod emulated {
 
         demo.run(&["secret", "rotate", "--account", "time/key", "--yes"]).expect(0);
 
-        // While it runs nothing jumps, and nothing is signed for it.
+        // After its first three updates nothing jumps, and nothing is signed for it.
+        let mut updates = std::collections::BTreeSet::new();
+        eventually("chrony is past them", LIMIT, || {
+            updates.insert(demo.sh("node4", "chronyc -c -n tracking | cut -d, -f4"));
+            updates.len() > 4
+        });
         demo.sh("node4", "date -s '1 year'");
         assert!(demo.run(&["status"]).expect(3).stdout.contains("s ahead of the site's time"));
         assert!(demo.apply().expect(1).stderr.contains("days ahead of this machine's"));
