@@ -2,6 +2,7 @@
 
 use std::fmt::Write;
 
+use components::Gauge;
 use components::agent_config::Metric;
 use wire::maintenance::Maintained;
 use wire::{AWAITED, ProbeReport};
@@ -13,35 +14,6 @@ const STALE_MS: u64 = 10_000;
 
 /// Maintenance that nobody ended holds no alert for longer.
 const LONGEST_MS: i64 = 24 * 3600 * 1000;
-
-/// Name, help and type of a metric whose value comes with an answer.
-const GAUGES: [(&str, &str, &str); 17] = [
-    ("quorate_galera_cluster_size", "Members in this member's view of the group.", "gauge"),
-    ("quorate_galera_arbitrators", "Votes without data in this member's view of the group.", "gauge"),
-    ("quorate_galera_primary", "Whether this member is in the primary component.", "gauge"),
-    ("quorate_galera_ready", "Whether this member takes statements.", "gauge"),
-    ("quorate_galera_local_state", "What this member does with the group's data; 4 is synced.", "gauge"),
-    ("quorate_galera_conf_id", "Number of this member's view of the group, the same on all members.", "gauge"),
-    ("quorate_galera_receive_queue", "Write sets that wait to be applied here.", "gauge"),
-    (
-        "quorate_galera_flow_control_paused_nanoseconds_total",
-        "Time for which a member that fell behind held up all writes.",
-        "counter",
-    ),
-    ("quorate_canary_age_milliseconds", "Time since this member last got something new from the writer.", "gauge"),
-    ("quorate_writer_epoch", "How often the writer has been claimed since the cluster was made.", "gauge"),
-    ("quorate_writer_here", "Whether the members' agreement names this host.", "gauge"),
-    ("quorate_writer_changes_total", "Changes of the writer that this agent has seen.", "counter"),
-    ("quorate_replication_primary", "Whether this host is the open primary of a replicated database.", "gauge"),
-    (
-        "quorate_replication_following",
-        "Whether this host follows the present primary, receiving and applying.",
-        "gauge",
-    ),
-    ("quorate_replication_epoch", "The epoch of the last primary; it grows with every change of the primary.", "gauge"),
-    ("quorate_replication_synchronous", "Hosts that hold every acknowledged write, as the primary keeps it.", "gauge"),
-    ("quorate_replication_lag_milliseconds", "How far this replica is behind its source, where it knows.", "gauge"),
-];
 
 /// Everything on the board.
 pub fn render(board: &Board) -> String {
@@ -93,7 +65,7 @@ pub fn render(board: &Board) -> String {
         }
         sample(&mut text, "quorate_maintenance", &[("host", &host)], 1);
     }
-    for (metric, help, kind) in GAUGES {
+    for &Gauge { name: metric, help, kind } in components::all().iter().flat_map(|c| c.gauges()) {
         let fresh = all.iter().filter(|(_, verdict, _)| verdict.age_ms <= STALE_MS);
         let Some(value) = fresh.clone().find_map(|(_, _, answer)| answer.gauges.get(metric)) else { continue };
         head(&mut text, metric, help, kind);

@@ -148,6 +148,26 @@ pub struct Metric {
     pub reading: &'static str,
 }
 
+/// A number that the agent finds out by its own work for a component, not by a probe.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Gauge {
+    pub name: &'static str,
+    pub help: &'static str,
+    /// Prometheus' type.
+    pub kind: &'static str,
+}
+
+impl Gauge {
+    pub const fn new(name: &'static str, help: &'static str) -> Self {
+        Self { name, help, kind: "gauge" }
+    }
+
+    /// One that only grows.
+    pub const fn counter(name: &'static str, help: &'static str) -> Self {
+        Self { name, help, kind: "counter" }
+    }
+}
+
 /// A reading that should wake somebody although every member still works, or would hide that it does not.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Watch {
@@ -540,6 +560,11 @@ pub trait Component: Sync {
 
     /// Numbers that its probes read, for the agents' metrics.
     fn metrics(&self) -> &'static [Metric] {
+        &[]
+    }
+
+    /// The same of what the agent does for it, such as an election.
+    fn gauges(&self) -> &'static [Gauge] {
         &[]
     }
 

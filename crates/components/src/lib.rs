@@ -46,8 +46,8 @@ pub use backup::{
     unsaved as kubernetes_unsaved, without_keepers as without_backups,
 };
 pub use component::{
-    Addresses, At, COPY_LIMIT, Caller, ClusterFacts, Component, Deployable, Engine, Finding, Membership, Metric, Once,
-    Port, Rollout, Severity, Snapshots, Start, Steps, VerdictName, Watch, Words,
+    Addresses, At, COPY_LIMIT, Caller, ClusterFacts, Component, Deployable, Engine, Finding, Gauge, Membership, Metric,
+    Once, Port, Rollout, Severity, Snapshots, Start, Steps, VerdictName, Watch, Words,
 };
 pub use etcd::{
     SECLUDED as ETCD_SECLUDED, SETTINGS as ETCD_SETTINGS, UNITS as ETCD_UNITS, access as etcd_access,

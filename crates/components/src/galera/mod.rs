@@ -1,6 +1,7 @@
 //! Galera: the database on three or more hosts, every member holding all data; one of them is written to. Of an even
 //! number of members, an arbitrator has the vote that decides.
 
+mod gauges;
 pub(crate) mod group;
 mod membership;
 mod watching;
@@ -16,8 +17,8 @@ use wire::{
 };
 
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Engine, Finding, Membership, Once, Port, Rollout, Start, Steps, VerdictName,
-    Watch, Words, unit_failures,
+    At, Caller, ClusterFacts, Component, Engine, Finding, Gauge, Membership, Once, Port, Rollout, Start, Steps,
+    VerdictName, Watch, Words, unit_failures,
 };
 use crate::files::{directory, plain_file};
 use crate::installed::Package;
@@ -239,6 +240,10 @@ impl Component for Galera {
         // MaxScale looks at the members itself. HAProxy on other hosts asks the agent and passes clients on to the server.
         let members = if maxscale::chosen(cluster) { vec![] } else { self.hosts(cluster) };
         writer(candidates(members, &[PORT, AGENT_PORT])).into_iter().collect()
+    }
+
+    fn gauges(&self) -> &'static [Gauge] {
+        gauges::ALL
     }
 
     fn watches(&self, cluster: &Cluster) -> Vec<Watch> {

@@ -3,6 +3,7 @@
 //! What is here makes the hosts ready and founds the database once; who is the primary, and when its server runs, is the
 //! agents' business (`crates/failover`).
 
+mod gauges;
 pub(crate) mod membership;
 pub(crate) mod replicas;
 mod watching;
@@ -19,8 +20,8 @@ use wire::{AGENT_PORT, Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeRepo
 
 use crate::agent::{self, config, etcd_access};
 use crate::component::{
-    At, COPY_LIMIT, Caller, ClusterFacts, Component, Engine, Finding, Membership, Once, Port, Rollout, Start, Watch,
-    Words,
+    At, COPY_LIMIT, Caller, ClusterFacts, Component, Engine, Finding, Gauge, Membership, Once, Port, Rollout, Start,
+    Watch, Words,
 };
 use crate::files::{directory, plain_file};
 use crate::installed::Package;
@@ -259,6 +260,10 @@ impl Component for Replication {
     fn choices(&self, cluster: &Cluster) -> Vec<Choice> {
         // A replica lets readers in at the clients' port, so others can tell whether they would get through to it.
         server::writer(candidates(self.hosts(cluster), &[server::PORT, AGENT_PORT])).into_iter().collect()
+    }
+
+    fn gauges(&self) -> &'static [Gauge] {
+        gauges::ALL
     }
 
     fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
