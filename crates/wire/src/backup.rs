@@ -194,6 +194,9 @@ pub struct BackupStatus {
     /// When the latest verified backup of the shared files was begun, or the first one was asked for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub files_s: Option<i64>,
+    /// It is the second of these.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub files_awaited: bool,
     /// The same as `failed`, of these.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub files_failed: Option<FailedBackup>,

@@ -74,6 +74,7 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
         (status.files_s, status.files_failed) = (None, None);
     } else if let Ok(present) = files::present(context) {
         let latest_s = present.latest_verified(files::own(context)).map(|backup| backup.taken_s);
+        status.files_awaited = latest_s.is_none() && (status.files_awaited || status.files_s.is_none());
         status.files_s = latest_s.or(status.files_s).or(Some(now_s()));
         status.files_failed.take_if(|failed| latest_s >= Some(failed.at_s));
     }

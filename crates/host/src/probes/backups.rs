@@ -84,7 +84,11 @@ fn judge_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> ProbeResul
         Some(note) => ProbeResult::bad(note),
         None => ProbeResult { note: failed_files(status), ..ProbeResult::good() },
     };
-    status.files_s.into_iter().fold(seen, |seen, at_s| seen.reading("files", stamp(at_s)))
+    status
+        .files_s
+        .filter(|_| !status.files_awaited)
+        .into_iter()
+        .fold(seen, |seen, at_s| seen.reading("files", stamp(at_s)))
 }
 
 fn judge_snapshots(status: &BackupStatus, now_s: i64) -> ProbeResult {
@@ -164,6 +168,8 @@ mod tests {
         assert_eq!(said(Some(8 * DAY), true), (true, "files-failed".to_owned()));
         assert_eq!(said(Some(8 * DAY - 1), false), (false, "files-late".to_owned()));
         assert_eq!(said(None, true), (false, "files-failed".to_owned()));
+        let awaited = BackupStatus { files_s: Some(9 * DAY), files_awaited: true, ..Default::default() };
+        assert!(judge_files(&awaited, 86_400, 10 * DAY).readings.is_empty());
     }
 
     #[test]
