@@ -121,6 +121,7 @@ note-predictions-unreadable = { $path } has no predictions that can be read: { $
 note-key-unreadable = { $path } cannot be read: { $error }; name the file that has the key of the backups
 apply-would-refuse = `apply` would refuse this: { $why }
 tls-empty = `tls` of the endpoint { $endpoint } has no value, so it has no TLS. Write `tls: {"{}"}` for a certificate of the cluster's authority, or leave the key out
+doubts-more = and { $count } more of these kinds
 no-value = `{ $key }` in line { $line } has no value, so it says nothing. Write what is meant, or leave the key out
 no-address = `{ $name }` is no IP address, and is looked up as a name. An IPv4 address has four numbers from 0 to 255, without leading zeros
 key-public-missing = `keyFile: { $path }` names a public key, and this machine has no such file. Name the private key, usually the same path without its ending

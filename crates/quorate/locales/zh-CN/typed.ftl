@@ -121,6 +121,7 @@ note-predictions-unreadable = { $path } 中没有可读取的预测：{ $error }
 note-key-unreadable = 无法读取 { $path }：{ $error }；请指定存放备份密钥的文件
 apply-would-refuse = `apply` 会因此拒绝：{ $why }
 tls-empty = 端点 { $endpoint } 的 `tls` 没有值，因此不启用 TLS。若要使用集群证书机构签发的证书，请写 `tls: {"{}"}`；否则请删去该键
+doubts-more = 另有 { $count } 处同类问题
 no-value = 第 { $line } 行的 `{ $key }` 没有值，因此没有说明任何内容。请写出想要的值，或删去该键
 no-address = `{ $name }` 不是 IP 地址，将被当作名称解析。IPv4 地址由四个 0 到 255 的数字组成，且不带前导零
 key-public-missing = `keyFile: { $path }` 指向公钥，而且本机没有这个文件。请指定私钥，通常是去掉扩展名的同一路径

@@ -169,6 +169,8 @@ pub fn warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
         model::Doubt::NoAddress(name) => texts.get("no-address", &[("name", name.clone())]),
         model::Doubt::NoValue(key, line) => texts.get("no-value", &[("key", key.clone()), ("line", line.to_string())]),
     }));
+    let more = cluster.doubts.len().checked_sub(FEW).filter(|more| *more > 0);
+    warnings.extend(more.map(|count| texts.get("doubts-more", &[("count", count.to_string())])));
     let apart = cluster.kinds_apart();
     if !apart.is_empty() {
         let kinds = listed(apart.iter().map(|(kinds, host)| format!("{} ({host})", kinds.join(" + "))));
