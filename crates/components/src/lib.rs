@@ -129,6 +129,7 @@ const OWN: &[&dyn Component] = &[
     &etcd::Etcd::OfKubernetes,
     &backup::Snapshots,
     &backup::Files,
+    &kubernetes::GrpcProxy,
 ];
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();
 

@@ -1,5 +1,6 @@
 //! Kubernetes as Quorate deploys it: masters are the control hosts, workers the compute hosts.
 
+use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr};
 use std::ops::RangeInclusive;
 
@@ -27,6 +28,9 @@ pub struct Kubernetes {
     pub proxy: Option<String>,
     /// Domains, addresses and networks that the file exempts from it.
     pub no_proxy: Vec<String>,
+    /// By registry, the address that is asked before it.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub mirrors: BTreeMap<String, String>,
     /// It keeps its data in the cluster's etcd, not in one of its own.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub shares_etcd: bool,
@@ -37,6 +41,9 @@ pub struct Kubernetes {
     /// Workers have its etcd on their loopback.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub etcd_proxy: bool,
+    /// That is by etcd's grpc-proxy.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub grpc_proxy: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

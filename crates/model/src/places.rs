@@ -16,6 +16,8 @@ pub const CONTAINERD_DATA: &str = "/var/lib/containerd";
 pub const KUBE_ETCD_PORTS: [u16; 3] = [2479, 2480, 2481];
 /// Where every node reaches the API servers that are ready, on its loopback.
 pub const KUBE_BALANCER_PORT: u16 = 6444;
+/// Where a worker's grpc-proxy reaches the members of that etcd, on its loopback.
+pub const KUBE_PROXIED_ETCD_PORT: u16 = 2482;
 pub const KUBELET_HEALTH_PORT: u16 = 10248;
 pub const NFS_PORT: u16 = 2049;
 

@@ -4,7 +4,7 @@
 const MAX_CHARS: usize = 64;
 
 /// What other tools call things, and what they are called here.
-const ELSEWHERE: [(&str, &[&str]); 15] = [
+const ELSEWHERE: [(&str, &[&str]); 20] = [
     ("control", &["master", "masters", "manage", "manager", "controlplane", "controller", "server"]),
     ("compute", &["worker", "workers", "agent", "slave", "minion"]),
     ("database", &["db", "mysql", "mariadb", "databases"]),
@@ -18,6 +18,11 @@ const ELSEWHERE: [(&str, &[&str]); 15] = [
     ("roles", &["role"]),
     ("env", &["environment"]),
     ("kubernetes", &["k8s", "kube", "kubeadm"]),
+    ("version", &["kubernetesversion", "kubeversion"]),
+    ("podNetwork", &["podsubnet", "podcidr", "clustercidr", "networking"]),
+    ("serviceNetwork", &["servicesubnet", "servicecidr"]),
+    ("networkPlugin", &["cni"]),
+    ("registryMirrors", &["mirrors", "mirror", "registries"]),
     ("zh-CN", &["cn", "zh", "zhcn", "chinese", "中文"]),
     ("keyFile", &["sshkeypath", "privatekey", "privatekeypath", "identityfile", "sshkey"]),
 ];

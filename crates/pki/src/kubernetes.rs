@@ -132,7 +132,9 @@ mod tests {
         );
 
         let subjects = ["a.demo".to_owned(), "127.0.0.1".to_owned()];
-        let member = issue_member(&ca, ("a.demo", &subjects), None, now).unwrap();
-        assert_eq!(crate::needs_renewal(&member.chain, true, &ca.certificate, "a.demo", &subjects, now), None);
+        for name in ["a.demo", ""] {
+            let member = issue_member(&ca, (name, &subjects), None, now).unwrap();
+            assert_eq!(crate::needs_renewal(&member.chain, true, &ca.certificate, name, &subjects, now), None);
+        }
     }
 }

@@ -232,7 +232,7 @@ fn run(
     step.resources.extend_from_slice(then);
     let kind = |act: &Resource| if act.disturbs() { ChangeKind::Restart } else { ChangeKind::Change };
     step.changes.extend(then.iter().map(|act| of_act(act, kind(act))));
-    if let Some(host) = cluster.host(&part.host) {
+    if let Some(host) = cluster.host(&part.host).filter(|_| !then.iter().any(Resource::ends_step)) {
         step.awaits = part.component.awaits(cluster, host);
     }
     Some(step)

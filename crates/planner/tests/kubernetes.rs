@@ -61,6 +61,8 @@ fn carry_out(hosts: &mut Hosts, plan: &Plan, until: &str) {
                 }
                 Resource::Kubernetes(Work::Enrol { .. }) => (has.enrolled, has.kubelet_runs) = (true, true),
                 Resource::Kubernetes(Work::Master { master, .. }) => (has.master, has.whole) = (Some(master), true),
+                Resource::Kubernetes(Work::Join { master }) => has.master = Some(master),
+                Resource::Kubernetes(Work::Joined) => has.whole = true,
                 Resource::Kubernetes(Work::Kubelet { version, .. }) => has.kubelet = Some(version),
                 Resource::Kubernetes(Work::Addons { addons, nodes, .. }) => {
                     has.cluster =
@@ -98,15 +100,83 @@ fn no_master_is_the_first_and_none_needs_the_address() {
     let founding = plan(&cluster, &bare(&cluster), &Difference::Missing);
     for master in ["kubernetes/node1/run", "kubernetes/node2/run"] {
         let needs = &founding.step(master).unwrap().needs;
-        assert!(
-            !needs
-                .iter()
-                .any(|need| need.starts_with("vip/") || need.ends_with("/run") && need.starts_with("kubernetes/"))
-        );
+        assert!(!needs.iter().any(|need| need.starts_with("vip/")));
         assert!(waits_for(&founding, "kubelet/node5/run", master) && !founding.step(master).unwrap().disturbs);
     }
     assert!(!founding.steps.iter().flat_map(|step| &step.resources).any(Resource::carries_secret));
     assert_eq!(plan(&cluster, &running("1.29.4"), &Difference::None).steps, []);
+}
+
+#[test]
+fn new_masters_come_one_at_a_time_whichever_are_there_and_workers_side_by_side() {
+    let cluster = cluster("1.29.4");
+    let mut hosts = bare(&cluster);
+    let founding = plan(&cluster, &hosts, &Difference::Missing);
+    assert!(waits_for(&founding, "kubernetes/node2/run", "kubernetes/node1/run"));
+    assert!(waits_for(&founding, "kubernetes/node3/run", "kubernetes/node2/run"));
+    assert!(!waits_for(&founding, "kubelet/node5/run", "kubelet/node4/run"));
+    let awaited = |plan: &Plan, host: &str| !plan.step(&format!("kubernetes/{host}/run")).unwrap().awaits.is_empty();
+    assert!(awaited(&founding, "node1") && !awaited(&founding, "node2"));
+    assert_eq!(founding.step("kube-addons/node3/run").unwrap().resources, [Resource::Kubernetes(Work::Joined)]);
+
+    // Cut off before the second was seen to be ready.
+    let mut begun = hosts.clone();
+    carry_out(&mut begun, &founding, "kubernetes/node3/run");
+    let next = plan(&cluster, &begun, &Difference::None);
+    assert!(awaited(&next, "node2") && awaited(&next, "node3") && next.step("kube-addons/node3/run").is_none());
+
+    hosts.remove(&"node1".into());
+    let without = plan(&cluster, &hosts, &Difference::Missing);
+    assert!(!without.step("kubernetes/node2/run").unwrap().needs.iter().any(|need| need.contains("node1")));
+    assert!(waits_for(&without, "kubernetes/node3/run", "kubernetes/node2/run"));
+}
+
+#[test]
+fn the_grpc_proxy_follows_the_balancer_and_a_worker_with_its_key_costs_all_authorities() {
+    let example = include_str!("../../../examples/rainbond-5.17-kubernetes.yaml")
+        .replace("\n  endpoints:", "\n    - { name: extra, address: 10.88.0.19, roles: [compute] }\n  endpoints:");
+    let with = |value| model::parse(&example.replace("1.27.16", &format!("1.27.16, etcdProxy: {value}"))).unwrap();
+    let [none, plain, grpc] = ["false", "true", "grpc"].map(with);
+    let founding = plan(&grpc, &bare(&grpc), &Difference::Missing);
+    assert!(waits_for(&founding, "kube-etcd-proxy/extra/run", "kube-balancer/extra/run"));
+    let keeps_off = |host: &str| {
+        let step = founding.step(&format!("kube-etcd-proxy/{host}/configure")).unwrap();
+        step.resources.iter().any(|resource| resource.key().ends_with("etcd.service.d/quorate-off.conf"))
+    };
+    assert!(keeps_off("extra") && !keeps_off("node1"));
+
+    let proxy = components::by_id("kube-etcd-proxy").unwrap();
+    let mut hosts = bare(&grpc);
+    let runs = Fact::Unit(wire::facts::UnitFacts { exists: true, enabled: true, active: "active".to_owned() });
+    hosts.values_mut().for_each(|facts| drop(facts.answers.insert("unit:etcd.service".to_owned(), runs.clone())));
+    let refused = proxy.membership(ClusterFacts { cluster: &grpc, facts: &hosts, recover_with: None }).starts;
+    assert_eq!(refused.into_keys().collect::<Vec<_>>(), [HostName::from("extra")]);
+    assert!(proxy.hosts(&plain).is_empty() && proxy.hosts(&none).is_empty());
+    assert_eq!(proxy.unchangeable(&grpc, &plain).unwrap().code, "kubernetes-proxy-goes-first");
+    assert_eq!([proxy.unchangeable(&plain, &grpc), proxy.unchangeable(&grpc, &none)], [None, None]);
+    let known = |cluster| components::kubernetes::authorities::replace::known_to(cluster, &["extra".into()]);
+    assert_eq!(known(&plain), [kubernetes::CLIENT_CA]);
+    assert_eq!(known(&grpc), kubernetes::AUTHORITIES);
+}
+
+#[test]
+fn containerd_is_told_of_mirrors() {
+    let mirrors = "{ docker.io: 'https://hub.example.com/', Quay.io: 'http://10.88.0.9:5000/v2/quay' }";
+    let cluster = cluster(&format!("1.29.4, registryMirrors: {mirrors}"));
+    let founding = plan(&cluster, &bare(&cluster), &Difference::Missing);
+    let told = |registry: &str| {
+        let of = |resource: &Resource| match resource {
+            Resource::File { path, content, .. } if path.ends_with(format!("{registry}/hosts.toml")) => {
+                Some(content.clone())
+            }
+            _ => None,
+        };
+        founding.step("containerd/node5/configure").unwrap().resources.iter().find_map(of).unwrap()
+    };
+    assert!(
+        told("docker.io").contains("[host.\"https://hub.example.com\"]") && !told("docker.io").contains("override")
+    );
+    assert!(told("quay.io").contains("5000/v2/quay\"]") && told("quay.io").contains("override_path = true"));
 }
 
 #[test]

@@ -218,6 +218,10 @@ pub enum Work {
     },
     /// The control plane comes to run so. `restarts`: one runs already.
     Master { master: Master, restarts: bool },
+    /// A further master of a new cluster gets its control plane, and becomes a node. Its API server is not waited for.
+    Join { master: Master },
+    /// That one comes to be ready.
+    Joined,
     /// The kubelet changes to this version.
     Kubelet { version: String, drain: bool },
     /// Through a master. `ready`: the nodes are waited for, so that CoreDNS' pods spread over them.
@@ -248,7 +252,8 @@ impl Work {
         match self {
             Self::Fetch { release, .. } => format!("kubernetesRelease:{}", release.version),
             Self::Enrol { node, .. } => format!("kubeletCertificate:{node}"),
-            Self::Master { master, .. } => format!("controlPlane:{}", master.version),
+            Self::Master { master, .. } | Self::Join { master } => format!("controlPlane:{}", master.version),
+            Self::Joined => "controlPlaneReady:own".to_owned(),
             Self::Kubelet { version, .. } => format!("kubelet:{version}"),
             Self::Addons { .. } => "kubernetesAddons:kube-system".to_owned(),
             Self::EtcdSecret => format!("kubernetesSecret:{}", ETCD_SECRET.join("/")),

@@ -482,6 +482,11 @@ impl Resource {
         matches!(self, Self::Kubernetes(Work::Master { restarts: true, .. } | Work::Kubelet { .. }))
     }
 
+    /// Whether a step with this act ends when the act does: what its component awaits comes with other steps.
+    pub fn ends_step(&self) -> bool {
+        matches!(self, Self::Kubernetes(Work::Join { .. } | Work::Joined))
+    }
+
     /// Whether an act is safe only in a run with all others of its kind.
     pub fn is_joint(&self) -> bool {
         matches!(self, Self::Growth(_))

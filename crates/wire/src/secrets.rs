@@ -46,6 +46,8 @@ impl Resource {
                 Work::Enrol { issued, node: _ } => issued.is_some(),
                 Work::Fetch { release: _, from: _ }
                 | Work::Master { master: _, restarts: _ }
+                | Work::Join { master: _ }
+                | Work::Joined
                 | Work::Kubelet { version: _, drain: _ }
                 | Work::Addons { addons: _, nodes: _, ready: _ }
                 | Work::EtcdSecret

@@ -13,8 +13,8 @@ use wire::bootstrap::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NAMELESS, ON_STAND
 use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 pub(crate) use servers::WEB_UNIT;
-pub(crate) use sources::mirror_keys;
 pub use sources::{ID as SOURCES, Sources, asked, by_name};
+pub(crate) use sources::{for_containerd, mirror_keys};
 
 use crate::component::{
     Addresses, At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Start, VerdictName, Watch,

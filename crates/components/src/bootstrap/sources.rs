@@ -83,19 +83,14 @@ fn mirrors(cluster: &Cluster) -> impl Iterator<Item = &String> {
 }
 
 /// What containerd is told of a registry.
-fn for_containerd(registry: &str, values: minijinja::Value) -> [Resource; 2] {
+pub(crate) fn for_containerd(registry: &str, text: String) -> [Resource; 2] {
     let place = format!("{CONTAINERD}/{registry}");
-    let text = render(include_str!("hosts.toml.j2"), values);
     [directory(&place, "root", "root", 0o755), plain_file(&hosts_toml(registry), text, vec![])]
 }
 
 /// The keys of what leads containerd from a registry to the pair.
 pub(crate) fn mirror_keys(registry: &str) -> Vec<String> {
-    let made = [
-        directory(&format!("{CONTAINERD}/{registry}"), "root", "root", 0o755),
-        plain_file(&hosts_toml(registry), String::new(), vec![]),
-    ];
-    made.iter().map(Resource::key).collect()
+    for_containerd(registry, String::new()).iter().map(Resource::key).collect()
 }
 
 impl Component for Sources {
@@ -156,8 +151,9 @@ impl Component for Sources {
         }
         resources.extend(authority_in("/etc/containers/certs.d", &service));
         resources.extend(authority_in("/etc/docker/certs.d", &service));
-        resources.extend(for_containerd(&service.to_string(), values(None)));
-        resources.extend(pair.mirrors.iter().flat_map(|name| for_containerd(name, values(Some(folder(name))))));
+        let leads = |folder| render(include_str!("hosts.toml.j2"), values(folder));
+        resources.extend(for_containerd(&service.to_string(), leads(None)));
+        resources.extend(pair.mirrors.iter().flat_map(|name| for_containerd(name, leads(Some(folder(name))))));
         if !mirrors.is_empty() {
             resources.push(directory("/etc/containers/registries.conf.d", "root", "root", 0o755));
             resources

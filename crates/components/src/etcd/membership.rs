@@ -216,6 +216,7 @@ pub fn go_back(etcd: Etcd, cluster: &Cluster, host: &HostName, snapshot: &Path) 
     let halt =
         |node: &Host| (node.name.clone(), vec![Resource::Kubernetes(Work::Halt { node: node.name.to_string() })]);
     steps.extend(cluster.nodes().into_iter().filter(|_| etcd.carries_kubernetes(cluster)).map(halt));
+    steps.extend(crate::kubernetes::halt_grpc_proxies(cluster).filter(|_| etcd.carries_kubernetes(cluster)));
     // None of them may go on with what it had beside the one that was restored.
     let others = members.iter().filter(|member| member.name != *host);
     steps.extend(others.map(|member| (member.name.clone(), vec![etcd.runs(false), aside(member, false)])));

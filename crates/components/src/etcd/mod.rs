@@ -155,7 +155,7 @@ impl Component for Etcd {
     fn packages(&self) -> Vec<Package> {
         vec![
             Package {
-                units: &UNITS,
+                units: &[UNIT, KUBERNETES_UNIT, crate::kubernetes::GRPC_PROXY_UNIT],
                 accounts: "u etcd - \"etcd\" /var/lib/etcd\n",
                 directories: "d /var/lib/etcd 0700 etcd etcd -\n",
                 ..Package::plain(PACKAGE)

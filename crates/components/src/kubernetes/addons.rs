@@ -7,7 +7,7 @@ use model::{Cluster, Host, NetworkPlugin};
 use wire::kubernetes::{self, Check, Work};
 use wire::{Probe, ProbeKind};
 
-use super::{act, configuration, kubelet, probe, roles, seen, volumes};
+use super::{act, configuration, kubelet, masters, probe, roles, seen, volumes};
 use crate::component::{At, ClusterFacts, Component, Finding, Membership, Start};
 use crate::{platform, vip};
 
@@ -66,6 +66,8 @@ impl Component for Addons {
             restart.then_some(Work::RestartPods),
         ];
         membership.then.insert(through.name.clone(), work.into_iter().flatten().chain(classes).map(act).collect());
+        let joining = cluster.masters().into_iter().filter(|host| masters::joins(view, host));
+        membership.then.extend(joining.map(|host| (host.name.clone(), vec![act(Work::Joined)])));
         membership
     }
 

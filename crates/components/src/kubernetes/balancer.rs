@@ -4,7 +4,7 @@
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use minijinja::context;
-use model::places::{KUBE_BALANCER_PORT, KUBE_ETCD_PORTS};
+use model::places::{KUBE_BALANCER_PORT, KUBE_ETCD_PORTS, KUBE_PROXIED_ETCD_PORT};
 use model::{Cluster, Host};
 use wire::{Probe, ProbeKind, Resource, UnitEffect};
 
@@ -20,14 +20,16 @@ pub(super) const ID: &str = "kube-balancer";
 pub const UNIT: &str = "quorate-kube-balancer.service";
 /// Where every node reaches the API servers that are ready.
 pub const BALANCER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), KUBE_BALANCER_PORT);
+/// Where a worker has Kubernetes' etcd, if the file asks for that (R51-21).
+pub(super) const WORKERS_ETCD: SocketAddr = SocketAddr::new(BALANCER.ip(), model::ETCD_PORTS[0]);
+pub(super) const ETCD_BEHIND_PROXY: SocketAddr = SocketAddr::new(BALANCER.ip(), KUBE_PROXIED_ETCD_PORT);
 const FOLDER: &str = "/etc/quorate/kubernetes";
 const SETTINGS: &str = "/etc/quorate/kubernetes/haproxy.cfg";
 
-/// Where a worker has Kubernetes' etcd (R51-21). Connections pass as they are: etcd's grpc-proxy would need a key to all of
-/// Kubernetes, and lend it to every process of the host.
+/// Where connections to Kubernetes' etcd pass as they are: those of the platform, or those of the grpc-proxy.
 fn etcd_proxy(cluster: &Cluster, host: &Host) -> Option<SocketAddr> {
-    let wanted = cluster.kubernetes.as_ref()?.etcd_proxy && roles(cluster, host).worker;
-    wanted.then(|| SocketAddr::new(BALANCER.ip(), model::ETCD_PORTS[0]))
+    let wanted = cluster.kubernetes.as_ref().filter(|it| it.etcd_proxy && roles(cluster, host).worker)?;
+    Some(if wanted.grpc_proxy { ETCD_BEHIND_PROXY } else { WORKERS_ETCD })
 }
 
 impl Component for Balancer {

@@ -42,6 +42,13 @@ fn helpers() -> [Probe; 2] {
         .map(|(name, port)| probe(ID, name, ProbeKind::Kubernetes(Check::Healthy { program: name.to_owned(), port })))
 }
 
+/// Whether it is a further master of a new cluster. As with `kubeadm join`, the next one comes when it is a node, and its API
+/// server starts up beside the add-ons: no client waits for it yet.
+pub(super) fn joins(view: ClusterFacts<'_>, host: &Host) -> bool {
+    let masters = || seen(view, view.cluster.masters());
+    masters().all(|(_, has)| has.master.is_none()) && masters().skip(1).any(|(other, _)| other.name == host.name)
+}
+
 impl Component for Masters {
     fn id(&self) -> &'static str {
         ID
@@ -99,9 +106,16 @@ impl Component for Masters {
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         let (cluster, mut membership) = (view.cluster, Membership::default());
         let Some(kubernetes) = &cluster.kubernetes else { return membership };
+        let mut newest = None;
         for (host, has) in seen(view, cluster.masters()) {
             let Some(facts) = view.facts.get(&host.name) else { continue };
             let at = At { cluster, host, facts };
+            // One at a time: what keeps the first from starting is then tried on no other.
+            if has.master.is_none()
+                && let Some(before) = newest.replace(host.name.clone())
+            {
+                membership.starts.insert(host.name.clone(), Start::With { flags: vec![], after: vec![before] });
+            }
             if let Some(note) = skew::etcd(at) {
                 membership.starts.insert(host.name.clone(), Start::Refused(note));
             }
@@ -109,7 +123,11 @@ impl Component for Masters {
             if !has.whole || has.master.as_ref() != Some(&master) {
                 // The kubelet runs the static pods, and is itself changed only after them.
                 let kubelet = (!has.kubelet_runs).then(|| running(KUBELET));
-                let work = act(Work::Master { master, restarts: has.master.is_some() });
+                let work = if joins(view, host) {
+                    act(Work::Join { master })
+                } else {
+                    act(Work::Master { master, restarts: has.master.is_some() })
+                };
                 membership.then.insert(host.name.clone(), kubelet.into_iter().chain([work]).collect());
             }
         }

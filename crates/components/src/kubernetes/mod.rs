@@ -7,8 +7,10 @@ mod addons;
 pub mod authorities;
 mod balancer;
 mod configuration;
+mod grpc_proxy;
 mod kubelet;
 mod masters;
+mod mirrors;
 mod runtime;
 mod skew;
 mod volumes;
@@ -21,6 +23,7 @@ pub(crate) use addons::Addons;
 pub use balancer::BALANCER;
 pub(crate) use balancer::{Balancer, UNIT as BALANCER_UNIT};
 pub use configuration::{endpoint, kubeconfig};
+pub(crate) use grpc_proxy::{GrpcProxy, UNIT as GRPC_PROXY_UNIT, halt as halt_grpc_proxies};
 pub(crate) use kubelet::Kubelet;
 pub use kubelet::PORT as KUBELET_PORT;
 pub(crate) use masters::Masters;
@@ -35,8 +38,8 @@ pub const ETCD: &str = crate::etcd::OF_KUBERNETES;
 /// What comes last.
 pub(crate) const ADDONS: &str = addons::ID;
 /// All of its components.
-pub const COMPONENTS: [&str; 7] =
-    [runtime::ID, balancer::ID, ETCD, ID, kubelet::ID, addons::ID, crate::backup::SNAPSHOTS];
+pub const COMPONENTS: [&str; 8] =
+    [runtime::ID, balancer::ID, ETCD, ID, kubelet::ID, addons::ID, crate::backup::SNAPSHOTS, grpc_proxy::ID];
 
 /// Those of these hosts that were reached, with what they have.
 fn seen<'c>(view: ClusterFacts<'c>, hosts: Vec<&'c Host>) -> impl Iterator<Item = (&'c Host, &'c NodeFacts)> {

@@ -7,7 +7,7 @@ use model::{Cluster, Host, Kubernetes, NetworkPlugin};
 use wire::kubernetes::{BRIDGE, FOLDER, KEEPER, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
 use wire::{Fact, FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect};
 
-use super::{act, configuration, pki_file, probe, roles, running, seen, skew, touch, volumes};
+use super::{act, configuration, mirrors, pki_file, probe, roles, running, seen, skew, touch, volumes};
 use crate::component::{At, ClusterFacts, Component, Finding, Membership, Rollout, Severity, Start};
 use crate::files::{directory, kernel_settings, plain_file};
 use crate::render::render;
@@ -99,6 +99,10 @@ impl Component for Runtime {
             .collect()
     }
 
+    fn findings_in_file(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
+        mirrors::unused(cluster)
+    }
+
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
         let subnet = kubernetes.pods_of(at.host.address).filter(|_| kubernetes.plugin == NetworkPlugin::Bridge);
@@ -145,6 +149,7 @@ impl Component for Runtime {
                 touch(KEEPER, UnitEffect::Restart),
             ),
         ]);
+        resources.extend(mirrors::desired(at.cluster));
         resources.extend(kernel_settings("/etc/sysctl.d/91-quorate-kubernetes.conf", include_str!("sysctl.conf")));
         resources.extend(
             subnet.map(|_| file("/etc/cni/net.d/00-quorate.conflist", include_str!("bridge.conflist.j2"), vec![])),

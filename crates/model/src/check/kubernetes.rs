@@ -49,13 +49,14 @@ pub(super) fn check(
         ("podNetwork", &raw.pod_network),
         ("serviceNetwork", &raw.service_network),
         ("storageClass", &raw.storage_class),
+        ("etcdProxy", &raw.etcd_proxy),
     ];
     let texts = texts.into_iter().filter_map(|(key, at)| Some((key, at.as_ref()?.span)));
     let others = [
         ("drainSeconds", raw.drain_seconds.as_ref().map(|at| at.span)),
         ("noProxy", raw.no_proxy.as_ref().map(|at| at.span)),
+        ("registryMirrors", raw.registry_mirrors.as_ref().map(|at| at.span)),
         ("backup", raw.backup.as_ref().map(|at| at.span)),
-        ("etcdProxy", raw.etcd_proxy.as_ref().map(|at| at.span)),
     ];
     let written: Vec<_> = texts.chain(others.into_iter().filter_map(|(key, span)| Some((key, span?)))).collect();
     let takes_one = platform.has_chart();
@@ -129,6 +130,15 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
     let storage_class = read("storageClass", raw.storage_class.as_ref(), &|text| {
         names::is_dns_name(text) && !["true", "false"].contains(&text)
     });
+    let flag = |text: &str| crate::yaml::read::<bool>(text).ok();
+    let etcd_proxy = read("etcdProxy", raw.etcd_proxy.as_ref(), &|text| text == "grpc" || flag(text).is_some());
+    let mirror = |(registry, at): (&String, &At<String>)| {
+        let registry = registry.to_ascii_lowercase();
+        let fits = |text: &str| is_repository(&registry) && !registry.contains('/') && is_mirror(text);
+        let address = read("registryMirrors", Some(at), &fits)?;
+        Some((registry, address))
+    };
+    let mirrors = raw.registry_mirrors.iter().flat_map(|at| &at.value).filter_map(mirror).collect();
     let exempt = raw.no_proxy.iter().flat_map(|at| &at.value).filter_map(|at| read("noProxy", Some(at), &is_exemption));
     let no_proxy = exempt.map(|text| text.trim_start_matches(['*', '.']).to_ascii_lowercase()).collect();
     Some(Kubernetes {
@@ -136,10 +146,12 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
         patch,
         proxy,
         no_proxy,
+        mirrors,
         shares_etcd: etcd.as_deref() == Some("shared"),
         backup: None,
         storage_class,
-        etcd_proxy: raw.etcd_proxy.as_ref().is_some_and(|at| at.value),
+        etcd_proxy: etcd_proxy.as_deref().is_some_and(|text| flag(text) != Some(false)),
+        grpc_proxy: etcd_proxy.as_deref() == Some("grpc"),
         programs,
         image_repository: image_repository.unwrap_or_else(|| Kubernetes::IMAGES.to_owned()),
         plugin: match plugin.as_deref() {
@@ -171,6 +183,11 @@ fn without_password(value: &str) -> String {
 fn is_proxy(text: &str) -> bool {
     let place = text.strip_prefix("http://").and_then(|rest| rest.split_once(':'));
     place.is_some_and(|(host, port)| is_host(host) && port.parse::<std::num::NonZeroU16>().is_ok())
+}
+
+/// Without a password, like the proxy.
+fn is_mirror(text: &str) -> bool {
+    text.strip_prefix("https://").or(text.strip_prefix("http://")).is_some_and(is_repository)
 }
 
 fn is_exemption(text: &str) -> bool {

@@ -1,5 +1,7 @@
 //! The platform and availability, as they are written.
 
+use std::collections::BTreeMap;
+
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -38,12 +40,16 @@ pub(crate) struct Platform {
     pub drain_seconds: Option<At<i64>>,
     /// For kubernetes: the name of a StorageClass whose volumes are directories of the shared storage.
     pub storage_class: Option<At<String>>,
-    /// For rainbond on Quorate's Kubernetes: whether each worker has Kubernetes' etcd at 127.0.0.1:2379.
-    pub etcd_proxy: Option<At<bool>>,
+    /// For rainbond on Quorate's Kubernetes: whether each worker has Kubernetes' etcd at 127.0.0.1:2379; with grpc, by etcd's
+    /// grpc-proxy.
+    #[schemars(with = "Option<EtcdProxy>")]
+    pub etcd_proxy: Option<At<String>>,
     /// For kubernetes: the HTTP proxy through which nodes fetch programs and images, as `http://HOST:PORT`.
     pub proxy: Option<At<String>>,
     /// For kubernetes: domains, addresses and networks that nodes reach without the proxy, beside the cluster's own.
     pub no_proxy: Option<At<Vec<At<String>>>>,
+    /// For kubernetes: by registry, such as docker.io, the address of a mirror that nodes ask first.
+    pub registry_mirrors: Option<At<BTreeMap<String, At<String>>>>,
     /// For kubernetes: own (default), an etcd for it alone; or shared, the cluster's. It cannot change later.
     pub etcd: Option<At<String>>,
     /// For kubernetes: where snapshots of its etcd go every hour. With database.backup they go there, without this key.
@@ -98,4 +104,13 @@ pub(crate) struct Availabilities {
     pub cut: Option<Availability>,
     /// Something that somebody else keeps.
     pub outside: Option<Availability>,
+}
+
+/// A flag, or the word grpc.
+#[derive(JsonSchema)]
+#[serde(untagged)]
+#[expect(dead_code, reason = "for the schema alone: the file's text is what counts")]
+enum EtcdProxy {
+    Flag(bool),
+    Kind(#[schemars(regex(pattern = "^grpc$"))] String),
 }

@@ -145,5 +145,14 @@ fn a_storage_class_needs_one_mount_on_all_nodes() {
     ] {
         assert_eq!(found(&text, "storageClass: shared"), "kubernetes-lacks why=mount");
     }
-    assert_eq!(found(EXAMPLE, "etcdProxy: true"), "kubernetes-lacks why=secret");
+    for wanted in ["etcdProxy: true", "etcdProxy: grpc"] {
+        assert_eq!(found(EXAMPLE, wanted), "kubernetes-lacks why=secret");
+    }
+    assert_eq!(found(EXAMPLE, "etcdProxy: tcp"), "kubernetes-value key=etcdProxy value=tcp");
+    for (registry, mirror) in
+        [("docker.io", "hub.example.com"), ("../etc", "https://a.example"), ("a.io", "https://a.io/\"")]
+    {
+        let found = found(EXAMPLE, &format!("registryMirrors: {{ {registry}: '{mirror}' }}"));
+        assert!(found.starts_with("kubernetes-value key=registryMirrors"), "{found}");
+    }
 }

@@ -568,6 +568,8 @@ problem-kubernetes-value = `{ $value }` will not do for `{ $key }`.
         [proxy] Write http://, a host and a port, such as http://proxy.example.com:3128. It can have no password, for every account on a node could read it.
         [noProxy] Write a list, each entry a domain, an IPv4 address or a network, such as [example.com, 10.0.0.0/8].
         [etcd] Write own, for an etcd that Kubernetes has alone, or shared, for the cluster's.
+        [registryMirrors] Look at both sides of the colon. Write the registry as images name it, without https://; and its mirror with https:// or http://, in lower case and without a password: docker.io: https://mirror.example.com.
+        [etcdProxy] Write true, for a proxy that passes connections on as they are; grpc, for etcd's grpc-proxy; or false.
         [storageClass] Write a name of lower-case letters, digits and hyphens, such as shared; for no class, leave the key out.
         [podNetwork] Write an IPv4 network from /8 to /22 by its first address, such as 10.244.0.0/16.
        *[serviceNetwork] Write an IPv4 network from /12 to /24 by its first address, such as 10.96.0.0/16.

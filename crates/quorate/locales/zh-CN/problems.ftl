@@ -568,6 +568,8 @@ problem-kubernetes-value = `{ $value }` 不能用作 `{ $key }`。
         [proxy] 请写 http://、主机和端口，例如 http://proxy.example.com:3128。其中不能有密码，因为节点上的每个账号都能读到它。
         [noProxy] 请写一个列表，每项是域名、IPv4 地址或网段，例如 [example.com, 10.0.0.0/8]。
         [etcd] 请写 own（Kubernetes 独用一个 etcd）或 shared（使用集群的 etcd）。
+        [registryMirrors] 请检查冒号两侧。镜像仓库按镜像名中的写法填写，不带 https://；镜像站地址要带 https:// 或 http://，使用小写且不含密码：docker.io: https://mirror.example.com。
+        [etcdProxy] 请写 true（原样转发连接的代理）、grpc（etcd 的 grpc-proxy）或 false。
         [storageClass] 请写由小写字母、数字和连字符组成的名称，例如 shared；不需要存储类时请删去该键。
         [podNetwork] 请用首地址写一个 /8 到 /22 的 IPv4 网段，例如 10.244.0.0/16。
        *[serviceNetwork] 请用首地址写一个 /12 到 /24 的 IPv4 网段，例如 10.96.0.0/16。

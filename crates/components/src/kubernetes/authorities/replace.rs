@@ -10,6 +10,8 @@ use wire::state::ClusterSecrets;
 
 use super::{another, authority, keep};
 use crate::authorities::Phase;
+use crate::component::Component;
+use crate::kubernetes::GrpcProxy;
 
 fn next_key(stem: &str) -> String {
     secret(&format!("{stem}.next.key"))
@@ -18,7 +20,8 @@ fn next_key(stem: &str) -> String {
 /// Those of which these hosts have a key or a certificate.
 pub fn known_to(cluster: &Cluster, hosts: &[HostName]) -> &'static [&'static str] {
     let among = |some: Vec<&model::Host>| some.iter().any(|host| hosts.contains(&host.name));
-    match (among(cluster.masters()), among(cluster.nodes())) {
+    // With the grpc-proxy's key one reads every token in etcd, as a master does.
+    match (among(cluster.masters()) || among(GrpcProxy.hosts(cluster)), among(cluster.nodes())) {
         (true, _) => &AUTHORITIES,
         (false, true) => &[CLIENT_CA],
         (false, false) => &[],

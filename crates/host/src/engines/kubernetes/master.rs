@@ -11,6 +11,7 @@ use time::OffsetDateTime;
 use wire::Note;
 use wire::kubernetes::{CURRENT, KUBELET, Master};
 
+use super::api::node_path;
 use super::{Api, authorities, credentials, directory, note_file, patiently, put, read, release, write};
 use crate::command;
 use crate::error::Error;
@@ -115,19 +116,25 @@ impl Written {
         write(&record(), &Self { running: None, ..self })
     }
 
-    /// Hands the pods to the kubelet, and waits until they run.
-    pub fn start(mut self) -> Result<(), Error> {
+    /// Hands the pods to the kubelet; their revision.
+    fn hand_over(&mut self) -> Result<String, Error> {
         self.roots = credentials::roots(&self.master);
         self.authorities = Some(authorities::stamp());
         let revision = self.revision();
         self.running = None;
-        write(&record(), &self)?;
+        write(&record(), &*self)?;
         if manifest(PODS[0]).exists() {
             std::thread::sleep(SETTLED.saturating_sub(crate::systemd::starting_for(KUBELET)));
         }
         for (pod, text) in &self.manifests {
             put(&manifest(pod), labelled(text, &revision).as_bytes(), 0o600)?;
         }
+        Ok(revision)
+    }
+
+    /// The same, and waits until they run.
+    pub fn start(mut self) -> Result<(), Error> {
+        let revision = self.hand_over()?;
         // The kubelet makes a pod's sandbox when the one before it has ended. The API hears of it up to a minute later.
         let mut awaited = PODS.to_vec();
         patiently(START, || {
@@ -168,10 +175,9 @@ fn manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> {
     PODS.into_iter().map(made).collect()
 }
 
-pub(super) fn bring_about(master: &Master) -> Result<(), Error> {
-    let (_alone, now) = (alone()?, OffsetDateTime::now_utc());
-    let manifests = manifests(master)?;
-    let founds = Written::load().is_none() && Api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
+/// All but the start.
+fn prepare(master: &Master) -> Result<Written, Error> {
+    let (manifests, now) = (manifests(master)?, OffsetDateTime::now_utc());
     if Written::load().is_none_or(|before| before.master != *master) || is_due(master, now) {
         credentials::renew(master, now)?;
     }
@@ -179,7 +185,28 @@ pub(super) fn bring_about(master: &Master) -> Result<(), Error> {
         let _ = Path::new(path).parent().map(fs::create_dir_all);
         let _ = std::os::unix::fs::symlink(to, path);
     }
-    Written { master: master.clone(), manifests, running: None, roots: BTreeSet::new(), authorities: None }.start()?;
+    Ok(Written { master: master.clone(), manifests, running: None, roots: BTreeSet::new(), authorities: None })
+}
+
+pub(super) fn bring_about(master: &Master) -> Result<(), Error> {
+    let _alone = alone()?;
+    let written = prepare(master)?;
+    let founds = Written::load().is_none() && Api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
+    written.start()?;
     // A kubelet that has found no API server waits up to a minute before it asks again, and starts no other pod until then.
     if founds { systemctl("restart", KUBELET) } else { Ok(()) }
+}
+
+pub(super) fn join(master: &Master) -> Result<(), Error> {
+    let (_alone, name) = (alone()?, super::settings()?.name);
+    prepare(master)?.hand_over()?;
+    patiently(START, || {
+        let node = Api::admin(BALANCER, Duration::from_secs(5))?.get(&node_path(&name))?;
+        node.map(drop).ok_or_else(|| Note::new("kubernetes-unregistered").with("node", &name))
+    })
+}
+
+pub(super) fn joined() -> Result<(), Error> {
+    let _alone = alone()?;
+    Written::load().ok_or_else(|| Error::Noted(Note::new("kubernetes-master-first")))?.start()
 }

@@ -42,13 +42,15 @@ use crate::store::replace;
 
 /// What is remembered between runs.
 const NOTES: &str = "/var/lib/quorate/kubernetes";
-const PAUSE: Duration = Duration::from_millis(500);
+const PAUSE: Duration = Duration::from_millis(250);
 
 pub(crate) fn perform(work: &Work) -> Result<(), Error> {
     match work {
         Work::Fetch { release, from } => release::fetch(release, from),
         Work::Enrol { issued, .. } => node::enrol(issued.as_ref()),
         Work::Master { master, .. } => master::bring_about(master),
+        Work::Join { master } => master::join(master),
+        Work::Joined => master::joined(),
         Work::Kubelet { version, drain } => node::switch(version, *drain),
         Work::Addons { addons, nodes, ready } => addons::apply(addons, nodes, *ready),
         Work::EtcdSecret => etcd_secret::make(),

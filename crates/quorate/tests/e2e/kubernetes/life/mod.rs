@@ -128,6 +128,7 @@ fn versions_and_certificates_change_under_requests() {
     the_way_back_was_kept(&demo);
     budgets_are_kept(&demo);
     certificates_are_renewed(&demo);
+    apply_renews_before_the_keeper_would(&demo);
     etcd_is_upgraded_after_a_snapshot(&demo);
 }
 
@@ -218,6 +219,15 @@ fn certificates_are_renewed(demo: &Demo) {
     eventually("nothing is left to do", LIMIT, || {
         demo.run(&["plan", "--json"]).json()["steps"] == serde_json::json!([])
     });
+}
+
+fn apply_renews_before_the_keeper_would(demo: &Demo) {
+    demo.sh("node2", &AGE.replace("358d", "265d").replace("700000", "9000000"));
+    assert!(demo.sh("node2", ENDING).contains("apiserver.crt"));
+    demo.is_well();
+    demo.settles(&["apply", "--yes"]);
+    // A kubelet renews its own when it sees fit.
+    assert!(demo.sh("node2", ENDING).lines().all(|file| file.starts_with("/var/lib/kubelet/")));
 }
 
 #[test]

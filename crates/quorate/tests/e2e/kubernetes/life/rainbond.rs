@@ -59,6 +59,14 @@ fn helm_is_all_that_is_left() {
     assert_eq!(members.len(), MASTERS.len());
     all_take_writes();
     workers_reach_etcd_while_a_member_hangs(&demo);
+    demo.edit("etcdProxy: true", "etcdProxy: grpc");
+    demo.settles(&["apply", "--yes"]);
+    demo.nothing_to_do();
+    assert!(demo.sh("node2", "ss -Hltnp 'sport = 2379'").contains("\"etcd\""));
+    workers_reach_etcd_while_a_member_hangs(&demo);
+    demo.edit("etcdProxy: grpc", "etcdProxy: false");
+    demo.settles(&["apply", "--yes"]);
+    assert_eq!(demo.sh("node2", "ss -Hltn 'sport = 2379'; find /etc/quorate -name 'proxy.key'"), "");
     let class = values.lines().find_map(|line| line.trim().strip_prefix("storageClassName: ")).unwrap();
     super::volumes::binds(&demo, "node1", "grdata", Some(class.trim_matches('"')));
 
@@ -76,7 +84,8 @@ fn helm_is_all_that_is_left() {
 
 #[test]
 fn the_pods_with_its_secret_get_a_new_authority() {
-    let demo = Demo::with_kubernetes("e2e-kube-secret", (ONE_HOST, "node1"), 1, &["1.20.3"], Release::Bookworm);
+    let file = ONE_HOST.replace("1.20.3", "1.20.3, etcdProxy: grpc");
+    let demo = Demo::with_kubernetes("e2e-kube-secret", (&file, "node1"), 1, &["1.20.3"], Release::Bookworm);
     let secret = wire::kubernetes::ETCD_SECRET[1];
     let container = json!({ "name": "api", "image": "registry.k8s.io/pause:3.9", "volumeMounts": [{ "name": "etcd", "mountPath": "/etcd" }] });
     let pod = json!({ "containers": [container], "terminationGracePeriodSeconds": 1, "volumes": [{ "name": "etcd", "secret": { "secretName": secret } }] });
@@ -149,7 +158,8 @@ fn images_come_through_the_proxy(demo: &Demo) {
             .filter_map(|it| BufReader::new(it).lines().next()?.ok())
             .try_for_each(|line| sender.send(line))
     });
-    demo.edit("1.20.3", &format!("1.20.3, proxy: 'http://{address}', noProxy: [inside.invalid]"));
+    let mirrors = format!("registryMirrors: {{ mirrored.invalid: 'http://{address}' }}");
+    demo.edit("1.20.3", &format!("1.20.3, proxy: 'http://{address}', noProxy: [inside.invalid], {mirrors}"));
     demo.settles(&["apply", "--yes"]);
     for (pod, registry) in [("a", "hub.inside.invalid"), ("b", "bootstrap.example.com"), ("c", "outside.invalid")] {
         demo.kubectl("node1", &format!("run {pod} --image={registry}/none:1"));
@@ -157,6 +167,10 @@ fn images_come_through_the_proxy(demo: &Demo) {
     }
     let lines: Vec<_> = asked.try_iter().collect();
     assert!(!lines.is_empty() && lines.iter().all(|line| line.starts_with("CONNECT outside.invalid:443")), "{lines:?}");
+    demo.kubectl("node1", "run d --image=mirrored.invalid/none:1");
+    eventually("the mirror is asked", LIMIT, || {
+        asked.try_iter().any(|line| line.starts_with("HEAD /v2/none/manifests/1"))
+    });
 
     // Quorate's own downloads take the same way.
     demo.edit("1.20.3", "1.20.4, programs: 'https://programs.invalid'");

@@ -1,0 +1,140 @@
+//! etcd's grpc-proxy on the workers, for a platform that wants it there (R51-21). It speaks to etcd with a key of its own, which
+//! opens all of Kubernetes: so it takes only clients that have one too.
+
+use minijinja::context;
+use model::{Cluster, Host};
+use wire::kubernetes::ETCD_CA;
+use wire::resource::Certificate;
+use wire::{Fact, FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect};
+
+use super::balancer::{self, ETCD_BEHIND_PROXY, WORKERS_ETCD};
+use super::{among, probe, running, touch};
+use crate::component::{At, Caller, ClusterFacts, Component, HostWork, Membership, Port, Rollout, Start};
+use crate::etcd;
+use crate::files::{directory, plain_file};
+use crate::installed::Package;
+use crate::render::render;
+
+pub struct GrpcProxy;
+
+pub(super) const ID: &str = "kube-etcd-proxy";
+pub const UNIT: &str = "quorate-kube-etcd-proxy.service";
+const FOLDER: &str = "/etc/quorate/kube-etcd-proxy";
+const PACKAGED: &str = etcd::UNITS[0];
+
+/// Then the package's own server is the cluster's etcd, at other ports.
+fn is_member(cluster: &Cluster, host: &Host) -> bool {
+    among(&cluster.etcd_members(), &host.name)
+}
+
+/// What is done before etcd goes back to a snapshot: its cache and its watches would outlive that.
+pub(crate) fn halt(cluster: &Cluster) -> impl Iterator<Item = HostWork> {
+    let stop = Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false };
+    GrpcProxy.hosts(cluster).into_iter().map(move |host| (host.name.clone(), vec![stop.clone()]))
+}
+
+impl Component for GrpcProxy {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        if cluster.kubernetes.as_ref().is_some_and(|it| it.grpc_proxy) { cluster.workers() } else { vec![] }
+    }
+
+    fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![FactQuery::Unit(PACKAGED.to_owned())]
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let restart = || touch(UNIT, UnitEffect::Restart);
+        let [listen, members] = [WORKERS_ETCD, ETCD_BEHIND_PROXY].map(|address| address.to_string());
+        let unit = render(include_str!("grpc-proxy.service.j2"), context! { listen, members, folder => FOLDER });
+        let mut resources = self.packages().iter().map(|package| Resource::package(package.name)).collect::<Vec<_>>();
+        resources.extend([
+            directory(FOLDER, "root", "etcd", 0o750),
+            Resource::Certificate(Certificate {
+                dir: FOLDER.into(),
+                name: "proxy".to_owned(),
+                owner: "etcd".to_owned(),
+                // It starts with no other.
+                common_name: String::new(),
+                subjects: vec![WORKERS_ETCD.ip().to_string(), "localhost".to_owned()],
+                touches: restart(),
+                issued: None,
+                root: String::new(),
+                with_root: false,
+                read_each_time: false,
+                serves_only: false,
+                trusts_servers: false,
+                distrust: vec![],
+                authority: Some(ETCD_CA.to_owned()),
+            }),
+            plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, restart()),
+        ]);
+        if !is_member(at.cluster, at.host) {
+            let additions = format!("/etc/systemd/system/{PACKAGED}.d");
+            let off = include_str!("packaged-etcd.conf").to_owned();
+            resources.push(directory(&additions, "root", "root", 0o755));
+            resources.push(plain_file(&format!("{additions}/quorate-off.conf"), off, vec![]));
+        }
+        resources.push(running(UNIT));
+        resources
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        etcd::Etcd::OfKubernetes.packages()
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        // A newer package comes to a member's host with that member's restart.
+        &[balancer::ID, etcd::ID, etcd::OF_KUBERNETES]
+    }
+
+    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+        let runs = |host: &&Host| {
+            let unit = view.fact(&host.name, &FactQuery::Unit(PACKAGED.to_owned()));
+            !is_member(view.cluster, host) && matches!(unit, Some(Fact::Unit(unit)) if unit.active == "active")
+        };
+        let refused = |host: &Host| (host.name.clone(), Start::Refused(Note::new("kubernetes-proxy-beside-etcd")));
+        let starts = self.hosts(view.cluster).into_iter().filter(runs).map(refused).collect();
+        Membership { starts, ..Membership::default() }
+    }
+
+    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        // Leftovers go last, so HAProxy would find the port taken.
+        let (was, wanted) = before.kubernetes.as_ref().zip(after.kubernetes.as_ref())?;
+        (was.grpc_proxy && wanted.etcd_proxy && !wanted.grpc_proxy).then(|| Note::new("kubernetes-proxy-goes-first"))
+    }
+
+    fn rollout(&self) -> Rollout {
+        Rollout::OneByOne
+    }
+
+    fn counted(&self) -> bool {
+        // The agent may not read its key.
+        false
+    }
+
+    fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        let files = [("cacert", "ca.crt"), ("cert", "proxy.crt"), ("key", "proxy.key")];
+        let mut run = vec!["etcdctl".to_owned(), format!("--endpoints=https://{WORKERS_ETCD}")];
+        run.extend(files.map(|(flag, file)| format!("--{flag}={FOLDER}/{file}")));
+        run.extend(["--write-out=json", "get", "health"].map(str::to_owned));
+        vec![probe(ID, "reads", ProbeKind::Prints { run, text: "\"revision\"".to_owned(), input: None })]
+    }
+
+    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        // etcd may come after it.
+        vec![probe(ID, "listens", ProbeKind::Listens { address: WORKERS_ETCD })]
+    }
+
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Tcp(WORKERS_ETCD.port(), Caller::Host)]
+    }
+
+    fn processes(&self) -> &'static [&'static str] {
+        // HAProxy has the port until this takes its place.
+        &["etcd", "haproxy"]
+    }
+}
