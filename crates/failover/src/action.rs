@@ -130,12 +130,12 @@ pub enum Event {
     /// Nothing but that time has passed.
     Tick,
     /// A read of etcd that was sent at `asked`.
-    Viewed {
+    EtcdFacts {
         view: EtcdFacts,
         asked: Duration,
     },
     /// A look at the server that began at `asked`.
-    Seen {
+    ServerFacts {
         local: LocalState,
         asked: Duration,
     },

@@ -154,7 +154,7 @@ impl Driver {
     fn take(&mut self, input: Input) {
         match input {
             Input::Event(event) => {
-                if let Event::Viewed { asked, .. } = &event {
+                if let Event::EtcdFacts { asked, .. } = &event {
                     self.aside.viewed = Some(*asked);
                 }
                 self.step(event);
@@ -173,8 +173,8 @@ impl Driver {
                 }
                 self.step(event);
             }
-            Input::Seen { event, lag, halted } => {
-                let asked = if let Event::Seen { asked, .. } = &event { Some(*asked) } else { None };
+            Input::ServerFacts { event, lag, halted } => {
+                let asked = if let Event::ServerFacts { asked, .. } = &event { Some(*asked) } else { None };
                 self.step(event);
                 if let Some(failover::Server::Up(up)) = self.node.local().map(|local| &local.server) {
                     self.aside.applied(&up.written, halted);

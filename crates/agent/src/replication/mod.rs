@@ -50,7 +50,7 @@ enum Input {
         error: Option<Note>,
     },
     /// A look, with how far the server is behind its source, and why it does not apply.
-    Seen {
+    ServerFacts {
         event: Event,
         lag: Option<Duration>,
         halted: Option<wire::Note>,

@@ -90,7 +90,7 @@ pub fn store(mut store: Store, inbox: Inbox, pace: Pace, rung: Receiver<()>) -> 
                     begin_anew_if_restored(last.as_ref(), &seen);
                     last = Some(seen);
                     let exists = view.record.is_some();
-                    inbox.event(Event::Viewed { view, asked });
+                    inbox.event(Event::EtcdFacts { view, asked });
                     founding(exists, &mut found, &inbox);
                 }
                 Err(trouble) => {
@@ -167,7 +167,7 @@ pub fn server(
             if let Server::Up(up) = &mut local.server {
                 up.canary = canary.lock().unwrap_or_else(PoisonError::into_inner).judge(clock::now());
             }
-            inbox.put(Input::Seen { event: Event::Seen { local, asked }, lag, halted });
+            inbox.put(Input::ServerFacts { event: Event::ServerFacts { local, asked }, lag, halted });
             pace.wait(&rung, asked);
         }
     })

@@ -15,8 +15,8 @@ impl Node {
         match event {
             Event::Tick => {}
             Event::Resting(hosts) => self.resting = hosts,
-            Event::Viewed { view, asked } => self.viewed(now, view, asked, out),
-            Event::Seen { local, asked } => {
+            Event::EtcdFacts { view, asked } => self.take_etcd_facts(now, view, asked, out),
+            Event::ServerFacts { local, asked } => {
                 if self.local.as_ref().is_some_and(|at| at.asked > asked) {
                     return;
                 }
@@ -118,7 +118,7 @@ impl Node {
         }
     }
 
-    fn viewed(&mut self, now: Duration, view: crate::EtcdFacts, asked: Duration, out: &mut Vec<Action>) {
+    fn take_etcd_facts(&mut self, now: Duration, view: crate::EtcdFacts, asked: Duration, out: &mut Vec<Action>) {
         if self.view.as_ref().is_some_and(|at| at.what.revision > view.revision) {
             return;
         }

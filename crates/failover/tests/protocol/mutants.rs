@@ -54,33 +54,33 @@ pub fn hears(broken: Breakage, now: Duration, me: &str, node: &Node, event: &mut
         epoch.is_some_and(|epoch| v.known().is_some_and(|r| r.epoch != epoch))
     });
     match (broken, event) {
-        (Breakage::ReceivesOn, Event::Seen { local, .. }) if promoting => {
+        (Breakage::ReceivesOn, Event::ServerFacts { local, .. }) if promoting => {
             if let Server::Up(up) = &mut local.server
                 && let Some(source) = &mut up.source
             {
                 source.io = false;
             }
         }
-        (Breakage::DoesNotDrain, Event::Seen { local, .. }) if promoting => {
+        (Breakage::DoesNotDrain, Event::ServerFacts { local, .. }) if promoting => {
             if let Server::Up(up) = &mut local.server
                 && let Some(source) = &mut up.source
             {
                 source.received = up.written.clone();
             }
         }
-        (Breakage::AcknowledgesUntold, Event::Seen { local, .. }) => {
+        (Breakage::AcknowledgesUntold, Event::ServerFacts { local, .. }) => {
             if let Server::Up(up) = &mut local.server {
                 up.semi_replica = false;
             }
         }
-        (Breakage::IgnoresOther, Event::Viewed { view, .. }) => {
+        (Breakage::IgnoresOther, Event::EtcdFacts { view, .. }) => {
             if let Some((record, _)) = &mut view.record
                 && record.member(me).is_some()
             {
                 record.sync.retain(|m| m.host == me);
             }
         }
-        (Breakage::AnybodyLeads, Event::Viewed { view, .. }) => {
+        (Breakage::AnybodyLeads, Event::EtcdFacts { view, .. }) => {
             let owned = view.known().zip(view.leader.as_ref()).is_some_and(|(r, l)| r.epoch == l.epoch);
             if let (Some((record, _)), Some(local)) = (&mut view.record, node.local())
                 && let Server::Up(up) = &local.server
@@ -90,7 +90,7 @@ pub fn hears(broken: Breakage, now: Duration, me: &str, node: &Node, event: &mut
                 record.sync = vec![Member { host: me.to_owned(), instance: up.instance.clone() }];
             }
         }
-        (Breakage::ConfirmsEarly, Event::Viewed { view, .. }) => {
+        (Breakage::ConfirmsEarly, Event::EtcdFacts { view, .. }) => {
             let sync = view.known().map(|record| record.sync.clone()).unwrap_or_default();
             for member in sync.iter().filter(|m| m.host != me && !promoting) {
                 if let Some((report, _)) = view.reports.get_mut(&member.host) {
@@ -100,10 +100,10 @@ pub fn hears(broken: Breakage, now: Duration, me: &str, node: &Node, event: &mut
         }
         (Breakage::DecidesUnheard, event @ Event::Tick) => {
             if let Some(view) = node.view().cloned() {
-                *event = Event::Viewed { view, asked: now };
+                *event = Event::EtcdFacts { view, asked: now };
             }
         }
-        (Breakage::AddsEarly, Event::Viewed { view, .. }) => {
+        (Breakage::AddsEarly, Event::EtcdFacts { view, .. }) => {
             for (host, (report, _)) in &mut view.reports {
                 if host != me && !promoting {
                     report.received = Position::at(1, 1_000_000);

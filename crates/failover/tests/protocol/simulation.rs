@@ -185,9 +185,9 @@ fn told(world: &World, what: &What, fate: Fate) -> String {
         }
         What::Request { host, request, .. } => format!("{} -> etcd{fate}: {request:?}", name(*host)),
         What::Deliver { host, event, .. } => match &**event {
-            failover::Event::Viewed { .. } | failover::Event::Seen { .. } | failover::Event::Renewed { .. } => {
-                String::new()
-            }
+            failover::Event::EtcdFacts { .. }
+            | failover::Event::ServerFacts { .. }
+            | failover::Event::Renewed { .. } => String::new(),
             failover::Event::Told(_) => String::new(),
             event => format!("{} hears {event:?}", name(*host)),
         },

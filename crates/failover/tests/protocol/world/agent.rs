@@ -88,8 +88,8 @@ impl World {
         }
         let agent = &mut self.hosts[host].agent;
         match &event {
-            Event::Viewed { .. } => agent.reading = false,
-            Event::Seen { .. } => agent.looking = false,
+            Event::EtcdFacts { .. } => agent.reading = false,
+            Event::ServerFacts { .. } => agent.looking = false,
             Event::Served { .. } => agent.task = None,
             _ => {}
         }

@@ -379,7 +379,7 @@ impl World {
         let acknowledging = u32::try_from(acknowledging).unwrap_or(u32::MAX);
         let local = local(&h.disk, h.process.as_ref(), acknowledging, name);
         let patience = if local.server == failover::Server::Silent { ms(300) } else { ms(0) };
-        self.ask_after(What::Deliver { host, life, event: Box::new(Event::Seen { local, asked }) }, patience);
+        self.ask_after(What::Deliver { host, life, event: Box::new(Event::ServerFacts { local, asked }) }, patience);
     }
 
     fn serve(&mut self, host: usize, life: u32, task: Task, dice: u32, fate: Fate) {

@@ -58,7 +58,7 @@ impl Store {
     /// The request is carried out; how it is answered.
     pub fn carry_out(&mut self, now: Duration, ttl: Duration, host: &str, sent: Duration, request: &Request) -> Event {
         match request {
-            Request::Read => Event::Viewed {
+            Request::Read => Event::EtcdFacts {
                 view: EtcdFacts {
                     revision: self.revision,
                     leader: self.leader.clone(),
