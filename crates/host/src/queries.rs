@@ -52,6 +52,7 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::Brick(directory) => Fact::Brick(glusterfs::brick::facts(directory)),
         FactQuery::MountPoint(path) => Fact::Obstacle(crate::storage::point::in_the_way(path)),
         FactQuery::Export(examination) => Fact::Export(crate::nfs::examine::unless_mounted(examination)),
+        FactQuery::TrustedPage(url) => Fact::Page(crate::web::trusted_page(url).map_err(|error| error.to_string())),
         FactQuery::Page(url) => Fact::Page(crate::web::page(url).map_err(|error| error.to_string())),
         FactQuery::Vrids => Fact::Vrids(network::vrids().unwrap_or_default()),
     }

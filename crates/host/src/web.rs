@@ -29,11 +29,12 @@ pub fn client(answer: Duration, whole: Duration) -> ureq::Agent {
         .timeout_global(Some(whole))
         .timeout_recv_response(Some(answer))
         .user_agent("quorate");
-    ureq::Agent::with_parts(
-        config.tls_config(trusting(&authorities())).build(),
-        DefaultConnector::default(),
-        HostsResolver,
-    )
+    by_name(config.tls_config(trusting(&authorities())).build())
+}
+
+/// A client that looks names up as the host does.
+pub(crate) fn by_name(config: ureq::config::Config) -> ureq::Agent {
+    ureq::Agent::with_parts(config, DefaultConnector::default(), HostsResolver)
 }
 
 /// For downloads of any length on the operator's machine: it follows redirects, without credentials, and the environment's
@@ -45,7 +46,7 @@ pub fn downloads(answer: Duration, further: &[u8]) -> ureq::Agent {
         .timeout_recv_response(Some(answer))
         .user_agent("quorate")
         .tls_config(trusting(&[&authorities()[..], b"\n", further].concat()));
-    ureq::Agent::with_parts(config.build(), DefaultConnector::default(), HostsResolver)
+    by_name(config.build())
 }
 
 /// A body whose reading fails when nothing comes for a while: a server that is gone says nothing, and the client has a limit for
@@ -107,16 +108,24 @@ pub(crate) fn trusting(pem: &[u8]) -> TlsConfig {
 pub(crate) fn page(url: &str) -> io::Result<(u16, String)> {
     let tls = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
     let config = crate::probes::http::straight(PAGE).tls_config(tls).build();
-    let client = ureq::Agent::with_parts(config, DefaultConnector::default(), HostsResolver);
-    let mut answer = client.get(url).call().map_err(|error| match error {
+    let answer = by_name(config).get(url).call().map_err(|error| match error {
         ureq::Error::Io(error) => error,
         ureq::Error::Rustls(error) => io::Error::other(error),
         other => plain(other),
-    })?;
+    });
+    answer.map(beginning)
+}
+
+/// The same of a server that one of the host's authorities vouches for.
+pub(crate) fn trusted_page(url: &str) -> io::Result<(u16, String)> {
+    client(CONNECT, 2 * CONNECT).get(url).call().map(beginning).map_err(plain)
+}
+
+fn beginning(mut answer: ureq::http::Response<ureq::Body>) -> (u16, String) {
     let mut body = Vec::new();
     // A server that is hung up on in the middle writes that into its log.
     let _ = answer.body_mut().as_reader().take(1 << 16).read_to_end(&mut body);
-    Ok((answer.status().as_u16(), command::tame(&String::from_utf8_lossy(&body))))
+    (answer.status().as_u16(), command::tame(&String::from_utf8_lossy(&body)))
 }
 
 /// That a server's certificate was not taken, and what to do.

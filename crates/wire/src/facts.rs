@@ -155,6 +155,8 @@ pub enum FactQuery {
     Export(crate::nfs::Examination),
     /// What somebody else's web server answers at this URL, whoever has signed its certificate.
     Page(String),
+    /// The same, of a server whose certificate this host trusts.
+    TrustedPage(String),
     /// A database that somebody else keeps, as it is seen from this host, and these schemas in it.
     External {
         server: ExternalServer,
@@ -188,6 +190,7 @@ impl FactQuery {
             Self::MountPoint(path) => format!("mountPoint:{}", path.display()),
             Self::Export(_) => "export".to_owned(),
             Self::Page(url) => format!("page:{url}"),
+            Self::TrustedPage(url) => format!("trustedPage:{url}"),
             Self::Vrids => "vrids".to_owned(),
             Self::Firewall(_) => "firewall".to_owned(),
             Self::Disk(path) => format!("disk:{}", path.display()),

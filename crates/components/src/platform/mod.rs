@@ -14,6 +14,7 @@ mod needs;
 mod rainbond;
 pub(crate) mod rancher;
 mod ranges;
+pub(crate) mod registry;
 
 use model::{Cluster, Host, Owner, PlatformKind, Role};
 use wire::{FactQuery, Note};

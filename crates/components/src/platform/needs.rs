@@ -6,7 +6,7 @@ use model::{Cluster, ETCD_PORTS, Host, Kubernetes, Platform, PlatformKind, Role}
 use wire::{Fact, FactQuery, Note};
 
 use super::inspection::platform;
-use super::{cloudpods, demands, listeners};
+use super::{cloudpods, demands, listeners, registry};
 use crate::component::{At, Deployable, Finding, Port, Severity};
 use crate::{etcd, gateway};
 
@@ -112,7 +112,7 @@ fn modules() -> FactQuery {
 pub(super) fn queries(cluster: &Cluster) -> Vec<FactQuery> {
     let Some(platform) = platform(cluster) else { return vec![] };
     let kubernetes = platform.kind.uses_etcd().then(|| [swaps(), forwarding(), modules()]);
-    kubernetes.into_iter().flatten().chain(demands::queries(platform)).collect()
+    kubernetes.into_iter().flatten().chain(demands::queries(platform)).chain(registry::query(cluster)).collect()
 }
 
 pub(crate) fn findings(at: At<'_>) -> Vec<Finding> {
@@ -131,6 +131,7 @@ pub(crate) fn findings(at: At<'_>) -> Vec<Finding> {
         notes.push(Note::new("platform-kernel").with("release", &at.facts.kernel).with("modules", MODULES.join(", ")));
     }
     notes.extend(demands::objections(at));
+    notes.extend(registry::objection(at));
     notes.extend(taken(at));
     let mut found: Vec<_> =
         notes.into_iter().map(|note| Finding { severity: Severity::Warning, note, of_cluster: false }).collect();
@@ -194,6 +195,12 @@ mod tests {
         let file = |query, text: &str| Some((query, Fact::File(Some(text.to_owned()))));
         assert_eq!(said(file(swaps(), "Filename\n"), &[(22, "sshd")]), "");
         assert_eq!(said(file(swaps(), "Filename\n/swap\n"), &[]), "platform-swap");
+        let answers = |page| said(Some((registry::query(&cluster).unwrap(), Fact::Page(page))), &[]);
+        assert_eq!(
+            [200, 401, 404].map(|status| answers(Ok((status, String::new())))),
+            ["", "", "platform-registry-other"]
+        );
+        assert_eq!(answers(Err("no connection".to_owned())), "platform-registry-silent");
         assert_eq!(said(file(forwarding(), "0\n"), &[]), "platform-forwarding");
         assert_eq!(said(Some((modules(), Fact::Obstacle(Some(Note::new("a"))))), &[]), "platform-kernel");
         assert_eq!(said(None, &[(6443, "socat")]), "platform-port-taken");

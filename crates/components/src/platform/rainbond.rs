@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 
 use minijinja::context;
-use model::{Capability, Cluster, DatabaseMode, Host, Platform, PlatformKind, Role, ServicePlace, Storage};
+use model::{Cluster, DatabaseMode, Host, Platform, PlatformKind, Role, Storage};
 use secret::Secret;
 use wire::Note;
 use wire::nfs::Export;
@@ -169,10 +169,7 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     let login = |login: &Login<'_>| {
         context! { host => text(&login.host), port => login.port, user => text(login.user), password => text(login.password.expose()) }
     };
-    let registry = cluster.services.iter().find_map(|service| match &service.place {
-        ServicePlace::External { address } if service.capability == Capability::Artifacts => Some((service, address)),
-        _ => None,
-    });
+    let registry = super::registry::of(cluster);
     let account = |service: &model::Service| {
         let password = site.passwords.get(&service.secret(model::ACCOUNT_SECRET))?;
         Some((service.account.as_ref()?.user.clone(), password.expose()))

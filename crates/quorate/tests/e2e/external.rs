@@ -134,3 +134,32 @@ fn an_external_database_is_judged_before_anything_is_changed() {
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     assert_eq!(demo.sh("node2", "mariadb -NBe \"SHOW DATABASES LIKE 'region'\"").trim(), "region");
 }
+
+/// With a certificate of an authority of its own.
+const REGISTRY: &str = r#"set -e; cd /root
+new='openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'
+$new -subj /CN=theirs -keyout ca.key -out ca.crt
+$new -subj /CN=hub -keyout hub.key -out hub.crt -CA ca.crt -CAkey ca.key -addext subjectAltName=IP:OWN -addext basicConstraints=CA:FALSE
+echo '{ version: 0.1, storage: { inmemory: {} }, http: { addr: ":443", tls: { certificate: /root/hub.crt, key: /root/hub.key } } }' > hub.yml
+systemd-run --quiet docker-registry serve /root/hub.yml"#;
+
+#[test]
+fn rainbonds_registry_must_answer_with_a_certificate_that_the_node_trusts() {
+    let (hosts, _) = FILE.split_once("  database:").unwrap();
+    let registry = "services: [{ name: hub, external: { address: 10.88.0.12 }, capability: artifacts }, \
+                    { name: mysql, hosts: [node1], capability: database }]";
+    let demo = Demo::with(
+        "e2e-registry",
+        &format!("{hosts}  platform: {{ kind: rainbond, version: 5.17 }}\n  {registry}\n"),
+        2,
+    );
+    let said = || format!("{:?}", demo.run(&["check", "--hosts"]).expect(0));
+    assert!(said().contains("cannot use the registry"));
+    demo.sh("node2", &REGISTRY.replace("OWN", &demo.address("node2")));
+    eventually("its certificate is doubted", Duration::from_secs(20), || said().contains("update-ca-certificates"));
+    let trust = "cat > /usr/local/share/ca-certificates/theirs.crt && update-ca-certificates";
+    let authority = demo.sh("node2", "cat /root/ca.crt");
+    assert_eq!(demo.lab.exec_with_stdin("node1", &["sh", "-c", trust], authority.as_bytes()).unwrap().code, 0);
+    let said = said();
+    assert!(!said.contains("/v2/"), "{said}");
+}

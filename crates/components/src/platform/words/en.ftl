@@ -10,6 +10,8 @@ note-platform-ports-shared = the platform wants ports { $ports }, where { $compo
 note-platform-port-taken = the platform's installer wants port { $port }, where { $process } listens. Unless that is the platform itself, stop it before the installer runs
 note-platform-swap = swap is on, and the platform's kubelet does not start with it. Remove it from /etc/fstab, and switch it off:
 note-platform-kernel = the platform's containers need Linux 3.10 or later with the modules { $modules }; { $release } is not such a kernel
+note-platform-registry-silent = this host cannot use the registry at { $url }, so it would start none of the images that Rainbond builds: { $error }
+note-platform-registry-other = { $url } answers with { $status }, as no registry does, so this host would start none of the images that Rainbond builds. See the `address` of that service in the file
 note-platform-cloudpods-small = ocboot stops at a host with fewer than 4 processors or 6 GB of memory; this one has { $processors } and { $mib } MiB. For a trial, run ocboot with IGNORE_ALL_CHECKS=true
 note-platform-cloudpods-localhost = ocboot stops at a host that calls itself localhost, or whose name begins with a digit. Give it a name:
 note-platform-cloudpods-debian = the ocboot of this version of Cloudpods knows Debian up to { $newest }, and stops at Debian { $debian }. Cloudpods 3.11 knows Debian 12: choose such a pair

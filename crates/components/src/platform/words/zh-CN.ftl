@@ -10,6 +10,8 @@ note-platform-ports-shared = 平台需要端口 { $ports }，而 { $component } 
 note-platform-port-taken = 平台的安装程序需要端口 { $port }，而 { $process } 在监听它。除非它就是平台本身，否则请在安装前停止它
 note-platform-swap = swap 已开启，平台的 kubelet 因此无法启动。请从 /etc/fstab 中删除，并关闭它：
 note-platform-kernel = 平台的容器需要 Linux 3.10 或更高版本以及模块 { $modules }；内核 { $release } 不满足要求
+note-platform-registry-silent = 此主机无法使用位于 { $url } 的镜像仓库，因此无法启动 Rainbond 构建的任何镜像：{ $error }
+note-platform-registry-other = { $url } 返回 { $status }，镜像仓库不会这样回答，因此此主机无法启动 Rainbond 构建的任何镜像。请检查文件中该服务的 `address`
 note-platform-cloudpods-small = 主机的处理器少于 4 个或内存少于 6 GB 时 ocboot 会中止；此主机有 { $processors } 个处理器和 { $mib } MiB 内存。仅作试用时，可带上 IGNORE_ALL_CHECKS=true 运行 ocboot
 note-platform-cloudpods-localhost = 主机名为 localhost 或以数字开头时 ocboot 会中止。请为它设置名称：
 note-platform-cloudpods-debian = 此版本 Cloudpods 的 ocboot 最高支持 Debian { $newest }，遇到 Debian { $debian } 会中止。Cloudpods 3.11 支持 Debian 12：请选用这样相配的版本
