@@ -81,7 +81,7 @@ pub use services::{
 };
 pub use storage::{MOUNT, VERDICT as STORAGE_VERDICT, storage_class};
 pub use time::ID as TIME;
-pub use vip::{Held, UNIT as VIP_UNIT, held_while_deaf};
+pub use vip::{Held, ID as VIP, UNIT as VIP_UNIT, held_while_deaf};
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;

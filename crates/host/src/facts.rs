@@ -68,7 +68,7 @@ fn first_process() -> String {
     started.unwrap_or_default().to_owned()
 }
 
-fn memory_mib() -> u64 {
+pub(crate) fn memory_mib() -> u64 {
     text("/proc/meminfo")
         .lines()
         .find_map(|l| l.strip_prefix("MemTotal:")?.trim().strip_suffix(" kB")?.trim().parse::<u64>().ok())

@@ -11,6 +11,7 @@ pub mod health;
 pub mod leave;
 pub mod leftovers;
 pub mod moving;
+mod order;
 pub mod owed;
 pub mod plan;
 pub mod preflight;

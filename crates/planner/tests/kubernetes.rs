@@ -95,16 +95,60 @@ fn refusal(version: &str, facts: &Hosts) -> Option<String> {
 }
 
 #[test]
-fn no_master_is_the_first_and_none_needs_the_address() {
+fn no_master_is_the_first_and_the_founder_needs_no_address() {
     let cluster = cluster("1.29.4");
     let founding = plan(&cluster, &bare(&cluster), &Difference::Missing);
     for master in ["kubernetes/node1/run", "kubernetes/node2/run"] {
-        let needs = &founding.step(master).unwrap().needs;
-        assert!(!needs.iter().any(|need| need.starts_with("vip/")));
+        assert!(!waits_for(&founding, "vip/node1/run", master));
         assert!(waits_for(&founding, "kubelet/node5/run", master) && !founding.step(master).unwrap().disturbs);
     }
+    assert!(!founding.step("kubernetes/node1/run").unwrap().needs.iter().any(|need| need.starts_with("vip/")));
     assert!(!founding.steps.iter().flat_map(|step| &step.resources).any(Resource::carries_secret));
     assert_eq!(plan(&cluster, &running("1.29.4"), &Difference::None).steps, []);
+}
+
+#[test]
+fn nodes_that_kubernetes_does_not_know_join_through_the_virtual_ip() {
+    let cluster = cluster("1.29.4");
+    let joining = |plan: &Plan| -> Vec<String> {
+        let at_vip = |first: &Resource| matches!(first, Resource::Kubernetes(Work::Register { endpoint, .. }) if endpoint == "10.88.0.100:6443");
+        let mut steps: Vec<_> = plan
+            .steps
+            .iter()
+            .filter(|step| step.resources.first().is_some_and(at_vip))
+            .map(|step| step.id.clone())
+            .collect();
+        steps.sort();
+        steps
+    };
+    // Addresses wait for leftovers, and those for nearly everything.
+    let mut hosts = bare(&cluster);
+    hosts.get_mut(&"node4".into()).unwrap().owned.push("unit:quorate-service-old.service".to_owned());
+    let founding = plan(&cluster, &hosts, &Difference::Missing);
+    assert!(founding.step("leftovers/node4/run").is_some());
+    assert_eq!(planner::check::check(&founding), []);
+    assert_eq!(
+        joining(&founding),
+        ["kubelet/node4/run", "kubelet/node5/run", "kubernetes/node2/run", "kubernetes/node3/run"]
+    );
+    assert!(joining(&founding).iter().all(|step| waits_for(&founding, step, "vip/node1/run")));
+
+    for endpoint in ["host: node2", "vip: 10.88.0.100, candidates: [node2, node3]"] {
+        let apart = model::parse(&EXAMPLE.replace("vip: 10.88.0.100", endpoint)).unwrap();
+        let founding = plan(&apart, &bare(&apart), &Difference::Missing);
+        let registers = |step: &str| founding.step(step).unwrap().resources.iter().any(Resource::uses_endpoint);
+        assert!(!registers("kubernetes/node2/run") && registers("kubelet/node4/run"), "{endpoint}");
+    }
+
+    let mut hosts = running("1.29.4");
+    (has(&mut hosts, "node4").kubelet_runs, has(&mut hosts, "node5").kubelet_runs) = (false, false);
+    has(&mut hosts, "node1").cluster.as_mut().unwrap().kubelets.insert("v1.29.4".into(), ["node4".into()].into());
+    assert_eq!(joining(&plan(&cluster, &hosts, &Difference::Missing)), ["kubelet/node5/run"]);
+
+    // No API server answers, as after a restore: what brings them back must not wait for one.
+    has(&mut hosts, "node1").cluster = None;
+    (has(&mut hosts, "node2").kubelet_runs, has(&mut hosts, "node2").whole) = (false, false);
+    assert_eq!(joining(&plan(&cluster, &hosts, &Difference::Missing)), [""; 0]);
 }
 
 #[test]

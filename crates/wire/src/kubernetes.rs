@@ -216,6 +216,8 @@ pub enum Work {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         issued: Option<Issued>,
     },
+    /// A new node makes itself known at the endpoint, `HOST:PORT`, before its kubelet starts.
+    Register { node: String, endpoint: String, roles: Roles },
     /// The control plane comes to run so. `restarts`: one runs already.
     Master { master: Master, restarts: bool },
     /// A further master of a new cluster gets its control plane, and becomes a node. Its API server is not waited for.
@@ -252,6 +254,7 @@ impl Work {
         match self {
             Self::Fetch { release, .. } => format!("kubernetesRelease:{}", release.version),
             Self::Enrol { node, .. } => format!("kubeletCertificate:{node}"),
+            Self::Register { node, .. } => format!("kubernetesNode:{node}"),
             Self::Master { master, .. } | Self::Join { master } => format!("controlPlane:{}", master.version),
             Self::Joined => "controlPlaneReady:own".to_owned(),
             Self::Kubelet { version, .. } => format!("kubelet:{version}"),

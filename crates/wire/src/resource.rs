@@ -487,6 +487,11 @@ impl Resource {
         matches!(self, Self::Kubernetes(Work::Join { .. } | Work::Joined))
     }
 
+    /// Whether an act goes through an endpoint of the cluster, whose virtual IP must be there by then.
+    pub fn uses_endpoint(&self) -> bool {
+        matches!(self, Self::Kubernetes(Work::Register { .. }))
+    }
+
     /// Whether an act is safe only in a run with all others of its kind.
     pub fn is_joint(&self) -> bool {
         matches!(self, Self::Growth(_))

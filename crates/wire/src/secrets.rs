@@ -45,6 +45,7 @@ impl Resource {
             Self::Kubernetes(work) => match work {
                 Work::Enrol { issued, node: _ } => issued.is_some(),
                 Work::Fetch { release: _, from: _ }
+                | Work::Register { node: _, endpoint: _, roles: _ }
                 | Work::Master { master: _, restarts: _ }
                 | Work::Join { master: _ }
                 | Work::Joined

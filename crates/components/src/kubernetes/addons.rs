@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 
 use model::{Cluster, Host, NetworkPlugin};
 use wire::kubernetes::{self, Check, Work};
-use wire::{Probe, ProbeKind};
+use wire::{FactQuery, Probe, ProbeKind};
 
-use super::{act, configuration, kubelet, masters, probe, roles, seen, volumes};
+use super::{act, configuration, joining, kubelet, probe, roles, seen, volumes};
 use crate::component::{At, ClusterFacts, Component, Finding, Membership, Start};
 use crate::{platform, vip};
 
@@ -22,6 +22,10 @@ impl Component for Addons {
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.nodes()
+    }
+
+    fn checks(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        platform::registry::query(cluster).into_iter().collect()
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
@@ -66,8 +70,8 @@ impl Component for Addons {
             restart.then_some(Work::RestartPods),
         ];
         membership.then.insert(through.name.clone(), work.into_iter().flatten().chain(classes).map(act).collect());
-        let joining = cluster.masters().into_iter().filter(|host| masters::joins(view, host));
-        membership.then.extend(joining.map(|host| (host.name.clone(), vec![act(Work::Joined)])));
+        let further = cluster.masters().into_iter().filter(|host| joining::follows_founder(view, host));
+        membership.then.extend(further.map(|host| (host.name.clone(), vec![act(Work::Joined)])));
         membership
     }
 

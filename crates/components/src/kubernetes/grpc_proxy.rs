@@ -74,7 +74,7 @@ impl Component for GrpcProxy {
         ]);
         if !is_member(at.cluster, at.host) {
             let additions = format!("/etc/systemd/system/{PACKAGED}.d");
-            let off = include_str!("packaged-etcd.conf").to_owned();
+            let off = render(include_str!("packaged-etcd.conf.j2"), context! { folder => FOLDER });
             resources.push(directory(&additions, "root", "root", 0o755));
             resources.push(plain_file(&format!("{additions}/quorate-off.conf"), off, vec![]));
         }

@@ -11,9 +11,10 @@ use wire::kubernetes::{
 };
 use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect};
 
-use super::{BALANCER, act, among, balancer, pki_file_in, probe, roles, running, runtime, seen, touch};
+use super::{BALANCER, act, among, balancer, joining, pki_file_in, probe, roles, running, runtime, seen, touch};
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Finding, Membership, Port, Rollout, Severity, VerdictName, unit_failures,
+    At, Caller, ClusterFacts, Component, Finding, Membership, Port, Rollout, Severity, Start, VerdictName,
+    unit_failures,
 };
 use crate::files::{directory, plain_file};
 use crate::render::render;
@@ -110,6 +111,13 @@ impl Component for Kubelet {
         let Some(kubernetes) = &view.cluster.kubernetes else { return membership };
         let workers = view.cluster.workers();
         for (host, has) in seen(view, view.cluster.nodes()) {
+            // A master's kubelet is started with its control plane.
+            if !has.kubelet_runs
+                && !roles(view.cluster, host).master
+                && let Some(registration) = joining::registration(view, host)
+            {
+                membership.starts.insert(host.name.clone(), Start::With { flags: vec![registration], after: vec![] });
+            }
             let Some(runs) = has.kubelet.as_ref().filter(|runs| has.switching || **runs != kubernetes.version()) else {
                 continue;
             };

@@ -10,7 +10,7 @@ use wire::kubernetes::{
 };
 use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
 
-use super::{ID, act, among, balancer, configuration, kubelet, pki_file, probe, running, runtime, seen, skew};
+use super::{ID, act, among, balancer, configuration, joining, kubelet, pki_file, probe, running, runtime, seen, skew};
 use crate::authorities::OwnAuthorities;
 use crate::component::{
     At, Caller, ClusterFacts, Component, Finding, Membership, Metric, Port, Rollout, Severity, Start, VerdictName,
@@ -40,13 +40,6 @@ fn quota() -> Probe {
 fn helpers() -> [Probe; 2] {
     HELPERS
         .map(|(name, port)| probe(ID, name, ProbeKind::Kubernetes(Check::Healthy { program: name.to_owned(), port })))
-}
-
-/// Whether it is a further master of a new cluster. As with `kubeadm join`, the next one comes when it is a node, and its API
-/// server starts up beside the add-ons: no client waits for it yet.
-pub(super) fn joins(view: ClusterFacts<'_>, host: &Host) -> bool {
-    let masters = || seen(view, view.cluster.masters());
-    masters().all(|(_, has)| has.master.is_none()) && masters().skip(1).any(|(other, _)| other.name == host.name)
 }
 
 impl Component for Masters {
@@ -122,13 +115,15 @@ impl Component for Masters {
             let master = configuration::master(at, kubernetes);
             if !has.whole || has.master.as_ref() != Some(&master) {
                 // The kubelet runs the static pods, and is itself changed only after them.
-                let kubelet = (!has.kubelet_runs).then(|| running(KUBELET));
-                let work = if joins(view, host) {
+                let kubelet = joining::registration(view, host).into_iter().chain([running(KUBELET)]);
+                let work = if joining::follows_founder(view, host) {
                     act(Work::Join { master })
                 } else {
                     act(Work::Master { master, restarts: has.master.is_some() })
                 };
-                membership.then.insert(host.name.clone(), kubelet.into_iter().chain([work]).collect());
+                membership
+                    .then
+                    .insert(host.name.clone(), kubelet.filter(|_| !has.kubelet_runs).chain([work]).collect());
             }
         }
         match (skew::upgrade(view, kubernetes), seen(view, cluster.masters()).next()) {

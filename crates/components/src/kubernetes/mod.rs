@@ -1,13 +1,14 @@
 //! Kubernetes, in the order in which its parts come: what every node needs, the masters, the kubelets, what exists once.
 //!
 //! Its authorities are secrets of the cluster, so every master is made alike, from the file alone: none is the first, and no
-//! host joins by a token. kubeadm writes the manifests and the add-ons of its own release.
+//! host needs a token. kubeadm writes the manifests and the add-ons of its own release.
 
 mod addons;
 pub mod authorities;
 mod balancer;
 mod configuration;
 mod grpc_proxy;
+mod joining;
 mod kubelet;
 mod masters;
 mod mirrors;

@@ -22,7 +22,7 @@ use crate::{balancer, behind, bootstrap, gateway, kubernetes, leftovers, lvs, ma
 
 pub struct Vip;
 
-pub(crate) const ID: &str = "vip";
+pub const ID: &str = "vip";
 pub const UNIT: &str = "keepalived.service";
 const SETTINGS: &str = "/etc/keepalived/keepalived.conf";
 

@@ -12,6 +12,7 @@ mod by_hand;
 mod cases;
 mod debian;
 mod neighbour;
+mod prometheus;
 mod s3_store;
 mod saved;
 mod support;

@@ -16,6 +16,15 @@ pub fn connect(
     key: PrivateKey<'static>,
     limit: Duration,
 ) -> ureq::Agent {
+    http::client(settings(roots, chain, key, limit))
+}
+
+pub(crate) fn settings(
+    roots: &[Certificate<'static>],
+    chain: &[Certificate<'static>],
+    key: PrivateKey<'static>,
+    limit: Duration,
+) -> ureq::config::Config {
     let tls = TlsConfig::builder()
         .provider(TlsProvider::Rustls)
         .unversioned_rustls_crypto_provider(Arc::new(rustls::crypto::ring::default_provider()))
@@ -23,7 +32,7 @@ pub fn connect(
         .client_cert(Some(ClientCert::new_with_certs(chain, key)))
         .build();
     // By a header "Accept" etcd knows that a question came through its gateway, and logs a warning for each one.
-    http::client(http::straight(limit).tls_config(tls).accept(AutoHeaderValue::None).build())
+    http::straight(limit).tls_config(tls).accept(AutoHeaderValue::None).build()
 }
 
 /// All certificates of a text; the error is in words.

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use wire::Note;
 use wire::kubernetes::{ADMINS, Addons, ApiFacts, Master, Roles};
 
-use super::api::{is_ready, node_path, readiness};
+use super::api::{is_ready, kubelet_version, node_path, readiness};
 use super::master::Written;
 use super::{Api, authorities, credentials, etcd_secret, note_file, patiently, put, release, tokens, volumes};
 use crate::command;
@@ -27,6 +27,11 @@ const LONGEST_MANIFEST: u64 = 64 << 20;
 
 fn taints(node: &Value) -> impl Iterator<Item = &Value> {
     node["spec"]["taints"].as_array().into_iter().flatten()
+}
+
+/// What keeps pods from a node that is no worker.
+pub(super) fn taint(roles: Roles) -> Option<Value> {
+    (!roles.worker).then(|| json!({ "key": MASTER, "effect": "NoSchedule" }))
 }
 
 /// `None`: its taint does not fit its labels.
@@ -51,10 +56,11 @@ pub(super) fn look(api: &Api) -> Result<ApiFacts, Note> {
         ..ApiFacts::default()
     };
     for node in api.list("/api/v1/nodes")? {
-        let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-        let name = text(&node["metadata"]["name"]);
+        let name = node["metadata"]["name"].as_str().unwrap_or_default().to_owned();
         facts.roles.extend(roles(&node).map(|roles| (name.clone(), roles)));
-        facts.kubelets.entry(text(&node["status"]["nodeInfo"]["kubeletVersion"])).or_default().insert(name);
+        if let Some(version) = kubelet_version(&node) {
+            facts.kubelets.entry(version.to_owned()).or_default().insert(name);
+        }
     }
     Ok(facts)
 }
@@ -64,8 +70,7 @@ fn mark(api: &Api, name: &str, wanted: Roles) -> Result<(), Note> {
     if roles(&node) == Some(wanted) {
         return Ok(());
     }
-    let ours = (!wanted.worker).then(|| json!({ "key": MASTER, "effect": "NoSchedule" }));
-    let taints: Vec<_> = taints(&node).filter(|taint| taint["key"] != MASTER).cloned().chain(ours).collect();
+    let taints: Vec<_> = taints(&node).filter(|taint| taint["key"] != MASTER).cloned().chain(taint(wanted)).collect();
     let labels = json!({ MASTER: wanted.master.then_some(""), WORKER: wanted.worker.then_some("") });
     // With the version that was read: the list replaces one that controllers change too.
     let metadata = json!({ "labels": labels, "resourceVersion": node["metadata"]["resourceVersion"] });

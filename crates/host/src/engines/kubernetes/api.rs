@@ -28,7 +28,8 @@ pub(super) const MAPS: &str = "/api/v1/namespaces/kube-system/configmaps";
 #[derive(Clone)]
 pub struct Api {
     agent: ureq::Agent,
-    address: SocketAddr,
+    /// As `HOST:PORT`.
+    address: String,
 }
 
 /// A status, and the text that came with it.
@@ -38,23 +39,31 @@ fn authority() -> Vec<u8> {
     fs::read(format!("{PKI}/ca.crt")).unwrap_or_default()
 }
 
+fn kubelet_identity() -> Vec<u8> {
+    fs::read(KUBELET_IDENTITY).unwrap_or_default()
+}
+
+fn proving(authority: &[u8], identity: &[u8], limit: Duration) -> Result<ureq::config::Config, Note> {
+    let read = || {
+        let (roots, chain) = (transport::certificates(authority)?, transport::certificates(identity)?);
+        Ok(transport::settings(&roots, &chain, transport::private_key(identity)?, limit))
+    };
+    read().map_err(|error: String| Note::new("kubernetes-certificate").with("error", error))
+}
+
 impl Api {
     /// `identity`: a certificate and its key, as PEM. `limit`: for each question.
     ///
     /// # Errors
     /// When they cannot be read.
     pub fn new(address: SocketAddr, authority: &[u8], identity: &[u8], limit: Duration) -> Result<Self, Note> {
-        let read = || {
-            let (roots, chain) = (transport::certificates(authority)?, transport::certificates(identity)?);
-            Ok(transport::connect(&roots, &chain, transport::private_key(identity)?, limit))
-        };
-        let agent = read().map_err(|error: String| Note::new("kubernetes-certificate").with("error", error))?;
-        Ok(Self { agent, address })
+        Ok(Self { agent: http::client(proving(authority, identity, limit)?), address: address.to_string() })
     }
 
     /// As nobody, who may ask whether it is ready.
     pub(super) fn anonymous(address: SocketAddr, limit: Duration) -> Self {
-        Self { agent: http::client(http::straight(limit).tls_config(web::trusting(&authority())).build()), address }
+        let agent = http::client(http::straight(limit).tls_config(web::trusting(&authority())).build());
+        Self { agent, address: address.to_string() }
     }
 
     /// With all rights, on a master.
@@ -69,7 +78,13 @@ impl Api {
 
     /// With the rights of this node's kubelet, which cover the node and its pods.
     pub(super) fn node(limit: Option<Duration>) -> Result<Self, Note> {
-        Self::new(BALANCER, &authority(), &fs::read(KUBELET_IDENTITY).unwrap_or_default(), limit.unwrap_or(ANSWER))
+        Self::new(BALANCER, &authority(), &kubelet_identity(), limit.unwrap_or(ANSWER))
+    }
+
+    /// The same at the endpoint, which may have a name.
+    pub(super) fn node_at(endpoint: &str) -> Result<Self, Note> {
+        let agent = web::by_name(proving(&authority(), &kubelet_identity(), ANSWER)?);
+        Ok(Self { agent, address: endpoint.to_owned() })
     }
 
     pub(super) fn send(&self, method: &str, path: &str, body: Option<(&str, &Value)>) -> Result<Answer, ureq::Error> {
@@ -84,7 +99,7 @@ impl Api {
     }
 
     pub(super) fn silent(&self, error: &ureq::Error) -> Note {
-        Note::new("kubernetes-silent").with("address", self.address).with("error", error)
+        Note::new("kubernetes-silent").with("address", &self.address).with("error", error)
     }
 
     pub(super) fn refused(&self, path: &str, (status, text): &Answer) -> Note {
@@ -94,7 +109,7 @@ impl Api {
             .as_str()
             .map_or_else(|| if failed.is_empty() { text.clone() } else { failed.join(", ") }, str::to_owned);
         let note = Note::new("kubernetes-refuses")
-            .with("address", self.address)
+            .with("address", &self.address)
             .with("path", path.split('?').next().unwrap_or(path));
         note.with("status", status).with("said", tame(&said))
     }
@@ -171,6 +186,11 @@ impl Api {
 
 pub(super) fn node_path(name: &str) -> String {
     format!("/api/v1/nodes/{name}")
+}
+
+/// `None`: the node is registered, and its kubelet has not reported yet.
+pub(super) fn kubelet_version(node: &Value) -> Option<&str> {
+    node["status"]["nodeInfo"]["kubeletVersion"].as_str().filter(|version| !version.is_empty())
 }
 
 /// That condition of a node or of a pod.

@@ -11,7 +11,7 @@ use time::OffsetDateTime;
 use wire::Note;
 use wire::kubernetes::{CURRENT, KUBELET, Master};
 
-use super::api::node_path;
+use super::api::{kubelet_version, node_path};
 use super::{Api, authorities, credentials, directory, note_file, patiently, put, read, release, write};
 use crate::command;
 use crate::error::Error;
@@ -202,11 +202,12 @@ pub(super) fn join(master: &Master) -> Result<(), Error> {
     prepare(master)?.hand_over()?;
     patiently(START, || {
         let node = Api::admin(BALANCER, Duration::from_secs(5))?.get(&node_path(&name))?;
-        node.map(drop).ok_or_else(|| Note::new("kubernetes-unregistered").with("node", &name))
+        let awaited = || Note::new("kubernetes-unreported").with("node", &name);
+        node.as_ref().and_then(kubelet_version).map(drop).ok_or_else(awaited)
     })
 }
 
 pub(super) fn joined() -> Result<(), Error> {
     let _alone = alone()?;
-    Written::load().ok_or_else(|| Error::Noted(Note::new("kubernetes-master-first")))?.start()
+    Written::load().ok_or_else(|| Error::Noted(Note::new("kubernetes-master-missing")))?.start()
 }

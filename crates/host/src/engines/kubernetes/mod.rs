@@ -48,6 +48,7 @@ pub(crate) fn perform(work: &Work) -> Result<(), Error> {
     match work {
         Work::Fetch { release, from } => release::fetch(release, from),
         Work::Enrol { issued, .. } => node::enrol(issued.as_ref()),
+        Work::Register { node, endpoint, roles } => node::register(node, endpoint, *roles),
         Work::Master { master, .. } => master::bring_about(master),
         Work::Join { master } => master::join(master),
         Work::Joined => master::joined(),

@@ -1,4 +1,4 @@
-//! This node's kubelet: its first certificate, another version, and the time for which the node takes no pods.
+//! This node's kubelet: its first certificate, its registration, another version, and the time for which the node takes no pods.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -6,21 +6,26 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 use time::OffsetDateTime;
 use wire::Note;
-use wire::kubernetes::{CLIENT_CA, KUBELET, KUBELET_IDENTITY, Node};
+use wire::kubernetes::{CLIENT_CA, KUBELET, KUBELET_IDENTITY, Node, Roles};
 use wire::resource::Issued;
 
-use super::api::{is_ready, node_path};
+use super::api::{is_ready, kubelet_version, node_path};
 use super::drain::{ANSWER, cordon, evict};
 use super::master::{self, Written};
-use super::{Api, authorities, link, note_file, patiently, put, read, release, reset, settings, write};
+use super::{Api, addons, authorities, link, note_file, patiently, put, read, release, reset, settings, write};
 use crate::error::Error;
 use crate::resources::unit::systemctl;
 
 /// The kubelet renews its certificate long before; one that has not was off, or could not.
 const DUE: time::Duration = time::Duration::days(14);
 const START: Duration = Duration::from_secs(180);
+/// A virtual IP comes seconds after its first API server; an operator's balancer may take a minute to see one.
+const REGISTER: Duration = Duration::from_secs(60);
+/// The kubelet's default.
+const PODS: &str = "110";
 const AT_ONCE: Duration = Duration::from_secs(2);
 
 /// Why a node is out of use. It is noted first, so that whoever comes after a kill finds it.
@@ -107,6 +112,26 @@ pub(super) fn unenrol() -> Result<(), Error> {
     }
 }
 
+/// A kubelet that finds its node adds its labels to it, but no taint. Until it has reported, it admits pods by the room that
+/// stands there, and a static pod that it has refused is never tried again.
+fn object(name: &str, roles: Roles) -> Value {
+    let processors = std::thread::available_parallelism().map_or(1, usize::from);
+    let room =
+        json!({ "cpu": processors.to_string(), "memory": format!("{}Mi", crate::facts::memory_mib()), "pods": PODS });
+    json!({
+        "apiVersion": "v1", "kind": "Node", "metadata": { "name": name },
+        "spec": { "taints": Vec::from_iter(addons::taint(roles)) }, "status": { "capacity": room, "allocatable": room },
+    })
+}
+
+pub(super) fn register(name: &str, endpoint: &str, roles: Roles) -> Result<(), Error> {
+    let node = object(name, roles);
+    let api = Api::node_at(endpoint).map_err(Error::Noted)?;
+    let registered = patiently(REGISTER, || api.ask("POST", "/api/v1/nodes", Some(("json", &node)), &[409]));
+    let note = |why: Error| Note::new("kubernetes-not-joined").with("endpoint", endpoint).with_note("why", &why.note());
+    registered.map(drop).map_err(|why| Error::Noted(note(why)))
+}
+
 pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
     let (node, api) = (settings()?, Api::node(None).map_err(Error::Noted)?);
     let before = Pause::Upgrade.begin(&api, &node.name)?;
@@ -121,7 +146,7 @@ pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
     }
     patiently(START, || {
         let seen = api.get(&node_path(&node.name))?;
-        let reported = seen.as_ref().and_then(|it| it["status"]["nodeInfo"]["kubeletVersion"].as_str()).unwrap_or("-");
+        let reported = seen.as_ref().and_then(kubelet_version).unwrap_or("-");
         // Those who build it themselves add to the version.
         if reported.split(['+', '-']).next() != Some(version) {
             return Err(Note::new("kubernetes-kubelet-awaited").with("node", &node.name).with("version", reported));
@@ -173,4 +198,20 @@ pub(super) fn back_in_use(node: &str, patience: Option<Duration>) -> Result<(), 
 /// Whether that is still to be done.
 pub(super) fn maintenance_is_over(node: &str) -> bool {
     Pause::Maintenance.lasts() && !crate::maintained().has(node)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_new_master_has_room_for_its_control_plane_and_keeps_other_pods_off() {
+        let node = object("node2", Roles { master: true, worker: false });
+        let room = |of: &str| {
+            node["status"]["allocatable"][of].as_str().unwrap().trim_end_matches("Mi").parse::<u64>().unwrap()
+        };
+        assert!(room("cpu") >= 1 && room("memory") > 0 && room("pods") > 3);
+        assert_eq!(node["spec"]["taints"][0]["effect"], "NoSchedule");
+        assert_eq!(object("node4", Roles { master: false, worker: true })["spec"]["taints"], json!([]));
+    }
 }

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use wire::Note;
 use wire::kubernetes::{Check, KUBELET_VERSION};
 
-use super::api::{is_ready, node_path};
+use super::api::{is_ready, kubelet_version, node_path};
 use super::node::{Pause, maintenance_is_over};
 use super::{Api, settings};
 use crate::command::tame;
@@ -94,7 +94,7 @@ fn ready() -> Result<ProbeResult, Note> {
         seen => {
             let node = seen?;
             is_ready(&name, node.as_ref())?;
-            let version = node.as_ref().and_then(|it| it["status"]["nodeInfo"]["kubeletVersion"].as_str());
+            let version = node.as_ref().and_then(kubelet_version);
             Ok(version.into_iter().fold(ProbeResult::good(), |result, it| result.reading(KUBELET_VERSION, tame(it))))
         }
     }

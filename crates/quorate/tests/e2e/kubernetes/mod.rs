@@ -9,23 +9,32 @@ use lab::{Cut, Release};
 
 use crate::cases::{cases, proof};
 use crate::drill::{assert_as_predicted, said};
-use crate::support::{Demo, eventually};
+use crate::prometheus::Prometheus;
+use crate::support::{Demo, ETCDCTL, eventually};
 use site::{EXAMPLE, LIMIT, MASTERS, Requests, web};
 
 const NODES: [&str; 5] = ["node1", "node2", "node3", "node4", "node5"];
 /// From the last write before the holder of the virtual IP is lost to the first after it.
 const FAILOVER: Duration = Duration::from_secs(4);
+const FAULTS: [&str; 3] = ["kill", "cut", "freeze"];
+/// The alerts that count Kubernetes' members.
+const MEMBERS: &str = "Kube(rnetes|let|Etcd)(Reduced|NoMargin|Lost)";
 
 #[test]
 fn the_control_plane_survives_its_masters() {
-    let file = EXAMPLE.replace("1.29.4", "1.29.4, backup: { to: { directory: { path: /srv/backup } } }");
-    let mut demo = Demo::with_kubernetes("e2e-kubernetes", (&file, "node4"), 5, &["1.29.4"], Release::Bookworm);
+    survives_its_masters("e2e-kubernetes", "1.29.4");
+}
+
+fn survives_its_masters(lab: &str, version: &str) {
+    let file =
+        EXAMPLE.replace("1.29.4", &format!("{version}, backup: {{ to: {{ directory: {{ path: /srv/backup }} }} }}"));
+    let mut demo = Demo::with_kubernetes(lab, (&file, "node4"), 5, &[version], Release::Bookworm);
     demo.nothing_to_do();
     eventually("the first snapshot comes unasked", Duration::from_secs(30), || {
         demo.try_sh("node3", "ls /srv/backup/demo/kubernetes/*.pki").0 == 0
     });
     for master in MASTERS {
-        assert_eq!(demo.nodes(master), NODES.map(|node| format!("{node} Ready v1.29.4")));
+        assert_eq!(demo.nodes(master), NODES.map(|node| format!("{node} Ready v{version}")));
     }
     // No worker has more than the authorities' certificates, and nothing lets another one in.
     assert_eq!(demo.sh("node5", "ls /etc/kubernetes/pki"), "ca.crt\nclient-ca.crt\n");
@@ -36,44 +45,86 @@ fn the_control_plane_survives_its_masters() {
     let renamed = demo.run(&["plan"]);
     assert!(renamed.code != 0 && format!("{renamed:?}").contains("as the node node5"), "{renamed:?}");
     demo.edit("name: other,", "name: node5,");
-    a_wrong_repository_changes_nothing(&demo);
+    a_wrong_repository_changes_nothing(&demo, version);
     demo.start_pods();
     demo.pods_answer("node1", &NODES);
     snapshots_are_taken(&demo);
     status_schedules_a_pod(&demo);
 
+    let alerts = Prometheus::watch(&demo);
+    what_ends_on_a_host_that_runs_fires_an_alert(&demo, &alerts);
+
     let rounds = if proof() { 10 } else { 1 };
-    for fault in cases(["kill", "cut", "freeze"], 1).into_iter().cycle().take(rounds) {
-        holder_is_lost(&mut demo, fault);
+    for fault in cases(FAULTS, 1).into_iter().cycle().take(rounds) {
+        let holder = demo.api_holder();
+        master_is_lost(&mut demo, &alerts, fault, holder);
     }
-    let holder = demo.api_holder();
-    let other = MASTERS.into_iter().find(|master| *master != holder).unwrap();
-    let of_holder = ["kill host", "freeze kube-etcd", "stop kubelet"].map(|fault| format!("{fault} {holder}"));
-    let faults = cases(of_holder.into_iter().chain([format!("cut host {other}"), format!("pause host {other}")]), 1);
-    let words: Vec<_> = faults.iter().flat_map(|fault| ["--fault", fault]).collect();
-    let report = assert_as_predicted(&demo.drill_for("15", &words), faults.len());
-    assert!(faults.iter().all(|fault| said(&report, fault, "control") == (true, "served")));
+    for fault in FAULTS.into_iter().filter(|_| proof()) {
+        let other = another_than(demo.api_holder());
+        comes_to_lead_etcd(&demo, other);
+        master_is_lost(&mut demo, &alerts, fault, other);
+    }
+    let of_hosts =
+        ["kill host", "cut host", "pause host"].into_iter().flat_map(|fault| [(fault, true), (fault, false)]);
+    for (fault, at_holder) in cases(of_hosts.chain([("freeze kube-etcd", true), ("stop kubelet", true)]), 1) {
+        let holder = demo.api_holder();
+        let fault = format!("{fault} {}", if at_holder { holder } else { another_than(holder) });
+        let report = assert_as_predicted(&demo.drill_for("15", &["--fault", &fault]), 1);
+        assert_eq!(said(&report, &fault, "control"), (true, "served"));
+    }
 
     demo.lab.kill_all(&NODES).unwrap();
+    alerts.fires("Kube(rnetes|let|Etcd)Lost", &["KubernetesLost", "KubeletLost", "KubeEtcdLost"]);
     demo.lab.start_all(&NODES).unwrap();
     demo.is_well();
     demo.pods_answer("node3", &NODES);
     demo.nothing_to_do();
+    alerts.fires(MEMBERS, &[]);
 }
 
-fn a_wrong_repository_changes_nothing(demo: &Demo) {
+fn another_than(master: &str) -> &'static str {
+    MASTERS.into_iter().find(|other| *other != master).unwrap()
+}
+
+/// Its loss then costs an election.
+fn comes_to_lead_etcd(demo: &Demo, master: &str) {
+    let etcdctl = ETCDCTL.replace("/etcd/", "/kube-etcd/").replace("2379", "2479");
+    let status = || {
+        serde_json::from_str::<serde_json::Value>(&demo.sh(master, &format!("{etcdctl} endpoint status -w json")))
+            .unwrap()[0]["Status"]
+            .take()
+    };
+    let member = status()["header"]["member_id"].as_u64().unwrap();
+    eventually("it leads Kubernetes' etcd", LIMIT, || {
+        MASTERS.iter().for_each(|leader| drop(demo.try_sh(leader, &format!("{etcdctl} move-leader {member:x}"))));
+        status()["leader"] == member
+    });
+}
+
+fn what_ends_on_a_host_that_runs_fires_an_alert(demo: &Demo, alerts: &Prometheus) {
+    alerts.fires(MEMBERS, &[]);
+    demo.sh("node5", "systemctl stop kubelet");
+    demo.sh("node2", "pkill -STOP -x kube-scheduler");
+    alerts.fires(MEMBERS, &["KubeletNoMargin", "KubernetesReduced"]);
+    demo.sh("node5", "systemctl start kubelet");
+    demo.sh("node2", "pkill -CONT -x kube-scheduler || true");
+    alerts.fires(MEMBERS, &[]);
+    demo.is_well();
+}
+
+fn a_wrong_repository_changes_nothing(demo: &Demo, version: &str) {
     let settings = || {
         demo.sh(
             "node5",
             "cat /etc/containerd/config.toml /etc/containerd/certs.d/*k8s*/* /usr/local/lib/*/current/*.env",
         )
     };
-    let (before, wrong) = (settings(), "1.29.4, imageRepository: wrong.example.com/k8s,");
-    demo.edit("1.29.4,", wrong);
+    let (before, wrong) = (settings(), format!("{version}, imageRepository: wrong.example.com/k8s"));
+    demo.edit(version, &wrong);
     let said = format!("{:?}", demo.run(&["apply", "--yes"]).expect(1));
     assert!(said.contains("could not be pulled") && !said.contains("level=debug"), "{said}");
     assert_eq!(settings(), before);
-    demo.edit(wrong, "1.29.4,");
+    demo.edit(&wrong, version);
     demo.settles(&["apply", "--yes"]);
 }
 
@@ -115,34 +166,35 @@ fn status_schedules_a_pod(demo: &Demo) {
     assert_eq!(demo.kubectl("node1", "-n kube-system get pods -o name -l quorate.dev/probe"), "");
 }
 
-fn holder_is_lost(demo: &mut Demo, fault: &str) {
-    let (holder, address) = (demo.api_holder(), demo.web_at("node5"));
+fn master_is_lost(demo: &mut Demo, alerts: &Prometheus, fault: &str, master: &str) {
+    let (holds, address) = (demo.api_holder() == master, demo.web_at("node5"));
     let (writes, pages) = (Requests::start(demo.api_write()), Requests::start(move || web(address)));
     std::thread::sleep(Duration::from_secs(1));
     match fault {
-        "kill" => demo.lab.kill(holder),
-        "cut" => demo.lab.cut(Cut::Host(holder.to_owned())),
-        _ => demo.lab.pause(holder),
+        "kill" => demo.lab.kill(master),
+        "cut" => demo.lab.cut(Cut::Host(master.to_owned())),
+        _ => demo.lab.pause(master),
     }
     .unwrap();
     std::thread::sleep(2 * FAILOVER);
     let (writes, pages) = (writes.longest_gap(), pages.longest_gap());
-    println!("{fault} {holder}: no write for {writes:.2?}, no page for {pages:.2?}");
+    println!("{fault} {master} (holds the address: {holds}): no write for {writes:.2?}, no page for {pages:.2?}");
     assert!(writes <= FAILOVER && pages < FAILOVER / 2);
-    if fault == "freeze" {
+    alerts.fires(MEMBERS, &["KubernetesReduced", "KubeEtcdNoMargin"]);
+    if fault == "freeze" && holds {
         // By the time that Kubernetes gives up on it, any kubelet that had waited for it would be given up too.
-        let other = MASTERS.into_iter().find(|master| *master != holder).unwrap();
+        let other = another_than(master);
         let events =
             || demo.try_sh(other, "kubectl get events --field-selector reason=NodeNotReady,involvedObject.kind=Node").1;
         demo.kubectl(other, "delete events --all");
-        eventually("the frozen node is given up", LIMIT, || events().contains(holder));
+        eventually("the frozen node is given up", LIMIT, || events().contains(master));
         let events = events();
-        assert!(NODES.iter().all(|node| events.contains(node) == (*node == holder)), "{events}");
+        assert!(NODES.iter().all(|node| events.contains(node) == (*node == master)), "{events}");
     }
     match fault {
-        "kill" => demo.lab.start(holder),
+        "kill" => demo.lab.start(master),
         "cut" => demo.lab.heal(),
-        _ => demo.lab.resume(holder),
+        _ => demo.lab.resume(master),
     }
     .unwrap();
     demo.is_well();

@@ -16,6 +16,7 @@ use lab::Release;
 
 use super::site::{EXAMPLE, LIMIT, MASTERS, NEWER_COREDNS, Requests, web};
 use super::{FAILOVER, NODES};
+use crate::prometheus::Prometheus;
 use crate::support::{Demo, eventually};
 use crate::writer::Writer;
 
@@ -40,6 +41,11 @@ fn refused(demo: &Demo, words: &[&str], because: &str) {
 }
 
 #[test]
+fn the_oldest_release_survives_its_masters() {
+    super::survives_its_masters("e2e-kube-oldest", "1.20.3");
+}
+
+#[test]
 fn masters_and_workers_come_and_go() {
     let file = without(&["node2", "node3"]);
     let mut demo =
@@ -57,6 +63,14 @@ fn masters_and_workers_come_and_go() {
 
     demo.lab.kill("node1").unwrap();
     demo.run(&["node", "add", &worker, "--roles", "compute"]).expect(3);
+    let chain = format!(
+        "chain out {{ type filter hook output priority 0; ip daddr {} tcp dport 6443 reject; }}",
+        demo.platform_vip()
+    );
+    demo.sh("node6", &format!("echo 'table ip wall {{ {chain}; }}' | nft -f -"));
+    refused(&demo, &["apply", "--yes"], "could not join Kubernetes through the endpoint");
+    assert!(!demo.kubectl("node2", "get nodes").contains("node6"));
+    demo.sh("node6", "nft delete table ip wall");
     demo.run(&["apply", "--yes"]).expect(3);
     assert!(demo.nodes("node2").contains(&"node6 Ready v1.30.3".to_owned()));
     demo.pods_answer("node2", &["node6"]);
@@ -203,8 +217,10 @@ fn certificates_are_renewed(demo: &Demo) {
     MASTERS.iter().for_each(|master| demo.install(master, &["faketime"]));
     let lasts = format!("openssl x509 -noout -checkend {}", 360 * 86_400);
     let began = |master: &str| demo.try_sh(master, "pidof kube-apiserver").1;
+    let alerts = Prometheus::watch(demo);
     let (before, writes) = (MASTERS.map(began), Requests::start(demo.api_write()));
     MASTERS.iter().for_each(|master| drop(demo.sh(master, AGE)));
+    alerts.fires("KubernetesCertificate", &["KubernetesCertificate"]);
     for (master, before) in MASTERS.into_iter().zip(before) {
         let served = format!("openssl s_client -connect 127.0.0.1:6443 </dev/null 2>/dev/null | {lasts}");
         eventually("it has restarted with a new one", 2 * LIMIT, || {
@@ -216,6 +232,7 @@ fn certificates_are_renewed(demo: &Demo) {
     let gap = writes.longest_gap();
     println!("renewal: no write for {gap:.2?}");
     assert!(gap <= FAILOVER);
+    alerts.fires("KubernetesCertificate", &[]);
     eventually("nothing is left to do", LIMIT, || {
         demo.run(&["plan", "--json"]).json()["steps"] == serde_json::json!([])
     });
@@ -238,6 +255,8 @@ fn a_full_etcd_of_kubernetes_does_not_keep_the_database_from_failing_over() {
     demo.pods_answer("node1", &MASTERS);
     demo.nothing_to_do();
     goes_back_to_a_snapshot(&demo);
+    let alerts = Prometheus::watch(&demo);
+    alerts.fires("KubernetesQuota", &[]);
     // It has more than that already.
     demo.sh(
         "node1",
@@ -245,6 +264,7 @@ fn a_full_etcd_of_kubernetes_does_not_keep_the_database_from_failing_over() {
     );
     let write = demo.api_write();
     eventually("it is full", LIMIT, || !write() && demo.run(&["status"]).stdout.contains("NOSPACE"));
+    alerts.fires("KubernetesQuota", &["KubernetesQuota"]);
 
     let (writer, primary) = (Writer::start(&demo), demo.holders(&MASTERS, &demo.database_vip())[0]);
     writer.write(20, LIMIT);

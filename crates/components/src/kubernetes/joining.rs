@@ -1,0 +1,46 @@
+//! Which hosts become nodes in this run, and how.
+
+use model::{EndpointKind, Host};
+use wire::Resource;
+use wire::kubernetes::Work;
+
+use super::{act, configuration, roles, seen};
+use crate::component::ClusterFacts;
+
+/// In a new cluster, the master that founds it.
+fn founder(view: ClusterFacts<'_>) -> Option<&Host> {
+    let masters = || seen(view, view.cluster.masters());
+    masters().next().map(|(host, _)| host).filter(|_| masters().all(|(_, has)| has.master.is_none()))
+}
+
+/// Whether a master is a further one of a new cluster. As with `kubeadm join`, the next one comes when it is a node, and its API
+/// server starts up beside the add-ons: no client waits for it yet.
+pub(super) fn follows_founder(view: ClusterFacts<'_>, master: &Host) -> bool {
+    view.facts.contains_key(&master.name) && founder(view).is_some_and(|founder| founder.name != master.name)
+}
+
+/// Whether the endpoint leads to a master whose API server answers, or will before any other one.
+fn endpoint_serves(view: ClusterFacts<'_>) -> bool {
+    let leads_to = |master: &Host| match view.cluster.endpoint(model::CONTROL).map(|endpoint| &endpoint.kind) {
+        Some(EndpointKind::Vip(vip)) => vip.candidates.contains(&master.name),
+        Some(EndpointKind::Host { host }) => *host == master.name,
+        _ => true,
+    };
+    let answering = seen(view, view.cluster.masters()).filter(|(_, has)| has.cluster.is_some());
+    answering.map(|(host, _)| host).chain(founder(view)).any(leads_to)
+}
+
+/// For a host that Kubernetes does not know. kube-proxy needs the endpoint, so a host that cannot reach it must get no pods.
+///
+/// While no API server answers, no host counts as new: its kubelet may be what brings one back. Nor does a master wait
+/// for an endpoint that may be waiting for it.
+pub(super) fn registration(view: ClusterFacts<'_>, host: &Host) -> Option<Resource> {
+    let known = seen(view, view.cluster.masters()).find_map(|(_, has)| has.cluster.as_ref());
+    let new = match known {
+        Some(known) => !known.kubelets.values().any(|nodes| nodes.contains(host.name.as_str())),
+        None => founder(view).is_some_and(|founder| founder.name != host.name),
+    };
+    let (node, endpoint) = (host.name.to_string(), configuration::endpoint(view.cluster));
+    let roles = roles(view.cluster, host);
+    (new && (!roles.master || endpoint_serves(view))).then(|| act(Work::Register { node, endpoint, roles }))
+}

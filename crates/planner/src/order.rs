@@ -1,0 +1,205 @@
+//! Which step waits for which.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use components::{LEFTOVERS, Membership, Rollout, Start, VIP};
+use model::HostName;
+use wire::Resource;
+
+use crate::plan::{ChangeKind, Stage, Step};
+
+/// Fills in what each step needs.
+pub(crate) fn tie(steps: &mut Vec<Step>, memberships: &BTreeMap<&str, Membership>) {
+    connect(steps, memberships);
+    follow_replacements(steps);
+    follow_addresses(steps);
+    suspend_last(steps);
+}
+
+/// Ties the steps together: configuration before running, other components' work before this one's, one host after
+/// another where a change disturbs, founders before joiners.
+fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
+    let all: Vec<(String, String, HostName, Stage, bool)> =
+        steps.iter().map(|s| (s.id.clone(), s.component.clone(), s.host.clone(), s.stage, s.disturbs)).collect();
+    let turns = turns(steps, memberships);
+    for step in steps {
+        let mut needs: Vec<String> = Vec::new();
+        let component = components::by_id(&step.component);
+        let start = |host: &HostName| memberships.get(step.component.as_str()).and_then(|m| m.starts.get(host));
+        let starts_after = match start(&step.host) {
+            Some(Start::With { after, .. }) => after.as_slice(),
+            _ => &[],
+        };
+        // Founders wait for each other inside their engine: none begins before all are ready, or some would wait for one
+        // whose packages could not be installed, and a founding would be left half done.
+        let founds = |host: &HostName| matches!(start(host), Some(Start::With { after, .. }) if after.is_empty());
+        let founder = founds(&step.host);
+        let when_ready = memberships.get(step.component.as_str()).and_then(|m| m.when_ready);
+        let first = |id: &str| components::by_id(id).is_some_and(|c| c.prepares_host());
+        let signs = step.signs();
+        let names_source = |id: &str| components::by_id(id).is_some_and(|c| c.names_package_source());
+        let installs = step.resources.iter().any(|r| matches!(r, Resource::Package { image: None, .. }));
+        let for_packages = |other: &str| match names_source(&step.component) {
+            true => component.is_some_and(|c| c.after().contains(&other)),
+            false => installs && names_source(other),
+        };
+        for (id, other, host, stage, _) in &all {
+            let same_host = *host == step.host;
+            let wanted = match step.stage {
+                Stage::Configure => {
+                    // Certificates and accounts of a host come after its identity, and all of it after its firewall lets the
+                    // others in: whoever started before would wait for them in vain.
+                    // A certificate means nothing by a clock that is not set yet.
+                    same_host
+                        && match stage {
+                            Stage::Configure => (first(other) || for_packages(other)) && !first(&step.component),
+                            _ => first(other) && signs,
+                        }
+                }
+                // What takes the place of a leftover unit runs first.
+                Stage::Run if step.component == LEFTOVERS => {
+                    (*stage == Stage::Run && other != LEFTOVERS && !follows_leftovers(other))
+                        || (same_host && other == LEFTOVERS && *stage == Stage::Configure)
+                }
+                Stage::Run => {
+                    let earlier = component.is_some_and(|c| c.after().contains(&other.as_str()));
+                    let everywhere = component.is_some_and(|c| c.after_everywhere().contains(&other.as_str()));
+                    let configured = component.is_some_and(|c| c.after_configuring().contains(&other.as_str()));
+                    (same_host && *other == step.component && *stage == Stage::Configure)
+                        // What one host cannot get, such as an image, disturbs no other one.
+                        || (*other == step.component && *stage == Stage::Configure && step.rolls_back() && step.disturbs)
+                        || (same_host && earlier)
+                        || when_ready.is_some_and(|first| *stage == Stage::Configure || first.contains(&other.as_str()))
+                        || (everywhere && *stage != Stage::Configure)
+                        || (same_host && other == LEFTOVERS && *stage == Stage::Configure && !first(&step.component))
+                        || (same_host && configured && *stage == Stage::Configure)
+                        || (*other == step.component && *stage == Stage::Run && starts_after.contains(host))
+                        || (*other == step.component && *stage == Stage::Configure && founder && founds(host))
+                }
+                Stage::Once => *other == step.component && *stage == Stage::Run && same_host,
+            };
+            if wanted && *id != step.id {
+                needs.push(id.clone());
+            }
+        }
+        needs.extend(turns.get(&step.id).cloned());
+        needs.sort_unstable();
+        needs.dedup();
+        step.needs = needs;
+    }
+}
+
+/// Lets what is only reloaded wait for the versions that it leads to, unless those wait for it.
+fn follow_replacements(steps: &mut [Step]) {
+    for at in 0..steps.len() {
+        let step = &steps[at];
+        let followed = components::by_id(&step.component).map(|c| c.after_replacing()).unwrap_or_default();
+        let reloads = |run: &Step| {
+            run.needs.contains(&step.id)
+                && run.component == step.component
+                && run.changes.iter().all(|c| c.kind == ChangeKind::Reload)
+        };
+        if followed.is_empty() || step.stage != Stage::Configure || !steps.iter().any(reloads) {
+            continue;
+        }
+        let waiting = with_followers(steps, |s| s.id == step.id);
+        let replaces = |s: &&Step| s.disturbs && followed.contains(&s.component.as_str()) && !waiting.contains(&s.id);
+        let needs: Vec<_> = steps.iter().filter(replaces).map(|s| s.id.clone()).collect();
+        steps[at].needs.extend(needs);
+    }
+}
+
+/// Lets a step that goes through an endpoint wait for the virtual IPs. Those wait for the leftovers, which then cannot wait for it.
+fn follow_addresses(steps: &mut [Step]) {
+    let uses = |step: &Step| step.resources.iter().any(Resource::uses_endpoint);
+    let places = |step: &&Step| step.component == VIP && step.stage == Stage::Run;
+    let addresses: Vec<_> = steps.iter().filter(places).map(|step| step.id.clone()).collect();
+    if addresses.is_empty() || !steps.iter().any(uses) {
+        return;
+    }
+    let later = with_followers(steps, uses);
+    for step in steps {
+        if step.component == LEFTOVERS {
+            step.needs.retain(|need| !later.contains(need));
+        } else if uses(step) {
+            step.needs.extend(addresses.iter().cloned());
+        }
+    }
+}
+
+/// These steps, and all that come after one of them.
+fn with_followers(steps: &[Step], these: impl Fn(&Step) -> bool) -> BTreeSet<String> {
+    let mut all: BTreeSet<_> = steps.iter().filter(|s| these(s)).map(|s| s.id.clone()).collect();
+    while let Some(next) = steps.iter().find(|s| !all.contains(&s.id) && s.needs.iter().any(|n| all.contains(n))) {
+        all.insert(next.id.clone());
+    }
+    all
+}
+
+/// Keeps an outage short that lasts until the next pass: it begins when all else is done, and what would wait in
+/// it is left to that pass.
+fn suspend_last(steps: &mut Vec<Step>) {
+    let Some(component) = steps.iter().find(|step| step.suspends()).map(|step| step.component.clone()) else { return };
+    let next_pass = with_followers(steps, |s| s.suspends() || (s.component == component && s.blocked.is_some()));
+    steps.retain(|step| step.suspends() || !next_pass.contains(&step.id));
+    let not_now = with_followers(steps, |step| step.suspends() || step.blocked.is_some());
+    let before: Vec<_> = steps.iter().map(|step| step.id.clone()).filter(|id| !not_now.contains(id)).collect();
+    for step in steps.iter_mut().filter(|step| step.suspends()) {
+        step.needs.extend(before.iter().cloned());
+        step.needs.sort_unstable();
+        step.needs.dedup();
+    }
+}
+
+/// Whether a component runs only when leftovers are gone, or after one that does.
+fn follows_leftovers(id: &str) -> bool {
+    components::by_id(id).is_some_and(|c| {
+        let before = c.after().iter().chain(c.after_everywhere());
+        before.copied().any(|other| other == LEFTOVERS || (other != id && follows_leftovers(other)))
+    })
+}
+
+/// Which disturbing step of the same component each one comes after: in the order of the hosts, but for the member whose
+/// disturbance costs most.
+fn turns(steps: &[Step], memberships: &BTreeMap<&str, Membership>) -> BTreeMap<String, String> {
+    let mut rows: BTreeMap<&str, Vec<&Step>> = BTreeMap::new();
+    for step in steps {
+        let in_turn = components::by_id(&step.component).is_some_and(|c| c.rollout() == Rollout::OneByOne);
+        if step.disturbs && in_turn {
+            rows.entry(&step.component).or_default().push(step);
+        }
+    }
+    let mut turns = BTreeMap::new();
+    for (component, mut row) in rows {
+        let last = memberships.get(component).and_then(|m| m.last.as_ref());
+        let comes_first = |step: &Step, membership: &Membership| {
+            let by_act = step.resources.iter().any(Resource::disturbs)
+                && membership.first.iter().any(|(host, _)| *host == step.host);
+            by_act || restarted_first(step, membership).next().is_some()
+        };
+        let first = |step: &Step| memberships.get(component).is_some_and(|m| comes_first(step, m));
+        row.sort_by_key(|step| (!first(step), Some(&step.host) == last));
+        turns.extend(row.windows(2).map(|pair| (pair[1].id.clone(), pair[0].id.clone())));
+    }
+    turns
+}
+
+/// The units of a step that [come first](Membership::first).
+pub(crate) fn restarted_first<'a>(step: &'a Step, membership: &'a Membership) -> impl Iterator<Item = &'a str> {
+    let restarts =
+        |unit: &&str| step.changes.iter().any(|c| c.kind == ChangeKind::Restart && c.key == format!("unit:{unit}"));
+    membership.first.iter().filter(|(host, _)| *host == step.host).map(|(_, unit)| unit.as_str()).filter(restarts)
+}
+
+/// An order in which every step follows those that it needs; otherwise as it was.
+pub(crate) fn sorted(mut open: Vec<Step>) -> Vec<Step> {
+    let mut done: Vec<Step> = Vec::with_capacity(open.len());
+    while !open.is_empty() {
+        let ready = open
+            .iter()
+            .position(|s| s.needs.iter().all(|n| done.iter().any(|d| d.id == *n) || !open.iter().any(|o| o.id == *n)));
+        // A cycle cannot arise from the rules above; if one did, the checker of plans refuses the plan.
+        done.push(open.remove(ready.unwrap_or(0)));
+    }
+    done
+}

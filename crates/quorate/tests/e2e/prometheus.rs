@@ -1,0 +1,82 @@
+//! A real Prometheus on this machine, with the rules of `quorate alerts`, that scrapes a lab's agents.
+
+use std::fs;
+use std::net::TcpListener;
+use std::process::{Child, Command, Stdio};
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use crate::support::{Demo, Ended, eventually};
+
+/// In the place of each rule's own, which may be an hour.
+const HOLD: &str = "2s";
+const LIMIT: Duration = Duration::from_secs(90);
+
+pub struct Prometheus {
+    server: Child,
+    address: String,
+}
+
+impl Prometheus {
+    pub fn watch(demo: &Demo) -> Self {
+        let printed = Command::new(env!("CARGO_BIN_EXE_quorate")).arg("alerts").arg(demo.file()).output().unwrap();
+        let mut rules = Ended::from(printed).expect(0).json();
+        rules["groups"][0]["rules"].as_array_mut().unwrap().iter_mut().for_each(|rule| rule["for"] = HOLD.into());
+        let targets: Vec<_> = demo.cluster().hosts.iter().map(|host| format!("{}:9346", host.address)).collect();
+        let settings = json!({
+            "global": { "scrape_interval": HOLD, "evaluation_interval": HOLD },
+            "rule_files": ["rules.yml"],
+            "scrape_configs": [{ "job_name": "quorate", "static_configs": [{ "targets": targets }] }],
+        });
+        fs::write(demo.directory().join("rules.yml"), rules.to_string()).unwrap();
+        fs::write(demo.directory().join("prometheus.yml"), settings.to_string()).unwrap();
+        let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string();
+        let server = Command::new("prometheus")
+            .args(["--config.file=prometheus.yml", "--storage.tsdb.path=series", "--log.level=error"])
+            .arg(format!("--web.listen-address={address}"))
+            .current_dir(demo.directory())
+            .stdin(Stdio::null())
+            .spawn()
+            .unwrap();
+        let started = Self { server, address };
+        // Until then it would find no alert, or all of them.
+        eventually("Prometheus has scraped every agent", LIMIT, || {
+            started.series("up==1").is_some_and(|up| up.len() == targets.len())
+        });
+        started
+    }
+
+    fn series(&self, query: &str) -> Option<Vec<Value>> {
+        let client = ureq::Agent::from(ureq::Agent::config_builder().proxy(None).build());
+        let mut answer =
+            client.get(format!("http://{}/api/v1/query", self.address)).query("query", query).call().ok()?;
+        let answer: Value = serde_json::from_str(&answer.body_mut().read_to_string().ok()?).ok()?;
+        answer["data"]["result"].as_array().cloned()
+    }
+
+    /// Waits until of the alerts whose names fit a pattern these fire, and no others. All without `Quorate` in front.
+    #[track_caller]
+    pub fn fires(&self, of: &str, expected: &[&str]) {
+        let (query, mut last) = (format!("ALERTS{{alertstate='firing',alertname=~'Quorate({of})'}}"), None);
+        let mut expected: Vec<_> = expected.iter().map(|name| format!("Quorate{name}")).collect();
+        expected.sort();
+        eventually(&format!("the alerts are {expected:?}"), LIMIT, || {
+            let Some(series) = self.series(&query) else { return false };
+            let mut names: Vec<_> =
+                series.iter().map(|it| it["metric"]["alertname"].as_str().unwrap().to_owned()).collect();
+            names.sort();
+            names.dedup();
+            if last.replace(names.clone()).as_ref() != Some(&names) {
+                println!("firing: {names:?}");
+            }
+            names == expected
+        });
+    }
+}
+
+impl Drop for Prometheus {
+    fn drop(&mut self) {
+        let _ = self.server.kill().and_then(|()| self.server.wait());
+    }
+}
