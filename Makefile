@@ -21,7 +21,7 @@ deps: ## What the lab and the tests need from Debian
 demo: deps build ## Three lab hosts, deployed, proved and broken in front of you
 	demo/run
 
-test: ## Every promise once: decisions, transport, lab hosts, end to end, then a short fuzz; 20 to 30 minutes on two cores, after the first build
+test: ## Every promise once: decisions, transport, lab hosts, end to end, then a short fuzz; 20 to 30 minutes on two cores with cargo-nextest, after the first build
 	@scripts/deps qemu-system-x86
 	scripts/test
 
@@ -54,6 +54,7 @@ bench: build ## Deploying beside Ansible and pyinfra, calculating beside SCRAM, 
 	bench/storage.py
 	bench/bootstrap.py
 	bench/kubernetes.py
+	KUBERNETES=1.20.3 bench/kubernetes.py
 	bench/open_psa.py
 	bench/survive.py
 	bench/failover.py

@@ -3,15 +3,19 @@
 
 import argparse
 import json
+import os
 import shutil
 import subprocess
 import sys
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from itertools import cycle, islice
 from pathlib import Path
 from statistics import median
 
+from measure.api import Writer
 from measure.cluster import PLATFORM_VIP, cluster_file
 from measure.lab import Lab
 from measure.process import Failed, environment, measured
@@ -19,9 +23,11 @@ from measure.report import keep
 
 ROOT = Path(__file__).resolve().parent.parent
 PROGRAM = ROOT / "target/x86_64-unknown-linux-gnu/release/quorate"
-VERSION = "1.29.4"
+VERSION = os.environ.get("KUBERNETES", "1.29.4")
+MINOR = int(VERSION.split(".")[1])
+API = "v1beta2" if MINOR < 22 else "v1beta3"
 MASTERS, WORKERS = ["node1", "node2", "node3"], ["node4", "node5"]
-AIM = 1.15
+AIM, AIM_OF_LOSS = 1.15, 4
 # What kubeadm finds there: etcd, containerd, the programs, and the rest of the foundation.
 BEFORE = "foundation"
 # Exit codes. On two cores the last look of a run may find a master slow.
@@ -41,6 +47,7 @@ cat > /etc/systemd/system/kubelet.service <<'END'
 [Unit]
 StartLimitIntervalSec=0
 [Service]
+Environment=AWS_EC2_METADATA_DISABLED=true
 EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env
 ExecStart=/usr/local/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \\
   --kubeconfig=/etc/kubernetes/kubelet.conf --config=/var/lib/kubelet/config.yaml $KUBELET_KUBEADM_ARGS
@@ -54,16 +61,19 @@ TOKEN, KEY = "abcdef.0123456789abcdef", "0" * 64
 KUBEADM = "--skip-phases=preflight"
 INIT = f"""
 cp -r /etc/quorate/kube-etcd /root/etcd
+# The only form of such a key that older releases hand on to further masters.
+openssl ec -in /etc/quorate/kube-etcd/member.key -out /root/etcd/member.key
 cat - {BIN}/kubelet.yaml <<END | sed 's|^resolvConf: .*|resolvConf: /srv/resolv.conf|; s|client-ca|ca|' > /root/kubeadm.yaml
-apiVersion: kubeadm.k8s.io/v1beta3
+apiVersion: kubeadm.k8s.io/{API}
 kind: InitConfiguration
 bootstrapTokens: [{{ token: {TOKEN} }}]
 certificateKey: "{KEY}"
 localAPIEndpoint: {{ advertiseAddress: $1 }}
 ---
-apiVersion: kubeadm.k8s.io/v1beta3
+apiVersion: kubeadm.k8s.io/{API}
 kind: ClusterConfiguration
 kubernetesVersion: v{VERSION}
+imageRepository: registry.k8s.io
 controlPlaneEndpoint: $1:6443
 networking: {{ serviceSubnet: 10.96.0.0/16 }}
 etcd:
@@ -83,6 +93,10 @@ kubeadm init {KUBEADM} --config /root/kubeadm.yaml --upload-certs
 """
 JOIN = f"kubeadm join $1:6443 {KUBEADM} --token {TOKEN} --discovery-token-unsafe-skip-ca-verification"
 JOIN_MASTER = f"{JOIN} --control-plane --certificate-key {KEY} --apiserver-advertise-address $2"
+SLICES = """PATH=$PATH:/usr/local/lib/quorate-kubernetes/current
+until kubectl create clusterrole slices --verb=list,watch --resource=endpointslices.discovery.k8s.io; do sleep 3; done
+until kubectl create clusterrolebinding slices --clusterrole=slices --serviceaccount=kube-system:coredns; do sleep 3; done
+"""
 # What `apply` waits for too.
 READY = """
 export KUBECONFIG=/etc/kubernetes/admin.conf
@@ -124,11 +138,39 @@ def write_file(lab: Lab, folder: Path, signer: str | None) -> None:
     (folder / "cluster.yaml").write_text(json.dumps(document, indent=2))
 
 
+def allow_newer_coredns(lab: Lab) -> None:
+    """That of these images reads a kind of object for which 1.20 gives it no right."""
+    if MINOR < 21:
+        lab.run(MASTERS[0], "systemd-run", "-E", "KUBECONFIG=/etc/kubernetes/admin.conf", "sh", "-c", SLICES)
+
+
+def holder_is_lost(lab: Lab, folder: Path, times: int) -> list[float]:
+    """For each loss, the longest time without a write through the virtual IP."""
+    address = lab.address(PLATFORM_VIP)
+    quorate(lab, folder, "kubeconfig")
+    client, gaps = Writer((folder / "last.log").read_text(), address, folder), []
+    for fault, undo in islice(cycle([(lab.kill, lab.start), (lab.cut, lab.heal), (lab.pause, lab.resume)]), times):
+        holder = next(host for host in MASTERS if f" {address}/" in lab.run(host, "ip", "-4", "-o", "address").stdout)
+        gaps.append(client.longest_gap(partial(fault, holder), 2 * AIM_OF_LOSS))
+        undo(holder)
+        until_healthy(lab, folder)
+    return gaps
+
+
+def until_healthy(lab: Lab, folder: Path) -> None:
+    for _ in range(90):
+        time.sleep(2)
+        if subprocess.run([lab.program, "status"], env=environment(folder), cwd=folder, capture_output=True, check=False).returncode == 0:
+            return
+    raise Failed("the cluster has not become healthy again")
+
+
 def with_kubeadm(lab: Lab) -> dict[str, float]:
     """Its endpoint is the first master."""
     for host in lab.hosts:
         sh(lab, host, AS_PACKAGED)
     first = lab.hosts[MASTERS[0]]
+    allow_newer_coredns(lab)
     took = {"init": sh(lab, MASTERS[0], INIT, first)}
     took |= {host: sh(lab, host, JOIN_MASTER, first, lab.hosts[host]) for host in MASTERS[1:]}
     with ThreadPoolExecutor(len(WORKERS)) as pool:
@@ -136,27 +178,37 @@ def with_kubeadm(lab: Lab) -> dict[str, float]:
     return took | {"until ready": sh(lab, MASTERS[0], READY, *(lab.hosts[host] for host in MASTERS))}
 
 
-def one_round(program: Path, folder: Path, signer: str) -> dict[str, float]:
+def one_round(program: Path, folder: Path, signer: str, losses: int) -> dict[str, float]:
     with Lab(program, "bench-kubernetes", len(MASTERS + WORKERS), "--nested") as lab:
         shutil.rmtree(Path(environment(folder)["XDG_STATE_HOME"]) / "quorate/bench", ignore_errors=True)
         write_file(lab, folder, signer)
+        allow_newer_coredns(lab)
         took = {"from a bundle": quorate(lab, folder, *APPLY, "--from", "bundle.tar")}
         for host in lab.hosts:
             sh(lab, host, KEEP)
         quorate(lab, folder, "destroy", "--delete-data", "--yes", "bench")
         write_file(lab, folder, None)
+        allow_newer_coredns(lab)
         took["quorate"] = quorate(lab, folder, *APPLY)
         print(*(line for line in (folder / "last.log").read_text().splitlines() if "/run " in line and " ms" in line), sep="\n")
+        if losses:
+            until_healthy(lab, folder)
+            gaps = holder_is_lost(lab, folder, losses)
+            print(f"no write for {' '.join(f'{gap:.1f}' for gap in gaps)} s; at worst {max(gaps):.1f} s (aim {AIM_OF_LOSS})", flush=True)
+            keep(f"kubernetes-{VERSION}-failover", gaps)
         quorate(lab, folder, "destroy", "--delete-data", "--yes", "bench")
         left_out = [word for it in ("kubernetes", "kubelet", "kube-addons") for word in ("--except", it)]
         took[BEFORE] = quorate(lab, folder, *APPLY, *left_out, ends=(0, DEGRADED, DOWN))
         steps = with_kubeadm(lab)
-        return took | steps | {"kubeadm": sum(steps.values())}
+        took |= steps | {"kubeadm": sum(steps.values())}
+        print(", ".join(f"{what} {seconds:.1f} s" for what, seconds in took.items()), flush=True)
+        return took
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--losses", type=int, default=10, help="of the virtual IP's holder, in the last round")
     parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH")
     chosen = parser.parse_args()
     program = chosen.quorate.absolute()
@@ -168,12 +220,13 @@ def main() -> int:
         create = [str(program), "bundle", "create"]
         measured(create, env=environment(folder), cwd=folder, log=folder / "last.log", limit=900).expect_success()
         signer = (folder / "last.log").read_text().split()[-1]
-        rounds = [one_round(program, folder, signer) for _ in range(chosen.rounds)]
+        rounds = [one_round(program, folder, signer, 0 if left else chosen.losses) for left in reversed(range(chosen.rounds))]
     medians = {what: median(one[what] for one in rounds) for what in rounds[0]}
     for what, seconds in medians.items():
         print(f"{what:<14}{seconds:6.1f} s")
-    print(f"{medians['quorate'] / medians['kubeadm']:.2f} x (aim {AIM})")
-    keep("kubernetes", rounds)
+    commands = median(one["kubeadm"] - one["until ready"] for one in rounds)
+    print(f"{medians['quorate'] / medians['kubeadm']:.2f} x (aim {AIM}); {medians['quorate'] / commands:.2f} x its commands alone")
+    keep(f"kubernetes-{VERSION}", rounds)
     return 0
 
 

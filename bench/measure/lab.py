@@ -56,6 +56,20 @@ class Lab:
         self._call("start", host)
         self._wait_for_boot(host)
 
+    def cut(self, host: str) -> None:
+        """Isolates a host from everybody."""
+        self._call("cut", host)
+
+    def heal(self, host: str) -> None:
+        self._call("heal", host)
+
+    def pause(self, host: str) -> None:
+        """Freezes a host."""
+        self._call("pause", host)
+
+    def resume(self, host: str) -> None:
+        self._call("resume", host)
+
     def _wait_for_boot(self, host: str):
         # sshd answers before the last unit is up; no tool should pay for the rest of the boot.
         state = self.run(host, "systemctl", "is-system-running", "--wait").stdout.strip()
