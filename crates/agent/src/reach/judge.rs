@@ -92,7 +92,8 @@ pub enum Opinion {
 #[derive(Clone, Debug)]
 pub struct Resolve {
     pub opinion: Opinion,
-    against: Option<Duration>,
+    /// And whether it speaks for standing.
+    against: Option<(Duration, bool)>,
     pub bar: Bar,
 }
 
@@ -130,7 +131,12 @@ impl Resolve {
             self.against = None;
             return;
         };
-        if now.saturating_sub(*self.against.get_or_insert(now)) >= PATIENCE {
+        // The time in which nobody told anything does not count for yielding: the first round after a server's start often
+        // has the others' word from before it.
+        let stands = next == Opinion::Stands;
+        let since = self.against.filter(|(_, was)| *was == stands).map_or(now, |(since, _)| since);
+        self.against = Some((since, stands));
+        if now.saturating_sub(since) >= PATIENCE {
             (self.opinion, self.against) = (next, None);
         }
     }

@@ -166,6 +166,8 @@ fn an_opinion_changes_once_the_evidence_has_lasted() {
     assert_eq!(opinions(&[(0, out()), (1, out()), (3, out())]), [Unknown, Unknown, yields()]);
     // Started alone: after a moment it goes on.
     assert_eq!(opinions(&[(0, Nothing), (2, Nothing), (3, Nothing)]), [Unknown, Unknown, Stands]);
+    // Its server has just started, and the others' word is from before that.
+    assert_eq!(opinions(&[(0, Nothing), (3, out()), (4, Reached)]), [Unknown, Unknown, Stands]);
     // The filter is gone, or the host that it yielded to.
     let back = [(0, out()), (3, out()), (4, Reached), (6, Nothing), (7, Reached)];
     assert_eq!(opinions(&back), [Unknown, yields(), yields(), yields(), Stands]);
