@@ -5,6 +5,7 @@ use std::path::Path;
 
 use model::{Cluster, Host, HostName};
 use serde::{Deserialize, Serialize};
+use wire::engines::Image;
 use wire::reach::Choice;
 use wire::{Fact, FactQuery, Facts, Fault, Note, Probe, ProbeReport, Resource};
 
@@ -606,8 +607,15 @@ pub trait Component: Sync {
     }
 
     /// What it wants of a host that gets the engines from this image. The operator's own packages are no engines.
-    fn in_image(&self, resources: Vec<Resource>, image: &wire::engines::Image) -> Vec<Resource> {
+    fn in_image(&self, at: At<'_>, image: &Image) -> Vec<Resource> {
+        let resources = self.desired(at);
         if self.packages().is_empty() { resources } else { crate::installed::inside(resources, image) }
+    }
+
+    /// Why this image will not do for it on a host.
+    fn refuses_image(&self, at: At<'_>, image: &Image) -> Option<Note> {
+        let _ = (at, image);
+        None
     }
 
     /// Whether clients are connected through it and lose their connections soon after it takes up another configuration.

@@ -3,21 +3,24 @@
 
 use std::collections::BTreeMap;
 
-use wire::engines::{DECLARED, First, Image, OWN_RUN, SETTINGS, Setup};
+use model::Cluster;
+use wire::engines::{DECLARED, ENGINES, First, Image, OWN_RUN, SETTINGS, Setup};
 use wire::{Resource, Touch, UnitEffect};
 
 use crate::files;
 
 const WRITTEN: &str = "# Written by Quorate; changes made here are shown as drift and put back.";
 
-/// What is in an image beside the packages that components name: what these need and do not say, or a shell that their
-/// scripts use.
+/// What is in an image beside the packages that components name: what these need and do not say, a shell that their
+/// scripts use, and what puts the image under dm-verity.
 pub const BESIDE: &[&str] = &[
     "bash",
     "bsdutils",
     "coreutils",
+    "cryptsetup-bin",
     "dash",
     "debianutils",
+    "e2fsprogs",
     "findutils",
     "gawk",
     "grep",
@@ -50,6 +53,14 @@ pub struct Package {
     pub written: &'static [(&'static str, &'static str)],
     /// What makes the first data, and the path that is there afterwards.
     pub first: Option<(&'static str, &'static [&'static str])>,
+    /// Further settings for some of its units, when they run in an image.
+    pub settings: &'static [(&'static str, &'static str)],
+    /// For units that cannot have a root of their own: all their settings, by the image's digest.
+    pub in_hosts_root: Option<fn(&str) -> String>,
+    /// A script that fits its files to an image, run in the image's `/usr`; see `engines/src/tree.sh`.
+    pub fit: &'static str,
+    /// If few clusters need it: which do. Other images leave it out, and their hosts have it from their own packages.
+    pub only_for: Option<fn(&Cluster) -> bool>,
 }
 
 impl Package {
@@ -64,12 +75,16 @@ impl Package {
             configuration: &[],
             written: &[],
             first: None,
+            settings: &[],
+            in_hosts_root: None,
+            fit: "",
+            only_for: None,
         }
     }
 
     /// Whether a host has it from an image, by what Quorate has made there. Only for one with directories.
     pub fn is_taken(&self, owned: &[String]) -> bool {
-        owned.contains(&format!("file:{DECLARED}{}.conf", self.name))
+        is_taken(self.name, owned)
     }
 
     /// The same for whoever carries it out.
@@ -82,6 +97,27 @@ impl Package {
             first: self.first.map(|(unless, run)| First { unless: unless.into(), run: words(run) }),
         }
     }
+}
+
+/// Whether a host has a package from an image. Of those that every image has, only one with directories shows it.
+pub fn is_taken(package: &str, owned: &[String]) -> bool {
+    owned.iter().any(|key| declared_by(key) == Some(package))
+}
+
+/// The package whose directories are declared in the file of this key.
+pub fn declared_by(key: &str) -> Option<&str> {
+    key.strip_prefix("file:")?.strip_prefix(DECLARED)?.strip_suffix(".conf")
+}
+
+/// Whether every image has this package, unless it is older than the component that needs it.
+pub fn in_every_image(name: &str) -> bool {
+    packages().iter().any(|package| package.name == name && package.only_for.is_none())
+}
+
+/// What an image for these clusters is made of.
+pub fn packages_for(clusters: &[Cluster]) -> Vec<Package> {
+    let needed = |package: &Package| package.only_for.is_none_or(|needs| clusters.iter().any(needs));
+    packages().into_iter().filter(needed).collect()
 }
 
 /// Every package that a component names, once.
@@ -105,19 +141,19 @@ pub fn inside(resources: Vec<Resource>, image: &Image) -> Vec<Resource> {
             inside.push(resource);
             continue;
         };
+        if !image.has(&name) && !in_every_image(&name) {
+            inside.push(Resource::package(&name));
+            continue;
+        }
+        let package = packages().into_iter().find(|p| p.name == name).unwrap_or(Package::plain(""));
         let mut packaged = image.packages.get(&name).cloned().unwrap_or_default();
         // Units of Quorate's own are there where they are asked for, and an image may be older than they are.
         packaged.units.retain(|unit, _| !unit.starts_with("quorate-"));
-        let own = packages().into_iter().filter(|p| p.name == name).flat_map(|p| p.units);
-        let own = own.filter(|unit| unit.starts_with("quorate-") && keys.contains(&format!("unit:{unit}")));
+        let own =
+            package.units.iter().filter(|unit| unit.starts_with("quorate-") && keys.contains(&format!("unit:{unit}")));
         packaged.units.extend(own.map(|unit| ((*unit).to_owned(), None)));
-        if !packaged.setup.directories.is_empty() {
-            // Those below /run are gone after each boot.
-            let path = format!("{DECLARED}{name}.conf");
-            inside.push(files::plain_file(&path, format!("{WRITTEN}\n{}", packaged.setup.directories), vec![]));
-        }
-        inside.push(Resource::Package { name, image: Some(image.digest.clone()), newest: false, touches: vec![] });
-        inside.extend(of_units(&packaged.units, &image.digest));
+        inside.extend(take(&name, image));
+        inside.extend(of_units(&package, &packaged.units, &image.digest));
     }
     // A component may have asked for a unit's directory itself.
     let mut once: Vec<Resource> = Vec::new();
@@ -127,6 +163,30 @@ pub fn inside(resources: Vec<Resource>, image: &Image) -> Vec<Resource> {
         }
     }
     once
+}
+
+/// What gives a host one package out of an image, but for its units.
+pub(crate) fn take(name: &str, image: &Image) -> Vec<Resource> {
+    let directories = image.packages.get(name).map_or("", |packaged| &packaged.setup.directories);
+    // Those below /run are gone after each boot. Without any, the file tells that the next image must have the package too.
+    let declared = (!directories.is_empty() || !in_every_image(name))
+        .then(|| files::plain_file(&format!("{DECLARED}{name}.conf"), format!("{WRITTEN}\n{directories}"), vec![]));
+    let package =
+        Resource::Package { name: name.to_owned(), image: Some(image.digest.clone()), newest: false, touches: vec![] };
+    declared.into_iter().chain([package]).collect()
+}
+
+/// Ends the settings of a unit that uses an image without `RootDirectory`, which would say it.
+fn after_its_disk() -> String {
+    format!("\n[Unit]\nRequiresMountsFor={ENGINES}\n")
+}
+
+/// Adds settings to the section `[Service]` of a unit whose file is among the resources.
+pub(crate) fn add_settings(resources: &mut [Resource], unit: &str, settings: &str) {
+    let key = format!("file:/etc/systemd/system/{unit}");
+    if let Some(Resource::File { content, .. }) = resources.iter_mut().find(|resource| resource.key() == key) {
+        *content += &format!("\n[Service]\n{settings}\n{}", after_its_disk());
+    }
 }
 
 /// The same resources for a host that has its engines from an image and is to have them from packages again.
@@ -147,7 +207,7 @@ pub fn outside(resources: Vec<Resource>) -> Vec<Resource> {
 pub fn newest(resources: Vec<Resource>) -> Vec<Resource> {
     let newest = |resource| match resource {
         // One without a unit of its own comes with those that have one.
-        Resource::Package { name, image: None, touches, .. } if !touches.is_empty() => {
+        Resource::Package { name, image: None, touches, .. } if !touches.is_empty() && in_every_image(&name) => {
             Resource::Package { name, image: None, newest: true, touches }
         }
         other => other,
@@ -164,23 +224,11 @@ pub fn is_inside(owned: &[String]) -> bool {
 pub fn is_of_image(key: &str) -> bool {
     let unit = |name: &str| packages().iter().any(|p| p.units.contains(&name) && !name.starts_with("quorate-"));
     key.ends_with(SETTINGS)
-        || key.strip_prefix("file:").is_some_and(|path| path.starts_with(DECLARED))
+        || declared_by(key).is_some()
         || key.strip_prefix("file:/etc/systemd/system/").is_some_and(unit)
 }
 
-/// What a unit needs besides, where each of its processes has a `/run` of its own: no file there tells one from another.
-fn beside(unit: &str) -> &'static str {
-    match unit {
-        "nginx.service" => {
-            "Type=simple\nPIDFile=\nExecStartPre=\nExecStart=\nExecStart=/usr/sbin/nginx -g 'daemon off; master_process on;'\n\
-             ExecReload=\nExecReload=/usr/sbin/nginx -t -q\nExecReload=/bin/kill -HUP $MAINPID\n\
-             ExecStop=\nExecStop=-/bin/kill -QUIT $MAINPID\n"
-        }
-        _ => "",
-    }
-}
-
-fn of_units(units: &BTreeMap<String, Option<String>>, digest: &str) -> Vec<Resource> {
+fn of_units(package: &Package, units: &BTreeMap<String, Option<String>>, digest: &str) -> Vec<Resource> {
     let file = |path: String, content: String, unit: &str| Resource::File {
         path: path.into(),
         content,
@@ -198,11 +246,15 @@ fn of_units(units: &BTreeMap<String, Option<String>>, digest: &str) -> Vec<Resou
             resources.push(file(format!("/etc/systemd/system/{unit}"), text.clone(), unit));
         }
         resources.push(files::directory(&directory, "root", "root", 0o755));
-        let settings = wire::engines::settings(digest).join("\n");
+        let settings =
+            package.in_hosts_root.map(|settings| settings(digest) + &after_its_disk()).unwrap_or_else(|| {
+                let own = package.settings.iter().find(|(name, _)| name == unit).map_or("", |(_, settings)| settings);
+                format!("{}\nBindPaths=-/tmp\n{own}", wire::engines::settings(digest).join("\n"))
+            });
         // Its programs are not where the host would look for them.
         let looked_for = text.as_ref().is_some_and(|text| text.contains("\nConditionFileIsExecutable=/usr/"));
         let unit_settings = if looked_for { "[Unit]\nConditionFileIsExecutable=\n\n" } else { "" };
-        let content = format!("{WRITTEN}\n{unit_settings}[Service]\n{settings}\nBindPaths=-/tmp\n{}", beside(unit));
+        let content = format!("{WRITTEN}\n{unit_settings}[Service]\n{settings}");
         resources.push(file(format!("{directory}/{SETTINGS}"), content, unit));
     }
     resources
@@ -223,7 +275,7 @@ mod tests {
             digest: "0123456789abcdef0123".to_owned(),
             architecture: "amd64".to_owned(),
             packages: BTreeMap::from([("etcd-server".to_owned(), packaged)]),
-            signer: None,
+            ..Image::default()
         };
         let package = Resource::package("etcd-server");
         let keys: Vec<_> = inside(vec![package], &image).iter().map(Resource::key).collect();

@@ -9,6 +9,7 @@ pub mod authorities;
 mod backup;
 mod balancer;
 pub mod bootstrap;
+mod cgroups;
 mod component;
 mod etcd;
 mod external;
@@ -76,8 +77,8 @@ pub use reach::{Published, gateways_of, published, used_by_hosts};
 pub use replication::replicas::Replicas;
 pub use rule::{Capability, Losses, Rule, quorum, succession};
 pub use services::{
-    ID as SERVICE, clash as service_clash, leaf as service_leaf, routes_cut_off, runs as service_runs, served_by,
-    unit as service_unit,
+    ID as SERVICE, clash as service_clash, leaf as service_leaf, own_packages as service_packages, routes_cut_off,
+    runs as service_runs, served_by, unit as service_unit,
 };
 pub use storage::{MOUNT, VERDICT as STORAGE_VERDICT, storage_class};
 pub use time::ID as TIME;

@@ -1,7 +1,7 @@
 //! Making an image: Debian's packages are fetched and unpacked beside its file, none of their scripts is run, and nothing of
 //! this machine's own packages is touched.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Write};
 use std::path::Path;
@@ -9,13 +9,15 @@ use std::process::{Command, Stdio};
 
 use components::installed;
 use lab::Release;
+use model::Cluster;
 use wire::Note;
-use wire::engines::{DESCRIPTION, Image, Packaged};
+use wire::engines::{CONTENTS, CURRENT, DESCRIPTION, Image, OF_SERVICES, Packaged};
 
 use crate::file::{architecture, begin, end};
 use crate::{Carried, Error, Key, open};
 
-const PRUNE: &str = include_str!("prune.sh");
+/// What the hooks in a service's unit call.
+const BESIDE_SERVICES: [&str; 2] = ["coreutils", "dash"];
 /// Beyond this it gets slower and hardly smaller.
 const LEVEL: i32 = 12;
 /// MariaDB's programs have much in common, and lie far apart. A host needs two to this power in bytes of memory to unpack it.
@@ -27,6 +29,8 @@ pub struct Recipe<'a> {
     /// An apt source list, in place of this machine's own.
     pub sources: Option<&'a Path>,
     pub key: &'a Key,
+    /// It also gets what only these need.
+    pub clusters: &'a [Cluster],
 }
 
 /// Makes an image of Debian's packages at `output`, where nothing may be yet.
@@ -49,22 +53,32 @@ pub fn build(output: &Path, recipe: &Recipe<'_>) -> Result<Carried, Error> {
 
 fn make(beside: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, Error> {
     let tree = beside.join("tree");
-    let packages = installed::packages();
-    let names: Vec<&str> = packages.iter().map(|p| p.name).chain(installed::BESIDE.iter().copied()).collect();
-    lab::root::extract(beside, (recipe.release, recipe.sources), &names, PRUNE, &tree)?;
+    let packages = installed::packages_for(recipe.clusters);
+    let names: Vec<&str> =
+        packages.iter().map(|p| p.name).chain(installed::BESIDE.iter().copied()).chain(["patchelf"]).collect();
+    let script: String = packages.iter().map(|p| p.fit).chain([include_str!("prune.sh")]).collect();
+    let mut versions = extract(recipe, &names, &script, &tree)?;
+    let of_services: BTreeSet<String> = recipe.clusters.iter().flat_map(components::service_packages).collect();
+    if !of_services.is_empty() {
+        versions.extend(add_services(recipe, &of_services, &tree)?);
+    }
+    let contents: String = versions.iter().map(|(name, version)| format!("{name} {version}\n")).collect();
+    fs::write(tree.join(CONTENTS), contents).map_err(Error::file("cannot write", &tree.join(CONTENTS)))?;
 
-    let versions = versions(&tree)?;
+    let version = |name: &str| versions.get(name).cloned().unwrap_or_default();
+    let of_service = |name: &String| (name.clone(), Packaged { version: version(name), ..Packaged::default() });
     let package = |package: &installed::Package| {
         let units = package.units.iter().map(|unit| {
             let text = fs::read_to_string(tree.join("usr/lib/systemd/system").join(unit)).ok();
             ((*unit).to_owned(), text)
         });
-        let version = versions.get(package.name).cloned().unwrap_or_default();
+        let version = version(package.name);
         (package.name.to_owned(), Packaged { version, units: units.collect(), setup: package.setup() })
     };
     let image = Image {
         architecture: architecture().to_owned(),
-        packages: packages.iter().map(package).collect(),
+        packages: of_services.iter().map(of_service).chain(packages.iter().map(package)).collect(),
+        of_services,
         ..Image::default()
     };
     let description = tree.join(DESCRIPTION);
@@ -88,9 +102,22 @@ fn make(beside: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, Error>
     pack(beside, &tree, &image, recipe.key)
 }
 
-/// The version of every package in the tree.
-fn versions(tree: &Path) -> Result<BTreeMap<String, String>, Error> {
-    let path = tree.join("usr/share/quorate-packages");
+/// In a root of their own, from which nothing is pruned: nobody knows what a service needs.
+fn add_services(recipe: &Recipe<'_>, names: &BTreeSet<String>, tree: &Path) -> Result<BTreeMap<String, String>, Error> {
+    let (own, place) = (tree.with_file_name("services"), tree.join(OF_SERVICES));
+    let names: Vec<&str> = names.iter().map(String::as_str).chain(BESIDE_SERVICES).collect();
+    let versions = extract(recipe, &names, include_str!("services.sh"), &own)?;
+    let moved = fs::create_dir(&place).and_then(|()| fs::rename(own.join("usr"), place.join("usr")));
+    moved.map_err(Error::file("cannot move the services' packages to", &place)).map(|()| versions)
+}
+
+/// Makes a tree of packages and runs a script in it; the version of every package there.
+fn extract(recipe: &Recipe<'_>, names: &[&str], script: &str, tree: &Path) -> Result<BTreeMap<String, String>, Error> {
+    let work = tree.with_extension("work");
+    fs::create_dir(&work).map_err(Error::file("cannot make the directory", &work))?;
+    let script = format!("{}ON_HOSTS={CURRENT}/usr\n{script}", include_str!("tree.sh"));
+    lab::root::extract(&work, (recipe.release, recipe.sources), names, &script, tree)?;
+    let path = tree.join(CONTENTS);
     let text = fs::read_to_string(&path).map_err(Error::file("cannot read", &path))?;
     Ok(text.lines().filter_map(|l| l.split_once(' ')).map(|(n, v)| (n.to_owned(), v.to_owned())).collect())
 }
@@ -102,7 +129,9 @@ fn pack(beside: &Path, tree: &Path, image: &Image, key: &Key) -> Result<std::pat
     let mut file = BufWriter::new(File::create(&path).map_err(failed())?);
     begin(&mut file, image).map_err(failed())?;
     let mut tar = Command::new("tar")
-        .args(["--create", "--sort=name", "--mtime=@0", "--owner=0", "--group=0", "--numeric-owner", "--directory"])
+        .args(["--create", "--sort=name", "--mtime=@0", "--owner=0", "--group=0", "--numeric-owner"])
+        // Whatever the umask of whoever builds it.
+        .args(["--mode=a+rX,go-w", "--directory"])
         .arg(tree)
         .arg("usr")
         .stdout(Stdio::piped())

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use ring::digest::{Context, SHA256};
 use wire::Note;
-use wire::engines::Image;
+use wire::engines::{CONTENTS, Image};
 
 use crate::Error;
 use crate::signature::{self, Key};
@@ -55,6 +55,22 @@ pub struct Carried {
     pub image: Image,
     pub path: PathBuf,
     pub bytes: u64,
+}
+
+impl Carried {
+    /// Every package that it was made of, a line each, with its version.
+    pub fn contents(&self) -> Result<String, Error> {
+        let read = || {
+            for entry in tar::Archive::new(zstd::Decoder::new(File::open(&self.path)?)?).entries()? {
+                let entry = entry?;
+                if entry.path()? == Path::new(CONTENTS) {
+                    return io::read_to_string(entry.take(LONGEST.into()));
+                }
+            }
+            Err(io::ErrorKind::NotFound.into())
+        };
+        read().map_err(Error::file("cannot read the list of packages in", &self.path))
+    }
 }
 
 /// Reads an image and refuses what is none, or for another processor.

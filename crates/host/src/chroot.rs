@@ -7,7 +7,7 @@ use std::os::unix::fs::{chroot, symlink};
 use std::path::{Path, PathBuf};
 
 use nix::mount::{MsFlags, mount};
-use nix::sched::{CloneFlags, unshare};
+use nix::sched::{CloneFlags, setns, unshare};
 
 use crate::error::Error;
 use crate::{command, image};
@@ -23,6 +23,17 @@ pub(crate) enum Needs<'a> {
     Directory(&'a Path),
     /// What it mounts there is mounted on the host.
     MountPoint(&'a Path),
+}
+
+/// Gives a hook the host's own programs back, where its unit has the `/usr` of an image.
+pub(crate) fn leave() {
+    if !Path::new("/").join(wire::engines::CONTENTS).exists() {
+        return;
+    }
+    let enter = |host| Ok(unshare(CloneFlags::CLONE_FS).and_then(|()| setns(host, CloneFlags::CLONE_NEWNS))?);
+    if let Err(error) = fs::File::open("/proc/1/ns/mnt").and_then(enter) {
+        tracing::warn!(%error, "cannot leave the image: programs of the host will not be found");
+    }
 }
 
 /// Becomes a program of an image.

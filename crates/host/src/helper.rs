@@ -179,7 +179,8 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
         }
         Request::Kept => {
             let (state, progress) = (store.state()?, progress::look(store)?);
-            Reply::Kept(Box::new(HostRecord { state, progress, maintenance: maintenance::maintained() }))
+            let (maintenance, image) = (maintenance::maintained(), image::current());
+            Reply::Kept(Box::new(HostRecord { state, progress, maintenance, image }))
         }
         Request::Sql(statement) => Reply::Rows(crate::mariadb::external::statement(&statement)?),
         Request::Reboot => {
@@ -233,8 +234,12 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             let (bytes, whole) = image::held(&digest)?;
             Reply::Engines { bytes, whole }
         }
-        Request::Engines { digest, size, at, data } => {
-            let (bytes, whole) = image::receive(store, &digest, size, at, &data)?;
+        Request::Engines { digest, size, at, ahead, data } => {
+            let (bytes, whole) = if ahead {
+                image::receive_ahead(&digest, &data)
+            } else {
+                image::receive(store, &digest, size, at, &data)
+            }?;
             Reply::Engines { bytes, whole }
         }
         Request::Bootstrap(ask) => Reply::Bootstrap(crate::bootstrap::answer(ask)?),
@@ -346,6 +351,7 @@ fn apply_all(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<St
         }
         thread::sleep(PAUSE);
     }
+    let _setting_up = image::batch::join(&act.resources);
     let applied = if act.rolls_back {
         let _replacing = under_way::begin(replacements, act.token)?;
         // One that fails is no reason to leave the others undone.

@@ -26,7 +26,9 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::File(path) => Fact::File(fs::read_to_string(path).ok()),
         FactQuery::Exists(path) => Fact::Exists(fs::exists(path).unwrap_or(false)),
         FactQuery::Directory(path) => Fact::Directory { exists: path.is_dir(), own_disk: own_disk(path) },
-        FactQuery::Packages(names) => Fact::Packages(resources::package::versions(names)),
+        FactQuery::Packages(names) => Fact::Packages(
+            resources::package::versions(names).into_iter().chain(crate::image::versions(names)).collect(),
+        ),
         FactQuery::Offered(names) => Fact::Packages(resources::package::offered(names)),
         FactQuery::PackageLists => Fact::Printed(resources::package::update()),
         FactQuery::Reboot => Fact::Printed(Ok(reboot::wanted())),

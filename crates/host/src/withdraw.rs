@@ -75,6 +75,9 @@ pub fn leftover(store: &Store, key: &str) -> Result<bool, Error> {
     if key.strip_prefix("file:").is_some_and(|path| path.starts_with(unit::DIRECTORY)) {
         unit::note_change()?;
     }
+    if let Some(package) = components::installed::declared_by(key) {
+        image::forget(store, package)?;
+    }
     let went = take_back(store, &entry)?;
     store.disown(key)?;
     Ok(went)

@@ -66,13 +66,17 @@ pub fn parts(
     for component in components::all().iter().copied() {
         for host in component.hosts(cluster) {
             let Some(facts) = facts.get(&host.name) else { continue };
-            let resources = component.desired(At { cluster, host, facts });
+            let at = At { cluster, host, facts };
+            let packages = component.packages();
             let resources = match supply {
-                Supply::Image(image) => component.in_image(resources, image),
-                _ if component.packages().is_empty() => resources,
-                Supply::Newest => installed::newest(resources),
-                Supply::Packages if installed::is_inside(&facts.owned) => installed::outside(resources),
-                Supply::Packages => resources,
+                Supply::Image(image) => component.in_image(at, image),
+                Supply::Newest if packages.iter().any(|package| package.only_for.is_none()) => {
+                    installed::newest(component.desired(at))
+                }
+                _ if !packages.is_empty() && installed::is_inside(&facts.owned) => {
+                    installed::outside(component.desired(at))
+                }
+                _ => component.desired(at),
             };
             parts.push(Part { component, host: host.name.clone(), resources, once: false });
         }

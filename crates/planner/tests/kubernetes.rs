@@ -9,6 +9,7 @@ use model::{Cluster, HostName};
 use planner::desired::{Supply, parts, per_host};
 use planner::steps::Comparisons;
 use planner::{ChangeKind, Plan};
+use wire::engines::{Image, Packaged};
 use wire::kubernetes::{self, NodeFacts, Work};
 use wire::{Comparison, Difference, Fact, FactQuery, Facts, Resource};
 
@@ -470,4 +471,49 @@ fn no_node_loses_the_mount_under_its_volumes() {
         |class, server| components::by_id("containerd").unwrap().unchangeable(&on(class, "a"), &on(class, server));
     assert_eq!(refused("storageClass: a", "b").unwrap().to_string(), "kubernetes-export-stays was=a:/data");
     assert_eq!([refused("storageClass: a", "a"), refused("", "b")], [None, None]);
+}
+
+/// As Debian 12 gives it, for these clusters.
+fn image(clusters: &[Cluster]) -> Image {
+    let packaged = |name| Packaged {
+        version: if name == "containerd" { "1.6.20~ds1" } else { "3.4.23" }.into(),
+        ..Packaged::default()
+    };
+    let packages =
+        components::installed::packages_for(clusters).into_iter().map(|it| (it.name.to_owned(), packaged(it.name)));
+    Image { packages: packages.collect(), ..Image::default() }
+}
+
+#[test]
+fn the_runtime_is_installed_unless_the_image_has_it() {
+    let cluster = cluster("1.29.4");
+    let installed = |image: &Image| {
+        let wanted = per_host(&parts(&cluster, &bare(&cluster), None, Supply::Image(image)));
+        wanted[&"node1".into()].iter().filter(|it| matches!(it, Resource::Package { image: None, .. })).count()
+    };
+    assert_eq!(installed(&image(&[])), kubernetes::PACKAGES.len());
+    assert_eq!(installed(&image(std::slice::from_ref(&cluster))), 0);
+}
+
+#[test]
+fn an_image_is_refused_that_would_take_from_a_node_what_it_needs() {
+    let (plain, own) = (image(&[]), image(&[cluster("1.29.4")]));
+    let refused = |version, image: &Image, facts: Facts| {
+        planner::preflight::lacking(&cluster(version), &[("node1".into(), facts)].into(), image)
+            .map(|(_, note)| note.code)
+    };
+    let has = |version: &str| {
+        let query = FactQuery::printed(vec!["containerd".into(), "--version".into()]);
+        Facts {
+            answers: [(query.key(), Fact::Printed(Ok(format!("containerd containerd.io v{version} 1f"))))].into(),
+            ..Facts::default()
+        }
+    };
+    let taken = || Facts { owned: vec!["file:/etc/tmpfiles.d/quorate-containerd.conf".into()], ..has("1.7.2") };
+    assert_eq!(refused("1.29.4", &own, has("1.6.33")), None);
+    assert_eq!(refused("1.29.4", &plain, has("1.7.2")), None);
+    assert_eq!(refused("1.29.4", &own, taken()), None);
+    assert_eq!(refused("1.29.4", &own, has("1.7.2")).unwrap(), "kubernetes-containerd-newer");
+    assert_eq!(refused("1.29.4", &plain, taken()).unwrap(), "engines-lack");
+    assert_eq!(refused("1.32.3", &own, Facts::default()).unwrap(), "kubernetes-etcd-old");
 }

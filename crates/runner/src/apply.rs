@@ -20,7 +20,7 @@ use wire::{ClusterState, Facts, LockRequest, Note};
 
 use crate::admit::{ask_ahead, possible, ready};
 use crate::commit::{Intended, commit, intended};
-use crate::engines::{Source, at_hand, bring};
+use crate::engines::{Source, ahead_of, at_hand, bring};
 use crate::execute::{Event, HoldAt, Run, StepOutcome};
 use crate::fleet::Fleet;
 use crate::journal::Journal;
@@ -202,7 +202,9 @@ pub async fn apply(options: ApplyOptions, mut fleet: Fleet, confirm: impl Fn(&Pl
     let known = fleet_facts.facts.values().filter_map(|f| f.state.as_ref()).map(|s| s.generation).max();
     let refusals = preflight::external_refusals(&options.cluster, &fleet_facts.facts, known == Some(state.generation));
     if new {
-        ready(&options.cluster, &mut fleet, &fleet_facts, passwords, ahead).await?;
+        let links = fleet.links.clone();
+        let preflight = ready(&options.cluster, &mut fleet, &fleet_facts, passwords, ahead);
+        ahead_of(links, options.engines.as_ref(), preflight).await?;
     } else if !refusals.is_empty() {
         return Err(Error::NotReady(refusals));
     }

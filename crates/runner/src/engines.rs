@@ -2,10 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{Read, Seek, SeekFrom};
+use std::os::unix::fs::FileExt;
 use std::time::Duration;
 
 use engines::Carried;
+use futures_util::FutureExt;
+use futures_util::future::join_all;
 use model::HostName;
 use planner::Plan;
 use tokio::sync::watch;
@@ -27,7 +29,9 @@ pub enum Source {
 }
 
 /// What is sent at once.
-const PIECE: usize = 4 << 20;
+const PIECE: u64 = 4 << 20;
+/// What a host keeps in memory at most.
+const AHEAD: u64 = 100 << 20;
 /// For one piece; the last one is answered when the image is unpacked.
 const LIMIT: Duration = Duration::from_secs(600);
 /// For an answer that needs no work.
@@ -108,24 +112,55 @@ async fn lacking(links: &BTreeMap<HostName, Link>, wanting: &BTreeMap<HostName, 
     Err(Note::new("engines-missing").with("hosts", hosts.join(", ")).with("digest", digest).into())
 }
 
-async fn send(link: &Link, carried: &Carried, stop: &watch::Receiver<bool>) -> Result<(), Note> {
-    let digest = carried.image.digest.clone();
-    let (mut at, mut whole) = held(link.request(Request::EnginesHeld { digest: digest.clone() }, LIMIT).await?)?;
-    let unreadable = |error: std::io::Error| {
-        Note::new("engines-failed").with("error", format!("cannot read {}: {error}", carried.path.display()))
+/// Uses the time of a preflight, which mostly listens: hosts that have nothing of the image take its beginning into memory, so
+/// that a refusal leaves nothing on them.
+pub async fn ahead_of<T>(
+    links: BTreeMap<HostName, Link>,
+    source: Option<&Source>,
+    preflight: impl Future<Output = T>,
+) -> T {
+    let Some(Source::Image(carried)) = source else { return preflight.await };
+    let (end, ended) = watch::channel(false);
+    let send = async |link: &Link| -> Result<(), Note> {
+        let mut at = 0;
+        let has_nothing = held_by(link, carried).await? == (0, false);
+        while has_nothing && at < carried.bytes.min(AHEAD) && !*ended.borrow() {
+            (at, _) = send_piece(link, carried, at, true).await?;
+        }
+        Ok(())
     };
-    let mut file = File::open(&carried.path).map_err(unreadable)?;
+    // What goes wrong here is said when the rest is sent.
+    tokio::join!(
+        preflight.inspect(|_| {
+            end.send_replace(true);
+        }),
+        join_all(links.values().map(send))
+    )
+    .0
+}
+
+async fn send(link: &Link, carried: &Carried, stop: &watch::Receiver<bool>) -> Result<(), Note> {
+    let (mut at, mut whole) = held_by(link, carried).await?;
     if at > carried.bytes {
         at = 0;
     }
     while !whole && !*stop.borrow() {
-        let mut data = Vec::with_capacity(PIECE);
-        file.seek(SeekFrom::Start(at)).map_err(unreadable)?;
-        (&mut file).take(PIECE as u64).read_to_end(&mut data).map_err(unreadable)?;
-        let request = Request::Engines { digest: digest.clone(), size: carried.bytes, at, data };
-        (at, whole) = held(link.request(request, LIMIT).await?)?;
+        (at, whole) = send_piece(link, carried, at, false).await?;
     }
     Ok(())
+}
+
+async fn held_by(link: &Link, carried: &Carried) -> Result<(u64, bool), Note> {
+    held(link.request(Request::EnginesHeld { digest: carried.image.digest.clone() }, LIMIT).await?)
+}
+
+async fn send_piece(link: &Link, carried: &Carried, at: u64, ahead: bool) -> Result<(u64, bool), Note> {
+    let mut data = vec![0; carried.bytes.saturating_sub(at).min(PIECE) as usize];
+    File::open(&carried.path).and_then(|file| file.read_exact_at(&mut data, at)).map_err(|error| {
+        Note::new("engines-failed").with("error", format!("cannot read {}: {error}", carried.path.display()))
+    })?;
+    let request = Request::Engines { digest: carried.image.digest.clone(), size: carried.bytes, at, ahead, data };
+    held(link.request(request, LIMIT).await?)
 }
 
 fn held(reply: Reply) -> Result<(u64, bool), Note> {

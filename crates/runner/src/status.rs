@@ -9,7 +9,7 @@ use planner::leave::not_ended;
 use planner::moving::not_left;
 use planner::moving::probes_of_former;
 use planner::owed::{UNDER_WAY, owed};
-use wire::engines::Image;
+use wire::engines::{Condition, Image};
 use wire::maintenance::{Maintained, Maintenance};
 use wire::state::ClusterSecrets;
 use wire::{ClusterState, Note, Probe, ProbeReport, Progress, Reply, Request};
@@ -28,32 +28,41 @@ const LATE_MS: u64 = 900;
 
 /// What the hosts were last told to be: the newest state that any of them keeps; and how far each was brought to it.
 pub async fn kept(fleet: &mut Fleet, limit: Duration) -> (Option<ClusterState>, BTreeMap<HostName, Progress>) {
-    let (state, progress, _) = all_kept(fleet, limit).await;
+    let Kept { state, progress, .. } = all_kept(fleet, limit).await;
     (state, progress)
 }
 
-/// The same, and who is in maintenance.
-async fn all_kept(
-    fleet: &mut Fleet,
-    limit: Duration,
-) -> (Option<ClusterState>, BTreeMap<HostName, Progress>, Vec<Maintained>) {
+/// What all hosts keep, together.
+struct Kept {
+    state: Option<ClusterState>,
+    progress: BTreeMap<HostName, Progress>,
+    maintained: Vec<Maintained>,
+    images: BTreeMap<HostName, Condition>,
+}
+
+async fn all_kept(fleet: &mut Fleet, limit: Duration) -> Kept {
     let answers = fleet.ask_all(limit, |_| Some(Request::Kept)).await;
-    let mut maintained = Vec::new();
+    let (mut maintained, mut images) = (Vec::new(), BTreeMap::new());
     let (mut state, mut progress) = (None::<ClusterState>, BTreeMap::new());
     for (host, answer) in answers {
         let Ok(Reply::Kept(kept)) = answer else { continue };
         // A removal is noted on the hosts that stay, and is no new generation.
         state = state.into_iter().chain(kept.state).max_by_key(|s| (s.generation, s.left.len(), s.leaving.len()));
+        images.extend(kept.image.map(|condition| (host.clone(), condition)));
         progress.insert(host, kept.progress);
         maintained.push(kept.maintenance);
     }
-    (state, progress, Maintenance::latest(maintained).hosts)
+    Kept { state, progress, maintained: Maintenance::latest(maintained).hosts, images }
 }
 
 /// Runs every probe once on every connected host, tries from this machine what clients use, and asks what hosts still lack
 /// of the file that was applied last.
 pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> Health {
-    let (state, progress, maintained) = all_kept(fleet, limit).await;
+    let Kept { state, progress, maintained, images } = all_kept(fleet, limit).await;
+    let of_images = |condition, note: Note| {
+        let hosts: Vec<_> = images.iter().filter(|(_, is)| **is == condition).map(|(host, _)| host.as_str()).collect();
+        (!hosts.is_empty()).then(|| note.with("hosts", hosts.join(", ")))
+    };
     let moving = state.as_ref().and_then(|state| under_way(cluster, state, progress.values()));
     let before =
         state.as_ref().and_then(|state| not_left(state.previous.as_deref(), state.generation, progress.values()));
@@ -71,6 +80,7 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
             // Their advice is a plain `apply`, which ends no replacement, be it of a host or of the authorities.
             let plain = replacing.is_empty() && renew::Phase::of(&state.secrets) == renew::Phase::Settled;
             lacks.retain(|note| plain || note.code == UNDER_WAY);
+            lacks.extend(of_images(Condition::Unusable, Note::new("status-engines-unusable")));
             let left =
                 (!state.left.is_empty()).then(|| Note::new("remove-then-apply").with("hosts", state.left.join(", ")));
             lacks.into_iter().chain(replacing).chain(leaving).chain(left).chain(rotating).collect()
@@ -94,6 +104,7 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
         health = health.or_as_before(&probing.health(fleet, answers, &here));
     }
     health.remarks.extend(engines);
+    health.remarks.extend(of_images(Condition::Verified, Note::new("status-engines-verified")));
     health.remarks.extend(remarks(&maintained));
     health
 }

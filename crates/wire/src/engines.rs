@@ -4,7 +4,7 @@
 //! An image has only `/usr`. Everything else (configuration, data, sockets, logs, accounts) is the host's, where operators
 //! look for it. Units run with the image as their root, into which the host's other directories are bound.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
@@ -19,6 +19,10 @@ pub const CURRENT: &str = "/opt/quorate/engines/current";
 pub const PROGRAMS: &str = "/opt/quorate/bin";
 /// What an image says of itself, in it.
 pub const DESCRIPTION: &str = "usr/share/quorate/image.json";
+/// Every package that something in it is from, a line each, with its version.
+pub const CONTENTS: &str = "usr/share/quorate-packages";
+/// A second root in it, with the packages that the operator's services name.
+pub const OF_SERVICES: &str = "usr/quorate-services";
 
 /// Makes a unit run in the image: a file among the unit's settings.
 pub const SETTINGS: &str = "quorate-engines.conf";
@@ -50,9 +54,28 @@ pub struct Image {
     /// As Debian calls it, such as `amd64`.
     pub architecture: String,
     pub packages: BTreeMap<String, Packaged>,
+    /// Those of its packages that are in [`OF_SERVICES`].
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub of_services: BTreeSet<String>,
+}
+
+/// How a host has an image.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Condition {
+    /// As ordinary files.
+    Unpacked,
+    /// Read-only, and dm-verity checks every block that is read.
+    Verified,
+    /// It is not there, or dm-verity has found a block that has changed.
+    Unusable,
 }
 
 impl Image {
+    pub fn has(&self, package: &str) -> bool {
+        self.packages.contains_key(package)
+    }
+
     /// Of one of its packages.
     pub fn version(&self, package: &str) -> Option<String> {
         Some(self.packages.get(package)?.version.clone())

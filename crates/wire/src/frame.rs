@@ -81,7 +81,10 @@ mod tests {
     #[test]
     fn a_piece_of_an_image_travels_as_it_is() {
         for data in [vec![], vec![0, b'}', 0, 0xff]] {
-            let message = Envelope { id: 7, body: Request::Engines { digest: "\0".to_owned(), size: 9, at: 5, data } };
+            let message = Envelope {
+                id: 7,
+                body: Request::Engines { digest: "\0".to_owned(), size: 9, at: 5, ahead: false, data },
+            };
             let (head, tail) = encode_request(message.clone()).unwrap();
             assert_eq!(head.iter().position(|byte| *byte == 0), Some(head.len() - 1));
             assert_eq!(decode_request(&head, tail).unwrap(), message);

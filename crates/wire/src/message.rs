@@ -104,6 +104,8 @@ pub enum Request {
         size: u64,
         /// Where the piece belongs.
         at: u64,
+        /// The host may not be changed yet, and keeps the piece in memory.
+        ahead: bool,
         /// Behind the JSON in its frame.
         #[serde(skip)]
         data: Vec<u8>,

@@ -121,6 +121,9 @@ pub struct HostRecord {
     pub progress: Progress,
     #[serde(default)]
     pub maintenance: Maintenance,
+    /// Of the image that its engines come from, if they do.
+    #[serde(default)]
+    pub image: Option<crate::engines::Condition>,
 }
 
 /// How far a host was brought, by its own notes.

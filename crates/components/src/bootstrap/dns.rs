@@ -2,24 +2,42 @@
 //! it there: a secondary would take no update while its primary is dead. Or the keepers change it on somebody else's server.
 
 use minijinja::context;
-use model::{Bootstrap, BootstrapDns, Cluster, Engines};
+use model::{Bootstrap, BootstrapDns, Cluster};
 use wire::bootstrap::{RECORD, RUNTIME, Service, reverse};
+use wire::engines::Image;
 use wire::service::{Escape, Piece};
 use wire::{Fact, FactQuery, Note, Resource, UnitEffect};
 
 use super::servers::{self, touch};
 use crate::component::At;
 use crate::files::plain_file;
-use crate::installed;
+use crate::installed::{self, Package};
 use crate::render::render;
 
 const UNIT: &str = "quorate-bootstrap-dns.service";
 pub(super) const USUAL: &str = "named.service";
 pub(super) const PORT: u16 = 53;
 const KEY: &str = "quorate-bootstrap";
-/// Packages, each with a program that shows it to be there. The image of the engines has neither.
+/// Packages, each with a program that shows it to be there.
 const CLIENT: (&str, &str) = ("bind9-dnsutils", "/usr/bin/nsupdate");
 const SERVER: (&str, &str) = ("bind9", "/usr/sbin/named");
+
+pub(super) const PACKAGES: [Package; 2] = [
+    Package {
+        programs: &["dig", "nsupdate"],
+        only_for: Some(|cluster| asked(cluster).is_some()),
+        ..Package::plain(CLIENT.0)
+    },
+    Package {
+        units: &[UNIT],
+        accounts: "u bind - \"Name server\" /var/cache/bind\n",
+        directories: "d /etc/bind 0755 root bind -\nd /var/cache/bind 0775 root bind -\n",
+        // For the keeper's choice.
+        settings: &[(UNIT, "RuntimeDirectory=quorate-bootstrap\nRuntimeDirectoryPreserve=yes\n")],
+        only_for: Some(|cluster| unit(cluster).is_some()),
+        ..Package::plain(SERVER.0)
+    },
+];
 
 pub(super) fn asked(cluster: &Cluster) -> Option<&BootstrapDns> {
     cluster.bootstrap.as_ref()?.dns.as_ref()
@@ -46,19 +64,17 @@ pub(super) fn queries(cluster: &Cluster) -> impl Iterator<Item = FactQuery> {
 
 fn missing(at: At<'_>) -> Vec<&'static str> {
     needed(at.cluster)
-        .filter(|(_, query)| at.fact(query) != Some(&Fact::Exists(true)))
+        .filter(|(package, query)| {
+            at.fact(query) != Some(&Fact::Exists(true)) || installed::is_taken(package, &at.facts.owned)
+        })
         .map(|(package, _)| package)
         .collect()
 }
 
-/// Why it cannot run on a host.
-pub(super) fn lacks(at: At<'_>) -> Option<Note> {
-    let from_image = match &at.cluster.engines {
-        Some(engines) => matches!(engines, Engines::Image { .. }),
-        None => installed::is_inside(&at.facts.owned),
-    };
-    let missing = missing(at);
-    (from_image && !missing.is_empty()).then(|| Note::new("bootstrap-no-bind").with("packages", missing.join(", ")))
+/// What neither the host has nor this image.
+pub(super) fn lacks(at: At<'_>, image: &Image) -> Option<Note> {
+    let missing: Vec<_> = missing(at).into_iter().filter(|package| !image.has(package)).collect();
+    (!missing.is_empty()).then(|| Note::new("bootstrap-no-bind").with("packages", missing.join(", ")))
 }
 
 pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {

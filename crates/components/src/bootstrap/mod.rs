@@ -10,6 +10,7 @@ use std::net::IpAddr;
 
 use model::{Cluster, EndpointKind, Host, HostName};
 use wire::bootstrap::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NAMELESS, ON_STANDBY, SERVED, Service, some_of};
+use wire::engines::Image;
 use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 pub(crate) use servers::WEB_UNIT;
@@ -183,10 +184,7 @@ impl Component for Pair {
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         let refused = |host: &Host| {
             let at = At { cluster: view.cluster, host, facts: view.facts.get(&host.name)? };
-            Some((
-                host.name.clone(),
-                Start::Refused(clash(view.cluster, host).or_else(|| taken(at)).or_else(|| dns::lacks(at))?),
-            ))
+            Some((host.name.clone(), Start::Refused(clash(view.cluster, host).or_else(|| taken(at))?)))
         };
         Membership { starts: view.cluster.pair().into_iter().filter_map(refused).collect(), ..Membership::default() }
     }
@@ -209,7 +207,11 @@ impl Component for Pair {
     }
 
     fn packages(&self) -> Vec<Package> {
-        vec![gateway::page::PACKAGE, servers::REGISTRY]
+        [[gateway::page::PACKAGE, servers::REGISTRY], dns::PACKAGES].concat()
+    }
+
+    fn refuses_image(&self, at: At<'_>, image: &Image) -> Option<Note> {
+        dns::lacks(at, image)
     }
 
     fn after(&self) -> &'static [&'static str] {

@@ -21,6 +21,13 @@ pub(crate) const PACKAGE: Package = Package {
     accounts: "u www-data - \"Web server\" /var/www\n",
     directories: "d /var/lib/nginx 0755 root root -\nd /var/log/nginx 0755 www-data root -\n",
     configuration: &["nginx"],
+    // Each of the unit's processes has a `/run` of its own, so no file there tells one of another.
+    settings: &[(
+        UNIT,
+        "Type=simple\nPIDFile=\nExecStartPre=\nExecStart=\nExecStart=/usr/sbin/nginx -g 'daemon off; master_process on;'\n\
+         ExecReload=\nExecReload=/usr/sbin/nginx -t -q\nExecReload=/bin/kill -HUP $MAINPID\n\
+         ExecStop=\nExecStop=-/bin/kill -QUIT $MAINPID\n",
+    )],
     ..Package::plain("nginx-light")
 };
 

@@ -6,17 +6,19 @@ use std::net::Ipv4Addr;
 use minijinja::context;
 use model::{Cluster, Host, HostName};
 use wire::bootstrap::some_of;
+use wire::engines::Image;
 use wire::kubernetes::{
     CLIENT_CA, CURRENT, Check, KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, KUBELET_VERSION, PKI, RELEASES, Work, minor,
 };
 use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect};
 
-use super::{BALANCER, act, among, balancer, joining, pki_file_in, probe, roles, running, runtime, seen, touch};
+use super::{BALANCER, act, among, balancer, image, joining, pki_file_in, probe, roles, running, runtime, seen, touch};
 use crate::component::{
     At, Caller, ClusterFacts, Component, Finding, Membership, Port, Rollout, Severity, Start, VerdictName,
     unit_failures,
 };
 use crate::files::{directory, plain_file};
+use crate::installed;
 use crate::render::render;
 use crate::rule::{Capability, Rule};
 
@@ -95,6 +97,14 @@ impl Component for Kubelet {
             file(&format!("/etc/systemd/system/{KUBELET}"), include_str!("kubelet.service.j2")),
             running(KUBELET),
         ]);
+        resources
+    }
+
+    fn in_image(&self, at: At<'_>, image: &Image) -> Vec<Resource> {
+        let mut resources = self.desired(at);
+        if image::has_runtime(image) {
+            installed::add_settings(&mut resources, KUBELET, &image::path());
+        }
         resources
     }
 

@@ -8,6 +8,7 @@ pub mod authorities;
 mod balancer;
 mod configuration;
 mod grpc_proxy;
+mod image;
 mod joining;
 mod kubelet;
 mod masters;

@@ -3,20 +3,22 @@
 use std::collections::BTreeSet;
 
 use minijinja::context;
-use model::{Cluster, Host, Kubernetes, NetworkPlugin};
+use model::{Cluster, Engines, Host, Kubernetes, NetworkPlugin};
+use wire::engines::Image;
 use wire::kubernetes::{BRIDGE, FOLDER, KEEPER, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
 use wire::{Fact, FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect};
 
-use super::{act, configuration, mirrors, pki_file, probe, roles, running, seen, skew, touch, volumes};
+use super::{act, configuration, image, mirrors, pki_file, probe, roles, running, seen, skew, touch, volumes};
 use crate::component::{At, ClusterFacts, Component, Finding, Membership, Rollout, Severity, Start};
 use crate::files::{directory, kernel_settings, plain_file};
+use crate::installed::{self, Package};
 use crate::render::render;
-use crate::{bootstrap, room};
+use crate::{bootstrap, cgroups, fence, room};
 
 pub struct Runtime;
 
 pub(super) const ID: &str = "containerd";
-const UNIT: &str = "containerd.service";
+pub(super) const UNIT: &str = "containerd.service";
 const ADDITIONS: &str = "/etc/systemd/system/containerd.service.d";
 const DATA: &str = model::places::CONTAINERD_DATA;
 
@@ -75,6 +77,59 @@ fn unless(name: &str, path: &str, run: &[&str]) -> Resource {
     }
 }
 
+/// `plugins`: where these packages have the standard CNI plugins.
+fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
+    let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
+    let subnet = kubernetes.pods_of(at.host.address).filter(|_| kubernetes.plugin == NetworkPlugin::Bridge);
+    // No pod starts without this image, so another repository counts only once the host has it from there.
+    let repository = pulled_from(at.facts).unwrap_or(&kubernetes.image_repository);
+    let values = context! {
+        pause => format!("{repository}/{PAUSE}"), program => wire::PROGRAM, bridge => BRIDGE, plugins,
+        subnet => subnet.map(|subnet| subnet.to_string()),
+        environment => proxy(at.cluster, kubernetes).iter().flat_map(Proxy::environment).collect::<Vec<_>>(),
+    };
+    let file = |path: &str, template, touches| plain_file(path, render(template, values.clone()), touches);
+    let folders =
+        [ADDITIONS, "/etc/containerd", "/etc/cni", "/etc/cni/net.d", "/etc/kubernetes", PKI, "/etc/quorate/kubernetes"];
+    let settings = serde_json::to_string_pretty(&node(at.cluster, kubernetes, at.host)).unwrap_or_default();
+    let mut resources: Vec<_> = packages.iter().copied().map(Resource::package).collect();
+    resources.extend(folders.map(|path| directory(path, "root", "root", 0o755)));
+    resources.extend([
+        file("/etc/modules-load.d/quorate-kubernetes.conf", include_str!("modules.conf"), vec![]),
+        // Without it packets between the pods of one node pass by the rules of services.
+        unless("module/br_netfilter", "/proc/sys/net/bridge/bridge-nf-call-iptables", &["modprobe", "br_netfilter"]),
+        file(
+            &format!("{ADDITIONS}/quorate.conf"),
+            include_str!("containerd.conf.j2"),
+            touch(UNIT, UnitEffect::Restart),
+        ),
+        file("/etc/containerd/config.toml", include_str!("containerd.toml.j2"), touch(UNIT, UnitEffect::Restart)),
+        pki_file("ca.crt"),
+        // The keeper reads it in every round.
+        plain_file(SETTINGS, settings + "\n", vec![]),
+        file(
+            &format!("/etc/systemd/system/{KEEPER}"),
+            include_str!("keeper.service.j2"),
+            touch(KEEPER, UnitEffect::Restart),
+        ),
+    ]);
+    resources.extend(mirrors::desired(at.cluster));
+    resources.extend(kernel_settings("/etc/sysctl.d/91-quorate-kubernetes.conf", include_str!("sysctl.conf")));
+    resources
+        .extend(subnet.map(|_| file("/etc/cni/net.d/00-quorate.conflist", include_str!("bridge.conflist.j2"), vec![])));
+    if subnet.is_none() {
+        resources.extend(["/opt/cni", "/opt/cni/bin"].map(|path| directory(path, "root", "root", 0o755)));
+        // Other plugins build on the standard ones. Copies, for their installers write over them.
+        resources.push(unless(
+            "cni/plugins",
+            "/opt/cni/bin/loopback",
+            &["cp", "-Ln", "-r", &format!("{plugins}/."), "/opt/cni/bin"],
+        ));
+    }
+    resources.extend([running(UNIT), running(KEEPER)]);
+    resources
+}
+
 impl Component for Runtime {
     fn id(&self) -> &'static str {
         ID
@@ -84,18 +139,20 @@ impl Component for Runtime {
         cluster.nodes()
     }
 
-    fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![FactQuery::Kubernetes]
+    fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        let replaced = matches!(cluster.engines, Some(Engines::Image { .. })).then(skew::installed_containerd);
+        std::iter::once(FactQuery::Kubernetes).chain(replaced).collect()
     }
 
     fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        skew::containerds().into()
+        [skew::containerds(), cgroups::queries()].concat()
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
         skew::containerd(at)
-            .map(|note| Finding { severity: Severity::Error, note, of_cluster: false })
             .into_iter()
+            .chain(cgroups::lacking(at, &["cpu", "cpuset", "memory", "pids"], "kubelet"))
+            .map(|note| Finding { severity: Severity::Error, note, of_cluster: false })
             .collect()
     }
 
@@ -104,67 +161,23 @@ impl Component for Runtime {
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
-        let subnet = kubernetes.pods_of(at.host.address).filter(|_| kubernetes.plugin == NetworkPlugin::Bridge);
-        // No pod starts without this image, so another repository counts only once the host has it from there.
-        let repository = pulled_from(at.facts).unwrap_or(&kubernetes.image_repository);
-        let values = context! {
-            pause => format!("{repository}/{PAUSE}"), program => wire::PROGRAM, bridge => BRIDGE,
-            subnet => subnet.map(|subnet| subnet.to_string()),
-            environment => proxy(at.cluster, kubernetes).iter().flat_map(Proxy::environment).collect::<Vec<_>>(),
-        };
-        let file = |path: &str, template, touches| plain_file(path, render(template, values.clone()), touches);
-        let folders = [
-            ADDITIONS,
-            "/etc/containerd",
-            "/etc/cni",
-            "/etc/cni/net.d",
-            "/etc/kubernetes",
-            PKI,
-            "/etc/quorate/kubernetes",
-        ];
-        let settings = serde_json::to_string_pretty(&node(at.cluster, kubernetes, at.host)).unwrap_or_default();
-        let mut resources = PACKAGES.map(Resource::package).to_vec();
-        resources.extend(folders.map(|path| directory(path, "root", "root", 0o755)));
-        resources.extend([
-            file("/etc/modules-load.d/quorate-kubernetes.conf", include_str!("modules.conf"), vec![]),
-            // Without it packets between the pods of one node pass by the rules of services.
-            unless(
-                "module/br_netfilter",
-                "/proc/sys/net/bridge/bridge-nf-call-iptables",
-                &["modprobe", "br_netfilter"],
-            ),
-            file(
-                &format!("{ADDITIONS}/quorate.conf"),
-                include_str!("containerd.conf.j2"),
-                touch(UNIT, UnitEffect::Restart),
-            ),
-            file("/etc/containerd/config.toml", include_str!("containerd.toml.j2"), touch(UNIT, UnitEffect::Restart)),
-            pki_file("ca.crt"),
-            // The keeper reads it in every round.
-            plain_file(SETTINGS, settings + "\n", vec![]),
-            file(
-                &format!("/etc/systemd/system/{KEEPER}"),
-                include_str!("keeper.service.j2"),
-                touch(KEEPER, UnitEffect::Restart),
-            ),
-        ]);
-        resources.extend(mirrors::desired(at.cluster));
-        resources.extend(kernel_settings("/etc/sysctl.d/91-quorate-kubernetes.conf", include_str!("sysctl.conf")));
-        resources.extend(
-            subnet.map(|_| file("/etc/cni/net.d/00-quorate.conflist", include_str!("bridge.conflist.j2"), vec![])),
-        );
-        if subnet.is_none() {
-            resources.extend(["/opt/cni", "/opt/cni/bin"].map(|path| directory(path, "root", "root", 0o755)));
-            // Other plugins build on the standard ones. Copies, for their installers write over them.
-            resources.push(unless(
-                "cni/plugins",
-                "/opt/cni/bin/loopback",
-                &["cp", "-Ln", "-r", "/usr/lib/cni/.", "/opt/cni/bin"],
-            ));
+        resources(at, &PACKAGES, "/usr/lib/cni")
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        image::PACKAGES.into()
+    }
+
+    fn in_image(&self, at: At<'_>, image: &Image) -> Vec<Resource> {
+        if !image::has_runtime(image) {
+            return self.desired(at);
         }
-        resources.extend([running(UNIT), running(KEEPER)]);
-        resources
+        let packages: Vec<_> = image::PACKAGES.iter().chain([&fence::PACKAGE]).map(|package| package.name).collect();
+        installed::inside(resources(at, &packages, &image::plugins()), image)
+    }
+
+    fn refuses_image(&self, at: At<'_>, image: &Image) -> Option<Note> {
+        skew::of_image(at, image)
     }
 
     fn after(&self) -> &'static [&'static str] {

@@ -1,6 +1,7 @@
 //! Which versions may meet: Kubernetes' policy on version skew, proved for the whole way before its first step.
 
 use model::{Engines, Kubernetes};
+use wire::engines::Image;
 use wire::kubernetes::minor;
 use wire::{Fact, FactQuery, Note};
 
@@ -8,7 +9,7 @@ use super::seen;
 use crate::component::{At, ClusterFacts};
 
 const ETCD: &str = "etcd-server";
-const CONTAINERD: &str = "containerd";
+const CONTAINERD: &str = super::image::CONTAINERD.name;
 
 pub(super) fn installed_etcd() -> FactQuery {
     FactQuery::printed(vec!["etcd".to_owned(), "--version".to_owned()])
@@ -35,23 +36,47 @@ fn numbers(version: &str) -> Vec<u32> {
     version.split(|c: char| !c.is_ascii_digit()).take(3).map_while(|n| n.parse().ok()).collect()
 }
 
+pub(super) fn installed_containerd() -> FactQuery {
+    FactQuery::printed([CONTAINERD, "--version"].map(str::to_owned).into())
+}
+
 /// The one that a node has, and the one that it would install.
 pub(super) fn containerds() -> [FactQuery; 2] {
-    [
-        FactQuery::printed([CONTAINERD, "--version"].map(str::to_owned).into()),
-        FactQuery::Offered(vec![CONTAINERD.to_owned()]),
-    ]
+    [installed_containerd(), FactQuery::Offered(vec![CONTAINERD.to_owned()])]
+}
+
+/// The host's own, unless an image's has taken its place.
+fn containerd_here(at: At<'_>) -> Option<String> {
+    if super::image::CONTAINERD.is_taken(&at.facts.owned) {
+        return None;
+    }
+    let Some(Fact::Printed(Ok(text))) = at.fact(&installed_containerd()) else { return None };
+    // Its name, where it is from, its version.
+    Some(text.split(' ').nth(2)?.trim_start_matches('v').to_owned())
 }
 
 /// Why a node's containerd and its kubelet would have no version of their protocol in common.
 pub(super) fn containerd(at: At<'_>) -> Option<Note> {
-    let kubernetes = at.cluster.kubernetes.as_ref()?;
-    let version = match containerds().map(|query| at.fact(&query)) {
-        // Its name, where it is from, its version.
-        [Some(Fact::Printed(Ok(text))), _] => text.split(' ').nth(2)?.trim_start_matches('v'),
-        [_, Some(Fact::Packages(offered))] => offered.get(CONTAINERD)?,
-        _ => return None,
+    let offered = || match containerds().map(|query| at.fact(&query)) {
+        [_, Some(Fact::Packages(offered))] => offered.get(CONTAINERD).cloned(),
+        _ => None,
     };
+    unfit(at, &containerd_here(at).or_else(offered)?)
+}
+
+/// Why the etcd or the containerd of an image will not do. A newer containerd may have changed its database.
+pub(super) fn of_image(at: At<'_>, image: &Image) -> Option<Note> {
+    let runtime = || {
+        let comes = image.version(CONTAINERD)?;
+        let newer = containerd_here(at).filter(|here| numbers(here).get(..2) > numbers(&comes).get(..2));
+        let older = |here| Note::new("kubernetes-containerd-newer").with("has", here).with("comes", &comes);
+        newer.map(older).or_else(|| unfit(at, &comes))
+    };
+    image.version(ETCD).and_then(|version| too_old(at, &version)).or_else(runtime)
+}
+
+fn unfit(at: At<'_>, version: &str) -> Option<Note> {
+    let kubernetes = at.cluster.kubernetes.as_ref()?;
     let [major, its_minor, ..] = numbers(version)[..] else { return None };
     let needs = match (kubernetes.minor, major, its_minor) {
         (..23, 2.., _) => "< 2.0",

@@ -53,6 +53,11 @@ pub(crate) const PACKAGES: &[Package] = &[
                 "--force",
                 // Whoever runs this flushes once, at the end.
                 "--loose-debug-no-sync",
+                // To clear the usual buffers takes a quarter of its time.
+                "--innodb-buffer-pool-size=32M",
+                "--innodb-log-buffer-size=2M",
+                "--aria-pagecache-buffer-size=4M",
+                "--key-buffer-size=1M",
             ],
         )),
         ..Package::plain("mariadb-server")

@@ -3,6 +3,7 @@
 
 use ipnet::IpNet;
 use minijinja::context;
+use model::Service;
 use wire::once::export::{FILES, STATE};
 use wire::service::DIRECTORY;
 use wire::{Fact, FactQuery, Resource, Touch, UnitEffect};
@@ -10,9 +11,15 @@ use wire::{Fact, FactQuery, Resource, Touch, UnitEffect};
 use super::values::Values;
 use crate::component::At;
 use crate::files::plain_file;
+use crate::installed::Package;
 use crate::render::render;
 
-const PACKAGE: &str = "nfs-ganesha-gluster";
+pub(super) const PACKAGE: Package = Package {
+    directories: "d /var/lib/nfs/ganesha 0755 root root -\nd /var/log/ganesha 0755 root root -\n",
+    configuration: &["netconfig"],
+    only_for: Some(|cluster| cluster.services.iter().any(Service::is_export)),
+    ..Package::plain("nfs-ganesha-gluster")
+};
 /// The package's own, which would take the port at the next boot.
 pub(super) const UNIT: &str = "nfs-ganesha.service";
 
@@ -22,7 +29,8 @@ pub(super) fn installed() -> FactQuery {
 }
 
 pub(super) fn package(at: At<'_>) -> Option<Resource> {
-    (at.fact(&installed()) != Some(&Fact::Exists(true))).then(|| Resource::package(PACKAGE))
+    let has_own = at.fact(&installed()) == Some(&Fact::Exists(true)) && !PACKAGE.is_taken(&at.facts.owned);
+    (!has_own).then(|| Resource::package(PACKAGE.name))
 }
 
 fn path(of: Values<'_>, name: &str) -> String {

@@ -4,6 +4,7 @@
 mod clashes;
 mod container;
 mod ganesha;
+mod image;
 mod keeper;
 mod server;
 mod values;
@@ -11,21 +12,26 @@ mod values;
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, Host, HostName, Route, Run, Runtime, Service, ServicePlace};
+use wire::engines::Image;
 use wire::once::STANDBY;
 use wire::service::{DIRECTORY, Spec, spec_file};
 use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Deployable, Membership, Port, Rollout, Start, VerdictName, Words,
-    unit_failures,
+    At, Caller, ClusterFacts, Component, Deployable, Finding, Membership, Port, Rollout, Severity, Start, VerdictName,
+    Words, unit_failures,
 };
 use crate::files::directory;
 use crate::gateway::proxy;
+use crate::installed::Package;
 use crate::rule::{Capability, Rule};
-use crate::{MOUNT, balancer, behind, external, fence, galera, leftovers, mariadb, maxscale, replication, vip};
+use crate::{
+    MOUNT, balancer, behind, cgroups, external, fence, galera, leftovers, mariadb, maxscale, replication, vip,
+};
 use values::Values;
 
 pub use clashes::in_file as clash;
+pub use image::own_packages;
 pub use keeper::served_by;
 
 pub struct Services;
@@ -86,6 +92,38 @@ pub fn routes_cut_off<'s, 'r>(
     service.routes.iter().zip(1..).map(|(route, n)| (route, lacking(n))).collect()
 }
 
+/// A service on this host whose memory is limited.
+fn limited<'c>(cluster: &'c Cluster, host: &'c Host) -> Option<&'c Service> {
+    checked(cluster, host).find(|service| service.run.as_ref().is_some_and(|run| run.memory_mib.is_some()))
+}
+
+/// Of all services on a host; `of_server` says what each one's server needs.
+fn resources(at: At<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec<Resource> {
+    let At { cluster, host, .. } = at;
+    let mut resources = Vec::new();
+    for service in checked(cluster, host) {
+        let wanted = of_server(Values::new(cluster, host, service));
+        for resource in std::iter::once(directory(DIRECTORY, "root", "root", 0o755)).chain(wanted) {
+            if !resources.contains(&resource) {
+                resources.push(resource);
+            }
+        }
+    }
+    if checked(cluster, host).any(Service::is_export) {
+        resources.push(Resource::Unit { name: ganesha::UNIT.to_owned(), enabled: false, active: false });
+    }
+    let units = checked(cluster, host).filter_map(server::enabled);
+    resources.extend(units.map(|name| Resource::Unit { name, enabled: true, active: true }));
+    // A run that was cut off may have left one running.
+    let beside = checked(cluster, host).filter_map(|service| Values::new(cluster, host, service).beside());
+    resources.extend(beside.filter_map(server::unit_of).map(|name| Resource::Unit {
+        name,
+        enabled: false,
+        active: false,
+    }));
+    resources
+}
+
 impl Component for Services {
     fn id(&self) -> &'static str {
         ID
@@ -119,6 +157,7 @@ impl Component for Services {
                 Some(run) => {
                     let own = std::iter::once(spec)
                         .chain(keeper::queries(service))
+                        .chain(image::query(service))
                         .chain(service.is_export().then(ganesha::installed));
                     own.chain(run.runtime().into_iter().flat_map(container::queries)).collect()
                 }
@@ -135,30 +174,26 @@ impl Component for Services {
         checked(cluster, host).flat_map(of).collect()
     }
 
+    fn checks(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+        limited(cluster, host).map(|_| cgroups::queries().into()).unwrap_or_default()
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        let lacks =
+            limited(at.cluster, at.host).and_then(|service| cgroups::lacking(at, &["memory"], &leaf(&service.name)));
+        lacks.map(|note| Finding { severity: Severity::Warning, note, of_cluster: false }).into_iter().collect()
+    }
+
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let At { cluster, host, .. } = at;
-        let mut resources = Vec::new();
-        for service in checked(cluster, host) {
-            let wanted = server::desired(at, Values::new(cluster, host, service));
-            for resource in std::iter::once(directory(DIRECTORY, "root", "root", 0o755)).chain(wanted) {
-                if !resources.contains(&resource) {
-                    resources.push(resource);
-                }
-            }
-        }
-        if checked(cluster, host).any(Service::is_export) {
-            resources.push(Resource::Unit { name: ganesha::UNIT.to_owned(), enabled: false, active: false });
-        }
-        let units = checked(cluster, host).filter_map(server::enabled);
-        resources.extend(units.map(|name| Resource::Unit { name, enabled: true, active: true }));
-        // A run that was cut off may have left one running.
-        let beside = checked(cluster, host).filter_map(|service| Values::new(cluster, host, service).beside());
-        resources.extend(beside.filter_map(server::unit_of).map(|name| Resource::Unit {
-            name,
-            enabled: false,
-            active: false,
-        }));
-        resources
+        resources(at, |of| server::desired(at, of))
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        vec![ganesha::PACKAGE]
+    }
+
+    fn in_image(&self, at: At<'_>, image: &Image) -> Vec<Resource> {
+        resources(at, |of| image::desired(at, of, image))
     }
 
     fn in_use(&self, facts: &Facts) -> Vec<String> {

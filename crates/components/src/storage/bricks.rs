@@ -116,9 +116,9 @@ impl Component for Bricks {
         vec![volume::PACKAGE]
     }
 
-    fn in_image(&self, resources: Vec<Resource>, image: &Image) -> Vec<Resource> {
+    fn in_image(&self, at: At<'_>, image: &Image) -> Vec<Resource> {
         // So that they restart for another one.
-        volume::in_image(resources, image, &format!("\n# Image {}\n", image.digest))
+        volume::in_image(self.desired(at), image, &format!("\n# Image {}\n", image.digest))
     }
 
     fn after(&self) -> &'static [&'static str] {

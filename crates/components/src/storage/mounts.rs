@@ -130,9 +130,9 @@ impl Component for Mounts {
         resources
     }
 
-    fn in_image(&self, resources: Vec<Resource>, image: &Image) -> Vec<Resource> {
+    fn in_image(&self, at: At<'_>, image: &Image) -> Vec<Resource> {
         // Another image counts from the next mount.
-        volume::in_image(resources, image, "")
+        volume::in_image(self.desired(at), image, "")
     }
 
     fn after(&self) -> &'static [&'static str] {

@@ -4,38 +4,41 @@
 //! what the image says of the package: accounts, directories, first data. Its units run in the image; programs that this
 //! crate starts itself are loaded out of it.
 
+pub mod batch;
+mod programs;
 mod receive;
+mod verity;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fs;
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
-use std::sync::{LazyLock, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use wire::engines::{
-    CURRENT, DECLARED, DESCRIPTION, ENGINES, Image, PROGRAMS, Packaged, SETTINGS, Setup, directory, settings,
+    CURRENT, Condition, DECLARED, DESCRIPTION, ENGINES, Image, PROGRAMS, Packaged, SETTINGS, Setup, directory, settings,
 };
 use wire::{Difference, Note};
 
 use crate::command;
 use crate::error::Error;
 use crate::resources::{change, differs, unit};
-use crate::store::{self, Before, Store};
+use crate::store::{Before, Store};
 
-pub use receive::{held, receive};
+use programs::{call, uncall};
+
+pub use programs::program;
+pub use receive::{held, receive, receive_ahead};
 
 /// Which package comes from which image.
 const TAKEN: &str = "engines.json";
-/// The programs of an image that can be called on the host.
-static TOOLS: LazyLock<Vec<&str>> = LazyLock::new(|| {
-    let packages = components::all().iter().flat_map(|component| component.packages());
-    packages.flat_map(|package| package.programs).copied().collect::<BTreeSet<_>>().into_iter().collect()
-});
 /// At the top of a root, these are links into `/usr`.
 pub(crate) const INTO_USR: [&str; 4] = ["bin", "lib", "lib64", "sbin"];
 /// Starts a program of an image in a transient unit. Before version 247, systemd-run wants to find it on the host too.
 pub(crate) const BY_NAME: &str = "/usr/bin/env";
+/// Accounts are looked up without systemd, which answers nobody while it reads its units for another step.
+const WITHOUT_DYNAMIC_USERS: &str = "SYSTEMD_NSS_DYNAMIC_BYPASS=1";
 /// First data may be written to a slow disk.
 const FIRST: Duration = Duration::from_secs(300);
 
@@ -52,6 +55,28 @@ fn open(path: &Path) -> Result<(), Error> {
     Ok(())
 }
 
+fn condition(root: &Path) -> Condition {
+    if root.join(DESCRIPTION).exists() { verity::condition(root) } else { Condition::Unusable }
+}
+
+/// How this host has the image that it uses, if it uses one.
+pub fn current() -> Option<Condition> {
+    fs::read_link(CURRENT).ok().map(|root| condition(&root))
+}
+
+/// The versions of those of these packages that come from an image.
+pub fn versions(names: &[String]) -> BTreeMap<String, String> {
+    let taken: BTreeMap<String, String> = Store::new(wire::STATE_DIR).read(TAKEN).ok().flatten().unwrap_or_default();
+    names.iter().filter_map(|name| Some((name.clone(), packaged(name, taken.get(name)?).version))).collect()
+}
+
+/// Lets go of a package that nothing needs any more, so that it keeps no image here.
+pub fn forget(store: &Store, package: &str) -> Result<(), Error> {
+    let _turn = store.turn();
+    let mut taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
+    taken.remove(package).map_or(Ok(()), |_| store.write(TAKEN, &taken))
+}
+
 /// Whether a package's programs are those of this image.
 pub fn observe(store: &Store, package: &str, digest: &str) -> Result<Difference, Error> {
     let taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
@@ -61,7 +86,7 @@ pub fn observe(store: &Store, package: &str, digest: &str) -> Result<Difference,
         Some(here) if here == digest && !missing.is_empty() => {
             differs(vec![change("directories", "", missing.join(" "))])
         }
-        Some(here) if here == digest && directory(digest).exists() => Difference::None,
+        Some(here) if here == digest && condition(&directory(digest)) != Condition::Unusable => Difference::None,
         Some(here) if here != digest => differs(vec![change("image", short(here), short(digest))]),
         _ => Difference::Missing,
     })
@@ -104,7 +129,7 @@ pub fn apply(store: &Store, cluster: &str, package: &str, digest: &str) -> Resul
     let beside = Path::new(ENGINES).join(".current");
     let _ = fs::remove_file(&beside);
     symlink(&root, &beside).and_then(|()| fs::rename(&beside, CURRENT)).map_err(Error::file("cannot link", CURRENT))?;
-    call(&root)?;
+    call()?;
     let _turn = store.turn();
     let mut taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
     taken.insert(package.to_owned(), digest.to_owned());
@@ -156,8 +181,8 @@ fn set_up(root: &Path, setup: &Setup, before: Option<&Path>) -> Result<(), Error
         fs::create_dir_all(wire::RUNTIME_DIR).map_err(Error::file("cannot make the directory", wire::RUNTIME_DIR))?;
         fs::write(&file, text).map_err(Error::file("cannot write", &file))?;
         let name = file.display().to_string();
-        let arguments: Vec<&str> = flag.iter().copied().chain([name.as_str()]).collect();
-        let done = command::succeed(program, &arguments, command::SHORT);
+        let arguments: Vec<&str> = [&[WITHOUT_DYNAMIC_USERS, program], flag, &[&name]].concat();
+        let done = command::succeed("env", &arguments, command::SHORT);
         let _ = fs::remove_file(&file);
         done.map(|_| ())
     };
@@ -223,48 +248,6 @@ fn copy(from: &Path, to: &Path, before: Option<&Path>) -> Result<(), Error> {
     made.map_err(Error::file("cannot write", to))
 }
 
-/// A program of an engine as this host has it: from the image, or from its own packages.
-pub fn program(name: &str) -> PathBuf {
-    let file = Path::new(name).file_name().and_then(|file| file.to_str()).filter(|file| TOOLS.contains(file));
-    let of_image = file.map(|file| Path::new(PROGRAMS).join(file)).filter(|path| path.exists());
-    of_image.unwrap_or_else(|| name.into())
-}
-
-/// Makes programs of the image callable on the host, with the image's own libraries and the host's files.
-fn call(root: &Path) -> Result<(), Error> {
-    let known = [("x86_64-linux-gnu", "ld-linux-x86-64.so.2"), ("aarch64-linux-gnu", "ld-linux-aarch64.so.1")];
-    let place = |(triplet, loader)| Path::new("usr/lib").join(triplet).join(loader);
-    let Some(loader) = known.into_iter().map(place).find(|loader| root.join(loader).exists()) else { return Ok(()) };
-    let libraries = loader.parent().unwrap_or(&loader);
-    open(Path::new(PROGRAMS))?;
-    for &name in TOOLS.iter() {
-        let Some(path) =
-            ["usr/bin", "usr/sbin"].map(|d| Path::new(d).join(name)).into_iter().find(|p| root.join(p).exists())
-        else {
-            continue;
-        };
-        // The server finds its messages and plugins by itself only where it was made for.
-        let beside = match name {
-            "mariadbd" => format!(
-                " --lc-messages-dir={CURRENT}/usr/share/mysql --character-sets-dir={CURRENT}/usr/share/mysql/charsets \
-                 --plugin-dir={CURRENT}/usr/lib/mysql/plugin"
-            ),
-            _ => String::new(),
-        };
-        let text = format!(
-            "#!/bin/sh\nexec {CURRENT}/{} --inhibit-cache --library-path {CURRENT}/{} --argv0 {name} {CURRENT}/{} \"$@\"{beside}\n",
-            loader.display(),
-            libraries.display(),
-            path.display()
-        );
-        let place = Path::new(PROGRAMS).join(name);
-        if !fs::read(&place).is_ok_and(|there| there == text.as_bytes()) {
-            store::replace(&place, text.as_bytes(), 0o755)?;
-        }
-    }
-    Ok(())
-}
-
 /// Takes all images away, when nothing runs in them any more.
 pub fn remove() -> Result<(), Error> {
     uncall(Path::new(PROGRAMS));
@@ -273,26 +256,32 @@ pub fn remove() -> Result<(), Error> {
     Ok(())
 }
 
-/// Somebody else may keep programs there too.
-fn uncall(programs: &Path) {
-    for &name in TOOLS.iter() {
-        let _ = fs::remove_file(programs.join(name));
-    }
-    let _ = fs::remove_dir(programs);
+/// The roots of the images in a directory, whole or in part. What else is there is somebody else's.
+fn images(engines: &Path) -> Vec<PathBuf> {
+    let ours = |path: &PathBuf| {
+        let beside = path.extension().is_some_and(|end| ["part", "new", verity::FILES].iter().any(|own| end == *own));
+        !path.is_symlink() && (beside || path.join(DESCRIPTION).exists())
+    };
+    let paths = fs::read_dir(engines).into_iter().flatten().flatten().map(|entry| entry.path());
+    paths.filter(ours).map(|path| path.with_extension("")).collect()
 }
 
-/// Removes images, whole and in part, and leaves everything else.
+/// Removes whatever is there of an image.
+fn discard(root: &Path) -> Result<(), Error> {
+    verity::remove(root)?;
+    let _ = fs::remove_file(root.with_extension("part"));
+    let trees = [root.with_extension("new"), root.to_owned()];
+    trees
+        .iter()
+        .filter(|tree| tree.exists())
+        .try_for_each(|tree| fs::remove_dir_all(tree).map_err(Error::file("cannot remove", tree)))
+}
+
 fn clear(engines: &Path) -> Result<(), Error> {
-    for path in fs::read_dir(engines).into_iter().flatten().flatten().map(|entry| entry.path()) {
-        let part = path.extension().is_some_and(|e| e == "part" || e == "new");
-        let removed = if path.is_symlink() || path.is_file() && part {
-            fs::remove_file(&path)
-        } else if part || path.join(DESCRIPTION).exists() {
-            fs::remove_dir_all(&path)
-        } else {
-            Ok(())
-        };
-        removed.map_err(Error::file("cannot remove", path))?;
+    images(engines).iter().try_for_each(|root| discard(root))?;
+    let paths = fs::read_dir(engines).into_iter().flatten().flatten().map(|entry| entry.path());
+    for link in paths.filter(|path| path.is_symlink()) {
+        fs::remove_file(&link).map_err(Error::file("cannot remove", link))?;
     }
     let _ = fs::remove_dir(engines);
     Ok(())

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
-use std::io::{self, BufWriter, Read, Seek, Write};
+use std::io::{self, Read, Seek};
 use std::os::unix::fs::{FileExt, PermissionsExt, symlink};
 use std::path::{Component, Path, PathBuf};
-use std::sync::mpsc;
+use std::sync::{Mutex, MutexGuard, PoisonError, mpsc};
 
 use wire::Note;
-use wire::engines::{BOUND, DESCRIPTION, ENGINES, directory, no_room};
+use wire::engines::{BOUND, Condition, ENGINES, directory, no_room};
 
-use super::{FIRST, INTO_USR, TAKEN, flush, open, run_in};
+use super::{FIRST, INTO_USR, TAKEN, condition, discard, flush, images, open, run_in, verity};
 use crate::bootstrap::hash;
 use crate::command;
 use crate::error::Error;
@@ -21,10 +21,25 @@ const STRIDE: u64 = 8 << 20;
 /// What is written at once.
 const PIECE: usize = 256 << 10;
 
+/// What has come of images before this host may be changed, by their digests. It ends with this process.
+fn ahead() -> MutexGuard<'static, BTreeMap<String, Vec<u8>>> {
+    static AHEAD: Mutex<BTreeMap<String, Vec<u8>>> = Mutex::new(BTreeMap::new());
+    AHEAD.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Keeps the next piece of an image in memory.
+pub fn receive_ahead(digest: &str, data: &[u8]) -> Result<(u64, bool), Error> {
+    ahead().entry(digest.to_owned()).or_default().extend_from_slice(data);
+    held(digest)
+}
+
 /// How much of an image is here, and whether it is ready.
 pub fn held(digest: &str) -> Result<(u64, bool), Error> {
-    let bytes = fs::metadata(part(digest)).map_or(0, |m| m.len());
-    Ok((bytes, directory(digest).join(DESCRIPTION).exists()))
+    let in_memory = ahead().get(digest).map(|bytes| bytes.len() as u64);
+    let bytes = in_memory.unwrap_or_else(|| fs::metadata(part(digest)).map_or(0, |m| m.len()));
+    // While that is there, no program has been seen to start in it.
+    let tried = !directory(digest).with_extension("new").exists();
+    Ok((bytes, tried && condition(&directory(digest)) != Condition::Unusable))
 }
 
 /// Takes in the next piece of an image of `size` bytes, and unpacks it when it is whole.
@@ -41,8 +56,16 @@ pub fn receive(store: &Store, digest: &str, size: u64, at: u64, data: &[u8]) -> 
     if whole || here < at {
         return Ok((here, whole));
     }
-    if at == 0 {
-        room(size)?;
+    let mut begun = ahead().remove(digest).filter(|begun| begun.len() as u64 == at);
+    begun.iter_mut().for_each(|begun| begun.extend_from_slice(data));
+    let (at, data) = begun.as_deref().map_or((at, data), |all| (0, all));
+    if at == 0
+        && let Some(note) = no_room(size, free()?)
+    {
+        return Err(Error::Noted(note));
+    }
+    if at == 0 && bytes == size {
+        return take(store, digest, io::Cursor::new(data)).map(|()| (bytes, true));
     }
     let write = || -> io::Result<File> {
         let file = File::options().create(true).truncate(false).read(true).write(true).open(&path)?;
@@ -66,41 +89,62 @@ fn part(digest: &str) -> PathBuf {
     directory(digest).with_extension("part")
 }
 
-fn room(size: u64) -> Result<(), Error> {
+fn free() -> Result<u64, Error> {
     let space = rustix::fs::statvfs(ENGINES).map_err(|e| Error::file("cannot look at", ENGINES)(e.into()))?;
-    no_room(size, space.f_bavail.saturating_mul(space.f_frsize)).map_or(Ok(()), |note| Err(Error::Noted(note)))
+    Ok(space.f_bavail.saturating_mul(space.f_frsize))
 }
 
 /// Proves a file to be the image that was meant, and unpacks it beside its place before it gets it.
-fn take(store: &Store, digest: &str, mut file: File) -> Result<(), Error> {
+fn take(store: &Store, digest: &str, mut file: impl Read + Seek) -> Result<(), Error> {
     let read = hash::all(&mut file).and_then(|(found, _)| file.rewind().map(|()| found));
     if read.map_err(Error::file("cannot read", part(digest)))?.hex() != digest {
         return Err(Error::Noted(Note::new("engines-damaged")));
     }
     let (root, beside) = (directory(digest), directory(digest).with_extension("new"));
     let _ = fs::remove_dir_all(&beside);
+    // Engines may run in the root of a damaged copy.
+    let repairs = root.exists();
     let make = || -> Result<(), Error> {
+        let gently = store.manifest()?.is_some();
         open(&beside)?;
-        unpack(file, &beside, store.manifest()?.is_some()).map_err(Error::file("cannot unpack to", &beside))?;
+        unpack(file, &beside, gently).map_err(Error::file("cannot unpack to", &beside))?;
         let _ = fs::remove_file(part(digest));
-        skeleton(&beside)?;
         label(&beside);
-        flush(&beside).map_err(Error::file("cannot sync", &beside))?;
-        let _ = fs::remove_dir_all(&root);
-        fs::rename(&beside, &root).map_err(Error::file("cannot move the image to", &root))?;
-        run_in(digest, &["true".to_owned()]).map_err(|error| {
-            let _ = fs::rename(&root, &beside);
-            let said = if let Error::Command { outcome, message, .. } = error {
-                format!("{outcome}: {message}")
-            } else {
-                error.to_string()
-            };
-            Error::Noted(Note::new("engines-do-not-run").with("directory", ENGINES).with("error", said))
-        })
+        put_in_place(digest, &beside, gently)
     };
     let made = make();
     let _ = fs::remove_dir_all(&beside);
+    if made.is_err() && !repairs {
+        let _ = discard(&root);
+    }
     made.and_then(|()| prune(store, digest))
+}
+
+/// Under dm-verity if a program starts from there, or else as it was unpacked.
+fn put_in_place(digest: &str, unpacked: &Path, gently: bool) -> Result<(), Error> {
+    let root = directory(digest);
+    let (from, to) = (unpacked.join("usr"), root.join("usr"));
+    let starts = || run_in(digest, &["true".to_owned()]);
+    skeleton(&root)?;
+    if verity::mount(unpacked, &root, free()?, gently).unwrap_or(false)
+        && condition(&root) == Condition::Verified
+        && starts().is_ok()
+    {
+        return Ok(());
+    }
+    flush(unpacked).map_err(Error::file("cannot sync", unpacked))?;
+    verity::remove(&root)?;
+    let _ = fs::remove_dir_all(&to);
+    fs::rename(&from, &to).map_err(Error::file("cannot move the image to", &root))?;
+    starts().map_err(|error| {
+        let _ = fs::rename(&to, &from);
+        let said = if let Error::Command { outcome, message, .. } = error {
+            format!("{outcome}: {message}")
+        } else {
+            error.to_string()
+        };
+        Error::Noted(Note::new("engines-do-not-run").with("directory", ENGINES).with("error", said))
+    })
 }
 
 /// `gently`: beside a cluster that runs, no more is written than the disk has taken.
@@ -111,7 +155,7 @@ fn unpack(packed: impl Read, to: &Path, gently: bool) -> io::Result<()> {
         // The disk works on large files while the next ones are unpacked.
         let (written, large) = mpsc::channel::<File>();
         let flushing = scope.spawn(move || large.into_iter().try_for_each(|file| file.sync_data()));
-        let mut flushed = 0;
+        let (mut flushed, mut piece, zeros) = (0, vec![0; PIECE], vec![0; PIECE]);
         for entry in archive.entries()? {
             let mut entry = entry?;
             if gently && entry.raw_file_position() > flushed + STRIDE {
@@ -122,16 +166,19 @@ fn unpack(packed: impl Read, to: &Path, gently: bool) -> io::Result<()> {
                 entry.unpack_in(to).map_err(cause)?;
                 continue;
             }
-            // The library writes a few kilobytes at a time.
+            // The library writes a few kilobytes at a time, and leaves no holes.
             let file = File::create_new(within(to, &entry.path()?)?)?;
-            let mut writer = BufWriter::with_capacity(PIECE, &file);
-            while io::copy(&mut (&mut entry).take(STRIDE), &mut writer)? == STRIDE {
-                if gently {
+            for at in (0..entry.size()).step_by(PIECE) {
+                let piece = &mut piece[..(entry.size() - at).min(PIECE as u64) as usize];
+                entry.read_exact(piece)?;
+                if *piece != *zeros {
+                    file.write_all_at(piece, at)?;
+                }
+                if gently && at > 0 && at.is_multiple_of(STRIDE) {
                     file.sync_data()?;
                 }
             }
-            writer.flush()?;
-            drop(writer);
+            file.set_len(entry.size())?;
             file.set_permissions(fs::Permissions::from_mode(entry.header().mode()? & 0o755))?;
             let _ = written.send(file);
         }
@@ -168,22 +215,21 @@ fn label(root: &Path) {
 fn prune(store: &Store, new: &str) -> Result<(), Error> {
     let taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
     let stays: Vec<PathBuf> = taken.values().map(String::as_str).chain([new]).map(directory).collect();
-    let images = fs::read_dir(ENGINES).into_iter().flatten().flatten().map(|e| e.path());
-    for old in images.filter(|path| path.join(DESCRIPTION).exists() && !path.is_symlink() && !stays.contains(path)) {
-        fs::remove_dir_all(&old).map_err(Error::file("cannot remove", &old))?;
-    }
-    Ok(())
+    images(Path::new(ENGINES)).iter().filter(|root| !stays.contains(root)).try_for_each(|root| discard(root))
 }
 
 /// The places where the host's own directories come, and those that lead into `/usr`.
 fn skeleton(root: &Path) -> Result<(), Error> {
+    open(root)?;
     for path in BOUND.iter().chain(&["/dev", "/proc", "/sys", "/tmp"]) {
         let place = root.join(path.trim_start_matches('/'));
         fs::create_dir_all(&place).map_err(Error::file("cannot make the directory", &place))?;
     }
     for name in INTO_USR {
         let link = root.join(name);
-        symlink(Path::new("usr").join(name), &link).map_err(Error::file("cannot link", &link))?;
+        if !link.is_symlink() {
+            symlink(Path::new("usr").join(name), &link).map_err(Error::file("cannot link", &link))?;
+        }
     }
     Ok(())
 }
@@ -194,9 +240,12 @@ mod tests {
 
     #[test]
     fn files_of_any_size_are_unpacked_and_none_through_a_link() {
-        for (size, gently) in [(1, false), (PIECE, false), (STRIDE as usize + 1, true)] {
+        for (size, byte, gently) in
+            [(1, 7, false), (PIECE, 7, false), (2 * PIECE, 0, false), (STRIDE as usize + 1, 7, true)]
+        {
             let (root, outside) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-            let (mut archive, mut header, content) = (tar::Builder::new(vec![]), tar::Header::new_gnu(), vec![7; size]);
+            let (mut archive, mut header, content) =
+                (tar::Builder::new(vec![]), tar::Header::new_gnu(), vec![byte; size]);
             header.set_mode(0o4755);
             header.set_size(0);
             header.set_entry_type(tar::EntryType::Symlink);

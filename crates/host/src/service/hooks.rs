@@ -38,6 +38,7 @@ fn missing(name: &str) -> Error {
 /// # Errors
 /// When that cannot be read or noted.
 pub fn starting(name: &str) -> Result<(), Error> {
+    crate::chroot::leave();
     let spec = read(&spec_file(name)).ok_or_else(|| missing(name))?;
     write_flag(&runtime(name, "out"), "")?;
     // The former version was stopped by this one's unit, which may know nothing of Docker; and Docker may keep a container
@@ -58,6 +59,7 @@ pub fn starting(name: &str) -> Result<(), Error> {
 /// # Errors
 /// When the server ends, or its time to start is over.
 pub fn started(name: &str) -> Result<(), Error> {
+    crate::chroot::leave();
     let spec = spec(name).ok_or_else(|| missing(name))?;
     let main = std::env::var("MAINPID").ok();
     let ended = || main.as_ref().is_some_and(|pid| !Path::new("/proc").join(pid).exists());

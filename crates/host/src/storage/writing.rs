@@ -144,6 +144,7 @@ fn judge(seen: Option<WriteFacts>, now: Duration, export: Option<String>) -> Pro
 
 /// Before a service that needs the storage. Its unit's limit ends the wait.
 pub fn wait() {
+    crate::chroot::leave();
     if !probe().ok {
         tracing::warn!(
             "waiting until the shared storage can be written on this host; `quorate status` says why it cannot"

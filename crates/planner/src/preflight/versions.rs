@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use components::{At, Deployable, Engine};
+use components::{At, Deployable, Engine, installed};
 use model::{Cluster, Engines, Host, HostName};
 use wire::engines::Image;
 use wire::{Fact, FactQuery, Facts, Note, Resource};
@@ -34,21 +34,27 @@ pub fn of_image(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     queries
 }
 
-/// A host that needs a package which an earlier version has left out of its images.
+/// A host for which an image will not do: it lacks a package that should be in every image, or one that the host has from
+/// the image before, or a component refuses it.
 pub fn lacking(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, image: &Image) -> Option<(HostName, Note)> {
-    let lacks = |name: &str| !image.packages.contains_key(name);
-    if !components::installed::packages().iter().any(|package| lacks(package.name)) {
-        return None;
-    }
+    let whole = installed::packages_for(&[]).iter().all(|package| image.has(package.name));
     cluster.hosts.iter().find_map(|host| {
         let at = At { cluster, host, facts: facts.get(&host.name)? };
-        let mut wanted = components::on(cluster, host).flat_map(|c| c.in_image(c.desired(at), image));
-        wanted.find_map(|resource| match resource {
-            Resource::Package { name, image: Some(_), .. } if lacks(&name) => {
-                Some((host.name.clone(), Note::new("engines-lack").with("package", name)))
+        let lacks = |resource| match resource {
+            Resource::Package { name, image: from, .. } if !image.has(&name) => {
+                let expected = from.is_some() || installed::is_taken(&name, &at.facts.owned);
+                expected.then(|| Note::new("engines-lack").with("package", name))
             }
             _ => None,
-        })
+        };
+        // To render all that a host needs takes time.
+        let may_lack =
+            !whole || at.facts.owned.iter().filter_map(|key| installed::declared_by(key)).any(|name| !image.has(name));
+        let note = components::on(cluster, host).find_map(|component| {
+            let wanted = if may_lack { component.in_image(at, image) } else { vec![] };
+            wanted.into_iter().find_map(lacks).or_else(|| component.refuses_image(at, image))
+        });
+        Some((host.name.clone(), note?))
     })
 }
 
@@ -120,7 +126,6 @@ fn installs_nothing(facts: &Facts) -> bool {
 /// The hosts that cannot have what the plan brings them: packages without a package manager, or an image that does not run
 /// there.
 pub fn uninstallable(plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
-    let is_engine = |name: &str| components::installed::packages().iter().any(|package| package.name == name);
     let mut refused = BTreeMap::new();
     for step in &plan.steps {
         let Some(facts) = facts.get(&step.host) else { continue };
@@ -128,7 +133,7 @@ pub fn uninstallable(plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Vec<Find
             Resource::Package { image: Some(_), .. } => {
                 image::obstacles(facts).find_map(|(severity, note)| (severity == Severity::Error).then_some(note))
             }
-            Resource::Package { name, .. } if installs_nothing(facts) => Some(match is_engine(name) {
+            Resource::Package { name, .. } if installs_nothing(facts) => Some(match installed::in_every_image(name) {
                 true => Note::new("preflight-installs-nothing"),
                 false => Note::new("preflight-not-in-image").with("package", name),
             }),

@@ -162,6 +162,9 @@ pub enum EnginesAction {
         /// Where to; an existing file is left alone
         #[arg(long, short, value_name = "IMAGE", default_value = "quorate-engines.img")]
         output: PathBuf,
+        /// Add what this cluster file needs besides: Kubernetes' runtime, BIND, nfs-ganesha, its services' packages. May be repeated
+        #[arg(long = "for", id = "for", value_name = "CLUSTER.YAML")]
+        clusters: Vec<PathBuf>,
         /// The Debian release that the packages are of: bookworm (12) or trixie (13)
         #[arg(long, default_value = "bookworm")]
         release: lab::Release,
@@ -176,6 +179,9 @@ pub enum EnginesAction {
     Show {
         #[arg(value_name = "IMAGE", default_value = "quorate-engines.img")]
         image: PathBuf,
+        /// List every package that it was made of, libraries too
+        #[arg(long, conflicts_with = "json")]
+        all: bool,
         /// Print JSON
         #[arg(long)]
         json: bool,

@@ -1,6 +1,6 @@
 //! `quorate engines`: the image with all engines, for hosts that install nothing.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use engines::{Carried, Key, Recipe};
@@ -66,20 +66,24 @@ fn open(path: &Path) -> Result<Carried, Failure> {
 
 pub fn run(args: &EnginesArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match &args.action {
-        EnginesAction::Build { output, release, sources, key } => {
+        EnginesAction::Build { output, clusters, release, sources, key } => {
+            let read = |path: &PathBuf| context::read(path, texts).map(|(cluster, _)| cluster);
+            let clusters = clusters.iter().map(read).collect::<Result<Vec<_>, _>>()?;
             let failed = |e: engines::Error| Failure::note(exit::FAILED, e.note());
             let key =
                 Key::at(key.as_ref().unwrap_or(&context::state_home().join("quorate/engines.key"))).map_err(failed)?;
             eprintln!("{}", texts.plain("engines-building"));
-            let recipe = Recipe { release: *release, sources: sources.as_deref(), key: &key };
+            let recipe = Recipe { release: *release, sources: sources.as_deref(), key: &key, clusters: &clusters };
             let made = engines::build(output, &recipe).map_err(failed)?;
             show(&made, texts);
             render::next::step("next-engines", output, texts);
         }
-        EnginesAction::Show { image, json } => {
+        EnginesAction::Show { image, all, json } => {
             let found = open(image)?;
             if *json {
                 println!("{}", serde_json::to_string_pretty(&found.image).unwrap_or_default());
+            } else if *all {
+                print!("{}", found.contents().map_err(|e| Failure::note(exit::USAGE, e.note()))?);
             } else {
                 show(&found, texts);
             }
@@ -89,7 +93,9 @@ pub fn run(args: &EnginesArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 }
 
 fn show(carried: &Carried, texts: &Texts) {
-    let packages = carried.image.packages.iter().filter(|(_, p)| !p.units.is_empty() || p.setup != Default::default());
+    let packages = carried.image.packages.iter().filter(|(name, p)| {
+        !p.units.is_empty() || p.setup != Default::default() || !components::installed::in_every_image(name)
+    });
     for (name, package) in packages {
         println!("{name:<20} {}", package.version);
     }

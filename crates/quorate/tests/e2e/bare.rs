@@ -1,6 +1,8 @@
 //! Hosts with systemd and sshd alone: the engines come in one image, and work as those of packages do.
 
+mod emulated;
 mod examples;
+mod further;
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -18,12 +20,24 @@ const EXAMPLE: &str = include_str!("../../../../examples/replication.yaml");
 
 /// The image with the engines of a release, made once for each build of the program.
 fn image_of(release: &str) -> PathBuf {
-    let path = made_once(&format!("engines-{release}.img"), |path| {
+    built(release, &["--release", release], &[])
+}
+
+/// One that also has what these cluster files need.
+pub fn image_for(name: &str, files: &[&str]) -> PathBuf {
+    built(name, &[], files)
+}
+
+fn built(name: &str, options: &[&str], files: &[&str]) -> PathBuf {
+    let path = made_once(&format!("engines-{name}.img"), |path| {
         let mut build = Command::new(env!("CARGO_BIN_EXE_quorate"));
-        let made = timed("engines build", || {
-            build.args(["engines", "build", "--release", release, "--output"]).arg(path).output()
-        })
-        .unwrap();
+        build.args(["engines", "build", "--output"]).arg(path).args(options);
+        for (n, text) in files.iter().enumerate() {
+            let file = path.with_extension(format!("{n}.yaml"));
+            std::fs::write(&file, text).unwrap();
+            build.arg("--for").arg(file);
+        }
+        let made = timed("engines build", || build.output()).unwrap();
         assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
     });
     assert!(std::fs::metadata(&path).unwrap().len() < 100_000_000, "an image is carried by hand");

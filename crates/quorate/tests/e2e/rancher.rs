@@ -78,6 +78,19 @@ fn file() -> String {
     renamed + SERVICES + &server()
 }
 
+#[test]
+fn its_foundation_is_deployed_on_bare_hosts() {
+    let services = EXAMPLE.split_once("  services:").unwrap().1;
+    let file = format!("{}  services:{services}", file().split("  services:").next().unwrap());
+    let vms = DIRECTORS.map(str::to_owned).into();
+    let demo = Demo::of_options(&file, Options { bare: true, vms, ..options("e2e-rancher-bare", HOSTS.len()) });
+    demo.edit("spec:\n", &format!("spec:\n  engines: {}\n", crate::bare::image().display()));
+    eventually("the hosts pass their checks", LIMIT, || demo.run(&["check", "--hosts"]).code == 0);
+    demo.apply().expect(0);
+    demo.nothing_to_do();
+    assert_eq!(ask(&address(&demo), "GET /.quorate/healthz", HOST).0, 200);
+}
+
 struct Keystone {
     url: String,
     password: String,

@@ -7,7 +7,7 @@ note-bootstrap-on-standby = The bootstrap name leads to the standby { $standby }
        *[other] , since { $minutes } min
     }. Run `quorate bootstrap failback` as soon as { $primary } works and is not drained
 note-bootstrap-port-clash = the bootstrap pair and { $component } both want port { $port } here. Give the endpoint `bootstrap` another one, such as `ports: [5443]`
-note-bootstrap-no-bind = the image of the engines has no BIND. Install { $packages } on this host, or give the endpoint `bootstrap` a virtual IP
+note-bootstrap-no-bind = the image of the engines has no BIND. Make one with `quorate engines build --for CLUSTER.YAML`, install { $packages } on this host, or give the endpoint `bootstrap` a virtual IP
 note-bootstrap-silent = { $url } is not served at { $address } ({ $error }). See `journalctl -u quorate-bootstrap` there; `quorate apply` starts what has stopped
 note-bootstrap-status = { $url } answers { $status } at { $address }. See `journalctl -u 'quorate-bootstrap*'` there; `quorate apply` starts what has stopped
 note-bootstrap-behind = { $host } has generation { $has } and has missed { $newest }, so it serves nothing. It catches up from the other host. If that one is lost, run `quorate bootstrap push BUNDLE --only { $host }` with the newest bundle, or serve what it has with `quorate bootstrap rollback --only { $host }`

@@ -7,7 +7,7 @@ note-bootstrap-on-standby = 火种节点的名称指向备用节点 { $standby }
        *[other] ，已有 { $minutes } 分钟
     }。{ $primary } 恢复且未被排空后，请立即运行 `quorate bootstrap failback`
 note-bootstrap-port-clash = 火种节点和{ $component }在这里都要使用端口 { $port }。请给端点 `bootstrap` 换一个端口，例如 `ports: [5443]`
-note-bootstrap-no-bind = 引擎镜像里没有 BIND。请在这台主机上安装 { $packages }，或给端点 `bootstrap` 一个虚拟 IP
+note-bootstrap-no-bind = 引擎镜像里没有 BIND。请用 `quorate engines build --for CLUSTER.YAML` 制作镜像，或在这台主机上安装 { $packages }，或给端点 `bootstrap` 一个虚拟 IP
 note-bootstrap-silent = { $address } 没有提供 { $url }（{ $error }）。请在那里查看 `journalctl -u quorate-bootstrap`；`quorate apply` 会启动已停止的服务
 note-bootstrap-status = { $address } 对 { $url } 的应答是 { $status }。请在那里查看 `journalctl -u 'quorate-bootstrap*'`；`quorate apply` 会启动已停止的服务
 note-bootstrap-behind = { $host } 只有第 { $has } 代，错过了第 { $newest } 代，因此不提供任何内容。它会从另一台主机补齐。若那台已丢失，请用最新的离线包运行 `quorate bootstrap push BUNDLE --only { $host }`，或用 `quorate bootstrap rollback --only { $host }` 提供它现有的内容

@@ -17,7 +17,8 @@ note-kubernetes-proxy-goes-first = etcd's grpc-proxy has the port 2379 on the wo
 note-kubernetes-proxy-beside-etcd = etcd.service runs on this worker, and is not the cluster's. With `etcdProxy: grpc` it would not start again. If nobody needs it, run `systemctl disable --now etcd` there; otherwise write `etcdProxy: true`
 note-preflight-kubernetes-mirror-unused = the bootstrap pair stands in for { $registry }, so its entry under `registryMirrors` is not used. Remove that entry
 note-kubernetes-node-stays = { $host } is a node of Kubernetes, and the file leaves it neither the role control nor compute: its pods would end without a drain. Put the role back, run `quorate node remove { $host }`, then add the host again
-note-kubernetes-etcd-old = Kubernetes { $version } needs etcd { $oldest } or later, and this host has { $has }. Give the masters a package source with a newer etcd-server (on a running cluster then `quorate upgrade`), or name an older Kubernetes
+note-kubernetes-etcd-old = Kubernetes { $version } needs etcd { $oldest } or later, and this host has { $has }. Give the masters a package source or an image of the engines with a newer etcd-server (Debian 13 has one; on a running cluster then `quorate upgrade`), or name an older Kubernetes
+note-kubernetes-containerd-newer = this host has containerd { $has }, and the image's { $comes } would take its place and may not read its data. Make the image with `--release trixie`, or without `--for` to keep the host's own. Nothing was changed
 note-kubernetes-containerd = Kubernetes { $version } needs containerd { $needs }, and this host has or would install { $has }: its kubelet would not start. Give it such a containerd, or name another Kubernetes
 note-kubernetes-skew = Kubernetes cannot go to { $version } now: { $why ->
     [back] all masters run 1.{ $runs } or later, and its data have no way back to an earlier minor version. Name 1.{ $runs } again, or see “To go back” in docs/kubernetes.md

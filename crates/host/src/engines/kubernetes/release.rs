@@ -146,9 +146,10 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
         again(|| download(&from, &here.join(name))).map_err(unfetched(&from))?;
     }
     let listed = command::succeed(&kubeadm(version), &lists_images(version, repository), command::SHORT)?.stdout;
+    let program = crate::image::program("ctr").display().to_string();
     // Without --debug it asks for the progress ten times a second, and prints it.
     let ctr = |words: &[&str]| {
-        let words = [&["ctr", "--debug", "--namespace", "k8s.io", "images"], words].concat();
+        let words = [&[program.as_str(), "--debug", "--namespace", "k8s.io", "images"], words].concat();
         // It pulls by itself, not through containerd.
         match proxy().map(|proxy| proxy.environment()) {
             Some(set) => command::succeed("env", &[&set.each_ref().map(String::as_str)[..], &words].concat(), PULL),

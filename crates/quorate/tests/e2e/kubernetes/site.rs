@@ -50,7 +50,13 @@ impl Demo {
         versions: &[&str],
         release: Release,
     ) -> Self {
-        let demo = Self::of_options(file, Options { nested: true, bare: false, release, ..options(name, hosts) });
+        Self::with_kubernetes_on(Options { bare: false, release, ..options(name, hosts) }, (file, source), versions)
+    }
+
+    pub fn with_kubernetes_on(hosts: Options, (file, source): (&str, &str), versions: &[&str]) -> Self {
+        // Bare hosts use none of the bundle's packages.
+        let release = if hosts.bare { Release::default() } else { hosts.release };
+        let demo = Self::of_options(file, Options { nested: true, ..hosts });
         fs::write(demo.directory().join("bundle.yaml"), recipe(file, versions, release).to_string()).unwrap();
         let mut create = Command::new(env!("CARGO_BIN_EXE_quorate"));
         create

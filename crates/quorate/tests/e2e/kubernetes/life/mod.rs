@@ -1,6 +1,7 @@
 //! The life of a Kubernetes: hosts come and go, versions change, certificates end. For a proof alone.
 
 mod authorities;
+mod bare;
 mod cloudpods;
 mod grown;
 mod pinned;

@@ -1,0 +1,45 @@
+//! The container runtime out of Quorate's image.
+//!
+//! It cannot have the image as its root, as other engines do: what it mounts, the kubelet must see, and pods name the host's
+//! paths. Nor can a loader start it, for runc and the shim start themselves again. So its programs are linked to the image's
+//! libraries when the image is made (`image.sh`).
+
+use wire::engines::{CURRENT, Image, directory};
+
+use super::runtime::UNIT;
+use crate::installed::Package;
+
+pub(super) const CONTAINERD: Package = Package {
+    units: &[UNIT],
+    programs: &["ctr"],
+    in_hosts_root: Some(settings),
+    fit: include_str!("image.sh"),
+    ..for_nodes("containerd")
+};
+pub(super) const PACKAGES: [Package; 3] = [CONTAINERD, for_nodes("containernetworking-plugins"), for_nodes("iptables")];
+
+const fn for_nodes(name: &'static str) -> Package {
+    Package { only_for: Some(|cluster| cluster.kubernetes.is_some()), ..Package::plain(name) }
+}
+
+pub(super) fn has_runtime(image: &Image) -> bool {
+    image.has(CONTAINERD.name)
+}
+
+/// The image's shim and runc come before the host's. Its iptables comes after: the host's knows which of the kernel's two
+/// filters is in use. A shim outlives the image that it was started from, so no digest is named.
+pub(super) fn path() -> String {
+    format!(
+        "Environment=PATH={CURRENT}/usr/libexec/containerd:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:\
+         {CURRENT}/usr/libexec/iptables"
+    )
+}
+
+fn settings(digest: &str) -> String {
+    format!("{}\nExecStart=\nExecStart={}/usr/libexec/containerd/containerd\n", path(), directory(digest).display())
+}
+
+/// Where the standard CNI plugins are.
+pub(super) fn plugins() -> String {
+    format!("{CURRENT}/usr/libexec/cni")
+}

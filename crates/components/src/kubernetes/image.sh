@@ -1,0 +1,19 @@
+# Fits containerd, runc, the CNI plugins and iptables to run in a host's own root.
+mkdir -p libexec/containerd libexec/cni libexec/iptables
+mv bin/containerd bin/containerd-shim-runc-v2 "$(find bin sbin -type f -name runc)" libexec/containerd
+rm -f bin/containerd* bin/runc sbin/runc
+relink libexec/containerd/* sbin/xtables-nft-multi
+
+for plugin in lib/cni/*; do
+  name=${plugin##*/}
+  case $name in
+    bandwidth | bridge | host-local | loopback | portmap | tuning) relink "$plugin" ;;
+    *) rm "$plugin" && continue ;;
+  esac
+  # Copies of it in /opt/cni/bin go on working with another image, and with the package.
+  script "libexec/cni/$name" "[ -e $ON_HOSTS/$plugin ] && exec $ON_HOSTS/$plugin \"\$@\"; exec /usr/$plugin \"\$@\""
+done
+
+for name in iptables iptables-restore iptables-save ip6tables ip6tables-restore ip6tables-save; do
+  script "libexec/iptables/$name" "XTABLES_LIBDIR=$ON_HOSTS/$LIBRARIES/xtables exec $ON_HOSTS/sbin/xtables-nft-multi $name \"\$@\""
+done

@@ -1,0 +1,66 @@
+//! Servers whose programs come out of Quorate's image. Their files may lie anywhere on the host, so they keep its root and
+//! get only `/usr` from the image.
+
+use std::collections::BTreeSet;
+
+use model::{Cluster, Program, Service};
+use wire::engines::{Image, OF_SERVICES, directory};
+use wire::{Fact, FactQuery, Resource};
+
+use super::values::Values;
+use super::{ganesha, server};
+use crate::component::At;
+use crate::installed;
+
+/// Where hosts have the authorities that they trust.
+const DEBIANS: &str = "/etc/ssl/certs/ca-certificates.crt";
+const RED_HATS: &str = "/etc/pki/tls/certs/ca-bundle.crt";
+
+fn red_hats() -> FactQuery {
+    FactQuery::Exists(RED_HATS.into())
+}
+
+pub(super) fn query(service: &Service) -> Option<FactQuery> {
+    (!of(service).is_empty()).then(red_hats)
+}
+
+/// The packages of a service that an image can bring. A package's own unit needs the package's scripts.
+fn of(service: &Service) -> &[String] {
+    let run = service.run.as_ref().filter(|run| matches!(run.program, Program::Command(_)));
+    run.map_or(&[], |run| &run.packages)
+}
+
+/// Those of all services.
+pub fn own_packages(cluster: &Cluster) -> BTreeSet<String> {
+    cluster.services.iter().flat_map(of).cloned().collect()
+}
+
+/// The root in this image that has all of a server's packages.
+fn root(at: At<'_>, service: &Service, image: &Image) -> Option<&'static str> {
+    if service.is_export() {
+        return ganesha::package(at).filter(|_| image.has(ganesha::PACKAGE.name)).map(|_| "");
+    }
+    let packages = of(service);
+    (!packages.is_empty() && packages.iter().all(|name| image.of_services.contains(name))).then_some(OF_SERVICES)
+}
+
+/// What a server needs, out of the image where that has its packages.
+pub(super) fn desired(at: At<'_>, of: Values<'_>, image: &Image) -> Vec<Resource> {
+    let resources = server::desired(at, of);
+    let Some(root) = root(at, of.service, image) else { return resources };
+    let taken = |resource| match resource {
+        Resource::Package { name, .. } => installed::take(&name, image),
+        other => vec![other],
+    };
+    let mut resources: Vec<_> = resources.into_iter().flat_map(taken).collect();
+    let usr = directory(&image.digest).join(root).join("usr");
+    // Not every host has those at the top as links into `/usr`.
+    let usr = format!("{0}:/usr {0}/bin:/bin {0}/lib:/lib -{0}/lib64:/lib64", usr.display());
+    let authorities = if at.fact(&red_hats()) == Some(&Fact::Exists(true)) { RED_HATS } else { DEBIANS };
+    let settings =
+        format!("BindReadOnlyPaths={usr} /usr/local -/usr/share/zoneinfo\nEnvironment=SSL_CERT_FILE={authorities}");
+    for unit in std::iter::once(of).chain(of.beside()).filter_map(server::unit_of) {
+        installed::add_settings(&mut resources, &unit, &settings);
+    }
+    resources
+}

@@ -1,0 +1,35 @@
+#!/bin/sh
+# The beginning of every script that works on a tree of extracted Debian packages ($1). What follows runs in its /usr, which
+# is all that an image keeps, and may use what is defined here. ON_HOSTS is where hosts have that directory.
+set -eu
+root=$1
+cd "$root/usr"
+LIBRARIES=lib/$(uname -m)-linux-gnu
+
+# Makes programs load the image's libraries in a host's own root. With the tree's patchelf, so that the machine does not count.
+relink() {
+  loader=$(echo "$LIBRARIES"/ld-linux-*)
+  for program; do
+    "$loader" --library-path "$LIBRARIES" bin/patchelf --set-interpreter "$ON_HOSTS/$loader" "$program"
+    "$loader" --library-path "$LIBRARIES" bin/patchelf --force-rpath --set-rpath "$ON_HOSTS/$LIBRARIES" "$program"
+  done
+}
+
+# Writes one of a line.
+script() {
+  printf '#!/bin/sh\n%s\n' "$2" > "$1"
+  chmod 755 "$1"
+}
+
+# Versions, while the archives are here.
+for archive in "$root"/var/cache/apt/archives/*.deb; do
+  dpkg-deb --show --showformat '${Package} ${Version}\n' "$archive"
+done > share/quorate-packages
+
+# Licences stay, the rest of the documentation goes.
+rm -rf local share/info share/lintian share/locale share/man share/zoneinfo
+find share/doc -type f ! -name copyright -delete
+find share/doc -type l -delete
+find share/doc -type d -empty -delete
+# The host's are mounted there.
+install -d -m 0755 local share/zoneinfo

@@ -1,0 +1,59 @@
+//! A bare host with a kernel of its own has the image under dm-verity.
+
+use std::time::Duration;
+
+use lab::Options;
+
+use super::image;
+use crate::bootstrap::says;
+use crate::support::{Demo, eventually, untouched};
+
+const EXAMPLE: &str = include_str!("../../../../../examples/single.yaml");
+const HOST: &str = "node1";
+const LIMIT: Duration = Duration::from_secs(240);
+/// A program that this cluster does not run.
+const IDLE: &str = "/opt/quorate/engines/current/usr/bin/docker-registry";
+/// Changes a byte of it on the disk.
+const DAMAGE: &str = "data=$(echo /opt/quorate/engines/*.verity/data); \
+    at=$(grep -abo -m1 'registry/storage/driver/filesystem' $data | head -n 1 | cut -d: -f1); \
+    printf X | dd of=$data bs=1 seek=$at conv=notrunc,fsync && echo 3 > /proc/sys/vm/drop_caches";
+
+fn is_verified(demo: &Demo) {
+    eventually("all is healthy", LIMIT, || demo.run(&["status"]).code == 0);
+    assert!(demo.run(&["status"]).stdout.contains("dm-verity checks the image on node1"));
+    demo.sh(HOST, &format!("cat {IDLE} > /dev/null && ! touch {IDLE}"));
+    for unit in ["etcd", "mariadb", "nginx", "keepalived"] {
+        demo.sh(
+            HOST,
+            &format!("grep '^/dev/mapper/quorate.* /usr ' /proc/$(systemctl show -p MainPID --value {unit})/mounts"),
+        );
+    }
+}
+
+#[test]
+fn a_block_that_has_changed_is_never_read() {
+    let options = Options { bare: true, vms: vec![HOST.to_owned()], ..untouched("e2e-verity", 1) };
+    let mut demo = Demo::of_options(EXAMPLE, options);
+    let image = image().display().to_string();
+    demo.run(&["apply", "--yes", "--engines", &image]).expect(0);
+    demo.nothing_to_do();
+    demo.lab.kill(HOST).unwrap();
+    demo.lab.start(HOST).unwrap();
+    is_verified(&demo);
+
+    demo.sh(HOST, DAMAGE);
+    assert!(demo.try_sh(HOST, &format!("cat {IDLE} 2>&1 > /dev/null")).1.contains("Input/output error"));
+    says(demo.run(&["status"]), 3, "missing or damaged on node1");
+    says(demo.run(&["apply", "--yes"]), 1, "lack the image");
+    let since = demo.invocation(HOST, "mariadb");
+    demo.run(&["apply", "--yes", "--engines", &image]).expect(0);
+    is_verified(&demo);
+    assert_eq!(demo.invocation(HOST, "mariadb"), since, "what runs goes on");
+
+    demo.run(&["destroy", "--yes", "solo"]).expect(0);
+    eventually("nothing is left", Duration::from_secs(30), || {
+        demo.try_sh(HOST, "losetup; ls -d /opt/quorate /sys/block/dm-* /etc/systemd/system/quorate-engines*")
+            .1
+            .is_empty()
+    });
+}

@@ -1,0 +1,66 @@
+//! Kubernetes whose container runtime comes from the engines' image.
+
+use lab::{Options, Release};
+
+use super::without;
+use crate::bare::image_for;
+use crate::drill::assert_as_predicted;
+use crate::kubernetes::NODES;
+use crate::kubernetes::site::{EXAMPLE, MASTERS};
+use crate::support::{Demo, options};
+
+const VERSION: &str = "1.29.4";
+
+fn image() -> String {
+    image_for("kubernetes", &[EXAMPLE]).display().to_string()
+}
+
+fn deployed(lab: &str, example: &str, nodes: &[&str], release: Release) -> Demo {
+    let file = example.replace("spec:\n", &format!("spec:\n  engines: {}\n", image()));
+    let hosts = Options { bare: true, release, ..options(lab, nodes.len()) };
+    let demo = Demo::with_kubernetes_on(hosts, (&file, nodes.last().unwrap()), &[VERSION]);
+    demo.nothing_to_do();
+    demo.start_pods();
+    demo.pods_answer("node1", nodes);
+    demo
+}
+
+/// Debian 11's C library is too old for the image's programs.
+#[test]
+fn the_example_survives_a_master() {
+    let demo = deployed("e2e-kube-bare", EXAMPLE, &NODES, Release::Bullseye);
+    assert_as_predicted(&demo.drill_for("15", &["--fault", &format!("kill host {}", demo.api_holder())]), 1);
+    demo.run(&["destroy", "--yes", "demo"]).expect(0);
+    assert_eq!(demo.try_sh("node4", "pgrep -x 'containerd|httpd'; ls -d /opt/quorate/engines").1, "");
+}
+
+#[test]
+fn the_platforms_examples_are_deployed() {
+    let cloudpods = include_str!("../../../../../../examples/cloudpods-kubernetes.yaml").replace("1.24.17", VERSION);
+    let rainbond = include_str!("../../../../../../examples/rainbond-5.17-kubernetes.yaml")
+        .replace("1.27.16", VERSION)
+        .replace("glusterfs: {}", "glusterfs: { systemDisk: true }");
+    for file in [cloudpods, rainbond] {
+        deployed("e2e-kube-platforms", &file, &MASTERS, Release::Trixie);
+    }
+}
+
+#[test]
+fn pods_go_on_while_the_runtime_changes_to_the_image_and_back() {
+    let file = without(&NODES[1..]);
+    let demo = Demo::with_kubernetes("e2e-kube-image", (&file, "node1"), 1, &[VERSION], Release::Bookworm);
+    demo.start_pods();
+    let processes = || demo.sh("node1", "pgrep -x httpd");
+    for (source, place) in [(&*image(), "/opt/quorate/"), ("packages", "/usr/bin/")] {
+        let before = processes();
+        demo.settles(&["apply", "--yes", "--engines", source]);
+        demo.nothing_to_do();
+        assert!(
+            demo.sh("node1", "readlink /proc/$(systemctl show -p MainPID --value containerd)/exe").starts_with(place)
+        );
+        assert_eq!(processes(), before);
+        demo.kubectl("node1", "delete pods --all --now");
+        demo.start_pods();
+        demo.pods_answer("node1", &["node1"]);
+    }
+}
