@@ -12,6 +12,7 @@ use crate::installed::Package;
 pub(super) const CONTAINERD: Package = Package {
     units: &[UNIT],
     programs: &["ctr"],
+    configuration: &["containerd/quorate"],
     in_hosts_root: Some(settings),
     fit: include_str!("image.sh"),
     ..for_nodes("containerd")
@@ -30,8 +31,8 @@ pub(super) fn has_runtime(image: &Image) -> bool {
 /// filters is in use. A shim outlives the image that it was started from, so no digest is named.
 pub(super) fn path() -> String {
     format!(
-        "Environment=PATH={CURRENT}/usr/libexec/containerd:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:\
-         {CURRENT}/usr/libexec/iptables"
+        "Environment=PATH=/etc/containerd/quorate:{CURRENT}/usr/libexec/containerd:\
+         /usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:{CURRENT}/usr/libexec/iptables"
     )
 }
 

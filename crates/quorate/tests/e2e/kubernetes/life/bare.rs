@@ -6,8 +6,8 @@ use super::without;
 use crate::bare::image_for;
 use crate::drill::assert_as_predicted;
 use crate::kubernetes::NODES;
-use crate::kubernetes::site::{EXAMPLE, MASTERS};
-use crate::support::{Demo, options};
+use crate::kubernetes::site::{EXAMPLE, LIMIT, MASTERS};
+use crate::support::{Demo, eventually, options};
 
 const VERSION: &str = "1.29.4";
 
@@ -50,8 +50,10 @@ fn pods_go_on_while_the_runtime_changes_to_the_image_and_back() {
     let file = without(&NODES[1..]);
     let demo = Demo::with_kubernetes("e2e-kube-image", (&file, "node1"), 1, &[VERSION], Release::Bookworm);
     demo.start_pods();
-    let processes = || demo.sh("node1", "pgrep -x httpd");
+    // Not those that answer one request.
+    let processes = || demo.sh("node1", "pgrep -x httpd -P $(pgrep -d, '^sh$|containerd-shim')");
     for (source, place) in [(&*image(), "/opt/quorate/"), ("packages", "/usr/bin/")] {
+        eventually("both servers run", LIMIT, || processes().lines().count() == 2);
         let before = processes();
         demo.settles(&["apply", "--yes", "--engines", source]);
         demo.nothing_to_do();
