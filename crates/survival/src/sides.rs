@@ -52,18 +52,23 @@ impl Serialize for Others {
 
 /// Evaluates every capability on both sides of a cut around `near`.
 pub fn sides(cluster: &Cluster, name: &str, near: &BTreeSet<HostName>) -> Sides {
-    Cuts::new(cluster).around(name.to_owned(), near.clone())
+    Cuts::new(cluster, &BTreeSet::new()).around(name.to_owned(), near.clone())
 }
 
 /// The cuts around every failure domain that is not the whole cluster, in the order of their kinds and names.
 pub fn domain_cuts(cluster: &Cluster) -> Vec<Sides> {
+    domain_cuts_without(cluster, &BTreeSet::new())
+}
+
+/// The same where these hosts have failed before: they count on neither side.
+pub(crate) fn domain_cuts_without(cluster: &Cluster, failed: &BTreeSet<HostName>) -> Vec<Sides> {
     let mut domains: BTreeMap<(&String, &String), BTreeSet<HostName>> = BTreeMap::new();
     for host in &cluster.hosts {
         for domain in &host.failure_domain {
             domains.entry(domain).or_default().insert(host.name.clone());
         }
     }
-    let mut cuts = Cuts::new(cluster);
+    let mut cuts = Cuts::new(cluster, failed);
     domains
         .into_iter()
         .filter(|(_, members)| members.len() < cluster.hosts.len())
@@ -80,10 +85,15 @@ struct Cuts {
 }
 
 impl Cuts {
-    fn new(cluster: &Cluster) -> Self {
+    fn new(cluster: &Cluster, failed: &BTreeSet<HostName>) -> Self {
         let rules = components::capabilities(cluster);
         let hosts = cluster.hosts.iter().map(|h| h.name.clone()).collect();
-        Self { hosts, all: Formulas::new(&rules, true), none: Formulas::new(&rules, false) }
+        let (mut all, mut none) = (Formulas::new(&rules, true), Formulas::new(&rules, false));
+        all.turn(failed, false);
+        for formulas in [&mut all, &mut none] {
+            formulas.leaves.retain(|host, _| !failed.contains(host));
+        }
+        Self { hosts, all, none }
     }
 
     fn around(&mut self, name: String, members: BTreeSet<HostName>) -> Sides {

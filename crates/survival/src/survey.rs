@@ -11,7 +11,7 @@ use crate::capability_tree::{CapabilityTree, Grain, capability_tree};
 use crate::diagram::{Analysis, AnalysisError, Limits};
 use crate::loss::Loss;
 use crate::rates::Availability;
-use crate::sides::{Sides, domain_cuts};
+use crate::sides::{Sides, domain_cuts_without};
 
 /// What is asked.
 #[derive(Clone, Debug)]
@@ -115,7 +115,7 @@ fn within(cluster: &Cluster, question: &Question, limits: Limits) -> Result<Surv
         without: question.without.clone(),
         capabilities,
         single_points,
-        cuts: domain_cuts(cluster),
+        cuts: domain_cuts_without(cluster, &question.without.iter().cloned().collect()),
         split_brains: components::all().iter().flat_map(|component| component.split_brains(cluster)).collect(),
     })
 }

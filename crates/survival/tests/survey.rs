@@ -439,3 +439,12 @@ fn renamed(rule: &Rule) -> Rule {
         Rule::Outside(what) => Rule::Outside(what.clone()),
     }
 }
+
+#[test]
+fn a_host_that_has_failed_counts_on_neither_side_of_a_partition() {
+    let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
+    let cuts = without(&cluster, &["node1"]).cuts;
+    let database = |cut: &Sides| cut.capabilities.iter().any(|it| it.capability == Capability::Database && it.far);
+    assert_eq!(cuts.iter().map(database).collect::<Vec<_>>(), [true, false, false]);
+    assert!(cuts[0].capabilities.iter().all(|it| !it.near));
+}
