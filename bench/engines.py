@@ -80,7 +80,7 @@ def installed(lab: Lab, wanted: list[str], archives: Path) -> float:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH")
     chosen = parser.parse_args()
     program = chosen.quorate.absolute()

@@ -120,6 +120,13 @@ pub fn packages_for(clusters: &[Cluster]) -> Vec<Package> {
     packages().into_iter().filter(needed).collect()
 }
 
+/// What an image that is made for this cluster would have, and this one has not.
+pub fn left_out(cluster: &Cluster, image: &Image) -> Vec<String> {
+    let engines =
+        packages().into_iter().filter(|p| p.only_for.is_some_and(|needs| needs(cluster)) && !image.has(p.name));
+    engines.map(|p| p.name.to_owned()).chain(&crate::service_packages(cluster) - &image.of_services).collect()
+}
+
 /// Every package that a component names, once.
 pub fn packages() -> Vec<Package> {
     let mut packages: Vec<Package> = Vec::new();

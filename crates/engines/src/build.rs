@@ -116,10 +116,24 @@ fn extract(recipe: &Recipe<'_>, names: &[&str], script: &str, tree: &Path) -> Re
     let work = tree.with_extension("work");
     fs::create_dir(&work).map_err(Error::file("cannot make the directory", &work))?;
     let script = format!("{}ON_HOSTS={CURRENT}/usr\n{script}", include_str!("tree.sh"));
-    lab::root::extract(&work, (recipe.release, recipe.sources), names, &script, tree)?;
+    lab::root::extract(&work, (recipe.release, recipe.sources), names, &script, tree)
+        .map_err(|error| explained(error, recipe.release))?;
     let path = tree.join(CONTENTS);
     let text = fs::read_to_string(&path).map_err(Error::file("cannot read", &path))?;
     Ok(text.lines().filter_map(|l| l.split_once(' ')).map(|(n, v)| (n.to_owned(), v.to_owned())).collect())
+}
+
+/// apt names the packages that it does not know among much else.
+fn explained(error: lab::Error, release: Release) -> Error {
+    let said = error.to_string();
+    let unknown: Vec<_> =
+        said.split("Unable to locate package ").skip(1).filter_map(|rest| rest.split_whitespace().next()).collect();
+    if unknown.is_empty() {
+        return error.into();
+    }
+    Error::Noted(
+        Note::new("engines-unknown-packages").with("release", release.suite()).with("packages", unknown.join(", ")),
+    )
 }
 
 /// The same tree gives the same file: names in order, one time, one owner.

@@ -23,7 +23,7 @@ pub use clocks::{outvoted, unsignable};
 pub use components::Severity;
 pub use room::Room;
 pub use upgrade::{distrusted, judged as upgrade, of_plan as upgrades, outdated};
-pub use versions::{lacking, of_image, offered, queries as offer, uninstallable};
+pub use versions::{lacking, of_image, offered, queries as offer, uninstallable, unsupplied};
 pub use whole::{applied, refused_on};
 
 use std::collections::BTreeMap;

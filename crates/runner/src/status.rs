@@ -81,6 +81,7 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
             let plain = replacing.is_empty() && renew::Phase::of(&state.secrets) == renew::Phase::Settled;
             lacks.retain(|note| plain || note.code == UNDER_WAY);
             lacks.extend(of_images(Condition::Unusable, Note::new("status-engines-unusable")));
+            lacks.extend(of_images(Condition::Replaced, Note::new("status-engines-replaced")));
             let left =
                 (!state.left.is_empty()).then(|| Note::new("remove-then-apply").with("hosts", state.left.join(", ")));
             lacks.into_iter().chain(replacing).chain(leaving).chain(left).chain(rotating).collect()

@@ -69,6 +69,8 @@ pub enum Condition {
     Verified,
     /// It is not there, or dm-verity has found a block that has changed.
     Unusable,
+    /// A damaged copy was replaced, and processes still run from it.
+    Replaced,
 }
 
 impl Image {

@@ -140,8 +140,8 @@ impl Component for Runtime {
     }
 
     fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        let replaced = matches!(cluster.engines, Some(Engines::Image { .. })).then(skew::installed_containerd);
-        std::iter::once(FactQuery::Kubernetes).chain(replaced).collect()
+        let replaced = matches!(cluster.engines, Some(Engines::Image { .. })).then(skew::containerds);
+        std::iter::once(FactQuery::Kubernetes).chain(replaced.into_iter().flatten()).collect()
     }
 
     fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {

@@ -5,7 +5,7 @@ use wire::engines::Image;
 use wire::kubernetes::minor;
 use wire::{Fact, FactQuery, Note};
 
-use super::seen;
+use super::{roles, seen};
 use crate::component::{At, ClusterFacts};
 
 const ETCD: &str = "etcd-server";
@@ -36,7 +36,7 @@ fn numbers(version: &str) -> Vec<u32> {
     version.split(|c: char| !c.is_ascii_digit()).take(3).map_while(|n| n.parse().ok()).collect()
 }
 
-pub(super) fn installed_containerd() -> FactQuery {
+fn installed_containerd() -> FactQuery {
     FactQuery::printed([CONTAINERD, "--version"].map(str::to_owned).into())
 }
 
@@ -57,6 +57,11 @@ fn containerd_here(at: At<'_>) -> Option<String> {
 
 /// Why a node's containerd and its kubelet would have no version of their protocol in common.
 pub(super) fn containerd(at: At<'_>) -> Option<Note> {
+    // The image may bring another one.
+    if matches!(at.cluster.engines, Some(Engines::Image { .. })) { None } else { hosts_containerd(at) }
+}
+
+fn hosts_containerd(at: At<'_>) -> Option<Note> {
     let offered = || match containerds().map(|query| at.fact(&query)) {
         [_, Some(Fact::Packages(offered))] => offered.get(CONTAINERD).cloned(),
         _ => None,
@@ -67,12 +72,16 @@ pub(super) fn containerd(at: At<'_>) -> Option<Note> {
 /// Why the etcd or the containerd of an image will not do. A newer containerd may have changed its database.
 pub(super) fn of_image(at: At<'_>, image: &Image) -> Option<Note> {
     let runtime = || {
-        let comes = image.version(CONTAINERD)?;
+        let Some(comes) = image.version(CONTAINERD) else { return hosts_containerd(at) };
         let newer = containerd_here(at).filter(|here| numbers(here).get(..2) > numbers(&comes).get(..2));
         let older = |here| Note::new("kubernetes-containerd-newer").with("has", here).with("comes", &comes);
         newer.map(older).or_else(|| unfit(at, &comes))
     };
-    image.version(ETCD).and_then(|version| too_old(at, &version)).or_else(runtime)
+    image
+        .version(ETCD)
+        .filter(|_| roles(at.cluster, at.host).master)
+        .and_then(|version| too_old(at, &version))
+        .or_else(runtime)
 }
 
 fn unfit(at: At<'_>, version: &str) -> Option<Note> {

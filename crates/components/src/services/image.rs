@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 
 use model::{Cluster, Program, Service};
 use wire::engines::{Image, OF_SERVICES, directory};
-use wire::{Fact, FactQuery, Resource};
+use wire::{Fact, FactQuery, Note, Resource};
 
 use super::values::Values;
-use super::{ganesha, server};
+use super::{checked, ganesha, server};
 use crate::component::At;
 use crate::installed;
 
@@ -42,6 +42,21 @@ fn root(at: At<'_>, service: &Service, image: &Image) -> Option<&'static str> {
     }
     let packages = of(service);
     (!packages.is_empty() && packages.iter().all(|name| image.of_services.contains(name))).then_some(OF_SERVICES)
+}
+
+/// Why a host's services cannot have this image: a host has each package from it or from its package source, not from both.
+pub(super) fn refusal(at: At<'_>, image: &Image) -> Option<Note> {
+    let (inside, outside): (Vec<_>, Vec<_>) =
+        checked(at.cluster, at.host).partition(|service| root(at, service, image).is_some());
+    outside.into_iter().find_map(|service| {
+        let (has, lacks): (Vec<_>, Vec<_>) = of(service).iter().partition(|name| image.of_services.contains(*name));
+        if let Some(name) = lacks.first().filter(|_| !has.is_empty()) {
+            return Some(Note::new("engines-lack").with("package", name));
+        }
+        let both =
+            service.run.as_ref()?.packages.iter().find(|name| inside.iter().any(|other| of(other).contains(name)))?;
+        Some(Note::new("service-package-twice").with("service", &service.name).with("package", both))
+    })
 }
 
 /// What a server needs, out of the image where that has its packages.

@@ -196,6 +196,10 @@ impl Component for Services {
         resources(at, |of| image::desired(at, of, image))
     }
 
+    fn refuses_image(&self, at: At<'_>, image: &Image) -> Option<Note> {
+        image::refusal(at, image)
+    }
+
     fn in_use(&self, facts: &Facts) -> Vec<String> {
         let spec = |fact: &Fact| match fact {
             Fact::File(Some(text)) => serde_json::from_str::<Spec>(text).ok(),

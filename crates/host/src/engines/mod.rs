@@ -10,6 +10,8 @@ pub mod mariadb;
 pub mod nfs;
 pub mod replication;
 
+use wire::engines::CURRENT;
+
 /// Whether a unit that did not start was stopped by its hosts' own recovery, and has been started by that since.
 pub(crate) fn starts_by_itself(unit: &str) -> bool {
     galera::is_held(unit) && galera::comes_back()
@@ -18,4 +20,21 @@ pub(crate) fn starts_by_itself(unit: &str) -> bool {
 /// Whether a unit waits for something that may never come, and heeds no request to stop meanwhile.
 pub(crate) fn ignores_stop(unit: &str) -> bool {
     galera::waits_for_peers(unit)
+}
+
+/// Why a unit did not start, where the last lines of its journal are only what came of that.
+pub(crate) fn complaint(unit: &str) -> Option<String> {
+    (unit == mariadb::UNIT).then(|| mariadb::complaint(unit)).flatten()
+}
+
+/// What ends the command line of a program of the image that is called on the host.
+pub(crate) fn options_in_image(name: &str) -> String {
+    // The server finds its messages and plugins by itself only where it was made for.
+    match name {
+        "mariadbd" => format!(
+            " --lc-messages-dir={CURRENT}/usr/share/mysql --character-sets-dir={CURRENT}/usr/share/mysql/charsets \
+             --plugin-dir={CURRENT}/usr/lib/mysql/plugin"
+        ),
+        _ => String::new(),
+    }
 }

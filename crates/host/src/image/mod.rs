@@ -61,7 +61,10 @@ fn condition(root: &Path) -> Condition {
 
 /// How this host has the image that it uses, if it uses one.
 pub fn current() -> Option<Condition> {
-    fs::read_link(CURRENT).ok().map(|root| condition(&root))
+    fs::read_link(CURRENT).ok().map(|root| match condition(&root) {
+        Condition::Unpacked | Condition::Verified if verity::former_is_open(&root) => Condition::Replaced,
+        other => other,
+    })
 }
 
 /// The versions of those of these packages that come from an image.
@@ -72,6 +75,7 @@ pub fn versions(names: &[String]) -> BTreeMap<String, String> {
 
 /// Lets go of a package that nothing needs any more, so that it keeps no image here.
 pub fn forget(store: &Store, package: &str) -> Result<(), Error> {
+    store.disown(&format!("package:{package}"))?;
     let _turn = store.turn();
     let mut taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
     taken.remove(package).map_or(Ok(()), |_| store.write(TAKEN, &taken))
@@ -87,8 +91,9 @@ pub fn observe(store: &Store, package: &str, digest: &str) -> Result<Difference,
             differs(vec![change("directories", "", missing.join(" "))])
         }
         Some(here) if here == digest && condition(&directory(digest)) != Condition::Unusable => Difference::None,
-        Some(here) if here != digest => differs(vec![change("image", short(here), short(digest))]),
-        _ => Difference::Missing,
+        Some(here) if here == digest => differs(vec![change("image", "missing or damaged", short(digest))]),
+        Some(here) => differs(vec![change("image", short(here), short(digest))]),
+        None => Difference::Missing,
     })
 }
 

@@ -52,14 +52,7 @@ pub(super) fn call() -> Result<(), Error> {
             }
             continue;
         };
-        // The server finds its messages and plugins by itself only where it was made for.
-        let beside = match name {
-            "mariadbd" => format!(
-                " --lc-messages-dir={CURRENT}/usr/share/mysql --character-sets-dir={CURRENT}/usr/share/mysql/charsets \
-                 --plugin-dir={CURRENT}/usr/lib/mysql/plugin"
-            ),
-            _ => String::new(),
-        };
+        let beside = crate::engines::options_in_image(name);
         let text = format!("#!/bin/sh\nexec {} \"$@\"{beside}\n", words.join(" "));
         if !fs::read(&place).is_ok_and(|there| there == text.as_bytes()) {
             store::replace(&place, text.as_bytes(), 0o755)?;

@@ -103,7 +103,7 @@ fn take(store: &Store, digest: &str, mut file: impl Read + Seek) -> Result<(), E
     let (root, beside) = (directory(digest), directory(digest).with_extension("new"));
     let _ = fs::remove_dir_all(&beside);
     // Engines may run in the root of a damaged copy.
-    let repairs = root.exists();
+    let repairs = in_use(store)?.contains(&root);
     let make = || -> Result<(), Error> {
         let gently = store.manifest()?.is_some();
         open(&beside)?;
@@ -117,7 +117,8 @@ fn take(store: &Store, digest: &str, mut file: impl Read + Seek) -> Result<(), E
     if made.is_err() && !repairs {
         let _ = discard(&root);
     }
-    made.and_then(|()| prune(store, digest))
+    // After a repair, the image before this one is still the one to go back to.
+    made.and_then(|()| if repairs { Ok(()) } else { prune(store, digest) })
 }
 
 /// Under dm-verity if a program starts from there, or else as it was unpacked.
@@ -126,18 +127,20 @@ fn put_in_place(digest: &str, unpacked: &Path, gently: bool) -> Result<(), Error
     let (from, to) = (unpacked.join("usr"), root.join("usr"));
     let starts = || run_in(digest, &["true".to_owned()]);
     skeleton(&root)?;
-    if verity::mount(unpacked, &root, free()?, gently).unwrap_or(false)
-        && condition(&root) == Condition::Verified
-        && starts().is_ok()
-    {
-        return Ok(());
+    let mounted = verity::mount(unpacked, &root, free()?, gently);
+    match mounted.and_then(|mounted| mounted.then(starts).transpose()) {
+        Ok(Some(())) if condition(&root) == Condition::Verified => return Ok(()),
+        Ok(_) => {}
+        Err(error) => {
+            let why = format!("the image is kept without dm-verity: {error}");
+            let _ = command::run("systemd-cat", &["--identifier=quorate-engines", "echo", &why], command::SHORT);
+        }
     }
     flush(unpacked).map_err(Error::file("cannot sync", unpacked))?;
     verity::remove(&root)?;
     let _ = fs::remove_dir_all(&to);
     fs::rename(&from, &to).map_err(Error::file("cannot move the image to", &root))?;
     starts().map_err(|error| {
-        let _ = fs::rename(&to, &from);
         let said = if let Error::Command { outcome, message, .. } = error {
             format!("{outcome}: {message}")
         } else {
@@ -211,10 +214,14 @@ fn label(root: &Path) {
     }
 }
 
+fn in_use(store: &Store) -> Result<Vec<PathBuf>, Error> {
+    let taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
+    Ok(taken.values().map(|digest| directory(digest)).collect())
+}
+
 /// Removes images that nobody uses: what stays beside a new one is what the host's engines run in, to which they can go back.
 fn prune(store: &Store, new: &str) -> Result<(), Error> {
-    let taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
-    let stays: Vec<PathBuf> = taken.values().map(String::as_str).chain([new]).map(directory).collect();
+    let stays = [in_use(store)?, vec![directory(new)]].concat();
     images(Path::new(ENGINES)).iter().filter(|root| !stays.contains(root)).try_for_each(|root| discard(root))
 }
 

@@ -50,6 +50,14 @@ pub(super) fn condition(root: &Path) -> Condition {
     if said.is_some_and(|said| !said.contains("corrupted")) { Condition::Verified } else { Condition::Unusable }
 }
 
+/// Whether a copy of this image that was removed is still in use.
+pub(super) fn former_is_open(root: &Path) -> bool {
+    let [data, _] = paths(&Path::new(root.file_name().unwrap_or_default()).with_extension(FILES));
+    let devices = fs::read_dir("/sys/block").into_iter().flatten().flatten();
+    let mut files = devices.filter_map(|device| fs::read_to_string(device.path().join("loop/backing_file")).ok());
+    files.any(|file| file.trim_end().ends_with(&format!("{data} (deleted)")))
+}
+
 /// The program with which this host could open an image early in every boot.
 fn opener() -> Option<&'static str> {
     let opener = OPENERS.into_iter().find(|path| Path::new(path).exists())?;

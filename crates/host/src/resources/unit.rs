@@ -9,7 +9,6 @@ use std::time::Duration;
 use wire::{Difference, UnitEffect, UnitFacts};
 
 use super::{change, differs};
-use crate::engines::mariadb;
 use crate::error::Error;
 use crate::store::{Before, Store};
 use crate::{command, systemd};
@@ -184,8 +183,7 @@ fn ordered(order: &[&str], verb: &str, name: &str) -> Result<(), Error> {
         let read = command::run("journalctl", &["-u", name, "-n", "8", "--no-pager", "-o", "cat"], command::SHORT);
         read.map(|o| o.stdout.trim().replace('\n', "; ")).unwrap_or_default()
     };
-    // A database server's last lines are only what came of its first error.
-    let log = (name == mariadb::UNIT).then(|| mariadb::complaint(name)).flatten().unwrap_or_else(last_lines);
+    let log = crate::engines::complaint(name).unwrap_or_else(last_lines);
     let note =
         wire::Note::new("unit-failed").with("unit", name).with("verb", verb).with("log", log).with("error", error);
     Err(Error::Noted(note))

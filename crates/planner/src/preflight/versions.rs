@@ -58,6 +58,28 @@ pub fn lacking(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, image: &Ima
     })
 }
 
+/// What a run with this image would be refused for, as far as that shows without a plan.
+pub fn unsupplied(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, image: &Image) -> Vec<Finding> {
+    let of_host = |host: &Host| {
+        let at = At { cluster, host, facts: facts.get(&host.name).filter(|facts| installs_nothing(facts))? };
+        components::on(cluster, host).flat_map(|c| c.in_image(at, image)).find_map(|resource| match resource {
+            Resource::Package { name, image: None, .. } => Some((host.name.clone(), not_in_image(&name))),
+            _ => None,
+        })
+    };
+    let refused = lacking(cluster, facts, image)
+        .map_or_else(|| cluster.hosts.iter().filter_map(of_host).collect(), |one| vec![one]);
+    refused.into_iter().map(error).collect()
+}
+
+fn not_in_image(package: &str) -> Note {
+    Note::new("preflight-not-in-image").with("package", package)
+}
+
+fn error((host, note): (HostName, Note)) -> Finding {
+    Finding { severity: Severity::Error, host: Some(host), note }
+}
+
 pub(super) fn check(check: &mut Check<'_>) {
     let image = matches!(check.cluster.engines, Some(Engines::Image { .. }));
     for (host, facts) in check.hosts().filter(|_| image) {
@@ -135,14 +157,13 @@ pub fn uninstallable(plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Vec<Find
             }
             Resource::Package { name, .. } if installs_nothing(facts) => Some(match installed::in_every_image(name) {
                 true => Note::new("preflight-installs-nothing"),
-                false => Note::new("preflight-not-in-image").with("package", name),
+                false => not_in_image(name),
             }),
             _ => None,
         });
         refused.extend(note.map(|note| (step.host.clone(), note)));
     }
-    let finding = |(host, note)| Finding { severity: Severity::Error, host: Some(host), note };
-    refused.into_iter().map(finding).collect()
+    refused.into_iter().map(error).collect()
 }
 
 /// The answer to it.

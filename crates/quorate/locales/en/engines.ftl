@@ -29,6 +29,8 @@ note-preflight-setting-fixed = `{ $setting }` says how the database stores its d
 
 engines-building = Making the image from Debian's packages: one to three minutes
 engines-image = { $path }: { $mib } MiB, SHA-256 { $digest }
+engines-left-out = the image of the engines has no { $packages }: hosts need them from a package source. `quorate engines build --for CLUSTER.YAML` makes one that has them
+note-engines-unknown-packages = the package sources of Debian { $release } have no { $packages }. Correct the names under a service's `run.packages`, or name other sources with `--sources`. No image was made
 engines-signed = signed by { $signer }
 engines-unsigned = signed by nobody
 note-engines-no-key = { $path } holds no Ed25519 key: name another file with `--key`, or one that does not exist yet
@@ -64,7 +66,8 @@ note-engines-damaged = the image arrived damaged; what was sent is removed: run 
 note-engines-not-here = the image of the engines is not on this host: run `quorate apply --engines IMAGE` with the image that the cluster uses
 note-engines-lack = the image has no { $package }, which this host needs from it: make one with `quorate engines build --for CLUSTER.YAML`
 note-status-engines-verified = dm-verity checks the image on { $hosts }
-note-status-engines-unusable = the image of the engines is missing or damaged on { $hosts }, where engines may crash or not start. Look at `journalctl -b -u 'quorate-engines@*'` and `dmesg` there; `quorate apply --engines IMAGE` sends it again, and `quorate node reboot HOST` starts all engines from the new copy
+note-status-engines-unusable = the image of the engines is missing or damaged on { $hosts }, where engines may crash or not start. Look at `journalctl -b -u 'quorate-engines@*'` and `dmesg` there; `quorate apply --engines IMAGE` sends it again, after which the host needs a reboot
+note-status-engines-replaced = engines on { $hosts } still run from the damaged copy of the image, which was replaced. Run `quorate node reboot HOST`; where no other host can take over, `systemctl reboot` there, at a time when an outage is acceptable
 note-preflight-cgroups = { $program } needs cgroup controllers that this host does not offer: { $controllers }. Remove `cgroup_disable=` from the kernel's command line, or boot the distribution's standard kernel
 note-engines-file-differs = { $path } names other engines: change its `engines:` too, or the next run goes back to them
 note-settings-no-directory = `{ $setting }` under `database.settings` names { $path }, and this host has no such directory: the server would not start; nothing was changed. Make it on every database host, for the account mysql

@@ -944,7 +944,7 @@ problem-secret-in-arguments = A secret stands among a program's arguments.
 
 problem-not-once = `{ $service }` cannot run once and move.
     .reason = { $why ->
-        [split] Without an arbiter, a host that is cut off goes on writing its own copy of the files.
+        [split] Without an arbiter, an isolated host goes on writing its own copy of the files.
         [etcd] Which host runs it is decided in etcd, and no host has that.
         [ipv6] A former host is kept from the storage by its IPv4 addresses.
         [docker] A container of Docker's does not end with its unit.

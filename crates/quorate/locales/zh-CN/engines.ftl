@@ -29,6 +29,8 @@ note-preflight-setting-fixed = `{ $setting }` 决定数据库如何存储数据�
 
 engines-building = 正在用 Debian 软件包制作镜像：一到三分钟
 engines-image = { $path }：{ $mib } MiB，SHA-256 { $digest }
+engines-left-out = 引擎镜像中没有 { $packages }：主机需要从软件源获取它们。`quorate engines build --for CLUSTER.YAML` 可以制作包含它们的镜像
+note-engines-unknown-packages = Debian { $release } 的软件源中没有 { $packages }。请更正服务的 `run.packages` 中的名称，或用 `--sources` 指定其他软件源。未生成镜像
 engines-signed = 签名者：{ $signer }
 engines-unsigned = 未签名
 note-engines-no-key = { $path } 中没有 Ed25519 密钥：请用 `--key` 指定其他文件，或尚不存在的文件
@@ -64,7 +66,8 @@ note-engines-damaged = 收到的镜像已损坏，已发送的部分已删除：
 note-engines-not-here = 该主机上没有引擎镜像：请用集群所用的镜像运行 `quorate apply --engines IMAGE`
 note-engines-lack = 镜像中没有 { $package }，而该主机需要从镜像获取它：请用 `quorate engines build --for CLUSTER.YAML` 制作镜像
 note-status-engines-verified = { $hosts } 上的镜像由 dm-verity 校验
-note-status-engines-unusable = { $hosts } 上的引擎镜像缺失或已损坏，引擎可能崩溃或无法启动。请在主机上查看 `journalctl -b -u 'quorate-engines@*'` 和 `dmesg`；`quorate apply --engines IMAGE` 会重新发送镜像，`quorate node reboot HOST` 会让所有引擎从新副本启动
+note-status-engines-unusable = { $hosts } 上的引擎镜像缺失或已损坏，引擎可能崩溃或无法启动。请在主机上查看 `journalctl -b -u 'quorate-engines@*'` 和 `dmesg`；`quorate apply --engines IMAGE` 会重新发送镜像，之后需要重启主机
+note-status-engines-replaced = { $hosts } 上的引擎仍在使用已被替换的损坏镜像副本。请运行 `quorate node reboot HOST`；如果没有其他主机可以接管，请在可以接受服务中断时在该主机上运行 `systemctl reboot`
 note-preflight-cgroups = { $program } 需要的 cgroup 控制器在该主机上不可用：{ $controllers }。请从内核命令行中去掉 `cgroup_disable=`，或启动发行版的标准内核
 note-engines-file-differs = { $path } 中指定的是其他引擎：请同时修改其中的 `engines:`，否则下次运行会改回去
 note-settings-no-directory = `database.settings` 中的 `{ $setting }` 指向 { $path }，而此主机上没有这个目录：数据库将无法启动；未做任何更改。请在每台数据库主机上为 mysql 账号创建该目录

@@ -44,8 +44,13 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     if let Some(note) = elsewhere.as_ref().filter(|_| !args.hosts) {
         render::warning(note, texts);
     }
+    let image = if let Some(Source::Image(carried)) = &source { Some(&carried.image) } else { None };
     if !args.hosts {
-        let foreseen = foreseen(&context, texts);
+        let mut foreseen = foreseen(&context, texts);
+        let left_out = image
+            .map(|image| components::installed::left_out(&context.cluster, image))
+            .filter(|names| !names.is_empty());
+        foreseen.extend(left_out.map(|names| texts.get("engines-left-out", &[("packages", names.join(", "))])));
         if args.json {
             let mut right =
                 serde_json::json!({ "cluster": context.cluster.name, "hosts": context.cluster.hosts.len() });
@@ -79,6 +84,10 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         findings.push(preflight::Finding { severity, host: None, note });
     }
     findings.extend(room.into_iter().flat_map(|room| room.findings(&facts)));
+    let state = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
+    let remembered =
+        state.and_then(|state| state.engines.as_ref()).filter(|_| !matches!(source, Some(Source::Packages)));
+    findings.extend(image.or(remembered).into_iter().flat_map(|image| preflight::unsupplied(cluster, &facts, image)));
     findings.sort_by_key(|f| f.severity);
     let worst = findings.iter().map(|f| f.severity).min();
     if args.json {

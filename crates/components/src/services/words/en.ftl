@@ -48,3 +48,4 @@ note-plan-once-ends = { $service } no longer runs once: all its hosts will run i
 note-plan-once-leaves = if { $service } runs on { $hosts }, it is stopped there and moves. A host that is away now can still take it over, until `quorate apply` has reached that host
 note-plan-once-address = { $service } gives { $vip } up for good when it restarts: tell its clients first
 note-plan-export-address = the export gives { $vip } up for good: mounts of that address will hang. Unmount them first; a StorageClass and its volumes name it too
+note-service-package-twice = the service { $service } needs { $package } from this host's package source, and another service has it from the image of the engines. Install it by hand and take it out of the `packages` of { $service }, or make the image without `--for`

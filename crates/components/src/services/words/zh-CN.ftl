@@ -48,3 +48,4 @@ note-plan-once-ends = { $service } 不再是单实例：它的所有主机将同
 note-plan-once-leaves = 若 { $service } 正运行在 { $hosts } 上，它会在那里停止并迁移。此刻不在线的主机在 `quorate apply` 到达它之前，仍可能接管该服务
 note-plan-once-address = { $service } 重启时将永久放弃 { $vip }：请先通知它的客户端
 note-plan-export-address = 导出将永久放弃 { $vip }：该地址上的挂载会挂起。请先卸载它们；StorageClass 及其卷中也写有该地址
+note-service-package-twice = 服务 { $service } 需要从该主机的软件源安装 { $package }，而另一个服务从引擎镜像获取它。请手工安装它并从 { $service } 的 `packages` 中去掉，或不加 `--for` 制作镜像

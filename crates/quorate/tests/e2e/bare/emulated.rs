@@ -47,8 +47,11 @@ fn a_block_that_has_changed_is_never_read() {
     says(demo.run(&["apply", "--yes"]), 1, "lack the image");
     let since = demo.invocation(HOST, "mariadb");
     demo.run(&["apply", "--yes", "--engines", &image]).expect(0);
-    is_verified(&demo);
     assert_eq!(demo.invocation(HOST, "mariadb"), since, "what runs goes on");
+    says(demo.run(&["status"]), 3, "still run from the damaged");
+    demo.lab.kill(HOST).unwrap();
+    demo.lab.start(HOST).unwrap();
+    is_verified(&demo);
 
     demo.run(&["destroy", "--yes", "solo"]).expect(0);
     eventually("nothing is left", Duration::from_secs(30), || {
