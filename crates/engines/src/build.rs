@@ -20,6 +20,9 @@ use crate::{Carried, Error, Key, open};
 const BESIDE_SERVICES: [&str; 2] = ["coreutils", "dash"];
 /// Beyond this it gets slower and hardly smaller.
 const LEVEL: i32 = 12;
+/// An image with more bytes is worth some minutes at a higher level.
+const LARGE: u64 = 100_000_000;
+const LEVEL_OF_LARGE: i32 = 18;
 /// MariaDB's programs have much in common, and lie far apart. A host needs two to this power in bytes of memory to unpack it.
 const WINDOW_LOG: u32 = 26;
 
@@ -99,7 +102,9 @@ fn make(beside: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, Error>
         let to = tree.join("usr/share/quorate/etc").join(name);
         fs::write(&to, text).map_err(Error::file("cannot write", &to))?;
     }
-    pack(beside, &tree, &image, recipe.key)
+    let file = pack(beside, &tree, &image, recipe.key, LEVEL)?;
+    let is_large = fs::metadata(&file).is_ok_and(|file| file.len() > LARGE);
+    if is_large { pack(beside, &tree, &image, recipe.key, LEVEL_OF_LARGE) } else { Ok(file) }
 }
 
 /// In a root of their own, from which nothing is pruned: nobody knows what a service needs.
@@ -137,7 +142,7 @@ fn explained(error: lab::Error, release: Release) -> Error {
 }
 
 /// The same tree gives the same file: names in order, one time, one owner.
-fn pack(beside: &Path, tree: &Path, image: &Image, key: &Key) -> Result<std::path::PathBuf, Error> {
+fn pack(beside: &Path, tree: &Path, image: &Image, key: &Key, level: i32) -> Result<std::path::PathBuf, Error> {
     let path = beside.join("image");
     let failed = || Error::file("cannot write", &path);
     let mut file = BufWriter::new(File::create(&path).map_err(failed())?);
@@ -151,7 +156,7 @@ fn pack(beside: &Path, tree: &Path, image: &Image, key: &Key) -> Result<std::pat
         .stdout(Stdio::piped())
         .spawn()
         .map_err(failed())?;
-    let mut packed = zstd::Encoder::new(file, LEVEL).map_err(failed())?;
+    let mut packed = zstd::Encoder::new(file, level).map_err(failed())?;
     packed.long_distance_matching(true).and_then(|()| packed.window_log(WINDOW_LOG)).map_err(failed())?;
     if let Some(mut archive) = tar.stdout.take() {
         io::copy(&mut archive, &mut packed).map_err(failed())?;

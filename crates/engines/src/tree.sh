@@ -10,8 +10,11 @@ LIBRARIES=lib/$(uname -m)-linux-gnu
 relink() {
   loader=$(echo "$LIBRARIES"/ld-linux-*)
   for program; do
-    "$loader" --library-path "$LIBRARIES" bin/patchelf --set-interpreter "$ON_HOSTS/$loader" "$program"
+    # In the other order, or at once, patchelf 0.18 breaks programs that Go has linked.
     "$loader" --library-path "$LIBRARIES" bin/patchelf --force-rpath --set-rpath "$ON_HOSTS/$LIBRARIES" "$program"
+    "$loader" --library-path "$LIBRARIES" bin/patchelf --set-interpreter "$ON_HOSTS/$loader" "$program"
+    "$loader" --inhibit-rpath '' --library-path "$LIBRARIES" "$program" -v < /dev/null > /dev/null 2>&1 || [ $? -lt 126 ] ||
+      { echo "$program does not start after patchelf" >&2; exit 1; }
   done
 }
 

@@ -97,7 +97,7 @@ fn show(carried: &Carried, texts: &Texts) {
         !p.units.is_empty() || p.setup != Default::default() || !components::installed::in_every_image(name)
     });
     for (name, package) in packages {
-        println!("{name:<20} {}", package.version);
+        println!("{name:<28} {}", package.version);
     }
     let arguments = [
         ("path", carried.path.display().to_string()),
