@@ -450,7 +450,7 @@ fn bare_hosts_mount_it_in_their_own_namespace() {
 
     let export = "    export: { vip: 10.88.0.106 }\n    mounts:".replace("10.88.0.", &demo.prefix());
     demo.edit("    mounts:", &export);
-    demo.refuses("nfs-ganesha-gluster, which no image");
+    demo.refuses("nfs-ganesha-gluster, and has no package manager");
     demo.edit(&export, "    mounts:");
     // The bricks' fence comes from the image too.
     demo.append(
