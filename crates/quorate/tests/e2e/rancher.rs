@@ -86,9 +86,10 @@ fn its_foundation_is_deployed_on_bare_hosts() {
     let demo = Demo::of_options(&file, Options { bare: true, vms, ..options("e2e-rancher-bare", HOSTS.len()) });
     demo.edit("spec:\n", &format!("spec:\n  engines: {}\n", crate::bare::image().display()));
     eventually("the hosts pass their checks", LIMIT, || demo.run(&["check", "--hosts"]).code == 0);
-    demo.apply().expect(0);
+    demo.run(&["apply", "--yes"]).expect(0);
     demo.nothing_to_do();
     assert_eq!(ask(&address(&demo), "GET /.quorate/healthz", HOST).0, 200);
+    assert_eq!(ask(&address(&demo), "GET /", HOST).0, 503, "nobody has started Rancher");
 }
 
 struct Keystone {
