@@ -12,11 +12,14 @@ use lab::{LabGuard, Options, Release};
 
 use crate::cases::{cases, proof};
 use crate::neighbour::Neighbour;
+use crate::prometheus::Prometheus;
 use crate::saved::made_once;
 use crate::support::{Demo, HOSTS, eventually, timed};
 use crate::writer::Writer;
 
 const EXAMPLE: &str = include_str!("../../../../examples/replication.yaml");
+/// The alerts that count etcd's members.
+const MEMBERS: &str = "Etcd(NoMargin|Lost)";
 
 /// The image with the engines of a release, made once for each build of the program.
 fn image_of(release: &str) -> PathBuf {
@@ -110,13 +113,16 @@ fn hosts_that_install_nothing_get_everything_from_one_image() {
 
     // Right after the restore no replica may have confirmed a write yet, and none could take over.
     eventually("a replica confirms writes", Duration::from_secs(30), || demo.status().code == 0);
+    let alerts = Prometheus::watch(&demo);
     demo.lab.kill(primary).unwrap();
     let others: Vec<_> = HOSTS.into_iter().filter(|h| *h != primary).collect();
     eventually("another host has the writes", Duration::from_secs(20), || {
         others.iter().any(|h| sql(&demo, h, "SELECT CONCAT(@@read_only + 0, COUNT(*)) FROM platform.t") == "01\n")
     });
+    alerts.fires(MEMBERS, &["EtcdNoMargin"]);
     demo.lab.start(primary).unwrap();
     eventually("everything is healthy again", Duration::from_secs(60), || demo.status().code == 0);
+    alerts.fires(MEMBERS, &[]);
 }
 
 fn a_host_that_cannot_take_it_stops_all(demo: &Demo, image: &str) {
