@@ -366,6 +366,22 @@ pub trait Component: Sync {
         &[]
     }
 
+    /// Components that start only after this one's work on the same host: [`Self::after`], said from the other side. A
+    /// virtual IP comes after what answers there.
+    fn before(&self) -> &'static [&'static str] {
+        if self.endpoints().is_empty() { &[] } else { &[crate::VIP] }
+    }
+
+    /// Components that start only after this one's work on every host, such as the services that use it.
+    fn before_everywhere(&self) -> &'static [&'static str] {
+        &[]
+    }
+
+    /// Whether `apply --from` pushes the bundle of a cluster with Kubernetes first: its packages or programs may be there.
+    fn needs_bundle(&self) -> bool {
+        false
+    }
+
     /// Components that are configured on the same host before this one starts running, although they run after it.
     fn after_configuring(&self) -> &'static [&'static str] {
         &[]

@@ -167,8 +167,19 @@ pub fn on<'a>(cluster: &'a Cluster, host: &'a Host) -> impl Iterator<Item = &'st
 
 /// What `apply --from` deploys only after it has pushed the bundle, from which these get their packages and programs.
 pub fn after_the_push(cluster: &Cluster) -> Vec<&'static str> {
-    let all = [&kubernetes::COMPONENTS[..], &storage::COMPONENTS, &[FENCE, SERVICE]].concat();
-    if cluster.kubernetes.is_some() { all } else { vec![] }
+    all().iter().filter(|c| cluster.kubernetes.is_some() && c.needs_bundle()).map(|c| c.id()).collect()
+}
+
+/// Whose work on the same host comes before a component starts, whichever of the two says so.
+pub fn after(id: &str) -> Vec<&'static str> {
+    let others = all().iter().filter(|c| c.before().contains(&id)).map(|c| c.id());
+    by_id(id).into_iter().flat_map(|c| c.after()).copied().chain(others).collect()
+}
+
+/// The same for work on every host.
+pub fn after_everywhere(id: &str) -> Vec<&'static str> {
+    let others = all().iter().filter(|c| c.before_everywhere().contains(&id)).map(|c| c.id());
+    by_id(id).into_iter().flat_map(|c| c.after_everywhere()).copied().chain(others).collect()
 }
 
 /// The component of that identifier.

@@ -136,6 +136,8 @@ fn leaves_lead_to_their_components() {
 fn components_come_after_components_that_exist() {
     for component in components::all() {
         for id in [
+            component.before(),
+            component.before_everywhere(),
             component.after(),
             component.after_everywhere(),
             component.after_configuring(),
@@ -143,7 +145,7 @@ fn components_come_after_components_that_exist() {
         ]
         .concat()
         {
-            assert!(components::by_id(id).is_some(), "{} comes after {id}", component.id());
+            assert!(components::by_id(id).is_some(), "{} names {id}", component.id());
         }
     }
 }

@@ -17,8 +17,9 @@ rm -f "$root/etc/resolv.conf"
 
 if [ -e "$root/usr/bin/etcd" ]; then
   # Installed, not running: what runs on a host is what the operator's deployment made run.
-  systemctl --root="$root" --quiet disable etcd.service mariadb.service garb.service haproxy.service nginx.service \
-    keepalived.service glusterd.service chrony.service docker-registry.service named.service
+  for link in "$root"/etc/systemd/system/multi-user.target.wants/*.service; do
+    [ "${link##*/}" = ssh.service ] || systemctl --root="$root" --quiet disable "${link##*/}"
+  done
   # etcd's package starts a member of its own while it is installed.
   rm -rf "$root/var/lib/etcd"
   install -d -m 0700 "$root/var/lib/etcd"

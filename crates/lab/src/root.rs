@@ -1,6 +1,6 @@
 //! The Debian tree that all hosts share: its recipe, and the cache of what was built from it.
 //!
-//! The recipe is `packages.txt` and `customize.sh`; a change of either gives another root. Roots are built beside the
+//! The recipe is [`packages`] and `customize.sh`; a change of either gives another root. Roots are built beside the
 //! cache's finished ones and renamed into place, under a lock: labs that start at once build once, and a crash leaves
 //! no half of a root under a finished one's name.
 
@@ -17,13 +17,14 @@ use crate::error::IoContext;
 use crate::site::{lock_dir, make_dir};
 use crate::{Error, Release, Result, Site, state};
 
-const PACKAGES: &str = include_str!("packages.txt");
 const CUSTOMIZE: &str = include_str!("customize.sh");
-/// What a host without any engine and without a package manager has.
-const BARE_PACKAGES: &str = "systemd systemd-sysv dbus libnss-systemd openssh-server sudo iproute2 iputils-arping \
-    iputils-ping procps ca-certificates less kmod";
+/// What every host has.
+const SYSTEM: &str = "systemd systemd-sysv dbus libnss-systemd openssh-server sudo iproute2 iputils-arping \
+    iputils-ping procps ca-certificates less";
+/// What tests use on hosts that have the engines.
+const TOOLS: &str = "openssl rsync zstd python3 bind9 bind9-dnsutils skopeo";
 const BARE: &str = "\nrm -rf \"$root\"/usr/bin/apt* \"$root\"/usr/bin/dpkg* \"$root/srv/debian\"\n";
-/// Raise it when the way of building changes the result in a way that neither file shows.
+/// Raise it when the way of building changes the result in a way that the recipe does not show.
 const EDITION: &str = "1";
 /// Finished roots to keep, the most recently used first: a branch with another recipe should not cost a rebuild, nor a lab
 /// of another release.
@@ -44,14 +45,26 @@ pub fn recipe_hash(release: Release, packages: &str, customize: &str) -> String 
     hash.finalize().iter().take(6).map(|b| format!("{b:02x}")).collect()
 }
 
+/// What is installed on hosts that are not bare: they have no package source, so all that components usually need.
+pub fn packages() -> Vec<&'static str> {
+    let mut names: Vec<_> = components::installed::packages_for(&[]).iter().map(|package| package.name).collect();
+    names.extend(SYSTEM.split_whitespace().chain(TOOLS.split_whitespace()));
+    names.sort_unstable();
+    names
+}
+
 /// Its packages, and the script that makes hosts of them.
-fn recipe(bare: bool) -> (&'static str, String) {
-    if bare { (BARE_PACKAGES, CUSTOMIZE.to_owned() + BARE) } else { (PACKAGES, CUSTOMIZE.to_owned()) }
+fn recipe(bare: bool) -> (String, String) {
+    if bare {
+        (format!("{SYSTEM} kmod"), CUSTOMIZE.to_owned() + BARE)
+    } else {
+        (packages().join(" "), CUSTOMIZE.to_owned())
+    }
 }
 
 fn path(site: &Site, release: Release, bare: bool) -> PathBuf {
     let (packages, customize) = recipe(bare);
-    site.cache.join(format!("root-{}", recipe_hash(release, packages, &customize)))
+    site.cache.join(format!("root-{}", recipe_hash(release, &packages, &customize)))
 }
 
 /// Whether [`ensure`] would return at once. If not, somebody who waits should be told why: about a minute, once.

@@ -22,7 +22,10 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
     let all: Vec<(String, String, HostName, Stage, bool)> =
         steps.iter().map(|s| (s.id.clone(), s.component.clone(), s.host.clone(), s.stage, s.disturbs)).collect();
     let turns = turns(steps, memberships);
+    let later: Vec<_> = components::all().iter().map(|c| c.id()).filter(|id| follows_leftovers(id)).collect();
     for step in steps {
+        let (after, after_everywhere) =
+            (components::after(&step.component), components::after_everywhere(&step.component));
         let mut needs: Vec<String> = Vec::new();
         let component = components::by_id(&step.component);
         let start = |host: &HostName| memberships.get(step.component.as_str()).and_then(|m| m.starts.get(host));
@@ -40,7 +43,7 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
         let names_source = |id: &str| components::by_id(id).is_some_and(|c| c.names_package_source());
         let installs = step.resources.iter().any(|r| matches!(r, Resource::Package { image: None, .. }));
         let for_packages = |other: &str| match names_source(&step.component) {
-            true => component.is_some_and(|c| c.after().contains(&other)),
+            true => after.contains(&other),
             false => installs && names_source(other),
         };
         for (id, other, host, stage, _) in &all {
@@ -58,12 +61,12 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
                 }
                 // What takes the place of a leftover unit runs first.
                 Stage::Run if step.component == LEFTOVERS => {
-                    (*stage == Stage::Run && other != LEFTOVERS && !follows_leftovers(other))
+                    (*stage == Stage::Run && other != LEFTOVERS && !later.contains(&other.as_str()))
                         || (same_host && other == LEFTOVERS && *stage == Stage::Configure)
                 }
                 Stage::Run => {
-                    let earlier = component.is_some_and(|c| c.after().contains(&other.as_str()));
-                    let everywhere = component.is_some_and(|c| c.after_everywhere().contains(&other.as_str()));
+                    let earlier = after.contains(&other.as_str());
+                    let everywhere = after_everywhere.contains(&other.as_str());
                     let configured = component.is_some_and(|c| c.after_configuring().contains(&other.as_str()));
                     (same_host && *other == step.component && *stage == Stage::Configure)
                         // What one host cannot get, such as an image, disturbs no other one.
@@ -153,10 +156,8 @@ fn suspend_last(steps: &mut Vec<Step>) {
 
 /// Whether a component runs only when leftovers are gone, or after one that does.
 fn follows_leftovers(id: &str) -> bool {
-    components::by_id(id).is_some_and(|c| {
-        let before = c.after().iter().chain(c.after_everywhere());
-        before.copied().any(|other| other == LEFTOVERS || (other != id && follows_leftovers(other)))
-    })
+    let mut before = components::after(id).into_iter().chain(components::after_everywhere(id));
+    before.any(|other| other == LEFTOVERS || (other != id && follows_leftovers(other)))
 }
 
 /// Which disturbing step of the same component each one comes after: in the order of the hosts, but for the member whose

@@ -47,6 +47,10 @@ impl Component for Snapshots {
         &["names", "identity", "agent"]
     }
 
+    fn needs_bundle(&self) -> bool {
+        true
+    }
+
     fn after_everywhere(&self) -> &'static [&'static str] {
         // The first one is of a whole Kubernetes.
         &[kubernetes::ADDONS]

@@ -93,6 +93,10 @@ impl Component for Balancer {
         &["kernel", "agent"]
     }
 
+    fn before_everywhere(&self) -> &'static [&'static str] {
+        &[crate::SERVICE]
+    }
+
     fn rollout(&self) -> Rollout {
         Rollout::OneByOne
     }

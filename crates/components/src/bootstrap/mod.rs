@@ -218,6 +218,10 @@ impl Component for Pair {
         &["kernel", agent::ID]
     }
 
+    fn before(&self) -> &'static [&'static str] {
+        &[crate::VIP]
+    }
+
     fn after_everywhere(&self) -> &'static [&'static str] {
         // A host that restarts for a new second one waits until that serves, and must not hold up that one's agent.
         &[agent::ID]

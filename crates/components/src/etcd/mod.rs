@@ -168,6 +168,10 @@ impl Component for Etcd {
         &["names", "identity"]
     }
 
+    fn needs_bundle(&self) -> bool {
+        matches!(self, Self::OfKubernetes)
+    }
+
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         self.named_in(membership::decide(*self, view))
     }

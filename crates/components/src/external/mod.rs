@@ -70,6 +70,10 @@ impl Component for External {
         if control.is_empty() { cluster.hosts.iter().collect() } else { control }
     }
 
+    fn before_everywhere(&self) -> &'static [&'static str] {
+        &[crate::SERVICE]
+    }
+
     fn once(&self, view: ClusterFacts<'_>) -> Option<Once> {
         let server = server(view.cluster)?;
         let database = view.cluster.database.as_ref()?;

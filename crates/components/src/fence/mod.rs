@@ -94,6 +94,10 @@ impl Component for Fence {
         &[agent::ID]
     }
 
+    fn needs_bundle(&self) -> bool {
+        true
+    }
+
     fn after_everywhere(&self) -> &'static [&'static str] {
         &[etcd::ID]
     }

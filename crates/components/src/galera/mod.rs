@@ -151,6 +151,10 @@ impl Component for Galera {
         &["names", "identity"]
     }
 
+    fn before_everywhere(&self) -> &'static [&'static str] {
+        &[crate::SERVICE]
+    }
+
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         membership::decide(view)
     }

@@ -70,6 +70,10 @@ impl Component for Gateway {
         &["kernel"]
     }
 
+    fn before(&self) -> &'static [&'static str] {
+        &[crate::VIP]
+    }
+
     fn after_replacing(&self) -> &'static [&'static str] {
         // A version that is rolled back keeps its routes.
         &[services::ID]

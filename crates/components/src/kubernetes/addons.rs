@@ -24,6 +24,10 @@ impl Component for Addons {
         cluster.nodes()
     }
 
+    fn needs_bundle(&self) -> bool {
+        true
+    }
+
     fn checks(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         platform::registry::query(cluster).into_iter().collect()
     }

@@ -41,6 +41,10 @@ impl Component for Balancer {
         cluster.nodes()
     }
 
+    fn needs_bundle(&self) -> bool {
+        true
+    }
+
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let server = |master: &Host| (master.name.to_string(), master.address.to_string());
         let mut servers: Vec<_> = at.cluster.masters().into_iter().map(server).collect();

@@ -91,6 +91,10 @@ impl Component for GrpcProxy {
         &[balancer::ID, etcd::ID, etcd::OF_KUBERNETES]
     }
 
+    fn needs_bundle(&self) -> bool {
+        true
+    }
+
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         let runs = |host: &&Host| {
             let unit = view.fact(&host.name, &FactQuery::Unit(PACKAGED.to_owned()));

@@ -112,6 +112,10 @@ impl Component for Kubelet {
         &[runtime::ID, balancer::ID]
     }
 
+    fn needs_bundle(&self) -> bool {
+        true
+    }
+
     fn after_everywhere(&self) -> &'static [&'static str] {
         &[super::ID]
     }

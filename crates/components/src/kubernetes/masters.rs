@@ -87,6 +87,10 @@ impl Component for Masters {
         &[runtime::ID, balancer::ID, OF_KUBERNETES, etcd::ID]
     }
 
+    fn needs_bundle(&self) -> bool {
+        true
+    }
+
     fn after_everywhere(&self) -> &'static [&'static str] {
         // A release that one node cannot get disturbs no master.
         &[runtime::ID]

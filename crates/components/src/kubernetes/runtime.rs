@@ -185,6 +185,10 @@ impl Component for Runtime {
         &["names", "agent", "sources"]
     }
 
+    fn needs_bundle(&self) -> bool {
+        true
+    }
+
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         let mut membership = Membership::default();
         let Some(kubernetes) = &view.cluster.kubernetes else { return membership };

@@ -103,6 +103,10 @@ impl Component for Lvs {
         cluster.hosts.iter().filter(|h| directors.contains(&h.name)).collect()
     }
 
+    fn before(&self) -> &'static [&'static str] {
+        &[crate::VIP]
+    }
+
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         let schedulers = of_host(cluster, host).map(|(_, _, lvs)| format!("ip_vs_{}", lvs.scheduler.word()));
         vec![FactQuery::Kernel {

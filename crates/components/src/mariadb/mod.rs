@@ -84,6 +84,10 @@ impl Component for Mariadb {
         &["names", "identity"]
     }
 
+    fn before_everywhere(&self) -> &'static [&'static str] {
+        &[crate::SERVICE]
+    }
+
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         // What a group holds is not one server's: its other members would go on without it.
         let of_group = |host: &HostName| {

@@ -119,6 +119,14 @@ impl Component for Maxscale {
         &["kernel"]
     }
 
+    fn before_everywhere(&self) -> &'static [&'static str] {
+        &[crate::SERVICE]
+    }
+
+    fn before(&self) -> &'static [&'static str] {
+        &[crate::VIP]
+    }
+
     fn rollout(&self) -> Rollout {
         Rollout::OneByOne
     }

@@ -168,6 +168,10 @@ impl Component for Replication {
         &["names", "identity", "etcd", "agent"]
     }
 
+    fn before_everywhere(&self) -> &'static [&'static str] {
+        &[crate::SERVICE]
+    }
+
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         membership::decide(view)
     }

@@ -25,9 +25,7 @@ use crate::files::directory;
 use crate::gateway::proxy;
 use crate::installed::Package;
 use crate::rule::{Capability, Rule};
-use crate::{
-    MOUNT, balancer, behind, cgroups, external, fence, galera, leftovers, mariadb, maxscale, replication, vip,
-};
+use crate::{MOUNT, behind, cgroups, fence, leftovers, vip};
 use values::Values;
 
 pub use clashes::in_file as clash;
@@ -218,19 +216,13 @@ impl Component for Services {
         &["names", "agent", MOUNT]
     }
 
+    fn needs_bundle(&self) -> bool {
+        true
+    }
+
     fn after_everywhere(&self) -> &'static [&'static str] {
-        // Schemas and accounts are there and can be reached; a service that had the same port is gone.
-        &[
-            galera::ID,
-            mariadb::ID,
-            replication::ID,
-            external::ID,
-            balancer::ID,
-            maxscale::ID,
-            vip::ID,
-            leftovers::ID,
-            fence::ID,
-        ]
+        // What they connect to can be reached; a service that had the same port is gone.
+        &[vip::ID, leftovers::ID, fence::ID]
     }
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {

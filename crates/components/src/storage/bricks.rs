@@ -126,6 +126,10 @@ impl Component for Bricks {
         &["identity", "agent"]
     }
 
+    fn needs_bundle(&self) -> bool {
+        true
+    }
+
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         membership::decide(view)
     }

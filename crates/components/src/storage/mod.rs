@@ -26,7 +26,6 @@ pub(crate) use volume::sets;
 pub struct Nfs;
 
 const NFS: &str = "nfs";
-pub(crate) const COMPONENTS: [&str; 3] = [bricks::ID, NFS, MOUNT];
 
 impl Component for Nfs {
     fn id(&self) -> &'static str {
@@ -35,6 +34,10 @@ impl Component for Nfs {
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         if cluster.storage == Some(Storage::Nfs) { cluster.with_role(Role::Storage) } else { vec![] }
+    }
+
+    fn needs_bundle(&self) -> bool {
+        true
     }
 
     fn deployable(&self, _cluster: &Cluster, _host: &Host) -> Deployable {

@@ -139,6 +139,10 @@ impl Component for Mounts {
         &["identity", "agent"]
     }
 
+    fn needs_bundle(&self) -> bool {
+        true
+    }
+
     fn after_everywhere(&self) -> &'static [&'static str] {
         &[bricks::ID]
     }

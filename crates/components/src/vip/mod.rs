@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::LazyLock;
 
 use ipnet::IpNet;
 use minijinja::context;
@@ -202,11 +201,7 @@ impl Component for Vip {
     }
 
     fn after(&self) -> &'static [&'static str] {
-        static AFTER: LazyLock<Vec<&str>> = LazyLock::new(|| {
-            let owners = crate::all().iter().filter(|c| !c.endpoints().is_empty()).map(|c| c.id());
-            ["agent"].into_iter().chain(owners).chain([gateway::ID, maxscale::ID, lvs::ID, bootstrap::ID]).collect()
-        });
-        &AFTER
+        &["agent"]
     }
 
     fn after_everywhere(&self) -> &'static [&'static str] {

@@ -61,6 +61,10 @@ fn one_folder_and_one_line() {
     let choices = components::by_id("vip").unwrap().choices(&cluster);
     assert_eq!((choices[0].name.as_str(), choices[0].verdict.as_str()), ("vip-cache", "cache"));
 
+    // Services wait for it, and its package is on lab hosts and in images.
+    assert!(components::after_everywhere(components::SERVICE).contains(&"cache"));
+    assert!(lab::root::packages().contains(&"memcached") && components::installed::in_every_image("memcached"));
+
     // The hosts' firewalls, and the agent with its metrics.
     assert!(components::openings(&cluster, &cluster.hosts[0]).iter().any(|o| format!("{o:?}").contains("11211")));
     let agent = wanted.values().next().unwrap().iter().find(|r| r.key() == "file:/etc/quorate/agent.json").unwrap();

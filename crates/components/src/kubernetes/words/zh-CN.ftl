@@ -17,8 +17,8 @@ note-kubernetes-proxy-goes-first = etcd 的 grpc-proxy 占用着工作节点的 
 note-kubernetes-proxy-beside-etcd = 此工作节点上运行着不属于集群的 etcd.service。使用 `etcdProxy: grpc` 后它将无法再次启动。如果没有人需要它，请在该主机上运行 `systemctl disable --now etcd`；否则请写 `etcdProxy: true`
 note-preflight-kubernetes-mirror-unused = { $registry } 已由火种节点代替，因此 `registryMirrors` 中的这一项不会生效。请删除该项
 note-kubernetes-node-stays = { $host } 是 Kubernetes 的节点，而文件中它既没有 control 也没有 compute 角色：其 Pod 会未经排空就被终止。请恢复该角色，运行 `quorate node remove { $host }`，然后重新添加这台主机
-note-kubernetes-etcd-old = Kubernetes { $version } 需要 etcd { $oldest } 或更高版本，而此主机上是 { $has }。请为主节点提供带有更新 etcd-server 的软件源或引擎镜像（Debian 13 中有；运行中的集群随后执行 `quorate upgrade`），或改用较旧的 Kubernetes
-note-kubernetes-containerd-newer = 此主机上是 containerd { $has }，镜像中的 { $comes } 将取代它，且可能无法读取它的数据。请用 `--release trixie` 制作镜像，或不加 `--for` 以保留主机自己的版本。未做任何更改
+note-kubernetes-etcd-old = Kubernetes { $version } 需要 etcd { $oldest } 或更高版本，而此主机将运行 { $has }。请为主节点提供带有更新 etcd-server 的软件源或引擎镜像（Debian 13 中有；运行中的集群随后执行 `quorate upgrade`），或改用较旧的 Kubernetes
+note-kubernetes-containerd-newer = 此主机上是 containerd { $has }，镜像中的 { $comes } 将取代它，且可能无法读取它的数据。制作镜像时不加 `--for` 可保留主机自己的版本；加 `--release trixie` 则镜像带有 containerd 1.7。未做任何更改
 note-kubernetes-containerd = Kubernetes { $version } 需要 containerd { $needs }，而此主机已有或将要安装的是 { $has }：它的 kubelet 将无法启动。请为它提供这样的 containerd，或改用其他版本的 Kubernetes
 note-kubernetes-skew = Kubernetes 现在不能变更到 { $version }：{ $why ->
     [back] 所有主节点都已运行 1.{ $runs } 或更高版本，数据无法回退到更早的次版本。请改回 1.{ $runs }；或参见 docs/zh-CN/kubernetes.md 中的“回退”

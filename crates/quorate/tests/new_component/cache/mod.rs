@@ -46,6 +46,10 @@ impl Component for Cache {
         vec![Package { units: &[UNIT], programs: &["memcached-tool"], ..Package::plain("memcached") }]
     }
 
+    fn before_everywhere(&self) -> &'static [&'static str] {
+        &[components::SERVICE]
+    }
+
     fn rollout(&self) -> Rollout {
         Rollout::OneByOne
     }
