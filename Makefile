@@ -21,11 +21,11 @@ deps: ## What the lab and the tests need from Debian
 demo: deps build ## Three lab hosts, deployed, proved and broken in front of you
 	demo/run
 
-test: ## Every promise once: decisions, transport, lab hosts, end to end, then a short fuzz; 20 to 30 minutes on two cores with cargo-nextest, after the first build
+test: ## Every promise once: decisions, transport, lab hosts, end to end, then a short fuzz; 20 to 30 minutes on two cores, after the first build
 	@scripts/deps qemu-system-x86
 	scripts/test
 
-proof: ## Every case of every test, a soak of HOURS (1), a long fuzz; says at the end what was run
+proof: ## Every case of every test, a soak of HOURS (1), a long fuzz; goes on where it was stopped; PARTS="…" for some
 	@scripts/deps qemu-system-x86
 	scripts/proof
 
@@ -62,8 +62,9 @@ bench: build ## Deploying beside Ansible and pyinfra, calculating beside SCRAM, 
 	bench/replication.py --timing fast
 	bench/safety.py
 
-lint: lint-text ## Formatting, clippy, named proofs; licences and advisories where cargo-deny is installed
+lint: lint-text ## Formatting, clippy, unused dependencies, named proofs; licences and advisories where cargo-deny is installed
 	$(CARGO) clippy --workspace --all-targets --locked -- -D warnings
+	$(CARGO) clippy --workspace --locked -- -D unused-crate-dependencies
 
 lint-text: ## What of it needs no compiler
 	@scripts/deps pyflakes3
