@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """How long a fourth and a fifth host take to join a running Galera cluster, beside what the slowest engine needs by itself:
-both database servers begin anew with an empty directory and copy everything from the others."""
+both database servers start over with an empty directory and copy everything from the others."""
 
 import argparse
 import json
@@ -25,7 +25,7 @@ ADDED, ALONE = "added by Quorate", "joined by Galera alone"
 FILL = "CREATE TABLE IF NOT EXISTS data (id SERIAL, t LONGBLOB); INSERT INTO data (t) " \
        "SELECT CONCAT(RANDOM_BYTES(1024), REPEAT(MD5(RAND()), 1600)) FROM seq_1_to_1000"
 """50 MiB."""
-ANEW = "systemctl stop mariadb && rm -rf /var/lib/mysql/* && systemctl start mariadb && " \
+REJOIN = "systemctl stop mariadb && rm -rf /var/lib/mysql/* && systemctl start mariadb && " \
        "until mariadb -NBe \"SHOW STATUS LIKE 'wsrep_local_state_comment'\" 2>/dev/null | grep -q Synced; do sleep 0.1; done"
 
 
@@ -39,7 +39,7 @@ def joined(lab: Lab) -> float:
     """Seconds until both new members have everything again, without anybody's help."""
     started = time.monotonic()
     with ThreadPoolExecutor(len(NEW)) as pool:
-        list(pool.map(lambda host: on(lab, host, ANEW), NEW))
+        list(pool.map(lambda host: on(lab, host, REJOIN), NEW))
     return time.monotonic() - started
 
 

@@ -28,7 +28,7 @@ PATIENCE = 90.0
 LED = 4
 """In one of so many rounds the primary's host is killed once more, as etcd's leader too."""
 CONNECT, ANSWER = 0.25, 1.0
-"""Seconds in which the client expects a connection and an answer before it tries anew. What is sent to a host that is gone
+"""Seconds in which the client expects a connection and an answer before it tries again. What is sent to a host that is gone
 nobody refuses, so these add to what is measured: a library's usual second for the first would be most of it."""
 
 

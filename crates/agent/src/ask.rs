@@ -38,7 +38,7 @@ fn decide(agent: SocketAddr, config: &Path, verdict: &str) -> (bool, String) {
     let path = format!("/verdict/{verdict}");
     let begun = Instant::now();
     let mut answer = question(agent, &path);
-    // One that is started anew is back in a moment, and knows whether others reach this host; the probes do not.
+    // One that is restarted is back in a moment, and knows whether others reach this host; the probes do not.
     while answer.as_ref().is_err_and(|e| e.kind() == io::ErrorKind::ConnectionRefused) && begun.elapsed() < RESTART {
         std::thread::sleep(RESTART / 6);
         answer = question(agent, &path);
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn an_agent_that_is_started_anew_is_waited_for() {
+    fn an_agent_that_is_started_again_is_waited_for() {
         let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let back = std::thread::spawn(move || {
             std::thread::sleep(RESTART / 3);

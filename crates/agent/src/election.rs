@@ -13,7 +13,7 @@
 //! the group writes, and acknowledges nothing: all members fall silent to each other, and none could write instead.
 //!
 //! * **Silence counts only while this member keeps up.** Before it replaces a silent writer, it makes sure that it has
-//!   taken in all that the group wrote; while it cannot, the silence begins anew.
+//!   taken in all that the group wrote; while it cannot, the silence starts over.
 //! * **Nor does it count while flow control pauses the group**: no other member could write either.
 //! * **As long again.** The writer may need longer than this member for the same change. Its silence counts only once it has had
 //!   as long again as this member was held up, or has written since.

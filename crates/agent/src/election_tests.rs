@@ -184,7 +184,7 @@ fn a_member_that_is_held_up_replaces_nobody() {
 fn a_writer_is_granted_time_while_no_claim_can_replace_it() {
     let mut b = election("b");
     let until = |d: &Decision| d.grant.as_ref().map(|g| u64::try_from(g.until.as_millis()).unwrap());
-    // It may have claimed before it was started anew.
+    // It may have claimed before it was restarted.
     assert_eq!(until(&b.look(&member(0, "abc", "a", 1, 5))), None);
     assert_eq!(until(&b.look(&member(200, "abc", "a", 1, 6))), Some(4200));
     assert_eq!(until(&b.look(&member(1000, "abc", "a", 1, 6))), Some(4200));
@@ -256,7 +256,7 @@ enum Event {
     /// The agent stands still; its last answer grows old.
     Freeze(usize),
     Thaw(usize),
-    /// The agent starts anew, remembering nothing.
+    /// The agent restarts, remembering nothing.
     Restart(usize),
     /// Its member takes in nothing and acknowledges nothing for seconds: a slow disk.
     HoldUp(usize),

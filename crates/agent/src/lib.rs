@@ -41,7 +41,7 @@ pub const CONFIG: &str = "agent.json";
 pub enum Error {
     #[error("cannot read the agent's configuration {}: {source}; `quorate apply` writes it", path.display())]
     Read { path: PathBuf, source: std::io::Error },
-    #[error("the agent's configuration {} is damaged: {source}; `quorate apply` writes it anew", path.display())]
+    #[error("the agent's configuration {} is damaged: {source}; `quorate apply` writes it again", path.display())]
     Damaged { path: PathBuf, source: serde_json::Error },
     #[error("the agent cannot start {what}: {source}")]
     Start { what: &'static str, source: std::io::Error },

@@ -178,7 +178,7 @@ impl Recovery {
                 }
             }
         }
-        // Whatever comes of it, it begins anew.
+        // Whatever comes of it, it starts over.
         self.since = Since::default();
         if matches!(act, Act::Join | Act::Rejoin) {
             return Ok(Some(Note::new("galera-rejoins")));

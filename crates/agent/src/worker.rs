@@ -4,7 +4,7 @@ use std::thread;
 
 use crate::Error;
 
-/// Starts a thread whose end by a panic ends the process: systemd starts it anew, while a thread that is missing
+/// Starts a thread whose end by a panic ends the process: systemd starts it again, while a thread that is missing
 /// would leave an agent that says "no" for ever.
 pub fn start(name: &'static str, work: impl FnOnce() + Send + 'static) -> Result<(), Error> {
     struct Alarm;

@@ -23,7 +23,7 @@ pub fn freshness(status: &BackupStatus, interval_s: u64, now_s: i64) -> Freshnes
     }
 }
 
-/// So long nothing need come, however often it should: a host may be started anew.
+/// So long nothing need come, however often it should: a host may be restarted.
 const PATIENCE_S: i64 = 600;
 
 /// Since when no binary logs have come, where that is twice the time between two of them or longer: what was written since

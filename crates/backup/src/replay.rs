@@ -155,7 +155,7 @@ mod tests {
 
     #[test]
     fn nothing_is_applied_past_a_gap() {
-        // A log is missing; a server that was set up anew counts from one.
+        // A log is missing; a server that was set up again counts from one.
         for all in [
             [log("a", 0, 100, 1), log("a", 100, 200, 2), log("a", 300, 400, 4)],
             [log("a", 0, 100, 1), log("a", 100, 200, 2), log("a", 200, 300, 1)],

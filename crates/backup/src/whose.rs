@@ -1,4 +1,4 @@
-//! Whose a backup is. Clusters of one name may share a target: one that was lost and made anew, or two that stand side by
+//! Whose a backup is. Clusters of one name may share a target: one that was lost and recreated, or two that stand side by
 //! side. None of them may delete, count or continue what another one made.
 
 use sha2::{Digest, Sha256};

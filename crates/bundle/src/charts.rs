@@ -1,4 +1,4 @@
-//! Helm's charts into a bundle. Each is served twice: by `index.yaml`, and as an OCI artifact. The index is made anew, so no
+//! Helm's charts into a bundle. Each is served twice: by `index.yaml`, and as an OCI artifact. The index is recreated, so no
 //! address of the repository that a chart came from is in it.
 
 use std::collections::BTreeMap;

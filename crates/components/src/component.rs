@@ -70,7 +70,7 @@ pub enum Start {
     Plain,
     /// With one-shot flags, after the members named have started.
     With { flags: Vec<Resource>, after: Vec<HostName> },
-    /// Only these acts now; the start is decided anew after them.
+    /// Only these acts now; the start is decided again after them.
     Clear(Vec<Resource>),
     /// Not now: what is missing may come with another pass of this run, with a host that is away, or by the operator's
     /// word. The rest is done meanwhile.
@@ -416,20 +416,20 @@ pub trait Component: Sync {
         None
     }
 
-    /// Whether a start with this flag founds a cluster by itself: two of them would found two.
-    fn founds_alone(&self, flag: &Resource) -> bool {
+    /// Whether a start with this flag bootstraps a cluster by itself: two of them would bootstrap two.
+    fn bootstraps_alone(&self, flag: &Resource) -> bool {
         let _ = flag;
         false
     }
 
     /// What one of the others does when a member leaves for good, before it stops.
-    fn farewell(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
+    fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         let _ = (cluster, leaving);
         vec![]
     }
 
     /// What the others try before a member counts as lost, where one that goes on would spoil what its successor has.
-    fn sign_of_life(&self, cluster: &Cluster, lost: &Host) -> Option<Probe> {
+    fn liveness_probe(&self, cluster: &Cluster, lost: &Host) -> Option<Probe> {
         let _ = (cluster, lost);
         None
     }
@@ -440,7 +440,7 @@ pub trait Component: Sync {
     }
 
     /// After another component went back to a snapshot: whether a member still goes by what it had stored there before.
-    /// `None` where it stores nothing there that must be found out anew.
+    /// `None` where it stores nothing there that must be found out again.
     fn remembers(&self, view: ClusterFacts<'_>) -> Option<bool> {
         let _ = view;
         None
@@ -670,7 +670,7 @@ pub trait Component: Sync {
 }
 
 /// The failures of an engine that is one unit, with its data in a directory.
-pub(crate) fn unit_failures(unit: &str, data: Option<&str>) -> Vec<Fault> {
+pub fn unit_failures(unit: &str, data: Option<&str>) -> Vec<Fault> {
     let unit = || unit.to_owned();
     let mut failures = vec![Fault::Stop { unit: unit() }, Fault::Kill { unit: unit() }, Fault::Freeze { unit: unit() }];
     failures.extend(data.map(|directory| Fault::Fill { directory: directory.into() }));

@@ -48,13 +48,13 @@ pub use backup::{
 };
 pub use component::{
     Addresses, At, COPY_LIMIT, Caller, ClusterFacts, Component, Deployable, Engine, Finding, Gauge, Membership, Metric,
-    Once, Port, Rollout, Severity, Snapshots, Start, Steps, VerdictName, Watch, Words,
+    Once, Port, Rollout, Severity, Snapshots, Start, Steps, VerdictName, Watch, Words, unit_failures,
 };
 pub use etcd::{
-    SECLUDED as ETCD_SECLUDED, SETTINGS as ETCD_SETTINGS, UNITS as ETCD_UNITS, access as etcd_access,
+    LOCAL_ONLY as ETCD_LOCAL_ONLY, SETTINGS as ETCD_SETTINGS, UNITS as ETCD_UNITS, access as etcd_access,
     access_of_agent as etcd_access_of_agent, access_of_kubernetes as kube_etcd_access, data_dir as etcd_data,
     environment as etcdctl_environment, own_address as etcd_own_address, own_data as etcd_own_data,
-    own_secluded as etcd_own_secluded,
+    own_local_only as etcd_own_local_only,
 };
 pub use external::version as external_version;
 pub use fence::{ID as FENCE, Site as OnceSite};
@@ -74,6 +74,7 @@ pub use platform::listeners::listener;
 pub use platform::wants_etcd_secret;
 pub use platform::{inspection, installers_login};
 pub use reach::{Published, gateways_of, published, used_by_hosts};
+pub use render::render;
 pub use replication::replicas::Replicas;
 pub use rule::{Capability, Losses, Rule, quorum, succession};
 pub use services::{
@@ -82,7 +83,7 @@ pub use services::{
 };
 pub use storage::{MOUNT, VERDICT as STORAGE_VERDICT, storage_class};
 pub use time::ID as TIME;
-pub use vip::{Held, ID as VIP, UNIT as VIP_UNIT, held_while_deaf};
+pub use vip::{Held, ID as VIP, UNIT as VIP_UNIT, held_with_inbound_blocked};
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;

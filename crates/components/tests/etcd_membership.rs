@@ -28,11 +28,11 @@ enum Host {
     /// With data, and it runs as the only member of another cluster.
     Alone,
     /// With data, left in the middle of a restore.
-    Secluded,
+    LocalOnly,
     /// With data, and it tells which members have ever started.
     Tells(&'static [&'static str]),
 }
-use Host::{Absent, Alone, Data, Empty, Gone, Secluded, Stopped, Tells};
+use Host::{Absent, Alone, Data, Empty, Gone, LocalOnly, Stopped, Tells};
 
 /// The start of every reached member, in a word.
 fn starts(preset: Preset, hosts: &[Host]) -> String {
@@ -72,7 +72,9 @@ fn decided(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) -> Strin
         };
         for query in etcd.queries(&cluster, member) {
             let fact = match &query {
-                FactQuery::Exists(path) if path.ends_with(components::ETCD_SECLUDED) => Fact::Exists(*seen == Secluded),
+                FactQuery::Exists(path) if path.ends_with(components::ETCD_LOCAL_ONLY) => {
+                    Fact::Exists(*seen == LocalOnly)
+                }
                 FactQuery::Exists(_) => Fact::Exists(!matches!(seen, Empty | Gone)),
                 FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(match seen {
                     Tells(started) => Ok(known(started)),
@@ -111,7 +113,7 @@ fn decided(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) -> Strin
             let first: String = flags[1..flags.len() - 1].iter().map(|flag| format!("{} and ", flag.key())).collect();
             after.iter().fold(format!("{first}joins"), |text, host| format!("{text} after {host}"))
         }
-        Start::With { flags, .. } if flags.iter().any(|f| etcd.founds_alone(f)) => "goes on alone".to_owned(),
+        Start::With { flags, .. } if flags.iter().any(|f| etcd.bootstraps_alone(f)) => "goes on alone".to_owned(),
         Start::With { flags, after } => {
             assert!(after.is_empty(), "founders wait for each other inside etcd");
             assert!(matches!(flags.as_slice(), [Resource::Flag { content, .. }] if content.ends_with("STATE=new\n")));
@@ -210,13 +212,13 @@ fn a_restore_that_was_cut_off_goes_on_by_the_operators_word() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
     let refused = "node1 (etcd-restore-unfinished host=node1)";
     let waits = "(etcd-recovery-follows host=node1)";
-    assert_eq!(starts(Preset::ThreeNode, &[Secluded, Gone, Gone]), format!("{refused}, node2 {waits}, node3 {waits}"));
-    assert_eq!(starts(Preset::Single, &[Secluded]), refused);
-    assert!(recovered(Preset::ThreeNode, &[Secluded, Gone, Gone], Some("node1")).starts_with("node1 goes on alone"));
-    assert_eq!(recovered(Preset::Single, &[Secluded], Some("node1")), "node1 goes on alone");
-    let outlived = starts(Preset::ThreeNode, &[Secluded, Tells(ALL), Tells(ALL)]);
+    assert_eq!(starts(Preset::ThreeNode, &[LocalOnly, Gone, Gone]), format!("{refused}, node2 {waits}, node3 {waits}"));
+    assert_eq!(starts(Preset::Single, &[LocalOnly]), refused);
+    assert!(recovered(Preset::ThreeNode, &[LocalOnly, Gone, Gone], Some("node1")).starts_with("node1 goes on alone"));
+    assert_eq!(recovered(Preset::Single, &[LocalOnly], Some("node1")), "node1 goes on alone");
+    let outlived = starts(Preset::ThreeNode, &[LocalOnly, Tells(ALL), Tells(ALL)]);
     assert_eq!(outlived, "node1 joins, node2 plain, node3 plain", "the others went on without it");
-    let two_of_five = [Secluded, Tells(FIVE), Empty, Empty, Empty];
+    let two_of_five = [LocalOnly, Tells(FIVE), Empty, Empty, Empty];
     assert!(decided(five_members(), &two_of_five, None).starts_with(refused), "one that answers is no quorum");
     assert!(decided(five_members(), &two_of_five, Some("node1")).starts_with("node1 goes on alone"));
 }
@@ -279,7 +281,7 @@ fn changed(change: impl Fn(String) -> String) -> (String, Vec<String>) {
         let runs = before.hosts.iter().any(|h| h.address == member.address);
         for query in etcd.queries(&after, member) {
             let fact = match &query {
-                FactQuery::Exists(path) if path.ends_with(components::ETCD_SECLUDED) => Fact::Exists(false),
+                FactQuery::Exists(path) if path.ends_with(components::ETCD_LOCAL_ONLY) => Fact::Exists(false),
                 FactQuery::Exists(_) => Fact::Exists(runs),
                 FactQuery::EtcdMembers { .. } if runs => Fact::EtcdMembers(Ok(known.clone())),
                 FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(Err("connection refused".to_owned())),
@@ -332,7 +334,7 @@ fn joining(seen: impl Fn(&model::Host) -> Option<EtcdMember>, with_data: &[&str]
         let runs = before.host(&member.name).is_some();
         for query in etcd.queries(&after, member) {
             let fact = match &query {
-                FactQuery::Exists(path) if path.ends_with(components::ETCD_SECLUDED) => Fact::Exists(false),
+                FactQuery::Exists(path) if path.ends_with(components::ETCD_LOCAL_ONLY) => Fact::Exists(false),
                 FactQuery::Exists(_) => Fact::Exists(runs || with_data.contains(&member.name.as_str())),
                 FactQuery::EtcdMembers { .. } if runs => Fact::EtcdMembers(Ok(known.clone())),
                 FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(Err("a learner".to_owned())),

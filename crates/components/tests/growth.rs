@@ -45,7 +45,7 @@ fn facts(word: &str) -> Option<Facts> {
 }
 
 #[test]
-fn every_mount_ends_before_the_first_starts_anew() {
+fn every_mount_ends_before_the_first_starts_again() {
     let (cluster, mounts) = (&model::parse(FILE).unwrap(), components::by_id("mount").unwrap());
     // The last host has no mount in the file. Behind each start: how many sets the host is told of.
     for (hosts, expected) in [

@@ -304,7 +304,8 @@ fn bricks_and_mounts() {
 #[test]
 fn directors_let_each_others_connection_tables_in() {
     let cluster = model::parse(include_str!("../../../examples/rancher-1.6.yaml")).unwrap();
-    let syncs =
-        |host: &&Host| components::openings(&cluster, host).iter().any(|it| it.what == wire::Inlet::Udp([8848].into()));
+    let syncs = |host: &&Host| {
+        components::openings(&cluster, host).iter().any(|it| it.what == wire::Traffic::Udp([8848].into()))
+    };
     assert_eq!(cluster.hosts.iter().filter(syncs).map(|host| host.name.as_str()).collect::<Vec<_>>(), ["lvs1", "lvs2"]);
 }

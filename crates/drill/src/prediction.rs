@@ -144,8 +144,8 @@ fn with_services(
     };
     match by_rules {
         _ if used.is_some_and(gone) => Expected::Lost,
-        // The way to it may have an address that a deaf host keeps.
-        Expected::Serves if trial.deaf().next().is_none() && trial.partition.is_none() => Expected::Serves,
+        // The way to it may have an address that a host that receives nothing keeps.
+        Expected::Serves if trial.inbound_blocked().next().is_none() && trial.partition.is_none() => Expected::Serves,
         _ => Expected::Open,
     }
 }
@@ -179,8 +179,8 @@ fn expected(cluster: &Cluster, capability: Capability, rule: &Rule, trial: &Tria
         }
     }
     let captured: Vec<Held> = trial
-        .deaf()
-        .flat_map(|host| components::held_while_deaf(cluster, host))
+        .inbound_blocked()
+        .flat_map(|host| components::held_with_inbound_blocked(cluster, host))
         .filter(|(c, _)| *c == capability)
         .map(|(_, held)| held)
         .collect();

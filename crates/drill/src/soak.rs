@@ -24,7 +24,7 @@ pub fn soak(cluster: &Cluster, seed: u64, count: usize, means: Means) -> Vec<Tri
             drawn.push(first.clone());
             continue;
         }
-        // Not every two go together; what does not is drawn anew.
+        // Not every two go together; what does not is drawn again.
         let second = &pool[dice.random_range(0..pool.len())];
         drawn.extend(parse(&format!("{} + {}", first.name, second.name), cluster, means));
     }

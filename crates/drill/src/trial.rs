@@ -7,7 +7,7 @@ use survival::Loss;
 use wire::Fault;
 use wire::fault::{Cut, Direction};
 
-/// One blow against one host.
+/// One fault on one host.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Strike {
@@ -109,12 +109,12 @@ impl Trial {
     }
 
     /// The hosts that send and hear nobody any more.
-    pub fn deaf(&self) -> impl Iterator<Item = &HostName> {
-        let deaf = |s: &&Strike| match &s.how {
+    pub fn inbound_blocked(&self) -> impl Iterator<Item = &HostName> {
+        let inbound_blocked = |s: &&Strike| match &s.how {
             How::Fault(Fault::Cut(cut)) => cut.direction == Direction::In && cut.from.is_empty(),
             _ => false,
         };
-        self.strikes.iter().filter(deaf).map(|s| &s.host)
+        self.strikes.iter().filter(inbound_blocked).map(|s| &s.host)
     }
 
     /// What stands still or hears nothing, and then goes on with what it knew: whole hosts, or units on them.
@@ -165,7 +165,7 @@ pub enum Misunderstood {
     Itself(String),
     #[error("only one cut between groups of hosts can be made at a time; `cut host` cuts one off from everybody")]
     TwoCuts,
-    #[error("{0} is struck twice, and the first blow leaves nothing of it to break; leave one of them out")]
+    #[error("{0} is struck twice, and the first fault leaves nothing of it to break; leave one of them out")]
     Twice(String),
 }
 

@@ -1,4 +1,4 @@
-//! What is promised of a trial, reckoned by hand for the presets and examples.
+//! What is promised of a trial, calculated by hand for the presets and examples.
 
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
 
@@ -25,7 +25,7 @@ fn lost(prediction: &Prediction) -> String {
 }
 
 #[test]
-fn losses_reckoned_by_hand() {
+fn losses_calculated_by_hand() {
     let cases = [
         ("three-node", "kill host node1", ""),
         ("three-node", "kill host node1 + kill host node2", "coordination database"),

@@ -89,7 +89,7 @@ fn a_drill_that_was_cut_short_has_not_passed() {
 }
 
 #[test]
-fn gaps_reckoned_by_hand() {
+fn gaps_calculated_by_hand() {
     let cases: [(&[Option<f64>], f64, f64); 5] = [
         (&[None], 0.0, 0.0),
         (&[Some(700.0)], 700.0, 700.0),

@@ -26,7 +26,7 @@ pub enum Task {
     StopIo,
     /// Receive again, where the applying thread runs; nothing may be thrown away.
     StartIo,
-    /// Start or stop acknowledging, and connect anew so that the source knows; nothing may be thrown away.
+    /// Start or stop acknowledging, and reconnect so that the source knows; nothing may be thrown away.
     SemiReplica(bool),
     /// Let commits wait for an acknowledgement, or not.
     SemiPrimary(bool),

@@ -31,14 +31,14 @@ pub struct Record {
     pub handover: Option<String>,
 }
 
-/// A host and its data directory. A directory that was made anew is another place.
+/// A host and its data directory. A directory that was recreated is another place.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Place {
     pub host: String,
     pub data: String,
 }
 
-/// A host and one life of its server as a replica. A server that was started anew, or whose received log was thrown
+/// A host and one life of its server as a replica. A server that was restarted, or whose received log was thrown
 /// away, is another instance: it may lack what it acknowledged before.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Member {

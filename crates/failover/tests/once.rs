@@ -98,9 +98,9 @@ impl World {
         host.server = host.server.filter(|_| !host.broken);
         let server = if host.server.is_some() { Server::Works } else { Server::Gone };
         let (now, maintenance, ending) = (host.clock, host.maintenance, host.ending);
-        let sight =
+        let facts =
             KeeperFacts { now, records: records.as_ref(), sets: &self.sets, server, storage, maintenance, ending };
-        let order = host.keeper.step(sight);
+        let order = host.keeper.step(facts);
         host.order = order.map(|order| (order, records, host.keeper.term().map_or(0, |term| term.revision)));
     }
 

@@ -26,7 +26,7 @@ pub fn room(mount: &Path) -> Option<Disk> {
 fn sizes(mount: PathBuf, seen: &rustix::fs::StatVfs) -> Disk {
     Disk {
         mount,
-        // What is kept back for root is not there for engines; df reckons so too.
+        // What is kept back for root is not there for engines; df calculates so too.
         size: (seen.f_blocks.saturating_sub(seen.f_bfree) + seen.f_bavail).saturating_mul(seen.f_frsize),
         free: seen.f_bavail.saturating_mul(seen.f_frsize),
         logs: 0,

@@ -60,7 +60,7 @@ fn text(path: &str) -> String {
     fs::read_to_string(path).unwrap_or_default().trim().to_owned()
 }
 
-/// When the first process has started: a container that boots anew has its machine's kernel all the same.
+/// When the first process has started: a container that boots again has its machine's kernel all the same.
 fn first_process() -> String {
     let stat = fs::read_to_string("/proc/1/stat").unwrap_or_default();
     // Behind the name, which may hold anything, the start is the twentieth field (proc_pid_stat(5)).

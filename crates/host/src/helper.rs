@@ -392,7 +392,7 @@ fn apply_each(
     Ok(())
 }
 
-/// What does not change by waiting: a server that was started and ended again, or one that cannot be copied anew.
+/// What does not change by waiting: a server that was started and ended again, or one that cannot be copied again.
 const STUCK: [&str; 4] =
     ["database-not-started", "replication-start-fails", "replication-start-fails-alone", "replication-copy-fails"];
 /// So long it may last all the same: the disk may have been full for a moment, and whoever gives a copy be busy.

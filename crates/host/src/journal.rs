@@ -13,7 +13,7 @@ use crate::store::Store;
 
 pub(crate) const NAME: &str = "journal.jsonl";
 const PREVIOUS: &str = "journal.previous.jsonl";
-/// At this size the journal starts anew; the last one is kept beside it.
+/// At this size the journal restarts; the last one is kept beside it.
 const ROTATE_AT: u64 = 4 << 20;
 
 /// Milliseconds since 1970 by this host's clock.
@@ -51,7 +51,7 @@ pub fn supersede(store: &Store) -> Result<(), Error> {
 pub fn done(store: &Store, run: &str, since_ms: i64) -> BTreeSet<String> {
     let text = |name| fs::read_to_string(store.root().join(name)).unwrap_or_default();
     let mut done = BTreeSet::new();
-    // The journal may have been started anew in the middle of the run.
+    // The journal may have been restarted in the middle of the run.
     let texts = [text(PREVIOUS), text(NAME)];
     let entries = texts.iter().flat_map(|t| t.lines()).filter_map(read);
     for entry in entries.filter(|e| e.run == run && e.at_ms >= since_ms) {
@@ -94,7 +94,7 @@ mod tests {
         let open = || unfinished(&store).into_iter().map(|e| e.run).collect::<Vec<_>>();
         append(&store, "one", "etcd/node1/run", Outcome::Intent).unwrap();
         append(&store, "two", "etcd/node1/run", Outcome::Intent).unwrap();
-        assert_eq!(open(), ["two"], "begun anew");
+        assert_eq!(open(), ["two"], "begun again");
         append(&store, "one", "etcd/node1/run", Outcome::Done).unwrap();
         assert_eq!(open(), ["two"], "an older run's helper ended late");
         append(&store, "two", "etcd/node1/run", Outcome::Done).unwrap();

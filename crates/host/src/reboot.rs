@@ -1,4 +1,4 @@
-//! Whether a host runs an older system than it has on its disk, and starting it anew.
+//! Whether a host runs an older system than it has on its disk, and starting it again.
 
 use std::fs;
 use std::path::Path;

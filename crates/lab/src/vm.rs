@@ -28,7 +28,7 @@ use crate::{Error, Result, faults, names, network};
 pub const BOOT: Duration = Duration::from_secs(240);
 
 /// What the kernel is told. Nobody attacks this machine, and emulated, mitigations cost most: a program at another address
-/// is translated anew for each start. What nobody flushes stays in memory for ten minutes instead of half of one: it is what a
+/// is translated again for each start. What nobody flushes stays in memory for ten minutes instead of half of one: it is what a
 /// power loss is to take.
 const KERNEL: &str = "root=/dev/nvme0n1 rw console=ttyS0 loglevel=4 mitigations=off nokaslr norandmaps \
                       sysctl.vm.dirty_expire_centisecs=60000";

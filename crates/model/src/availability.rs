@@ -10,7 +10,7 @@ pub struct Availability {
     pub mttr_hours: f64,
 }
 
-/// What the file says for all things of a kind; `None`: whoever reckons has a default.
+/// What the file says for all things of a kind; `None`: whoever calculates has a default.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Availabilities {

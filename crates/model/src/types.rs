@@ -236,7 +236,7 @@ impl Host {
     }
 
     /// What tells this host's replicated database server from the others (MariaDB's `server_id`): the last 32 bits of its
-    /// address, so that it stays when hosts are added or the file is sorted anew.
+    /// address, so that it stays when hosts are added or the file is sorted again.
     pub fn server_id(&self) -> u32 {
         server_id(self.address)
     }

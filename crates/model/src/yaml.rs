@@ -195,11 +195,13 @@ pub(crate) fn unknown_key<'e>(key: &str, expected: impl Iterator<Item = &'e str>
     }
     let offered: Vec<&str> = expected.filter(|e| *e != NOT_OFFERED).collect();
     let nearest = suggest::nearest(key, offered.iter().copied());
-    codes::UNKNOWN_KEY
+    let mut problem = codes::UNKNOWN_KEY
         .at(place)
         .arg("key", key)
-        .arg("nearest", nearest.unwrap_or(if offered.is_empty() { "empty" } else { "none" }))
-        .arg("expected", offered.join(", "))
+        .arg("nearest", nearest.unwrap_or(if offered.is_empty() { "empty" } else { "none" }));
+    // Our own words, which are not cut short as those of the file are.
+    problem.args.insert("expected", offered.join(", "));
+    problem
 }
 
 /// Reduces what the library expected to a word that the texts can translate.

@@ -13,7 +13,7 @@ use x509_parser::prelude::X509Certificate;
 use crate::authority::Intermediate;
 use crate::{name, read};
 
-/// Why a certificate must be made anew.
+/// Why a certificate must be recreated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Reason {
@@ -45,7 +45,7 @@ impl Reason {
     }
 }
 
-/// Why a host's chain must be issued anew, if it must: the first of the reasons, in their order.
+/// Why a host's chain must be reissued, if it must: the first of the reasons, in their order.
 ///
 /// `chain_pem` is the file's text, empty where there is none. Whether the key belongs to it is asked of [`fits`].
 pub fn needs_renewal(
@@ -77,7 +77,7 @@ pub fn needs_renewal(
     lifetime(&[leaf, intermediate, &root], now)
 }
 
-/// Why the intermediate must be made anew, which takes the root's key, if it must. As long as it need not, no leaf
+/// Why the intermediate must be recreated, which takes the root's key, if it must. As long as it need not, no leaf
 /// is cut short by it.
 pub fn intermediate_needs_renewal(intermediate: &Intermediate, root_pem: &str, now: OffsetDateTime) -> Option<Reason> {
     let blocks = read::blocks(&intermediate.certificate).unwrap_or_default();

@@ -16,7 +16,7 @@ pub enum Flaw {
     #[error("steps {0} and {1} would disturb the same component at the same time")]
     TwoAtOnce(String, String),
     #[error("{0} and {1} would both found the cluster")]
-    TwoFounders(String, String),
+    TwoBootstraps(String, String),
     #[error("step {0} carries a secret")]
     Secret(String),
 }
@@ -40,7 +40,7 @@ pub fn check(plan: &Plan) -> Vec<Flaw> {
         }
     }
     flaws.extend(together(plan));
-    flaws.extend(founders(plan));
+    flaws.extend(initial_members(plan));
     flaws
 }
 
@@ -74,13 +74,14 @@ fn reaches(plan: &Plan, from: &str, to: &str) -> bool {
     false
 }
 
-/// At most one member founds a cluster by itself. (A founding in which all members take part is one act.)
-fn founders(plan: &Plan) -> Vec<Flaw> {
+/// At most one member bootstraps a cluster by itself. (A bootstrap in which all members take part is one act.)
+fn initial_members(plan: &Plan) -> Vec<Flaw> {
     let alone = |step: &&Step| {
-        components::by_id(&step.component).is_some_and(|c| step.resources.iter().any(|r| c.founds_alone(r)))
+        components::by_id(&step.component).is_some_and(|c| step.resources.iter().any(|r| c.bootstraps_alone(r)))
     };
-    let founding: Vec<_> = plan.steps.iter().filter(alone).collect();
-    let before = |at: usize, later: &Step| founding[..at].iter().rfind(|s| s.component == later.component).copied();
-    let pairs = founding.iter().enumerate().filter_map(|(at, later)| Some((before(at, later)?, *later)));
-    pairs.map(|(earlier, later)| Flaw::TwoFounders(earlier.id.clone(), later.id.clone())).collect()
+    let bootstrapping: Vec<_> = plan.steps.iter().filter(alone).collect();
+    let before =
+        |at: usize, later: &Step| bootstrapping[..at].iter().rfind(|s| s.component == later.component).copied();
+    let pairs = bootstrapping.iter().enumerate().filter_map(|(at, later)| Some((before(at, later)?, *later)));
+    pairs.map(|(earlier, later)| Flaw::TwoBootstraps(earlier.id.clone(), later.id.clone())).collect()
 }

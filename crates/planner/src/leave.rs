@@ -19,7 +19,7 @@ pub const NOT_JOINED: &str = "node-not-joined";
 #[derive(Clone, Debug, PartialEq)]
 pub enum Move {
     /// Another member of this component's group lets it go.
-    Farewell { component: &'static str, resources: Vec<Resource> },
+    RemoveMember { component: &'static str, resources: Vec<Resource> },
     /// If it is the primary of a replicated database, another host becomes that; and others confirm writes in its place.
     HandOver,
     /// Everything that was made on it is stopped and removed.
@@ -28,12 +28,12 @@ pub enum Move {
 
 /// In their order. Each can be done again.
 pub fn moves(cluster: &Cluster, host: &HostName) -> Vec<Move> {
-    let farewells =
-        components::all().iter().map(|c| (c.id(), c.farewell(cluster, host))).filter(|(_, r)| !r.is_empty());
+    let removals =
+        components::all().iter().map(|c| (c.id(), c.remove_member(cluster, host))).filter(|(_, r)| !r.is_empty());
     // A drain may be refused, so it comes while the host still has all its votes.
     let (drains, votes): (Vec<_>, Vec<_>) =
-        farewells.partition(|(_, resources)| resources.iter().any(Resource::takes_long));
-    let of = |(component, resources)| Move::Farewell { component, resources };
+        removals.partition(|(_, resources)| resources.iter().any(Resource::takes_long));
+    let of = |(component, resources)| Move::RemoveMember { component, resources };
     let (drains, votes) = (drains.into_iter().map(of), votes.into_iter().map(of));
     drains.chain([Move::HandOver]).chain(votes).chain([Move::Withdraw]).collect()
 }
@@ -169,7 +169,7 @@ mod tests {
     fn the_database_is_handed_over_while_the_host_still_has_its_vote() {
         let moves = moves(&model::parse(REPLICATION).unwrap(), &"node1".into());
         assert!(
-            matches!(moves[..], [Move::HandOver, Move::Farewell { component: "etcd", .. }, Move::Withdraw]),
+            matches!(moves[..], [Move::HandOver, Move::RemoveMember { component: "etcd", .. }, Move::Withdraw]),
             "{moves:?}"
         );
     }

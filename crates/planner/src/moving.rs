@@ -34,7 +34,7 @@ pub fn between(before: &Cluster, after: &Cluster) -> Option<Cluster> {
         if !moves || !serves_both || wanted(after, vip.address) {
             continue;
         }
-        // Also those that are none of the new one's: with another set of peers keepalived begins anew, and lets go first.
+        // Also those that are none of the new one's: with another set of peers keepalived starts over, and lets go first.
         let candidates: Vec<_> = vip.candidates.iter().filter(|c| after.host(c).is_some()).cloned().collect();
         // The same identifier, so that who holds the address goes on holding it; unless the new one has that.
         let free = std::iter::once(vip.vrid).chain((1..=u8::MAX).rev()).find(|id| !taken.contains(id));

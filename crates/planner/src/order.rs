@@ -17,7 +17,7 @@ pub(crate) fn tie(steps: &mut Vec<Step>, memberships: &BTreeMap<&str, Membership
 }
 
 /// Ties the steps together: configuration before running, other components' work before this one's, one host after
-/// another where a change disturbs, founders before joiners.
+/// another where a change disturbs, initial members before joiners.
 fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
     let all: Vec<(String, String, HostName, Stage, bool)> =
         steps.iter().map(|s| (s.id.clone(), s.component.clone(), s.host.clone(), s.stage, s.disturbs)).collect();
@@ -33,10 +33,10 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
             Some(Start::With { after, .. }) => after.as_slice(),
             _ => &[],
         };
-        // Founders wait for each other inside their engine: none begins before all are ready, or some would wait for one
-        // whose packages could not be installed, and a founding would be left half done.
-        let founds = |host: &HostName| matches!(start(host), Some(Start::With { after, .. }) if after.is_empty());
-        let founder = founds(&step.host);
+        // Initial members wait for each other inside their engine: none begins before all are ready, or some would wait for one
+        // whose packages could not be installed, and a bootstrap would be left half done.
+        let bootstraps = |host: &HostName| matches!(start(host), Some(Start::With { after, .. }) if after.is_empty());
+        let initial_member = bootstraps(&step.host);
         let when_ready = memberships.get(step.component.as_str()).and_then(|m| m.when_ready);
         let first = |id: &str| components::by_id(id).is_some_and(|c| c.prepares_host());
         let signs = step.signs();
@@ -77,7 +77,7 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
                         || (same_host && other == LEFTOVERS && *stage == Stage::Configure && !first(&step.component))
                         || (same_host && configured && *stage == Stage::Configure)
                         || (*other == step.component && *stage == Stage::Run && starts_after.contains(host))
-                        || (*other == step.component && *stage == Stage::Configure && founder && founds(host))
+                        || (*other == step.component && *stage == Stage::Configure && initial_member && bootstraps(host))
                 }
                 Stage::Once => *other == step.component && *stage == Stage::Run && same_host,
             };

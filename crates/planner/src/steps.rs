@@ -209,7 +209,7 @@ fn run(
             Some(Start::With { flags, .. }) => {
                 let units = std::mem::take(&mut step.resources);
                 step.resources = flags.iter().cloned().chain(units).collect();
-                // It serves in no group yet, and founders that wait for each other must not be put in a row.
+                // It serves in no group yet, and initial members that wait for each other must not be put in a row.
                 step.disturbs = false;
             }
             Some(Start::Clear(acts)) => {
@@ -308,9 +308,10 @@ fn connections_end(steps: &[Step], memberships: &BTreeMap<&str, Membership>) -> 
 
 /// Where clients are connected through something that takes up another configuration.
 fn connections_cut(part: &Part, steps: &[Step]) -> Option<Note> {
-    let anew = |step: &&Step| step.changes.iter().any(|c| matches!(c.kind, ChangeKind::Reload | ChangeKind::Restart));
+    let restarts =
+        |step: &&Step| step.changes.iter().any(|c| matches!(c.kind, ChangeKind::Reload | ChangeKind::Restart));
     let of = |step: &&Step| step.component == part.component.id() && step.host == part.host && !part.once;
-    let step = steps.iter().filter(of).find(anew).filter(|_| part.component.cuts_connections())?;
+    let step = steps.iter().filter(of).find(restarts).filter(|_| part.component.cuts_connections())?;
     Some(Note::new("plan-connections-cut").with("host", &step.host).with("step", &step.id))
 }
 

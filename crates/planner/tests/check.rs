@@ -56,7 +56,7 @@ fn two_restarts_at_once() {
 }
 
 #[test]
-fn two_founders() {
+fn two_bootstraps() {
     let mut world = World::settled(Preset::ThreeNode);
     for host in ["node1", "node2", "node3"] {
         world = world.with(host, "unit:mariadb.service", stopped()).looking(host, &FactQuery::Galera, was_at(7));
@@ -68,7 +68,7 @@ fn two_founders() {
     assert!(matches!(flag, Resource::Flag { .. }));
     let second = index(&plan, "galera/node3/run");
     plan.steps[second].resources.insert(0, flag);
-    assert_eq!(check(&plan), [Flaw::TwoFounders("galera/node1/run".to_owned(), "galera/node3/run".to_owned())]);
+    assert_eq!(check(&plan), [Flaw::TwoBootstraps("galera/node1/run".to_owned(), "galera/node3/run".to_owned())]);
 }
 
 #[test]

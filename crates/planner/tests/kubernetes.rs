@@ -77,8 +77,8 @@ fn carry_out(hosts: &mut Hosts, plan: &Plan, until: &str) {
 
 fn running(version: &str) -> Hosts {
     let mut hosts = bare(&cluster(version));
-    let founding = plan(&cluster(version), &hosts, &Difference::Missing);
-    carry_out(&mut hosts, &founding, "");
+    let bootstrapping = plan(&cluster(version), &hosts, &Difference::Missing);
+    carry_out(&mut hosts, &bootstrapping, "");
     hosts
 }
 
@@ -96,15 +96,17 @@ fn refusal(version: &str, facts: &Hosts) -> Option<String> {
 }
 
 #[test]
-fn no_master_is_the_first_and_the_founder_needs_no_address() {
+fn no_master_is_the_first_and_the_initial_member_needs_no_address() {
     let cluster = cluster("1.29.4");
-    let founding = plan(&cluster, &bare(&cluster), &Difference::Missing);
+    let bootstrapping = plan(&cluster, &bare(&cluster), &Difference::Missing);
     for master in ["kubernetes/node1/run", "kubernetes/node2/run"] {
-        assert!(!waits_for(&founding, "vip/node1/run", master));
-        assert!(waits_for(&founding, "kubelet/node5/run", master) && !founding.step(master).unwrap().disturbs);
+        assert!(!waits_for(&bootstrapping, "vip/node1/run", master));
+        assert!(
+            waits_for(&bootstrapping, "kubelet/node5/run", master) && !bootstrapping.step(master).unwrap().disturbs
+        );
     }
-    assert!(!founding.step("kubernetes/node1/run").unwrap().needs.iter().any(|need| need.starts_with("vip/")));
-    assert!(!founding.steps.iter().flat_map(|step| &step.resources).any(Resource::carries_secret));
+    assert!(!bootstrapping.step("kubernetes/node1/run").unwrap().needs.iter().any(|need| need.starts_with("vip/")));
+    assert!(!bootstrapping.steps.iter().flat_map(|step| &step.resources).any(Resource::carries_secret));
     assert_eq!(plan(&cluster, &running("1.29.4"), &Difference::None).steps, []);
 }
 
@@ -125,19 +127,19 @@ fn nodes_that_kubernetes_does_not_know_join_through_the_virtual_ip() {
     // Addresses wait for leftovers, and those for nearly everything.
     let mut hosts = bare(&cluster);
     hosts.get_mut(&"node4".into()).unwrap().owned.push("unit:quorate-service-old.service".to_owned());
-    let founding = plan(&cluster, &hosts, &Difference::Missing);
-    assert!(founding.step("leftovers/node4/run").is_some());
-    assert_eq!(planner::check::check(&founding), []);
+    let bootstrapping = plan(&cluster, &hosts, &Difference::Missing);
+    assert!(bootstrapping.step("leftovers/node4/run").is_some());
+    assert_eq!(planner::check::check(&bootstrapping), []);
     assert_eq!(
-        joining(&founding),
+        joining(&bootstrapping),
         ["kubelet/node4/run", "kubelet/node5/run", "kubernetes/node2/run", "kubernetes/node3/run"]
     );
-    assert!(joining(&founding).iter().all(|step| waits_for(&founding, step, "vip/node1/run")));
+    assert!(joining(&bootstrapping).iter().all(|step| waits_for(&bootstrapping, step, "vip/node1/run")));
 
     for endpoint in ["host: node2", "vip: 10.88.0.100, candidates: [node2, node3]"] {
         let apart = model::parse(&EXAMPLE.replace("vip: 10.88.0.100", endpoint)).unwrap();
-        let founding = plan(&apart, &bare(&apart), &Difference::Missing);
-        let registers = |step: &str| founding.step(step).unwrap().resources.iter().any(Resource::uses_endpoint);
+        let bootstrapping = plan(&apart, &bare(&apart), &Difference::Missing);
+        let registers = |step: &str| bootstrapping.step(step).unwrap().resources.iter().any(Resource::uses_endpoint);
         assert!(!registers("kubernetes/node2/run") && registers("kubelet/node4/run"), "{endpoint}");
     }
 
@@ -156,17 +158,17 @@ fn nodes_that_kubernetes_does_not_know_join_through_the_virtual_ip() {
 fn new_masters_come_one_at_a_time_whichever_are_there_and_workers_side_by_side() {
     let cluster = cluster("1.29.4");
     let mut hosts = bare(&cluster);
-    let founding = plan(&cluster, &hosts, &Difference::Missing);
-    assert!(waits_for(&founding, "kubernetes/node2/run", "kubernetes/node1/run"));
-    assert!(waits_for(&founding, "kubernetes/node3/run", "kubernetes/node2/run"));
-    assert!(!waits_for(&founding, "kubelet/node5/run", "kubelet/node4/run"));
+    let bootstrapping = plan(&cluster, &hosts, &Difference::Missing);
+    assert!(waits_for(&bootstrapping, "kubernetes/node2/run", "kubernetes/node1/run"));
+    assert!(waits_for(&bootstrapping, "kubernetes/node3/run", "kubernetes/node2/run"));
+    assert!(!waits_for(&bootstrapping, "kubelet/node5/run", "kubelet/node4/run"));
     let awaited = |plan: &Plan, host: &str| !plan.step(&format!("kubernetes/{host}/run")).unwrap().awaits.is_empty();
-    assert!(awaited(&founding, "node1") && !awaited(&founding, "node2"));
-    assert_eq!(founding.step("kube-addons/node3/run").unwrap().resources, [Resource::Kubernetes(Work::Joined)]);
+    assert!(awaited(&bootstrapping, "node1") && !awaited(&bootstrapping, "node2"));
+    assert_eq!(bootstrapping.step("kube-addons/node3/run").unwrap().resources, [Resource::Kubernetes(Work::Joined)]);
 
     // Cut off before the second was seen to be ready.
     let mut begun = hosts.clone();
-    carry_out(&mut begun, &founding, "kubernetes/node3/run");
+    carry_out(&mut begun, &bootstrapping, "kubernetes/node3/run");
     let next = plan(&cluster, &begun, &Difference::None);
     assert!(awaited(&next, "node2") && awaited(&next, "node3") && next.step("kube-addons/node3/run").is_none());
 
@@ -182,10 +184,10 @@ fn the_grpc_proxy_follows_the_balancer_and_a_worker_with_its_key_costs_all_autho
         .replace("\n  endpoints:", "\n    - { name: extra, address: 10.88.0.19, roles: [compute] }\n  endpoints:");
     let with = |value| model::parse(&example.replace("1.27.16", &format!("1.27.16, etcdProxy: {value}"))).unwrap();
     let [none, plain, grpc] = ["false", "true", "grpc"].map(with);
-    let founding = plan(&grpc, &bare(&grpc), &Difference::Missing);
-    assert!(waits_for(&founding, "kube-etcd-proxy/extra/run", "kube-balancer/extra/run"));
+    let bootstrapping = plan(&grpc, &bare(&grpc), &Difference::Missing);
+    assert!(waits_for(&bootstrapping, "kube-etcd-proxy/extra/run", "kube-balancer/extra/run"));
     let keeps_off = |host: &str| {
-        let step = founding.step(&format!("kube-etcd-proxy/{host}/configure")).unwrap();
+        let step = bootstrapping.step(&format!("kube-etcd-proxy/{host}/configure")).unwrap();
         step.resources.iter().any(|resource| resource.key().ends_with("etcd.service.d/quorate-off.conf"))
     };
     assert!(keeps_off("extra") && !keeps_off("node1"));
@@ -208,7 +210,7 @@ fn the_grpc_proxy_follows_the_balancer_and_a_worker_with_its_key_costs_all_autho
 fn containerd_is_told_of_mirrors() {
     let mirrors = "{ docker.io: 'https://hub.example.com/', Quay.io: 'http://10.88.0.9:5000/v2/quay' }";
     let cluster = cluster(&format!("1.29.4, registryMirrors: {mirrors}"));
-    let founding = plan(&cluster, &bare(&cluster), &Difference::Missing);
+    let bootstrapping = plan(&cluster, &bare(&cluster), &Difference::Missing);
     let told = |registry: &str| {
         let of = |resource: &Resource| match resource {
             Resource::File { path, content, .. } if path.ends_with(format!("{registry}/hosts.toml")) => {
@@ -216,7 +218,7 @@ fn containerd_is_told_of_mirrors() {
             }
             _ => None,
         };
-        founding.step("containerd/node5/configure").unwrap().resources.iter().find_map(of).unwrap()
+        bootstrapping.step("containerd/node5/configure").unwrap().resources.iter().find_map(of).unwrap()
     };
     assert!(
         told("docker.io").contains("[host.\"https://hub.example.com\"]") && !told("docker.io").contains("override")
@@ -427,9 +429,9 @@ fn snapshots_are_taken_by_masters_or_said_to_lack() {
 #[test]
 fn a_shared_etcd_counts_for_the_control_plane() {
     let cluster = cluster("1.29.4, etcd: shared");
-    let founding = plan(&cluster, &bare(&cluster), &Difference::Missing);
-    assert!(founding.steps.iter().all(|step| step.component != "kube-etcd"));
-    assert!(waits_for(&founding, "kubernetes/node2/run", "etcd/node2/run"));
+    let bootstrapping = plan(&cluster, &bare(&cluster), &Difference::Missing);
+    assert!(bootstrapping.steps.iter().all(|step| step.component != "kube-etcd"));
+    assert!(waits_for(&bootstrapping, "kubernetes/node2/run", "etcd/node2/run"));
     let (_, rule) = components::capabilities(&cluster).into_iter().find(|(it, _)| *it == Capability::Control).unwrap();
     let holds =
         |down: &[(&str, &str)]| rule.holds(Losses::AtOnce, &|part, host| !down.contains(&(part, host.as_str())));

@@ -1,4 +1,4 @@
-//! A replicated database: founded once, restarted through its agents, never beside data of somebody else.
+//! A replicated database: bootstrapped once, restarted through its agents, never beside data of somebody else.
 
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
 
@@ -26,7 +26,7 @@ fn run<'p>(plan: &'p Plan, component: &str, host: &str) -> &'p planner::Step {
     plan.step(&id).unwrap_or_else(|| panic!("no step {id}"))
 }
 
-fn founders(plan: &Plan) -> Vec<&str> {
+fn initial_members(plan: &Plan) -> Vec<&str> {
     let flag = |r: &Resource| matches!(r, Resource::Flag { path, .. } if path.ends_with("database-found"));
     plan.steps.iter().filter(|s| s.resources.iter().any(flag)).map(|s| s.host.as_str()).collect()
 }
@@ -36,19 +36,19 @@ fn blocked(plan: &Plan) -> Vec<String> {
 }
 
 #[test]
-fn one_host_founds_when_all_were_looked_at() {
+fn one_host_bootstraps_when_all_were_looked_at() {
     let plan = world(false).plan();
-    assert_eq!(founders(&plan), ["node1"]);
+    assert_eq!(initial_members(&plan), ["node1"]);
     assert_eq!(blocked(&plan), [""; 0]);
     let needs = &run(&plan, "replication", "node2").needs;
-    // The server is there before its agent begins, and the agent before the founding.
+    // The server is there before its agent begins, and the agent before the bootstrap.
     assert!(needs.contains(&"agent/node2/run".to_owned()) && needs.contains(&"replication/node1/run".to_owned()));
     assert!(run(&plan, "agent", "node2").needs.contains(&"replication/node2/configure".to_owned()));
     let once = plan.step("replication/node1/once").unwrap();
     assert_eq!(once.needs, ["replication/node1/run"], "schemas are made through the primary");
 
     let plan = world(false).without("node3").plan();
-    assert_eq!(founders(&plan), [""; 0]);
+    assert_eq!(initial_members(&plan), [""; 0]);
     assert_eq!(
         blocked(&plan)[2..],
         [
@@ -63,7 +63,7 @@ fn one_host_founds_when_all_were_looked_at() {
 fn data_of_somebody_else_are_left_alone() {
     let foreign = ReplicaFacts { foreign_schemas: vec!["shop".to_owned()], ..ReplicaFacts::default() };
     let plan = looking(world(false), "node2", foreign.clone()).plan();
-    assert_eq!(founders(&plan), [""; 0], "nothing is founded beside them");
+    assert_eq!(initial_members(&plan), [""; 0], "nothing is founded beside them");
     assert_eq!(
         blocked(&plan),
         [
@@ -79,7 +79,7 @@ fn data_of_somebody_else_are_left_alone() {
 fn data_of_a_cluster_that_was_taken_back_get_this_ones_passwords() {
     let there = ReplicaFacts { data: true, ..ReplicaFacts::default() };
     let plan = HOSTS.into_iter().fold(world(false), |world, host| looking(world, host, there.clone())).plan();
-    assert_eq!((founders(&plan), blocked(&plan)), (vec![], vec![]));
+    assert_eq!((initial_members(&plan), blocked(&plan)), (vec![], vec![]));
     assert!(plan.step("replication/node1/once").is_some());
 }
 
@@ -92,7 +92,7 @@ fn data_that_etcd_does_not_know_of_are_not_guessed_about() {
         world = looking(world, host, orphan.clone()).with(host, UNIT, stopped());
     }
     let plan = world.plan();
-    assert_eq!(founders(&plan), [""; 0]);
+    assert_eq!(initial_members(&plan), [""; 0]);
     assert_eq!(blocked(&plan).len(), 3, "{:?}", blocked(&plan));
     assert!(blocked(&plan)[0].contains("replication-no-record hosts=node1, node2, node3"));
 }
@@ -113,8 +113,8 @@ fn no_log_is_left_out_when_the_longest_is_sought() {
         world.recover_with = Some("node1".into());
         world.plan()
     };
-    assert_eq!(founders(&recovers(down(Some(276)))), ["node2"]);
-    assert_eq!(founders(&recovers(down(Some(12)))), ["node1"]);
+    assert_eq!(initial_members(&recovers(down(Some(276)))), ["node2"]);
+    assert_eq!(initial_members(&recovers(down(Some(12)))), ["node1"]);
     // Before etcd works nobody starts: agents may remember a record that is gone.
     let mut world = world(true).with("node2", UNIT, stopped());
     world.recover_with = Some("node1".into());
@@ -125,16 +125,16 @@ fn no_log_is_left_out_when_the_longest_is_sought() {
     }
     assert!(blocked(&world.plan())[0].contains("replication-after-etcd"), "{:?}", blocked(&world.plan()));
     let unread = recovers(down(None));
-    assert_eq!(founders(&unread), [""; 0]);
+    assert_eq!(initial_members(&unread), [""; 0]);
     assert!(blocked(&unread)[0].contains("replication-log-unread host=node2"), "{:?}", blocked(&unread));
 }
 
 #[test]
-fn a_known_database_is_never_founded_again() {
+fn a_known_database_is_never_bootstrapped_again() {
     assert_eq!(world(true).plan().steps, []);
     // A host that lost its data, or a new one: its agent copies them.
     let plan = looking(world(true), "node3", ReplicaFacts::default()).with("node3", UNIT, stopped()).plan();
-    assert_eq!(founders(&plan), [""; 0]);
+    assert_eq!(initial_members(&plan), [""; 0]);
     assert_eq!(
         plan.steps.iter().map(line).collect::<Vec<_>>(),
         ["replication/node3/run: Start unit:mariadb.service (drift)"]

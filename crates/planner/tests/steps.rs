@@ -55,7 +55,7 @@ fn the_order_of_a_fresh_cluster() {
     let plan = World::fresh(Preset::ThreeNode).plan();
     assert_eq!(needs(&plan, "identity/node2/configure"), [""; 0]);
     assert_eq!(needs(&plan, "etcd/node2/configure"), ["identity/node2/configure"]);
-    // Founders of etcd wait for each other inside etcd: the plan must not put them in a row, but all must be ready.
+    // Initial members of etcd wait for each other inside etcd: the plan must not put them in a row, but all must be ready.
     assert_eq!(
         needs(&plan, "etcd/node2/run"),
         [
@@ -91,7 +91,7 @@ fn the_order_of_a_fresh_cluster() {
 
 /// All members of both groups begin together, when all are ready: none may wait for another's start.
 #[test]
-fn every_member_founds() {
+fn every_member_bootstraps() {
     let plan = World::fresh(Preset::FiveNode).plan();
     let flagged = |component: &str| -> Vec<String> {
         let steps = plan.steps.iter().filter(|s| s.component == component);

@@ -66,7 +66,7 @@ pub fn as_applied(
     Ok((running, runtime, fleet))
 }
 
-/// Refuses a file that is not what was applied last: what is reckoned from it is not true of the cluster that runs.
+/// Refuses a file that is not what was applied last: what is calculated from it is not true of the cluster that runs.
 pub fn is_applied(context: &Context, file: &FileArgs, limits: Limits, texts: &Texts) -> Result<(), Failure> {
     let (runtime, mut fleet) = context.connect(file, limits, texts)?;
     runtime.block_on(other_than(context, &mut fleet)).map_or(Ok(()), |(_, state)| Err(not_applied(&state)))

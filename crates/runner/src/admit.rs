@@ -22,7 +22,7 @@ use crate::{Error, observe, secrets};
 /// Until the hosts are looked at again before a file is refused.
 const SECOND_LOOK: Duration = Duration::from_secs(3);
 
-/// Refuses to found a cluster on hosts that are not ready: a virtual IP that somebody else has, ports that are taken,
+/// Refuses to bootstrap a cluster on hosts that are not ready: a virtual IP that somebody else has, ports that are taken,
 /// clocks that disagree. A host that is merely absent does not count: the rest can begin without it.
 pub async fn ready(
     cluster: &Cluster,
@@ -41,7 +41,7 @@ pub async fn ready(
     }
 }
 
-/// What hosts answer that are asked before anybody knows whether they are to found a cluster.
+/// What hosts answer that are asked before anybody knows whether they are to bootstrap a cluster.
 pub type Ahead = JoinHandle<Answers>;
 
 /// Whether somebody has a virtual IP shows only after a second. Hosts that had to be sent this program are most likely new,

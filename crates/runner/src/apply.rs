@@ -60,7 +60,7 @@ pub struct ApplyOptions {
     pub engines: Option<Source>,
     /// Whether engines from packages are to be the newest that the hosts' package sources offer.
     pub upgrade: bool,
-    /// What of the cluster's secrets is to be made anew.
+    /// What of the cluster's secrets is to be recreated.
     pub renew: Renew,
     /// Passwords of database accounts that the operator gives.
     pub passwords: BTreeMap<String, Secret>,

@@ -22,7 +22,7 @@ use crate::{Error, database, maintenance, observe, outside};
 /// For the lead of a database to pass on.
 const HAND_OVER: Duration = Duration::from_secs(60);
 /// For a group to let a member go.
-const FAREWELL: Duration = Duration::from_secs(90);
+const MEMBER_REMOVAL: Duration = Duration::from_secs(90);
 /// For pods to leave a node: the file's own limit comes first.
 pub(crate) const DRAIN: Duration = Duration::from_secs(1200);
 /// For a host to stop everything: a database writes back what it has in memory.
@@ -93,7 +93,7 @@ pub fn keeps_its_group(before: &Cluster, stay: usize) -> Result<(), Note> {
 
 /// A host that this machine cannot log in to may serve the other hosts all the same.
 async fn gone_for_the_others(cluster: &Cluster, lost: &Host, fleet: &mut Fleet) -> Result<(), Note> {
-    let probes: Vec<_> = components::on(cluster, lost).filter_map(|it| it.sign_of_life(cluster, lost)).collect();
+    let probes: Vec<_> = components::on(cluster, lost).filter_map(|it| it.liveness_probe(cluster, lost)).collect();
     if probes.is_empty() {
         return Ok(());
     }
@@ -185,8 +185,8 @@ async fn all(
         tell(Note::new("remove-begins").with("host", host));
         for step in moves(removal.before, host) {
             match step {
-                Move::Farewell { component, resources } => {
-                    farewell(removal, fleet, host, (token, run), component, resources).await?;
+                Move::RemoveMember { component, resources } => {
+                    remove_member(removal, fleet, host, (token, run), component, resources).await?;
                 }
                 Move::HandOver => {
                     hand_over(removal, fleet, host, &tell).await?;
@@ -228,7 +228,7 @@ async fn hand_over(removal: &Removal<'_>, fleet: &Fleet, host: &HostName, tell: 
 }
 
 /// Another member of the component's group lets the host go.
-async fn farewell(
+async fn remove_member(
     removal: &Removal<'_>,
     fleet: &Fleet,
     host: &HostName,
@@ -241,7 +241,7 @@ async fn farewell(
     let names = || others.iter().map(|h| h.as_str()).collect::<Vec<_>>().join(", ");
     let link = others.iter().find_map(|h| fleet.links.get(*h));
     let link = link.ok_or_else(|| Note::new("host-absent").with("host", names()))?;
-    let limit = if resources.iter().any(Resource::takes_long) { DRAIN } else { FAREWELL };
+    let limit = if resources.iter().any(Resource::takes_long) { DRAIN } else { MEMBER_REMOVAL };
     link.act(removal.before, (token, run), format!("{component}/{host}/leave"), resources, limit).await?;
     Ok(())
 }

@@ -1,7 +1,7 @@
-//! Secrets that are made anew while the cluster runs: passwords at once, authorities in steps.
+//! Secrets that are recreated while the cluster runs: passwords at once, authorities in steps.
 //!
 //! Members of a cluster accept each other by the root authority that they know, and none can be told at the same moment as all
-//! others. So a new root is accepted beside the old one first, on every host; then all certificates are issued anew under it;
+//! others. So a new root is accepted beside the old one first, on every host; then all certificates are reissued under it;
 //! then the old one goes, and with it every certificate that it ever stood for. Each step is an `apply` of its own.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,7 +16,7 @@ use wire::{ClusterState, Note};
 
 use crate::{Error, outside};
 
-/// What a run is to make anew.
+/// What a run is to make again.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Renew {
     #[default]
@@ -53,7 +53,7 @@ pub fn owed(state: &ClusterState) -> Option<Note> {
     Some(note.with("outside", outside))
 }
 
-/// The names of the passwords that can be made anew: the file asks for them, and the operator does not give them.
+/// The names of the passwords that can be recreated: the file asks for them, and the operator does not give them.
 pub fn generated(cluster: &Cluster, given: &BTreeMap<String, Secret>) -> Vec<String> {
     let own = cluster.database.iter().filter(|d| !matches!(d.mode, DatabaseMode::External { .. }));
     let accounts = own.flat_map(|d| d.logins()).map(|(user, _)| user).chain(components::secrets(cluster));
@@ -61,7 +61,7 @@ pub fn generated(cluster: &Cluster, given: &BTreeMap<String, Secret>) -> Vec<Str
     names.filter(|name| !given.contains_key(name)).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
-/// Makes anew what is wanted; `root` finds the key to a root's certificate. A new root is returned: its key must be kept before
+/// Makes again what is wanted; `root` finds the key to a root's certificate. A new root is returned: its key must be kept before
 /// any host accepts it.
 pub fn renew(
     cluster: &Cluster,
@@ -135,7 +135,7 @@ fn advance(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> 
     Ok(None)
 }
 
-/// Makes intermediate authorities anew where they come to their end and `root` has the key to the certificate above them:
+/// Makes intermediate authorities again where they come to their end and `root` has the key to the certificate above them:
 /// hosts need not be told. Otherwise, what the operator should know.
 pub fn prolong(
     cluster: &str,
@@ -271,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn a_password_is_made_anew_for_accounts_that_exist() {
+    fn a_password_is_made_again_for_accounts_that_exist() {
         let (cluster, now) = (cluster(), OffsetDateTime::now_utc());
         let (mut secrets, _) = generate(&cluster, now).unwrap();
         crate::secrets::complete(&cluster, &mut secrets, &Default::default());

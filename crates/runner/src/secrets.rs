@@ -130,7 +130,7 @@ fn password() -> Secret {
     Secret::new((0..PASSWORD_LENGTH).map(|_| char::from(rng.sample(rand::distr::Alphanumeric))).collect())
 }
 
-/// Identities made up once per pass and given to all hosts alike. Fresh every time: a cluster made anew under an old name
+/// Identities made up once per pass and given to all hosts alike. Fresh every time: a cluster recreated under an old name
 /// must not be taken for the old one.
 #[derive(Default)]
 pub struct Identities(Mutex<BTreeMap<String, String>>);
@@ -194,13 +194,13 @@ pub fn scrub(mut note: Note, secrets: &ClusterSecrets) -> Note {
 
 /// Hosts cut long lines short, also in the middle of a password.
 fn without(text: &str, password: &str) -> String {
-    let mended = |part: &str| {
+    let repaired = |part: &str| {
         let Some(cut) = part.strip_suffix('…') else { return part.to_owned() };
         let beginnings = password.char_indices().skip(3).map(|(end, _)| &password[..end]);
         let kept = beginnings.filter_map(|beginning| cut.strip_suffix(beginning)).last();
         kept.map_or_else(|| part.to_owned(), |kept| format!("{kept}***…"))
     };
-    text.replace(password, "***").split_inclusive('…').map(mended).collect()
+    text.replace(password, "***").split_inclusive('…').map(repaired).collect()
 }
 
 /// A query as a host needs it: with the password of the database's account.

@@ -122,7 +122,7 @@ pub type Steps = Vec<(HostName, Vec<Resource>)>;
 
 /// Brings a snapshot to a member and makes that the only one with data; a run that lets the others join it has still to follow.
 /// Cut off, it can be begun again. The host whose word that run is to take, if another component had stored something
-/// there: that is found out anew from all of its hosts, so none of them may be away. `then` is done under the same lock.
+/// there: that is found out again from all of its hosts, so none of them may be away. `then` is done under the same lock.
 pub async fn restore(
     which: Which,
     cluster: &Cluster,
@@ -138,11 +138,11 @@ pub async fn restore(
     held.release().await;
     let view = ClusterFacts { cluster, facts, recover_with: None };
     let all_there = |c: &dyn Component| c.hosts(cluster).iter().all(|host| fleet.links.contains_key(&host.name));
-    let anew = which.is_none() && components::all().iter().any(|c| c.remembers(view).is_some() && all_there(*c));
-    if outcome.is_ok() && anew {
+    let restarts = which.is_none() && components::all().iter().any(|c| c.remembers(view).is_some() && all_there(*c));
+    if outcome.is_ok() && restarts {
         forgotten(cluster, fleet).await;
     }
-    outcome.map(|()| anew.then_some(link.host))
+    outcome.map(|()| restarts.then_some(link.host))
 }
 
 fn run() -> String {

@@ -1,4 +1,4 @@
-//! Everything that `quorate survive` says of a cluster, reckoned once and rendered by others.
+//! Everything that `quorate survive` says of a cluster, calculated once and rendered by others.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -64,7 +64,7 @@ pub struct CapabilitySurvey {
     pub smallest: Vec<Vec<Loss>>,
     /// How many minimal cut sets there are of each order from 1, over every basic event; as text, for they may be many.
     pub cut_sets: Vec<String>,
-    /// `None`: too large to be reckoned exactly; nothing else is said.
+    /// `None`: too large to be calculated exactly; nothing else is said.
     pub availability: Option<Availability>,
     /// The events that matter most, by Fussell-Vesely; empty where there is no availability.
     pub importance: Vec<LossImportance>,
@@ -93,7 +93,7 @@ pub struct SinglePoint {
     pub components: Vec<String>,
 }
 
-/// Reckons everything. Exact.
+/// Calculates everything. Exact.
 ///
 /// # Errors
 /// A tree too large for the memory that `Limits` allow.
@@ -291,7 +291,7 @@ mod tests {
         assert_eq!((storage.availability, storage.importance.len()), (None, 0));
         assert_eq!((storage.works, storage.margin), (true, Some(1)));
         assert!(storage.cut_sets[1].parse::<u128>().unwrap() > 90);
-        // The small ones are reckoned as ever.
+        // The small ones are calculated as ever.
         assert!(of(Capability::Coordination).availability.is_some());
     }
 }

@@ -1,4 +1,4 @@
-//! Reckoning takes time in proportion to the hosts, not to their square.
+//! Calculating takes time in proportion to the hosts, not to their square.
 
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
 

@@ -1,4 +1,4 @@
-//! Margins that can be reckoned by hand, and the law that the search equals trying everything.
+//! Margins that can be calculated by hand, and the law that the search equals trying everything.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -27,7 +27,7 @@ fn sets(margin: &Margin) -> String {
 }
 
 #[test]
-fn margins_reckoned_by_hand() {
+fn margins_calculated_by_hand() {
     let h = hosts(5);
     let pair = |n: usize| Rule::All(vec![Rule::up("vip", &h[n]), Rule::up("gateway", &h[n])]);
     type Case = (&'static str, Rule, &'static [&'static str], Option<usize>, &'static str);

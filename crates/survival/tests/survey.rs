@@ -1,4 +1,4 @@
-//! What `quorate survive` says of presets and examples, held against what can be reckoned by hand or by trying
+//! What `quorate survive` says of presets and examples, held against what can be calculated by hand or by trying
 //! everything.
 
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
@@ -300,7 +300,7 @@ fn the_rates_of_the_file_are_used() {
 }
 
 #[test]
-fn every_example_is_reckoned_and_nothing_is_said_twice() {
+fn every_example_is_calculated_and_nothing_is_said_twice() {
     for name in EXAMPLES {
         let found = without(&example(name), &[]);
         for capability in &found.capabilities {

@@ -30,7 +30,7 @@ pub const SETTINGS: &str = "quorate-engines.conf";
 pub const DECLARED: &str = "/etc/tmpfiles.d/quorate-";
 
 /// The directories of a host that programs in an image see as their own. Of `/run` those that others look into: the rest
-/// systemd gives to each unit anew.
+/// systemd gives to each unit again.
 pub const BOUND: [&str; 5] = ["/etc", "/var", "/run/haproxy", "/run/mysqld", "/run/quorate"];
 
 /// What systemd gives a unit in an image by itself from version 248 on: a `/run` of its own, and the ways to say that it is

@@ -97,7 +97,7 @@ pub enum FactQuery {
     Packages(Vec<String>),
     /// Which version of these packages the host has, or would install.
     Offered(Vec<String>),
-    /// Fetches the lists of what the package sources offer anew: what that said.
+    /// Fetches the lists of what the package sources offer again: what that said.
     PackageLists,
     /// What of the system runs in an older version than is installed, such as the kernel.
     Reboot,
@@ -286,7 +286,7 @@ pub struct GaleraPosition {
     pub initialised: bool,
     /// It has been part of a primary component at least once: its data are a cluster's.
     pub formed: bool,
-    /// Databases of somebody's own beside the server's: data that a founding must not overwrite.
+    /// Databases of somebody's own beside the server's: data that a bootstrap must not overwrite.
     pub foreign_schemas: Vec<String>,
     /// How long the unit has been starting without coming up, in milliseconds: it waits for its peers.
     pub waiting_ms: u64,
@@ -299,7 +299,7 @@ pub struct GaleraPosition {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ReplicaFacts {
-    /// The data directory belongs to a replicated database that has been open: it was founded here, or follows it.
+    /// The data directory belongs to a replicated database that has been open: it was bootstrapped here, or follows it.
     pub data: bool,
     /// Databases of somebody's own beside the server's: data that must not be thrown away.
     pub foreign_schemas: Vec<String>,

@@ -9,14 +9,14 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Opening {
-    pub what: Inlet,
+    pub what: Traffic,
     /// Who sends them; empty: anybody.
     pub from: BTreeSet<IpAddr>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Inlet {
+pub enum Traffic {
     /// New connections to these ports.
     Tcp(BTreeSet<u16>),
     Udp(BTreeSet<u16>),
@@ -55,9 +55,9 @@ pub fn what(openings: &[Opening]) -> String {
     let mut vrrp = false;
     for opening in openings {
         match &opening.what {
-            Inlet::Tcp(more) => ports.extend(more),
-            Inlet::Udp(more) => udp.extend(more),
-            Inlet::Vrrp => vrrp = true,
+            Traffic::Tcp(more) => ports.extend(more),
+            Traffic::Udp(more) => udp.extend(more),
+            Traffic::Vrrp => vrrp = true,
         }
     }
     let ports = ports.iter().map(u16::to_string).chain(udp.iter().map(|port| format!("{port}/udp")));

@@ -238,7 +238,7 @@ pub enum Work {
     ForgetAuthorities,
     /// Through a master: what pods are given to speak to the API comes to be of its present authority and key.
     TellPods,
-    /// Through a master: the pods that have read something before it was replaced are made anew.
+    /// Through a master: the pods that have read something before it was replaced are recreated.
     RestartPods,
     /// The kubelet gives up its certificate, whose authority is about to be replaced.
     Unenrol { node: String },

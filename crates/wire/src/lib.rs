@@ -36,7 +36,7 @@ pub use disk::Disk;
 pub use external::{ExternalFacts, ExternalServer, ExternalTrouble, SchemaFacts};
 pub use facts::{Fact, FactQuery, Facts, Interface, UnitFacts};
 pub use fault::{Fault, Injection};
-pub use firewall::{Inlet, Opening, Refusal};
+pub use firewall::{Opening, Refusal, Traffic};
 pub use lock::{LockGrant, LockHolder, LockRequest};
 pub use message::{Act, ActResult, Envelope, Reply, Request};
 pub use note::Note;

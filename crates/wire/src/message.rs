@@ -82,7 +82,7 @@ pub enum Request {
     },
     /// What is left of any drill on this host.
     Residue,
-    /// End the connections at this address, so that clients hear of it and connect anew.
+    /// End the connections at this address, so that clients hear of it and reconnect.
     HangUp {
         token: u64,
         address: IpAddr,
@@ -119,7 +119,7 @@ pub enum Request {
     },
     /// Read or change a platform's own records.
     Sql(crate::external::Statement),
-    /// Start the whole host anew, a second from now.
+    /// Start the whole host again, a second from now.
     Reboot,
     /// Kubernetes moves this node's pods to others, and schedules none here until its maintenance ends.
     Drain,

@@ -11,7 +11,7 @@ use crate::note::Note;
 pub const AGENT_SOCKET: &str = "/run/quorate/agent.sock";
 /// The role in which the agent starts the server, as the unit's environment. Without it nobody starts the server.
 pub const ROLE_FILE: &str = "/run/quorate/mariadb-role.env";
-/// Tells the agent of exactly one host that it founds the database: every host was looked at, and none has one.
+/// Tells the agent of exactly one host that it bootstraps the database: every host was looked at, and none has one.
 pub const FOUND_FLAG: &str = "/run/quorate/database-found";
 /// The database's account of the agents, on their own hosts alone, by certificate.
 pub const AGENT_ACCOUNT: &str = "quorate_agent";
@@ -84,11 +84,11 @@ pub struct Status {
     pub relievable: bool,
     /// Who holds the leader key now.
     pub leader: Option<String>,
-    /// What etcd keeps of the database; `None`: it was never founded.
+    /// What etcd keeps of the database; `None`: it was never bootstrapped.
     pub record: Option<RecordSummary>,
     /// The local server, as it was last seen.
     pub server: Server,
-    /// Why the server does not start or cannot be copied anew, as it was last tried.
+    /// Why the server does not start or cannot be copied again, as it was last tried.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trouble: Option<Note>,
 }

@@ -300,7 +300,7 @@ pub enum EtcdChange {
     Open,
     /// A directory is made beside its data, with what this snapshot has and with it as the only member.
     Restore { snapshot: PathBuf, peer_url: String },
-    /// What it has is set aside: it comes anew, or goes on with what was restored.
+    /// What it has is set aside: it comes again, or goes on with what was restored.
     SetAside { restored: bool },
     /// It goes, by its name or, where it has never started and has none, by its address.
     Leave { peer_url: String },

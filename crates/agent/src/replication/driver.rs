@@ -1,4 +1,4 @@
-//! The protocol's thread: events in, actions out, a sign of life to systemd.
+//! The protocol's thread: events in, actions out, a heartbeat to systemd.
 
 use std::collections::BTreeSet;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};

@@ -1,4 +1,4 @@
-//! The lease that this host holds, kept for the agent's next process: one that is started anew within its lease goes on
+//! The lease that this host holds, kept for the agent's next process: one that is restarted within its lease goes on
 //! without its clients noticing.
 
 use std::fs;

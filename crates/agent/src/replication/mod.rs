@@ -101,7 +101,7 @@ fn run(config: &Replication, board: &Arc<Board>) {
     let parts = driver::Parts { config, site, gate, inbox, board };
     match driver::Driver::start(parts, node, kept) {
         Ok(mut driver) => driver.run(&inputs),
-        // Without its threads the agent is of no use; systemd starts it anew.
+        // Without its threads the agent is of no use; systemd starts it again.
         Err(error) => {
             tracing::error!(%error, "the agent cannot start its part in the replication");
             std::process::abort();

@@ -16,7 +16,7 @@ const VIEW: Duration = Duration::from_secs(3);
 const STEADY: Duration = Duration::from_secs(2);
 
 /// For so long a server that goes on applying may be without its source and be taken for one that has followed all the
-/// time: it connects anew when it is to acknowledge, or no more to.
+/// time: it reconnects when it is to acknowledge, or no more to.
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// A server that has tried for so long to connect to the primary is cut off from it. MariaDB goes on trying for a day, and
@@ -288,7 +288,7 @@ pub fn status(node: &Node, me: &str, aside: &Aside, now: Duration) -> wire_db::S
 
 /// Why the server does not work, if it was tried to get it to.
 fn trouble(node: &Node, me: &str, aside: &Aside) -> Option<Note> {
-    // A start that failed is what the copy mends. The other failures speak of the copy themselves.
+    // A start that failed is what the copy repairs. The other failures speak of the copy themselves.
     if let (Some(source), None | Some((Tried::Start, _))) = (node.copies_from(), &aside.failed) {
         return Some(Note::new(wire::COPYING).with("leader", source));
     }
@@ -348,7 +348,7 @@ mod tests {
     }
 
     #[test]
-    fn who_connects_anew_at_once_has_followed_all_the_time() {
+    fn who_connects_again_at_once_has_followed_all_the_time() {
         let mut aside = Aside::default();
         let mut look = |ms, copying| steady_at(&mut aside, ms, copying);
         assert!(!look(0, Copying::Paused("a")) && !look(100, Copying::From("a")));

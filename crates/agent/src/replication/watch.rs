@@ -20,9 +20,9 @@ use crate::{Error, worker};
 
 /// Between two looks for connections of replicas that are gone: sooner than a host boots.
 const SWEEP: Duration = Duration::from_secs(3);
-/// An order to found that is older was for another time.
+/// An order to bootstrap that is older was for another time.
 const FOUND: Duration = Duration::from_secs(300);
-/// Commits that have waited in vain for so long make the next look connect anew, and again after as long.
+/// Commits that have waited in vain for so long make the next look reconnect, and again after as long.
 const DOUBT: Duration = Duration::from_secs(1);
 
 /// How often something is looked at, and a bell for a look at once.
@@ -87,11 +87,11 @@ pub fn store(mut store: Store, inbox: Inbox, pace: Pace, rung: Receiver<()>) -> 
                     }
                     well = true;
                     let seen = (store.cluster().to_owned(), view.revision);
-                    begin_anew_if_restored(last.as_ref(), &seen);
+                    restart_if_restored(last.as_ref(), &seen);
                     last = Some(seen);
                     let exists = view.record.is_some();
                     inbox.event(Event::EtcdFacts { view, asked });
-                    founding(exists, &mut found, &inbox);
+                    bootstrapping(exists, &mut found, &inbox);
                 }
                 Err(trouble) => {
                     if well {
@@ -107,16 +107,16 @@ pub fn store(mut store: Store, inbox: Inbox, pace: Pace, rung: Receiver<()>) -> 
 
 /// etcd answers in order, so one that has less than before was brought back to an earlier state, as was one that is another
 /// cluster now (`quorate snapshot restore`). All that this process knows of it belongs to a history that is gone: systemd starts
-/// the agent anew, without any.
-fn begin_anew_if_restored(last: Option<&(String, u64)>, seen: &(String, u64)) {
+/// the agent again, without any.
+fn restart_if_restored(last: Option<&(String, u64)>, seen: &(String, u64)) {
     if last.is_some_and(|last| last.0 != seen.0 || seen.1 < last.1) {
-        tracing::warn!(?last, ?seen, "etcd went back to an earlier state: the agent begins anew");
+        tracing::warn!(?last, ?seen, "etcd went back to an earlier state: the agent starts over");
         std::process::exit(1);
     }
 }
 
-/// Hears of the plan's order to found, once, and forgets it when there is a database.
-fn founding(exists: bool, heard: &mut Option<SystemTime>, inbox: &Inbox) {
+/// Hears of the plan's order to bootstrap, once, and forgets it when there is a database.
+fn bootstrapping(exists: bool, heard: &mut Option<SystemTime>, inbox: &Inbox) {
     let flag = Path::new(FOUND_FLAG);
     let Ok(written) = std::fs::metadata(flag).and_then(|m| m.modified()) else { return };
     if exists {
@@ -179,7 +179,7 @@ fn end_stale_ones(port: u16) {
         Ok(0) => {}
         Ok(count) => tracing::warn!(count, "writes wait, and the connections of replicas that are gone were ended"),
         Err(error) => {
-            tracing::warn!(%error, "the connections of replicas that are gone cannot be ended: as one comes back the server may hang, and is then started anew")
+            tracing::warn!(%error, "the connections of replicas that are gone cannot be ended: as one comes back the server may hang, and is then restarted")
         }
     }
 }
@@ -189,7 +189,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn commits_that_wait_in_vain_make_looks_connect_anew_once_a_second() {
+    fn commits_that_wait_in_vain_make_looks_connect_again_once_a_second() {
         let (pace, _bell) = Pace::new(Duration::from_secs(1));
         let mut resolved = 0;
         let mut doubted = |in_vain| {

@@ -77,7 +77,7 @@ impl Component for Agent {
         Membership { starts, when_ready: alone.map(|_| &[etcd::ID][..]), ..Membership::default() }
     }
 
-    /// A primary keeps its lease while its agent is started anew.
+    /// A primary keeps its lease while its agent is restarted.
     fn restarts_unnoticed(&self, cluster: &Cluster) -> bool {
         cluster.database.as_ref().is_some_and(|d| matches!(d.mode, DatabaseMode::Replication(_)))
     }

@@ -97,7 +97,7 @@ impl Component for Arbitrator {
     }
 
     fn after_everywhere(&self) -> &'static [&'static str] {
-        // A saved view comes back only when nobody is connected that it does not list: a founding would have to wait until
+        // A saved view comes back only when nobody is connected that it does not list: a bootstrap would have to wait until
         // the arbitrator gives up.
         &[galera::ID]
     }
@@ -121,7 +121,7 @@ impl Component for Arbitrator {
     }
 
     fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        // Whether it is let in depends on the members, which may be founding their group only now.
+        // Whether it is let in depends on the members, which may be bootstrapping their group only now.
         let kind = ProbeKind::Unit { unit: UNIT.to_owned() };
         vec![Probe { component: ID.to_owned(), name: "unit".to_owned(), kind }]
     }

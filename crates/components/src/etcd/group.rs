@@ -16,7 +16,7 @@ pub(super) struct Group<'a> {
     /// Those that have data, of this cluster as far as is known.
     pub populated: Vec<&'a Host>,
     /// One that was to go on alone, in a restore or a recovery that has not ended.
-    pub secluded: Option<&'a Host>,
+    pub local_only: Option<&'a Host>,
     /// Those that run in another cluster than the one which goes on.
     pub astray: Vec<&'a HostName>,
     /// That there are two clusters which both work, and the operator has not said which one goes on.
@@ -34,7 +34,7 @@ pub(super) enum Case<'a> {
     Member {
         learner: bool,
     },
-    /// It comes anew, or has lost the data of the member that it was.
+    /// It comes again, or has lost the data of the member that it was.
     Newcomer(Option<&'a EtcdMember>),
     /// Its data are gone, and nobody can say what it was.
     Emptied,
@@ -63,15 +63,16 @@ impl<'a> Group<'a> {
             matches!(view.fact(&h.name, &etcd.data_query(view.cluster)), Some(Fact::Exists(true)))
                 && !astray.contains(&&h.name)
         };
-        let is_secluded = |h: &&Host| {
-            etcd.secluded_query().is_some_and(|query| matches!(view.fact(&h.name, &query), Some(Fact::Exists(true))))
+        let is_local_only = |h: &&Host| {
+            etcd.local_only_query().is_some_and(|query| matches!(view.fact(&h.name, &query), Some(Fact::Exists(true))))
         };
-        let (secluded, populated): (Vec<_>, Vec<_>) = members.iter().copied().filter(has_data).partition(is_secluded);
-        let mut group = Self { etcd, view, members, populated, secluded: None, astray: astray.clone(), split, known };
+        let (local_only, populated): (Vec<_>, Vec<_>) =
+            members.iter().copied().filter(has_data).partition(is_local_only);
+        let mut group = Self { etcd, view, members, populated, local_only: None, astray: astray.clone(), split, known };
         // Beside others that went on without it, its data are those of another cluster.
-        if !secluded.is_empty() && !group.agrees() {
+        if !local_only.is_empty() && !group.agrees() {
             group.populated = group.members.iter().copied().filter(has_data).collect();
-            group.secluded = secluded.first().copied();
+            group.local_only = local_only.first().copied();
         }
         group
     }
@@ -101,7 +102,7 @@ impl<'a> Group<'a> {
                 Case::Member { learner: member.is_some_and(|m| m.learner) }
             }
             Some(_) if member.is_none_or(|m| !m.client_urls.is_empty()) => Case::Newcomer(member),
-            // A founder that has not started yet.
+            // An initial member that has not started yet.
             Some(_) => Case::Blank,
         }
     }
@@ -156,9 +157,9 @@ impl<'a> Group<'a> {
     /// Whether most members are gone. Where nobody answers, members with data may only be starting: as many as would be a
     /// quorum are left to form it.
     pub fn lost_quorum(&self) -> bool {
-        let starting = self.populated.len() - usize::from(self.secluded.is_some());
+        let starting = self.populated.len() - usize::from(self.local_only.is_some());
         if self.known.is_some() {
-            self.secluded.is_some() || !self.agrees()
+            self.local_only.is_some() || !self.agrees()
         } else {
             starting * 2 <= self.members.len()
         }

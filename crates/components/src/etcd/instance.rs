@@ -9,7 +9,7 @@ use model::{Cluster, Host};
 use wire::kubernetes::ETCD_CERTIFICATES;
 use wire::{EtcdChange, FactQuery, Note, Resource};
 
-use super::{CERTIFICATES, FLAG, KUBERNETES_UNIT, SECLUDED, SETTINGS, UNIT};
+use super::{CERTIFICATES, FLAG, KUBERNETES_UNIT, LOCAL_ONLY, SETTINGS, UNIT};
 use crate::agent_config::Access;
 use crate::component::{Membership, Start};
 
@@ -100,8 +100,8 @@ impl Etcd {
         FactQuery::Exists(PathBuf::from(self.data_dir(cluster)).join("member"))
     }
 
-    pub(super) fn secluded_query(self) -> Option<FactQuery> {
-        self.is_own().then(|| FactQuery::Exists(SECLUDED.into()))
+    pub(super) fn local_only_query(self) -> Option<FactQuery> {
+        self.is_own().then(|| FactQuery::Exists(LOCAL_ONLY.into()))
     }
 
     pub(super) fn members_query(self, cluster: &Cluster, host: &Host) -> FactQuery {

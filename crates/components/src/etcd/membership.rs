@@ -1,11 +1,11 @@
-//! Who founds the cluster, who joins it, and when nobody may start.
+//! Who bootstraps the cluster, who joins it, and when nobody may start.
 //!
 //! etcd itself knows its members, by name and address. A host that is none of them joins, one after another, as does one that
 //! has lost its data: its old vote goes first. Both need the quorum of the others. A host whose name or address has changed
 //! is refused.
 //!
-//! A member without data is started as a founder only while the founding is not over: every member was reached, and
-//! none of them has come up before. Static founding is safe to repeat: member identities derive from names, URLs and
+//! A member without data is started as an initial member only while the bootstrap is not over: every member was reached, and
+//! none of them has come up before. Static bootstrapping is safe to repeat: member identities derive from names, URLs and
 //! the token. A member comes up (etcd tells systemd so) only when it is part of a quorum.
 
 use std::net::{Ipv4Addr, SocketAddr};
@@ -17,7 +17,7 @@ use wire::kubernetes::Work;
 use wire::{EtcdChange, Fact, Note, Resource};
 
 use super::group::{Case, Group};
-use super::{ETCD_ALONE, ETCD_EXISTING, ETCD_NEW, Etcd, SECLUDED};
+use super::{ETCD_ALONE, ETCD_EXISTING, ETCD_NEW, Etcd, LOCAL_ONLY};
 use crate::component::{ClusterFacts, Component, Membership, Start};
 
 /// Decides for every reached member how it starts.
@@ -33,7 +33,7 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
     if let Some(survivor) = left.and_then(|name| group.populated.iter().find(|h| h.name == *name)) {
         return recover(&group, survivor);
     }
-    if let Some(host) = group.secluded.filter(|_| group.lost_quorum()) {
+    if let Some(host) = group.local_only.filter(|_| group.lost_quorum()) {
         let mut membership = following(&group, host);
         membership.starts.insert(host.name.clone(), Start::Refused(unfinished(host.name.as_str())));
         return membership;
@@ -112,7 +112,7 @@ fn join(
     let away = group.away();
     if !away.is_empty() {
         let note = Note::new("etcd-join-needs-all").with("host", &host.name).with("absent", away.join(", "));
-        // A host that comes anew can as well come later; one that is there is repaired as far as it can be.
+        // A host that comes again can as well come later; one that is there is repaired as far as it can be.
         return Err(if former.is_some() { Start::Waits(note) } else { Start::Refused(note) });
     }
     let join =
@@ -124,7 +124,7 @@ fn join(
     Ok(Start::With { flags, after: after.cloned().into_iter().collect() })
 }
 
-/// The founding, or the rest of an interrupted one.
+/// The bootstrap, or the rest of an interrupted one.
 fn found(group: &Group<'_>, host: &Host) -> Start {
     let absent = group.view.absent(&group.members);
     if group.populated.is_empty() && !absent.is_empty() {
@@ -154,7 +154,7 @@ fn following(group: &Group<'_>, survivor: &Host) -> Membership {
     membership
 }
 
-/// One member goes on alone, with what it has; the others join it anew when it works.
+/// One member goes on alone, with what it has; the others join it again when it works.
 fn recover(group: &Group<'_>, survivor: &Host) -> Membership {
     let &Group { etcd, view, .. } = group;
     let mut membership = following(group, survivor);
@@ -191,7 +191,7 @@ fn alone(etcd: Etcd, cluster: &Cluster, survivor: &Host, first: Option<Resource>
     let own = SocketAddr::from((Ipv4Addr::LOCALHOST, cluster.etcd.client_port));
     let listens = format!("ETCD_LISTEN_CLIENT_URLS=https://{own}\n");
     let change = |change| etcd.member(survivor.name.to_string(), vec![own], change);
-    resources.push(Resource::Flag { path: SECLUDED.into(), content: listens.clone() });
+    resources.push(Resource::Flag { path: LOCAL_ONLY.into(), content: listens.clone() });
     resources.extend(first);
     resources.extend([
         // The unit of an earlier release reads this file alone.

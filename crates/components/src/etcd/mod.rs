@@ -41,7 +41,7 @@ pub const SETTINGS: &str = "/etc/quorate/etcd/etcd.env";
 const CERTIFICATES: &str = "/etc/quorate/etcd";
 const FLAG: &str = "/run/quorate/etcd-bootstrap.env";
 /// While this file is there, the member serves its own host alone, also after a crash or a reboot.
-pub const SECLUDED: &str = "/var/lib/quorate/etcd-secluded.env";
+pub const LOCAL_ONLY: &str = "/var/lib/quorate/etcd-secluded.env";
 const ETCD_NEW: &str = "ETCD_INITIAL_CLUSTER_STATE=new";
 /// Changes nothing for a member that has data.
 const ETCD_EXISTING: &str = "ETCD_INITIAL_CLUSTER_STATE=existing";
@@ -68,7 +68,7 @@ impl Component for Etcd {
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         let queries = [self.unit_query(), self.data_query(cluster), self.members_query(cluster, host)];
-        queries.into_iter().chain(self.secluded_query()).collect()
+        queries.into_iter().chain(self.local_only_query()).collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -128,14 +128,14 @@ impl Component for Etcd {
                 path: format!("{additions}/quorate.conf").into(),
                 content: render(
                     include_str!("etcd.service.j2"),
-                    context! { flag => self.flag(), settings => self.settings(), secluded => self.is_own().then_some(SECLUDED) },
+                    context! { flag => self.flag(), settings => self.settings(), local_only => self.is_own().then_some(LOCAL_ONLY) },
                 ),
                 owner: "root".to_owned(),
                 group: "root".to_owned(),
                 mode: 0o644,
                 touches: restart(),
                 // These matter at its next end or start: nothing to restart it for.
-                later: vec!["TimeoutStopSec=".to_owned(), format!("EnvironmentFile=-{SECLUDED}"), "#".to_owned()],
+                later: vec!["TimeoutStopSec=".to_owned(), format!("EnvironmentFile=-{LOCAL_ONLY}"), "#".to_owned()],
             },
             // It counts at the next start alone, so nobody has to take it up.
             plain_file(&format!("{additions}/quorate-data.conf"), guard, vec![]),
@@ -216,7 +216,7 @@ impl Component for Etcd {
         (self.is_own() && moves && !before.etcd_members().is_empty()).then(note)
     }
 
-    fn founds_alone(&self, flag: &Resource) -> bool {
+    fn bootstraps_alone(&self, flag: &Resource) -> bool {
         matches!(flag, Resource::Flag { content, .. } if content.starts_with(ETCD_ALONE))
     }
 
@@ -225,7 +225,7 @@ impl Component for Etcd {
         matches!(start, Start::With { flags, .. } if joins(flags)).then_some(JOIN_LIMIT)
     }
 
-    fn farewell(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
+    fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         let members = self.members(cluster);
         let others = members.iter().filter(|h| h.name != *leaving).copied();
         let (member, through) = (leaving.to_string(), others.map(|h| self.client(cluster, h)).collect());
@@ -383,8 +383,8 @@ pub fn own_data(settings: &str) -> &'static str {
     ETCD_DATA.into_iter().find(|directory| Some(*directory) == named).unwrap_or(ETCD_DATA[0])
 }
 
-/// That the member with these [`SETTINGS`] is [`SECLUDED`].
-pub fn own_secluded(settings: &str) -> Note {
+/// That the member with these [`SETTINGS`] is [`LOCAL_ONLY`].
+pub fn own_local_only(settings: &str) -> Note {
     membership::unfinished(settings.lines().find_map(|line| line.strip_prefix("ETCD_NAME=")).unwrap_or("HOST"))
 }
 

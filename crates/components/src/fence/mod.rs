@@ -75,7 +75,7 @@ impl Component for Fence {
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let unit = render(include_str!("fence.service.j2"), context! { program => wire::PROGRAM, brick => BRICK_UNIT });
-        // It starts anew for a reload, and the kernel keeps its rules meanwhile.
+        // It restarts for a reload, and the kernel keeps its rules meanwhile.
         let reload = vec![Touch { unit: FENCE_UNIT.to_owned(), effect: UnitEffect::Reload }];
         let package = (at.fact(&nft()) != Some(&Fact::Exists(true))).then(|| Resource::package(PACKAGE.name));
         let own = [

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use model::{Cluster, Host};
-use wire::{Inlet, Opening, Probe, ProbeKind, Resource};
+use wire::{Opening, Probe, ProbeKind, Resource, Traffic};
 
 use crate::component::{At, Caller, Component, Deployable, Port, Words};
 
@@ -45,15 +45,15 @@ pub fn openings(cluster: &Cluster, host: &Host) -> Vec<Opening> {
             ports.retain(|p| !clients.contains(p));
         }
         if !ports.is_empty() {
-            openings.push(Opening { what: Inlet::Tcp(ports), from });
+            openings.push(Opening { what: Traffic::Tcp(ports), from });
         }
     }
     if !udp.is_empty() {
-        openings.push(Opening { what: Inlet::Udp(udp), from: cluster.hosts.iter().map(|h| h.address).collect() });
+        openings.push(Opening { what: Traffic::Udp(udp), from: cluster.hosts.iter().map(|h| h.address).collect() });
     }
     if vrrp {
         let others = cluster.hosts.iter().filter(|h| h.name != host.name).map(|h| h.address).collect();
-        openings.push(Opening { what: Inlet::Vrrp, from: others });
+        openings.push(Opening { what: Traffic::Vrrp, from: others });
     }
     openings
 }
@@ -109,9 +109,9 @@ mod tests {
             .map(|o| {
                 let from: Vec<_> = o.from.iter().map(|a| a.to_string().replace("10.88.0.", "")).collect();
                 match o.what {
-                    Inlet::Tcp(ports) => format!("{ports:?} from {}", from.join(" ")),
-                    Inlet::Udp(ports) => format!("udp {ports:?} from {}", from.join(" ")),
-                    Inlet::Vrrp => format!("vrrp from {}", from.join(" ")),
+                    Traffic::Tcp(ports) => format!("{ports:?} from {}", from.join(" ")),
+                    Traffic::Udp(ports) => format!("udp {ports:?} from {}", from.join(" ")),
+                    Traffic::Vrrp => format!("vrrp from {}", from.join(" ")),
                 }
             })
             .collect();

@@ -1,4 +1,4 @@
-//! Who founds the database cluster, who joins it, how it comes back, and when nobody may start it.
+//! Who bootstraps the database cluster, who joins it, how it comes back, and when nobody may start it.
 //!
 //! A running primary component is joined, always. Without one, nothing begins before every member was reached: a
 //! member that is merely unreachable may be the cluster. Where no member has ever been in a cluster, all are seeded

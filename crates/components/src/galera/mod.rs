@@ -163,7 +163,7 @@ impl Component for Galera {
         membership::start_limit(view, host, start)
     }
 
-    fn founds_alone(&self, flag: &Resource) -> bool {
+    fn bootstraps_alone(&self, flag: &Resource) -> bool {
         matches!(flag, Resource::Flag { content, .. } if content == LEAD)
     }
 

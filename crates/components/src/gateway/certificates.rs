@@ -51,7 +51,7 @@ pub(super) fn watch(cluster: &Cluster) -> Option<Watch> {
     })
 }
 
-/// A word on one that ends soon, and no more: no run could mend it.
+/// A word on one that ends soon, and no more: no run could repair it.
 pub(super) fn ending(report: &ProbeReport) -> Option<Note> {
     let left_s: u64 = report.readings.get(LEFT.reading)?.parse().ok()?;
     (left_s < SOON_S).then_some(Note::new("tls-ends").with("until", report.readings.get("until")?))

@@ -74,7 +74,7 @@ impl Component for Addons {
             restart.then_some(Work::RestartPods),
         ];
         membership.then.insert(through.name.clone(), work.into_iter().flatten().chain(classes).map(act).collect());
-        let further = cluster.masters().into_iter().filter(|host| joining::follows_founder(view, host));
+        let further = cluster.masters().into_iter().filter(|host| joining::follows_initial_member(view, host));
         membership.then.extend(further.map(|host| (host.name.clone(), vec![act(Work::Joined)])));
         membership
     }

@@ -7,16 +7,17 @@ use wire::kubernetes::Work;
 use super::{act, configuration, roles, seen};
 use crate::component::ClusterFacts;
 
-/// In a new cluster, the master that founds it.
-fn founder(view: ClusterFacts<'_>) -> Option<&Host> {
+/// In a new cluster, the master that bootstraps it.
+fn initial_member(view: ClusterFacts<'_>) -> Option<&Host> {
     let masters = || seen(view, view.cluster.masters());
     masters().next().map(|(host, _)| host).filter(|_| masters().all(|(_, has)| has.master.is_none()))
 }
 
 /// Whether a master is a further one of a new cluster. As with `kubeadm join`, the next one comes when it is a node, and its API
 /// server starts up beside the add-ons: no client waits for it yet.
-pub(super) fn follows_founder(view: ClusterFacts<'_>, master: &Host) -> bool {
-    view.facts.contains_key(&master.name) && founder(view).is_some_and(|founder| founder.name != master.name)
+pub(super) fn follows_initial_member(view: ClusterFacts<'_>, master: &Host) -> bool {
+    view.facts.contains_key(&master.name)
+        && initial_member(view).is_some_and(|initial_member| initial_member.name != master.name)
 }
 
 /// Whether the endpoint leads to a master whose API server answers, or will before any other one.
@@ -27,7 +28,7 @@ fn endpoint_serves(view: ClusterFacts<'_>) -> bool {
         _ => true,
     };
     let answering = seen(view, view.cluster.masters()).filter(|(_, has)| has.cluster.is_some());
-    answering.map(|(host, _)| host).chain(founder(view)).any(leads_to)
+    answering.map(|(host, _)| host).chain(initial_member(view)).any(leads_to)
 }
 
 /// For a host that Kubernetes does not know. kube-proxy needs the endpoint, so a host that cannot reach it must get no pods.
@@ -38,7 +39,7 @@ pub(super) fn registration(view: ClusterFacts<'_>, host: &Host) -> Option<Resour
     let known = seen(view, view.cluster.masters()).find_map(|(_, has)| has.cluster.as_ref());
     let new = match known {
         Some(known) => !known.kubelets.values().any(|nodes| nodes.contains(host.name.as_str())),
-        None => founder(view).is_some_and(|founder| founder.name != host.name),
+        None => initial_member(view).is_some_and(|initial_member| initial_member.name != host.name),
     };
     let (node, endpoint) = (host.name.to_string(), configuration::endpoint(view.cluster));
     let roles = roles(view.cluster, host);

@@ -120,7 +120,7 @@ impl Component for Masters {
             if !has.whole || has.master.as_ref() != Some(&master) {
                 // The kubelet runs the static pods, and is itself changed only after them.
                 let kubelet = joining::registration(view, host).into_iter().chain([running(KUBELET)]);
-                let work = if joining::follows_founder(view, host) {
+                let work = if joining::follows_initial_member(view, host) {
                     act(Work::Join { master })
                 } else {
                     act(Work::Master { master, restarts: has.master.is_some() })
@@ -152,7 +152,7 @@ impl Component for Masters {
         backup::unsaved(cluster).into_iter().collect()
     }
 
-    fn farewell(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
+    fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         among(&cluster.nodes(), leaving).then(|| act(Work::Leave { node: leaving.to_string() })).into_iter().collect()
     }
 

@@ -109,7 +109,7 @@ pub(crate) fn units() -> Vec<Resource> {
     ]
 }
 
-/// `group`: Galera's traffic is encrypted with it too, and goes on to trust what it trusted until the server starts anew.
+/// `group`: Galera's traffic is encrypted with it too, and goes on to trust what it trusted until the server restarts.
 pub(crate) fn certificate(at: At<'_>, group: bool) -> Resource {
     let touch = |effect| Touch { unit: UNIT.to_owned(), effect };
     Resource::Certificate(Certificate {

@@ -1,4 +1,4 @@
-//! What else an installer stops at, by its public checks: the size of a host, its system, its name. Quorate can mend none of
+//! What else an installer stops at, by its public checks: the size of a host, its system, its name. Quorate can repair none of
 //! it, so `check --hosts` names it while other hosts can still be chosen.
 
 use std::net::IpAddr;

@@ -76,7 +76,7 @@ fn roles(host: &Host, words: &[(&[Role], &'static str)]) -> Vec<&'static str> {
         .collect()
 }
 
-/// Where grctl would write its unit over that of Quorate's etcd. It can be mended only before the first `apply`.
+/// Where grctl would write its unit over that of Quorate's etcd. It can be repaired only before the first `apply`.
 pub(super) fn overwrites_etcd(cluster: &Cluster) -> Option<Note> {
     cluster.platform.filter(|platform| platform.kind == PlatformKind::Rainbond && platform.version == Some((5, 1)))?;
     let shared: Vec<_> =

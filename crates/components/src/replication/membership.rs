@@ -1,4 +1,4 @@
-//! Who founds the database, and when nobody may.
+//! Who bootstraps the database, and when nobody may.
 //!
 //! Who is the primary of a database that exists is the agents' business, and etcd's record's. Here is only what they
 //! cannot know: that every database host was looked at, and none has a database that a new one would take the place of.
@@ -75,7 +75,7 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> Membership {
     if let Some(host) = &single {
         membership.remarks.push(Note::new("plan-single-replicated").with("host", host));
     }
-    let founder = single.clone().or_else(|| reached.first().map(|(host, _)| (*host).clone()));
+    let initial_member = single.clone().or_else(|| reached.first().map(|(host, _)| (*host).clone()));
     for (host, facts) in &reached {
         let start = if let Some(schemas) = foreign(host, facts) {
             refusal(host, &schemas)
@@ -94,13 +94,13 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> Membership {
             Start::Waits(Note::new("replication-founding-needs-all").with("absent", absent.join(", ")))
         } else if let Some(refusal) = &in_the_way {
             refusal.clone()
-        } else if founder.as_ref() == Some(*host) {
+        } else if initial_member.as_ref() == Some(*host) {
             Start::With {
                 flags: vec![Resource::Flag { path: FOUND_FLAG.into(), content: String::new() }],
                 after: vec![],
             }
         } else {
-            Start::With { flags: vec![], after: founder.iter().cloned().collect() }
+            Start::With { flags: vec![], after: initial_member.iter().cloned().collect() }
         };
         membership.starts.insert((*host).clone(), start);
     }
@@ -140,11 +140,11 @@ pub(super) fn spokesman(view: ClusterFacts<'_>) -> Option<HostName> {
     };
     primary(view).or_else(last).or_else(|| {
         let starts = decide(view).starts;
-        let founds = |start: &Start| matches!(start, Start::With { flags, .. } if !flags.is_empty());
+        let bootstraps = |start: &Start| matches!(start, Start::With { flags, .. } if !flags.is_empty());
         // Data of a cluster that was taken back: whoever leads them is known once they are served, and has the passwords of
         // that cluster.
         let serves = |start: &Start| matches!(start, Start::Plain);
         let first = |of: &dyn Fn(&Start) -> bool| starts.iter().find(|(_, s)| of(s)).map(|(host, _)| host.clone());
-        first(&founds).or_else(|| first(&serves))
+        first(&bootstraps).or_else(|| first(&serves))
     })
 }

@@ -1,6 +1,6 @@
 //! MariaDB with a primary and one synchronous replica, failed over by the agents with a lease in etcd.
 //!
-//! What is here makes the hosts ready and founds the database once; who is the primary, and when its server runs, is the
+//! What is here makes the hosts ready and bootstraps the database once; who is the primary, and when its server runs, is the
 //! agents' business (`crates/failover`).
 
 mod gauges;
@@ -180,7 +180,7 @@ impl Component for Replication {
         (matches!(start, Start::Plain) && membership::led(view)).then_some(COPY_LIMIT)
     }
 
-    fn founds_alone(&self, flag: &Resource) -> bool {
+    fn bootstraps_alone(&self, flag: &Resource) -> bool {
         matches!(flag, Resource::Flag { path, .. } if path == Path::new(wire::replication::FOUND_FLAG))
     }
 

@@ -184,7 +184,7 @@ impl<'a> Replicas<'a> {
         Ok(host.clone())
     }
 
-    /// The host whose data may be thrown away and copied anew.
+    /// The host whose data may be thrown away and copied again.
     pub fn reinit(&self, host: &str) -> Result<HostName, Note> {
         let host = self.member(host)?;
         let source = self.source().ok_or_else(|| Note::new("db-no-primary"))?;

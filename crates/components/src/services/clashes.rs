@@ -33,7 +33,7 @@ pub(super) fn on(at: At<'_>) -> Option<Note> {
             Port::Theirs(..) | Port::Udp(_) | Port::Vrrp => None,
         });
         let units = component.failures(cluster, host).into_iter().filter_map(|fault| match fault {
-            Fault::Kill { unit } => Some(unit),
+            Fault::Stop { unit } | Fault::Kill { unit } => Some(unit),
             _ => None,
         });
         let files = component.desired(at).into_iter().filter_map(|resource| match resource {

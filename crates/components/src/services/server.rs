@@ -72,7 +72,7 @@ pub(super) fn desired(at: At<'_>, of: Values<'_>) -> Vec<Resource> {
     if let Some((run, unit)) = of.service.run.as_ref().filter(|run| run.once).zip(unit(of.service)) {
         resources.push(keeper::unit(of.service, run, &unit, &restart));
     }
-    // It is started anew for each replacement, so its files touch nothing that runs.
+    // It is restarted for each replacement, so its files touch nothing that runs.
     resources.extend(of.beside().into_iter().flat_map(|beside| server(beside, &[])));
     resources
 }

@@ -67,7 +67,7 @@ impl Component for Bricks {
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let Some(volume) = at.cluster.glusterfs() else { return vec![] };
         let touch = |unit: &str, effect| Touch { unit: unit.to_owned(), effect };
-        // The self-heal daemon starts anew for a reload, which no client notices: it must learn of a new brick just when no
+        // The self-heal daemon restarts for a reload, which no client notices: it must learn of a new brick just when no
         // other one can be spared.
         let (restart, reload) = (touch(BRICK_UNIT, UnitEffect::Restart), touch(HEAL_UNIT, UnitEffect::Reload));
         let watch = touch(BRICK_WATCH_UNIT, UnitEffect::Reload);
@@ -182,7 +182,7 @@ impl Component for Bricks {
         vec![listens(host)]
     }
 
-    fn sign_of_life(&self, _cluster: &Cluster, lost: &Host) -> Option<Probe> {
+    fn liveness_probe(&self, _cluster: &Cluster, lost: &Host) -> Option<Probe> {
         // It would be healed in its successor's stead, for the others know both by the same place.
         Some(listens(lost))
     }

@@ -55,7 +55,7 @@ pub(super) fn decide(view: ClusterFacts<'_>) -> Membership {
         let members = members(view, volume, number);
         for member in &members {
             let start = match unfit(volume, member, &members) {
-                // Mending the rest of a cluster must not wait for a disk.
+                // Repairing the rest of a cluster must not wait for a disk.
                 Some(note) if member.has_served && !member.brick.prepared => Start::Waits(note),
                 Some(note) => Start::Refused(note),
                 None if member.brick.prepared && member.brick.filled => Start::Plain,

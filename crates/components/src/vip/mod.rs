@@ -72,9 +72,9 @@ pub struct Held {
 ///
 /// Nobody answers at an address that it holds, and nobody takes it over, for its advertisements go on. It becomes a
 /// master of what others hold, too, as it does not hear them; they yield to it where it has the higher priority, and
-/// announce the address anew where it has the lower one (RFC 5798, 6.4; `vrrp_garp_lower_prio_repeat`). VRRP cannot tell
-/// a deaf host from the last one that is left, which must serve.
-pub fn held_while_deaf(cluster: &Cluster, host: &HostName) -> Vec<(Capability, Held)> {
+/// announce the address again where it has the lower one (RFC 5798, 6.4; `vrrp_garp_lower_prio_repeat`). VRRP cannot tell
+/// a host that receives nothing from the last one that is left, which must serve.
+pub fn held_with_inbound_blocked(cluster: &Cluster, host: &HostName) -> Vec<(Capability, Held)> {
     let captured = |(endpoint, vip): (&Endpoint, &model::Vip)| {
         let place = vip.candidates.iter().position(|c| c == host)?;
         // Candidates stand in the order of their priorities.

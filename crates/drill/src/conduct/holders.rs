@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_interrupted_begins_anew() {
+    fn what_is_interrupted_begins_again() {
         for between in [&[(A, 1)][..], &[]] {
             assert_eq!(two(&[(0, &[(A, 2)]), (150, between), (300, &[(A, 2)]), (400, &[(A, 2)])]), (100, 0));
         }

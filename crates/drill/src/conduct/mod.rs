@@ -4,8 +4,8 @@
 //! Everything that decides is elsewhere and pure ([`crate::trial`], [`crate::prediction`], [`crate::verdict`],
 //! [`crate::checker`]); here is what must happen in time, on hosts that are being broken.
 
-mod blow;
 mod holders;
+mod inject;
 mod seen;
 
 use std::collections::BTreeMap;
@@ -75,7 +75,7 @@ pub struct Conductor<'a> {
 
 /// What is asked of a host and takes no long work there.
 const LIMIT: Duration = Duration::from_secs(20);
-/// Undoing may wait for a database that copies its state anew.
+/// Undoing may wait for a database that copies its state again.
 const UNDO_LIMIT: Duration = Duration::from_secs(180);
 /// A write that was on its way to a host that was cut off arrives so late at most, when the host has been back for a while.
 const LATE: Duration = Duration::from_secs(5);
@@ -88,7 +88,7 @@ const CONNECT_LIMIT: Duration = Duration::from_secs(20);
 const SILENT: Duration = Duration::from_secs(1);
 /// A pause that begins so shortly before the time that is judged is one like any in it.
 const JUST_BEFORE_US: u64 = 3_000_000;
-/// The clients go on for so long when everything is whole again.
+/// The clients go on for so long when everything has recovered.
 const AFTERWARDS: Duration = Duration::from_secs(2);
 
 impl Conductor<'_> {

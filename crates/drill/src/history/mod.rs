@@ -44,7 +44,7 @@ pub struct Client {
 }
 
 /// How a client goes about it. Gaps of service are told for each kind by itself: what one that keeps its connection
-/// notices of a failover is not what one that connects anew does.
+/// notices of a failover is not what one that reconnects does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Kind {
@@ -155,7 +155,7 @@ pub struct Mark {
     pub what: String,
 }
 
-/// What is in the cluster once it is whole again.
+/// What is in the cluster once it has recovered.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Final {
     pub copies: Vec<Copy>,

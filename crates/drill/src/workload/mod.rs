@@ -2,7 +2,7 @@
 //! applications do, through the stable endpoints, and write down everything that they were told.
 //!
 //! Each client has a thread of its own with blocking calls, so that one that hangs keeps no other one waiting; those
-//! that must begin anew each few milliseconds, whatever became of the last one, share one thread or make one for each
+//! that must start over each few milliseconds, whatever became of the last one, share one thread or make one for each
 //! operation, up to a bound. What a client could not do in time is in the history too, as late or as unsent.
 
 mod coordination;

@@ -1,4 +1,4 @@
-//! Probes through the platform's endpoint: a page and a bare connection, each anew and each at its time, whatever
+//! Probes through the platform's endpoint: a page and a bare connection, each again and each at its time, whatever
 //! became of those before. One thread for all of them, for many may hang at once.
 
 use std::net::IpAddr;

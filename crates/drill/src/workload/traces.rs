@@ -1,4 +1,4 @@
-//! What a drill's clients leave in the cluster: made before they start, read back when the cluster is whole again,
+//! What a drill's clients leave in the cluster: made before they start, read back when the cluster has recovered,
 //! taken away at the end, and looked for afterwards.
 
 use std::collections::HashSet;

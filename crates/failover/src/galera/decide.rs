@@ -19,7 +19,7 @@ pub enum Act {
     Lead,
     /// Starts, to join the others.
     Join,
-    /// Ends its server and starts it anew: it fell out of the group and does not come back by itself.
+    /// Ends its server and starts it again: it fell out of the group and does not come back by itself.
     Rejoin,
 }
 
@@ -43,7 +43,7 @@ pub fn decide(me: &str, members: &[String], reports: &BTreeMap<String, Report>, 
     if !absent.is_empty() {
         return Act::Say(Note::new("galera-recovery-needs-all").with("absent", absent.join(", ")));
     }
-    // Founding belongs to the operator's program.
+    // Bootstrapping belongs to the operator's program.
     if reports.values().all(|r| !r.position.formed) {
         return Act::Nothing;
     }

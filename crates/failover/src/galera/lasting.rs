@@ -1,4 +1,4 @@
-//! For how long a member has stood where it is: one that is stuck is started anew, and one that is merely slow must not be, for it
+//! For how long a member has stood where it is: one that is stuck is restarted, and one that is merely slow must not be, for it
 //! would begin the same work again, and never end it.
 
 use std::time::Duration;

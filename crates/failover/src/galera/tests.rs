@@ -116,7 +116,7 @@ fn members_join_a_group_one_after_another() {
 }
 
 #[test]
-fn founding_is_not_the_hosts_business() {
+fn bootstrapping_is_not_the_hosts_business() {
     let fresh = || Some(report(State::Waiting, Position::default()));
     assert_eq!(acts([fresh(), fresh(), fresh()]), ["Nothing", "Nothing", "Nothing"]);
 }

@@ -80,9 +80,9 @@ impl Node {
         }
     }
 
-    /// Nothing was ever founded, or etcd has lost everything. Only an order founds.
+    /// Nothing was ever bootstrapped, or etcd has lost everything. Only an order bootstraps.
     fn without_record(&mut self, now: Duration, view: &EtcdFacts, out: &mut Vec<Action>) -> Option<&'static str> {
-        // Epochs may begin anew with etcd: the number of a lineage that was lost says nothing.
+        // Epochs may start over with etcd: the number of a lineage that was lost says nothing.
         self.lineage = None;
         let fit = match self.local().map(|s| s.server.clone()) {
             Some(Server::Stopped) => true,

@@ -2,7 +2,7 @@
 //!
 //! A step takes in what has happened (`take_in`), then compares the world with what it should be and asks for the next
 //! pieces of work. Nothing is remembered that a look can show, so a task that failed is simply asked for again, and an
-//! agent that was started anew goes on where the last one ended. Work is done in lanes, one piece at a time in each: on
+//! agent that was restarted goes on where the last one ended. Work is done in lanes, one piece at a time in each: on
 //! the store, on the lease, on the server. [`Action::Kill`] and the door wait for nothing.
 //!
 //! `follow` is what a host does that does not lead, `promote` how the lead becomes an open primary, `serve` what a
@@ -81,7 +81,7 @@ pub struct Node {
     silent: Option<Duration>,
     /// No claim before this.
     hold_off: Duration,
-    /// No start, and no copying anew, before this: the last one failed.
+    /// No start, and no copying again, before this: the last one failed.
     retry: Duration,
     /// The server did not start as a replica, because what nobody acknowledged cannot be taken back from its log.
     uncut: bool,

@@ -133,7 +133,7 @@ impl Node {
             lead.waits = "writable";
             if self.lanes.server.is_none() && !lead.lease.opened {
                 lead.lease.opened = true;
-                // Before it is done: an agent that is started anew must know.
+                // Before it is done: an agent that is restarted must know.
                 out.push(Action::Keep(Some(lead.lease)));
             }
             self.serve_task(Task::Writable { until }, out);

@@ -5,8 +5,8 @@ use std::time::Duration;
 use super::{Node, Phase};
 use crate::{Action, EtcdFacts, Report, Server, Task, Up};
 
-/// A report that says nothing new is repeated so often: a sign of life.
-const SIGN_OF_LIFE: Duration = Duration::from_secs(2);
+/// A report that says nothing new is repeated so often: a heartbeat.
+const HEARTBEAT: Duration = Duration::from_secs(2);
 /// Positions change all the time; so often they are told, unless somebody waits for them.
 const PROGRESS: Duration = Duration::from_millis(500);
 const AWAITED: Duration = Duration::from_millis(50);
@@ -22,7 +22,7 @@ impl Node {
         let before = self.said.as_ref();
         let since = before.map_or(Duration::MAX, |at| now.saturating_sub(at.asked));
         let due = match before.map(|at| &at.what) {
-            Some(said) if *said == report => since >= SIGN_OF_LIFE,
+            Some(said) if *said == report => since >= HEARTBEAT,
             Some(said) if only_positions(said, &report) => since >= if self.awaited(view) { AWAITED } else { PROGRESS },
             _ => true,
         };

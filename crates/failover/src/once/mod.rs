@@ -185,14 +185,14 @@ impl Keeper {
         }
     }
 
-    pub fn step(&mut self, sight: KeeperFacts<'_>) -> Option<Order> {
-        let KeeperFacts { now, records, .. } = sight;
+    pub fn step(&mut self, facts: KeeperFacts<'_>) -> Option<Order> {
+        let KeeperFacts { now, records, .. } = facts;
         if let Some(records) = records {
             self.heard = now;
             self.held = if records.holder.is_some() { now } else { self.held };
             self.served = if records.serves { now } else { self.served };
         }
-        self.last_resort &= sight.maintenance;
+        self.last_resort &= facts.maintenance;
         let kept = |term: &Term| {
             let same = |records: &Records| records.holder.as_ref().is_some_and(|h| h.revision == term.revision);
             now < term.until && records.is_none_or(same)
@@ -200,38 +200,38 @@ impl Keeper {
         self.term = self.term.filter(|(term, _)| kept(term));
         let order = match self.term {
             Some((term, phase)) => {
-                let (phase, order) = self.holding(phase, sight);
+                let (phase, order) = self.holding(phase, facts);
                 self.term = phase.map(|phase| (term, phase));
                 order
             }
-            None => self.standing_by(sight),
+            None => self.standing_by(facts),
         };
-        self.activity = self.judge(sight);
+        self.activity = self.judge(facts);
         order
     }
 
     /// The next phase; `None` where the lease is given up.
-    fn holding(&mut self, phase: Phase, sight: KeeperFacts<'_>) -> (Option<Phase>, Option<Order>) {
-        let KeeperFacts { now, server, .. } = sight;
-        if sight.storage && (phase != Phase::Serving || server == Server::Works) {
+    fn holding(&mut self, phase: Phase, facts: KeeperFacts<'_>) -> (Option<Phase>, Option<Order>) {
+        let KeeperFacts { now, server, .. } = facts;
+        if facts.storage && (phase != Phase::Serving || server == Server::Works) {
             self.well = now;
         }
         let failed = now.saturating_sub(self.well) >= UNWELL;
-        let leaves = sight.ending.is_some() || (sight.maintenance && !self.last_resort);
-        let fenced = sight.records.is_some_and(|records| records.awaited(sight.sets).is_empty());
+        let leaves = facts.ending.is_some() || (facts.maintenance && !self.last_resort);
+        let fenced = facts.records.is_some_and(|records| records.awaited(facts.sets).is_empty());
         match (phase, server) {
-            (Phase::Stopping { .. }, Server::Gone) if sight.ending == Some(Ending::Restart) => {
+            (Phase::Stopping { .. }, Server::Gone) if facts.ending == Some(Ending::Restart) => {
                 (Some(phase), Some(Order::End))
             }
             (Phase::Stopping { failed, .. }, Server::Gone) => self.give_up(now, failed),
             (Phase::Stopping { since, .. }, _) => (Some(phase), (now >= since + self.stop).then_some(Order::Kill)),
             (Phase::Fencing, Server::Starts | Server::Unwell | Server::Works) => (Some(phase), Some(Order::Kill)),
             _ if failed || leaves => (Some(Phase::Stopping { since: now, failed }), Some(Order::Stop)),
-            (Phase::Fencing, _) if fenced && sight.storage => (Some(Phase::Starting), Some(Order::Start)),
+            (Phase::Fencing, _) if fenced && facts.storage => (Some(Phase::Starting), Some(Order::Start)),
             (Phase::Fencing, _) | (Phase::Starting, Server::Starts) => (Some(phase), None),
             (_, Server::Gone) => self.give_up(now, true),
             (Phase::Starting | Phase::Serving, _) => {
-                let untold = sight.records.is_some_and(|records| !records.serves);
+                let untold = facts.records.is_some_and(|records| !records.serves);
                 (Some(Phase::Serving), untold.then_some(Order::Tell))
             }
         }
@@ -246,21 +246,21 @@ impl Keeper {
         (None, Some(Order::Release))
     }
 
-    fn standing_by(&mut self, sight: KeeperFacts<'_>) -> Option<Order> {
-        if sight.server != Server::Gone {
+    fn standing_by(&mut self, facts: KeeperFacts<'_>) -> Option<Order> {
+        if facts.server != Server::Gone {
             return Some(Order::Kill);
         }
         let named = |records: &Records| records.runs.contains_key(&self.host) || records.is_held_by(&self.host);
-        if sight.records.is_some_and(named) {
+        if facts.records.is_some_and(named) {
             return Some(Order::Release);
         }
-        if sight.ending.is_some() {
-            return (sight.records.is_some() || sight.now >= self.heard + SILENT).then_some(Order::End);
+        if facts.ending.is_some() {
+            return (facts.records.is_some() || facts.now >= self.heard + SILENT).then_some(Order::End);
         }
-        let free = sight.records.is_some_and(|records| records.holder.is_none());
-        let turn = sight.now >= self.rests_until && (!sight.maintenance || sight.now >= self.held + LAST_RESORT);
-        (free && turn && sight.storage).then(|| {
-            self.last_resort = sight.maintenance;
+        let free = facts.records.is_some_and(|records| records.holder.is_none());
+        let turn = facts.now >= self.rests_until && (!facts.maintenance || facts.now >= self.held + LAST_RESORT);
+        (free && turn && facts.storage).then(|| {
+            self.last_resort = facts.maintenance;
             Order::Claim
         })
     }

@@ -11,7 +11,7 @@ use failover::{OnReplicaLoss, Timing};
 use stateright::{Checker, Model, Property};
 
 use crate::mutants::Breakage;
-use crate::simulation::founded;
+use crate::simulation::bootstrapped;
 use crate::world::check::Violation;
 use crate::world::fault::Fault;
 use crate::world::store::Request;
@@ -174,8 +174,8 @@ impl Model for Small {
                 actions.push(Next::Move(op.what.clone()));
             }
         }
-        let mended = world.cuts.iter().map(|(from, to)| Fault::Join(*from, *to));
-        actions.extend(mended.map(Next::Strike));
+        let repaired = world.cuts.iter().map(|(from, to)| Fault::Join(*from, *to));
+        actions.extend(repaired.map(Next::Strike));
         for host in 0..world.hosts.len() {
             if state.writes < self.writes && world.takes_writes(host) {
                 actions.push(Next::Write(host));
@@ -209,8 +209,8 @@ impl Model for Small {
                 }
             }
             Next::Strike(fault) => {
-                let mends = matches!(fault, Fault::Resume(_) | Fault::Join(..));
-                state.disturbances += u8::from(!mends);
+                let repairs = matches!(fault, Fault::Resume(_) | Fault::Join(..));
+                state.disturbances += u8::from(!repairs);
                 world.strike(&fault, 0);
                 Self::settle(world, false);
             }
@@ -265,7 +265,7 @@ fn explore(small: Small) -> (usize, Option<String>) {
 
 fn small(broken: Option<Breakage>, strides: u8, disturbances: u8, writes: u8) -> Small {
     let setup = Setup { hosts: 2, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken };
-    Small { start: founded(setup), strides, disturbances, writes }
+    Small { start: bootstrapped(setup), strides, disturbances, writes }
 }
 
 /// FAILOVER_BOUND=STRIDES,DISTURBANCES,WRITES for another bound.

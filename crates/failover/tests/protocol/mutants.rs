@@ -9,8 +9,8 @@ use failover::{Action, Event, Member, Node, OnReplicaLoss, Position, Role, Serve
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 
-use crate::scenarios::{deaf, writes_go_on};
-use crate::simulation::{founded, run, soup};
+use crate::scenarios::{inbound_blocked, writes_go_on};
+use crate::simulation::{bootstrapped, run, soup};
 use crate::world::fault::Fault;
 use crate::world::{Setup, ms};
 
@@ -21,7 +21,7 @@ pub enum Breakage {
     ReceivesOn,
     /// A promoted host does not apply what it received.
     DoesNotDrain,
-    /// A server that was started anew passes for the one before.
+    /// A server that was restarted passes for the one before.
     SameAfterRestart,
     /// A server whose received log was thrown away passes for the one before.
     SameAfterPurge,
@@ -162,7 +162,7 @@ const CASES: &[(Breakage, &str, usize, &[u64])] = &[
 /// The first seeds, of so many, that show a break.
 fn shown(broken: Breakage, rule: &str, hosts: usize, seeds: impl Iterator<Item = u64>, enough: usize) -> Vec<u64> {
     let setup = Setup { hosts, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken: Some(broken) };
-    let world = founded(setup);
+    let world = bootstrapped(setup);
     let shows = |seed: &u64| {
         let plan = soup(setup, &mut StdRng::seed_from_u64(*seed));
         run(&world, *seed, &plan, false).is_err_and(|f| f.violation.rule == rule)
@@ -184,7 +184,7 @@ fn every_broken_rule_is_caught() {
 #[test]
 fn a_tail_that_is_committed_costs_a_copy() {
     let copies = |broken| {
-        let world = founded(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken });
+        let world = bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken });
         // What is written last reaches nobody, and the primary dies before that counts as a loss of the replica.
         let plan = vec![
             (ms(0), Fault::Cut(0, 1)),
@@ -201,8 +201,8 @@ fn a_tail_that_is_committed_costs_a_copy() {
 #[test]
 fn who_decides_unheard_cannot_be_followed() {
     let missed = |broken| {
-        let world = founded(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken });
-        (0..10).filter(|seed| writes_go_on(&world, &deaf(0, 2), *seed).is_err()).count()
+        let world = bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken });
+        (0..10).filter(|seed| writes_go_on(&world, &inbound_blocked(0, 2), *seed).is_err()).count()
     };
     assert_eq!(missed(None), 0);
     assert!(missed(Some(Breakage::DecidesUnheard)) > 0);

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use failover::{Needed, OnReplicaLoss, Order, Timing};
 
-use crate::simulation::{Failure, Plan, Run, Simulation, founded, run, tell_failure};
+use crate::simulation::{Failure, Plan, Run, Simulation, bootstrapped, run, tell_failure};
 use crate::world::fault::Fault::{self, *};
 use crate::world::{Setup, World, ms, name};
 
@@ -246,7 +246,7 @@ fn worlds() -> Vec<World> {
     let mut all = Vec::new();
     for hosts in [2, 3] {
         for timing in [Timing::SAFE, Timing::FAST] {
-            all.push(founded(Setup { hosts, timing, policy: OnReplicaLoss::Degrade, broken: None }));
+            all.push(bootstrapped(Setup { hosts, timing, policy: OnReplicaLoss::Degrade, broken: None }));
         }
     }
     all
@@ -288,7 +288,7 @@ fn every_story_ends_well_at_every_moment() {
 #[test]
 fn an_operator_can_force_a_host() {
     let setup = Setup { hosts: 2, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken: None };
-    let world = founded(setup);
+    let world = bootstrapped(setup);
     // The primary degrades without its replica, goes on, and dies.
     let plan = vec![
         (ms(100), PowerOff(1)),
@@ -303,12 +303,12 @@ fn an_operator_can_force_a_host() {
     }
 }
 
-/// etcd is made anew from one survivor that may know an old primary: its record goes, and the host with the furthest log founds
+/// etcd is recreated from one survivor that may know an old primary: its record goes, and the host with the furthest log bootstraps
 /// the database again. Nothing that this host has received is missing, and the others follow or copy it.
 #[test]
 fn a_database_goes_on_without_the_record_that_etcd_lost() {
     let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
-    let world = founded(setup);
+    let world = bootstrapped(setup);
     for seed in (0..30).map(|n| n * 3) {
         let plan = vec![
             (ms(500), PowerOff(0)),
@@ -332,7 +332,7 @@ fn a_database_goes_on_without_the_record_that_etcd_lost() {
 #[test]
 fn a_host_that_rests_is_not_synchronous_for_long() {
     let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
-    let mut simulation = Simulation::new(founded(setup), 3, false);
+    let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
     let relieved = |world: &World| {
         let (record, _) = world.store.record.as_ref().unwrap();
         record.sync.len() == 1 && record.sync[0].host == name(2)
@@ -346,7 +346,7 @@ fn a_replica_without_its_agent_is_synchronous_only_for_want_of_another() {
     for (hosts, synchronous) in [(3, 2), (2, 1)] {
         for policy in [OnReplicaLoss::Degrade, OnReplicaLoss::Block] {
             let setup = Setup { hosts, timing: Timing::SAFE, policy, broken: None };
-            let mut simulation = Simulation::new(founded(setup), 3, false);
+            let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
             let now = simulation.world.now;
             assert!(simulation.run(now + ms(20_000), &vec![(now, Pause(1))], |_| false).is_ok());
             let (record, _) = simulation.world.store.record.as_ref().unwrap();
@@ -363,7 +363,7 @@ fn needed(world: &World, host: usize) -> Option<Needed> {
 fn the_primary_may_die_as_soon_as_a_replica_may_be_restarted() {
     let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
     for seed in 0..30 {
-        let mut simulation = Simulation::new(founded(setup), seed, false);
+        let mut simulation = Simulation::new(bootstrapped(setup), seed, false);
         let all = [0, 1, 2].map(|host| needed(&simulation.world, host));
         assert_eq!(all, [Some(Needed::Leads), Some(Needed::UntilRelieved), None]);
         let mut after = |faults: Vec<Fault>, done: &dyn Fn(&World) -> bool| {
@@ -380,7 +380,7 @@ fn the_primary_may_die_as_soon_as_a_replica_may_be_restarted() {
 fn the_only_replica_may_be_restarted_unless_it_has_to_take_over() {
     let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
     let ever_free = |faults: Vec<Fault>| {
-        let mut simulation = Simulation::new(founded(setup), 3, false);
+        let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
         faults.iter().chain([&Order(1, Order::Rest)]).for_each(|fault| simulation.world.strike(fault, 0));
         let now = simulation.world.now;
         assert!(simulation.run(now + ms(100), &vec![], |_| false).is_ok());
@@ -396,7 +396,7 @@ fn the_only_replica_may_be_restarted_unless_it_has_to_take_over() {
 #[test]
 fn a_switchover_waits_until_somebody_is_synchronous() {
     let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
-    let world = founded(setup);
+    let world = bootstrapped(setup);
     let plan =
         vec![(ms(100), PowerOff(1)), (ms(6000), Order(0, Order::Switchover { to: None })), (ms(8000), PowerOn(1))];
     match run(&world, 3, &plan, false) {
@@ -415,7 +415,7 @@ fn a_host_that_stands_still_is_asked_once() {
             let mut plan: Plan =
                 cut(other, &[0, frozen, 3]).into_iter().map(|(when, fault)| (ms(when + 100), fault)).collect();
             plan.push((ms(120), Freeze(frozen)));
-            let mut simulation = Simulation::new(founded(setup), seed, false);
+            let mut simulation = Simulation::new(bootstrapped(setup), seed, false);
             let (mut in_vain, mut before) = (0, None);
             let ended = simulation.run(ms(60_000), &plan, |world| {
                 let Some((record, _)) = &world.store.record else { return false };
@@ -440,7 +440,7 @@ fn commits_wait_for_a_host_only_when_it_has_connected_to_acknowledge() {
         .flat_map(|(at, faults)| faults.into_iter().map(move |(when, fault)| (ms(at + when), fault)))
         .collect();
     for seed in 0..20 {
-        let mut simulation = Simulation::new(founded(setup), seed, false);
+        let mut simulation = Simulation::new(bootstrapped(setup), seed, false);
         let (mut waited, mut begun) = (true, vec![]);
         let ended = simulation.run(ms(30_000), &plan, |world| {
             let waits = world.hosts[0].process.as_ref().is_some_and(|p| p.semi_primary);
@@ -455,7 +455,7 @@ fn commits_wait_for_a_host_only_when_it_has_connected_to_acknowledge() {
 }
 
 /// A host hears nobody, and is heard.
-pub fn deaf(host: usize, hosts: usize) -> Vec<Fault> {
+pub fn inbound_blocked(host: usize, hosts: usize) -> Vec<Fault> {
     (0..=hosts).filter(|end| *end != host).map(|end| Cut(end, host)).collect()
 }
 
@@ -466,7 +466,7 @@ fn lasting(hosts: usize) -> Vec<Vec<Fault>> {
         let alone = [Freeze(host), Stick(host), PowerOff(host), Pause(host), BreakApplier(host), Lock(host)];
         all.extend(alone.map(|fault| vec![fault]));
         let others = || (0..=hosts).filter(move |end| *end != host);
-        all.push(deaf(host, hosts));
+        all.push(inbound_blocked(host, hosts));
         all.push(others().map(|end| Cut(host, end)).collect());
         all.push(others().flat_map(|end| [Cut(end, host), Cut(host, end)]).collect());
         for end in others() {
@@ -502,7 +502,7 @@ fn one_lasting_fault_stops_writes_for_a_while_only() {
     let mut failed = Vec::new();
     // Where writes wait for a replica, a third host takes the place of a lost one.
     let blocks = [Timing::SAFE, Timing::FAST]
-        .map(|timing| founded(Setup { hosts: 3, timing, policy: OnReplicaLoss::Block, broken: None }));
+        .map(|timing| bootstrapped(Setup { hosts: 3, timing, policy: OnReplicaLoss::Block, broken: None }));
     for world in worlds().into_iter().chain(blocks) {
         for faults in lasting(world.setup.hosts) {
             for seed in 0..12 {
@@ -515,9 +515,9 @@ fn one_lasting_fault_stops_writes_for_a_while_only() {
     assert!(failed.is_empty(), "{} failed:\n{}", failed.len(), failed.join("\n"));
 }
 
-/// A host that was already being promoted is as fit as before when its agent was started anew, also after its lease.
+/// A host that was already being promoted is as fit as before when its agent was restarted, also after its lease.
 #[test]
-fn a_promotion_goes_on_when_the_agent_is_started_anew() {
+fn a_promotion_goes_on_when_the_agent_is_started_again() {
     let mut failed = Vec::new();
     for world in worlds() {
         let Setup { hosts, timing, .. } = world.setup;
@@ -549,7 +549,7 @@ fn a_promotion_goes_on_when_the_agent_is_started_anew() {
 fn readers_stay_with_a_replica_that_is_silent_for_a_moment() {
     let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
     // One is silent for half a second, the other for good.
-    let mut simulation = Simulation::new(founded(setup), 3, false);
+    let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
     let start = simulation.world.now;
     let plan = vec![(start + ms(2000), Freeze(1)), (start + ms(2000), Freeze(2)), (start + ms(2500), Thaw(1))];
     let (mut shut, mut silent) = (false, None);

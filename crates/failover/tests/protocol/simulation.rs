@@ -19,7 +19,7 @@ use crate::world::{Fate, Setup, What, World, ms, name};
 /// A fault and when it strikes.
 pub type Plan = Vec<(Duration, Fault)>;
 
-/// After the last fault is mended, everything must be as it should be within this time: a last primary's server may be
+/// After the last fault is repaired, everything must be as it should be within this time: a last primary's server may be
 /// waited for for a minute, and what failed is tried again after some seconds.
 const RECOVERY: Duration = ms(90_000);
 /// A run of events that is shown of a failure.
@@ -223,8 +223,8 @@ fn told(world: &World, what: &What, fate: Fate) -> String {
     }
 }
 
-/// A founded world with a synchronous host.
-pub fn founded(setup: Setup) -> World {
+/// A bootstrapped world with a synchronous host.
+pub fn bootstrapped(setup: Setup) -> World {
     let mut simulation = Simulation::new(World::new(Setup { broken: None, ..setup }), 1, true);
     let plan = vec![(ms(1500), Fault::Order(0, Order::Found))];
     let outcome = simulation.run(ms(40_000), &plan, |world| world.settled().is_ok() && world.ledger.acked() > 3);
@@ -246,7 +246,7 @@ pub fn story(failure: &Failure) -> String {
     text
 }
 
-/// Runs a plan from a founded world until everything is as it should be again.
+/// Runs a plan from a bootstrapped world until everything is as it should be again.
 pub fn run(start: &World, seed: u64, plan: &Plan, traced: bool) -> Result<Run, Box<Failure>> {
     let mut simulation = Simulation::new(start.clone(), seed, traced);
     let begin = start.now;
@@ -255,12 +255,12 @@ pub fn run(start: &World, seed: u64, plan: &Plan, traced: bool) -> Result<Run, B
     simulation.lossy = !seed.is_multiple_of(3);
     simulation.run(last, &plan, |_| false).map_err(Box::new)?;
     simulation.lossy = false;
-    simulation.world.mend();
+    simulation.world.repair();
     simulation.note(|_| "all is mended".to_owned());
-    let mended = simulation.world.now;
-    simulation.run(mended + ms(300), &vec![], |_| false).map_err(Box::new)?;
-    simulation.run(mended + RECOVERY, &vec![], |world| world.settled().is_ok()).map_err(Box::new)?;
-    let recovery = simulation.world.now.saturating_sub(mended);
+    let repaired = simulation.world.now;
+    simulation.run(repaired + ms(300), &vec![], |_| false).map_err(Box::new)?;
+    simulation.run(repaired + RECOVERY, &vec![], |world| world.settled().is_ok()).map_err(Box::new)?;
+    let recovery = simulation.world.now.saturating_sub(repaired);
     // A write is acknowledged again, and then, without further ones, all logs are equal.
     let acked = simulation.world.ledger.acked();
     let end = simulation.world.now + ms(5000);
@@ -279,7 +279,7 @@ pub fn run(start: &World, seed: u64, plan: &Plan, traced: bool) -> Result<Run, B
     Ok(Run { events: simulation.events, recovery, world: simulation.world })
 }
 
-/// A random soup of faults: some at once, some one after another, most of them mended after a while.
+/// A random soup of faults: some at once, some one after another, most of them repaired after a while.
 pub fn soup(setup: Setup, chance: &mut StdRng) -> Plan {
     let mut plan = Plan::new();
     let count = if chance.random_ratio(1, 8) { chance.random_range(6..14) } else { chance.random_range(1..5) };
@@ -398,7 +398,7 @@ fn seeds() -> std::ops::Range<u64> {
 /// Random soups. FAILOVER_SEEDS says how many, FAILOVER_SEED which one is the first.
 #[test]
 fn random_faults_lose_nothing_and_heal() {
-    let worlds: Vec<World> = setups(None).into_iter().map(founded).collect();
+    let worlds: Vec<World> = setups(None).into_iter().map(bootstrapped).collect();
     let seeds = seeds();
     let (mut events, mut slowest, mut failed, mut acked) = (0, Duration::ZERO, Vec::new(), 0);
     let begun = std::time::Instant::now();

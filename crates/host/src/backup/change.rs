@@ -1,7 +1,7 @@
 //! The change of places: loaded tables come to where clients look for them, and the live ones go.
 //!
 //! The server renames any number of tables in one statement, wholly or not at all, on every copy of the data and
-//! through the loss of any host. So clients see the old tables or the new ones. What cannot move with a table is made anew
+//! through the loss of any host. So clients see the old tables or the new ones. What cannot move with a table is recreated
 //! right after: triggers, views, routines, events, and foreign keys of tables that stay. All of that is written down
 //! beforehand in the database itself; whoever finds a change that was cut off finishes it, or takes it back.
 

@@ -1,5 +1,5 @@
 //! What a schema has besides its tables: routines, views, triggers and events. None of it can be moved to another schema,
-//! so it is written down as the scripts that make it anew, by the same program that backups of such things are made with
+//! so it is written down as the scripts that make it again, by the same program that backups of such things are made with
 //! everywhere. A script may run any number of times.
 
 use std::collections::BTreeSet;
@@ -53,7 +53,7 @@ impl Code {
     /// What is made in all schemas before the next is begun.
     pub const ROUNDS: [&[Kind]; 2] = [&[Kind::Triggers, Kind::Routines], &[Kind::Views, Kind::Events]];
 
-    /// Reads it. The views that refer to what is not there cannot be made anew by anybody: their names.
+    /// Reads it. The views that refer to what is not there cannot be recreated by anybody: their names.
     pub fn read(session: &mut Session, place: &Place<'_>) -> Result<(Self, Vec<String>), Error> {
         let mut parts = Vec::new();
         let mut unsound = Vec::new();

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use crate::error::Error;
 use crate::mariadb::{Session, literal, quote};
 
-/// The tables of a schema that have such columns, with these columns. Generated ones are calculated anew and not dumped.
+/// The tables of a schema that have such columns, with these columns. Generated ones are calculated again and not dumped.
 pub(super) fn of(server: &mut Session, schema: &str) -> Result<BTreeMap<String, Vec<String>>, Error> {
     let found: Vec<(String, String)> = server.rows(&format!(
         "SELECT c.table_name, c.column_name FROM information_schema.columns c \

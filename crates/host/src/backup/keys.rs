@@ -1,5 +1,5 @@
 //! Foreign keys between tables of which only some change places. A key follows the table that it refers to under that
-//! one's new name; so it is written down before, and made anew where it shall lead.
+//! one's new name; so it is written down before, and recreated where it shall lead.
 
 use std::collections::BTreeMap;
 

@@ -364,7 +364,7 @@ impl Drop for Wide {
         if self.session.change(&back).is_err()
             && let Err(error) = live::session().and_then(|mut s| Ok(s.change(&back)?))
         {
-            tracing::warn!(%error, "max_allowed_packet stays raised until the server starts anew");
+            tracing::warn!(%error, "max_allowed_packet stays raised until the server restarts");
         }
     }
 }

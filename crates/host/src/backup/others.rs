@@ -1,5 +1,5 @@
 //! Binary logs of the other database hosts, for the one whose directory has the backups: while its own server is down, or
-//! was copied anew, its own logs do not go on from the latest backup, and the moment that can be reached would stand still.
+//! was copied again, its own logs do not go on from the latest backup, and the moment that can be reached would stand still.
 
 use backup::{Binlog, Gap, replay};
 use wire::backup::{BackupRecord, Until};

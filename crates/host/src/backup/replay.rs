@@ -94,7 +94,7 @@ pub(super) fn read(context: &Context, logs: &[Binlog], keys: &Secret) -> Result<
 
 /// The position that a copy is as of, by the copy itself or, failing that, by its record.
 fn position(scratch: &Scratch, record: &BackupRecord) -> Position {
-    // Named anew in MariaDB 11.1.
+    // Named again in MariaDB 11.1.
     let names = ["mariadb_backup_binlog_info", "xtrabackup_binlog_info"];
     let text = names.iter().find_map(|n| fs::read_to_string(scratch.data().join(n)).ok()).unwrap_or_default();
     let mut position = Position::parse(&text);

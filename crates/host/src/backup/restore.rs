@@ -146,7 +146,7 @@ pub(super) fn read_logs_before(context: &Context, name: &BackupName, keys: &Secr
     let Some(index) = backups.iter().position(|b| b.record.name == name.to_string()) else { return Ok(()) };
     let Some(earlier) = index.checked_sub(1).and_then(|i| backups.get(i)) else { return Ok(()) };
     let begun_s = backups.get(index).map_or(0, |b| b.record.begun_s);
-    // A gap has ordinary reasons, such as another server set up anew; `db backup --list` shows from when the logs go on.
+    // A gap has ordinary reasons, such as another server set up again; `db backup --list` shows from when the logs go on.
     let binlogs = context.own(false).logs_for(&earlier.record, context.binlogs()?);
     let mut logs: Vec<Binlog> = backup::replay(&earlier.record, &Until::Time(begun_s), &binlogs).unwrap_or_default();
     // Those after it are read with the next backup.

@@ -14,7 +14,7 @@ use super::{live, others, take};
 use crate::error::Error;
 use crate::mariadb::Session;
 
-/// For a server that was just started anew.
+/// For a server that was just restarted.
 const CATCHES_UP: Duration = Duration::from_secs(20);
 /// Magic number of a binary log; behind it the first event begins with its time.
 const MAGIC: [u8; 4] = [0xfe, b'b', b'i', b'n'];

@@ -63,7 +63,7 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     })?;
     etcd::snapshot::forget_old();
     // Kubernetes may be deployed later than the backups. If it never is, its snapshots are late.
-    let deployed = of == Of::Cluster || (access.certificate.exists() && is_founded());
+    let deployed = of == Of::Cluster || (access.certificate.exists() && is_bootstrapped());
     // Only a master has the authorities that go with it.
     let first = config.masters.iter().filter(|_| has_kubernetes);
     let mut order = first.clone().chain(makers.iter().filter(|maker| !first.clone().any(|master| master == *maker)));
@@ -77,7 +77,7 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     let mut stream = client.snapshot().map_err(|t| failed(&t))?;
     let new = Snapshot { taken_s: now_s, host: config.host.clone(), cluster: cluster.clone() };
     take::seal_into(context, &new.object(of), &mut stream)?;
-    if has_kubernetes && config.masters.contains(&config.host) && (of == Of::Kubernetes || is_founded()) {
+    if has_kubernetes && config.masters.contains(&config.host) && (of == Of::Kubernetes || is_bootstrapped()) {
         take::seal_into(context, &new.authorities(), &mut authorities()?.expose().as_bytes())?;
     }
     for old in outdated(config.keep, &present, cluster, now_s) {
@@ -90,7 +90,7 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
 }
 
 /// An etcd runs before the Kubernetes in it has come.
-fn is_founded() -> bool {
+fn is_bootstrapped() -> bool {
     WITH_SNAPSHOTS.into_iter().all(|name| kubernetes::authorities::read(name).is_some())
 }
 

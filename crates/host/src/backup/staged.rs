@@ -196,7 +196,7 @@ pub(super) struct Left {
     /// Whether the tables have changed places.
     pub changed: bool,
     beat: i64,
-    /// Seconds since the last sign of life, by this host's clock.
+    /// Seconds since the last heartbeat, by this host's clock.
     silent_s: i64,
 }
 

@@ -103,7 +103,7 @@ impl Depot {
         self.link_uploads(generation, &uploads, &uploads)
     }
 
-    /// Makes those links of the served generation anew that are missing or wrong.
+    /// Makes those links of the served generation again that are missing or wrong.
     pub(super) fn relink(&self) -> Result<(), Error> {
         let _turn = self.turn()?;
         let Some(current) = self.current() else { return Ok(()) };

@@ -19,7 +19,7 @@ use wire::{AGENT_PORT, Note, PROGRAM};
 use super::blobs::Depot;
 use super::client::{Client, PeerFacts};
 use super::name::{self, Round};
-use super::{NEWEST, WITHHELD, mend, newest, order, read, runtime, scrub, settings, status, withhold, write};
+use super::{NEWEST, WITHHELD, newest, order, read, repair, runtime, scrub, settings, status, withhold, write};
 use crate::error::Error;
 use crate::now_ms;
 use crate::probes::{LIMIT, holds, http};
@@ -36,7 +36,7 @@ const BELIEVED: Duration = Duration::from_secs(3);
 /// So long a host that has just booted waits for somebody to tell it the newest generation.
 const AFTER_BOOT: Duration = Duration::from_secs(30);
 /// So long a damaged host keeps the name while it fetches from the other one.
-const MENDS_WITHIN: Duration = Duration::from_secs(15);
+const REPAIRS_WITHIN: Duration = Duration::from_secs(15);
 /// Between two looks for what has changed or is missing, at least.
 const PAUSE: Duration = Duration::from_secs(2);
 /// Every blob is hashed so often.
@@ -85,7 +85,7 @@ pub fn keep(take_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
     let board = Board { status: status().unwrap_or_default(), ..Board::default() };
     let keeper: &Keeper = Box::leak(Box::new(Keeper { depot: Depot::at(DIRECTORY), board: Mutex::new(board) }));
     let helpers =
-        [Keeper::scrub, Keeper::mend, Keeper::knock, Keeper::point].map(|work| thread::spawn(move || work(keeper)));
+        [Keeper::scrub, Keeper::repair, Keeper::knock, Keeper::point].map(|work| thread::spawn(move || work(keeper)));
     let uploads = thread::spawn(move || take_uploads().unwrap_or_else(|error| tracing::error!(%error, "no uploads")));
     let program = || fs::metadata(PROGRAM).ok().map(|file| file.ino());
     let (started_as, mut since) =
@@ -143,7 +143,7 @@ impl Keeper {
         let peer_whole = peer_serves && peer.as_ref().is_some_and(|seen| seen.status.damaged_count == 0);
         let worse = peer_whole && self.board().status.damaged_count > 0;
         since.worse = worse.then(|| since.worse.unwrap_or_else(Instant::now));
-        let yields = since.worse.is_some_and(|since| since.elapsed() > MENDS_WITHIN);
+        let yields = since.worse.is_some_and(|since| since.elapsed() > REPAIRS_WITHIN);
         match (behind || withheld.is_some(), flag.exists()) {
             (true, true) => fs::remove_file(&flag).map_err(Error::file("cannot remove", &flag))?,
             (false, false) => write(&flag, &true)?,
@@ -191,7 +191,8 @@ impl Keeper {
         let own = self.depot.current();
         let newer = |theirs: &Generation| own.as_ref().is_none_or(|own| theirs.rank() > own.rank());
         // The second host of a push has all at hand, and must not stop serving for the moment between the two flips.
-        let followed = |theirs: &Generation| self.depot.is_staged(theirs) && mend::follow(&self.depot, theirs).is_ok();
+        let followed =
+            |theirs: &Generation| self.depot.is_staged(theirs) && repair::follow(&self.depot, theirs).is_ok();
         let wanted = peer.and_then(|seen| seen.generation.clone()).filter(|theirs| newer(theirs) && !followed(theirs));
         let heard = peer.map(|seen| seen.number().max(seen.status.newest)).max(told).unwrap_or(0);
         // A full disk must not make it forget.
@@ -273,30 +274,30 @@ impl Keeper {
         let (theirs, own) = (self.board().their_uploads.clone(), self.depot.uploads_digest());
         let is_lost = || own.is_none() || (damaged && self.depot.uploads().is_none());
         if theirs.is_some() && ((theirs != *seen && theirs != own) || is_lost()) {
-            mend::uploads(&self.depot, settings)?;
+            repair::uploads(&self.depot, settings)?;
             *seen = theirs;
         }
         let lacking = damaged.then(|| self.depot.uploads().unwrap_or_default().catalogue().sizes);
-        lacking.map_or(Ok(()), |blobs| mend::fetch(&self.depot, settings, &blobs))
+        lacking.map_or(Ok(()), |blobs| repair::fetch(&self.depot, settings, &blobs))
     }
 
-    fn mend(&self) {
+    fn repair(&self) {
         let mut seen = None;
         while let Ok(settings) = settings() {
             let begun = Instant::now();
             let (damaged, looking) = (self.count_damage(), begun.elapsed());
             let wanted = self.board().wanted.clone();
-            let mended = match (&wanted, self.depot.current()) {
-                (Some(wanted), _) => mend::catch_up(&self.depot, &settings, wanted),
-                (None, Some(current)) if damaged => mend::complete(&self.depot, &settings, &current.content),
+            let repaired = match (&wanted, self.depot.current()) {
+                (Some(wanted), _) => repair::catch_up(&self.depot, &settings, wanted),
+                (None, Some(current)) if damaged => repair::complete(&self.depot, &settings, &current.content),
                 (None, _) => Ok(()),
             };
-            let mended = mended.and(self.follow_uploads(&settings, damaged, &mut seen));
-            let well = mended.is_ok();
-            self.board().status.unmended = mended.err().map(|error| error.note());
+            let repaired = repaired.and(self.follow_uploads(&settings, damaged, &mut seen));
+            let well = repaired.is_ok();
+            self.board().status.unmended = repaired.err().map(|error| error.note());
             if let Some(before) = wanted.and_then(|wanted| wanted.previous).filter(|_| well) {
                 // The way back, where there is room for it and the other host still has it.
-                let _ = mend::complete(&self.depot, &settings, &before);
+                let _ = repair::complete(&self.depot, &settings, &before);
             }
             sleep(if well { ROUND } else { PAUSE }.max(20 * looking));
         }

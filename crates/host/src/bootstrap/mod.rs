@@ -5,10 +5,10 @@ mod client;
 mod generations;
 pub mod hash;
 pub mod keeper;
-mod mend;
 mod name;
 pub mod oci;
 mod probe;
+mod repair;
 mod scrub;
 #[cfg(test)]
 mod tests;
@@ -103,7 +103,7 @@ pub(crate) fn answer(ask: Ask) -> Result<Told, Error> {
             scrub::pass(&depot, None, |_| ()).map_err(|why| Error::Noted(withhold(why)))?;
             return Ok(Told::Damaged(depot.damaged()));
         }
-        Ask::Borrow(blobs) => mend::borrow(&depot, &settings()?, &blobs)?,
+        Ask::Borrow(blobs) => repair::borrow(&depot, &settings()?, &blobs)?,
         Ask::Stage(generation) => depot.stage(&generation)?,
         Ask::Flip(generation) => depot.flip(&generation, |current| generation.number > current.number)?,
         Ask::Pushed(number) => write(&Path::new(STATE_DIR).join(NEWEST), &number.max(newest()))?,

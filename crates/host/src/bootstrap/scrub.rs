@@ -1,4 +1,4 @@
-//! Hashing blobs again. One that has another digest, or cannot be read, is removed: so it is not served, and is fetched anew.
+//! Hashing blobs again. One that has another digest, or cannot be read, is removed: so it is not served, and is fetched again.
 
 use std::fs::File;
 use std::os::unix::fs::MetadataExt;

@@ -1,7 +1,7 @@
 //! A database member that a full disk put out of its group.
 //!
 //! A Galera member that cannot write what the others have committed leaves the group; its server runs on, refuses
-//! everybody, and joins again only when it is started anew. Seen with MariaDB 10.11 and Galera 26.4.
+//! everybody, and joins again only when it is restarted. Seen with MariaDB 10.11 and Galera 26.4.
 
 use super::not_undone;
 use crate::error::Error;

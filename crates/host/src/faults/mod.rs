@@ -70,7 +70,7 @@ pub fn undo(store: &Store, id: &str) -> Result<(), Error> {
     check_id(id)?;
     let held = record::hold(store, id)?;
     match &held {
-        Some(Held { record, .. }) => mend(record)?,
+        Some(Held { record, .. }) => repair(record)?,
         // Its record was lost, or it was undone: what bears the name goes all the same.
         None => {
             cut::heal(id)?;
@@ -161,7 +161,7 @@ fn break_it(record: &Record) -> Result<(), Error> {
 }
 
 /// Undoes what the record says, and sees that it is undone.
-fn mend(record: &Record) -> Result<(), Error> {
+fn repair(record: &Record) -> Result<(), Error> {
     if let Some(file) = &record.file {
         fill::empty(file)?;
     }

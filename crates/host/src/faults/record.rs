@@ -78,7 +78,7 @@ pub fn hold(store: &Store, id: &str) -> Result<Option<Held>, Error> {
         };
         flock(&lock, FlockOperation::LockExclusive).map_err(|e| Error::file("cannot lock", &path)(e.into()))?;
         let held = lock.metadata().map_err(Error::file("cannot look at", &path))?;
-        // While we waited it may have been removed, or made anew.
+        // While we waited it may have been removed, or recreated.
         if fs::metadata(&path).is_ok_and(|now| (now.dev(), now.ino()) == (held.dev(), held.ino())) {
             return Ok(store.read(&file(id))?.map(|record| Held { record, _lock: lock }));
         }

@@ -105,7 +105,7 @@ fn files() -> Vec<PathBuf> {
 }
 
 /// The units of all orders that systemd holds or runs, or that failed. One that only its memory of a removed file keeps
-/// listed, until it reads its units anew, does nothing any more.
+/// listed, until it reads its units again, does nothing any more.
 fn loaded() -> Result<Vec<String>, Error> {
     let pattern = format!("{PREFIX}*");
     let list = ["list-units", "--all", "--plain", "--no-legend", "--full", &pattern];

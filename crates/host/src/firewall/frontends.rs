@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
-use wire::{Inlet, Opening};
+use wire::{Opening, Traffic};
 
 use super::rules::{Table, VRRP};
 
@@ -42,7 +42,7 @@ impl Frontend {
         }
     }
 
-    /// What an operator types. nftables' own lines last until its rules are loaded anew.
+    /// What an operator types. nftables' own lines last until its rules are loaded again.
     pub fn lines(self, openings: &[Opening], place: &Place) -> Vec<String> {
         match self {
             Self::Nftables => insertions(openings, &place.chains).iter().map(|rule| format!("nft '{rule}'")).collect(),
@@ -73,9 +73,9 @@ pub fn insertions(openings: &[Opening], chains: &BTreeSet<(String, String)>) -> 
     for (table, chain) in chains {
         for opening in openings {
             let what = match &opening.what {
-                Inlet::Tcp(ports) => format!("tcp dport {{ {} }}", listed(ports, ", ")),
-                Inlet::Udp(ports) => format!("udp dport {{ {} }}", listed(ports, ", ")),
-                Inlet::Vrrp => format!("meta l4proto {VRRP}"),
+                Traffic::Tcp(ports) => format!("tcp dport {{ {} }}", listed(ports, ", ")),
+                Traffic::Udp(ports) => format!("udp dport {{ {} }}", listed(ports, ", ")),
+                Traffic::Vrrp => format!("meta l4proto {VRRP}"),
             };
             for from in kinds(&opening.from) {
                 let from = match from.first() {
@@ -94,10 +94,10 @@ pub fn insertions(openings: &[Opening], chains: &BTreeSet<(String, String)>) -> 
 
 /// ufw's words for each rule: it keeps them, and takes a rule back by the same words after `delete`.
 pub fn ufw(openings: &[Opening]) -> Vec<Vec<String>> {
-    let rule = |from: &str, what: &Inlet| match what {
-        Inlet::Tcp(ports) => format!("allow proto tcp from {from} to any port {}", listed(ports, ",")),
-        Inlet::Udp(ports) => format!("allow proto udp from {from} to any port {}", listed(ports, ",")),
-        Inlet::Vrrp => format!("allow proto vrrp from {from}"),
+    let rule = |from: &str, what: &Traffic| match what {
+        Traffic::Tcp(ports) => format!("allow proto tcp from {from} to any port {}", listed(ports, ",")),
+        Traffic::Udp(ports) => format!("allow proto udp from {from} to any port {}", listed(ports, ",")),
+        Traffic::Vrrp => format!("allow proto vrrp from {from}"),
     };
     let lines = each_source(openings, |from, what| rule(&from.map_or("any".to_owned(), |a| a.to_string()), what));
     lines.iter().map(|l| l.split(' ').map(str::to_owned).collect()).collect()
@@ -111,9 +111,9 @@ pub fn rich_rules(openings: &[Opening]) -> Vec<String> {
             format!("family=\"{family}\" source address=\"{address}\" ")
         });
         let whats: Vec<String> = match what {
-            Inlet::Tcp(ports) => ports.iter().map(|p| format!("port port=\"{p}\" protocol=\"tcp\"")).collect(),
-            Inlet::Udp(ports) => ports.iter().map(|p| format!("port port=\"{p}\" protocol=\"udp\"")).collect(),
-            Inlet::Vrrp => vec!["protocol value=\"vrrp\"".to_owned()],
+            Traffic::Tcp(ports) => ports.iter().map(|p| format!("port port=\"{p}\" protocol=\"tcp\"")).collect(),
+            Traffic::Udp(ports) => ports.iter().map(|p| format!("port port=\"{p}\" protocol=\"udp\"")).collect(),
+            Traffic::Vrrp => vec!["protocol value=\"vrrp\"".to_owned()],
         };
         whats.iter().map(|what| format!("rule {from}{what} accept")).collect::<Vec<_>>().join("\n")
     });
@@ -124,9 +124,9 @@ fn iptables(openings: &[Opening]) -> Vec<String> {
     let mut lines = Vec::new();
     for opening in openings {
         let what = match &opening.what {
-            Inlet::Tcp(ports) => format!("-p tcp -m multiport --dports {}", listed(ports, ",")),
-            Inlet::Udp(ports) => format!("-p udp -m multiport --dports {}", listed(ports, ",")),
-            Inlet::Vrrp => format!("-p {VRRP}"),
+            Traffic::Tcp(ports) => format!("-p tcp -m multiport --dports {}", listed(ports, ",")),
+            Traffic::Udp(ports) => format!("-p udp -m multiport --dports {}", listed(ports, ",")),
+            Traffic::Vrrp => format!("-p {VRRP}"),
         };
         for from in kinds(&opening.from) {
             let program = if from.first().is_some_and(IpAddr::is_ipv6) { "ip6tables" } else { "iptables" };
@@ -138,7 +138,7 @@ fn iptables(openings: &[Opening]) -> Vec<String> {
 }
 
 /// A line for each opening and each of those who come; `None` stands for anybody.
-fn each_source(openings: &[Opening], line: impl Fn(Option<&IpAddr>, &Inlet) -> String) -> Vec<String> {
+fn each_source(openings: &[Opening], line: impl Fn(Option<&IpAddr>, &Traffic) -> String) -> Vec<String> {
     let mut lines = Vec::new();
     for opening in openings {
         if opening.from.is_empty() {

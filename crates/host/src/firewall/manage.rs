@@ -1,7 +1,7 @@
 //! Opening a host's firewall so that it lasts, where the cluster file asks for it, and shutting it again.
 //!
 //! The operator's own rules stay as they are. ufw and firewalld keep what they are told. nftables loads
-//! `/etc/nftables.conf` as one transaction, so the openings stand at that file's end: whoever loads it anew, by the unit or by
+//! `/etc/nftables.conf` as one transaction, so the openings stand at that file's end: whoever loads it again, by the unit or by
 //! hand, loads them too, and there is no moment without them.
 
 use std::collections::BTreeSet;
@@ -193,7 +193,7 @@ fn ufw(before: &[&str], rule: &[String], after: &[&str]) -> Result<(), Error> {
     command::succeed("ufw", &words, SHORT).map(drop)
 }
 
-/// Now and for good, without loading firewalld anew: that would throw away what the operator has opened for now.
+/// Now and for good, without loading firewalld again: that would throw away what the operator has opened for now.
 fn each_rich_rule(opened: &Opened, rules: &[String], verb: &str) -> Result<(), Error> {
     if rules.is_empty() {
         return Ok(());

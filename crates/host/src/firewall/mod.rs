@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use wire::facts::Interface;
-use wire::{HOSTS_ONLY, Inlet, Note, Opening, Refusal};
+use wire::{HOSTS_ONLY, Note, Opening, Refusal, Traffic};
 
 pub use manage::{apply, observe, take_back};
 
@@ -158,9 +158,9 @@ fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Optio
             (!ports.is_empty()).then_some(ports)
         };
         let what = match &opening.what {
-            Inlet::Tcp(ports) => of_ports(TCP, ports).map(Inlet::Tcp),
-            Inlet::Udp(ports) => of_ports(UDP, ports).map(Inlet::Udp),
-            Inlet::Vrrp => refuses_any(VRRP, None).then_some(Inlet::Vrrp),
+            Traffic::Tcp(ports) => of_ports(TCP, ports).map(Traffic::Tcp),
+            Traffic::Udp(ports) => of_ports(UDP, ports).map(Traffic::Udp),
+            Traffic::Vrrp => refuses_any(VRRP, None).then_some(Traffic::Vrrp),
         };
         refused.extend(what.map(|what| Opening { what, from }));
     }

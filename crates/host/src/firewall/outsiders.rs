@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use ipnet::IpNet;
-use wire::{Inlet, Opening};
+use wire::{Opening, Traffic};
 
 use super::frontends::{Frontend, Place};
 use super::rules::{Packet, TCP, Table};
@@ -26,12 +26,12 @@ pub(super) fn shut_out(tables: &[Table], inside: &BTreeSet<IpAddr>, openings: &[
                 place.chains.insert((table.name.clone(), chain.to_owned()));
             }
         }
-        let refused = vec![Opening { what: Inlet::Tcp([port].into()), from: BTreeSet::new() }];
+        let refused = vec![Opening { what: Traffic::Tcp([port].into()), from: BTreeSet::new() }];
         Some((port, Shut { frontend: frontend?, refused, place }))
     };
     let for_clients = openings.iter().filter(|o| o.from.is_empty()).filter_map(|o| match &o.what {
-        Inlet::Tcp(ports) => Some(ports),
-        Inlet::Udp(_) | Inlet::Vrrp => None,
+        Traffic::Tcp(ports) => Some(ports),
+        Traffic::Udp(_) | Traffic::Vrrp => None,
     });
     if sources.len() > SOURCES { vec![] } else { for_clients.flatten().copied().filter_map(shut).collect() }
 }

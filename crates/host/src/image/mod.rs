@@ -153,7 +153,7 @@ pub(crate) fn of(package: &str) -> Option<PathBuf> {
 }
 
 /// Leaves a package's units to the distribution, whose programs are installed by now. Those that run go on in the image
-/// until they are started anew.
+/// until they are restarted.
 pub fn leave(store: &Store, package: &str) -> Result<(), Error> {
     let mut taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
     let Some(digest) = taken.remove(package) else { return Ok(()) };

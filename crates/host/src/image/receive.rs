@@ -80,7 +80,7 @@ pub fn receive(store: &Store, digest: &str, size: u64, at: u64, data: &[u8]) -> 
         return Ok((bytes, false));
     }
     let taken = written.and_then(|file| take(store, digest, file));
-    // Whole, damaged, or in the way on a full disk: what is sent again begins anew.
+    // Whole, damaged, or in the way on a full disk: what is sent again starts over.
     let _ = fs::remove_file(&path);
     taken.map(|()| (bytes, true))
 }

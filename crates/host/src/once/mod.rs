@@ -48,7 +48,7 @@ impl Link {
     fn ask<A>(&mut self, question: impl FnOnce(&Client, Instant) -> Result<A, Trouble>) -> Result<A, Trouble> {
         let client = self.client.take().map_or_else(|| Client::beside(&self.site.etcd, &self.answering), Ok)?;
         let answer = question(&client, Instant::now() + ASK)?;
-        // After a failure the certificates are read anew.
+        // After a failure the certificates are read again.
         self.client = Some(client);
         Ok(answer)
     }

@@ -1,5 +1,5 @@
 //! Taking this host's keys back, which lifts its fence. Its keeper does that; and where there is none any more, such as on a host
-//! that was installed anew, whoever finds the bricks shut.
+//! that was installed again, whoever finds the bricks shut.
 
 use failover::once::{Key, Records};
 use wire::once::{SITE, keeper};

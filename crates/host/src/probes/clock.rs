@@ -77,7 +77,7 @@ fn ask(server: SocketAddr, limit: Duration) -> io::Result<Option<Told>> {
 fn told(packet: &[u8; 48], sent: u64, back: u64) -> Option<Told> {
     let stamp = |at: usize| Some(u64::from_be_bytes(packet.get(at..at + 8)?.try_into().ok()?));
     let (leap, stratum) = (packet[0] >> 6, packet[1]);
-    // Differences hold beyond 2036, when the seconds begin anew.
+    // Differences hold beyond 2036, when the seconds start over.
     let after = |ours: u64, theirs: u64| ours.wrapping_sub(theirs).cast_signed() as f64 / SECOND;
     // The truth lies between these two. The mildest is taken, for a busy host may have read the answer late.
     let ahead = after(sent, stamp(32)?).max(0.0).min(after(back, stamp(40)?));

@@ -63,7 +63,7 @@ mod tests {
     fn systemds_word_stands_for_one_start() {
         lock().insert("kept.service".to_owned(), ("0a1b".to_owned(), Instant::now()));
         assert!(known("kept.service", Some("0a1b")));
-        // Started anew, ended, or another unit.
+        // Restarted, ended, or another unit.
         assert!(!known("kept.service", Some("77")));
         assert!(!known("kept.service", None));
         assert!(!known("other.service", Some("0a1b")));

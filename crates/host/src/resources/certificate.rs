@@ -82,7 +82,7 @@ pub fn apply(store: &Store, cluster: &str, wanted: &Certificate) -> Result<(), E
     for path in [&chain, &key, &root] {
         file::note_before(store, cluster, &format!("file:{}", path.display()), path)?;
     }
-    // The key last: a crash before it leaves a pair that does not match and is made anew.
+    // The key last: a crash before it leaves a pair that does not match and is recreated.
     file::apply(store, cluster, &root, wanted.root.as_bytes(), "root", group, 0o644)?;
     let handed_out = issued.chain.clone() + if wanted.with_root { pki::first(&wanted.root) } else { "" };
     file::apply(store, cluster, &chain, handed_out.as_bytes(), "root", group, 0o644)?;

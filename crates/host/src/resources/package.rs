@@ -32,7 +32,7 @@ pub fn observe(store: &Store, name: &str, newest: bool) -> Result<Difference, Er
     Ok(newer.map_or(Difference::None, |(here, newer)| differs(vec![change("version", here, newer)])))
 }
 
-/// Fetches the lists anew of what the package sources offer.
+/// Fetches the lists again of what the package sources offer.
 pub fn update() -> Result<String, String> {
     // Without this option, sources that cannot be reached are no failure.
     let arguments = ["-q", "-o", "APT::Update::Error-Mode=any", "-o", "DPkg::Lock::Timeout=120", "update"];
@@ -67,7 +67,7 @@ pub fn versions(names: &[String]) -> BTreeMap<String, String> {
 
 /// The versions of these packages that are installed, or else would be.
 pub fn offered(names: &[String]) -> BTreeMap<String, String> {
-    // Reckoned in memory: the caches that it would write are the host's own business.
+    // Calculated in memory: the caches that it would write are the host's own business.
     let in_memory = ["-o", "Dir::Cache::pkgcache=", "-o", "Dir::Cache::srcpkgcache=", "policy"];
     let args: Vec<&str> = in_memory.into_iter().chain(names.iter().map(String::as_str)).collect();
     command::run("apt-cache", &args, command::SHORT).map(|o| policy(&o.stdout)).unwrap_or_default()

@@ -68,7 +68,7 @@ pub fn at_rest(name: &str) -> bool {
 
 /// Makes systemd know what the unit's files say, and notes how it was. What systemd says of it, which may be `shown` already.
 fn prepare(store: &Store, cluster: &str, name: &str, shown: Option<Shown>) -> Result<(Shown, UnitFacts), Error> {
-    // systemd reads its units anew for one caller at a time; later ones find it done.
+    // systemd reads its units again for one caller at a time; later ones find it done.
     static RELOADING: Mutex<()> = Mutex::new(());
     let _one = RELOADING.lock().unwrap_or_else(PoisonError::into_inner);
     let shown = read_changed_units(name, shown)?;
@@ -134,13 +134,13 @@ pub const DIRECTORY: &str = "/etc/systemd/system";
 const CHANGED: &str = "/run/quorate/units-changed";
 const TAKEN: &str = "/run/quorate/units-being-read";
 
-/// Notes, before a unit file is written, that systemd must read its units anew. Its own `NeedDaemonReload` says nothing
+/// Notes, before a unit file is written, that systemd must read its units again. Its own `NeedDaemonReload` says nothing
 /// of the first directory of additions to a unit that it has read already.
 pub fn note_change() -> Result<(), Error> {
     super::file::write_flag(Path::new(CHANGED), "")
 }
 
-/// Makes systemd read its units anew if some were written, or if it does not know this one.
+/// Makes systemd read its units again if some were written, or if it does not know this one.
 fn read_changed_units(name: &str, shown: Option<Shown>) -> Result<Shown, Error> {
     let outdated = |shown: &Shown| {
         shown.get("NeedDaemonReload").is_some_and(|v| v == "yes")

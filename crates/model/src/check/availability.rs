@@ -1,4 +1,4 @@
-//! Availability: hours that can be reckoned with.
+//! Availability: hours that can be taken into account.
 
 use super::Findings;
 use crate::availability::{Availabilities, Availability};

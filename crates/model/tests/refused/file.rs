@@ -88,3 +88,10 @@ fn who_is_told() {
     assert_eq!(with("{ wecom: { urlFrom: 'https://example.com/?key=t0ken' } }").len(), 1);
     assert_eq!(with("{ wecom: { url: 'https://example.com/?key=t0ken' } }").len(), 1);
 }
+
+#[test]
+fn a_long_list_of_known_keys_is_not_cut_short() {
+    let problems = model::parse(&format!("{BASE}  platform: {{ kind: kubernetes, colour: red }}\n")).unwrap_err();
+    let known = &problems.0[0].args["expected"];
+    assert!(!known.contains('…') && known.split(", ").any(|key| key == "version"), "{known}");
+}

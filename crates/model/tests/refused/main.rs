@@ -3,12 +3,12 @@
 #![allow(clippy::expect_used, reason = "helpers of tests")]
 
 mod bootstrap;
+mod calculated;
 mod databases;
 mod endpoints;
 mod file;
 mod hosts;
 mod kubernetes;
-mod reckoned;
 mod services;
 mod typed;
 mod votes;
@@ -82,7 +82,7 @@ fn every_kind_of_problem_has_a_case_here() {
         include_str!("file.rs"),
         include_str!("hosts.rs"),
         include_str!("kubernetes.rs"),
-        include_str!("reckoned.rs"),
+        include_str!("calculated.rs"),
         include_str!("services.rs"),
         include_str!("typed.rs"),
         include_str!("votes.rs"),

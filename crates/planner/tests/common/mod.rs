@@ -156,7 +156,7 @@ fn facts(cluster: &Cluster, host: &Host, settled: bool) -> Facts {
     let queries = desired::queries(cluster, host).into_iter().map(|query| {
         let fact = match &query {
             FactQuery::Unit(_) => Fact::Unit(UnitFacts { exists: settled, enabled: settled, active: String::new() }),
-            FactQuery::Exists(path) if path.ends_with(components::ETCD_SECLUDED) => Fact::Exists(false),
+            FactQuery::Exists(path) if path.ends_with(components::ETCD_LOCAL_ONLY) => Fact::Exists(false),
             FactQuery::Exists(_) => Fact::Exists(settled),
             FactQuery::Galera => Fact::Galera(if settled && !single { primary() } else { GaleraPosition::default() }),
             FactQuery::Replication => {

@@ -212,7 +212,7 @@ impl Site {
             for step in moves(cluster, &host) {
                 self.moment_passes(cluster, &format!("{step:?} of {host}"))?;
                 match step {
-                    Move::Farewell { resources, .. } => {
+                    Move::RemoveMember { resources, .. } => {
                         resources.iter().try_for_each(|resource| self.effect(cluster, &host, resource)).ok()?;
                     }
                     Move::HandOver if self.database.record.as_ref() == Some(&host) => {

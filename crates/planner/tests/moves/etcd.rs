@@ -44,7 +44,7 @@ pub struct Machine {
 #[derive(Clone, Debug, Default)]
 pub struct World {
     pub machines: BTreeMap<HostName, Machine>,
-    /// Each with the list of members that it was founded with.
+    /// Each with the list of members that it was bootstrapped with.
     pub clusters: Vec<(String, Vec<Peer>)>,
     /// Those that have taken a write: there may be one.
     pub formed: BTreeSet<usize>,
@@ -106,7 +106,7 @@ impl World {
         Ok(())
     }
 
-    /// A static founding: all who start with the same list are of one cluster, and have the numbers that follow from it.
+    /// A static bootstrap: all who start with the same list are of one cluster, and have the numbers that follow from it.
     fn found(&mut self, host: &HostName, url: &str, members: &str) -> Data {
         let known = self.clusters.iter().position(|(list, _)| list == members);
         let cluster = known.unwrap_or_else(|| {

@@ -23,7 +23,7 @@ impl Site {
                 Fact::Unit(UnitFacts { exists: true, enabled: true, active: active.to_owned() })
             }
             FactQuery::Exists(path) if path.ends_with("member") => Fact::Exists(machine.data.is_some()),
-            FactQuery::Exists(path) if path.ends_with(components::ETCD_SECLUDED) => Fact::Exists(false),
+            FactQuery::Exists(path) if path.ends_with(components::ETCD_LOCAL_ONLY) => Fact::Exists(false),
             FactQuery::Exists(_) => Fact::Exists(true),
             FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(match self.world.answers(&host.name) {
                 Some(cluster) => Ok(self.world.clusters[cluster].1.iter().map(member).collect()),

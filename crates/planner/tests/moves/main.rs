@@ -1,4 +1,4 @@
-//! Whole changes of a cluster's members without any host: founding, growing, shrinking, new disks, successors, other addresses,
+//! Whole changes of a cluster's members without any host: bootstrapping, growing, shrinking, new disks, successors, other addresses,
 //! upgrades. At any moment a host may lose its power or the operator's program be killed; the next runs end what was begun, and all the time there is one etcd,
 //! and one database with every acknowledged write.
 
@@ -69,7 +69,7 @@ fn names(hosts: &[u8]) -> Vec<String> {
     hosts.iter().map(|n| format!("n{n}")).collect()
 }
 
-/// A life: 1 → 3 → 5 → 3 hosts, of which one was there at the founding, and then one of them gets new disks.
+/// A life: 1 → 3 → 5 → 3 hosts, of which one was there at the bootstrap, and then one of them gets new disks.
 const STAGES: [&[u8]; 5] = [&[1], &[1, 2, 3], &[1, 2, 3, 4, 5], &[3, 4, 5], &[3, 4, 5]];
 
 const LEAVING: [&str; 2] = ["n1", "n2"];
@@ -121,7 +121,7 @@ fn walk(mut site: Site, kind: Kind, stages: std::ops::Range<usize>, few: usize) 
 }
 
 #[test]
-fn any_one_loss_at_any_moment_is_mended_by_the_next_runs() {
+fn any_one_loss_at_any_moment_is_repaired_by_the_next_runs() {
     walk(Site::default(), Kind::EtcdAlone, 0..STAGES.len(), 5);
 }
 
@@ -131,7 +131,7 @@ fn a_single_server_becomes_galera_and_keeps_its_writes_through_any_one_loss() {
 }
 
 #[test]
-fn galera_is_founded_once_through_any_one_loss() {
+fn galera_is_bootstrapped_once_through_any_one_loss() {
     walk(Site::struck_in(&["galera"]), Kind::Galera, 1..2, 5);
 }
 
@@ -141,7 +141,7 @@ fn a_single_server_is_replicated_and_keeps_its_writes_through_any_one_loss() {
 }
 
 #[test]
-fn a_replicated_database_is_founded_once_through_any_one_loss() {
+fn a_replicated_database_is_bootstrapped_once_through_any_one_loss() {
     walk(Site::struck_in(&["replication"]), Kind::Replication, 1..2, 5);
 }
 
@@ -165,7 +165,7 @@ fn three(kind: Kind, struck_in: &'static [&'static str]) -> Site {
     (0..2).fold(Site::struck_in(struck_in), |site, stage| next(site, kind, stage, &[]))
 }
 
-/// n4 has the place of n1, which has founded everything.
+/// n4 has the place of n1, which has bootstrapped everything.
 const SUCCEEDED: &[u8] = &[2, 3, 4];
 const WITH_DATA: &[&str] = &["etcd", "galera", "replication"];
 

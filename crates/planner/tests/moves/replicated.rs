@@ -1,4 +1,4 @@
-//! What a plan can see and bring about of a replicated database: who founds it, on which data, and who copies. How the agents
+//! What a plan can see and bring about of a replicated database: who bootstraps it, on which data, and who copies. How the agents
 //! keep it is simulated in `crates/failover`.
 
 use model::HostName;

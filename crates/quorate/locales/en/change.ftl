@@ -1,4 +1,4 @@
-## What the file changes in a cluster that stands, and cannot be done
+## What the file changes in a running cluster, and cannot be done
 
 change-remove = remove
 note-preflight-host-left = part of the cluster, but no longer in the file: { $hosts }. If that is meant, `quorate apply --remove-hosts` takes it out, or `quorate node remove --lost` where it is gone for good; otherwise put it back
@@ -115,7 +115,7 @@ note-remove-stopped = stopped between two hosts; `quorate node remove { $hosts }
 note-plan-removal-undone = the removal of { $hosts } was begun, and this file takes it back in. To end the removal instead, run the same `quorate node remove` or `quorate node replace` again
 note-removal-not-ended = the removal of { $hosts } was begun and did not end: run the same `quorate node remove` or `quorate node replace` again; `quorate apply` would take it back
 note-node-also-left = the file no longer names { $hosts } either: `quorate node remove { $all }`. Nothing was changed
-note-node-not-named = no host is named: it stands before the file, such as `node1 { $file }`
+note-node-not-named = no host is named: write it before the file, such as `node1 { $file }`
 note-node-commas = several hosts are written as one word, with commas: `{ $first },{ $second }`
 note-node-successor-silent = { $host } cannot be reached at { $address }: switch it on or correct its address. Nothing was changed
 note-remove-then-apply = { $hosts } has left, and the others do not know yet: `quorate apply` tells them
@@ -153,8 +153,8 @@ note-upgrade-image-whole = all engines of an image go to all hosts together: lea
 upgrade-backup = A backup before anything is changed
 upgrade-no-reboot = No host needs a reboot.
 upgrade-wants-reboot = { $host } needs a reboot: { $why }
-upgrade-then-reboot = To reboot them one after another: `quorate node reboot { $hosts }`
-reboot-question = Reboot { $hosts }, one after another? [y/N]
+upgrade-then-reboot = For a rolling reboot: `quorate node reboot { $hosts }`
+reboot-question = Rolling reboot of { $hosts }? [y/N]
 reboot-ends-maintenance = { $host } is in maintenance or drained: that ends when it is back
 note-upgrade-no-such-engine = this cluster does not run { $engine }; it has { $known }
 reboot-begun = { $host } reboots

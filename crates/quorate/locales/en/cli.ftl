@@ -5,7 +5,7 @@ label-warning = warning:
 label-info = info:
 label-help = help:
 
-file-right = { $cluster }: the file is right, { counted-hosts }
+file-right = { $cluster }: the file is valid, { counted-hosts }
 file-problems-alike = … and { $count } more of this kind, on these lines: { $lines }
 file-problems = { $path }: { $count } to correct; nothing was done
 host-keys-new = These hosts are seen for the first time. Compare the fingerprints with `ssh-keygen -lf` on their consoles:

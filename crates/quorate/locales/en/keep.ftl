@@ -63,7 +63,7 @@ node-now-authorities = Whoever has the disks of { $hosts }, or a copy, has its c
 ## Snapshots of etcd
 
 snapshot-before-upgrade = A snapshot from before the upgrade lies beside the backups, for a day at least. `quorate snapshot list --kubernetes` names it, and `snapshot save --kubernetes --backup` keeps it for longer.
-note-apply-no-snapshot = Kubernetes was not upgraded, and nothing was changed: no snapshot could be taken, which is the only way back. Mend that, or take one with `quorate snapshot save --kubernetes` and run `quorate apply --no-backup`
+note-apply-no-snapshot = Kubernetes was not upgraded, and nothing was changed: no snapshot could be taken, which is the only way back. Repair that, or take one with `quorate snapshot save --kubernetes` and run `quorate apply --no-backup`
 note-snapshot-other-minor = This snapshot is of Kubernetes { $of }, and the cluster runs { $runs }. A restore changes no version, and what one version has stored another may be unable to read. To go back to { $of }: `destroy --delete-data`, `apply` with that version, then this command
 snapshot-taken = The snapshots lie beside the backups; `quorate snapshot list` shows them.
 snapshot-saved = Saved in { $path }, { $size } KiB. Whoever has this file can read all that etcd had.

@@ -65,7 +65,7 @@ problem-unknown-key = There is no key `{ $key }` here.
        *[other] Did you mean `{ $nearest }`? Known here: { $expected }.
     }
 
-problem-duplicate-key = The key `{ $key }` stands here a second time.
+problem-duplicate-key = The key `{ $key }` appears a second time.
     .reason = Only one of the two values could apply.
     .hint = Remove one, or join the two.
 
@@ -74,19 +74,19 @@ problem-missing-key = The key `{ $key }` is missing here.
     .hint = Add `{ $key }:` here; `quorate schema` describes every key, and `quorate init` writes an example.
 
 problem-wrong-type = { $expected ->
-        [mapping] Here belongs a mapping of keys to values.
-        [list] Here belongs a list.
-        [text] Here belongs a text.
-        [number] Here belongs a whole number.
-        [boolean] Here belongs true or false.
+        [mapping] Expected a mapping of keys to values.
+        [list] Expected a list.
+        [text] Expected a string.
+        [number] Expected a whole number.
+        [boolean] Expected true or false.
        *[other] A value of this kind does not belong here.
     }
-    .reason = What stands here has another type, so its meaning would be a guess.
+    .reason = The value is missing or has another type, so its meaning would be a guess.
     .hint = { $expected ->
         [mapping] Write {"{ key: value }"}, or the keys indented on the lines below.
         [list] { $meant ->
             [none] Write [one, two], or one entry a line, each after a hyphen.
-           *[other] Write { $meant }: a list stands in brackets, even if it has a single entry.
+           *[other] Write { $meant }: a list is written in brackets, even if it has a single entry.
         }
         [text] Write one value; quote it if it contains : or # or begins with a special character.
         [number] { $meant ->
@@ -220,17 +220,17 @@ problem-duplicate-role = { $host } has the role { $role } twice.
 
 problem-bad-user = This cannot be the name of a login account.
     .reason = It is empty, begins with a hyphen, or contains a space or a sign such as a colon, a slash, an at sign or a number sign. Variables are not replaced.
-    .hint = Write only the account's name, such as root or admin; the address stands elsewhere.
+    .hint = Write only the account's name, such as root or admin; the address has a key of its own.
 
 problem-auth-twice = Both keyFile and passwordFrom are given.
     .reason = It is not clear which of the two to log in with.
-    .hint = Keep one of them. The password for sudo stands under sudo: {"{ passwordFrom: … }"}.
+    .hint = Keep one of them. The password for sudo goes under sudo: {"{ passwordFrom: … }"}.
 
-problem-passphrase-without-key = passphraseFrom stands beside passwordFrom.
+problem-passphrase-without-key = Both passphraseFrom and passwordFrom are given.
     .reason = A passphrase opens a key, and this login has a password instead of one.
     .hint = Name the key with keyFile and remove passwordFrom, or remove passphraseFrom.
 
-problem-key-inline = A key itself stands here, instead of the name of its file.
+problem-key-inline = This is a key itself, instead of the name of its file.
     .reason = The cluster file is kept on the hosts and in version control, where no private key belongs; and a public key cannot log in.
     .hint = Write the path of the private key, such as keyFile: ~/.ssh/id_ed25519. Replace a private key that was already committed or sent.
 
@@ -268,7 +268,7 @@ problem-etcd-none = No host is a member of etcd.
     .hint = Give one, three or five hosts the role control.
 
 problem-etcd-even = { $members } members of etcd tolerate no more failures than { $fewer }.
-    .reason = A majority must confirm every write: { $need } of { $members }. So { $survives } may fail, as many as with { $fewer }, and there is one more member that can.
+    .reason = A majority must confirm every write: { $need } of { $members }. So { $survives } may fail, as many as with { $fewer }.
     .hint = Remove one (take the role control or etcd from a host), which leaves { $fewer }; or add one: of { $more } members { $more-survives } may fail.
 
 problem-etcd-too-many = etcd would have { $members } members; at most 9 are useful.
@@ -293,7 +293,7 @@ problem-compute-too-many = There are { $count } compute hosts; a cluster may hav
 
 ## The database
 
-problem-database-mode-missing = It is not said what kind of database this is.
+problem-database-mode-missing = The kind of database is missing.
     .reason = What is deployed, and which failures it tolerates, depends on it.
     .hint = { $empty ->
         [none] Write one of galera: {"{}"}, replication: {"{}"}, single: {"{}"} and external: {"{ host: …, user: … }"}.
@@ -560,7 +560,7 @@ problem-kubernetes-beneath = `kubernetes` has a meaning only for rainbond with `
     }
 
 problem-kubernetes-value = `{ $value }` will not do for `{ $key }`.
-    .reason = Every node is told it as it stands here.
+    .reason = Every node is given it as it is written here.
     .hint = { $key ->
         [programs] Write an address that begins with https:// and has no password, or a directory on the hosts that begins with /.
         [imageRepository] Write a registry, perhaps with a port and a path, in lower case and without https://, such as registry.example.com/kubernetes.
@@ -592,7 +592,7 @@ problem-files-backup-place = { $other ->
        *[other] Write `backup: true` here, and they go there too.
     }
 
-problem-snapshots-twice = `backup` stands under `platform` and under `database`.
+problem-snapshots-twice = `backup` is set under `platform` and under `database`.
     .reason = A cluster has one place for backups, and Kubernetes' snapshots go with those of the database.
     .hint = Remove this one. A master must reach the other: send those backups to a store, or have a host with both roles keep their directory.
 
@@ -648,7 +648,7 @@ problem-bootstrap-signer = This is not a signer of bundles.
     .hint = Copy the line that `quorate bundle create` has printed; `quorate bundle inspect` prints it again.
 
 problem-bootstrap-mirror = `{ $value }` is not a registry's name.
-    .reason = It is what stands before the first slash in the names of its images, without https://.
+    .reason = It is the part before the first slash in the names of its images, without https://.
     .hint = Write for instance `mirrors: [registry.example.com, "hub.example.com:5000"]`.
 
 problem-bootstrap-dns-server = This is no `{ $key }` of a DNS server.
@@ -874,7 +874,7 @@ problem-notify-nobody = Nobody is named here who could be told.
 
 problem-bad-mailbox = `{ $address }` is not an e-mail address.
     .reason = The mail server would refuse it.
-    .hint = Write one address without a name, such as ops@example.com; several stand in a list.
+    .hint = Write one address without a name, such as ops@example.com; write several as a list.
 
 problem-mail-password-in-clear = This password would travel unencrypted.
     .reason = `tls` is none.
@@ -917,7 +917,7 @@ problem-bad-value = { $what ->
         [program] Write a list, such as [/usr/bin/python3, -m, http.server].
         [file] Write it like /etc/app/app.conf.
         [directory] Write it like /srv/files.
-        [export] Write it like /data; the server stands under `address`.
+        [export] Write it like /data; the server goes under `address`.
         [option] Correct it, or leave it out. Known are noac, noresvport, resvport, lookupcache, and with a whole number actimeo, mountport, nconnect (up to 16), port, retrans, rsize, timeo, wsize.
         [vers] Write it like `version: 4.1`, beside `export`.
         [volume] Write it like /srv/app:/var/lib/app, or /etc/ssl:/etc/ssl:ro.
@@ -932,13 +932,13 @@ problem-bad-value = { $what ->
     }
 
 problem-unknown-variable = `{ $name }` is nothing that the cluster could fill in.
-    .reason = Between double braces stand: cluster, host.name, host.address, peers, port (of a service with one port), endpoint.NAME, secret.NAME (listed under `secrets`), heapMib (with `memoryMib`); and with an endpoint `database` or an external one: database.host, database.port, database.SCHEMA.user, .password and .url.
+    .reason = Double braces may hold: cluster, host.name, host.address, peers, port (of a service with one port), endpoint.NAME, secret.NAME (listed under `secrets`), heapMib (with `memoryMib`); and with an endpoint `database` or an external one: database.host, database.port, database.SCHEMA.user, .password and .url.
     .hint = { $nearest ->
         [none] Write one of these, and close the braces. For two braces that are to stay, write four: {"{{{{"}.
        *[other] Did you mean `{ $nearest }`?
     }
 
-problem-secret-in-arguments = A secret stands among a program's arguments.
+problem-secret-in-arguments = A secret is among a program's arguments.
     .reason = Everybody on a host can read them.
     .hint = Hand it over under `env` or in one of the `files`.
 

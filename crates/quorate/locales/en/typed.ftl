@@ -56,7 +56,7 @@ problem-other-tool = { $tool ->
     .reason = Quorate reads YAML that begins with apiVersion: quorate.dev/v1alpha1, and names the hosts and their roles.
     .hint = Begin with `quorate init --preset three-node`, and take the names and addresses of your hosts over.
 
-problem-misplaced-key = `{ $key }` stands at the left margin, and belongs under `{ $under }`.
+problem-misplaced-key = `{ $key }` is at the left margin, and belongs under `{ $under }`.
     .reason = In YAML the indentation says what belongs to what.
     .hint = Indent it, and all lines that belong to it, by two more spaces.
 

@@ -11,6 +11,7 @@ usage-more = 详见 `--help`。
 usage-unknown-argument = 未知参数 `{ $argument }`
 usage-unknown-command = 未知命令 `{ $command }`
 usage-value-missing = `{ $argument }` 需要一个值
+usage-whole-number = （应为允许范围内的整数）
 usage-value-wrong = `{ $argument }` 的值 `{ $value }` 不正确
 usage-value-number = `{ $argument }` 的值的个数不正确
 usage-argument-missing = 缺少参数：{ $argument }

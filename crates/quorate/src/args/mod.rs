@@ -39,13 +39,13 @@ pub enum Command {
     Survive(SurviveArgs),
     /// Show what `apply` would change
     Plan(PlanArgs),
-    /// Bring the hosts to what the file says
+    /// Deploy the cluster, or change it to match the file
     Apply(ApplyArgs),
-    /// Take hosts into the cluster, and out of it
+    /// Add, remove, replace, drain and reboot hosts
     Node(NodeArgs),
-    /// Bring newer engines from the hosts' package sources or an image, and reboot hosts that need it, one after another
+    /// Rolling upgrade of the engines from the hosts' package sources or an image, with the reboots that hosts need
     Upgrade(UpgradeArgs),
-    /// Keep hosts free of what others can do while somebody works on them
+    /// Move work off hosts for maintenance, and back
     Maintenance(MaintenanceArgs),
     /// Show what works, how many more hosts may fail, and what is wrong
     Status(StatusArgs),
@@ -57,7 +57,7 @@ pub enum Command {
     Exec(ExecArgs),
     /// Operate the cluster's database: status, switchover, backup, restore
     Db(DbArgs),
-    /// Save etcd's data in a file, or go back to what a file has
+    /// Save a snapshot of etcd, or restore one
     Snapshot(SnapshotArgs),
     /// Back the shared files up, and restore them
     #[command(subcommand)]

@@ -98,7 +98,7 @@ pub fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         eprintln!("{host}: {}", texts.note(note));
     }
     if code == exit::DONE {
-        // A cluster of the same name, made anew, must not be taken for this one; its runs and root key stay.
+        // A cluster of the same name, recreated, must not be taken for this one; its runs and root key stay.
         for file in ["memory.json", "known_hosts"] {
             let _ = std::fs::remove_file(context.directory.join(file));
         }

@@ -25,7 +25,7 @@ use crate::{exit, files, page, render, running};
 
 /// Milliseconds at the end of a fault in which it is judged whether a capability serves.
 const JUDGED_MS: u64 = 5000;
-/// Milliseconds that the cluster may take to be whole again: a database that copies its state anew takes a while.
+/// Milliseconds that the cluster may take to be whole again: a database that copies its state again takes a while.
 const PATIENCE_MS: u64 = 180_000;
 /// Milliseconds after the end of the hold at which hosts and supervisors undo a fault that nobody has undone.
 const SLACK_MS: u64 = 30_000;
@@ -135,7 +135,7 @@ fn planned(cluster: &Cluster, args: &DrillArgs, means: Means) -> Result<(Vec<Pre
     Ok(sorted(trials.into_iter().map(|t| Prediction::new(cluster, &rules, t)).collect()))
 }
 
-/// The way to the hosts, taken anew before each trial.
+/// The way to the hosts, taken again before each trial.
 struct Reach<'a> {
     context: &'a Context,
     file: &'a FileArgs,

@@ -19,13 +19,13 @@ use crate::{commands, exit, render};
 
 /// What the file survives, in short, and what it changes of that.
 pub fn survives(before: Option<&Cluster>, after: &Cluster, texts: &Texts) -> Result<(), Failure> {
-    let reckon =
+    let calculate =
         |cluster| survey(cluster, &Question::default()).map_err(|e| Failure::plain(exit::FAILED, e.to_string()));
-    let after = reckon(after)?;
+    let after = calculate(after)?;
     println!("\n{}", texts.plain("plan-survives"));
     render::survive::capabilities(&after, texts);
     if let Some(before) = before {
-        render::survive::change(&reckon(before)?, &after, texts);
+        render::survive::change(&calculate(before)?, &after, texts);
     }
     Ok(())
 }

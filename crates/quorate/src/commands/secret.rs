@@ -1,4 +1,4 @@
-//! `quorate secret`: hands out the passwords that were generated for accounts, and makes secrets anew.
+//! `quorate secret`: hands out the passwords that were generated for accounts, and makes secrets again.
 
 use std::process::ExitCode;
 
@@ -66,7 +66,7 @@ fn rotate(what: &RotateArgs, yes: bool, file: &FileArgs, texts: &Texts) -> Resul
     replacement.carry_out(file, (yes, yes), texts)
 }
 
-/// Makes secrets anew that one run brings to all hosts.
+/// Makes secrets again that one run brings to all hosts.
 fn everywhere(renew: Renew, yes: bool, file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
     let aim = Aim { renew, ..Aim::default() };
     let ended = apply::carry_out(apply::of_file(file.clone(), yes), aim, texts)?;

@@ -1,4 +1,4 @@
-//! `quorate survive`: what a cluster survives, reckoned from its file alone; and fault trees of others.
+//! `quorate survive`: what a cluster survives, calculated from its file alone; and fault trees of others.
 
 use std::path::Path;
 use std::process::ExitCode;

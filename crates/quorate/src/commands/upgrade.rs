@@ -234,7 +234,7 @@ pub fn reboot(hosts: &[String], file: &FileArgs, yes: bool, texts: &Texts) -> Re
     Ok(ExitCode::SUCCESS)
 }
 
-/// Orders the reboot, and waits until the host has booted anew.
+/// Orders the reboot, and waits until the host has booted again.
 fn restart(host: &HostName, file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
     let mut before = None;
     let begun = Instant::now();

@@ -13,7 +13,7 @@ pub fn nines(nines: Option<f64>) -> String {
 }
 
 /// The share of time in which something works, as a percentage with as many decimals as its nines deserve. Cut off, not
-/// rounded: a page never shows more than was reckoned.
+/// rounded: a page never shows more than was calculated.
 pub fn percent(availability: f64, nines: Option<f64>) -> String {
     let Some(nines) = nines.filter(|n| n.is_finite()) else { return "100 %".to_owned() };
     if nines > MOST_NINES {

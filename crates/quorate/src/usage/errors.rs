@@ -2,6 +2,7 @@
 //! that clap names are put into texts of the catalogue.
 
 use std::error::Error;
+use std::num::ParseIntError;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 
@@ -67,7 +68,9 @@ fn said(error: &clap::Error, texts: &Texts) -> Option<String> {
         ("other", part(ContextKind::PriorArg)),
     ];
     let mut said = texts.get(id, &arguments);
-    if let Some(reason) = error.source() {
+    if error.source().is_some_and(|reason| reason.is::<ParseIntError>()) {
+        said.push_str(&texts.plain("usage-whole-number"));
+    } else if let Some(reason) = error.source() {
         said.push_str(&format!(" ({reason})"));
     }
     for (kind, id) in [(ContextKind::ValidValue, "usage-possible"), (ContextKind::ValidSubcommand, "usage-possible")] {
@@ -102,7 +105,7 @@ mod tests {
             for part in named {
                 assert!(said.contains(part), "{line}: {part} is not in {said}");
             }
-            for english in ["error:", "Usage:", "tip:", "possible values", "For more"] {
+            for english in ["error:", "Usage:", "tip:", "possible values", "For more", "invalid digit"] {
                 assert!(!said.contains(english), "{line}: {said}");
             }
         }

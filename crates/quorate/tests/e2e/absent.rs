@@ -1,4 +1,4 @@
-//! A host that is switched off during `apply`: the run ends and says so, and nothing is founded that the missing host
+//! A host that is switched off during `apply`: the run ends and says so, and nothing is bootstrapped that the missing host
 //! could be the better half of. When it is back, `apply` completes what is missing.
 
 use std::time::{Duration, Instant};
@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::kill_walk::{Point, stand_still};
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
-/// A run without a host ends within this: the founding of a database that waits for the lost host is given up after 45
+/// A run without a host ends within this: the bootstrap of a database that waits for the lost host is given up after 45
 /// s, an unreachable host after some 20 s; the rest is the slack of a busy machine.
 const BOUND: Duration = Duration::from_secs(120);
 
@@ -28,7 +28,7 @@ fn apply_without(demo: &Demo, host: &str) -> Value {
 }
 
 /// Neither engine has any data of a cluster, and neither runs.
-fn assert_nothing_founded(demo: &Demo, hosts: &[&str]) {
+fn assert_nothing_bootstrapped(demo: &Demo, hosts: &[&str]) {
     for host in hosts {
         let found = demo
             .sh(host, "ls -d /var/lib/etcd/quorate/member /var/lib/mysql/mysql/wsrep_cluster.* 2>/dev/null || true");
@@ -39,7 +39,7 @@ fn assert_nothing_founded(demo: &Demo, hosts: &[&str]) {
 }
 
 #[test]
-fn nothing_is_founded_while_a_member_is_unreachable() {
+fn nothing_is_bootstrapped_while_a_member_is_unreachable() {
     let mut demo = Demo::fresh("e2e-absent-fresh");
     demo.lab.kill("node3").unwrap();
     for _ in 0..2 {
@@ -50,7 +50,7 @@ fn nothing_is_founded_while_a_member_is_unreachable() {
                 assert_eq!((&blocked["code"], &blocked["args"]["absent"]), (&code.into(), &"node3".into()), "{report}");
             }
         }
-        assert_nothing_founded(&demo, &["node1", "node2"]);
+        assert_nothing_bootstrapped(&demo, &["node1", "node2"]);
     }
     // What needs no quorum is done: the gateway answers through its address.
     assert_eq!(demo.holders(&["node1", "node2"], &demo.platform_vip()).len(), 1);
@@ -75,7 +75,7 @@ fn lost_in_the_middle(name: &str, step: &str, host: &str) {
 }
 
 #[test]
-fn a_host_lost_while_the_clusters_are_founded() {
+fn a_host_lost_while_the_clusters_are_bootstrapped() {
     lost_in_the_middle("e2e-absent-found", "galera/node2/run", "node2");
 }
 
@@ -85,7 +85,7 @@ fn the_host_lost_through_which_the_accounts_are_made() {
 }
 
 #[test]
-fn a_cluster_whose_members_are_unreachable_is_not_founded_again() {
+fn a_cluster_whose_members_are_unreachable_is_not_bootstrapped_again() {
     let mut demo = Demo::deployed("e2e-absent-second");
     let before = demo.galera("node1").0;
     demo.assert_both_vips_answer();

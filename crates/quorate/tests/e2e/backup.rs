@@ -35,7 +35,7 @@ fn names(listed: &serde_json::Value) -> Vec<String> {
     backups.map(|b| b["record"]["name"].as_str().unwrap().to_owned()).collect()
 }
 
-/// The cluster gets another key, as one that was made anew without the old one would.
+/// The cluster gets another key, as one that was recreated without the old one would.
 #[track_caller]
 fn each_backup_is_opened_with_its_own_key(demo: &Demo, key: &str, first: &str) {
     let other = ::backup::seal::new_identity();
@@ -92,7 +92,7 @@ fn a_dropped_table_comes_back_as_of_the_moment_before() {
     // A transfer of binary logs that meets a restart leaves the cluster healthy.
     demo.sh("node1", "systemctl stop quorate-binlogs.timer; systemctl start quorate-binlogs; systemctl stop mariadb");
     demo.sh("node1", "! systemctl start quorate-binlogs && systemctl start mariadb");
-    demo.whole_again("the server is back");
+    demo.wait_for_recovery("the server is back");
     demo.sh("node1", "systemctl start quorate-binlogs.timer");
 
     let watch = Watch::start();

@@ -245,5 +245,5 @@ fn galera_moves_from_packages_to(image: &str) {
         });
         written.assert_on(&demo, host);
     }
-    demo.whole_again("all is healthy");
+    demo.wait_for_recovery("all is healthy");
 }

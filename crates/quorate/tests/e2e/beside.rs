@@ -150,10 +150,10 @@ fn the_hosts_own_docker_runs_a_container() {
     load.assert_none_failed();
     let serves = || ask(&address, "GET /", HOST) == (200, "two".to_owned());
     assert!(serves());
-    for blow in ["systemctl restart docker", "systemctl kill --signal=KILL quorate-service-box"] {
+    for disruption in ["systemctl restart docker", "systemctl kill --signal=KILL quorate-service-box"] {
         let before = demo.sh("node2", "docker ps --quiet");
-        demo.sh("node2", blow);
-        eventually(blow, LIMIT, || {
+        demo.sh("node2", disruption);
+        eventually(disruption, LIMIT, || {
             ![String::new(), before.clone()].contains(&demo.sh("node2", "docker ps --quiet")) && serves()
         });
     }

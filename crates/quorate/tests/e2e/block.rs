@@ -57,7 +57,7 @@ fn writes_wait_for_a_replica_where_the_file_says_so() {
     demo.edit("onReplicaLoss: degrade", "onReplicaLoss: block");
     foreign_data(&demo);
     demo.apply().expect(0);
-    demo.whole_again("the database is whole");
+    demo.wait_for_recovery("the database is whole");
     let witness = Witness::start(&demo, &demo.addresses());
     std::thread::sleep(Duration::from_secs(2));
 
@@ -80,12 +80,12 @@ fn writes_wait_for_a_replica_where_the_file_says_so() {
     let status = demo.run(&["db", "status"]);
     assert_ne!(status.code, 0, "{}", status.stdout);
     each(&[&sync, &third], start);
-    demo.whole_again("the replicas are back");
+    demo.wait_for_recovery("the replicas are back");
     // With so short a lease another host may lead by now.
     let second = demo.pair().0;
     // Without a word of farewell, too, and as long as it takes a kernel to ask again seldom.
     replication_cut(&demo, &second, Duration::from_secs(8));
-    demo.whole_again("replication goes on");
+    demo.wait_for_recovery("replication goes on");
     // One has lost its disk, and what waits for it must not keep its copy waiting.
     let (last, sync, third) = demo.roles();
     each(&[&sync, &third], stop);
@@ -94,7 +94,7 @@ fn writes_wait_for_a_replica_where_the_file_says_so() {
     demo.run(&["db", "reinit", &third, "--yes"]).expect(0);
     eventually("the one with the copy confirms", LIMIT, || demo.db_status()["record"]["sync"][0] == third.as_str());
     each(&[&sync], start);
-    demo.whole_again("the other one is back");
+    demo.wait_for_recovery("the other one is back");
     // With so short a lease etcd may have ended it.
     let blamed = |host: &str| demo.sh(host, "journalctl -u quorate-agent | grep 'Fencing { why: \"server-' || true");
     for primary in [primary, second, last] {
@@ -107,22 +107,22 @@ fn writes_wait_for_a_replica_where_the_file_says_so() {
     each(&[&sync, &third], stop);
     std::thread::sleep(Duration::from_secs(3));
     mute_to_newcomers(&demo, &primary);
-    eventually("a server that hangs is started anew", LIMIT / 4, || server() != life);
+    eventually("a server that hangs is restarted", LIMIT / 4, || server() != life);
     assert_ne!(blamed(&primary), "", "hanging is");
     each(&[&sync, &third], start);
-    demo.whole_again("the replicas are back again");
+    demo.wait_for_recovery("the replicas are back again");
 
     demo.lab.kill(&primary).unwrap();
     let lost = witness.now();
     eventually("another host is primary", LIMIT, || demo.db_status()["primary"].as_str().is_some_and(|p| p != primary));
     demo.lab.start(&primary).unwrap();
-    demo.whole_again("the killed primary is part of it again");
+    demo.wait_for_recovery("the killed primary is part of it again");
     let back = witness.now();
 
     for host in HOSTS {
         demo.sh(host, "systemctl --no-block reboot");
         std::thread::sleep(Duration::from_secs(5));
-        demo.whole_again(&format!("{host} was restarted"));
+        demo.wait_for_recovery(&format!("{host} was restarted"));
     }
     let testimony = witness.stop(&demo, &HOSTS);
     println!("{:?}; writers waited {:?} for a new primary", testimony.acknowledged(), testimony.silence(lost, back));

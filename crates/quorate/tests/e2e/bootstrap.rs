@@ -148,7 +148,7 @@ fn both_hosts_serve_the_same_or_nothing() {
         lost_in_mid_transfer(&mut demo);
     }
     let second = upgrades(&demo, &first);
-    damage_is_mended(&demo, &second);
+    damage_is_repaired(&demo, &second);
     pushes_that_stop(&demo);
     if proof() {
         demo.is_drilled("10");
@@ -233,7 +233,7 @@ fn upgrades(demo: &Demo, first: &str) -> String {
     whole
 }
 
-fn damage_is_mended(demo: &Demo, bundle: &str) {
+fn damage_is_repaired(demo: &Demo, bundle: &str) {
     let blob = format!("{DIRECTORY}/blobs/{}", hash::of(b"this is whole").place());
     let flip = format!("printf T | dd of={blob} conv=notrunc status=none");
     demo.sh("node2", &flip);
@@ -349,7 +349,7 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
     says(demo.run(&["bootstrap", "status"]), 3, &format!("Add `nameserver {standby}`"));
     resolvers(&demo, "node3", &[&primary, &standby]);
     demo.sh("node3", &format!("echo {primary} {NAME} >> /etc/hosts"));
-    says(demo.run(&["bootstrap", "status"]), 3, "stands in /etc/hosts");
+    says(demo.run(&["bootstrap", "status"]), 3, "is in /etc/hosts");
     demo.sh("node3", "sed -i '$d' /etc/hosts");
 
     demo.fails_over("first", Duration::from_secs(15));
@@ -441,7 +441,7 @@ fn by_hand(demo: &Demo, primary: &str) {
     fs::write(demo.file(), text.lines().filter(|line| !line.contains("theirs")).collect::<Vec<_>>().join("\n"))
         .unwrap();
     demo.apply().expect(0);
-    says(demo.run(&["bootstrap", "switch"]), 1, &format!("Lead {NAME} to {}", demo.address("node2")));
+    says(demo.run(&["bootstrap", "switch"]), 1, &format!("Point {NAME} to {}", demo.address("node2")));
     let certificate = "/etc/quorate/bootstrap/tls/server";
     demo.sh("node2", &format!("for end in crt key; do cp /etc/quorate/pki/host.$end {certificate}.$end; done; systemctl restart quorate-bootstrap"));
     says(demo.run(&["bootstrap", "switch"]), 1, "certificate");

@@ -32,7 +32,7 @@ fn galera_members_that_hinder_writes_are_named() {
     for host in &others {
         demo.sh(host, "mariadb -e 'SET GLOBAL read_only = OFF, GLOBAL wsrep_reject_queries = NONE'");
     }
-    demo.whole_again("all could write");
+    demo.wait_for_recovery("all could write");
 
     let locker = others[0];
     sql(&demo, locker, "CREATE TABLE t (id SERIAL)");
@@ -50,14 +50,14 @@ fn galera_members_that_hinder_writes_are_named() {
         demo.run(&["status"]).stdout.contains(&format!("({})", sql(&demo, locker, waits).trim()))
     });
     sql(&demo, locker, &format!("KILL {}", session()));
-    demo.whole_again("writes go on");
+    demo.wait_for_recovery("writes go on");
 
     sql(&demo, locker, "SET GLOBAL wsrep_on = OFF");
     status_says(&demo, 3, &["wsrep_on was switched off"]);
     sql(&demo, locker, "SET GLOBAL wsrep_on = ON");
     status_says(&demo, 3, &["wsrep_on was switched off", "remove /var/lib/mysql/grastate.dat"]);
     demo.sh(locker, "systemctl stop mariadb && rm /var/lib/mysql/grastate.dat && systemctl start mariadb");
-    demo.whole_again("it has a new copy");
+    demo.wait_for_recovery("it has a new copy");
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn all_have(demo: &Demo, rows: &str) {
             demo.try_sh(host, "mariadb -NBe 'SELECT * FROM platform.t'").1 == rows
         });
     }
-    demo.whole_again("all follow");
+    demo.wait_for_recovery("all follow");
 }
 
 fn a_filter_is_set(demo: &Demo) {
@@ -128,7 +128,7 @@ fn the_primarys_port_is_shut(demo: &Demo) {
         status.code == 4 && status.json()["unserved"][0].is_object()
     });
     HOSTS.iter().for_each(|host| drop(demo.sh(host, "nft delete table inet trial")));
-    demo.whole_again("it is reached again");
+    demo.wait_for_recovery("it is reached again");
 }
 
 /// No write waits for this one, so nothing else shows it.
@@ -141,7 +141,7 @@ fn a_replica_is_cut_off_from_the_primary(demo: &Demo) {
     assert!(status.contains(&said), "{status}");
     demo.run(&["db", "switchover", "--to", &third]).expect(1);
     demo.sh(&third, "nft delete table inet trial");
-    demo.whole_again("it is connected again");
+    demo.wait_for_recovery("it is connected again");
 }
 
 fn an_agent_is_stopped(demo: &Demo) {

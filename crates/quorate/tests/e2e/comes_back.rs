@@ -48,7 +48,7 @@ fn sql(demo: &Demo, host: &str, statement: &str) -> String {
 fn cannot_be_taken_back(demo: &mut Demo) {
     let old = demo.primary();
     sql(demo, old, "CREATE TABLE tail (v INT)");
-    demo.whole_again("before the loss");
+    demo.wait_for_recovery("before the loss");
     // The agent writes, too: it stands still meanwhile. No replica hears of the rest.
     let tail = r#"kill -STOP $(systemctl show -p MainPID --value quorate-agent); sleep 0.3
         nft 'add table inet trial; add chain inet trial out { type filter hook output priority 0; }; add rule inet trial out oifname != "lo" tcp sport 3307 drop'
@@ -58,7 +58,7 @@ fn cannot_be_taken_back(demo: &mut Demo) {
     demo.lab.kill(old).unwrap();
     eventually("another host is primary", LIMIT, || demo.db_status()["primary"].as_str().is_some_and(|p| p != old));
     demo.lab.start(old).unwrap();
-    demo.whole_again("its data were copied anew");
+    demo.wait_for_recovery("its data were copied again");
     let said = demo.sh(old, "journalctl -b -u mariadb -o cat | grep -c 'Cannot truncate the binary log' || true");
     assert_eq!(said.trim(), "1", "the server was not tried again and again");
     demo.sh(old, "test -d /var/lib/mysql/.quorate-old/platform");
@@ -72,7 +72,7 @@ fn cannot_be_taken_back(demo: &mut Demo) {
 fn reads_write_nothing(demo: &Demo) {
     let primary = primary(demo);
     sql(demo, &primary, "CREATE TABLE cached (v INT) ENGINE=MEMORY; INSERT INTO cached VALUES (1)");
-    // A crash takes the last write to such a table out of the log again, and it is fetched anew: not once another follows it.
+    // A crash takes the last write to such a table out of the log again, and it is fetched again: not once another follows it.
     sql(demo, &primary, "CREATE TABLE later (v INT); INSERT INTO later VALUES (1)");
     let replica = HOSTS.into_iter().find(|host| *host != primary).unwrap();
     eventually("the replica has the row", LIMIT, || {
@@ -87,7 +87,7 @@ fn reads_write_nothing(demo: &Demo) {
     let own = "SELECT @@gtid_binlog_pos LIKE CONCAT('%-', @@server_id, '-%')";
     assert_eq!(sql(demo, replica, own), "0\n", "{}", sql(demo, replica, "SELECT @@gtid_binlog_pos, @@server_id"));
     sql(demo, &primary, "DROP TABLE cached, later");
-    demo.whole_again("the replica follows");
+    demo.wait_for_recovery("the replica follows");
 }
 
 /// An event that writes each second does so on the primary alone, whoever that is, and one that is off stays off.
@@ -111,12 +111,12 @@ fn events_go_on(demo: &mut Demo) {
     demo.run(&["db", "switchover"]).expect(0);
     let second = &ticks(demo);
     assert_ne!(first, second);
-    demo.whole_again("the lead was handed over");
+    demo.wait_for_recovery("the lead was handed over");
     demo.lab.kill(second).unwrap();
     eventually("another host is primary", LIMIT, || primary(demo) != *second);
     let third = &ticks(demo);
     demo.lab.start(second).unwrap();
-    demo.whole_again("the lost host follows");
+    demo.wait_for_recovery("the lost host follows");
     std::thread::sleep(Duration::from_secs(3));
     assert_eq!(ticks(demo), *third);
     // Twice the host was another one, and never two at a time.
@@ -144,7 +144,7 @@ fn restores_what_was_written_without_it(demo: &mut Demo) {
     std::thread::sleep(Duration::from_secs(2));
     sql(demo, &primary(demo), "INSERT INTO tail VALUES (6)");
     demo.lab.start(KEEPER).unwrap();
-    demo.whole_again("the host that keeps the backups is back");
+    demo.wait_for_recovery("the host that keeps the backups is back");
     demo.sh(KEEPER, "systemctl start quorate-binlogs");
     demo.run(&["db", "restore", "latest", "--until", &until, "--schema", "platform", "--as", "meanwhile", "--yes"])
         .expect(0);
@@ -190,7 +190,7 @@ fn without_its_server(demo: &Demo) {
         status.code == 3 && status.stdout.contains("/cluster.yaml` completes the run")
     });
     demo.apply().expect(0);
-    demo.whole_again("all is well again");
+    demo.wait_for_recovery("all is well again");
     let load = ["db", "restore", "latest", "--until", "latest", "--schema", "platform", "--as", "rescued", "--yes"];
     demo.run(&load).expect(0);
     assert_eq!(sql(demo, &self::primary(demo), "SELECT v FROM rescued.tail").trim(), "7");
@@ -216,5 +216,5 @@ fn without_its_directory(demo: &Demo) {
     assert!(refused.contains("/srv/backup/demo is missing"), "{refused}");
     assert_eq!(demo.sh(KEEPER, "ls /srv/backup"), "", "nothing was written beneath the mount point");
     demo.sh(KEEPER, "rmdir /srv/backup; mv /srv/away /srv/backup");
-    demo.whole_again("the next look finds the directory");
+    demo.wait_for_recovery("the next look finds the directory");
 }

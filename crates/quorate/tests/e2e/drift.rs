@@ -189,7 +189,7 @@ fn every_kind(demo: &Demo) {
         different(&before[0], &after[0]),
         set(["/etc/quorate/pki/ca.crt", "/etc/quorate/pki/host.crt", "/etc/quorate/pki/host.key"])
     );
-    // A key that others could read is not trusted any more: it is made anew, and etcd must take it up.
+    // A key that others could read is not trusted any more: it is recreated, and etcd must take it up.
     let etcd = ["ca.crt", "member.crt", "member.key"].map(|f| format!("/etc/quorate/etcd/{f}"));
     let mut on_node2 = set(["/etc/haproxy/haproxy.cfg", "/etc/nginx/conf.d/quorate.conf", "unit:etcd"]);
     on_node2.extend(etcd);

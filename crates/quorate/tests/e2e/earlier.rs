@@ -53,7 +53,7 @@ fn json_and_metrics_have_what_they_had_at_first() {
         let json = |line: &str| demo.run(&line.split(' ').chain(["--json"]).collect::<Vec<_>>()).expect(0).json();
         assert_json(&format!("{kind} plan"), &json("plan"));
         assert_json("apply", &json("apply --yes"));
-        demo.whole_again("all is healthy");
+        demo.wait_for_recovery("all is healthy");
         assert_json("status", &json("status"));
         assert_json("db-backup", &json("db backup"));
         assert_json("db-backup-list", &json("db backup --list"));
@@ -71,7 +71,7 @@ fn json_and_metrics_have_what_they_had_at_first() {
             assert_json("db-status", &json("db status"));
         } else {
             assert_json("drill", &demo.drill_for("5", &["--fault", "stop gateway node3"]).expect(0).json());
-            demo.whole_again("all is healthy again");
+            demo.wait_for_recovery("all is healthy again");
         }
         assert_json("db-restore", &json("db restore latest --schema platform --as again --yes"));
         shows_progress(&demo);

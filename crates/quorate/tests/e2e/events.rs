@@ -48,7 +48,7 @@ fn the_writer_runs_the_events_and_a_restore_brings_them_back() {
     let second = writer(&demo, &first);
     ticks_on(&demo, &second);
     demo.lab.start(&first).unwrap();
-    demo.whole_again("the lost member is back");
+    demo.wait_for_recovery("the lost member is back");
 
     sql(&demo, &second, "ALTER DATABASE platform COMMENT 'the platform''s own'");
     demo.run(&["db", "backup"]).expect(0);

@@ -59,7 +59,7 @@ impl Demo {
     }
 }
 
-/// Seconds: a lease must have ended, five seconds long and granted anew by etcd's new leader if the old one went with the
+/// Seconds: a lease must have ended, five seconds long and granted again by etcd's new leader if the old one went with the
 /// host; and five seconds are left in which it is judged whether the database serves.
 const HOLD: &str = "16";
 
@@ -144,7 +144,7 @@ fn cloudpods_on_five_hosts() {
     forced(&mut demo);
 }
 
-/// The primary's host is gone, and the other server was started anew: nobody knows that it has everything.
+/// The primary's host is gone, and the other server was restarted: nobody knows that it has everything.
 fn forced(demo: &mut Demo) {
     let (primary, replica) = demo.pair();
     demo.lab.kill(&primary).unwrap();
@@ -155,7 +155,7 @@ fn forced(demo: &mut Demo) {
     assert!(told.stdout.contains("loses every acknowledged write that it lacks"), "{}", told.stdout);
     eventually("it is primary", Duration::from_secs(30), || demo.db_status()["primary"] == replica.as_str());
     demo.lab.start(&primary).unwrap();
-    demo.whole_again("the old primary follows");
+    demo.wait_for_recovery("the old primary follows");
     assert_eq!(demo.pair(), (replica, primary));
 }
 

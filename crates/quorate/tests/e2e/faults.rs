@@ -109,7 +109,7 @@ impl Scene {
     fn new() -> Self {
         let filesystems = vec!["/var/lib/etcd=64M".parse().unwrap()];
         let scene = Self { lab: LabGuard::up(Options { filesystems, ..Options::new(LAB, 2) }).unwrap() };
-        // A unit with processes below its first one, and a sign of life from it.
+        // A unit with processes below its first one, and a heartbeat from it.
         let unit = "[Service]\nExecStart=/bin/sh -c 'exec 9> /var/lib/etcd/held; sleep infinity & while :; do date +%%s%%N > /run/tick; sleep 0.05; \
                     done'\n[Install]\nWantedBy=multi-user.target\n";
         scene.sh(&format!("printf '%s' \"{unit}\" > /etc/systemd/system/{UNIT}; systemctl enable --now {UNIT}"));

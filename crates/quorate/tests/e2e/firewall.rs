@@ -42,7 +42,7 @@ pub fn is_named(demo: &Demo) {
     }
 }
 
-/// What Quorate opened outlasts whoever loads the rules anew; what somebody shuts is named.
+/// What Quorate opened outlasts whoever loads the rules again; what somebody shuts is named.
 pub fn stays_open(demo: &Demo) {
     demo.sh("node1", "systemctl reload nftables");
     demo.sh("node2", "systemctl restart nftables");
@@ -103,7 +103,7 @@ fn ufw_and_firewalld_are_named_opened_and_shut_again() {
     demo.apply().expect(0);
     demo.sh("node1", "ufw reload");
     demo.sh("node2", "firewall-cmd --reload");
-    demo.whole_again("the openings outlast a reload");
+    demo.wait_for_recovery("the openings outlast a reload");
     demo.assert_converged();
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     assert_eq!(rules(), before);

@@ -43,7 +43,7 @@ fn its_cluster_and_its_backups_are_taken_over() {
         let written = writer.stop();
         assert!(written.longest_gap < Duration::from_secs(10), "{:?}", written.longest_gap);
         demo.run(&["db", "restore", "latest", "--schema", "platform", "--as", "former", "--yes"]).expect(0);
-        demo.whole_again("all is healthy");
+        demo.wait_for_recovery("all is healthy");
         for host in HOSTS {
             written.assert_on(&demo, host);
             assert_eq!(demo.sh(host, "mariadb -NBe 'SELECT COUNT(*) >= 50 FROM former.written'"), "1\n");

@@ -9,7 +9,7 @@ use crate::support::{Demo, HOSTS, eventually};
 const LIMIT: Duration = Duration::from_secs(180);
 const BACKUP: &str = "    backup: { to: { directory: { host: node3, path: /mnt/backup } } }\n    schemas:";
 const RESTORE: [&str; 6] = ["db", "restore", "latest", "--schema", "shop", "--replace"];
-/// So many that they take a while to be made anew: that is when the host is lost.
+/// So many that they take a while to be recreated: that is when the host is lost.
 const ROUTINES: usize = 400;
 
 /// How far a load has come, as any host of the database sees it.
@@ -127,7 +127,7 @@ fn replicated() {
             if no_successor {
                 return demo.db_status()["primary"] == host;
             }
-            // MariaDB does not start where its log has DDL that no replica acknowledged: the data are copied anew.
+            // MariaDB does not start where its log has DDL that no replica acknowledged: the data are copied again.
             demo.run(&["db", "reinit", host, "--yes"]).code == 0
         });
     });

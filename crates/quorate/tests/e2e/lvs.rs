@@ -65,7 +65,7 @@ fn directors_and_gateways_are_lost_and_clients_go_on() {
     let log = || demo.sh(demo.holders(&DIRECTORS, &vip)[0], "journalctl -u keepalived -n 20 -o short-precise");
     assert!(cost < Duration::from_secs(3), "{cost:?}\n{}", log());
     demo.lab.start(first).unwrap();
-    demo.whole_again("the gateway is back, with the address on lo");
+    demo.wait_for_recovery("the gateway is back, with the address on lo");
 
     too_few_gateways(&demo, &vip);
     over_tls_alone(&demo, &vip);
@@ -84,7 +84,7 @@ fn directors_and_gateways_are_lost_and_clients_go_on() {
     demo.sh(holder, "systemctl kill --signal=KILL keepalived");
     eventually("the standby has the address", LIMIT, || demo.holders(&DIRECTORS, &vip) == [standby]);
     assert!(socket.echoes());
-    demo.whole_again("the director is back");
+    demo.wait_for_recovery("the director is back");
     known(&demo, &mut socket, holder);
     demo.lab.kill(standby).unwrap();
     eventually("clients are served by the other one", LIMIT, || ask(&address, "GET /", HOST).0 == 200);

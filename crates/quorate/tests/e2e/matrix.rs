@@ -62,7 +62,7 @@ fn a_member_takes_its_time_to_catch_up() {
     eventually("it has caught up", Duration::from_secs(90), || {
         demo.try_sh("node3", "mariadb -e 'SELECT * FROM quorate.writer'").0 == 0 && demo.status().code == 0
     });
-    assert_eq!(demo.invocation("node3", "mariadb"), server, "it was started anew");
+    assert_eq!(demo.invocation("node3", "mariadb"), server, "it was restarted");
 }
 
 impl Demo {

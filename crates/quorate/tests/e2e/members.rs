@@ -29,9 +29,9 @@ impl Demo {
     }
 }
 
-/// New hosts come and those who founded the cluster leave, all but one.
+/// New hosts come and those who bootstrapped the cluster leave, all but one.
 #[test]
-fn a_cluster_outlives_those_who_founded_it() {
+fn a_cluster_outlives_those_who_bootstrapped_it() {
     let all = [is_replaced_in_the_file as fn(), grows_and_shrinks, is_replaced_host_by_host, outlives_a_successor];
     cases(all, 1).into_iter().for_each(|case| case());
 }
@@ -97,7 +97,7 @@ fn is_replaced_in_the_file() {
     assert_eq!(demo.etcd_members("node4"), ["node2", "node3", "node4"]);
     assert_eq!(demo.galera("node4").1, "3");
     assert!(!opens(&demo), "its certificate is accepted");
-    demo.whole_again("all is healthy");
+    demo.wait_for_recovery("all is healthy");
     if proof() {
         // Most members at once.
         swap(&demo, 2, 5);
@@ -207,7 +207,7 @@ pub fn survives(demo: &Demo, hosts: &str) {
     }
 }
 
-/// A host comes back with new disks under its old name: it gets a vote and the data anew, and nothing that was acknowledged is missing.
+/// A host comes back with new disks under its old name: it gets a vote and the data again, and nothing that was acknowledged is missing.
 #[test]
 fn a_host_that_lost_its_disks_is_taken_in_again() {
     let demo = Demo::deployed_as("e2e-replaced", REPLICATION, HOSTS.len());
@@ -369,7 +369,7 @@ fn a_member_that_was_ahead_comes_back(demo: &mut Demo) {
     assert!(recovered.stdout.contains("node2 answers and has later writes"), "{recovered:?}");
     (3..30).for_each(|v| drop(insert(demo, "node1", v)));
     demo.lab.start("node3").unwrap();
-    demo.whole_again("it is a member again");
+    demo.wait_for_recovery("it is a member again");
     for host in HOSTS {
         assert_eq!(
             demo.sh(host, "mariadb platform -NBe 'SELECT COUNT(*), SUM(v < 3) FROM ahead'"),
@@ -575,7 +575,7 @@ fn another_interface_and_another_role_concern_one_host_alone() {
         };
         concerns(host);
         assert!(demo.sh(host, "cat /etc/keepalived/keepalived.conf").contains("interface br0"));
-        demo.whole_again("all is healthy");
+        demo.wait_for_recovery("all is healthy");
         writer.write(20, Duration::from_secs(20));
         writer.stop().assert_on(&demo, host);
 

@@ -44,7 +44,7 @@ fn remove_with_a_kill(demo: &Demo, hosts: &str, witness: &str) {
 /// These hosts are the cluster, and nothing is left to do.
 #[track_caller]
 fn assert_members(demo: &Demo, hosts: &[&str]) {
-    demo.whole_again("all is healthy");
+    demo.wait_for_recovery("all is healthy");
     for host in hosts {
         assert_eq!(demo.etcd_members(host), hosts, "{host}");
     }

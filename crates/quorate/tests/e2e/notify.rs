@@ -93,7 +93,7 @@ fn each_event_is_told_once_by_whoever_is_left() {
     });
     hook.refuses.store(false, Ordering::SeqCst);
     eventually("the hook has its first message", MINUTE, || events().len() == 1);
-    demo.whole_again("all is healthy");
+    demo.wait_for_recovery("all is healthy");
     for host in HOSTS {
         let found = demo.try_sh(host, &format!("journalctl -b -o cat | grep {TOKEN}; grep -rl {TOKEN} /etc/quorate")).1;
         assert_eq!(found, "/etc/quorate/notify/webhook-url\n");
@@ -132,7 +132,7 @@ fn each_event_is_told_once_by_whoever_is_left() {
     if proof() {
         // All in one moment, of a site that was well.
         demo.lab.start_all(&HOSTS).unwrap();
-        demo.whole_again("all is back");
+        demo.wait_for_recovery("all is back");
         eventually("that is told", MINUTE * 2, || events().last().unwrap()["state"] == "healthy");
         std::thread::sleep(MINUTE / 2);
         let before = [events().len(), mail.taken().len()];

@@ -160,7 +160,7 @@ fn it_moves_with_its_address_and_its_former_host_writes_no_more() {
         a_container_moves_with_its_volume(&mut demo);
     }
 
-    // What a host leaves that is installed anew, or taken off the service while it is away: a key, and no keeper.
+    // What a host leaves that is installed again, or taken off the service while it is away: a key, and no keeper.
     for n in [3, 4] {
         demo.etcdctl(
             "node1",

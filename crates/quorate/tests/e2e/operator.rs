@@ -1,5 +1,5 @@
 //! What an operator does to a replicated database by hand, while clients write and every command line and environment of
-//! every process is read: the lead is handed over, a copy is made anew, a backup is made and loaded, settings are changed.
+//! every process is read: the lead is handed over, a copy is recreated, a backup is made and loaded, settings are changed.
 //! Nothing that was acknowledged is lost, and no secret is seen.
 
 use std::time::{Duration, Instant};
@@ -52,14 +52,14 @@ fn by_hand_nothing_is_lost_and_no_secret_is_seen() {
     demo.sh("node3", "mkdir /mnt/backup");
     let watch = Watch::start();
     demo.apply().expect(0);
-    demo.whole_again("the database is whole");
+    demo.wait_for_recovery("the database is whole");
     let witness = Witness::start(&demo, &demo.addresses());
 
     handed_over(&demo);
     a_broken_replica(&mut demo);
     backups(&demo);
 
-    demo.whole_again("the database is whole in the end");
+    demo.wait_for_recovery("the database is whole in the end");
     let testimony = witness.stop(&demo, &HOSTS);
     println!("{:?}", testimony.acknowledged());
     testimony.assert_true();
@@ -123,8 +123,8 @@ fn a_broken_replica(demo: &mut Demo) {
     // The agent makes a copy by itself only where logs differ.
     let begun = Instant::now();
     demo.run(&["db", "reinit", &broken, "--yes"]).expect(0);
-    println!("copied anew in {:?}", begun.elapsed());
-    demo.whole_again("the copy is part of it");
+    println!("copied again in {:?}", begun.elapsed());
+    demo.wait_for_recovery("the copy is part of it");
 }
 
 /// Made by a replica, looked at, loaded beside what is there and in its place.

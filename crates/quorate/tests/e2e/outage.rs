@@ -91,6 +91,6 @@ fn members_that_are_stopped_one_after_another() {
     eventually("the members agree on the one that stopped last", 2 * LIMIT, || scene.primary() == 3);
     let led = |host: &&str| scene.demo.sh(host, "journalctl -b -u quorate-galera-recover -o cat").contains("act=Lead");
     assert_eq!(HOSTS.into_iter().filter(led).collect::<Vec<_>>(), ["node3"]);
-    scene.demo.whole_again("a writer is elected, and the balancers know it");
+    scene.demo.wait_for_recovery("a writer is elected, and the balancers know it");
     scene.assert_nothing_lost();
 }

@@ -209,7 +209,7 @@ enum Stage {
 }
 
 #[derive(Clone, Copy, Debug)]
-enum Blow {
+enum Disruption {
     KillPush,
     CtrlC,
     Kill(&'static str),
@@ -279,13 +279,13 @@ impl Demo {
 fn a_push_may_break_at_every_stage() {
     let mut demo = deployed("e2e-pushes", EXAMPLE, 3, "");
     let stages = [Stage::Sending, Stage::Staging, Stage::Staged, Stage::Flipping];
-    let blows = [
-        Blow::KillPush,
-        Blow::CtrlC,
-        Blow::Kill("node1"),
-        Blow::Kill("node2"),
-        Blow::Fill("node1"),
-        Blow::Fill("node2"),
+    let disruptions = [
+        Disruption::KillPush,
+        Disruption::CtrlC,
+        Disruption::Kill("node1"),
+        Disruption::Kill("node2"),
+        Disruption::Fill("node1"),
+        Disruption::Fill("node2"),
     ];
     let bundle = |demo: &Demo, n: usize| {
         let name = format!("push{n}");
@@ -295,25 +295,27 @@ fn a_push_may_break_at_every_stage() {
     };
     let (path, mut before, _) = bundle(&demo, 0);
     demo.run(&["bootstrap", "push", &path]).expect(0);
-    for (n, (stage, blow)) in cases(stages.into_iter().flat_map(|s| blows.map(|b| (s, b))), 2).into_iter().enumerate() {
-        println!("{blow:?} while {stage:?}");
+    for (n, (stage, disruption)) in
+        cases(stages.into_iter().flat_map(|s| disruptions.map(|b| (s, b))), 2).into_iter().enumerate()
+    {
+        println!("{disruption:?} while {stage:?}");
         let (path, name, big) = bundle(&demo, n + 1);
         demo.on_primary();
         let mut push = demo.push_until(stage, &path, &big);
-        match blow {
-            Blow::KillPush => push.kill().unwrap(),
-            Blow::CtrlC => {
+        match disruption {
+            Disruption::KillPush => push.kill().unwrap(),
+            Disruption::CtrlC => {
                 assert!(Command::new("kill").args(["-INT", &push.id().to_string()]).status().unwrap().success());
                 assert_eq!(push.wait().unwrap().code(), Some(130));
             }
-            Blow::Kill(host) => demo.lab.kill(host).unwrap(),
-            Blow::Fill(host) => drop(demo.try_sh(host, &format!("cat /dev/zero > {DIRECTORY}/theirs"))),
+            Disruption::Kill(host) => demo.lab.kill(host).unwrap(),
+            Disruption::Fill(host) => drop(demo.try_sh(host, &format!("cat /dev/zero > {DIRECTORY}/theirs"))),
         }
         let alive: Vec<_> =
-            PAIR.into_iter().filter(|host| !matches!(blow, Blow::Kill(dead) if dead == *host)).collect();
+            PAIR.into_iter().filter(|host| !matches!(disruption, Disruption::Kill(dead) if dead == *host)).collect();
         alive.iter().for_each(|host| demo.unbar(host));
         let pushed = ended(push);
-        let stopped = stage == Stage::Sending && !matches!(blow, Blow::Fill(_) | Blow::Kill("node1"));
+        let stopped = stage == Stage::Sending && !matches!(disruption, Disruption::Fill(_) | Disruption::Kill("node1"));
         for host in &alive {
             let served = demo.served_by(&demo.address(host));
             let new = served.as_ref() == Some(&name);
@@ -321,10 +323,10 @@ fn a_push_may_break_at_every_stage() {
             assert!(pushed.code != 0 || new, "{host}: {pushed:?}");
         }
         eventually("the name serves", LIMIT, || demo.served_by(NAME).is_some() && demo.pulls());
-        match blow {
-            Blow::KillPush | Blow::CtrlC => {}
-            Blow::Kill(host) => demo.lab.start(host).unwrap(),
-            Blow::Fill(host) => drop(demo.sh(host, &format!("rm -f {DIRECTORY}/theirs"))),
+        match disruption {
+            Disruption::KillPush | Disruption::CtrlC => {}
+            Disruption::Kill(host) => demo.lab.start(host).unwrap(),
+            Disruption::Fill(host) => drop(demo.sh(host, &format!("rm -f {DIRECTORY}/theirs"))),
         }
         demo.on_primary();
         let again = demo.run(&["bootstrap", "push", &path]).expect(0).stdout;

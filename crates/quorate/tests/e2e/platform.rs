@@ -56,7 +56,7 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
         demo.assert_kubeadm_is_content("node1");
     }
 
-    demo.whole_again("all is healthy");
+    demo.wait_for_recovery("all is healthy");
     let said = handover().expect(0).stdout;
     let (file, password) = (output.join("config.yml"), demo.password("quorate-installer"));
     assert!(said.contains("./ocboot.sh install config.yml") && !said.contains(&password), "{said}");
@@ -95,7 +95,7 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     eventually("the agents have seen it", LIMIT, || {
         HOSTS.iter().all(|h| demo.sh(h, "ls /var/lib/quorate/seen") == "443\n6443\n80\n")
     });
-    demo.whole_again("all is healthy with the platform");
+    demo.wait_for_recovery("all is healthy with the platform");
     assert!(!demo.run(&["status"]).stdout.contains("handover"));
     assert!(demo.run(&["maintenance", "enter", "node3"]).expect(0).stderr.contains("The platform moves"));
     demo.run(&["maintenance", "exit", "node3"]).expect(0);
@@ -138,7 +138,7 @@ fn the_virtual_ip_goes_where_rainbonds_gateway_listens() {
     eventually("the others are named", LIMIT, || demo.run(&["status"]).stdout.contains("install it on this host too"));
     assert!(!demo.run(&["status"]).stdout.contains("packet filter"));
     HOSTS.into_iter().filter(|host| *host != others[1]).for_each(|host| install(&demo, host, &PORTS));
-    demo.whole_again("all is healthy");
+    demo.wait_for_recovery("all is healthy");
 
     // Its ports are not taken back from under it.
     demo.edit("portsBy: platform, vip", "vip");
@@ -193,7 +193,7 @@ fn dces_standby_takes_the_name_over() {
     let mut demo = Demo::with("e2e-dce", DCE, 4);
     demo.apply().expect(0);
     demo.assert_content("kubespray", &HOSTS);
-    demo.whole_again("all is healthy");
+    demo.wait_for_recovery("all is healthy");
     let output = demo.directory().join("handover");
     let said = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
     assert!(said.contains("logs in from node4") && said.contains("clusterConfig-standby.yaml -m"), "{said}");
@@ -216,7 +216,7 @@ fn dces_standby_takes_the_name_over() {
     eventually("the standby's files are missed", LIMIT, || checks(&demo) == ["sources 8/9"]);
     assert_eq!(holders(&demo, &["node4", "node1"]), ["node4"]);
     serve_pages(&demo, "node1", &PORTS[2..]);
-    demo.whole_again("both serve");
+    demo.wait_for_recovery("both serve");
 
     demo.lab.kill("node4").unwrap();
     eventually("the name leads to the standby", LIMIT, || checks(&demo) == ["sources 6/9"]);
@@ -224,7 +224,7 @@ fn dces_standby_takes_the_name_over() {
 }
 
 #[test]
-fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_mended() {
+fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_repaired() {
     let database = "  database: { single: {}, schemas: [{ name: console }, { name: region }] }\n  platform:";
     let example = RAINBOND
         .replace("    - { name: mysql, hosts: [node2], capability: database }\n", "")
@@ -235,7 +235,7 @@ fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_mended() {
     if proof() {
         rke_is_content(&demo);
     }
-    demo.whole_again("all is healthy");
+    demo.wait_for_recovery("all is healthy");
     assert!(demo.run(&["handover", "--update-region"]).expect(1).stderr.contains("Install Rainbond first"));
 
     let (first, vip) = (format!("{}11", demo.prefix()), demo.platform_vip());
@@ -248,7 +248,7 @@ fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_mended() {
     eventually("the agents have seen it", LIMIT, || {
         HOSTS.iter().all(|host| demo.sh(host, "ls /var/lib/quorate/seen").lines().count() == 5)
     });
-    demo.whole_again("all is healthy with its ports");
+    demo.wait_for_recovery("all is healthy with its ports");
     demo.sh("node1", "mkdir /etc/kubernetes && touch /etc/kubernetes/admin.conf");
     demo.sh(
         "node3",
@@ -270,7 +270,7 @@ fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_mended() {
     let after = format!("it's\thttps://{vip}:8443\tws://{vip}:6060\t{vip}\nother\thttps://{first}1:8443\t\tNULL\n");
     assert_eq!(sql("SELECT * FROM region_info"), after);
     demo.sh("node3", &format!("sed -i s/{first}/{vip}/ /etc/kubernetes/kubelet.conf"));
-    demo.whole_again("nothing hangs on one host");
+    demo.wait_for_recovery("nothing hangs on one host");
 
     demo.sh("node1", "printf '#!/bin/sh\\nexec sleep 9\\n' > /usr/bin/kubectl && chmod +x /usr/bin/kubectl");
     assert!(demo.run(&["status"]).expect(4).stdout.contains("API answers on no control host"));

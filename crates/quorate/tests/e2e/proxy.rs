@@ -122,7 +122,7 @@ fn writers_are_led_to_the_primary_and_readers_to_replicas() {
     println!("a session with a replica that does not apply ended {:?} after the write", since.elapsed());
     let other: BTreeSet<String> = replicas.iter().filter(|h| **h != host).cloned().collect();
     let last = other.first().unwrap();
-    // Where the first one had confirmed writes, the other one is asked to, and connects anew for it.
+    // Where the first one had confirmed writes, the other one is asked to, and reconnects for it.
     eventually("the other replica confirms", LIMIT, || {
         let sync = &demo.db_status()["record"]["sync"];
         sync.as_array().is_some_and(|sync| sync.len() == 1) && sync[0] == last.as_str()

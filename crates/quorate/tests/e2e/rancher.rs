@@ -243,7 +243,7 @@ fn each_claim_of_the_guide_holds_with_its_directors() {
     std::thread::sleep(IDLE.saturating_sub(opened.elapsed()));
     assert!(!idle.is_empty() && idle.iter_mut().all(WebSocket::echoes));
     assert!((0..5).all(|_| gateway() == kept && session(&demo) == site.session), "the client has stayed where it was");
-    demo.whole_again("all is healthy");
+    demo.wait_for_recovery("all is healthy");
 }
 
 #[test]

@@ -23,7 +23,7 @@ impl Demo {
 
     /// Waits until the margin is what the file provides, by the program's own word.
     #[track_caller]
-    pub fn whole_again(&self, when: &str) {
+    pub fn wait_for_recovery(&self, when: &str) {
         eventually(when, WHOLE, || self.status().code == 0);
     }
 
@@ -66,7 +66,7 @@ impl Demo {
         assert!(said.contains("refused"), "{said}");
         assert!(handing_over.wait().unwrap().success());
         self.sh(client, &format!("ip neigh del {vip} dev host0"));
-        self.whole_again("the lead was handed over");
+        self.wait_for_recovery("the lead was handed over");
     }
 
     /// Somebody reads on the replica that is to be the next primary and keeps a table, which the primary changes meanwhile: it
@@ -99,7 +99,7 @@ impl Demo {
         std::thread::sleep(Duration::from_secs(5));
         writer.write(50, LIMIT);
         assert_eq!(self.primary(), primary);
-        self.whole_again("replicas are admitted again");
+        self.wait_for_recovery("replicas are admitted again");
     }
 
     /// What was acknowledged is on every host; replicas may be a moment behind.
@@ -121,7 +121,7 @@ impl Demo {
         self.lab.cut(cut.clone()).unwrap();
         eventually("one is left", Duration::from_secs(20), || connections(self) == "1\n");
         self.lab.heal_cut(&cut).unwrap();
-        self.whole_again("the replica follows again");
+        self.wait_for_recovery("the replica follows again");
     }
 
     pub fn hands_over_for_maintenance(&self, primary: &str) {
@@ -155,7 +155,7 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     writer.write(50, LIMIT);
     demo.sh(demo.primary(), "kill -9 $(pidof mariadbd)");
     writer.write(50, LIMIT);
-    demo.whole_again("the killed server is part of it again");
+    demo.wait_for_recovery("the killed server is part of it again");
     writer.write(20, LIMIT);
     demo.the_packet_filter_is_emptied(&writer);
     let written = writer.stop();
@@ -171,7 +171,7 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     demo.lab.kill(lost).unwrap();
     writer.write(50, LIMIT / 2);
     demo.lab.start(lost).unwrap();
-    demo.whole_again("the killed host is part of it again");
+    demo.wait_for_recovery("the killed host is part of it again");
     assert_ne!(demo.primary(), lost, "it does not take the lead back");
     writer.write(20, LIMIT);
     let written = writer.stop();

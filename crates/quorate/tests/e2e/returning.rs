@@ -44,7 +44,7 @@ impl Absence {
 fn the_old_primary_returns_at_every_moment_of_the_failover() {
     let mut demo = Demo::with("e2e-returning", EXAMPLE, HOSTS.len());
     demo.apply().expect(0);
-    demo.whole_again("the database is whole");
+    demo.wait_for_recovery("the database is whole");
     let witness = Witness::start(&demo, &demo.addresses());
     let mut trials = Vec::new();
     let absences = [Absence::CutOff, Absence::StandingStill, Absence::WithoutPower];
@@ -53,7 +53,7 @@ fn the_old_primary_returns_at_every_moment_of_the_failover() {
             let (old, _) = demo.pair();
             let begun = witness.now();
             absence.of(&mut demo, &old, away);
-            demo.whole_again(&format!("{absence:?} for {away:?}"));
+            demo.wait_for_recovery(&format!("{absence:?} for {away:?}"));
             let (new, _) = demo.pair();
             trials.push((absence, away, old, new, begun, witness.now()));
         }

@@ -40,7 +40,7 @@ fn changed_under_clients(demo: &Demo, rows: usize) -> Duration {
     })
 }
 
-/// Clients take every connection of the database's writer. It stays the writer, also when its agent is started anew, and who
+/// Clients take every connection of the database's writer. It stays the writer, also when its agent is restarted, and who
 /// came through the virtual IP keeps his session.
 pub fn connections_run_out(demo: &Demo) {
     let writer_by = |host: &str| demo.sh(host, "mariadb -NBe 'SELECT host FROM quorate.writer'").trim().to_owned();

@@ -114,7 +114,7 @@ pub fn made_once(name: &str, make: impl FnOnce(&Path)) -> PathBuf {
 }
 
 /// A host's files with the program among them, as an upload leaves it. Built for tests it is five times as large as a release,
-/// and to send it to every host anew would take a seventh of all their processor time.
+/// and to send it to every host again would take a seventh of all their processor time.
 pub fn uploaded() -> PathBuf {
     made_once("uploaded", |root| {
         let bytes = fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap();

@@ -131,7 +131,7 @@ fn slow_servers(demo: &Demo, address: &str) {
     HOSTS.iter().for_each(|host| busy(host, "touch"));
     eventually("all are asked again", LIMIT, || all(address, "HOST").len() == HOSTS.len());
     HOSTS.iter().for_each(|host| busy(host, "rm"));
-    demo.whole_again("all are quick again");
+    demo.wait_for_recovery("all are quick again");
     std::thread::sleep(Duration::from_secs(2));
     load.assert_none_failed();
 }

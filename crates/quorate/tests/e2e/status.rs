@@ -268,7 +268,7 @@ fn scrape(demo: &Demo) -> Vec<String> {
     (1..=HOSTS.len()).filter_map(metrics).collect()
 }
 
-/// The gravest alert about a component, as Prometheus would reckon it from what the agents export now.
+/// The gravest alert about a component, as Prometheus would calculate it from what the agents export now.
 fn alert(demo: &Demo, component: &str) -> Option<Level> {
     let probe = format!("quorate_probe_ok{{component=\"{component}\"");
     let works = |text: &&String| {

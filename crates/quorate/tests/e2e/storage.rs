@@ -334,7 +334,7 @@ fn replaced_under_open_files(from_image: bool) {
                 let replace = ["node", "replace", "node2", &successor, "--yes", "--lost", "--keep-authorities"];
                 // No copy goes for a successor that could not serve.
                 let in_order = ["node", "replace", "node2", &successor, "--yes"];
-                for (spoil, mend, said) in [
+                for (spoil, repair, said) in [
                     ("mkdir /grdata; touch /grdata/theirs", "rm -r /grdata", "/grdata has files"),
                     ("mkdir -p /srv/glusterfs/brick/theirs", "rm -r /srv/glusterfs/brick", BRICK),
                 ] {
@@ -347,7 +347,7 @@ fn replaced_under_open_files(from_image: bool) {
                     assert!(demo.run(&["apply", "--yes", "--remove-hosts"]).expect(1).stderr.contains(said));
                     demo.edit(&new, &old);
                     demo.sh("node2", "systemctl is-active quorate-brick");
-                    demo.sh("node5", mend);
+                    demo.sh("node5", repair);
                 }
                 demo.sh("node2", "systemctl stop 'ssh.*'");
                 assert!(demo.run(&replace).expect(1).stderr.contains("still reaches its GlusterFS"));

@@ -1,4 +1,4 @@
-//! What is reckoned from a file alone, as an operator asks for it.
+//! What is calculated from a file alone, as an operator asks for it.
 
 use std::path::Path;
 use std::process::Command;
@@ -42,7 +42,7 @@ fn single_points_are_named_with_what_to_do() {
     assert!(unknown.contains("node9") && unknown.contains("node1"), "{unknown}");
 }
 
-/// What other tools are given is what was reckoned.
+/// What other tools are given is what was calculated.
 #[test]
 fn trees_come_back_from_the_open_psa_format() {
     let directory = with_example();

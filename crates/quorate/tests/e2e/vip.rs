@@ -47,7 +47,7 @@ pub fn filtered_at_the_address(demo: &Demo) {
         || matches!(demo.holders(&HOSTS, &vip)[..], [other] if other != holder),
     );
     demo.sh(holder, &format!("{NO_FILTER}; systemctl restart quorate-agent"));
-    demo.whole_again("it may have the address again");
+    demo.wait_for_recovery("it may have the address again");
 }
 
 /// Asks for the database's greeting again and again, by name or address, and keeps the time of every answer.
@@ -210,7 +210,7 @@ fn killed(demo: &Demo) {
     eventually("keepalived is back, as a backup", Duration::from_secs(10), || {
         demo.try_sh(holder, "systemctl is-active keepalived").0 == 0
     });
-    demo.whole_again("the host can hold addresses again");
+    demo.wait_for_recovery("the host can hold addresses again");
 }
 
 /// A client that waits for its answer sends nothing, so the next holder cannot tell it that its connection is gone.
@@ -230,7 +230,7 @@ fn moved_under_a_query(demo: &Demo) {
     let answer = asking.join().unwrap();
     assert!(matches!(answer, Ok(()) | Err(mysql::Error::MySqlError(_))), "{answer:?}");
     demo.sh(holder, "systemctl start keepalived");
-    demo.whole_again("the host can hold addresses again");
+    demo.wait_for_recovery("the host can hold addresses again");
 }
 
 /// A client that knows the old address alone, and comes again whenever it is sent away, is never left without an answer.

@@ -31,7 +31,7 @@ fn facts(cluster: &Cluster) -> BTreeMap<HostName, Facts> {
 fn one_folder_and_one_line() {
     assert!(components::add(&cache::Cache));
     let endpoint =
-        "  endpoints:\n    - { name: cache, vip: 10.88.0.102, ports: [11211], candidates: [node1, node2, node3] }\n";
+        "  endpoints:\n    - { name: cache, vip: 10.88.0.102, ports: [6379], candidates: [node1, node2, node3] }\n";
     let cluster = model::parse(&model::preset(model::Preset::ThreeNode).replace("  endpoints:\n", endpoint)).unwrap();
     let (facts, absent) = (facts(&cluster), BTreeMap::new());
 
@@ -52,7 +52,7 @@ fn one_folder_and_one_line() {
     );
     assert_eq!(check::check(&plan), []);
     let made: Vec<_> = plan.step("cache/node1/configure").unwrap().changes.iter().map(|c| c.key.as_str()).collect();
-    assert_eq!(made, ["package:memcached", "file:/etc/memcached.conf"]);
+    assert_eq!(made, ["package:redis-server", "file:/etc/redis/redis.conf"]);
     let run = plan.step("cache/node1/run").unwrap();
     assert!(run.changes[0].kind == ChangeKind::Start && run.awaits[0].component == "cache", "{run:?}");
 
@@ -63,13 +63,18 @@ fn one_folder_and_one_line() {
 
     // Services wait for it, and its package is on lab hosts and in images.
     assert!(components::after_everywhere(components::SERVICE).contains(&"cache"));
-    assert!(lab::root::packages().contains(&"memcached") && components::installed::in_every_image("memcached"));
+    assert!(lab::root::packages().contains(&"redis-server") && components::installed::in_every_image("redis-server"));
+
+    // No service can have its unit.
+    let service = "  services: [{ name: own, role: gateway, run: { unit: redis-server }, publish: [{ port: 7000, hosts: [a.example.com] }] }]\n";
+    let clashing = model::parse(&format!("{}{service}", model::preset(model::Preset::ThreeNode))).unwrap();
+    assert_eq!(components::service_clash(&clashing).unwrap().1.code, "service-clash");
 
     // The hosts' firewalls, and the agent with its metrics.
-    assert!(components::openings(&cluster, &cluster.hosts[0]).iter().any(|o| format!("{o:?}").contains("11211")));
+    assert!(components::openings(&cluster, &cluster.hosts[0]).iter().any(|o| format!("{o:?}").contains("6379")));
     let agent = wanted.values().next().unwrap().iter().find(|r| r.key() == "file:/etc/quorate/agent.json").unwrap();
     let wire::Resource::File { content, .. } = agent else { panic!("{agent:?}") };
-    assert!(content.contains("memcached-tool") && content.contains("quorate_cache_items"), "{content}");
+    assert!(content.contains("redis-cli") && content.contains("quorate_cache_items"), "{content}");
 
     // The status: one that does not answer is counted, and costs a margin.
     let holds = |probe: &wire::Probe, here: bool| match probe.kind {
@@ -78,7 +83,7 @@ fn one_folder_and_one_line() {
     };
     let report = |probe: wire::Probe, ok: bool, holder: bool| ProbeReport {
         readings: holds(&probe, holder),
-        note: (!ok).then(|| Note::new("command-says").with("command", "memcached-tool").with("said", "down")),
+        note: (!ok).then(|| Note::new("command-says").with("command", "redis-cli").with("said", "down")),
         component: probe.component,
         name: probe.name,
         ok,
@@ -115,7 +120,7 @@ fn one_folder_and_one_line() {
     assert!(drill::trials(&cluster, 1, true, means).iter().any(|t| t.name == "stop cache node2"));
 
     // Its words, in both languages.
-    for (language, name) in [("en", "Memcached"), ("zh-CN", "Memcached 缓存")] {
+    for (language, name) in [("en", "Redis"), ("zh-CN", "Redis 缓存")] {
         let texts = Texts::choose(Some(language));
         assert_eq!(texts.plain("component-cache"), name);
         assert!(texts.get("watch-cache-full", &[("host", "node1".to_owned())]).contains("node1"));

@@ -170,7 +170,7 @@ fn all_that_fails_is_listed_and_the_next_run_fetches_only_the_rest() {
     ends(
         1,
         failed,
-        &["web:2: the server answers 404", "but 1.2.0+b", "absent cannot be read", "`sha256`", "4 of its things"],
+        &["web:2: the server answers 404", "but 1.2.0+b", "absent cannot be read", "`sha256`", "4 of its items"],
     );
     let stored = || {
         std::mem::take(&mut *asked.lock().unwrap())

@@ -82,7 +82,7 @@ pub fn top(modules: &[Module], event: &dyn Fn(EventId) -> Chance) -> Chance {
     evaluate(modules, event).1.pop().unwrap_or(Chance { yes: 0.0, no: 1.0 })
 }
 
-/// Below this share of P, P₁ and P₀ are computed anew instead of as differences that have no digits left.
+/// Below this share of P, P₁ and P₀ are computed again instead of as differences that have no digits left.
 const CANCELLED: f64 = 1e-6;
 
 /// The importance of every event that the top depends on, by event; `negated` says that the top is the negation of the

@@ -106,7 +106,7 @@ pub struct KeeperStatus {
     pub behind: bool,
     /// Why else it serves nothing.
     pub withheld: Option<Note>,
-    /// Whether it leaves the name to the other host, which has all that this one cannot mend.
+    /// Whether it leaves the name to the other host, which has all that this one cannot repair.
     pub yields: bool,
     /// The first few of the images and files that it cannot serve.
     pub damaged: Vec<String>,

@@ -12,7 +12,7 @@ use crate::mutants;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Agent {
     pub node: Node,
-    /// Grows when it is started anew: nothing of an earlier life reaches it.
+    /// Grows when it is restarted: nothing of an earlier life reaches it.
     pub life: u32,
     pub alive: bool,
     pub paused: bool,

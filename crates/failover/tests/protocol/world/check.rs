@@ -13,7 +13,7 @@ pub struct Ledger {
     acked: Vec<Write>,
     /// The operator has accepted a loss.
     pub forcing: bool,
-    /// etcd has no record any more: whoever founds the database anew is the operator's word, too.
+    /// etcd has no record any more: whoever bootstraps the database again is the operator's word, too.
     pub forgotten: bool,
     forced: Option<String>,
 }

@@ -1,4 +1,4 @@
-//! What goes wrong, and how it is mended.
+//! What goes wrong, and how it is repaired.
 
 use failover::Order;
 
@@ -140,8 +140,8 @@ impl World {
         }
     }
 
-    /// Everything that lasts is mended.
-    pub fn mend(&mut self) {
+    /// Everything that lasts is repaired.
+    pub fn repair(&mut self) {
         for host in 0..self.hosts.len() {
             self.strike(&Fault::Thaw(host), 0);
             self.strike(&Fault::Resume(host), 0);

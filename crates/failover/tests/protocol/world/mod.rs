@@ -215,7 +215,7 @@ pub struct World {
 }
 
 impl World {
-    /// Hosts with pristine data, agents running, nothing founded.
+    /// Hosts with pristine data, agents running, nothing bootstrapped.
     pub fn new(setup: Setup) -> Self {
         let hosts = (0..setup.hosts)
             .map(|host| Host {

@@ -2,7 +2,7 @@
 //!
 //! The measured facts are all here: a waiting commit whose session is killed commits (2), one that waits when
 //! acknowledgement is switched off is answered (3), a start as replica cuts the prepared tail off, acknowledged or not
-//! (4), a stream that is begun anew loses what was received and not applied (5), a broken applier still acknowledges (6),
+//! (4), a stream that is begun again loses what was received and not applied (5), a broken applier still acknowledges (6),
 //! what was received by a stream that does not acknowledge is never acknowledged (7), and behind the commit that waits one
 //! more gets into the log (8), and a tail with a change of a table in it cannot be cut off: the server does not start as a
 //! replica (9).

@@ -21,7 +21,7 @@ use self::account::Account;
 pub(super) use self::list::read;
 use self::protocol::Registry;
 use self::refusal::Refusal;
-use super::{Client, Depot, mend, settings, status};
+use super::{Client, Depot, repair, settings, status};
 use crate::error::Error;
 use crate::now_ms;
 
@@ -67,7 +67,7 @@ impl Peer for Settings {
     }
 
     fn lend(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
-        mend::fetch(to, self, blobs)
+        repair::fetch(to, self, blobs)
     }
 }
 

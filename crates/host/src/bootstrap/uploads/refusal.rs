@@ -23,7 +23,7 @@ impl Refusal {
         Self::new(405, "UNSUPPORTED", message)
     }
 
-    /// What only an operator can mend. Clients print no message with a status from 500 on, and try again for minutes.
+    /// What only an operator can repair. Clients print no message with a status from 500 on, and try again for minutes.
     pub(super) fn denied(message: impl ToString) -> Self {
         Self::new(403, "DENIED", message)
     }

@@ -55,7 +55,7 @@ impl Status {
 /// One consistent read.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Range {
-    /// Which etcd: its members agreed on it when they were founded, or restored.
+    /// Which etcd: its members agreed on it when they were bootstrapped, or restored.
     pub cluster: String,
     /// etcd's revision as of the read.
     pub revision: u64,

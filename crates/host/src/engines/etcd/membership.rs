@@ -32,7 +32,7 @@ pub fn change(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result
     change_in(&components::etcd_access(through), (components::ETCD_UNITS[0], super::data()), name, change)?;
     // With the data that it was kept from others for, the reason has gone.
     let opens = matches!(change, EtcdChange::Open | EtcdChange::Join { .. } | EtcdChange::SetAside { restored: false });
-    if opens { remove(Path::new(components::ETCD_SECLUDED)) } else { Ok(()) }
+    if opens { remove(Path::new(components::ETCD_LOCAL_ONLY)) } else { Ok(()) }
 }
 
 fn remove(path: &Path) -> Result<(), Error> {

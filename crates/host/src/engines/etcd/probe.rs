@@ -46,8 +46,8 @@ pub fn member(address: SocketAddr, access: &Access, expected: &[String]) -> Prob
         let named = |note: Note| if note.args.contains_key(UNIT) { note.with(UNIT, "quorate-kube-etcd") } else { note };
         seen.note = seen.note.map(named).as_ref().map(Note::of_kube_etcd);
         seen.readings.entry(wire::LEADS.to_owned()).and_modify(|what| what.insert_str(0, "kube-"));
-    } else if !seen.ok && Path::new(components::ETCD_SECLUDED).exists() {
-        seen.note = Some(components::etcd_own_secluded(&super::settings()));
+    } else if !seen.ok && Path::new(components::ETCD_LOCAL_ONLY).exists() {
+        seen.note = Some(components::etcd_own_local_only(&super::settings()));
     }
     seen
 }

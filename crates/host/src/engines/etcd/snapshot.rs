@@ -135,10 +135,10 @@ pub fn drop_kept() -> Result<SnapshotReply, Error> {
 }
 
 /// etcd may hold the secrets of whole platforms.
-fn open(path: &Path, anew: bool) -> Result<fs::File, Error> {
+fn open(path: &Path, empty: bool) -> Result<fs::File, Error> {
     OpenOptions::new()
         .create(true)
-        .truncate(anew)
+        .truncate(empty)
         .write(true)
         .mode(0o600)
         .open(path)

@@ -23,7 +23,7 @@ pub fn formed() -> bool {
 /// Marks this stopped member as one that a cluster may be led from.
 pub fn lead() -> Result<(), Error> {
     if runs(&systemd::unit(UNIT).active) {
-        // It came up meanwhile, with a cluster or without: it founds nothing.
+        // It came up meanwhile, with a cluster or without: it bootstraps nothing.
         return Ok(());
     }
     let path = Path::new(DATA).join("grastate.dat");

@@ -150,7 +150,7 @@ pub fn join() -> Result<(), Error> {
     command::succeed("systemctl", &["start", "--no-block", UNIT], command::SHORT).map(drop)
 }
 
-/// Ends a server that is in no group, and starts it anew.
+/// Ends a server that is in no group, and starts it again.
 pub fn rejoin() -> Result<(), Error> {
     unit::kill(UNIT)?;
     join()

@@ -35,7 +35,7 @@ pub fn prepare(session: &mut Session) -> Result<(), Trouble> {
 }
 
 /// Names `host` the writer, if the row is still at this epoch and beat; whether it was. A beat that came in between
-/// is a sign of life of the writer that was to be replaced.
+/// is a heartbeat of the writer that was to be replaced.
 pub fn claim(session: &mut Session, host: &str, epoch: u64, beat: u64) -> Result<bool, Trouble> {
     let host = literal(host);
     let changed = session.change(&format!(
@@ -50,7 +50,7 @@ pub fn resign(session: &mut Session, host: &str, epoch: u64) -> Result<bool, Tro
     as_writer(session, host, epoch, "host = '', beat = beat + 1")
 }
 
-/// The writer's sign of life, and its proof that a write is acknowledged; `false` when it is no longer the writer.
+/// The writer's heartbeat, and its proof that a write is acknowledged; `false` when it is no longer the writer.
 pub fn beat(session: &mut Session, host: &str, epoch: u64) -> Result<bool, Trouble> {
     as_writer(session, host, epoch, "beat = beat + 1")
 }

@@ -27,15 +27,15 @@ pub(super) fn note_if_full(data: &Path) {
     }
 }
 
-/// After each start of the brick, and once there is room again. It reads the whole brick's directories. `mended`: the start
+/// After each start of the brick, and once there is room again. It reads the whole brick's directories. `repaired`: the start
 /// after which that was done last.
-pub(super) fn mend_if_due(data: &Path, mended: &mut Option<PathBuf>) {
+pub(super) fn repair_if_due(data: &Path, repaired: &mut Option<PathBuf>) {
     let start = fs::read_link(format!("/run/systemd/units/invocation:{BRICK_UNIT}")).ok();
-    let started = start.is_some() && start != *mended;
+    let started = start.is_some() && start != *repaired;
     if (started || Path::new(WAS_FULL).exists()) && !full(data) {
-        match mend(data, crate::now_ms() / 1000 - SETTLED) {
+        match repair(data, crate::now_ms() / 1000 - SETTLED) {
             Ok(true) => {
-                *mended = start;
+                *repaired = start;
                 let _ = fs::remove_file(WAS_FULL);
             }
             Ok(false) => {}
@@ -54,7 +54,7 @@ fn handle(path: &Path) -> Option<PathBuf> {
 }
 
 /// Makes the links that are missing, and changes nothing else; whether none was too young for that.
-fn mend(data: &Path, changed_before: i64) -> io::Result<bool> {
+fn repair(data: &Path, changed_before: i64) -> io::Result<bool> {
     let (own, mut open, mut all) = (data.join(".glusterfs"), vec![data.to_owned()], true);
     // Clients go on removing what is being looked at.
     while let Some(directory) = open.pop() {
@@ -103,10 +103,10 @@ mod tests {
             setxattr(data.join(name), "trusted.gfid", &id.to_be_bytes(), XattrFlags::empty()).unwrap();
         }
         let file = own.join("cd/ef/cdef0000-0000-0000-0000-000000000002");
-        assert!(!mend(data, 0).unwrap() && !file.exists(), "too young");
-        assert!(mend(data, i64::MAX).unwrap());
+        assert!(!repair(data, 0).unwrap() && !file.exists(), "too young");
+        assert!(repair(data, i64::MAX).unwrap());
         assert_eq!(fs::metadata(&file).unwrap().nlink(), 2);
         assert_eq!(fs::read_to_string(own.join("ab/00/ab000000-0000-0000-0000-000000000000/file")).unwrap(), "content");
-        assert!(mend(data, 0).unwrap(), "nothing is left");
+        assert!(repair(data, 0).unwrap(), "nothing is left");
     }
 }

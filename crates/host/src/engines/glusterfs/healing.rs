@@ -32,7 +32,7 @@ const SPLIT_EVERY: Duration = Duration::from_secs(10);
 const SPLIT_LIMIT: Duration = Duration::from_secs(120);
 /// Where distributions have GlusterFS's own judge of copies.
 const JUDGES: [&str; 2] = ["/usr/libexec/glusterfs/glfsheal", "/usr/lib/x86_64-linux-gnu/glusterfs/glfsheal"];
-const MEND_EVERY: Duration = Duration::from_secs(3);
+const REPAIR_EVERY: Duration = Duration::from_secs(3);
 const NAMED: usize = 5;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -118,13 +118,13 @@ pub fn watch() -> Result<(), Error> {
     let shared = Arc::clone(&seen);
     std::thread::spawn(move || find_split(&shared));
     let data = told(BRICK_DIR)?.directory.join(DATA);
-    let (mended, compared) = (data.clone(), data.clone());
+    let (repaired, compared) = (data.clone(), data.clone());
     std::thread::spawn(move || removals::watch(&compared));
     std::thread::spawn(move || {
         let mut start = None;
         loop {
-            handles::mend_if_due(&mended, &mut start);
-            std::thread::sleep(MEND_EVERY);
+            handles::repair_if_due(&repaired, &mut start);
+            std::thread::sleep(REPAIR_EVERY);
         }
     });
     let mut generations = brick::generations(&data);

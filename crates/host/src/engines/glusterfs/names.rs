@@ -46,7 +46,7 @@ pub fn changed(client: i32) -> Result<(), Error> {
     let bricks: Vec<IpAddr> = configured()?.lines().filter_map(|line| line.split(' ').next()?.parse().ok()).collect();
     if let Err(error) = hang_up_on_all_but(client, &bricks, PORT) {
         // Before Linux 5.6.
-        tracing::warn!("cannot end the connection to a replaced brick ({error}), so the storage is mounted anew");
+        tracing::warn!("cannot end the connection to a replaced brick ({error}), so the storage is remounted");
         let _ = kill_process(client, Signal::TERM);
     }
     Ok(())

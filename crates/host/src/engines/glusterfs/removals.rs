@@ -24,7 +24,7 @@ use crate::storage::told;
 const POINTS: &str = "/run/quorate-brick/compared";
 /// A change that is under way differs for a moment; what differs twice in a row is blamed.
 const EVERY: Duration = Duration::from_secs(2);
-/// Seconds: a watcher may start anew in the middle of healing.
+/// Seconds: a watcher may restart in the middle of healing.
 const BEFORE_THE_START: i64 = 600;
 
 /// A brick, and a directory that it should have and has not, or the other way round.

@@ -116,7 +116,7 @@ fn renew_member(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
     let key = Secret::new(text(member("key")));
     let names = (master.etcd_subjects.first().map_or("", String::as_str), &master.etcd_subjects[..]);
     let issued = issue_member(&issuer(ETCD_CA), names, Some(&key), now).map_err(unissued)?;
-    // That key is `apply`'s to mend. Until then nothing is renewed, for it would be due again at once.
+    // That key is `apply`'s to repair. Until then nothing is renewed, for it would be due again at once.
     if !pki::fits(&issued.chain, &key) {
         return Err(Error::Noted(Note::new("kubernetes-certificate").with("error", member("key").display())));
     }
@@ -124,7 +124,7 @@ fn renew_member(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
     put(&member("crt"), issued.chain.as_bytes(), 0o644)
 }
 
-/// Issues all of them anew.
+/// Issues all of them again.
 pub(super) fn renew(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
     if !master.shares_etcd() {
         renew_member(master, now)?;

@@ -34,7 +34,7 @@ pub(super) fn read(api: &Api) -> Result<Option<Value>, Note> {
     api.get(&path())
 }
 
-/// The pods that mount it, and that a controller would make anew.
+/// The pods that mount it, and that a controller would make again.
 fn users(api: &Api) -> Result<Option<Outdated>, Note> {
     let mounts = |volume: &Value| volume["secret"]["secretName"] == ETCD_SECRET[1];
     let uses = |pod: &Value| items(&pod["spec"]["volumes"]).any(mounts) && comes_back(pod);

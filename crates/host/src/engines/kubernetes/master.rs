@@ -191,10 +191,10 @@ fn prepare(master: &Master) -> Result<Written, Error> {
 pub(super) fn bring_about(master: &Master) -> Result<(), Error> {
     let _alone = alone()?;
     let written = prepare(master)?;
-    let founds = Written::load().is_none() && Api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
+    let bootstraps = Written::load().is_none() && Api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
     written.start()?;
     // A kubelet that has found no API server waits up to a minute before it asks again, and starts no other pod until then.
-    if founds { systemctl("restart", KUBELET) } else { Ok(()) }
+    if bootstraps { systemctl("restart", KUBELET) } else { Ok(()) }
 }
 
 pub(super) fn join(master: &Master) -> Result<(), Error> {

@@ -59,7 +59,7 @@ pub(super) fn halt() -> Result<(), Error> {
 
 /// Once the kubelet has stopped.
 pub(crate) fn reset() -> Result<(), Error> {
-    // It would take the certificates that go for ones that have ended, and make the control plane anew.
+    // It would take the certificates that go for ones that have ended, and make the control plane again.
     if crate::systemd::unit(KEEPER).exists {
         systemctl("stop", KEEPER)?;
     }

@@ -1,4 +1,4 @@
-//! Pods that have read an authority or a token before it was replaced are made anew: a few of each controller at a time, as
+//! Pods that have read an authority or a token before it was replaced are recreated: a few of each controller at a time, as
 //! far as their disruption budgets allow. Who they are is noted in Kubernetes, so any master goes on after a kill.
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,5 +1,5 @@
 //! A container keeps the mount that it was started with, also when GlusterFS's client has ended and every use of it fails.
-//! Started anew, it gets the present one.
+//! Restarted, it gets the present one.
 
 use std::path::Path;
 
@@ -24,7 +24,7 @@ pub(super) fn restart_containers(done: &mut Option<String>) -> Result<(), Error>
         let mut words = line.split_whitespace();
         let Some((id, process)) = words.next().zip(words.next()) else { continue };
         if mounts::of(process).iter().any(stale) {
-            tracing::info!("the container {id} restarts: the shared storage was mounted anew");
+            tracing::info!("the container {id} restarts: the shared storage was remounted");
             // It can save nothing any more.
             tasks(&["kill", "--signal", "SIGKILL", id])?;
         }

@@ -137,7 +137,7 @@ fn of_files(files: &[PathBuf; 2], from_image: bool) -> Option<Note> {
     let foreign = (EMPTIED.iter().filter_map(|name| elsewhere(name, DATA)))
         .chain(SKIPPED.iter().filter_map(|name| read.last(name).filter(on)))
         .chain(read.all().iter().filter(left_over))
-        // Debian's file names the socket anew, once it is there.
+        // Debian's file names the socket again, once it is there.
         .chain(elsewhere("socket", SOCKET).filter(|_| has_ours));
     let line = |set: &Set| format!("{}: {} {}", set.file.display(), set.name, set.value).trim_end().to_owned();
     let groups = read.others.iter().map(|(file, group)| format!("{}: [{group}]", file.display()));

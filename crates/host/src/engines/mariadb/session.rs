@@ -131,7 +131,7 @@ impl Session {
         Ok(session)
     }
 
-    /// Connects anew. Where the server says that it takes no further connection, this one stays; where it says nothing
+    /// Reconnects. Where the server says that it takes no further connection, this one stays; where it says nothing
     /// to whoever comes, it hangs, even if it goes on answering those that it knows.
     pub fn renew(&mut self, limit: Duration) -> Result<(), Trouble> {
         match Self::open(limit) {

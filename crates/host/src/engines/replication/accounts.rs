@@ -74,7 +74,7 @@ fn account(address: IpAddr) -> [String; 2] {
     [format!("CREATE USER IF NOT EXISTS {name} REQUIRE X509"), format!("GRANT REPLICATION SLAVE ON *.* TO {name}")]
 }
 
-/// Writes a sign of life, and returns when it was acknowledged.
+/// Writes a heartbeat, and returns when it was acknowledged.
 pub fn beat(session: &mut Session, host: &str) -> Result<(), Trouble> {
     // Another primary may have left a lock that its end has not taken away yet.
     session.change("SET SESSION innodb_lock_wait_timeout = 1")?;

@@ -31,7 +31,7 @@ pub fn end_move(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
     let before: Vec<Vip> =
         std::fs::read(MOVING).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default();
     for vip in before.iter().filter(|vip| wanted.iter().all(|w| w.address != vip.address) && vip.held()) {
-        gate.farewell_to(vip.address)?;
+        gate.refuse_at(vip.address)?;
         crate::network::hang_up(vip.address)?;
         vip.leave()?;
     }
@@ -54,7 +54,7 @@ impl Vip {
         if !self.held() {
             return Ok(());
         }
-        if let Err(error) = gate.farewell_to(self.address) {
+        if let Err(error) = gate.refuse_at(self.address) {
             tracing::warn!(%error, "clients of the address will wait longer");
         }
         self.leave()

@@ -19,7 +19,7 @@ use crate::{clock, command};
 
 const LIMIT: Duration = Duration::from_secs(5);
 /// How long a source is refused at most when nobody takes it back.
-const FORSAKEN: Duration = Duration::from_secs(5);
+const SOURCE_REFUSED: Duration = Duration::from_secs(5);
 /// How long clients of an address that was given up are refused: longer than any promotion that is to be waited for.
 const YIELDED: Duration = Duration::from_secs(10);
 
@@ -33,11 +33,11 @@ pub struct Gate {
 }
 
 impl Gate {
-    /// Sets the gate up, shut to everybody who was not let in before: an agent that starts anew within its lease leaves
+    /// Sets the gate up, shut to everybody who was not let in before: an agent that restarts within its lease leaves
     /// its clients where they are.
     pub fn prepare(&self) -> Result<(), Error> {
         run(&self.rules())?;
-        if let Err(error) = run(&self.farewell()) {
+        if let Err(error) = run(&self.refusal_rules()) {
             tracing::warn!(%error, "clients of an address that moves will wait a second longer (this needs Linux 5.9)");
         }
         Ok(())
@@ -73,7 +73,7 @@ impl Gate {
     }
 
     /// Refuses, for a while, whoever still asks this host for an address that it is about to give up.
-    pub fn farewell_to(&self, address: IpAddr) -> Result<(), Error> {
+    pub fn refuse_at(&self, address: IpAddr) -> Result<(), Error> {
         change(&[Change::Put { set: set_of("yielded", address), key: key(address), life: Some(YIELDED) }])
     }
 
@@ -83,12 +83,12 @@ impl Gate {
     }
 
     /// Refuses every new connection to this source, at once and for a moment. A receiving thread with a source that is
-    /// frozen or gone would otherwise wait for seconds before it ends: in order to say goodbye it connects anew.
+    /// frozen or gone would otherwise wait for seconds before it ends: in order to say goodbye it reconnects.
     ///
     /// The end of its old connection must reach the source, or that hangs as the replica comes back (see
     /// [`end_stale`](super::end_stale)).
     pub fn block_source(&self, source: IpAddr) -> Result<(), Error> {
-        change(&[Change::Put { set: set_of("forsaken", source), key: key(source), life: Some(FORSAKEN) }])
+        change(&[Change::Put { set: set_of("forsaken", source), key: key(source), life: Some(SOURCE_REFUSED) }])
     }
 
     /// Takes [`Self::block_source`] back, for all sources.
@@ -124,7 +124,7 @@ add rule inet {GATE} leaving tcp dport {replication_port} tcp flags syn / fin,sy
     }
 
     /// Before routing, for the address is not this host's any more. Kernels before 5.9 cannot refuse there.
-    fn farewell(&self) -> String {
+    fn refusal_rules(&self) -> String {
         let port = self.port;
         format!(
             "add chain inet {GATE} passing {{ type filter hook prerouting priority -10; policy accept; }}
@@ -217,7 +217,7 @@ mod tests {
 
     #[test]
     fn an_address_that_was_given_up_is_refused_before_routing() {
-        let rules = GATE.farewell();
+        let rules = GATE.refusal_rules();
         assert!(rules.contains("hook prerouting") && rules.contains("ip6 daddr @yielded6 reject"), "{rules}");
         assert!(!GATE.rules().contains("prerouting"));
     }

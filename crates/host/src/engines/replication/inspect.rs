@@ -28,13 +28,13 @@ pub struct Inspection {
     pub halted: Option<Note>,
 }
 
-/// Looks at the data, the process and the server. `session` is opened when needed and given up when it breaks; `anew`: not
+/// Looks at the data, the process and the server. `session` is opened when needed and given up when it breaks; `reconnect`: not
 /// over one that is open.
-pub fn inspect(site: &Site, session: &mut Option<Session>, anew: bool) -> Inspection {
+pub fn inspect(site: &Site, session: &mut Option<Session>, reconnect: bool) -> Inspection {
     let data = place::identity(&site.data_dir);
     let (server, lag, halted) = if processes::runs(&site.unit) {
         if let Some(open) = session
-            && anew
+            && reconnect
             && open.renew(LIMIT).is_err()
         {
             *session = None;
@@ -66,7 +66,7 @@ fn up(site: &Site, session: &mut Option<Session>) -> Result<(Up, Option<Duration
     {
         tracing::warn!(%error, "the replica has a filter, and that cannot be noted");
     }
-    let unsure = || Trouble::Silent("the server was started anew under the look".to_owned());
+    let unsure = || Trouble::Silent("the server was restarted under the look".to_owned());
     let instance = instance::now(&site.unit).filter(|i| before.as_ref() == Some(i)).ok_or_else(unsure)?;
     let up = read.judge(site, instance).ok_or_else(|| Trouble::Silent("its answers are not understood".to_owned()))?;
     let lag = read.lag(&up);
@@ -138,7 +138,7 @@ impl Read {
             source: self.source.as_ref().and_then(|s| source(site, s)),
             written,
             semi_primary: on(variable("semi_primary")) && on(status("master_status")),
-            // Switched off, it goes on acknowledging until it connects anew.
+            // Switched off, it goes on acknowledging until it reconnects.
             semi_replica: on(variable("semi_replica")) || on(status("slave_status")),
             acknowledging: u32::try_from(count("master_clients")).unwrap_or(u32::MAX),
             waiting: u32::try_from(count("master_wait_sessions")).unwrap_or(u32::MAX),

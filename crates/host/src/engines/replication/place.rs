@@ -1,4 +1,4 @@
-//! The data directory's identity: a directory that was made anew is another one.
+//! The data directory's identity: a directory that was recreated is another one.
 
 use std::fs;
 use std::io::Write;

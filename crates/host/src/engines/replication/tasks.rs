@@ -25,7 +25,7 @@ const QUIESCE: Duration = Duration::from_secs(2);
 /// (The server makes an exception while `rpl_semi_sync_slave_enabled` is on; then it would acknowledge, too.) Nothing comes
 /// round among these hosts, so a replica has a number that nobody writes with.
 const AS_REPLICA: u32 = 1 << 31;
-/// A connection without a sign of life for so long is made anew; the source gives one twice a second.
+/// A connection without a heartbeat for so long is recreated; the source gives one twice a second.
 const SILENCE: u32 = 2;
 
 /// What a replica has received is on disk before it is confirmed: each event is flushed, about a dozen to a transaction.
@@ -165,7 +165,7 @@ impl Tasks {
     }
 
     /// Ends the receiving thread. Measured: with a source that is frozen or unreachable, `STOP SLAVE IO_THREAD` of a
-    /// replica that acknowledges takes `rpl_semi_sync_slave_kill_conn_timeout` (5 s), for it connects anew to end its old
+    /// replica that acknowledges takes `rpl_semi_sync_slave_kill_conn_timeout` (5 s), for it reconnects to end its old
     /// connection; with the source refused by the own kernel, 20 ms.
     fn stop_io(&self) -> Result<(), Error> {
         let mut session = open()?;
@@ -303,18 +303,18 @@ fn status(session: &mut Session) -> Result<Option<BTreeMap<String, String>>, Err
     Ok(all.into_iter().find(|s| s.get("master_host").is_some_and(|h| !h.is_empty())))
 }
 
-/// Starts the receiving thread, after its end when it is to connect anew.
+/// Starts the receiving thread, after its end when it is to reconnect.
 ///
 /// With GTIDs a thread that is started while the other one does not run throws away all that was received. So it counts
 /// as another life until the applying thread was seen to run before and after: nobody but the agent starts it.
-fn start_io(session: &mut Session, anew: bool) -> Result<(), Error> {
+fn start_io(session: &mut Session, reconnect: bool) -> Result<(), Error> {
     let before = instance::renew()?;
     if !threads(session)?.is_some_and(|t| t.sql) {
         return instance::keep(&before).and(Err(Error::Sql(
             "the applying thread does not run: what was received would be thrown away".to_owned(),
         )));
     }
-    if anew {
+    if reconnect {
         sql(session, "STOP SLAVE IO_THREAD")?;
     }
     sql(session, "START SLAVE IO_THREAD")?;
@@ -357,7 +357,7 @@ fn quiesce() -> Result<(), Error> {
     events::remember(&mut session).map(drop).map_err(sql_error)
 }
 
-/// Ends all but the server's own threads, the replicas' and this one. The agent's other sessions are opened anew.
+/// Ends all but the server's own threads, the replicas' and this one. The agent's other sessions are opened again.
 fn end_sessions(session: &mut Session) -> Result<(), Error> {
     let others = "SELECT ID FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID() \
         AND USER NOT IN ('system user', 'event_scheduler') AND COMMAND NOT IN ('Daemon', 'Binlog Dump', 'Slave_IO', \

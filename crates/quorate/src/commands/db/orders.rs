@@ -125,10 +125,10 @@ pub fn reinit(args: &ReinitArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     connected.order(&host, Ask::Rebuild {})?;
     let cluster = &connected.context.cluster;
     let follows = |told: &_| {
-        let anew = |h: &std::collections::BTreeMap<HostName, wire::replication::Status>| {
+        let recopied = |h: &std::collections::BTreeMap<HostName, wire::replication::Status>| {
             h.get(&host).map(|s| s.server.instance.clone()) != before
         };
-        Replicas::new(cluster, told).follows(&host) && anew(told)
+        Replicas::new(cluster, told).follows(&host) && recopied(told)
     };
     connected.report(REINIT, follows, "db-reinitialised", &host, texts)
 }

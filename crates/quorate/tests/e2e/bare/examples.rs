@@ -38,7 +38,7 @@ fn databases_are_deployed_backed_up_and_drilled() {
         assert_as_predicted(&demo.drill_for("15", &["--fault", "kill host node1"]), 1);
         if name == "three-node" {
             demo.sh("node2", "systemctl stop mariadb && rm /var/lib/mysql/grastate.dat && systemctl start mariadb");
-            demo.whole_again("it has got a full copy");
+            demo.wait_for_recovery("it has got a full copy");
         }
     }
 }

@@ -1,15 +1,19 @@
 //! A component as its author would write it: a package, a file, a unit, a port, a probe.
 
 use components::installed::Package;
-use components::{At, Caller, Capability, Component, Metric, Port, Rollout, Rule, VerdictName, Watch, Words};
+use components::{
+    At, Caller, Capability, Component, Metric, Port, Rollout, Rule, VerdictName, Watch, Words, plain_file, render,
+    unit_failures,
+};
+use minijinja::context;
 use model::{Cluster, Host, Role};
 use wire::{Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 pub struct Cache;
 
 const ID: &str = "cache";
-const UNIT: &str = "memcached.service";
-const PORT: u16 = 11211;
+const UNIT: &str = "redis-server.service";
+const PORT: u16 = 6379;
 
 impl Component for Cache {
     fn id(&self) -> &'static str {
@@ -25,25 +29,25 @@ impl Component for Cache {
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let (address, port) = (at.host.address.to_string(), PORT.to_string());
-        let content = include_str!("memcached.conf").replace("{{ address }}", &address).replace("{{ port }}", &port);
+        let content =
+            render(include_str!("redis.conf.j2"), context! { address => at.host.address.to_string(), port => PORT });
+        let restart = Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart };
         vec![
-            Resource::package("memcached"),
-            Resource::File {
-                path: "/etc/memcached.conf".into(),
-                content,
-                owner: "root".to_owned(),
-                group: "root".to_owned(),
-                mode: 0o644,
-                touches: vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }],
-                later: vec![],
-            },
+            Resource::package("redis-server"),
+            plain_file("/etc/redis/redis.conf", content, vec![restart]),
             Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
         ]
     }
 
     fn packages(&self) -> Vec<Package> {
-        vec![Package { units: &[UNIT], programs: &["memcached-tool"], ..Package::plain("memcached") }]
+        vec![Package {
+            units: &[UNIT],
+            programs: &["redis-cli"],
+            // What the package's scripts make, for hosts that get it from an image.
+            accounts: "u redis - \"Redis\" /var/lib/redis\n",
+            directories: "d /etc/redis 0755 root root -\nd /var/lib/redis 0750 redis redis -\n",
+            ..Package::plain("redis-server")
+        }]
     }
 
     fn before_everywhere(&self) -> &'static [&'static str] {
@@ -55,17 +59,19 @@ impl Component for Cache {
     }
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
+        // Users notice it because it has an endpoint. Without one it would have no rule.
         let up = |host: &&Host| Rule::Up { component: ID.to_owned(), host: host.name.clone() };
         vec![(Capability::Ingress, Rule::Any(self.hosts(cluster).iter().map(up).collect()))]
     }
 
     fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
-        vec![Fault::Stop { unit: UNIT.to_owned() }]
+        unit_failures(UNIT, None)
     }
 
     fn probes(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let run = ["memcached-tool", &format!("{}:{PORT}", host.address), "stats"].map(str::to_owned).to_vec();
-        let kind = ProbeKind::Prints { run, text: "uptime".to_owned(), input: None };
+        let count = "return 'items=' .. redis.call('dbsize')";
+        let run = ["redis-cli", "-h", &host.address.to_string(), "eval", count, "0"].map(str::to_owned).to_vec();
+        let kind = ProbeKind::Prints { run, text: "items=".to_owned(), input: None };
         vec![Probe { component: ID.to_owned(), name: "answers".to_owned(), kind }]
     }
 
@@ -78,7 +84,7 @@ impl Component for Cache {
     }
 
     fn metrics(&self) -> &'static [Metric] {
-        &[Metric { name: "quorate_cache_items", help: "Entries that it holds.", reading: "curr_items" }]
+        &[Metric { name: "quorate_cache_items", help: "Entries that it holds.", reading: "items" }]
     }
 
     fn watches(&self, _cluster: &Cluster) -> Vec<Watch> {
@@ -91,6 +97,6 @@ impl Component for Cache {
     }
 
     fn processes(&self) -> &'static [&'static str] {
-        &["memcached"]
+        &["redis-server"]
     }
 }

@@ -126,7 +126,7 @@ mod tests {
         let log = |from_s: i64, sequence| Log { from_s, sequence, to_s: from_s + 100 };
         let wanted = Wanted { since_s: 250, after: None };
         assert_eq!([100, 150, 200].map(|from_s| wanted.holds(&log(from_s, 1))), [false, true, true]);
-        // A server that was set up anew counts from one.
+        // A server that was set up again counts from one.
         let wanted = Wanted { since_s: 0, after: Some((200, 7)) };
         assert_eq!(
             [log(100, 6), log(200, 7), log(300, 8), log(400, 1)].map(|l| wanted.holds(&l)),

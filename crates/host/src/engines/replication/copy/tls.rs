@@ -22,7 +22,7 @@ pub struct Trust {
 }
 
 impl Trust {
-    /// For whoever gives; read anew each time, as certificates are renewed.
+    /// For whoever gives; read again each time, as certificates are renewed.
     pub fn giver(&self) -> Result<ServerConnection, Error> {
         let provider = Arc::new(default_provider());
         let verifier = WebPkiClientVerifier::builder_with_provider(

@@ -1,4 +1,4 @@
-//! What was founded on one host does not hang on it when there are three.
+//! What was bootstrapped on one host does not hang on it when there are three.
 
 use lab::Release;
 

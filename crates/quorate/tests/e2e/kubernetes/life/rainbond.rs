@@ -110,7 +110,7 @@ fn the_pods_with_its_secret_get_a_new_authority() {
     says(demo.run(&rotate), 1, "kube-system/bare would lose the API");
     demo.kubectl("node1", "-n kube-system delete pod bare --now");
     let killed = demo.spawn(&rotate);
-    eventually("the second step signs it anew", 3 * LIMIT, || {
+    eventually("the second step signs it again", 3 * LIMIT, || {
         std::thread::sleep(Duration::from_secs(2));
         let (code, now) = demo.try_sh("node1", &format!("kubectl {of_dns} -o jsonpath={{.data.token}}"));
         code == 0 && !now.is_empty() && now != STANDARD.encode(&former)
@@ -182,7 +182,7 @@ fn the_keeper_takes_up_a_new_program(demo: &Demo) {
     let before = demo.invocation("node1", "quorate-kube-keeper");
     assert_eq!(demo.sh("node1", "systemctl show -P NRestarts quorate-kube-keeper"), "0\n");
     demo.sh("node1", &format!("p=$(realpath {}); cp $p $p.new; mv $p.new $p", wire::PROGRAM));
-    eventually("it runs anew", LIMIT, || {
+    eventually("it runs again", LIMIT, || {
         ![before.trim(), ""].contains(&demo.invocation("node1", "quorate-kube-keeper").trim())
     });
 }

@@ -1,2 +1,2 @@
-component-cache = Memcached
+component-cache = Redis
 watch-cache-full = { $host }: the cache is nearly full; give it more memory

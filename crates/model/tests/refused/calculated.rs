@@ -1,4 +1,4 @@
-//! What Quorate does not deploy and reckons with.
+//! What Quorate does not deploy and takes into account.
 
 use crate::{BASE, DATABASE, case, findings};
 
