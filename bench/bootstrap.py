@@ -13,6 +13,7 @@ import time
 from pathlib import Path
 from statistics import median
 
+from measure.ceilings import Ceilings
 from measure.cluster import cluster_file
 from measure.lab import Lab
 from measure.process import Failed, environment, measured
@@ -166,6 +167,7 @@ def main() -> int:
     parser.add_argument("--mib", type=int, default=2048)
     parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH")
     chosen = parser.parse_args()
+    ceilings = Ceilings()
     program, rounds, lost = chosen.quorate.absolute(), [], {}
     for front in ("virtual IP", "DNS"):
         with tempfile.TemporaryDirectory() as made, Lab(program, "bench-bootstrap", len(PAIR + CLIENTS)) as lab:
@@ -185,8 +187,9 @@ def main() -> int:
         print(f"{what:<12}{ours:6.2f} s  beside {theirs:6.2f} s  {ours / theirs:.2f} x ({f'aim {aim}' if aim else 'skopeo sends only the change too'})")
     for (front, seconds), aim in zip(lost.items(), (1.5, 7)):
         print(f"five hosts have pulled after the loss, by {front}: {median(seconds):.2f} s, at worst {max(seconds):.2f} s (aim {aim})")
+        ceilings.check(f"failover by {front}", median(seconds), aim, "s")
     keep("bootstrap", {"rounds": rounds, "lost": lost})
-    return 0
+    return ceilings.report()
 
 
 if __name__ == "__main__":

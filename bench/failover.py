@@ -10,6 +10,7 @@ import tempfile
 from pathlib import Path
 from statistics import median
 
+from measure.ceilings import Ceilings
 from measure.cluster import DATABASE_VIP, PLATFORM_VIP, cluster_file
 from measure.lab import Lab
 from measure.process import Failed, environment, measured
@@ -43,6 +44,7 @@ def main() -> int:
     parser.add_argument("--rounds", type=int, default=20)
     parser.add_argument("--quorate", default=str(PROGRAM), metavar="PATH")
     chosen = parser.parse_args()
+    ceilings = Ceilings()
     program = str(Path(chosen.quorate).absolute())
     gaps: dict[str, list[float]] = {name: [] for name in AIMS}
     with tempfile.TemporaryDirectory() as made, Lab(Path(program), "bench-failover", 3) as lab:
@@ -64,8 +66,9 @@ def main() -> int:
         found = gaps[capability]
         if found:
             print(f"| {capability} | {len(found)} | {median(found):.0f} ms | {max(found):.0f} ms | {aim:.0f} ms |")
+            ceilings.check(capability, median(found), aim, "ms")
     keep("failover", gaps)
-    return 0
+    return ceilings.report()
 
 
 if __name__ == "__main__":

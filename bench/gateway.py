@@ -15,6 +15,7 @@ from pathlib import Path
 from statistics import median
 from urllib.request import ProxyHandler, build_opener
 
+from measure.ceilings import Ceilings
 from measure.cluster import PLATFORM_VIP, cluster_file
 from measure.lab import Lab
 from measure.process import Failed, environment, measured
@@ -135,6 +136,7 @@ def main() -> int:
     parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH")
     parser.add_argument("--lvs", action="store_true")
     chosen = parser.parse_args()
+    ceilings = Ceilings()
     program = chosen.quorate.absolute()
     hosts = Lab(program, "bench-gateway", 6, "--vm", DIRECTOR) if chosen.lvs else Lab(program, "bench-gateway", 5)
     with tempfile.TemporaryDirectory() as made, hosts as lab:
@@ -145,16 +147,16 @@ def main() -> int:
             places = {"Quorate": places["Quorate"], "without LVS": lab.hosts["node1"]}
         rounds = [{name: load(address, chosen.seconds) for name, address in places.items()} for _ in range(chosen.rounds)]
         if not chosen.lvs:
-            worst = max(after_a_kill(lab, False) for _ in range(chosen.rounds))
-            print(f"last failed request after a killed server {worst:.2f} s, after its host {after_a_kill(lab, True):.2f} s (aim 1)")
-            worst = max(without_a_gateway(lab, False) for _ in range(chosen.rounds))
-            print(f"no answer after a killed gateway for {worst:.2f} s, after its host {without_a_gateway(lab, True):.2f} s (aim 0.8)")
+            for what, outage, ceiling in (("server", after_a_kill, 1.0), ("gateway", without_a_gateway, 0.8)):
+                worst, with_host = max(outage(lab, False) for _ in range(chosen.rounds)), outage(lab, True)
+                print(f"requests failed for {worst:.2f} s after a killed {what}, {with_host:.2f} s after its host (aim {ceiling})")
+                ceilings.check(f"{what} failover", max(worst, with_host), ceiling, "s")
     middle = {name: [median(one[name][n] for one in rounds) for n in (0, 1)] for name in places}
     for name, (rate, p99) in middle.items():
         aim = " (aim 0.98)" if name == "the guide's nginx" else ""
         print(f"{name:<18} {rate:8.0f} requests/s  p99 {p99:5.1f} ms  Quorate: {middle['Quorate'][0] / rate:.2f} x{aim}")
     keep("gateway-lvs" if chosen.lvs else "gateway", rounds)
-    return 0
+    return ceilings.report()
 
 
 if __name__ == "__main__":

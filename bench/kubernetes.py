@@ -15,6 +15,7 @@ from itertools import cycle, islice
 from pathlib import Path
 from statistics import median
 
+from measure.ceilings import Ceilings
 from measure.api import Writer
 from measure.cluster import PLATFORM_VIP, cluster_file
 from measure.lab import Lab
@@ -178,7 +179,7 @@ def with_kubeadm(lab: Lab) -> dict[str, float]:
     return took | {"until ready": sh(lab, MASTERS[0], READY, *(lab.hosts[host] for host in MASTERS))}
 
 
-def one_round(program: Path, folder: Path, signer: str, losses: int) -> dict[str, float]:
+def one_round(program: Path, folder: Path, signer: str, losses: int, ceilings: Ceilings) -> dict[str, float]:
     with Lab(program, "bench-kubernetes", len(MASTERS + WORKERS), "--nested") as lab:
         shutil.rmtree(Path(environment(folder)["XDG_STATE_HOME"]) / "quorate/bench", ignore_errors=True)
         write_file(lab, folder, signer)
@@ -195,6 +196,7 @@ def one_round(program: Path, folder: Path, signer: str, losses: int) -> dict[str
             until_healthy(lab, folder)
             gaps = holder_is_lost(lab, folder, losses)
             print(f"no write for {' '.join(f'{gap:.1f}' for gap in gaps)} s; at worst {max(gaps):.1f} s (aim {AIM_OF_LOSS})", flush=True)
+            ceilings.check("API failover", max(gaps), AIM_OF_LOSS, "s")
             keep(f"kubernetes-{VERSION}-failover", gaps)
         quorate(lab, folder, "destroy", "--delete-data", "--yes", "bench")
         left_out = [word for it in ("kubernetes", "kubelet", "kube-addons") for word in ("--except", it)]
@@ -211,6 +213,7 @@ def main() -> int:
     parser.add_argument("--losses", type=int, default=10, help="of the virtual IP's holder, in the last round")
     parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH")
     chosen = parser.parse_args()
+    ceilings = Ceilings()
     program = chosen.quorate.absolute()
     cache = subprocess.run([ROOT / "scripts/kubernetes", VERSION], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
     recipe = json.loads(Path(cache, f"recipe-{VERSION}.json").read_text()) | {"name": "bench", "packages": {"release": "bookworm"}}
@@ -220,14 +223,14 @@ def main() -> int:
         create = [str(program), "bundle", "create"]
         measured(create, env=environment(folder), cwd=folder, log=folder / "last.log", limit=900).expect_success()
         signer = (folder / "last.log").read_text().split()[-1]
-        rounds = [one_round(program, folder, signer, 0 if left else chosen.losses) for left in reversed(range(chosen.rounds))]
+        rounds = [one_round(program, folder, signer, 0 if left else chosen.losses, ceilings) for left in reversed(range(chosen.rounds))]
     medians = {what: median(one[what] for one in rounds) for what in rounds[0]}
     for what, seconds in medians.items():
         print(f"{what:<14}{seconds:6.1f} s")
     commands = median(one["kubeadm"] - one["until ready"] for one in rounds)
     print(f"{medians['quorate'] / medians['kubeadm']:.2f} x (aim {AIM}); {medians['quorate'] / commands:.2f} x its commands alone")
     keep(f"kubernetes-{VERSION}", rounds)
-    return 0
+    return ceilings.report()
 
 
 if __name__ == "__main__":

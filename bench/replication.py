@@ -14,6 +14,7 @@ import time
 from pathlib import Path
 from statistics import median
 
+from measure.ceilings import Ceilings
 from measure.environment import enter
 from measure.cluster import DATABASE_VIP, cluster_file
 from measure.lab import Lab
@@ -22,7 +23,15 @@ from measure.report import RESULTS, keep
 
 HERE = Path(__file__).resolve().parent
 PROGRAM = HERE.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
-AIMS = {"server killed": 1500, "host killed": {"safe": 6000, "fast": 3000}, "switchover": 500}
+AIMS = {
+    "server killed": 1500,
+    "host killed": {"safe": 6000, "fast": 3000},
+    # An election comes first, and the new leader renews every lease.
+    "host killed, which led etcd": {"safe": 9000, "fast": 6000},
+    "switchover": 500,
+    "replica frozen": 3000,
+    "replica's host killed": 6000,
+}
 """Milliseconds."""
 PATIENCE = 90.0
 LED = 4
@@ -139,6 +148,7 @@ def main() -> int:
     parser.add_argument("--timing", choices=["safe", "fast"], default="safe")
     parser.add_argument("--quorate", default=str(PROGRAM), metavar="PATH")
     chosen = parser.parse_args()
+    ceilings = Ceilings()
     enter()
     program = str(Path(chosen.quorate).absolute())
     seen: dict[str, list[float]] = {}
@@ -172,6 +182,20 @@ def main() -> int:
             note("host killed, which led etcd" if with_etcd else "host killed", primary)
             subprocess.run([program, "lab", "start", "--name", lab.name, primary], check=True, capture_output=True)
 
+        def lose_replica() -> None:
+            _, replica = database.whole()
+            writer.interruption()
+            lab.run(replica, "sh", "-c", "kill -STOP $(pidof mariadbd)")
+            time.sleep(1)
+            note("replica frozen", replica)
+            lab.run(replica, "sh", "-c", "kill -CONT $(pidof mariadbd) || true")
+            _, replica = database.whole()
+            writer.interruption()
+            lab.kill(replica)
+            time.sleep(1)
+            note("replica's host killed", replica)
+            subprocess.run([program, "lab", "start", "--name", lab.name, replica], check=True, capture_output=True)
+
         for number in range(chosen.rounds):
             primary, _ = database.whole()
             writer.interruption()
@@ -185,6 +209,7 @@ def main() -> int:
             kill_host(with_etcd=False)
             if number % LED == 0:
                 kill_host(with_etcd=True)
+                lose_replica()
         database.whole()
         writer.stopped.set()
         writer.join()
@@ -192,14 +217,15 @@ def main() -> int:
         agents = {host: agent(lab, host) for host in lab.hosts}
     print("\n| what | rounds | p50 | max | aim |\n|---|--:|--:|--:|--:|")
     for what, found in sorted(seen.items()):
-        aim = AIMS[what.split(",")[0]]
+        aim = AIMS[what]
         aim = aim[chosen.timing] if isinstance(aim, dict) else aim
         print(f"| {what} | {len(found)} | {median(found):.0f} ms | {max(found):.0f} ms | {aim} ms |")
+        ceilings.check(what, median(found), aim, "ms")
     print(f"\n{len(writer.acknowledged)} acknowledged writes, missing: {lost}")
     for host, (mib, percent) in agents.items():
         print(f"agent on {host}, idle: {mib:.1f} MiB resident, {percent:.2f} % of a core")
     keep(f"replication-{chosen.timing}", seen)
-    return 1 if any(lost.values()) else 0
+    return ceilings.report() or int(any(lost.values()))
 
 
 def agent(lab: Lab, host: str, seconds: float = 20.0) -> tuple[float, float]:

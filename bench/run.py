@@ -64,7 +64,8 @@ def main() -> int:
         if bench.results or bench.grown or bench.failures:
             report.save(RESULTS, bench)
             print(report.markdown(bench))
-    return 1 if bench.failures else 0
+    missed = any(not target.met for target in report.targets(bench.results, bench.grown))
+    return 1 if bench.failures or missed else 0
 
 
 if __name__ == "__main__":

@@ -10,6 +10,7 @@ import time
 from pathlib import Path
 from statistics import median
 
+from measure.ceilings import Ceilings
 from measure.cluster import cluster_file
 from measure.lab import Lab
 from measure.process import Failed, environment, measured
@@ -117,6 +118,7 @@ def main() -> int:
     parser.add_argument("--rounds", type=int, default=18)
     parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH")
     chosen = parser.parse_args()
+    ceilings = Ceilings()
     program, results = chosen.quorate.absolute(), {}
     for tls in (False, True):
         with tempfile.TemporaryDirectory() as made, Lab(program, "bench-storage", 4) as lab:
@@ -132,8 +134,9 @@ def main() -> int:
                 waited = pauses(lab)
                 ours, theirs = waited.values()
                 print(f"pause after a host's loss {ours:.1f} s  by hand {theirs:.1f} s  {ours / theirs:.2f} x (aim 0.25)")
+                ceilings.check("pause after a host's loss", ours, 0.25 * theirs, "s")
     keep("storage", {**results, "pause": waited})
-    return 0
+    return ceilings.report()
 
 
 if __name__ == "__main__":
