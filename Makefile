@@ -4,7 +4,7 @@
 SHELL := /bin/bash
 CARGO ?= cargo
 
-.PHONY: protocol help build package deps demo test proof kubernetes bench lint lint-text fuzz kill-walk soak clean-labs
+.PHONY: protocol help build package deps demo test suites proof kubernetes bench lint lint-text fuzz kill-walk soak clean-labs
 
 help: ## Show the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 12
@@ -21,15 +21,18 @@ deps: ## What the lab and the tests need from Debian
 demo: deps build ## Three lab hosts, deployed, proved and broken in front of you
 	demo/run
 
-test: ## Every promise once: decisions, transport, lab hosts, end to end, then a short fuzz; 20 to 30 minutes on two cores, after the first build
-	@scripts/deps qemu-system-x86
-	scripts/test
+test: ## The core test set; SUITE=NAME runs one suite instead. Without a lab it runs the rest and lists what it omitted
+	@scripts/deps qemu-system-x86 || [ -z "$$CI" ]
+	@scripts/test
+
+suites: ## List the suites
+	@scripts/suites.py
 
 proof: ## Every case of every test, a soak of HOURS (1), a long fuzz; goes on where it was stopped; PARTS="…" for some
 	@scripts/deps qemu-system-x86
 	scripts/proof
 
-kubernetes: ## Releases of Kubernetes for lab hosts, from conda-forge; with them `make test` runs Kubernetes too
+kubernetes: ## Releases of Kubernetes for lab hosts, from conda-forge; tests otherwise fetch them on first use
 	scripts/kubernetes 1.20.3 1.29.4 1.30.3 1.32.3
 
 fuzz: deps ## Every fuzz target for FUZZ_SECONDS each (30); FUZZ_KEEP=1 keeps what it finds in the corpus
@@ -39,7 +42,7 @@ protocol: ## Random faults for the failover protocol: SEEDS of them (100000), be
 	FAILOVER_SEEDS=$${SEEDS:-100000} FAILOVER_SEED=$${FROM:-0} $(CARGO) test --locked --package failover --test protocol random_faults -- --nocapture
 
 kill-walk: deps ## Kill the program and its helpers at every step of a deployment, and apply again
-	KILL_WALK=1 scripts/test
+	CASES=all scripts/test kill_walk
 
 soak: deps build ## Break lab hosts at random for HOURS (1), again as SEED did; FILE=examples/three-node.yaml
 	scripts/soak
@@ -62,17 +65,13 @@ bench: build ## Deploying beside Ansible and pyinfra, calculating beside SCRAM, 
 	bench/replication.py --timing fast
 	bench/safety.py
 
-lint: lint-text ## Formatting, clippy, unused dependencies, named proofs; licences and advisories where cargo-deny is installed
+lint: lint-text ## Formatting, clippy, unused dependencies, scripts, licences and advisories
 	$(CARGO) clippy --workspace --all-targets --locked -- -D warnings
+	$(CARGO) clippy --workspace --test '*' --locked -- -D warnings
 	$(CARGO) clippy --workspace --locked -- -D unused-crate-dependencies
 
-lint-text: ## What of it needs no compiler
-	@scripts/deps pyflakes3
-	scripts/check-requirements
-	pyflakes3 $$(find bench crates -name .venv -prune -o -name '*.py' -print) scripts/kubernetes
-	$(CARGO) fmt --all --check
-	@if $(CARGO) deny --version >/dev/null 2>&1; then $(CARGO) deny --locked check; \
-	else echo "lint: licences and advisories were not checked; 'cargo install --locked cargo-deny' makes it possible"; fi
+lint-text: ## The lints that need no Rust build
+	scripts/lint
 
 clean-labs: ## Remove all lab hosts that tests and trials left on this machine
 	scripts/clean-labs

@@ -90,6 +90,8 @@ pub struct Report {
     pub leftovers: BTreeMap<HostName, Vec<String>>,
     pub health: Health,
     pub round_trips: BTreeMap<HostName, u64>,
+    /// For hosts without a step: the round trips that were repeated while the cluster settled.
+    pub settling_retries: BTreeMap<HostName, u64>,
     pub elapsed_ms: u64,
     /// The operator declined the plan: nothing was done.
     pub declined: bool,
@@ -366,7 +368,7 @@ async fn locked(
     // Once all is done, nobody is served at a former address.
     let moving = between.filter(|_| !all_done);
     let wanted = Settle { unchanged: outcomes.is_empty(), patience, touched, moving, untouched };
-    let mut health = settle(options, fleet, token, wanted).await;
+    let (mut health, settling_retries) = settle(options, fleet, token, wanted).await;
     // One that is owed for a host is begun by the command that runs this.
     if Phase::of(&state.secrets) != Phase::Settled && !options.renew.is_of_authorities() {
         health.remarks.extend(owed(&state));
@@ -385,6 +387,7 @@ async fn locked(
         leftovers,
         health,
         round_trips: fleet.round_trips(),
+        settling_retries,
         elapsed_ms: 0,
         declined,
         stopped: *options.stop.borrow(),

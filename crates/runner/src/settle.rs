@@ -41,7 +41,14 @@ pub struct Settle {
 type Answers = BTreeMap<HostName, Result<Reply, Note>>;
 
 /// Sees the cluster work, and gives up the lock with the last look.
-pub async fn settle(options: &ApplyOptions, fleet: &mut Fleet, token: u64, wanted: Settle) -> Health {
+///
+/// Also returns how often each untouched host had to be probed again.
+pub async fn settle(
+    options: &ApplyOptions,
+    fleet: &mut Fleet,
+    token: u64,
+    wanted: Settle,
+) -> (Health, BTreeMap<HostName, u64>) {
     let Settle { unchanged, patience, touched, moving, untouched } = wanted;
     let probing = Probing { cluster: &options.cluster, moving: moving.as_ref() };
     let begun = Instant::now();
@@ -67,6 +74,7 @@ pub async fn settle(options: &ApplyOptions, fleet: &mut Fleet, token: u64, wante
     let mut looks = FuturesUnordered::from_iter([look(unchanged, true, Answers::new())]);
     // `None` until the untouched hosts have answered.
     let mut calm = untouched.is_empty().then(Answers::new);
+    let mut first_round_trips = BTreeMap::new();
     loop {
         let eager = looks.len() < LOOKS && begun.elapsed() < EAGER && (released || !unchanged) && calm.is_some();
         let next = tokio::select! {
@@ -78,6 +86,7 @@ pub async fn settle(options: &ApplyOptions, fleet: &mut Fleet, token: u64, wante
             continue;
         };
         let known = calm.get_or_insert_with(|| {
+            first_round_trips = fleet.round_trips();
             let mut theirs = answers.clone();
             theirs.retain(|host, answer| untouched.contains_key(host) && is_calm(answer));
             theirs
@@ -119,7 +128,10 @@ pub async fn settle(options: &ApplyOptions, fleet: &mut Fleet, token: u64, wante
                 rest.retain(|host, _| !untouched.contains_key(host));
                 release(&rest, token).await;
             }
-            return seen;
+            let retries = untouched
+                .keys()
+                .filter_map(|host| Some((host.clone(), links.get(host)?.round_trips() - first_round_trips.get(host)?)));
+            return (seen, retries.collect());
         }
         if !said && begun.elapsed() >= SETTLE_QUIETLY {
             said = true;

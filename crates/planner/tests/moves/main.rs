@@ -99,8 +99,8 @@ fn bring_to(mut site: Site, kind: Kind, (text, hosts): (&str, &[u8]), strikes: &
     site
 }
 
-/// Every moment of a run, each host of it, and the operator. A proof tries each moment, any other run one in `few`: which,
-/// belongs to the commit.
+/// Every moment of a run, each host of it, and the operator. A proof tries each moment, any other run one in `few`,
+/// starting at the seed.
 fn strikes(moments: usize, hosts: usize, few: usize) -> impl Iterator<Item = Strike> {
     let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse::<usize>().ok());
     let step = if std::env::var_os("QUORATE_PROOF").is_some() { 1 } else { few };

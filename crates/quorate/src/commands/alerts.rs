@@ -81,16 +81,15 @@ mod tests {
     /// Prometheus' own judge of rules; `None` where it is not installed.
     #[expect(clippy::disallowed_methods, reason = "the judge is a program of its own")]
     fn promtool(words: &[&str], files: &[(&str, serde_json::Value)]) -> Option<(bool, String)> {
+        if !without_lab::has_tool("promtool") {
+            return None;
+        }
         let directory = tempfile::tempdir().unwrap();
         for (name, content) in files {
             std::fs::write(directory.path().join(name), content.to_string()).unwrap();
         }
         let run = std::process::Command::new("promtool").args(words).current_dir(directory.path()).output();
-        if run.is_err() && std::env::var_os("CI").is_none() {
-            eprintln!("left out: there is no promtool, which scripts/deps installs");
-            return None;
-        }
-        let run = run.expect("promtool, which scripts/deps installs");
+        let run = run.unwrap();
         Some((run.status.success(), String::from_utf8_lossy(&[run.stdout, run.stderr].concat()).into_owned()))
     }
 

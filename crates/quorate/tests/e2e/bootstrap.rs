@@ -45,7 +45,7 @@ impl Demo {
     pub fn bundle(&self, name: &str, more: &str, words: &[&str]) -> String {
         fs::write(self.directory().join("说明 1.txt"), format!("this is {name}")).unwrap();
         fs::write(self.directory().join("bundle.yaml"), format!("name: {name}\n{RECIPE}{more}")).unwrap();
-        let mut create = Command::new(env!("CARGO_BIN_EXE_quorate"));
+        let mut create = Command::new(&self.program);
         create
             .args(["bundle", "create", "-o", name])
             .args(words)

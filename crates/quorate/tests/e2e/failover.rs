@@ -63,10 +63,6 @@ impl Demo {
 /// host; and five seconds are left in which it is judged whether the database serves.
 const HOLD: &str = "16";
 
-/// So long writes may pause when the synchronous host is lost: 1.5 s of patience, two looks, an answer of etcd and a change
-/// of the record; where etcd's leader is lost with it, that change waits for the next one.
-const PAUSES_MS: [(&str, f64); 2] = [("freeze replication REPLICA", 3000.0), ("kill host REPLICA", 6000.0)];
-
 /// Cloudpods on three hosts (CP-2): either database host alone may be lost, both may not, and then the primary's and
 /// its replica's every way to fail.
 #[test]
@@ -81,26 +77,31 @@ fn cloudpods_on_three_hosts() {
     assert_eq!(said(&demo.break_so(both), both, "database"), (false, "lost"));
 
     let faults = [
+        "pause host PRIMARY",
+        "cut host PRIMARY",
         "kill replication PRIMARY",
         "freeze replication PRIMARY",
         "freeze agent PRIMARY",
-        "pause host PRIMARY",
-        "cut host PRIMARY",
         "cut host PRIMARY out",
         "freeze replication REPLICA",
         "kill host REPLICA",
         "kill replication PRIMARY + kill agent REPLICA",
         "stop etcd node2 + stop etcd node3",
     ];
-    for fault in cases(faults, 1) {
+    for fault in cases(faults, 2) {
         let (primary, replica) = demo.pair();
         let report = demo.break_so(&fault.replace("PRIMARY", &primary).replace("REPLICA", &replica));
         let seen = report["trials"][0]["observation"]["capabilities"].as_array().unwrap();
         println!("{fault}: {seen:?}");
-        if let Some((_, most)) = PAUSES_MS.into_iter().find(|(lost, _)| *lost == fault) {
+        // bench/replication.py holds the ceilings for these gaps.
+        if ["pause host PRIMARY", "cut host PRIMARY", "freeze replication REPLICA", "kill host REPLICA"]
+            .contains(&fault)
+        {
             let database = seen.iter().find(|c| c["capability"] == "database").unwrap();
-            let gap = database["gapMs"].as_f64().unwrap_or_default();
-            assert!(gap <= most, "{fault}: writes paused for {gap} ms");
+            assert_eq!(database["observed"], "served", "{fault}");
+            // Losing the primary always fails some writes. Losing the replica may only delay them.
+            let gap = database.get("gapMs").expect("the report has the gap");
+            assert!(gap.is_number() || fault.ends_with("REPLICA"), "{fault}: {database}");
         }
     }
 }

@@ -11,13 +11,13 @@ use crate::support::{Demo, HOSTS, eventually};
 const HOLD: &str = "10";
 
 const FAULTS: [&str; 10] = [
+    "pause host WRITER",
+    "cut host WRITER",
     "kill galera WRITER",
     "freeze galera WRITER",
     "fill galera WRITER",
     "freeze agent WRITER",
     "kill agent WRITER + kill galera OTHER",
-    "pause host WRITER",
-    "cut host WRITER",
     "cut host WRITER in",
     "cut host WRITER out",
     "stop etcd WRITER + stop etcd OTHER",
@@ -27,7 +27,7 @@ const FAULTS: [&str; 10] = [
 fn galera_in_every_way_to_break_it() {
     let demo = Demo::with_small_disks("e2e-matrix", model::preset(model::Preset::ThreeNode), HOSTS.len());
     demo.apply().expect(0);
-    for fault in cases(FAULTS, 1) {
+    for fault in cases(FAULTS, 2) {
         let writer = demo.galera_writer();
         let other = HOSTS.into_iter().find(|h| *h != writer).unwrap();
         let fault = fault.replace("WRITER", &writer).replace("OTHER", other);

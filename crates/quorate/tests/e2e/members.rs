@@ -593,16 +593,12 @@ fn an_untouched_host_takes_three_round_trips() {
     let new = format!("node4={0}14,node5={0}15,node6={0}16", demo.prefix());
     demo.run(&["node", "add", &new, "--roles", "compute"]).expect(0);
     demo.apply().expect(0);
-    let roles = ["", "gateway, "].map(|more| format!("{}14, roles: [{more}", demo.prefix()));
-    let mut trips = Vec::new();
-    // It is rightly asked again where a busy machine keeps the cluster from settling.
-    while !trips.contains(&3) {
-        assert!(trips.len() < 6, "{trips:?}");
-        demo.edit(&roles[trips.len() % 2], &roles[1 - trips.len() % 2]);
-        let done = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
-        let steps = done["outcomes"].as_object().unwrap();
-        assert!(!steps.is_empty() && !steps.keys().any(|step| step.contains("/node6/")), "{done}");
-        assert_eq!(demo.run(&["status", "--json"]).json()["owed"], serde_json::Value::Null);
-        trips.push(done["roundTrips"]["node6"].as_u64().unwrap());
-    }
+    let roles = format!("{}14, roles: [", demo.prefix());
+    demo.edit(&roles, &format!("{roles}gateway, "));
+    let done = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
+    let steps = done["outcomes"].as_object().unwrap();
+    assert!(!steps.is_empty() && !steps.keys().any(|step| step.contains("/node6/")), "{done}");
+    assert_eq!(demo.run(&["status", "--json"]).json()["owed"], serde_json::Value::Null);
+    let count = |key: &str| done[key]["node6"].as_u64().unwrap();
+    assert_eq!(count("roundTrips") - count("settlingRetries"), 3, "{done}");
 }

@@ -1,5 +1,5 @@
-//! Faults at random on a replicated database, one or two at a time: the same ones each time, others with `SOAK_SEED`, and
-//! for longer with `make soak`.
+//! Faults at random on a replicated database, one or two at a time: `scripts/test` derives `SOAK_SEED` from
+//! the commit. Run it for longer with `make soak`.
 
 use crate::cases::proof;
 use crate::drill::assert_as_predicted;
@@ -9,7 +9,7 @@ const EXAMPLE: &str = include_str!("../../../../examples/replication.yaml");
 /// Seconds; as long as a lease of a primary can last when etcd's leader is lost with it, and a while to judge.
 const HOLD: &str = "16";
 /// Minutes, and how many trials they have room for at least: in a proof, and otherwise.
-const LENGTHS: [(&str, usize); 2] = [("5", 5), ("1", 1)];
+const LENGTHS: [(&str, usize); 2] = [("5", 5), ("2", 2)];
 const SEED: &str = "20785";
 
 #[test]

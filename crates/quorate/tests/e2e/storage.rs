@@ -182,7 +182,7 @@ fn three_copies_outlive_any_host_too() {
 
 /// One at a time, under users on all hosts; after each, these copies are equal.
 fn bricks_are_lost(demo: &mut Demo, copies: [&str; 2]) {
-    let faults = ["kill", "cut", "pause", "fill"].into_iter().flat_map(|fault| BRICKS.map(|host| (fault, host)));
+    let faults = BRICKS.into_iter().flat_map(|host| ["kill", "cut", "pause", "fill"].map(|fault| (fault, host)));
     for (fault, host) in cases(faults, 2) {
         println!("{fault} {host}");
         let users = Users::start(demo, &format!("{fault}-{host}"), &ALL);

@@ -44,7 +44,7 @@ pub fn untouched(name: &str, hosts: usize) -> Options {
 pub struct Demo {
     pub lab: LabGuard,
     directory: TempDir,
-    program: PathBuf,
+    pub program: PathBuf,
     /// The last command, with what it said.
     pub last: Mutex<String>,
 }

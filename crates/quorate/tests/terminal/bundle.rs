@@ -64,7 +64,9 @@ fn a_bundle_in_parts_is_an_image_layout_with_a_signed_repository() {
          sed '/^[-=]/d' key.asc | base64 -d > key.gpg; gpgv --keyring ./key.gpg {release}",
         blob("files/big.iso")
     );
-    ends(0, place.shell(&by_hand), &["Good signature", r#""appVersion": "1.10""#, r#""hidden": "true""#]);
+    if without_lab::has_tool("gpgv") {
+        ends(0, place.shell(&by_hand), &["Good signature", r#""appVersion": "1.10""#, r#""hidden": "true""#]);
+    }
 
     ends(
         2,

@@ -44,6 +44,9 @@ fn bash_completes_with_what_is_printed_for_it() {
 
 #[test]
 fn fish_completes_with_what_is_printed_for_it() {
+    if !without_lab::has_tool("fish") {
+        return;
+    }
     let ended = Place::new().shell(
         r#"mkdir bin && ln -s "$quorate" bin/quorate && PATH=$PWD/bin:$PATH
            fish --no-config -c 'quorate completions fish | source; complete --do-complete "quorate plan --only no"'"#,
@@ -54,6 +57,9 @@ fn fish_completes_with_what_is_printed_for_it() {
 /// zsh completes only in its line editor, so one is typed into.
 #[test]
 fn zsh_completes_with_what_is_printed_for_it() {
+    if !without_lab::has_tool("zsh") {
+        return;
+    }
     let place = Place::new();
     let typing = r#"
         zmodload zsh/zpty

@@ -5,18 +5,6 @@ use std::collections::HashMap;
 use super::{BasicEvent, EventId, FaultTree, Gate, GateId, GateKind, Input, TreeError};
 
 /// Collects events and gates; [`Builder::finish`] makes the tree.
-///
-/// ```
-/// use survival::fault_tree::{Builder, Input};
-///
-/// let mut tree = Builder::new("database");
-/// let rack = tree.event("rack a", 1e-4);
-/// let down: Vec<Input> = ["db1", "db2", "db3"].map(|host| tree.event(host, 1e-3)).map(|host| tree.or([host, rack])).into();
-/// let top = tree.at_least(2, down);
-/// let tree = tree.finish(top)?;
-/// assert_eq!(tree.events.len(), 4);
-/// # Ok::<(), survival::fault_tree::TreeError>(())
-/// ```
 #[derive(Debug, Default)]
 pub struct Builder {
     name: String,
@@ -94,5 +82,19 @@ impl Builder {
         let tree = FaultTree { name: self.name, events: self.events, gates: self.gates, top };
         tree.check()?;
         Ok(tree)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn gates_share_an_event() {
+        let mut tree = Builder::new("database");
+        let rack = tree.event("rack a", 1e-4);
+        let down = ["db1", "db2", "db3"].map(|host| tree.event(host, 1e-3)).map(|host| tree.or([host, rack]));
+        let top = tree.at_least(2, down);
+        assert_eq!(tree.finish(top).unwrap().events.len(), 4);
     }
 }

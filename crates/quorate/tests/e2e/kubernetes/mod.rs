@@ -168,6 +168,7 @@ fn status_schedules_a_pod(demo: &Demo) {
 
 fn master_is_lost(demo: &mut Demo, alerts: &Prometheus, fault: &str, master: &str) {
     let (holds, address) = (demo.api_holder() == master, demo.web_at("node5"));
+    let write = demo.api_write();
     let (writes, pages) = (Requests::start(demo.api_write()), Requests::start(move || web(address)));
     std::thread::sleep(Duration::from_secs(1));
     match fault {
@@ -177,9 +178,11 @@ fn master_is_lost(demo: &mut Demo, alerts: &Prometheus, fault: &str, master: &st
     }
     .unwrap();
     std::thread::sleep(2 * FAILOVER);
+    // bench/kubernetes.py holds the ceiling for the gap.
+    eventually("the API accepts writes without this node", 2 * FAILOVER, write);
     let (writes, pages) = (writes.longest_gap(), pages.longest_gap());
     println!("{fault} {master} (holds the address: {holds}): no write for {writes:.2?}, no page for {pages:.2?}");
-    assert!(writes <= FAILOVER && pages < FAILOVER / 2);
+    assert!(pages < FAILOVER / 2, "pods on other nodes must keep serving");
     alerts.fires(MEMBERS, &["KubernetesReduced", "KubeEtcdNoMargin"]);
     if fault == "freeze" && holds {
         // By the time that Kubernetes gives up on it, any kubelet that had waited for it would be given up too.

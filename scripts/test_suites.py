@@ -1,0 +1,27 @@
+"""No test can drop out of the suites unnoticed."""
+
+import unittest
+
+from suites import select
+
+TESTS = ["nfs::mounts", "nfs::emulated::hangs", "vip::moves"]
+CORE = {"One holder": ["vip::"]}
+SUITES = {"storage": ["nfs::"], "emulated": ["nfs::emulated::"], "services": ["vip::"]}
+
+
+class Selection(unittest.TestCase):
+    def test_the_longest_prefix_wins(self):
+        self.assertEqual(select("storage", TESTS, CORE, SUITES), ["nfs::mounts"])
+        self.assertEqual(select("emulated", TESTS, CORE, SUITES), ["nfs::emulated::hangs"])
+
+    def test_a_core_test_also_runs_in_its_suite(self):
+        for name in ("core", "services"):
+            self.assertEqual(select(name, TESTS, CORE, SUITES), ["vip::moves"])
+
+    def test_a_test_without_a_suite_fails_the_core_run(self):
+        with self.assertRaisesRegex(SystemExit, "new::test"):
+            select("core", [*TESTS, "new::test"], CORE, SUITES)
+
+    def test_a_renamed_core_test_fails_the_run(self):
+        with self.assertRaisesRegex(SystemExit, "vip::old"):
+            select("core", TESTS, {"One holder": ["vip::old"]}, SUITES)
