@@ -1,7 +1,6 @@
 //! What a backup of the database is: how it is named and sealed, which ones are kept, and how a moment is reached again.
 //! No I/O of its own: the host reads and writes, and asks here.
 
-pub mod age;
 pub mod files;
 mod freshness;
 mod keep;

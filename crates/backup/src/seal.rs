@@ -10,11 +10,10 @@
 
 use std::io::{self, Read, Write};
 
+use age::secrecy::ExposeSecret;
 use hmac::{Hmac, Mac};
 use secret::Secret;
 use sha2::Sha256;
-
-use crate::age::{Identity, Reader, Recipient, Trouble, Writer};
 
 /// Bytes of the mark at an object's end.
 pub const MARK: usize = 32;
@@ -40,11 +39,12 @@ pub enum Broken {
 }
 
 /// A new private key.
+#[expect(deprecated, reason = "released versions and the age CLI in Debian read only X25519")]
 pub fn new_identity() -> Secret {
-    Secret::new(Identity::generate().to_string())
+    Secret::new(age::x25519::Identity::generate().to_string().expose_secret().to_owned())
 }
 
-fn parse(identity: &Secret) -> Result<Identity, Broken> {
+fn parse(identity: &Secret) -> Result<age::x25519::Identity, Broken> {
     // A key file may say in comments what it is of.
     let line = identity.expose().lines().map(str::trim).find(|l| l.starts_with("AGE-SECRET-KEY-"));
     line.and_then(|l| l.parse().ok()).ok_or(Broken::Identity)
@@ -56,24 +56,27 @@ pub const HEAD: u64 = 8 << 10;
 /// Of the private keys in a text, one a line, the one that opens the object which begins like this.
 pub fn opener(head: &[u8], keys: &Secret) -> Option<Secret> {
     let lines = keys.expose().lines().map(str::trim).filter(|l| l.starts_with("AGE-SECRET-KEY-"));
-    lines
-        .map(|l| Secret::new(l.to_owned()))
-        .find(|key| parse(key).is_ok_and(|identity| Reader::new(head, &identity).is_ok()))
+    lines.map(|l| Secret::new(l.to_owned())).find(|key| {
+        let Ok(identity) = parse(key) else { return false };
+        let decryptor = age::Decryptor::new_buffered(head);
+        decryptor.is_ok_and(|d| d.decrypt(std::iter::once(&identity as &dyn age::Identity)).is_ok())
+    })
 }
 
 /// The first private key in a text, without what else stands there.
 pub fn only(identity: &Secret) -> Result<Secret, Broken> {
-    Ok(Secret::new(parse(identity)?.to_string()))
+    Ok(Secret::new(parse(identity)?.to_string().expose_secret().to_owned()))
 }
 
 /// The public key that goes with a private one.
 pub fn recipient(identity: &Secret) -> Result<String, Broken> {
-    Ok(parse(identity)?.recipient().to_string())
+    Ok(parse(identity)?.to_public().to_string())
 }
 
 /// With what hosts mark their objects; tells nothing of the private key.
 pub fn seal(identity: &Secret) -> Result<Secret, Broken> {
-    let mut hash = keyed(only(identity)?.expose().as_bytes());
+    let key = parse(identity)?.to_string();
+    let mut hash = keyed(key.expose_secret().as_bytes());
     hash.update(PURPOSE);
     Ok(Secret::new(hash.finalize().into_bytes().iter().map(|b| format!("{b:02x}")).collect()))
 }
@@ -92,15 +95,18 @@ fn begun(seal: &Secret, name: &str) -> Hash {
 
 /// Writes data through to the target, sealed. Counts what went in and what came out.
 pub struct Sealer<W: Write> {
-    encoder: zstd::Encoder<'static, Writer<Marked<W>>>,
+    encoder: zstd::Encoder<'static, age::stream::StreamWriter<Marked<W>>>,
     raw: u64,
 }
 
 impl<W: Write> Sealer<W> {
     /// Begins an object of that name.
+    #[expect(deprecated, reason = "released versions and the age CLI in Debian read only X25519")]
     pub fn new(target: W, name: &str, recipient: &str, seal: &Secret) -> Result<Self, Broken> {
-        let recipient: Recipient = recipient.parse().map_err(|_| Broken::Recipient)?;
-        let encrypted = Writer::new(Marked { target, hash: begun(seal, name), written: 0 }, &recipient)?;
+        let recipient: age::x25519::Recipient = recipient.parse().map_err(|_| Broken::Recipient)?;
+        let encryptor = age::Encryptor::with_recipients(std::iter::once(&recipient as &dyn age::Recipient))
+            .map_err(|_| Broken::Recipient)?;
+        let encrypted = encryptor.wrap_output(Marked { target, hash: begun(seal, name), written: 0 })?;
         Ok(Self { encoder: zstd::Encoder::new(encrypted, LEVEL)?, raw: 0 })
     }
 
@@ -154,10 +160,8 @@ pub fn open<R: Read>(target: R, name: &str, identity: &Secret, out: &mut impl Wr
     let key = parse(identity)?;
     let mut unmarked = Unmarked { target, hash: begun(&seal(identity)?, name), held: Vec::new(), ended: false };
     let copied = (|| -> Result<u64, Broken> {
-        let decrypted = Reader::new(&mut unmarked, &key).map_err(|trouble| match trouble {
-            Trouble::Closed => Broken::Tampered,
-            Trouble::Io(error) => judge(error),
-        })?;
+        let decryptor = age::Decryptor::new_buffered(io::BufReader::new(&mut unmarked)).map_err(of_age)?;
+        let decrypted = decryptor.decrypt(std::iter::once(&key as &dyn age::Identity)).map_err(of_age)?;
         let mut decoder = zstd::Decoder::new(decrypted)?;
         let mut buffer = vec![0; 128 << 10];
         let mut copied = 0;
@@ -172,6 +176,13 @@ pub fn open<R: Read>(target: R, name: &str, identity: &Secret, out: &mut impl Wr
     })()?;
     unmarked.settle()?;
     Ok(copied)
+}
+
+fn of_age(error: age::DecryptError) -> Broken {
+    match error {
+        age::DecryptError::Io(error) => judge(error),
+        _ => Broken::Tampered,
+    }
 }
 
 /// What the target did not say is the object's fault.
@@ -250,7 +261,28 @@ mod tests {
         assert!(matches!(recipient(&Secret::new("AGE-SECRET-KEY-1".into())), Err(Broken::Identity)));
     }
 
-    /// What is encrypted with another library's age, as every version up to now did, stays readable.
+    #[test]
+    fn keys_have_the_format_of_age_keygen() {
+        let (private, public) = include_str!("../fixtures/age-keygen.txt").trim().split_once('\n').unwrap();
+        let key = Secret::new(private.to_owned());
+        assert_eq!((only(&key).unwrap().expose(), recipient(&key).unwrap().as_str()), (private, public));
+    }
+
+    #[test]
+    #[expect(clippy::disallowed_methods, reason = "operators can open a backup without Quorate")]
+    fn the_age_cli_decrypts_a_backup() {
+        if !without_lab::has_tool("age") {
+            return;
+        }
+        let (identity, directory) = (new_identity(), tempfile::tempdir().unwrap());
+        let object = sealed(b"row", "base/x.age", &identity);
+        std::fs::write(directory.path().join("key"), identity.expose()).unwrap();
+        std::fs::write(directory.path().join("object"), &object[..object.len() - MARK]).unwrap();
+        let mut age = std::process::Command::new("age");
+        let output = age.args(["--decrypt", "-i", "key", "object"]).current_dir(directory.path()).output().unwrap();
+        assert_eq!(zstd::decode_all(&output.stdout[..]).unwrap(), b"row", "{output:?}");
+    }
+
     #[test]
     fn backups_of_earlier_versions_are_opened() {
         let key = Secret::new(include_str!("../fixtures/format-1.key").to_owned());
