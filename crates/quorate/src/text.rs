@@ -202,11 +202,10 @@ impl Texts {
         self.word("why", code).unwrap_or_else(|| code.to_owned())
     }
 
-    /// What happened, without what it means and what to do: notes have these behind a colon. Nor with the error's own
-    /// words, which stand in brackets.
+    /// The first clause of a note, without its consequence, remedy or parenthesized error.
     pub fn briefly(&self, note: &Note) -> String {
         let whole = self.note(note);
-        let end = [" (", "（", ": ", "：", "; ", "；"].iter().filter_map(|mark| whole.find(mark)).min();
+        let end = [" (", "（", ": ", "：", "; ", "；", ". ", "。"].iter().filter_map(|mark| whole.find(mark)).min();
         end.and_then(|end| whole.get(..end)).unwrap_or(&whole).to_owned()
     }
 
@@ -334,7 +333,7 @@ mod tests {
         let unit = Note::new("unit-failed").with("unit", "nginx").with("verb", "start").with("log", "-");
         let english = Texts::choose(Some("en"));
         assert!(english.note(&fenced).contains("(its lease has expired)"), "{}", english.note(&fenced));
-        assert!(english.note(&unit).starts_with("nginx did not start"), "{}", english.note(&unit));
+        assert!(english.note(&unit).starts_with("nginx failed to start"), "{}", english.note(&unit));
         let chinese = Texts::choose(Some("zh"));
         for (note, said) in [(fenced, "租约已到期"), (silent, "未及时应答"), (unit, "nginx 启动失败")] {
             assert!(chinese.note(&note).contains(said), "{}", chinese.note(&note));
@@ -352,8 +351,8 @@ mod tests {
         let note = Note::new("host-unreachable").with("host", "alpha").with_note("error", &bastion);
         assert_eq!(
             Texts::choose(Some("en")).note(&note),
-            "cannot be reached: through the bastion 10.0.0.9: the connection was refused, no SSH server listens there \
-             (10.0.0.1:22). What does not need it goes on; when it is back, run the same command again"
+            "unreachable: through the bastion 10.0.0.9: connection refused, no SSH server is listening \
+             (10.0.0.1:22). Skipped this host; rerun this command when it is reachable"
         );
         let chinese = Texts::choose(Some("zh")).note(&note);
         assert!(chinese.contains("经跳板机 10.0.0.9：连接被拒绝") && !chinese.contains("refused"), "{chinese}");

@@ -1,104 +1,104 @@
 # Bundles, and the commands of the bootstrap pair.
-bundle-summary = { $name }, made { $made }: images { $images }, charts { $charts }, files { $files }, packages { $packages }; { $size }
-bundle-partial = It leaves out { $size }, which the site must have from the bundle that it was made from.
-bundle-signer = A cluster takes it with this line under `bootstrap`:
-bundle-verified = the signature is right, and so are all { $size }
+bundle-summary = { $name }, created { $made }: images { $images }, charts { $charts }, files { $files }, packages { $packages }; { $size }
+bundle-partial = This incremental bundle omits { $size }, which the site must already have from the base bundle.
+bundle-signer = To trust this bundle, add this line under `bootstrap` in the cluster file:
+bundle-verified = verified the signature and all content ({ $size })
 bundle-difference = { $added } new, { $changed } changed, { $removed } removed; { $size } of new content
-note-recipe-unreadable = { $path } cannot be read: { $error }. It is the list of what goes into the bundle; docs/bootstrap.md has an example
-note-bundle-new-key = a new key signs this bundle: { $path }. Keep a copy, for clusters take bundles of one key alone
+note-recipe-unreadable = cannot read the bundle recipe { $path }: { $error }. The recipe lists the bundle's contents; see docs/bootstrap.md for an example
+note-bundle-new-key = generated a new signing key: { $path }. Back it up: a cluster only accepts bundles signed with one key
 note-bundle-item = { $item }: { $why }
-note-bundle-incomplete = no bundle was made, for { $count } of its items could not be fetched. The rest is kept in { $work }: fix the recipe, and run the same command again
-note-bundle-exists = { $path } is there already, and is left alone. Name another file with --output
-note-bundle-busy = another run is making { $path }. Wait for it
-note-bundle-unreadable = { $path } cannot be read: { $error }
-note-bundle-unwritable = the bundle cannot be written: { $error }. What was fetched is kept beside it; run the same command again when that is fixed
-note-bundle-refused = { $path } is refused: { $why }
-note-bundle-none = it is no bundle of `quorate bundle create`. If it was compressed on its way, unpack it first; of several parts, name the first
-note-bundle-cut-off = it is cut off or damaged in { $file }, or that part is missing. Copy it again, with all its parts
-note-bundle-stray = it holds `{ $name }`, which no bundle has. It is another archive, or somebody has changed it
-note-bundle-tampered = its index is not the one that was signed. It was changed or damaged since; get it again from who made it
-note-bundle-other-signer = it is signed by another key than the trusted one. Only if you trust whoever has that key, write it as `bootstrap.signer` and apply the file: { $signer }
-note-bundle-damaged = the bundle does not have what its index says of { $names }. It was changed or damaged; copy it again
-note-bundle-too-large = a bundle has at most { $most } images and files, and manifests of at most 4 MiB. Pack many small files into one archive
-note-bundle-name-refused = `{ $name }` cannot be a name at the bootstrap pair. Paths are UTF-8 and have no `..`, no empty part and no backslash; names of images and charts are in lower case
-note-bundle-twice = something else in the recipe is called { $name } too, or a folder above it is a file. Give one of them another name with `as`
-note-bundle-image-name = this is no image's name. Write it as for `docker pull`, in lower case and without https://, such as registry.example.com/team/web:1.4
-note-bundle-manifest = its manifest is none of the OCI's or of Docker's version 2 ({ $error })
-note-bundle-foreign = a manifest sends clients to { $url }, which a site without internet neither reaches nor should
-note-bundle-no-platform = it is made for { $has }, not for { $platforms }. See `platforms` in the recipe
-note-bundle-no-layout = it is no OCI image layout, or a compressed one. `docker save` writes one from version 25 on; `skopeo copy docker-archive:OLD oci-archive:NEW` converts older archives
-note-bundle-which-image = `as` names none of its images, which are { $names }
-note-bundle-download = it could not be fetched: { $error }
-note-bundle-download-tls = no secure connection: { $error }. Name the file with the server's authority as `authorities`, or a registry without TLS under `plainHttp`
-note-bundle-download-status = the server answers { $status }{ $status ->
-        [404] : it has no such thing
+note-bundle-incomplete = no bundle was created: { $count } of its items could not be fetched. The other items are cached in { $work }. Fix the recipe, then retry
+note-bundle-exists = { $path } already exists and was not overwritten. Choose another file with --output
+note-bundle-busy = another process is creating { $path }. Wait for it to finish
+note-bundle-unreadable = cannot read { $path }: { $error }
+note-bundle-unwritable = cannot write the bundle: { $error }. Downloads are cached next to it. Fix the cause, then retry
+note-bundle-refused = { $path } was rejected: { $why }
+note-bundle-none = it is not a bundle from `quorate bundle create`. If it is compressed, decompress it first; if it is split, specify the first part
+note-bundle-cut-off = { $file } is truncated, corrupt or missing. Copy the bundle again, including all parts
+note-bundle-stray = it contains the unexpected entry `{ $name }`: the archive is not a bundle, or was modified
+note-bundle-tampered = its index does not match the signature: the bundle was modified or is corrupt. Obtain a new copy from its creator
+note-bundle-other-signer = it is signed with an untrusted key. Only if you trust the key's owner, set `bootstrap.signer` to this value and apply the file: { $signer }
+note-bundle-damaged = the content of { $names } does not match the index: the bundle was modified or is corrupt. Copy it again
+note-bundle-too-large = a bundle is limited to { $most } images and files, and to 4 MiB per manifest. Pack small files into one archive
+note-bundle-name-refused = invalid name `{ $name }`. Paths must be UTF-8 without `..`, empty segments or backslashes; image and chart names must be lower case
+note-bundle-twice = { $name } conflicts with another recipe item, which has the same name or is a file where a parent directory is needed. Rename one of them with `as`
+note-bundle-image-name = invalid image reference. Use the `docker pull` format, in lower case and without https://, such as registry.example.com/team/web:1.4
+note-bundle-manifest = unsupported manifest format: expected OCI or Docker schema 2 ({ $error })
+note-bundle-foreign = a manifest refers to the external URL { $url }, which an air-gapped site cannot use
+note-bundle-no-platform = it is built for { $has }, not for { $platforms }. Check `platforms` in the recipe
+note-bundle-no-layout = it is not an uncompressed OCI image layout. Create one with `docker save` (version 25 or later), or convert an older archive with `skopeo copy docker-archive:OLD oci-archive:NEW`
+note-bundle-which-image = `as` must match one of the images in the archive: { $names }
+note-bundle-download = download failed: { $error }
+note-bundle-download-tls = TLS connection failed: { $error }. Set `authorities` to the server's CA file, or list a registry without TLS under `plainHttp`
+note-bundle-download-status = the server returned status { $status }{ $status ->
+        [404] {" "}(not found)
        *[other] {""}
     }
-note-bundle-download-long = the server sends more than the { $most } bytes that it may have
-note-bundle-denied = { $registry } does not let { $account ->
-        [yes] the saved account
-       *[no] anybody without an account
-    } have it, or has no such image. Check the name, and log in with `docker login` or `podman login`; credential helpers are not asked
-note-bundle-digest = it should be { $expected }, and is { $found }
-note-bundle-sha256 = write its `sha256` as `sha256sum` prints it. Without TLS nothing else tells that it is the right file
-note-bundle-no-file = { $path } is a device, a link that leads in a circle, or a directory with a `sha256`
-note-bundle-own-key = { $path } is the key that signs bundles, and every host could fetch it. Name a directory without it
-note-bundle-no-chart = it is no packed chart, or no repository of charts ({ $error }). `helm package` packs one
-note-bundle-chart-bursts = unpacked it has more than { $mib } MiB, which no chart has and Helm refuses
+note-bundle-download-long = the response exceeds the limit of { $most } bytes
+note-bundle-denied = { $registry } denied { $account ->
+        [yes] access with the saved credentials
+       *[no] anonymous access
+    }, or the image does not exist. Check the name, and log in with `docker login` or `podman login`; credential helpers are not supported
+note-bundle-digest = digest mismatch: expected { $expected }, found { $found }
+note-bundle-sha256 = set its `sha256` to the output of `sha256sum`: a download without TLS cannot be verified otherwise
+note-bundle-no-file = { $path } is a device, a symlink loop, or a directory with a `sha256`
+note-bundle-own-key = { $path } is the bundle signing key, and including it would expose it to every host. Choose a directory that does not contain it
+note-bundle-no-chart = it is not a packaged chart or a chart repository ({ $error }). Package charts with `helm package`
+note-bundle-chart-bursts = the unpacked chart exceeds Helm's limit of { $mib } MiB
 note-bundle-chart-unlisted = { $versions ->
-        [none] the repository has no chart of this name
-       *[other] the repository does not have this version, but { $versions }
+        [none] chart not found in the repository
+       *[other] version not found in the repository; available: { $versions }
     }
-note-bundle-chart-keys = a chart is `from` a .tgz file or its address; or `from` a repository (https://, oci://), with `name` and `version`
-note-bundle-apt = apt says: { $said }
-bootstrap-pushing = generation { $number } will be { $bundle }
-bootstrap-again = generation { $number } is { $bundle } already; only what is missing is sent
-bootstrap-question = What is removed can no longer be fetched. Go on? [y/N]
-bootstrap-lacks = { $host } gets { $size }
-bootstrap-checking = checking all that { $host } has
+note-bundle-chart-keys = a chart's `from` must be the path or URL of a .tgz file, or a repository (https://, oci://) together with `name` and `version`
+note-bundle-apt = apt failed: { $said }
+bootstrap-pushing = pushing { $bundle } as generation { $number }
+bootstrap-again = { $bundle } is already generation { $number }; sending only missing content
+bootstrap-question = Removed items will no longer be available. Continue? [y/N]
+bootstrap-lacks = sending { $size } to { $host }
+bootstrap-checking = verifying all content on { $host }
 bootstrap-primary = primary
 bootstrap-standby = standby
-bootstrap-is-active = has the name
+bootstrap-is-active = active
 bootstrap-is-ready = ready
 bootstrap-is-unready = not ready
-bootstrap-is-away = not reached
+bootstrap-is-away = unreachable
 bootstrap-uploaded = uploaded manifests: { $count } ({ $size })
-bootstrap-no-uploads = Nothing was uploaded.
-bootstrap-hides = These uploaded tags will point to the bundle's images instead: { $names }. The uploads stay under their digests.
+bootstrap-no-uploads = There are no uploaded images.
+bootstrap-hides = These uploaded tags will point to the bundle's images instead: { $names }. The uploads remain available by digest.
 uploads-column-image = IMAGE
 uploads-column-tags = TAGS
 uploads-column-size = SIZE
 uploads-column-time = UPLOADED
-uploads-how-to-delete = `skopeo delete docker://{ $service }/IMAGE` deletes one, with its tags.
+uploads-how-to-delete = To delete an image and its tags, run `skopeo delete docker://{ $service }/IMAGE`.
 bootstrap-has = generation { $number }: { $bundle }, pushed { $pushed }
 bootstrap-served = https://{ $name } serves { $served } of { $tried } hosts
-note-bootstrap-none = this cluster has no bootstrap pair. Write `bootstrap` into its file, as examples/offline.yaml does, and apply it
-note-bootstrap-not-applied = the file's `bootstrap.signer` is not applied yet, so the hosts would refuse the bundle's packages. Run `quorate apply` first
-note-bootstrap-no-member = { $host } is no bootstrap host; those are { $hosts }
-note-bootstrap-no-standby = there is one bootstrap host, and no standby. Give the role bootstrap to a second host, and apply the file
-note-bootstrap-dns-secret = what `bootstrap.dns.server.secretFrom` gives is not Base64. It is the text between the quotes behind `secret` in the key of `tsig-keygen`
-note-bootstrap-unseen = cannot be reached: { $why }
-note-bootstrap-away = nothing was pushed, for { $host } cannot be reached ({ $why }). Bring it back{ $other ->
+note-bootstrap-none = this cluster has no bootstrap pair. Add `bootstrap` to the cluster file (see examples/offline.yaml), then run `quorate apply`
+note-bootstrap-not-applied = `bootstrap.signer` has not been applied yet, so the hosts would reject the bundle's packages. Run `quorate apply` first
+note-bootstrap-no-member = { $host } is not a bootstrap host. Bootstrap hosts: { $hosts }
+note-bootstrap-no-standby = there is no standby bootstrap host. Assign the bootstrap role to a second host, then run `quorate apply`
+note-bootstrap-dns-secret = the value from `bootstrap.dns.server.secretFrom` is not valid Base64. Use the quoted text after `secret` in the output of `tsig-keygen`
+note-bootstrap-unseen = unreachable: { $why }
+note-bootstrap-away = cannot push: { $host } is unreachable ({ $why }). Bring it online{ $other ->
         [none] {""}
-       *[other] , or go on without it: add --only { $other }
+       *[other] , or skip it with --only { $other }
     }
-note-bootstrap-older = nothing was pushed: { $bundle } was made before { $served }, which is served. `quorate bootstrap rollback` goes back one generation; for this very bundle, add --allow-older
-note-bootstrap-not-newest = nothing was pushed: the site has had generation { $newest }, which no host at hand has, and this bundle is no newer than what they have. Push the newest one, or add --allow-older
-note-bootstrap-no-way-back = the pair has no generation to go back to. Push the bundle that you want, with --allow-older
-note-bootstrap-upgrade-nowhere = nothing was pushed, for { $name } leads no host to the primary { $primary }, so nobody could try what it serves afterwards. `quorate bootstrap status` says why; --only { $primary } pushes all the same
-note-bootstrap-upgrade-on-standby = nothing was pushed, for the name leads to the standby { $standby }. Run `quorate bootstrap failback` first; if the primary cannot serve, add --only { $standby }
-note-bootstrap-left-out = the pair lacks { $names }, and nothing at hand has it. Push the bundle that brought it first, or a whole one
-note-bootstrap-declined = nothing was changed, for hosts could no longer fetch { $names }. If that is meant, add --yes
-note-bootstrap-push-stopped = the push has stopped, and the pair serves what it did before. What has arrived is kept: run the same command again
-note-bootstrap-half-flipped = the new generation is served, but not seen on both hosts. One that lacks it follows by itself; see `quorate bootstrap status`
-note-bootstrap-not-switched = the name was not led to { $host }: { $why }
-note-bootstrap-switch-by-hand = { $host } is ready, and the name is yours to change. Point { $name } to { $address } in your DNS or load balancer, with a TTL of at most 30 s; then run `quorate bootstrap status`
-note-bootstrap-switch-unseen = the name was not seen to lead every host to { $host }. `quorate bootstrap status` says where it leads, and `quorate status` what keeps it
-note-bundle-no-place = { $path } is no file in a directory that exists. Name one with --output, such as site.tar
-note-bundle-former-signer = the bundle of --from is signed by another key, so its site would refuse this one. Name that key with --key, or make a whole bundle
-note-bundle-two-signers = the two are signed by different keys; a cluster takes those of one alone
-note-bundle-no-signer = --signer takes the 128 characters that `quorate bundle create` has printed
-note-bundle-of-nothing = the recipe names nothing, so the bundle is empty
+note-bootstrap-older = cannot push: { $bundle } is older than the current bundle { $served }. Add --allow-older to push it anyway, or return to the previous generation with `quorate bootstrap rollback`
+note-bootstrap-not-newest = cannot push: no reachable host has the latest generation { $newest }, and this bundle is no newer than their content. Push the latest bundle, or add --allow-older
+note-bootstrap-no-way-back = there is no previous generation to roll back to. Push the bundle you need with --allow-older
+note-bootstrap-upgrade-nowhere = cannot push: no host reaches the primary { $primary } through { $name }, so the result could not be verified. Check `quorate bootstrap status`, or push anyway with --only { $primary }
+note-bootstrap-upgrade-on-standby = cannot push: the bootstrap endpoint points to the standby { $standby }. Run `quorate bootstrap failback` first; if the primary cannot serve, add --only { $standby }
+note-bootstrap-left-out = neither the bootstrap pair nor this bundle contains { $names }. Push the base bundle first, or push a full bundle
+note-bootstrap-declined = this would make { $names } unavailable to the hosts. Add --yes to confirm. No changes were made.
+note-bootstrap-push-stopped = the push was interrupted, and the previous content is still being served. Transferred data is kept: rerun this command to resume
+note-bootstrap-half-flipped = the new generation is being served, but is not confirmed on both hosts. The other host syncs automatically; check `quorate bootstrap status`
+note-bootstrap-not-switched = cannot switch the bootstrap endpoint to { $host }: { $why }
+note-bootstrap-switch-by-hand = { $host } is ready, but you must switch the endpoint manually. Point { $name } to { $address } in your DNS or load balancer, with a TTL of at most 30 s; then run `quorate bootstrap status`
+note-bootstrap-switch-unseen = cannot confirm that the bootstrap endpoint points to { $host } on every host. Check its target with `quorate bootstrap status`, and the cause with `quorate status`
+note-bundle-no-place = invalid output path { $path }. Set --output to a file in an existing directory, such as site.tar
+note-bundle-former-signer = the --from bundle is signed with a different key, so its site would reject the new bundle. Pass that key with --key, or create a full bundle
+note-bundle-two-signers = the bundles are signed with different keys; a cluster trusts only one key
+note-bundle-no-signer = --signer expects the 128-character value printed by `quorate bundle create`
+note-bundle-of-nothing = the recipe has no items, so the bundle is empty
 note-bundle-empty-directory = { $path } is empty. Is its disk mounted?
-bootstrap-brought-back = The bootstrap name has been led back to the primary.
+bootstrap-brought-back = The bootstrap endpoint points to the primary again.
 note-bootstrap-drained = it is drained or in maintenance. Run `quorate node undrain { $host }` first

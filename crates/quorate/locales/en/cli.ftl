@@ -7,9 +7,12 @@ label-help = help:
 
 file-right = { $cluster }: the file is valid, { counted-hosts }
 file-problems-alike = … and { $count } more of this kind, on these lines: { $lines }
-file-problems = { $path }: { $count } to correct; nothing was done
-host-keys-new = These hosts are seen for the first time. Compare the fingerprints with `ssh-keygen -lf` on their consoles:
-host-keys-question = Are they right? [y/N]
+file-problems = { $path }: found { $count ->
+        [one] { $count } error
+       *[other] { $count } errors
+    }. No changes were made.
+host-keys-new = The SSH keys of these hosts are not known yet. Verify the fingerprints with `ssh-keygen -lf` on their consoles:
+host-keys-question = Trust these keys? [y/N]
 preflight-summary = { counted-hosts }: { counted-errors }, { counted-warnings }
 
 stage-configure = configure
@@ -28,21 +31,21 @@ change-drift = configuration drift: changed outside Quorate
 
 plan-empty = nothing to change on { counted-hosts }
 plan-summary = { counted-steps } on { counted-hosts }, { $blocked } of them blocked
-plan-leftovers = { $host } still has what the file no longer asks for: { $keys }
+plan-leftovers = { $host } has resources that are no longer in the cluster file: { $keys }
 
-apply-question = Carry this out? [y/N]
-apply-question-details = Carry this out? [y/N, d shows every change]
+apply-question = Apply this plan? [y/N]
+apply-question-details = Apply this plan? [y/N, d shows every change]
 apply-stopping = { $steps ->
-    [0] Stopping: no step is running, and no other is started. Press Ctrl-C again to leave at once; the lock then lasts up to 20 s.
-   *[other] Finishing { counted-steps }, and starting no other. Press Ctrl-C again to leave at once; the lock then lasts up to 20 s.
-}
+        [0] Stopping: no step is running.
+       *[other] Stopping after { counted-steps } in progress.
+    } Press Ctrl-C again to exit immediately; the run lock then expires within 20 s.
 apply-first-part = This is the first of two plans. Kubernetes, storage and services follow when the bundle has been pushed.
 apply-unchanged = nothing to change, { $seconds } s
 apply-done = { counted-done } done in { $seconds } s; log in { $directory }
-apply-incomplete = { $done } of { counted-total } done in { $seconds } s. Correct what is reported above, then run apply again: it does the rest. Log in { $directory }
+apply-incomplete = { $done } of { counted-total } done in { $seconds } s. Fix the errors above, then run `quorate apply` to resume. Log in { $directory }
 apply-part-stopped = { $done } of { counted-total } done in { $seconds } s. Log in { $directory }
-apply-stopped = { $done } of { counted-total } done in { $seconds } s, then stopped. `quorate apply` does the rest. Log in { $directory }
-apply-stopped-before = Stopped; nothing was changed.
+apply-stopped = { $done } of { counted-total } done in { $seconds } s, then stopped. Run `quorate apply` to resume. Log in { $directory }
+apply-stopped-before = Stopped. No changes were made.
 step-skipped = not started, because { $needs } did not complete
 
 destroy-question = This removes { $cluster } from all its hosts. Type the cluster's name to continue:
@@ -62,7 +65,7 @@ state-maintenance = in maintenance
 state-drained = drained
 state-unknown = unknown
 state-unreachable = unreachable
-host-gone-for-good = If { $host } is gone for good, `quorate node replace --lost { $host } NAME=ADDRESS` lets another machine do its work.
+host-gone-for-good = If { $host } is permanently lost, replace it with `quorate node replace --lost { $host } NAME=ADDRESS`.
 margin-of = { $now } of { $full }
 
 column-capability = CAPABILITY
@@ -85,22 +88,22 @@ capability-artifacts = image registry
 capability-storage = storage
 capability-export = NFS export
 capability-workloads = workloads
-hosts-not-ready = Nothing was changed: correct this first. `quorate check --hosts` shows everything, warnings too.
+hosts-not-ready = Fix these errors first. `quorate check --hosts` shows all findings, including warnings. No changes were made.
 
 note-alert-reduced = { $component }: at least one of { $total } members is down; redundancy is reduced
-note-alert-no-margin = { $component }: fewer than { $below } of { $total } members work; no redundancy is left, and the next failure takes the service down
-note-alert-stopped = { $component }: works on no host; clients are served without it
+note-alert-no-margin = { $component }: fewer than { $below } of { $total } members are healthy; no redundancy is left, and the next failure takes the service down
+note-alert-stopped = { $component }: down on all hosts; clients are still served
 note-alert-lost = { $component }: { $below ->
-        [1] no member works
-       *[other] fewer than { $below } of { $total } members work
-    }; the service is down, and so is what depends on it
+        [1] no member is healthy
+       *[other] fewer than { $below } of { $total } members are healthy
+    }; the service and its dependents are down
 
-apply-resumed = the previous run was interrupted in { $step }, which it had started at { $at }; continuing from the present state of the hosts
+apply-resumed = the previous run was interrupted during { $step } (started at { $at }); resuming from the current state of the hosts
 
 db-record = epoch { $epoch }: { $primary } is primary; synchronous: { $sync }
 db-record-last = epoch { $epoch }: no host accepts writes; the last primary was { $primary }, synchronous: { $sync }
-db-nobody = nobody (writes are acknowledged by the primary alone)
-db-nobody-waits = nobody (writes wait until a replica confirms them)
+db-nobody = none (writes are acknowledged by the primary only)
+db-nobody-waits = none (writes block until a replica acknowledges them)
 db-column-host = HOST
 db-column-role = ROLE
 db-column-log = LOG
@@ -108,7 +111,7 @@ db-column-lag = LAG
 db-column-if-lost = IF IT FAILS NOW
 db-role-primary = primary
 db-role-primary-alone = primary, asynchronous
-db-role-primary-waits = primary, waits for a replica
+db-role-primary-waits = primary, waiting for a replica
 db-role-synchronous = synchronous replica
 db-role-asynchronous = asynchronous replica
 db-role-waiting = waiting ({ $why })
@@ -116,16 +119,16 @@ db-role-promoting = being promoted ({ $why })
 db-role-handing-over = switching over
 db-role-fencing = fencing itself ({ $why })
 db-role-starting = starting
-db-role-silent = does not answer
-db-role-uncoordinated = (no recent answer from etcd)
+db-role-silent = not responding
+db-role-uncoordinated = (no recent response from etcd)
 db-switched = { $host } is primary now ({ $seconds } s)
-db-switching = waiting at most { $seconds } s for { $host } to apply what was written; { $primary } takes writes until then
-db-switched-alone = no replica confirms writes yet, so no host could take over from { $host }: see `quorate db status` before you stop one
-db-forced = { $host } is primary now, by force ({ $seconds } s). Compare what it has with what your applications expect.
-db-reinitialised = { $host } replicates again, from a new copy of the primary's data ({ $seconds } s)
+db-switching = waiting up to { $seconds } s for { $host } to catch up; { $primary } accepts writes until then
+db-switched-alone = there is no synchronous replica yet, so no host can take over from { $host }. Check `quorate db status` before you stop a host
+db-forced = { $host } is primary now after a forced failover ({ $seconds } s). Check your applications for missing writes.
+db-reinitialised = { $host } was reinitialized from the primary and is replicating again ({ $seconds } s)
 db-failover-warning =
-    Agents fail over by themselves whenever nothing can be lost. They have not: the last primary was { $primary }, and whatever was acknowledged is there or on: { $sync }.
-    Making { $host } primary (its log ends at { $log }) permanently loses every acknowledged write that it lacks. Hosts that did not answer: { $silent }.
-    Instead, you can bring { $primary } or a synchronous host back: then nothing is lost, and the agents do the rest.
-db-reinit-warning = The data on { $host } are replaced by a copy of the primary's. Its present data stay as .quorate-old in the data directory until the next time.
+    Automatic failover has not happened because it could lose data. Acknowledged writes are on the last primary, { $primary }, or on its synchronous replicas: { $sync }.
+    Promoting { $host } (log position { $log }) permanently discards every acknowledged write that it is missing. Unresponsive hosts: { $silent }.
+    To avoid data loss, bring { $primary } or a synchronous replica online instead; the database then recovers automatically.
+db-reinit-warning = The data on { $host } will be replaced with a copy from the primary. The current data is kept as .quorate-old in the data directory until the next reinitialization.
 db-go-on = Continue? (yes/no)

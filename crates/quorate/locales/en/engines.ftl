@@ -1,76 +1,76 @@
 # What engines need, why they do not start, and what they have left: room on their disks, connections.
 
-note-preflight-engine-old = the host would install { $package } { $version }, but nothing older than { $oldest } works here; use a newer release of its distribution (Debian 12 and 13 are tested), or a package source with a newer version
-note-preflight-data-newer = { $package } { $was } has opened the data on this host, and { $now }, which it is to get, cannot read them: use an image or a package source that is not older. The data were not touched
-note-preflight-engine-behind = this host would install { $package } { $version }, older than { $running } on { $member }, which it is to join: it could not read the data there. Give it a package source or a distribution with that version, or upgrade it first
-note-preflight-engine-unrun = the host would install { $package } { $version }, which was never tested with Quorate ({ $run } was): try it on spare hosts first
-note-preflight-packages-unknown = the host's package lists do not contain { $packages }: their versions could not be checked, and installing them may fail; run `apt-get update` there and check again. Hosts without a package source get their engines from an image: `quorate engines build`
-note-settings-refused = the database server does not accept the settings of the cluster file: { $error }; nothing was changed; correct them under `database.settings`
-note-database-not-started = the database server does not start: { $error }. Correct the cause, such as a full disk or a wrong setting, and run `quorate apply`
-note-step-stuck = { $why } (unchanged for { $seconds } s, so the step no longer waits)
-note-disk-full = the disk under { $mount } is full: nothing more can be written in { $directory }{ $logs ->
-    [none] {""}
-   *[other] , where binary logs take { $logs } MiB
-}; free or add space
-note-disk-filling = the disk under { $mount } is { $used } % full, { $free } MiB are left for { $directory }{ $logs ->
-    [none] {""}
-   *[other] , where binary logs take { $logs } MiB
-}; free or add space before it is full
-note-preflight-disk-filling = the disk under { $mount } is { $used } % full, { $free } MiB are left{ $logs ->
-    [none] {""}
-   *[other] , and binary logs take { $logs } MiB
-}; free or add space
-note-database-connections-used-up = all connections of the database are taken: clients are refused; look for applications that do not return them, or raise `maxConnections`
-note-schemas-missing = the database lacks { $schemas }, which the cluster file names: if it was dropped, `quorate db restore` brings it back from a backup; `quorate apply` creates it again, empty
-note-database-connections-nearly = { $taken } of { $limit } connections of the database are taken: new clients wait or are refused, now or soon; look for applications that do not return them, or raise `maxConnections`
-note-preflight-setting-fixed = `{ $setting }` says how the database stores its data, so it cannot change over existing data. Put back what the cluster has; with another value, load a dump into a new cluster
+note-preflight-engine-old = this host would install { $package } { $version }, but { $oldest } or later is required. Use a newer distribution release (Debian 12 and 13 are tested) or package source
+note-preflight-data-newer = cannot downgrade { $package } from { $was } to { $now }: the older version cannot read the data on this host. The data was not modified. Use an image or package source with the same or a newer version
+note-preflight-engine-behind = this host would install { $package } { $version } and could not read the data of { $member }, which runs { $running }. Use a package source or distribution with that version, or upgrade this host first
+note-preflight-engine-unrun = this host would install { $package } { $version }, which is untested with Quorate (tested: { $run }). Try it on spare hosts first
+note-preflight-packages-unknown = the host's package lists do not contain { $packages }: versions cannot be checked, and installation may fail. Run `apt-get update` on the host and check again. For hosts without a package source, build an engine image with `quorate engines build`
+note-settings-refused = the database server rejects the configured settings: { $error }. Fix `database.settings`. No changes were made.
+note-database-not-started = the database server failed to start: { $error }. Fix the cause, such as a full disk or an invalid setting, then run `quorate apply`
+note-step-stuck = { $why } (gave up after { $seconds } s without progress)
+note-disk-full = filesystem { $mount } is full: cannot write to { $directory }{ $logs ->
+        [none] {""}
+       *[other] {" "}(binary logs use { $logs } MiB)
+    }. Free or add space
+note-disk-filling = filesystem { $mount } is { $used } % full: { $free } MiB left for { $directory }{ $logs ->
+        [none] {""}
+       *[other] {" "}(binary logs use { $logs } MiB)
+    }. Free or add space
+note-preflight-disk-filling = filesystem { $mount } is { $used } % full: { $free } MiB left{ $logs ->
+        [none] {""}
+       *[other] {" "}(binary logs use { $logs } MiB)
+    }. Free or add space
+note-database-connections-used-up = all database connections are in use: clients are being rejected. Check applications for connection leaks, or raise `maxConnections`
+note-schemas-missing = configured schemas are missing from the database: { $schemas }. Restore a dropped schema with `quorate db restore`, or recreate it empty with `quorate apply`
+note-database-connections-nearly = { $taken } of { $limit } database connections are in use: new clients may be queued or rejected. Check applications for connection leaks, or raise `maxConnections`
+note-preflight-setting-fixed = cannot change `{ $setting }` on an existing database: it determines the storage format. Restore the previous value, or import a dump into a new cluster
 
 ## The image with all engines
 
-engines-building = Making the image from Debian's packages: one to three minutes
+engines-building = Building the image from Debian packages (one to three minutes)
 engines-image = { $path }: { $mib } MiB, SHA-256 { $digest }
-engines-left-out = the image of the engines has no { $packages }: hosts need them from a package source. `quorate engines build --for CLUSTER.YAML` makes one that has them
-note-engines-unknown-packages = the package sources of Debian { $release } have no { $packages }. Correct the names under a service's `run.packages`, or name other sources with `--sources`. No image was made
+engines-left-out = the engine image does not include { $packages }, so hosts must install them from a package source. To include them, run `quorate engines build --for CLUSTER.YAML`
+note-engines-unknown-packages = packages not found in Debian { $release }: { $packages }. No image was built. Check the names in the service's `run.packages`, or specify other sources with `--sources`
 engines-signed = signed by { $signer }
-engines-unsigned = signed by nobody
-note-engines-no-key = { $path } holds no Ed25519 key: name another file with `--key`, or one that does not exist yet
-note-engines-signer-other = the image is signed by { $signer }, and the cluster's present one by { $wanted }. If you trust the new one, write its key into the cluster file, as `signer` beside `image` under `engines`. Nothing was changed
-note-engines-signer-wrong = the image is signed by { $signer }, and the cluster file takes only images that { $wanted } has signed (`signer`). Nothing was changed
-note-engines-failed = the image of the engines: { $error }
-note-engines-exists = { $path } is there already: name another file with `--output`, or remove it first
-note-engines-no-image = { $path } is no image of engines: make one with `quorate engines build`
-note-engines-file-damaged = { $path } was cut off or has changed since it was made: copy it again
-note-engines-stopped = stopped while the image of the engines was sent: no host was changed, and the next run sends only the rest
-note-preflight-not-in-image = this host needs the package { $package }, and has no package manager that Quorate knows (apt-get). `quorate engines build --for CLUSTER.YAML` makes an image with Kubernetes' runtime, BIND, nfs-ganesha and the packages of a service's `command`. Install anything else by hand, or take out of the file what needs it
-note-preflight-installs-nothing = this host has no package manager that Quorate knows (apt-get): make an image with all engines (`quorate engines build`), and run `quorate apply --engines IMAGE`
+engines-unsigned = unsigned
+note-engines-no-key = { $path } does not contain an Ed25519 key. Pass another key file to `--key`, or a new path to generate one
+note-engines-signer-other = the image is signed by { $signer }, but the cluster's current image is signed by { $wanted }. If you trust the new key, set it as `signer` next to `image` under `engines`. No changes were made.
+note-engines-signer-wrong = the image is signed by { $signer }, but `signer` in the cluster file requires { $wanted }. No changes were made.
+note-engines-failed = engine image: { $error }
+note-engines-exists = { $path } already exists. Remove it, or choose another file with `--output`
+note-engines-no-image = { $path } is not an engine image. Build one with `quorate engines build`
+note-engines-file-damaged = { $path } is truncated or was modified after it was built. Copy it again
+note-engines-stopped = interrupted while uploading the engine image. No host was reconfigured, and the next run resumes the upload
+note-preflight-not-in-image = this host needs the package { $package } but has no supported package manager (apt-get). `quorate engines build --for CLUSTER.YAML` builds an image with the Kubernetes runtime, BIND, nfs-ganesha and the packages for a service's `command`. Install other packages manually, or remove the feature that needs them
+note-preflight-installs-nothing = this host has no supported package manager (apt-get). Build an engine image with `quorate engines build`, then run `quorate apply --engines IMAGE`
 note-preflight-systemd-old = systemd { $version } cannot run units in an image: { $oldest } or later is needed. Use a newer release of the distribution
-note-preflight-noexec = { $mount } is mounted with noexec, so no engine of the image could start. Remove that option in /etc/fstab and run `mount -o remount,exec { $mount }`, or mount another filesystem at /opt/quorate
-note-preflight-fapolicyd = fapolicyd runs, and refuses programs that no package has brought. Quorate was never run beside it, and needs at least this:
-note-engines-do-not-run = systemd cannot start a program in the image under { $directory }, which is removed again ({ $error }). `quorate check --hosts --engines IMAGE` names the usual causes (noexec, SELinux, fapolicyd, an old systemd)
-note-preflight-kernel-old = Linux { $release } is too old for what this host is to run: { $oldest } or later is needed. Boot a newer kernel
+note-preflight-noexec = { $mount } is mounted with noexec, so binaries in the engine image cannot run. Remove that option in /etc/fstab and run `mount -o remount,exec { $mount }`, or mount another filesystem at /opt/quorate
+note-preflight-fapolicyd = fapolicyd is running and blocks unpackaged binaries. Quorate is untested with fapolicyd and needs at least:
+note-engines-do-not-run = systemd cannot run binaries from the image in { $directory } ({ $error }), so the image was removed. Check for common causes (noexec, SELinux, fapolicyd, an old systemd) with `quorate check --hosts --engines IMAGE`
+note-preflight-kernel-old = Linux { $release } is too old for this host's components: { $oldest } or later is needed. Boot a newer kernel
 note-preflight-kernel-modules = Linux { $release } lacks modules that this host needs: { $modules }. Install the distribution's package with all of the kernel's modules, or boot its standard kernel
-note-preflight-os-around = the engines come tested with their image, but were never run on { $os } { $version } (they were on Debian 11 to 13). Try it on spare hosts, and look there first at `journalctl -u etcd -u mariadb` and, with SELinux, at `ausearch -m avc`
-note-engines-elsewhere = the cluster file names { $path } as the image of the engines, and it is not there: copy it to this place, or name another with `--engines`
-note-engines-older = { $package } is { $was } on the hosts, and its data cannot go back to { $now }: use an image or a package source that is not older, by `engines:` in the cluster file or by `--engines`. Nothing was changed
-note-engines-patch-first = { $package } is { $was } on the hosts, and goes on to { $now } safely only from { $first } or later: upgrade to that first. Nothing was changed
-note-engines-skip = { $package } is { $was } on the hosts, and can go forward by one minor version at a time, not to { $now }: use an image with the version between first. Nothing was changed
-note-status-engines = the engines run in the image { $digest }: { $engines }
-note-engines-other-processor = { $path } is for { $has } processors, and the hosts have { $needs }: make the image on a machine like them
-note-engines-bringing = sending the image of the engines ({ $mib } MiB) to the hosts that lack it
-note-engines-not-brought = { $host } cannot take the image of the engines: { $error }. No host was changed
-note-engines-missing = { $hosts } lack the image that the cluster’s engines come from (SHA-256 { $digest }), and it is not on this machine either: copy it to where `engines:` in the cluster file names it, or name it with `--engines`. Nothing was changed
-note-engines-no-copies = from { $package } { $was } to { $now }, a member of Galera can catch up but cannot get a full copy from the other version. One that misses more writes than the others keep (gcache.size) stays out, and the run stops there: choose a quiet time, and add or replace no host until all have the new version
-note-engines-no-way-back = { $engines }: once the newer versions have opened the data, the older ones cannot read them. Make a backup first
-note-engines-no-room = { $directory } has { $free } MiB free, and { $needed } MiB are needed: free or add space
-note-engines-damaged = the image arrived damaged; what was sent is removed: run the command again, and compare its SHA-256 with the original's if this happens again
-note-engines-not-here = the image of the engines is not on this host: run `quorate apply --engines IMAGE` with the image that the cluster uses
-note-engines-lack = the image has no { $package }, which this host needs from it: make one with `quorate engines build --for CLUSTER.YAML`
+note-preflight-os-around = the engine image is untested on { $os } { $version } (tested: Debian 11 to 13). Try it on spare hosts first, and check `journalctl -u etcd -u mariadb` and, with SELinux, `ausearch -m avc`
+note-engines-elsewhere = the engine image { $path } from the cluster file does not exist. Copy it there, or specify another with `--engines`
+note-engines-older = cannot downgrade { $package } from { $was } to { $now }: the data is not backward compatible. Select an image or package source with the same or a newer version, using `engines:` in the cluster file or `--engines`. No changes were made.
+note-engines-patch-first = cannot safely upgrade { $package } from { $was } to { $now }. Upgrade to { $first } or a later patch release first. No changes were made.
+note-engines-skip = cannot upgrade { $package } from { $was } to { $now }: minor versions cannot be skipped. Use an image with the next minor version first. No changes were made.
+note-status-engines = engine image { $digest }: { $engines }
+note-engines-other-processor = { $path } is built for { $has }, but the hosts are { $needs }. Build the image on a machine with the same architecture as the hosts
+note-engines-bringing = uploading the engine image ({ $mib } MiB) to hosts that do not have it
+note-engines-not-brought = cannot upload the engine image to { $host }: { $error }. No host was reconfigured
+note-engines-missing = the cluster's engine image (SHA-256 { $digest }) is missing on { $hosts } and on this machine. Copy it to the path set by `engines:` in the cluster file, or specify it with `--engines`. No changes were made.
+note-engines-no-copies = between { $package } { $was } and { $now }, Galera supports incremental state transfer (IST) but not a full transfer (SST). A member that misses more writes than gcache.size holds cannot rejoin, which stops the upgrade. Upgrade under low write load, and do not add or replace hosts until all run the new version
+note-engines-no-way-back = { $engines }: this upgrade cannot be rolled back, because older versions cannot read the upgraded data. Create a backup first
+note-engines-no-room = not enough disk space in { $directory }: { $needed } MiB required, { $free } MiB free. Free or add space
+note-engines-damaged = the uploaded image was corrupt and has been deleted. Retry; if this recurs, compare its SHA-256 with the original
+note-engines-not-here = the engine image is missing on this host. Run `quorate apply --engines IMAGE` with the cluster's image
+note-engines-lack = the engine image does not include { $package }, which this host needs. Rebuild it with `quorate engines build --for CLUSTER.YAML`
 note-status-engines-verified = dm-verity checks the image on { $hosts }
-note-status-engines-unusable = the image of the engines is missing or damaged on { $hosts }, where engines may crash or not start. Look at `journalctl -b -u 'quorate-engines@*'` and `dmesg` there; `quorate apply --engines IMAGE` sends it again, after which the host needs a reboot
-note-status-engines-replaced = engines on { $hosts } still run from the damaged copy of the image, which was replaced. Run `quorate node reboot HOST`; where no other host can take over, `systemctl reboot` there, at a time when an outage is acceptable
+note-status-engines-unusable = the engine image is missing or corrupt on { $hosts }: engines may crash or fail to start. Check `journalctl -b -u 'quorate-engines@*'` and `dmesg` there. Upload it again with `quorate apply --engines IMAGE`, then reboot the host
+note-status-engines-replaced = the corrupt engine image on { $hosts } was replaced, but engines are still running from the old copy. Run `quorate node reboot HOST`. If no other host can take over, run `systemctl reboot` there during a maintenance window
 note-preflight-cgroups = { $program } needs cgroup controllers that this host does not offer: { $controllers }. Remove `cgroup_disable=` from the kernel's command line, or boot the distribution's standard kernel
-note-engines-file-differs = { $path } names other engines: change its `engines:` too, or the next run goes back to them
-note-settings-no-directory = `{ $setting }` under `database.settings` names { $path }, and this host has no such directory: the server would not start; nothing was changed. Make it on every database host, for the account mysql
-note-settings-no-zone = the database server on this host knows no time zone { $zone }, and would not start with it as `default_time_zone` under `database.settings`; nothing was changed. Write an offset, such as "+08:00"; or first load the zones into the database (`mariadb-tzinfo-to-sql`, of the package mariadb-client; the engines' image does not have it)
-note-settings-no-room = `{ $setting }` under `database.settings` needs { $needed } MiB in { $directory }, and this host has { $free } MiB free there: the server would not start; nothing was changed. Choose less, or make room
-note-settings-fatal = { $why }. This host alone has the new `database.settings`: correct them or take them back in the file, and apply it again
+note-engines-file-differs = { $path } specifies different engines. Update its `engines:` too, or the next run will revert to them
+note-settings-no-directory = the directory { $path } (`{ $setting }` in `database.settings`) does not exist on this host, so the server would not start. Create it on every database host, owned by mysql. No changes were made.
+note-settings-no-zone = the time zone { $zone } (`default_time_zone` in `database.settings`) is unknown to this database server, so it would not start. Use an offset such as "+08:00", or load the time zone tables with `mariadb-tzinfo-to-sql` (in mariadb-client, not in the engine image). No changes were made.
+note-settings-no-room = `{ $setting }` in `database.settings` requires { $needed } MiB in { $directory }, but only { $free } MiB is free, so the server would not start. Lower the value or free some space. No changes were made.
+note-settings-fatal = { $why }. Only this host has the new `database.settings`. Fix or revert them, then run `quorate apply`

@@ -3,26 +3,26 @@
 
 ## The text of the file
 
-problem-file-too-large = The file has { $size } bytes; at most { $limit } are read.
-    .reason = A cluster file is written by hand; a hundred hosts need about 20 KiB.
-    .hint = Check that this is the cluster file and not something else.
+problem-file-too-large = The file is { $size } bytes; the limit is { $limit }.
+    .reason = Cluster files are small: a hundred hosts need about 20 KiB.
+    .hint = Check that this is the cluster file.
 
-problem-yaml-empty = The file describes nothing.
+problem-yaml-empty = The file contains no configuration.
     .reason = It is empty, holds only comments, or ends in the middle of a value.
     .hint = Start from an example: quorate init --preset three-node
 
-problem-yaml-documents = The file holds more than one YAML document.
-    .reason = One file describes one cluster, so it is not clear which document is meant.
-    .hint = Put the second document, from the line `---` on, into a file of its own.
+problem-yaml-documents = The file contains more than one YAML document.
+    .reason = A cluster file describes exactly one cluster.
+    .hint = Move the second document, starting at `---`, to a separate file.
 
 problem-yaml-syntax = { $detail ->
         [bracket-open] A bracket or brace is opened but not closed.
-        [bracket-close] A closing bracket or brace has no opening one, or one of another kind.
-        [comma] A comma between entries in brackets or braces is missing, or the closing bracket.
+        [bracket-close] Unmatched closing bracket or brace.
+        [comma] A comma or closing bracket is missing.
         [quote-open] A quotation mark is opened but not closed.
-        [quote-behind] Something follows the closing quotation mark.
-        [escape] A backslash in double quotes begins an escape sequence, but this one does not exist.
-        [colon] A key has no colon, or the colon no space after it.
+        [quote-behind] Unexpected text after the closing quotation mark.
+        [escape] Invalid escape sequence in a double-quoted string.
+        [colon] A key must be followed by a colon and a space.
         [colon-inside] A value contains a colon with a space after it, or this line is indented too far.
         [indent] The indentation of this line does not match the lines that it belongs to.
         [tab] There is a tab where YAML allows only spaces.
@@ -34,43 +34,43 @@ problem-yaml-syntax = { $detail ->
     .reason = The file cannot be read beyond this point.
     .hint = { $detail ->
         [bracket-open] Close it, or put the text in quotes if the bracket belongs to it.
-        [bracket-close] Delete it, or correct the one that opens.
+        [bracket-close] Delete it, or correct the opening bracket.
         [comma] Put a comma between the entries, and close each bracket; check the line above too.
         [quote-open] Close it on the same line; in single quotes write a quotation mark twice ('').
         [quote-behind] Put the whole value in quotes, or delete what follows.
-        [escape] Use single quotes, in which a backslash is a backslash.
-        [colon] Write `key: value`; check the line above too.
+        [escape] Use single quotes, where a backslash is literal.
+        [colon] Use `key: value`; check the line above too.
         [colon-inside] Put the value in single quotes, or align the line with the keys of the same level.
         [indent] Align it with the keys, or the hyphens, of the same level.
-        [tab] Replace it by spaces.
+        [tab] Replace it with spaces.
         [hyphen] In brackets write entries without hyphens, such as [one, two].
         [sign] Put the value in single quotes.
         [tag] Put the value in single quotes.
        *[other] Look for a missing bracket, quote, colon or space, or a tab, here or on the line above.
     }
 
-problem-yaml-limit = The file repeats or nests more than is allowed.
-    .reason = Aliases (*name) that multiply, or very deep nesting, would exhaust the memory.
-    .hint = Write the values out instead of repeating them by aliases.
+problem-yaml-limit = The file exceeds the limit on aliases or nesting.
+    .reason = Recursive alias (*name) expansion or very deep nesting could exhaust memory.
+    .hint = Replace the aliases with literal values.
 
-problem-yaml-alias = This alias refers to no anchor.
+problem-yaml-alias = This alias refers to an undefined anchor.
     .reason = An alias *name repeats a value that was marked &name earlier in the file.
     .hint = Mark the value with &name above this line, or quote the text if it really begins with an asterisk.
 
-problem-unknown-key = There is no key `{ $key }` here.
-    .reason = A misspelt key would be ignored silently, and the setting would not take effect.
+problem-unknown-key = Unknown key `{ $key }`.
+    .reason = Unknown keys are rejected so that a typo cannot silently disable a setting.
     .hint = { $nearest ->
         [empty] This takes no keys: leave its braces empty.
-        [none] Known here: { $expected }.
-       *[other] Did you mean `{ $nearest }`? Known here: { $expected }.
+        [none] Expected one of: { $expected }.
+       *[other] Did you mean `{ $nearest }`? Expected one of: { $expected }.
     }
 
-problem-duplicate-key = The key `{ $key }` appears a second time.
+problem-duplicate-key = Duplicate key `{ $key }`.
     .reason = Only one of the two values could apply.
-    .hint = Remove one, or join the two.
+    .hint = Remove one, or merge them.
 
-problem-missing-key = The key `{ $key }` is missing here.
-    .reason = Nothing sensible can be assumed in its place.
+problem-missing-key = Missing required key `{ $key }`.
+    .reason = This key has no default.
     .hint = Add `{ $key }:` here; `quorate schema` describes every key, and `quorate init` writes an example.
 
 problem-wrong-type = { $expected ->
@@ -79,34 +79,34 @@ problem-wrong-type = { $expected ->
         [text] Expected a string.
         [number] Expected a whole number.
         [boolean] Expected true or false.
-       *[other] A value of this kind does not belong here.
+       *[other] This value has the wrong type.
     }
-    .reason = The value is missing or has another type, so its meaning would be a guess.
+    .reason = The value is missing or has a different type.
     .hint = { $expected ->
-        [mapping] Write {"{ key: value }"}, or the keys indented on the lines below.
+        [mapping] Use {"{ key: value }"}, or the keys indented on the lines below.
         [list] { $meant ->
-            [none] Write [one, two], or one entry a line, each after a hyphen.
-           *[other] Write { $meant }: a list is written in brackets, even if it has a single entry.
+            [none] Use [one, two], or one entry per line, each after a hyphen.
+           *[other] Use { $meant }: a list is written in brackets, even if it has a single entry.
         }
-        [text] Write one value; quote it if it contains : or # or begins with a special character.
+        [text] Use one value; quote it if it contains : or # or begins with a special character.
         [number] { $meant ->
-            [none] Write digits only, without unit or quotes.
-           *[other] Write { $meant }: a number does not begin with a zero.
+            [none] Use digits only, without unit or quotes.
+           *[other] Use { $meant }: leading zeros are not allowed.
         }
        *[other] Compare with the examples that `quorate init` writes.
     }
 
 ## Header, names and plain values
 
-problem-api-version = The format `{ $found }` is not known.
-    .reason = This program reads { $expected }; keys of another format may mean something else.
-    .hint = Write apiVersion: { $expected }, or use the release of Quorate that the file was written for.
+problem-api-version = Unsupported apiVersion `{ $found }`.
+    .reason = This release reads { $expected }; keys may have different meanings in other versions.
+    .hint = Use apiVersion: { $expected }, or use the release of Quorate that the file was written for.
 
 problem-kind = The file describes a `{ $found }`, not a cluster.
     .reason = Quorate reads files of kind { $expected }.
-    .hint = Write kind: { $expected }, or check that this is the right file.
+    .hint = Use kind: { $expected }, or check that this is the right file.
 
-problem-bad-name = `{ $name }` cannot be the name of { $what ->
+problem-bad-name = `{ $name }` is not a valid name for { $what ->
         [cluster] a cluster
         [network] a network
         [host] a host
@@ -117,30 +117,30 @@ problem-bad-name = `{ $name }` cannot be the name of { $what ->
     .hint = Use 1 to 63 lower-case letters, digits and hyphens, with no hyphen at either end.
 
 problem-bad-dns-name = `{ $name }` is not a DNS name.
-    .reason = Every host is to resolve it, and clients are to connect by it.
-    .hint = Write lower-case labels with dots between them, such as platform.example.com; not an address.
+    .reason = Hosts and clients must be able to resolve it.
+    .hint = Use lower-case labels separated by dots, such as platform.example.com, not an IP address.
 
 problem-bad-server = `{ $value }` is neither a DNS name nor an IP address.
     .reason = Quorate or its hosts connect to it.
-    .hint = Write a name such as server.example.com or an address such as 192.0.2.10: in lower case, without scheme, port, brackets or a final dot.
+    .hint = Use a name such as server.example.com or an address such as 192.0.2.10: in lower case, without scheme, port, brackets or a final dot.
 
-problem-bad-database-name = `{ $name }` cannot be the name of a database.
-    .reason = MariaDB does not accept it, or it has characters that cannot be seen.
+problem-bad-database-name = Invalid database name `{ $name }`.
+    .reason = MariaDB does not accept it, or it contains invisible characters.
     .hint = Use up to 64 characters (51, if they are Chinese), without control characters, emoji, or a space at the end.
 
-problem-bad-database-user = `{ $name }` cannot be the name of a database account.
-    .reason = MariaDB does not accept it, or it has characters that cannot be seen.
+problem-bad-database-user = Invalid database user name `{ $name }`.
+    .reason = MariaDB does not accept it, or it contains invisible characters.
     .hint = Use up to 80 characters (51, if they are Chinese), without control characters, emoji, or a space at the end.
 
-problem-reserved-database-name = `{ $name }` belongs to the database server itself.
+problem-reserved-database-name = `{ $name }` is reserved by the database server.
     .reason = An application that owned it could change other applications' accounts.
     .hint = Choose another name for the schema or its user.
 
-problem-bad-failure-domain = `{ $name }` cannot name a failure domain.
-    .reason = Kinds and names of failure domains are compared and shown as they are written.
+problem-bad-failure-domain = Invalid failure domain `{ $name }`.
+    .reason = Failure domain types and names are compared and displayed as written.
     .hint = Use 1 to 63 characters without surrounding spaces, such as rack: a.
 
-problem-duplicate-name = The name `{ $name }` is taken by { $what ->
+problem-duplicate-name = The name `{ $name }` is already used by { $what ->
         [network] another network
         [host] another host
         [endpoint] another endpoint
@@ -150,62 +150,62 @@ problem-duplicate-name = The name `{ $name }` is taken by { $what ->
         [databaseUser] another account or the owner of another schema
        *[dnsName] another endpoint
     }, on line { $line }.
-    .reason = Whatever refers to the name could mean either of the two.
+    .reason = References to this name would be ambiguous.
     .hint = Rename one of them, or remove the one that was copied by mistake.
 
 problem-out-of-range = { $key } is { $value }; it must be between { $min } and { $max }.
-    .reason = The value cannot take effect.
-    .hint = Choose a value from { $min } to { $max }, or leave { $key } out for its default.
+    .reason = The value is out of range.
+    .hint = Choose a value from { $min } to { $max }, or omit { $key } to use the default.
 
 ## Networks
 
-problem-no-networks = There is no network.
+problem-no-networks = No networks are defined.
     .reason = Hosts and virtual IPs need a network that contains their addresses.
     .hint = Add one, such as {"{ name: lan, cidr: 10.88.0.0/24 }"}.
 
-problem-bad-cidr = `{ $cidr }` is not an address range.
-    .reason = Which addresses belong to the network decides where virtual IPs can move.
-    .hint = Write the network's address and the prefix length, such as 10.88.0.0/24.
+problem-bad-cidr = `{ $cidr }` is not a valid CIDR range.
+    .reason = The range determines which hosts can hold a virtual IP.
+    .hint = Use the network's address and the prefix length, such as 10.88.0.0/24.
 
 problem-cidr-host-bits = `{ $cidr }` is the address of a host, not of a network.
-    .reason = Bits behind the prefix are set; it is not clear whether the address or the prefix is wrong.
-    .hint = Write { $network }, or correct the prefix length.
+    .reason = Host bits are set, so either the address or the prefix length is wrong.
+    .hint = Use { $network }, or correct the prefix length.
 
 problem-network-overlap = The network { $second } overlaps { $first }.
     .reason = An address in both would belong to two networks.
-    .hint = Correct one of the ranges, or write one network that covers both.
+    .hint = Correct one of the ranges, or use one network that covers both.
 
 ## Hosts
 
-problem-no-hosts = There is no host.
+problem-no-hosts = No hosts are defined.
     .reason = A cluster needs at least one.
     .hint = Add one, such as {"{ name: node1, address: 10.88.0.11, roles: [control, gateway, database] }"}.
 
-problem-bad-address = `{ $address }` is not an IP address that a host can have.
-    .reason = Quorums must not depend on name resolution, so addresses are written as numbers; loopback, multicast and empty addresses reach no host.
-    .hint = Write an address such as 10.88.0.11, without prefix length or port.
+problem-bad-address = `{ $address }` is not a valid host IP address.
+    .reason = Hostnames are not allowed, because quorum must not depend on DNS. Loopback, multicast and unspecified addresses do not identify a host.
+    .hint = Use an address such as 10.88.0.11, without prefix length or port.
 
-problem-address-outside-networks = The address { $address } of { $host } is in none of the networks ({ $networks }).
-    .reason = Which hosts share a segment decides which virtual IPs they can hold.
-    .hint = Correct the address, or add its network under spec.networks. An address that only you use is an externalAddress.
+problem-address-outside-networks = The address { $address } of { $host } is outside the defined networks ({ $networks }).
+    .reason = A host's network determines which virtual IPs it can hold.
+    .hint = Fix the address, or add its network under spec.networks. For an address used only by the operator, set externalAddress.
 
 problem-address-reserved = { $address } is the network or broadcast address of { $network }.
-    .reason = No machine can have it.
+    .reason = It cannot be assigned to a host.
     .hint = Choose an address between the first and the last of the network.
 
-problem-duplicate-address = { $host } has the address { $address } of { $other }.
-    .reason = Two machines with one address disturb each other, and a quorum would count one of them twice.
+problem-duplicate-address = { $host } and { $other } have the same address { $address }.
+    .reason = The addresses would conflict, and one machine would count twice towards quorum.
     .hint = Correct the address of one of the two hosts.
 
-problem-duplicate-external-address = { $host } has the external address and SSH port of { $other } ({ $address }).
-    .reason = Both names would lead to the same machine, which would be deployed twice.
+problem-duplicate-external-address = { $host } and { $other } have the same external address and SSH port ({ $address }).
+    .reason = Both names would refer to the same machine, which would be deployed twice.
     .hint = Correct one of the addresses; behind one router, give each host its own ssh.port.
 
 problem-no-roles = { $host } has no role.
     .reason = Nothing would be deployed on it.
     .hint = Give it at least one role, such as [compute], or remove the host.
 
-problem-unknown-role = There is no role `{ $role }`.
+problem-unknown-role = Unknown role `{ $role }`.
     .reason = Roles decide what a host runs.
     .hint = { $nearest ->
         [none] Roles: { $expected }.
@@ -213,79 +213,79 @@ problem-unknown-role = There is no role `{ $role }`.
     }
 
 problem-duplicate-role = { $host } has the role { $role } twice.
-    .reason = One of the two may have been meant to be another role.
+    .reason = One entry may be a typo for another role.
     .hint = Remove it, or correct it.
 
 ## Logging in, and secrets
 
-problem-bad-user = This cannot be the name of a login account.
-    .reason = It is empty, begins with a hyphen, or contains a space or a sign such as a colon, a slash, an at sign or a number sign. Variables are not replaced.
-    .hint = Write only the account's name, such as root or admin; the address has a key of its own.
+problem-bad-user = Invalid login user name.
+    .reason = It is empty, starts with a hyphen, or contains a space or a character such as :, /, @ or #. Variables are not expanded.
+    .hint = Use only the user name, such as root or admin; the address is set separately.
 
 problem-auth-twice = Both keyFile and passwordFrom are given.
-    .reason = It is not clear which of the two to log in with.
+    .reason = Only one authentication method can be used.
     .hint = Keep one of them. The password for sudo goes under sudo: {"{ passwordFrom: … }"}.
 
 problem-passphrase-without-key = Both passphraseFrom and passwordFrom are given.
-    .reason = A passphrase opens a key, and this login has a password instead of one.
-    .hint = Name the key with keyFile and remove passwordFrom, or remove passphraseFrom.
+    .reason = A passphrase decrypts a key, but this login uses a password.
+    .hint = Set keyFile and remove passwordFrom, or remove passphraseFrom.
 
-problem-key-inline = This is a key itself, instead of the name of its file.
-    .reason = The cluster file is kept on the hosts and in version control, where no private key belongs; and a public key cannot log in.
-    .hint = Write the path of the private key, such as keyFile: ~/.ssh/id_ed25519. Replace a private key that was already committed or sent.
+problem-key-inline = Expected the path of a key file, but found the key itself.
+    .reason = The cluster file is stored on the hosts and in version control, so it must not contain private keys. A public key cannot be used to log in.
+    .hint = Use the path of the private key, such as keyFile: ~/.ssh/id_ed25519. Replace a private key that was already committed or sent.
 
 problem-key-empty = keyFile is empty.
     .reason = There is no key to log in with.
-    .hint = Write the path of the private key, or leave keyFile out for ~/.ssh/id_ed25519.
+    .hint = Use the path of the private key, or omit keyFile for ~/.ssh/id_ed25519.
 
-problem-plain-password = A password in plain text belongs nowhere in this file (`{ $key }`).
-    .reason = The file is kept on the hosts, shown in plans and put under version control; whoever reads it would have the password.
-    .hint = Say where it comes from: { $key ->
+problem-plain-password = Plain-text passwords are not allowed in the cluster file (`{ $key }`).
+    .reason = The file is kept on the hosts, shown in plans and put under version control, which would expose the password.
+    .hint = Use { $key ->
             [passphrase] passphraseFrom
             [passphraseFrom] passphraseFrom
            *[other] passwordFrom
-        }: {"{ env: NAME }"}, {"{ file: PATH }"} or {"{ prompt: TEXT }"}. The password of a schema may be left out: it is then generated. Change a password that was already committed or sent.
+        }: {"{ env: NAME }"}, {"{ file: PATH }"} or {"{ prompt: TEXT }"}. The password of a schema is generated if omitted. Change a password that was already committed or sent.
 
-problem-secret-source = Exactly one source of the secret belongs here, and { $found ->
+problem-secret-source = A secret needs exactly one source, but { $found ->
         [none] none is given
        *[other] several are given ({ $found })
     }.
-    .reason = It must be clear where the password comes from.
-    .hint = Write one of {"{ env: NAME }"}, {"{ file: PATH }"} and {"{ prompt: TEXT }"}.
+    .reason = The source must be unambiguous.
+    .hint = Use one of {"{ env: NAME }"}, {"{ file: PATH }"} and {"{ prompt: TEXT }"}.
 
 problem-secret-env = This is not the name of an environment variable.
     .reason = A name has only letters, digits and underscores; perhaps the password itself was written here.
-    .hint = Write the variable's name, such as {"{ env: SSH_PASSWORD }"}, and set the variable in your shell.
+    .hint = Use the variable's name, such as {"{ env: SSH_PASSWORD }"}, and set the variable in your shell.
 
 problem-secret-empty = The value of `{ $key }` is empty.
-    .reason = There is nowhere to take the password from.
-    .hint = Write the name of the variable, the path of the file, or the text of the question.
+    .reason = The secret has no source.
+    .hint = Set a variable name, a file path or a prompt text.
 
 ## Quorums and counts
 
 problem-etcd-none = No host is a member of etcd.
-    .reason = etcd runs on the hosts with the role etcd, or on the control hosts where none has it; without it the cluster cannot coordinate.
-    .hint = Give one, three or five hosts the role control.
+    .reason = The cluster needs etcd for coordination. It runs on the hosts with the etcd role, or on the control hosts if there are none.
+    .hint = Give one, three or five hosts the control role.
 
-problem-etcd-even = { $members } members of etcd tolerate no more failures than { $fewer }.
-    .reason = A majority must confirm every write: { $need } of { $members }. So { $survives } may fail, as many as with { $fewer }.
-    .hint = Remove one (take the role control or etcd from a host), which leaves { $fewer }; or add one: of { $more } members { $more-survives } may fail.
+problem-etcd-even = { $members } etcd members tolerate no more failures than { $fewer }.
+    .reason = Quorum is { $need } of { $members }, so the failure tolerance is { $survives }, the same as with { $fewer }.
+    .hint = Remove the control or etcd role from one host to leave { $fewer }, or add one: { $more } members have a failure tolerance of { $more-survives }.
 
 problem-etcd-too-many = etcd would have { $members } members; at most 9 are useful.
     .reason = Every write waits for a majority of the members, so more members make it slower, not safer.
-    .hint = Give the role etcd to three or five hosts; the other control hosts then use those.
+    .hint = Give the etcd role to three or five hosts; the other control hosts then use those.
 
-problem-etcd-version = etcd `{ $version }` cannot be deployed yet.
-    .reason = Debian 12 has etcd 3.4; another version would have to be brought along.
-    .hint = Write "3.4", or leave the version out.
+problem-etcd-version = etcd `{ $version }` is not supported here.
+    .reason = Debian 12 ships etcd 3.4; other versions must be supplied separately.
+    .hint = Use "3.4", or omit the version.
 
-problem-ipv6-member = { $host } has the IPv6 address { $address }, and { $engine } cannot be deployed on that.
-    .reason = Members of etcd and Galera are told of each other by IPv4 addresses only, so they would not find each other.
-    .hint = Give the hosts IPv4 addresses. Beside them, virtual IPs may be IPv6 addresses, and so may hosts without etcd and Galera.
+problem-ipv6-member = { $engine } cannot use the IPv6 address { $address } of { $host }.
+    .reason = Quorate configures etcd and Galera peers with IPv4 addresses only.
+    .hint = Give these hosts IPv4 addresses. Virtual IPs, and hosts without etcd or Galera, can use IPv6.
 
 problem-compute-too-few = There is { $count } compute host; a highly available cluster needs 2 to 100.
-    .reason = With three or more members of etcd, workloads are expected to tolerate a host failure, but from a single compute host they cannot move anywhere.
-    .hint = Add a compute host, give a second host the role compute, or reduce the control hosts to one, with which no failure is tolerated.
+    .reason = With three or more etcd members, workloads are expected to survive a host failure, which requires a second compute host.
+    .hint = Assign the compute role to a second host, or use a single control host, which tolerates no failures.
 
 problem-compute-too-many = There are { $count } compute hosts; a cluster may have at most 100.
     .reason = Larger clusters are neither tested nor supported by the platforms that run on them.
@@ -293,75 +293,75 @@ problem-compute-too-many = There are { $count } compute hosts; a cluster may hav
 
 ## The database
 
-problem-database-mode-missing = The kind of database is missing.
-    .reason = What is deployed, and which failures it tolerates, depends on it.
+problem-database-mode-missing = The database mode is missing.
+    .reason = The mode determines the components to deploy and their failure tolerance.
     .hint = { $empty ->
-        [none] Write one of galera: {"{}"}, replication: {"{}"}, single: {"{}"} and external: {"{ host: …, user: … }"}.
-       *[other] `{ $empty }` has no value and counts as missing. Write { $empty }: {"{}"}
+        [none] Use one of galera: {"{}"}, replication: {"{}"}, single: {"{}"} and external: {"{ host: …, user: … }"}.
+       *[other] `{ $empty }` has no value and counts as missing. Use { $empty }: {"{}"}
     }
 
-problem-database-mode-several = More than one kind of database is given: { $modes }.
+problem-database-mode-several = Multiple database modes are set: { $modes }.
     .reason = The platform uses one database.
     .hint = Keep one of them.
 
-problem-replication-count = Replication needs two or three hosts with the role database; there are { $count }.
-    .reason = Every write waits for one synchronous replica; a third host stands by for it. One host has no replica, and more would only follow.
-    .hint = Give two or three hosts the role database, or write single: {"{}"} for one.
+problem-replication-count = Replication needs two or three hosts with the database role; there are { $count }.
+    .reason = The primary needs one synchronous replica, and a third host is the standby for that replica. Additional hosts would only be asynchronous replicas.
+    .hint = Give two or three hosts the database role, or use single: {"{}"} for one.
 
 problem-replication-server-ids = { $host } and { $other } would have the same server ID: the last 32 bits of their addresses are the same.
-    .reason = In the replicated log each server is known by that number; two with the same one would skip each other's writes.
+    .reason = Servers with the same ID skip each other's writes during replication.
     .hint = Give one of them another address.
 
-problem-replication-candidates = The endpoint { $endpoint } leaves out { $missing }.
-    .reason = The primary of a replicated database holds the address itself, and each database host may become the primary: where the address could not follow, clients would not find the database.
-    .hint = Leave candidates out, or name every database host.
+problem-replication-candidates = The candidates of endpoint { $endpoint } omit { $missing }.
+    .reason = The virtual IP follows the primary, and any database host can become the primary.
+    .hint = Omit candidates, or list every database host.
 
-problem-read-needs-replication = `{ $endpoint }` is for replicas, and the database has none.
-    .reason = Only with database: {"{ replication: {} }"} are there replicas whose lag Quorate knows.
+problem-read-needs-replication = `{ $endpoint }` requires read replicas, but the database has none.
+    .reason = Quorate only tracks replica lag with database: {"{ replication: {} }"}.
     .hint = Remove the endpoint, or give it an external address or a DNS name that is managed externally.
 
-problem-port-of-server = `{ $endpoint }` cannot use port { $port } on { $host }: the database server has it there.
-    .reason = The server of a replicated database listens at all addresses of its host, so HAProxy beside it needs another port.
-    .hint = Name one, such as ports: [3308], or let hosts with the role balancer and without the role database hold the address.
+problem-port-of-server = `{ $endpoint }` cannot use port { $port } on { $host }: the database server uses it.
+    .reason = A replicated database server listens on all addresses, so HAProxy on the same host needs another port.
+    .hint = Set another port, such as ports: [3308], or put the endpoint on balancer hosts without the database role.
 
 problem-unknown-choice = { $key } cannot be { $value }.
     .reason = Expected one of: { $expected }.
     .hint = { $nearest ->
-        [none] Write one of them.
+        [none] Use one of them.
        *[other] Did you mean { $nearest }?
     }
 
-problem-single-count = A single database needs exactly one host with the role database; there are { $count }.
-    .reason = It runs on one host, and it must be clear on which.
-    .hint = Give exactly one host the role database, or write galera: {"{}"} for three or more.
+problem-single-count = A single database needs exactly one host with the database role; there are { $count }.
+    .reason = This mode runs exactly one database server.
+    .hint = Give exactly one host the database role, or use galera: {"{}"} for three or more.
 
-problem-galera-too-few = Galera needs at least 2 hosts with the role database and an arbitrator, or 3; there are { $count }.
-    .reason = Only a majority accepts writes, and of fewer than three votes no majority is left after a failure.
-    .hint = Give three hosts the role database, or two with galera: {"{ arbitrator: HOST }"}, or write single: {"{}"} for one.
+problem-galera-too-few = Galera needs at least 2 hosts with the database role and an arbitrator, or 3; there are { $count }.
+    .reason = Writes require quorum, and with fewer than three votes any failure loses quorum.
+    .hint = Give three hosts the database role, or two with galera: {"{ arbitrator: HOST }"}, or use single: {"{}"} for one.
 
-problem-unknown-charset = There is no character set `{ $charset }`.
+problem-unknown-charset = Unknown character set `{ $charset }`.
     .reason = Servers would refuse to create the schema, or create it with another one.
     .hint = { $nearest ->
         [none] Character sets: { $expected }.
        *[other] Did you mean `{ $nearest }`? Character sets: { $expected }.
     }
 
-problem-bad-collation = `{ $collation }` is no collation of { $charset }.
-    .reason = A collation sorts one character set, whose name it begins with.
-    .hint = Write one that begins with { $charset }_, or leave it out for the server's own choice.
+problem-bad-collation = `{ $collation }` is not a collation of { $charset }.
+    .reason = A collation's name starts with the name of its character set.
+    .hint = Use one that starts with { $charset }_, or omit it to use the server default.
 
-problem-bad-account-host = `{ $host }` does not say from where an account may log in.
-    .reason = The server compares it with the address or the name of whoever connects.
-    .hint = Write "%" for anywhere, an address, a name, a pattern such as "10.88.0.%", or a network of IPv4 such as 10.88.0.0/24.
+problem-bad-account-host = Invalid account host pattern `{ $host }`.
+    .reason = The server matches it against the client's address or hostname.
+    .hint = Use "%" for anywhere, an address, a name, a pattern such as "10.88.0.%", or a network of IPv4 such as 10.88.0.0/24.
 
-problem-bad-grant-object = `{ $on }` is not something that privileges can be granted on.
+problem-bad-grant-object = Invalid grant target `{ $on }`.
     .reason = Privileges are granted on all tables of a schema, on one table, or on the server.
-    .hint = Write schema.*, schema.table or "*.*".
+    .hint = Use schema.*, schema.table or "*.*".
 
-problem-unknown-schema = There is no schema `{ $name }` in this file.
+problem-unknown-schema = Schema `{ $name }` is not defined in this file.
     .reason = The privileges would have no effect, and a typing error would go unnoticed.
     .hint = { $nearest ->
-        [none] Name it under schemas as well. Schemas: { $expected }.
+        [none] Add it under schemas. Schemas: { $expected }.
        *[other] Did you mean `{ $nearest }`? Schemas: { $expected }.
     }
 
@@ -369,23 +369,23 @@ problem-privileges-missing = No privileges are given on { $on }.
     .reason = A grant without privileges grants nothing.
     .hint = List them, such as [SELECT], or remove the grant.
 
-problem-unknown-privilege = There is no privilege `{ $privilege }`.
-    .reason = The server would refuse it, and the account would be left without.
+problem-unknown-privilege = Unknown privilege `{ $privilege }`.
+    .reason = The server would reject the grant.
     .hint = { $nearest ->
         [none] Privileges: { $expected }.
        *[other] Did you mean `{ $nearest }`? Privileges: { $expected }.
     }
 
-problem-privilege-administers = No account of an application may have { $privilege } on the server.
-    .reason = It administers the server: with it, an application could write to a read-only replica, change other accounts, or read the server's keys, and copies would no longer be equal.
+problem-privilege-administers = Application accounts cannot have the global { $privilege } privilege.
+    .reason = This administrative privilege would let an application write to a read-only replica and make it diverge, modify other accounts, or read the server's keys.
     .hint = Grant what is needed on the application's own schemas, such as privileges: [ALL], on: schema.*.
 
-problem-privilege-on-system = { $privilege } on { $on } would change what belongs to the server itself.
-    .reason = Whoever changes those tables can take any privilege.
-    .hint = Grant SELECT at most, as a monitor needs it.
+problem-privilege-on-system = { $privilege } on { $on } would allow changes to system tables.
+    .reason = Use access to those tables allows privilege escalation.
+    .hint = Grant at most SELECT, which is enough for monitoring.
 
 problem-privilege-level = { $privilege } cannot be granted on { $on }.
-    .reason = Privileges of the server as a whole are granted on *.*, and none of those that change data, since they would reach the server's own tables; the others are granted on schemas, and on tables as far as they concern one.
+    .reason = Global privileges are granted on *.*, but write privileges are not, because that includes the system tables. Other privileges are granted on schemas or, where applicable, on tables.
     .hint = Grant it on another object: "*.*" for the server, schema.* for a schema, schema.table for a table.
 
 problem-accounts-external = Quorate does not create accounts in an externally managed database.
@@ -394,400 +394,400 @@ problem-accounts-external = Quorate does not create accounts in an externally ma
 
 problem-settings-external = Settings are given for an externally managed database.
     .reason = Quorate cannot change its server's configuration.
-    .hint = Leave `settings` out, and ask the database's administrator for them.
+    .hint = Remove `settings`, and ask the database administrator to apply them.
 
-problem-bad-setting = The setting `{ $name }` cannot be written into a server's configuration.
-    .reason = Names have letters, digits and underscores; values have one line, without #, quotes and backslashes.
-    .hint = Write name and value as in MariaDB's documents, such as slow_query_log: ON
+problem-bad-setting = Invalid database setting `{ $name }`.
+    .reason = Names may contain letters, digits and underscores. Values must be one line without #, quotes or backslashes.
+    .hint = Use the name and value from the MariaDB documentation, such as slow_query_log: ON
 
 problem-setting-reserved = The setting `{ $name }` is managed by Quorate.
     .reason = { $why ->
-        [durable] With another value, acknowledged writes could be lost, or no writes be accepted.
+        [durable] With another value, acknowledged writes could be lost, or all writes rejected.
         [copies] The other database hosts and the backups depend on its value.
        *[reached] Agents, units, backups or clients could no longer reach the server or log in.
     }
-    .hint = Leave it out: Quorate sets it as the cluster needs it.
+    .hint = Remove it: Quorate sets the required value.
 
-problem-setting-has-key = The setting `{ $name }` has a key of its own.
-    .reason = Two places for one value would contradict each other.
-    .hint = Write `{ $key }` beside the other settings of galera or replication.
+problem-setting-has-key = The setting `{ $name }` has a dedicated key.
+    .reason = Setting it in two places could conflict.
+    .hint = Set `{ $key }` under galera or replication instead.
 
 problem-galera-even = { $count } database hosts tolerate no more failures with Galera than { $fewer }.
-    .reason = A majority must be left after a failure: { $need } of { $count }, so { $survives } may be isolated at once. When a network partition splits the members into equal halves, both stop, and only one more vote could decide.
-    .hint = Give one more host the role database ({ $more }), or let a host without it have a vote: galera: {"{ arbitrator: HOST }"}.
+    .reason = Quorum is { $need } of { $count }, so the tolerance for simultaneous failures is { $survives }. If a network partition splits the members evenly, both halves stop.
+    .hint = Add a database host ({ $more } in total), or add a tie-breaking vote on another host: galera: {"{ arbitrator: HOST }"}.
 
 problem-arbitrator-odd = { $count } database hosts and an arbitrator are { $votes } votes, an even number.
-    .reason = Of { $votes } votes { $need } are the majority, so { $survives } may fail at once. The { $count } database hosts alone tolerate { $without } as well, with one host less that can fail.
-    .hint = Remove the arbitrator, or give one more host the role database.
+    .reason = Quorum is { $need } of { $votes }, so the failure tolerance is { $survives }. The { $count } database hosts already tolerate { $without } without the arbitrator.
+    .hint = Remove the arbitrator, or give one more host the database role.
 
-problem-arbitrator-has-data = { $name } cannot be the arbitrator: it has the role database.
+problem-arbitrator-has-data = { $name } cannot be the arbitrator: it has the database role.
     .reason = If that host failed, two votes would be gone, and the other database hosts could lose the majority.
-    .hint = Name a host without the role database, best in a failure domain of its own.
+    .hint = Choose a host without the database role, preferably in a separate failure domain.
 
-problem-arbitrator-host = There is no host `{ $name }` that could be the arbitrator.
-    .reason = The arbitrator is a host of this file, so that Quorate deploys and watches it.
+problem-arbitrator-host = Unknown arbitrator host `{ $name }`.
+    .reason = The arbitrator must be a host in this file, so that Quorate can deploy and monitor it.
     .hint = { $nearest ->
-        [none] Hosts without the role database: { $expected }.
-       *[other] Did you mean `{ $nearest }`? Hosts without the role database: { $expected }.
+        [none] Hosts without the database role: { $expected }.
+       *[other] Did you mean `{ $nearest }`? Hosts without the database role: { $expected }.
     }
 
 ## Backups of the database
 
-problem-backup-target = Backups go to exactly one place; { $count ->
+problem-backup-target = Backups need exactly one target; { $count ->
         [0] none is given.
        *[other] two are given.
     }
-    .reason = On the day when a backup is needed, it must be clear where it is.
-    .hint = Write to: {"{ directory: { path: /mnt/backup } }"} or to: {"{ s3: { endpoint: …, bucket: …, accessKeyFrom: …, secretKeyFrom: … } }"}.
+    .reason = A restore must know where to find the backups.
+    .hint = Use to: {"{ directory: { path: /mnt/backup } }"} or to: {"{ s3: { endpoint: …, bucket: …, accessKeyFrom: …, secretKeyFrom: … } }"}.
 
-problem-backup-schedule = `{ $schedule }` is not a schedule.
-    .reason = How old the latest backup may be is calculated from it, so only these forms are known.
-    .hint = Write hourly, every 6h (a divisor of 24), daily 02:30 or weekly sun 02:30; times are UTC.
+problem-backup-schedule = Invalid schedule `{ $schedule }`.
+    .reason = Only fixed intervals are supported, because the maximum backup age is derived from the schedule.
+    .hint = Use hourly, every 6h (a divisor of 24), daily 02:30 or weekly sun 02:30; times are UTC.
 
-problem-backup-path = Backups cannot be kept in `{ $path }`.
-    .reason = The path must be absolute, and must not lie in a directory of MariaDB, Quorate or the system, or in the files that are backed up: a backup beside the data is lost with them.
-    .hint = Mount another machine's disk, for instance under /mnt/backup, and write that path.
+problem-backup-path = Cannot store backups in `{ $path }`.
+    .reason = The path must be absolute and outside the MariaDB, Quorate and system directories and the files being backed up. Backups stored with the data are lost with it.
+    .hint = Mount remote storage, for example at /mnt/backup, and use that path.
 
-problem-backup-host = `{ $name }` is no host with the role database.
-    .reason = The host that has the directory makes the backups, and mariabackup works on a server's own files.
+problem-backup-host = `{ $name }` is not a database host.
+    .reason = Backups run on the host that has the directory, and mariabackup needs local access to the database files.
     .hint = { $nearest ->
         [none] Database hosts: { $expected }.
        *[other] Did you mean `{ $nearest }`? Database hosts: { $expected }.
     }
 
-problem-backup-endpoint = `{ $endpoint }` is not the address of an object store.
+problem-backup-endpoint = Invalid object store URL `{ $endpoint }`.
     .reason = The store is reached over HTTP, with signed requests.
-    .hint = Write https:// (or http://), a name or address, and the port where it is not the usual one; no path, no user.
+    .hint = Use https:// (or http://), a hostname or address and an optional port, without a path or user.
 
-problem-backup-bucket = `{ $bucket }` cannot be the name of a bucket.
-    .reason = Names of buckets have 3 to 63 lower-case letters, digits, hyphens and dots.
-    .hint = Write the bucket's name alone; what comes before the names in it is `prefix`.
+problem-backup-bucket = Invalid bucket name `{ $bucket }`.
+    .reason = Bucket names have 3 to 63 lower-case letters, digits, hyphens and dots.
+    .hint = Use only the bucket name; set a path inside it with `prefix`.
 
-problem-backup-prefix = `{ $prefix }` cannot be a prefix.
-    .reason = Only letters, digits and the characters - _ . / mean the same to every store.
-    .hint = Write something like backups/production, or leave it out.
+problem-backup-prefix = Invalid prefix `{ $prefix }`.
+    .reason = Only letters, digits and - _ . / are portable between object stores.
+    .hint = Use a value such as backups/production, or omit it.
 
 problem-backup-external = Quorate does not back up an externally managed database.
-    .reason = mariabackup works on the files of a server, and Quorate has none on that host.
+    .reason = mariabackup needs access to the server's files, which Quorate does not have.
     .hint = Remove `backup`, and ask the database's administrator for its backups.
 
 ## Shared storage
 
-problem-storage-kind-missing = It is not said what kind of storage this is.
-    .reason = What is deployed, and which failures it tolerates, depends on it.
+problem-storage-kind-missing = The storage type is missing.
+    .reason = The type determines the components to deploy and their failure tolerance.
     .hint = { $empty ->
-        [none] Write one of glusterfs: {"{}"}, nfs: {"{}"} and external: {"{ address: … }"}.
-       *[other] `{ $empty }` has no value and counts as missing. Write { $empty }: {"{}"}
+        [none] Use one of glusterfs: {"{}"}, nfs: {"{}"} and external: {"{ address: … }"}.
+       *[other] `{ $empty }` has no value and counts as missing. Use { $empty }: {"{}"}
     }
 
-problem-storage-kind-several = More than one kind of storage is given: { $kinds }.
-    .reason = Shared files are kept in one place.
+problem-storage-kind-several = Multiple storage types are set: { $kinds }.
+    .reason = A cluster has one shared storage.
     .hint = Keep one of them.
 
-problem-glusterfs-too-few = GlusterFS needs at least 2 hosts with the role storage; there are { $count }.
+problem-glusterfs-too-few = GlusterFS needs at least 2 hosts with the storage role; there are { $count }.
     .reason = Each file is kept on two hosts or more, so that the failure of one is tolerated.
-    .hint = Give two or three hosts the role storage, or write nfs: {"{}"} for one.
+    .hint = Give two or three hosts the storage role, or use nfs: {"{}"} for one.
 
 problem-glusterfs-replicas = { $count } storage hosts cannot be divided into groups of { $replicas }.
     .reason = Each file is kept on all hosts of one group, so the number of hosts must be a multiple of the replicas.
-    .hint = Change the number of hosts with the role storage, or `replicas`; left out, it is 3 where that fits and otherwise 2.
+    .hint = Change the number of hosts with the storage role, or `replicas` (default: 3 if the number of hosts allows it, otherwise 2).
 
-problem-arbiters-count = The number of arbiters is { $count }, and the number of pairs of storage hosts is { $pairs }.
-    .reason = Each pair has an arbiter of its own.
-    .hint = Name one host for each pair, or leave `arbiters` out: Quorate then chooses them.
+problem-arbiters-count = The number of arbiters ({ $count }) does not match the number of storage host pairs ({ $pairs }).
+    .reason = Each pair needs its own arbiter.
+    .hint = List one host per pair, or omit `arbiters` to select them automatically.
 
 problem-arbiter-host = `{ $name }` cannot be an arbiter.
-    .reason = An arbiter is a host of this file without the role storage: it decides between two copies when one is lost.
+    .reason = An arbiter must be a host in this file without the storage role: it breaks the tie between two replicas.
     .hint = { $nearest ->
-        [none] Name such a host, or leave `arbiters` out: Quorate then chooses.
+        [none] Choose such a host, or omit `arbiters` to select one automatically.
        *[other] Did you mean `{ $nearest }`?
     }
 
-problem-mount-nowhere = No host would mount the shared storage here.
-    .reason = A mount is made on the hosts that have one of its roles.
-    .hint = Write it like mounts: [{"{ path: /grdata, roles: [control, compute] }"}], with roles that hosts of this file have.
+problem-mount-nowhere = This mount matches no host.
+    .reason = A mount applies to the hosts that have one of its roles.
+    .hint = Use a value such as mounts: [{"{ path: /grdata, roles: [control, compute] }"}], with roles that hosts of this file have.
 
-problem-mount-twice = { $host } mounts the shared storage at { $other } already.
-    .reason = Every mount shows the same files, so a host has one.
-    .hint = Use directories below one mount, or give the mounts roles that no host has together.
+problem-mount-twice = { $host } already mounts the shared storage at { $other }.
+    .reason = All mounts show the same files, so only one is allowed per host.
+    .hint = Use subdirectories of one mount, or choose roles that do not overlap on any host.
 
-problem-mount-in-brick = The mount { $path } and the bricks' directory { $directory } lie inside each other.
-    .reason = A brick is GlusterFS's own store. Programs use the files through the mount alone.
-    .hint = Choose a path beside it, such as /shared.
+problem-mount-in-brick = The mount point { $path } overlaps the brick directory { $directory }.
+    .reason = Bricks are internal to GlusterFS; applications must use the mount.
+    .hint = Choose a separate path, such as /shared.
 
 problem-backup-without-mount = The shared storage is not mounted on { $hosts }.
-    .reason = The shared files are backed up by a host that reaches the cluster's place for backups.
+    .reason = The host that backs up the shared files needs both the mount and access to the backup target.
     .hint = Add a role of that host under `storage.mounts`.
 
 problem-service-without-mount = { $service } needs the shared storage, and { $host } does not mount it.
-    .reason = It would write to that host's own disk, where no other host sees it.
-    .hint = Write `storage.glusterfs`, with a role of { $host } under `storage.mounts`.
+    .reason = The service would write to the local disk, which other hosts cannot read.
+    .hint = Use `storage.glusterfs`, with a role of { $host } under `storage.mounts`.
 
-problem-nfs-count = An NFS server runs on exactly one host with the role storage; there are { $count }.
-    .reason = It must be clear which host keeps the files.
-    .hint = Give exactly one host the role storage, or write glusterfs: {"{}"} for two or more.
+problem-nfs-count = An NFS server runs on exactly one host with the storage role; there are { $count }.
+    .reason = The files are stored on a single host.
+    .hint = Give exactly one host the storage role, or use glusterfs: {"{}"} for two or more.
 
 ## The platform and its services
 
-problem-unknown-platform = There is no platform `{ $kind }`.
-    .reason = The platform decides what its control plane needs.
+problem-unknown-platform = Unknown platform `{ $kind }`.
+    .reason = The platform determines the requirements of the control plane.
     .hint = { $nearest ->
         [none] Platforms: { $expected }.
        *[other] Did you mean `{ $nearest }`? Platforms: { $expected }.
     }
 
 problem-platform-without-control = No host runs the control plane of { $kind }.
-    .reason = Console and API run on the hosts with the role control.
-    .hint = Give one host or more the role control, or remove spec.platform.
+    .reason = Console and API run on the hosts with the control role.
+    .hint = Give one host or more the control role, or remove spec.platform.
 
-problem-kubernetes-key = `{ $key }` has a meaning only for kubernetes, and this platform is { $kind }.
-    .reason = Its own installer brings its Kubernetes.
+problem-kubernetes-key = `{ $key }` only applies to kubernetes, but the platform is { $kind }.
+    .reason = This platform installs its own Kubernetes.
     .hint = { $takes ->
         [yes] Remove `{ $key }`, or have Quorate deploy Kubernetes by a key such as `kubernetes: 1.27.16`.
        *[no] Remove `{ $key }`.
     }
 
-problem-kubernetes-beneath = `kubernetes` has a meaning only for rainbond with `version: 5.17`, and for cloudpods with a `version` from 3.11 on.
+problem-kubernetes-beneath = `kubernetes` only applies to rainbond with `version: 5.17`, and to cloudpods with `version` 3.11 or later.
     .reason = { $kind ->
         [kubernetes] This platform is Kubernetes itself.
-       *[other] No other installer takes a Kubernetes that it has not brought.
+       *[other] Other installers cannot use an existing Kubernetes cluster.
     }
     .hint = { $kind ->
-        [kubernetes] Write its version as `version`, and remove this key.
-        [rainbond] Write such a `version`, or remove this key: its installer then brings a Kubernetes.
-        [cloudpods] Write such a `version`, or remove this key: ocboot then brings a Kubernetes.
+        [kubernetes] Set its version as `version`, and remove this key.
+        [rainbond] Set a supported `version`, or remove this key: its installer then deploys Kubernetes.
+        [cloudpods] Set a supported `version`, or remove this key: ocboot then deploys Kubernetes.
        *[other] Remove this key.
     }
 
-problem-kubernetes-value = `{ $value }` will not do for `{ $key }`.
-    .reason = Every node is given it as it is written here.
+problem-kubernetes-value = Invalid value `{ $value }` for `{ $key }`.
+    .reason = The value is passed to every node unchanged.
     .hint = { $key ->
-        [programs] Write an address that begins with https:// and has no password, or a directory on the hosts that begins with /.
-        [imageRepository] Write a registry, perhaps with a port and a path, in lower case and without https://, such as registry.example.com/kubernetes.
-        [networkPlugin] Write bridge, none, or where your plugin's manifest is: an address that begins with https://, or a path on the masters.
-        [proxy] Write http://, a host and a port, such as http://proxy.example.com:3128. It can have no password, for every account on a node could read it.
-        [noProxy] Write a list, each entry a domain, an IPv4 address or a network, such as [example.com, 10.0.0.0/8].
-        [etcd] Write own, for an etcd that Kubernetes has alone, or shared, for the cluster's.
-        [registryMirrors] Look at both sides of the colon. Write the registry as images name it, without https://; and its mirror with https:// or http://, in lower case and without a password: docker.io: https://mirror.example.com.
-        [etcdProxy] Write true, for a proxy that passes connections on as they are; grpc, for etcd's grpc-proxy; or false.
-        [storageClass] Write a name of lower-case letters, digits and hyphens, such as shared; for no class, leave the key out.
-        [podNetwork] Write an IPv4 network from /8 to /22 by its first address, such as 10.244.0.0/16.
-       *[serviceNetwork] Write an IPv4 network from /12 to /24 by its first address, such as 10.96.0.0/16.
+        [programs] Use a URL that starts with https:// and has no password, or a directory on the hosts that begins with /.
+        [imageRepository] Use a registry, with an optional port and path, in lower case and without https://, such as registry.example.com/kubernetes.
+        [networkPlugin] Use bridge, none, or the location of your plugin's manifest: a URL that starts with https://, or a path on the control plane nodes.
+        [proxy] Use http://, a host and a port, such as http://proxy.example.com:3128. A password is not allowed, because every user on a node could read it.
+        [noProxy] Use a list, each entry a domain, an IPv4 address or a network, such as [example.com, 10.0.0.0/8].
+        [etcd] Use own for a dedicated Kubernetes etcd, or shared for the cluster's etcd.
+        [registryMirrors] Check both the key and the value. Use the registry as it appears in image references, without https://; and its mirror with https:// or http://, in lower case and without a password: docker.io: https://mirror.example.com.
+        [etcdProxy] Use true for a TCP proxy, grpc for the etcd grpc-proxy, or false.
+        [storageClass] Use a name of lower-case letters, digits and hyphens, such as shared; for no class, omit the key.
+        [podNetwork] Use an IPv4 network from /8 to /22 in CIDR notation, such as 10.244.0.0/16.
+       *[serviceNetwork] Use an IPv4 network from /12 to /24 in CIDR notation, such as 10.96.0.0/16.
     }
 
-problem-snapshots-host = `{ $name }` is no host with the role control.
-    .reason = The host that has the directory makes what goes there, and only control hosts have the key and reach Kubernetes' etcd.
+problem-snapshots-host = `{ $name }` is not a control host.
+    .reason = Backups run on the host that has the directory, and only control hosts have the key and access to the Kubernetes etcd.
     .hint = { $nearest ->
         [none] Control hosts: { $expected }.
        *[other] Did you mean `{ $nearest }`? Control hosts: { $expected }.
     }
 
 problem-files-backup-place = { $other ->
-        [none] The file does not say where backups go.
-       *[other] The shared files have a place for backups of their own, beside that under `{ $other }`.
+        [none] No backup target is configured.
+       *[other] A backup target is set both for the shared storage and under `{ $other }`.
     }
-    .reason = A cluster has one place for all its backups.
+    .reason = A cluster has one target for all its backups.
     .hint = { $other ->
-        [none] Write it here: backup: {"{ to: { directory: { path: /mnt/backup } } }"}
-       *[other] Write `backup: true` here, and they go there too.
+        [none] Add: backup: {"{ to: { directory: { path: /mnt/backup } } }"}
+       *[other] Set `backup: true` here to use the same target.
     }
 
 problem-snapshots-twice = `backup` is set under `platform` and under `database`.
-    .reason = A cluster has one place for backups, and Kubernetes' snapshots go with those of the database.
-    .hint = Remove this one. A master must reach the other: send those backups to a store, or have a host with both roles keep their directory.
+    .reason = A cluster has one backup target; Kubernetes snapshots are stored with the database backups.
+    .hint = Remove this one. A control plane node needs access to the other target: use an object store, or a directory on a host with both roles.
 
-problem-kubernetes-lacks = Kubernetes cannot be deployed as the file has it.
-    .reason = What is written here does not go with the rest of the file.
+problem-kubernetes-lacks = Kubernetes cannot be deployed as configured.
+    .reason = This setting is incompatible with the rest of the file.
     .hint = In the file, { kubernetes-needs }.
 
 kubernetes-needs = { $why ->
-    [version] write a version from 1.20 to 1.37 with all three numbers, such as 1.27.16
-    [endpoint] add an endpoint for its API alone, with one port that is not etcd's or the kubelet's, and without `tls`, such as `{"{"} name: control, vip: 10.88.0.100 {"}"}`
-    [even] give the role control to an odd number of hosts: each has a member of Kubernetes' etcd, and two tolerate no more failures than one
-    [members] give every control host the role etcd too, for an API server speaks to the member on its host; or remove `etcd: shared`
-    [rights] remove `etcd: shared`: Rainbond gets all rights in Kubernetes' etcd, and must not have them in the cluster's
-    [mount] for `storageClass`, have all masters and workers mount the shared storage at one path outside /home and /root: write `storage` with `glusterfs` or an `external` export, and see the roles under its `mounts`
-    [secret] remove `etcdProxy`: only Rainbond gets a certificate for Kubernetes' etcd
+    [version] set a full version from 1.20 to 1.37, such as 1.27.16
+    [endpoint] add a dedicated API endpoint, with one port that is not etcd's or the kubelet's, and without `tls`, such as `{"{"} name: control, vip: 10.88.0.100 {"}"}`
+    [even] give the control role to an odd number of hosts: each runs a Kubernetes etcd member, and two tolerate no more failures than one
+    [members] give every control host the etcd role too, because each API server uses its local member; or remove `etcd: shared`
+    [rights] remove `etcd: shared`: Rainbond gets full access to the Kubernetes etcd and must not have access to the cluster's etcd
+    [mount] for `storageClass`, mount the shared storage on all nodes at the same path outside /home and /root: configure `storage` with `glusterfs` or an `external` export, and check the roles under its `mounts`
+    [secret] remove `etcdProxy`: only Rainbond gets a certificate for the Kubernetes etcd
     [ipv6] give every control and compute host an IPv4 address
-    [overlap] choose `podNetwork` (10.244.0.0/16 unless written) and `serviceNetwork` (10.96.0.0/16) so that they overlap neither each other nor the hosts' networks
-    [apart] put all control and compute hosts into one network, between whose hosts the bridge routes, or name a `networkPlugin`
-   *[crowded] choose a larger `podNetwork`, for each node needs a /24 of it; with the bridge, the end of its address says which
+    [overlap] choose `podNetwork` (default 10.244.0.0/16) and `serviceNetwork` (10.96.0.0/16) so that they overlap neither each other nor the hosts' networks
+    [apart] put all control and compute hosts into one network, as the bridge plugin requires, or set a `networkPlugin`
+   *[crowded] choose a larger `podNetwork`: each node needs a /24, which the bridge plugin selects by the last part of the node's address
 }
 
-problem-platform-offline = `offline` has a meaning only for dce, and this platform is { $kind }.
-    .reason = Other installers are not told where their packages lie.
+problem-platform-offline = `offline` only applies to dce, but the platform is { $kind }.
+    .reason = Other installers do not take package locations.
     .hint = Remove `offline`.
 
-problem-platform-path = `{ $key }` is not a full path on a Linux host.
+problem-platform-path = `{ $key }` is not an absolute Linux path.
     .reason = The installer reads it on each bootstrap host, not on this machine.
-    .hint = Copy it to those hosts, and write its path there from the root, such as /home/offline.
+    .hint = Copy it to those hosts, and use its absolute path there, such as /home/offline.
 
-problem-bootstrap-ports = The endpoint `bootstrap` needs three ports, and the one after the third free.
-    .reason = They are those of images, charts and files, in this order; the files' console takes the next one.
-    .hint = Leave `ports` out for 443, 8081 and 9000, or write three such as [5443, 8081, 9000].
+problem-bootstrap-ports = The `bootstrap` endpoint needs three ports, and the port after the third must be free.
+    .reason = They serve images, charts and files, in that order; the file server's console uses the next port.
+    .hint = Omit `ports` to use 443, 8081 and 9000, or list three, such as [5443, 8081, 9000].
 
-problem-bootstrap-hosts = `bootstrap` needs one or two hosts with the role bootstrap; there are { $count }.
+problem-bootstrap-hosts = `bootstrap` needs one or two hosts with the bootstrap role; there are { $count }.
     .reason = The first of them is the primary, and the second its standby.
-    .hint = Give the role bootstrap to two hosts. The standby may have other roles too.
+    .hint = Give the bootstrap role to two hosts. The standby may have other roles too.
 
 problem-bootstrap-endpoint = { $why ->
         [missing] `bootstrap` needs an endpoint of the same name.
-        [ports] The endpoint `bootstrap` has one port.
-        [dns] `bootstrap.dns` is for an endpoint with a DNS name.
-       *[shared] The endpoint `bootstrap` belongs to the bootstrap pair alone.
+        [ports] The endpoint `bootstrap` must have exactly one port.
+        [dns] `bootstrap.dns` requires an endpoint with a DNS name.
+       *[shared] The endpoint `bootstrap` is reserved for the bootstrap pair.
     }
     .reason = Hosts get images, charts, files and packages at one name and one port, over HTTPS with the cluster's own certificate.
-    .hint = Write {"{ name: bootstrap, vip: 10.88.0.102, names: [bootstrap.example.com] }"} under endpoints; where no address can move, {"{ name: bootstrap, dns: { name: bootstrap.example.com } }"}.
+    .hint = Use {"{ name: bootstrap, vip: 10.88.0.102, names: [bootstrap.example.com] }"} under endpoints; if a virtual IP is not possible, use {"{ name: bootstrap, dns: { name: bootstrap.example.com } }"}.
 
 problem-bootstrap-beside-dce = DCE installs its own registry on the bootstrap hosts.
-    .reason = Its installer and Quorate's would want the same name and port.
+    .reason = It would conflict with the name and port of Quorate's registry.
     .hint = Remove `bootstrap`; `quorate handover` writes the files for both of DCE's bootstrap hosts.
 
-problem-bootstrap-signer = This is not a signer of bundles.
-    .reason = A signer is 128 letters, digits, + and /.
+problem-bootstrap-signer = Invalid bundle signer.
+    .reason = A signer is 128 Base64 characters.
     .hint = Copy the line that `quorate bundle create` has printed; `quorate bundle inspect` prints it again.
 
-problem-bootstrap-mirror = `{ $value }` is not a registry's name.
-    .reason = It is the part before the first slash in the names of its images, without https://.
-    .hint = Write for instance `mirrors: [registry.example.com, "hub.example.com:5000"]`.
+problem-bootstrap-mirror = Invalid registry name `{ $value }`.
+    .reason = The registry is the part of an image reference before the first slash, without https://.
+    .hint = For example: `mirrors: [registry.example.com, "hub.example.com:5000"]`.
 
-problem-bootstrap-dns-server = This is no `{ $key }` of a DNS server.
+problem-bootstrap-dns-server = Invalid `{ $key }` for the DNS server.
     .reason = `address` is an IP address, and `key` the name of a TSIG key, not its secret.
-    .hint = Write for instance {"server: { address: 192.0.2.53, key: bootstrap, secretFrom: { env: DNS_KEY } }"}.
+    .hint = For example: {"server: { address: 192.0.2.53, key: bootstrap, secretFrom: { env: DNS_KEY } }"}.
 
-problem-time-server = `{ $server }` is not a time server's name or address.
-    .reason = Each entry is one server, without a port and without chrony's words such as pool or iburst.
-    .hint = Write for instance `servers: [ntp.example.com, 192.0.2.1]`.
+problem-time-server = Invalid time server `{ $server }`.
+    .reason = Each entry is one hostname or address, without a port or chrony keywords such as pool or iburst.
+    .hint = For example: `servers: [ntp.example.com, 192.0.2.1]`.
 
-problem-time-server-inside = `{ $server }` is this cluster itself, not a time server outside it.
-    .reason = All hosts take their time from the control hosts anyway.
+problem-time-server-inside = `{ $server }` is part of this cluster, not an upstream time server.
+    .reason = All hosts already synchronize with the control hosts.
     .hint = Remove it from `servers`; `time: {"{}"}` needs no server.
 
-problem-platform-version = `{ $version }` is not a version of { $kind } that is known here.
-    .reason = What the platform asks of its database depends on its version.
-    .hint = Write the version in numbers alone, such as { $expected }.
+problem-platform-version = Unsupported or malformed { $kind } version `{ $version }`.
+    .reason = The platform's database requirements depend on its version.
+    .hint = Use a supported release series, in digits and dots, such as { $expected }.
 
-problem-platform-database-alone = { $kind } { $version } on several hosts would depend on a database that fails with one of them.
-    .reason = Its guide for high availability demands an external or a highly available database: by default, the first manage host has the only copy, and the management fails with that host.
-    .hint = Write galera: {"{}"} or replication: {"{}"} under spec.database, or external: {"{ host: …, user: … }"} for one that exists.
+problem-platform-database-alone = The database of { $kind } { $version } would be a single point of failure.
+    .reason = The platform's HA guide requires an external or highly available database. By default, the only copy is on the first management node, and the control plane fails with that host.
+    .hint = Use galera: {"{}"} or replication: {"{}"} under spec.database, or external: {"{ host: …, user: … }"} for one that exists.
 
-problem-platform-without-database = It is not said where { $kind } keeps its data.
-    .reason = Its control plane works only while its database does, so without it the failure tolerance cannot be calculated.
-    .hint = Add spec.database (for a database that exists: {"{ external: { host: …, user: … } }"}). A database that the platform brings itself is one of its services: {"{ name: mysql, hosts: [node1], capability: database }"}.
+problem-platform-without-database = No database is configured for { $kind }.
+    .reason = Its control plane depends on a database, which is needed to calculate the failure tolerance.
+    .hint = Add spec.database (for an existing database: {"{ external: { host: …, user: … } }"}). Declare the platform's built-in database as a service: {"{ name: mysql, hosts: [node1], capability: database }"}.
 
-problem-service-place-missing = It is not said where the service `{ $service }` runs.
-    .reason = Which failures are tolerated depends on the hosts that it runs on.
-    .hint = Name them: hosts: [node1, node2]. If none of these hosts runs it, write external: {"{ address: … }"}.
+problem-service-place-missing = Service `{ $service }` has no hosts.
+    .reason = Its failure tolerance depends on where it runs.
+    .hint = Add hosts: [node1, node2]. If it runs outside the cluster, set external: {"{ address: … }"}.
 
-problem-service-place-several = The service `{ $service }` runs on hosts of this cluster and outside it.
-    .reason = It must be clear which failures it tolerates.
-    .hint = Keep either `hosts` or `external`, or write two services.
+problem-service-place-several = Service `{ $service }` is configured both on cluster hosts and as external.
+    .reason = Its failure tolerance would be ambiguous.
+    .hint = Keep either `hosts` or `external`, or use two services.
 
-problem-needs-without-hosts = `needs` has a meaning only for a service on hosts of this cluster, and `{ $service }` is outside it.
-    .reason = It says how many of the hosts are enough.
-    .hint = Remove `needs`, or name the hosts.
+problem-needs-without-hosts = `needs` does not apply to the external service `{ $service }`.
+    .reason = It sets the minimum number of healthy cluster hosts for a service.
+    .hint = Remove `needs`, or list the hosts.
 
-problem-unknown-capability = There is no capability `{ $capability }`.
-    .reason = It says what users miss when the service is down.
+problem-unknown-capability = Unknown capability `{ $capability }`.
+    .reason = The capability is the function that users lose when the service is down.
     .hint = { $nearest ->
         [none] Capabilities: { $expected }.
        *[other] Did you mean `{ $nearest }`? Capabilities: { $expected }.
     }
 
-problem-unknown-host = There is no host `{ $name }`.
-    .reason = Only hosts of this file can be named here.
+problem-unknown-host = Unknown host `{ $name }`.
+    .reason = The host must be defined in this file.
     .hint = { $nearest ->
         [none] Hosts: { $expected }.
        *[other] Did you mean `{ $nearest }`?
     }
 
-problem-duplicate-service-host = `{ $name }` is named twice for the service `{ $service }`.
-    .reason = If that host fails, both entries fail with it, so the second one adds nothing.
-    .hint = Remove it, or write the host that was meant.
+problem-duplicate-service-host = `{ $name }` is listed twice for service `{ $service }`.
+    .reason = A duplicate entry adds no redundancy.
+    .hint = Remove or correct the duplicate.
 
 ## Availability
 
 problem-bad-hours = { $key } is { $value }; it must be a number of hours above zero.
     .reason = Availability cannot be calculated with it.
-    .hint = Write hours, such as 4380 for half a year or 0.5 for thirty minutes.
+    .hint = Use hours, such as 4380 for half a year or 0.5 for thirty minutes.
 
 problem-repair-too-long = Repair takes { $mttr } hours, but the next failure comes after { $mtbf }.
     .reason = The repair must be shorter than the time between failures; perhaps the two are swapped.
-    .hint = Write the longer time as mtbfHours and the shorter as mttrHours.
+    .hint = Use the longer time as mtbfHours and the shorter as mttrHours.
 
 ## Endpoints
 
-problem-endpoint-kind-missing = It is not said where the endpoint `{ $endpoint }` is.
+problem-endpoint-kind-missing = Endpoint `{ $endpoint }` has no address.
     .reason = Clients need an address or a name.
     .hint = Add one of vip: 10.88.0.100, external: {"{ address: … }"}, dns: {"{ name: … }"} and host: node1.
 
-problem-endpoint-kind-several = The endpoint `{ $endpoint }` is in more than one place: { $kinds }.
-    .reason = An endpoint is one place that clients connect to.
-    .hint = Keep one of them, or write two endpoints.
+problem-endpoint-kind-several = Endpoint `{ $endpoint }` has multiple address types: { $kinds }.
+    .reason = An endpoint has exactly one address.
+    .hint = Keep one of them, or use two endpoints.
 
-problem-only-with-vip = `{ $key }` has a meaning only for a virtual IP, and `{ $endpoint }` is none.
-    .reason = Quorate does not decide where an external address or a DNS name leads.
+problem-only-with-vip = `{ $key }` requires a virtual IP, but `{ $endpoint }` has none.
+    .reason = Quorate does not control the target of an external address or DNS name.
     .hint = Remove `{ $key }`, or give the endpoint a vip.
 
-problem-vip-outside-networks = The virtual IP { $vip } is in none of the networks ({ $networks }).
-    .reason = Other hosts do not find an address outside its segment.
+problem-vip-outside-networks = The virtual IP { $vip } is outside the defined networks ({ $networks }).
+    .reason = A virtual IP is only reachable on its own subnet.
     .hint = Choose an unused address inside one of the networks, or add its network under spec.networks.
 
 problem-vip-outside-its-network = The virtual IP { $vip } is not in the network { $network } ({ $cidr }).
-    .reason = Other hosts do not find an address outside its segment.
-    .hint = Choose an unused address of { $cidr }, or correct `network`; left out, it is the network that contains the address.
+    .reason = A virtual IP is only reachable on its own subnet.
+    .hint = Choose an unused address in { $cidr }, or fix `network`, which defaults to the network that contains the address.
 
-problem-unknown-network = There is no network `{ $name }`.
+problem-unknown-network = Unknown network `{ $name }`.
     .reason = The virtual IP would belong to no network.
     .hint = { $nearest ->
-        [none] Networks: { $expected }. Left out, it is the network that contains the address.
-       *[other] Did you mean `{ $nearest }`? Networks: { $expected }. Left out, it is the network that contains the address.
+        [none] Networks: { $expected }. The default is the network that contains the address.
+       *[other] Did you mean `{ $nearest }`? Networks: { $expected }. The default is the network that contains the address.
     }
 
 problem-vip-is-host = The virtual IP { $vip } is the address of { $host }.
-    .reason = A virtual IP moves between hosts; if it is a host's own address, that host cannot be reached as soon as another one holds it.
-    .hint = Choose an address that no machine has.
+    .reason = The host would become unreachable when the virtual IP moves to another host.
+    .hint = Choose an unused address.
 
-problem-duplicate-vip = `{ $endpoint }` has the virtual IP { $vip } of `{ $other }`.
-    .reason = Two instances of keepalived would fight for the address.
+problem-duplicate-vip = `{ $endpoint }` and `{ $other }` have the same virtual IP { $vip }.
+    .reason = Two keepalived instances would compete for the address.
     .hint = Choose another address, or give one endpoint the names and ports of both.
 
 problem-vrid-range = { $vrid } is not a VRID.
     .reason = VRRP (RFC 5798) numbers its virtual routers from 1 to 255.
-    .hint = Choose a number from 1 to 255, or leave vrid out: it is then derived from the address.
+    .hint = Choose a number from 1 to 255, or omit vrid: it is then derived from the address.
 
-problem-duplicate-vrid = `{ $endpoint }` has the VRID { $vrid } of `{ $other }`.
-    .reason = Hosts of both would take each other for the same virtual router, and one address would have no holder.
-    .hint = Choose another number, or leave vrid out: it is then derived from the address.
+problem-duplicate-vrid = `{ $endpoint }` and `{ $other }` have the same VRID { $vrid }.
+    .reason = VRRP would treat them as one virtual router and leave one address unassigned.
+    .hint = Choose another number, or omit vrid: it is then derived from the address.
 
 problem-vrids-exhausted = No VRID is left for `{ $endpoint }`.
     .reason = VRRP has 255 numbers, and the other endpoints use all of them.
     .hint = Use fewer virtual IPs; one can have many names and ports.
 
-problem-unknown-candidate = There is no host `{ $name }`.
+problem-unknown-candidate = Unknown host `{ $name }`.
     .reason = A candidate is a host that may hold the virtual IP.
     .hint = { $nearest ->
         [none] Hosts: { $expected }.
        *[other] Did you mean `{ $nearest }`?
     }
 
-problem-duplicate-candidate = `{ $name }` is a candidate of `{ $endpoint }` twice.
-    .reason = The order of the candidates is their preference, and a host has one place in it.
-    .hint = Remove it, or write the host that was meant.
+problem-duplicate-candidate = `{ $name }` is listed twice as a candidate for `{ $endpoint }`.
+    .reason = The order of candidates sets their priority, so each host can appear only once.
+    .hint = Remove or correct the duplicate.
 
 problem-candidate-lacks-role = { $host } cannot hold the virtual IP of `{ $endpoint }`: it has none of the roles { $roles }.
-    .reason = What answers at this address does not run on that host, so connections would fail whenever it holds the address.
+    .reason = The service behind this endpoint does not run on that host, so connections would fail whenever it holds the address.
     .hint = Give { $host } one of the roles { $roles }, or remove it from the candidates.
 
 problem-candidate-outside-network = { $host } cannot hold the virtual IP of `{ $endpoint }`: it is not in the network { $network }.
     .reason = A virtual IP can only move between hosts of one segment.
-    .hint = Name candidates that are in { $network }, or choose an address in the network of { $host }.
+    .hint = Choose candidates that are in { $network }, or choose an address in the network of { $host }.
 
 problem-candidates-missing = `{ $endpoint }` has no candidates.
-    .reason = Only the endpoints platform, database, database-read and control, and those through lvs, have candidates that follow from roles.
+    .reason = Only the endpoints platform, database, database-read and control, and those through lvs, derive their candidates from roles.
     .hint = { $endpoint ->
-        [bootstrap] For a bootstrap pair, add {"bootstrap: { signer: … }"} under spec. If there is to be none, remove this endpoint.
-       *[other] Name the hosts that may hold the address, most preferred first: candidates: [node1, node2]
+        [bootstrap] For a bootstrap pair, add {"bootstrap: { signer: … }"} under spec. Otherwise, remove this endpoint.
+       *[other] List the hosts that may hold the address, most preferred first: candidates: [node1, node2]
     }
 
 problem-no-candidates = No host can hold the virtual IP of `{ $endpoint }`.
@@ -795,241 +795,241 @@ problem-no-candidates = No host can hold the virtual IP of `{ $endpoint }`.
     .hint = Give at least two hosts one of these roles, so that the address tolerates a host failure.
 
 problem-ports-missing = `{ $endpoint }` has no ports.
-    .reason = Only the endpoints platform (80), database and database-read (3306) have ports without being told.
-    .hint = Name the ports that clients use: ports: [443]
+    .reason = Only the endpoints platform (80), database and database-read (3306) have default ports.
+    .hint = List the ports that clients use: ports: [443]
 
 problem-duplicate-port = `{ $endpoint }` has the port { $port } twice.
-    .reason = One of the two may have been meant to be another port.
+    .reason = One entry may be a typo for another port.
     .hint = Remove it, or correct it.
 
-problem-names-need-address = The names of `{ $endpoint }` have no address that they could stand for.
-    .reason = Every host is to resolve these names itself, but the endpoint is given by a name whose address may be changed externally.
-    .hint = Remove `names` and let DNS answer for them, or write external: {"{ address: … }"} with an IP address.
+problem-names-need-address = The names of `{ $endpoint }` require a fixed IP address.
+    .reason = Hosts resolve these names locally, but the endpoint is a DNS name whose address can change.
+    .hint = Remove `names` and let DNS answer for them, or use external: {"{ address: … }"} with an IP address.
 
 problem-name-is-host = `{ $name }` is the name of a host.
     .reason = The hosts would resolve it to the endpoint, and could not reach that host by its name.
     .hint = Choose another name for the endpoint.
 
-problem-name-is-local = `{ $name }` is what every host calls itself.
-    .reason = Every host has this name in `/etc/hosts` already, for itself.
+problem-name-is-local = `{ $name }` is reserved for the local host.
+    .reason = Every host already maps this name to itself in `/etc/hosts`.
     .hint = Choose another name.
 
-problem-endpoint-host-lacks-role = { $host } cannot stand for `{ $endpoint }`: it has none of the roles { $roles }.
-    .reason = What answers for this endpoint does not run on that host.
-    .hint = Give { $host } one of the roles { $roles }, or name another host.
+problem-endpoint-host-lacks-role = { $host } cannot serve `{ $endpoint }`: it has none of the roles { $roles }.
+    .reason = The service behind this endpoint does not run on that host.
+    .hint = Give { $host } one of the roles { $roles }, or choose another host.
 
-problem-endpoint-host-is-one-of-several = { $host } is one of several hosts that keep the database, and `{ $endpoint }` would lead to it alone.
+problem-endpoint-host-is-one-of-several = `{ $endpoint }` points only to { $host }, one of several database hosts.
     .reason = If that host failed, clients would lose the database although the others still work.
-    .hint = Give the endpoint a vip. One host can stand for it with database: {"{ single: {} }"}, or with through: maxscale in front of Galera.
+    .hint = Give the endpoint a vip. A single host is only allowed with database: {"{ single: {} }"}, or with through: maxscale in front of Galera.
 
-problem-unknown-through = Connections cannot go through `{ $through }`.
-    .reason = It says what stands between the endpoint's address and the servers.
+problem-unknown-through = Unknown proxy type `{ $through }`.
+    .reason = This key selects the proxy between the endpoint's address and the servers.
     .hint = { $nearest ->
-        [none] Known here: { $expected }.
-       *[other] Did you mean `{ $nearest }`? Known here: { $expected }.
+        [none] Expected one of: { $expected }.
+       *[other] Did you mean `{ $nearest }`? Expected one of: { $expected }.
     }
 
 problem-through-not-here = `{ $endpoint }` cannot go through { $through }.
-    .reason = lvs spreads the connections of a virtual IP over the gateways; maxscale stands on a vip or a host in front of database: {"{ galera: {} }"}; haproxy on the vip of database or database-read.
-    .hint = Remove `through`, or write it at the endpoint that it belongs to.
+    .reason = lvs spreads the connections of a virtual IP over the gateways; maxscale runs on a vip or a host in front of database: {"{ galera: {} }"}; haproxy on the vip of database or database-read.
+    .hint = Remove `through`, or move it to a suitable endpoint.
 
 problem-endpoint-without-database = There is an endpoint for the database, but no database.
-    .reason = Nothing would answer at this address.
+    .reason = The endpoint would have no backend.
     .hint = Add spec.database, such as database: {"{ galera: {} }"}, or remove the endpoint.
 
 problem-endpoint-external-database = The database is managed externally, at { $host }, and needs no endpoint here.
-    .reason = Quorate does not control its failover, so an address here would only be one more thing that can fail.
-    .hint = Remove the endpoint, or write it as external: {"{ address: … }"}.
+    .reason = Quorate does not control its failover, so an address here would only add a point of failure.
+    .hint = Remove the endpoint, or use it as external: {"{ address: … }"}.
 
-problem-owner-not-here = `{ $endpoint }` cannot be left to the platform like this.
+problem-owner-not-here = `{ $endpoint }` cannot be managed by the platform in this configuration.
     .reason = { $why ->
-        [installer] The file names no platform with an installer of its own.
-        [api] The Kubernetes that Quorate deploys answers there.
-        [balanced] Quorate's own database or balancer answers there.
-       *[ports] The platform moves its address to hosts where it listens itself.
+        [installer] The file has no platform with its own installer.
+        [api] It serves the Kubernetes API that Quorate deploys.
+        [balanced] It serves Quorate's database or load balancer.
+       *[ports] A platform that manages the address also manages its ports.
     }
     .hint = { $why ->
-        [installer] Write `platform` with the kind cloudpods, rainbond, rancher or dce, or remove this key.
+        [installer] Use `platform` with the kind cloudpods, rainbond, rancher or dce, or remove this key.
         [api] Remove this key.
         [balanced] Remove this key.
        *[ports] Remove `portsBy`.
     }
 
-problem-etcd-needed = etcd cannot be left to the platform.
+problem-etcd-needed = etcd cannot be managed by the platform.
     .reason = { $why ->
-        [installer] The file names no platform whose installer brings an etcd.
+        [installer] The file has no platform that installs etcd.
         [database] The database that Quorate deploys needs Quorate's etcd.
-        [once] A service that runs once, or the NFS export, keeps its lease in Quorate's etcd.
+        [once] A single-instance service or the NFS export keeps its lease in Quorate's etcd.
        *[own] The role etcd, `clientPort` and `peerPort` are for Quorate's etcd.
     }
-    .hint = Remove `by`. Beside Rainbond 5.1, give the role etcd to hosts without the platform then.
+    .hint = Remove `by`. With Rainbond 5.1, also assign the etcd role to hosts that do not run the platform.
 
 problem-etcd-port-twice = etcd cannot listen for both clients and peers on port { $port }.
-    .reason = Each of them needs a port of its own.
+    .reason = Client and peer traffic need separate ports.
     .hint = Give `clientPort` and `peerPort` different numbers.
 
-problem-notify-nobody = Nobody is named here who could be told.
-    .reason = A message needs somewhere to go.
-    .hint = Write webhook, dingtalk, feishu, wecom or email with an address, or remove `notify`.
+problem-notify-nobody = No notification channel is configured.
+    .reason = Notifications need at least one destination.
+    .hint = Use webhook, dingtalk, feishu, wecom or email with an address, or remove `notify`.
 
 problem-bad-mailbox = `{ $address }` is not an e-mail address.
     .reason = The mail server would refuse it.
-    .hint = Write one address without a name, such as ops@example.com; write several as a list.
+    .hint = Use one address without a name, such as ops@example.com; write several as a list.
 
-problem-mail-password-in-clear = This password would travel unencrypted.
+problem-mail-password-in-clear = This password would be sent unencrypted.
     .reason = `tls` is none.
-    .hint = Write `tls: starttls` or `tls: implicit`, or remove `passwordFrom`.
+    .hint = Use `tls: starttls` or `tls: implicit`, or remove `passwordFrom`.
 
-problem-key-needs = `{ $key }` has a meaning only together with `{ $needed }`.
+problem-key-needs = `{ $key }` requires `{ $needed }`.
     .reason = It would have no effect here.
-    .hint = Remove `{ $key }`, or write `{ $needed }`.
+    .hint = Remove `{ $key }`, or add `{ $needed }`.
 
 problem-one-of = `{ $key }` takes one of these keys: { $keys }.
-    .reason = They exclude each other.
-    .hint = Write exactly one of them.
+    .reason = They are mutually exclusive.
+    .hint = Set exactly one of them.
 
 problem-bad-value = { $what ->
         [line] The value of `{ $value }` has a line break or another control character.
-       *[other] `{ $value }` cannot be used here.
+       *[other] Invalid value `{ $value }`.
     }
     .reason = { $what ->
         [name] The name of a service that Quorate runs has at most 28 characters: its account is named after it.
-        [image] An image is pinned by its digest, so that all hosts run the same one.
-        [id] An image that is loaded from an archive is known by its id.
-        [program] A program is named by its absolute path, and no shell reads its arguments.
-        [file] A path is absolute, has letters, digits and ._-+@ alone, and lies outside Quorate's own directories, /run, /proc, /sys and /dev.
-        [directory] A directory is absolute, has letters, digits and ._-+@ alone, and is apart from those of the system, of Quorate and of the database.
+        [image] An image must be pinned by digest, so that all hosts run the same one.
+        [id] An image that is loaded from an archive must be specified by its ID.
+        [program] The executable must be an absolute path, and its arguments are not parsed by a shell.
+        [file] A path must be absolute, contain only letters, digits and ._-+@, and be outside Quorate's own directories, /run, /proc, /sys and /dev.
+        [directory] A directory must be absolute, contain only letters, digits and ._-+@, and be outside the system, Quorate and database directories.
         [export] An export is the absolute path of a directory on the server, without spaces.
-        [option] It is unknown, named twice, or has a value that the kernel refuses. A mount is always hard, by TCP, and takes its locks at the server.
-        [vers] The version of NFS has a key of its own.
+        [option] The option is unknown, repeated, or has a value that the kernel refuses. Mounts always use hard mode, TCP and server-side locks.
+        [vers] The NFS version has a dedicated key.
         [volume] A volume is two absolute paths with a colon between them.
-        [path] A path begins with a slash, and has no spaces, quotes or wildcards. A route takes all that lies below its path.
-        [host] It is no DNS name.
-        [line] A variable has one line.
-        [variable] The name of a variable has letters, digits and underscores, and no digit first.
-        [unit] It is no name of a service unit, or one of Quorate's own.
-       *[other] It has characters that such a name cannot have.
+        [path] A path begins with a slash, and has no spaces, quotes or wildcards. A route matches by path prefix.
+        [host] It is not a valid DNS name.
+        [line] A variable must be a single line.
+        [variable] The name of a variable has letters, digits and underscores, and cannot start with a digit.
+        [unit] It is not a valid service unit name, or is reserved by Quorate.
+       *[other] It contains invalid characters.
     }
     .hint = { $what ->
         [name] Choose a shorter one.
-        [image] Write name:tag@sha256:…, with the digest that `podman image inspect NAME` shows under RepoDigests.
-        [id] Write sha256:…, as `podman images --no-trunc` or `docker images --no-trunc` shows it.
-        [program] Write a list, such as [/usr/bin/python3, -m, http.server].
-        [file] Write it like /etc/app/app.conf.
-        [directory] Write it like /srv/files.
-        [export] Write it like /data; the server goes under `address`.
-        [option] Correct it, or leave it out. Known are noac, noresvport, resvport, lookupcache, and with a whole number actimeo, mountport, nconnect (up to 16), port, retrans, rsize, timeo, wsize.
-        [vers] Write it like `version: 4.1`, beside `export`.
-        [volume] Write it like /srv/app:/var/lib/app, or /etc/ssl:/etc/ssl:ro.
-        [path] Write it like /api.
-        [host] Write it like app.example.com or "*.example.com", without a scheme or a port.
+        [image] Use name:tag@sha256:…, with the digest that `podman image inspect NAME` shows under RepoDigests.
+        [id] Use sha256:…, as `podman images --no-trunc` or `docker images --no-trunc` shows it.
+        [program] Use a list, such as [/usr/bin/python3, -m, http.server].
+        [file] Use a value such as /etc/app/app.conf.
+        [directory] Use a value such as /srv/files.
+        [export] Use a value such as /data; the server goes under `address`.
+        [option] Correct it, or omit it. Supported options: noac, noresvport, resvport, lookupcache, and with a whole number actimeo, mountport, nconnect (up to 16), port, retrans, rsize, timeo, wsize.
+        [vers] Use a value such as `version: 4.1`, next to `export`.
+        [volume] Use a value such as /srv/app:/var/lib/app, or /etc/ssl:/etc/ssl:ro.
+        [path] Use a value such as /api.
+        [host] Use a value such as app.example.com or "*.example.com", without a scheme or a port.
         [line] Put longer texts under `files`.
-        [variable] Write it like JAVA_OPTS.
-        [unit] Write it like keystone.service.
-        [zone] Write it like Asia/Shanghai.
-        [package] Write the package's name alone, such as python3-flask.
+        [variable] Use a value such as JAVA_OPTS.
+        [unit] Use a value such as keystone.service.
+        [zone] Use a value such as Asia/Shanghai.
+        [package] Use only the package name, such as python3-flask.
        *[other] Use letters, digits, hyphens and underscores.
     }
 
-problem-unknown-variable = `{ $name }` is nothing that the cluster could fill in.
-    .reason = Double braces may hold: cluster, host.name, host.address, peers, port (of a service with one port), endpoint.NAME, secret.NAME (listed under `secrets`), heapMib (with `memoryMib`); and with an endpoint `database` or an external one: database.host, database.port, database.SCHEMA.user, .password and .url.
+problem-unknown-variable = Unknown template variable `{ $name }`.
+    .reason = Available variables: cluster, host.name, host.address, peers, port (of a service with one port), endpoint.NAME, secret.NAME (listed under `secrets`), heapMib (with `memoryMib`); and with an endpoint `database` or an external one: database.host, database.port, database.SCHEMA.user, .password and .url.
     .hint = { $nearest ->
-        [none] Write one of these, and close the braces. For two braces that are to stay, write four: {"{{{{"}.
+        [none] Use one of these, and close the braces. For two literal braces, write four: {"{{{{"}.
        *[other] Did you mean `{ $nearest }`?
     }
 
-problem-secret-in-arguments = A secret is among a program's arguments.
-    .reason = Everybody on a host can read them.
-    .hint = Hand it over under `env` or in one of the `files`.
+problem-secret-in-arguments = A secret is passed as a command-line argument.
+    .reason = Every user on the host can read process arguments.
+    .hint = Pass it through `env` or `files`.
 
-problem-not-once = `{ $service }` cannot run once and move.
+problem-not-once = `{ $service }` cannot run as a single-instance service with failover.
     .reason = { $why ->
-        [split] Without an arbiter, an isolated host goes on writing its own copy of the files.
-        [etcd] Which host runs it is decided in etcd, and no host has that.
-        [ipv6] A former host is kept from the storage by its IPv4 addresses.
-        [docker] A container of Docker's does not end with its unit.
-        [instance] The processes of a unit with @ in its name cannot be seen to have ended.
-        [needs] `needs` asks for several servers at a time.
-        [name] That is the name under which `storage.export` runs.
-       *[other] Only GlusterFS that Quorate deploys can keep a former host away from the service's files.
+        [split] Without an arbiter, an isolated host keeps writing its own copy of the files.
+        [etcd] The active host is elected in etcd, but no host runs etcd.
+        [ipv6] Storage fencing requires IPv4 addresses.
+        [docker] A Docker container can outlive its unit.
+        [instance] Quorate cannot verify that the processes of a template unit (with @ in its name) have exited.
+        [needs] `needs` requires several servers at a time.
+        [name] This name is reserved for `storage.export`.
+       *[other] Only GlusterFS that Quorate deploys can fence the previous host from the service's files.
     }
     .hint = { $why ->
         [split] Remove `arbiters: []`, and add a host if there is no third one.
-        [etcd] Give three hosts the role control or etcd.
+        [etcd] Give three hosts the control role or etcd.
         [ipv6] Give the hosts IPv4 addresses.
-        [docker] Leave `runtime` out: podman is installed by itself.
-        [instance] Run its program by `command`.
-        [needs] Leave `needs` out.
+        [docker] Omit `runtime`: podman is installed automatically.
+        [instance] Run its executable with `command`.
+        [needs] Omit `needs`.
         [name] Give this service another name.
-       *[other] Add `storage: {"{ glusterfs: {} }"}` and hosts with the role storage, or leave `once` out.
+       *[other] Add `storage: {"{ glusterfs: {} }"}` and hosts with the storage role, or omit `once`.
     }
 
-problem-service-vip-taken = { $vip } is the virtual IP of `{ $other }` already.
-    .reason = It would be wanted on two hosts at a time.
+problem-service-vip-taken = { $vip } is already the virtual IP of `{ $other }`.
+    .reason = Two hosts could claim it at the same time.
     .hint = Choose another unused address.
 
 problem-service-vip-elsewhere = { $host } cannot hold { $vip }.
-    .reason = The host is in another network, where nobody would look for that address.
-    .hint = Choose hosts and an address of one network.
+    .reason = The host is on a different network, where that address is unreachable.
+    .hint = Choose hosts and an address in the same network.
 
-problem-export-client = `{ $value }` is no client of the export.
-    .reason = A client is a role, an IPv4 address, or a network such as 10.0.1.0/24. Root there can use every file, so it cannot be everybody.
+problem-export-client = Invalid NFS client `{ $value }`.
+    .reason = A client is a role, an IPv4 address or a network such as 10.0.1.0/24. Root on a client can access every file, so the export cannot be open to all addresses.
     .hint = { $nearest ->
         [none] For one host, write its address.
        *[other] Did you mean `{ $nearest }`?
     }
 
-problem-export-no-clients = Nobody could mount the export.
-    .reason = No host has one of the roles that it is for.
-    .hint = Write roles, addresses or networks under `clients`.
+problem-export-no-clients = The export has no clients.
+    .reason = No host has any of its client roles.
+    .hint = Use roles, addresses or networks under `clients`.
 
-problem-not-beside = A new version of `{ $service }` could not run beside the old one.
+problem-not-beside = A new version of `{ $service }` cannot run alongside the old one.
     .reason = { $why ->
-        [once] It is to run `once`.
-        [unit] A package's unit runs once on a host.
-        [ports] `sparePort` is for a service that has one port, and publishes it.
-        [same] The spare port is the service's own.
-        [health] A health check by a command cannot tell the two apart.
+        [once] It is a single-instance service (`once`).
+        [unit] A packaged unit has only one instance per host.
+        [ports] `sparePort` requires a service with exactly one port, which is published.
+        [same] The spare port is the same as the service port.
+        [health] A command health check cannot distinguish the two instances.
         [file] Both would read the same file, which has {"{{ port }}"}.
-       *[other] Nothing tells the server at which port to listen.
+       *[other] The port is not passed to the server.
     }
     .hint = { $why ->
         [same] Choose another one that is free on its hosts.
-        [health] Check it by `http` or `port`.
-        [file] Hand {"{{ port }}"} over in `command` or `env`.
-        [unused] Write "{"{{ port }}"}" in the place of its port, in `command`, `args` or `env`.
-       *[other] Leave `sparePort` out: its servers are then replaced one host at a time.
+        [health] Use an `http` or `port` check.
+        [file] Pass {"{{ port }}"} in `command` or `env`.
+        [unused] Use "{"{{ port }}"}" instead of its port, in `command`, `args` or `env`.
+       *[other] Omit `sparePort`: its servers are then replaced one host at a time.
     }
 
-problem-unknown-endpoint = There is no endpoint `{ $name }`.
+problem-unknown-endpoint = Unknown endpoint `{ $name }`.
     .reason = A service is published at one of the file's endpoints: { $expected }.
     .hint = { $nearest ->
-        [none] Add it under `endpoints`, or name another one with `endpoint`.
+        [none] Add it under `endpoints`, or select another one with `endpoint`.
        *[other] Did you mean `{ $nearest }`?
     }
 
-problem-no-gateway = No gateway of Quorate's answers at `{ $endpoint }`.
+problem-no-gateway = `{ $endpoint }` is not served by a Quorate gateway.
     .reason = { $why ->
-        [database] The database answers there.
-        [platform] Its ports are left to the platform.
-       *[gateway] No host has the role gateway.
+        [database] It is a database endpoint.
+        [platform] Its ports are managed by the platform.
+       *[gateway] No host has the gateway role.
     }
     .hint = { $why ->
         [gateway] Give that role to two hosts or more.
        *[other] Use another endpoint.
     }
 
-problem-route-port = `{ $endpoint }` has no such port for this route.
-    .reason = A route is taken at one of the endpoint's `ports`. A port serves either HTTP or one tcp route, and tcp is never behind `tls`.
+problem-route-port = `{ $endpoint }` has no suitable port for this route.
+    .reason = A route must use one of the endpoint's `ports`. Each port serves either HTTP or a single tcp route, and tcp routes cannot use `tls`.
     .hint = { $free ->
         [none] Add a port to the endpoint.
        *[other] Add the port to the endpoint, or name one of these with `at`: { $free }.
     }
 
-problem-duplicate-route = The same connections are published for `{ $other }` and for `{ $service }`.
-    .reason = A gateway passes each of them on to one service.
-    .hint = Tell the routes apart by `hosts`, `path` or `at`.
+problem-duplicate-route = `{ $other }` and `{ $service }` publish the same route.
+    .reason = A gateway forwards each request to exactly one service.
+    .hint = Distinguish the routes with `hosts`, `path` or `at`.
 
 problem-tls-port = The endpoint has no port { $port } for TLS.
-    .reason = TLS is spoken at some of the endpoint's `ports`: 443, unless `tls.ports` names others.
+    .reason = TLS ports (443, unless `tls.ports` is set) must be listed in the endpoint's `ports`.
     .hint = Add { $port } to the endpoint's `ports`.

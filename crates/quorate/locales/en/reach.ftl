@@ -1,14 +1,14 @@
 ## What clients reach
 
-note-endpoint-unreached = nobody reaches { $endpoint } (port { $ports }): { $holder } has the address and gets an answer itself, { $hosts } get none. Look for a packet filter on { $holder } (`nft list ruleset`)
-note-endpoint-shut = nobody reaches { $endpoint } (port { $ports }): { $holder } have the address and get an answer themselves, and other hosts get through to none of them. Look for packet filters there (`nft list ruleset`)
-note-endpoint-at-former = { $endpoint } is still served at { $address }: its move to the new address was not completed, and names point to the old one; run `quorate apply`
-note-endpoint-missed = { $hosts } do not reach { $endpoint } (port { $ports }) on { $holder }; others do. Look for a packet filter on { $holder }, and for one that keeps { $hosts } from going out (`nft list ruleset`)
-note-endpoint-not-from-here = this machine does not reach { $endpoint } (port { $ports }) on { $holder }; the hosts do. It may be in another network, or a packet filter may not let it in
-note-endpoint-hosts-only = no client reaches { $endpoint } (port { $ports }): the packet filter on { $holder } lets in the cluster's hosts and nobody else. Let your clients in; the lines below let in all
-note-endpoint-standby-hosts-only = { $holder } cannot stand in at { $endpoint }: its packet filter lets in the cluster's hosts and no client
-note-reach-yields = other hosts do not get through to this one ({ $choice }), and do to { $host }, which takes over. Look for a packet filter on this host (`nft list ruleset`). If this stays after the filter is gone, run `systemctl restart quorate-agent` there
-note-port-silent = nobody listens at { $address } ({ $error })
-note-no-host-reached = no host can be reached from this machine, so nothing is known of the cluster, which may well be working: see below why
-note-held-up = all writes wait for { $host }: see below why
-note-serves-as-before = serves as before the change, which has not ended; if no run is under way, run `quorate apply` again
+note-endpoint-unreached = { $endpoint } is unreachable (port { $ports }): it responds locally on { $holder }, which holds the address, but not from { $hosts }. Check the firewall on { $holder } (`nft list ruleset`)
+note-endpoint-shut = { $endpoint } is unreachable (port { $ports }): it responds locally on { $holder }, which hold the address, but not from other hosts. Check their firewalls (`nft list ruleset`)
+note-endpoint-at-former = { $endpoint } is still served at { $address }: its address change is incomplete, and its names point to the old address. Run `quorate apply`
+note-endpoint-missed = { $hosts } cannot reach { $endpoint } (port { $ports }) on { $holder }, but other hosts can. Check the inbound firewall rules on { $holder } and the outbound rules on { $hosts } (`nft list ruleset`)
+note-endpoint-not-from-here = this machine cannot reach { $endpoint } (port { $ports }) on { $holder }, but the cluster hosts can. It may be on another network or blocked by a firewall
+note-endpoint-hosts-only = clients cannot reach { $endpoint } (port { $ports }): the firewall on { $holder } only allows cluster hosts. Allow your clients; the commands below allow all sources
+note-endpoint-standby-hosts-only = { $holder } cannot take over { $endpoint }: its firewall allows cluster hosts but blocks clients
+note-reach-yields = other hosts cannot reach this host ({ $choice }) but can reach { $host }, which takes over. Check the firewall on this host (`nft list ruleset`). If this persists after the firewall is fixed, run `systemctl restart quorate-agent` there
+note-port-silent = nothing is listening on { $address } ({ $error })
+note-no-host-reached = all hosts are unreachable from this machine, so the cluster state is unknown; it may still be healthy. See the errors below
+note-held-up = { $host } is blocking all writes: see below
+note-serves-as-before = still serving with the previous configuration, because a change is incomplete. If no run is in progress, run `quorate apply` again

@@ -1,33 +1,33 @@
 # Restoring to a moment, and single tables.
 
-backup-stage-logs = reading the binary logs before it
+backup-stage-logs = reading earlier binary logs
 backup-progress-of = { $bytes } of about { $total }
 
 restore-load-tables-warning =
-    { $backup } is restored beside the live database ({ $until }), and { $schema } is loaded into the live database as { $under }, without its foreign keys and triggers. Nothing that is there is changed.
+    { $backup } will be restored into a scratch instance ({ $until }). { $schema } is then loaded into the live database as { $under }, without its foreign keys and triggers. Existing data is not modified.
 restore-replace-tables-warning =
-    { $backup } is restored beside the live database ({ $until }), and everything live is backed up again. Then { $schema } of the restored backup, with its foreign keys and triggers, replaces { $under }, which is DROPPED.
-    Until then applications see the old table, and afterwards the restored one, never a mixture. What they write to it meanwhile is only in the new backup and the binary logs after it: stop them first.
-restore-dangling = { $rows } rows of { $table } refer to rows that { $refers } does not have: the two tables are now from different moments
+    { $backup } will be restored into a scratch instance ({ $until }), and the live database will be backed up. The restored { $schema }, with its foreign keys and triggers, then replaces { $under }, which is DROPPED.
+    Applications see either the current or the restored table, never a mixture. Stop them first: writes made in the meantime survive only in the new backup and the binary logs that follow it.
+restore-dangling = { $rows } rows of { $table } refer to missing rows in { $refers }: the two tables are now from different points in time
 
-plan-differs = { $key } differs from the file and stays as its application made it: { $differences }. To have it changed, name the character set in the file
+plan-differs = { $key } differs from the cluster file and keeps the application's settings: { $differences }. To change it, set the character set explicitly in the file
 
-note-restore-cut-off = the connection to { $host } was lost before the restore had ended. All rows of { $what } are there: as they were before, or as restored; triggers, views, routines or foreign keys may be missing. Run the same command again: it completes the restore, or undoes it and begins again. If the backups are on { $host }, it must be back first; see `quorate status` for the database
-note-restore-trial-cut-off = the connection to { $host } was lost before the restore had ended. The live database was not changed: run the same command again
-note-restore-half-changed = restoring { $what } was interrupted while its tables were being replaced: all rows are there, but triggers, views, routines or foreign keys may be missing. Run the same `quorate db restore` again: it completes the restore or undoes it
-note-restore-left-loading = Restoring { $what } was interrupted before the live database was changed. What was loaded takes space until the next `quorate db restore` that loads something.
-note-restore-under-way = { $what } is being restored. Wait until this line is gone; a second `quorate db restore` would start over.
-note-restore-failed = The last restore of { $what } has failed: { $error }
-note-restore-left-replaced = { $what } has the data that a restored schema or table replaced. The next `quorate db restore` that loads something drops it, once the backups are proved to have these data.
-restore-ended = { $schema } is in the live database: an earlier run of this command had loaded it and was interrupted; this one only completed it
-restore-open-to = these accounts may use it: { $accounts }
-restore-events-off = these events stay disabled, because the backup does not say whether they were enabled: { $events }. To enable one: ALTER EVENT … ENABLE
-restore-left-out = these views refer to what does not exist, as they did in the backup, and were left out: { $views }
-restore-kept = the replaced data are still in the database, as { $schema }: it could not be proved that the backups have all of them, or they could not be removed. The next restore that loads something tries again
-note-switchover-while-loading = { $what } of a backup is being loaded into the database, and would be interrupted: wait until that has ended
+note-restore-cut-off = lost the connection to { $host } during the restore. { $what } has all of either its previous or its restored rows, but triggers, views, routines or foreign keys may be missing. Check the database with `quorate status`, then rerun this command to complete or restart the restore. If the backups are on { $host }, bring it online first
+note-restore-trial-cut-off = lost the connection to { $host } during the restore. The live database was not changed. Rerun this command
+note-restore-half-changed = the restore of { $what } was interrupted while replacing its tables: all rows are present, but triggers, views, routines or foreign keys may be missing. Rerun the same `quorate db restore` to complete or roll back the restore
+note-restore-left-loading = The restore of { $what } was interrupted before it changed the live database. The partial data uses disk space until the next `quorate db restore` that loads data.
+note-restore-under-way = { $what } is being restored. Wait for it to finish; another `quorate db restore` would start over.
+note-restore-failed = The last restore of { $what } failed: { $error }
+note-restore-left-replaced = { $what } holds the data that a restore replaced. The next `quorate db restore` that loads data drops it, after verifying that it is backed up.
+restore-ended = { $schema } is in the live database: completed an earlier restore that was interrupted after loading it
+restore-open-to = accounts with access: { $accounts }
+restore-events-off = these events stay disabled, because the backup does not record whether they were enabled: { $events }. To enable one: ALTER EVENT … ENABLE
+restore-left-out = skipped views that already referred to missing objects in the backup: { $views }
+restore-kept = the replaced data is kept as { $schema }: it could not be verified as backed up, or could not be dropped. The next restore that loads data retries the cleanup
+note-switchover-while-loading = a switchover would interrupt the running restore of { $what }. Wait for it to finish
 backup-stage-lead = waiting to catch up and become the primary
 backup-stage-change = replacing the live tables
 backup-stage-settle = completing an interrupted restore
 backup-column-reaches = CAN BE RESTORED UP TO
-backup-hole = Nothing between { $from } and { $to } can be restored: binary logs are missing there.
-restore-may-lack = { $backup } may lack writes: { $host } reached no primary when it made it, so its data may be older than its name says. `quorate db backup --list` shows the others.
+backup-hole = Point-in-time recovery is not possible between { $from } and { $to }: binary logs are missing.
+restore-may-lack = { $backup } may be missing writes: { $host } could not reach a primary during the backup, so the data may be older than its timestamp. List other backups with `quorate db backup --list`.

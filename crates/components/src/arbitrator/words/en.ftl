@@ -1,3 +1,3 @@
 component-arbitrator = Galera arbitrator
-note-arbitrator-not-counted = the arbitrator runs, but the database members do not count its vote: the next failure of a member takes the database down. Check port 4567 between it and the database hosts; see `journalctl -u quorate-arbitrator` there
-note-arbitrator-no-group = the arbitrator runs, but sees no database member in a cluster, so its vote counts nowhere: check the members
+note-arbitrator-not-counted = the arbitrator is running, but the Galera members do not count its vote: the next member failure will take the database down. Check port 4567 between the arbitrator and the database hosts, and `journalctl -u quorate-arbitrator`
+note-arbitrator-no-group = the arbitrator is running, but finds no Galera cluster to vote in; check the database members

@@ -1,7 +1,7 @@
 component-balancer = HAProxy (database)
-note-haproxy-silent = HAProxy does not answer on { $socket } ({ $error }): no client gets through it. Its unit is `quorate-gateway` in front of services, and `haproxy` in front of the database: see `journalctl -u UNIT`. If that has ended, run `quorate apply`; if it hangs, `systemctl restart UNIT`
-note-haproxy-no-backend = HAProxy runs without “{ $backend }”: its configuration was changed or not loaded; run `quorate apply`
-note-haproxy-no-writer = HAProxy finds no server of “{ $backend }” that accepts writes: clients cannot connect; check the agents and databases
-note-haproxy-no-reader = HAProxy finds no server of “{ $backend }” that can be read: clients cannot connect; check the agents and databases
-note-haproxy-no-replica = no replica has a small enough lag, so the primary answers reads; see `quorate db status`
-note-haproxy-several-writers = HAProxy sends clients to several databases ({ $servers }): after a failover this passes within a second; if it lasts, see `journalctl -u quorate-agent` on them
+note-haproxy-silent = HAProxy is not responding on { $socket } ({ $error }), so clients cannot connect through it. Check `journalctl -u UNIT`, where UNIT is `quorate-gateway` for services and `haproxy` for the database. If it is stopped, run `quorate apply`; if it is hung, run `systemctl restart UNIT`
+note-haproxy-no-backend = HAProxy has no backend “{ $backend }”: its configuration was modified or not loaded. Run `quorate apply`
+note-haproxy-no-writer = HAProxy backend “{ $backend }” has no writable server: clients cannot connect. Check the agents and database servers
+note-haproxy-no-reader = HAProxy backend “{ $backend }” has no readable server: clients cannot connect. Check the agents and database servers
+note-haproxy-no-replica = no replica is within the lag limit, so the primary is serving reads. Check `quorate db status`
+note-haproxy-several-writers = HAProxy is routing clients to multiple database servers ({ $servers }). This is normal for up to a second after a failover; if it persists, check `journalctl -u quorate-agent` on those hosts

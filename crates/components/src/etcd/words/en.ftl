@@ -1,36 +1,36 @@
-note-etcd-member-renamed = etcd knows the host at { $address } as { $was }, but the file calls it { $host }: names cannot change yet. Put the old name back
-note-etcd-member-moved = etcd knows { $host } at { $was }, but the file gives it the address { $address }: addresses cannot change yet. Put the old address back, also on the host
+note-etcd-member-renamed = cannot rename the etcd member at { $address } from { $was } to { $host }: renaming is not supported. Restore the old name in the cluster file
+note-etcd-member-moved = cannot move etcd member { $host } from { $was } to { $address }: address changes are not supported. Restore the old address in the cluster file and on the host
 component-etcd = etcd
-note-etcd-full = etcd at { $address } refuses every write: its database has reached its quota of 4 GiB (alarm NOSPACE), and nothing that needs coordination works; delete the keys that fill it, compact, defragment and disarm the alarm, as “etcd is full” in docs/troubleshooting.md says
-note-etcd-silent = etcd at { $address } does not answer ({ $error }): it is stopped or hangs; see `journalctl -u { $unit }` and run `quorate apply`. For damaged data see “One host has failed” in docs/troubleshooting.md
-note-etcd-refuses = etcd at { $address } refused: { $error }; see `journalctl -u { $unit }`
-note-etcd-certificate = the certificate for access to etcd cannot be used ({ $error }): run `quorate apply`, which makes a new one
-note-etcd-no-leader = etcd has no leader: it accepts no writes; bring most of its members back and check the network between them. If most are lost for good, put new machines in their places, then `quorate apply --recover-with HOST`
-note-etcd-no-quorum = etcd did not confirm a write in time: this member is still starting, is overloaded, or has lost its quorum. If all members say so, bring most of its members back and check their disks' load. If most are lost for good, put new machines in their places, then `quorate apply --recover-with HOST`
+note-etcd-full = etcd at { $address } has reached its 4 GiB quota (NOSPACE alarm) and rejects all writes, so coordination is down. Delete unneeded keys, compact, defragment and disarm the alarm: see “etcd is full” in docs/troubleshooting.md
+note-etcd-silent = etcd at { $address } is not responding ({ $error }): it is stopped or hung. Check `journalctl -u { $unit }`, then run `quorate apply`. For corrupt data, see “One host has failed” in docs/troubleshooting.md
+note-etcd-refuses = etcd at { $address } rejected the request: { $error }. Check `journalctl -u { $unit }`
+note-etcd-certificate = cannot use the etcd client certificate ({ $error }). Run `quorate apply` to issue a new one
+note-etcd-no-leader = etcd has no leader: it cannot accept writes. Bring a majority of its members online and check the network between them. If a majority is permanently lost, replace those machines, then run `quorate apply --recover-with HOST`
+note-etcd-no-quorum = etcd did not commit a write in time: this member is starting, is overloaded or has lost quorum. If all members report this, bring a majority online and check their disk load. If a majority is permanently lost, replace those machines, then run `quorate apply --recover-with HOST`
 note-etcd-members-differ = { $state ->
-    [incomplete] etcd is incomplete, with { $joined } of { $of } members (not joined: { $missing }; not in the file: { $extra }): it tolerates fewer failures than the file provides. `quorate apply` lets the rest join
-   *[other] etcd has members that the cluster file does not name ({ $extra }): run `quorate apply`
-}
-note-etcd-bootstrap-needs-all = a new etcd cluster is bootstrapped only when every member can be reached, because an unreachable one may hold the old cluster: { $absent } must come back first
-note-etcd-member-lost-data = { $host } was a member of etcd and has lost its data: with its old vote, acknowledged writes could be undone. The others do not form a quorum that could let it in again: bring most of them back first; if they are lost for good, name one that has its data with `--recover-with`. The rest can be done without it: `quorate apply --except { $component }/{ $host }`
-note-etcd-data-gone = etcd has run on { $host }, but its data ({ $path }) are missing: perhaps a filesystem is not mounted. Bring them back and run apply again; no new cluster is bootstrapped while the data may return. If every member's data are lost for good, `quorate snapshot restore` brings them back from a snapshot; without one, run `quorate destroy` and then apply to bootstrap a new cluster. The rest can be done without it: `quorate apply --except { $component }/{ $host }`
-note-etcd-quorum-first = { $host } has no etcd data, and it is not known yet whether it ever voted: the others must form their quorum first; run apply again. If most of them are lost for good, name one that has its data with `--recover-with`
+        [incomplete] etcd has only { $joined } of { $of } members (not joined: { $missing }; unexpected members: { $extra }), so its failure tolerance is reduced. Run `quorate apply` to add the rest
+       *[other] etcd has members that are not in the cluster file ({ $extra }). Run `quorate apply`
+    }
+note-etcd-bootstrap-needs-all = cannot bootstrap a new etcd cluster: an unreachable member may hold the data of an existing one. Bring { $absent } online first
+note-etcd-member-lost-data = etcd member { $host } has lost its data, and the other members have no quorum to re-add it. Reusing its old vote could roll back acknowledged writes. Bring a majority online; if they are permanently lost, pass a member that has data to `--recover-with`. To apply everything else: `quorate apply --except { $component }/{ $host }`
+note-etcd-data-gone = the etcd data on { $host } is missing ({ $path }). Check for an unmounted filesystem, then run `quorate apply` again; no new cluster is bootstrapped while the data may still exist. If the data of all members is permanently lost, run `quorate snapshot restore`, or without a snapshot run `quorate destroy` and deploy again. To apply everything else: `quorate apply --except { $component }/{ $host }`
+note-etcd-quorum-first = { $host } has no etcd data, and its membership cannot be checked until the other members have quorum. Run `quorate apply` again. If a majority is permanently lost, pass a member that has data to `--recover-with`
 watch-etcd-disk-filling = { watch-disk-filling }
 watch-etcd-disk-full = { watch-disk-full }
-note-etcd-members-unchanged = etcd's members could not be changed for { $member } ({ $error }): see that most members run (`quorate status`), and run `quorate apply` again
-note-plan-etcd-joins = { $hosts } will join etcd: each gets the data first, then a vote, one after another
-note-plan-etcd-astray = etcd on { $hosts } runs in another cluster: it is stopped, its data are set aside there, and it joins this one
-note-plan-etcd-rejoins = etcd on { $hosts } has lost its data: the old vote is removed, and the member rejoins. If only a disk is not mounted, say no and mount it
-note-etcd-restore-unfinished = a restore or recovery of etcd on { $host } has not ended, and until then it serves no other host. If that command was interrupted, `quorate apply --recover-with { $host }` goes on with the data that are there; to go back to a snapshot for certain, run `quorate snapshot restore --replace` again
-note-etcd-recovery-learner = { $host } was still joining etcd and has no vote, so etcd cannot go on from it. Name a member that had joined, or use `quorate snapshot restore`
-note-etcd-two-clusters = split-brain: { $one } and { $other } are in two etcd clusters that both take writes, as after a restore while a member was away. Name a host of the one that is to go on: `quorate apply --recover-with HOST`. The other one's data are set aside on its hosts
-note-etcd-data-elsewhere = etcd has run on { $host }, which has no data now, and { $absent } cannot be reached. If a restore was under way, the snapshot is there: switch it on and run the same command again. Otherwise see whether a filesystem is not mounted
-note-etcd-recovery-follows = etcd goes on from { $host } first; then this host joins it
-note-plan-etcd-recovers = etcd will go on from the data of { $host } alone: what only the lost members had is gone. They must never come back with their old data
-note-etcd-join-needs-all = { $host } cannot join etcd now: etcd takes new members only while all present ones run, and { $absent } does not. Bring it back, or take it out for good: `quorate node remove --lost`, or `quorate node replace --lost`
-note-etcd-ports-fixed = etcd runs on ports { $client } and { $peer }, and they cannot be changed. Keep them: write `etcd: {"{"} clientPort: { $client }, peerPort: { $peer } {"}"}` under `spec`
-note-etcd-port-shared = etcd cannot listen at port { $port }, where { $component } does. Name another port under `etcd`
-note-plan-etcd-recovers-nodes = reboot the nodes of Kubernetes afterwards: they may have seen changes that are gone
-note-etcd-stays = the etcd of a cluster that runs is not taken away. Remove `by` under `etcd`; or, before the platform is installed, run `quorate destroy` with the former file and apply this one
-note-etcd-theirs = the file leaves etcd to the platform, so Quorate has none. Use the platform's own tools for its snapshots
-note-etcd-port-clash = etcd and { $other } both need TCP port { $port } on { $host }. Choose another one under `etcd` before the first `apply`: its ports cannot change later
+note-etcd-members-unchanged = the etcd membership change for { $member } failed ({ $error }). Check with `quorate status` that a majority is running, then run `quorate apply` again
+note-plan-etcd-joins = { $hosts } will join etcd, one at a time: each syncs as a learner before it becomes a voting member
+note-plan-etcd-astray = etcd on { $hosts } belongs to a different cluster: it will be stopped, its data will be moved aside, and it will join this cluster
+note-plan-etcd-rejoins = etcd on { $hosts } has lost its data: the member will be removed and re-added. If the cause is an unmounted disk, decline this plan and mount it
+note-etcd-restore-unfinished = an etcd restore or recovery on { $host } is incomplete, so that member does not serve other hosts. If the command was interrupted, run `quorate apply --recover-with { $host }` to continue with the current data, or rerun `quorate snapshot restore --replace` to be sure that the snapshot is restored
+note-etcd-recovery-learner = cannot recover etcd from { $host }: it is a learner that had not finished joining. Choose a voting member, or run `quorate snapshot restore`
+note-etcd-two-clusters = split-brain: { $one } and { $other } belong to separate etcd clusters that both accept writes, for example after a restore while a member was offline. Run `quorate apply --recover-with HOST` with a host of the cluster to keep. The other cluster's data is moved aside on its hosts
+note-etcd-data-elsewhere = the etcd data on { $host } is missing, and { $absent } is unreachable. If a restore was in progress, the unreachable host has the snapshot: power it on and rerun this command. Otherwise check for an unmounted filesystem
+note-etcd-recovery-follows = this host joins etcd after it has been recovered from { $host }
+note-plan-etcd-recovers = etcd will be recovered from the data on { $host } only: writes held only by the lost members are discarded. Never start those members again with their old data
+note-etcd-join-needs-all = { $host } cannot join etcd while { $absent } is down: all existing members must be running. Bring it online, or remove it permanently with `quorate node remove --lost` or `quorate node replace --lost`
+note-etcd-ports-fixed = cannot change the ports of a deployed etcd ({ $client } and { $peer }). Set `etcd: {"{"} clientPort: { $client }, peerPort: { $peer } {"}"}` under `spec`
+note-etcd-port-shared = etcd cannot listen on port { $port }, which { $component } uses. Set another port under `etcd`
+note-plan-etcd-recovers-nodes = reboot the Kubernetes nodes afterwards: they may have cached changes that the recovery discards
+note-etcd-stays = cannot remove etcd from a running cluster. Remove `by` under `etcd`. Alternatively, if the platform is not installed yet, run `quorate destroy` with the previous cluster file, then apply this one
+note-etcd-theirs = etcd is managed by the platform in this cluster, not by Quorate. Use the platform's tools for snapshots
+note-etcd-port-clash = etcd and { $other } both need TCP port { $port } on { $host }. Set another port under `etcd` before the first `apply`: etcd ports cannot be changed later

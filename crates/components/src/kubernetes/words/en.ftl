@@ -1,108 +1,108 @@
 component-containerd = containerd
-component-kube-balancer = balancer of the kubelet
+component-kube-balancer = kubelet load balancer
 component-kubernetes = Kubernetes control plane
 component-kubelet = kubelet
 component-kube-addons = Kubernetes add-ons
-component-kube-etcd = etcd of Kubernetes
-component-kube-etcd-proxy = grpc-proxy of Kubernetes' etcd
+component-kube-etcd = Kubernetes etcd
+component-kube-etcd-proxy = Kubernetes etcd grpc-proxy
 watch-kube-etcd-disk-filling = { watch-disk-filling }
 watch-kube-etcd-disk-full = { watch-disk-full }
-watch-kubernetes-certificate = an API server's certificate ends within 60 days and has not been renewed: see `journalctl -u quorate-kube-keeper` on that master, and run `quorate apply`
-note-kube-etcd = in Kubernetes' own etcd, { $said }
-note-kubernetes-lacks = Kubernetes cannot be deployed as the file has it: { kubernetes-needs }
-note-kubernetes-none = this cluster has no Kubernetes of Quorate's: that takes `platform: {"{"} kind: kubernetes, version: … {"}"}`, an endpoint `control` and `quorate apply`
-note-kubernetes-foreign = this host has a Kubernetes that Quorate did not set up ({ $path }), and Quorate takes none over. Take another host, or remove that one with its own tool, such as `kubeadm reset`
-note-kubernetes-fixed = Kubernetes runs with the { $key } { $was }, which cannot change: its certificates, pods and services have it. Put that back into the file
-note-kubernetes-proxy-goes-first = etcd's grpc-proxy has the port 2379 on the workers, and must go before another proxy can come. Apply the file with `etcdProxy: false` first
-note-kubernetes-proxy-beside-etcd = etcd.service runs on this worker, and is not the cluster's. With `etcdProxy: grpc` it would not start again. If nobody needs it, run `systemctl disable --now etcd` there; otherwise write `etcdProxy: true`
-note-preflight-kubernetes-mirror-unused = the bootstrap pair stands in for { $registry }, so its entry under `registryMirrors` is not used. Remove that entry
-note-kubernetes-node-stays = { $host } is a node of Kubernetes, and the file leaves it neither the role control nor compute: its pods would end without a drain. Put the role back, run `quorate node remove { $host }`, then add the host again
-note-kubernetes-etcd-old = Kubernetes { $version } needs etcd { $oldest } or later, and this host would run { $has }. Give the masters a package source or an image of the engines with a newer etcd-server (Debian 13 has one; on a running cluster then `quorate upgrade`), or name an older Kubernetes
-note-kubernetes-containerd-newer = this host has containerd { $has }, and the image's { $comes } would take its place and may not read its data. Make the image without `--for` to keep the host's own; with `--release trixie` it has containerd 1.7. Nothing was changed
-note-kubernetes-containerd = Kubernetes { $version } needs containerd { $needs }, and this host has or would install { $has }: its kubelet would not start. Give it such a containerd, or name another Kubernetes
-note-kubernetes-skew = Kubernetes cannot go to { $version } now: { $why ->
-    [back] all masters run 1.{ $runs } or later, and its data have no way back to an earlier minor version. Name 1.{ $runs } again, or see “To go back” in docs/kubernetes.md
-    [jump] a master runs 1.{ $runs }, and no minor version can be left out. Apply a release of 1.{ $next } first
-    [absent] { $hosts } would come back with an API server that is older than the kubelets. Bring it back, or replace it with the former version in the file
-    [new] { $hosts } would join as a master while others still run 1.{ $runs }. Add it with the former version in the file, then upgrade
-   *[kubelets] the kubelet on { $hosts } would be too old or too new for it. Bring that node to the present version with `quorate apply`, or remove it
-}
-note-plan-kubernetes-version = Kubernetes goes from { $from } to { $to }: the masters one at a time, then the kubelets. { $drains ->
-    [yes] Each node is drained first, which waits up to { $seconds } s for disruption budgets. Until the last master has changed, the former version can be put back into the file; after that it takes a new cluster and a snapshot from before: `quorate snapshot save --kubernetes`
-   *[no] Pods go on
-}
-note-kubernetes-swap = this host has swap. The kubelet runs all the same, but pods may be swapped out, and their memory limits mean less: `swapoff -a`, and take it out of /etc/fstab
-note-kubernetes-secret-stays = { $name } belongs to Kubernetes' authorities, none of which changes by itself: `quorate secret rotate --authorities` replaces them all
-note-kubernetes-waited = not within { $seconds } s: { $why }
-note-kubernetes-certificate = this host's certificate for Kubernetes cannot be used ({ $error }): run `quorate apply`, which makes a new one
-note-kubernetes-silent = no API server answers at { $address } ({ $error }); on a master see `journalctl -u kubelet` and /var/log/pods/kube-system_kube-apiserver-*, and run `quorate apply`
-note-kubernetes-refuses = the API server at { $address } answers { $path } with { $status }: { $said }; see `quorate status`, and /var/log/pods/kube-system_kube-apiserver-* on the masters
-note-kubernetes-unhealthy = { $program } is not healthy ({ $said }), so this master cannot stand in for the others; see its log under /var/log/pods
-note-kubernetes-unregistered = Kubernetes knows no node { $node }; see `journalctl -u kubelet` there. A node that was deleted registers again when its kubelet restarts
-note-kubernetes-not-joined = this host could not join Kubernetes through the endpoint { $endpoint }, which its pods would need for every service. Its kubelet was not started; nodes that run already are not disturbed. See that the host reaches that address and port, and run `quorate apply` again. The cause: { $why }
-note-kubernetes-unreported = the kubelet of { $node } has not reported to Kubernetes; see `journalctl -u kubelet` there, and run `quorate apply` again
-note-kubernetes-master-missing = this master has no control plane yet: run `quorate apply` without a selection
-note-kubernetes-not-ready = the node { $node } is not ready, and gets no pods ({ $said }); see `journalctl -u kubelet` there, and whether its network plugin runs
+watch-kubernetes-certificate = an API server certificate expires within 60 days and has not been renewed. Check `journalctl -u quorate-kube-keeper` on that node, then run `quorate apply`
+note-kube-etcd = in the Kubernetes etcd cluster, { $said }
+note-kubernetes-lacks = cannot deploy Kubernetes as configured: { kubernetes-needs }
+note-kubernetes-none = Quorate does not manage Kubernetes in this cluster. Add `platform: {"{"} kind: kubernetes, version: … {"}"}` and a `control` endpoint, then run `quorate apply`
+note-kubernetes-foreign = this host has an existing Kubernetes installation ({ $path }), which Quorate cannot adopt. Use another host, or remove the installation with its own tool, such as `kubeadm reset`
+note-kubernetes-fixed = cannot change the { $key } of a running Kubernetes cluster: certificates, pods and services depend on it. Restore { $was } in the cluster file
+note-kubernetes-proxy-goes-first = the etcd grpc-proxy uses port 2379 on the workers and must be removed before another proxy can start. Apply the file with `etcdProxy: false` first
+note-kubernetes-proxy-beside-etcd = this worker runs an unmanaged etcd.service, which could not start again with `etcdProxy: grpc`. If it is unused, run `systemctl disable --now etcd` on the worker; otherwise set `etcdProxy: true`
+note-preflight-kubernetes-mirror-unused = the `registryMirrors` entry for { $registry } is ignored because the bootstrap pair mirrors that registry. Remove the entry
+note-kubernetes-node-stays = Kubernetes node { $host } would have neither the control nor the compute role: its pods would be terminated without a drain. Restore the role, run `quorate node remove { $host }`, then add the host again
+note-kubernetes-etcd-old = Kubernetes { $version } requires etcd { $oldest } or later, but this host would run { $has }. Choose an older Kubernetes version, or give the control plane nodes a package source or engine image with a newer etcd-server (Debian 13 has one) and, on a running cluster, run `quorate upgrade`
+note-kubernetes-containerd-newer = the engine image would downgrade containerd from { $has } to { $comes }, which may be unable to read the existing data. Build the image without `--for` to keep the host's containerd, or with `--release trixie` for containerd 1.7. No changes were made.
+note-kubernetes-containerd = Kubernetes { $version } requires containerd { $needs }, but this host has or would install { $has }: the kubelet would not start. Install a compatible containerd, or choose another Kubernetes version
+note-kubernetes-skew = cannot change Kubernetes to { $version }: { $why ->
+        [back] all control plane nodes run 1.{ $runs } or later, and minor versions cannot be downgraded. Set 1.{ $runs } again, or see “To go back” in docs/kubernetes.md
+        [jump] a control plane node runs 1.{ $runs }, and minor versions cannot be skipped. Upgrade to 1.{ $next } first
+        [absent] { $hosts } would return with an API server older than the kubelets. Bring it online, or replace it before you change the version
+        [new] { $hosts } would join the control plane while other nodes still run 1.{ $runs }. Add it with the current version, then upgrade
+       *[kubelets] the kubelet on { $hosts } would exceed the supported version skew. Update that node to the current version with `quorate apply`, or remove it
+    }
+note-plan-kubernetes-version = Kubernetes changes from { $from } to { $to }: control plane nodes one at a time, then the kubelets. { $drains ->
+        [yes] Each node is drained first, waiting up to { $seconds } s for disruption budgets. You can revert the version until the last control plane node is upgraded; after that, a rollback requires a new cluster and a pre-upgrade snapshot (`quorate snapshot save --kubernetes`)
+       *[no] Pods keep running
+    }
+note-kubernetes-swap = swap is enabled on this host. The kubelet will run, but pods may be swapped out, which weakens memory limits. Run `swapoff -a` and remove swap from /etc/fstab
+note-kubernetes-secret-stays = { $name } is part of the Kubernetes PKI and cannot be rotated separately. Rotate all CAs with `quorate secret rotate --authorities`
+note-kubernetes-waited = timed out after { $seconds } s: { $why }
+note-kubernetes-certificate = cannot use this host's Kubernetes certificate ({ $error }). Run `quorate apply` to issue a new one
+note-kubernetes-silent = the API server at { $address } is not responding ({ $error }). On a control plane node, check `journalctl -u kubelet` and /var/log/pods/kube-system_kube-apiserver-*, then run `quorate apply`
+note-kubernetes-refuses = the API server at { $address } returned { $status } for { $path }: { $said }. Check `quorate status`, and /var/log/pods/kube-system_kube-apiserver-* on the control plane nodes
+note-kubernetes-unhealthy = { $program } is unhealthy ({ $said }), so this control plane node cannot take over from the others. Check its log under /var/log/pods
+note-kubernetes-unregistered = node { $node } is not registered with Kubernetes. Check `journalctl -u kubelet` on it; a deleted node registers again when its kubelet restarts
+note-kubernetes-not-joined = this host cannot join Kubernetes through the endpoint { $endpoint }: { $why }. Its pods would need that endpoint to reach any service, so its kubelet was not started. Existing nodes are not affected. Make sure that the host can reach that address and port, then run `quorate apply` again
+note-kubernetes-unreported = the kubelet on { $node } has not reported its status. Check `journalctl -u kubelet` there, then run `quorate apply` again
+note-kubernetes-master-missing = the control plane is not deployed on this node yet. Run `quorate apply` without selecting hosts or components
+note-kubernetes-not-ready = node { $node } is not ready ({ $said }), so no pods are scheduled on it. Check `journalctl -u kubelet` and the network plugin on that node
 note-kubernetes-kubelets = kubelet { $version } runs on { $hosts }
-note-kubernetes-still-drained = its maintenance is over, and the node takes no pods yet; if that lasts, see `journalctl -u quorate-kube-keeper`
-note-kubernetes-no-service = nothing answers at { $address }, the API's service, so pods on this node may reach no service; see `kubectl -n kube-system get pods -o wide` for its kube-proxy
-note-kubernetes-pod-awaited = the new { $pod } does not run; see `journalctl -u kubelet` and its log under /var/log/pods. The other masters are as they were: run `quorate apply` again, or with the former version
-note-kubernetes-kubelet-awaited = { $node } still reports the kubelet { $version }; see `journalctl -u kubelet` there, and run `quorate apply` again
-note-kubernetes-undrained = these pods have not left { $node }: { $pods }. A disruption budget forbids it (`kubectl get pdb -A`), or they take long to end. The node takes pods again. Give them more replicas, or raise `drainSeconds`, and repeat the command
-note-kubernetes-bare-pods = { $node } runs pods that no controller would start elsewhere: { $pods }. Delete them with kubectl if they may go, and repeat the command
-note-kubernetes-master-first = this master does not run the file's Kubernetes yet, and the add-ons follow it: run `quorate apply` without a selection
-note-kubernetes-turn = { $master } renews its certificates first
-note-kubernetes-unfetched = { $from } could not be fetched ({ $error }); nothing that runs was changed. With a bootstrap pair, push a bundle whose recipe has this release under `kubernetes`; otherwise see `programs` in the file
-note-kubernetes-unpulled = the image { $image } could not be pulled ({ $error }); nothing that runs was changed. With a bootstrap pair, push a bundle whose recipe has this release under `kubernetes`; otherwise see `imageRepository` in the file
-note-bundle-kubernetes-plain = programs are not fetched over plain HTTP, for their sums would come the same way: name an https address or a directory
-note-bundle-kubeadm = its kubeadm did not list the release's images on this machine: { $said }
-note-kubernetes-no-dns = no pod of CoreDNS is ready, so pods find no service by its name; see `kubectl -n kube-system describe pods -l k8s-app=kube-dns`, and run `quorate apply` again
-note-kubernetes-stays = the cluster runs Kubernetes, and the file has none: all its pods would end. Put `platform` back; `quorate destroy` removes it with the cluster
+note-kubernetes-still-drained = the node has left maintenance but is still cordoned. If this persists, check `journalctl -u quorate-kube-keeper`
+note-kubernetes-no-service = the Kubernetes API service at { $address } is not responding, so pods on this node may be unable to reach any service. Check its kube-proxy with `kubectl -n kube-system get pods -o wide`
+note-kubernetes-pod-awaited = the new { $pod } is not running. The other control plane nodes are unchanged. Check `journalctl -u kubelet` and the pod's log under /var/log/pods, then run `quorate apply` again, with the previous version if necessary
+note-kubernetes-kubelet-awaited = { $node } still reports kubelet { $version }. Check `journalctl -u kubelet` there, then run `quorate apply` again
+note-kubernetes-undrained = cannot drain { $node }: these pods are blocked by a disruption budget (`kubectl get pdb -A`) or are slow to terminate: { $pods }. The node was uncordoned. Add replicas or raise `drainSeconds`, then retry
+note-kubernetes-bare-pods = { $node } runs pods that no controller would recreate: { $pods }. If they are not needed, delete them with kubectl, then retry
+note-kubernetes-master-first = this control plane node must run the configured Kubernetes version before the add-ons are updated. Run `quorate apply` without selecting hosts or components
+note-kubernetes-turn = waiting for { $master } to renew its certificates
+note-kubernetes-unfetched = cannot download { $from } ({ $error }). Running components are not affected. With a bootstrap pair, push a bundle whose recipe lists this release under `kubernetes`; otherwise check `programs` in the cluster file
+note-kubernetes-unpulled = cannot pull the image { $image } ({ $error }). Running components are not affected. With a bootstrap pair, push a bundle whose recipe lists this release under `kubernetes`; otherwise check `imageRepository` in the cluster file
+note-bundle-kubernetes-plain = binaries cannot be downloaded over plain HTTP, because their checksums could not be trusted either. Use an https URL or a directory
+note-bundle-kubeadm = kubeadm failed to list the images of this release on this machine: { $said }
+note-kubernetes-no-dns = no CoreDNS pod is ready, so pods cannot resolve service names. Check `kubectl -n kube-system describe pods -l k8s-app=kube-dns`, then run `quorate apply` again
+note-kubernetes-stays = Kubernetes is running but is missing from the cluster file: applying it would terminate all pods. Restore `platform`, or remove the whole cluster with `quorate destroy`
 note-kubernetes-other-snapshot = { $of ->
-    [kubernetes] { $path } is a snapshot of a Kubernetes, and would take the place of the cluster's own etcd; nothing was changed. Add `--kubernetes`
-   *[other] { $path } is no snapshot of a Kubernetes, whose pods would all end with it; nothing was changed. Take one of `quorate snapshot save --kubernetes`
-}
-snapshot-restore-kubernetes = Kubernetes goes back to { $path }: what was made since is gone, with its pods. The API is down for a minute or two, and so are CoreDNS and kube-proxy. Afterwards, restart your own controllers
-note-kubernetes-snapshot-failed = no snapshot of Kubernetes' etcd: { $error }
-note-kubernetes-snapshots-late = the latest snapshot of Kubernetes' etcd is { $hours } h old ({ $at }): what was written there since would be lost with all masters. Last error: { $error }. See `journalctl -u quorate-snapshots -u quorate-binlogs` on a master that takes them
+        [kubernetes] { $path } is a Kubernetes snapshot and would overwrite the cluster's coordination etcd. Add `--kubernetes`. No changes were made.
+       *[other] { $path } is not a Kubernetes snapshot: restoring it would terminate all pods. Use a snapshot from `quorate snapshot save --kubernetes`. No changes were made.
+    }
+snapshot-restore-kubernetes = Kubernetes will be restored from { $path }: objects created since then are deleted, including their pods. The API, CoreDNS and kube-proxy will be down for a minute or two. Restart your own controllers afterwards
+note-kubernetes-snapshot-failed = the Kubernetes etcd snapshot failed: { $error }
+note-kubernetes-snapshots-late = the latest Kubernetes etcd snapshot is { $hours } h old ({ $at }): later changes cannot be recovered if all control plane nodes are lost. Last error: { $error }. Check `journalctl -u quorate-snapshots -u quorate-binlogs` on a node that takes snapshots
 note-preflight-kubernetes-unsaved = { $why ->
-    [none] No snapshots of Kubernetes are taken: with all masters, all of it would be lost. Write `backup` under `platform`
-    [shared] Kubernetes' authorities are not in the backups, for no host that makes them is a master. Have a control host make them, or keep the file `.pki` of one `quorate snapshot save`
-   *[apart] Kubernetes' etcd is not in the backups, for no master has their directory. Have a control host make them, or send them to a store
-}
-note-kubernetes-pods-stay = some pods do not end although they were killed; they may wait for a volume. `ctr --namespace k8s.io tasks list` names them. Reboot the host, and repeat the command
-snapshot-authorities-saved = Its authorities are in { $path }; keep the two files together. Whoever has this one has all rights in Kubernetes.
-note-kubernetes-authorities-return = The authorities in { $path } take the place of this Kubernetes' own. The former cluster's tokens and kubeconfigs count again, and so do the keys on its hosts; kubeconfigs made since do not. If those hosts may be in other hands, run `quorate secret rotate --authorities` afterwards
-note-kubernetes-authorities-missing = The snapshot is of a Kubernetes with other authorities, and there is no { $path }. A minute after the restore, reboot all nodes: services do not work until then, which `status` may not see. Make new kubeconfigs, and new Secrets with tokens of service accounts
-note-kubernetes-authorities-unfit = { $path } is damaged, or has the authorities of another Kubernetes than the snapshot's; nothing was changed. Take the file that was saved with it, or move this one away to restore without
-note-kubernetes-restore-again = stopped before the snapshot's authorities were taken up, and Kubernetes is down. Repeat this command
-note-kubernetes-renamed = Kubernetes knows this host as the node { $was }, and a node cannot be renamed. Put that name back into the file; for another one, run `quorate node remove { $was }` and add the host again
-component-kube-snapshots = snapshots of Kubernetes
-check-pod = a pod is scheduled
-watch-kubernetes-quota = the etcd with Kubernetes' data has used 80 % of its quota, and refuses every write at 100 %: see “etcd is full” in docs/troubleshooting.md
-note-kubernetes-quota = the etcd with Kubernetes' data has { $size } of its { $quota } MiB, and refuses every write when it is full: delete what fills it and defragment it, as “etcd is full” in docs/troubleshooting.md says
-note-kubernetes-shares = Kubernetes shares the cluster's etcd: if it fills that, the database cannot fail over; and every certificate of the cluster opens all of Kubernetes. Root on every host has one, and so have the accounts of the agent and of MariaDB. `etcd: own` has neither risk, and cannot be chosen later
-note-kubernetes-kubelet-silent = the kubelet is not healthy ({ $said }): this node starts no pod, and those that run go on. See `journalctl -u kubelet`, and run `quorate apply`
-note-kubernetes-unscheduled = a new pod was given no node ({ $said }), so no pod that ends is replaced. After the loss of a master that passes within half a minute; otherwise see `kubectl get nodes`, and the schedulers' logs under /var/log/pods
-note-kubernetes-no-pod = the API is ready, and no pod can be made: see admission webhooks (`kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`) and the quotas of kube-system. The cause: { $why }
-note-kubernetes-snapshots-down = { $hosts } could not be reached ({ $error }), and no other host reaches the place of the snapshots. `quorate snapshot save --kubernetes FILE` takes one now. If a directory's host is lost for good, mount it on another master, name that one under `backup.to.directory.host`, and apply
-snapshot-without-authorities = No authorities lie beside this snapshot, for no master took it. It can be restored into this cluster; for a total loss take another one.
-kubernetes-authorities-go = Kubernetes gets a new authority for its clients: every kubeconfig with a certificate ends, and `quorate kubeconfig` makes new ones. In each of the three steps the masters restart, one at a time; kubelets restart too.
-kubernetes-tokens-go = Kubernetes' API servers get a new authority, and its tokens a new key: copies of tokens and of that authority outside the cluster end. In each step the pods whose service account has a role are evicted, one of each controller at a time and within their disruption budgets; they lose what is in an `emptyDir`. Other pods go on.
-note-kubernetes-authorities-replaced = The snapshot was made before this Kubernetes got new authorities. These stay: its tokens are signed again, and the pods whose service account has a role restart
-note-kubernetes-tokens-awaited = Kubernetes' controller manager has not yet put the new authority and token into { $names }: see its log on the masters
-note-kubernetes-restart-unready = pods restart for new authorities, and fewer are ready than before of { $controllers }, so no further one of these goes. See `kubectl describe`, fix them or scale them down, and repeat the command
-note-kubernetes-restart-budget = pods must restart for new authorities, and a disruption budget keeps { $pods }. Delete them with kubectl when that suits you, and repeat the command
-note-kubernetes-restart-kept = { $pods } would lose the API with its former authority. They are not evicted, for they have no controller or run to an end. Let them end, or delete them with kubectl and make them again; then repeat the command
-kubernetes-etcd-secret-goes = Kubernetes' etcd gets a new authority: the pods that mount `rbd-etcd-secret` restart in each step. If you have made that Secret yourself, delete it first; `quorate apply` makes it again.
-kubernetes-kubeconfigs-ended = Former kubeconfigs are refused now: make new ones with `quorate kubeconfig`.
-note-kubernetes-left-drained = an upgrade has drained this node, and it takes no pods; unless that run is under way, `quorate apply` goes on with it
+        [none] Kubernetes snapshots are not configured: losing all control plane nodes would lose all Kubernetes state. Add `backup` under `platform`
+        [shared] The Kubernetes CAs are not backed up, because no backup host is a control plane node. Run backups on a control host, or keep the `.pki` file from `quorate snapshot save`
+       *[apart] The Kubernetes etcd is not backed up, because no control plane node has the backup directory. Run backups on a control host, or use an object store
+    }
+note-kubernetes-pods-stay = some pods are still running after being killed; they may be blocked on a volume. List them with `ctr --namespace k8s.io tasks list`. Reboot the host, then retry
+snapshot-authorities-saved = Saved the Kubernetes CAs to { $path }. Keep this file with the snapshot, and protect it: it grants full access to Kubernetes.
+note-kubernetes-authorities-return = The CAs in { $path } will replace the current Kubernetes CAs. The former cluster's tokens, kubeconfigs and host keys become valid again, and newer kubeconfigs stop working. If the former hosts may be compromised, run `quorate secret rotate --authorities` afterwards
+note-kubernetes-authorities-missing = The snapshot is from a Kubernetes cluster with different CAs, and { $path } does not exist. Reboot all nodes one minute after the restore: services do not work until then, and `status` may not detect this. Then recreate kubeconfigs and service account token Secrets
+note-kubernetes-authorities-unfit = { $path } is corrupt, or its CAs do not match the snapshot. Use the file saved with the snapshot, or move this one away to restore without CAs. No changes were made.
+note-kubernetes-restore-again = interrupted before the snapshot's CAs were installed: Kubernetes is down. Rerun this command
+note-kubernetes-renamed = this host is registered as Kubernetes node { $was }, and nodes cannot be renamed. Restore that name in the cluster file. To change it, run `quorate node remove { $was }` and add the host again
+component-kube-snapshots = Kubernetes snapshots
+check-pod = pod scheduling
+watch-kubernetes-quota = the etcd that stores Kubernetes data has used 80 % of its quota and will reject all writes at 100 %. See “etcd is full” in docs/troubleshooting.md
+note-kubernetes-quota = the etcd that stores Kubernetes data has used { $size } of { $quota } MiB and will reject all writes when full. Delete unneeded objects and defragment it: see “etcd is full” in docs/troubleshooting.md
+note-kubernetes-shares = Kubernetes shares the cluster's etcd. If Kubernetes fills it, the database cannot fail over. Every cluster certificate also grants access to all Kubernetes data, and root on every host, the agent and MariaDB each hold one. `etcd: own` avoids both risks, but cannot be selected after deployment
+note-kubernetes-kubelet-silent = the kubelet is unhealthy ({ $said }): existing pods keep running, but this node cannot start new ones. Check `journalctl -u kubelet`, then run `quorate apply`
+note-kubernetes-unscheduled = a test pod was not scheduled ({ $said }), so terminated pods are not being replaced. This is normal for up to 30 s after a control plane node fails; otherwise check `kubectl get nodes` and the scheduler logs under /var/log/pods
+note-kubernetes-no-pod = the API is ready, but pods cannot be created: { $why }. Check the admission webhooks (`kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`) and the resource quotas in kube-system
+note-kubernetes-snapshots-down = all hosts with access to the snapshots are unreachable: { $hosts } ({ $error }). To take a snapshot now, run `quorate snapshot save --kubernetes FILE`. If the host of the backup directory is permanently lost, mount the directory on another control plane node, set `backup.to.directory.host` to that node, and run `quorate apply`
+snapshot-without-authorities = This snapshot does not include the Kubernetes CAs, because it was not taken on a control plane node. It can be restored into this cluster; take another one for disaster recovery.
+kubernetes-authorities-go = The Kubernetes client CA will be rotated: all certificate-based kubeconfigs stop working, and `quorate kubeconfig` creates new ones. Each of the three steps restarts the control plane, one node at a time, and the kubelets.
+kubernetes-tokens-go = The API server CA and the token signing key will be rotated: copies of tokens and of that CA outside the cluster stop working. Each step evicts the pods whose service account has a role, one per controller at a time and within their disruption budgets; they lose their `emptyDir` data. Other pods keep running.
+note-kubernetes-authorities-replaced = The snapshot predates a Kubernetes CA rotation. The current CAs are kept: tokens will be signed again, and pods whose service account has a role will restart
+note-kubernetes-tokens-awaited = kube-controller-manager has not yet updated { $names } with the new CA and token. Check its log on the control plane nodes
+note-kubernetes-restart-unready = pod restarts for the CA rotation are paused: fewer pods are ready than before in { $controllers }. Check `kubectl describe`, fix or scale down those workloads, then retry
+note-kubernetes-restart-budget = a disruption budget blocks the restart of these pods for the CA rotation: { $pods }. Delete them with kubectl at a suitable time, then retry
+note-kubernetes-restart-kept = { $pods } would lose API access when the old CA is removed. They are not evicted, because they have no controller or run to completion. Let them finish or recreate them with kubectl, then retry
+kubernetes-etcd-secret-goes = The Kubernetes etcd CA will be rotated: pods that mount `rbd-etcd-secret` restart in each step. If you created that Secret yourself, delete it first; `quorate apply` recreates it.
+kubernetes-kubeconfigs-ended = Existing kubeconfigs no longer work. Create new ones with `quorate kubeconfig`.
+note-kubernetes-left-drained = this node was drained for an upgrade and is still cordoned. If the upgrade is no longer running, resume it with `quorate apply`
 check-dns = CoreDNS is ready
-check-volumes = claims get volumes
-note-kubernetes-class-taken = Kubernetes has a storage class { $class } already, of the provisioner { $provisioner }. Write another name as `storageClass`
-note-kubernetes-no-class = the storage class { $class } is gone, so new claims get no volume; `quorate apply` makes it again
-note-kubernetes-unbound = these claims have waited more than a minute for a volume, and their pods do not start: { $claims }. See `kubectl describe pvc`, and `journalctl -u quorate-kube-keeper` on the masters
-note-kubernetes-export-stays = the volumes of Kubernetes lie on { $was }, and pods that run would go on writing there. Keep that export, remove `storageClass` and apply; stop those pods and copy the files; then write the new export, and `storageClass` again
-note-kubernetes-volumes-stay = the volumes of Kubernetes lie below { $was }, so all nodes must go on mounting the shared storage there. To move it, keep `mounts` so, remove `storageClass` and apply; delete the volumes' claims and PersistentVolumes, whose directories stay; then change the mounts
-note-kubernetes-volumes-there = these volumes lie below { $path }, and the file does not mount the shared storage there on all nodes, so pods would write to their nodes' own disks: { $volumes }. Keep that mount, or delete their claims and them first (`kubectl delete pv`); their directories stay
-note-plan-kubernetes-class-goes = the storage class { $class } is removed. Its volumes stay; new claims get none, also those of a StatefulSet that grows
+check-volumes = volume provisioning
+note-kubernetes-class-taken = storage class { $class } already exists with the provisioner { $provisioner }. Set `storageClass` to another name
+note-kubernetes-no-class = storage class { $class } is missing, so new claims get no volume. Run `quorate apply` to recreate it
+note-kubernetes-unbound = these volume claims have been pending for over a minute, so their pods cannot start: { $claims }. Check `kubectl describe pvc`, and `journalctl -u quorate-kube-keeper` on the control plane nodes
+note-kubernetes-export-stays = cannot change the export: Kubernetes volumes are stored on { $was }, and running pods would keep writing there. First keep that export, remove `storageClass` and apply. Then stop those pods, copy the files, set the new export and restore `storageClass`
+note-kubernetes-volumes-stay = Kubernetes volumes are stored under { $was }, so all nodes must keep mounting the shared storage there. To move it, first keep `mounts` unchanged, remove `storageClass` and apply. Then delete the claims and PersistentVolumes (their directories are kept) and change the mounts
+note-kubernetes-volumes-there = the cluster file does not mount the shared storage at { $path } on all nodes, so pods would write these volumes to local disks: { $volumes }. Keep the mount, or first delete the claims and volumes (`kubectl delete pv`); their directories are kept
+note-plan-kubernetes-class-goes = storage class { $class } will be removed. Existing volumes are kept, but new claims get no volume, including those of a StatefulSet that scales up

@@ -1,1 +1,1 @@
-component-leftovers = what the file no longer asks for
+component-leftovers = obsolete resources
