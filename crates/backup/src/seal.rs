@@ -291,6 +291,16 @@ mod tests {
         assert_eq!(opened(object, "base/format-1.age", &key).unwrap(), data);
     }
 
+    /// That version had its own implementation of the age format. The backup spans two encrypted chunks.
+    #[test]
+    fn a_backup_of_dba2f92f_is_opened() {
+        let key = Secret::new(include_str!("../fixtures/dba2f92f.key").to_owned());
+        let name = "files/20261231T195013Z-node3-b7d208f95a418c05.age";
+        let archive = opened(include_bytes!("../fixtures/dba2f92f.age"), name, &key).unwrap();
+        let digest = format!("{:x}", <Sha256 as sha2::Digest>::digest(archive));
+        assert_eq!(digest, "6c02b89cceb590978ecc5025ef7491b45e8ef4bc1e2a403d1cae67fac0beb61a");
+    }
+
     #[test]
     fn of_several_keys_the_one_that_opens_an_object_is_known_by_its_head() {
         let (old, new) = (new_identity(), new_identity());

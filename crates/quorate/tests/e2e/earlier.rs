@@ -14,7 +14,7 @@ const GALERA: &str = include_str!("../../../../examples/three-node.yaml");
 const REPLICATION: &str = include_str!("../../../../examples/replication.yaml");
 
 /// The names of all agents' metrics, alone and with each of their labels.
-fn metrics(demo: &Demo) -> BTreeSet<String> {
+pub fn metrics(demo: &Demo) -> BTreeSet<String> {
     let mut text = String::new();
     for host in demo.lab.hosts() {
         let mut agent = TcpStream::connect((host.address, wire::AGENT_PORT)).unwrap();

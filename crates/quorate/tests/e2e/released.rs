@@ -8,6 +8,8 @@ use std::time::Duration;
 use lab::Options;
 
 use crate::cases::cases;
+use crate::earlier::metrics;
+use crate::format_1::{assert_json, assert_still_offered};
 use crate::support::{Demo, Ended, HOSTS, untouched};
 use crate::writer::Writer;
 
@@ -86,6 +88,11 @@ fn galera_storage_and_services_of_dba2f92f_are_taken_over() {
         assert_eq!(demo.sh(host, "cat /grdata/app/file /grdata/former/app/file"), "kept\nkept\n");
     }
     assert_eq!(HOSTS.map(|host| demo.sh(host, "id svc-web")), accounts, "the service must keep its files");
+    for command in ["node list", "storage backup --list"] {
+        let words: Vec<_> = command.split(' ').chain(["--json"]).collect();
+        assert_json(&format!("dba2f92f {command}"), &demo.run(&words).expect(0).json());
+    }
+    assert_still_offered("dba2f92f metrics", &metrics(&demo));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use crate::run::Place;
 #[test]
 fn every_command_has_its_flags() {
     let place = Place::new();
-    for line in offered("flags") {
+    for line in ["flags", "dba2f92f flags"].into_iter().flat_map(offered) {
         let (command, flags) = line.split_once('|').unwrap();
         let words: Vec<_> = command.split_whitespace().chain(["--help"]).collect();
         let help = place.run(&words);
@@ -35,9 +35,11 @@ fn what_is_printed_of_a_file_has_its_keys_and_alerts() {
     for (part, words) in lines {
         assert_json(part, &serde_json::from_str(&place.run(words).stdout).unwrap());
     }
-    for (kind, example) in
-        [("galera", crate::run::EXAMPLE), ("replication", include_str!("../../../../examples/replication.yaml"))]
-    {
+    for (kind, example) in [
+        ("galera", crate::run::EXAMPLE),
+        ("replication", include_str!("../../../../examples/replication.yaml")),
+        ("dba2f92f", include_str!("../e2e/released.yaml")),
+    ] {
         let backup = "    backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:";
         std::fs::write(place.path().join("cluster.yaml"), example.replace("    schemas:", backup)).unwrap();
         let rules = place.run(&["alerts"]).stdout;
