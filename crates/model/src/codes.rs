@@ -31,6 +31,7 @@ codes! {
     KEY_OF_ANOTHER = "key-of-another" ["key"];
     MISPLACED_KEY = "misplaced-key" ["key", "under"];
     MERGE_CONFLICT = "merge-conflict" [];
+    UNQUOTED_VARIABLE = "unquoted-variable" [];
     PLACEHOLDER = "placeholder" [];
     DUPLICATE_KEY = "duplicate-key" ["key"];
     MISSING_KEY = "missing-key" ["key"];
@@ -207,6 +208,10 @@ codes! {
     ONE_OF = "one-of" ["key", "keys"];
     BAD_VALUE = "bad-value" ["what", "value"];
     UNKNOWN_VARIABLE = "unknown-variable" ["name", "nearest"];
+    COMPOSE_KEY = "compose-key" ["key", "advice"];
+    COMPOSE_VALUE = "compose-value" ["what"];
+    PORT_MAPPING = "port-mapping" ["outer", "inner"];
+    UNKNOWN_TIME_ZONE = "unknown-time-zone" ["zone", "nearest"];
     SECRET_IN_ARGUMENTS = "secret-in-arguments" [];
     NOT_ONCE = "not-once" ["service", "why"];
     SERVICE_VIP_TAKEN = "service-vip-taken" ["vip", "other"];

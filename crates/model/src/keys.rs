@@ -38,7 +38,10 @@ pub(crate) fn unknown(text: &str, first: &Problem) -> Vec<Problem> {
 
 /// The keys of a file that have no value, although they were written.
 pub fn without_value(text: &str) -> Vec<Doubt> {
-    let empty = Found::in_file(&Source::new(text).text).empty.into_iter();
+    let mut found = Found::default();
+    // Without the schema, so that it also works for a recipe.
+    let _ = yaml::read_with(&Source::new(text).text, Keys { root: &Value::Null, here: None, found: &mut found });
+    let empty = found.empty.into_iter();
     // The checks know what that one means.
     empty.filter(|key| key.value != "tls").map(|key| Doubt::NoValue(key.value, key.span.line)).collect()
 }
@@ -102,6 +105,7 @@ impl<'de> DeserializeSeed<'de> for Keys<'_, '_> {
                 deserializer.deserialize_any(self)
             }
             Some(here) if here.get("items").is_some() => deserializer.deserialize_any(self),
+            None => deserializer.deserialize_any(self),
             _ => Option::<IgnoredAny>::deserialize(deserializer).map(|value| value.is_some()),
         }
     }
@@ -126,7 +130,8 @@ impl<'de> Visitor<'de> for Keys<'_, '_> {
             {
                 self.found.unknown.push(yaml::unknown_key(&key.value, known.keys().map(String::as_str), key.span));
             }
-            let here = value.or(others.filter(|others| others.is_object()));
+            // Services may be a mapping by name instead of a list.
+            let here = value.or(others.filter(|others| others.is_object())).or(here.and_then(|here| here.get("items")));
             if !map.next_value_seed(Keys { root: self.root, here, found: self.found })? {
                 self.found.empty.push(key);
             }

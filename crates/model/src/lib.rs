@@ -32,6 +32,7 @@ mod template;
 mod time;
 mod typed;
 mod types;
+mod units;
 mod yaml;
 
 pub use availability::{Availabilities, Availability};
@@ -75,7 +76,7 @@ pub fn parse(text: &str) -> Result<Cluster, Problems> {
     }
     let source = Source::new(text);
     let found = match yaml::read::<raw::File>(&source.text) {
-        Ok(file) => match check::check(&file, &source.text) {
+        Ok(mut file) => match check::check(&mut file, &source.text) {
             Ok(cluster) => return Ok(cluster),
             Err(problems) => problems.0,
         },
@@ -121,6 +122,7 @@ fn unreadable(problem: Problem, text: &str) -> Vec<Problem> {
     if !header.is_empty() {
         return header;
     }
-    let unknown = if problem.code == codes::UNKNOWN_KEY.id { keys::unknown(text, &problem) } else { Vec::new() };
+    let of_key = [codes::UNKNOWN_KEY.id, codes::COMPOSE_KEY.id].contains(&problem.code);
+    let unknown = if of_key { keys::unknown(text, &problem) } else { Vec::new() };
     if unknown.is_empty() { vec![problem] } else { unknown }
 }

@@ -22,6 +22,11 @@ pub struct Span {
 impl Span {
     /// The start of the file: where nothing better is known.
     pub const START: Self = Self { offset: 0, len: 0, line: 1, column: 1 };
+
+    /// The point at which it begins.
+    pub(crate) fn start(self) -> Self {
+        Self { len: 0, ..self }
+    }
 }
 
 /// Values of the file that are shown are cut to this many characters: a message is no place for a megabyte.
@@ -69,7 +74,7 @@ impl Problem {
 }
 
 /// The file may hold anything, and a terminal obeys control characters.
-fn printable(text: &str) -> String {
+pub(crate) fn printable(text: &str) -> String {
     let mut shown: String =
         text.chars().take(MAX_ARG_CHARS).map(|c| if c.is_control() { '\u{fffd}' } else { c }).collect();
     if text.chars().nth(MAX_ARG_CHARS).is_some() {

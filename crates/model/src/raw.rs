@@ -8,6 +8,7 @@
 mod backup;
 mod bootstrap;
 mod engines;
+mod forms;
 mod front;
 mod notify;
 mod platform;
@@ -28,10 +29,11 @@ use crate::yaml::{At, Written};
 pub(crate) use backup::*;
 pub(crate) use bootstrap::{Bootstrap, BootstrapDns};
 pub(crate) use engines::Engines;
+pub(crate) use forms::{Entries, OrText, Words};
 pub(crate) use front::{Lvs, Tls};
 pub(crate) use notify::{Email, Notify};
 pub(crate) use platform::*;
-pub(crate) use service::{Health, Route, Run, Service};
+pub(crate) use service::{Health, Port, Route, Run, Service, Volume};
 pub(crate) use storage::{ExternalStorage, Glusterfs, Mount, OwnExport, Storage};
 pub(crate) use time::Time;
 
@@ -83,7 +85,7 @@ pub(crate) struct Spec {
     pub platform: Option<At<Platform>>,
     /// Servers that Quorate runs on these hosts and publishes through the gateways; also those that another installer runs
     /// or somebody else keeps, which it counts on when it says what is survived.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "forms::services")]
     pub services: Vec<Service>,
     /// How often things fail and how long that lasts, where you know better than the defaults.
     pub availability: Option<Availabilities>,
@@ -319,6 +321,9 @@ pub(crate) struct Database {
     #[serde(default)]
     #[schemars(with = "BTreeMap<String, Scalar>")]
     pub settings: BTreeMap<String, At<String>>,
+    /// Time zone of the MariaDB servers, such as Asia/Shanghai. Default: the hosts' zone at the first deployment, which
+    /// the servers then keep.
+    pub time_zone: Option<At<String>>,
 }
 
 /// How a setting's value may be written.
@@ -342,6 +347,7 @@ pub(crate) struct Single {}
 pub(crate) struct Replication {
     /// Memory for InnoDB's buffer pool, in MiB; 256 unless said otherwise. About half of a dedicated host's memory.
     #[schemars(range(min = 32, max = 1_048_576))]
+    #[serde(default, deserialize_with = "forms::mib")]
     pub buffer_pool_mib: Option<At<i64>>,
     /// Connections that each server accepts; 500 unless said otherwise.
     #[schemars(range(min = 10, max = 100_000))]
@@ -357,6 +363,7 @@ pub(crate) struct Replication {
     /// Seconds that a replica may be behind and still be read from through the endpoint database-read; 10 unless said
     /// otherwise. A replica of which that is not known is not read from.
     #[schemars(range(min = 1, max = 86_400))]
+    #[serde(default, deserialize_with = "forms::seconds")]
     pub max_lag_seconds: Option<At<i64>>,
 }
 
@@ -366,10 +373,12 @@ pub(crate) struct Replication {
 pub(crate) struct Galera {
     /// Memory for InnoDB's buffer pool, in MiB; 256 unless said otherwise. About half of a dedicated host's memory.
     #[schemars(range(min = 32, max = 1_048_576))]
+    #[serde(default, deserialize_with = "forms::mib")]
     pub buffer_pool_mib: Option<At<i64>>,
     /// Write-set cache on disk, in MiB; 128 unless said otherwise. It is what a member may miss and still rejoin
     /// without a full copy.
     #[schemars(range(min = 16, max = 1_048_576))]
+    #[serde(default, deserialize_with = "forms::mib")]
     pub gcache_mib: Option<At<i64>>,
     /// Connections that each server accepts; 500 unless said otherwise.
     #[schemars(range(min = 10, max = 100_000))]

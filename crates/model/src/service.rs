@@ -68,6 +68,12 @@ pub struct Run {
     pub secrets: BTreeMap<String, Option<SecretSource>>,
     pub memory_mib: Option<u32>,
     pub user: Option<String>,
+    /// The uid and gid of its own account, if the file sets them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub uid: Option<u32>,
+    /// Replaces the entrypoint of a container's image.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub entrypoint: Option<String>,
     pub time_zone: Option<String>,
     /// From its start until its health check must pass.
     pub start_s: u32,

@@ -16,7 +16,7 @@ const ELSEWHERE: [(&str, &[&str]); 20] = [
     ("hosts", &["node", "nodes", "machines", "servers"]),
     ("name", &["hostname", "hostnameoverride", "nodename"]),
     ("roles", &["role"]),
-    ("env", &["environment"]),
+    ("environment", &["env"]),
     ("kubernetes", &["k8s", "kube", "kubeadm"]),
     ("version", &["kubernetesversion", "kubeversion"]),
     ("podNetwork", &["podsubnet", "podcidr", "clustercidr", "networking"]),
@@ -26,6 +26,40 @@ const ELSEWHERE: [(&str, &[&str]); 20] = [
     ("zh-CN", &["cn", "zh", "zhcn", "chinese", "中文"]),
     ("keyFile", &["sshkeypath", "privatekey", "privatekeypath", "identityfile", "sshkey"]),
 ];
+
+/// Compose keys and `docker run` options without an equivalent, by the advice that is given for them.
+const COMPOSE: [(&str, &[&str]); 11] = [
+    ("build", &["build", "pull_policy", "pull", "platform"]),
+    ("order", &["depends_on", "links", "link"]),
+    ("env", &["env_file"]),
+    ("network", &["networks", "extra_hosts", "add_host", "dns", "hostname", "expose"]),
+    ("deploy", &["deploy", "scale", "resources", "memory"]),
+    ("logs", &["logging", "log_driver", "log_opt"]),
+    ("files", &["configs", "mount", "tmpfs", "volumes_from"]),
+    ("directory", &["working_dir", "workdir", "workingDir", "w"]),
+    ("stop", &["stop_grace_period", "stop_signal", "stop_timeout"]),
+    ("remove", &["labels", "label", "tty", "stdin_open", "profiles", "start_interval", "disable"]),
+    (
+        "other",
+        &[
+            "privileged",
+            "cap_add",
+            "cap_drop",
+            "devices",
+            "security_opt",
+            "sysctls",
+            "ulimits",
+            "cpus",
+            "shm_size",
+            "init",
+            "read_only",
+        ],
+    ),
+];
+
+pub(crate) fn compose_advice(key: &str) -> Option<&'static str> {
+    COMPOSE.iter().find(|(_, keys)| keys.contains(&key)).map(|(advice, _)| *advice)
+}
 
 /// The candidate that is called `word` elsewhere.
 fn elsewhere<'a>(word: &str, mut candidates: impl Iterator<Item = &'a str>) -> Option<&'a str> {

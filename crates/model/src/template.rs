@@ -50,6 +50,13 @@ impl Variable {
     }
 }
 
+/// Whether the text after an opening brace has the form of a variable's name.
+pub(crate) fn starts_with_variable(text: &str) -> bool {
+    let name = text.split('}').next().unwrap_or_default().trim();
+    ["cluster", "peers", "port", "vip", "heapMib"].contains(&name)
+        || ["host.", "endpoint.", "secret.", "database."].iter().any(|prefix| name.starts_with(prefix))
+}
+
 impl Template {
     /// Reads a text; `{{{{` stands for `{{` itself.
     ///

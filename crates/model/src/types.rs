@@ -158,6 +158,8 @@ pub enum Doubt {
     NoAddress(String),
     /// A key in this line has no value.
     NoValue(String, u32),
+    /// Valid input that probably does something else than intended. Its text is `misread-<kind>`.
+    Misread { kind: &'static str, args: Vec<(&'static str, String)> },
 }
 
 /// A failure domain of a host that looks like one that was written differently before, and is taken for it.
@@ -336,6 +338,9 @@ pub struct Database {
     /// Settings of the servers beside those that Quorate makes.
     #[serde(default)]
     pub settings: BTreeMap<String, String>,
+    /// An IANA name. `None`: the servers keep the zone that they have.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -21,7 +21,7 @@ pub(crate) const MAX_BYTES: usize = 8 * 1024 * 1024;
 const NOT_OFFERED: &str = "password";
 
 /// A value and where it stands.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct At<T> {
     pub value: T,
     pub span: Span,
@@ -194,6 +194,10 @@ pub(crate) fn unknown_key<'e>(key: &str, expected: impl Iterator<Item = &'e str>
         return codes::PLAIN_PASSWORD.at(place).arg("key", key);
     }
     let offered: Vec<&str> = expected.filter(|e| *e != NOT_OFFERED).collect();
+    let in_service = offered.contains(&"healthcheck") || offered.contains(&"start_period");
+    if let Some(advice) = suggest::compose_advice(key).filter(|_| in_service) {
+        return codes::COMPOSE_KEY.at(place).arg("key", key).arg("advice", advice);
+    }
     let nearest = suggest::nearest(key, offered.iter().copied());
     let mut problem = codes::UNKNOWN_KEY
         .at(place)

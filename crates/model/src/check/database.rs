@@ -48,7 +48,14 @@ pub(super) fn check(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut F
         backup::check(&b.value, hosts, found)
     });
     let settings = settings::check(raw, found);
-    Some(Database { mode: mode?, schemas, accounts, backup, settings })
+    let time_zone = raw.time_zone.as_ref().map(|at| super::zones::of_database(at, found));
+    if let Some(at) = raw.time_zone.as_ref().filter(|_| raw.external.is_some()) {
+        found.add(codes::SETTINGS_EXTERNAL.at(at.span));
+    }
+    if time_zone.is_some() && settings.contains_key("default_time_zone") {
+        found.warn("zone-twice", &[("key", "database.timeZone"), ("other", "settings.default_time_zone")]);
+    }
+    Some(Database { mode: mode?, schemas, accounts, backup, settings, time_zone })
 }
 
 fn mode(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<DatabaseMode> {

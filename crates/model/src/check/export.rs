@@ -45,6 +45,8 @@ pub(super) fn check(
         secrets: BTreeMap::new(),
         memory_mib: None,
         user: None,
+        uid: None,
+        entrypoint: None,
         time_zone: None,
         start_s: run::START_S,
         drain_s: 0,

@@ -7,6 +7,7 @@ mod accounts;
 mod availability;
 mod backup;
 mod bootstrap;
+mod compose;
 mod database;
 mod domains;
 mod endpoints;
@@ -15,6 +16,7 @@ mod files_backup;
 mod front;
 mod hosts;
 mod kubernetes;
+mod misread;
 mod names;
 mod networks;
 mod notify;
@@ -31,10 +33,11 @@ mod ssh;
 mod storage;
 mod time;
 mod vips;
+mod zones;
 
 pub use names::is_database_name;
 
-use crate::problem::{Problem, Problems, Span};
+use crate::problem::{Problem, Problems, Span, printable};
 use crate::types::{Cluster, Doubt, ETCD_PORTS, Engines, Etcd, Firewall, Owner};
 use crate::yaml::At;
 use crate::{codes, raw, suggest};
@@ -61,6 +64,11 @@ impl<'t> Findings<'t> {
 
     fn add(&mut self, problem: Problem) {
         self.problems.push(problem);
+    }
+
+    fn warn(&mut self, kind: &'static str, args: &[(&'static str, &str)]) {
+        let args = args.iter().map(|(name, value)| (*name, printable(value))).collect();
+        self.doubts.push(Doubt::Misread { kind, args });
     }
 
     /// The name that was probably meant. Whoever has a hundred problems has made one mistake, and is not made to wait for a
@@ -113,8 +121,15 @@ impl<'t> Findings<'t> {
 }
 
 /// Checks everything.
-pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
+pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problems> {
     let mut found = Findings::new(text);
+    file.spec.services.iter_mut().for_each(|service| compose::expand(service, &mut found));
+    // A service that is only partly understood would cause misleading findings.
+    if !found.problems.is_empty() {
+        found.problems.sort_by_key(|p| (p.span, p.code));
+        return Err(Problems(found.problems));
+    }
+    let file = &*file;
     header(&file.api_version, &file.kind, &mut found);
     names::label("cluster", &file.metadata.name, &mut found);
     let spec = &file.spec;
@@ -170,6 +185,7 @@ pub(crate) fn check(file: &raw::File, text: &str) -> Result<Cluster, Problems> {
     let by = owners::of_etcd(spec, &hosts, &services, &mut found);
     let etcd = etcd(spec.etcd.as_ref(), by, beside, &mut found);
     if found.problems.is_empty() {
+        misread::check(spec, &mut found);
         let (hosts, respelled) = hosts::finish(hosts);
         let empty_tls =
             spec.endpoints.iter().filter(|raw| raw.tls.empty).map(|raw| Doubt::EmptyTls(raw.name.value.clone()));

@@ -40,6 +40,7 @@ pub(super) fn check(
     let memory_mib = number("memoryMib", &raw.memory_mib, 16, 1 << 24);
     let start_s = number("startSeconds", &raw.start_seconds, 1, 3000).unwrap_or(START_S);
     let drain_s = number("drainSeconds", &raw.drain_seconds, 0, 600).unwrap_or(10);
+    let uid = number("uid", &raw.uid, 100, i32::MAX.into());
     let mut word = |what, at: &At<String>, signs| {
         let fine = made_of(&at.value, signs) && !at.value.starts_with(['-', '.', '/']);
         value(what, &at.value, at.span, fine, found)
@@ -47,8 +48,17 @@ pub(super) fn check(
     let packages = raw.packages.iter().map(|at| word("package", at, "+-.")).collect();
     let user = raw.user.as_ref().map(|at| word("user", at, if raw.image.is_some() { "_-.:" } else { "_-." }));
     let time_zone = raw.time_zone.as_ref().map(|at| word("zone", at, "_-+/"));
+    if let Some(at) = raw.uid.as_ref().filter(|_| raw.user.is_some()) {
+        found.add(codes::ONE_OF.at(at.span).arg("key", "run").arg("keys", "user, uid"));
+    } else if raw.command.is_none() {
+        only_with("command", [("uid", raw.uid.as_ref().map(|at| at.span))], found);
+    }
+    let entrypoint = raw.entrypoint.as_ref().map(|at| {
+        let program = at.value.list().first().map_or("", |word| word.value.as_str());
+        value("program", program, at.span, program.is_empty() || made_of(program, "/._-+@"), found)
+    });
     let mut env = BTreeMap::new();
-    for (key, at) in &raw.env {
+    for (key, at) in &raw.variables {
         let key = value("variable", key, at.span, made_of(key, "_") && ssh::is_env_name(key), found);
         value("line", &key, at.span, !at.value.contains(char::is_control), found);
         env.insert(key, known.template(at, found));
@@ -76,6 +86,8 @@ pub(super) fn check(
         secrets,
         memory_mib,
         user,
+        uid,
+        entrypoint,
         time_zone,
         start_s,
         drain_s,
@@ -110,11 +122,12 @@ pub(super) fn is_path(path: &str) -> bool {
 fn program(at: &At<raw::Run>, known: &Known, found: &mut Findings) -> Option<Program> {
     let raw = &at.value;
     if raw.image.is_none() {
-        let lists =
-            [("args", &raw.args), ("volumes", &raw.volumes)].map(|(key, at)| (key, at.as_ref().map(|at| at.span)));
+        let lists = [("args", &raw.args), ("entrypoint", &raw.entrypoint)]
+            .map(|(key, at)| (key, at.as_ref().map(|at| at.span)));
         let words = [("archive", &raw.archive), ("runtime", &raw.runtime)]
             .map(|(key, at)| (key, at.as_ref().map(|at| at.span)));
-        only_with("image", lists.into_iter().chain(words), found);
+        let volumes = [("volumes", raw.volumes.as_ref().map(|at| at.span))];
+        only_with("image", lists.into_iter().chain(words).chain(volumes), found);
     }
     match (&raw.image, &raw.unit, &raw.command) {
         (Some(image), None, None) => Some(container(image, raw, known, found)),
@@ -124,9 +137,9 @@ fn program(at: &At<raw::Run>, known: &Known, found: &mut Findings) -> Option<Pro
             Some(Program::Unit(value("unit", name, unit.span, fine, found) + ".service"))
         }
         (None, None, Some(command)) => {
-            let program = command.value.first().map_or("", |word| word.value.as_str());
+            let program = command.value.list().first().map_or("", |word| word.value.as_str());
             value("program", program, command.span, is_path(program), found);
-            Some(Program::Command(known.arguments(&command.value, found)))
+            Some(Program::Command(known.arguments(command.value.list(), found)))
         }
         _ => {
             found.add(
@@ -146,12 +159,18 @@ fn container(image: &At<String>, raw: &raw::Run, known: &Known, found: &mut Find
     let fine = is_digest(&image.value) || (raw.archive.is_none() && image.value.split_once('@').is_some_and(pinned));
     let reference = value(if raw.archive.is_some() { "id" } else { "image" }, &image.value, image.span, fine, found);
     let archive = raw.archive.as_ref().map(|at| value("file", &at.value, at.span, is_path(&at.value), found).into());
-    let volume = |at: &At<String>| {
-        let paths = at.value.strip_suffix(":ro").unwrap_or(&at.value).split_once(':');
-        value("volume", &at.value, at.span, paths.is_some_and(|(host, inside)| is_path(host) && is_path(inside)), found)
+    let volume = |at: &At<raw::OrText<raw::Volume>>| {
+        let raw::OrText::Text(text) = &at.value else { return None };
+        let mut parts = text.splitn(3, ':');
+        let paths = parts.by_ref().take(2).all(is_path);
+        let options = parts.flat_map(|options| options.split(',')).all(|option| ["ro", "z", "Z"].contains(&option));
+        Some(value("volume", text, at.span, paths && options, found))
     };
-    let volumes = raw.volumes.iter().flat_map(|at| &at.value).map(volume).collect();
-    let args = raw.args.as_ref().map(|at| known.arguments(&at.value, found)).unwrap_or_default();
+    let volumes = raw.volumes.iter().flat_map(|at| &at.value).filter_map(volume).collect();
+    // A runtime's `--entrypoint` takes only the program.
+    let leading = raw.entrypoint.iter().flat_map(|at| at.value.list()).skip(1);
+    let args: Vec<_> = leading.chain(raw.args.iter().flat_map(|at| at.value.list())).cloned().collect();
+    let args = known.arguments(&args, found);
     let runtime = database::choice("runtime", raw.runtime.as_ref(), &Runtime::ALL, Runtime::word, found);
     Program::Image { reference, archive, args, volumes, runtime }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::hosts::Checked;
 use super::platform::{host, unknown};
-use super::{Findings, names, routes, run, ssh};
+use super::{Findings, compose, names, routes, run, ssh};
 use crate::capability::Capability;
 use crate::problem::{Code, Span};
 use crate::service::{Health, Service, ServiceAccount, ServicePlace};
@@ -55,10 +55,15 @@ fn service(
     let capability = capability(raw, keys.iter().any(|(_, span)| span.is_some()), found);
     let place = place(raw, around.hosts, known, found);
     let routes: Vec<_> = raw.publish.iter().filter_map(|at| routes.add(&raw.name.value, at, found)).collect();
-    let further = raw.ports.iter().flat_map(|at| &at.value).filter_map(|at| found.port(at));
+    let further = raw.ports.iter().flat_map(|at| &at.value).flat_map(|at| compose::ports(at, found));
     let mut ports: Vec<u16> = routes.iter().map(|route| route.port).chain(further).collect();
     let health = match &raw.health {
-        Some(at) => health(at, ports.first().copied(), !raw.publish.is_empty(), found),
+        Some(at) => health(
+            at,
+            ports.first().copied(),
+            !raw.publish.is_empty() || raw.ports.as_ref().is_some_and(|at| !at.value.is_empty()),
+            found,
+        ),
         None => ports.first().map(|&port| Health::Tcp { port }).or(raw.run.as_ref().map(|_| Health::Runs)),
     };
     if let Some(Health::Http { port, .. } | Health::Tcp { port }) = health {
@@ -126,9 +131,9 @@ fn health(at: &At<raw::Health>, first: Option<u16>, published: bool, found: &mut
         if raw.http.is_some() || raw.port.is_some() {
             found.add(codes::ONE_OF.at(at.span).arg("key", "health").arg("keys", "http, port, command"));
         }
-        let program = command.value.first().map_or("", |word| word.value.as_str());
+        let program = command.value.list().first().map_or("", |word| word.value.as_str());
         value("program", program, command.span, program.starts_with('/'), found);
-        return Some(Health::Command(command.value.iter().map(|word| word.value.clone()).collect()));
+        return Some(Health::Command(command.value.list().iter().map(|word| word.value.clone()).collect()));
     }
     if raw.port.is_none() && first.is_none() && !published {
         found.add(codes::MISSING_KEY.at(at.span).arg("key", "port"));

@@ -20,6 +20,7 @@ pub(crate) struct Backup {
     /// Minutes between two times that binary logs are brought over, which is what may be lost with a host; 5 unless said
     /// otherwise.
     #[schemars(range(min = 1, max = 1440))]
+    #[serde(default, deserialize_with = "super::forms::minutes")]
     pub binlog_every: Option<At<i64>>,
 }
 

@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 
 use super::character::{kind, likeness, plain};
 use crate::problem::{Problem, Span};
-use crate::{codes, keys, yaml};
+use crate::{codes, keys, template, yaml};
 
 /// Problems that a slip in the structure of the file shows up as, perhaps elsewhere.
 const STRUCTURE: [&str; 5] = ["yaml-syntax", "wrong-type", "unknown-key", "missing-key", "yaml-alias"];
@@ -196,6 +196,16 @@ fn of_another(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
 /// A value that somebody else should have filled in.
 fn placeholder(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let line = lines.get(number)?;
+    let in_services = || lines.0.iter().take(number).any(|(_, line)| line.trim_start().starts_with("services:"));
+    let braces = line.match_indices("{{").map(|(at, _)| at);
+    let mut variables = braces.filter(|at| template::starts_with_variable(&line[at + 2..])).peekable();
+    if variables.peek().is_some() && in_services() {
+        let unquoted =
+            |at: &usize| ['"', '\''].iter().all(|quote| line[..*at].matches(*quote).count().is_multiple_of(2));
+        return variables
+            .find(unquoted)
+            .map(|at| codes::UNQUOTED_VARIABLE.at(Span { len: 2, ..lines.place(number, at) }));
+    }
     let at = PLACEHOLDERS.iter().filter_map(|begins| line.find(begins)).min()?;
     Some(codes::PLACEHOLDER.at(Span { len: 2, ..lines.place(number, at) }))
 }

@@ -4,11 +4,13 @@
 
 mod bootstrap;
 mod calculated;
+mod compose;
 mod databases;
 mod endpoints;
 mod file;
 mod hosts;
 mod kubernetes;
+mod misread;
 mod services;
 mod typed;
 mod votes;
@@ -77,6 +79,7 @@ fn the_base_is_fine() {
 fn every_kind_of_problem_has_a_case_here() {
     let cases = concat!(
         include_str!("bootstrap.rs"),
+        include_str!("compose.rs"),
         include_str!("databases.rs"),
         include_str!("endpoints.rs"),
         include_str!("file.rs"),

@@ -665,7 +665,11 @@ problem-time-server-inside = `{ $server }` is part of this cluster, not an upstr
 
 problem-platform-version = Unsupported or malformed { $kind } version `{ $version }`.
     .reason = The platform's database requirements depend on its version.
-    .hint = Use a supported release series, in digits and dots, such as { $expected }.
+    .hint = { $kind ->
+        [rancher] Only Rancher 1.6 is supported. Rancher 2 runs on Kubernetes: deploy `kind: kubernetes`, then install Rancher with Helm.
+        [dce] Only DCE 5 is supported. Write a version such as 5.0.
+       *[other] Use a supported release series, in digits and dots, such as { $expected }.
+    }
 
 problem-platform-database-alone = The database of { $kind } { $version } would be a single point of failure.
     .reason = The platform's HA guide requires an external or highly available database. By default, the only copy is on the first management node, and the control plane fails with that host.

@@ -122,6 +122,91 @@ note-key-unreadable = cannot read { $path }: { $error }. Specify the backup key 
 apply-would-refuse = `apply` would refuse this: { $why }
 tls-empty = `tls` of endpoint { $endpoint } has no value, so TLS is disabled. Set `tls: {"{}"}` for a certificate from the cluster CA, or remove the key
 doubts-more = and { $count } more similar warnings
+problem-unquoted-variable = A value with a variable must be quoted.
+    .reason = Without quotes, YAML reads the braces as a mapping.
+    .hint = Quote the whole value, for example "{"{{ host.name }}"}". Variables work in `command`, `args`, `env` and `files`.
+
+problem-unknown-time-zone = Unknown time zone `{ $zone }`.
+    .reason = The value must be a name from the IANA time zone database.
+    .hint = { $nearest ->
+        [none] Write a name such as Asia/Shanghai or UTC.
+       *[other] Did you mean { $nearest }?
+    }
+
+problem-port-mapping = Cannot map port { $outer } to port { $inner }.
+    .reason = Services use the host's network. Only the gateways forward one port to another.
+    .hint = For HTTP, write `publish: ["{ $outer }:{ $inner }"]` under the service; the endpoint must have port { $outer }. Otherwise write `ports: [{ $inner }]`, and connect to that port.
+
+problem-compose-key = `{ $key }` is not supported.
+    .reason = Quorate reads only those Compose keys and `docker run` options that have an equivalent.
+    .hint = { $advice ->
+        [build] Remove it. Build and push the image first, and write `image: NAME@sha256:…`.
+        [order] Remove it. A service that uses a database variable waits for the database, and a service that exits is restarted.
+        [env] List the variables under `run.env`, and passwords under `run.secrets`.
+        [network] Remove it. Services use the host's network and resolver; list their ports under `ports`.
+        [deploy] Use `role` with `replicas`, or `hosts`, for placement, and `run.memoryMib` for the memory limit.
+        [logs] Remove it. Read the log with `journalctl -u quorate-service-NAME`.
+        [files] Use `run.files` for configuration and `run.volumes` for directories of the host.
+        [directory] Change the directory in the command: [/bin/sh, -c, "cd DIRECTORY && exec PROGRAM"].
+        [stop] Remove it. `run.drainSeconds` sets how long connections may finish before the service is stopped.
+        [remove] Remove it.
+       *[other] Remove it. If the service needs it, write a systemd unit and name that under `run.unit`.
+    }
+
+problem-compose-value = This value is not supported.
+    .reason = { $what ->
+        [quote] A quote in the command is not closed.
+        [shell] The command has a redirection or operator, but no shell runs it.
+        [inherited] The variable has no value, and none is taken from your environment.
+        [size] It is not a size.
+        [duration] It is not a duration.
+        [restart] A service is always restarted when it exits.
+        [network] Services use the host's network.
+        [volume] A volume needs an absolute path on the host. Named volumes are not created, and local files are not uploaded.
+        [disabled] Every service has a health check.
+       *[port] An entry is a TCP port or a range of up to 100, without an address.
+    }
+    .hint = { $what ->
+        [quote] Close the quote, or write the arguments as a list.
+        [shell] Write [/bin/sh, -c, "COMMAND"].
+        [inherited] Write NAME=value. Declare a password under `run.secrets` with `passwordFrom`.
+        [size] Write a size such as 512m or 2g.
+        [duration] Write a duration such as 40s or 1m30s.
+        [restart] Remove the setting. Run one-time jobs with `quorate exec`.
+        [network] Remove the setting.
+        [volume] Write /srv/app:/data, or put a file's content under `run.files`.
+        [disabled] Remove the check. The default checks the first port, or that the unit is active.
+       *[port] Write 8080 or 9000-9002. Set the listen address in the service itself, and leave UDP ports out.
+    }
+
+misread-zone-sign = { $key }: `{ $zone }` selects { $actual }, because this notation reverses the sign. Write a name such as Asia/Shanghai
+misread-zone-unknown = { $key }: unknown time zone `{ $zone }`; most programs fall back to UTC. { $nearest ->
+        [none] Write a name such as Asia/Shanghai
+       *[other] Did you mean { $nearest }?
+    }
+misread-zone-twice = { $key } and { $other } both set the time zone. Remove one of them
+misread-variable = { $key }: $NAME, ${"{NAME}"}, $(…) and ~ are not expanded; the program receives them literally. Write the value, use a variable such as "{"{{ port }}"}" or "{"{{ secret.NAME }}"}", or run the command with [/bin/sh, -c, "…"]
+misread-braces = { $key }: a name in single braces is not replaced. Use double braces, as in "{"{{ host.name }}"}"
+misread-quotes = { $key }: the inner quotes become part of the value. Remove them unless the program expects them
+misread-shell = { $key }: no shell runs this command, so >, |, && and * reach the program as arguments. Write [/bin/sh, -c, "…"]
+misread-one-word = { $key }: a list item with spaces is passed as one word. Separate the program, options and values with commas
+misread-comma = { $key }: an unquoted comma splits an argument in two. Quote the argument, or add a space after the comma
+misread-script-split = { $key }: the shell runs only the first item after -c. Put the whole script into one quoted item
+misread-background = { $key }: this command seems to start a background process and exit, so it would be restarted repeatedly. Run the program in the foreground, or use `image` or `unit`
+misread-runtime-option = { $key }: -p, -v and -e are passed to the program in the container, not to Docker or podman. Use `ports`, `volumes` and `env`
+misread-plain-secret = { $key } seems to contain a password in plain text, which is not protected in plans or on the hosts. Declare it under `run.secrets` and write "{"{{ secret.NAME }}"}" in `env` or `files`
+misread-secret-unused = service { $service } never receives its secret { $name }. Write "{"{{"} secret.{ $name } {"}}"}" in `env` or `files`
+misread-file-path = { $key }: the value looks like a path, but it becomes the file's content; no file is uploaded. Write the content as a block after `|`
+misread-file-escape = { $key }: \n is a line break only in double quotes. Write the content as a block after `|`
+misread-container-name = service { $service }: the container name is ignored; it is always quorate-{ $service }. Remove the setting
+misread-health-timing = service { $service }: `interval`, `timeout` and `retries` are ignored. The check runs twice a second and must finish within a second. Remove them
+misread-health-on-host = service { $service }: the health command runs on the host, not in the container. Use `health.http` or `health.port`, or name a program of the host in a list under `health.command`
+misread-health-variable = { $key }: variables are not replaced in a health command. Write the value, or use `health.http`
+misread-route-hosts = service { $service }: `hosts` under `publish` matches the HTTP Host header, but `{ $name }` is a host or role of the cluster. To choose where the service runs, set `hosts` or `role` directly under the service
+misread-route-protocol = service { $service }: port { $port } is published as plain HTTP, which is unusual for it. Set `protocol: tcp`, or confirm with `protocol: http`
+misread-role-unused = hosts have the role { $role }, but the file has no `{ $role }` section, so nothing is deployed for it. Add the section under `spec`, or remove the role
+misread-mail-user = notify.email: `user` is ignored without `passwordFrom`, so mail is sent without logging in. Add `passwordFrom`, or remove `user`
+misread-mail-port = notify.email: `tls` does not match `port`. Port 465 uses `implicit`; ports 25 and 587 use `starttls`
 no-value = `{ $key }` on line { $line } has no value and is ignored. Set a value, or remove the key
 no-address = `{ $name }` is not a valid IP address and will be resolved as a hostname. An IPv4 address has four numbers from 0 to 255, without leading zeros
 key-public-missing = `keyFile: { $path }` refers to a public key that does not exist on this machine. Specify the private key, usually the same path without the extension

@@ -665,7 +665,11 @@ problem-time-server-inside = `{ $server }` 是本集群自己，而不是集群�
 
 problem-platform-version = `{ $version }` 不是这里已知的 { $kind } 版本。
     .reason = 平台对数据库的要求取决于它的版本。
-    .hint = 请只用数字写版本号，例如 { $expected }。
+    .hint = { $kind ->
+        [rancher] 只支持 Rancher 1.6。Rancher 2 运行在 Kubernetes 上：请部署 `kind: kubernetes`，再用 Helm 安装 Rancher。
+        [dce] 只支持 DCE 5。请写 5.0 这样的版本。
+       *[other] 请只用数字写版本号，例如 { $expected }。
+    }
 
 problem-platform-database-alone = 部署在多台主机上的 { $kind } { $version } 所依赖的数据库会随其中一台主机一起故障。
     .reason = 它的高可用指南要求使用外部数据库或高可用数据库：默认情况下，唯一的数据在首台管理主机上，该主机故障后管理功能失效。

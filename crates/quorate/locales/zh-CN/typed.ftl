@@ -122,6 +122,91 @@ note-key-unreadable = 无法读取 { $path }：{ $error }；请指定存放备�
 apply-would-refuse = `apply` 会因此拒绝：{ $why }
 tls-empty = 端点 { $endpoint } 的 `tls` 没有值，因此不启用 TLS。若要使用集群证书机构签发的证书，请写 `tls: {"{}"}`；否则请删去该键
 doubts-more = 另有 { $count } 处同类问题
+problem-unquoted-variable = 含变量的值必须加引号。
+    .reason = 不加引号时，YAML 会把花括号读作映射。
+    .hint = 请给整个值加引号，例如 "{"{{ host.name }}"}"。变量可用于 `command`、`args`、`env` 和 `files`。
+
+problem-unknown-time-zone = 未知的时区 `{ $zone }`。
+    .reason = 该值必须是 IANA 时区数据库中的名称。
+    .hint = { $nearest ->
+        [none] 请写 Asia/Shanghai 或 UTC 这样的名称。
+       *[other] 是否想写 { $nearest }？
+    }
+
+problem-port-mapping = 无法把端口 { $outer } 映射到端口 { $inner }。
+    .reason = 服务使用主机网络，只有网关能把一个端口转发到另一个端口。
+    .hint = HTTP 服务请在服务下写 `publish: ["{ $outer }:{ $inner }"]`，端点须有端口 { $outer }。否则请写 `ports: [{ $inner }]` 并直接连接该端口。
+
+problem-compose-key = 不支持 `{ $key }`。
+    .reason = Quorate 只读取有对应功能的 Compose 键和 `docker run` 选项。
+    .hint = { $advice ->
+        [build] 请删除它。先构建并推送镜像，再写 `image: NAME@sha256:…`。
+        [order] 请删除它。使用数据库变量的服务会等待数据库，退出的服务会被重启。
+        [env] 请把变量写在 `run.env` 下，把密码写在 `run.secrets` 下。
+        [network] 请删除它。服务使用主机的网络和解析器；端口请写在 `ports` 下。
+        [deploy] 请用 `role` 加 `replicas` 或用 `hosts` 指定位置，用 `run.memoryMib` 限制内存。
+        [logs] 请删除它。用 `journalctl -u quorate-service-NAME` 查看日志。
+        [files] 配置请用 `run.files`，主机目录请用 `run.volumes`。
+        [directory] 请在命令中切换目录：[/bin/sh, -c, "cd DIRECTORY && exec PROGRAM"]。
+        [stop] 请删除它。`run.drainSeconds` 设定停止服务前等待连接结束的时间。
+        [remove] 请删除它。
+       *[other] 请删除它。如果服务需要它，请编写 systemd 单元并写在 `run.unit` 中。
+    }
+
+problem-compose-value = 不支持此值。
+    .reason = { $what ->
+        [quote] 命令中的引号没有闭合。
+        [shell] 命令含有重定向或运算符，但它不经过 shell。
+        [inherited] 该变量没有值，也不会从你的环境中取值。
+        [size] 这不是大小。
+        [duration] 这不是时长。
+        [restart] 服务退出后总会被重启。
+        [network] 服务使用主机网络。
+        [volume] 卷需要主机上的绝对路径。不会创建命名卷，也不会上传本地文件。
+        [disabled] 每个服务都有健康检查。
+       *[port] 每一项须为 TCP 端口或最多 100 个端口的范围，不带地址。
+    }
+    .hint = { $what ->
+        [quote] 请闭合引号，或把参数写成列表。
+        [shell] 请写 [/bin/sh, -c, "COMMAND"]。
+        [inherited] 请写 NAME=value。密码请在 `run.secrets` 下用 `passwordFrom` 声明。
+        [size] 请写 512m 或 2g 这样的大小。
+        [duration] 请写 40s 或 1m30s 这样的时长。
+        [restart] 请删除该设置。一次性任务请用 `quorate exec` 运行。
+        [network] 请删除该设置。
+        [volume] 请写 /srv/app:/data，或把文件内容写在 `run.files` 下。
+        [disabled] 请删除该检查。默认检查第一个端口，或单元是否在运行。
+       *[port] 请写 8080 或 9000-9002。监听地址请在服务自身中设置，UDP 端口不必列出。
+    }
+
+misread-zone-sign = { $key }：`{ $zone }` 实际是 { $actual }，因为这种写法的正负号相反。请写 Asia/Shanghai 这样的名称
+misread-zone-unknown = { $key }：未知的时区 `{ $zone }`，多数程序会改用 UTC。{ $nearest ->
+        [none] 请写 Asia/Shanghai 这样的名称
+       *[other] 是否想写 { $nearest }？
+    }
+misread-zone-twice = { $key } 和 { $other } 都设置了时区。请删除其中之一
+misread-variable = { $key }：$NAME、${"{NAME}"}、$(…) 和 ~ 不会展开，程序会原样收到。请直接写值，使用 "{"{{ port }}"}" 或 "{"{{ secret.NAME }}"}" 等变量，或用 [/bin/sh, -c, "…"] 运行命令
+misread-braces = { $key }：单层花括号中的名称不会被替换。请用双花括号，例如 "{"{{ host.name }}"}"
+misread-quotes = { $key }：内层引号会成为值的一部分。除非程序需要，否则请删除
+misread-shell = { $key }：命令不经过 shell，>、|、&& 和 * 会作为参数传给程序。请写 [/bin/sh, -c, "…"]
+misread-one-word = { $key }：含空格的列表项会作为一个词传递。请用逗号分隔程序、选项和值
+misread-comma = { $key }：未加引号的逗号把一个参数分成了两个。请给参数加引号，或在逗号后加空格
+misread-script-split = { $key }：shell 只执行 -c 之后的第一项。请把整个脚本写成一个带引号的项
+misread-background = { $key }：该命令似乎会启动后台进程后退出，从而被反复重启。请在前台运行程序，或改用 `image` 或 `unit`
+misread-runtime-option = { $key }：-p、-v 和 -e 会传给容器内的程序，而不是 Docker 或 podman。请用 `ports`、`volumes` 和 `env`
+misread-plain-secret = { $key } 似乎含有明文密码，它在计划中和主机上都不受保护。请在 `run.secrets` 下声明，并在 `env` 或 `files` 中写 "{"{{ secret.NAME }}"}"
+misread-secret-unused = 服务 { $service } 不会收到其密钥 { $name }。请在 `env` 或 `files` 中写 "{"{{"} secret.{ $name } {"}}"}"
+misread-file-path = { $key }：该值像是路径，但它会成为文件的内容，不会上传任何文件。请在 `|` 之后以文本块写出内容
+misread-file-escape = { $key }：\n 只有在双引号中才是换行。请在 `|` 之后以文本块写出内容
+misread-container-name = 服务 { $service }：容器名称被忽略，它总是 quorate-{ $service }。请删除该设置
+misread-health-timing = 服务 { $service }：`interval`、`timeout` 和 `retries` 被忽略。检查每秒运行两次，须在一秒内结束。请删除它们
+misread-health-on-host = 服务 { $service }：健康检查命令在主机上运行，而不在容器内。请用 `health.http` 或 `health.port`，或在 `health.command` 下以列表写出主机上的程序
+misread-health-variable = { $key }：健康检查命令中的变量不会被替换。请直接写值，或用 `health.http`
+misread-route-hosts = 服务 { $service }：`publish` 下的 `hosts` 匹配 HTTP Host 头，而 `{ $name }` 是集群的主机或角色。要指定服务在哪里运行，请直接在服务下写 `hosts` 或 `role`
+misread-route-protocol = 服务 { $service }：端口 { $port } 按明文 HTTP 发布，这不是它的常见用途。请写 `protocol: tcp`，或写 `protocol: http` 予以确认
+misread-role-unused = 有主机具有角色 { $role }，但文件没有 `{ $role }` 一节，因此不会为它部署任何内容。请在 `spec` 下添加该节，或删除该角色
+misread-mail-user = notify.email：没有 `passwordFrom` 时 `user` 被忽略，邮件将不经登录发送。请添加 `passwordFrom`，或删除 `user`
+misread-mail-port = notify.email：`tls` 与 `port` 不匹配。465 端口用 `implicit`，25 和 587 端口用 `starttls`
 no-value = 第 { $line } 行的 `{ $key }` 没有值，因此没有说明任何内容。请写出想要的值，或删去该键
 no-address = `{ $name }` 不是 IP 地址，将被当作名称解析。IPv4 地址由四个 0 到 255 的数字组成，且不带前导零
 key-public-missing = `keyFile: { $path }` 指向公钥，而且本机没有这个文件。请指定私钥，通常是去掉扩展名的同一路径

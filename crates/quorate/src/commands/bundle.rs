@@ -124,8 +124,10 @@ fn create(
     texts: &Texts,
 ) -> Result<Bundle, Failure> {
     let text = files::recipe(path)?;
+    let doubts = model::without_value(&text);
     let recipe: Recipe =
         model::read(&text).map_err(|problems| Failure::file(Refused { path: path.to_owned(), text, problems }))?;
+    render::file::show_warnings(&render::file::doubts(&doubts, texts), texts);
     let (home, is_new) = (context::home(), !key_file.exists());
     if is_new && former.is_some() {
         return Err(Failure::note(exit::USAGE, Note::new("bundle-former-signer")));

@@ -164,18 +164,33 @@ pub fn warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     warnings.extend(missing_public_key(cluster).map(|path| texts.get("key-public-missing", &[("path", path)])));
     warnings
         .extend(cluster.kubernetes_lacks.iter().map(|why| texts.get("note-kubernetes-lacks", &[("why", why.clone())])));
-    warnings.extend(cluster.doubts.iter().take(FEW).map(|doubt| match doubt {
-        model::Doubt::EmptyTls(endpoint) => texts.get("tls-empty", &[("endpoint", endpoint.clone())]),
-        model::Doubt::NoAddress(name) => texts.get("no-address", &[("name", name.clone())]),
-        model::Doubt::NoValue(key, line) => texts.get("no-value", &[("key", key.clone()), ("line", line.to_string())]),
-    }));
-    let more = cluster.doubts.len().checked_sub(FEW).filter(|more| *more > 0);
-    warnings.extend(more.map(|count| texts.get("doubts-more", &[("count", count.to_string())])));
+    warnings.extend(doubts(&cluster.doubts, texts));
     let apart = cluster.kinds_apart();
     if !apart.is_empty() {
         let kinds = listed(apart.iter().map(|(kinds, host)| format!("{} ({host})", kinds.join(" + "))));
         warnings.push(texts.get("failure-domain-kinds", &[("kinds", kinds)]));
     }
+    warnings
+}
+
+/// The first few warnings of each kind, and the number of the others.
+pub fn doubts(doubts: &[model::Doubt], texts: &Texts) -> Vec<String> {
+    let (mut warnings, mut counts) = (Vec::new(), BTreeMap::<String, usize>::new());
+    for doubt in doubts {
+        let (id, arguments) = match doubt {
+            model::Doubt::EmptyTls(endpoint) => ("tls-empty".to_owned(), vec![("endpoint", endpoint.clone())]),
+            model::Doubt::NoAddress(name) => ("no-address".to_owned(), vec![("name", name.clone())]),
+            model::Doubt::NoValue(key, line) => {
+                ("no-value".to_owned(), vec![("key", key.clone()), ("line", line.to_string())])
+            }
+            model::Doubt::Misread { kind, args } => (format!("misread-{kind}"), args.clone()),
+        };
+        let count = counts.entry(id.clone()).or_default();
+        *count += 1;
+        warnings.extend((*count <= FEW).then(|| texts.get(&id, &arguments)));
+    }
+    let more = doubts.len() - warnings.len();
+    warnings.extend((more > 0).then(|| texts.get("doubts-more", &[("count", more.to_string())])));
     warnings
 }
 

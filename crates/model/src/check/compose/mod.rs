@@ -1,0 +1,201 @@
+//! Rewrites what was pasted from a Compose file or a `docker run` command into the file's own keys. The other checks see
+//! only the result.
+
+mod docker_run;
+mod health;
+
+use super::Findings;
+use super::misread::is_shell_operator;
+use crate::problem::Span;
+use crate::raw::{self, Entries, OrText, Words};
+use crate::yaml::{self, At};
+use crate::{codes, units};
+
+/// Longest port range that is expanded.
+const MAX_RANGE: i64 = 100;
+
+pub(super) fn expand(service: &mut raw::Service, found: &mut Findings) {
+    if service.name.value.is_empty() {
+        found.add(codes::MISSING_KEY.at(service.name.span).arg("key", "name"));
+    }
+    gather_run(service, found);
+    merge("health", &mut service.health, service.healthcheck.take(), found);
+    if let Some(At { value: run, .. }) = &mut service.run {
+        docker_run::expand(run, found);
+        merge("health", &mut service.health, run.healthcheck.take(), found);
+        merge("ports", &mut service.ports, run.ports.take(), found);
+        arguments(run, found);
+        environment(run, found);
+        options(run, found);
+        for at in run.volumes.iter_mut().flat_map(|at| &mut at.value) {
+            at.value = OrText::Text(volume(at, found));
+        }
+    }
+    health::expand(service, found);
+}
+
+/// Reports a construct that has no equivalent. `what` selects the advice.
+fn unsupported(what: &str, span: Span, found: &mut Findings) {
+    found.add(codes::COMPOSE_VALUE.at(span.start()).arg("what", what));
+}
+
+/// Moves a value to the key that it is another spelling of.
+fn merge<T>(key: &str, into: &mut Option<At<T>>, from: Option<At<T>>, found: &mut Findings) {
+    match from {
+        Some(at) if into.is_some() => found.add(codes::DUPLICATE_KEY.at(at.span.start()).arg("key", key)),
+        Some(at) => *into = Some(at),
+        None => {}
+    }
+}
+
+/// Compose has no `run`: its keys stand directly under the service.
+fn gather_run(service: &mut raw::Service, found: &mut Findings) {
+    macro_rules! gather {
+        ($($key:ident),*) => {$(
+            if let Some(at) = service.$key.take() {
+                let run = service.run.get_or_insert_with(|| At { value: raw::Run::default(), span: at.span });
+                merge(stringify!($key), &mut run.value.$key, Some(at), found);
+            }
+        )*};
+    }
+    gather!(image, command, entrypoint, environment, volumes, user, mem_limit, restart, network_mode, container_name);
+}
+
+/// Splits a command line by the shell's quoting rules. `None`: a quote is not closed.
+fn split(line: &str, span: Span) -> Option<Vec<At<String>>> {
+    // `{{ name }}` stays one word, and `#` starts no comment.
+    let mut pieces = line.split("{{");
+    let mut joined = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        let (name, rest) = piece.split_at(piece.find("}}").unwrap_or(0));
+        joined.extend(["{{", &name.replace(' ', "\u{1}"), rest]);
+    }
+    let words = shlex::split(&joined.replace("\\\n", "").replace('#', "\0"))?;
+    let word = |word: String| At { value: word.replace('\0', "#").replace('\u{1}', " "), span: span.start() };
+    Some(words.into_iter().map(word).collect())
+}
+
+fn words(at: At<Words>, found: &mut Findings) -> Vec<At<String>> {
+    let line = match at.value {
+        OrText::Full(list) => return list,
+        OrText::Text(line) => line,
+    };
+    // YAML has joined the lines of a command that was continued with backslashes.
+    let list = split(&line.replace(" \\ ", " "), at.span);
+    match &list {
+        None => unsupported("quote", at.span, found),
+        Some(list) if list.iter().any(|word| is_shell_operator(&word.value)) => unsupported("shell", at.span, found),
+        Some(_) => {}
+    }
+    list.unwrap_or_default()
+}
+
+/// Compose writes a dollar sign as `$$`.
+fn unescape(at: &mut At<String>) {
+    at.value = at.value.replace("$$", "$");
+}
+
+fn arguments(run: &mut raw::Run, found: &mut Findings) {
+    let container = run.image.is_some();
+    for (key, of_compose) in [(&mut run.command, container), (&mut run.entrypoint, true), (&mut run.args, false)] {
+        let Some(at) = key.take() else { continue };
+        let (span, mut list) = (at.span, words(at, found));
+        list.iter_mut().filter(|_| of_compose).for_each(unescape);
+        *key = Some(At { value: OrText::Full(list), span });
+    }
+    if container {
+        merge("args", &mut run.args, run.command.take(), found);
+    }
+}
+
+fn environment(run: &mut raw::Run, found: &mut Findings) {
+    for (entries, of_compose) in [(run.env.take(), false), (run.environment.take(), true)] {
+        let pairs: Vec<_> = match entries.map(|at| at.value) {
+            Some(Entries::Map(map)) => map.into_iter().collect(),
+            Some(Entries::List(list)) => list.iter().filter_map(|at| assignment(at, found)).collect(),
+            None => continue,
+        };
+        for (name, mut at) in pairs {
+            if of_compose {
+                unescape(&mut at);
+            }
+            set_variable(run, (name, at), found);
+        }
+    }
+}
+
+fn assignment(at: &At<String>, found: &mut Findings) -> Option<(String, At<String>)> {
+    let Some((name, value)) = at.value.split_once('=') else {
+        unsupported("inherited", at.span, found);
+        return None;
+    };
+    Some((name.to_owned(), At { value: value.to_owned(), span: at.span }))
+}
+
+fn set_variable(run: &mut raw::Run, (name, at): (String, At<String>), found: &mut Findings) {
+    if let Some(other) = run.variables.insert(name.clone(), at) {
+        found.add(codes::DUPLICATE_KEY.at(other.span.start()).arg("key", name));
+    }
+}
+
+fn options(run: &mut raw::Run, found: &mut Findings) {
+    if let Some(At { value, span }) = run.mem_limit.take() {
+        // A plain number counts bytes.
+        match units::mib(&value).or_else(|| units::mib(&format!("{value}b"))) {
+            Some(value) => merge("memoryMib", &mut run.memory_mib, Some(At { value, span }), found),
+            None => unsupported("size", span, found),
+        }
+    }
+    if let Some(at) = run.restart.as_ref().filter(|at| !["always", "unless-stopped"].contains(&at.value.as_str())) {
+        unsupported("restart", at.span, found);
+    }
+    if let Some(at) = run.network_mode.as_ref().filter(|at| at.value != "host") {
+        unsupported("network", at.span, found);
+    }
+}
+
+/// A volume as `host:container[:options]`, without options that are the default on Linux.
+fn volume(at: &At<OrText<raw::Volume>>, found: &mut Findings) -> String {
+    let text = match &at.value {
+        OrText::Text(text) => text.clone(),
+        OrText::Full(long) => {
+            let source = long.source.as_deref().filter(|_| long.kind.as_deref().is_none_or(|kind| kind == "bind"));
+            format!("{}:{}:{}", source.unwrap_or_default(), long.target, if long.read_only { "ro" } else { "rw" })
+        }
+    };
+    if !text.starts_with('/') || !text.contains(':') {
+        unsupported("volume", at.span, found);
+    }
+    let mut parts = text.splitn(3, ':');
+    let paths: Vec<_> = parts.by_ref().take(2).map(|path| path.strip_suffix('/').unwrap_or(path)).collect();
+    let mut options: Vec<_> = parts.flat_map(|options| options.split(',')).collect();
+    options.retain(|option| !["rw", "cached", "delegated", "consistent"].contains(option));
+    if options.is_empty() { paths.join(":") } else { format!("{}:{}", paths.join(":"), options.join(",")) }
+}
+
+/// The ports of one entry under `ports`. Services use the host's network, so a port cannot be mapped to another one.
+pub(super) fn ports(at: &At<OrText<raw::Port>>, found: &mut Findings) -> Vec<u16> {
+    let text = match &at.value {
+        OrText::Text(text) => text.clone(),
+        OrText::Full(raw::Port { target, published, protocol }) => {
+            format!("{}:{target}/{}", published.as_ref().unwrap_or(target), protocol.as_deref().unwrap_or("tcp"))
+        }
+    };
+    let text = text.trim_start_matches("0.0.0.0:").trim_end_matches("/tcp");
+    let (outer, inner) = text.split_once(':').unwrap_or((text, text));
+    let range = |text: &str| {
+        let (first, last) = text.split_once('-').filter(|(first, _)| !first.is_empty()).unwrap_or((text, text));
+        let (first, last) = (yaml::read::<i64>(first).ok()?, yaml::read::<i64>(last).ok()?);
+        (0..MAX_RANGE).contains(&last.checked_sub(first)?).then_some(first..=last)
+    };
+    match range(outer).zip(range(inner)) {
+        Some((outer, inner)) if outer == inner => {
+            return inner.map_while(|value| found.port(&At { value, span: at.span })).collect();
+        }
+        Some((outer, inner)) => {
+            found.add(codes::PORT_MAPPING.at(at.span).arg("outer", outer.start()).arg("inner", inner.start()));
+        }
+        None => unsupported("port", at.span, found),
+    }
+    Vec::new()
+}
