@@ -9,6 +9,7 @@ use wire::engines::Image;
 use wire::reach::Choice;
 use wire::{Fact, FactQuery, Facts, Fault, Note, Probe, ProbeReport, Resource};
 
+use crate::agreement::Agreement;
 use crate::authorities::OwnAuthorities;
 use crate::installed::Package;
 use crate::rule::{Capability, Rule};
@@ -356,6 +357,11 @@ pub trait Component: Sync {
         Vec::new()
     }
 
+    /// Resources that depend on other hosts' facts, which [`Self::desired`] does not see.
+    fn agreement(&self, _view: ClusterFacts<'_>) -> Agreement {
+        Agreement::default()
+    }
+
     /// Components whose work on the same host comes before this one starts running.
     fn after(&self) -> &'static [&'static str] {
         &[]
@@ -625,7 +631,7 @@ pub trait Component: Sync {
     /// What it wants of a host that gets the engines from this image. The operator's own packages are no engines.
     fn in_image(&self, at: At<'_>, image: &Image) -> Vec<Resource> {
         let resources = self.desired(at);
-        if self.packages().is_empty() { resources } else { crate::installed::inside(resources, image) }
+        if self.packages().is_empty() { resources } else { crate::installed::inside(resources, image, &at.facts.links) }
     }
 
     /// Why this image will not do for it on a host.

@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 
 use model::Cluster;
-use wire::engines::{DECLARED, ENGINES, First, Image, OWN_RUN, SETTINGS, Setup};
+use wire::engines::{DECLARED, ENGINES, First, HostLinks, Image, SETTINGS, Setup};
 use wire::{Resource, Touch, UnitEffect};
 
 use crate::files;
 
-const WRITTEN: &str = "# Written by Quorate; changes made here are shown as drift and put back.";
+pub(crate) const WRITTEN: &str = "# Written by Quorate; changes made here are shown as drift and put back.";
 
 /// What is in an image beside the packages that components name: what these need and do not say, a shell that their
 /// scripts use, and what puts the image under dm-verity.
@@ -140,7 +140,7 @@ pub fn packages() -> Vec<Package> {
 
 /// The same resources for a host that gets the engines from an image: its packages are those of the image, and their units
 /// run in it.
-pub fn inside(resources: Vec<Resource>, image: &Image) -> Vec<Resource> {
+pub fn inside(resources: Vec<Resource>, image: &Image, links: &HostLinks) -> Vec<Resource> {
     let mut inside: Vec<Resource> = Vec::new();
     let keys: Vec<String> = resources.iter().map(Resource::key).collect();
     for resource in resources {
@@ -160,7 +160,7 @@ pub fn inside(resources: Vec<Resource>, image: &Image) -> Vec<Resource> {
             package.units.iter().filter(|unit| unit.starts_with("quorate-") && keys.contains(&format!("unit:{unit}")));
         packaged.units.extend(own.map(|unit| ((*unit).to_owned(), None)));
         inside.extend(take(&name, image));
-        inside.extend(of_units(&package, &packaged.units, &image.digest));
+        inside.extend(of_units(&package, &packaged.units, &image.digest, links));
     }
     // A component may have asked for a unit's directory itself.
     let mut once: Vec<Resource> = Vec::new();
@@ -235,7 +235,26 @@ pub fn is_of_image(key: &str) -> bool {
         || key.strip_prefix("file:/etc/systemd/system/").is_some_and(unit)
 }
 
-fn of_units(package: &Package, units: &BTreeMap<String, Option<String>>, digest: &str) -> Vec<Resource> {
+/// Prefixes of the settings that take effect at a unit's next start. A unit that runs is not restarted for its view of the
+/// host, except chrony, which cannot work without the resolver and has no clients to interrupt.
+fn deferred_settings(unit: &str) -> Vec<String> {
+    let binds = (unit != crate::time::UNIT).then_some("BindReadOnlyPaths=");
+    let environment = ["LD_LIBRARY_PATH", "PATH", "SSL_CERT_FILE"].map(|name| format!("Environment={name}="));
+    ["TemporaryFileSystem=", "InaccessiblePaths="]
+        .into_iter()
+        .chain(binds)
+        .map(str::to_owned)
+        .chain(environment)
+        .collect()
+}
+
+fn of_units(
+    package: &Package,
+    units: &BTreeMap<String, Option<String>>,
+    digest: &str,
+    links: &HostLinks,
+) -> Vec<Resource> {
+    let in_image = [wire::engines::settings(digest), links.settings(digest)].concat().join("\n");
     let file = |path: String, content: String, unit: &str| Resource::File {
         path: path.into(),
         content,
@@ -243,8 +262,7 @@ fn of_units(package: &Package, units: &BTreeMap<String, Option<String>>, digest:
         group: "root".to_owned(),
         mode: 0o644,
         touches: vec![Touch { unit: unit.to_owned(), effect: UnitEffect::Restart }],
-        // Where a unit runs without them, systemd does it by itself.
-        later: OWN_RUN.map(str::to_owned).into(),
+        later: if package.in_hosts_root.is_some() { vec![] } else { deferred_settings(unit) },
     };
     let mut resources = Vec::new();
     for (unit, text) in units {
@@ -256,7 +274,7 @@ fn of_units(package: &Package, units: &BTreeMap<String, Option<String>>, digest:
         let settings =
             package.in_hosts_root.map(|settings| settings(digest) + &after_its_disk()).unwrap_or_else(|| {
                 let own = package.settings.iter().find(|(name, _)| name == unit).map_or("", |(_, settings)| settings);
-                format!("{}\nBindPaths=-/tmp\n{own}", wire::engines::settings(digest).join("\n"))
+                format!("{in_image}\nBindPaths=-/tmp\n{own}")
             });
         // Its programs are not where the host would look for them.
         let looked_for = text.as_ref().is_some_and(|text| text.contains("\nConditionFileIsExecutable=/usr/"));
@@ -285,7 +303,7 @@ mod tests {
             ..Image::default()
         };
         let package = Resource::package("etcd-server");
-        let keys: Vec<_> = inside(vec![package], &image).iter().map(Resource::key).collect();
+        let keys: Vec<_> = inside(vec![package], &image, &HostLinks::default()).iter().map(Resource::key).collect();
         let unit = "file:/etc/systemd/system/etcd.service";
         let expected = [
             "file:/etc/tmpfiles.d/quorate-etcd-server.conf".to_owned(),

@@ -4,6 +4,7 @@
 //! observed; plan, status, guard, alerts and drills are derived from these answers and state nothing themselves.
 
 mod agent;
+mod agreement;
 mod arbitrator;
 pub mod authorities;
 mod backup;
@@ -42,6 +43,7 @@ mod time;
 mod vip;
 
 pub use agent::{CONFIGURATION as AGENT_CONFIGURATION, UNIT as AGENT_UNIT, config as agent_config};
+pub use agreement::Agreement;
 pub use backup::{
     keepers as backup_keepers, keepers_down as backup_keepers_down, kept_in as backups_in, masters as backup_masters,
     unsaved as kubernetes_unsaved, without_keepers as without_backups,

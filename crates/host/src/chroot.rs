@@ -65,6 +65,15 @@ fn enter(image: &Path, needs: Needs<'_>) -> io::Result<()> {
         symlink(Path::new("usr").join(name), Path::new(ROOT).join(name))?;
     }
     OF_HOST.map(Path::new).into_iter().try_for_each(|path| follow(path, path))?;
+    let inside = |path: &Path| Path::new(ROOT).join(path.strip_prefix("/").unwrap_or(path));
+    // The image may be read-only, so only existing mount points are used.
+    let linked = image::links::targets().into_iter().filter(|path| path.starts_with("/usr"));
+    let hidden = wire::engines::LOADER_FILES.map(|file| (PathBuf::from("/dev/null"), inside(Path::new(file))));
+    for (from, to) in linked.map(|path| (path.clone(), inside(&path))).chain(hidden) {
+        if to.canonicalize().is_ok_and(|real| real.starts_with(ROOT)) {
+            mount(Some(&from), &to, none, MsFlags::MS_BIND, none)?;
+        }
+    }
     // Under the name by which the program knows it; a link would lead out of this root, to where mounts are the host's.
     let place = |path: &Path| -> io::Result<PathBuf> {
         let is_there = OF_HOST.iter().any(|directory| path.starts_with(directory));

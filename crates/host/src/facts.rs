@@ -53,6 +53,9 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         unfinished: journal::unfinished(store),
         progress: progress::look(store)?,
         maintenance: crate::maintained(),
+        users: crate::names::users(),
+        groups: crate::names::groups(),
+        links: crate::image::links::gather(),
     })
 }
 

@@ -3,7 +3,10 @@
 //! The C library's own functions load the host's NSS modules into this static program, where they crash: they were
 //! built for another C library, and even the same one is not fully there. The accounts of engines are always local.
 
+use std::collections::BTreeMap;
 use std::fs;
+
+use wire::service::AccountId;
 
 /// Where local accounts are listed.
 pub const ACCOUNTS: &str = "/etc/passwd";
@@ -18,6 +21,22 @@ pub fn name(list: &str, number: u32) -> Option<String> {
 /// The number that a list has for a name.
 pub fn number(list: &str, name: &str) -> Option<u32> {
     entry(&fs::read_to_string(list).ok()?, |found, _| found == name).map(|(_, number)| number)
+}
+
+pub fn users() -> BTreeMap<String, AccountId> {
+    entries(ACCOUNTS, |fields| Some(AccountId { uid: fields.get(2)?.parse().ok()?, gid: fields.get(3)?.parse().ok()? }))
+}
+
+pub fn groups() -> BTreeMap<String, u32> {
+    entries(GROUPS, |fields| fields.get(2)?.parse().ok())
+}
+
+fn entries<T>(list: &str, value: impl Fn(&[&str]) -> Option<T>) -> BTreeMap<String, T> {
+    let parse = |line: &str| {
+        let fields: Vec<_> = line.split(':').collect();
+        Some(((*fields.first()?).to_owned(), value(&fields)?))
+    };
+    String::from_utf8_lossy(&fs::read(list).unwrap_or_default()).lines().filter_map(parse).collect()
 }
 
 /// The first entry that is wanted: both lists have the name first and the number third.

@@ -31,6 +31,7 @@ fn answer(query: &FactQuery) -> Fact {
         ),
         FactQuery::Offered(names) => Fact::Packages(resources::package::offered(names)),
         FactQuery::PackageLists => Fact::Printed(resources::package::update()),
+        FactQuery::TimeZone => Fact::TimeZone(mariadb::time_zone::facts()),
         FactQuery::Reboot => Fact::Printed(Ok(reboot::wanted())),
         FactQuery::Kubernetes => Fact::Kubernetes(Box::new(crate::kubernetes::facts())),
         FactQuery::Galera => Fact::Galera(galera::facts()),

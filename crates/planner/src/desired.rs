@@ -84,6 +84,13 @@ pub fn parts(
             parts.push(Part { component, host: once.through, resources: once.resources, once: true });
         }
     }
+    let agreed = components::all().iter().flat_map(|component| component.agreement(view).resources);
+    for (id, host, resource) in agreed.rev() {
+        if let Some(part) = parts.iter_mut().find(|part| part.host == host && part.component.id() == id && !part.once) {
+            part.resources.retain(|other| other.key() != resource.key());
+            part.resources.insert(0, resource);
+        }
+    }
     parts
 }
 

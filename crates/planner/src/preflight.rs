@@ -111,8 +111,17 @@ pub fn preflight(
     check.findings
 }
 
+/// Warnings about values that should be equal on all hosts.
+pub(crate) fn disagreements(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Note> {
+    let view = components::ClusterFacts { cluster, facts, recover_with: None };
+    components::all().iter().flat_map(|component| component.agreement(view).warnings).collect()
+}
+
 fn of_components(check: &mut Check<'_>) {
     let cluster = check.cluster;
+    for note in disagreements(cluster, check.facts) {
+        check.over_all(Severity::Warning, note);
+    }
     for (severity, note) in components::all().iter().flat_map(|component| component.findings_in_file(cluster)) {
         check.over_all(severity, note);
     }

@@ -62,6 +62,7 @@ pub fn plan(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     remarks.extend(connections_end(&steps, &memberships));
     remarks.extend(steps.iter().flat_map(|step| once_restarts(step, &memberships)));
     remarks.extend(parts.iter().filter_map(|part| connections_cut(part, &steps)));
+    remarks.extend(preflight::disagreements(cluster, seen.facts));
     remarks.extend(preflight::no_backups(cluster, seen.facts));
     let newest = seen.facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
     if let Some(state) = newest.filter(|state| !state.leaving.is_empty()) {

@@ -38,6 +38,48 @@ pub const BOUND: [&str; 5] = ["/etc", "/var", "/run/haproxy", "/run/mysqld", "/r
 pub const OWN_RUN: [&str; 2] =
     ["TemporaryFileSystem=/run /run/systemd", "BindReadOnlyPaths=-/run/systemd/notify -/run/systemd/journal"];
 
+/// Host files that the dynamic loader must not read in an image: they name the host's libraries.
+pub const LOADER_FILES: [&str; 2] = ["/etc/ld.so.cache", "/etc/ld.so.preload"];
+
+/// Host files that a unit in an image needs in addition to [`BOUND`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct HostLinks {
+    /// Paths to bind so that links in `/etc` resolve.
+    pub targets: BTreeSet<PathBuf>,
+    /// Mount points that read-only images lack. A unit that used one would not start.
+    pub unmountable: BTreeSet<PathBuf>,
+    /// The host's trusted CAs in one file.
+    pub ca_bundle: Option<PathBuf>,
+}
+
+impl HostLinks {
+    /// The targets that can be bound into this root.
+    pub fn mountable(&self, root: &Path) -> Vec<&Path> {
+        let fits = |path: &&Path| !self.unmountable.contains(&root.join(path.strip_prefix("/").unwrap_or(path)));
+        self.targets.iter().map(PathBuf::as_path).filter(fits).collect()
+    }
+
+    /// Unit settings in addition to [`settings`].
+    pub fn settings(&self, digest: &str) -> Vec<String> {
+        let targets = self.mountable(&directory(digest));
+        // Older versions of systemd would create the parent directories with the unit's umask.
+        let parents = targets.iter().flat_map(|path| path.ancestors().skip(1));
+        let parents: BTreeSet<_> =
+            parents.filter(|path| !path.starts_with("/usr") && !Path::new("/run/systemd").starts_with(path)).collect();
+        let parents = parents.into_iter().map(|path| format!("TemporaryFileSystem={}", path.display()));
+        let binds = targets.iter().map(|path| format!("BindReadOnlyPaths=-{}", path.display()));
+        let bundle = self.ca_bundle.iter().map(|path| format!("Environment=SSL_CERT_FILE={}", path.display()));
+        parents.chain(binds).chain(bundle).collect()
+    }
+}
+
+/// Makes the loader prefer the image's libraries. Hiding the cache is not enough: `ldconfig` replaces the file, which
+/// removes the mount over it.
+pub fn library_path() -> String {
+    format!("Environment=LD_LIBRARY_PATH=/usr/lib/{}-linux-gnu", std::env::consts::ARCH)
+}
+
 /// How much larger an image is when it is unpacked, with some room left.
 const GROWS: u64 = 6;
 
@@ -143,6 +185,11 @@ pub fn settings(digest: &str) -> Vec<String> {
         format!("BindPaths={}", bound.join(" ")),
         // Where Quorate's own program is.
         "BindReadOnlyPaths=-/usr/local".to_owned(),
+        // Bound even if no link points there yet: the operator may change zone or resolver without an `apply`.
+        "BindReadOnlyPaths=-/usr/share/zoneinfo -/run/systemd/resolve -/run/resolvconf -/run/NetworkManager".to_owned(),
+        format!("InaccessiblePaths=-+{}", LOADER_FILES.join(" -+")),
+        library_path(),
+        "Environment=PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin".to_owned(),
     ];
     settings.into_iter().chain(OWN_RUN.map(str::to_owned)).collect()
 }

@@ -61,6 +61,13 @@ pub struct Facts {
     pub progress: Progress,
     #[serde(default)]
     pub maintenance: Maintenance,
+    /// Local accounts and groups by name.
+    #[serde(default)]
+    pub users: BTreeMap<String, crate::service::AccountId>,
+    #[serde(default)]
+    pub groups: BTreeMap<String, u32>,
+    #[serde(default)]
+    pub links: crate::engines::HostLinks,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -101,6 +108,8 @@ pub enum FactQuery {
     PackageLists,
     /// What of the system runs in an older version than is installed, such as the kernel.
     Reboot,
+    /// The time zones of the host and its database server.
+    TimeZone,
     /// Galera's position: from the running server, or from the files of a stopped one.
     Galera,
     /// Where a member of a replicated database stands, by its files and by its agent.
@@ -180,6 +189,7 @@ impl FactQuery {
             Self::Packages(names) => format!("packages:{}", names.join(",")),
             Self::Offered(names) => format!("offered:{}", names.join(",")),
             Self::PackageLists => "packageLists".to_owned(),
+            Self::TimeZone => "timeZone".to_owned(),
             Self::Reboot => "reboot".to_owned(),
             Self::Galera => "galera".to_owned(),
             Self::Kubernetes => "kubernetes".to_owned(),
@@ -231,6 +241,7 @@ pub enum Fact {
     /// The hardware address that answered.
     Answers(Option<String>),
     Vrids(Vec<u8>),
+    TimeZone(crate::time_zone::ZoneFacts),
     /// `None`: nothing is refused.
     Firewall(Option<Refusal>),
     /// `None`: there is no such directory yet.

@@ -30,6 +30,7 @@ pub mod service;
 pub mod snapshot;
 pub mod state;
 pub mod storage;
+pub mod time_zone;
 
 pub use backup::{BackupReply, BackupRequest};
 pub use disk::Disk;

@@ -160,6 +160,8 @@ pub enum ProbeKind {
     },
     /// What loads of backups left in the local MariaDB when they were cut off: never a failure.
     CutOffLoads,
+    /// Reads the UTC offsets of the local MariaDB: never a failure.
+    TimeZone,
     /// `/etc/hosts` leads each of these names to its address, and to no other.
     Names {
         addresses: BTreeMap<String, IpAddr>,

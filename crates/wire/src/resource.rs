@@ -42,6 +42,12 @@ pub enum Resource {
     User {
         name: String,
     },
+    /// The same with fixed numbers. The units in `touches` are stopped before an existing account is renumbered.
+    ServiceUser {
+        name: String,
+        id: crate::service::AccountId,
+        touches: Vec<Touch>,
+    },
     Directory {
         path: PathBuf,
         owner: String,
@@ -374,7 +380,7 @@ impl Resource {
             Self::Package { name, .. } => format!("package:{name}"),
             Self::ContainerImage { reference, docker: true, .. } => format!("containerImage:docker:{reference}"),
             Self::ContainerImage { reference, .. } => format!("containerImage:{reference}"),
-            Self::User { name } => format!("user:{name}"),
+            Self::User { name } | Self::ServiceUser { name, .. } => format!("user:{name}"),
             Self::Directory { path, .. } => format!("directory:{}", path.display()),
             Self::File { path, .. } | Self::ServerSettings { path, .. } => format!("file:{}", path.display()),
             Self::BackupCredentials { path, .. } => format!("file:{}", path.display()),
@@ -418,6 +424,7 @@ impl Resource {
             | Self::ServerSettings { touches, .. }
             | Self::SecretFile { touches, .. }
             | Self::Package { touches, .. }
+            | Self::ServiceUser { touches, .. }
             | Self::Program { touches } => touches,
             Self::Certificate(c) => &c.touches,
             _ => &[],

@@ -70,6 +70,7 @@ impl Resource {
             Self::Package { name: _, image: _, newest: _, touches: _ }
             | Self::ContainerImage { reference: _, archive: _, docker: _ }
             | Self::User { name: _ }
+            | Self::ServiceUser { name: _, id: _, touches: _ }
             | Self::Directory { path: _, owner: _, group: _, mode: _ }
             | Self::File { path: _, content: _, owner: _, group: _, mode: _, touches: _, later: _ }
             | Self::ServerSettings { path: _, content: _, touches: _ }
@@ -143,6 +144,7 @@ impl Probe {
             | ProbeKind::Names { addresses: _ }
             | ProbeKind::Schemas { names: _ }
             | ProbeKind::CutOffLoads
+            | ProbeKind::TimeZone
             | ProbeKind::Reached { agent: _, choices: _, theirs: _ }
             | ProbeKind::Holds { address: _ } => false,
         }

@@ -115,3 +115,29 @@ impl Escape {
         }
     }
 }
+
+/// Probe reading: the [`AccountId`] of the service's own account.
+pub const ACCOUNT: &str = "account";
+
+/// The name of a service's own account and group.
+pub fn account(service: &str) -> String {
+    format!("svc-{service}")
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AccountId {
+    pub uid: u32,
+    pub gid: u32,
+}
+
+impl AccountId {
+    pub fn both(number: u32) -> Self {
+        Self { uid: number, gid: number }
+    }
+}
+
+impl std::fmt::Display for AccountId {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{}:{}", self.uid, self.gid)
+    }
+}

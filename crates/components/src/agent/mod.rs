@@ -207,6 +207,7 @@ fn configuration(at: At<'_>) -> String {
             ProbeKind::Reached { .. }
                 | ProbeKind::Schemas { .. }
                 | ProbeKind::CutOffLoads
+                | ProbeKind::TimeZone
                 | ProbeKind::Interface { .. }
         );
         if probe.component != ENDPOINT && !left_out {

@@ -79,6 +79,7 @@ impl Component for Galera {
             .into_iter()
             .chain(own_domain)
             .chain(crate::settings::query(cluster, host))
+            .chain([FactQuery::TimeZone])
             .collect()
     }
 
@@ -141,6 +142,10 @@ impl Component for Galera {
         resources.extend(crate::settings::files(at));
         resources.extend(units());
         resources
+    }
+
+    fn agreement(&self, view: ClusterFacts<'_>) -> crate::Agreement {
+        crate::mariadb::time_zone::agreement(self, view)
     }
 
     fn packages(&self) -> Vec<Package> {

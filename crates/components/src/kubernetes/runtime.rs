@@ -173,7 +173,7 @@ impl Component for Runtime {
             return self.desired(at);
         }
         let packages: Vec<_> = image::PACKAGES.iter().chain([&fence::PACKAGE]).map(|package| package.name).collect();
-        installed::inside(resources(at, &packages, &image::plugins()), image)
+        installed::inside(resources(at, &packages, &image::plugins()), image, &at.facts.links)
     }
 
     fn refuses_image(&self, at: At<'_>, image: &Image) -> Option<Note> {

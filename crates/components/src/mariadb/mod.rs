@@ -2,10 +2,13 @@
 
 pub mod server;
 pub(crate) mod tables;
+pub(crate) mod time_zone;
+
+use std::collections::BTreeMap;
 
 use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName};
-use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
 use crate::component::{
     At, ClusterFacts, Component, Engine, Membership, Once, Port, Rollout, Start, VerdictName, Watch, Words,
@@ -44,6 +47,7 @@ impl Component for Mariadb {
         [FactQuery::Galera, FactQuery::Replication, server::neighbours(cluster)]
             .into_iter()
             .chain(crate::settings::query(cluster, host))
+            .chain([FactQuery::TimeZone])
             .collect()
     }
 
@@ -74,6 +78,10 @@ impl Component for Mariadb {
         resources.extend(crate::settings::files(at));
         resources.extend(server::units());
         resources
+    }
+
+    fn agreement(&self, view: ClusterFacts<'_>) -> crate::Agreement {
+        time_zone::agreement(self, view)
     }
 
     fn packages(&self) -> Vec<Package> {
@@ -155,6 +163,10 @@ impl Component for Mariadb {
 
     fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         server::of_server(self.probes(cluster, host))
+    }
+
+    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+        time_zone::remarks(reports)
     }
 
     fn engine(&self) -> Option<Engine> {

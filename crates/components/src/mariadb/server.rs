@@ -183,7 +183,8 @@ pub(crate) fn contents(component: &str, cluster: &Cluster) -> Vec<Probe> {
     let names: Vec<_> = cluster.database.iter().flat_map(|d| &d.schemas).map(|s| s.name.clone()).collect();
     let schemas = (!names.is_empty()).then(|| probe("schemas", ProbeKind::Schemas { names }));
     let loads = backup::settings(cluster).map(|_| probe("loads", ProbeKind::CutOffLoads));
-    schemas.into_iter().chain(loads).collect()
+    let zone = (cluster.database_members().len() > 1).then(|| probe("time-zone", ProbeKind::TimeZone));
+    schemas.into_iter().chain(loads).chain(zone).collect()
 }
 
 /// How many connections a server accepts from clients; `None` where somebody else keeps it.

@@ -99,6 +99,7 @@ impl Component for Replication {
         [FactQuery::Replication, server::neighbours(cluster), gate]
             .into_iter()
             .chain(crate::settings::query(cluster, host))
+            .chain([FactQuery::TimeZone])
             .collect()
     }
 
@@ -152,6 +153,10 @@ impl Component for Replication {
             address: address(at.cluster).map(|(_, vip)| format!("{}/{}", vip.address, vip.prefix)),
         });
         resources
+    }
+
+    fn agreement(&self, view: ClusterFacts<'_>) -> crate::Agreement {
+        crate::mariadb::time_zone::agreement(self, view)
     }
 
     fn packages(&self) -> Vec<Package> {

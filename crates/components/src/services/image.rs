@@ -2,27 +2,19 @@
 //! get only `/usr` from the image.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
-use model::{Cluster, Program, Service};
-use wire::engines::{Image, OF_SERVICES, directory};
-use wire::{Fact, FactQuery, Note, Resource};
+use model::{Cluster, Part, Program, Service};
+use wire::engines::{Image, OF_SERVICES, directory, library_path};
+use wire::{Note, Resource};
 
 use super::values::Values;
 use super::{checked, ganesha, server};
 use crate::component::At;
-use crate::installed;
+use crate::{files, installed};
 
-/// Where hosts have the authorities that they trust.
-const DEBIANS: &str = "/etc/ssl/certs/ca-certificates.crt";
-const RED_HATS: &str = "/etc/pki/tls/certs/ca-bundle.crt";
-
-fn red_hats() -> FactQuery {
-    FactQuery::Exists(RED_HATS.into())
-}
-
-pub(super) fn query(service: &Service) -> Option<FactQuery> {
-    (!of(service).is_empty()).then(red_hats)
-}
+/// Where a host that has no CA bundle yet most likely gets one.
+const DEFAULT_CA_BUNDLE: &str = "/etc/ssl/certs/ca-certificates.crt";
 
 /// The packages of a service that an image can bring. A package's own unit needs the package's scripts.
 fn of(service: &Service) -> &[String] {
@@ -68,14 +60,34 @@ pub(super) fn desired(at: At<'_>, of: Values<'_>, image: &Image) -> Vec<Resource
         other => vec![other],
     };
     let mut resources: Vec<_> = resources.into_iter().flat_map(taken).collect();
-    let usr = directory(&image.digest).join(root).join("usr");
+    let root = directory(&image.digest).join(root);
+    let usr = root.join("usr");
     // Not every host has those at the top as links into `/usr`.
     let usr = format!("{0}:/usr {0}/bin:/bin {0}/lib:/lib -{0}/lib64:/lib64", usr.display());
-    let authorities = if at.fact(&red_hats()) == Some(&Fact::Exists(true)) { RED_HATS } else { DEBIANS };
+    let authorities = at.facts.links.ca_bundle.as_deref().unwrap_or(Path::new(DEFAULT_CA_BUNDLE)).display();
     let settings =
         format!("BindReadOnlyPaths={usr} /usr/local -/usr/share/zoneinfo\nEnvironment=SSL_CERT_FILE={authorities}");
     for unit in std::iter::once(of).chain(of.beside()).filter_map(server::unit_of) {
         installed::add_settings(&mut resources, &unit, &settings);
+        resources.extend(host_files(at, of.service, &root, &unit));
     }
     resources
+}
+
+/// A drop-in that keeps links from `/etc` into the host's `/usr` working, and the host's libraries out. It takes effect at
+/// the next start.
+fn host_files(at: At<'_>, service: &Service, root: &Path, unit: &str) -> [Resource; 2] {
+    let mut lines = vec![installed::WRITTEN.to_owned(), "[Service]".to_owned()];
+    let hidden = at.facts.links.mountable(root).into_iter().filter(|path| path.starts_with("/usr"));
+    lines.extend(hidden.map(|path| format!("BindReadOnlyPaths=-{}", path.display())));
+    // The operator's own program may depend on libraries that it bundles or finds in /usr/local.
+    let program = service.run.as_ref().and_then(|run| run.templates().next()?.0.first());
+    let packaged =
+        |path: &str| ["/usr/", "/bin/"].iter().any(|top| path.starts_with(top)) && !path.starts_with("/usr/local/");
+    if service.is_export() || matches!(program, Some(Part::Text(path)) if packaged(path)) {
+        lines.extend([library_path(), "InaccessiblePaths=-/etc/ld.so.preload".to_owned()]);
+    }
+    let directory = format!("/etc/systemd/system/{unit}.d");
+    let file = files::plain_file(&format!("{directory}/quorate-host-files.conf"), lines.join("\n") + "\n", vec![]);
+    [files::directory(&directory, "root", "root", 0o755), file]
 }

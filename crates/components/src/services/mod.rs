@@ -1,6 +1,7 @@
 //! The file's services. Those that it says how to run are run, one host after another and back if a version does not work;
 //! those of others are checked where it says how, and counted on in any case.
 
+mod accounts;
 mod clashes;
 mod container;
 mod ganesha;
@@ -15,6 +16,7 @@ use model::{Cluster, Host, HostName, Route, Run, Runtime, Service, ServicePlace}
 use wire::engines::Image;
 use wire::once::STANDBY;
 use wire::service::{DIRECTORY, Spec, spec_file};
+use wire::time_zone::{ZONEINFO, needs_file};
 use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 use crate::component::{
@@ -95,6 +97,12 @@ fn limited<'c>(cluster: &'c Cluster, host: &'c Host) -> Option<&'c Service> {
     checked(cluster, host).find(|service| service.run.as_ref().is_some_and(|run| run.memory_mib.is_some()))
 }
 
+/// The time zones that services on this host need a file for, each with the query for it.
+fn zone_files<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = (&'c String, FactQuery)> {
+    let zones = checked(cluster, host).filter_map(|service| service.run.as_ref()?.time_zone.as_ref());
+    zones.filter(|zone| needs_file(zone)).map(|zone| (zone, FactQuery::Exists(format!("{ZONEINFO}/{zone}").into())))
+}
+
 /// Of all services on a host; `of_server` says what each one's server needs.
 fn resources(at: At<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec<Resource> {
     let At { cluster, host, .. } = at;
@@ -155,7 +163,6 @@ impl Component for Services {
                 Some(run) => {
                     let own = std::iter::once(spec)
                         .chain(keeper::queries(service))
-                        .chain(image::query(service))
                         .chain(service.is_export().then(ganesha::installed));
                     own.chain(run.runtime().into_iter().flat_map(container::queries)).collect()
                 }
@@ -173,17 +180,29 @@ impl Component for Services {
     }
 
     fn checks(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        limited(cluster, host).map(|_| cgroups::queries().into()).unwrap_or_default()
+        let limits = limited(cluster, host).into_iter().flat_map(|_| cgroups::queries());
+        limits.chain(zone_files(cluster, host).map(|(_, query)| query)).collect()
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
         let lacks =
             limited(at.cluster, at.host).and_then(|service| cgroups::lacking(at, &["memory"], &leaf(&service.name)));
-        lacks.map(|note| Finding { severity: Severity::Warning, note, of_cluster: false }).into_iter().collect()
+        let zones = zone_files(at.cluster, at.host).filter(|(_, query)| at.fact(query) == Some(&Fact::Exists(false)));
+        let zones =
+            zones.map(|(zone, _)| Note::new("preflight-zone-missing").with("zone", zone).with("host", &at.host.name));
+        lacks
+            .into_iter()
+            .chain(zones)
+            .map(|note| Finding { severity: Severity::Warning, note, of_cluster: false })
+            .collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         resources(at, |of| server::desired(at, of))
+    }
+
+    fn agreement(&self, view: ClusterFacts<'_>) -> crate::Agreement {
+        accounts::agreement(view)
     }
 
     fn packages(&self) -> Vec<Package> {
@@ -353,7 +372,10 @@ impl Component for Services {
             cluster.services.iter().filter(nowhere).map(|s| Note::new("service-awaited").with("service", &s.name));
         let place =
             |s: &Service| Some(Note::new("once-runs-on").with("service", &s.name).with("host", served_by(s, reports)?));
-        awaited.chain(cluster.services.iter().filter(|s| s.runs_once()).filter_map(place)).collect()
+        awaited
+            .chain(cluster.services.iter().filter(|s| s.runs_once()).filter_map(place))
+            .chain(accounts::remarks(cluster, reports))
+            .collect()
     }
 
     fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {

@@ -104,8 +104,8 @@ fn server(of: Values<'_>, restart: &[Touch]) -> Vec<Resource> {
 }
 
 /// The account of a command that names none.
-fn account(service: &Service, run: &Run) -> Option<String> {
-    (matches!(run.program, Program::Command(_)) && run.user.is_none()).then(|| format!("svc-{}", service.name))
+pub(super) fn account(service: &Service, run: &Run) -> Option<String> {
+    (matches!(run.program, Program::Command(_)) && run.user.is_none()).then(|| wire::service::account(&service.name))
 }
 
 fn prerequisites(at: At<'_>, service: &Service, run: &Run) -> Vec<Resource> {

@@ -39,7 +39,8 @@ pub(super) fn in_image(resources: Vec<Resource>, image: &Image, remark: &str) ->
     }
     let (own, inside) =
         (format!("ExecStart={CLIENT_PROGRAM}"), format!("ExecStart={} {CLIENT_PROGRAM}", INSIDE.join(" ")));
-    let mut resources = installed::inside(resources, image);
+    // These programs enter the image themselves, and bind the host's files then.
+    let mut resources = installed::inside(resources, image, &wire::engines::HostLinks::default());
     for resource in &mut resources {
         if let Resource::File { content, .. } = resource
             && content.contains(&own)

@@ -18,7 +18,7 @@ use crate::render::render;
 pub struct Time;
 
 pub const ID: &str = "time";
-const UNIT: &str = "quorate-time.service";
+pub(crate) const UNIT: &str = "quorate-time.service";
 const PORT: u16 = 123;
 /// AppArmor lets chronyd read nothing elsewhere.
 const DIRECTORY: &str = "/etc/chrony";

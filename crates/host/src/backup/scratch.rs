@@ -111,6 +111,7 @@ impl Scratch {
         }
         arguments.push(option("property", &format!("ReadWritePaths={DIRECTORY}")));
         arguments.extend(image::properties());
+        arguments.extend(crate::mariadb::time_zone::pinned().map(|zone| format!("--setenv=TZ={zone}")));
         // Without a binary log of its own, without anybody to replicate from, and with its plain accounts: the root's
         // socket is all that it answers on.
         arguments.extend([image::BY_NAME, "/usr/sbin/mariadbd", "--no-defaults"].map(str::to_owned));

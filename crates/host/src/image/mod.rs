@@ -5,6 +5,7 @@
 //! crate starts itself are loaded out of it.
 
 pub mod batch;
+pub(crate) mod links;
 mod programs;
 mod receive;
 mod verity;

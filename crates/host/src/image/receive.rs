@@ -109,6 +109,7 @@ fn take(store: &Store, digest: &str, mut file: impl Read + Seek) -> Result<(), E
         open(&beside)?;
         unpack(file, &beside, gently).map_err(Error::file("cannot unpack to", &beside))?;
         let _ = fs::remove_file(part(digest));
+        super::links::prepare(&beside).map_err(Error::file("cannot create mount points in", &beside))?;
         label(&beside);
         put_in_place(digest, &beside, gently)
     };

@@ -116,6 +116,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Disk { directory } => crate::disk::has_room(directory),
         ProbeKind::Connections => connections::taken(),
         ProbeKind::Schemas { names } => schemas::there(names),
+        ProbeKind::TimeZone => mariadb::time_zone::probe(),
         ProbeKind::CutOffLoads => crate::backup::loads_cut_off(),
         ProbeKind::Names { addresses } => names::lead_to(addresses),
         ProbeKind::Holds { address } => holds::address(*address),

@@ -39,6 +39,7 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
         Resource::Package { name, image: None, newest, .. } => package::observe(store, name, *newest),
         Resource::Package { name, image: Some(digest), .. } => image::observe(store, name, digest),
         Resource::ContainerImage { reference, docker, .. } => Ok(container_image::observe(reference, *docker)),
+        Resource::ServiceUser { name, id, .. } => Ok(account::observe_numbered(name, *id)),
         Resource::User { name } => Ok(account::observe(name)),
         Resource::Directory { path, owner, group, mode } => file::observe_directory(path, owner, group, *mode),
         Resource::File { path, content, owner, group, mode, .. } => file::observe(path, content, owner, group, *mode),
@@ -188,6 +189,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         Resource::ContainerImage { reference, archive, docker } => {
             container_image::apply(reference, archive.as_deref(), *docker)
         }
+        Resource::ServiceUser { name, id, touches } => account::apply_numbered(store, cluster, name, *id, touches),
         Resource::User { name } => account::apply(store, cluster, name),
         Resource::Directory { path, owner, group, mode } => {
             file::apply_directory(store, cluster, path, owner, group, *mode)
@@ -249,6 +251,9 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
             )
         }
     }?;
+    if let (Resource::File { path, .. }, []) = (resource, touched) {
+        unit::read_drop_in(store, cluster, path)?;
+    }
     for touch in touched {
         // Whoever starts it from now on starts it with this.
         if unit::at_rest(&touch.unit) {

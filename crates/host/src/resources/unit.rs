@@ -79,6 +79,14 @@ fn prepare(store: &Store, cluster: &str, name: &str, shown: Option<Shown>) -> Re
     Ok((shown, unit))
 }
 
+/// Makes systemd read a drop-in that restarts nothing, so that it applies when the unit next starts for any reason.
+pub fn read_drop_in(store: &Store, cluster: &str, path: &Path) -> Result<(), Error> {
+    let unit = path.parent().and_then(|parent| parent.strip_prefix(DIRECTORY).ok()?.to_str()?.strip_suffix(".d"));
+    let Some(unit) = unit else { return Ok(()) };
+    let deployed = store.manifest()?.is_some_and(|manifest| manifest.came_up.iter().any(|other| other == unit));
+    if deployed { prepare(store, cluster, unit, None).map(drop) } else { Ok(()) }
+}
+
 /// Has a unit start not at boot but when this program says so.
 pub fn take_over(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
     let (_, unit) = prepare(store, cluster, name, None)?;

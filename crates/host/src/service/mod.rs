@@ -92,6 +92,15 @@ pub fn has_ended(name: &str) -> bool {
 }
 
 pub(crate) fn probe(name: &str, notes: bool) -> ProbeResult {
+    let result = probe_server(name, notes);
+    // Only `status` compares accounts; the agent would read them twice a second.
+    match (!notes).then(|| crate::names::users().remove(&wire::service::account(name))).flatten() {
+        Some(id) => result.reading(wire::service::ACCOUNT, id),
+        None => result,
+    }
+}
+
+fn probe_server(name: &str, notes: bool) -> ProbeResult {
     if let Some(spec) = read(&spec_file(name)).filter(|spec| spec.once) {
         return crate::once::state::probe(name, &spec.unit.unwrap_or_default(), || judged(name, notes));
     }

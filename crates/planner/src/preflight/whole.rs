@@ -37,6 +37,11 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     let asked_in_part = applied.as_ref().filter(|_| !strangers.is_empty() && recover_with.is_none());
     let is_new = |applied: &Cluster, host: &HostName| applied.host(host).is_none_or(|host| host.replaces.is_some());
     for component in components::all() {
+        for (host, note) in component.agreement(view).refusals {
+            if selection.covers(component.id(), &host) {
+                member(check, &host, note);
+            }
+        }
         let membership = component.membership(view);
         // A host that only lost a role is told of by the data that it serves.
         let left = |name: &String| check.cluster.host(&HostName::from(name.as_str())).is_none();

@@ -166,6 +166,7 @@ fn facts(cluster: &Cluster, host: &Host, settled: bool) -> Facts {
             FactQuery::File(_) => Fact::File(None),
             FactQuery::Directory(_) => Fact::Directory { exists: true, own_disk: true },
             FactQuery::ServerSettings { .. } => Fact::ServerSettings(None),
+            FactQuery::TimeZone => Fact::TimeZone(wire::time_zone::ZoneFacts::default()),
             FactQuery::OtherServer { .. } | FactQuery::Kernel { .. } => Fact::Obstacle(None),
             FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(Err("nobody answers".to_owned())),
             FactQuery::Packages(_) => Fact::Packages(BTreeMap::new()),

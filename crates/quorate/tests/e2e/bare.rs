@@ -3,6 +3,7 @@
 mod emulated;
 mod examples;
 mod further;
+mod uniform;
 
 use std::path::PathBuf;
 use std::process::Command;

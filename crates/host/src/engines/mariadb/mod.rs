@@ -14,6 +14,7 @@ pub(crate) mod schemas;
 mod session;
 pub(crate) mod settings;
 pub(crate) mod sql;
+pub(crate) mod time_zone;
 
 pub use session::{Session, Trouble, keep_reserve, writable_by};
 
