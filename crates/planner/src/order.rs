@@ -11,6 +11,7 @@ use crate::plan::{ChangeKind, Stage, Step};
 /// Fills in what each step needs.
 pub(crate) fn tie(steps: &mut Vec<Step>, memberships: &BTreeMap<&str, Membership>) {
     connect(steps, memberships);
+    start_new_servers_first(steps);
     follow_replacements(steps);
     follow_addresses(steps);
     suspend_last(steps);
@@ -89,6 +90,32 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
         needs.sort_unstable();
         needs.dedup();
         step.needs = needs;
+    }
+}
+
+fn starts_server(step: &Step) -> bool {
+    step.rolls_back() && step.changes.iter().any(|change| change.kind == ChangeKind::Start)
+}
+
+/// New servers must not wait for the restart of an existing one: the guard allows that restart only once they serve. The
+/// first new server takes its place, so that one server still starts alone and migrates the schema.
+fn start_new_servers_first(steps: &mut [Step]) {
+    for restart in 0..steps.len() {
+        if !steps[restart].disturbs {
+            continue;
+        }
+        let (id, component) = (steps[restart].id.clone(), steps[restart].component.clone());
+        let is_new = |step: &Step| step.component == component && !step.disturbs && starts_server(step);
+        let mut new: Vec<String> = Vec::new();
+        for step in steps.iter_mut().filter(|step| is_new(step) && step.needs.contains(&id)) {
+            step.needs.retain(|need| *need != id && Some(need) != new.first());
+            step.needs.extend(new.first().cloned());
+            new.push(step.id.clone());
+        }
+        if !new.is_empty() {
+            let waiting = with_followers(steps, |step| step.id == id);
+            steps[restart].needs.extend(new.into_iter().filter(|step| !waiting.contains(step)));
+        }
     }
 }
 
@@ -179,7 +206,8 @@ fn turns(steps: &[Step], memberships: &BTreeMap<&str, Membership>) -> BTreeMap<S
             by_act || restarted_first(step, membership).next().is_some()
         };
         let first = |step: &Step| memberships.get(component).is_some_and(|m| comes_first(step, m));
-        row.sort_by_key(|step| (!first(step), Some(&step.host) == last));
+        // A server that one step starts may be the stand-in that the next restart needs.
+        row.sort_by_key(|step| (!first(step), !starts_server(step), Some(&step.host) == last));
         turns.extend(row.windows(2).map(|pair| (pair[1].id.clone(), pair[0].id.clone())));
     }
     turns
