@@ -234,11 +234,12 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             let (bytes, whole) = image::held(&digest)?;
             Reply::Engines { bytes, whole }
         }
-        Request::Engines { digest, size, at, ahead, data } => {
+        Request::EnginesExport { digest, at } => Reply::EnginesChunk(image::export(&digest, at)?),
+        Request::Engines { digest, checksum, size, at, ahead, data } => {
             let (bytes, whole) = if ahead {
                 image::receive_ahead(&digest, &data)
             } else {
-                image::receive(store, &digest, size, at, &data)
+                image::receive(store, &digest, &checksum, size, at, &data)
             }?;
             Reply::Engines { bytes, whole }
         }

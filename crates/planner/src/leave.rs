@@ -49,6 +49,11 @@ pub fn added<'c>(before: &Cluster, after: &'c Cluster) -> Vec<&'c Host> {
     dropped(after, before)
 }
 
+/// The hosts of a file that must join the cluster, including those that reuse the name or the address of a leaving host.
+pub fn joining<'c>(before: &Cluster, after: &'c Cluster) -> Vec<&'c Host> {
+    after.hosts.iter().filter(|host| before.host(&host.name).is_none_or(|was| was.address != host.address)).collect()
+}
+
 /// The components that keep data on a host.
 pub fn groups<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'static dyn Component> + 'c {
     components::on(cluster, host).filter(|component| component.data_unit().is_some())

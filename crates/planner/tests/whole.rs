@@ -34,6 +34,7 @@ fn state(file: &str) -> ClusterState {
         generation: 3,
         file: file.to_owned(),
         previous: None,
+        author: None,
         secrets,
         engines: None,
         left: vec![],

@@ -6,12 +6,9 @@ use std::io::{IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use model::{Cluster, HostName};
 use runner::Fleet;
 use runner::fleet::Connected;
-use runner::secrets::{S3_ACCESS_KEY, S3_SECRET_KEY};
 use secret::Secret;
 use ssh::{Limits, OnUnknownKey, Program, Target, Trust};
 use wire::Note;
@@ -148,33 +145,6 @@ impl Context {
         there("runs") && !there("known_hosts") && !there("memory.json")
     }
 
-    /// Passwords of database accounts, and keys of the store for backups, that the file says where to find.
-    pub fn passwords(&self) -> Result<BTreeMap<String, Secret>, Failure> {
-        let mut passwords = BTreeMap::new();
-        for (user, source) in self.cluster.database.iter().flat_map(|d| d.logins()) {
-            if let Some(source) = source {
-                passwords.insert(user.to_owned(), read_secret(source, &self.home())?);
-            }
-        }
-        if let Some(model::BackupTo::S3 { access_key_from, secret_key_from, .. }) = self.cluster.backups_to() {
-            let keys = [(S3_ACCESS_KEY, access_key_from), (S3_SECRET_KEY, secret_key_from)];
-            for (name, source) in keys {
-                passwords.insert(name.to_owned(), read_secret(source, &self.home())?);
-            }
-        }
-        passwords.extend(self.notify_secrets()?);
-        for (name, source) in self.cluster.service_secrets().filter_map(|(name, source)| Some((name, source?))) {
-            passwords.insert(name, read_secret(source, &self.home())?);
-        }
-        passwords.extend(self.certificates()?);
-        if let Some(server) = self.cluster.bootstrap.as_ref().and_then(model::Bootstrap::dns_server) {
-            let key = read_secret(&server.secret, &self.home())?;
-            STANDARD.decode(key.expose()).map_err(|_| Failure::note(exit::USAGE, Note::new("bootstrap-dns-secret")))?;
-            passwords.insert(model::Bootstrap::DNS_KEY.to_owned(), key);
-        }
-        Ok(passwords)
-    }
-
     /// Those of accounts and services that can be read here, and are no longer what the cluster keeps.
     pub fn changed_passwords(&self, kept: &BTreeMap<String, Secret>) -> Vec<String> {
         let logins =
@@ -184,37 +154,6 @@ impl Context {
             (*kept.get(&name)? != given).then_some(name)
         };
         logins.chain(self.cluster.service_secrets()).filter_map(changed).collect()
-    }
-
-    /// The operator's certificates for the gateways, with their keys.
-    pub fn certificates(&self) -> Result<Vec<(String, Secret)>, Failure> {
-        let mut secrets = Vec::new();
-        for endpoint in &self.cluster.endpoints {
-            let Some((certificate, key)) = endpoint.tls.as_ref().and_then(|tls| tls.files.as_ref()) else { continue };
-            let read = |path: &Path| files::saved(&runner::targets::expand(path, &self.home()), "tls-unreadable");
-            let given = pki::given(&read(certificate)?, &Secret::new(read(key)?), time::OffsetDateTime::now_utc());
-            let (chain, key) = given.map_err(|why| {
-                let note =
-                    Note::new("tls-refused").with("certificate", certificate.display()).with("key", key.display());
-                Failure::note(exit::USAGE, note.with_note("why", &why))
-            })?;
-            secrets.extend(endpoint.tls_secrets().into_iter().zip([Secret::new(chain), key]));
-        }
-        Ok(secrets)
-    }
-
-    /// Of those, the secrets of the ways to people.
-    pub fn notify_secrets(&self) -> Result<BTreeMap<String, Secret>, Failure> {
-        let mut secrets = BTreeMap::new();
-        for (name, source) in self.cluster.notify_secrets() {
-            secrets.insert(name, read_secret(source, &self.home())?);
-        }
-        for channel in self.cluster.notify.iter().flat_map(|notify| &notify.channels) {
-            if secrets.get(&channel.url_name()).is_some_and(|url| !notify::is_url(url)) {
-                return Err(Failure::note(exit::USAGE, Note::new("notify-no-url").with("channel", channel.word())));
-            }
-        }
-        Ok(secrets)
     }
 
     fn home(&self) -> PathBuf {

@@ -163,12 +163,12 @@ fn is_input(error: &ssh::Error) -> bool {
 
 impl Failure {
     /// Shows what the cluster's latest file has that the operator's lacks, where that is what is wrong.
-    pub fn of_run(error: runner::Error, text: &str) -> Self {
+    pub fn of_run(error: runner::Error, text: &str, texts: &Texts) -> Self {
         if let runner::Error::Noted(note) = &error
             && note.code == "file-stale"
             && let Some(latest) = note.args.get("diff")
         {
-            crate::render::file_difference(text, latest);
+            crate::render::file_difference(text, latest, texts);
         }
         error.into()
     }

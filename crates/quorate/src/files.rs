@@ -42,6 +42,13 @@ pub fn key(path: &Path) -> Result<String, Failure> {
     text(path, MOST_KEY, "key-unreadable", textfile::decode)
 }
 
+/// Fails if [`replace`] could not create its temporary file next to `path`.
+pub fn check_replaceable(path: &Path) -> Result<(), Failure> {
+    let temporary = path.canonicalize().map(|path| path.with_extension(format!("new-{}", std::process::id())));
+    let tried = temporary.and_then(|path| File::create(&path).and_then(|_| std::fs::remove_file(&path)));
+    tried.map_err(|error| Note::new("file-unwritable").with("path", path.display()).with("error", error).into())
+}
+
 /// Refuses a place for a page where something else is: an option's file is easily mistaken for the cluster's.
 pub fn may_hold_page(path: &Path) -> Result<(), Failure> {
     let mut beginning = Vec::new();
@@ -78,7 +85,7 @@ pub fn replace(path: &Path, former: &str, text: &str) -> Result<bool, Failure> {
         if written.is_err() {
             let _ = std::fs::remove_file(&beside);
         }
-        written.map(|()| true)
+        written.inspect(|()| runner::changes::record()).map(|()| true)
     };
     let unwritable = |e| Note::new("file-unwritable").with("path", path.display()).with("error", e);
     replaced().map_err(|e| Failure::note(exit::FAILED, unwritable(e)))

@@ -13,6 +13,7 @@ mod login;
 mod page;
 mod render;
 mod running;
+mod secret_sources;
 mod text;
 mod usage;
 
@@ -60,10 +61,14 @@ fn main() -> ExitCode {
         Err(code) => return code,
     };
     let texts = usage::suggested::naming(texts, file.as_deref());
+    let changes_cluster = changes_cluster(&cli.command);
     let code = match run(cli, &texts) {
         Ok(code) => code,
         Err(failure) => {
             failure.print(&texts);
+            if changes_cluster {
+                render::report_if_unchanged(&texts);
+            }
             ExitCode::from(failure.code)
         }
     };
@@ -74,6 +79,24 @@ fn main() -> ExitCode {
             ExitCode::from(exit::FAILED)
         }
         None => code,
+    }
+}
+
+/// Whether the operator needs to know, after a failure, if the command changed the cluster.
+fn changes_cluster(command: &Command) -> bool {
+    match command {
+        Command::Apply(_)
+        | Command::Node(_)
+        | Command::Upgrade(_)
+        | Command::Maintenance(_)
+        | Command::Db(_)
+        | Command::Snapshot(_)
+        | Command::Secret(_)
+        | Command::Destroy(_)
+        | Command::Storage(commands::storage::Work::Restore(_)) => true,
+        Command::Handover(args) => args.update_region,
+        Command::Bootstrap(work) => !matches!(work, commands::bootstrap::Work::Keep),
+        _ => false,
     }
 }
 

@@ -69,7 +69,10 @@ pub fn as_applied(
 /// Refuses a file that is not what was applied last: what is calculated from it is not true of the cluster that runs.
 pub fn is_applied(context: &Context, file: &FileArgs, limits: Limits, texts: &Texts) -> Result<(), Failure> {
     let (runtime, mut fleet) = context.connect(file, limits, texts)?;
-    runtime.block_on(other_than(context, &mut fleet)).map_or(Ok(()), |(_, state)| Err(not_applied(&state)))
+    let other = runtime.block_on(other_than(context, &mut fleet)).map(|(_, state)| state);
+    other
+        .filter(|state| !runner::state::is_equivalent(&context.text, &state.file))
+        .map_or(Ok(()), |state| Err(not_applied(&state)))
 }
 
 /// The same, except that the file may name other engines.
@@ -81,7 +84,8 @@ pub fn is_applied_but_for_engines(
 ) -> Result<(), Failure> {
     let (runtime, mut fleet) = context.connect(file, limits, texts)?;
     let differs = |(applied, _): &(Cluster, _)| {
-        Cluster { engines: context.cluster.engines.clone(), ..applied.clone() } != context.cluster
+        Cluster { engines: context.cluster.engines.clone(), ..with_logins_of(applied.clone(), &context.cluster) }
+            != context.cluster
     };
     runtime
         .block_on(other_than(context, &mut fleet))
@@ -95,7 +99,9 @@ fn not_applied(state: &ClusterState) -> Failure {
 
 /// The cluster as it was applied last, where the file means another one.
 async fn other_than(context: &Context, fleet: &mut Fleet) -> Option<(Cluster, ClusterState)> {
-    let state = runner::status::kept(fleet, LIMIT).await.0.filter(|s| s.file != context.text)?;
+    let state = runner::status::kept(fleet, LIMIT).await.0;
+    runner::remember_if_current(&context.directory, &context.text, state.as_ref());
+    let state = state.filter(|s| s.file != context.text)?;
     let applied = model::parse(&state.file).ok()?;
     (applied != context.cluster).then_some((applied, state))
 }

@@ -8,6 +8,9 @@ use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 use wire::Note;
 
+/// The argument of a note that names the key of the cluster file that it concerns.
+pub const FILE_KEY: &str = "file_key";
+
 /// The program's own texts of a language.
 macro_rules! catalogue {
     ($language:literal: $($name:literal)*) => {
@@ -179,7 +182,11 @@ impl Texts {
         if let Some(at) = note.args.get("at_ms").and_then(|ms| ms.parse().ok()) {
             values.insert(Cow::Borrowed("at"), FluentValue::from(clock(at)));
         }
-        self.look_up(&format!("note-{}", note.code), &values).unwrap_or_else(|| note.to_string())
+        let text = self.look_up(&format!("note-{}", note.code), &values).unwrap_or_else(|| note.to_string());
+        let key = note.args.get(FILE_KEY).map(|key| format!("{key}: "));
+        let causes =
+            note.causes().filter_map(|cause| Some(format!("\n  {}: {}", cause.args.get("host")?, self.note(&cause))));
+        key.into_iter().chain([text]).chain(causes).collect()
     }
 
     /// The text of a code that an argument carries, or of a phrase that the program itself uses for an error.
@@ -239,6 +246,16 @@ mod tests {
             for part in [None, Some("reason"), Some("hint")] {
                 assert!(!texts.problem(&problem, part).contains("problem-"), "{language} {part:?}");
             }
+        }
+    }
+
+    #[test]
+    fn no_single_message_claims_that_the_command_changed_nothing() {
+        let claims = ["no changes were made", "nothing was changed", "nothing was done", "未做任何", "没有做任何"];
+        for language in [Language::English, Language::Chinese] {
+            let lines = language.sources().into_iter().flat_map(str::lines).map(str::to_lowercase);
+            let found: Vec<_> = lines.filter(|line| claims.iter().any(|claim| line.contains(claim))).collect();
+            assert!(matches!(&found[..], [only] if only.starts_with("no-changes =")), "{found:#?}");
         }
     }
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use components::ClusterFacts;
-use futures_util::future::OptionFuture;
+use futures_util::future::{OptionFuture, join_all};
 use model::{Cluster, HostName};
 use planner::preflight::{self, Finding};
 use planner::select::Selection;
@@ -57,7 +57,7 @@ fn everybody(cluster: &Cluster) -> Vec<HostName> {
 }
 
 /// Judges the versions where the engines are to come from packages instead of an image, or the other way round.
-async fn other_source(
+pub async fn other_source(
     options: &ApplyOptions,
     fleet: &mut Fleet,
     facts: &BTreeMap<HostName, Facts>,
@@ -124,6 +124,46 @@ fn about(hosts: &[HostName], view: ClusterFacts<'_>, clocks: &observe::FleetFact
     findings
         .retain(|f| f.host.as_ref().is_some_and(|host| hosts.contains(host)) && f.note.code.starts_with("preflight-"));
     if findings.is_empty() { preflight::refused_on(view, hosts, of) } else { findings }
+}
+
+/// Fails if the run cannot start because hosts are unreachable. This precedes the checks of the components, which would
+/// report the consequences instead, and advise recovery.
+pub fn reachable(options: &ApplyOptions, fleet: &Fleet, facts: &BTreeMap<HostName, Facts>) -> Result<(), Note> {
+    if matches!(options.renew, crate::renew::Renew::Authorities { .. }) && !fleet.absent.is_empty() {
+        let hosts = fleet.absent.keys().map(HostName::as_str).collect::<Vec<_>>().join(", ");
+        return Err(fleet.explain(Note::new("authority-needs-all").with("hosts", hosts)));
+    }
+    // An unreachable new host has an error of its own: its address is probably mistyped.
+    let adds_absent_host = || {
+        let added = preflight::applied(facts.values()).map(|applied| planner::leave::added(&applied, &options.cluster));
+        added.into_iter().flatten().any(|host| fleet.absent.contains_key(&host.name))
+    };
+    crate::lock::obtainable(&options.cluster, fleet).or_else(|note| if adds_absent_host() { Ok(()) } else { Err(note) })
+}
+
+/// Preflight warnings about the operator's own programs, on the hosts where the plan changes one.
+pub async fn rollout_warnings(cluster: &Cluster, fleet: &Fleet, plan: &planner::Plan) -> Vec<Note> {
+    let of_step = async |step: &planner::Step| {
+        let (component, host) = (components::by_id(&step.component)?, cluster.host(&step.host)?);
+        let mut queries = component.checks(cluster, host);
+        // The package sources say nothing about packages that come from an image.
+        let mut resources =
+            plan.steps.iter().filter(|other| other.host == step.host).flat_map(|other| &other.resources);
+        if resources.any(|resource| matches!(resource, wire::Resource::Package { image: Some(_), .. })) {
+            queries.retain(|query| !matches!(query, FactQuery::Offered(_)));
+        }
+        let link = fleet.links.get(&step.host).filter(|_| !queries.is_empty())?;
+        let Ok(wire::Reply::Facts(facts)) = link.request(wire::Request::Facts { queries }, FACTS_LIMIT).await else {
+            return None;
+        };
+        let findings = component.findings(components::At { cluster, host, facts: &facts }).into_iter();
+        let notes =
+            findings.map(|found| Note::new("plan-on-host").with("host", &host.name).with_note("warning", &found.note));
+        Some(notes.collect::<Vec<_>>())
+    };
+    let steps = plan.steps.iter().filter(|step| components::by_id(&step.component).is_some_and(|c| c.rolls_back()));
+    let one_per_host: BTreeMap<_, _> = steps.map(|step| ((&step.host, &step.component), step)).collect();
+    join_all(one_per_host.into_values().map(of_step)).await.into_iter().flatten().flatten().collect()
 }
 
 /// Refuses to go on with one survivor while a host that left the file answers on its network: it would go on beside this
@@ -206,6 +246,18 @@ pub async fn possible(
     *fleet_facts = observe::facts(&options.cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
     match refusals(&fleet_facts.facts) {
         none if none.is_empty() => Ok(notes),
-        refusals => Err(Error::NotReady(refusals)),
+        refusals => Err(not_ready(refusals, fleet)),
     }
+}
+
+/// Refuses a run, and adds the root cause to the first finding that follows from an unreachable host.
+pub fn not_ready(mut findings: Vec<Finding>, fleet: &Fleet) -> Error {
+    let follows = |finding: &&mut Finding| {
+        finding.note.args.contains_key("absent")
+            || finding.host.as_ref().is_some_and(|host| fleet.absent.contains_key(host))
+    };
+    if let Some(finding) = findings.iter_mut().find(follows) {
+        finding.note = fleet.explain(finding.note.clone());
+    }
+    Error::NotReady(findings)
 }

@@ -18,13 +18,14 @@ use tokio::sync::{mpsc, watch};
 use wire::state::ClusterSecrets;
 use wire::{ClusterState, Facts, LockRequest, Note};
 
-use crate::admit::{ask_ahead, possible, ready};
+use crate::admit::{ask_ahead, possible, reachable, ready, rollout_warnings};
 use crate::commit::{Intended, commit, intended};
 use crate::engines::{Source, ahead_of, at_hand, bring};
 use crate::execute::{Event, HoldAt, Run, StepOutcome};
 use crate::fleet::Fleet;
+use crate::image_copy::ImageCopy;
 use crate::journal::Journal;
-use crate::lock::{Renewer, fence, give_back, granted, next_token, release};
+use crate::lock::{Renewer, explain, fence, give_back, granted, next_token, release};
 use crate::moving::under_way;
 use crate::passes::{Passes, selected};
 use crate::progress::{Noted, addressed, ends, take_untouched};
@@ -120,7 +121,10 @@ pub struct Planned {
 /// Observes and plans without changing anything.
 pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Planned, Error> {
     let mut fleet_facts = observe::facts(&options.cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
-    let Intended { state, notes, .. } = intended(options, &fleet_facts.facts)?;
+    let Intended { state, notes, .. } = intended(options, &fleet_facts.facts).map_err(|error| match error {
+        Error::Noted(note) if note.code == "state-missing" => fleet.explain(note).into(),
+        other => other,
+    })?;
     let notes = [notes, possible(options, fleet, &mut fleet_facts).await?].concat();
     let (plan, _) =
         observe::compare(&options.cluster, fleet, &fleet_facts.facts, &state, options.wanted(&state), None).await;
@@ -129,9 +133,22 @@ pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan
     let mut plan = select(plan, &options.selection);
     plan.remarks.extend(notes);
     announce(options, &mut plan, &fleet_facts);
-    at_hand(&fleet.links, &plan, options.engines.as_ref()).await?;
-    maintenance::allows(&options.cluster, &plan, &fleet_facts.facts)?;
+    review(options, fleet, &mut plan, &fleet_facts.facts).await?;
     Ok(Planned { plan, generation: state.generation, facts: fleet_facts.facts })
+}
+
+/// Checks the selected steps against the hosts and adds warnings. Returns the image copy that must precede the steps.
+pub(crate) async fn review(
+    options: &ApplyOptions,
+    fleet: &Fleet,
+    plan: &mut Plan,
+    facts: &BTreeMap<HostName, Facts>,
+) -> Result<Option<ImageCopy>, Error> {
+    let image_copy = at_hand(&fleet.links, plan, options.engines.as_ref()).await?;
+    maintenance::allows(&options.cluster, plan, facts)?;
+    let warnings = rollout_warnings(&options.cluster, fleet, plan).await;
+    plan.remarks.extend(image_copy.iter().map(ImageCopy::note).chain(warnings));
+    Ok(image_copy)
 }
 
 /// Says what the selected steps cost while they are carried out.
@@ -145,7 +162,7 @@ fn announce(options: &ApplyOptions, plan: &mut Plan, seen: &observe::FleetFacts)
 }
 
 /// Refuses a plan that hosts cannot carry out, before anything is written.
-fn installable(
+pub(crate) fn installable(
     options: &ApplyOptions,
     plan: &Plan,
     state: &ClusterState,
@@ -195,10 +212,7 @@ pub async fn apply(options: ApplyOptions, mut fleet: Fleet, confirm: impl Fn(&Pl
             .collect()
     })
     .await;
-    if matches!(options.renew, Renew::Authorities { .. }) && !fleet.absent.is_empty() {
-        let hosts = fleet.absent.keys().map(HostName::as_str).collect::<Vec<_>>().join(", ");
-        return Err(Note::new("authority-needs-all").with("hosts", hosts).into());
-    }
+    reachable(&options, &fleet, &fleet_facts.facts)?;
     let Intended { state, new, root, notes } = intended(&options, &fleet_facts.facts)?;
     tell(&options, notes);
     let known = fleet_facts.facts.values().filter_map(|f| f.state.as_ref()).map(|s| s.generation).max();
@@ -230,7 +244,7 @@ pub async fn apply(options: ApplyOptions, mut fleet: Fleet, confirm: impl Fn(&Pl
     .await;
     if let Err(note) = granted(&keepers, &granted_by) {
         give_back(&fleet.links, &granted_by, token).await;
-        return Err(note.into());
+        return Err(explain(&fleet, note).into());
     }
     // Not before: a step without an end may belong to a run that still has the lock.
     for entry in fleet_facts.facts.values().flat_map(|f| f.unfinished.clone()) {
@@ -291,8 +305,7 @@ async fn locked(
     if let Some(before) = preflight::applied(fleet_facts.facts.values()).filter(|_| !plan.is_empty()) {
         plan.remarks.extend(tolerance::lost_for_good(&before, &options.cluster));
     }
-    at_hand(&fleet.links, &plan, options.engines.as_ref()).await?;
-    maintenance::allows(&options.cluster, &plan, &fleet_facts.facts)?;
+    let image_copy = review(options, fleet, &mut plan, &fleet_facts.facts).await?;
     let noted = Noted {
         token,
         run: journal.run.clone(),
@@ -318,6 +331,9 @@ async fn locked(
         if let Some(Source::Image(carried)) = options.engines.as_ref().filter(|_| !unchanged) {
             let begins = || tell(options, vec![Note::new("engines-bringing").with("mib", carried.bytes >> 20)]);
             bring(&fleet.links, carried, &options.stop, begins).await?;
+        }
+        if let Some(copy) = image_copy {
+            copy.run(&options.directory, &options.stop).await?;
         }
         // The file may have changed in a way that no host has to change for.
         commit(options, fleet, fleet_facts, &state, root, &keepers, token).await?;

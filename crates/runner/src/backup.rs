@@ -62,7 +62,9 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
         let makers = makers_of_files(cluster)?;
         let hosts = makers.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ");
         let reached = makers.iter().find_map(|maker| fleet.links.get(maker));
-        return reached.cloned().ok_or_else(|| Note::new("files-hosts-down").with("hosts", hosts).into());
+        return reached
+            .cloned()
+            .ok_or_else(|| fleet.explain(Note::new("files-hosts-down").with("hosts", hosts)).into());
     }
     let masters = components::backup_masters(cluster);
     let makers = match work {

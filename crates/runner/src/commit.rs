@@ -8,6 +8,7 @@ use model::{Cluster, HostName};
 use planner::leave::not_ended;
 use planner::preflight::{applied, distrusted, lacking, outdated, upgrade};
 use time::OffsetDateTime;
+use wire::state::Author;
 use wire::{ClusterState, Facts, Note};
 
 use crate::apply::{ApplyOptions, tell};
@@ -16,7 +17,7 @@ use crate::fleet::Fleet;
 use crate::journal::write_private;
 use crate::moving::names_at_former;
 use crate::renew::{Renew, owed, prolong, renew};
-use crate::state::{Memory, Relation, relate};
+use crate::state::{Memory, Relation, is_equivalent, latest, relate};
 use crate::{Error, keyring, observe, outside, secrets};
 
 /// What a run is to bring about.
@@ -34,6 +35,22 @@ fn memory(directory: &Path) -> Option<Memory> {
     serde_json::from_slice(&std::fs::read(directory.join("memory.json")).ok()?).ok()
 }
 
+fn remember(directory: &Path, generation: u64) -> Result<(), Error> {
+    let current = Memory { generation };
+    if memory(directory).as_ref() == Some(&current) {
+        return Ok(());
+    }
+    write_private(&directory.join("memory.json"), &serde_json::to_vec(&current).unwrap_or_default())
+}
+
+/// If `text` is the cluster's current file, records its revision as the base of the operator's next edit.
+pub fn remember_if_current(directory: &Path, text: &str, state: Option<&ClusterState>) {
+    if let Some(state) = state.filter(|state| state.file == text || is_equivalent(text, &state.file)) {
+        // Read-only commands must work with a read-only state directory.
+        let _ = remember(directory, state.generation);
+    }
+}
+
 /// The hosts' latest generation, if this file was derived from it; for changes that take several runs. `said`: the operator's word
 /// on it. The file in which successors stand beside their hosts is nobody's own, so the one before it counts as well.
 pub fn based_on(
@@ -42,6 +59,7 @@ pub fn based_on(
     facts: &BTreeMap<HostName, Facts>,
     said: Option<u64>,
 ) -> Result<Option<u64>, Error> {
+    remember_if_current(directory, text, latest(facts).as_ref());
     let replacing = applied(facts.values()).is_some_and(|applied| not_ended(&applied).next().is_some());
     let states = facts.values().filter_map(|f| f.state.as_ref());
     let before = states
@@ -55,6 +73,8 @@ pub fn based_on(
 
 /// The state that this run is to bring about.
 pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Result<Intended, Error> {
+    remember_if_current(&options.directory, &options.text, latest(facts).as_ref());
+    let author = Some(Author { operator: options.holder.clone(), at_ms: observe::now_ms() });
     let memory = memory(&options.directory);
     let relation = relate(&options.cluster, &options.text, facts, memory.as_ref(), options.from_generation)?;
     let (mut state, mut root) = match relation {
@@ -65,6 +85,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
                 generation: 1,
                 file: options.text.clone(),
                 previous: None,
+                author,
                 secrets,
                 engines: None,
                 left: vec![],
@@ -76,6 +97,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         Relation::Same(state) => (state, None),
         Relation::Next(mut state) => {
             state.generation += 1;
+            state.author = author;
             let before = std::mem::replace(&mut state.file, options.text.clone());
             let progress = facts.values().map(|f| &f.progress);
             if !names_at_former(&options.cluster, state.previous.as_deref(), state.generation - 1, progress) {
@@ -113,7 +135,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         }
         Some(Source::Packages) => state.engines = None,
         Some(Source::Elsewhere(note)) if state.engines.is_none() => return Err(note.clone().into()),
-        Some(Source::Elsewhere(_)) => {}
+        Some(Source::Elsewhere(note)) => notes.push(Note { code: "engines-kept".to_owned(), ..note.clone() }),
         None => {}
     }
     if let Some((host, note)) = state.engines.as_ref().and_then(|image| lacking(&options.cluster, facts, image)) {
@@ -173,10 +195,5 @@ pub async fn commit(
         // Backups outlive the hosts only with a key that does so too.
         tell(options, keyring::keep_backup_key(&options.directory, backup, OffsetDateTime::now_utc())?);
     }
-    let memory = Memory { generation: state.generation };
-    let text = serde_json::to_vec(&memory).unwrap_or_default();
-    if std::fs::read(options.directory.join("memory.json")).ok().as_deref() != Some(text.as_slice()) {
-        write_private(&options.directory.join("memory.json"), &text)?;
-    }
-    Ok(())
+    remember(&options.directory, state.generation)
 }

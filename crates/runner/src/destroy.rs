@@ -49,7 +49,7 @@ pub async fn destroy(
     let granted_by = grants(answers);
     if let Err(note) = granted(&keepers, &granted_by) {
         give_back(&fleet.links, &granted_by, token).await;
-        return Err(note.into());
+        return Err(crate::lock::explain(fleet, note).into());
     }
     fence(&fleet.links, &granted_by, token).await;
     let keeper = Renewer::start(fleet.links.clone(), keepers, token);

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::os::unix::fs::FileExt;
+use std::path::Path;
 use std::time::Duration;
 
 use engines::Carried;
@@ -15,6 +16,7 @@ use tokio::task::JoinSet;
 use wire::{Note, Reply, Request, Resource};
 
 use crate::fleet::Fleet;
+use crate::image_copy::ImageCopy;
 use crate::link::Link;
 use crate::{Error, fleet, status};
 
@@ -33,9 +35,9 @@ const PIECE: u64 = 4 << 20;
 /// What a host keeps in memory at most.
 const AHEAD: u64 = 100 << 20;
 /// For one piece; the last one is answered when the image is unpacked.
-const LIMIT: Duration = Duration::from_secs(600);
+pub(crate) const LIMIT: Duration = Duration::from_secs(600);
 /// For an answer that needs no work.
-const LOOK: Duration = Duration::from_secs(10);
+pub(crate) const LOOK: Duration = Duration::from_secs(10);
 
 /// Sends it to all hosts that lack it at the same time, each from where it was cut off. Any host that cannot take it ends the
 /// run. `tell` is called if there are any.
@@ -68,10 +70,14 @@ pub async fn bring(
     Ok(())
 }
 
-/// Refuses a plan by which hosts get their engines from an image that they lack, where this machine cannot send it.
-pub async fn at_hand(links: &BTreeMap<HostName, Link>, plan: &Plan, source: Option<&Source>) -> Result<(), Error> {
+/// The copy between hosts that a plan needs, if this machine cannot send the image. Fails if no host can supply it either.
+pub(crate) async fn at_hand(
+    links: &BTreeMap<HostName, Link>,
+    plan: &Plan,
+    source: Option<&Source>,
+) -> Result<Option<ImageCopy>, Error> {
     if matches!(source, Some(Source::Image(_))) {
-        return Ok(());
+        return Ok(None);
     }
     let mut wanting = BTreeMap::new();
     for (step, resource) in plan.steps.iter().flat_map(|step| step.resources.iter().map(move |r| (step, r))) {
@@ -81,35 +87,31 @@ pub async fn at_hand(links: &BTreeMap<HostName, Link>, plan: &Plan, source: Opti
             wanting.insert(step.host.clone(), digest.clone());
         }
     }
-    lacking(links, &wanting).await
+    let Some(digest) = wanting.values().next() else { return Ok(None) };
+    ImageCopy::plan(links, &Vec::from_iter(wanting.keys().cloned()), digest).await
 }
 
-/// Gives a host the engines of this cluster before anything depends on it, or says why it cannot have them.
-pub async fn equip(fleet: &mut Fleet, host: &HostName, source: Option<&Source>) -> Result<(), Error> {
-    let links: BTreeMap<_, _> = fleet.links.get(host).map(|link| (host.clone(), link.clone())).into_iter().collect();
+/// Gives hosts the engines of this cluster before anything depends on them, or says why they cannot have them.
+pub async fn equip(
+    fleet: &mut Fleet,
+    hosts: &[HostName],
+    source: Option<&Source>,
+    directory: &Path,
+) -> Result<(), Error> {
+    let (_going_on, stop) = watch::channel(false);
     match source {
         Some(Source::Packages) => Ok(()),
         Some(Source::Image(carried)) => {
-            let (_going_on, stop) = watch::channel(false);
+            let mut links = fleet.links.clone();
+            links.retain(|host, _| hosts.contains(host));
             bring(&links, carried, &stop, || ()).await
         }
         _ => {
-            let image = status::kept(fleet, LOOK).await.0.and_then(|state| state.engines);
-            lacking(&links, &image.map(|image| (host.clone(), image.digest)).into_iter().collect()).await
+            let Some(image) = status::kept(fleet, LOOK).await.0.and_then(|state| state.engines) else { return Ok(()) };
+            let Some(copy) = ImageCopy::plan(&fleet.links, hosts, &image.digest).await? else { return Ok(()) };
+            copy.run(directory, &stop).await
         }
     }
-}
-
-async fn lacking(links: &BTreeMap<HostName, Link>, wanting: &BTreeMap<HostName, String>) -> Result<(), Error> {
-    let Some(digest) = wanting.values().next() else { return Ok(()) };
-    let ask = |host: &HostName| Some(Request::EnginesHeld { digest: wanting.get(host)?.clone() });
-    let answers = fleet::ask(links, LOOK, ask).await;
-    let lacks = |answer: Result<Reply, Note>| answer.and_then(held).is_ok_and(|(_, whole)| !whole);
-    let hosts: Vec<_> = answers.into_iter().filter(|(_, a)| lacks(a.clone())).map(|(host, _)| host.0).collect();
-    if hosts.is_empty() {
-        return Ok(());
-    }
-    Err(Note::new("engines-missing").with("hosts", hosts.join(", ")).with("digest", digest).into())
 }
 
 /// Uses the time of a preflight, which mostly listens: hosts that have nothing of the image take its beginning into memory, so
@@ -125,7 +127,7 @@ pub async fn ahead_of<T>(
         let mut at = 0;
         let has_nothing = held_by(link, carried).await? == (0, false);
         while has_nothing && at < carried.bytes.min(AHEAD) && !*ended.borrow() {
-            (at, _) = send_piece(link, carried, at, true).await?;
+            (at, _) = Upload::of(carried).send_piece(link, at, true).await?;
         }
         Ok(())
     };
@@ -140,30 +142,49 @@ pub async fn ahead_of<T>(
 }
 
 async fn send(link: &Link, carried: &Carried, stop: &watch::Receiver<bool>) -> Result<(), Note> {
-    let (mut at, mut whole) = held_by(link, carried).await?;
-    if at > carried.bytes {
-        at = 0;
+    match held_by(link, carried).await? {
+        (_, true) => Ok(()),
+        (at, false) => Upload::of(carried).send_from(link, if at > carried.bytes { 0 } else { at }, stop).await,
     }
-    while !whole && !*stop.borrow() {
-        (at, whole) = send_piece(link, carried, at, false).await?;
-    }
-    Ok(())
 }
 
 async fn held_by(link: &Link, carried: &Carried) -> Result<(u64, bool), Note> {
     held(link.request(Request::EnginesHeld { digest: carried.image.digest.clone() }, LIMIT).await?)
 }
 
-async fn send_piece(link: &Link, carried: &Carried, at: u64, ahead: bool) -> Result<(u64, bool), Note> {
-    let mut data = vec![0; carried.bytes.saturating_sub(at).min(PIECE) as usize];
-    File::open(&carried.path).and_then(|file| file.read_exact_at(&mut data, at)).map_err(|error| {
-        Note::new("engines-failed").with("error", format!("cannot read {}: {error}", carried.path.display()))
-    })?;
-    let request = Request::Engines { digest: carried.image.digest.clone(), size: carried.bytes, at, ahead, data };
-    held(link.request(request, LIMIT).await?)
+/// A local file that unpacks to the image with this digest.
+pub(crate) struct Upload<'a> {
+    pub digest: &'a str,
+    pub checksum: &'a str,
+    pub path: &'a Path,
+    pub size: u64,
 }
 
-fn held(reply: Reply) -> Result<(u64, bool), Note> {
+impl<'a> Upload<'a> {
+    fn of(carried: &'a Carried) -> Self {
+        let digest = &carried.image.digest;
+        Self { digest, checksum: digest, path: &carried.path, size: carried.bytes }
+    }
+
+    pub async fn send_from(&self, link: &Link, mut at: u64, stop: &watch::Receiver<bool>) -> Result<(), Note> {
+        let mut whole = false;
+        while !whole && !*stop.borrow() {
+            (at, whole) = self.send_piece(link, at, false).await?;
+        }
+        Ok(())
+    }
+
+    async fn send_piece(&self, link: &Link, at: u64, ahead: bool) -> Result<(u64, bool), Note> {
+        let mut data = vec![0; self.size.saturating_sub(at).min(PIECE) as usize];
+        File::open(self.path).and_then(|file| file.read_exact_at(&mut data, at)).map_err(|error| {
+            Note::new("engines-failed").with("error", format!("cannot read {}: {error}", self.path.display()))
+        })?;
+        let (digest, checksum) = (self.digest.to_owned(), self.checksum.to_owned());
+        held(link.request(Request::Engines { digest, checksum, size: self.size, at, ahead, data }, LIMIT).await?)
+    }
+}
+
+pub(crate) fn held(reply: Reply) -> Result<(u64, bool), Note> {
     match reply {
         Reply::Engines { bytes, whole } => Ok((bytes, whole)),
         _ => Err(Note::new("engines-failed").with("error", "the helper gave another answer")),

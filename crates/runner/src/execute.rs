@@ -231,7 +231,7 @@ async fn wait_for_guard(run: &Run, step: &Step) -> Result<(), Note> {
 
 /// Whether all that is missing is on hosts that are away: they do not come back while we wait. A component that has just been
 /// restarted does.
-fn lacks_absent(refusal: &Note, absent: &BTreeMap<HostName, Note>) -> bool {
+pub(crate) fn lacks_absent(refusal: &Note, absent: &BTreeMap<HostName, Note>) -> bool {
     let down = refusal.args.get("down").map_or("", String::as_str);
     !absent.is_empty() && down.split(", ").all(|host| absent.contains_key(&HostName::from(host)))
 }

@@ -108,6 +108,18 @@ impl Fleet {
         }
     }
 
+    /// Adds the reason why each absent host is absent to an error that follows from their absence.
+    pub fn explain(&self, note: Note) -> Note {
+        self.absent
+            .iter()
+            .fold(note, |note, (host, why)| note.caused_by(host.as_str(), why.inner("error").as_ref().unwrap_or(why)))
+    }
+
+    /// The error for a cluster state that no host returned. Only if all hosts answered is the cluster known not to exist.
+    pub fn no_state(&self) -> Note {
+        if self.absent.is_empty() { Note::new("state-none") } else { self.explain(Note::new("state-unreachable")) }
+    }
+
     /// Requests sent to each host so far.
     pub fn round_trips(&self) -> BTreeMap<HostName, u64> {
         self.links.iter().map(|(h, l)| (h.clone(), l.round_trips())).collect()

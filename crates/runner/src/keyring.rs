@@ -61,6 +61,12 @@ pub fn keep_backup_key(directory: &Path, backup: &BackupSecrets, now: OffsetDate
     let aside = set_aside(&[&path], now)?;
     write_private(&path, backup.identity.expose().as_bytes())?;
     let first = present.is_none().then(|| Note::new("key-made-backup").with("path", path.display()));
+    // After a rotation the cluster's key file still contains the previous key.
+    let previous = present.as_deref().and_then(keys).and_then(|key| recipient(&key));
+    let mut retained = backup.identity.expose().lines().filter_map(|line| recipient(&Secret::new(line.to_owned())));
+    if retained.any(|key| Some(key) == previous) {
+        return Ok(vec![Note::new("key-rotated-backup").with("path", path.display())]);
+    }
     Ok(first.into_iter().chain(told("key-kept-backup", &aside)).collect())
 }
 
@@ -75,10 +81,11 @@ pub fn keep_root(
     now: OffsetDateTime,
 ) -> Result<Vec<Note>, Error> {
     let (certificate, key) = (directory.join(ROOT_CERTIFICATE), directory.join(ROOT_KEY));
+    crate::changes::record();
     let aside = set_aside(&[&certificate, &key], now)?;
     write_private(&certificate, [outside.unwrap_or_default(), &root.certificate].concat().as_bytes())?;
     write_private(&key, root.key.expose().as_bytes())?;
-    Ok(told("key-kept-root", &aside))
+    Ok([told("key-kept-root", &aside), vec![Note::new("key-made-root").with("path", key.display())]].concat())
 }
 
 /// The root authority with this certificate, where its key is here, also among those that made room.
@@ -208,7 +215,8 @@ mod tests {
             let (_, root) = crate::secrets::generate(&cluster(), OffsetDateTime::now_utc()).unwrap();
             let told = keep_root(directory.path(), &root, None, NOW).unwrap();
             identities.push(root.key.expose().to_owned());
-            assert_eq!(told.len(), usize::from(identities.len() > 2));
+            assert_eq!(told.len(), 1 + usize::from(identities.len() > 2));
+            assert_eq!(told.last().unwrap().code, "key-made-root");
         }
         fs::write(directory.path().join(BACKUP_KEY), "no key").unwrap();
         let mut last = secrets();
@@ -220,5 +228,16 @@ mod tests {
         identities.remove(4);
         assert!(identities.iter().all(|i| files.contains(i)) && files.iter().any(|f| f == "no key"));
         assert_eq!(backup_keys(directory.path()).len(), 3);
+    }
+
+    #[test]
+    fn a_rotated_backup_key_is_not_reported_as_a_foreign_one() {
+        let (directory, mut secrets) = (tempfile::tempdir().unwrap(), secrets());
+        crate::secrets::complete(&cluster(), &mut secrets, &Default::default());
+        for expected in ["key-made-backup", "key-rotated-backup", "key-rotated-backup"] {
+            let notes = keep_backup_key(directory.path(), secrets.backup.as_ref().unwrap(), NOW).unwrap();
+            assert_eq!(notes.iter().map(|note| &note.code).collect::<Vec<_>>(), [expected]);
+            crate::renew::renew(&cluster(), &mut secrets, &crate::renew::Renew::BackupKey, |_| None, NOW).unwrap();
+        }
     }
 }

@@ -10,7 +10,7 @@ use ssh::{HelperPipe, HelperSender, Session};
 use tokio::sync::oneshot;
 use wire::{Act, Envelope, Note, Reply, Request, Resource, frame};
 
-use crate::Error;
+use crate::{Error, changes};
 
 /// For the answer to come back once the host's own limit is over.
 const ANSWER: Duration = Duration::from_secs(5);
@@ -90,6 +90,9 @@ impl Link {
 
     /// Sends a request and waits for its reply; a refusal, a lost host or silence is the error.
     pub async fn request(&self, request: Request, limit: Duration) -> Result<Reply, Note> {
+        if !changes::is_read_only(&request) {
+            changes::record();
+        }
         let id = self.inner.next.fetch_add(1, Ordering::Relaxed);
         let lost = |why: &Note| Note::new("host-lost").with("host", &self.host).with_note("error", why);
         let (head, tail) = frame::encode_request(Envelope { id, body: request }).map_err(|e| lost(&said(e)))?;

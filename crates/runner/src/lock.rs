@@ -41,6 +41,17 @@ pub fn granted(keepers: &[HostName], grants: &BTreeMap<HostName, LockGrant>) -> 
     })
 }
 
+/// Adds the root cause to an error of [`granted`].
+pub fn explain(fleet: &crate::Fleet, refusal: Note) -> Note {
+    if refusal.code == "lock-held" { refusal } else { fleet.explain(refusal) }
+}
+
+/// Fails if too few hosts are connected to grant the lock.
+pub fn obtainable(cluster: &model::Cluster, fleet: &crate::Fleet) -> Result<(), Note> {
+    let at_best = fleet.links.keys().map(|host| (host.clone(), LockGrant::Granted)).collect();
+    granted(&crate::state::keepers(cluster), &at_best).map_err(|note| fleet.explain(note))
+}
+
 /// A token above every one that the hosts have seen, and above those of a cluster that was destroyed on them: it forgot
 /// its tokens, but its runs were earlier, so the time in milliseconds is above them too.
 pub fn next_token(facts: &BTreeMap<HostName, Facts>) -> u64 {
@@ -143,7 +154,7 @@ impl Held {
         let grants = grants(ask(&links, Duration::from_secs(10), acquire).await);
         if let Err(note) = granted(&keepers, &grants) {
             give_back(&links, &grants, token).await;
-            return Err(note);
+            return Err(explain(fleet, note));
         }
         fence(&links, &grants, token).await;
         let keeper = Renewer::start(links.clone(), keepers, token);
@@ -178,5 +189,19 @@ mod tests {
         let grants = [refused(5, "died"), refused(8, "works"), refused(8, "works")];
         let note = granted(&keepers, &keepers.iter().cloned().zip(grants).collect()).unwrap_err();
         assert_eq!((note.code.as_str(), note.args["holder"].as_str()), ("lock-held", "works"));
+    }
+
+    #[test]
+    fn a_missing_majority_is_reported_with_the_error_of_each_host() {
+        let stalled = Note::new("host-silent");
+        let refused = Note::new("host-unreachable").with_note("error", &Note::new("ssh-connection-refused"));
+        let fleet = crate::Fleet {
+            absent: [("node1".into(), stalled), ("node2".into(), refused)].into(),
+            ..Default::default()
+        };
+        let note = obtainable(&model::parse(model::preset(model::Preset::ThreeNode)).unwrap(), &fleet).unwrap_err();
+        let causes: Vec<_> = note.causes().map(|cause| cause.to_string()).collect();
+        assert_eq!(causes, ["host-silent host=node1", "ssh-connection-refused host=node2"]);
+        assert_eq!(fleet.no_state().code, "state-unreachable");
     }
 }

@@ -50,7 +50,17 @@ pub async fn note(fleet: &mut Fleet, hosts: &[Maintained]) -> Result<(), Error> 
 /// Refuses where something that works now would not without these hosts. Who is in maintenance already may be stopped at any
 /// moment, too.
 pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
-    let mut others = stoppable(listed(fleet).await);
+    let others = stoppable(listed(fleet).await);
+    spare_with(cluster, hosts, others, fleet).await
+}
+
+/// Like [`spare`], for a time at which `others` are in maintenance.
+pub async fn spare_with(
+    cluster: &Cluster,
+    hosts: &[HostName],
+    mut others: Vec<HostName>,
+    fleet: &mut Fleet,
+) -> Result<(), Error> {
     others.retain(|other| !hosts.contains(other) && cluster.host(other).is_some());
     match remove::spare(cluster, &[hosts, &others].concat(), fleet).await {
         Err(Error::Noted(why)) if !others.is_empty() => {

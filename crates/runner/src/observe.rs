@@ -109,10 +109,17 @@ pub async fn compare(
     let mut observed: BTreeMap<HostName, Vec<Comparison>> = BTreeMap::new();
     let mut grants = BTreeMap::new();
     for (host, answer) in answers {
-        if let Ok(Reply::Comparison { observed: seen, lock }) = answer {
-            grants.extend(lock.map(|l| (host.clone(), l)));
-            observed.insert(host, seen);
-        }
+        let failure = match answer {
+            Ok(Reply::Comparison { observed: seen, lock }) => {
+                grants.extend(lock.map(|l| (host.clone(), l)));
+                observed.insert(host, seen);
+                continue;
+            }
+            Ok(_) => Note::new("host-answer").with("host", &host),
+            Err(note) => note,
+        };
+        fleet.links.remove(&host);
+        fleet.absent.entry(host).or_insert(failure);
     }
     // A host lost between the two round trips is planned for as absent.
     let facts: BTreeMap<_, _> =
@@ -132,7 +139,7 @@ pub async fn store(fleet: &mut Fleet, keepers: &[HostName], token: u64, state: &
         return Ok(());
     }
     let refusal = answers.into_values().find_map(Result::err);
-    Err(Error::Noted(
-        refusal.unwrap_or_else(|| Note::new("state-no-majority").with("stored", stored).with("keepers", keepers.len())),
-    ))
+    Err(Error::Noted(refusal.unwrap_or_else(|| {
+        fleet.explain(Note::new("state-no-majority").with("stored", stored).with("keepers", keepers.len()))
+    })))
 }

@@ -49,9 +49,10 @@ pub struct Removal<'a> {
 pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeMap<HostName, Facts>, Error> {
     let Removal { before, after, hosts, lost, .. } = removal;
     let facts = observe::facts(before, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
+    crate::lock::obtainable(before, fleet)?;
     let silent: Vec<_> = hosts.iter().filter(|host| !fleet.links.contains_key(host)).collect();
     match silent.first() {
-        Some(host) if !lost => return Err(Note::new("remove-host-silent").with("host", host).into()),
+        Some(host) if !lost => return Err(fleet.explain(Note::new("remove-host-silent").with("host", host)).into()),
         None if *lost => {
             let names: Vec<_> = hosts.iter().map(HostName::as_str).collect();
             return Err(Note::new("remove-host-answers").with("host", names.join(", ")).into());
@@ -76,6 +77,10 @@ pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeM
 
 /// Refuses what would cost the cluster something that works now.
 pub async fn harmless(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
+    // The probes of a leaving host would otherwise count for a successor of the same name, which does not serve yet.
+    if !removal.lost && removal.hosts.iter().any(|host| removal.after.host(host).is_some()) {
+        spare(removal.before, removal.hosts, fleet).await?;
+    }
     Ok(allowed(removal.before, fleet, |seen| guard::shrinks(seen, removal.after)).await?)
 }
 
@@ -174,7 +179,7 @@ async fn all(
 ) -> Result<(), Error> {
     let stay = keepers(removal.after);
     let newest = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.generation);
-    let Some(mut state) = newest.cloned() else { return Err(Note::new("state-missing").with("host", "-").into()) };
+    let Some(mut state) = newest.cloned() else { return Err(fleet.no_state().into()) };
     let names = || removal.hosts.iter().map(HostName::to_string);
     state.leaving = names().collect();
     observe::store(fleet, &stay, token, &state).await?;

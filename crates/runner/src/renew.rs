@@ -4,7 +4,7 @@
 //! others. So a new root is accepted beside the old one first, on every host; then all certificates are reissued under it;
 //! then the old one goes, and with it every certificate that it ever stood for. Each step is an `apply` of its own.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use components::authorities;
 pub use components::authorities::Phase;
@@ -54,11 +54,11 @@ pub fn owed(state: &ClusterState) -> Option<Note> {
 }
 
 /// The names of the passwords that can be recreated: the file asks for them, and the operator does not give them.
-pub fn generated(cluster: &Cluster, given: &BTreeMap<String, Secret>) -> Vec<String> {
+pub fn generated(cluster: &Cluster, given: &BTreeSet<String>) -> Vec<String> {
     let own = cluster.database.iter().filter(|d| !matches!(d.mode, DatabaseMode::External { .. }));
     let accounts = own.flat_map(|d| d.logins()).map(|(user, _)| user).chain(components::secrets(cluster));
     let names = accounts.map(str::to_owned).chain(cluster.service_secrets().map(|(name, _)| name));
-    names.filter(|name| !given.contains_key(name)).collect::<BTreeSet<_>>().into_iter().collect()
+    names.filter(|name| !given.contains(name)).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
 /// Makes again what is wanted; `root` finds the key to a root's certificate. A new root is returned: its key must be kept before
@@ -177,8 +177,8 @@ mod tests {
 
     #[test]
     fn what_the_operator_gives_is_not_generated() {
-        assert_eq!(generated(&cluster(), &BTreeMap::new()), ["platform"]);
-        let given = BTreeMap::from([("platform".to_owned(), Secret::new("mine".to_owned()))]);
+        assert_eq!(generated(&cluster(), &BTreeSet::new()), ["platform"]);
+        let given = BTreeSet::from(["platform".to_owned()]);
         assert_eq!(generated(&cluster(), &given), [""; 0]);
     }
 

@@ -94,6 +94,15 @@ pub fn other_names(cluster: &Cluster, given: &BTreeMap<String, Secret>) -> Vec<N
 pub const S3_ACCESS_KEY: &str = "backup/access-key";
 pub const S3_SECRET_KEY: &str = "backup/secret-key";
 
+/// The value that [`complete`] stored for a secret that the operator gave under this name.
+pub fn deployed<'s>(secrets: &'s ClusterSecrets, name: &str) -> Option<&'s Secret> {
+    match name {
+        S3_ACCESS_KEY => secrets.backup.as_ref()?.access_key.as_ref(),
+        S3_SECRET_KEY => secrets.backup.as_ref()?.secret_key.as_ref(),
+        _ => secrets.passwords.get(name),
+    }
+}
+
 /// The key that opens backups is made once, and stays when the file asks for no backups any more: some may lie somewhere.
 fn complete_backup(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMap<String, Secret>) {
     if cluster.backups_to().is_none() {

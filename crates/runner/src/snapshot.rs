@@ -59,7 +59,7 @@ pub fn member(which: Which, cluster: &Cluster, fleet: &Fleet) -> Result<Link, Er
     let members = group(which)?.0.hosts(cluster);
     let reached = members.iter().find_map(|host| fleet.links.get(&host.name)).cloned();
     let names = || members.iter().map(|host| host.name.as_str()).collect::<Vec<_>>().join(", ");
-    reached.ok_or_else(|| Note::new("snapshot-no-member").with("hosts", names()).into())
+    reached.ok_or_else(|| fleet.explain(Note::new("snapshot-no-member").with("hosts", names())).into())
 }
 
 /// Has a host take or open a snapshot, and writes it to `to`; its size.

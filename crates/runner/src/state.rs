@@ -53,17 +53,29 @@ pub fn relate(
         return Ok(Relation::Same(state));
     }
     let known = from_generation.or(memory.map(|m| m.generation));
-    if known == Some(state.generation) {
+    if known == Some(state.generation) || is_equivalent(text, &state.file) {
         return Ok(Relation::Next(state));
     }
-    Err(Note::new("file-stale")
+    let note = Note::new("file-stale")
         .with("generation", state.generation)
         .with("known", known.map_or_else(|| "-".to_owned(), |k| k.to_string()))
-        .with("diff", state.file))
+        .with("base", if known.is_some() { "known" } else { "unknown" })
+        .with("diff", state.file);
+    Err(match state.author {
+        Some(author) => note.with("by", author.operator).with("at_ms", author.at_ms),
+        None => note.with("by", "unknown"),
+    })
+}
+
+/// Whether two files differ only in layout, comments and SSH logins, so that neither reverts a change of the other.
+pub fn is_equivalent(one: &str, other: &str) -> bool {
+    let (Ok(mut one), Ok(other)) = (model::parse(one), model::parse(other)) else { return false };
+    one.hosts.iter_mut().zip(&other.hosts).for_each(|(host, theirs)| host.ssh.clone_from(&theirs.ssh));
+    one == other
 }
 
 /// The newest state; among several of one generation the one that most hosts keep.
-fn latest(facts: &BTreeMap<HostName, Facts>) -> Option<ClusterState> {
+pub(crate) fn latest(facts: &BTreeMap<HostName, Facts>) -> Option<ClusterState> {
     let states: Vec<&ClusterState> = facts.values().filter_map(|f| f.state.as_ref()).collect();
     let newest = states.iter().map(|s| s.generation).max()?;
     states
@@ -96,6 +108,7 @@ mod tests {
             generation,
             file: file.into(),
             previous: None,
+            author: None,
             secrets: ClusterSecrets {
                 root_certificate: String::new(),
                 intermediate_certificate: String::new(),
@@ -154,5 +167,15 @@ mod tests {
         let mut seen = facts(&[None]);
         seen.get_mut(&HostName::from("node1")).unwrap().cluster = Some("other".into());
         assert_eq!(relate(&cluster(), "f", &seen, None, None).unwrap_err().code, "host-of-other-cluster");
+    }
+
+    #[test]
+    fn a_colleague_may_use_another_key_file_and_other_line_endings() {
+        let applied = model::preset(model::Preset::ThreeNode);
+        let seen = facts(&[Some(state(3, applied))]);
+        let mine = applied.replace("id_ed25519", "mine").replace('\n', "\r\n");
+        assert!(matches!(relate(&cluster(), &mine, &seen, None, None), Ok(Relation::Next(_))));
+        let edited = mine.replace("galera: {}", "galera: { maxConnections: 333 }");
+        assert_eq!(relate(&cluster(), &edited, &seen, None, None).unwrap_err().args["base"], "unknown");
     }
 }

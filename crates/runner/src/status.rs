@@ -210,7 +210,7 @@ pub async fn kept_secrets(fleet: &mut Fleet) -> Result<ClusterSecrets, Error> {
 
 /// The cluster as the control hosts keep it.
 pub async fn kept_state(fleet: &mut Fleet) -> Result<wire::ClusterState, Error> {
-    kept(fleet, FACTS_LIMIT).await.0.ok_or_else(|| Note::new("state-none").into())
+    kept(fleet, FACTS_LIMIT).await.0.ok_or_else(|| fleet.no_state().into())
 }
 
 #[cfg(test)]

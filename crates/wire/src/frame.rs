@@ -83,7 +83,14 @@ mod tests {
         for data in [vec![], vec![0, b'}', 0, 0xff]] {
             let message = Envelope {
                 id: 7,
-                body: Request::Engines { digest: "\0".to_owned(), size: 9, at: 5, ahead: false, data },
+                body: Request::Engines {
+                    digest: "\0".to_owned(),
+                    checksum: String::new(),
+                    size: 9,
+                    at: 5,
+                    ahead: false,
+                    data,
+                },
             };
             let (head, tail) = encode_request(message.clone()).unwrap();
             assert_eq!(head.iter().position(|byte| *byte == 0), Some(head.len() - 1));

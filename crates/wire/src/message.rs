@@ -97,9 +97,16 @@ pub enum Request {
     EnginesHeld {
         digest: String,
     },
+    /// The next chunk of an archive of the host's unpacked image. Offset 0 starts a new archive.
+    EnginesExport {
+        digest: String,
+        at: u64,
+    },
     /// The next piece of such an image; with the last one it is unpacked.
     Engines {
         digest: String,
+        /// SHA-256 of the transferred file: `digest`, unless another host exported it.
+        checksum: String,
         /// Of the whole image.
         size: u64,
         /// Where the piece belongs.
@@ -192,6 +199,8 @@ pub enum Reply {
         bytes: u64,
         whole: bool,
     },
+    /// In Base64; empty at the end of the archive.
+    EnginesChunk(String),
     Bootstrap(crate::bootstrap::Told),
     /// `None`: there is no such table.
     Rows(Option<crate::external::Rows>),

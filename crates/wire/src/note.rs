@@ -66,6 +66,18 @@ impl Note {
         self.with(name, inner)
     }
 
+    /// Adds a root cause: an error that occurred on `host`.
+    #[must_use]
+    pub fn caused_by(self, host: &str, cause: &Self) -> Self {
+        let name = format!("cause{}", self.causes().count());
+        self.with_note(&name, &cause.clone().with("host", host))
+    }
+
+    /// The notes added with [`Note::caused_by`], each with a `host` argument.
+    pub fn causes(&self) -> impl Iterator<Item = Self> {
+        (0..self.args.len()).map_while(|index| self.inner(&format!("cause{index}")))
+    }
+
     /// The note that was given with [`Note::with_note`] under this name.
     pub fn inner(&self, name: &str) -> Option<Self> {
         let code = self.args.get(&format!("{name}.code"))?.clone();

@@ -19,6 +19,9 @@ pub struct ClusterState {
     /// The text of the generation before: what hosts may still be, as long as not all have been brought to this one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub previous: Option<String>,
+    /// Who committed this generation. Earlier releases did not record it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub author: Option<Author>,
     pub secrets: ClusterSecrets,
     /// Where the hosts have their engines from; `None`: from the distribution's packages.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -32,6 +35,16 @@ pub struct ClusterState {
     /// Hosts that were removed and are still trusted, until the replacement of the authorities has begun.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost: Vec<String>,
+}
+
+/// The origin of a configuration revision.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Author {
+    /// Such as `root@operator (pid 4711)`.
+    pub operator: String,
+    /// Milliseconds since 1970 by the operator's clock.
+    pub at_ms: i64,
 }
 
 /// Generated once per cluster. Travels only inside frames, rests only in root's files of mode 0600.

@@ -7,6 +7,7 @@ mod container;
 mod ganesha;
 mod image;
 mod keeper;
+mod prerequisites;
 mod server;
 mod values;
 
@@ -181,7 +182,10 @@ impl Component for Services {
 
     fn checks(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         let limits = limited(cluster, host).into_iter().flat_map(|_| cgroups::queries());
-        limits.chain(zone_files(cluster, host).map(|(_, query)| query)).collect()
+        limits
+            .chain(zone_files(cluster, host).map(|(_, query)| query))
+            .chain(prerequisites::queries(cluster, host))
+            .collect()
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
@@ -193,6 +197,7 @@ impl Component for Services {
         lacks
             .into_iter()
             .chain(zones)
+            .chain(prerequisites::missing(at))
             .map(|note| Finding { severity: Severity::Warning, note, of_cluster: false })
             .collect()
     }

@@ -5,6 +5,7 @@
 //! crate starts itself are loaded out of it.
 
 pub mod batch;
+mod export;
 pub(crate) mod links;
 mod programs;
 mod receive;
@@ -29,6 +30,7 @@ use crate::store::{Before, Store};
 
 use programs::{call, uncall};
 
+pub use export::export;
 pub use programs::program;
 pub use receive::{held, receive, receive_ahead};
 

@@ -43,7 +43,14 @@ pub fn held(digest: &str) -> Result<(u64, bool), Error> {
 }
 
 /// Takes in the next piece of an image of `size` bytes, and unpacks it when it is whole.
-pub fn receive(store: &Store, digest: &str, size: u64, at: u64, data: &[u8]) -> Result<(u64, bool), Error> {
+pub fn receive(
+    store: &Store,
+    digest: &str,
+    checksum: &str,
+    size: u64,
+    at: u64,
+    data: &[u8],
+) -> Result<(u64, bool), Error> {
     if digest.len() != 64 || !digest.bytes().all(|b| b.is_ascii_hexdigit()) {
         return Err(Error::Damaged("an image without a digest".to_owned()));
     }
@@ -65,7 +72,7 @@ pub fn receive(store: &Store, digest: &str, size: u64, at: u64, data: &[u8]) -> 
         return Err(Error::Noted(note));
     }
     if at == 0 && bytes == size {
-        return take(store, digest, io::Cursor::new(data)).map(|()| (bytes, true));
+        return take(store, digest, checksum, io::Cursor::new(data)).map(|()| (bytes, true));
     }
     let write = || -> io::Result<File> {
         let file = File::options().create(true).truncate(false).read(true).write(true).open(&path)?;
@@ -79,7 +86,7 @@ pub fn receive(store: &Store, digest: &str, size: u64, at: u64, data: &[u8]) -> 
     if written.is_ok() && bytes < size {
         return Ok((bytes, false));
     }
-    let taken = written.and_then(|file| take(store, digest, file));
+    let taken = written.and_then(|file| take(store, digest, checksum, file));
     // Whole, damaged, or in the way on a full disk: what is sent again starts over.
     let _ = fs::remove_file(&path);
     taken.map(|()| (bytes, true))
@@ -95,9 +102,9 @@ fn free() -> Result<u64, Error> {
 }
 
 /// Proves a file to be the image that was meant, and unpacks it beside its place before it gets it.
-fn take(store: &Store, digest: &str, mut file: impl Read + Seek) -> Result<(), Error> {
+fn take(store: &Store, digest: &str, checksum: &str, mut file: impl Read + Seek) -> Result<(), Error> {
     let read = hash::all(&mut file).and_then(|(found, _)| file.rewind().map(|()| found));
-    if read.map_err(Error::file("cannot read", part(digest)))?.hex() != digest {
+    if read.map_err(Error::file("cannot read", part(digest)))?.hex() != checksum {
         return Err(Error::Noted(Note::new("engines-damaged")));
     }
     let (root, beside) = (directory(digest), directory(digest).with_extension("new"));

@@ -74,6 +74,17 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     settings(check, selection);
 }
 
+/// The checks of [`check`] whose result does not depend on the current members of any group.
+pub(super) fn check_without_groups(check: &mut Check<'_>, selection: &Selection) {
+    let applied = applied(check.facts.values());
+    let view = ClusterFacts { cluster: check.cluster, facts: check.facts, recover_with: None };
+    let exchanged = engines(check, view, applied.as_ref());
+    newcomers(check, applied.as_ref());
+    unwanted_data(check, &exchanged, None, applied.as_ref());
+    settings(check, selection);
+    check.findings.extend(refused_on(view, &Vec::from_iter(view.facts.keys().cloned()), selection));
+}
+
 /// What keeps components from hosts that they are new to. Where one serves its data already, it has found a way.
 fn obstacles(check: &mut Check<'_>, selection: &Selection) {
     for component in components::all() {

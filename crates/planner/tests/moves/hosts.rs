@@ -207,5 +207,16 @@ fn kept(file: &str, left: &[String]) -> ClusterState {
     };
     let (cluster, file) = ("sim".to_owned(), file.to_owned());
     let (left, leaving) = (left.to_vec(), vec![]);
-    ClusterState { cluster, generation: 1, file, previous: None, secrets, engines: None, left, leaving, lost: vec![] }
+    ClusterState {
+        cluster,
+        generation: 1,
+        file,
+        previous: None,
+        author: None,
+        secrets,
+        engines: None,
+        left,
+        leaving,
+        lost: vec![],
+    }
 }

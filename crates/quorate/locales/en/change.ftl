@@ -68,12 +68,14 @@ note-remove-hands-over = switching the database primary from { $host } to { $to 
 node-after-that = After that:
 node-leaves = { $host } will be removed from: { $groups }.
 node-successor-copies = { $host } will copy the database after that, because the database already has its maximum number of hosts.
-note-node-other-successor = the replacement of { $host } by { $successor } is incomplete. Rerun the original command to finish it, or cancel it with `quorate node remove { $successor }` (add `--lost` if that host is gone). No changes were made.
+note-node-other-successor = the replacement of { $host } by { $successor } is incomplete. Rerun the original command to finish it, or cancel it with `quorate node remove { $successor }` (add `--lost` if that host is gone)
 note-node-not-joined = { $successor } has not finished joining, so { $host } was not removed. Rerun this command to resume, or cancel with `quorate node remove { $successor }` (add `--lost` if that host is gone)
 note-replacement-not-ended = the replacement of { $host } by { $successor } is incomplete. To resume, rerun the same `quorate node replace` or `quorate apply --remove-hosts`. To cancel, run `quorate node remove { $successor }` with a cluster file that lists { $host }
 node-had-outside-key = { $hosts } held a private key for these servers, which is deleted from its disk. Cluster hosts will reject that key, but external clients accept it as long as they trust the same root CA. If copies of the disks exist, run `quorate secret rotate --authorities` afterwards and distribute the new root CA.
 node-had-passwords = Cluster passwords are not rotated and may remain on the disks of { $hosts }. If those disks could be exposed, run `quorate secret rotate --all` afterwards.
 node-then-authorities = The certificate authorities (CAs) will then be rotated on all hosts; `--keep-authorities` skips this. Servers that use them restart one at a time, which temporarily lowers the failure tolerance by one. Back up the new `root-ca.key` afterwards.
+node-rotation-postponed = The CAs cannot be rotated while { $hosts } is unreachable. Run `quorate secret rotate --authorities` when it is back.
+node-plan-apply = The new cluster file will then be applied:
 node-remove-refused = Removing { $hosts } would make the cluster file invalid, as shown below. Replace the host with `quorate node replace HOST NAME=ADDRESS`, or remove several hosts at once with `quorate node remove HOST,HOST`. Add `--lost` for permanently lost hosts.
 node-removed = The hosts were removed. Reconfiguring the remaining hosts.
 node-keys-kept = CA rotation was skipped as requested, so the certificates of { $hosts } remain valid. If its disks could be exposed, invalidate them with `quorate secret rotate --authorities`.
@@ -81,18 +83,18 @@ node-keys-deleted = The private keys on { $hosts } were deleted. If copies of it
 node-ok-to-stop = { $hosts } can be stopped now without causing an outage.
 note-remove-begins = removing { $host }
 note-remove-host-silent = { $host } is unreachable. Power it on so that it can be removed gracefully. If it is permanently lost, add `--lost` to `node remove` or `node replace`
-note-remove-host-serves = { $host } is not lost: { $witness } can still reach its { $component }, which could accept writes that the replacement would never receive. Power off { $host } and retry, or fix its SSH access and omit `--lost`. No changes were made.
+note-remove-host-serves = { $host } is not lost: { $witness } can still reach its { $component }, which could accept writes that the replacement would never receive. Power off { $host } and retry, or fix its SSH access and omit `--lost`
 note-remove-host-answers = { $host } is reachable, so it is not lost. Omit `--lost` to remove it gracefully
-note-remove-to-single = only one database host would remain, and Galera or replication cannot be converted back to a single server. Use `quorate node replace`, or dump and reload the data: see "Another kind of database" in docs/changing.md. No changes were made.
-note-remove-last = cannot remove these hosts: no remaining host would provide { $capability }. No changes were made.
+note-remove-to-single = only one database host would remain, and Galera or replication cannot be converted back to a single server. Use `quorate node replace`, or dump and reload the data: see "Another kind of database" in docs/changing.md
+note-remove-last = cannot remove these hosts: no remaining host would provide { $capability }
 note-remove-loses = cannot remove these hosts: { $capability } would go down{ $down ->
         [none] {""}
        *[other] {" "}(already down: { $down })
-    }. Repair or add other hosts first. No changes were made.
+    }. Repair or add other hosts first
 note-remove-no-heir = cannot remove { $host }: it is the database primary, and no other host can take over. Check `quorate db status`
 note-node-unknown = { $host } is not in the cluster. Hosts: { $hosts }
 note-clean-belongs = { $host } ({ $address }) is still a cluster member. Remove it with `quorate node remove { $host }`, or, if it is permanently lost, run `quorate node replace --lost { $host } NAME=ADDRESS`
-note-clean-nobody-tells = cannot determine whether { $host } is still a cluster member: too few control hosts are reachable. Bring a majority online, then retry. No changes were made.
+note-clean-nobody-tells = cannot determine whether { $host } is still a cluster member: too few control hosts are reachable. Bring a majority online, then retry
 node-clean = All services and files that cluster { $cluster } left on { $host } will be removed, except database data and shared files.
 node-clean-nothing = Nothing to clean: { $host } has no resources of cluster { $cluster }.
 node-clean-data-stay = No data was deleted, because its owner can no longer be determined. If { $path } still exists, delete it manually.
@@ -100,7 +102,7 @@ note-node-there-already = { $host } is already in the cluster file. If it has no
 note-node-successor-reached = connecting to { $host } at { $address }, the `externalAddress` of the host it replaces. If its external address differs, set it in the cluster file first
 note-node-file-changed = { $path } was modified while this command was running and was not overwritten. { $done ->
         [left] The hosts were removed, but the remaining hosts are not reconfigured yet. Rerun this command
-       *[nothing] Rerun this command. No changes were made.
+       *[nothing] Rerun this command
     }
 note-node-role = unknown role “{ $role }”. Roles: { $roles }
 note-node-address = invalid host “{ $host }”: expected NAME=ADDRESS, such as node4=10.88.0.14
@@ -114,10 +116,13 @@ node-remove-stopping = Finishing the removal of the current host. Press Ctrl-C a
 note-remove-stopped = interrupted between two hosts. Resume with `quorate node remove { $hosts }`
 note-plan-removal-undone = applying this file cancels the incomplete removal of { $hosts }. To finish the removal instead, rerun the same `quorate node remove` or `quorate node replace`
 note-removal-not-ended = the removal of { $hosts } is incomplete. Rerun the same `quorate node remove` or `quorate node replace` to finish it; `quorate apply` would cancel it
-note-node-also-left = the cluster file also no longer lists { $hosts }. Remove them together: `quorate node remove { $all }`. No changes were made.
+note-node-also-left = the cluster file also no longer lists { $hosts }. Remove them together: `quorate node remove { $all }`
 note-node-not-named = missing host name: put it before the cluster file, as in `node1 { $file }`
 note-node-commas = separate multiple hosts with commas, not spaces: `{ $first },{ $second }`
-note-node-successor-silent = { $host } is unreachable at { $address }. Power it on or check its address. No changes were made.
+note-node-successor-silent = { $host } is unreachable at { $address }. Power it on or check its address
+note-plan-on-host = { $host }: { $warning }
+note-step-needs-hosts = { $component } cannot start while { $absent } is unreachable. Restore access, then retry. To replace several hosts at once, write their successors into the file and pass all of the old hosts to `quorate node remove`
+note-replace-same-machine = cannot replace { $former } with the same machine: its { $component } data would stay on the disk and could not rejoin under a new name. Use another machine, or keep the name { $former }
 note-remove-then-apply = { $hosts } was removed, but the remaining hosts are not reconfigured yet. Run `quorate apply`
 note-stop-loses = cannot stop these hosts: { $capabilities } would go down{ $down ->
         [none] {""}
@@ -135,11 +140,11 @@ node-drained = { $hosts } is drained: its active roles have moved to other hosts
 maintenance-left = { $hosts } can take active roles again; roles that moved are not moved back. Replicas may still be catching up: run `quorate node ok-to-stop` before you stop the next host.
 maintenance-was-not = { $hosts } was neither in maintenance nor drained.
 note-maintenance-still-leads = { $host } still holds { $what }: no other host can take over yet. Check `quorate status` for unhealthy or drained hosts. The role moves as soon as possible; to cancel, run `quorate { $ends } { $hosts }`
-note-drain-nobody-left = no host would be left to take over. No changes were made.
+note-drain-nobody-left = no host would be left to take over
 note-maintenance-yields = this host is in maintenance and yields its active roles to other hosts
 note-host-maintenance = { $host } is in maintenance (since { $since }, by { $by }): it takes no active roles, and member-down alerts are silenced. When it is back, run `quorate maintenance exit { $host }`
 note-db-switchover-to = cluster file { $host } not found. To specify the new primary, use `--to { $host }`
-note-db-successor-rests = { $host } cannot become the primary: it is in maintenance or drained. Choose another host with --to, or run `quorate { $ends } { $host }` first. No changes were made.
+note-db-successor-rests = { $host } cannot become the primary: it is in maintenance or drained. Choose another host with --to, or run `quorate { $ends } { $host }` first
 maintenance-ended-too = { $hosts } has also left maintenance: its alerts are active again, and rolling restarts may rely on it.
 stop-has-backups = { $host } holds the backup directory: backups and restores are unavailable while it is stopped.
 note-host-drained = { $host } is drained (since { $since }, by { $by }): it takes no active roles. To undo this, run `quorate node undrain { $host }`
@@ -153,6 +158,11 @@ note-upgrade-image-whole = an engine image upgrades all engines on all hosts: om
 upgrade-backup = Creating a backup before the upgrade
 upgrade-no-reboot = No host needs a reboot.
 upgrade-wants-reboot = { $host } needs a reboot: { $why }
+upgrade-plan-backup = A backup will be taken before the first host is upgraded.
+upgrade-plan-reboots = These hosts will be rebooted one at a time, each lowering the failure tolerance while it is down: { $hosts }
+note-upgrade-reboot-unknown = cannot determine whether { $host } needs a reboot: { $error }. Fix this, then retry
+note-upgrade-hosts-unchecked = cannot check unreachable hosts for upgrades and pending reboots. Restore access and retry, or select the others with --hosts
+note-reboot-needs-all = cannot reboot several hosts while another is unreachable: the cluster must be healthy between reboots. Restore access, then retry
 upgrade-then-reboot = For a rolling reboot: `quorate node reboot { $hosts }`
 reboot-question = Rolling reboot of { $hosts }? [y/N]
 reboot-ends-maintenance = { $host } is in maintenance or drained, and will return to service after the reboot
@@ -160,7 +170,7 @@ note-upgrade-no-such-engine = this cluster does not run { $engine }. Engines: { 
 reboot-begun = rebooting { $host }
 reboot-done = { $host } is back, and the cluster is healthy.
 note-upgrade-of-image = this cluster uses an engine image. Build a newer one with `quorate engines build`, then run `quorate upgrade --engines IMAGE`. For pending reboots, run `quorate upgrade --reboot`
-note-upgrade-no-source = cannot check for updates: { $host } failed to fetch its package lists ({ $error }). Check /etc/apt and connectivity to the package sources. No changes were made.
+note-upgrade-no-source = cannot check for updates: { $host } failed to fetch its package lists ({ $error }). Check /etc/apt and connectivity to the package sources
 note-upgrade-unsaved = skipping the pre-upgrade backup: backups are not configured
 note-upgrade-unfinished = the upgrade is incomplete; the mixed versions are compatible. Fix the errors above, then rerun this command
 note-reboot-declined = the reboot was not confirmed, so no host was rebooted. Use --yes in non-interactive sessions
@@ -180,10 +190,10 @@ note-stop-is-off = { $host } is unreachable: it is already powered off, or isola
 note-node-lost-then-rotate = the remaining hosts are not fully reconfigured, and the certificates of { $hosts } are still valid. Run `quorate apply`, then `quorate secret rotate --authorities`
 reboot-stopping = Stopping after the current host. Press Ctrl-C again to exit immediately, which leaves that host in maintenance.
 note-reboot-stopped = interrupted; the cluster is healthy. Reboot the remaining hosts with `quorate node reboot { $hosts }`
-note-recover-host-answers = { $host } ({ $address }) is no longer in the cluster file but is still reachable: it would keep running with the same data (split-brain). Power it off permanently, or add it back to the file. No changes were made.
-note-guard-maintenance = cannot restart { $component } on { $host }: { $capability } would go down if { $resting }, which is in maintenance, is stopped. Run `quorate maintenance exit { $resting }` first, or update only the host in maintenance with `--only HOST`. No changes were made.
+note-recover-host-answers = { $host } ({ $address }) is no longer in the cluster file but is still reachable: it would keep running with the same data (split-brain). Power it off permanently, or add it back to the file
+note-guard-maintenance = cannot restart { $component } on { $host }: { $capability } would go down if { $resting }, which is in maintenance, is stopped. Run `quorate maintenance exit { $resting }` first, or update only the host in maintenance with `--only HOST`
 note-settling-copy = waiting for { $host } to copy the data; the copy continues if you press Ctrl-C
-note-maintenance-nobody = all hosts are unreachable: { $why }. No changes were made.
+note-maintenance-nobody = all hosts are unreachable: { $why }
 note-maintenance-unseen = the other hosts were updated, but { $host } is unreachable: { $why }. If it is running, it may still hold active roles: rerun this command before you stop it
 note-node-replaced-already = the cluster file already lists { $successor } instead of { $host }. If the replacement was interrupted, `quorate status` shows the remaining steps
 note-run-tries-again = checking the hosts again to retry the failed steps (attempt { $pass } of { $passes }); press Ctrl-C to stop

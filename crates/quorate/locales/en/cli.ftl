@@ -10,7 +10,7 @@ file-problems-alike = … and { $count } more of this kind, on these lines: { $l
 file-problems = { $path }: found { $count ->
         [one] { $count } error
        *[other] { $count } errors
-    }. No changes were made.
+    }
 host-keys-new = The SSH keys of these hosts are not known yet. Verify the fingerprints with `ssh-keygen -lf` on their consoles:
 host-keys-question = Trust these keys? [y/N]
 preflight-summary = { counted-hosts }: { counted-errors }, { counted-warnings }
@@ -45,7 +45,7 @@ apply-done = { counted-done } done in { $seconds } s; log in { $directory }
 apply-incomplete = { $done } of { counted-total } done in { $seconds } s. Fix the errors above, then run `quorate apply` to resume. Log in { $directory }
 apply-part-stopped = { $done } of { counted-total } done in { $seconds } s. Log in { $directory }
 apply-stopped = { $done } of { counted-total } done in { $seconds } s, then stopped. Run `quorate apply` to resume. Log in { $directory }
-apply-stopped-before = Stopped. No changes were made.
+apply-stopped-before = Stopped.
 step-skipped = not started, because { $needs } did not complete
 
 destroy-question = This removes { $cluster } from all its hosts. Type the cluster's name to continue:
@@ -88,7 +88,8 @@ capability-artifacts = image registry
 capability-storage = storage
 capability-export = NFS export
 capability-workloads = workloads
-hosts-not-ready = Fix these errors first. `quorate check --hosts` shows all findings, including warnings. No changes were made.
+hosts-not-ready = Fix these errors first. `quorate check --hosts` shows all findings, including warnings.
+no-changes = No changes were made.
 
 note-alert-reduced = { $component }: at least one of { $total } members is down; redundancy is reduced
 note-alert-no-margin = { $component }: fewer than { $below } of { $total } members are healthy; no redundancy is left, and the next failure takes the service down

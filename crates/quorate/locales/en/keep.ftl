@@ -2,6 +2,8 @@
 
 note-key-kept-backup = the backup key on this machine was updated to the cluster's current key. The previous key is kept as { $paths }, and `quorate db restore` uses it automatically for older backups
 note-key-made-backup = backups are encrypted with the key { $path }. Store a copy elsewhere: if the hosts and this machine are lost, backups cannot be decrypted without it
+note-key-made-root = created the root CA key { $path }. Back it up: the hosts have no copy, and it is needed to renew the intermediate CA
+note-key-rotated-backup = updated { $path } with the rotated backup key; the file also opens earlier backups
 note-key-kept-root = the cluster has a new root CA; the previous one is kept as { $paths }
 note-key-no-room = cannot archive the key { $path }: all archive names are in use. Move the similarly named files out of its directory
 note-preflight-backup-cleared = systemd periodically deletes old files in the backup directory { $path }. Choose another directory
@@ -20,6 +22,10 @@ restore-lead-stays = { $host } remains the primary for now. To switch back: quor
 ## Secrets that are rotated
 
 secret-rotated = Rotated passwords: { $accounts }. New connections require the new password; print it with `quorate secret show ACCOUNT`.
+rotate-plan-passwords = These passwords will be rotated: { $accounts }
+rotate-plan-backup-key = The backup key will be rotated:
+rotate-plan-authorities = The CAs will be rotated in up to three rolling passes. This is the next one:
+note-rotate-needs-all = cannot rotate several kinds of secrets while a host is unreachable. Restore access, or rotate only the urgent password with --account
 note-secret-given = the password of { $name } comes from `passwordFrom` in the cluster file: change it there and run `quorate apply`
 secret-backup-key-rotated = The backup key was rotated. Store a copy of the new `backup.key` elsewhere, then create new backups with `quorate db backup` and `quorate storage backup`. Older backups need the old key, which is kept next to the new one, here and on the control hosts. If the old key was compromised, delete those backups when you no longer need them.
 note-secret-as-before = interrupted before the rotation started: the old secret is still valid. Rerun this command to rotate it
@@ -33,13 +39,13 @@ authority-pauses = A single-host database or etcd will be down while it restarts
 authority-locks = CA rotation restarts the bricks: file locks on the shared storage will be lost.
 authority-outside = The gateways (`tls: {"{}"}`) and the bootstrap pair also get certificates from the new root CA. From step 2 of 3, external clients reject them until they trust that CA. Without --yes, you are asked to confirm that step.
 authority-outside-no-key = The key of the root CA that external clients trust is not on this machine. To keep that CA, restore its key first: { $path }
-note-authority-outside-needs-key = cannot keep the root CA that external clients trust: its key is not on this machine. Restore the key as { $path }, or omit `--keep-outside`. No changes were made.
+note-authority-outside-needs-key = cannot keep the root CA that external clients trust: its key is not on this machine. Restore the key as { $path }, or omit `--keep-outside`
 note-authority-waits-for-key = CA rotation was deferred because it would break external clients, so the certificates of { $hosts } are still valid. Restore the external root CA key as { $path }, then run `quorate secret rotate --authorities`. Without that key, the command also rotates the external root CA.
 authority-once-more = That rotation started before { $hosts } was removed, so the removed host also has its keys. Rotating the CAs again.
 authority-outside-stays = The gateways and the bootstrap pair keep their root CA: external clients are not affected.
 authority-replaced-inside = CA rotation is complete: the engines now reject certificates from the old CAs. The gateways and the bootstrap pair keep the root CA that external clients trust; run `quorate secret rotate --authorities` again to rotate it too. Store copies of both keys in a secure place: `root-ca.key` and { $path }
 note-authority-outside-expiring = the CA for the gateways and the bootstrap pair expires soon, and its root key is not on this machine. Run `apply` on the machine that has the `root-ca-until-….key` files, or run `quorate secret rotate --authorities` and distribute the new root CA to external clients
-note-authority-outside-due = the external root CA must be rotated: a lost host has a key issued under it, or its rotation has already started. Omit `--keep-outside`, and distribute the new `root-ca.crt` to external clients. No changes were made.
+note-authority-outside-due = the external root CA must be rotated: a lost host has a key issued under it, or its rotation has already started. Omit `--keep-outside`, and distribute the new `root-ca.crt` to external clients
 authority-hand-out = The new root CA is { $path }. Install it on external clients now, alongside the current one: the next step switches to certificates from the new CA.
 authority-hand-out-question = Continue? [y/N]
 authority-handed-out = External clients must trust { $path }, and should remove the old root CA.
@@ -63,7 +69,7 @@ node-now-authorities = Rotating the CAs, because the disks of { $hosts } and any
 ## Snapshots of etcd
 
 snapshot-before-upgrade = A pre-upgrade snapshot is stored with the backups for at least a day. Find it with `quorate snapshot list --kubernetes`; to keep it longer, download it with `snapshot save --kubernetes --backup`.
-note-apply-no-snapshot = cannot upgrade Kubernetes: the pre-upgrade snapshot failed, and a rollback is impossible without one. Fix the cause, or run `quorate snapshot save --kubernetes` and then `quorate apply --no-backup`. No changes were made.
+note-apply-no-snapshot = cannot upgrade Kubernetes: the pre-upgrade snapshot failed, and a rollback is impossible without one. Fix the cause, or run `quorate snapshot save --kubernetes` and then `quorate apply --no-backup`
 note-snapshot-other-minor = This snapshot is from Kubernetes { $of }, but the cluster runs { $runs }, which may be unable to read it. A restore does not change the version. To return to { $of }, run `destroy --delete-data`, `apply` with that version, and then this command
 snapshot-taken = The snapshots are stored with the backups. List them with `quorate snapshot list`.
 snapshot-saved = Saved { $path } ({ $size } KiB). Protect this file: it exposes all etcd data.
@@ -78,15 +84,15 @@ note-snapshot-no-member = all etcd members are unreachable: { $hosts }
 note-snapshot-exists = { $path } already exists and was not overwritten. Choose another name
 note-snapshot-unwritable = cannot write { $path }: { $error }
 note-snapshot-unreadable = cannot read { $path }: { $error }
-note-snapshot-damaged = { $path } is not a valid etcd snapshot: checksum mismatch. Use a file from `quorate snapshot save` or `etcdctl snapshot save`, not a copy of etcd's `db` file. No changes were made.
-note-snapshot-etcd-works = etcd is healthy, and restoring would discard all writes since the snapshot. Add --replace to restore anyway. No changes were made.
-note-snapshot-etcd-has-data = { $hosts } has etcd data newer than any snapshot, or is unreachable and may have it. Recover from that data with `quorate apply --recover-with HOST`, or add --replace to discard it. No changes were made.
+note-snapshot-damaged = { $path } is not a valid etcd snapshot: checksum mismatch. Use a file from `quorate snapshot save` or `etcdctl snapshot save`, not a copy of etcd's `db` file
+note-snapshot-etcd-works = etcd is healthy, and restoring would discard all writes since the snapshot. Add --replace to restore anyway
+note-snapshot-etcd-has-data = { $hosts } has etcd data newer than any snapshot, or is unreachable and may have it. Recover from that data with `quorate apply --recover-with HOST`, or add --replace to discard it
 snapshot-restored = The snapshot was restored on one member. Joining the other members.
 snapshot-of-another = This snapshot is from the current cluster. For the latest snapshot of a lost cluster with the same name, use `--backup { $name }`.
 note-snapshot-not-whole = the received snapshot was incomplete and was discarded. Rerun this command
 note-snapshot-database-waits = The database will stay down after this restore: { $hosts } is unreachable and may have writes that no other host has. Power it on, unless it is permanently lost. Then run `quorate apply --recover-with HOST` to promote the most up-to-date server
 note-snapshot-cut-off = the restore was interrupted: { $error }. etcd is stopped on all hosts, and only some have moved their data aside. Rerun this command with --replace
-note-snapshot-nothing-there = the cluster is not deployed yet. Run `quorate apply`, then rerun this command with --replace. No changes were made.
+note-snapshot-nothing-there = the cluster is not deployed yet. Run `quorate apply`, then rerun this command with --replace
 snapshot-finishing = Finishing the etcd restore, which takes a few seconds. Press Ctrl-C again to exit immediately; you must then rerun this command with --replace.
 note-snapshot-then-apply = interrupted after the snapshot was restored on one etcd member. Run `quorate apply{ $word }` to join the other members
 snapshot-list-empty = There are no etcd snapshots yet. They are taken hourly; take one now with `quorate snapshot take`.

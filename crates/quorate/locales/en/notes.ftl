@@ -74,33 +74,48 @@ note-file-unreadable = cannot read { $path }: { $error }. Specify the cluster fi
 note-file-not-written = cannot write { $path }: { $error }. Existing files are never overwritten
 note-bastion-address = { $host }: invalid bastion address { $address }: expected an IP address
 note-secret-env-missing = the environment variable { $name } is not set. Set it to the password or secret, then retry
+note-secret-kept = { $kind ->
+        [env] the environment variable { $source } has no value
+        [prompt] the prompt `{ $source }` was not answered
+       *[file] cannot read { $source }
+    }. Keeping the deployed value
+note-secret-kept-expired = keeping the deployed certificate, which must be renewed: { $why }
 note-secret-file-unreadable = cannot read the password file { $path }: { $error }
 note-secret-prompt-failed = cannot prompt for `{ $question }`: { $error }. Run in a terminal, or read the password from env or file
 note-secret-unknown = unknown account { $name }. Accounts: { $known }
 note-plan-unreadable = { $path } is not a saved plan: { $error }. Create one with `quorate plan -o`
-note-plan-outdated = the saved plan is out of date: the hosts or the cluster file have changed. Review and save a new one with `quorate plan`. No changes were made.
-note-apply-declined = the plan was not confirmed. Use --yes in non-interactive sessions. No changes were made.
+note-plan-outdated = the saved plan is out of date: the hosts or the cluster file have changed. Review and save a new one with `quorate plan`
+note-apply-declined = the plan was not confirmed. Use --yes in non-interactive sessions
 note-not-deployable-yet = this version of Quorate cannot deploy: { $what }. `survive` can analyze this cluster file, but `apply` rejects it. Remove the feature, or wait for a release that supports it
-note-destroy-yes-file = --yes expects the cluster name. Run `quorate destroy { $file } --yes NAME`. No changes were made.
-note-destroy-declined = destroying { $cluster } requires confirmation: type its name, or pass --yes { $cluster }. No changes were made.
+note-destroy-yes-file = --yes expects the cluster name. Run `quorate destroy { $file } --yes NAME`
+note-destroy-declined = destroying { $cluster } requires confirmation: type its name, or pass --yes { $cluster }
 note-selection-unknown = `{ $name }` does not match a component, host, step or step number. Components, in step order: { $components }. Hosts: { $hosts }
 note-host-keys-unknown = cannot confirm unknown SSH host keys in a non-interactive session: { $keys }. Verify the fingerprints, then run in a terminal or use --accept-new-host-keys
-note-host-keys-declined = the host keys were not confirmed. No changes were made.
+note-host-keys-declined = the host keys were not confirmed
 
 ## Which cluster this is
 
-note-file-stale = this file is based on configuration revision { $known }, but the cluster is at revision { $generation }. Merge the changes shown above, then retry with --from-generation { $generation }. No changes were made.
-note-host-of-other-cluster = { $host } belongs to cluster { $cluster }. Check its address, or destroy that cluster first. No changes were made.
-note-state-missing = { $host } belongs to this cluster, but no reachable control host has the cluster state (configuration, certificates, passwords). Bring the other control hosts online first. No changes were made.
+note-file-stale = this file differs from the cluster's configuration revision { $generation }{ $by ->
+        [unknown] {""}
+       *[other] {" "}(applied by { $by } at { $at })
+    }, and { $base ->
+        [unknown] this machine has no record of the revision that it is based on
+       *[known] is based on revision { $known }
+    }. Make sure that the diff above contains only your own changes, then retry with --from-generation { $generation }
+diff-deployed = deployed on the cluster
+diff-local = your file
+note-host-of-other-cluster = { $host } belongs to cluster { $cluster }. Check its address, or destroy that cluster first
+note-state-missing = { $host } belongs to this cluster, but no reachable control host has the cluster state (configuration, certificates, passwords). Bring the other control hosts online first
 note-state-newer = a concurrent run has already stored configuration revision { $generation } of { $cluster } on this host. Check `quorate plan`
 note-state-no-majority = only { $stored } of { $keepers } control hosts stored the new cluster state, so it was not applied. Bring a majority online, then retry
 note-not-deployed = nothing is deployed on these hosts yet; `quorate plan` shows what `quorate apply` would do
 note-state-none = no reachable control host has any cluster state yet. Run `quorate apply` first
+note-state-unreachable = cannot read the cluster state: no reachable host has it. Restore access to the control hosts, then retry
 
 ## The run and its lock
 
-note-lock-held = another run holds the lock: { $holder }, since { $since } (reported by { $host }). The lock expires { $left } s after that run stops responding. No changes were made.
-note-lock-no-majority = cannot acquire the run lock: it requires a majority, but only { $granted } of { $keepers } control hosts granted it (missing: { $missing }). If the others are permanently lost, replace those machines, then run `quorate apply --recover-with HOST`. No changes were made.
+note-lock-held = another run holds the lock: { $holder }, since { $since } (reported by { $host }). The lock expires { $left } s after that run stops responding
+note-lock-no-majority = cannot acquire the run lock: it requires a majority, but only { $granted } of { $keepers } control hosts are available (missing: { $missing }). Restore access to them, then retry. `quorate status` shows what still works
 note-lock-lost = this step was not executed: the run lock (token { $token }) was taken over by a later run (token { $seen }, { $holder })
 note-run-lock-lost = not started: this run no longer holds the lock on a majority of the control hosts. Rerun this command
 note-run-stopped = not started: stopped by the operator
@@ -196,13 +211,13 @@ note-db-force-no-etcd = cannot promote { $host }: its agent cannot read etcd, wh
 note-db-reinit-primary = cannot reinitialize { $host }: it is the primary and holds the authoritative data. Run `quorate db switchover` first
 note-db-no-such-host = { $host } is not a database host. Database hosts: { $hosts }
 note-db-failover-needs-force = a manual failover can lose acknowledged writes; safe failovers happen automatically. Add --force to accept data loss, or change the primary safely with `quorate db switchover`
-note-db-declined = the operation was not confirmed. No changes were made.
+note-db-declined = the operation was not confirmed
 note-db-order-not-done = the request was accepted but has not completed after { $seconds } s; { $host } may still be retrying. Check `quorate db status`
 note-db-order-lags = { $host } is still { $lag } s behind after { $seconds } s, so { $primary } remains the primary. Check { $host } for long transactions or locks (`SHOW PROCESSLIST`), and retry when `quorate db status` shows no lag
 note-db-not-replicated = this command requires a database with primary/replica replication (`database: replication`). For the state of this database, run `quorate status`
 note-host-odd-answer = unexpected response from { $host }: its agent is a different version. Run `quorate apply`
 
-note-restore-declined = loading into the live database requires confirmation: answer yes, or pass --yes. No changes were made.
+note-restore-declined = loading into the live database requires confirmation: answer yes, or pass --yes
 note-block-without-end = cannot update { $path }: the end marker of Quorate's block is missing. Restore `{ $line }` above any lines of your own
 note-db-fate-loses-etcd = etcd loses quorum, and writes stop until it recovers
 note-db-fate-no-etcd = etcd is not responding: automatic failover is unavailable until it regains quorum

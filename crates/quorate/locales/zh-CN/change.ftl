@@ -63,14 +63,16 @@ node-backup = 备份现在改在另一台主机上进行，因此先在那里做
 note-node-no-backup = 主机已离开，但 { $to } 上还没有备份。请处理上面的问题，然后运行 `quorate db backup`（没有数据库时用 `quorate snapshot take` 或 `quorate storage backup`）。以前的备份仍在 { $from } 的 { $path } 中
 note-remove-hands-over = { $host } 将主库切换到 { $to }：客户端需要重新连接
 node-after-that = 之后：
-node-leaves = { $host } 不再是以下各组的成员：{ $groups }。
+node-leaves = { $host } 将退出以下各组：{ $groups }。
 node-successor-copies = 随后 { $host } 复制数据库；在此之前数据库容不下更多主机。
-note-node-other-successor = { $successor } 本应接替 { $host }，而这次替换尚未完成。请用同一条命令完成它，或先放弃：`quorate node remove { $successor }`，它已丢失时加上 `--lost`。未做任何改动
+note-node-other-successor = { $successor } 本应接替 { $host }，而这次替换尚未完成。请用同一条命令完成它，或先放弃：`quorate node remove { $successor }`，它已丢失时加上 `--lost`
 note-node-not-joined = { $successor } 尚未完全加入，因此 { $host } 暂时保留。要继续，请再次运行同一条命令。要放弃：`quorate node remove { $successor }`，它已丢失时加上 `--lost`
 note-replacement-not-ended = { $successor } 本应接替 { $host }，而后者仍在集群中。要继续，请再次运行同一条 `quorate node replace` 或 `quorate apply --remove-hosts`。要放弃：用仍含 { $host } 的文件运行 `quorate node remove { $successor }`
 node-had-outside-key = { $hosts } 曾持有这些服务器的密钥。集群内的主机将拒绝它；集群之外的客户端只要仍信任该根证书，就会接受它。该密钥会在其上删除。如果它的磁盘还有副本，请随后运行 `quorate secret rotate --authorities`，并把新的根证书交给这些客户端。
 node-had-passwords = 集群的各个密码不变，而 { $hosts } 的磁盘上可能存有它们。如果这些磁盘可能落入他人之手，请随后运行 `quorate secret rotate --all`。
 node-then-authorities = 随后在所有主机上更换证书颁发机构（`--keep-authorities` 则不更换）。信任它们的服务器逐台重启，其间可容忍故障数减一。届时需要保管新的 `root-ca.key`。
+node-rotation-postponed = { $hosts } 无法连接时不能轮换 CA。请在它恢复后运行 `quorate secret rotate --authorities`。
+node-plan-apply = 随后将应用新的集群文件：
 node-remove-refused = 去掉 { $hosts } 之后集群文件会有错误，见下文。可以用 `quorate node replace 主机 名称=地址` 换上新主机，或一次指明所有要离开的主机：`quorate node remove 主机,主机`。主机已永久丢失时加上 `--lost`。
 node-removed = 主机已离开。现在通知其余主机不再依赖它们。
 node-keys-kept = 按您的要求，{ $hosts } 的证书仍然有效。如果它的磁盘可能落入他人之手，`quorate secret rotate --authorities` 可以让这些证书失效。
@@ -78,18 +80,18 @@ node-keys-deleted = { $hosts } 上的密钥已删除。如果它的磁盘还有�
 node-ok-to-stop = 现在可以关闭 { $hosts }：目前正常的一切都会继续。
 note-remove-begins = { $host } 正在离开
 note-remove-host-silent = 无法连接 { $host }。请开机，以便它完成切换并停止；如果它已永久丢失，请使用带 `--lost` 的 `node remove` 或 `node replace`
-note-remove-host-serves = { $host } 并未丢失：{ $witness } 仍能连上它的 { $component }，写到那里的内容其继任者将永远得不到。未做任何更改。请关闭 { $host } 后重新运行；或修复它的 SSH 并去掉 `--lost`
+note-remove-host-serves = { $host } 并未丢失：{ $witness } 仍能连上它的 { $component }，写到那里的内容其继任者将永远得不到。请关闭 { $host } 后重新运行；或修复它的 SSH 并去掉 `--lost`
 note-remove-host-answers = { $host } 可以连接，并未丢失：请去掉 `--lost`，它会先切换再停止
-note-remove-to-single = 将只剩一台数据库主机，而 Galera 和主从复制都不能变回单台服务器。未做任何改动。请用另一台主机接替（`quorate node replace`），或者导出再导入数据：见 docs/zh-CN/changing.md 的“更换数据库方式”
-note-remove-last = 没有这些主机，集群将不再具备：{ $capability }。未做任何改动
+note-remove-to-single = 将只剩一台数据库主机，而 Galera 和主从复制都不能变回单台服务器。请用另一台主机接替（`quorate node replace`），或者导出再导入数据：见 docs/zh-CN/changing.md 的“更换数据库方式”
+note-remove-last = 没有这些主机，集群将不再具备：{ $capability }
 note-remove-loses = 以下功能目前正常，但没有这些主机就会失效：{ $capability }{ $down ->
     [none] {""}
    *[other] （已失效：{ $down }）
-}。未做任何改动；请先修复或添加其他主机
+}；请先修复或添加其他主机
 note-remove-no-heir = { $host } 是数据库的主库，没有其他主机能够接管。请查看 `quorate db status`，因此它继续运行
 note-node-unknown = { $host } 不是集群的主机；集群的主机有 { $hosts }
 note-clean-belongs = { $host }（{ $address }）属于集群：`quorate node remove { $host }` 可将其移出；如果它已永久丢失，`quorate node replace --lost { $host } NAME=ADDRESS` 可由另一台机器接替
-note-clean-nobody-tells = 能连接的控制主机太少，无法确定 { $host } 是否仍属于集群。请先恢复其中的多数，再执行同一条命令。未作任何更改
+note-clean-nobody-tells = 能连接的控制主机太少，无法确定 { $host } 是否仍属于集群。请先恢复其中的多数，再执行同一条命令
 node-clean = 集群 { $cluster } 在 { $host } 上留下的全部内容将被停止并移除。数据库的数据保留在磁盘上。
 node-clean-nothing = { $host } 上没有集群 { $cluster } 的任何内容。
 node-clean-data-stay = 未删除任何数据：该主机上已没有能证明数据归属的记录。如果 { $path } 仍在，请手动删除。
@@ -97,7 +99,7 @@ note-node-there-already = 文件中已有 { $host }：如果它还没有加入�
 note-node-successor-reached = 将通过 { $address } 连接 { $host }，这是被接替主机的 `externalAddress`。如果它的地址不同，请先写入文件
 note-node-file-changed = 本命令运行期间 { $path } 被保存过，文件保持保存后的样子。{ $done ->
     [left] 这些主机已退出，其他主机尚不知情：请再次运行同一命令
-   *[nothing] 未做任何更改：请再次运行同一命令
+   *[nothing] 请再次运行同一命令
 }
 note-node-role = “{ $role }”不是角色；可用的角色有 { $roles }
 note-node-address = “{ $host }”不是主机名和地址，应类似 node4=10.88.0.14
@@ -111,10 +113,13 @@ node-remove-stopping = 正在完成当前主机的移出；再次按 Ctrl-C 立�
 note-remove-stopped = 已在两台主机之间停止；`quorate node remove { $hosts }` 会从那里继续
 note-plan-removal-undone = 移出 { $hosts } 的操作已经开始，而这份文件会让它重新加入。若要完成移出，请再次运行同一条 `quorate node remove` 或 `quorate node replace`
 note-removal-not-ended = 移出 { $hosts } 的操作已开始但未完成：请再次运行同一条 `quorate node remove` 或 `quorate node replace`；`quorate apply` 则会撤销移出
-note-node-also-left = 文件中也不再有 { $hosts }：`quorate node remove { $all }`。未做任何改动
+note-node-also-left = 文件中也不再有 { $hosts }：`quorate node remove { $all }`
 note-node-not-named = 没有指定主机：主机名写在文件之前，例如 `node1 { $file }`
 note-node-commas = 多台主机写成一个词，用逗号分隔：`{ $first },{ $second }`
-note-node-successor-silent = 无法通过 { $address } 连接 { $host }：请开机或更正地址。未做任何改动
+note-node-successor-silent = 无法通过 { $address } 连接 { $host }：请开机或更正地址
+note-plan-on-host = { $host }：{ $warning }
+note-step-needs-hosts = { $absent } 无法连接时 { $component } 不能启动。请恢复访问后重试。要同时替换多台主机，请把接替者写入文件，并把所有旧主机一起传给 `quorate node remove`
+note-replace-same-machine = 不能用同一台机器替换 { $former }：它的 { $component } 数据会留在磁盘上，且无法以新名称重新加入。请使用另一台机器，或保留名称 { $former }
 note-remove-then-apply = { $hosts } 已离开，其余主机尚未得知：请运行 `quorate apply`
 note-stop-loses = 现在不行：没有这些主机将失去 { $capabilities }{ $down ->
     [none] {""}
@@ -132,11 +137,11 @@ node-drained = { $hosts } 主导的工作已由其他主机接管。要让它重
 maintenance-left = { $hosts } 可以重新主导。其他主机已接管的工作保持不变。副本可能仍在追赶：处理下一台主机之前请先运行 `quorate node ok-to-stop`。
 maintenance-was-not = { $hosts } 既不在维护中，也未排空。
 note-maintenance-still-leads = { $host } 仍在承担：{ $what }。目前没有其他主机能接管：请查看 `quorate status`，以及还有哪些主机已排空。一旦有主机能接管就会切换；`quorate { $ends } { $hosts }` 可以撤销
-note-drain-nobody-left = 没有剩余主机可以接管，因此未做任何更改
+note-drain-nobody-left = 没有剩余主机可以接管
 note-maintenance-yields = 本机处于维护状态，它可以主导的工作由其他主机承担
 note-host-maintenance = { $host } 自 { $since } 起处于维护状态（{ $by }）：它不主导任何工作，成员缺失的告警暂停。恢复后请运行：`quorate maintenance exit { $host }`
 note-db-switchover-to = 没有名为 { $host } 的文件。新的主库请用 `--to { $host }` 指定
-note-db-successor-rests = { $host } 正在维护或已排空，因此不接受写入；未做任何更改。请用 --to 指定另一台主机，或先运行 `quorate { $ends } { $host }`
+note-db-successor-rests = { $host } 正在维护或已排空，因此不接受写入。请用 --to 指定另一台主机，或先运行 `quorate { $ends } { $host }`
 maintenance-ended-too = { $hosts } 原本处于维护状态，现已一并结束：告警会重新计入它，其他主机的重启也可能依赖它。
 stop-has-backups = 备份存放在 { $host } 的目录中：它关机期间，无法备份，也无法恢复。
 note-host-drained = { $host } 自 { $since } 起已排空（{ $by }）：它不主导任何工作。要让它重新主导：`quorate node undrain { $host }`
@@ -150,6 +155,11 @@ note-upgrade-image-whole = 镜像中的引擎只能一起换到所有主机上�
 upgrade-backup = 在改动之前先备份
 upgrade-no-reboot = 没有主机需要重启。
 upgrade-wants-reboot = { $host } 需要重启：{ $why }
+upgrade-plan-backup = 升级第一台主机之前将先做备份。
+upgrade-plan-reboots = 将逐台重启以下主机，每台停机期间可容忍故障数会降低：{ $hosts }
+note-upgrade-reboot-unknown = 无法确定 { $host } 是否需要重启：{ $error }。请解决后重试
+note-upgrade-hosts-unchecked = 无法检查连接不上的主机是否需要升级或重启。请恢复访问后重试，或用 --hosts 选择其余主机
+note-reboot-needs-all = 有主机无法连接时不能重启多台主机：两次重启之间集群必须健康。请恢复访问后重试
 upgrade-then-reboot = 依次重启：`quorate node reboot { $hosts }`
 reboot-question = 依次重启 { $hosts }？[y/N]
 reboot-ends-maintenance = { $host } 正在维护或已排空：它重启完成后该状态即告结束
@@ -157,7 +167,7 @@ note-upgrade-no-such-engine = 本集群没有运行 { $engine }；它有 { $know
 reboot-begun = { $host } 正在重启
 reboot-done = { $host } 已恢复，一切正常。
 note-upgrade-of-image = 本集群的引擎来自镜像：请用 `quorate engines build` 制作更新的镜像，再运行 `quorate upgrade --engines 镜像`。只需重启时：`quorate upgrade --reboot`
-note-upgrade-no-source = { $host } 无法获取软件包列表，因此不知道有哪些新版本；没有改动任何内容。请检查 /etc/apt 以及到软件源的网络：{ $error }
+note-upgrade-no-source = { $host } 无法获取软件包列表，因此不知道有哪些新版本。请检查 /etc/apt 以及到软件源的网络：{ $error }
 note-upgrade-unsaved = 文件没有要求备份，因此升级前不会备份
 note-upgrade-unfinished = 并非所有主机都已换用新引擎；各版本可以共同工作。请先处理上面报告的问题，再次运行同一条命令
 note-reboot-declined = 没有重启任何主机；无人应答时请使用 --yes
@@ -177,10 +187,10 @@ note-stop-is-off = 无法连接 { $host }：它已经关机，或网络不通
 note-node-lost-then-rotate = 其余主机尚未完全换用新文件，{ $hosts } 的证书仍被接受。请运行 `quorate apply`，再运行 `quorate secret rotate --authorities`
 reboot-stopping = 处理完这台主机后不再重启其他主机。再按一次 Ctrl-C 立即退出：该主机将停留在维护状态。
 note-reboot-stopped = 已停止，一切正常。其余主机请运行：`quorate node reboot { $hosts }`
-note-recover-host-answers = { $host }（{ $address }）已不在文件中，但仍有应答：它会带着相同的数据与本集群并存。未做任何更改。如果它已永久放弃，请将其关机；否则请把它放回文件
-note-guard-maintenance = { $host } 上的 { $component } 需要重启，而 { $resting } 处于维护状态，随时可能停机：届时{ $capability }会不可用。没有做任何改动。请先运行 `quorate maintenance exit { $resting }`，或用 `--only 主机` 只改动处于维护状态的主机
+note-recover-host-answers = { $host }（{ $address }）已不在文件中，但仍有应答：它会带着相同的数据与本集群并存。如果它已永久放弃，请将其关机；否则请把它放回文件
+note-guard-maintenance = { $host } 上的 { $component } 需要重启，而 { $resting } 处于维护状态，随时可能停机：届时{ $capability }会不可用。请先运行 `quorate maintenance exit { $resting }`，或用 `--only 主机` 只改动处于维护状态的主机
 note-settling-copy = 正在等待 { $host } 完成数据复制；按 Ctrl-C 停止等待后复制仍会继续
-note-maintenance-nobody = 没有任何主机可以连接，因此没有做任何改动：{ $why }
+note-maintenance-nobody = 没有任何主机可以连接：{ $why }
 note-maintenance-unseen = 已通知其他主机，但无法连接 { $host }：{ $why }。如果它仍在运行，可能还担任着某些角色：停止它之前请再次运行本命令
 note-node-replaced-already = 集群文件中有 { $successor } 而没有 { $host }。如果这次替换曾被中断，`quorate status` 会说明还需要做什么
 note-run-tries-again = 重新检查各主机，重试失败的步骤（第 { $pass } 次，最多 { $passes } 次）；按 Ctrl-C 可结束运行

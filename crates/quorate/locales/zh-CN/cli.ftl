@@ -7,7 +7,7 @@ label-help = 建议：
 
 file-right = { $cluster }：文件正确，共 { $hosts } 台主机
 file-problems-alike = … 同类问题还有 { $count } 处，位于第 { $lines } 行
-file-problems = { $path }：有 { $count } 处需要修改；未做任何操作
+file-problems = { $path }：有 { $count } 处需要修改
 host-keys-new = 以下主机是第一次连接。请在主机控制台上用 `ssh-keygen -lf` 核对指纹：
 host-keys-question = 指纹是否正确？[y/N]
 preflight-summary = { $hosts } 台主机：{ $errors } 个错误，{ $warnings } 个警告
@@ -42,7 +42,7 @@ apply-done = { $done } 步完成，用时 { $seconds } 秒；日志在 { $direct
 apply-incomplete = { $total } 步中完成 { $done } 步，用时 { $seconds } 秒。请解决上面指出的问题，再执行一次 apply 即可完成其余步骤。日志在 { $directory }
 apply-part-stopped = { $total } 步中完成 { $done } 步，用时 { $seconds } 秒。日志在 { $directory }
 apply-stopped = { $total } 步中完成 { $done } 步，用时 { $seconds } 秒，随后停止。`quorate apply` 可完成其余步骤。日志在 { $directory }
-apply-stopped-before = 已停止；未作任何更改。
+apply-stopped-before = 已停止。
 step-skipped = 未开始，因为 { $needs } 没有完成
 
 destroy-question = 这会从所有主机上卸载 { $cluster }。请输入集群名称以继续：
@@ -85,7 +85,8 @@ capability-artifacts = 镜像仓库
 capability-storage = 存储
 capability-export = NFS 导出
 capability-workloads = 工作负载
-hosts-not-ready = 未做任何改动：请先解决以上问题。`quorate check --hosts` 会列出全部检查结果，包括警告。
+hosts-not-ready = 请先解决以上问题。`quorate check --hosts` 会列出全部检查结果，包括警告。
+no-changes = 未做任何更改。
 
 note-alert-reduced = { $component }：{ $total } 个成员中至少有一个故障；冗余降低
 note-alert-no-margin = { $component }：{ $total } 个成员中正常的不足 { $below } 个；已无冗余；再有一个成员故障，服务就会中断

@@ -74,33 +74,48 @@ note-file-unreadable = 无法读取 { $path }：{ $error }；请指定集群文�
 note-file-not-written = 无法写入 { $path }：{ $error }；不会覆盖已有文件
 note-bastion-address = { $host }：跳板机地址 { $address } 不是 IP 地址；请填写 IP 地址
 note-secret-env-missing = 应存放密码或其他机密的环境变量 { $name } 未设置；请设置后重试
+note-secret-kept = { $kind ->
+        [env] 环境变量 { $source } 没有值
+        [prompt] 提示 `{ $source }` 没有得到回答
+       *[file] 无法读取 { $source }
+    }。保留已部署的值
+note-secret-kept-expired = 保留已部署的证书，但它需要续期：{ $why }
 note-secret-file-unreadable = 无法读取存放密码的文件 { $path }：{ $error }
 note-secret-prompt-failed = `{ $question }` 没有得到回答：{ $error }；请在终端中运行，或从 env、file 取密码
 note-secret-unknown = 没有账号 { $name }；已有账号：{ $known }
 note-plan-unreadable = { $path } 不是保存的计划：{ $error }；请用 `quorate plan -o` 生成
-note-plan-outdated = 计划保存之后主机或文件已有变化；未做任何操作：请重新查看 `quorate plan` 并保存
-note-apply-declined = 未做任何操作：计划没有得到确认（无人应答时请用 --yes）
+note-plan-outdated = 计划保存之后主机或文件已有变化：请重新查看 `quorate plan` 并保存
+note-apply-declined = 计划没有得到确认（无人应答时请用 --yes）
 note-not-deployable-yet = 文件要求部署本版本尚不能部署的组件：{ $what }。只要文件中还有它们，`apply` 就不会改动任何东西；`survive` 已将它们计算在内。请从文件中去掉，或等待支持它们的版本
-note-destroy-yes-file = 未做任何操作：这里的 --yes 需要集群的名称。请写成 `quorate destroy { $file } --yes 名称`
-note-destroy-declined = 未做任何操作：要卸载 { $cluster }，请输入它的名称，或使用 --yes { $cluster }
+note-destroy-yes-file = 这里的 --yes 需要集群的名称。请写成 `quorate destroy { $file } --yes 名称`
+note-destroy-declined = 要卸载 { $cluster }，请输入它的名称，或使用 --yes { $cluster }
 note-selection-unknown = `{ $name }` 不是本集群的组件、主机、步骤或步骤编号；组件（按编号顺序）：{ $components }；主机：{ $hosts }
 note-host-keys-unknown = 以下主机是第一次连接，且无人可确认：{ $keys }；请核对指纹后在终端运行，或使用 --accept-new-host-keys
-note-host-keys-declined = 未做任何操作：主机密钥没有得到确认
+note-host-keys-declined = 主机密钥没有得到确认
 
 ## 这是哪个集群
 
-note-file-stale = 集群已是配置版本 { $generation }，而此文件基于配置版本 { $known }；未做任何操作。请并入上面列出的改动，再用 --from-generation { $generation } 运行
-note-host-of-other-cluster = { $host } 属于集群 { $cluster }；未做任何操作：请更正这里的地址，或先卸载那个集群
-note-state-missing = { $host } 属于本集群，但能联系上的控制主机都没有集群状态（文件、证书、密码）：请先恢复其他控制主机；未做任何操作
+note-file-stale = 此文件与集群的配置版本 { $generation }{ $by ->
+        [unknown] {" "}
+       *[other] （由 { $by } 于 { $at } 应用）
+    }不同，{ $base ->
+        [unknown] 且本机没有记录它基于哪个版本
+       *[known] 它基于配置版本 { $known }
+    }。请确认上面的差异只包含你自己的改动，再用 --from-generation { $generation } 运行
+diff-deployed = 集群上已部署的文件
+diff-local = 你的文件
+note-host-of-other-cluster = { $host } 属于集群 { $cluster }：请更正这里的地址，或先卸载那个集群
+note-state-missing = { $host } 属于本集群，但能联系上的控制主机都没有集群状态（文件、证书、密码）：请先恢复其他控制主机
 note-state-newer = 这台主机已有 { $cluster } 的配置版本 { $generation }：另一次运行更早完成；请查看 `quorate plan`
 note-state-no-majority = { $keepers } 台控制主机中只有 { $stored } 台保存了新状态；没有据此做任何改动：请先恢复多数派，再重新运行
 note-not-deployed = 这些主机上尚未部署任何内容；`quorate plan` 会显示 `quorate apply` 将做什么
 note-state-none = 能联系上的控制主机都没有集群状态；请先运行 `quorate apply`
+note-state-unreachable = 无法读取集群状态：可连接的主机上都没有。请恢复对控制主机的访问后重试
 
 ## 运行与锁
 
-note-lock-held = 另一次运行持有锁：{ $holder }，自 { $since } 起（见于 { $host }）；该运行停止应答 { $left } 秒后锁自动失效。未做任何操作
-note-lock-no-majority = { $keepers } 台控制主机中只有 { $granted } 台授予运行锁（未授予：{ $missing }）：必须联系上多数派；未做任何操作。如果其余主机已永久丢失：请换上新机器，然后运行 `quorate apply --recover-with HOST`
+note-lock-held = 另一次运行持有锁：{ $holder }，自 { $since } 起（见于 { $host }）；该运行停止应答 { $left } 秒后锁自动失效
+note-lock-no-majority = 无法获取运行锁：需要多数派，但 { $keepers } 台控制主机中只有 { $granted } 台可用（缺少：{ $missing }）。请恢复对它们的访问后重试。`quorate status` 会显示哪些功能仍然可用
 note-lock-lost = 已拒绝：本次运行的锁（令牌 { $token }）已被后来的运行取得（令牌 { $seen }，{ $holder }）；此步骤未做改动
 note-run-lock-lost = 未开始：本次运行已失去锁，多数控制主机不再授予；请重新运行
 note-run-stopped = 未开始：操作者已停止
@@ -196,13 +211,13 @@ note-db-force-no-etcd = { $host } 的 agent 无法读取 etcd，而没有 etcd �
 note-db-reinit-primary = { $host } 是主库，以它的数据为准。请先用 `quorate db switchover` 做主从切换
 note-db-no-such-host = { $host } 不是数据库主机；现有：{ $hosts }
 note-db-failover-needs-force = 手动故障切换可能丢失已确认的写入；只要不会丢失数据，agent 会自动切换。若接受丢失，请加 --force；若要不丢数据地切换主库，请用 `quorate db switchover`
-note-db-declined = 没有执行任何操作
+note-db-declined = 操作未得到确认
 note-db-order-not-done = 命令已被接受，但 { $seconds } 秒后仍未完成；{ $host } 仍在尝试或已放弃：请查看 `quorate db status`
 note-db-order-lags = { $seconds } 秒后 { $host } 仍落后 { $lag } 秒，因此 { $primary } 继续担任主库。请在 { $host } 上检查长事务或锁（`SHOW PROCESSLIST`），待 `quorate db status` 不再显示延迟后重新执行同一命令
 note-db-not-replicated = 该数据库不是由 Quorate 复制的（`database: replication`）：请用 `quorate status` 查看
 note-host-odd-answer = { $host } 的应答与问题不符：其 agent 版本不同；请运行 `quorate apply`
 
-note-restore-declined = 未做任何操作：载入线上数据库需要确认，或加 --yes
+note-restore-declined = 载入线上数据库需要确认，或加 --yes
 note-block-without-end = { $path } 中 Quorate 的区块缺少结束行，因此没有改动该文件：请把 `{ $line }` 放回去，位置在您自己添加的行之前
 note-db-fate-loses-etcd = etcd 将失去多数派，恢复之前没有主机接受写入
 note-db-fate-no-etcd = etcd 没有应答：恢复多数派之前没有主机能够接管

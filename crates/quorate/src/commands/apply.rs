@@ -25,6 +25,7 @@ use crate::context::{self, Context};
 use crate::failure::Failure;
 use crate::interrupt::Interrupt;
 use crate::render::report::{Told, read_as_one};
+use crate::secret_sources::LocalSecrets;
 use crate::text::Texts;
 use crate::{commands, exit, files, render};
 
@@ -49,7 +50,10 @@ pub fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         }
         other => other?,
     };
-    let Some(report) = report else { return Ok(ExitCode::from(exit::INTERRUPTED)) };
+    let Some(report) = report else {
+        render::report_if_unchanged(texts);
+        return Ok(ExitCode::from(exit::INTERRUPTED));
+    };
     if !json && report.complete() && !report.outcomes.is_empty() {
         render::next::step("next-apply", &file, texts);
         let ours = report.health.components.iter().any(|c| c.component == components::kubernetes::ID);
@@ -102,7 +106,7 @@ pub fn bring_to(context: &Context, args: ApplyArgs, aim: Aim, texts: &Texts) -> 
     let (stopper, stop) = tokio::sync::watch::channel(false);
     let interrupt = Interrupt::new(stopper);
     let part_of_more = aim.renew.is_of_authorities();
-    let options = runner::ApplyOptions {
+    let mut options = runner::ApplyOptions {
         cluster,
         text: context.text.clone(),
         directory: context.directory.clone(),
@@ -113,17 +117,13 @@ pub fn bring_to(context: &Context, args: ApplyArgs, aim: Aim, texts: &Texts) -> 
         engines,
         upgrade: aim.upgrade,
         renew: aim.renew,
-        passwords: context
-            .passwords()?
-            .into_iter()
-            .chain(aim.authorities.iter().flat_map(Authorities::given))
-            .collect(),
+        passwords: aim.authorities.iter().flat_map(Authorities::given).collect(),
         holder: context::holder(),
         hold: args.hold_at.as_deref().map(hold).transpose()?,
         events,
         stop,
     };
-    let (runtime, fleet) = context.connect(&args.file, Limits::default(), texts)?;
+    let (runtime, fleet) = connect(context, &args.file, &mut options, texts)?;
     let progress = render::progress::Progress::new(!args.json);
     let follow = if aim.first_part { components::after_the_push(&context.cluster) } else { vec![] };
     let told =
@@ -155,7 +155,7 @@ pub fn bring_to(context: &Context, args: ApplyArgs, aim: Aim, texts: &Texts) -> 
         report
     });
     progress.end();
-    let mut report = report.map_err(|e| Failure::of_run(e, &context.text))?;
+    let mut report = report.map_err(|e| Failure::of_run(e, &context.text, texts))?;
     if report.declined && interrupt.came() {
         // The runs before it have changed something, and the command says what is left.
         if !part_of_more {
@@ -180,6 +180,25 @@ pub fn bring_to(context: &Context, args: ApplyArgs, aim: Aim, texts: &Texts) -> 
         render::report::show(&report, &told.borrow(), texts);
     }
     Ok(Some(report))
+}
+
+/// Connects to the hosts, and adds the secrets that the file refers to to `options`.
+pub fn connect(
+    context: &Context,
+    file: &FileArgs,
+    options: &mut runner::ApplyOptions,
+    texts: &Texts,
+) -> Result<(tokio::runtime::Runtime, runner::Fleet), Failure> {
+    let secrets = LocalSecrets::read(&context.cluster)?;
+    let (runtime, mut fleet) = context.connect(file, Limits::default(), texts)?;
+    options.passwords.extend(runtime.block_on(secrets.complete(&context.cluster, &mut fleet, texts))?);
+    Ok((runtime, fleet))
+}
+
+/// Asks the one question of a multi-step command, after its plan.
+pub fn confirm(yes: bool, texts: &Texts) -> Result<(), Failure> {
+    let agreed = yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("apply-question")));
+    if agreed { Ok(()) } else { Err(Failure::note(exit::USAGE, Note::new("apply-declined"))) }
 }
 
 /// `apply` for a whole file, as other commands end with it.
@@ -210,7 +229,7 @@ fn agrees(plan: &Plan, whole: bool, interrupt: &Interrupt, texts: &Texts) -> boo
         if !answer.trim().eq_ignore_ascii_case("d") {
             return context::is_yes(&answer);
         }
-        render::pager::show(&render::plan::detailed(plan, texts));
+        render::pager::show(&render::plan::detailed(plan, true, texts));
     }
     false
 }

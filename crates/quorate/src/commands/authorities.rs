@@ -99,22 +99,25 @@ impl Replacement {
         warn_of_kubernetes(&self.cluster, &self.of_kubernetes, texts);
     }
 
-    /// `agreed`: the operator has said yes to it already. `unattended`: nobody is there to hand the new root out.
-    pub fn carry_out(
-        self,
-        file: &FileArgs,
-        (mut agreed, unattended): (bool, bool),
-        texts: &Texts,
-    ) -> Result<ExitCode, Failure> {
-        let onward = Renew::Authorities { outside: !self.outside_stays, of_engines: self.cause != Cause::Removal };
+    fn next_phase(&self) -> Renew {
+        Renew::Authorities { outside: !self.outside_stays, of_engines: self.cause != Cause::Removal }
+    }
+
+    /// The first run that is left. The later ones restart the same servers.
+    pub fn first_run(&self) -> Renew {
+        if self.phase == Some(Phase::Settled) { self.next_phase() } else { Renew::AsBegun }
+    }
+
+    /// Runs the confirmed rotation. `unattended`: no operator is there to distribute the new root certificate.
+    pub fn carry_out(self, file: &FileArgs, unattended: bool, texts: &Texts) -> Result<ExitCode, Failure> {
         // What was begun is brought to all hosts before the next step.
         let steps = ["authority-announce", "authority-replace", "authority-forget"];
-        let (left, mut next) = match self.phase {
-            Some(Phase::Settled) => (&steps[..], onward.clone()),
-            Some(Phase::Announced) => (&steps[..], Renew::AsBegun),
-            Some(Phase::Replaced) => (&steps[1..], Renew::AsBegun),
-            None => (&steps[2..], Renew::AsBegun),
+        let left = match self.phase {
+            Some(Phase::Settled | Phase::Announced) => &steps[..],
+            Some(Phase::Replaced) => &steps[1..],
+            None => &steps[2..],
         };
+        let mut next = self.first_run();
         let interrupted = interrupt::noted(texts.plain("authority-stopping"));
         for step in left {
             if interrupted.load(Ordering::SeqCst) {
@@ -122,10 +125,8 @@ impl Replacement {
             }
             no_foreign_member(file, texts)?;
             println!("\n{}", texts.plain(step));
-            let aim = Aim { renew: std::mem::replace(&mut next, onward.clone()), ..Aim::default() };
-            let ended = apply::carry_out(apply::of_file(file.clone(), agreed), aim, texts)?;
-            // A step that had ended before asks nothing.
-            agreed |= ended.as_ref().is_some_and(|report| !report.outcomes.is_empty());
+            let aim = Aim { renew: std::mem::replace(&mut next, self.next_phase()), shown: true, ..Aim::default() };
+            let ended = apply::carry_out(apply::of_file(file.clone(), true), aim, texts)?;
             let code =
                 if ended.as_ref().is_none_or(|report| report.stopped) { exit::INTERRUPTED } else { exit::FAILED };
             if !whole(ended) {
@@ -145,7 +146,7 @@ impl Replacement {
             println!("\n{}", texts.get("authority-once-more", &[("hosts", self.known_to.join(", "))]));
             let next = Self::of(file, Cause::Removal, texts)?;
             next.warn(texts);
-            return next.carry_out(file, (true, unattended), texts);
+            return next.carry_out(file, unattended, texts);
         }
         if self.outside_stays {
             let path = keyring::root_key_file(&self.directory, &self.outside_root).display().to_string();
@@ -169,7 +170,7 @@ pub fn warn_of_key(path: &Path, texts: &Texts) {
 }
 
 /// Such as a lost host that was switched on again: it would drop out of its group just when a member restarts.
-fn no_foreign_member(file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
+pub fn no_foreign_member(file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
     let health = status::look(file, texts)?;
     let notes: Vec<_> =
         health.components.into_iter().flat_map(|component| component.notes).map(|(_, note)| note).collect();

@@ -16,6 +16,7 @@ use crate::args::CheckArgs;
 use crate::commands::engines;
 use crate::context::Context;
 use crate::failure::{Failure, Message};
+use crate::secret_sources::{LocalSecrets, read_local};
 use crate::text::Texts;
 use crate::{exit, render};
 
@@ -66,8 +67,9 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         }
         return Ok(ExitCode::SUCCESS);
     }
-    let passwords = context.passwords()?;
+    let secrets = LocalSecrets::read(&context.cluster)?;
     let (runtime, mut fleet) = context.connect(&args.file, Limits::default(), texts)?;
+    let passwords = runtime.block_on(secrets.complete(&context.cluster, &mut fleet, texts))?;
     if source.is_none()
         && runtime.block_on(runner::status::kept(&mut fleet, LIMIT)).0.is_some_and(|state| state.engines.is_some())
     {
@@ -85,6 +87,7 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     }
     findings.extend(room.into_iter().flat_map(|room| room.findings(&facts)));
     let state = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
+    runner::remember_if_current(&context.directory, &context.text, state);
     let remembered =
         state.and_then(|state| state.engines.as_ref()).filter(|_| !matches!(source, Some(Source::Packages)));
     findings.extend(image.or(remembered).into_iter().flat_map(|image| preflight::unsupplied(cluster, &facts, image)));
@@ -105,10 +108,11 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 fn foreseen(context: &Context, texts: &Texts) -> Vec<String> {
     let clash = components::service_clash(&context.cluster);
     let clash = clash.map(|(host, note)| format!("{}: {}", host.name, texts.note(&note)));
-    let certificate = context.certificates().err().and_then(|failure| match failure.message {
-        Message::Note(note) => Some(texts.note(&note)),
-        _ => None,
-    });
+    let certificate =
+        read_local(&context.cluster, model::Endpoint::SECRETS).err().and_then(|failure| match failure.message {
+            Message::Note(note) => Some(texts.note(&note)),
+            _ => None,
+        });
     let refusals = clash.into_iter().chain(certificate).map(|why| texts.get("apply-would-refuse", &[("why", why)]));
     let found = components::all().iter().flat_map(|component| component.findings_in_file(&context.cluster));
     let warnings = found.filter(|(severity, _)| *severity != Severity::Info).map(|(_, note)| texts.note(&note));

@@ -32,7 +32,7 @@ pub fn run(args: &CleanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     // Most of those that keep the cluster's file: one alone may have missed that the host was taken in.
     let keepers = keepers(&running.cluster);
     if keepers.iter().filter(|host| fleet.links.contains_key(host)).count() * 2 <= keepers.len() {
-        return Err(Failure::note(exit::FAILED, Note::new("clean-nobody-tells").with("host", name)));
+        return Err(Failure::note(exit::FAILED, fleet.explain(Note::new("clean-nobody-tells").with("host", name))));
     }
     drop((fleet, runtime));
 
@@ -42,7 +42,7 @@ pub fn run(args: &CleanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let context = running.with_file(alone, text, false);
     let (runtime, mut fleet) = context.connect(&args.file, Limits::default(), texts)?;
     if !fleet.absent.is_empty() {
-        let note = Note::new("node-successor-silent").with("host", name).with("address", address);
+        let note = fleet.explain(Note::new("node-successor-silent").with("host", name).with("address", address));
         return Err(Failure::note(exit::FAILED, note));
     }
     println!("{}", texts.get("node-clean", &[("host", name.to_owned()), ("cluster", cluster.clone())]));

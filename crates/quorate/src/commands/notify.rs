@@ -24,7 +24,8 @@ pub fn on_host(configuration: &Path) -> Result<ExitCode, Failure> {
 
 pub fn watch(file: &Path, texts: &Texts) -> Result<ExitCode, Failure> {
     let context = Context::load(file, texts)?;
-    let (secrets, messages, holder) = (context.notify_secrets()?, of_messages(&context.cluster), context::holder());
+    let secrets = crate::secret_sources::read_local(&context.cluster, model::Channel::SECRETS)?;
+    let (messages, holder) = (of_messages(&context.cluster), context::holder());
     let machine = holder.rsplit('@').next().unwrap_or_default();
     let begins = |hosts: &str| println!("{}", texts.get("watch-begins", &[("hosts", hosts.to_owned())]));
     notify::watch(&context.cluster, &secrets, &|note| messages.note(note), machine, begins)

@@ -2,9 +2,10 @@
 
 use std::process::ExitCode;
 
+use components::kubernetes::authorities::Authorities;
 use model::Cluster;
 use runner::apply::Planned;
-use ssh::Limits;
+use runner::{ApplyOptions, Fleet};
 use survival::survey::{Question, survey};
 use tokio::runtime::Runtime;
 
@@ -72,11 +73,22 @@ pub fn show(context: &Context, args: &PlanArgs, texts: &Texts) -> Result<ExitCod
 
 /// Observes the hosts and plans; nothing is changed.
 pub fn make(context: &Context, args: &PlanArgs, aim: Aim, texts: &Texts) -> Result<(Runtime, Planned), Failure> {
+    dry_run(context, args, aim, texts, runner::apply::plan_only)
+}
+
+/// Runs a read-only `check` with the inputs that `apply` would have.
+pub fn dry_run<T>(
+    context: &Context,
+    args: &PlanArgs,
+    aim: Aim,
+    texts: &Texts,
+    check: impl AsyncFnOnce(&ApplyOptions, &mut Fleet) -> Result<T, runner::Error>,
+) -> Result<(Runtime, T), Failure> {
     let mut cluster = context.cluster.clone();
     let engines = commands::engines::wanted(args.engines.as_deref(), &args.file.file, &mut cluster, texts)?;
     let (events, _) = tokio::sync::mpsc::unbounded_channel();
     let (_, stop) = tokio::sync::watch::channel(false);
-    let options = runner::ApplyOptions {
+    let mut options = ApplyOptions {
         cluster,
         text: context.text.clone(),
         directory: context.directory.clone(),
@@ -87,16 +99,15 @@ pub fn make(context: &Context, args: &PlanArgs, aim: Aim, texts: &Texts) -> Resu
         engines,
         upgrade: aim.upgrade,
         renew: aim.renew,
-        passwords: context.passwords()?,
+        passwords: aim.authorities.iter().flat_map(Authorities::given).collect(),
         holder: String::new(),
         hold: None,
         events,
         stop,
     };
-    let (runtime, mut fleet) = context.connect(&args.file, Limits::default(), texts)?;
-    let planned = runtime
-        .block_on(runner::apply::plan_only(&options, &mut fleet))
-        .map_err(|e| Failure::of_run(e, &context.text))?;
+    let (runtime, mut fleet) = commands::apply::connect(context, &args.file, &mut options, texts)?;
+    let planned =
+        runtime.block_on(check(&options, &mut fleet)).map_err(|e| Failure::of_run(e, &context.text, texts))?;
     Ok((runtime, planned))
 }
 

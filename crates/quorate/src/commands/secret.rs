@@ -9,11 +9,13 @@ use wire::Note;
 
 use crate::args::{FileArgs, RotateArgs, SecretAction, SecretArgs};
 use crate::commands::apply::{self, Aim};
-use crate::commands::authorities::{Cause, Replacement};
+use crate::commands::authorities::{Cause, Replacement, no_foreign_member};
+use crate::commands::plan;
 use crate::context::Context;
-use crate::exit;
 use crate::failure::Failure;
+use crate::render::{self, BOLD};
 use crate::text::Texts;
+use crate::{exit, secret_sources};
 
 pub fn run(args: SecretArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match args.action {
@@ -34,42 +36,69 @@ fn show(name: &str, file: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure>
     Ok(ExitCode::SUCCESS)
 }
 
-/// What Quorate has made up for this file; what the operator gives is the operator's to change.
-fn everything(file: &FileArgs, texts: &Texts) -> Result<RotateArgs, Failure> {
-    let context = Context::load(&file.file, texts)?;
-    let account = runner::renew::generated(&context.cluster, &context.passwords()?);
-    let backup_key = context.cluster.backups_to().is_some();
-    Ok(RotateArgs { account, backup_key, authorities: true, keep_outside: false, all: false })
-}
-
 fn rotate(what: &RotateArgs, yes: bool, file: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    if what.all {
-        return rotate(&everything(file, texts)?, yes, file, texts);
+    let context = Context::load(&file.file, texts)?;
+    let given = secret_sources::names(&context.cluster);
+    if let Some(account) = what.account.iter().find(|account| given.contains(*account)) {
+        return Err(Failure::note(exit::USAGE, Note::new("secret-given").with("name", account)));
     }
-    if !what.account.is_empty() {
-        let given = Context::load(&file.file, texts)?.passwords()?;
-        if let Some(account) = what.account.iter().find(|account| given.contains_key(*account)) {
-            return Err(Failure::note(exit::USAGE, Note::new("secret-given").with("name", account)));
-        }
-        everywhere(Renew::Passwords(what.account.clone()), yes, file, texts)?;
-        println!("{}", texts.get("secret-rotated", &[("accounts", what.account.join(", "))]));
+    let accounts = if what.all { runner::renew::generated(&context.cluster, &given) } else { what.account.clone() };
+    let arguments = [("accounts", accounts.join(", "))];
+    let passwords = (!accounts.is_empty()).then_some(Renew::Passwords(accounts));
+    let backup_key = what.backup_key || (what.all && context.cluster.backups_to().is_some());
+    let cause = Cause::Word { keep_outside: what.keep_outside && !what.all };
+    let authorities = (what.all || what.authorities).then(|| Replacement::of(file, cause, texts)).transpose()?;
+    if authorities.is_some() {
+        no_foreign_member(file, texts)?;
     }
-    if what.backup_key {
-        everywhere(Renew::BackupKey, yes, file, texts)?;
+    let runs = [
+        ("rotate-plan-passwords", passwords.clone()),
+        ("rotate-plan-backup-key", backup_key.then_some(Renew::BackupKey)),
+        ("rotate-plan-authorities", authorities.as_ref().map(Replacement::first_run)),
+    ];
+    let runs = runs.into_iter().filter_map(|(heading, renew)| Some((texts.get(heading, &arguments), renew?)));
+    preview(&context, file, runs.collect(), texts)?;
+    authorities.iter().for_each(|replacement| replacement.warn(texts));
+    apply::confirm(yes, texts)?;
+
+    if let Some(passwords) = passwords {
+        everywhere(passwords, file, texts)?;
+        println!("{}", texts.get("secret-rotated", &arguments));
+    }
+    if backup_key {
+        everywhere(Renew::BackupKey, file, texts)?;
         println!("{}", texts.plain("secret-backup-key-rotated"));
     }
-    if !what.authorities {
-        return Ok(ExitCode::SUCCESS);
+    authorities.map_or(Ok(ExitCode::SUCCESS), |replacement| replacement.carry_out(file, yes, texts))
+}
+
+/// Checks all runs, then shows their plans under their headings.
+fn preview(context: &Context, file: &FileArgs, runs: Vec<(String, Renew)>, texts: &Texts) -> Result<(), Failure> {
+    let (args, several) = (plan::of_file(file.clone(), vec![]), runs.len() > 1);
+    let mut plans = Vec::new();
+    for (heading, renew) in runs {
+        let (_, planned) =
+            plan::dry_run(context, &args, Aim { renew, ..Aim::default() }, texts, async |options, fleet| {
+                // Each run must reach every host before the next one starts.
+                if several && !fleet.absent.is_empty() {
+                    return Err(fleet.explain(Note::new("rotate-needs-all")).into());
+                }
+                runner::forecast::complete_run(options, fleet).await
+            })?;
+        plans.push((heading, planned));
     }
-    let replacement = Replacement::of(file, Cause::Word { keep_outside: what.keep_outside }, texts)?;
-    replacement.warn(texts);
-    replacement.carry_out(file, (yes, yes), texts)
+    for (heading, planned) in plans {
+        println!("{BOLD}{heading}{BOLD:#}");
+        render::plan::show(&context.cluster, &planned, false, texts);
+        println!();
+    }
+    Ok(())
 }
 
 /// Makes secrets again that one run brings to all hosts.
-fn everywhere(renew: Renew, yes: bool, file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
-    let aim = Aim { renew, ..Aim::default() };
-    let ended = apply::carry_out(apply::of_file(file.clone(), yes), aim, texts)?;
+fn everywhere(renew: Renew, file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
+    let aim = Aim { renew, shown: true, ..Aim::default() };
+    let ended = apply::carry_out(apply::of_file(file.clone(), true), aim, texts)?;
     if ended.is_none() {
         return Err(Failure::note(exit::INTERRUPTED, Note::new("secret-as-before")));
     }

@@ -13,8 +13,8 @@ use runner::engines::Source;
 use ssh::Limits;
 use wire::{Fact, FactQuery, Note, Reply, Request};
 
-use crate::args::{FileArgs, Listed, UpgradeArgs};
-use crate::commands::apply::{Aim, carry_out, of_file};
+use crate::args::{ApplyArgs, FileArgs, Listed, UpgradeArgs};
+use crate::commands::apply::{Aim, carry_out, confirm, of_file};
 use crate::commands::db::backup;
 use crate::commands::node::{known, one_word};
 use crate::commands::{maintenance, plan, status};
@@ -37,7 +37,7 @@ pub fn run(args: UpgradeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let except = left_out(&context.cluster, &args)?;
     running::is_applied_but_for_engines(&context, &args.file, Limits::default(), texts)?;
     let named = args.engines.is_some() || matches!(context.cluster.engines, Some(model::Engines::Image { .. }));
-    let (from_image, wanting) = refresh(&context, &args.file, (named, &except), texts)?;
+    let Survey { from_image, wanting, unchecked } = refresh(&context, &args.file, (named, &except), texts)?;
     if from_image && !named && !args.reboot {
         return Err(Failure::note(exit::USAGE, Note::new("upgrade-of-image")));
     }
@@ -53,22 +53,44 @@ pub fn run(args: UpgradeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     {
         return Err(note.into());
     }
-    if !from_image || (named && !part) {
-        engines(&context, &args, (named, except), texts)?;
+    let hosts: Vec<String> = wanting.iter().map(|(host, _)| host.to_string()).collect();
+    let reboots = args.reboot && !hosts.is_empty();
+    if let Some(note) = unchecked.as_ref().filter(|_| args.reboot) {
+        return Err(note.clone().into());
     }
-    if wanting.is_empty() {
-        println!("{}", texts.plain("upgrade-no-reboot"));
-        return Ok(ExitCode::SUCCESS);
+    if reboots {
+        check_reboots(&hosts, &args.file, texts)?;
     }
+    let aim = Aim { upgrade: !named, shown: true, ..Aim::default() };
+    let upgrade =
+        if !from_image || (named && !part) { plan_engines(&context, &args, &aim, except, texts)? } else { None };
     for (host, why) in &wanting {
         println!("{}", texts.get("upgrade-wants-reboot", &[("host", host.to_string()), ("why", why.clone())]));
     }
-    let hosts: Vec<String> = wanting.iter().map(|(host, _)| host.to_string()).collect();
-    if !args.reboot {
-        println!("{}", texts.get("upgrade-then-reboot", &[("hosts", hosts.join(","))]));
-        return Ok(ExitCode::SUCCESS);
+    if reboots {
+        println!("{}", texts.get("upgrade-plan-reboots", &[("hosts", hosts.join(", "))]));
     }
-    reboot(&hosts, &args.file, args.yes, texts)
+    if upgrade.is_some() || reboots {
+        confirm(args.yes, texts)?;
+    }
+    if let Some(run) = upgrade {
+        if !args.no_backup && !components::backup_keepers(&context.cluster).is_empty() {
+            println!("{}", texts.plain("upgrade-backup"));
+            back_up(&context.cluster, &args.file, texts)?;
+        }
+        if carry_out(run, aim, texts)?.is_none_or(|report| !report.complete()) {
+            return Err(Failure::note(exit::FAILED, Note::new("upgrade-unfinished")));
+        }
+    }
+    if reboots {
+        return reboot_in_turn(&hosts, &args.file, texts);
+    }
+    if !hosts.is_empty() {
+        println!("{}", texts.get("upgrade-then-reboot", &[("hosts", hosts.join(","))]));
+    } else if unchecked.is_none() {
+        println!("{}", texts.plain("upgrade-no-reboot"));
+    }
+    unchecked.map_or(Ok(ExitCode::SUCCESS), |note| Err(Failure::note(exit::DEGRADED, note)))
 }
 
 fn left_out(cluster: &model::Cluster, args: &UpgradeArgs) -> Result<Vec<String>, Failure> {
@@ -78,19 +100,28 @@ fn left_out(cluster: &model::Cluster, args: &UpgradeArgs) -> Result<Vec<String>,
     Ok(cluster.hosts.iter().map(|host| host.name.to_string()).filter(|name| !hosts.contains(name)).collect())
 }
 
-/// Whether the engines come from an image; otherwise every host knows now what its package source offers. And the hosts that
-/// run an older system than they have.
+struct Survey {
+    /// Whether the engines come from an image.
+    from_image: bool,
+    /// The hosts that need a reboot, with the reason.
+    wanting: Vec<(HostName, String)>,
+    /// Set if some of the selected hosts are unreachable.
+    unchecked: Option<Note>,
+}
+
+/// Refreshes the package lists, unless the engines come from an image, and finds the hosts that need a reboot.
 fn refresh(
     context: &Context,
     file: &FileArgs,
     (image_named, except): (bool, &[String]),
     texts: &Texts,
-) -> Result<(bool, Vec<(HostName, String)>), Failure> {
+) -> Result<Survey, Failure> {
     let (runtime, mut fleet) = context.connect(file, Limits::default(), texts)?;
     runtime.block_on(async {
         let state = runner::status::kept(&mut fleet, LISTS).await.0;
-        let state = state.ok_or_else(|| Failure::note(exit::FAILED, Note::new("state-none")))?;
+        let state = state.ok_or_else(|| fleet.no_state())?;
         fleet.links.retain(|host, _| !except.iter().any(|name| name == host.as_str()));
+        fleet.absent.retain(|host, _| !except.iter().any(|name| name == host.as_str()));
         let from_image = image_named || state.engines.is_some();
         if !from_image {
             eprintln!("{}", texts.plain("upgrade-looking"));
@@ -99,59 +130,56 @@ fn refresh(
         let queries = |_: &model::Host| lists.iter().cloned().chain([FactQuery::Reboot]).collect();
         let seen = runner::observe::facts(&context.cluster, &mut fleet, LISTS, queries).await;
         let mut wanting = Vec::new();
-        for (host, facts) in &seen.facts {
-            if let Some(Fact::Printed(Err(error))) = facts.answers.get(&FactQuery::PackageLists.key()) {
-                let note = Note::new("upgrade-no-source").with("host", host).with("error", error);
-                return Err(Failure::note(exit::FAILED, note));
+        for host in fleet.links.keys() {
+            let answer = |query: &FactQuery| seen.facts.get(host)?.answers.get(&query.key());
+            if let Some(query) = &lists {
+                printed(host, answer(query), Note::new("upgrade-no-source"))?;
             }
-            match facts.answers.get(&FactQuery::Reboot.key()) {
-                Some(Fact::Printed(Ok(why))) if !why.is_empty() => wanting.push((host.clone(), why.clone())),
-                _ => {}
-            }
+            let why = printed(host, answer(&FactQuery::Reboot), Note::new("upgrade-reboot-unknown"))?;
+            wanting.extend((!why.is_empty()).then(|| (host.clone(), why.to_owned())));
         }
-        Ok((from_image, wanting))
+        let unchecked = (!fleet.absent.is_empty()).then(|| fleet.explain(Note::new("upgrade-hosts-unchecked")));
+        Ok(Survey { from_image, wanting, unchecked })
     })
 }
 
-fn engines(
+/// The output of a query. A missing or unexpected answer is an error, not empty output.
+fn printed<'f>(host: &HostName, answer: Option<&'f Fact>, failed: Note) -> Result<&'f str, Note> {
+    match answer {
+        Some(Fact::Printed(Ok(output))) => Ok(output),
+        Some(Fact::Printed(Err(error))) => Err(failed.with("host", host).with("error", error)),
+        _ => Err(Note::new("host-answer").with("host", host)),
+    }
+}
+
+/// Checks and shows the upgrade of the engines. Returns the run that performs it, unless they are up to date.
+fn plan_engines(
     context: &Context,
     args: &UpgradeArgs,
-    (image, except): (bool, Vec<String>),
+    aim: &Aim,
+    except: Vec<String>,
     texts: &Texts,
-) -> Result<(), Failure> {
-    let aim = Aim { upgrade: !image, shown: true, ..Aim::default() };
+) -> Result<Option<ApplyArgs>, Failure> {
     let mut wanted = plan::of_file(args.file.clone(), meant(&context.cluster, &args.only)?);
     wanted.select.except = except;
     wanted.engines.clone_from(&args.engines);
-    let (_runtime, planned) = plan::make(context, &wanted, aim.clone(), texts)?;
-    if planned.plan.is_empty() {
-        println!("{}", texts.plain(if image { "upgrade-image-same" } else { "upgrade-newest" }));
-        return Ok(());
+    let (_runtime, planned) = plan::dry_run(context, &wanted, aim.clone(), texts, runner::forecast::complete_run)?;
+    if planned.is_empty() {
+        println!("{}", texts.plain(if aim.upgrade { "upgrade-newest" } else { "upgrade-image-same" }));
+        return Ok(None);
     }
-    let warnings =
-        upgrades(&context.cluster, &planned.plan).map_err(|(host, note)| runner::Error::AtHost { host, note })?;
-    render::plan::show(&context.cluster, &planned.plan, false, texts);
+    let warnings = upgrades(&context.cluster, &planned).map_err(|(host, note)| runner::Error::AtHost { host, note })?;
+    render::plan::show(&context.cluster, &planned, false, texts);
     let saves = !components::backup_keepers(&context.cluster).is_empty();
     let unsaved = !saves && !args.no_backup;
-    let warnings = warnings.into_iter().filter(|note| !planned.plan.remarks.contains(note));
+    let warnings = warnings.into_iter().filter(|note| !planned.remarks.contains(note));
     for note in warnings.chain(unsaved.then(|| Note::new("upgrade-unsaved"))) {
         println!("{WARN}!{WARN:#} {}", texts.note(&note));
     }
-    let agreed = args.yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("apply-question")));
-    if !agreed {
-        return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
+    if saves && !args.no_backup {
+        println!("{}", texts.plain("upgrade-plan-backup"));
     }
-    if !args.no_backup && saves {
-        println!("{}", texts.plain("upgrade-backup"));
-        back_up(&context.cluster, &args.file, texts)?;
-    }
-    let mut applied = of_file(args.file.clone(), true);
-    (applied.select, applied.engines) = (wanted.select, wanted.engines);
-    let report = carry_out(applied, aim, texts)?;
-    if report.is_none_or(|report| !report.complete()) {
-        return Err(Failure::note(exit::FAILED, Note::new("upgrade-unfinished")));
-    }
-    Ok(())
+    Ok(Some(ApplyArgs { select: wanted.select, engines: wanted.engines, ..of_file(args.file.clone(), true) }))
 }
 
 /// Operators call engines by their own names: `mariadb` is whichever component runs it here. Hosts and steps stay as they are.
@@ -192,26 +220,45 @@ pub fn back_up(cluster: &model::Cluster, file: &FileArgs, texts: &Texts) -> Resu
     Ok(())
 }
 
-/// Reboots hosts one after another: others take over, the host comes back, everything works, then the next one.
-pub fn reboot(hosts: &[String], file: &FileArgs, yes: bool, texts: &Texts) -> Result<ExitCode, Failure> {
+/// Fails unless each of these hosts can be rebooted in its turn.
+fn check_reboots(hosts: &[String], file: &FileArgs, texts: &Texts) -> Result<(), Failure> {
     let context = Context::load(&file.file, texts)?;
     let (context, runtime, mut fleet) = running::connect(context, file, Limits::default(), texts)?;
     let names: Vec<_> = hosts.iter().map(|name| HostName::from(name.as_str())).collect();
     known(&context.cluster, &names)?;
     if let Some(off) = names.iter().find(|host| fleet.absent.contains_key(host)) {
-        return Err(Failure::note(exit::FAILED, Note::new("stop-is-off").with("host", off)));
+        return Err(Failure::note(exit::FAILED, fleet.explain(Note::new("stop-is-off").with("host", off))));
     }
-    for resting in runtime.block_on(runner::maintenance::listed(&mut fleet)).iter().filter(|m| hosts.contains(&m.host))
-    {
+    if hosts.len() > 1 && !fleet.absent.is_empty() {
+        return Err(fleet.explain(Note::new("reboot-needs-all")).into());
+    }
+    let listed = runtime.block_on(runner::maintenance::listed(&mut fleet));
+    let mut stoppable: Vec<_> = listed.iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect();
+    for host in &names {
+        // A reboot ends the maintenance of its host.
+        stoppable.retain(|other| other != host);
+        let host = std::slice::from_ref(host);
+        runtime.block_on(runner::maintenance::spare_with(&context.cluster, host, stoppable.clone(), &mut fleet))?;
+    }
+    for resting in listed.iter().filter(|m| hosts.contains(&m.host)) {
         println!("{WARN}!{WARN:#} {}", texts.get("reboot-ends-maintenance", &[("host", resting.host.clone())]));
     }
-    drop((fleet, runtime));
+    Ok(())
+}
+
+/// Reboots hosts one after another: others take over, the host comes back, everything works, then the next one.
+pub fn reboot(hosts: &[String], file: &FileArgs, yes: bool, texts: &Texts) -> Result<ExitCode, Failure> {
+    check_reboots(hosts, file, texts)?;
     let agreed = yes
         || (std::io::stdin().is_terminal()
             && context::ask_yes(&texts.get("reboot-question", &[("hosts", hosts.join(", "))])));
     if !agreed {
         return Err(Failure::note(exit::USAGE, Note::new("reboot-declined")));
     }
+    reboot_in_turn(hosts, file, texts)
+}
+
+fn reboot_in_turn(hosts: &[String], file: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let stopped = interrupt::noted(texts.plain("reboot-stopping"));
     for (place, host) in hosts.iter().enumerate() {
         if stopped.load(Ordering::SeqCst) {
@@ -269,7 +316,7 @@ fn restart(host: &HostName, file: &FileArgs, texts: &Texts) -> Result<(), Failur
 
 #[cfg(test)]
 mod tests {
-    use super::meant;
+    use super::*;
 
     #[test]
     fn an_engine_is_known_by_its_own_name() {
@@ -279,5 +326,17 @@ mod tests {
         let expected =
             [Some("replication"), Some("replication"), Some("replication"), Some("vip"), Some("node2"), None];
         assert_eq!(words.each_ref().map(Option::as_deref), expected);
+    }
+
+    #[test]
+    fn only_an_empty_answer_means_that_no_reboot_is_needed() {
+        let read = |answer: Option<Fact>| {
+            printed(&"node1".into(), answer.as_ref(), Note::new("failed")).map(str::len).map_err(|note| note.code)
+        };
+        assert_eq!(read(Some(Fact::Printed(Ok(String::new())))), Ok(0));
+        assert_eq!(read(Some(Fact::Printed(Err("I/O error".into())))), Err("failed".into()));
+        for unexpected in [None, Some(Fact::Exists(false))] {
+            assert_eq!(read(unexpected), Err("host-answer".into()));
+        }
     }
 }

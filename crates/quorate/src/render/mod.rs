@@ -34,9 +34,17 @@ pub fn file_is_right(cluster: &Cluster, texts: &Texts) {
     println!("{GOOD}✔{GOOD:#} {}", texts.get("file-right", &arguments));
 }
 
-/// What turns the operator's file into the cluster's latest.
-pub fn file_difference(mine: &str, latest: &str) {
-    let diff = similar::TextDiff::from_lines(mine, latest);
+/// The only place that says "No changes were made": a single step cannot know that for the whole command.
+pub fn report_if_unchanged(texts: &Texts) {
+    if !runner::changes::attempted() {
+        eprintln!("{}", texts.plain("no-changes"));
+    }
+}
+
+/// Shows what applying the operator's file would change in the cluster's latest.
+pub fn file_difference(mine: &str, latest: &str, texts: &Texts) {
+    eprintln!("--- {}\n+++ {}", texts.plain("diff-deployed"), texts.plain("diff-local"));
+    let diff = similar::TextDiff::from_lines(latest, mine);
     for hunk in diff.unified_diff().context_radius(2).iter_hunks() {
         eprint!("{hunk}");
     }

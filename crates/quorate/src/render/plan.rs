@@ -6,6 +6,8 @@ use std::fmt::Write;
 use model::{Cluster, HostName};
 use planner::{ChangeKind, Plan, PlannedChange};
 use similar::{ChangeTag, TextDiff};
+use wire::Resource;
+use wire::service::Piece;
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, pager, table};
 use crate::text::Texts;
@@ -28,7 +30,7 @@ pub fn show(cluster: &Cluster, plan: &Plan, details: bool, texts: &Texts) -> boo
             println!("{GOOD}✔{GOOD:#} {}", texts.get("plan-empty", &[("hosts", hosts.to_string())]));
         }
     } else {
-        let all = detailed(plan, texts);
+        let all = detailed(plan, details, texts);
         whole = details || all.lines().count() <= SHORT;
         match (details, whole) {
             (true, _) => pager::show(&format!("{}{all}", summary(plan, texts))),
@@ -130,8 +132,8 @@ fn titled(out: &mut String, rows: &[Vec<String>]) {
     }
 }
 
-/// Every step with every change.
-pub fn detailed(plan: &Plan, texts: &Texts) -> String {
+/// Every step with every change. `contents` adds the text of files for which the host reported no diff.
+pub fn detailed(plan: &Plan, contents: bool, texts: &Texts) -> String {
     let mut out = String::new();
     let mut number = 0;
     // By component, as `-j` numbers them; the order of the work is a graph that no list shows.
@@ -150,9 +152,28 @@ pub fn detailed(plan: &Plan, texts: &Texts) -> String {
         }
         for change in &step.changes {
             let _ = show_change(&mut out, change, texts);
+            let resource = step.resources.iter().find(|resource| contents && resource.key() == change.key);
+            for line in resource.and_then(|resource| new_content(resource, change.kind)).unwrap_or_default().lines() {
+                let _ = writeln!(out, "          {GOOD}+{line}{GOOD:#}");
+            }
         }
     }
     out
+}
+
+/// Secrets appear by name. The current text of a file that may hold secrets never leaves its host, so it has no diff.
+fn new_content(resource: &Resource, kind: ChangeKind) -> Option<String> {
+    let masked = |piece: &Piece| match piece {
+        Piece::Text(text) => text.clone(),
+        Piece::Secret(name, _) => format!("<secret {name}>"),
+    };
+    match resource {
+        Resource::File { content, .. } | Resource::ServerSettings { content, .. } | Resource::Block { content, .. } => {
+            (kind == ChangeKind::Create).then(|| content.clone())
+        }
+        Resource::SecretFile { pieces, .. } => Some(pieces.iter().map(masked).collect()),
+        _ => None,
+    }
 }
 
 fn drifted(change: &PlannedChange) -> bool {

@@ -209,20 +209,24 @@ pub fn show(health: &Health, texts: &Texts) {
     }
     // Where a capability is down, what brings it back comes first, and is said with it. One that somebody works on comes back.
     let rests = health.remarks.iter().any(|note| ["host-maintenance", "host-drained"].contains(&note.code.as_str()));
+    let removed =
+        health.owed.iter().any(|note| ["remove-then-apply", "removal-not-ended"].contains(&note.code.as_str()));
     let gone = health
         .hosts
         .iter()
         .find(|h| !h.reached && !h.notes.iter().any(answers))
-        .filter(|_| health.state != State::Lost && !rests);
+        .filter(|_| health.state != State::Lost && !rests && !removed);
     if let Some(gone) = gone {
         println!("{DIM}{}{DIM:#}", texts.get("host-gone-for-good", &[("host", gone.host.to_string())]));
     }
     remarks(health, texts);
 }
 
-/// Whether a host that was not reached is there all the same: the port, the key or the account is wrong.
+/// Whether a host that was not reached is there all the same: it is stalled, or the port, the key or the account is wrong.
 fn answers(why: &wire::Note) -> bool {
-    ["host-refuses", "ssh-connection-refused", "ssh-handshake"].contains(&why.code.as_str())
+    ["host-refuses", "ssh-connection-refused", "ssh-handshake", "host-silent", "host-error"]
+        .contains(&why.code.as_str())
+        || (why.code == "ssh-timeout" && why.args.get("phase").is_some_and(|phase| phase != "connect"))
         || why.inner("error").is_some_and(|inner| answers(&inner))
 }
 

@@ -80,4 +80,5 @@ mod total_loss;
 mod upgrade;
 mod vip;
 mod whole;
+mod workflows;
 mod wrong_input;

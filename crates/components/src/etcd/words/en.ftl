@@ -6,9 +6,12 @@ note-etcd-silent = etcd at { $address } is not responding ({ $error }): it is st
 note-etcd-refuses = etcd at { $address } rejected the request: { $error }. Check `journalctl -u { $unit }`
 note-etcd-certificate = cannot use the etcd client certificate ({ $error }). Run `quorate apply` to issue a new one
 note-etcd-no-leader = etcd has no leader: it cannot accept writes. Bring a majority of its members online and check the network between them. If a majority is permanently lost, replace those machines, then run `quorate apply --recover-with HOST`
-note-etcd-no-quorum = etcd did not commit a write in time: this member is starting, is overloaded or has lost quorum. If all members report this, bring a majority online and check their disk load. If a majority is permanently lost, replace those machines, then run `quorate apply --recover-with HOST`
+note-etcd-no-quorum = etcd did not commit a write in time: this member is starting, is overloaded or has lost quorum. If all members report this, bring a majority online and check their disk load
 note-etcd-members-differ = { $state ->
-        [incomplete] etcd has only { $joined } of { $of } members (not joined: { $missing }; unexpected members: { $extra }), so its failure tolerance is reduced. Run `quorate apply` to add the rest
+        [incomplete] etcd has only { $joined } of { $of } members (not joined: { $missing }{ $unlisted ->
+            [0] {""}
+           *[other] ; unexpected members: { $extra }
+        }), so its failure tolerance is reduced. Run `quorate apply` to add the rest
        *[other] etcd has members that are not in the cluster file ({ $extra }). Run `quorate apply`
     }
 note-etcd-bootstrap-needs-all = cannot bootstrap a new etcd cluster: an unreachable member may hold the data of an existing one. Bring { $absent } online first

@@ -6,9 +6,12 @@ note-etcd-silent = { $address } 的 etcd 没有应答（{ $error }）：已停�
 note-etcd-refuses = { $address } 的 etcd 拒绝了请求：{ $error }；请查看 `journalctl -u { $unit }`
 note-etcd-certificate = 访问 etcd 的证书不可用（{ $error }）：请运行 `quorate apply` 重新签发
 note-etcd-no-leader = etcd 没有 leader，不接受写入；请恢复大多数成员并检查它们之间的网络。如果大多数已永久丢失：请换上新机器，然后运行 `quorate apply --recover-with HOST`
-note-etcd-no-quorum = etcd 没有及时确认写入：该成员仍在启动、过载或已失去多数派。如果所有成员都如此，请恢复大多数成员并检查其磁盘负载。如果大多数已永久丢失：请换上新机器，然后运行 `quorate apply --recover-with HOST`
+note-etcd-no-quorum = etcd 没有及时确认写入：该成员仍在启动、过载或已失去多数派。如果所有成员都如此，请恢复大多数成员并检查其磁盘负载
 note-etcd-members-differ = { $state ->
-    [incomplete] etcd 尚不完整，{ $of } 个成员中只有 { $joined } 个（未加入：{ $missing }；不在文件中：{ $extra }）：可容忍故障数低于文件的设计。`quorate apply` 会让其余成员加入
+    [incomplete] etcd 尚不完整，{ $of } 个成员中只有 { $joined } 个（未加入：{ $missing }{ $unlisted ->
+            [0] {""}
+           *[other] ；不在文件中：{ $extra }
+        }）：可容忍故障数低于文件的设计。`quorate apply` 会让其余成员加入
    *[other] etcd 中有集群文件未列出的成员（{ $extra }）：请运行 `quorate apply`
 }
 note-etcd-bootstrap-needs-all = 只有全部成员都能联系上时才会初始化 etcd 集群，因为联系不上的成员可能持有旧集群：请先恢复 { $absent }

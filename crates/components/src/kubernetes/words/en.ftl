@@ -18,7 +18,7 @@ note-kubernetes-proxy-beside-etcd = this worker runs an unmanaged etcd.service, 
 note-preflight-kubernetes-mirror-unused = the `registryMirrors` entry for { $registry } is ignored because the bootstrap pair mirrors that registry. Remove the entry
 note-kubernetes-node-stays = Kubernetes node { $host } would have neither the control nor the compute role: its pods would be terminated without a drain. Restore the role, run `quorate node remove { $host }`, then add the host again
 note-kubernetes-etcd-old = Kubernetes { $version } requires etcd { $oldest } or later, but this host would run { $has }. Choose an older Kubernetes version, or give the control plane nodes a package source or engine image with a newer etcd-server (Debian 13 has one) and, on a running cluster, run `quorate upgrade`
-note-kubernetes-containerd-newer = the engine image would downgrade containerd from { $has } to { $comes }, which may be unable to read the existing data. Build the image without `--for` to keep the host's containerd, or with `--release trixie` for containerd 1.7. No changes were made.
+note-kubernetes-containerd-newer = the engine image would downgrade containerd from { $has } to { $comes }, which may be unable to read the existing data. Build the image without `--for` to keep the host's containerd, or with `--release trixie` for containerd 1.7
 note-kubernetes-containerd = Kubernetes { $version } requires containerd { $needs }, but this host has or would install { $has }: the kubelet would not start. Install a compatible containerd, or choose another Kubernetes version
 note-kubernetes-skew = cannot change Kubernetes to { $version }: { $why ->
         [back] all control plane nodes run 1.{ $runs } or later, and minor versions cannot be downgraded. Set 1.{ $runs } again, or see “To go back” in docs/kubernetes.md
@@ -59,8 +59,8 @@ note-bundle-kubeadm = kubeadm failed to list the images of this release on this 
 note-kubernetes-no-dns = no CoreDNS pod is ready, so pods cannot resolve service names. Check `kubectl -n kube-system describe pods -l k8s-app=kube-dns`, then run `quorate apply` again
 note-kubernetes-stays = Kubernetes is running but is missing from the cluster file: applying it would terminate all pods. Restore `platform`, or remove the whole cluster with `quorate destroy`
 note-kubernetes-other-snapshot = { $of ->
-        [kubernetes] { $path } is a Kubernetes snapshot and would overwrite the cluster's coordination etcd. Add `--kubernetes`. No changes were made.
-       *[other] { $path } is not a Kubernetes snapshot: restoring it would terminate all pods. Use a snapshot from `quorate snapshot save --kubernetes`. No changes were made.
+        [kubernetes] { $path } is a Kubernetes snapshot and would overwrite the cluster's coordination etcd. Add `--kubernetes`
+       *[other] { $path } is not a Kubernetes snapshot: restoring it would terminate all pods. Use a snapshot from `quorate snapshot save --kubernetes`
     }
 snapshot-restore-kubernetes = Kubernetes will be restored from { $path }: objects created since then are deleted, including their pods. The API, CoreDNS and kube-proxy will be down for a minute or two. Restart your own controllers afterwards
 note-kubernetes-snapshot-failed = the Kubernetes etcd snapshot failed: { $error }
@@ -74,7 +74,7 @@ note-kubernetes-pods-stay = some pods are still running after being killed; they
 snapshot-authorities-saved = Saved the Kubernetes CAs to { $path }. Keep this file with the snapshot, and protect it: it grants full access to Kubernetes.
 note-kubernetes-authorities-return = The CAs in { $path } will replace the current Kubernetes CAs. The former cluster's tokens, kubeconfigs and host keys become valid again, and newer kubeconfigs stop working. If the former hosts may be compromised, run `quorate secret rotate --authorities` afterwards
 note-kubernetes-authorities-missing = The snapshot is from a Kubernetes cluster with different CAs, and { $path } does not exist. Reboot all nodes one minute after the restore: services do not work until then, and `status` may not detect this. Then recreate kubeconfigs and service account token Secrets
-note-kubernetes-authorities-unfit = { $path } is corrupt, or its CAs do not match the snapshot. Use the file saved with the snapshot, or move this one away to restore without CAs. No changes were made.
+note-kubernetes-authorities-unfit = { $path } is corrupt, or its CAs do not match the snapshot. Use the file saved with the snapshot, or move this one away to restore without CAs
 note-kubernetes-restore-again = interrupted before the snapshot's CAs were installed: Kubernetes is down. Rerun this command
 note-kubernetes-renamed = this host is registered as Kubernetes node { $was }, and nodes cannot be renamed. Restore that name in the cluster file. To change it, run `quorate node remove { $was }` and add the host again
 component-kube-snapshots = Kubernetes snapshots

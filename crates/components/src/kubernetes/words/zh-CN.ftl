@@ -18,7 +18,7 @@ note-kubernetes-proxy-beside-etcd = 此工作节点上运行着不属于集群�
 note-preflight-kubernetes-mirror-unused = { $registry } 已由火种节点代替，因此 `registryMirrors` 中的这一项不会生效。请删除该项
 note-kubernetes-node-stays = { $host } 是 Kubernetes 的节点，而文件中它既没有 control 也没有 compute 角色：其 Pod 会未经排空就被终止。请恢复该角色，运行 `quorate node remove { $host }`，然后重新添加这台主机
 note-kubernetes-etcd-old = Kubernetes { $version } 需要 etcd { $oldest } 或更高版本，而此主机将运行 { $has }。请为主节点提供带有更新 etcd-server 的软件源或引擎镜像（Debian 13 中有；运行中的集群随后执行 `quorate upgrade`），或改用较旧的 Kubernetes
-note-kubernetes-containerd-newer = 此主机上是 containerd { $has }，镜像中的 { $comes } 将取代它，且可能无法读取它的数据。制作镜像时不加 `--for` 可保留主机自己的版本；加 `--release trixie` 则镜像带有 containerd 1.7。未做任何更改
+note-kubernetes-containerd-newer = 此主机上是 containerd { $has }，镜像中的 { $comes } 将取代它，且可能无法读取它的数据。制作镜像时不加 `--for` 可保留主机自己的版本；加 `--release trixie` 则镜像带有 containerd 1.7
 note-kubernetes-containerd = Kubernetes { $version } 需要 containerd { $needs }，而此主机已有或将要安装的是 { $has }：它的 kubelet 将无法启动。请为它提供这样的 containerd，或改用其他版本的 Kubernetes
 note-kubernetes-skew = Kubernetes 现在不能变更到 { $version }：{ $why ->
     [back] 所有主节点都已运行 1.{ $runs } 或更高版本，数据无法回退到更早的次版本。请改回 1.{ $runs }；或参见 docs/zh-CN/kubernetes.md 中的“回退”
@@ -59,8 +59,8 @@ note-bundle-kubeadm = 该版本的 kubeadm 未能在本机列出其镜像：{ $s
 note-kubernetes-no-dns = CoreDNS 没有就绪的 Pod，Pod 无法按名称找到服务；请查看 `kubectl -n kube-system describe pods -l k8s-app=kube-dns`，然后再次运行 `quorate apply`
 note-kubernetes-stays = 集群正在运行 Kubernetes，而文件中没有它：所有 Pod 都会被终止。请恢复 `platform`；`quorate destroy` 会把它随集群一起卸载
 note-kubernetes-other-snapshot = { $of ->
-    [kubernetes] { $path } 是 Kubernetes 的快照，却将被用来替换集群自己的 etcd；未做任何改动。请加上 `--kubernetes`
-   *[other] { $path } 不是 Kubernetes 的快照，用它恢复会终止所有 Pod；未做任何改动。请使用 `quorate snapshot save --kubernetes` 保存的快照
+    [kubernetes] { $path } 是 Kubernetes 的快照，却将被用来替换集群自己的 etcd。请加上 `--kubernetes`
+   *[other] { $path } 不是 Kubernetes 的快照，用它恢复会终止所有 Pod。请使用 `quorate snapshot save --kubernetes` 保存的快照
 }
 snapshot-restore-kubernetes = Kubernetes 将回到 { $path }：此后创建的对象及其 Pod 都会消失。API 会中断一两分钟，CoreDNS 和 kube-proxy 也是如此。之后请重启您自己的控制器
 note-kubernetes-snapshot-failed = 未能取得 Kubernetes 的 etcd 快照：{ $error }
@@ -74,7 +74,7 @@ note-kubernetes-pods-stay = 有些 Pod 被强制终止后仍未结束，它们�
 snapshot-authorities-saved = 它的证书颁发机构保存在 { $path }；请把这两个文件放在一起。得到此文件的人拥有 Kubernetes 的全部权限。
 note-kubernetes-authorities-return = { $path } 中的证书颁发机构将取代此 Kubernetes 自己的。原集群的令牌和 kubeconfig 重新生效，其主机上的私钥也是如此；此后生成的 kubeconfig 则失效。如果那些主机可能已落入他人之手，请随后运行 `quorate secret rotate --authorities`
 note-kubernetes-authorities-missing = 该快照来自证书颁发机构不同的 Kubernetes，而 { $path } 不存在。恢复一分钟后请重启所有节点：在此之前 Service 无法工作，而 `status` 未必看得出来。请重新生成 kubeconfig 和保存服务账号令牌的 Secret
-note-kubernetes-authorities-unfit = { $path } 已损坏，或其中的证书颁发机构不属于该快照的 Kubernetes；未做任何更改。请使用与快照一同保存的文件，或移走此文件后再恢复
+note-kubernetes-authorities-unfit = { $path } 已损坏，或其中的证书颁发机构不属于该快照的 Kubernetes。请使用与快照一同保存的文件，或移走此文件后再恢复
 note-kubernetes-restore-again = 在启用快照的证书颁发机构之前已停止，Kubernetes 目前不可用。请重新运行此命令
 note-kubernetes-renamed = 此主机在 Kubernetes 中是节点 { $was }，而节点不能改名。请在文件中改回该名称；如需其他名称，请运行 `quorate node remove { $was }`，然后重新添加这台主机
 component-kube-snapshots = Kubernetes 快照

@@ -1,6 +1,6 @@
 component-notify = notifications
 note-notify-not-taken = delivery to { $channel } failed and will be retried until it succeeds: { $error }
-note-notify-no-url = `notify.{ $channel }.urlFrom` must provide a URL that starts with https:// or http:// and has no invisible or full-width characters. No changes were made.
+note-notify-no-url = `notify.{ $channel }.urlFrom` must provide a URL that starts with https:// or http:// and has no invisible or full-width characters
 note-notify-nobody = no notification channel is configured. Add `notify` to the cluster file, then run `quorate apply`
 note-notify-unreached = no notifier is reachable from this machine: { $hosts }. Run `quorate apply` first, and allow this machine through their firewalls
 note-event-well = [{ $cluster }] healthy

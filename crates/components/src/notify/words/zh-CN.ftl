@@ -1,6 +1,6 @@
 component-notify = 通知
 note-notify-not-taken = { $channel } 没有接收消息，将持续重发直到成功：{ $error }
-note-notify-no-url = `notify.{ $channel }.urlFrom` 指向的内容不是以 https:// 或 http:// 开头的 URL，或含有不可见字符、全角字符；未做任何操作
+note-notify-no-url = `notify.{ $channel }.urlFrom` 指向的内容不是以 https:// 或 http:// 开头的 URL，或含有不可见字符、全角字符
 note-notify-nobody = 文件没有指定通知对象。请写上 `notify`，然后应用该文件
 note-notify-unreached = 从本机连不上任何通知服务：{ $hosts }。请先应用该文件，并在这些主机的防火墙上放行本机
 note-event-well = [{ $cluster }] 一切正常

@@ -4,18 +4,18 @@ component-nfs = NFS server
 note-glusterfs-may-split = split-brain is possible: during a network partition, { $one } and { $other } both keep accepting writes. A file changed on both is unreadable until you choose a copy. Add an arbiter on a third host to prevent this
 note-glusterfs-no-arbiter = two replicas need an arbiter, but there are too few hosts without the storage role. Add a host; an arbiter stores only metadata. Or set `arbiters: []` under `storage.glusterfs` and accept the risks: both sides of a partition accept writes, a file changed on both is unreadable until you choose a copy, and a host that was offline serves stale data while it is alone
 note-glusterfs-no-fuse = /dev/fuse is missing, so this host cannot mount GlusterFS. Run `modprobe fuse`
-note-glusterfs-key-fixed = cannot change `{ $key }` under `storage.glusterfs` on an existing volume. Restore `{ $key }: { $value }`. No changes were made.
+note-glusterfs-key-fixed = cannot change `{ $key }` under `storage.glusterfs` on an existing volume. Restore `{ $key }: { $value }`
 note-glusterfs-places-fixed = GlusterFS bricks cannot be reordered or removed. Restore the storage hosts { $copies }, in this order{ $arbiters ->
         [none] , without an arbiter
        *[other] , with `arbiters: [{ $arbiters }]` under `storage.glusterfs`
-    }. List an additional replica set and its arbiter after them. To replace a host, run `quorate node replace`. No changes were made.
+    }. List an additional replica set and its arbiter after them. To replace a host, run `quorate node replace`
 note-brick-unmounted = { $mount }, which holds this host's brick, is not mounted. Mount it; if the disk is empty, `quorate apply` copies the files from the other hosts
 note-brick-on-system-disk = { $directory } is on the system or database disk, which shared files could fill. Mount a dedicated filesystem there, or set `systemDisk: true` under `storage.glusterfs`
 note-brick-of-another = { $path } is not empty and is not this host's brick (expected { $wanted }{ $found ->
         [none] {""}
        *[other] , found { $found }
-    }). Restore the previous order of the hosts, or move the directory aside. No changes were made.
-note-brick-outdated = { $path } is a stale brick that another host or disk has replaced, so it may be missing writes. Use its replacement, or move the directory aside to copy the files from the other hosts. No changes were made.
+    }). Restore the previous order of the hosts, or move the directory aside
+note-brick-outdated = { $path } is a stale brick that another host or disk has replaced, so it may be missing writes. Use its replacement, or move the directory aside to copy the files from the other hosts
 note-brick-needs-all = cannot start an empty brick while { $absent } is unreachable: that member of the replica set may have the files. Bring it online, or replace it with `quorate node replace`
 note-bricks-lost = the shared storage data is missing on all of { $hosts }: their disks were replaced or are not mounted at { $directory }. Mount one of the original disks. If all are permanently lost, move that directory aside on any arbiter, and start with empty storage: `quorate apply --recover-with { $host }`
 note-brick-not-prepared = no brick found in { $directory }: its disk is not mounted, or was replaced. Mount it; if it is empty, `quorate apply` then copies the files from the other hosts
@@ -40,7 +40,7 @@ note-mount-hangs = the shared storage has been unresponsive on this host for { $
 note-plan-arbiter = { $host } is the arbiter of { $copies }: it stores only file metadata, and decides which copy is current
 note-plan-brick-copies = the brick on { $host } is empty and will be healed from the other bricks; it provides no redundancy until then
 note-growth-needs-all = cannot add a replica set while { $absent } is unreachable. Bring it online, or remove or replace it first
-note-growth-keeps-mounts = cannot remove the mount on { $other } and add a replica set in the same change. Apply them separately. No changes were made.
+note-growth-keeps-mounts = cannot remove the mount on { $other } and add a replica set in the same change. Apply them separately
 note-growth-selected = a replica set must be added on all hosts in one run. Run `quorate apply` without selecting hosts or components
 note-growth-waits = waiting for { $hosts } to unmount the shared storage before mounting it with the new replica set
 note-growth-unproved = the shared storage remains unmounted because { $absent } may not be ready for the new replica set. Bring it online and run `quorate apply`. If it is permanently lost, use `quorate node replace --lost` or `node remove --lost`

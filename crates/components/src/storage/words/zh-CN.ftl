@@ -4,8 +4,8 @@ component-nfs = NFS 服务器
 note-glusterfs-may-split = 可能发生脑裂：如果 { $one } 与 { $other } 之间的网络中断，两边都会继续写入共享文件。两边都改过的文件在您选定副本之前无法读取。在第三台主机上设置仲裁节点可以避免这种情况
 note-glusterfs-no-arbiter = 两份副本需要第三台主机作为仲裁节点，而文件中没有 storage 角色的主机不够。请添加一台，它不保存文件内容。或在 `storage.glusterfs` 下写 `arbiters: []`：这样网络分区时两边都会继续写入，两边都改过的文件在您选定副本之前无法读取，而离开过的主机单独运行时会提供旧内容
 note-glusterfs-no-fuse = 此主机没有挂载 GlusterFS 所需的 /dev/fuse：请用 `modprobe fuse` 加载内核模块
-note-glusterfs-key-fixed = 已有文件时，`storage.glusterfs` 下的 `{ $key }` 不能更改；未做任何更改。请改回 `{ $key }: { $value }`
-note-glusterfs-places-fixed = GlusterFS 的 brick 位置不能改变，也不能减少；未做任何更改。请把存储主机依次改回 { $copies }{ $arbiters ->
+note-glusterfs-key-fixed = 已有文件时，`storage.glusterfs` 下的 `{ $key }` 不能更改。请改回 `{ $key }: { $value }`
+note-glusterfs-places-fixed = GlusterFS 的 brick 位置不能改变，也不能减少。请把存储主机依次改回 { $copies }{ $arbiters ->
         [none] ，且不用仲裁节点
        *[other] ，并在 `storage.glusterfs` 下写 `arbiters: [{ $arbiters }]` 以保留其仲裁节点
     }。`quorate node replace` 可以让新主机接替某台主机的位置。新增的副本组及其仲裁节点在文件中排在它们之后
@@ -14,8 +14,8 @@ note-brick-on-system-disk = { $directory } 位于系统盘或数据库所在的�
 note-brick-of-another = { $path } 中有文件，但不是此主机的 brick（{ $wanted }）{ $found ->
         [none] {""}
        *[other] ：它曾是 { $found }
-    }。未做任何更改。请恢复主机原来的顺序，或把该目录移走
-note-brick-outdated = { $path } 是已被别的主机或磁盘取代的 brick，无法知道其中的文件缺少什么。未做任何更改。请使用取代它的那一个；或把该目录移走，之后文件会从其他主机复制过来
+    }。请恢复主机原来的顺序，或把该目录移走
+note-brick-outdated = { $path } 是已被别的主机或磁盘取代的 brick，无法知道其中的文件缺少什么。请使用取代它的那一个；或把该目录移走，之后文件会从其他主机复制过来
 note-brick-needs-all = 空的 brick 只有在同组所有主机都应答时才会启动，因为文件可能在 { $absent } 上：请恢复它，或用 `quorate node replace` 替换它
 note-bricks-lost = { $hosts } 上都没有共享存储的文件：它们的磁盘被更换，或未挂载到 { $directory }。请恢复其中一块。若全部永久丢失，请把仲裁节点在该处的内容移走，从空存储重新开始：`quorate apply --recover-with { $host }`
 note-brick-not-prepared = { $directory } 中没有 brick：其磁盘未挂载或已被更换。请挂载它；若是空盘，再运行 `quorate apply` 从其他主机复制文件
@@ -40,7 +40,7 @@ note-mount-hangs = 共享存储在此已有 { $seconds } 秒没有应答。若�
 note-plan-arbiter = { $host } 是 { $copies } 的仲裁节点：它只保存共享文件的名称而不保存内容，并裁决哪份副本是最新的
 note-plan-brick-copies = { $host } 上的 brick 为空，将从其他 brick 获得全部文件；完成之前它不能顶替其他 brick
 note-growth-needs-all = 只有所有主机都有应答时才能新增副本组，而 { $absent } 没有应答：请恢复该主机，或先移除或替换它
-note-growth-keeps-mounts = 不能在新增副本组的同一次变更中取消 { $other } 的挂载；未做任何更改。请先应用其中一项
+note-growth-keeps-mounts = 不能在新增副本组的同一次变更中取消 { $other } 的挂载。请先应用其中一项
 note-growth-selected = 新增副本组必须在一次运行中对所有主机进行：请不要只选择部分主机或组件
 note-growth-waits = 等 { $hosts } 上原有的挂载结束之后，才会带着新副本组挂载
 note-growth-unproved = 共享存储保持未挂载，因为 { $absent } 可能还没有为新副本组做好准备。请恢复该主机后运行 `quorate apply`；如果它已永久丢失，请使用 `quorate node replace --lost` 或 `node remove --lost`

@@ -104,6 +104,7 @@ fn compare(expected: &[String], members: &[EtcdMember]) -> ProbeResult {
     let same = expected.is_empty() || (missing.is_empty() && extra.is_empty());
     let note = || {
         let note = Note::new("etcd-members-differ").with("missing", list(&missing)).with("extra", list(&extra));
+        let note = note.with("unlisted", extra.len());
         let state = if missing.is_empty() { "complete" } else { "incomplete" };
         note.with("state", state).with("joined", expected.len() - missing.len()).with("of", expected.len())
     };
@@ -149,15 +150,18 @@ mod tests {
         assert!(compare(&expected, &members(&["a"])).ok, "it serves all the same");
         assert_eq!(compare(&[], &members(&["a"])).note, None);
         assert_eq!(note(&["b", "a"]), "");
-        assert_eq!(note(&["a"]), "etcd-members-differ extra=- joined=1 missing=b of=2 state=incomplete");
+        assert_eq!(note(&["a"]), "etcd-members-differ extra=- joined=1 missing=b of=2 state=incomplete unlisted=0");
         let mut learning = members(&["a", "b"]);
         learning[1].learner = true;
         assert_eq!(compare(&expected, &learning).note.unwrap().to_string(), note(&["a"]), "it has no vote yet");
         assert_eq!(
             note(&["a", "b", ""]),
-            "etcd-members-differ extra=https://10.0.0.9:2380 joined=2 missing=- of=2 state=complete"
+            "etcd-members-differ extra=https://10.0.0.9:2380 joined=2 missing=- of=2 state=complete unlisted=1"
         );
-        assert_eq!(note(&["a", "c"]), "etcd-members-differ extra=c joined=1 missing=b of=2 state=incomplete");
+        assert_eq!(
+            note(&["a", "c"]),
+            "etcd-members-differ extra=c joined=1 missing=b of=2 state=incomplete unlisted=1"
+        );
     }
 
     #[test]

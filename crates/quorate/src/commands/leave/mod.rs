@@ -1,15 +1,15 @@
 //! Hosts that leave, be it by `node remove`, `node replace` or a file that names them no longer: successors join, the hosts
 //! go, the others are told, and the authorities are replaced.
 
+mod forecast;
 mod show;
 
 use std::collections::BTreeMap;
-use std::io::IsTerminal;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
 use model::{Cluster, HostName};
-use planner::leave::{NOT_ENDED, NOT_IN_FILE, NOT_JOINED, added, covers, dropped, lacking, with_successors};
+use planner::leave::{NOT_ENDED, NOT_IN_FILE, NOT_JOINED, added, covers, dropped, joining, lacking, with_successors};
 use runner::remove::{Removal, harmless, possible, remove, succeeded};
 use runner::{Fleet, Report};
 use ssh::Limits;
@@ -94,7 +94,11 @@ pub fn by_name(
         let note = Note::new("node-also-left").with("hosts", also.join(", ")).with("all", all);
         return Err(Failure::note(exit::USAGE, note));
     }
-    Leaving::of(wish, running, hosts)?.carry_out(texts)
+    let written_by_hand: Vec<_> = added(before, &wish.saved.cluster).iter().map(|host| host.name.clone()).collect();
+    if !written_by_hand.is_empty() {
+        could_join(&wish.next(), &written_by_hand, &wish.run.file, texts)?;
+    }
+    Leaving::of(wish, running, hosts, texts)?.carry_out(texts)
 }
 
 /// Why a host that the file does not name cannot be replaced, if it is a successor itself.
@@ -143,7 +147,7 @@ fn of_dropped(saved: Context, run: ApplyArgs, texts: &Texts) -> Result<Option<Le
         engines::wanted(wish.run.engines.as_deref(), &wish.run.file.file, &mut next.cluster, texts)?;
         could_join(&next, &new, &wish.run.file, texts)?;
     }
-    Leaving::of(wish, running, hosts).map(Some)
+    Leaving::of(wish, running, hosts, texts).map(Some)
 }
 
 /// Nobody leaves for these hosts of the next file unless they are there, and nothing about them keeps them out.
@@ -152,7 +156,7 @@ pub fn could_join(next: &Context, hosts: &[HostName], file: &FileArgs, texts: &T
     let silent = hosts.iter().filter(|host| fleet.absent.contains_key(*host)).find_map(|host| next.cluster.host(host));
     if let Some(host) = silent {
         let note = Note::new("node-successor-silent").with("host", &host.name).with("address", host.address);
-        return Err(Failure::note(exit::FAILED, note));
+        return Err(Failure::note(exit::FAILED, fleet.explain(note)));
     }
     match runtime.block_on(runner::keeps_out(&next.cluster, &mut fleet, hosts)) {
         none if none.is_empty() => Ok(()),
@@ -161,6 +165,11 @@ pub fn could_join(next: &Context, hosts: &[HostName], file: &FileArgs, texts: &T
 }
 
 impl Wish {
+    /// The cluster by the file as it is to be.
+    fn next(&self) -> Context {
+        self.saved.clone().with_file(self.after.clone(), self.text.clone(), false)
+    }
+
     fn connect(&self, by: Context, texts: &Texts) -> Result<Running, Failure> {
         // Where a lost host was, another machine may answer: it is none of the cluster's, and nothing is sent to it.
         let who = if self.lost { Who::Any } else { Who::All };
@@ -187,7 +196,7 @@ impl Wish {
 }
 
 impl Leaving {
-    fn of(mut wish: Wish, mut running: Running, hosts: Vec<HostName>) -> Result<Self, Failure> {
+    fn of(mut wish: Wish, mut running: Running, hosts: Vec<HostName>, texts: &Texts) -> Result<Self, Failure> {
         let Running { context, fleet, runtime } = &mut running;
         let refuses = |(host, note): &(&HostName, &Note)| note.code == "host-refuses" && !hosts.contains(host);
         if let Some((_, note)) = fleet.absent.iter().find(refuses) {
@@ -196,7 +205,7 @@ impl Leaving {
         let facts = runtime.block_on(possible(&wish.removal(&context.cluster, &hosts), fleet))?;
         let Context { cluster, text, directory, .. } = &wish.saved;
         let based_on = runner::based_on((cluster, text), directory, &facts, wish.run.from_generation);
-        wish.run.from_generation = based_on.map_err(|e| Failure::of_run(e, text))?;
+        wish.run.from_generation = based_on.map_err(|e| Failure::of_run(e, text, texts))?;
         let begun =
             facts.values().filter_map(|f| f.state.as_ref()).any(|s| !s.leaving.is_empty() || !s.left.is_empty());
         let both = if wish.lost || begun { None } else { wish.with_successors(context, &hosts) };
@@ -216,14 +225,10 @@ impl Leaving {
     fn carry_out(mut self, texts: &Texts) -> Result<ExitCode, Failure> {
         self.show(texts)?;
         let Wish { saved, run, .. } = &self.wish;
-        if !(run.yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("apply-question")))) {
-            return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
-        }
+        apply::confirm(run.yes, texts)?;
         if run.file.file.is_file() && files::cluster(&run.file.file)? != saved.text {
             return Err(saved_meanwhile(&run.file.file, "nothing"));
         }
-        // What else somebody has written into the file was not shown yet.
-        let all_shown = saved.cluster == self.running.context.cluster;
         let backups_move = planner::backups_move(&self.running.context.cluster, &self.wish.after);
         self.equip(texts)?;
         if let Some(both) = self.both.take() {
@@ -240,7 +245,7 @@ impl Leaving {
             return Err(Failure::note(exit::INTERRUPTED, Note::new("remove-then-apply").with("hosts", names)));
         }
         let unattended = wish.run.yes;
-        wish.run.yes |= all_shown;
+        wish.run.yes = true;
         let report = tell_the_others(&wish, &names, texts)?;
         // Or the cluster would be without any until the next one is due. The authorities take longer, and are owed if cut off.
         let mut no_backup = None;
@@ -258,17 +263,16 @@ impl Leaving {
 
     /// New hosts get the image with the engines while nobody has left for them.
     fn equip(&self, texts: &Texts) -> Result<(), Failure> {
-        let Wish { saved, text, after, run, .. } = &self.wish;
-        let new = added(&self.running.context.cluster, after);
+        let Wish { saved, after, run, .. } = &self.wish;
+        // Those that join first get it with that run.
+        let present = &self.both.as_ref().unwrap_or(&self.running.context).cluster;
+        let new: Vec<_> = joining(present, after).iter().map(|host| host.name.clone()).collect();
         if new.is_empty() {
             return Ok(());
         }
         let source = engines::wanted(run.engines.as_deref(), &run.file.file, &mut after.clone(), texts)?;
-        let next = saved.clone().with_file(after.clone(), text.clone(), false);
-        let (runtime, mut fleet) = next.connect(&run.file, Limits::default(), texts)?;
-        Ok(new
-            .iter()
-            .try_for_each(|host| runtime.block_on(runner::engines::equip(&mut fleet, &host.name, source.as_ref())))?)
+        let (runtime, mut fleet) = self.wish.next().connect(&run.file, Limits::default(), texts)?;
+        Ok(runtime.block_on(runner::engines::equip(&mut fleet, &new, source.as_ref(), &saved.directory))?)
     }
 
     /// Successors join, and the cluster is looked at again.
@@ -308,10 +312,9 @@ impl Leaving {
 fn tell_the_others(wish: &Wish, names: &str, texts: &Texts) -> Result<Report, Failure> {
     println!("{}", texts.plain("node-removed"));
     let untold = |code| Failure::note(code, Note::new("remove-then-apply").with("hosts", names));
-    match apply::carry_out(wish.run.clone(), Aim::default(), texts) {
+    match apply::carry_out(wish.run.clone(), Aim { shown: true, ..Aim::default() }, texts) {
         Ok(Some(report)) => Ok(report),
         Ok(None) => Err(untold(exit::INTERRUPTED)),
-        Err(Failure { code, message: Message::Note(note) }) if note.code == "apply-declined" => Err(untold(code)),
         Err(other) => {
             other.print(texts);
             Err(untold(other.code))
@@ -351,5 +354,5 @@ fn shut_out(
         return Ok(apply::ended(report));
     }
     println!("\n{}", texts.get("node-now-authorities", &[("hosts", names)]));
-    replacement.carry_out(&wish.run.file, (true, unattended), texts)
+    replacement.carry_out(&wish.run.file, unattended, texts)
 }

@@ -1,12 +1,12 @@
 //! What a removal will do, before its question and for `plan`.
 
 use model::HostName;
-use planner::leave::{added, groups, lacking};
+use planner::leave::{groups, joining, lacking};
 use planner::tolerance;
 use runner::outside;
+use wire::Note;
 
 use super::Leaving;
-use crate::args::PlanArgs;
 use crate::commands::apply::Aim;
 use crate::commands::{authorities, plan};
 use crate::context::Context;
@@ -15,13 +15,12 @@ use crate::render::{self, WARN};
 use crate::text::Texts;
 
 impl Leaving {
-    /// What is to happen, in its order.
+    /// Checks every step, then shows them in their order.
     pub(super) fn show(&self, texts: &Texts) -> Result<(), Failure> {
         let Self { wish, hosts, .. } = self;
         let (before, both) = (&self.running.context.cluster, self.both.as_ref().map(|both| &both.cluster));
-        if let Some(both) = &self.both {
-            self.show_joining(both, texts)?;
-        }
+        let last_run = self.forecast(texts)?;
+        let mut shown = self.both.as_ref().map(|both| self.show_joining(both, texts)).transpose()?.unwrap_or_default();
         let question = if wish.lost { "node-remove-lost" } else { "node-remove" };
         println!("{}", texts.get(question, &[("hosts", self.names())]));
         for host in hosts.iter().filter_map(|host| before.host(host)) {
@@ -30,7 +29,7 @@ impl Leaving {
                 println!("{}", texts.get("node-leaves", &[("host", host.name.to_string()), ("groups", of.join(", "))]));
             }
         }
-        let later = added(both.unwrap_or(before), &wish.after);
+        let later = joining(both.unwrap_or(before), &wish.after);
         for host in &later {
             let arguments = [("host", host.name.to_string()), ("address", host.address.to_string())];
             println!("{}", texts.get("node-successor", &arguments));
@@ -41,7 +40,7 @@ impl Leaving {
         {
             println!("{}", texts.get("node-successor-copies", &[("host", successor.name.to_string())]));
         }
-        if !added(before, &wish.after).is_empty() {
+        if !joining(before, &wish.after).is_empty() {
             let absent: Vec<_> = self.running.fleet.absent.keys().collect();
             for note in tolerance::of_replacement(before, both, &wish.after, hosts, &absent) {
                 println!("{WARN}!{WARN:#} {}", texts.note(&note));
@@ -50,6 +49,19 @@ impl Leaving {
         let resolvers = components::bootstrap::name_servers_change(before, &wish.after);
         for note in planner::backups_move(both.unwrap_or(before), &wish.after).into_iter().chain(resolvers) {
             println!("{WARN}!{WARN:#} {}", texts.note(&note));
+            shown.push(note);
+        }
+        if let Some(mut planned) = last_run {
+            planned.remarks.retain(|note| !shown.contains(note));
+            if both.is_some() && wish.saved.cluster == *before {
+                // Its steps would repeat those with which the successors join.
+                planned.remarks.iter().for_each(|note| println!("{WARN}!{WARN:#} {}", texts.note(note)));
+            } else {
+                println!("\n{}", texts.plain("node-plan-apply"));
+                let _listening = self.running.runtime.enter();
+                render::plan::show(&wish.after, &planned, wish.run.details, texts);
+                println!();
+            }
         }
         if !wish.keep_authorities {
             self.show_authorities(texts);
@@ -62,6 +74,11 @@ impl Leaving {
         let before = &self.running.context.cluster;
         let state = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
         println!("{}", texts.plain("node-then-authorities"));
+        let absent = self.running.fleet.absent.keys().filter(|host| !hosts.contains(host));
+        let absent: Vec<_> = absent.map(HostName::as_str).collect();
+        if !absent.is_empty() {
+            println!("{WARN}!{WARN:#} {}", texts.get("node-rotation-postponed", &[("hosts", absent.join(", "))]));
+        }
         let stays = state.cloned().is_some_and(|mut state| {
             outside::shut_out(&mut state, before, hosts, wish.lost);
             let lacks_key = outside::lacks_key(&state.secrets, &self.running.context.directory);
@@ -82,11 +99,10 @@ impl Leaving {
         authorities::warn_of_kubernetes(before, &going, texts);
     }
 
-    fn show_joining(&self, both: &Context, texts: &Texts) -> Result<(), Failure> {
+    /// Returns the warnings that were shown.
+    fn show_joining(&self, both: &Context, texts: &Texts) -> Result<Vec<Note>, Failure> {
         let run = &self.wish.run;
-        let (from_generation, engines) = (run.from_generation, run.engines.clone());
-        let args = PlanArgs { from_generation, engines, ..plan::of_file(run.file.clone(), vec![]) };
-        let (runtime, planned) = plan::make(both, &args, Aim::default(), texts)?;
+        let (runtime, planned) = plan::make(both, &self.plan_args(), Aim::default(), texts)?;
         for (former, host) in self.hosts.iter().filter_map(|former| Some((former, both.cluster.successor(former)?))) {
             let (address, former) = (("address", host.address.to_string()), ("former", former.to_string()));
             println!("{}", texts.get("node-successor-first", &[("host", host.name.to_string()), address, former]));
@@ -95,6 +111,6 @@ impl Leaving {
         let _listening = runtime.enter();
         render::plan::show(&both.cluster, &planned.plan, run.details, texts);
         println!("\n{}", texts.plain("node-after-that"));
-        Ok(())
+        Ok(planned.plan.remarks)
     }
 }

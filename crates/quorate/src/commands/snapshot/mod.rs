@@ -3,7 +3,7 @@
 mod kubernetes;
 
 use std::fs::{File, OpenOptions};
-use std::io::{IsTerminal, Read};
+use std::io::Read;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -21,6 +21,7 @@ use wire::snapshot::{Of, SnapshotRequest};
 
 use super::apply::{self, Aim};
 use super::db::backup::Connected;
+use super::plan;
 use crate::args::{FileArgs, SnapshotAction};
 use crate::context::{self, Context};
 use crate::failure::Failure;
@@ -255,6 +256,7 @@ fn restore(
     let (runtime, mut fleet) = context.connect(&file, Limits::default(), texts)?;
     let cluster = &context.cluster;
     let members = runtime.block_on(snapshot::members(which, cluster, &mut fleet))?;
+    runner::lock::obtainable(cluster, &fleet)?;
     if members.facts.values().all(|facts| facts.state.is_none()) {
         return Err(Failure::note(exit::USAGE, Note::new("snapshot-nothing-there")));
     }
@@ -264,8 +266,10 @@ fn restore(
     let present = [members.with_data, members.absent.clone()].concat();
     if !present.is_empty() && !replace {
         let code = if members.works { "snapshot-etcd-works" } else { "snapshot-etcd-has-data" };
-        return Err(Failure::note(exit::USAGE, Note::new(code).with("hosts", named(&present))));
+        return Err(Failure::note(exit::USAGE, fleet.explain(Note::new(code).with("hosts", named(&present)))));
     }
+    let aim = Aim { authorities: authorities.clone(), ..Aim::default() };
+    plan::dry_run(&context, &plan::of_file(file.clone(), vec![]), aim.clone(), texts, runner::forecast::after_restore)?;
     let tell = |text| println!("{}", texts.get(text, &[("path", from.display().to_string())]));
     if meant.of == Of::Cluster {
         tell("snapshot-restore");
@@ -285,10 +289,7 @@ fn restore(
     if let Some(note) = &stays_down {
         println!("{WARN}!{WARN:#} {}", texts.note(note));
     }
-    let agreed = yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("apply-question")));
-    if !agreed {
-        return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
-    }
+    apply::confirm(yes, texts)?;
     let then = authorities.as_ref().map(|_| components::kubernetes::authorities::unenrol(cluster)).unwrap_or_default();
     let restored = snapshot::restore(which, cluster, &mut fleet, &members.facts, (from, then), context::holder());
     let (stopper, stop) = tokio::sync::watch::channel(false);
@@ -306,7 +307,7 @@ fn restore(
     }
     println!("{}", texts.plain("snapshot-restored"));
     let args = crate::args::ApplyArgs { recover_with: host.map(|h| h.to_string()), ..apply::of_file(file, true) };
-    let report = apply::carry_out(args, Aim { authorities, ..Aim::default() }, texts)?;
+    let report = apply::carry_out(args, aim, texts)?;
     if let Some(note) = stays_down {
         eprintln!("{WARN}!{WARN:#} {}", texts.note(&note));
     }

@@ -1,0 +1,81 @@
+//! Predicts the refusals of a run that follows other steps, such as the `apply` at the end of a host replacement.
+
+use std::collections::BTreeMap;
+
+use components::{ClusterFacts, Start};
+use model::{Cluster, Host, HostName};
+use wire::{Facts, Note};
+
+use super::{Check, Finding, Severity, taken, whole};
+use crate::Plan;
+use crate::select::Selection;
+
+/// Machines that leave and join again under another name: the new host and its former name.
+fn renamed<'a>(cluster: &'a Cluster, leaving: &'a [Host]) -> impl Iterator<Item = (&'a Host, &'a HostName)> {
+    leaving.iter().filter_map(|old| Some((cluster.hosts.iter().find(|new| new.address == old.address)?, &old.name)))
+}
+
+/// Changes the facts to what the hosts will report once `leaving` have been removed. Data directories stay.
+pub fn project_removal(cluster: &Cluster, facts: &mut BTreeMap<HostName, Facts>, leaving: &[Host]) {
+    for (name, facts) in facts {
+        facts.maintenance.hosts.retain(|entry| leaving.iter().all(|host| host.name.as_str() != entry.host));
+        if let Some(state) = &mut facts.state {
+            state.leaving.clear();
+            state.left.extend(leaving.iter().map(|host| host.name.to_string()));
+        }
+        if renamed(cluster, leaving).any(|(host, _)| host.name == *name) {
+            facts.owned.clear();
+            facts.came_up.clear();
+        }
+    }
+}
+
+/// Why this file will be refused, given [projected](project_removal) facts.
+pub fn after_removal(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, leaving: &[Host]) -> Vec<Finding> {
+    let mut check = Check { cluster, facts, findings: Vec::new() };
+    if !super::of_new(cluster, facts).is_empty() {
+        check.findings = taken(cluster, facts);
+    }
+    whole::check_without_groups(&mut check, &Selection::default());
+    let view = ClusterFacts { cluster, facts, recover_with: None };
+    for (host, former) in renamed(cluster, leaving) {
+        // Its processes, ports and mounts go with the removal. Only its data can be in the way.
+        check.findings.retain(|finding| finding.host.as_ref() != Some(&host.name));
+        for component in crate::leave::groups(cluster, host).filter(|component| component.refuses_hosts_alone()) {
+            // The component's own advice is for stale data, and these are still in use.
+            if matches!(component.membership(view).starts.get(&host.name), Some(Start::Refused(_))) {
+                let note = Note::new("replace-same-machine").with("former", former).with("component", component.id());
+                check.on(Severity::Error, host, note);
+            }
+        }
+    }
+    check.findings
+}
+
+/// Why this file will be refused after a snapshot restore. Components that build on a restorable group are left out,
+/// because their refusals may depend on the data that the restore replaces.
+pub fn after_restore(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
+    let except = components::all().iter().map(|component| component.id()).filter(|id| builds_on_snapshot(id));
+    let selection = Selection { except: except.map(str::to_owned).collect(), ..Selection::default() };
+    let mut check = Check { cluster, facts, findings: Vec::new() };
+    whole::check_without_groups(&mut check, &selection);
+    check.findings
+}
+
+fn builds_on_snapshot(id: &str) -> bool {
+    let mut earlier = components::after(id).into_iter().chain(components::after_everywhere(id));
+    earlier.any(|other| {
+        other != id && (components::by_id(other).is_some_and(|c| c.snapshots().is_some()) || builds_on_snapshot(other))
+    })
+}
+
+/// The steps that wait for an unreachable host. Unlike other blocked steps, no later pass of the run unblocks them.
+pub fn needs_absent_hosts(plan: &Plan) -> Vec<Finding> {
+    let finding = |step: &crate::Step| {
+        let awaited = step.blocked.as_ref()?.args.get("absent")?.split(", ");
+        let absent: Vec<_> = awaited.filter(|host| plan.absent.contains_key(&HostName::from(*host))).collect();
+        let note = Note::new("step-needs-hosts").with("component", &step.component).with("absent", absent.join(", "));
+        (!absent.is_empty()).then(|| Finding { severity: Severity::Error, host: Some(step.host.clone()), note })
+    };
+    plan.steps.iter().filter_map(finding).collect()
+}

@@ -1,0 +1,51 @@
+//! Checks the steps that follow the removal of hosts, while those hosts still serve.
+
+use planner::Plan;
+use runner::forecast::after_removal;
+use runner::renew::Renew;
+
+use super::Leaving;
+use crate::args::PlanArgs;
+use crate::commands::apply::{self, Aim};
+use crate::commands::plan;
+use crate::failure::Failure;
+use crate::files;
+use crate::text::Texts;
+
+impl Leaving {
+    pub(super) fn plan_args(&self) -> PlanArgs {
+        let run = &self.wish.run;
+        let (from_generation, engines) = (run.from_generation, run.engines.clone());
+        PlanArgs { from_generation, engines, ..plan::of_file(run.file.clone(), vec![]) }
+    }
+
+    /// Returns the plan that brings the remaining and the new hosts to the new file, if it can be known yet.
+    pub(super) fn forecast(&self, texts: &Texts) -> Result<Option<Plan>, Failure> {
+        let Self { wish, hosts, facts, .. } = self;
+        if let Some(note) = apply::later(&wish.after, texts) {
+            return Err(note.into());
+        }
+        if wish.text != wish.saved.text {
+            files::check_replaceable(&wish.run.file.file)?;
+        }
+        // If all hosts with the cluster state are replaced, their successors get it when they join, which is checked.
+        if self.both.is_some() && facts.iter().all(|(host, facts)| hosts.contains(host) || facts.state.is_none()) {
+            return Ok(None);
+        }
+        let leaving: Vec<_> =
+            hosts.iter().filter_map(|host| self.running.context.cluster.host(host)).cloned().collect();
+        let (next, args) = (wish.next(), self.plan_args());
+        let check = |renew| {
+            plan::dry_run(&next, &args, Aim { renew, ..Aim::default() }, texts, async |options, fleet| {
+                after_removal(options, fleet, &leaving).await
+            })
+        };
+        let (_, planned) = check(Renew::Nothing)?;
+        // The CA rotation restarts more servers, which a host in maintenance may not allow.
+        let in_maintenance = facts.values().any(|facts| !facts.maintenance.hosts.is_empty());
+        if in_maintenance && !wish.keep_authorities && planned.absent.is_empty() {
+            check(Renew::Authorities { outside: false, of_engines: false })?;
+        }
+        Ok(Some(planned))
+    }
+}

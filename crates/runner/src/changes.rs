@@ -1,0 +1,47 @@
+//! Tracks whether this process may have changed the cluster, so that a failed command can say truthfully that it has not.
+//!
+//! A command consists of several runs and connections, so the record is process-wide. A request counts as a change from
+//! the moment it is sent, unless it is known to be read-only.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use wire::backup::BackupRequest;
+use wire::{Request, bootstrap, replication};
+
+static CHANGED: AtomicBool = AtomicBool::new(false);
+
+/// Records a change to a host, to the cluster file or to the operator's keys.
+pub fn record() {
+    CHANGED.store(true, Ordering::SeqCst);
+}
+
+/// Whether any change was attempted.
+pub fn attempted() -> bool {
+    CHANGED.load(Ordering::SeqCst)
+}
+
+/// The run lock, caches and temporary files do not count as changes.
+pub(crate) fn is_read_only(request: &Request) -> bool {
+    use bootstrap::Ask::{Catalogue, Look, Uploads};
+    match request {
+        Request::Facts { .. }
+        | Request::Observe { .. }
+        | Request::Probe { .. }
+        | Request::Lock(_)
+        | Request::Finish { generation: None, .. }
+        | Request::Kept
+        | Request::Residue
+        | Request::Ping
+        | Request::Snapshot(_)
+        | Request::EnginesHeld { .. }
+        | Request::EnginesExport { .. }
+        | Request::Engines { ahead: true, .. }
+        | Request::Database(replication::Ask::Status {})
+        | Request::Bootstrap(Look | Catalogue(_) | Uploads)
+        | Request::Backup(
+            BackupRequest::Maker | BackupRequest::List | BackupRequest::ListFiles | BackupRequest::Progress,
+        ) => true,
+        Request::Sql(statement) => statement.text.starts_with("SELECT "),
+        _ => false,
+    }
+}

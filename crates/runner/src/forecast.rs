@@ -1,0 +1,95 @@
+//! Checks a later step of a multi-step command before the first step changes anything.
+
+use std::collections::BTreeMap;
+
+use model::{Host, HostName};
+use planner::Plan;
+use planner::guard::guard;
+use planner::health::ClusterReports;
+use planner::preflight::{self, Finding, Severity};
+use wire::{ClusterState, FactQuery, Facts};
+
+use crate::admit::{not_ready, other_source, reachable};
+use crate::apply::{ApplyOptions, FACTS_LIMIT, installable, plan_only, review};
+use crate::commit::{Intended, intended};
+use crate::execute::lacks_absent;
+use crate::fleet::Fleet;
+use crate::observe::{self, FleetFacts};
+use crate::{Error, remove, secrets};
+
+/// Plans a run that later steps depend on. Unlike `apply`, which does what it can, this fails unless the run can finish.
+pub async fn complete_run(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan, Error> {
+    reachable(options, fleet, &BTreeMap::new())?;
+    let plan = plan_only(options, fleet).await?.plan;
+    let mut refusals = preflight::needs_absent_hosts(&plan);
+    if !fleet.absent.is_empty() {
+        let cluster = &options.cluster;
+        let reports = remove::reports(cluster, fleet).await;
+        let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None };
+        let restarts = plan.steps.iter().filter(|step| step.disturbs);
+        let mut refused = restarts.filter_map(|step| {
+            step.disturbed(cluster).iter().try_for_each(|component| guard(seen, component, &step.host)).err()
+        });
+        let note = refused.find(|note| lacks_absent(note, &fleet.absent));
+        refusals.extend(note.map(|note| Finding { severity: Severity::Error, host: None, note: fleet.explain(note) }));
+    }
+    refuse(refusals, fleet)?;
+    Ok(plan)
+}
+
+/// Plans the run that follows the removal of `leaving`. `fleet` has the hosts of the new file.
+pub async fn after_removal(options: &ApplyOptions, fleet: &mut Fleet, leaving: &[Host]) -> Result<Plan, Error> {
+    let cluster = &options.cluster;
+    let current = observe::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
+    let mut seen = observe_with(options, fleet, &preflight::of_new(cluster, &current)).await?;
+    preflight::project_removal(cluster, &mut seen.facts, leaving);
+    refuse(preflight::after_removal(cluster, &seen.facts, leaving), fleet)?;
+    let mut plan = plan_ahead(options, fleet, &seen).await?;
+    refuse(preflight::needs_absent_hosts(&plan), fleet)?;
+    // The other blocked steps wait for the removal itself.
+    plan.steps.iter_mut().for_each(|step| step.blocked = None);
+    Ok(plan)
+}
+
+/// Checks the run that follows a snapshot restore. The state of the members is not judged: the restore replaces it.
+pub async fn after_restore(options: &ApplyOptions, fleet: &mut Fleet) -> Result<(), Error> {
+    let seen = observe_with(options, fleet, &BTreeMap::new()).await?;
+    refuse(preflight::after_restore(&options.cluster, &seen.facts), fleet)?;
+    plan_ahead(options, fleet, &seen).await.map(drop)
+}
+
+async fn observe_with(
+    options: &ApplyOptions,
+    fleet: &mut Fleet,
+    additional: &BTreeMap<HostName, Vec<FactQuery>>,
+) -> Result<FleetFacts, Error> {
+    let queries = |host: &Host| {
+        let external = components::external_query(&options.cluster, host);
+        let external = external.map(|query| secrets::fill_query(query, &options.passwords));
+        additional.get(&host.name).into_iter().flatten().cloned().chain(external).collect()
+    };
+    let seen = observe::facts(&options.cluster, fleet, FACTS_LIMIT, queries).await;
+    reachable(options, fleet, &seen.facts)?;
+    Ok(seen)
+}
+
+/// The checks of `apply` that concern its inputs: revision, secrets, image, packages, clocks and maintenance.
+async fn plan_ahead(options: &ApplyOptions, fleet: &mut Fleet, seen: &FleetFacts) -> Result<Plan, Error> {
+    let (cluster, facts) = (&options.cluster, &seen.facts);
+    let Intended { state, .. } = intended(options, facts)?;
+    refuse(preflight::external_refusals(cluster, facts, is_committed(&state, facts)), fleet)?;
+    let notes = other_source(options, fleet, facts).await?;
+    let (mut plan, _) = observe::compare(cluster, fleet, facts, &state, options.wanted(&state), None).await;
+    installable(options, &plan, &state, seen)?;
+    plan.remarks.extend(notes);
+    review(options, fleet, &mut plan, facts).await?;
+    Ok(plan)
+}
+
+fn is_committed(state: &ClusterState, facts: &BTreeMap<HostName, Facts>) -> bool {
+    facts.values().filter_map(|facts| facts.state.as_ref()).any(|stored| stored.generation == state.generation)
+}
+
+fn refuse(findings: Vec<Finding>, fleet: &Fleet) -> Result<(), Error> {
+    if findings.is_empty() { Ok(()) } else { Err(not_ready(findings, fleet)) }
+}

@@ -1,0 +1,107 @@
+//! Copies the deployed engine image from one host to others when the operator does not have the image file.
+//!
+//! Hosts keep only the unpacked image, so the signature of the file cannot be checked again. The source is therefore
+//! always a host that stores the cluster state, and is already trusted with the CA key.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::{Seek, Write};
+use std::path::Path;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use futures_util::future::try_join_all;
+use model::HostName;
+use tokio::sync::watch;
+use wire::engines::Condition;
+use wire::{Note, Reply, Request};
+
+use crate::engines::{LIMIT, LOOK, Upload, held};
+use crate::link::Link;
+use crate::{Error, fleet};
+
+pub(crate) struct ImageCopy {
+    digest: String,
+    source: Link,
+    targets: Vec<Link>,
+}
+
+impl ImageCopy {
+    /// `None` if all of `hosts` have the image. Fails if some do not, and no host can supply it.
+    pub async fn plan(
+        links: &BTreeMap<HostName, Link>,
+        hosts: &[HostName],
+        digest: &str,
+    ) -> Result<Option<Self>, Error> {
+        let answers = fleet::ask(links, LOOK, |_| Some(Request::EnginesHeld { digest: digest.to_owned() })).await;
+        let has_image = |host: &HostName| Some(answers.get(host)?.clone().and_then(held).ok()?.1);
+        let is_target = |link: &&Link| hosts.contains(&link.host) && has_image(&link.host) == Some(false);
+        let targets: Vec<_> = links.values().filter(is_target).cloned().collect();
+        if targets.is_empty() {
+            return Ok(None);
+        }
+        let records = fleet::ask(links, LOOK, |host| has_image(host)?.then_some(Request::Kept)).await;
+        let sources = records.into_iter().filter_map(|(host, answer)| match answer {
+            Ok(Reply::Kept(record)) if record.state.is_some() => {
+                Some((record.image != Some(Condition::Verified), host))
+            }
+            _ => None,
+        });
+        match sources.min().and_then(|(_, host)| links.get(&host)) {
+            Some(source) => Ok(Some(Self { digest: digest.to_owned(), source: source.clone(), targets })),
+            None => Err(Note::new("engines-missing").with("hosts", names(&targets)).with("digest", digest).into()),
+        }
+    }
+
+    /// The warning for the plan.
+    pub fn note(&self) -> Note {
+        Note::new("plan-engines-copied").with("source", &self.source.host).with("hosts", names(&self.targets))
+    }
+
+    /// Relays the image through a temporary file in `directory`.
+    pub async fn run(&self, directory: &Path, stop: &watch::Receiver<bool>) -> Result<(), Error> {
+        let path = directory.join(format!("engines-{}.part", std::process::id()));
+        let copied = self.relay(&path, stop).await;
+        let _ = fs::remove_file(&path);
+        if *stop.borrow() { Err(Note::new("engines-stopped").into()) } else { copied }
+    }
+
+    async fn relay(&self, path: &Path, stop: &watch::Receiver<bool>) -> Result<(), Error> {
+        let (checksum, size) = self.download(path, stop).await?;
+        let upload = Upload { digest: &self.digest, checksum: &checksum, path, size };
+        // An earlier, interrupted transfer may have been of another archive, so it is not resumed.
+        let send = async |link: &Link| {
+            let sent = upload.send_from(link, 0, stop).await;
+            sent.map_err(|note| Note::new("engines-not-brought").with("host", &link.host).with_note("error", &note))
+        };
+        try_join_all(self.targets.iter().map(send)).await?;
+        Ok(())
+    }
+
+    /// Returns the checksum and the size of the archive.
+    async fn download(&self, path: &Path, stop: &watch::Receiver<bool>) -> Result<(String, u64), Error> {
+        let failed = |source| Error::File { what: "cannot write", path: path.to_owned(), source };
+        let mut file = File::options().create(true).truncate(true).read(true).write(true).open(path).map_err(failed)?;
+        let mut at = 0;
+        while !*stop.borrow() {
+            let chunk =
+                match self.source.request(Request::EnginesExport { digest: self.digest.clone(), at }, LIMIT).await {
+                    Ok(Reply::EnginesChunk(data)) => STANDARD.decode(data).ok(),
+                    Ok(_) => None,
+                    Err(note) => return Err(Error::AtHost { host: self.source.host.clone(), note }),
+                };
+            let chunk = chunk.ok_or_else(|| Note::new("host-answer").with("host", &self.source.host))?;
+            if chunk.is_empty() {
+                break;
+            }
+            file.write_all(&chunk).map_err(failed)?;
+            at += chunk.len() as u64;
+        }
+        let (checksum, size) = file.rewind().and_then(|()| host::bootstrap::hash::all(&mut file)).map_err(failed)?;
+        Ok((checksum.hex().to_owned(), size))
+    }
+}
+
+fn names(links: &[Link]) -> String {
+    links.iter().map(|link| link.host.as_str()).collect::<Vec<_>>().join(", ")
+}
