@@ -2,6 +2,13 @@
 
 usage-label = 用法：{ "" }
 usage-commands = 命令
+usage-group-deploy = 规划与部署
+usage-group-monitor = 监控与测试
+usage-group-operate = 日常运维
+usage-group-data = 数据库、备份与恢复
+usage-group-integrate = 平台与集成
+usage-group-offline = 离线安装
+usage-group-other = 其他
 usage-arguments = 参数
 usage-options = 选项
 usage-default = [默认：{ $values }]
@@ -22,6 +29,7 @@ usage-not-text = 有一个参数不是 UTF-8 文本
 
 help = 用一个文件规划、部署、验证并运维高可用集群
 help-after = 从 `quorate init -o cluster.yaml` 开始；之后每个命令都会提示下一个命令。
+    选项和示例见 `quorate help COMMAND`。
 help--lang = 消息的语言：en 或 zh-CN；默认取自 LANG
 help--help = 显示帮助
 help--version = 显示版本
@@ -38,21 +46,45 @@ help--html = 写出一个供浏览器打开的独立页面
 help-help = 显示帮助，或某个命令的帮助
 
 help-init = 输出一个起步用的集群文件
+help-init-after =
+    示例：
+      # 生成三台主机的集群文件
+      quorate init --preset three-node -o cluster.yaml
 help-init--preset = 规模
 help-init--output = 写入此文件而不是输出；已有的文件不会被覆盖
 help-check = 检查集群文件；加 --hosts 时还检查主机是否就绪
+help-check-after =
+    示例：
+      # 校验文件并预检主机
+      quorate check --hosts
 help-check--hosts = 同时检查主机；不做任何改动
 help-survive = 计算集群文件能容忍哪些故障，以及可用性
+help-survive-after =
+    示例：
+      # 查看 node1 故障期间的可容忍故障数
+      quorate survive --without node1
 help-survive--without = 假设这些主机已经故障
 help-survive--order = 列出最多由这么多处故障组成的组合（2）；最小的组合总会列出。与 --open-psa 合用时不计更大的组合
 help-survive--open-psa = 不带文件：以 Open-PSA 格式输出集群的故障树。带文件：改为分析该模型
 help-plan = 显示 `apply` 将做哪些改动
+help-plan-after =
+    示例：
+      # 查看每处改动并保存计划
+      quorate plan --details -o plan.json
 help-check--engines = 按该引擎镜像或软件包（`packages`）检查，与 `apply` 的同名选项相同
 help-plan--engines = 从该镜像为主机提供引擎，或改回软件包（`packages`）；不写则保持现状
 help-plan--recover-with = Galera 全部停机之后，或 etcd 的多数成员已丢失时，以这台主机的数据为准，不论缺席的成员有什么：仅当它们已永久丢失
 help-plan--remove-hosts = 文件中已没有的主机确实要离开集群
 help-plan--output = 保存计划，供 `apply --plan` 使用
 help-apply = 使主机与文件一致
+help-apply-after =
+    示例：
+      # 显示计划，确认后部署
+      quorate apply
+      # 不经询问执行已保存的计划
+      quorate apply --plan plan.json --yes
+      # 离线安装
+      quorate apply --from bundle.tar
 help-apply--remove-hosts = 文件中已没有的主机确实要离开集群
 help-apply--keep-authorities = 与 --remove-hosts 合用：不更换证书颁发机构；这些主机的证书会继续被接受
 help-apply--no-backup = Kubernetes 升级到下一个次版本之前不保存快照
@@ -60,8 +92,16 @@ help-apply--plan = 严格执行这份保存的计划，否则什么也不做
 help-apply--engines = 从该镜像为主机提供引擎，或改回软件包（`packages`）；不写则保持现状
 help-apply--recover-with = Galera 全部停机之后，或 etcd 的多数成员已丢失时，以这台主机的数据为准，不论缺席的成员有什么：仅当它们已永久丢失
 help-status = 显示什么正常、还能容忍几台主机故障、哪里有问题
+help-status-after =
+    示例：
+      # 持续观察故障切换
+      quorate status --watch
 help-status--watch = 每两秒刷新一次
 help-drill = 向运行中的集群注入故障，并与预测比较
+help-drill-after =
+    示例：
+      # 演练一个故障并生成报告
+      quorate drill --fault 'stop etcd node1' --html drill.html
 help-drill--fault = 注入这个故障，例如 'kill host node2'、'stop etcd node1' 或 'cut node1 from node2,node3'；用 + 连接同时发生的故障；可多次使用。不写则逐一测试每台主机和每个组件
 help-drill--order = 2：还要测试每一对主机同时故障
 help-drill--hosts-only = 只测试整台主机故障，不测试单个组件
@@ -75,6 +115,12 @@ help-drill--seed = 使用这个种子：种子相同则故障相同
 help-drill--hold = 故障持续的秒数：默认 15，有共享存储或通过 DNS 切换的火种节点时 20
 help-drill--interval = 每个客户端两次请求之间至少间隔的毫秒数。间隔越长，负载越小，中断时间也越不精确
 help-db = 操作集群的数据库：状态、主从切换、备份、恢复
+help-db-after =
+    示例：
+      # 把主库切换到 node2
+      quorate db switchover --to node2
+      # 把一个库按时间点恢复，并使用新名称
+      quorate db restore latest --until '2026-11-20 14:05:00' --schema shop --as shop_old
 help-db-status = 显示谁是主库、谁拥有全部已确认的写入，以及此刻每台主机故障意味着什么
 help-db-switchover = 主从切换：由拥有全部数据的主机担任主库；客户端会重新连接
 help-db-switchover--to = 新的主库；不写则为同步从库
@@ -95,6 +141,10 @@ help-db-restore--under = 以此名称载入，与已有的并存
 help-db-restore--replace = 取代同名的现有库或表；此前会全部重新备份
 help-db-restore--key = 打开备份的密钥文件；不写则用集群的密钥
 help-secret = 显示自动生成的密码，或更换密码与密钥
+help-secret-after =
+    示例：
+      # 轮换 CA
+      quorate secret rotate --authorities
 help-secret-show = 输出一个数据库账号的密码，或 service/名称/密钥
 help-secret-show--name = 账号
 help-secret-rotate = 在集群运行时更换密码、备份密钥，或更换签发所有证书的机构
@@ -112,6 +162,12 @@ help-schema = 输出集群文件的 JSON Schema，供编辑器使用
 help-completions = 输出让 shell 补全命令、主机和组件的脚本
 
 help-node = 让主机加入集群或离开集群
+help-node-after =
+    示例：
+      # 添加计算节点
+      quorate node add node4=10.88.0.14 --roles compute
+      # 替换已永久丢失的主机
+      quorate node replace --lost node2 node4=10.88.0.14
 help-node-add = 将主机写入集群文件，并显示 `apply` 会做什么
 help-node-add--hosts = 名称和地址，例如 node4=10.88.0.14,node5=10.88.0.15
 help-node-add--roles = 用途，例如 control,gateway,database
@@ -132,7 +188,13 @@ help-node-replace--keep-authorities = 不更换证书颁发机构；这些主机
 help-node-clean = 移除集群在已不属于它的主机上留下的内容，例如丢失后又恢复的主机
 help-node-clean--host = 名称和地址，例如 node3=10.88.0.13
 help-node-clean--delete-data = 同时删除其上 etcd 的数据；不写则数据留在主机上
-help-exec = 以 root 在主机上运行命令：`quorate exec node1 mariadb`，`quorate exec node1 etcdctl member list`
+help-exec = 以 root 身份在主机上运行命令
+help-exec-after =
+    示例：
+      # 打开数据库命令行
+      quorate exec node1 mariadb
+      # 列出 etcd 成员
+      quorate exec node1 etcdctl member list
 help-exec--host = 主机
 help-exec--command = 命令及其参数；不写则为 shell。可直接使用引擎的程序，etcdctl 自带证书
 help-engines = 制作包含全部引擎的镜像，供不安装软件包的主机使用
@@ -165,6 +227,12 @@ help-lab-status = 显示每台主机的状态：运行、冻结、隔离、关�
 help-lab-down = 删除实验环境及其创建的一切
 help-lab-down--all = 所有实验环境，以及崩溃留下的残留
 help-maintenance = 有人在主机上工作时，由其他主机承担其工作
+help-maintenance-after =
+    示例：
+      # 为 node1 停机做准备
+      quorate maintenance enter node1
+      # 恢复服务
+      quorate maintenance exit node1
 help-maintenance-enter = 由其他主机接管其主导的工作，以便停机；成员缺失的告警最多暂停一天。会造成损失时拒绝
 help-maintenance-enter--hosts = 主机名，例如 node4,node5
 help-maintenance-exit = 主机已恢复：可以重新主导，告警不再暂停
@@ -195,6 +263,10 @@ help-node-drain--hosts = 主机名，例如 node4,node5
 help-node-undrain = 让主机重新主导
 help-node-undrain--hosts = 主机名，例如 node4,node5
 help-upgrade = 从主机的软件源或镜像换用更新的引擎，并依次重启需要重启的主机
+help-upgrade-after =
+    示例：
+      # 升级引擎，并按需重启主机
+      quorate upgrade --reboot
 help-upgrade--only = 仅此引擎或组件，例如 etcd 或 mariadb；可多次指定
 help-upgrade--hosts = 仅在这些主机上，例如 node1,node2；重启也仅限于它们
 help-upgrade--engines = 从该镜像获取更新的引擎，代替文件中指定的镜像
@@ -226,7 +298,7 @@ help-bundle-verify = 检查离线包的签名和它携带的每个字节
 help-bundle-verify--signer = 不是这个签名者签名的就拒绝
 help-bundle-inspect = 列出离线包的内容，使用它们在火种节点上的名称
 help-bundle-diff = 显示较新的离线包新增、变更和移除了什么
-help-bootstrap = 操作火种节点：推送离线包，切换到备用节点再切回
+help-bootstrap = 操作火种节点：推送离线包，切换到备用火种节点再切回
 help-bootstrap--only = 只对这台主机；另一台补齐之前不提供任何内容
 help-bootstrap--yes = 移除镜像或文件之前不询问
 help-bootstrap-status = 显示两台各有什么、名称指向哪里、每台主机是否都能取到内容
@@ -235,8 +307,8 @@ help-bootstrap-push = 把离线包传到两台；两台都收齐后，用它替�
 help-bootstrap-push--allow-older = 也接受比正在提供的更早制作的离线包
 help-bootstrap-rollback = 重新提供上次推送之前的内容
 help-bootstrap-uploads = 列出客户端上传的镜像，包括 tag 已改指的
-help-bootstrap-switch = 把名称切换到备用节点
-help-bootstrap-failback = 把名称切回主节点
+help-bootstrap-switch = 把名称切换到备用火种节点
+help-bootstrap-failback = 把名称切回主火种节点
 help-kubeconfig = 输出一个在集群的 Kubernetes 中拥有全部权限的 kubeconfig
 help-kubeconfig--days = 有效天数；单个 kubeconfig 无法吊销
 help-lab-up--nested = 可以运行容器的主机，供 Kubernetes 使用；带有 Kubernetes 的集群文件会自动得到这种主机

@@ -10,9 +10,10 @@ use crate::usage::complete;
 
 #[derive(Debug, Args)]
 pub struct InitArgs {
+    /// Cluster layout
     #[arg(long, value_enum, default_value = "three-node")]
     pub preset: PresetName,
-    /// Write the file here instead of printing it; an existing file is left alone
+    /// Write to this file instead of standard output; never overwrites
     #[arg(long, short)]
     pub output: Option<PathBuf>,
 }
@@ -29,13 +30,13 @@ pub enum PresetName {
 pub struct HandoverArgs {
     #[command(flatten)]
     pub file: FileArgs,
-    /// Where the installer's files go; they hold passwords, and you alone can read them
+    /// Output directory; the files contain passwords and are readable only by you
     #[arg(short, long, value_name = "DIRECTORY", default_value = "handover")]
     pub output: PathBuf,
-    /// After Rainbond is installed: point its region records at the endpoints instead of one host; writes no files
+    /// Point the region records of an installed Rainbond at the endpoints instead of one host; writes no files
     #[arg(long, conflicts_with = "output")]
     pub update_region: bool,
-    /// Do not ask
+    /// Skip the confirmation prompt
     #[arg(short, long, requires = "update_region")]
     pub yes: bool,
 }
@@ -44,10 +45,10 @@ pub struct HandoverArgs {
 pub struct CheckArgs {
     #[command(flatten)]
     pub file: FileArgs,
-    /// Check the hosts too; nothing is changed on them
+    /// Also run read-only preflight checks on the hosts
     #[arg(long)]
     pub hosts: bool,
-    /// Check for this image of the engines, or for `packages`, as `apply` takes it
+    /// Check against this engine image, or `packages`, as for `apply`
     #[arg(long, value_name = "IMAGE|packages")]
     pub engines: Option<PathBuf>,
     /// Print JSON
@@ -57,13 +58,13 @@ pub struct CheckArgs {
 
 #[derive(Clone, Debug, Args)]
 pub struct SelectArgs {
-    /// Only this component, host or step; may be given several times
+    /// Limit the run to this component, host or step; may be repeated
     #[arg(long, value_name = "COMPONENT|HOST|STEP", add = ArgValueCandidates::new(complete::parts))]
     pub only: Vec<String>,
-    /// Everything but this component, host or step, such as etcd/node3; may be given several times
+    /// Skip this component, host or step, such as etcd/node3; may be repeated
     #[arg(long, value_name = "COMPONENT|HOST|STEP", add = ArgValueCandidates::new(complete::parts))]
     pub except: Vec<String>,
-    /// Only the steps of these numbers, such as 1,2 or 3+; `plan` shows the numbers
+    /// Limit the run to these step numbers from `plan`, such as 1,2 or 3+
     #[arg(short = 'j', value_name = "NUMBERS")]
     pub numbers: Option<String>,
 }
@@ -83,20 +84,20 @@ pub struct PlanArgs {
     /// Show every change, with a diff for every file
     #[arg(long, short = 'v')]
     pub details: bool,
-    /// Give the hosts their engines from this image, or from `packages` again; without it they keep what they have
+    /// Use this engine image, or `packages` for distribution packages; by default, hosts keep their current source
     #[arg(long, value_name = "IMAGE|packages")]
     pub engines: Option<PathBuf>,
-    /// After a full outage of Galera, or when most members of etcd are gone, let the data of this host count, whatever
-    /// missing members may have: only if they are lost for good
+    /// Recover from this host's data after a full Galera outage or loss of etcd quorum. Discards writes held only by
+    /// missing members: use only if they are permanently lost
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub recover_with: Option<String>,
     /// Save the plan, for `apply --plan`
     #[arg(long, short, value_name = "PLAN.JSON")]
     pub output: Option<PathBuf>,
-    /// The file is based on this configuration revision of the cluster
+    /// Declare the configuration revision that the cluster file is based on
     #[arg(long, value_name = "N")]
     pub from_generation: Option<u64>,
-    /// Hosts that the file no longer names are meant to leave the cluster
+    /// Remove hosts that are no longer in the cluster file
     #[arg(long, conflicts_with_all = ["output", "json", "only", "except", "numbers", "recover_with"])]
     pub remove_hosts: bool,
     /// Print JSON
@@ -110,35 +111,35 @@ pub struct ApplyArgs {
     pub file: FileArgs,
     #[command(flatten)]
     pub select: SelectArgs,
-    /// Carry out exactly this saved plan, or nothing
+    /// Apply this saved plan; fail if it is out of date
     #[arg(long, value_name = "PLAN.JSON")]
     pub plan: Option<PathBuf>,
     /// Show every change, with a diff for every file
     #[arg(long, short = 'v')]
     pub details: bool,
-    /// Do not ask
+    /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
-    /// The file is based on this configuration revision of the cluster
+    /// Declare the configuration revision that the cluster file is based on
     #[arg(long, value_name = "N")]
     pub from_generation: Option<u64>,
-    /// After a full outage of Galera, or when most members of etcd are gone, let the data of this host count, whatever
-    /// missing members may have: only if they are lost for good
+    /// Recover from this host's data after a full Galera outage or loss of etcd quorum. Discards writes held only by
+    /// missing members: use only if they are permanently lost
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub recover_with: Option<String>,
-    /// Give the hosts their engines from this image, or from `packages` again; without it they keep what they have
+    /// Use this engine image, or `packages` for distribution packages; by default, hosts keep their current source
     #[arg(long, value_name = "IMAGE|packages")]
     pub engines: Option<PathBuf>,
-    /// Take the engines from this bundle, if it has them, and push it to the bootstrap pair afterwards
+    /// Use this bundle's engine image, if it has one, then push the bundle to the bootstrap pair
     #[arg(long, value_name = "BUNDLE", conflicts_with_all = ["engines", "plan", "json", "only", "except", "numbers"])]
     pub from: Option<PathBuf>,
-    /// Take no snapshot before Kubernetes goes to its next minor version
+    /// Skip the etcd snapshot before a Kubernetes minor version upgrade
     #[arg(long)]
     pub no_backup: bool,
-    /// Hosts that the file no longer names are meant to leave the cluster
+    /// Remove hosts that are no longer in the cluster file
     #[arg(long, conflicts_with_all = ["plan", "json", "only", "except", "numbers", "recover_with", "from"])]
     pub remove_hosts: bool,
-    /// With --remove-hosts: leave the authorities as they are; the certificates of those hosts go on being accepted
+    /// With --remove-hosts: skip CA rotation, so the removed hosts' certificates stay valid
     #[arg(long, requires = "remove_hosts")]
     pub keep_authorities: bool,
     /// Print JSON
@@ -157,29 +158,30 @@ pub struct EnginesArgs {
 
 #[derive(Debug, Subcommand)]
 pub enum EnginesAction {
-    /// Make the image from Debian's packages, on a machine that has a package source
+    /// Build the image from Debian packages; requires a package source
     Build {
-        /// Where to; an existing file is left alone
+        /// Output file; never overwritten
         #[arg(long, short, value_name = "IMAGE", default_value = "quorate-engines.img")]
         output: PathBuf,
-        /// Add what this cluster file needs besides: Kubernetes' runtime, BIND, nfs-ganesha, its services' packages. May be repeated
+        /// Include the extra packages that this cluster file needs: Kubernetes runtime, BIND, nfs-ganesha and service
+        /// packages; may be repeated
         #[arg(long = "for", id = "for", value_name = "CLUSTER.YAML")]
         clusters: Vec<PathBuf>,
-        /// The Debian release that the packages are of: bookworm (12) or trixie (13)
+        /// Debian release of the packages: bookworm (12) or trixie (13)
         #[arg(long, default_value = "bookworm")]
         release: lab::Release,
-        /// An apt source list to take them from, such as a dated one of snapshot.debian.org; this machine's own by default
+        /// The apt sources list to use, such as one for snapshot.debian.org; defaults to this machine's sources
         #[arg(long, value_name = "FILE")]
         sources: Option<PathBuf>,
-        /// The key that signs the image; made where there is none. By default ~/.local/state/quorate/engines.key
+        /// Signing key, generated if missing; defaults to ~/.local/state/quorate/engines.key
         #[arg(long, value_name = "FILE")]
         key: Option<PathBuf>,
     },
-    /// List what is in an image
+    /// List the contents of an image
     Show {
         #[arg(value_name = "IMAGE", default_value = "quorate-engines.img")]
         image: PathBuf,
-        /// List every package that it was made of, libraries too
+        /// List all packages, including libraries
         #[arg(long, conflicts_with = "json")]
         all: bool,
         /// Print JSON
@@ -192,10 +194,10 @@ pub enum EnginesAction {
 pub struct DestroyArgs {
     #[command(flatten)]
     pub file: FileArgs,
-    /// Do not ask; the cluster's name must be given instead
+    /// Skip the confirmation prompt by giving the cluster name
     #[arg(long, value_name = "CLUSTER")]
     pub yes: Option<String>,
-    /// Delete etcd's data as well; without it, data stay on the hosts
+    /// Also delete the etcd data, which is kept by default
     #[arg(long)]
     pub delete_data: bool,
     /// Print JSON

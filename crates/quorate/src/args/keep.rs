@@ -15,7 +15,7 @@ pub struct ExecArgs {
     pub file: PathBuf,
     #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub host: String,
-    /// The command with its arguments; a shell without one. The engines' programs are found, and etcdctl has its certificate
+    /// Command and arguments; defaults to a shell. Engine binaries are on PATH, and etcdctl has its client certificate
     #[arg(value_name = "COMMAND", trailing_var_arg = true, allow_hyphen_values = true)]
     pub command: Vec<String>,
 }
@@ -30,7 +30,7 @@ impl std::str::FromStr for Listed {
     fn from_str(text: &str) -> Result<Self, String> {
         let words: Vec<_> =
             text.split([',', '，', '、']).map(str::trim).filter(|w| !w.is_empty()).map(str::to_owned).collect();
-        if words.is_empty() { Err(format!("`{text}` names nothing")) } else { Ok(Self(words)) }
+        if words.is_empty() { Err(format!("`{text}` is an empty list")) } else { Ok(Self(words)) }
     }
 }
 
@@ -42,18 +42,18 @@ pub struct NodeArgs {
 
 #[derive(Debug, Subcommand)]
 pub enum NodeAction {
-    /// Write hosts into the cluster file, and show what `apply` would do
+    /// Add hosts to the cluster file and show the plan
     Add {
-        /// Their names and addresses, such as node4=10.88.0.14,node5=10.88.0.15
+        /// Host names and addresses, such as node4=10.88.0.14,node5=10.88.0.15
         #[arg(value_name = "NAME=ADDRESS")]
         hosts: Listed,
-        /// What they are for, such as control,gateway,database
+        /// Roles, such as control,gateway,database
         #[arg(long, value_name = "ROLE")]
         roles: Listed,
         #[command(flatten)]
         file: FileArgs,
     },
-    /// List the hosts, with what each leads
+    /// List the hosts and their active roles
     List {
         /// Print JSON
         #[arg(long)]
@@ -61,55 +61,54 @@ pub enum NodeAction {
         #[command(flatten)]
         file: FileArgs,
     },
-    /// Have others take over what hosts lead, and keep it there until `undrain`
+    /// Move active roles (virtual IPs, database primary, etcd leader) off hosts until `undrain`
     Drain {
-        /// Their names, such as node4,node5
+        /// Host names, such as node4,node5
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
         hosts: Listed,
         #[command(flatten)]
         file: FileArgs,
     },
-    /// Reboot hosts, one after another: others take over before, and everything works again before the next
+    /// Rolling reboot: drain and reboot one host at a time, waiting for a healthy cluster in between
     Reboot {
-        /// Their names, such as node4,node5
+        /// Host names, such as node4,node5
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
         hosts: Listed,
-        /// Do not ask
+        /// Skip the confirmation prompt
         #[arg(long, short)]
         yes: bool,
         #[command(flatten)]
         file: FileArgs,
     },
-    /// Let hosts lead again
+    /// Allow drained hosts to take active roles again
     Undrain {
-        /// Their names, such as node4,node5
+        /// Host names, such as node4,node5
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
         hosts: Listed,
         #[command(flatten)]
         file: FileArgs,
     },
-    /// Ask whether hosts can be switched off now without a loss of service: exit code 0, or 1 with what would be lost
+    /// Check whether hosts can be stopped without an outage: exit with 0 if so, otherwise with 1 and the impact
     OkToStop {
-        /// Their names, such as node4,node5
+        /// Host names, such as node4,node5
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
         hosts: Listed,
         #[command(flatten)]
         file: FileArgs,
     },
-    /// Take hosts out of the running cluster and of its file: what they lead passes to others, and what `apply` made there
-    /// goes
+    /// Drain hosts, uninstall their components, and remove them from the cluster and its file
     Remove(RemoveArgs),
-    /// Take back what the cluster left on a host that is none of its any more, such as a lost one that came back
+    /// Uninstall the cluster's components from a former member, such as a lost host that came back
     Clean(CleanArgs),
-    /// Take a host out, and let another one do its work under a name and address of its own
+    /// Replace a host with a new one that has its own name and address
     Replace {
-        /// The host that goes
+        /// The host to replace
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
         host: String,
         /// The new host, such as node7=10.88.0.17
         #[arg(value_name = "NAME=ADDRESS")]
         successor: String,
-        /// The image with the engines for the new host, where the file names none
+        /// Engine image for the new host, if the cluster file does not specify one
         #[arg(long, value_name = "IMAGE")]
         engines: Option<std::path::PathBuf>,
         #[command(flatten)]
@@ -119,15 +118,15 @@ pub enum NodeAction {
 
 #[derive(Debug, Args)]
 pub struct CleanArgs {
-    /// Its name and address, such as node3=10.88.0.13
+    /// Host name and address, such as node3=10.88.0.13
     #[arg(value_name = "NAME=ADDRESS")]
     pub host: String,
     #[command(flatten)]
     pub file: FileArgs,
-    /// Delete etcd's data there as well; without it, data stay on the host
+    /// Also delete the etcd data, which is kept by default
     #[arg(long)]
     pub delete_data: bool,
-    /// Do not ask
+    /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
 }
@@ -136,22 +135,22 @@ pub struct CleanArgs {
 pub struct UpgradeArgs {
     #[command(flatten)]
     pub file: FileArgs,
-    /// Only this engine or component, such as etcd or mariadb; may be given several times
+    /// Upgrade only this engine or component, such as etcd or mariadb; may be repeated
     #[arg(long, visible_alias = "engine", value_name = "COMPONENT", add = ArgValueCandidates::new(complete::parts))]
     pub only: Vec<String>,
-    /// Only on these hosts, such as node1,node2; the reboots too
+    /// Upgrade and reboot only these hosts, such as node1,node2
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub hosts: Option<Listed>,
-    /// Take the newer engines from this image, in the place of the one that the file names
+    /// Upgrade to this engine image instead of the one in the cluster file
     #[arg(long, value_name = "IMAGE")]
     pub engines: Option<std::path::PathBuf>,
-    /// Reboot the hosts that run an older kernel or C library than they have
+    /// Reboot hosts that have a pending kernel or C library update
     #[arg(long)]
     pub reboot: bool,
-    /// Make no backup of the database before
+    /// Skip the pre-upgrade database backup
     #[arg(long)]
     pub no_backup: bool,
-    /// Do not ask
+    /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
 }
@@ -164,18 +163,18 @@ pub struct MaintenanceArgs {
 
 #[derive(Debug, Subcommand)]
 pub enum MaintenanceAction {
-    /// Have others take over what hosts lead, so that they can be stopped; alerts about missing members wait, for a day at
-    /// most. Refused where something would be lost
+    /// Drain hosts so that they can be stopped, and silence member-down alerts for up to a day. Fails if stopping them
+    /// would cause an outage
     Enter {
-        /// Their names, such as node4,node5
+        /// Host names, such as node4,node5
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
         hosts: Listed,
         #[command(flatten)]
         file: FileArgs,
     },
-    /// The hosts are back: they may lead again, and alerts wait no longer
+    /// Return hosts to service and re-enable their alerts
     Exit {
-        /// Their names, such as node4,node5
+        /// Host names, such as node4,node5
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
         hosts: Listed,
         #[command(flatten)]
@@ -191,53 +190,53 @@ pub struct SnapshotArgs {
 
 #[derive(Debug, Subcommand)]
 pub enum SnapshotAction {
-    /// List the snapshots that lie beside the backups
+    /// List the snapshots stored with the backups
     List {
         #[command(flatten)]
         file: FileArgs,
-        /// Those of Kubernetes' etcd, not of the cluster's own
+        /// Use the Kubernetes etcd instead of the cluster's coordination etcd
         #[arg(long)]
         kubernetes: bool,
         /// Print JSON
         #[arg(long)]
         json: bool,
     },
-    /// Put a snapshot of each etcd beside the backups now
+    /// Take a snapshot of each etcd cluster and store it with the backups
     Take {
         #[command(flatten)]
         file: FileArgs,
     },
-    /// Save etcd's data in a file that etcd's own tools read too
+    /// Save a snapshot to a local file in the standard etcd format
     Save {
-        /// The file, which must not exist yet
+        /// Output file; must not exist
         #[arg(value_name = "FILE")]
         to: PathBuf,
         #[command(flatten)]
         file: FileArgs,
-        /// Those of a snapshot beside the backups, as `snapshot list` names it, or `latest`, and not those of now
+        /// Download this stored snapshot (a name from `snapshot list`, or `latest`) instead of taking a new one
         #[arg(long, value_name = "SNAPSHOT")]
         backup: Option<String>,
-        /// A file with the key that opens the backups, where neither the cluster nor this machine has it
+        /// Backup key file, if neither the cluster nor this machine has the key
         #[arg(long, value_name = "FILE", requires = "backup")]
         key: Option<PathBuf>,
-        /// Those of Kubernetes' etcd, not of the cluster's own
+        /// Use the Kubernetes etcd instead of the cluster's coordination etcd
         #[arg(long)]
         kubernetes: bool,
     },
-    /// Have all members of etcd go back to a snapshot. Databases keep what they have
+    /// Restore all etcd members from a snapshot; database contents are not affected
     Restore {
-        /// The snapshot: a file of `quorate snapshot save`, or of any etcd
+        /// Snapshot file from `quorate snapshot save` or etcdctl
         #[arg(value_name = "FILE")]
         from: PathBuf,
         #[command(flatten)]
         file: FileArgs,
-        /// Kubernetes' etcd, not the cluster's own. Its control plane and its kubelets restart
+        /// Restore the Kubernetes etcd instead of the coordination etcd; restarts the control plane and the kubelets
         #[arg(long)]
         kubernetes: bool,
-        /// Give up what etcd has now; it is set aside on the hosts
+        /// Replace the current etcd data, which is moved aside on the hosts
         #[arg(long)]
         replace: bool,
-        /// Do not ask
+        /// Skip the confirmation prompt
         #[arg(long, short)]
         yes: bool,
     },
@@ -245,7 +244,7 @@ pub enum SnapshotAction {
 
 #[derive(Debug, Args)]
 pub struct RemoveArgs {
-    /// Their names, such as node4,node5
+    /// Host names, such as node4,node5
     #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub hosts: Listed,
     #[command(flatten)]
@@ -257,19 +256,19 @@ pub struct RemoveArgs {
 pub struct GoingArgs {
     #[command(flatten)]
     pub file: FileArgs,
-    /// Those that do not answer are gone for good, and will never be switched on again as they are
+    /// Treat unreachable hosts as permanently lost; they must be wiped before they are powered on again
     #[arg(long)]
     pub lost: bool,
-    /// Delete etcd's data there as well; without it, data stay on the hosts
+    /// Also delete the etcd data, which is kept by default
     #[arg(long)]
     pub delete_data: bool,
-    /// Leave the authorities as they are; the certificates of these hosts go on being accepted
+    /// Skip CA rotation, so the removed hosts' certificates stay valid
     #[arg(long)]
     pub keep_authorities: bool,
-    /// The file is based on this configuration revision of the cluster
+    /// Declare the configuration revision that the cluster file is based on
     #[arg(long, value_name = "N")]
     pub from_generation: Option<u64>,
-    /// Do not ask
+    /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
 }
@@ -283,20 +282,21 @@ pub struct SecretArgs {
 #[derive(Debug, Args)]
 #[group(required = true, multiple = true)]
 pub struct RotateArgs {
-    /// A database account, or service/NAME/SECRET, that gets a new password; may be given several times
+    /// Rotate the password of this database account, or service/NAME/SECRET; may be repeated
     #[arg(long, value_name = "NAME")]
     pub account: Vec<String>,
-    /// Encrypt backups to a new key from now on; the old one is kept, and still opens those made before
+    /// Rotate the backup encryption key; the old key is kept for existing backups
     #[arg(long)]
     pub backup_key: bool,
-    /// Replace the authorities: certificates from before are refused afterwards. The members of etcd and Galera
-    /// restart, one at a time
+    /// Rotate the certificate authorities (CAs), invalidating all old certificates. Restarts etcd and Galera members
+    /// one at a time
     #[arg(long)]
     pub authorities: bool,
-    /// With --authorities: the gateways and the bootstrap pair keep their root, so clients outside need no new root
+    /// With --authorities: keep the root CA of the gateways and the bootstrap pair, so external clients are not
+    /// affected
     #[arg(long, requires = "authorities")]
     pub keep_outside: bool,
-    /// All of these: every generated password, the backups' key and the authorities
+    /// Rotate all generated passwords, the backup key and the CAs
     #[arg(long, conflicts_with_all = ["account", "backup_key", "authorities", "keep_outside"])]
     pub all: bool,
 }
@@ -310,11 +310,11 @@ pub enum SecretAction {
         #[command(flatten)]
         file: FileArgs,
     },
-    /// Replace passwords, the key of the backups, or the authorities that all certificates come from, while the cluster runs
+    /// Rotate passwords, the backup key or the certificate authorities (CAs) of a running cluster
     Rotate {
         #[command(flatten)]
         what: RotateArgs,
-        /// Do not ask
+        /// Skip the confirmation prompt
         #[arg(long, short)]
         yes: bool,
         #[command(flatten)]

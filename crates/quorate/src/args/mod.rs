@@ -1,6 +1,7 @@
 //! The command line: its commands, and what all of them take.
 
 mod deploy;
+mod examples;
 mod keep;
 mod prove;
 
@@ -20,9 +21,10 @@ pub use prove::*;
 /// Plans, deploys, tests and operates a highly available cluster from one file
 #[derive(Debug, Parser)]
 #[command(name = "quorate", version, max_term_width = 100)]
-#[command(after_help = "Start with `quorate init -o cluster.yaml`; each command then names the next one.")]
+#[command(after_help = "Start with `quorate init -o cluster.yaml`; each command suggests the next step.
+Run `quorate help COMMAND` for options and examples.")]
 pub struct Cli {
-    /// Language of messages: en or zh-CN; from LANG otherwise
+    /// Message language: en or zh-CN; defaults to LANG
     #[arg(long, global = true, value_name = "LANGUAGE")]
     pub lang: Option<String>,
     #[command(subcommand)]
@@ -31,70 +33,83 @@ pub struct Cli {
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Print a cluster file to begin with
+    /// Generate a cluster file from a preset
+    #[command(after_help = examples::INIT)]
     Init(InitArgs),
-    /// Check a cluster file, and with --hosts whether the hosts are ready for it
+    /// Validate a cluster file and, with --hosts, its hosts
+    #[command(after_help = examples::CHECK)]
     Check(CheckArgs),
-    /// Calculate which failures a cluster file tolerates, and its availability
+    /// Calculate failure tolerance and availability
+    #[command(after_help = examples::SURVIVE)]
     Survive(SurviveArgs),
     /// Show what `apply` would change
+    #[command(after_help = examples::PLAN)]
     Plan(PlanArgs),
     /// Deploy the cluster, or change it to match the file
+    #[command(after_help = examples::APPLY)]
     Apply(ApplyArgs),
     /// Add, remove, replace, drain and reboot hosts
+    #[command(after_help = examples::NODE)]
     Node(NodeArgs),
-    /// Rolling upgrade of the engines from the hosts' package sources or an image, with the reboots that hosts need
+    /// Run a rolling upgrade of the engines, with optional reboots
+    #[command(after_help = examples::UPGRADE)]
     Upgrade(UpgradeArgs),
-    /// Move work off hosts for maintenance, and back
+    /// Put hosts into maintenance, or return them to service
+    #[command(after_help = examples::MAINTENANCE)]
     Maintenance(MaintenanceArgs),
-    /// Show what works, how many more hosts may fail, and what is wrong
+    /// Show health, remaining failure tolerance and problems
+    #[command(after_help = examples::STATUS)]
     Status(StatusArgs),
-    /// Write the input of the platform's own installer, and say how to run it
+    /// Generate configuration and commands for a platform's installer
     Handover(HandoverArgs),
-    /// Inject faults into the running cluster, and compare what happens with what was predicted
+    /// Test failover by injecting faults into the running cluster
+    #[command(after_help = examples::DRILL)]
     Drill(DrillArgs),
-    /// Run a command as root on a host: `quorate exec node1 mariadb`, `quorate exec node1 etcdctl member list`
+    /// Run a command as root on a host
+    #[command(after_help = examples::EXEC)]
     Exec(ExecArgs),
-    /// Operate the cluster's database: status, switchover, backup, restore
+    /// Manage the database: status, switchover, backup, restore
+    #[command(after_help = examples::DB)]
     Db(DbArgs),
-    /// Save a snapshot of etcd, or restore one
+    /// Save and restore etcd snapshots
     Snapshot(SnapshotArgs),
-    /// Back the shared files up, and restore them
+    /// Back up and restore the shared storage
     #[command(subcommand)]
     Storage(crate::commands::storage::Work),
-    /// Show generated passwords, and rotate secrets
+    /// Show generated passwords; rotate passwords, keys and CAs
+    #[command(after_help = examples::SECRET)]
     Secret(SecretArgs),
     /// Print Prometheus alerting rules for a cluster file
     Alerts(AlertsArgs),
-    /// Print a kubeconfig with all rights in the cluster's Kubernetes
+    /// Print an administrator kubeconfig
     Kubeconfig(crate::commands::kubeconfig::KubeconfigArgs),
     /// Keep this node's routes and certificates: what its unit runs
     #[command(hide = true)]
     KubeKeeper,
-    /// Print what others need for their own systems
+    /// Print a load balancer configuration or a StorageClass
     #[command(subcommand)]
     Export(Export),
-    /// Watch the cluster from a machine outside it, and send a message when no host answers any more
+    /// Monitor from outside, and notify if all hosts are unreachable
     Watch {
         /// The cluster file
         #[arg(default_value = "cluster.yaml", value_name = "CLUSTER.YAML")]
         file: PathBuf,
     },
-    /// Remove everything that `apply` made
+    /// Uninstall the cluster from all hosts
     Destroy(DestroyArgs),
-    /// Make an image with all engines, for hosts that install nothing
+    /// Build an engine image for hosts without a package source
     Engines(EnginesArgs),
-    /// Collect images, charts, files and packages for a site without internet
+    /// Bundle images, charts, files and packages for offline use
     #[command(subcommand)]
     Bundle(crate::commands::bundle::Work),
-    /// Operate the bootstrap pair: push a bundle, switch to the standby and back
+    /// Manage the bootstrap pair: push bundles, fail over, fail back
     #[command(subcommand)]
     Bootstrap(crate::commands::bootstrap::Work),
-    /// Make test hosts on this machine, and inject faults from outside
+    /// Create local test hosts and inject faults
     Lab(LabArgs),
     /// Print the JSON Schema of cluster files, for editors
     Schema,
-    /// Print a script with which a shell completes commands, hosts and components
+    /// Print a shell completion script
     Completions {
         #[arg(value_enum)]
         shell: Shell,
@@ -173,7 +188,7 @@ pub struct FileArgs {
     /// The cluster file
     #[arg(value_name = "CLUSTER.YAML", default_value = "cluster.yaml")]
     pub file: PathBuf,
-    /// Pin the SSH keys of hosts seen for the first time without asking
+    /// Trust and pin unknown SSH host keys without prompting
     #[arg(long)]
     pub accept_new_host_keys: bool,
 }

@@ -25,47 +25,47 @@ pub struct StatusArgs {
 pub struct DrillArgs {
     #[command(flatten)]
     pub file: FileArgs,
-    /// Inject this fault, such as 'kill host node2', 'stop etcd node1' or 'cut node1 from node2,node3'; + joins faults at
-    /// the same time; may be given several times. Without it: every host and every component, one at a time
+    /// Inject this fault, such as 'kill host node2', 'stop etcd node1' or 'cut node1 from node2,node3'; join
+    /// simultaneous faults with +; may be repeated. Defaults to every host and component, one at a time
     #[arg(long, value_name = "FAULT")]
     pub fault: Vec<String>,
-    /// 2: also let every pair of hosts fail at once
+    /// Number of simultaneous host failures; 2 also tests every pair of hosts
     #[arg(long, default_value_t = 1, value_name = "1|2", value_parser = clap::value_parser!(u8).range(1..=2))]
     pub order: u8,
-    /// Only whole hosts, no single components
+    /// Test only host failures, not component failures
     #[arg(long)]
     pub hosts_only: bool,
     /// Also inject faults that are predicted to take a capability down
     #[arg(long)]
     pub expect_loss: bool,
-    /// Hosts may be reset without warning
+    /// Allow hard resets of hosts
     #[arg(long)]
     pub allow_power: bool,
-    /// The hosts are those of this lab: they are switched off and frozen from outside
+    /// The lab that runs the hosts; allows powering them off and pausing them
     #[arg(long, value_name = "NAME")]
     pub lab: Option<String>,
     /// Test these predictions, saved by an earlier drill, instead of new ones
     #[arg(long, value_name = "PREDICTIONS.JSON", conflicts_with_all = ["fault", "order", "hosts_only"])]
     pub predictions: Option<PathBuf>,
-    /// How often every test is made
+    /// Number of times to run each test
     #[arg(long, default_value_t = 1, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub rounds: u16,
-    /// Inject random faults, one or two at a time, for so many minutes
+    /// Inject random faults, one or two at a time, for this many minutes
     #[arg(long, value_name = "MINUTES", conflicts_with_all = ["fault", "order", "hosts_only", "predictions", "rounds"])]
     pub soak: Option<u32>,
-    /// Use this seed: the same seed draws the same faults
+    /// Random seed, to repeat a sequence of faults
     #[arg(long, value_name = "NUMBER", requires = "soak")]
     pub seed: Option<u64>,
-    /// Seconds for which a fault lasts: 15 unless said otherwise, 20 with shared storage or a bootstrap pair in DNS
+    /// Duration of each fault; defaults to 15, or 20 with shared storage or a DNS-based bootstrap pair
     #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(5..=600))]
     pub hold: Option<u64>,
-    /// No client asks more often than this. A longer interval is less load, and gives less exact downtimes
+    /// Minimum interval between test requests; a longer interval lowers both the load and the precision of downtimes
     #[arg(long, default_value_t = 20, value_name = "MILLISECONDS", value_parser = clap::value_parser!(u64).range(20..=250))]
     pub interval: u64,
-    /// Write a self-contained page for the browser
+    /// Write a self-contained HTML report
     #[arg(long, value_name = "FILE.HTML")]
     pub html: Option<PathBuf>,
-    /// Do not ask
+    /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
     /// Print JSON
@@ -81,10 +81,11 @@ pub struct SurviveArgs {
     /// Assume that these hosts have failed already
     #[arg(long, value_name = "HOST[,HOST]", add = ArgValueCandidates::new(complete::hosts))]
     pub without: Vec<String>,
-    /// List sets of up to so many failures (2); the smallest are listed in any case. With --open-psa, count no larger ones
+    /// List cut sets of up to K failures (default 2); the smallest are always listed. With --open-psa, also limits the
+    /// count
     #[arg(long, value_name = "K", value_parser = clap::value_parser!(u8).range(1..=12))]
     pub order: Option<u8>,
-    /// Write a self-contained page for the browser
+    /// Write a self-contained HTML report
     #[arg(long, value_name = "FILE.HTML")]
     pub html: Option<PathBuf>,
     /// Without a file: print the cluster's fault trees in the Open-PSA format. With files: analyse that model instead

@@ -26,30 +26,30 @@ use crate::{exit, running};
 
 #[derive(Debug, Subcommand)]
 pub enum Work {
-    /// Show what each of the two has, where the name leads, and whether every host is served
+    /// Show the content of both bootstrap hosts, which is active, and whether all hosts can fetch from it
     Status {
         #[command(flatten)]
         file: FileArgs,
-        /// Hash all that they have first
+        /// Verify the checksums of all content first
         #[arg(long)]
         verify: bool,
         /// Print JSON
         #[arg(long)]
         json: bool,
     },
-    /// Bring a bundle to both; they serve it instead of the one before once both have all of it
+    /// Upload a bundle to both bootstrap hosts, and activate it when both copies are complete
     Push {
         #[arg(value_name = "BUNDLE")]
         bundle: PathBuf,
         #[command(flatten)]
         how: How,
-        /// Also a bundle that was made before the one that is served
+        /// Allow a bundle older than the current one
         #[arg(long)]
         allow_older: bool,
     },
-    /// Serve again what was served before the last push
+    /// Roll back the last push
     Rollback(How),
-    /// List the images that clients have uploaded, also those whose tag has moved on
+    /// List images uploaded by clients, including untagged ones
     Uploads {
         #[command(flatten)]
         file: FileArgs,
@@ -57,9 +57,9 @@ pub enum Work {
         #[arg(long)]
         json: bool,
     },
-    /// Lead the name to the standby
+    /// Switch the bootstrap endpoint to the standby
     Switch(FileArgs),
-    /// Lead the name back to the primary
+    /// Switch the bootstrap endpoint back to the primary
     Failback(FileArgs),
     /// Keep this host equal to the other one: what its unit runs
     #[command(hide = true)]
@@ -70,10 +70,10 @@ pub enum Work {
 pub struct How {
     #[command(flatten)]
     file: FileArgs,
-    /// To this host alone; the other one serves nothing until it has caught up
+    /// Update only this host; the other one stops serving until it has synced
     #[arg(long, value_name = "HOST")]
     only: Option<String>,
-    /// Do not ask before images or files go
+    /// Skip the confirmation prompt for removed images and files
     #[arg(long, short)]
     yes: bool,
 }

@@ -18,33 +18,33 @@ use crate::{context, exit, files};
 
 #[derive(Debug, Subcommand)]
 pub enum Work {
-    /// Fetch what a recipe names into one signed archive; run again, it goes on where it has stopped
+    /// Download the items of a recipe into a signed archive; rerun to resume
     Create {
         /// The recipe
         #[arg(value_name = "BUNDLE.YAML", default_value = "bundle.yaml")]
         recipe: PathBuf,
-        /// Where to; an existing file is left alone
+        /// Output file; never overwritten
         #[arg(long, short, value_name = "BUNDLE", default_value = "bundle.tar")]
         output: PathBuf,
-        /// Leave out what this bundle has brought to the site already
+        /// Create an incremental bundle that omits the content of this base bundle
         #[arg(long, value_name = "BUNDLE")]
         from: Option<PathBuf>,
-        /// Cut it into files of this size, such as 4000M or 25G
+        /// Split the bundle into files of this size, such as 4000M or 25G
         #[arg(long, value_name = "SIZE", value_parser = part_size)]
         part_size: Option<u64>,
-        /// The key that signs it; made where there is none. By default ~/.local/state/quorate/bundle.key
+        /// Signing key, generated if missing; defaults to ~/.local/state/quorate/bundle.key
         #[arg(long, value_name = "FILE")]
         key: Option<PathBuf>,
     },
-    /// Check a bundle's signature, and every byte of what it carries
+    /// Verify a bundle's signature and all its content
     Verify {
         #[arg(value_name = "BUNDLE", default_value = "bundle.tar")]
         bundle: PathBuf,
-        /// Refuse it unless this signer has signed it
+        /// Require a signature from this signer
         #[arg(long, value_name = "SIGNER")]
         signer: Option<String>,
     },
-    /// List what is in a bundle, under the names that it gets at the bootstrap pair
+    /// List a bundle's contents with the names that the bootstrap pair serves them under
     Inspect {
         #[arg(value_name = "BUNDLE", default_value = "bundle.tar")]
         bundle: PathBuf,

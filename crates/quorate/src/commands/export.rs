@@ -12,18 +12,18 @@ use crate::{context, exit};
 
 #[derive(Debug, Subcommand)]
 pub enum Export {
-    /// Print the configuration of a load balancer of yours, for the file's external endpoints
+    /// Print a load balancer configuration for the external endpoints
     Balancer {
-        /// Which kind it is
+        /// Load balancer type
         #[arg(long = "for", value_enum)]
         kind: Kind,
         /// The cluster file
         #[arg(default_value = "cluster.yaml", value_name = "CLUSTER.YAML")]
         file: PathBuf,
     },
-    /// Print a StorageClass for Kubernetes, over the file's NFS export
+    /// Print a Kubernetes StorageClass for the NFS export
     StorageClass {
-        /// Its name
+        /// StorageClass name
         #[arg(long, default_value = "shared")]
         name: String,
         /// The cluster file

@@ -21,7 +21,7 @@ use crate::text::Texts;
 pub struct KubeconfigArgs {
     #[command(flatten)]
     file: FileArgs,
-    /// For how many days it is valid; a single one cannot be revoked
+    /// Validity in days; an individual kubeconfig cannot be revoked
     #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(i64).range(1..=DAYS))]
     days: i64,
 }

@@ -15,7 +15,7 @@ use model::{Cluster, EndpointKind, SshAuth, USUAL_KEY};
 /// What to do with a lab.
 #[derive(Debug, Args)]
 pub struct LabArgs {
-    /// The lab's name; several live side by side
+    /// Lab name; multiple labs can run at the same time
     #[arg(long, global = true, default_value = "default")]
     name: String,
     #[command(subcommand)]
@@ -24,48 +24,48 @@ pub struct LabArgs {
 
 #[derive(Debug, Subcommand)]
 enum Action {
-    /// Make hosts, and return when all of them answer on SSH
+    /// Create hosts and wait until they accept SSH connections
     Up {
-        /// How many: node1 to nodeN
+        /// Number of hosts, named node1 to nodeN
         #[arg(required_unless_present = "file", conflicts_with = "file")]
         count: Option<usize>,
         /// Take the hosts' names and addresses from a cluster file
         #[arg(long, value_name = "CLUSTER.YAML")]
         file: Option<PathBuf>,
-        /// The hosts' network, such as 10.88.0.0/24; a free one otherwise
+        /// Subnet of the hosts, such as 10.88.0.0/24; defaults to an unused one
         #[arg(long, conflicts_with = "file")]
         subnet: Option<Ipv4Net>,
-        /// Give a directory of each host a filesystem of its own of this size, such as /var/lib/mysql=400M
+        /// Mount a separate filesystem of this size on each host, such as /var/lib/mysql=400M
         #[arg(long = "filesystem", value_name = "DIRECTORY=SIZE")]
         filesystems: Vec<Filesystem>,
-        /// Make these hosts virtual machines: slower, but killing one is a real power failure
+        /// Run these hosts as virtual machines: slower, but killing one is a real power failure
         #[arg(long = "vm", value_name = "HOST[,HOST…]", value_delimiter = ',')]
         vms: Vec<String>,
-        /// The Debian that the hosts run: bookworm (12), trixie (13), or for bare hosts bullseye (11)
+        /// Debian release: bookworm (12), trixie (13), or bullseye (11) with --bare
         #[arg(value_parser = Release::of_hosts, long, default_value = "bookworm")]
         release: Release,
-        /// Hosts with systemd and sshd alone: no engines, no package manager
+        /// Create hosts with only systemd and sshd: no engines or package manager
         #[arg(long)]
         bare: bool,
-        /// Hosts that can run containers, as Kubernetes does; a cluster file with Kubernetes gets them anyway
+        /// Allow the hosts to run containers; implied by a cluster file with Kubernetes
         #[arg(long, conflicts_with = "vms")]
         nested: bool,
         /// Print JSON
         #[arg(long)]
         json: bool,
     },
-    /// Run a command in a host as root; its exit code is this command's
+    /// Run a command as root on a host and return its exit code
     Exec {
         host: String,
         #[arg(last = true, required = true, value_name = "COMMAND")]
         command: Vec<String>,
     },
-    /// Switch hosts off without warning
+    /// Power off hosts without a shutdown
     Kill {
         #[arg(required = true)]
         hosts: Vec<String>,
     },
-    /// Switch hosts on again, with the disks they had
+    /// Power on hosts with their existing disks
     Start {
         #[arg(required = true)]
         hosts: Vec<String>,
@@ -80,14 +80,14 @@ enum Action {
         #[arg(required = true)]
         hosts: Vec<String>,
     },
-    /// Isolate a host from everybody, or partition the network: `cut node1`, `cut node1,node2 node3,operator`
+    /// Isolate a host or partition the network: `cut node1`, `cut node1,node2 node3,operator`
     Cut {
         #[arg(value_name = "HOST[,HOST…]")]
         side: String,
         #[arg(value_name = "HOST[,HOST…]")]
         from: Option<String>,
     },
-    /// Clear all isolations and partitions, or exactly the one that was made with these words
+    /// Clear all network partitions, or only the one created with these arguments
     Heal {
         #[arg(value_name = "HOST[,HOST…]")]
         side: Option<String>,
@@ -103,9 +103,9 @@ enum Action {
         #[arg(long)]
         json: bool,
     },
-    /// Remove the lab and everything it made
+    /// Remove the lab and all its resources
     Down {
-        /// All labs, and whatever a crash left of others
+        /// Remove all labs, including leftovers from crashes
         #[arg(long)]
         all: bool,
     },

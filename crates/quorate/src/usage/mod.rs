@@ -3,6 +3,7 @@
 
 pub mod complete;
 mod errors;
+mod groups;
 pub mod man;
 pub mod suggested;
 mod translate;
@@ -55,7 +56,7 @@ pub fn language(words: &[OsString]) -> Option<String> {
 /// The whole command line, with its help in the operator's language.
 pub fn command(texts: &Texts) -> Command {
     let command = Cli::command();
-    if texts.is_english() { command } else { translate::translate(command, texts) }
+    groups::by_task(if texts.is_english() { command } else { translate::translate(command, texts) }, texts)
 }
 
 /// Understands the words, or says what is wrong with them or the help that they ask for. With the cluster file that they name.
@@ -110,6 +111,24 @@ mod tests {
             "quorate lab exec node1 -- echo —x",
         ] {
             assert_eq!(shown(line), line);
+        }
+    }
+
+    #[test]
+    fn examples_parse_and_are_the_same_in_both_languages() {
+        let [english, chinese] = ["en", "zh-CN"].map(|language| {
+            let command = command(&Texts::choose(Some(language)));
+            let help: Vec<_> =
+                command.get_subcommands().filter_map(Command::get_after_help).map(ToString::to_string).collect();
+            help.join("\n").lines().filter(|line| line.starts_with("  quorate ")).map(str::to_owned).collect::<Vec<_>>()
+        });
+        assert!(!english.is_empty());
+        assert_eq!(english, chinese);
+        for example in english {
+            let parts = example.split('\'').enumerate();
+            let words =
+                parts.flat_map(|(at, part)| if at % 2 == 1 { vec![part] } else { part.split_whitespace().collect() });
+            assert!(Cli::command().try_get_matches_from(words).is_ok(), "{example}");
         }
     }
 

@@ -11,13 +11,11 @@ fn help_lists_the_commands_in_the_order_of_the_work() {
     let help = Place::new().run(&["--help"]).stdout;
     let listed: Vec<&str> = help
         .lines()
-        .skip_while(|l| *l != "Commands:")
-        .skip(1)
-        .take_while(|l| !l.is_empty())
+        .take_while(|l| *l != "Options:")
         .filter(|l| l.starts_with("  ") && !l.starts_with("   "))
         .filter_map(|l| l.split_whitespace().next())
         .collect();
-    let expected = "init check survive plan apply node upgrade maintenance status handover drill exec db snapshot storage secret alerts kubeconfig export watch destroy engines bundle bootstrap lab schema completions help";
+    let expected = "init check survive plan apply destroy status alerts watch drill lab node maintenance upgrade secret exec db snapshot storage handover kubeconfig export engines bundle bootstrap schema completions help";
     assert_eq!(listed.join(" "), expected, "{help}");
 }
 
@@ -39,7 +37,17 @@ fn help_and_mistakes_are_chinese_where_the_rest_is() {
         let ended = place.run(&[&["--lang", "zh-CN"], words].concat());
         let text = format!("{}{}", ended.stdout, ended.stderr);
         assert!(chinese(&text) > 20, "{words:?}: {text}");
-        for english in ["Usage:", "Options:", "Commands:", "Arguments:", "Print help", "default:", "possible values"] {
+        for english in [
+            "Usage:",
+            "Options:",
+            "Commands:",
+            "Examples:",
+            "usage-",
+            "Arguments:",
+            "Print help",
+            "default:",
+            "possible values",
+        ] {
             assert!(!text.contains(english), "{words:?}: {english} in {text}");
         }
     }

@@ -35,7 +35,7 @@ pub struct BackupArgs {
     /// List the existing backups, with age, size and when each was verified
     #[arg(long)]
     pub list: bool,
-    /// Leave the test restore out; a backup that was not verified does not count
+    /// Skip the test restore; an unverified backup does not count as a recent one
     #[arg(long, conflicts_with = "list")]
     pub no_verify: bool,
     /// Print JSON

@@ -41,17 +41,17 @@ pub struct DbArgs {
 
 #[derive(Debug, Subcommand)]
 pub enum DbAction {
-    /// Show who is primary, who has every acknowledged write, and what the failure of each host would mean now
+    /// Show the primary, the synchronous replica, and the impact of each host's failure
     Status(status::DbStatusArgs),
-    /// Make another host the primary, one that has everything; clients reconnect
+    /// Change the primary without data loss; clients must reconnect
     Switchover(orders::SwitchoverArgs),
-    /// Make a host primary although it may lack acknowledged writes (only with --force)
+    /// Promote a host that may be missing acknowledged writes; requires --force
     Failover(orders::FailoverArgs),
-    /// Replace a host's data by a copy of the primary's
+    /// Reinitialize a replica with a copy of the primary's data
     Reinit(orders::ReinitArgs),
-    /// Make a backup now and verify it by a test restore, or list the existing ones
+    /// Create a backup and verify it with a test restore, or list backups
     Backup(backup::BackupArgs),
-    /// Restore a backup beside the live database, to any moment, and load a schema of it where asked
+    /// Restore a backup or a point in time into a scratch instance, and optionally load schemas or tables from it
     Restore(restore::RestoreArgs),
 }
 

@@ -30,7 +30,7 @@ const REINIT: Duration = Duration::from_secs(24 * 3600);
 pub struct SwitchoverArgs {
     #[command(flatten)]
     pub file: FileArgs,
-    /// The new primary; the synchronous replica, if not given
+    /// The new primary; defaults to the synchronous replica
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub to: Option<String>,
 }
@@ -39,25 +39,25 @@ pub struct SwitchoverArgs {
 pub struct FailoverArgs {
     #[command(flatten)]
     pub file: FileArgs,
-    /// Required: without it nothing is done, because agents fail over by themselves whenever nothing can be lost
+    /// Accept possible data loss; required, because safe failovers happen automatically
     #[arg(long)]
     pub force: bool,
-    /// The host that becomes primary; the one with the furthest log, if not given
+    /// The host to promote; defaults to the most up-to-date one
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub to: Option<String>,
-    /// Do not ask
+    /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
 }
 
 #[derive(Debug, Args)]
 pub struct ReinitArgs {
-    /// The host whose data are replaced by a copy of the primary's
+    /// The replica to reinitialize
     #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub host: String,
     #[command(flatten)]
     pub file: FileArgs,
-    /// Do not ask
+    /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
 }

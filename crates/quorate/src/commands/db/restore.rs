@@ -27,31 +27,31 @@ const MAX_NAME: usize = 64;
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("piece").args(["schema", "table"]))]
 pub struct RestoreArgs {
-    /// The backup, as `db backup --list` names it, or `latest`: the last before the moment
+    /// Backup name from `db backup --list`, or `latest` for the last one before the recovery target
     #[arg(value_name = "BACKUP")]
     pub backup: String,
     #[command(flatten)]
     pub file: FileArgs,
-    /// Up to this moment, by binary logs: a time in UTC such as '2026-11-20 14:05:00' (what happened in that second is
-    /// left out), the last transaction's GTID, or `latest`. Without it: as the backup is
+    /// Point-in-time recovery target: a UTC time such as '2026-11-20 14:05:00' (exclusive), the GTID of the last
+    /// transaction to apply, or `latest`. Defaults to the time of the backup
     #[arg(long, value_name = "TIME|GTID")]
     pub until: Option<String>,
     /// Load this schema into the live database; may be repeated. Without it the live database is not changed
     #[arg(long, value_name = "NAME")]
     pub schema: Vec<String>,
-    /// Load this table into its live schema, beside the table that is there, as TABLE_restored; may be repeated
+    /// Load this table into its live schema as TABLE_restored; may be repeated
     #[arg(long, value_name = "SCHEMA.TABLE")]
     pub table: Vec<String>,
-    /// Load it under this name, beside what is there
+    /// Load the schema or table under this name, alongside the existing one
     #[arg(long = "as", value_name = "NAME", requires = "piece")]
     pub under: Option<String>,
-    /// Replace what is live under that name, after a new backup of everything
+    /// Overwrite the live schema or table, after taking a full backup
     #[arg(long, requires = "piece")]
     pub replace: bool,
-    /// A file with the key that opens the backup, where neither the cluster nor this machine has it
+    /// Backup key file, if neither the cluster nor this machine has the key
     #[arg(long, value_name = "FILE")]
     pub key: Option<PathBuf>,
-    /// Do not ask
+    /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
     /// Print JSON

@@ -30,18 +30,18 @@ pub struct BackupArgs {
 
 #[derive(Debug, Args)]
 pub struct RestoreArgs {
-    /// The backup, as `storage backup --list` names it, or `latest`
+    /// Backup name from `storage backup --list`, or `latest`
     #[arg(value_name = "BACKUP")]
     backup: String,
     #[command(flatten)]
     file: FileArgs,
-    /// Only this file or directory; may be repeated
+    /// Restore only this file or directory; may be repeated
     #[arg(long, value_name = "PATH")]
     path: Vec<String>,
-    /// The name of the new directory, at the top of the shared storage; restored-BACKUP otherwise
+    /// Name of the new directory in the root of the shared storage; defaults to restored-BACKUP
     #[arg(long = "as", value_name = "NAME")]
     under: Option<String>,
-    /// A file with the key that opens the backup, where neither the cluster nor this machine has it
+    /// Backup key file, if neither the cluster nor this machine has the key
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
 }

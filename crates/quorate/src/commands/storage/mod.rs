@@ -18,9 +18,9 @@ pub use backup::back_up;
 
 #[derive(Debug, Subcommand)]
 pub enum Work {
-    /// Back the shared files up now and verify that, or list their backups
+    /// Create and verify a shared storage backup, or list backups
     Backup(backup::BackupArgs),
-    /// Unpack a backup of the shared files into a new directory among them
+    /// Restore a backup into a new directory on the shared storage
     Restore(backup::RestoreArgs),
     #[command(hide = true)]
     BrickStarting { directory: PathBuf },
