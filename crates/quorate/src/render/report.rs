@@ -137,7 +137,7 @@ mod tests {
             ("vip/a/run", StepOutcome::Done { changed: vec![], took_ms: 1 }),
         ];
         let because = "- 2 steps not started, because etcd/a/configure did not complete";
-        assert_eq!(lines(&outcomes, false), ["✘ etcd/a/configure: a is not reachable", because]);
+        assert_eq!(lines(&outcomes, false), ["✘ etcd/a/configure: a is unreachable", because]);
         assert_eq!(lines(&outcomes, true), [because], "the failure was read as it happened");
     }
 

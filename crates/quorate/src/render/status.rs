@@ -299,6 +299,6 @@ mod tests {
     fn only_the_writer_is_said_to_write() {
         let texts = Texts::choose(Some("en"));
         let said = ["vip-my-api", &wire::once::lead("my-store"), "etcd", "writer"].map(|choice| lead(choice, &texts));
-        assert_eq!(said, ["address of my-api", "service my-store", "etcd", "writes to the database"]);
+        assert_eq!(said, ["address of my-api", "service my-store", "etcd", "database writes"]);
     }
 }

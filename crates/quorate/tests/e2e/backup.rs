@@ -6,6 +6,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::time::{Duration, UNIX_EPOCH};
 
+use crate::messages::{Says, msg};
 use crate::s3_store::{BUCKET, Store};
 use crate::secrets::Watch;
 use crate::support::{Demo, eventually};
@@ -151,14 +152,14 @@ fn a_dropped_table_comes_back_as_of_the_moment_before() {
     demo.sh("node1", &format!("printf 'not what it was' | dd of={last} bs=1 seek=200000 conv=notrunc"));
     let tampered = demo.run(&["db", "restore", "latest"]).expect(1);
     assert!(tampered.stderr.contains("node1: "), "{}", tampered.stderr);
-    assert!(tampered.stderr.contains("is not what a host of this cluster wrote"), "{}", tampered.stderr);
+    assert!(tampered.stderr.says(msg!("note-backup-tampered")), "{}", tampered.stderr);
     // No transfer is under way as the directory goes.
     demo.sh("node1", "systemctl stop quorate-binlogs.timer; systemctl start quorate-binlogs; mv /mnt/backup /mnt/away");
     let away = demo.run(&["db", "backup"]).expect(1);
-    assert!(away.stderr.contains("Nothing incomplete is left"), "{}", away.stderr);
+    assert!(away.stderr.says(msg!("note-backup-target-failed")), "{}", away.stderr);
     demo.sh("node1", "! systemctl start quorate-backup");
     demo.sh("node1", "test ! -e /mnt/backup && mv /mnt/away /mnt/backup && systemctl start quorate-binlogs");
-    let failure_is_named = || demo.run(&["status"]).stdout.contains("the last scheduled backup failed");
+    let failure_is_named = || demo.run(&["status"]).stdout.says(msg!("note-backup-failed-last"));
     assert!(failure_is_named());
     assert_eq!(demo.sh("node1", "find /mnt/backup -name '.partial*' -o -name '*.begun'"), "");
     demo.sh("node1", "systemctl start quorate-binlogs.timer");
@@ -258,15 +259,17 @@ fn an_s3_store_keeps_backups() {
     assert!(tag.trim().rsplit_once('-').is_some_and(|(_, parts)| parts != "1"), "{tag}");
     store.python(&format!("{base}data[20_000_000] ^= 1\ns3.put_object(Bucket=bucket, Key=name, Body=bytes(data))"));
     let tampered = demo.run(&["db", "restore", "latest"]).expect(1);
-    assert!(tampered.stderr.contains("is not what a host of this cluster wrote"), "{}", tampered.stderr);
+    assert!(tampered.stderr.says(msg!("note-backup-tampered")), "{}", tampered.stderr);
     store.stop();
     let away = demo.run(&["db", "backup"]).expect(1);
-    assert!(away.stderr.contains("Nothing incomplete is left"), "{}", away.stderr);
+    assert!(away.stderr.says(msg!("note-backup-target-failed")), "{}", away.stderr);
     store.restart();
     store.make_bucket();
     // Closed to writes by hand, it is no replica.
     demo.sh("node1", "mariadb -e 'SET GLOBAL read_only = ON'");
-    assert!(!demo.run(&["db", "backup"]).expect(0).stderr.contains("may lack writes"));
+    assert!(
+        !demo.run(&["db", "backup"]).expect(0).stderr.says(msg!("backup-without-primary").or(msg!("backup-may-lack")))
+    );
     demo.sh("node1", "mariadb -e 'SET GLOBAL read_only = OFF'");
     let listed = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
     assert_eq!(listed["backups"].as_array().unwrap().len(), 1, "{listed}");

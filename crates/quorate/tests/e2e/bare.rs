@@ -12,6 +12,7 @@ use std::time::Duration;
 use lab::{LabGuard, Options, Release};
 
 use crate::cases::{cases, proof};
+use crate::messages::{Says, msg};
 use crate::neighbour::Neighbour;
 use crate::prometheus::Prometheus;
 use crate::saved::made_once;
@@ -87,7 +88,7 @@ fn hosts_that_install_nothing_get_everything_from_one_image() {
     let of_stranger = format!("spec:\n  engines: {{ image: {image}, signer: bm9ib2R5 }}\n");
     demo.edit("spec:\n", &of_stranger);
     let refused = demo.run(&["apply", "--yes"]);
-    assert!(refused.code != 0 && refused.stderr.contains("signed by"), "{}", refused.stderr);
+    assert!(refused.code != 0 && refused.stderr.says(msg!("note-engines-signer-wrong")), "{}", refused.stderr);
     demo.edit(&of_stranger, "spec:\n");
     demo.sh("node1", "test ! -e /etc/quorate && test ! -e /var/lib/mysql");
 
@@ -95,7 +96,13 @@ fn hosts_that_install_nothing_get_everything_from_one_image() {
     demo.run(&["apply", "--yes", "--engines", image]).expect(0);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
     assert_eq!(demo.status().code, 0);
-    assert!(!demo.run(&["check", "--hosts"]).expect(0).stdout.contains("package manager"));
+    assert!(
+        !demo
+            .run(&["check", "--hosts"])
+            .expect(0)
+            .stdout
+            .says(msg!("note-preflight-installs-nothing").or(msg!("note-preflight-not-in-image")))
+    );
     // The gateway in front of services comes out of the image too.
     demo.edit("{ name: platform, vip", "{ name: platform, tls: { redirect: false }, vip");
     demo.run(&["apply", "--yes"]).expect(0);
@@ -128,11 +135,17 @@ fn hosts_that_install_nothing_get_everything_from_one_image() {
 
 fn a_host_that_cannot_take_it_stops_all(demo: &Demo, image: &str) {
     // There is room by the bytes, and the disk runs full while it is unpacked.
-    for (options, why) in cases([("noexec", "noexec"), ("size=50M", "MiB free"), ("nr_inodes=300", "No space left")], 1)
-    {
+    for (options, why) in cases(
+        [
+            ("noexec", "noexec".into()),
+            ("size=50M", msg!("note-engines-no-room")),
+            ("nr_inodes=300", "No space left".into()),
+        ],
+        1,
+    ) {
         demo.sh("node2", &format!("mount -t tmpfs -o {options} opt /opt"));
         let refused = demo.run(&["apply", "--yes", "--engines", image]).expect(1).stderr;
-        assert!(refused.split_whitespace().collect::<Vec<_>>().join(" ").contains(why), "{refused}");
+        assert!(refused.split_whitespace().collect::<Vec<_>>().join(" ").says(why), "{refused}");
         assert_eq!(demo.sh("node2", "find /opt -type f; umount /opt"), "");
         demo.sh("node1", "test ! -e /etc/quorate && test ! -e /var/lib/mysql");
     }
@@ -215,11 +228,11 @@ fn a_live_database_moves_to_newer_engines() {
         });
     }
 
-    assert!(demo.run(&["upgrade", "--yes"]).expect(0).stdout.contains("this image already"));
+    assert!(demo.run(&["upgrade", "--yes"]).expect(0).stdout.says(msg!("upgrade-image-same")));
     demo.edit(new, old);
     for command in ["apply", "upgrade"] {
         let refused = demo.run(&[command, "--yes"]);
-        assert!(refused.code != 0 && refused.stderr.contains("cannot go back"), "{}", refused.stderr);
+        assert!(refused.code != 0 && refused.stderr.says(msg!("note-engines-older")), "{}", refused.stderr);
     }
     if proof() {
         drop(demo);
@@ -232,10 +245,10 @@ fn galera_moves_from_packages_to(image: &str) {
     let writer = Writer::start(&demo);
     let asked = demo.run(&["upgrade", "--engines", image]).expect(2);
     let before = [asked.stdout, asked.stderr].concat().split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(before.contains("the older ones cannot read them"), "it is said before the question: {before}");
+    assert!(before.says(msg!("note-engines-no-way-back")), "it is said before the question: {before}");
     let done = demo.run(&["upgrade", "--yes", "--engines", image]).expect(0);
     let said = [done.stdout, done.stderr].concat().split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(said.contains("cannot get a full copy") && said.contains("the older ones cannot read them"), "{said}");
+    assert!(said.says(msg!("note-engines-no-copies")) && said.says(msg!("note-engines-no-way-back")), "{said}");
     writer.write(20, Duration::from_secs(20));
     let written = writer.stop();
     assert!(written.longest_gap < Duration::from_secs(10), "{:?}", written.longest_gap);

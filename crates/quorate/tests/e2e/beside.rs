@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
 use crate::web::{HOST, Load, ask, server, told};
 
@@ -49,10 +50,14 @@ fn the_only_server_is_replaced_without_a_failed_request() {
     demo.sh("node2", "systemd-run --quiet --unit stranger socat TCP-LISTEN:8081,fork,reuseaddr SYSTEM:true");
     demo.edit("drainSeconds: 4", "drainSeconds: 4\n        sparePort: 8081");
     let refused = demo.apply().expect(1);
-    assert!((refused.stdout + &refused.stderr).contains("port 8081 is taken by socat"));
+    assert!((refused.stdout + &refused.stderr).says(msg!(
+        "note-preflight-port-taken",
+        port = 8081,
+        process = "socat*"
+    )));
     demo.sh("node2", "systemctl stop stranger; systemctl reset-failed");
     demo.edit("VERSION: one", "VERSION: early");
-    assert!(demo.run(&["plan"]).stdout.contains("apply `sparePort` first"));
+    assert!(demo.run(&["plan"]).stdout.says(msg!("note-plan-service-spare")));
     demo.edit("VERSION: early", "VERSION: one");
     demo.apply().expect(0);
     demo.nothing_to_do();
@@ -60,7 +65,7 @@ fn the_only_server_is_replaced_without_a_failed_request() {
     demo.edit("VERSION: one", "VERSION: broken");
     let failed = demo.apply().expect(1);
     let said = failed.stdout + &failed.stderr;
-    assert!(said.contains("cannot make sense of of ***") && said.contains("was not stopped"), "{said}");
+    assert!(said.contains("cannot make sense of of ***") && said.says(msg!("note-rollback-beside")), "{said}");
     demo.edit("VERSION: broken", "VERSION: one");
     demo.apply().expect(0);
     assert_eq!(demo.invocation("node2", UNIT), first, "neither the spare port nor a bad version has cost a restart");
@@ -74,7 +79,7 @@ fn the_only_server_is_replaced_without_a_failed_request() {
     demo.edit("VERSION: killed", "VERSION: two");
     eventually("the lock is free", 2 * LIMIT, || {
         let ended = demo.apply();
-        assert!(!ended.stdout.contains('✘') && !ended.stdout.contains("is down during"), "{ended:?}");
+        assert!(!ended.stdout.contains('✘') && !ended.stdout.says(msg!("note-plan-tolerance-stops")), "{ended:?}");
         ended.code == 0
     });
     assert_eq!((told(&address)["VERSION"].as_str(), listening(&demo).as_str()), (Some("two"), ":8080\n"));
@@ -90,7 +95,7 @@ fn the_only_server_is_replaced_without_a_failed_request() {
     let drop_in = format!("/run/systemd/system/{UNIT}.service.d");
     demo.sh("node2", &format!("mkdir {drop_in}; printf '[Service]\\nExecStartPre=/bin/false' > {drop_in}/fails.conf; systemctl daemon-reload"));
     demo.edit("VERSION: two", "VERSION: three");
-    assert!(demo.apply().expect(1).stdout.contains("serves at the spare port"));
+    assert!(demo.apply().expect(1).stdout.says(msg!("note-rollback-stands-in")));
     assert_eq!(told(&address)["VERSION"], "three");
     demo.sh("node2", &format!("rm -r {drop_in}; systemctl daemon-reload"));
     demo.apply().expect(0);
@@ -123,7 +128,7 @@ fn the_hosts_own_docker_runs_a_container() {
     let none = "0".repeat(64);
     let demo = Demo::with("e2e-docker", &(CLUSTER.to_owned() + &BOX.replace("IMAGE", &none)), 2);
     let address = format!("{}:80", demo.platform_vip());
-    assert!(demo.apply().expect(1).stderr.contains("Docker, which this host does not have"));
+    assert!(demo.apply().expect(1).stderr.says(msg!("note-service-no-docker")));
     demo.install("node2", &["busybox-static", "tzdata"]);
     demo.start_docker("node2");
     let made = "id=$(tar -C / -c bin/busybox | docker import - box); docker save -o /srv/box.tar box; docker rmi box >&2; echo $id";

@@ -11,6 +11,7 @@ use wire::bootstrap::{DIRECTORY, RUNTIME, STATUS};
 
 use crate::cases::proof;
 use crate::drill::{assert_as_predicted, said};
+use crate::messages::{Expected, Says, msg};
 use crate::support::{Demo, Ended, HOSTS, eventually, options};
 use crate::wares::{chart, image, noise};
 
@@ -29,9 +30,9 @@ except r.HTTPError as error: answer = error
 print(answer.status, answer.read().decode(errors='replace') if answer.status < 300 else '', end='')";
 
 #[track_caller]
-pub fn says(ended: Ended, code: i32, words: &str) {
-    let ended = ended.expect(code);
-    assert!(ended.stdout.contains(words) || ended.stderr.contains(words), "{words}: {ended:?}");
+pub fn says(ended: Ended, code: i32, words: impl Into<Expected>) {
+    let (ended, words) = (ended.expect(code), words.into());
+    assert!(ended.stdout.says(&words) || ended.stderr.says(&words), "{words:?}: {ended:?}");
 }
 
 impl Demo {
@@ -119,10 +120,14 @@ impl Demo {
         eventually("the standby serves", within, || self.text_at(NAME) == format!("200 this is {bundle}"));
         println!("served again after {:?}", begun.elapsed());
         assert!(self.pulls());
-        says(self.run(&["bootstrap", "status"]), 3, "leads to the standby node2");
+        says(self.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-on-standby", standby = "node2"));
         eventually("it says since when", LIMIT, || {
             self.metric("node2", "quorate_bootstrap_standby_seconds") > Some(0)
-                && self.run(&["bootstrap", "status"]).stdout.contains("node2, since 0 min")
+                && self.run(&["bootstrap", "status"]).stdout.says(msg!(
+                    "note-bootstrap-on-standby",
+                    standby = "node2",
+                    minutes = 0
+                ))
         });
     }
 
@@ -174,7 +179,7 @@ fn clients_are_served(demo: &Demo) {
             .1
             .contains("uploads are off")
     );
-    assert!(demo.run(&["status"]).expect(0).stdout.contains("image registry"));
+    assert!(demo.run(&["status"]).expect(0).stdout.says(msg!("capability-artifacts")));
 }
 
 /// The host with the name is switched off while it sends, slowly, to four clients. Each may try once more.
@@ -214,17 +219,25 @@ fn lost_in_mid_transfer(demo: &mut Demo) {
 
 fn upgrades(demo: &Demo, first: &str) -> String {
     let second = demo.bundle("second", "", &["--from", first]);
-    says(demo.run(&["bootstrap", "push", &second]), 2, "could no longer fetch debian/pool/");
+    says(demo.run(&["bootstrap", "push", &second]), 2, msg!("note-bootstrap-declined", names = "debian/pool/*"));
     demo.run(&["bootstrap", "switch"]).expect(0);
     assert_eq!(demo.holders(&HOSTS, &format!("{}102", demo.prefix())), ["node2"]);
     says(demo.run(&["bootstrap", "push", &second, "--yes"]), 1, "bootstrap failback");
     demo.run(&["bootstrap", "failback"]).expect(0);
-    says(demo.run(&["bootstrap", "push", &second, "--yes"]), 0, " KiB\nnode2 gets ");
+    says(
+        demo.run(&["bootstrap", "push", &second, "--yes"]),
+        0,
+        msg!("bootstrap-lacks", host = "node1", size = "* KiB"),
+    );
     demo.both_serve("second");
     demo.sh("node3", "apt-get -q update -o APT::Update::Error-Mode=any && ! apt-get download hello");
     says(demo.run(&["bootstrap", "push", first]), 1, "--allow-older");
-    says(demo.run(&["bootstrap", "push", &demo.bundle("foreign", "", &["--key", "other.key"])]), 2, "another key");
-    says(demo.run(&["bootstrap", "rollback"]), 0, "generation 3: first");
+    says(
+        demo.run(&["bootstrap", "push", &demo.bundle("foreign", "", &["--key", "other.key"])]),
+        2,
+        msg!("note-bundle-other-signer"),
+    );
+    says(demo.run(&["bootstrap", "rollback"]), 0, msg!("bootstrap-has", number = 3, bundle = "first*"));
     demo.both_serve("first");
     demo.sh("node3", "cd /tmp; apt-get -q update && apt-get download hello");
     let whole = demo.bundle("whole", "", &[]);
@@ -247,9 +260,9 @@ fn damage_is_repaired(demo: &Demo, bundle: &str) {
     eventually("neither serves it", LIMIT, || demo.text_at(&demo.address("node1")) == "404 ");
     demo.sh("node2", "systemctl start quorate-bootstrap-keeper");
     eventually("it is named, and the rest is served", LIMIT, || {
-        demo.run(&["bootstrap", "status"]).stdout.contains("push the bundle again") && demo.pulls()
+        demo.run(&["bootstrap", "status"]).stdout.says(msg!("note-bootstrap-damaged")) && demo.pulls()
     });
-    says(demo.run(&["bootstrap", "push", bundle]), 0, "node1 gets 13 B");
+    says(demo.run(&["bootstrap", "push", bundle]), 0, msg!("bootstrap-lacks", host = "node1", size = "13 B"));
     demo.both_serve("whole");
 }
 
@@ -264,7 +277,7 @@ fn pushes_that_stop(demo: &Demo) {
     says(demo.run(&["bootstrap", "push", &tampered]), 1, "files/big");
     demo.both_serve("whole");
     demo.sh("node2", &format!("fallocate -l 160M {DIRECTORY}/theirs"));
-    says(demo.run(&["bootstrap", "push", &third]), 1, "MiB must come");
+    says(demo.run(&["bootstrap", "push", &third]), 1, msg!("note-bootstrap-no-room"));
     demo.sh("node2", &format!("rm {DIRECTORY}/theirs"));
     let mut push = demo.spawn(&["bootstrap", "push", &third]);
     demo.sh("node2", &format!("timeout 60 sh -c 'until find {DIRECTORY}/incoming {DIRECTORY}/blobs -size +6M | grep .; do sleep 0.01; done'"));
@@ -272,7 +285,11 @@ fn pushes_that_stop(demo: &Demo) {
     assert!(["200 this is whole", "200 this is third"].contains(&demo.text_at(NAME).as_str()));
     demo.on_primary();
     let again = demo.run(&["bootstrap", "push", &third]).expect(0).stdout;
-    assert!(again.contains("node2 gets") && !again.contains("node2 gets 48"), "{again}");
+    assert!(
+        again.says(msg!("bootstrap-lacks", host = "node2"))
+            && !again.says(msg!("bootstrap-lacks", host = "node2", size = "48*")),
+        "{again}"
+    );
     demo.both_serve("third");
 }
 
@@ -286,9 +303,14 @@ fn a_host_misses_a_generation(demo: &mut Demo) {
     demo.lab.start("node1").unwrap();
     eventually("it says that it is behind", LIMIT, || {
         assert!(!demo.text_at(&demo.address("node1")).starts_with("200"));
-        demo.run(&["bootstrap", "status"]).stdout.contains("node1 has generation 5 and has missed 6")
+        demo.run(&["bootstrap", "status"]).stdout.says(msg!(
+            "note-bootstrap-behind",
+            host = "node1",
+            has = 5,
+            newest = 6
+        ))
     });
-    says(demo.run(&["bootstrap", "failback"]), 1, "has missed 6");
+    says(demo.run(&["bootstrap", "failback"]), 1, msg!("note-bootstrap-behind", newest = 6));
     demo.lab.start("node2").unwrap();
     demo.pair_is_well();
     demo.both_serve("fourth");
@@ -300,7 +322,7 @@ fn a_host_misses_a_generation(demo: &mut Demo) {
     eventually("the standby serves it", LIMIT, || {
         demo.text_at(&demo.address("node1")) == "503 " && demo.text_at(NAME) == "200 this is fourth"
     });
-    says(demo.run(&["bootstrap", "status"]), 3, "cannot be removed");
+    says(demo.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-unsound"));
 }
 
 /// Somebody else's BIND, with a zone and a key that may change one name in it.
@@ -323,7 +345,7 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
         let lines: String = all.iter().map(|address| format!("nameserver {address}\n")).collect();
         demo.sh(host, &format!("echo '{lines}options timeout:1' > /etc/resolv.conf"));
     };
-    says(demo.run(&["check", "--hosts"]), 0, "names no bootstrap host");
+    says(demo.run(&["check", "--hosts"]), 0, msg!("note-bootstrap-to-be-asked"));
     HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&primary, &standby]));
     demo.run(&["apply", "--yes", "--from", &first]).expect(0);
     demo.nothing_to_do();
@@ -341,15 +363,19 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
         &format!("! grep {NAME} /etc/hosts && echo '{other}' | nsupdate -k /etc/bind/quorate.key 2>&1 | grep REFUSED"),
     );
 
-    assert!(!demo.run(&["bootstrap", "status"]).expect(0).stdout.contains("know no name"));
+    assert!(!demo.run(&["bootstrap", "status"]).expect(0).stdout.says(msg!("note-bootstrap-nameless")));
     demo.edit("12, roles: [control, bootstrap]", "12, roles: [control]");
-    assert!(demo.run(&["plan"]).stdout.contains(&format!("by {primary} instead of {primary}, {standby}")));
+    assert!(demo.run(&["plan"]).stdout.says(msg!(
+        "note-plan-bootstrap-resolvers",
+        now = primary,
+        was = format!("{primary}, {standby}")
+    )));
     demo.edit("12, roles: [control]", "12, roles: [control, bootstrap]");
     resolvers(&demo, "node3", &[&primary]);
-    says(demo.run(&["bootstrap", "status"]), 3, &format!("Add `nameserver {standby}`"));
+    says(demo.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-one-resolver", missing = standby));
     resolvers(&demo, "node3", &[&primary, &standby]);
     demo.sh("node3", &format!("echo {primary} {NAME} >> /etc/hosts"));
-    says(demo.run(&["bootstrap", "status"]), 3, "is in /etc/hosts");
+    says(demo.run(&["bootstrap", "status"]), 3, msg!("note-platform-name-pinned"));
     demo.sh("node3", "sed -i '$d' /etc/hosts");
 
     demo.fails_over("first", Duration::from_secs(15));
@@ -377,11 +403,15 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
         let secret = format!("secretFrom: {{ file: {}/secret }}", demo.directory().display());
         demo.edit("dns: {}", &format!("dns: {{ server: {{ address: {third}, key: theirs, {secret} }} }}"));
         HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&third]));
-        says(demo.apply(), 3, "Add a second `nameserver`");
+        says(demo.apply(), 3, msg!("note-bootstrap-only-resolver"));
         HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&third, &standby]));
         demo.apply().expect(0);
         demo.run(&["bootstrap", "failback"]).expect(0);
-        says(demo.run(&["bootstrap", "status"]), 0, &format!("node1, node2, node3 know no name for {primary}"));
+        says(
+            demo.run(&["bootstrap", "status"]),
+            0,
+            msg!("note-bootstrap-nameless", hosts = "node1, node2, node3", address = primary),
+        );
         demo.fails_over("first", Duration::from_secs(15));
         demo.lab.start("node1").unwrap();
         demo.on_primary();
@@ -394,15 +424,15 @@ fn changes_are_quiet(demo: &Demo) {
     demo.run(&["bootstrap", "switch"]).expect(0);
     std::thread::sleep(Duration::from_secs(8));
     demo.edit("mirrors: [", "mirrors: [more.example.com, ");
-    assert!(!demo.run(&["apply", "--yes"]).stderr.contains("led back"));
-    says(demo.run(&["bootstrap", "status"]), 0, "leads to the standby");
+    assert!(!demo.run(&["apply", "--yes"]).stderr.says(msg!("bootstrap-brought-back")));
+    says(demo.run(&["bootstrap", "status"]), 0, msg!("note-bootstrap-on-standby"));
     demo.run(&["bootstrap", "failback"]).expect(0);
     let file = fs::read_to_string(demo.file()).unwrap();
     let moved = file.replace("12, roles: [control, bootstrap]", "12, roles: [control]");
     for text in [moved.replace("13, roles: [", "13, roles: [bootstrap, "), file] {
         fs::write(demo.file(), text).unwrap();
         let ended = demo.run(&["apply", "--yes"]);
-        assert!([0, 3].contains(&ended.code) && !format!("{ended:?}").contains("was not changed"), "{ended:?}");
+        assert!([0, 3].contains(&ended.code) && !format!("{ended:?}").says(msg!("note-guard-refused")), "{ended:?}");
     }
     demo.on_primary();
 }
@@ -441,13 +471,17 @@ fn by_hand(demo: &Demo, primary: &str) {
     fs::write(demo.file(), text.lines().filter(|line| !line.contains("theirs")).collect::<Vec<_>>().join("\n"))
         .unwrap();
     demo.apply().expect(0);
-    says(demo.run(&["bootstrap", "switch"]), 1, &format!("Point {NAME} to {}", demo.address("node2")));
+    says(
+        demo.run(&["bootstrap", "switch"]),
+        1,
+        msg!("note-bootstrap-switch-by-hand", name = NAME, address = demo.address("node2")),
+    );
     let certificate = "/etc/quorate/bootstrap/tls/server";
     demo.sh("node2", &format!("for end in crt key; do cp /etc/quorate/pki/host.$end {certificate}.$end; done; systemctl restart quorate-bootstrap"));
     says(demo.run(&["bootstrap", "switch"]), 1, "certificate");
     demo.sh("node3", "systemctl stop named");
     let refused = demo.run(&["bootstrap", "push", &demo.bundle("second", "", &[])]);
-    says(refused, 1, "leads no host to the primary");
+    says(refused, 1, msg!("note-bootstrap-upgrade-nowhere"));
     assert_eq!(demo.text_at(primary), "200 this is first");
 }
 
@@ -459,7 +493,7 @@ fn one_bundle_is_all_that_bare_hosts_need() {
     );
     demo.stock();
     let first = demo.bundle("first", &format!("engines: {}", crate::bare::image().display()), &[]);
-    says(demo.run(&["apply", "--yes", "--from", &first]), 0, "serves 3 of 3 hosts");
+    says(demo.run(&["apply", "--yes", "--from", &first]), 0, msg!("bootstrap-served", served = 3, tried = 3));
     demo.nothing_to_do();
     demo.edit("102, names", "103, names");
     demo.apply().expect(0);

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::messages::{Expected, Says, msg};
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
 const REPLICATION: &str = include_str!("../../../../examples/replication.yaml");
@@ -12,10 +13,10 @@ fn sql(demo: &Demo, host: &str, statement: &str) -> String {
 }
 
 #[track_caller]
-fn status_says(demo: &Demo, code: i32, words: &[&str]) {
+fn status_says(demo: &Demo, code: i32, words: &[impl Into<Expected> + Clone + std::fmt::Debug]) {
     eventually(&format!("status says {words:?}"), LIMIT, || {
         let status = demo.run(&["status"]);
-        status.code == code && words.iter().all(|word| status.stdout.contains(word))
+        status.code == code && words.iter().all(|word| status.stdout.says(word.clone()))
     });
 }
 
@@ -43,7 +44,7 @@ fn galera_members_that_hinder_writes_are_named() {
     eventually("the table is locked", LIMIT, || !session().is_empty());
     sql(&demo, writer, "SET wsrep_sync_wait = 1; SELECT * FROM t");
     start(writer, "yes 'INSERT INTO t VALUES ();' | head -n 100");
-    status_says(&demo, 4, &[&format!("all writes wait for {locker}")]);
+    status_says(&demo, 4, &[msg!("note-held-up", host = locker)]);
     // The server has another name for the same wait where `mariadb-upgrade` runs beside it, as it does after a full copy.
     let waits = "SELECT STATE FROM information_schema.PROCESSLIST WHERE USER = 'system user' AND STATE LIKE 'Waiting%'";
     eventually("status says what it waits for", LIMIT, || {
@@ -53,9 +54,9 @@ fn galera_members_that_hinder_writes_are_named() {
     demo.wait_for_recovery("writes go on");
 
     sql(&demo, locker, "SET GLOBAL wsrep_on = OFF");
-    status_says(&demo, 3, &["wsrep_on was switched off"]);
+    status_says(&demo, 3, &[msg!("note-galera-was-switched-off")]);
     sql(&demo, locker, "SET GLOBAL wsrep_on = ON");
-    status_says(&demo, 3, &["wsrep_on was switched off", "remove /var/lib/mysql/grastate.dat"]);
+    status_says(&demo, 3, &[msg!("note-galera-was-switched-off"), "/var/lib/mysql/grastate.dat".into()]);
     demo.sh(locker, "systemctl stop mariadb && rm /var/lib/mysql/grastate.dat && systemctl start mariadb");
     demo.wait_for_recovery("it has a new copy");
 }
@@ -135,10 +136,10 @@ fn the_primarys_port_is_shut(demo: &Demo) {
 fn a_replica_is_cut_off_from_the_primary(demo: &Demo) {
     let (primary, _, third) = demo.roles();
     drop_arriving(demo, &third, "tcp sport 3307");
-    let said = format!("receives nothing from the primary {primary}");
+    let said = msg!("note-replication-not-receiving", leader = primary);
     status_says(demo, 3, &[&said]);
     let status = demo.run(&["db", "status"]).expect(3).stdout;
-    assert!(status.contains(&said), "{status}");
+    assert!(status.says(&said), "{status}");
     demo.run(&["db", "switchover", "--to", &third]).expect(1);
     demo.sh(&third, "nft delete table inet trial");
     demo.wait_for_recovery("it is connected again");
@@ -180,8 +181,8 @@ fn a_backup_on_a_replica_has_what_was_written_before() {
     let write = |id: u8| number(&sql(&demo, primary, &format!("INSERT INTO t VALUES ({id}); SELECT @@last_gtid")));
     let back_up = |demo: &Demo, alone: bool| {
         let made = demo.run(&["db", "backup", "--json"]).expect(0);
-        assert_eq!(made.stderr.contains("may lack writes"), alone, "{}", made.stderr);
-        assert_eq!(demo.run(&["db", "backup", "--list"]).stdout.contains("may lack writes"), alone);
+        assert_eq!(made.stderr.says(msg!("backup-without-primary")), alone, "{}", made.stderr);
+        assert_eq!(demo.run(&["db", "backup", "--list"]).stdout.says(msg!("backup-may-lack")), alone);
         let made = made.json();
         number(made["backup"]["record"]["gtid"].as_str().unwrap_or_else(|| panic!("{made}")))
     };
@@ -198,7 +199,7 @@ fn a_backup_on_a_replica_has_what_was_written_before() {
     status_says(&demo, 3, &["Duplicate entry"]);
     demo.run(&["db", "restore", "latest"]).expect(0);
     let refused = Ended::from(waiting.wait_with_output().unwrap()).expect(1);
-    assert!(refused.stderr.contains("does not catch up"), "{}", refused.stderr);
+    assert!(refused.stderr.says(msg!("note-backup-replica-behind")), "{}", refused.stderr);
     sql(&demo, "node3", "SET sql_log_bin = 0; DELETE FROM t WHERE id = 3");
     assert!(back_up(&demo, false) >= written);
     all_have(&demo, "1\n2\n3\n");
@@ -208,5 +209,5 @@ fn a_backup_on_a_replica_has_what_was_written_before() {
     demo.lab.kill("node2").unwrap();
     assert!(back_up(&demo, true) >= written);
     let restored = demo.run(&["db", "restore", "latest"]).expect(0).stderr;
-    assert!(restored.contains("may lack writes"), "{restored}");
+    assert!(restored.says(msg!("restore-may-lack")), "{restored}");
 }

@@ -3,6 +3,7 @@
 
 use std::time::{Duration, Instant};
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../examples/replication.yaml");
@@ -163,11 +164,12 @@ fn without_its_server(demo: &Demo) {
         KEEPER,
         "printf '[mariadbd]\\nnonsense = 1\\n' > /etc/mysql/mariadb.conf.d/99-trial.cnf; kill -9 $(pidof mariadbd)",
     );
-    let cause = "node3: the database server does not start: /usr/sbin/mariadbd: unknown variable 'nonsense=1'";
-    eventually("the cause is named", LIMIT, || demo.run(&["db", "status"]).stdout.contains(cause));
+    let error = "/usr/sbin/mariadbd: unknown variable 'nonsense=1'*";
+    let cause = msg!("note-replication-start-fails", error = error).on("node3");
+    eventually("the cause is named", LIMIT, || demo.run(&["db", "status"]).stdout.says(&cause));
     let said = demo.run(&["status"]).expect(3).stdout;
     assert!(
-        said.contains(cause) && said.contains("`quorate db reinit node3 /") && said.contains("/cluster.yaml` replaces"),
+        said.says(&cause) && said.contains(&format!("`quorate db reinit node3 {}`", demo.file().display())),
         "{said}"
     );
 
@@ -179,7 +181,9 @@ fn without_its_server(demo: &Demo) {
     let begun = Instant::now();
     let applied = demo.run(&["apply", "--yes"]).expect(1);
     assert!(begun.elapsed() < Duration::from_secs(180), "{:?}", begun.elapsed());
-    assert!((applied.stdout.clone() + &applied.stderr).contains(&cause["node3: ".len()..]), "{applied:?}");
+    let cause =
+        msg!("note-replication-start-fails", error = error).or(msg!("note-database-not-started", error = error));
+    assert!((applied.stdout.clone() + &applied.stderr).says(cause), "{applied:?}");
 
     demo.sh(KEEPER, "rm /etc/mysql/mariadb.conf.d/99-trial.cnf");
     let answers = || demo.try_sh(KEEPER, "mariadb -e 'SELECT 1'").0 == 0;
@@ -187,7 +191,7 @@ fn without_its_server(demo: &Demo) {
     // The run that it held up is still to be ended.
     eventually("the run is named", LIMIT, || {
         let status = demo.status();
-        status.code == 3 && status.stdout.contains("/cluster.yaml` completes the run")
+        status.code == 3 && status.stdout.says(msg!("note-run-not-ended")) && status.stdout.contains("/cluster.yaml`")
     });
     demo.apply().expect(0);
     demo.wait_for_recovery("all is well again");
@@ -205,15 +209,15 @@ fn without_its_directory(demo: &Demo) {
     let name = list["snapshots"][0]["name"].as_str().unwrap();
     for words in [&["snapshot", "list"][..], &["snapshot", "save", file.to_str().unwrap(), "--backup", "latest"]] {
         let said = demo.run(words).expect(0).stdout;
-        assert!(said.contains(name) && said.contains("this cluster"), "{said}");
+        assert!(said.contains(name) && said.says(msg!("snapshot-by-this")), "{said}");
     }
     assert!(std::fs::metadata(&file).unwrap().len() > 20_000);
     demo.sh(KEEPER, "mv /srv/backup /srv/away");
     let said = demo.run(&["status"]).expect(3).stdout;
-    assert!(said.contains("the backup directory /srv/backup does not exist"), "{said}");
+    assert!(said.says(msg!("note-backup-directory-gone", directory = "/srv/backup")), "{said}");
     demo.sh(KEEPER, "mkdir /srv/backup");
     let refused = demo.run(&["db", "backup"]).expect(1).stderr;
-    assert!(refused.contains("/srv/backup/demo is missing"), "{refused}");
+    assert!(refused.says(msg!("note-backup-directory-other", root = "/srv/backup/demo")), "{refused}");
     assert_eq!(demo.sh(KEEPER, "ls /srv/backup"), "", "nothing was written beneath the mount point");
     demo.sh(KEEPER, "rmdir /srv/backup; mv /srv/away /srv/backup");
     demo.wait_for_recovery("the next look finds the directory");

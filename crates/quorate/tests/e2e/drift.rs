@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use crate::firewall;
+use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, HOSTS};
 
 const MARK: &str = "# edited by hand";
@@ -290,7 +291,7 @@ fn destroy_takes_back_exactly_what_apply_made_and_apply_works_again() {
     let mut asked = std::process::Command::new(env!("CARGO_BIN_EXE_quorate"));
     asked.arg("status").arg(demo.file()).env("XDG_STATE_HOME", demo.state()).env("LANG", "C");
     let status: Ended = asked.stdin(std::process::Stdio::null()).output().unwrap().into();
-    assert!(status.stderr.contains("demo is not deployed"), "{}", status.stderr);
+    assert!(status.stderr.says(msg!("note-cluster-taken-back", cluster = "demo")), "{}", status.stderr);
 
     demo.apply().expect(0);
     demo.assert_one_of_each();

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 
 const LIMIT: Duration = Duration::from_secs(60);
@@ -82,7 +83,7 @@ fn view_of_a_package(demo: &Demo) {
     demo.sh("node1", &format!("mariadb <<'EOF'\n{PACKAGE}\nEOF"));
     demo.run(&["db", "backup"]).expect(0);
     let failed = demo.run(&["db", "restore", "latest", "--schema", "ora", "--as", "ora2", "--yes"]).expect(1);
-    assert!(failed.stderr.contains("Nothing of it is left"), "{}", failed.stderr);
+    assert!(failed.stderr.says(msg!("note-backup-load-undone")), "{}", failed.stderr);
     let left = "SELECT schema_name FROM information_schema.schemata WHERE schema_name REGEXP '^(quorate_|ora2)'";
     assert_eq!(sql(demo, "node1", left), "");
 }

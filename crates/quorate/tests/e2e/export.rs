@@ -4,6 +4,7 @@
 
 use std::time::Duration;
 
+use crate::messages::{Says, msg};
 use crate::once::{FILE, with_bricks};
 use crate::support::{Demo, eventually};
 
@@ -39,7 +40,7 @@ fn only_its_clients_mount_it_and_it_moves_with_their_files() {
 
     demo.lab.kill(holder).unwrap();
     eventually("it has moved", LIMIT, || {
-        demo.run(&["status"]).stdout.contains(&format!("nfs-export runs on {standby}"))
+        demo.run(&["status"]).stdout.says(msg!("note-once-runs-on", service = "nfs-export", host = standby))
     });
     demo.lab.start(holder).unwrap();
     eventually("the file is there", LIMIT, || demo.try_sh("node4", &read).1 == "kept\n");

@@ -8,6 +8,7 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::time::Duration;
 
+use crate::messages::{Expected, Says, msg};
 use crate::support::{Demo, Ended, eventually};
 
 const FILE: &str = "\
@@ -54,10 +55,10 @@ fn an_external_database_is_judged_before_anything_is_changed() {
     let password = demo.directory().join("password");
     demo.edit("PASSWORD", password.to_str().unwrap());
     let give = |word: &str| std::fs::write(&password, format!("{word}\n")).unwrap();
-    let refused = |case: &str, expected: &[&str]| -> Ended {
+    let refused = |case: &str, expected: &[Expected]| -> Ended {
         let ended = demo.apply().expect(1);
         for text in expected {
-            assert!(ended.stderr.contains(text), "{case}: {}", ended.stderr);
+            assert!(ended.stderr.says(text), "{case}: {}", ended.stderr);
         }
         assert!(!ended.stderr.contains(RIGHT) && !ended.stderr.contains(WRONG), "{case}: {}", ended.stderr);
         let left =
@@ -67,23 +68,37 @@ fn an_external_database_is_judged_before_anything_is_changed() {
     };
 
     give(RIGHT);
-    refused("nobody there", &["node1: ", "cannot be reached"]);
+    refused("nobody there", &["node1: ".into(), msg!("note-preflight-external-unreachable")]);
 
     serve(&demo, "version = 5.6.50-log");
     sql(&demo, "CREATE DATABASE console CHARACTER SET latin1");
     sql(&demo, &format!("CREATE USER rainbond IDENTIFIED BY '{RIGHT}'; GRANT ALL ON console.* TO rainbond"));
     give(WRONG);
-    refused("a wrong password", &["node1: ", "name or the password is wrong"]);
+    refused("a wrong password", &["node1: ".into(), msg!("note-preflight-external-denied")]);
     give(RIGHT);
     sql(&demo, "SET GLOBAL read_only = 1");
     let create = "CREATE DATABASE IF NOT EXISTS `region` CHARACTER SET utf8mb4; GRANT ALL PRIVILEGES ON `region`.*";
-    let version = "version 5.6.50-log, and rainbond 5.17 works only with MySQL 5.7, 8.0";
-    refused("everything at once", &["read_only is on", version, "console has the character set latin1", create]);
+    let version = msg!(
+        "note-preflight-external-version",
+        version = "5.6.50-log",
+        platform = "rainbond",
+        platform_version = "5.17",
+        named = "MySQL 5.7, 8.0*"
+    );
+    refused(
+        "everything at once",
+        &[
+            msg!("note-preflight-external-read-only"),
+            version,
+            msg!("note-preflight-external-charset", schema = "console", found = "latin1"),
+            create.into(),
+        ],
+    );
 
     // What its keeper was asked for; region is left for Quorate to make. Now it wants sessions to be encrypted, by a
     // certificate that nobody knows.
     let plain = demo.run(&["check", "--hosts"]).expect(1);
-    assert!(plain.stdout.contains("offers no encryption"), "{}", plain.stdout);
+    assert!(plain.stdout.says(msg!("note-preflight-external-plain")), "{}", plain.stdout);
     demo.sh(
         "node2",
         "cd /etc/mysql && openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=keeper -days 2 \
@@ -93,8 +108,12 @@ fn an_external_database_is_judged_before_anything_is_changed() {
     serve(&demo, &format!("version = 8.0.36\n{tls}"));
     sql(&demo, "ALTER DATABASE console CHARACTER SET utf8mb4; GRANT ALL ON region.* TO rainbond");
     let findings = demo.run(&["check", "--hosts"]).expect(0);
-    assert!(findings.stdout.contains("has no schema region; it will be created"), "{}", findings.stdout);
-    assert!(!findings.stdout.contains("offers no encryption"), "{}", findings.stdout);
+    assert!(
+        findings.stdout.says(msg!("note-preflight-external-schema-created", schema = "region")),
+        "{}",
+        findings.stdout
+    );
+    assert!(!findings.stdout.says(msg!("note-preflight-external-plain")), "{}", findings.stdout);
     demo.apply().expect(0);
     let made = "SELECT default_character_set_name FROM information_schema.schemata WHERE schema_name = 'region'";
     assert_eq!(demo.sh("node2", &format!("mariadb -NBe \"{made}\"")).trim(), "utf8mb4");
@@ -154,7 +173,7 @@ fn rainbonds_registry_must_answer_with_a_certificate_that_the_node_trusts() {
         2,
     );
     let said = || format!("{:?}", demo.run(&["check", "--hosts"]).expect(0));
-    assert!(said().contains("cannot use the registry"));
+    assert!(said().says(msg!("note-platform-registry-silent")));
     demo.sh("node2", &REGISTRY.replace("OWN", &demo.address("node2")));
     eventually("its certificate is doubted", Duration::from_secs(20), || said().contains("update-ca-certificates"));
     let trust = "cat > /usr/local/share/ca-certificates/theirs.crt && update-ca-certificates";

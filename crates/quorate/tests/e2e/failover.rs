@@ -12,6 +12,7 @@ use wire::fault::{Cut, Direction};
 
 use crate::cases::cases;
 use crate::drill::{assert_as_predicted, lose_one_by_one, said, with_gateway};
+use crate::messages::{Says, msg};
 use crate::room;
 use crate::support::{Demo, HOSTS, eventually};
 
@@ -153,7 +154,7 @@ fn forced(demo: &mut Demo) {
     std::thread::sleep(Duration::from_secs(8));
     assert_eq!(demo.db_status()["primary"], serde_json::Value::Null, "nobody guesses");
     let told = demo.run(&["db", "failover", "--force", "--yes"]).expect(0);
-    assert!(told.stdout.contains("loses every acknowledged write that it lacks"), "{}", told.stdout);
+    assert!(told.stdout.says(msg!("db-failover-warning")), "{}", told.stdout);
     eventually("it is primary", Duration::from_secs(30), || demo.db_status()["primary"] == replica.as_str());
     demo.lab.start(&primary).unwrap();
     demo.wait_for_recovery("the old primary follows");

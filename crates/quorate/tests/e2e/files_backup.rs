@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually, options};
 
 const FILE: &str = "\
@@ -72,16 +73,16 @@ fn shared_files_come_back_as_they_were() {
     let first = first["name"].as_str().unwrap();
 
     demo.sh("node2", "rm -r /grdata/app && echo two > /grdata/other/f");
-    assert!(demo.run(&["storage", "backup"]).expect(0).stdout.contains("read back whole"));
+    assert!(demo.run(&["storage", "backup"]).expect(0).stdout.says(msg!("files-verified")));
     let restore = |words: &[&str]| demo.run(&[&["storage", "restore"], words].concat());
     restore(&[first]).expect(0);
     assert_eq!(described(&demo, &format!("/grdata/restored-{first}")), before);
     // A host that has read a file sees another one's change up to a second late.
     eventually("the live file stays", Duration::from_secs(5), || demo.sh("node3", "cat /grdata/other/f") == "two\n");
-    assert!(restore(&["latest", "--as", "other"]).expect(1).stderr.contains("left as it is"));
+    assert!(restore(&["latest", "--as", "other"]).expect(1).stderr.says(msg!("note-files-there")));
     restore(&[first, "--path", "/grdata/app/上传 [1]/-a\\b", "--as", "part"]).expect(0);
     assert_eq!(demo.sh("node1", "cd /grdata/part && find . -type f"), "./app/上传 [1]/-a\\b\n");
-    assert!(restore(&["latest", "--path", "app"]).expect(1).stderr.contains("the backup has no app"));
+    assert!(restore(&["latest", "--path", "app"]).expect(1).stderr.says(msg!("note-files-no-such", path = "app")));
 
     demo.sh(
         "node1",
@@ -91,12 +92,12 @@ fn shared_files_come_back_as_they_were() {
     assert_eq!(demo.sh("node1", "ls -A /grdata | grep -v '^.quorate-'"), format!("other\npart\nrestored-{first}\n"));
 
     demo.sh("node1", "fallocate -l $(($(df --output=avail -B1 /grdata | tail -1) - 20000000)) /grdata/large");
-    assert!(restore(&["latest", "--path", "other"]).expect(1).stderr.contains("nothing was written"));
+    assert!(restore(&["latest", "--path", "other"]).expect(1).stderr.says(msg!("note-files-no-room")));
     demo.sh("node1", "rm /grdata/large");
 
     // The empty directory beneath the mount is no backup.
     demo.sh("node1", "systemctl stop quorate-mount");
-    assert!(demo.run(&["storage", "backup"]).expect(1).stderr.contains("cannot be read here"));
+    assert!(demo.run(&["storage", "backup"]).expect(1).stderr.says(msg!("note-files-unreadable")));
     demo.sh("node1", "systemctl start quorate-mount");
     assert_eq!(demo.sh("node1", &format!("ls -A {TARGET} | wc -l")), "4\n");
     while_files_are_replaced(&demo);
@@ -116,7 +117,7 @@ fn without_a_database_they_have_a_place_of_their_own() {
     demo.sh("node1", "mkdir /srv/backup");
     demo.apply().expect(0);
     demo.nothing_to_do();
-    assert!(demo.run(&["status"]).expect(0).stdout.contains("no backup of the shared files yet"));
+    assert!(demo.run(&["status"]).expect(0).stdout.says(msg!("note-files-none-yet")));
     demo.sh("node2", MAKE);
     let before = described(&demo, "/grdata");
 

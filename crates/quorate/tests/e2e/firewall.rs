@@ -1,6 +1,7 @@
 //! Hosts that somebody has hardened: what their firewall refuses is named before anything is changed, and opened where the
 //! file asks for it.
 
+use crate::messages::{Expected, Says, msg};
 use crate::support::{Demo, HOSTS};
 
 /// Debian's `/etc/nftables.conf` as hardening guides have it: nothing but ssh and icmp is let in.
@@ -25,11 +26,27 @@ pub fn harden(demo: &Demo) {
     }
 }
 
+/// Any finding that blames a firewall for an unreachable endpoint.
+pub fn suspected() -> Expected {
+    msg!("note-reach-yields")
+        .or(msg!("note-endpoint-unreached"))
+        .or(msg!("note-endpoint-shut"))
+        .or(msg!("note-endpoint-missed"))
+        .or(msg!("note-endpoint-not-from-here"))
+        .or(msg!("note-endpoint-hosts-only"))
+        .or(msg!("note-endpoint-standby-hosts-only"))
+}
+
 /// The operator is told what is refused, with lines that open it, and nothing is begun that could not end.
 pub fn is_named(demo: &Demo) {
     let found = demo.run(&["check", "--hosts"]).expect(1).stdout;
-    for said in ["nftables refuses", "2379, 2380", "VRRP", "nft 'insert rule inet filter input ip saddr { "] {
-        assert!(found.contains(said), "{said}: {found}");
+    for said in [
+        msg!("note-preflight-firewall", by = "nftables"),
+        "2379, 2380".into(),
+        "VRRP".into(),
+        "nft 'insert rule inet filter input ip saddr { ".into(),
+    ] {
+        assert!(found.says(&said), "{said:?}: {found}");
     }
     let refused = demo.apply().expect(1);
     assert!(refused.stderr.contains("nft 'insert rule inet filter input"), "{refused:?}");
@@ -54,7 +71,7 @@ pub fn stays_open(demo: &Demo) {
     }
     demo.sh("node2", "nft insert rule inet filter input tcp dport 2380 ct state new drop");
     let shut = demo.run(&["status"]).expect(3).stdout;
-    assert!(shut.contains("node2: nftables refuses 2380"), "{shut}");
+    assert!(shut.says(msg!("note-firewall-refuses", by = "nftables", what = "2380*").on("node2")), "{shut}");
     demo.sh("node2", "systemctl reload nftables");
     demo.status().expect(0);
 
@@ -65,11 +82,15 @@ pub fn stays_open(demo: &Demo) {
     );
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, &shut_out)));
     let lost = demo.run(&["status"]).expect(4).stdout;
-    assert!(lost.contains("no client reaches platform") && lost.contains("no client reaches database"), "{lost}");
+    assert!(
+        lost.says(msg!("note-endpoint-hosts-only", endpoint = "platform"))
+            && lost.says(msg!("note-endpoint-hosts-only", endpoint = "database")),
+        "{lost}"
+    );
     // Each host's lines stand below its name.
     let mut host = "";
     for line in lost.lines().map(str::trim) {
-        match HOSTS.into_iter().find(|host| line.starts_with("To open") && line.contains(host)) {
+        match HOSTS.into_iter().find(|host| line.says(msg!("commands-for", host = host))) {
             Some(named) => host = named,
             None if line.starts_with("nft '") => drop(demo.sh(host, line)),
             None => {}
@@ -97,7 +118,11 @@ fn ufw_and_firewalld_are_named_opened_and_shut_again() {
     };
     let before = rules();
     let found = demo.run(&["check", "--hosts"]).expect(1).stdout;
-    assert!(found.contains("ufw refuses") && found.contains("firewalld refuses"), "{found}");
+    assert!(
+        found.says(msg!("note-preflight-firewall", by = "ufw"))
+            && found.says(msg!("note-preflight-firewall", by = "firewalld")),
+        "{found}"
+    );
 
     demo.edit("  networks:\n", "  firewall: managed\n  networks:\n");
     demo.apply().expect(0);
@@ -115,5 +140,12 @@ fn ufw_and_firewalld_are_named_opened_and_shut_again() {
         demo.sh(host, &format!("set -e\n{}", lines.join("\n")));
     }
     let found = demo.run(&["check", "--hosts"]).stdout;
-    assert!(!found.contains(" refuses "), "{found}");
+    assert!(
+        !found.says(
+            msg!("note-preflight-firewall")
+                .or(msg!("note-preflight-firewall-managed"))
+                .or(msg!("note-preflight-firewall-unmanaged"))
+        ),
+        "{found}"
+    );
 }

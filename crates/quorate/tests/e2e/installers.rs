@@ -28,6 +28,7 @@ const MACHINES: [&str; 5] = ["processors", "memory", "disk", "swap", "nbd"];
 mod emulated {
     use lab::{Options, Size};
 
+    use crate::messages::{Says, msg};
     use crate::support::{Demo, options};
 
     const CLOUDPODS: &str = "apiVersion: quorate.dev/v1alpha1
@@ -63,6 +64,6 @@ spec:
 
         demo.sh("node1", "echo 0 > /sys/devices/system/cpu/cpu3/online");
         assert_eq!(demo.unmet("ocboot", "node1", ""), ["processors"]);
-        assert!(said().contains("this one has 3 and"), "{}", said());
+        assert!(said().says(msg!("note-platform-cloudpods-small", processors = 3)), "{}", said());
     }
 }

@@ -8,6 +8,7 @@ use std::process::Child;
 use std::time::{Duration, Instant};
 
 use crate::cases::cases;
+use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
 /// Where a run stands still to be killed.
@@ -77,7 +78,7 @@ pub fn stand_still(demo: &Demo, step: &str, point: Point) -> Child {
 
 /// A run may be refused, for a while, because the killed one still has the lock; nothing else may have gone wrong.
 fn be_patient(begun: Instant, refused: &Ended) {
-    assert!(refused.stderr.contains("holds the lock"), "{refused:?}");
+    assert!(refused.stderr.says(msg!("note-lock-held")), "{refused:?}");
     assert!(begun.elapsed() < LOCK_LIMIT, "the lock of a dead run: {refused:?}");
     std::thread::sleep(Duration::from_millis(300));
 }

@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use crate::cases::cases;
+use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 
 const LIMIT: Duration = Duration::from_secs(180);
@@ -64,7 +65,7 @@ fn lost_while_it_loads(
         demo.lab.kill(loader).unwrap();
         let cut_off = restoring.wait_with_output().unwrap();
         let said = String::from_utf8_lossy(&cut_off.stderr).into_owned();
-        assert!(!cut_off.status.success() && said.contains("Run the same command again"), "{said}");
+        assert!(!cut_off.status.success() && said.says(msg!("note-restore-cut-off")), "{said}");
         // Somebody is told, and only where clients may miss something it is a fault.
         let told = if phase == "loading" { "restore-left-loading" } else { "restore-" };
         eventually("status tells what is left", LIMIT, || demo.run(&["status", "--json"]).stdout.contains(told));

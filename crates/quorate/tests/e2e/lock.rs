@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
 /// How long a grant lives without renewal, and the slack of a busy machine.
@@ -81,7 +82,7 @@ fn killed(demo: &Demo) {
 
     demo.sh("node2", "test -x /usr/local/lib/quorate/quorate");
     let second = demo.apply().expect(1);
-    assert!(!second.stderr.contains("was interrupted"), "the first one lives: {}", second.stderr);
+    assert!(!second.stderr.says(msg!("apply-resumed")), "the first one lives: {}", second.stderr);
     let holder = format!("pid {}", first.id());
     assert!(second.stderr.contains(&holder), "who holds it: {}", second.stderr);
     assert!(second.stderr.contains("UTC"), "since when: {}", second.stderr);
@@ -254,7 +255,7 @@ fn ctrl_c_twice(demo: &Demo, step: &str) {
     let ctrl_c = || assert!(Command::new("kill").args(["-INT", &pid.to_string()]).status().unwrap().success());
     ctrl_c();
     let mut said = BufReader::new(run.stderr.take().unwrap()).lines();
-    assert!(said.any(|line| line.unwrap().contains("Ctrl-C again")));
+    assert!(said.any(|line| line.unwrap().says(msg!("apply-stopping"))));
     // Within half a second it would count as the echo of the first.
     std::thread::sleep(Duration::from_secs(1));
     assert_eq!(run.try_wait().unwrap(), None);

@@ -5,6 +5,8 @@
 
 #[path = "../format_1/mod.rs"]
 mod format_1;
+#[path = "../messages/mod.rs"]
+mod messages;
 #[path = "../wares/mod.rs"]
 mod wares;
 

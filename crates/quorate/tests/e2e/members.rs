@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use crate::cases::{cases, proof};
 use crate::drill::assert_as_predicted;
 use crate::kill_walk::{Point, again, stand_still};
+use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 use crate::writer::Writer;
 
@@ -43,7 +44,7 @@ fn is_replaced_host_by_host() {
     for (old, new) in [("node1", 4), ("node2", 5)] {
         let new = format!("node{new}={}1{new}", demo.prefix());
         let said = demo.run(&["node", "replace", old, &new, "--yes", "--keep-authorities"]).expect(0).stdout;
-        assert!(said.contains("joins first") && said.contains("gets its copy of the database"), "{said}");
+        assert!(said.says(msg!("node-successor-first")) && said.says(msg!("node-successor-copies")), "{said}");
         writer.write(20, Duration::from_secs(20));
         survives(&demo, "node3");
     }
@@ -72,19 +73,19 @@ fn is_replaced_in_the_file() {
     swap(&demo, 1, 4);
     let planned = demo.run(&["plan"]).expect(1);
     assert!(planned.stderr.contains("--remove-hosts"), "{}", planned.stderr);
-    assert!(planned.stdout.contains("joins first, and node1 leaves after it"), "{}", planned.stderr);
-    assert!(!planned.stdout.contains("until its successor has joined"), "{}", planned.stdout);
+    assert!(planned.stdout.says(msg!("node-successor-first", former = "node1")), "{}", planned.stderr);
+    assert!(!planned.stdout.says(msg!("note-plan-tolerance-replaced")), "{}", planned.stdout);
 
     let words = ["apply", "--yes", "--remove-hosts"];
     let mut operator = demo.spawn(&words);
     eventually("it is in etcd", Duration::from_secs(90), || demo.etcd_members("node2").len() == 4);
     operator.kill().unwrap();
     operator.wait().unwrap();
-    assert!(demo.run(&["status"]).stdout.contains("node4 was to replace node1"));
+    assert!(demo.run(&["status"]).stdout.says(msg!("note-replacement-not-ended", successor = "node4", host = "node1")));
     demo.lab.kill("node4").unwrap();
     eventually("the old host stays while its successor is away", Duration::from_secs(120), || {
         let refused = demo.run(&words).expect(1).stderr;
-        refused.contains("so node1 stays")
+        refused.says(msg!("note-node-not-joined", host = "node1"))
     });
     demo.lab.start("node4").unwrap();
     eventually("it has booted", Duration::from_secs(60), || {
@@ -141,7 +142,7 @@ fn outlives_a_successor() {
     again(|| demo.run(&["node", "remove", "node4", "--lost", "--yes", "--keep-authorities"]));
     assert_eq!(demo.etcd_members("node1"), HOSTS);
 
-    assert!(demo.run(&replace).expect(0).stdout.contains("copy what is in that directory to node5"));
+    assert!(demo.run(&replace).expect(0).stdout.says(msg!("note-plan-backups-elsewhere", to = "node5", stays = "no")));
     assert_eq!(demo.etcd_members("node1"), ["node1", "node2", "node5"]);
     let listed = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
     assert!(!listed["backups"].as_array().unwrap().is_empty(), "{listed:#}");
@@ -267,7 +268,7 @@ fn a_single_host_becomes_three() {
         moved
     });
     eventually("the database is not called down", Duration::from_secs(60), || {
-        demo.run(&["status"]).stdout.contains("serves as before the change")
+        demo.run(&["status"]).stdout.says(msg!("note-serves-as-before"))
     });
     operator.kill().unwrap();
     operator.wait().unwrap();
@@ -366,7 +367,7 @@ fn a_member_that_was_ahead_comes_back(demo: &mut Demo) {
     demo.sh("node3", "systemctl stop mariadb");
     demo.lab.kill("node3").unwrap();
     let recovered = demo.run(&["apply", "--yes", "--recover-with", "node1"]);
-    assert!(recovered.stdout.contains("node2 answers and has later writes"), "{recovered:?}");
+    assert!(recovered.stdout.says(msg!("note-plan-galera-ahead", host = "node2")), "{recovered:?}");
     (3..30).for_each(|v| drop(insert(demo, "node1", v)));
     demo.lab.start("node3").unwrap();
     demo.wait_for_recovery("it is a member again");
@@ -414,7 +415,7 @@ fn a_replicated_database_goes_on_from_one_survivor() {
     // One of the new machines has an empty disk for the database, without the first data that a package makes.
     demo.sh(HOSTS.into_iter().find(|host| *host != survivor).unwrap(), "find /var/lib/mysql -mindepth 1 -delete");
     let done = demo.run(&["apply", "--yes", "--recover-with", &survivor]).expect(0);
-    assert!(!format!("{done:?}").contains("unchanged for"), "{done:?}");
+    assert!(!format!("{done:?}").says(msg!("note-step-stuck")), "{done:?}");
     eventually("all is healthy", Duration::from_secs(60), || demo.status().code == 0);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
     for host in HOSTS {
@@ -514,7 +515,7 @@ fn a_host_in_maintenance_leads_nothing() {
     assert!(listed.contains("  in maintenance") && !listed.contains("degraded"), "{listed}");
     let other = HOSTS.into_iter().find(|host| *host != leader).unwrap();
     let refused = demo.run(&["maintenance", "enter", other]);
-    assert!(refused.code != 0 && refused.stderr.contains("not now"), "{}", refused.stderr);
+    assert!(refused.code != 0 && refused.stderr.says(msg!("note-stop-loses")), "{}", refused.stderr);
     assert_ne!(demo.run(&["node", "ok-to-stop", other]).code, 0);
     demo.edit("galera: {}", "galera: { maxConnections: 300 }");
     let refused = demo.run(&["apply", "--yes"]).expect(1).stderr;
@@ -527,7 +528,7 @@ fn a_host_in_maintenance_leads_nothing() {
     demo.sh(leader, "systemctl start etcd mariadb quorate-agent haproxy nginx keepalived");
     demo.run(&["maintenance", "exit", leader]).expect(0);
     let said = demo.status().stdout;
-    assert!(!said.contains("packet filter"), "{said}");
+    assert!(!said.says(crate::firewall::suspected()), "{said}");
     eventually("all is healthy", Duration::from_secs(60), || demo.status().code == 0);
     assert_eq!(led(leader), 0, "nothing moves back");
     let written = writer.stop();
@@ -539,10 +540,12 @@ fn a_host_in_maintenance_leads_nothing() {
     let ssh = |verb: &str, hosts: &[&str]| {
         hosts.iter().for_each(|host| drop(demo.sh(host, &format!("systemctl {verb} ssh"))))
     };
-    for (unreached, code, said) in [(&HOSTS[..], 1, "nothing was changed"), (&[leader], 3, "may still lead")] {
+    for (unreached, code, said) in
+        [(&HOSTS[..], 1, msg!("note-maintenance-nobody")), (&[leader], 3, msg!("note-maintenance-unseen"))]
+    {
         ssh("stop", unreached);
         let refused = demo.run(&["node", "drain", leader]).expect(code).stderr;
-        assert!(refused.contains(said), "{refused}");
+        assert!(refused.says(said), "{refused}");
         ssh("start", unreached);
     }
 }
@@ -566,7 +569,7 @@ fn another_interface_and_another_role_concern_one_host_alone() {
             ),
         );
         eventually("status names the bridge", Duration::from_secs(30), || {
-            demo.run(&["status"]).stdout.contains("is on br0 now")
+            demo.run(&["status"]).stdout.says(msg!("note-interface-moved", interface = "br0"))
         });
         let concerns = |host: &str| {
             let done = demo.run(&["apply", "--yes", "--json"]).expect(0).json();

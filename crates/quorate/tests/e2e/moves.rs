@@ -11,6 +11,7 @@ use lab::Cut;
 use crate::cases::{cases, proof};
 use crate::kill_walk::{Point, again, kill_at, stand_still};
 use crate::members::{PAUSE, survives};
+use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 use crate::writer::{Writer, Written, connect};
 
@@ -109,7 +110,9 @@ fn replication_grows_from_one_host_to_five_and_shrinks_to_three() {
     demo.edit("single: {}", "replication: {}");
     // Between two members of etcd the one server still serves.
     kill_at(&demo, "etcd/node2/run", Point::BeforeResult);
-    eventually("etcd is called incomplete", LIMIT, || demo.run(&["status"]).stdout.contains("with 2 of 3 members"));
+    eventually("etcd is called incomplete", LIMIT, || {
+        demo.run(&["status"]).stdout.says(msg!("note-etcd-members-differ", state = "incomplete", joined = 2, of = 3))
+    });
     writer.write(20, LIMIT);
     again(|| demo.apply());
     assert_members(&demo, &HOSTS);
@@ -216,7 +219,7 @@ fn a_lost_host_that_is_still_trusted_is_not_forgotten() {
     demo.run(&["node", "add", &successor, "--roles", "gateway"]).expect(0);
     demo.run(&["node", "remove", "node4"]).expect(0);
     assert_eq!(file(&demo), written);
-    assert!(demo.run(&["node", "remove", "node1,node2", "--yes"]).expect(2).stderr.contains("dump and load"));
+    assert!(demo.run(&["node", "remove", "node1,node2", "--yes"]).expect(2).stderr.says(msg!("note-remove-to-single")));
 
     demo.lab.kill("node3").unwrap();
     writer.write(20, LIMIT);
@@ -228,8 +231,8 @@ fn a_lost_host_that_is_still_trusted_is_not_forgotten() {
     assert!(demo.run(&["status"]).expect(3).stdout.contains("secret rotate --authorities"));
 
     demo.lab.start("node3").unwrap();
-    eventually("it is a member again", LIMIT, || demo.run(&["status"]).stdout.contains("a foreign member"));
-    assert!(demo.run(&["status"]).stdout.contains(&format!("{}13 is a member", demo.prefix())));
+    eventually("it is a member again", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-galera-cluster-large")));
+    assert!(demo.run(&["status"]).stdout.says(msg!("note-galera-stranger", address = demo.prefix() + "13")));
     let rotate = ["secret", "rotate", "--authorities", "--yes"];
     assert!(demo.run(&rotate).expect(1).stderr.contains(&format!("{}13", demo.prefix())));
     demo.run(&["node", "clean", &format!("node3={}13", demo.prefix()), "--yes"]).expect(0);

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use lab::Options;
 
+use crate::messages::{Expected, Says, msg};
 use crate::support::{Demo, eventually, options};
 
 const FILE: &str = "\
@@ -27,22 +28,22 @@ const CLIENTS: [&str; 2] = ["node2", "node3"];
 const NAS: &str = "node4";
 
 #[track_caller]
-fn refused(demo: &Demo, words: &str) {
+fn refused(demo: &Demo, words: impl Into<Expected>) {
     let said = demo.apply().expect(1).stderr;
-    assert!(said.contains(words), "{said}");
+    assert!(said.says(words), "{said}");
 }
 
 #[test]
 fn a_server_that_does_not_answer_is_refused_also_for_a_cluster_that_runs() {
     let demo = Demo::with("e2e-nfs-silent", FILE, 4);
-    refused(&demo, "does not answer at TCP port 2049");
+    refused(&demo, msg!("note-export-unreachable", port = 2049));
     demo.sh("node2", "test ! -e /etc/quorate && test ! -e /grdata");
 
     let mounted = std::fs::read(demo.file()).unwrap();
     demo.edit(", export: /srv/a }\n    mounts: [{ path: /grdata, roles: [compute] }]", " }");
     demo.apply().expect(0);
     std::fs::write(demo.file(), mounted).unwrap();
-    refused(&demo, "does not answer at TCP port 2049");
+    refused(&demo, msg!("note-export-unreachable", port = 2049));
     demo.sh("node2", "test ! -e /etc/quorate/mount && test ! -e /grdata");
 }
 
@@ -63,8 +64,9 @@ mod emulated {
         eventually(what, LIMIT, || demo.status().code == 0);
     }
 
-    fn says(demo: &Demo, words: &str) {
-        eventually(words, LIMIT, || demo.run(&["status"]).stdout.contains(words));
+    fn says(demo: &Demo, words: impl Into<Expected>) {
+        let words = words.into();
+        eventually(&format!("{words:?}"), LIMIT, || demo.run(&["status"]).stdout.says(&words));
     }
 
     #[test]
@@ -77,19 +79,22 @@ mod emulated {
         // Emulated, it needs longer to start than a probe may take.
         CLIENTS.iter().for_each(|host| drop(demo.sh(host, "rm /usr/sbin/nft")));
         demo.sh(NAS, SERVE);
-        refused(&demo, "/srv/a is not exported to this host");
+        refused(&demo, msg!("note-export-denied", export = "*/srv/a"));
         export(&demo, "rw,root_squash");
-        refused(&demo, "root cannot write");
+        refused(&demo, msg!("note-export-unwritable"));
         demo.sh(NAS, "chmod 777 /srv/a");
-        assert!(demo.run(&["check", "--hosts"]).expect(0).stdout.contains("takes root for another account"));
+        assert!(demo.run(&["check", "--hosts"]).expect(0).stdout.says(msg!("note-export-squashes")));
         export(&demo, "rw,no_root_squash");
         let checked = demo.run(&["check", "--hosts"]).expect(0).stdout;
-        assert!(checked.contains("by NFS 4.2") && checked.contains("lock keeps another one out"), "{checked}");
+        assert!(
+            checked.says(msg!("note-export-mounts", version = "4.2")) && checked.says(msg!("note-export-locks")),
+            "{checked}"
+        );
         assert_eq!(demo.sh(NAS, "ls -A /srv/a"), "");
         demo.sh("node2", "test ! -e /etc/quorate && ! grep ' nfs' /proc/mounts");
 
         demo.apply().expect(0);
-        assert!(demo.run(&["plan"]).expect(0).stdout.contains("nothing to change"));
+        assert!(demo.run(&["plan"]).expect(0).stdout.says(msg!("plan-empty")));
         demo.sh("node2", "echo one > /grdata/word && sync /grdata/word");
         assert_eq!(demo.sh("node3", "cat /grdata/word"), "one\n");
         demo.sh("node3", "umount -l /grdata");
@@ -98,11 +103,11 @@ mod emulated {
         // A write waits for the server, and nothing else does.
         demo.lab.pause(NAS).unwrap();
         demo.sh("node2", "systemd-run --quiet sh -c 'echo two > /grdata/late && sync /grdata/late'");
-        says(&demo, "has not answered here");
+        says(&demo, msg!("note-export-hangs"));
         demo.sh("node2", "timeout 60 systemctl restart quorate-agent");
         demo.lab.kill("node3").unwrap();
         demo.lab.start("node3").unwrap();
-        says(&demo, "does not answer at TCP port 2049");
+        says(&demo, msg!("note-export-unreachable", port = 2049));
         demo.sh(
             "node3",
             "systemctl is-system-running --wait; systemctl is-active multi-user.target && ! touch /grdata/lost",
@@ -120,10 +125,10 @@ mod emulated {
         demo.edit(&old, &new);
         demo.sh(NAS, "echo vers4=n >> /etc/nfs.conf && systemctl restart nfs-server");
         demo.edit("/srv/a }", "/srv/b }");
-        refused(&demo, "write `version: 3`");
+        refused(&demo, msg!("note-export-other-version", other = 3));
         CLIENTS.iter().for_each(|host| demo.install(host, &["nfs-common"]));
         demo.edit("/srv/b }", "/srv/b, version: 3 }");
-        assert!(demo.run(&["plan"]).stdout.contains("/srv/a stay there"));
+        assert!(demo.run(&["plan"]).stdout.says(msg!("note-plan-export-left", export = "*/srv/a")));
         demo.apply().expect(0);
         demo.sh("node2", "grep '/srv/b /grdata nfs .*vers=3,.*hard,.*local_lock=none' /proc/mounts");
 

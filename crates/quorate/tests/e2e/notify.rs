@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use serde_json::Value;
 
 use crate::cases::proof;
+use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 
 const MINUTE: Duration = Duration::from_secs(60);
@@ -89,7 +90,7 @@ fn each_event_is_told_once_by_whoever_is_left() {
     demo.apply();
     eventually("the first letter has come", MINUTE, || mail.taken().len() == 1);
     eventually("status names the hook", MINUTE, || {
-        demo.run(&["status"]).stdout.contains("webhook has not taken a message")
+        demo.run(&["status"]).stdout.says(msg!("note-notify-not-taken", channel = "webhook"))
     });
     hook.refuses.store(false, Ordering::SeqCst);
     eventually("the hook has its first message", MINUTE, || events().len() == 1);

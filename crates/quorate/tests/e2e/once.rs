@@ -7,6 +7,7 @@ use lab::{Cut, Health, Options};
 
 use crate::cases::{cases, proof};
 use crate::drill::assert_as_predicted;
+use crate::messages::{Says, msg};
 use crate::services::{IMAGE, PODMAN};
 use crate::support::{Demo, eventually, options};
 
@@ -83,7 +84,7 @@ impl Demo {
             status.code == 0
         });
         let [a, b] = SERVERS;
-        if said.contains(&format!("{service} runs on {a}")) { [a, b] } else { [b, a] }
+        if said.says(msg!("note-once-runs-on", service = service, host = a)) { [a, b] } else { [b, a] }
     }
 
     /// Who has written since this was asked last, in their order.
@@ -134,7 +135,7 @@ fn it_moves_with_its_address_and_its_former_host_writes_no_more() {
     // A new version is tried where the old one runs, so that no standby has one that does not work.
     let [holder, standby] = demo.places("store");
     demo.edit("log, v1]", "log, v2]");
-    assert!(demo.run(&["plan"]).stdout.contains(&format!("store runs once, on {holder}")));
+    assert!(demo.run(&["plan"]).stdout.says(msg!("note-plan-once-restarts", service = "store", host = holder)));
     demo.apply().expect(0);
     demo.serves(holder, "v2");
     demo.edit("log, v2]", "log, broken]");

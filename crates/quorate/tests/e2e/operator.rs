@@ -4,6 +4,7 @@
 
 use std::time::{Duration, Instant};
 
+use crate::messages::{Says, msg};
 use crate::secrets::Watch;
 use crate::support::{Demo, HOSTS, eventually};
 use crate::witness::Witness;
@@ -83,13 +84,13 @@ fn handed_over(demo: &Demo) {
     assert_eq!(demo.pair().0, third);
     assert_ne!(primary, third);
     for (words, said) in [
-        (&["switchover", "--to", &third][..], "is primary already"),
-        (&["switchover", "--to", "node9"], "no database host"),
-        (&["reinit", &third, "--yes"], "Make another host the primary first"),
-        (&["failover", "--force", "--yes"], "nothing to force"),
+        (&["switchover", "--to", &third][..], msg!("note-db-already-primary")),
+        (&["switchover", "--to", "node9"], msg!("note-db-no-such-host")),
+        (&["reinit", &third, "--yes"], msg!("note-db-reinit-primary")),
+        (&["failover", "--force", "--yes"], msg!("note-db-has-primary")),
     ] {
         let ended = demo.run(&[&["db"], words].concat()).expect(1);
-        assert!(ended.stderr.contains(said), "{words:?}: {}", ended.stderr);
+        assert!(ended.stderr.says(said), "{words:?}: {}", ended.stderr);
     }
     let ended = demo.run(&["db", "failover"]).expect(2);
     assert!(ended.stderr.contains("--force"), "{}", ended.stderr);

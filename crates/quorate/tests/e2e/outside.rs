@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::process::Command;
 use std::time::Duration;
 
+use crate::messages::{Expected, Says, msg};
 use crate::support::{Demo, Ended, eventually};
 use crate::web::{HOST, ask, server, told};
 
@@ -87,16 +88,22 @@ fn set(demo: &Demo, state: &str, gateways: &[&str]) {
 
 /// R517-2: the balancer has lost one gateway at one port, and then a filter keeps everybody from it.
 fn each_gateway_is_tried(demo: &Demo) {
-    let says = |text: &str| eventually(text, LIMIT, || demo.run(&["status"]).stdout.contains(text));
+    let says = |text: Expected| eventually(&format!("{text:?}"), LIMIT, || demo.run(&["status"]).stdout.says(&text));
     set(demo, "disable", &["node2"]);
-    says("no request to port 7070 of platform came to node2.");
+    says(msg!("note-endpoint-external-unused", port = 7070, endpoint = "platform", hosts = "node2"));
     demo.sh("node2", SHUT);
-    says("port 7070 of node2 is reached from no other machine");
+    says(msg!("note-endpoint-external-shut", port = 7070, hosts = "node2"));
     demo.sh("node2", "nft delete table inet shut");
     set(demo, "enable", &["node2"]);
     eventually("both are used again", LIMIT, || {
         let seen = demo.run(&["status"]);
-        seen.code == 0 && !seen.stdout.contains("load balancer")
+        seen.code == 0
+            && !seen.stdout.says(
+                msg!("note-endpoint-external-shut")
+                    .or(msg!("note-endpoint-external-unused"))
+                    .or(msg!("note-endpoint-external-silent"))
+                    .or(msg!("note-endpoint-external-unresolved")),
+            )
     });
 }
 

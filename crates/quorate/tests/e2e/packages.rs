@@ -2,6 +2,7 @@
 
 use std::process::Command;
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS};
 
 /// Leaves a host as its distribution delivers it: no engine, no data, no configuration, and a package source.
@@ -34,7 +35,7 @@ fn what_is_missing_is_installed_and_starts_only_as_the_cluster_s() {
     let ended = demo.run(&["apply", "--yes"]);
     assert_ne!(ended.code, 0);
     let said = format!("{}{}", ended.stdout, ended.stderr);
-    assert!(said.contains("node2") && said.contains("could not be installed"), "{said}");
+    assert!(said.contains("node2") && said.says(msg!("note-package-failed")), "{said}");
     demo.sh("node2", "mv /root/sources.list /etc/apt/");
 
     demo.apply().expect(0);

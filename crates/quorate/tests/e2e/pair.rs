@@ -10,6 +10,7 @@ use wire::bootstrap::DIRECTORY;
 
 use crate::bootstrap::{EXAMPLE, LIMIT, NAME, says};
 use crate::cases::{cases, proof};
+use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, eventually, options};
 use crate::wares::noise;
 
@@ -109,7 +110,7 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     demo.log_in("skopeo");
     assert_eq!((demo.upload("1", 8), demo.have_own("1")), ((0, String::new()), [true; 2]));
     assert!(demo.sh("node3", &format!("skopeo list-tags docker://{NAME}/team/own")).contains("\"1\""));
-    says(demo.run(&["bootstrap", "status"]), 0, "uploaded manifests: 3");
+    says(demo.run(&["bootstrap", "status"]), 0, msg!("bootstrap-uploaded", count = 3));
     says(demo.run(&["bootstrap", "uploads"]), 0, "UPLOADED\nteam/own@sha256:");
     let listed = demo.run(&["bootstrap", "uploads", "--json"]).expect(0).json();
     assert!(
@@ -131,7 +132,11 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     demo.on_primary();
     demo.sh("node3", &format!("skopeo copy -q docker://{NAME}/team/own:1 docker://{NAME}/charts/web:2.0.0"));
     crate::wares::chart(demo.directory(), "2.0.0");
-    says(demo.run(&["bootstrap", "push", &demo.bundle("second", "", &[]), "--yes"]), 0, "instead: charts/web:2.0.0");
+    says(
+        demo.run(&["bootstrap", "push", &demo.bundle("second", "", &[]), "--yes"]),
+        0,
+        msg!("bootstrap-hides", names = "charts/web:2.0.0*"),
+    );
     if proof() {
         other_clients_upload(&demo);
     }
@@ -331,7 +336,7 @@ fn a_push_may_break_at_every_stage() {
         demo.on_primary();
         let again = demo.run(&["bootstrap", "push", &path]).expect(0).stdout;
         let have_all = if stage == Stage::Sending { &PAIR[..1] } else { &PAIR };
-        assert!(have_all.iter().all(|host| again.contains(&format!("{host} gets 0 B"))), "{again}");
+        assert!(have_all.iter().all(|host| again.says(msg!("bootstrap-lacks", host = host, size = "0 B"))), "{again}");
         demo.both_serve(&name);
         before = name;
     }
@@ -394,7 +399,7 @@ fn hosts_leave_and_clients_outside_notice_nothing() {
     );
     demo.sh("node4", &ask_etcd);
     let removed = demo.run(&["node", "remove", "node4", "--yes"]).expect(0).stdout;
-    assert!(removed.contains("notice nothing") && !removed.contains("had a key"), "{removed}");
+    assert!(removed.says(msg!("authority-outside-stays")) && !removed.says(msg!("node-had-outside-key")), "{removed}");
     assert_ne!(demo.try_sh("node4", &ask_etcd).0, 0);
     let second = root();
     assert!(second != first && served(&first) && served(&second) && demo.pulls());
@@ -403,12 +408,12 @@ fn hosts_leave_and_clients_outside_notice_nothing() {
 
     // Of a lost host it matters what it had.
     demo.lab.kill("node5").unwrap();
-    says(demo.run(&["node", "remove", "node5", "--lost", "--yes"]), 0, "notice nothing");
+    says(demo.run(&["node", "remove", "node5", "--lost", "--yes"]), 0, msg!("authority-outside-stays"));
     assert!(served(&first));
     cut_off_in_its_first_step(&demo);
-    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, "notice nothing");
+    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("authority-outside-stays"));
     assert!(served(&first));
-    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, "Give it to clients outside");
+    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("authority-hand-out"));
     let last = fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
     assert!(!served(&first) && !served(&second) && served(&last) && demo.pulls());
     assert_eq!(demo.sh("node3", "grep -c BEGIN /etc/quorate/pki/ca.crt"), "1\n");
@@ -440,7 +445,11 @@ fn a_host_of_the_pair_leaves_at_a_bad_time() {
     fs::rename(&key, &away).unwrap();
     says(demo.run(&["secret", "rotate", "--authorities", "--keep-outside", "--yes"]), 2, "root-ca.key");
     let successor = format!("node4={}", demo.address("node4"));
-    says(demo.run(&["node", "replace", "node1", &successor, "--yes"]), 0, "certificates of node1 still count");
+    says(
+        demo.run(&["node", "replace", "node1", &successor, "--yes"]),
+        0,
+        msg!("note-authority-waits-for-key", hosts = "node1"),
+    );
     says(demo.run(&["status"]), 3, "secret rotate --authorities");
     assert!(accepted(&first));
 
@@ -450,8 +459,8 @@ fn a_host_of_the_pair_leaves_at_a_bad_time() {
     demo.lab.kill("node2").unwrap();
     let successor = format!("node5={}", demo.address("node5"));
     let removed = demo.run(&["node", "replace", "node2", &successor, "--lost", "--yes"]).expect(0).stdout;
-    let (once, again) = removed.split_once("replaced once more").unwrap();
-    assert!(!once.contains("Give it to clients") && again.contains("Give it to clients"), "{removed}");
+    let (once, again) = removed.split_at(msg!("authority-once-more").position(&removed).unwrap());
+    assert!(!once.says(msg!("authority-hand-out")) && again.says(msg!("authority-hand-out")), "{removed}");
     assert!(!accepted(&known) && accepted(&trusted(&demo)));
     demo.nothing_to_do();
 }
@@ -478,7 +487,11 @@ fn a_host_of_the_pair_is_replaced_and_no_upload_is_lost() {
         demo.try_sh("node3", &format!("{ask} </dev/null | grep -m1 '^Verification'")).1
     };
     eventually("the copy is accepted", LIMIT, || verdict("node1", 8443) == "Verification: OK\n");
-    says(demo.run(&["node", "replace", "node1", &successor, "--yes"]), 0, "node1 had a key");
+    says(
+        demo.run(&["node", "replace", "node1", &successor, "--yes"]),
+        0,
+        msg!("node-had-outside-key", hosts = "node1"),
+    );
     assert!(verdict("node1", 8443).starts_with("Verification error"));
     assert_eq!(verdict("node4", 443), "Verification: OK\n");
     demo.pair_is_well();

@@ -9,6 +9,7 @@ use std::time::Duration;
 use mysql::prelude::Queryable;
 
 use crate::cases::proof;
+use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
 const CLOUDPODS: &str = include_str!("../../../../examples/cloudpods-3.yaml");
@@ -40,7 +41,7 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
         format!("    - {{ name: hub, external: {{ address: hub.invalid }}, capability: artifacts, {account} }}\n");
     demo.edit("  services:\n", &format!("  services:\n{registry}"));
     let handover = || demo.run(&["handover", "--output", output.to_str().unwrap()]);
-    assert!(handover().expect(4).stderr.contains("not healthy") && !output.exists());
+    assert!(handover().expect(4).stderr.says(msg!("note-handover-not-healthy")) && !output.exists());
     let applied = demo.apply().expect(0).stdout;
     assert!(applied.contains("quorate handover"), "{applied}");
     for host in HOSTS {
@@ -70,10 +71,10 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     let written = std::fs::read_to_string(&file).unwrap();
     assert!(written.contains(&password) && written.contains(&format!("host0/br0/{}11", demo.prefix())), "{written}");
     std::fs::write(&hub, "another-one").unwrap();
-    assert!(handover().expect(1).stderr.contains("service/hub/password is no longer"));
+    assert!(handover().expect(1).stderr.says(msg!("note-handover-password-changed", names = "*service/hub/password")));
     std::fs::write(&hub, "the-first-one").unwrap();
     std::fs::write(&file, written + "# mine\n").unwrap();
-    assert!(handover().expect(2).stderr.contains("left as it is"));
+    assert!(handover().expect(2).stderr.says(msg!("note-handover-file-differs")));
 
     // What its operator does for each service; but nothing that would write to a replica.
     let at = |address: String| mysql::OptsBuilder::new().ip_or_hostname(Some(address)).prefer_socket(false);
@@ -97,10 +98,10 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     });
     demo.wait_for_recovery("all is healthy with the platform");
     assert!(!demo.run(&["status"]).stdout.contains("handover"));
-    assert!(demo.run(&["maintenance", "enter", "node3"]).expect(0).stderr.contains("The platform moves"));
+    assert!(demo.run(&["maintenance", "enter", "node3"]).expect(0).stderr.says(msg!("maintenance-platform")));
     demo.run(&["maintenance", "exit", "node3"]).expect(0);
     demo.edit(" by: platform", " portsBy: platform");
-    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.contains("not from Quorate"));
+    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.says(msg!("note-preflight-vip-on-host")));
     demo.edit(" portsBy: platform", " by: platform");
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl stop theirs-443")));
     assert_eq!(ingress(&demo.status().expect(4)), "lost");
@@ -127,7 +128,10 @@ fn the_virtual_ip_goes_where_rainbonds_gateway_listens() {
     demo.edit("  endpoints:\n", "  etcd: { clientPort: 2379, peerPort: 2380 }\n  endpoints:\n");
     demo.apply().expect(0);
     let refused = demo.run(&["handover", "--output", demo.directory().to_str().unwrap()]).expect(1).stderr;
-    assert!(refused.contains("etcd of its own for ports 2379, 2380") && refused.contains("`database`"), "{refused}");
+    assert!(
+        refused.says(msg!("note-platform-ports-etcd", ports = "2379, 2380")) && refused.contains("`database`"),
+        "{refused}"
+    );
 
     // The address is there before the platform is, and follows it.
     let holders = || demo.holders(&HOSTS, &demo.platform_vip());
@@ -135,14 +139,18 @@ fn the_virtual_ip_goes_where_rainbonds_gateway_listens() {
     let others: Vec<_> = HOSTS.into_iter().filter(|host| *host != holders()[0]).collect();
     install(&demo, others[1], &PORTS);
     eventually("the address is where the platform listens", LIMIT, || holders() == [others[1]]);
-    eventually("the others are named", LIMIT, || demo.run(&["status"]).stdout.contains("install it on this host too"));
-    assert!(!demo.run(&["status"]).stdout.contains("packet filter"));
+    eventually("the others are named", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-listeners-not-yet")));
+    assert!(!demo.run(&["status"]).stdout.says(crate::firewall::suspected()));
     HOSTS.into_iter().filter(|host| *host != others[1]).for_each(|host| install(&demo, host, &PORTS));
     demo.wait_for_recovery("all is healthy");
 
     // Its ports are not taken back from under it.
     demo.edit("portsBy: platform, vip", "vip");
-    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.contains("port 80 is taken by socat"));
+    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.says(msg!(
+        "note-preflight-port-taken",
+        port = 80,
+        process = "socat*"
+    )));
     demo.edit("vip: 10", "portsBy: platform, vip: 10");
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
     let holder = holders()[0];
@@ -153,7 +161,7 @@ fn the_virtual_ip_goes_where_rainbonds_gateway_listens() {
     });
     eventually("status says which port is silent", LIMIT, || {
         let status = demo.run(&["status"]);
-        status.code == 3 && status.stdout.contains(&format!("{holder}: the platform no longer listens at port 8443"))
+        status.code == 3 && status.stdout.says(msg!("note-listeners-silent", port = 8443).on(&holder))
     });
     demo.run(&["destroy", "--yes", "rainbond"]).expect(0);
     demo.sh("node1", "test ! -e /var/lib/quorate && systemctl is-active theirs-80");
@@ -196,7 +204,10 @@ fn dces_standby_takes_the_name_over() {
     demo.wait_for_recovery("all is healthy");
     let output = demo.directory().join("handover");
     let said = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
-    assert!(said.contains("logs in from node4") && said.contains("clusterConfig-standby.yaml -m"), "{said}");
+    assert!(
+        said.says(msg!("note-handover-logins", host = "node4")) && said.contains("clusterConfig-standby.yaml -m"),
+        "{said}"
+    );
     assert!(output.join("clusterConfig.yaml").exists() && checks(&demo).is_empty());
     for (kind, is_named) in [("ed25519", false), ("rsa", true)] {
         let public =
@@ -236,7 +247,7 @@ fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_repaired() {
         rke_is_content(&demo);
     }
     demo.wait_for_recovery("all is healthy");
-    assert!(demo.run(&["handover", "--update-region"]).expect(1).stderr.contains("Install Rainbond first"));
+    assert!(demo.run(&["handover", "--update-region"]).expect(1).stderr.says(msg!("note-region-none")));
 
     let (first, vip) = (format!("{}11", demo.prefix()), demo.platform_vip());
     let sql = |statements: &str| demo.sh("node2", &format!("mariadb -NB console <<'END'\n{statements}\nEND"));
@@ -259,7 +270,8 @@ fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_repaired() {
     });
     let said = demo.run(&["status"]).expect(3).stdout;
     assert!(
-        said.contains("node3: the kubelet knows only node1's") && said.contains("WHERE region_name = 'it''s' AND"),
+        said.says(msg!("note-platform-kubelet-tied", to = "node1").on("node3"))
+            && said.contains("WHERE region_name = 'it''s' AND"),
         "{said}"
     );
 
@@ -273,7 +285,7 @@ fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_repaired() {
     demo.wait_for_recovery("nothing hangs on one host");
 
     demo.sh("node1", "printf '#!/bin/sh\\nexec sleep 9\\n' > /usr/bin/kubectl && chmod +x /usr/bin/kubectl");
-    assert!(demo.run(&["status"]).expect(4).stdout.contains("API answers on no control host"));
+    assert!(demo.run(&["status"]).expect(4).stdout.says(msg!("note-platform-api-down")));
 }
 
 /// With the Docker that `handover` asks for. RKE starts listeners of its own to try the ways between the hosts.

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, ETCDCTL, HOSTS, eventually};
 use crate::writer::{Writer, Written};
 
@@ -129,8 +130,10 @@ impl Demo {
         let status = self.db_status();
         let sync = status["record"]["sync"][0].as_str();
         assert!(status["primary"] != primary && sync.is_some_and(|sync| sync != primary), "{status:#}");
-        assert!(self.run(&["db", "switchover", "--to", primary]).expect(1).stderr.contains("is in maintenance"));
-        assert!(self.run(&["node", "undrain", primary]).expect(0).stdout.contains("was in maintenance"));
+        assert!(
+            self.run(&["db", "switchover", "--to", primary]).expect(1).stderr.says(msg!("note-db-successor-rests"))
+        );
+        assert!(self.run(&["node", "undrain", primary]).expect(0).stdout.says(msg!("maintenance-ended-too")));
     }
 }
 

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 use crate::writer::Writer;
 
@@ -90,7 +91,7 @@ fn refused_setting(demo: &Demo) {
     assert!(demo.run(&["check", "--hosts"]).expect(1).stdout.contains("slow_qery_log"));
     assert!(state == kept(), "a refused file was recorded as applied");
     demo.edit("slow_qery_log: ON", "default_time_zone: Asia/Shanghai");
-    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.contains("no time zone Asia/Shanghai"));
+    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.says(msg!("note-settings-no-zone", zone = "Asia/Shanghai")));
     demo.edit("Asia/Shanghai", "'+08:00'");
     assert!(demo.run(&["plan"]).expect(0).stdout.contains("95-quorate-settings.cnf"));
     demo.edit("    settings: { default_time_zone: '+08:00' }\n", "");
@@ -135,11 +136,11 @@ fn fatal_setting(demo: &Demo) {
     let (sound, fatal) = ("long_query_time: 0.5 }", "long_query_time: 0.5, tmpdir: /proc }");
     let has = |host: &&str| demo.try_sh(host, "grep -rqE 'tmpdir = /(proc|nowhere)' /etc/mysql").0 == 0;
     demo.edit(sound, &fatal.replace("proc", "nowhere"));
-    assert!(demo.apply().expect(1).stderr.contains("no such directory"));
+    assert!(demo.apply().expect(1).stderr.says(msg!("note-settings-no-directory")));
     assert_eq!(HOSTS.into_iter().filter(has).count(), 0);
     demo.edit("/nowhere", "/proc");
     let failed = demo.apply().expect(1);
-    assert!(failed.stderr.contains("/proc") && failed.stderr.contains("take them back"), "{}", failed.stderr);
+    assert!(failed.stderr.contains("/proc") && failed.stderr.says(msg!("note-settings-fatal")), "{}", failed.stderr);
     assert_eq!(HOSTS.into_iter().filter(has).count(), 1);
     demo.edit(fatal, sound);
     demo.apply().expect(0);

@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use mysql::prelude::Queryable;
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually, timed};
 use crate::writer;
 
@@ -75,7 +76,7 @@ pub fn connections_run_out(demo: &Demo) {
     let status = demo.run(&["status"]);
     assert!([3, 4].contains(&status.code), "{status:?}");
     let said = status.stdout;
-    assert!(said.contains(&format!("{writer}: all connections of the database are taken")), "{said}");
+    assert!(said.says(msg!("note-database-connections-used-up").on(&writer)), "{said}");
     let metrics = demo.sh(&writer, "curl -s http://127.0.0.1:9346/metrics || true");
     println!("{} connections taken; {}", taken.len(), metrics.lines().filter(|l| l.contains("_connections")).count());
     drop(taken);
@@ -90,16 +91,21 @@ pub fn disks_run_full(demo: &Demo, hosts: &[&str]) {
     };
     hosts.iter().for_each(|h| fill(h, "30"));
     let filling = demo.run(&["status"]).expect(3).stdout;
-    assert!(filling.contains("node1: the disk under /var/lib/mysql is "), "{filling}");
+    assert!(filling.says(msg!("note-disk-filling", mount = "/var/lib/mysql").on("node1")), "{filling}");
     let found = demo.run(&["check", "--hosts"]).stdout;
-    assert!(found.contains("the disk under /var/lib/mysql is "), "{found}");
+    assert!(found.says(msg!("note-preflight-disk-filling", mount = "/var/lib/mysql")), "{found}");
     for host in hosts {
         demo.sh(host, "dd if=/dev/zero of=/var/lib/mysql/ballast2 bs=64k 2>/dev/null || true");
     }
     let said = || demo.run(&["status"]);
     eventually("the database is lost", Duration::from_secs(30), || said().code == 4);
     let full = said().stdout;
-    assert!(full.contains("the disk under /var/lib/mysql is full"), "{full}");
+    assert!(
+        full.says(
+            msg!("note-disk-full", mount = "/var/lib/mysql").or(msg!("note-galera-disk-full", path = "/var/lib/mysql"))
+        ),
+        "{full}"
+    );
     hosts.iter().for_each(|h| drop(demo.sh(h, "rm /var/lib/mysql/ballast*")));
     eventually("there is room again", Duration::from_secs(120), || demo.status().code == 0);
 }

@@ -7,6 +7,7 @@ use std::time::Duration;
 use serde_json::json;
 
 use crate::cases::proof;
+use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 use crate::web::{HOST, IDLE, Load, WebSocket, ask, server, told};
 
@@ -79,7 +80,7 @@ fn a_service_is_published_and_replaced_without_a_failed_request() {
 
     HOSTS.iter().for_each(|host| drop(demo.sh(host, &format!("systemctl stop --no-block {UNIT}"))));
     eventually("the maintenance page is shown", LIMIT, || ask(&address, "GET /", HOST).1.contains("服务暂时不可用"));
-    assert!(demo.run(&["status"]).expect(4).stdout.contains("web does not serve here"));
+    assert!(demo.run(&["status"]).expect(4).stdout.says(msg!("note-service-unwell", service = "web")));
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     assert_eq!(demo.sh("node1", "ls /etc/systemd/system | grep quorate; ss -Hltn sport 80 or sport 8080"), "");
 }
@@ -100,21 +101,18 @@ fn rolled_back(demo: &Demo, password: &str) {
     let others = || ["node2", "node3"].map(|host| demo.invocation(host, UNIT));
     let before = others();
     for (sound, wrong, words) in [
-        ("VERSION: two", "VERSION: broken", "cannot make sense of mysql://platform:***@"),
-        ("http: /ping", "http: /missing", "404"),
+        ("VERSION: two", "VERSION: broken", "cannot make sense of mysql://platform:***@".into()),
+        ("http: /ping", "http: /missing", "404".into()),
         (
             "{ port: 8080, hosts: [platform.example.com], path",
             "{ port: 8090, hosts: [platform.example.com], path",
-            "nothing listens at",
+            msg!("note-service-port-silent"),
         ),
     ] {
         demo.edit(sound, wrong);
         let failed = demo.apply().expect(1);
         let said = failed.stdout + &failed.stderr;
-        assert!(
-            said.contains(words) && said.contains("The former one runs here again") && !said.contains(password),
-            "{said}"
-        );
+        assert!(said.says(words) && said.says(msg!("note-rollback-done")) && !said.contains(password), "{said}");
         demo.edit(wrong, sound);
     }
     demo.sh("node1", "! grep 8090 /etc/quorate/gateway/haproxy.cfg");
@@ -244,7 +242,7 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     // As a package leaves it: started, at the port that the file names.
     demo.sh("node3", "echo 'server { listen 8082; }' > /etc/nginx/conf.d/site.conf; systemctl start nginx");
     let apply = || demo.run(&["apply", "--yes"]);
-    assert!(apply().expect(0).stdout.contains("api has not worked anywhere yet"));
+    assert!(apply().expect(0).stdout.says(msg!("note-service-awaited", service = "api")));
     demo.nothing_to_do();
     let address = format!("{}:80", demo.platform_vip());
     assert_eq!(ask(&address, "GET /box/", HOST), (200, "标题：“48” it's\n".to_owned()));
@@ -265,14 +263,18 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     demo.sh("node3", "systemd-run --quiet socat TCP-LISTEN:8083,fork,reuseaddr SYSTEM:true");
     let other = format!("sha256:{}", "0".repeat(64));
     for (sound, wrong, said) in [
-        (image.trim(), other.as_str(), "does not hold the image"),
-        ("port: 8082", "port: 8083", "port 8083 is taken by socat"),
-        ("/etc/nginx/conf.d/site.conf", "/etc/hosts", "site and names both need /etc/hosts"),
-        ("port: 8082", "port: 9346", "site and agent both need tcp/9346"),
+        (image.trim(), other.as_str(), msg!("note-container-image-other")),
+        ("port: 8082", "port: 8083", msg!("note-preflight-port-taken", port = 8083, process = "socat*")),
+        (
+            "/etc/nginx/conf.d/site.conf",
+            "/etc/hosts",
+            msg!("note-service-clash", service = "site", other = "names", what = "/etc/hosts"),
+        ),
+        ("port: 8082", "port: 9346", msg!("note-service-clash", service = "site", other = "agent", what = "tcp/9346")),
     ] {
         demo.edit(sound, wrong);
         let failed = apply().expect(1);
-        assert!((failed.stdout.clone() + &failed.stderr).contains(said), "{failed:?}");
+        assert!((failed.stdout.clone() + &failed.stderr).says(said), "{failed:?}");
         demo.edit(wrong, sound);
     }
     assert_eq!(demo.invocation("node3", "quorate-service-box"), running);
@@ -280,7 +282,7 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     demo.edit("memoryMib: 64", "memoryMib: 128");
     demo.edit("unit: nginx", "unit: nginx\n        startSeconds: 2");
     demo.edit("port: 8082", "port: 8084");
-    assert!(apply().expect(1).stdout.contains("site moves to another port"));
+    assert!(apply().expect(1).stdout.says(msg!("note-plan-service-port", service = "site")));
     assert!(ask(&address, "GET /box/", HOST).1.contains("96") && ask(&address, "GET /", HOST).0 == 200);
     demo.edit("\n        startSeconds: 2", "");
     demo.edit("port: 8084", "port: 8082");
@@ -291,11 +293,14 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     );
     eventually("status says so", LIMIT, || {
         let seen = demo.run(&["status"]);
-        seen.stdout.contains("reaches no server of site") && (seen.code == 4) == (ask(&address, "GET /", HOST).0 == 503)
+        seen.stdout.says(msg!("note-service-not-reached", service = "site"))
+            && (seen.code == 4) == (ask(&address, "GET /", HOST).0 == 503)
     });
     // No gateway gets through, not the one on the server's own host either.
     demo.sh("node3", "nft add rule inet shut input tcp dport 8082 drop");
-    eventually("the service is down", LIMIT, || demo.run(&["status"]).stdout.contains("clients do not get to site"));
+    eventually("the service is down", LIMIT, || {
+        demo.run(&["status"]).stdout.says(msg!("note-service-cut-off", service = "site"))
+    });
     assert_eq!((demo.status().code, ask(&address, "GET /", HOST).0), (4, 503));
     demo.sh("node3", "nft delete table inet shut");
 
@@ -354,7 +359,7 @@ fn from_a_registry(demo: &Demo, id: &str) {
     let digest = demo.sh("node3", &format!("{trusted}; {push}"));
     let (running, missing) = (demo.invocation("node3", "quorate-service-box"), format!("sha256:{}", "0".repeat(64)));
     demo.edit(&format!("{id}\n        archive: /srv/box.tar"), &format!("node2:5000/box@{missing}"));
-    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.contains("cannot get the image"));
+    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.says(msg!("note-container-image-failed")));
     assert_eq!(demo.invocation("node3", "quorate-service-box"), running);
     demo.edit(&missing, digest.trim());
     demo.run(&["apply", "--yes"]).expect(0);
@@ -372,11 +377,11 @@ fn managers(demo: &Demo) {
     };
     eventually("all answer", LIMIT, || answering() == "node1 node2 node3\n");
     demo.edit("port: 16443", "port: 16444");
-    assert!(demo.run(&["plan"]).expect(1).stderr.contains("not by the new one"));
+    assert!(demo.run(&["plan"]).expect(1).stderr.says(msg!("note-service-check-refused")));
     demo.edit("port: 16444", "port: 16443");
     demo.sh("node1", "systemctl stop api");
     assert_eq!(answering(), "node2 node3\n");
-    assert!(demo.run(&["status"]).expect(3).stdout.contains("api does not serve here"));
+    assert!(demo.run(&["status"]).expect(3).stdout.says(msg!("note-service-unwell", service = "api")));
     demo.sh("node1", "systemd-run --quiet --collect socat TCP-LISTEN:16443,fork,reuseaddr SYSTEM:hostname");
 }
 
@@ -402,14 +407,14 @@ fn tls(demo: &Demo) {
     assert!(Command::new("sh").args(["-ec", make]).current_dir(demo.directory()).output().unwrap().status.success());
     let directory = demo.directory().display();
     demo.edit("redirect: false", &format!("certificateFile: {directory}/own.crt, keyFile: {directory}/other.key"));
-    assert!(demo.run(&["apply", "--yes"]).expect(2).stderr.contains("not that of the first certificate"));
+    assert!(demo.run(&["apply", "--yes"]).expect(2).stderr.says(msg!("note-tls-other-key")));
     demo.edit("other.key", "own.key");
     let applied = demo.run(&["apply", "--yes"]).expect(0);
     assert!(
-        (applied.stdout + &applied.stderr).contains("is not for platform.example.com"),
+        (applied.stdout + &applied.stderr).says(msg!("note-plan-tls-names", names = "platform.example.com*")),
         "its subject alone names it"
     );
     assert!(client("-CAfile /etc/quorate/gateway/platform-public.pem").contains("site https"));
     assert_eq!(ask(&format!("{}:80", demo.platform_vip()), "POST /", HOST).0, 308);
-    assert!(demo.run(&["status"]).stdout.contains("certificate ends on"));
+    assert!(demo.run(&["status"]).stdout.says(msg!("note-tls-ends")));
 }

@@ -4,6 +4,7 @@ use std::io::{BufRead, BufReader};
 use std::time::Duration;
 
 use crate::cases::proof;
+use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 use crate::writer::Writer;
 
@@ -18,7 +19,7 @@ fn an_old_snapshot_of_etcd_costs_no_write_of_the_database() {
     let path = file.to_str().unwrap();
     demo.etcdctl("node1", "put colour old");
     demo.run(&["snapshot", "save", path]).expect(0);
-    assert!(demo.run(&["snapshot", "save", path]).expect(2).stderr.contains("exists already"));
+    assert!(demo.run(&["snapshot", "save", path]).expect(2).stderr.says(msg!("note-snapshot-exists")));
 
     // Another host is the primary, and another one has every write.
     demo.etcdctl("node1", "put colour new");
@@ -28,7 +29,7 @@ fn an_old_snapshot_of_etcd_costs_no_write_of_the_database() {
     assert_ne!(demo.pair().0, primary);
 
     let refused = demo.run(&["snapshot", "restore", path, "--yes"]).expect(2).stderr;
-    assert!(refused.contains("etcd works") && refused.contains("--replace"), "{refused}");
+    assert!(refused.says(msg!("note-snapshot-etcd-works")) && refused.contains("--replace"), "{refused}");
     assert_eq!(demo.etcdctl("node1", "get colour --print-value-only"), "new\n");
     goes_back(&demo, path, &["--replace"]);
     writer.write(50, LIMIT);
@@ -62,7 +63,7 @@ fn a_host_that_missed_the_restore_joins_again() {
     demo.lab.kill("node3").unwrap();
     writer.write(20, LIMIT);
     let restored = demo.run(&["snapshot", "restore", path.to_str().unwrap(), "--replace", "--yes"]);
-    assert!(restored.code != 0 && restored.stdout.contains("The database stays down"), "{restored:?}");
+    assert!(restored.code != 0 && restored.stdout.says(msg!("note-snapshot-database-waits")), "{restored:?}");
     demo.lab.start("node3").unwrap();
     eventually("it is starting", LIMIT, || demo.try_sh("node3", "systemctl is-active etcd").1 == "activating\n");
     demo.run(&["apply", "--yes", "--recover-with", "node1"]).expect(0);
@@ -80,11 +81,11 @@ fn is_restored_twice(demo: &mut Demo, path: &str) {
     let restore = ["snapshot", "restore", path, "--replace", "--yes"];
     let mut restoring = demo.spawn(&restore);
     let mut said = BufReader::new(restoring.stdout.take().unwrap()).lines();
-    assert!(said.any(|line| line.unwrap().contains("One member has")));
+    assert!(said.any(|line| line.unwrap().says(msg!("snapshot-restored"))));
     restoring.kill().unwrap();
     restoring.wait().unwrap();
     demo.lab.kill("node1").unwrap();
-    eventually("the others have it", LIMIT, || demo.run(&restore).stdout.contains("One member has"));
+    eventually("the others have it", LIMIT, || demo.run(&restore).stdout.says(msg!("snapshot-restored")));
     demo.lab.start("node1").unwrap();
     eventually("both are named", LIMIT, || demo.run(&["status"]).stdout.contains("split-brain"));
     assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.contains("split-brain"));
@@ -131,7 +132,7 @@ fn is_cut_off_before_the_record_goes(demo: &Demo, path: &str) {
     assert_eq!(listening, "127.0.0.1:2379\n", "no agent can read the old record");
     for said in [demo.status().stdout, demo.run(&["apply", "--yes"]).stderr] {
         let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
-        assert!(said.contains("recovery of etcd on node1 has not ended"), "{said}");
+        assert!(said.says(msg!("note-etcd-restore-unfinished", host = "node1")), "{said}");
     }
     demo.run(&["apply", "--yes", "--recover-with", "node1"]).expect(0);
     is_back(demo);

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use serde_json::Value;
 use survival::alerts::{Alert, Level, alerts};
 
+use crate::messages::{Says, msg};
 use crate::room;
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
@@ -41,11 +42,11 @@ fn another_key(demo: &Demo) {
     );
     demo.run(&["apply", "--yes"]).expect(1);
     let said = demo.run(&["status"]).expect(3).stdout;
-    assert!(said.contains("the SSH host key of") && said.contains("known_hosts"), "{said}");
+    assert!(said.says(msg!("note-ssh-host-key-changed")) && said.contains("known_hosts"), "{said}");
     assert!(said.lines().any(|l| l.starts_with("node1 ") && l.contains("healthy")), "{said}");
     demo.sh("node3", "systemctl stop ssh");
     let said = demo.run(&["status"]).expect(3).stdout;
-    assert!(said.contains("no SSH server listens") && !said.contains("--lost"), "{said}");
+    assert!(said.says(msg!("note-ssh-connection-refused")) && !said.contains("--lost"), "{said}");
     demo.sh("node3", "mv /run/keys/* /etc/ssh; systemctl restart ssh");
     demo.run(&["status"]).expect(0);
 }
@@ -55,12 +56,18 @@ fn names_lead_elsewhere(demo: &Demo) {
     demo.sh("node2", "sed -i '1i 192.0.2.7 platform.example.com' /etc/hosts");
     demo.sh("node3", "sed -i '/quorate demo: begin/,$d' /etc/hosts");
     let said = demo.run(&["status"]).expect(3).stdout;
-    assert!(said.contains("node2: platform.example.com points to 192.0.2.7") && said.contains("line 1 of"), "{said}");
-    assert!(said.contains("node3: /etc/hosts lacks database.demo"), "{said}");
+    assert!(
+        said.says(msg!("note-name-twice", name = "platform.example.com", found = "192.0.2.7", line = 1).on("node2")),
+        "{said}"
+    );
+    assert!(said.says(msg!("note-names-missing", names = "database.demo*").on("node3")), "{said}");
     demo.sh("node2", "sed -i 1d /etc/hosts");
     demo.sh("node1", "sed -i '/quorate demo: end/d' /etc/hosts");
     let refused = demo.apply().expect(1).stderr;
-    assert!(refused.contains("node1: ") && refused.contains("put `# quorate demo: end.` back"), "{refused}");
+    assert!(
+        refused.contains("node1: ") && refused.says(msg!("note-block-without-end", line = "# quorate demo: end.")),
+        "{refused}"
+    );
     demo.sh("node3", "! grep -q quorate /etc/hosts");
     demo.sh("node1", "echo '# quorate demo: end.' >> /etc/hosts");
     demo.apply().expect(0);
@@ -115,8 +122,14 @@ fn preflight(demo: &Demo) {
         assert!(codes.contains(&expected), "{expected:?} is not in {codes:#?}");
     }
     let words = words.expect(1).stdout;
-    for text in [platform.as_str(), database.as_str(), "port 80 is taken by socat", "wrong", "machine-id"] {
-        assert!(words.contains(text), "{text}: {words}");
+    for text in [
+        platform.as_str().into(),
+        database.as_str().into(),
+        msg!("note-preflight-port-taken", port = 80, process = "socat*"),
+        "wrong".into(),
+        "machine-id".into(),
+    ] {
+        assert!(words.says(&text), "{text:?}: {words}");
     }
     let clean = demo.run(&["check", "--hosts", "--json"]).expect(0).json();
     let errors: Vec<_> = clean.as_array().unwrap().iter().filter(|f| f["severity"] == "error").collect();
@@ -227,7 +240,10 @@ fn failover(demo: &mut Demo) {
 fn dropped_schema(demo: &Demo) {
     demo.sh("node1", "mariadb -e 'DROP DATABASE platform'");
     let words = demo.run(&["status"]).expect(3).stdout;
-    assert!(words.contains("the database lacks platform") && words.contains("quorate db restore"), "{words}");
+    assert!(
+        words.says(msg!("note-schemas-missing", schemas = "platform*")) && words.contains("quorate db restore"),
+        "{words}"
+    );
     demo.apply().expect(0);
     demo.status().expect(0);
 }
@@ -248,7 +264,7 @@ web.urlopen(web.Request("https://127.0.0.1:2379/v3/maintenance/alarm", order), c
     let status = demo.status().expect(4).json();
     assert_eq!(capability(&status, "coordination")["state"], "lost", "{status:#}");
     let words = demo.run(&["status"]).expect(4).stdout;
-    assert!(words.contains("refuses every write") && words.contains("NOSPACE"), "{words}");
+    assert!(words.says(msg!("note-etcd-full")) && words.contains("NOSPACE"), "{words}");
     eventually("the alert fires", Duration::from_secs(10), || alert(demo, "etcd") == Some(Level::Lost));
     demo.etcdctl("node1", "alarm disarm");
     eventually("etcd takes writes again", Duration::from_secs(10), || demo.status().code == 0);

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use crate::cases::{cases, proof};
 use crate::drill::assert_as_predicted;
+use crate::messages::{Expected, Says, msg};
 use crate::support::{Demo, eventually, options, untouched};
 
 pub const FILE: &str = "\
@@ -128,9 +129,9 @@ impl Demo {
     }
 
     #[track_caller]
-    pub fn refuses(&self, said: &str) {
+    pub fn refuses(&self, said: impl Into<Expected>) {
         let refused = self.apply().expect(1);
-        assert!(refused.stderr.contains(said), "{refused:?}");
+        assert!(refused.stderr.says(said), "{refused:?}");
     }
 }
 
@@ -138,10 +139,10 @@ impl Demo {
 fn what_was_flushed_outlives_any_host_and_nothing_old_is_served() {
     let mut demo = fresh("e2e-storage", FILE, ALL.len());
     demo.sh("node4", "mkdir /grdata; touch /grdata/theirs");
-    demo.refuses("node4: /grdata has files");
+    demo.refuses(msg!("note-mount-hides", path = "/grdata").on("node4"));
     demo.sh("node4", "rm /grdata/theirs");
     demo.edit("replicas: 2,", "replicas: 2, directory: /srv/other,");
-    demo.refuses("node2: /srv/other is on the disk of the system");
+    demo.refuses(msg!("note-brick-on-system-disk", directory = "/srv/other").on("node2"));
     demo.edit(" directory: /srv/other,", "");
     assert_eq!(demo.try_sh("node1", "ls -d /etc/quorate /grdata").1, "", "something was begun");
     demo.apply().expect(0);
@@ -251,7 +252,7 @@ fn a_copy_that_is_behind_is_left_alone(demo: &mut Demo) {
     let wanted = upper.join("etc/systemd/system/multi-user.target.wants/quorate-brick-heal.service");
     std::fs::remove_file(wanted).unwrap();
     demo.lab.start("node1").unwrap();
-    eventually("it is known to be behind", LIMIT, || demo.run(&["status"]).stdout.contains("this brick lacks changes"));
+    eventually("it is known to be behind", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-brick-behind")));
     assert_eq!(demo.storage(), (json!("degraded"), json!(0)));
     assert_ne!(demo.run(&["node", "ok-to-stop", "node2"]).code, 0);
     demo.lab.kill("node2").unwrap();
@@ -298,11 +299,11 @@ fn replaced_under_open_files(from_image: bool) {
     // With another's /etc/hosts no brick would be found again.
     let spoil = "sed -i /brick-1/d /etc/hosts; chattr +i /etc/hosts";
     demo.sh("node3", &format!("systemctl stop quorate-mount-watch; {spoil}; systemctl start quorate-mount-watch"));
-    eventually("the file is named", LIMIT, || demo.run(&["status"]).stdout.contains("cannot be put back"));
+    eventually("the file is named", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-mount-names")));
     demo.sh("node3", "chattr -i /etc/hosts");
     eventually("the bricks have names", LIMIT, || demo.try_sh("node3", "getent hosts brick-1.quorate.invalid").0 == 0);
     demo.edit("path: /grdata }", "path: /grdata, roles: [control, compute] }");
-    assert!(demo.run(&["plan"]).stdout.contains("is unmounted on node1, node2"));
+    assert!(demo.run(&["plan"]).stdout.says(msg!("note-plan-unmount", hosts = "node1, node2*")));
     demo.edit(", roles: [control, compute] }", " }");
 
     let mut copies = ["node1", "node2"];
@@ -317,15 +318,15 @@ fn replaced_under_open_files(from_image: bool) {
                     "node2",
                     "systemctl stop quorate-brick; mkdir /srv/glusterfs/.old; mv /srv/glusterfs/* /srv/glusterfs/.old; ! systemctl start quorate-brick",
                 );
-                assert!(demo.run(&["status"]).expect(3).stdout.contains("holds no brick"));
-                assert!(demo.run(&["apply", "--yes"]).stdout.contains("the brick on node2 is empty"));
+                assert!(demo.run(&["status"]).expect(3).stdout.says(msg!("note-brick-not-prepared")));
+                assert!(demo.run(&["apply", "--yes"]).stdout.says(msg!("note-plan-brick-copies", host = "node2")));
                 eventually("it has the file", HEALING, || {
                     demo.try_sh("node2", &format!("ls {BRICK}/early-name")).0 == 0
                 });
                 // The old disk is put back, and the new one misses a renaming.
                 let swap = "systemctl stop quorate-brick; cd /srv/glusterfs; mkdir .new; mv * .new; mv .old/* .; rmdir .old; mv .new .old";
                 demo.sh("node2", &format!("{swap}; ! systemctl start quorate-brick"));
-                demo.refuses("is a brick that another host or disk has replaced");
+                demo.refuses(msg!("note-brick-outdated"));
                 demo.sh("node4", "mv /grdata/early-name /grdata/late-name");
                 demo.sh("node2", &format!("{swap}; systemctl start quorate-brick"));
             }
@@ -335,22 +336,28 @@ fn replaced_under_open_files(from_image: bool) {
                 // No copy goes for a successor that could not serve.
                 let in_order = ["node", "replace", "node2", &successor, "--yes"];
                 for (spoil, repair, said) in [
-                    ("mkdir /grdata; touch /grdata/theirs", "rm -r /grdata", "/grdata has files"),
-                    ("mkdir -p /srv/glusterfs/brick/theirs", "rm -r /srv/glusterfs/brick", BRICK),
+                    (
+                        "mkdir /grdata; touch /grdata/theirs",
+                        "rm -r /grdata",
+                        msg!("note-mount-hides", path = "/grdata"),
+                    ),
+                    ("mkdir -p /srv/glusterfs/brick/theirs", "rm -r /srv/glusterfs/brick", BRICK.into()),
                 ] {
                     demo.sh("node5", spoil);
                     let refused = demo.run(&in_order).expect(1).stderr;
-                    assert!(refused.contains("node5") && refused.contains(said), "{refused}");
+                    assert!(refused.contains("node5") && refused.says(&said), "{refused}");
                     let (old, new) =
                         (format!("node2, address: {}12", demo.prefix()), successor.replace('=', ", address: "));
                     demo.edit(&old, &new);
-                    assert!(demo.run(&["apply", "--yes", "--remove-hosts"]).expect(1).stderr.contains(said));
+                    assert!(demo.run(&["apply", "--yes", "--remove-hosts"]).expect(1).stderr.says(said));
                     demo.edit(&new, &old);
                     demo.sh("node2", "systemctl is-active quorate-brick");
                     demo.sh("node5", repair);
                 }
                 demo.sh("node2", "systemctl stop 'ssh.*'");
-                assert!(demo.run(&replace).expect(1).stderr.contains("still reaches its GlusterFS"));
+                assert!(
+                    demo.run(&replace).expect(1).stderr.says(msg!("note-remove-host-serves", component = "GlusterFS"))
+                );
                 demo.lab.kill("node2").unwrap();
                 demo.run(&replace).expect(0);
                 copies[1] = "node5";
@@ -401,9 +408,9 @@ fn only_two_copies_without_an_arbiter_part_ways() {
         if from_image {
             demo.take_glusterfs_from_the_image();
         }
-        let foretold = "split-brain is possible: if the network is cut between node1 and node2";
+        let foretold = msg!("note-glusterfs-may-split", one = "node1", other = "node2");
         let said = crate::survive::run(demo.directory(), &["survive", demo.file().to_str().unwrap()]).expect(0).stdout;
-        assert_eq!(said.contains(foretold), parts, "{said}");
+        assert_eq!(said.says(foretold), parts, "{said}");
         demo.apply().expect(0);
         demo.sh("node1", "echo before > /grdata/file; sync /grdata/file");
         let side = |hosts: &[&str]| hosts.iter().map(|host| (*host).to_owned()).collect();
@@ -450,7 +457,7 @@ fn bare_hosts_mount_it_in_their_own_namespace() {
 
     let export = "    export: { vip: 10.88.0.106 }\n    mounts:".replace("10.88.0.", &demo.prefix());
     demo.edit("    mounts:", &export);
-    demo.refuses("nfs-ganesha-gluster, and has no package manager");
+    demo.refuses(msg!("note-preflight-not-in-image", package = "*nfs-ganesha-gluster"));
     demo.edit(&export, "    mounts:");
     // The bricks' fence comes from the image too.
     demo.append(

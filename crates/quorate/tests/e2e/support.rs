@@ -12,6 +12,7 @@ use mysql::prelude::Queryable;
 use tempfile::TempDir;
 
 use crate::bare::image;
+use crate::messages::{Says, msg};
 use crate::writer;
 
 /// The hosts of every lab here.
@@ -223,7 +224,8 @@ impl Demo {
         *self.last.lock().unwrap() = format!("quorate {line}: exit {}\n{}{}", ended.code, ended.stdout, ended.stderr);
         if words[0] == "status" && ended.code == 0 {
             // It judges by the file that was applied last.
-            let differs = ended.stderr.contains("not the one that was applied last");
+            // Upgrade tests also run earlier releases, which have their own wording.
+            let differs = ended.stderr.says(msg!("file-differs").or("not the one that was applied last".into()));
             self.assert_served(&if differs { self.applied() } else { self.cluster() }, &ended);
         }
         ended

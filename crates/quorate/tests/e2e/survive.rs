@@ -5,6 +5,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
+use crate::messages::{Says, msg};
 use crate::support::Ended;
 
 pub fn run(directory: &Path, words: &[&str]) -> Ended {
@@ -28,8 +29,8 @@ fn with_example() -> tempfile::TempDir {
 fn single_points_are_named_with_what_to_do() {
     let directory = with_example();
     let said = run(directory.path(), &["survive", "c.yaml"]).expect(0).stdout;
-    assert!(said.contains("host node4: its failure takes down control plane, database"), "{said}");
-    assert!(said.contains("write galera"), "{said}");
+    assert!(said.says(msg!("page-single-ends", capabilities = "control plane, database*").on("host node4")), "{said}");
+    assert!(said.says(msg!("page-remedy-mariadb")), "{said}");
     let page = directory.path().join("page.html");
     run(directory.path(), &["survive", "c.yaml", "--lang", "zh-CN", "--html", page.to_str().unwrap()]).expect(0);
     assert!(std::fs::read_to_string(page).unwrap().starts_with("<!DOCTYPE html>"));

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::firewall::harden;
+use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 
 const LIMIT: Duration = Duration::from_secs(90);
@@ -32,7 +33,7 @@ fn a_cluster_that_runs_gets_a_time_of_its_own_which_outlives_its_source() {
     demo.apply().expect(0);
     assert_eq!(HOSTS.map(|host| demo.invocation(host, "mariadb")), started);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
-    assert!(demo.run(&["status"]).expect(0).stdout.contains("No time server outside is followed"));
+    assert!(demo.run(&["status"]).expect(0).stdout.says(msg!("note-time-alone")));
     let address = |n: u8| format!("{}{n}", demo.prefix());
     eventually("all follow the first", LIMIT, || {
         ["node2", "node3"].iter().all(|host| follows(&demo, host) == address(11))
@@ -50,7 +51,7 @@ fn a_cluster_that_runs_gets_a_time_of_its_own_which_outlives_its_source() {
 
     demo.sh("node1", "systemctl stop quorate-time");
     let said = demo.run(&["status"]).expect(3).stdout;
-    assert!(said.contains("node1: chrony does not answer"), "{said}");
+    assert!(said.says(msg!("note-time-silent").on("node1")), "{said}");
     // Otherwise they would run on by themselves for hours.
     demo.sh("node2", "systemctl restart quorate-time");
     demo.sh("node3", "systemctl restart quorate-time");
@@ -71,7 +72,7 @@ fn a_cluster_that_runs_gets_a_time_of_its_own_which_outlives_its_source() {
     eventually("the server is followed", LIMIT, || {
         ["node1", "node2"].iter().all(|host| follows(&demo, host) == address(8))
     });
-    assert!(!demo.run(&["status"]).stdout.contains("No time server outside"));
+    assert!(!demo.run(&["status"]).stdout.says(msg!("note-time-alone")));
 
     demo.edit(&format!("  time: {{ servers: [{}] }}\n", address(8)), "");
     demo.apply().expect(0);
@@ -94,11 +95,11 @@ mod emulated {
         // Emulated, it needs longer to start than a probe may take.
         demo.sh("node4", "rm /usr/sbin/nft");
         demo.sh("node4", "date -s '1 year ago'");
-        assert!(demo.apply().expect(1).stderr.contains("node4: the host's clock is"));
+        assert!(demo.apply().expect(1).stderr.says(msg!("note-preflight-clock-behind").on("node4")));
         demo.sh("node4", "test ! -e /etc/quorate");
 
         demo.edit("  endpoints:\n", "  time: {}\n  endpoints:\n");
-        assert!(demo.run(&["check", "--hosts"]).expect(0).stdout.contains("sets these clocks"));
+        assert!(demo.run(&["check", "--hosts"]).expect(0).stdout.says(msg!("note-preflight-clocks-set")));
         demo.apply().expect(0);
         assert!(off(&demo, "node4").abs() <= 2);
         demo.sh("node4", "cd /etc/quorate/pki && openssl verify -CAfile ca.crt -untrusted host.crt host.crt");
@@ -112,8 +113,8 @@ mod emulated {
             updates.len() > 4
         });
         demo.sh("node4", "date -s '1 year'");
-        assert!(demo.run(&["status"]).expect(3).stdout.contains("s ahead of the site's time"));
-        assert!(demo.apply().expect(1).stderr.contains("days ahead of this machine's"));
+        assert!(demo.run(&["status"]).expect(3).stdout.says(msg!("note-time-ahead")));
+        assert!(demo.apply().expect(1).stderr.says(msg!("note-preflight-clock-ahead")));
         demo.sh("node4", "systemctl restart quorate-time");
         eventually("it is set again", LIMIT, || agreeing(&demo) == 4);
 

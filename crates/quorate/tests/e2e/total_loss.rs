@@ -6,6 +6,7 @@ use std::process::Command;
 use std::time::Instant;
 
 use crate::backup::moment;
+use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../examples/replication.yaml");
@@ -106,7 +107,7 @@ fn a_cluster_comes_back_from_what_the_page_says_to_keep() {
         run(&demo, commands);
     }
     let listed = &run(&demo, list)[0].stdout;
-    assert!(listed.contains(&backup) && listed.contains("another cluster"), "{listed}");
+    assert!(listed.contains(&backup) && listed.says(msg!("backup-of-another")), "{listed}");
     let lead = demo.primary();
     run(&demo, restore);
     // The same in the place of what is there by now.

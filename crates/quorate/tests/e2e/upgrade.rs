@@ -5,6 +5,7 @@ use std::process::Command;
 use std::time::Duration;
 
 use crate::cases::cases;
+use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, HOSTS};
 use crate::writer::Writer;
 
@@ -52,9 +53,9 @@ fn newer_packages_and_reboots_come_to_one_host_after_another() {
     );
     demo.sh("node1", "mkdir /srv/backup");
     demo.apply().expect(0);
-    let no_backup = || demo.status().stdout.contains("no backup yet");
+    let no_backup = || demo.status().stdout.says(msg!("note-backup-none-yet"));
     assert!(no_backup());
-    assert!(demo.run(&["node", "ok-to-stop", "node1"]).expect(0).stderr.contains("none can be made or restored"));
+    assert!(demo.run(&["node", "ok-to-stop", "node1"]).expect(0).stderr.says(msg!("stop-has-backups")));
     offer_newer_packages(&demo);
     let writer = Writer::start(&demo);
     writer.write(20, Duration::from_secs(20));
@@ -75,7 +76,7 @@ fn newer_packages_and_reboots_come_to_one_host_after_another() {
     }
     assert_eq!(HOSTS.map(|host| demo.invocation(host, "mariadb")), before, "what has no newer version stays");
     demo.assert_one_of_each();
-    assert!(demo.run(&["upgrade", "--yes"]).expect(0).stdout.contains("newest"));
+    assert!(demo.run(&["upgrade", "--yes"]).expect(0).stdout.says(msg!("upgrade-newest")));
 
     let boot = |host: &str| demo.sh(host, "cut -d' ' -f22 /proc/1/stat");
     let hosts = cases(HOSTS, 1);

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use mysql::prelude::Queryable;
 use serde_json::Value;
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
 /// How often the holders are counted; each count asks three hosts and takes some tens of milliseconds.
@@ -121,7 +122,7 @@ fn moved_while_a_host_was_away(demo: &mut Demo) {
 fn filtered_before(demo: &Demo) {
     demo.sh("node1", FILTER);
     let refused = demo.apply().expect(1);
-    assert!(refused.stderr.contains("node1: nftables refuses"), "{}", refused.stderr);
+    assert!(refused.stderr.says(msg!("note-preflight-firewall", by = "nftables").on("node1")), "{}", refused.stderr);
     assert!(refused.stderr.contains("nft 'insert rule inet careful input tcp dport { 80, 3306 } accept"));
     demo.sh("node1", NO_FILTER);
     demo.apply().expect(0);

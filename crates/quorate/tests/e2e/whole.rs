@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use crate::messages::{Says, msg};
 use crate::neighbour::Neighbour;
 use crate::support::{Demo, eventually};
 
@@ -35,8 +36,10 @@ fn foreign_data(demo: &Demo) {
     for words in [&["check", "--hosts"][..], &["plan"], &["apply", "--yes"]] {
         let refused = demo.run(words).expect(1);
         let said = format!("{}{}", refused.stdout, refused.stderr);
-        for (host, what) in [("node1", moved), ("node2", "shop"), ("node3", "another database server")] {
-            assert!(said.lines().any(|line| line.contains(host) && line.contains(what)), "{words:?}: {said}");
+        for (host, what) in
+            [("node1", moved.into()), ("node2", "shop".into()), ("node3", msg!("note-preflight-server-shares-files"))]
+        {
+            assert!(said.lines().any(|line| line.contains(host) && line.says(&what)), "{words:?}: {said}");
         }
     }
     assert_eq!(all_of(demo), before);
@@ -48,7 +51,11 @@ fn foreign_data(demo: &Demo) {
     );
     demo.sh("node3", "systemctl daemon-reload && systemctl restart shop-db");
     let refused = demo.run(&["apply", "--yes"]).expect(1).stderr;
-    assert!(refused.contains("port 3307 is taken by mariadbd[") && !refused.contains("(process"), "{refused}");
+    assert!(
+        refused.says(msg!("note-preflight-port-taken", port = 3307, process = "mariadbd[*"))
+            && !refused.says(msg!("note-preflight-server-shares-files")),
+        "{refused}"
+    );
     neighbour.remove(demo);
     demo.sh("node1", &format!("rm {moved}"));
     demo.sh("node2", "systemctl restart mariadb && mariadb -e 'DROP DATABASE shop' && systemctl stop mariadb");
@@ -89,29 +96,29 @@ fn what_cannot_be_done_whole_is_refused_and_nothing_is_touched() {
     let gone = file.lines().find(|l| l.contains("name: node4")).unwrap();
     let third = format!("{}13", demo.prefix());
     let cases = [
-        ("another mode", file.replace("galera: {}", "replication: {}"), "galera"),
-        ("a host that left", file.replace(gone, ""), "node4"),
-        ("a host with another name", file.replace("name: node3", "name: omega"), "node3"),
+        ("another mode", file.replace("galera: {}", "replication: {}"), "galera".into()),
+        ("a host that left", file.replace(gone, ""), "node4".into()),
+        ("a host with another name", file.replace("name: node3", "name: omega"), "node3".into()),
         (
             "a host in another's place",
             file.replace("name: node3", "name: node5")
                 .replace(&third, &format!("{}14", demo.prefix()))
                 .replace(gone, ""),
-            "node3",
+            "node3".into(),
         ),
         (
             "an address that somebody has",
             file.replace(&demo.database_vip(), &demo.lab.operator().to_string()),
-            "already answers",
+            msg!("note-preflight-vip-taken"),
         ),
-        ("a member that moved", file.replace(&third, &format!("{}33", demo.prefix())), "node3"),
+        ("a member that moved", file.replace(&third, &format!("{}33", demo.prefix())), "node3".into()),
     ];
     for (case, text, named) in cases {
         assert_ne!(text, file, "{case}");
         std::fs::write(demo.file(), text).unwrap();
         for words in [&["plan"][..], &["apply", "--yes"]] {
             let refused = demo.run(words).expect(1);
-            assert!(refused.stderr.contains(named), "{case}, {words:?}: {}", refused.stderr);
+            assert!(refused.stderr.says(&named), "{case}, {words:?}: {}", refused.stderr);
         }
         // A busy machine may keep one look waiting for an answer.
         let mut said = String::new();
@@ -120,7 +127,7 @@ fn what_cannot_be_done_whole_is_refused_and_nothing_is_touched() {
             said = status.stderr;
             status.code == 0
         });
-        assert!(said.contains("not the one that was applied last"), "{case}: {said}");
+        assert!(said.says(msg!("file-differs")), "{case}: {said}");
         assert_eq!(all_of(&demo), before, "{case}");
     }
 

@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::process::{Command, Stdio};
 
+use crate::messages::{Expected, Says, msg};
 use crate::support::{Demo, Ended, HOSTS};
 
 /// The program, without any host.
@@ -39,18 +40,25 @@ fn wrong_files_are_refused_with_the_place_and_the_way_out() {
     };
     let old_key = "keyFile: ~/.ssh/id_ed25519";
     // What is in the file, and what must be said about it: the place as line:column, what was found, what to write.
-    let cases: [(&str, String, &[&str]); 9] = [
+    let cases: [(&str, String, &[Expected]); 9] = [
         (
             "bracket",
             replaced("[control, gateway, database]", "[control, gateway"),
-            &["cluster.yaml:24:", "closing bracket"],
+            &[
+                "cluster.yaml:24:".into(),
+                msg!("problem-yaml-syntax", detail = "comma").or(msg!("problem-yaml-syntax", detail = "bracket-close")),
+            ],
         ),
-        ("key", replaced("failureDomain:", "failureDomian:"), &["failureDomian", "failureDomain", "cluster.yaml:24:"]),
-        ("twice", replaced("name: node2,", "name: node1,"), &["node1"]),
-        ("type", replaced("name: demo", "name: [demo]"), &["cluster.yaml:"]),
-        ("empty", String::new(), &["quorate init"]),
-        ("password", replaced("user: root", "user: root\n    password: hunter2"), &["passwordFrom"]),
-        ("vip", replaced("vip: 10.88.0.100", "vip: 10.88.0.11"), &["10.88.0.11", "node1"]),
+        (
+            "key",
+            replaced("failureDomain:", "failureDomian:"),
+            &["failureDomian".into(), "failureDomain".into(), "cluster.yaml:24:".into()],
+        ),
+        ("twice", replaced("name: node2,", "name: node1,"), &["node1".into()]),
+        ("type", replaced("name: demo", "name: [demo]"), &["cluster.yaml:".into()]),
+        ("empty", String::new(), &["quorate init".into()]),
+        ("password", replaced("user: root", "user: root\n    password: hunter2"), &["passwordFrom".into()]),
+        ("vip", replaced("vip: 10.88.0.100", "vip: 10.88.0.11"), &["10.88.0.11".into(), "node1".into()]),
         (
             "even",
             replaced("node3, address", "node3, address").replacen(
@@ -58,16 +66,16 @@ fn wrong_files_are_refused_with_the_place_and_the_way_out() {
                 "roles: [gateway, database], failureDomain: { rack: c }",
                 1,
             ),
-            &["2 members", "etcd"],
+            &[msg!("problem-etcd-even", members = 2)],
         ),
-        ("binary", "\u{0}\u{1}\u{fffd}: [".to_owned(), &["cluster.yaml:"]),
+        ("binary", "\u{0}\u{1}\u{fffd}: [".to_owned(), &["cluster.yaml:".into()]),
     ];
     for (name, text, said) in cases {
         std::fs::write(path("cluster.yaml"), text).unwrap();
         for command in ["check", "plan", "apply", "status", "destroy"] {
             let ended = run(directory.path(), &[command]).expect(2);
             for expected in said {
-                assert!(ended.stderr.contains(expected), "{name}, {command}: {expected} is not in {}", ended.stderr);
+                assert!(ended.stderr.says(expected), "{name}, {command}: {expected:?} is not in {}", ended.stderr);
             }
             assert!(!ended.stderr.contains("hunter2"), "{name}: a password is shown");
         }
@@ -83,22 +91,25 @@ fn wrong_files_are_refused_with_the_place_and_the_way_out() {
     std::fs::write(path("empty"), "").unwrap();
     std::fs::write(path("blank"), "\r\nhunter2\r\n").unwrap();
     let password = |name: &str| format!("passwordFrom: {{ file: {} }}", path(name).display());
-    let cases: [(String, &[&str]); 9] = [
-        (key("key"), &["public key", "private"]),
-        (key("id.pub"), &["public key", "private"]),
-        (key("locked"), &["passphrase", "ssh-add", "passphraseFrom"]),
-        (format!("{}\n    passphraseFrom: {{ file: {} }}", key("locked"), path("key").display()), &["does not open"]),
-        (key("nothing"), &["no such file", "keyFile"]),
-        ("passwordFrom: { env: QUORATE_NOT_SET }".to_owned(), &["QUORATE_NOT_SET"]),
-        (password("nothing"), &["nothing"]),
-        (password("empty"), &["empty", "no login was tried"]),
-        (password("blank"), &["first line", "no login was tried"]),
+    let cases: [(String, &[Expected]); 9] = [
+        (key("key"), &[msg!("note-ssh-key-public")]),
+        (key("id.pub"), &[msg!("note-ssh-key-public")]),
+        (key("locked"), &[msg!("note-ssh-key-encrypted")]),
+        (
+            format!("{}\n    passphraseFrom: {{ file: {} }}", key("locked"), path("key").display()),
+            &[msg!("note-ssh-key-wrong-passphrase")],
+        ),
+        (key("nothing"), &[msg!("note-ssh-key-missing")]),
+        ("passwordFrom: { env: QUORATE_NOT_SET }".to_owned(), &["QUORATE_NOT_SET".into()]),
+        (password("nothing"), &["nothing".into()]),
+        (password("empty"), &[msg!("note-secret-file-empty", what = "file")]),
+        (password("blank"), &[msg!("note-secret-file-empty", what = "line")]),
     ];
     for (login, said) in cases {
         std::fs::write(path("cluster.yaml"), replaced(old_key, &login)).unwrap();
         run(directory.path(), &["check"]).expect(0);
         let ended = run(directory.path(), &["plan"]).expect(2);
-        assert!(said.iter().all(|text| ended.stderr.contains(text)), "{login}: {}", ended.stderr);
+        assert!(said.iter().all(|text| ended.stderr.says(text)), "{login}: {}", ended.stderr);
         assert!(!ended.stderr.contains("hunter2"), "{login}: a password is shown");
     }
     assert!(!path("state").exists(), "nothing was remembered of a file that is wrong");
@@ -169,7 +180,7 @@ fn hosts_that_cannot_be_worked_on_are_named_and_nothing_is_done() {
     let from = format!("sudo: {{ passwordFrom: {{ file: {} }} }}", demo.directory().join("wrong").display());
     demo.edit("sudo: {}", &from);
     let ended = run(&["apply", "--yes"]);
-    assert!(ended.code == 2 && ended.stderr.contains("the password is wrong"), "{ended:?}");
+    assert!(ended.code == 2 && ended.stderr.says(msg!("note-ssh-sudo-password-wrong")), "{ended:?}");
     assert!(!ended.stderr.contains("not-the-password"), "{ended:?}");
     // A key that no host knows.
     let other = demo.directory().join("other");

@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex};
 
 use serde_json::Value;
 
+use crate::messages::{Expected, Says, msg};
 use crate::run::{Ended, Place};
 use crate::wares::{chart, image, noise};
 
@@ -29,9 +30,9 @@ fn stocked() -> Place {
 }
 
 #[track_caller]
-fn ends(code: i32, ended: Ended, said: &[&str]) -> String {
+fn ends(code: i32, ended: Ended, said: &[Expected]) -> String {
     let all = format!("{}{}", ended.stdout, ended.stderr);
-    assert!(ended.code == code && said.iter().all(|words| all.contains(words)), "{}: {all}", ended.code);
+    assert!(ended.code == code && said.iter().all(|words| all.says(words)), "{}: {all}", ended.code);
     ended.stdout
 }
 
@@ -43,12 +44,12 @@ fn a_bundle_in_parts_is_an_image_layout_with_a_signed_repository() {
     let made = ends(
         0,
         place.run(&["bundle", "create", "--part-size", "1M"]),
-        &["bundle.tar.003", "images 1, charts 1, files 2"],
+        &["bundle.tar.003".into(), "images 1, charts 1, files 2".into()],
     );
     let signer = made.rsplit("signer: ").next().unwrap().trim();
     ends(0, place.run(&["bundle", "verify", "--signer", signer]), &[]);
-    ends(2, place.run(&["bundle", "verify", "--signer", &"A".repeat(128)]), &["another key"]);
-    ends(2, place.run(&["bundle", "create"]), &["there already"]);
+    ends(2, place.run(&["bundle", "verify", "--signer", &"A".repeat(128)]), &[msg!("note-bundle-other-signer")]);
+    ends(2, place.run(&["bundle", "create"]), &[msg!("note-bundle-exists")]);
     let listed: Value =
         serde_json::from_str(&place.run(&["bundle", "inspect", "bundle.tar.001", "--json"]).stdout).unwrap();
     let names = |kind: &str| listed[kind].as_object().unwrap().keys().cloned().collect::<Vec<_>>().join(", ");
@@ -65,23 +66,27 @@ fn a_bundle_in_parts_is_an_image_layout_with_a_signed_repository() {
         blob("files/big.iso")
     );
     if without_lab::has_tool("gpgv") {
-        ends(0, place.shell(&by_hand), &["Good signature", r#""appVersion": "1.10""#, r#""hidden": "true""#]);
+        ends(
+            0,
+            place.shell(&by_hand),
+            &["Good signature".into(), r#""appVersion": "1.10""#.into(), r#""hidden": "true""#.into()],
+        );
     }
 
     ends(
         2,
         place.shell("printf x | dd of=bundle.tar.002 bs=1 seek=9 conv=notrunc; $quorate bundle verify"),
-        &["files/big.iso"],
+        &["files/big.iso".into()],
     );
     for part in ["bundle.tar.001", "bundle.tar.002"] {
         ends(
             2,
             place.shell(&format!("mv {part} away; $quorate bundle inspect; code=$?; mv away {part}; exit $code")),
-            &[part],
+            &[part.into()],
         );
     }
-    ends(2, place.shell("rm bundle.tar.003; $quorate bundle verify"), &["bundle.tar.003", "missing"]);
-    ends(2, place.run(&["bundle", "verify", "web.tgz"]), &["no bundle"]);
+    ends(2, place.shell("rm bundle.tar.003; $quorate bundle verify"), &["bundle.tar.003".into(), "missing".into()]);
+    ends(2, place.run(&["bundle", "verify", "web.tgz"]), &[msg!("note-bundle-none")]);
 }
 
 #[test]
@@ -89,13 +94,13 @@ fn a_later_bundle_carries_the_difference_alone() {
     let place = stocked();
     ends(0, place.run(&["bundle", "create"]), &[]);
     let change = "sed -i 's/, { from: 文档, as: docs }/, { from: bundle.yaml }/' bundle.yaml; $quorate bundle create --from bundle.tar -o next.tar";
-    ends(0, place.shell(change), &["leaves out 2.3 MiB"]);
+    ends(0, place.shell(change), &[msg!("bundle-partial", size = "2.3 MiB")]);
     assert!(fs::metadata(place.path().join("next.tar")).unwrap().len() < 20_000);
     ends(0, place.run(&["bundle", "verify", "next.tar"]), &[]);
     ends(
         0,
         place.run(&["bundle", "diff", "bundle.tar", "next.tar"]),
-        &["+ files/bundle.yaml\n- files/docs/a b.txt\n1 new, 0 changed"],
+        &["+ files/bundle.yaml\n- files/docs/a b.txt\n1 new, 0 changed".into()],
     );
 }
 
@@ -163,7 +168,7 @@ fn all_that_fails_is_listed_and_the_next_run_fetches_only_the_rest() {
         fs::write(place.path().join("bundle.yaml"), recipe).unwrap();
         place.run(&["bundle", "create"])
     };
-    ends(1, create("1", "1.2.0+b", ""), &["docker login"]);
+    ends(1, create("1", "1.2.0+b", ""), &["docker login".into()]);
     fs::create_dir(place.path().join(".docker")).unwrap();
     let login = serde_json::json!({ "auths": { &server: { "auth": "bWU6aHVudGVyMg==" } } });
     fs::write(place.path().join(".docker/config.json"), login.to_string()).unwrap();
@@ -172,7 +177,13 @@ fn all_that_fails_is_listed_and_the_next_run_fetches_only_the_rest() {
     ends(
         1,
         failed,
-        &["web:2: the server answers 404", "but 1.2.0+b", "absent cannot be read", "`sha256`", "4 of its items"],
+        &[
+            msg!("note-bundle-download-status", status = 404).on("web:2"),
+            msg!("note-bundle-chart-unlisted", versions = "1.2.0+b"),
+            msg!("note-bundle-unreadable", path = "*absent"),
+            "`sha256`".into(),
+            msg!("note-bundle-incomplete", count = 4),
+        ],
     );
     let stored = || {
         std::mem::take(&mut *asked.lock().unwrap())
@@ -186,7 +197,7 @@ fn all_that_fails_is_listed_and_the_next_run_fetches_only_the_rest() {
         "each goes on where it broke: {first:?}"
     );
     assert!(first.iter().all(|line| !line.contains("Bearer")), "no token follows a redirect: {first:?}");
-    ends(0, create("1", "1.2.0+b", ""), &["images 1, charts 1"]);
+    ends(0, create("1", "1.2.0+b", ""), &["images 1, charts 1".into()]);
     assert_eq!(stored(), [""; 0]);
     ends(0, place.shell("$quorate bundle verify && ! ls -d .bundle.tar*"), &[]);
 }
@@ -199,10 +210,10 @@ fn a_file_or_chart_needs_no_keys() {
         "name: a\ncharts: [web.tgz]\nfiles:\n- big.iso\n- { from: web.tgz, as: 1.10 }",
     )
     .unwrap();
-    ends(0, place.run(&["bundle", "create"]), &["charts 1"]);
-    ends(0, place.run(&["bundle", "inspect"]), &["files/big.iso", "files/1.10"]);
+    ends(0, place.run(&["bundle", "create"]), &["charts 1".into()]);
+    ends(0, place.run(&["bundle", "inspect"]), &["files/big.iso".into(), "files/1.10".into()]);
     fs::write(place.path().join("bundle.yaml"), "name: a\nfiles: [{ form: a }]").unwrap();
-    ends(2, place.run(&["bundle", "create", "-o", "next.tar"]), &["form", "from"]);
+    ends(2, place.run(&["bundle", "create", "-o", "next.tar"]), &["form".into(), "from".into()]);
 }
 
 #[test]
@@ -223,8 +234,8 @@ fn a_chart_comes_from_a_registry() {
     let chart = format!("{{ from: 'oci://{server}/charts', name: web, version: 1.2.0+b }}");
     fs::write(place.path().join("bundle.yaml"), format!("name: a\nplainHttp: ['{server}']\ncharts: [{chart}]"))
         .unwrap();
-    ends(0, place.run(&["bundle", "create"]), &["charts 1"]);
-    ends(0, place.run(&["bundle", "inspect", "--json"]), &["charts/web-1.2.0+b.tgz", digest.hex()]);
+    ends(0, place.run(&["bundle", "create"]), &["charts 1".into()]);
+    ends(0, place.run(&["bundle", "inspect", "--json"]), &["charts/web-1.2.0+b.tgz".into(), digest.hex().into()]);
 }
 
 #[test]
@@ -233,17 +244,20 @@ fn what_is_probably_not_meant_is_said() {
     fs::create_dir(place.path().join("disk")).unwrap();
     let files = RECIPE.replace("{ from: big.iso }", "{ from: web.tgz, as: bin/ }, { from: disk }");
     fs::write(place.path().join("bundle.yaml"), format!("{files}platforms: [x86_64, linux/aarch64, s390x]")).unwrap();
-    ends(2, place.run(&["bundle", "create", "-o", "new/"]), &["--output"]);
+    ends(2, place.run(&["bundle", "create", "-o", "new/"]), &["--output".into()]);
     ends(
         0,
         place.run(&["bundle", "create"]),
-        &["made for linux/amd64, linux/s390x, not for linux/arm64", "disk is empty"],
+        &[
+            msg!("note-bundle-no-platform", has = "linux/amd64, linux/s390x", platforms = "linux/arm64"),
+            msg!("note-bundle-empty-directory", path = "*disk"),
+        ],
     );
-    ends(0, place.run(&["bundle", "inspect"]), &["files/bin/web.tgz"]);
+    ends(0, place.run(&["bundle", "inspect"]), &["files/bin/web.tgz".into()]);
     ends(
         2,
         place.run(&["bundle", "create", "-o", "next.tar", "--from", "bundle.tar", "--key", "typo"]),
-        &["another key"],
+        &[msg!("note-bundle-former-signer")],
     );
     assert!(!place.path().join("typo").exists());
 }

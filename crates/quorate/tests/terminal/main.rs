@@ -4,6 +4,8 @@
 
 #[path = "../format_1/mod.rs"]
 mod format_1;
+#[path = "../messages/mod.rs"]
+mod messages;
 #[path = "../wares/mod.rs"]
 mod wares;
 
@@ -11,6 +13,7 @@ mod bundle;
 mod completion;
 mod earlier;
 mod language;
+mod matching;
 mod output;
 mod refused;
 mod run;

@@ -4,6 +4,7 @@ use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 use std::process::Stdio;
 
+use crate::messages::{Says, msg};
 use crate::run::{EXAMPLE, Place};
 
 #[test]
@@ -91,5 +92,5 @@ fn a_slip_on_three_hosts_is_three_to_correct() {
     let place = Place::new();
     std::fs::write(place.path().join("wrong.yaml"), EXAMPLE.replace("failureDomain", "failureDomian")).unwrap();
     let ended = place.run(&["check", "wrong.yaml"]);
-    assert!(ended.code == 2 && ended.stderr.contains("wrong.yaml: 3 to correct"), "{ended:?}");
+    assert!(ended.code == 2 && ended.stderr.says(msg!("file-problems", path = "wrong.yaml", count = 3)), "{ended:?}");
 }

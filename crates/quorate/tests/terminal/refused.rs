@@ -1,5 +1,6 @@
 //! What is said of a cluster file that is wrong or odd: to people briefly, to programs whole.
 
+use crate::messages::{Says, msg};
 use crate::run::{EXAMPLE, Place};
 
 /// Many hosts, on each of which the same key is misspelt.
@@ -32,9 +33,15 @@ fn people_get_the_first_few_of_a_kind_and_the_count() {
     let place = Place::new();
     std::fs::write(place.path().join("cluster.yaml"), misspelt(40)).unwrap();
     let ended = place.run(&["check"]);
-    assert_eq!(ended.stderr.matches("There is no key `adress`").count(), 5, "{}", ended.stderr);
+    assert_eq!(
+        ended.stderr.lines().filter(|line| line.says(msg!("problem-unknown-key", key = "adress"))).count(),
+        5,
+        "{}",
+        ended.stderr
+    );
     assert!(
-        ended.stderr.contains("35 more of this kind") && ended.stderr.contains("40 to correct"),
+        ended.stderr.says(msg!("file-problems-alike", count = 35))
+            && ended.stderr.says(msg!("file-problems", count = 40)),
         "{}",
         ended.stderr
     );
@@ -75,7 +82,7 @@ fn an_etcd_that_rainbonds_installer_would_overwrite_is_named_before_it_is_deploy
         std::fs::write(place.path().join("cluster.yaml"), text).unwrap();
         let ended = place.run(&["check"]);
         assert_eq!(ended.code, 0, "{ended:?}");
-        ended.stderr.contains("over that of Quorate on manage1, manage2, manage3")
+        ended.stderr.says(msg!("note-handover-rainbond-etcd", hosts = "manage1, manage2, manage3*"))
     };
     assert!(warns(&example.replace("etcd: { by: platform }", "")) && !warns(example));
 }
@@ -86,7 +93,7 @@ fn a_port_of_etcd_that_another_one_has_and_a_key_without_a_value_are_named() {
     for (more, said) in [
         ("etcd: { clientPort: 22 }", "etcd and SSH both need TCP port 22 on node1"),
         ("etcd: { peerPort: 4567 }", "etcd and galera both need TCP port 4567"),
-        ("notify:", "`notify` in line"),
+        ("notify:", "`notify` on line"),
         ("etcd: { clientPort: 12379 }", ""),
     ] {
         std::fs::write(place.path().join("cluster.yaml"), format!("{EXAMPLE}  {more}\n")).unwrap();
@@ -104,7 +111,7 @@ fn tls_without_a_value_is_named() {
     let vip = "vip: 10.88.0.100";
     std::fs::write(place.path().join("cluster.yaml"), EXAMPLE.replacen(vip, &format!("tls: , {vip}"), 1)).unwrap();
     let ended = place.run(&["check"]);
-    assert!(ended.code == 0 && ended.stderr.contains("platform has no value, so it has no TLS"), "{ended:?}");
+    assert!(ended.code == 0 && ended.stderr.says(msg!("tls-empty", endpoint = "platform")), "{ended:?}");
 }
 
 #[test]
@@ -112,5 +119,8 @@ fn a_public_key_that_is_not_there_is_named() {
     let place = Place::new();
     std::fs::write(place.path().join("cluster.yaml"), crate::run::EXAMPLE.replace("id_ed25519 ", "id.PUB ")).unwrap();
     let checked = place.run(&["check"]);
-    assert!(checked.code == 0 && checked.stderr.contains("`keyFile: ~/.ssh/id.PUB` names a public key"), "{checked:?}");
+    assert!(
+        checked.code == 0 && checked.stderr.says(msg!("key-public-missing", path = "~/.ssh/id.PUB")),
+        "{checked:?}"
+    );
 }

@@ -6,6 +6,7 @@ use lab::Options;
 
 use super::image;
 use crate::bootstrap::says;
+use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually, untouched};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/single.yaml");
@@ -20,7 +21,7 @@ const DAMAGE: &str = "data=$(echo /opt/quorate/engines/*.verity/data); \
 
 fn is_verified(demo: &Demo) {
     eventually("all is healthy", LIMIT, || demo.run(&["status"]).code == 0);
-    assert!(demo.run(&["status"]).stdout.contains("dm-verity checks the image on node1"));
+    assert!(demo.run(&["status"]).stdout.says(msg!("note-status-engines-verified", hosts = "node1*")));
     demo.sh(HOST, &format!("cat {IDLE} > /dev/null && ! touch {IDLE}"));
     for unit in ["etcd", "mariadb", "nginx", "keepalived"] {
         demo.sh(
@@ -43,12 +44,12 @@ fn a_block_that_has_changed_is_never_read() {
 
     demo.sh(HOST, DAMAGE);
     assert!(demo.try_sh(HOST, &format!("cat {IDLE} 2>&1 > /dev/null")).1.contains("Input/output error"));
-    says(demo.run(&["status"]), 3, "missing or damaged on node1");
-    says(demo.run(&["apply", "--yes"]), 1, "lack the image");
+    says(demo.run(&["status"]), 3, msg!("note-status-engines-unusable", hosts = "node1*"));
+    says(demo.run(&["apply", "--yes"]), 1, msg!("note-engines-missing"));
     let since = demo.invocation(HOST, "mariadb");
     demo.run(&["apply", "--yes", "--engines", &image]).expect(0);
     assert_eq!(demo.invocation(HOST, "mariadb"), since, "what runs goes on");
-    says(demo.run(&["status"]), 3, "still run from the damaged");
+    says(demo.run(&["status"]), 3, msg!("note-status-engines-replaced"));
     demo.lab.kill(HOST).unwrap();
     demo.lab.start(HOST).unwrap();
     is_verified(&demo);

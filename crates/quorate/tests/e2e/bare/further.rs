@@ -7,6 +7,7 @@ use lab::{Options, Release};
 use super::{image, image_for};
 use crate::bootstrap::says;
 use crate::cases::{cases, proof};
+use crate::messages::msg;
 use crate::support::{Demo, HOSTS, eventually, options};
 use crate::web::ask;
 
@@ -27,7 +28,7 @@ fn a_service_gets_its_packages_and_keeps_them() {
     let [plain, own] = [image(), image_for("services", &[SERVICES])].map(|path| path.display().to_string());
     for release in cases(std::iter::once(Release::Trixie).chain(proof().then_some(Release::Bullseye)), 1) {
         let demo = bare("e2e-bare-service", SERVICES, release);
-        says(demo.run(&["check", "--engines", &plain]), 0, "has no python3");
+        says(demo.run(&["check", "--engines", &plain]), 0, msg!("engines-left-out", packages = "python3*"));
         says(demo.run(&["check", "--hosts", "--engines", &plain]), 1, "--for");
         demo.run(&["check", "--hosts", "--engines", &own]).expect(0);
         says(demo.run(&["apply", "--yes", "--engines", &plain]), 1, "--for");
@@ -37,9 +38,9 @@ fn a_service_gets_its_packages_and_keeps_them() {
         assert!(status == 200 && page.contains("shop on node"), "{status} {page}");
         let inside = "nsenter -m -t $(systemctl show -p MainPID --value quorate-service-shop)";
         assert_eq!(demo.sh("node1", &format!("TZ=Asia/Shanghai {inside} date +%z")), "+0800\n");
-        says(demo.run(&["apply", "--yes", "--engines", &plain]), 1, "has no python3");
+        says(demo.run(&["apply", "--yes", "--engines", &plain]), 1, msg!("note-engines-lack", package = "python3"));
         demo.edit("[python3]", "[python3, jq]");
-        says(demo.run(&["apply", "--yes"]), 1, "has no jq");
+        says(demo.run(&["apply", "--yes"]), 1, msg!("note-engines-lack", package = "jq"));
         assert_eq!(images(&demo), 1);
 
         let text = std::fs::read_to_string(demo.file()).unwrap();

@@ -9,6 +9,7 @@ use lab::{Cut, Release};
 
 use crate::cases::{cases, proof};
 use crate::drill::{assert_as_predicted, said};
+use crate::messages::{Says, msg};
 use crate::prometheus::Prometheus;
 use crate::support::{Demo, ETCDCTL, eventually};
 use site::{EXAMPLE, LIMIT, MASTERS, Requests, web};
@@ -43,7 +44,10 @@ fn survives_its_masters(lab: &str, version: &str) {
     });
     demo.edit("name: node5,", "name: other,");
     let renamed = demo.run(&["plan"]);
-    assert!(renamed.code != 0 && format!("{renamed:?}").contains("as the node node5"), "{renamed:?}");
+    assert!(
+        renamed.code != 0 && format!("{renamed:?}").says(msg!("note-kubernetes-renamed", was = "node5")),
+        "{renamed:?}"
+    );
     demo.edit("name: other,", "name: node5,");
     a_wrong_repository_changes_nothing(&demo, version);
     demo.start_pods();
@@ -122,7 +126,7 @@ fn a_wrong_repository_changes_nothing(demo: &Demo, version: &str) {
     let (before, wrong) = (settings(), format!("{version}, imageRepository: wrong.example.com/k8s"));
     demo.edit(version, &wrong);
     let said = format!("{:?}", demo.run(&["apply", "--yes"]).expect(1));
-    assert!(said.contains("could not be pulled") && !said.contains("level=debug"), "{said}");
+    assert!(said.says(msg!("note-kubernetes-unpulled")) && !said.contains("level=debug"), "{said}");
     assert_eq!(settings(), before);
     demo.edit(&wrong, version);
     demo.settles(&["apply", "--yes"]);

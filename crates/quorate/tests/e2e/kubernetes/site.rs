@@ -14,6 +14,7 @@ use host::kubernetes::Api;
 use lab::{Options, Release};
 use serde_json::{Value, json};
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, eventually, options, timed};
 
 pub const EXAMPLE: &str = include_str!("../../../../../examples/kubernetes.yaml");
@@ -109,7 +110,7 @@ impl Demo {
     pub fn kill_run(&self, mut run: Child) {
         run.kill().and_then(|()| run.wait()).unwrap();
         eventually("the lock is free", LIMIT, || {
-            !format!("{:?}", self.run(&["status"])).contains("a run is in progress")
+            !format!("{:?}", self.run(&["status"])).says(msg!("note-run-under-way"))
         });
     }
 

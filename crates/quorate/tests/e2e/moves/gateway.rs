@@ -4,6 +4,7 @@ use std::io::{BufRead, BufReader};
 use std::process::Command;
 use std::time::Duration;
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
 
 const FILE: &str = "\
@@ -39,13 +40,24 @@ fn the_hosts_refuse_a_former_gateway_and_browsers_keep_their_root() {
     let (copy, gateways) = (format!("{}:8443", demo.address("node3")), format!("{}:443", demo.platform_vip()));
     eventually("the copy is accepted", Duration::from_secs(10), || accepts(TRUSTED, &copy));
 
-    assert!(demo.run(&["node", "remove", "node3", "--yes"]).expect(0).stdout.contains("node3 had a key"));
+    assert!(
+        demo.run(&["node", "remove", "node3", "--yes"])
+            .expect(0)
+            .stdout
+            .says(msg!("node-had-outside-key", hosts = "node3"))
+    );
     assert!(!accepts(TRUSTED, &copy) && accepts(TRUSTED, &gateways) && accepts("/root/browser.crt", &gateways));
     assert!(accepts("/root/browser.crt", &copy), "as the command has said");
 
     // The command that ends a replacement must not begin another one, with another root for browsers.
     if is_interrupted_in_the_last_step(&demo) {
-        assert!(!demo.run(&["secret", "rotate", "--authorities", "--yes"]).expect(0).stdout.contains("Step 1"));
+        assert!(
+            !demo
+                .run(&["secret", "rotate", "--authorities", "--yes"])
+                .expect(0)
+                .stdout
+                .says(msg!("authority-announce"))
+        );
     }
     assert!(accepts("/root/browser.crt", &gateways));
 
@@ -62,7 +74,7 @@ fn is_interrupted_in_the_last_step(demo: &Demo) -> bool {
     let words = ["secret", "rotate", "--authorities", "--keep-outside", "--yes"];
     let mut rotate = demo.command(&words).stdout(says.try_clone().unwrap()).stderr(says).spawn().unwrap();
     let mut lines = BufReader::new(said).lines().map(Result::unwrap);
-    lines.find(|line| line.contains("Step 3")).and_then(|_| lines.find(|line| line.contains('✔'))).unwrap();
+    lines.find(|line| line.says(msg!("authority-forget"))).and_then(|_| lines.find(|line| line.contains('✔'))).unwrap();
     assert!(Command::new("kill").args(["-INT", &rotate.id().to_string()]).status().unwrap().success());
     let rest: String = lines.collect();
     let code = rotate.wait().unwrap().code();

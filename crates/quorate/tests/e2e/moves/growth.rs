@@ -6,6 +6,7 @@ use serde_json::json;
 
 use crate::cases::cases;
 use crate::drill::assert_as_predicted;
+use crate::messages::{Says, msg};
 use crate::storage::{ALL, BRICK, FILE, SERVICE, Users, fresh};
 use crate::support::{Demo, eventually};
 
@@ -32,7 +33,7 @@ fn grows(cut_off: bool) {
     let both = ["node5", "node6"].map(|host| format!("{host}={}", demo.address(host)));
     assert_ne!(demo.run(&["node", "add", &both[0], "--roles", "storage"]).code, 0, "one host is no replica set");
     let said = demo.run(&["node", "add", &both.join(","), "--roles", "storage"]).stdout;
-    assert!(said.contains("grows to 2 replica sets") && !said.contains("blocked"), "{said}");
+    assert!(said.says(msg!("note-plan-growth", sets = 2)) && !said.contains("blocked"), "{said}");
     demo.run(&["apply", "--yes", "--only", "node1"]);
     demo.sh("node1", "findmnt /grdata");
     if cut_off {
@@ -97,7 +98,7 @@ fn grows(cut_off: bool) {
 fn is_cut_off(demo: &mut Demo) {
     demo.lab.kill("node3").unwrap();
     let said = demo.apply();
-    assert!((said.stdout + &said.stderr).contains("only when all hosts answer"));
+    assert!((said.stdout + &said.stderr).says(msg!("note-growth-needs-all")));
     demo.sh("node1", "findmnt /grdata");
     demo.lab.start("node3").unwrap();
     let stays = "mkdir /run/systemd/system/quorate-mount.service.d; \
@@ -107,7 +108,7 @@ fn is_cut_off(demo: &mut Demo) {
     demo.lab.kill_all(&["node1", "node2"]).unwrap();
     demo.lab.start("node1").unwrap();
     let said = demo.apply();
-    assert!((said.stdout + &said.stderr).contains("node2 may not be ready"));
+    assert!((said.stdout + &said.stderr).says(msg!("note-growth-unproved", absent = "*node2")));
     for host in ["node1", "node3", "node4", "node5"] {
         assert_ne!(demo.try_sh(host, "findmnt /grdata").0, 0, "{host}");
     }

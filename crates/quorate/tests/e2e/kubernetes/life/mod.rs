@@ -17,6 +17,7 @@ use lab::Release;
 
 use super::site::{EXAMPLE, LIMIT, MASTERS, NEWER_COREDNS, Requests, web};
 use super::{FAILOVER, NODES};
+use crate::messages::{Expected, Says, msg};
 use crate::prometheus::Prometheus;
 use crate::support::{Demo, eventually};
 use crate::writer::Writer;
@@ -36,9 +37,9 @@ fn with_database(not: &[&str]) -> String {
 }
 
 #[track_caller]
-fn refused(demo: &Demo, words: &[&str], because: &str) {
+fn refused(demo: &Demo, words: &[&str], because: impl Into<Expected>) {
     let ended = demo.run(words);
-    assert!([1, 2].contains(&ended.code) && (ended.stdout.clone() + &ended.stderr).contains(because), "{ended:?}");
+    assert!([1, 2].contains(&ended.code) && (ended.stdout.clone() + &ended.stderr).says(because), "{ended:?}");
 }
 
 #[test]
@@ -69,7 +70,7 @@ fn masters_and_workers_come_and_go() {
         demo.platform_vip()
     );
     demo.sh("node6", &format!("echo 'table ip wall {{ {chain}; }}' | nft -f -"));
-    refused(&demo, &["apply", "--yes"], "could not join Kubernetes through the endpoint");
+    refused(&demo, &["apply", "--yes"], msg!("note-kubernetes-not-joined"));
     assert!(!demo.kubectl("node2", "get nodes").contains("node6"));
     demo.sh("node6", "nft delete table ip wall");
     demo.run(&["apply", "--yes"]).expect(3);
@@ -108,7 +109,11 @@ fn versions_and_certificates_change_under_requests() {
     demo.start_pods();
     demo.pods_answer("node1", &["node1"]);
     let mut written = "1.29.4";
-    for (version, because) in [("1.28.9", "no way back"), ("1.31.4", "1.30 first"), ("1.30.99", "push a bundle")] {
+    for (version, because) in [
+        ("1.28.9", msg!("note-kubernetes-skew", why = "back")),
+        ("1.31.4", msg!("note-kubernetes-skew", why = "jump", next = 30)),
+        ("1.30.99", msg!("note-kubernetes-unfetched").or(msg!("note-kubernetes-unpulled"))),
+    ] {
         demo.edit(std::mem::replace(&mut written, version), version);
         refused(&demo, &["apply", "--yes"], because);
     }
@@ -139,7 +144,11 @@ fn versions_and_certificates_change_under_requests() {
         !demo.kubectl("node1", "-n kube-system get pods -o yaml").contains(":v1.29.4")
     });
     demo.nothing_to_do();
-    assert!(demo.run(&["status"]).stdout.contains("kubelet v1.30.3 runs on node1, node2, node3, node4, node5"));
+    assert!(demo.run(&["status"]).stdout.says(msg!(
+        "note-kubernetes-kubelets",
+        version = "v1.30.3",
+        hosts = "node1, node2, node3, node4, node5"
+    )));
     the_way_back_was_kept(&demo);
     budgets_are_kept(&demo);
     certificates_are_renewed(&demo);
@@ -153,8 +162,8 @@ fn the_way_back_was_kept(demo: &Demo) {
     demo.run(&["snapshot", "save", "--kubernetes", "--backup", listed[0]["name"].as_str().unwrap(), &before]).expect(0);
     demo.run(&["snapshot", "save", "--kubernetes", &now]).expect(0);
     let asked = |file: &str| demo.run(&["snapshot", "restore", "--kubernetes", "--replace", file]).expect(2).stdout;
-    assert!(asked(&before).contains("of Kubernetes 1.29, and the cluster runs 1.30"));
-    assert!(!asked(&now).contains("the cluster runs"));
+    assert!(asked(&before).says(msg!("note-snapshot-other-minor", of = "1.29", runs = "1.30")));
+    assert!(!asked(&now).says(msg!("note-snapshot-other-minor")));
 }
 
 fn etcd_is_upgraded_after_a_snapshot(demo: &Demo) {
@@ -176,7 +185,7 @@ fn budgets_are_kept(demo: &Demo) {
     demo.kubectl("node1", "cordon node4 && kubectl delete pods -l app=web && kubectl rollout status deployment/web && kubectl uncordon node4");
     let state = || demo.nodes("node1").into_iter().find(|row| row.starts_with(worker)).unwrap();
     demo.kubectl("node1", "patch pdb web -p '{\"spec\":{\"minAvailable\":2}}'");
-    refused(demo, &["maintenance", "enter", worker], "disruption budget");
+    refused(demo, &["maintenance", "enter", worker], msg!("note-kubernetes-undrained"));
     assert!(!state().contains("SchedulingDisabled"));
     assert!(!demo.run(&["status"]).stdout.contains("maintenance"));
     demo.kubectl("node1", "delete pdb web");
@@ -283,7 +292,11 @@ fn goes_back_to_a_snapshot(demo: &Demo) {
     assert_eq!(demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json().as_array().unwrap().len(), 1);
     demo.run(&["snapshot", "save", "--kubernetes", "--backup", "latest", &snapshot]).expect(0);
     demo.kubectl("node1", "delete deployment,service web && kubectl create configmap later");
-    refused(demo, &["snapshot", "restore", "--replace", "--yes", "--kubernetes", &own], "no snapshot of a Kubernetes");
+    refused(
+        demo,
+        &["snapshot", "restore", "--replace", "--yes", "--kubernetes", &own],
+        msg!("note-kubernetes-other-snapshot", of = "other"),
+    );
     refused(demo, &["snapshot", "restore", "--replace", "--yes", &snapshot], "--kubernetes");
     refused(demo, &["snapshot", "restore", "--yes", "--kubernetes", &snapshot], "--replace");
     demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
@@ -318,7 +331,10 @@ fn comes_back_under_other_authorities(demo: &mut Demo) {
     assert!(authority() != former && !demo.kubectl("node1", "get services").contains("web"));
     // CoreDNS may not be ready before the reboot.
     let restored = demo.run(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
-    assert!([0, 3].contains(&restored.code) && restored.stdout.contains("reboot all nodes"), "{restored:?}");
+    assert!(
+        [0, 3].contains(&restored.code) && restored.stdout.says(msg!("note-kubernetes-authorities-missing")),
+        "{restored:?}"
+    );
     let published = || demo.kubectl("node1", "-n kube-system get configmap kube-root-ca.crt -o 'jsonpath={.data.*}'");
     eventually("pods are given the new authority", LIMIT, || published() == authority());
     demo.lab.kill("node1").and_then(|()| demo.lab.start("node1")).unwrap();
@@ -358,7 +374,11 @@ fn after_a_total_loss_the_backups_bring_pods_and_authorities_back() {
     demo.run(&["snapshot", "save", "--kubernetes", &other]).expect(0);
     demo.run(&["snapshot", "save", "--kubernetes", "--backup", name.as_str().unwrap(), &snapshot]).expect(0);
     std::fs::copy(format!("{snapshot}.pki"), format!("{other}.pki")).unwrap();
-    refused(&demo, &["snapshot", "restore", "--replace", "--yes", "--kubernetes", &other], "another Kubernetes");
+    refused(
+        &demo,
+        &["snapshot", "restore", "--replace", "--yes", "--kubernetes", &other],
+        msg!("note-kubernetes-authorities-unfit"),
+    );
     demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
     demo.pods_answer("node2", &MASTERS);
     assert!(former() && !since());

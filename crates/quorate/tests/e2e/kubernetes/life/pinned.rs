@@ -4,6 +4,7 @@ use lab::Release;
 
 use super::without;
 use crate::kubernetes::site::LIMIT;
+use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
 
 const NAME: &str = "bootstrap.example.com";
@@ -24,7 +25,7 @@ fn an_address_in_coredns_is_named() {
         )
     };
     edit(&format!("s/^\\( *\\)errors/&\\n\\1hosts {{\\n\\1  {address} {NAME}\\n\\1  fallthrough\\n\\1}}/"));
-    eventually("it is named", LIMIT, || demo.run(&["status"]).stdout.contains("has an address in CoreDNS' settings"));
+    eventually("it is named", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-platform-name-in-coredns")));
     edit(&format!("/{NAME}/d"));
     demo.is_well();
 }

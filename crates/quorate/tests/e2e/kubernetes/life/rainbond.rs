@@ -12,6 +12,7 @@ use serde_json::json;
 
 use crate::bootstrap::says;
 use crate::kubernetes::site::{LIMIT, MASTERS};
+use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../../../examples/rainbond-5.17-kubernetes.yaml");
@@ -107,7 +108,7 @@ fn the_pods_with_its_secret_get_a_new_authority() {
     let bare = r#"-n kube-system run bare --image registry.k8s.io/pause:3.9 --overrides '{"spec":{"serviceAccountName":"coredns"}}'"#;
     demo.kubectl("node1", bare);
     let rotate = ["secret", "rotate", "--authorities", "--yes"];
-    says(demo.run(&rotate), 1, "kube-system/bare would lose the API");
+    says(demo.run(&rotate), 1, msg!("note-kubernetes-restart-kept", pods = "kube-system/bare"));
     demo.kubectl("node1", "-n kube-system delete pod bare --now");
     let killed = demo.spawn(&rotate);
     eventually("the second step signs it again", 3 * LIMIT, || {
@@ -125,7 +126,7 @@ fn the_pods_with_its_secret_get_a_new_authority() {
     demo.nothing_to_do();
 
     let restored = demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
-    assert!(restored.stdout.contains("signed again") && !opens(&former) && opens(&token()));
+    assert!(restored.stdout.says(msg!("note-kubernetes-authorities-replaced")) && !opens(&former) && opens(&token()));
     demo.start_pods();
     demo.pods_answer("node1", &["node1"]);
     demo.nothing_to_do();

@@ -7,6 +7,7 @@ use lab::Release;
 
 use super::{refused, without};
 use crate::kubernetes::site::{LIMIT, MASTERS};
+use crate::messages::{Says, msg};
 use crate::s3_store::{BUCKET, Store};
 use crate::support::{Demo, eventually};
 
@@ -19,7 +20,9 @@ fn it_goes_on_from_one_master_and_from_a_store() {
         demo.sh(master, "systemctl stop quorate-kube-etcd; rm -rf /var/lib/quorate-kube-etcd");
     }
     refused(&demo, &["apply", "--yes"], "--recover-with");
-    assert!(demo.settles(&["apply", "--yes", "--recover-with", "node2"]).stdout.contains("reboot the nodes"));
+    assert!(
+        demo.settles(&["apply", "--yes", "--recover-with", "node2"]).stdout.says(msg!("note-plan-etcd-recovers-nodes"))
+    );
     demo.pods_answer("node1", &MASTERS);
     demo.nothing_to_do();
 

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use super::{refused, without};
 use crate::kubernetes::site::{LIMIT, MASTERS};
+use crate::messages::msg;
 use crate::support::{Demo, eventually};
 
 fn claim(demo: &Demo, master: &str, name: &str, mut spec: Value) {
@@ -85,7 +86,7 @@ fn a_claim_binds_and_its_data_follow_the_pod() {
         "somebody else's"
     );
     demo.edit("path: /shared", "path: /data");
-    refused(&demo, &["apply", "--yes"], "nodes' own disks: pvc-");
+    refused(&demo, &["apply", "--yes"], msg!("note-kubernetes-volumes-there", volumes = "pvc-*"));
     demo.edit("path: /data", "path: /shared");
     assert_eq!(demo.sh("node2", "cd /shared/kube-volumes; ls | wc -l; cat default_data_*/part/file"), "3\nkept\n");
     demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);
