@@ -1,4 +1,4 @@
-# Kubernetes：三台主节点位于虚拟 IP 之后，另有两个工作节点（docs/zh-CN/kubernetes.md）。
+# Kubernetes：三台控制平面节点位于虚拟 IP 之后，另有两个工作节点（docs/zh-CN/kubernetes.md）。
 # 可以失去任意一台主机：API 在几秒内恢复应答，Pod 继续运行。
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
@@ -13,7 +13,7 @@ spec:
     - { name: lan, cidr: 10.88.0.0/24 }
 
   hosts:
-    # control 主机是主节点，compute 主机是工作节点；一台主机可以两者兼任。
+    # control 主机是控制平面节点，compute 主机是工作节点；一台主机可以两者兼任。
     - { name: node1, address: 10.88.0.11, roles: [control] }
     - { name: node2, address: 10.88.0.12, roles: [control] }
     - { name: node3, address: 10.88.0.13, roles: [control] }
@@ -24,5 +24,5 @@ spec:
     - { name: control, vip: 10.88.0.100, names: [api.example.com] }
 
   platform: { kind: kubernetes, version: 1.29.4 }
-  # 或者改用下一行，每小时把快照保存到挂载在最后一台主节点的磁盘上：
+  # 或者改用下一行，每小时把快照保存到挂载在最后一台控制平面节点的磁盘上：
   # platform: { kind: kubernetes, version: 1.29.4, backup: { to: { directory: { path: /mnt/backup } } } }

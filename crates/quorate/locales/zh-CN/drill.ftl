@@ -3,7 +3,7 @@
 drill-planned = 计划测试：{ $count } 项
 drill-all-serve = 预测全部保持可用
 drill-loses = 预测不可用：{ $capabilities }
-drill-open = 可能不可用，取决于当时哪台主机是主节点：{ $capabilities }
+drill-open = 可能不可用，取决于当时哪台主机是 leader：{ $capabilities }
 drill-loses-held = 若 { $address } 由 { $hosts } 持有，预测{ $capability }不可用
 drill-question = 这会向运行中的集群逐一注入故障，并逐一恢复。开始吗？[y/N]
 drill-stopping = 正在停止：先恢复当前故障。再按一次 Ctrl-C 立即退出；主机会自行恢复故障。

@@ -20,7 +20,7 @@ page-loss-outside = { $what }（外部）
 
 ## survive：结论
 
-page-survive-title = { $cluster } 的容错能力
+page-survive-title = { $cluster } 的可容忍故障数
 page-survive-subtitle = 根据集群文件计算：{ $hosts } 台主机。对已建模的部分结果精确；未建模的部分见文末。
 page-verdict-empty = 文件没有给这个集群任何功能
 page-verdict-lost = 已有功能不可用
@@ -36,7 +36,7 @@ page-verdict-single = 各类单点故障：{ $count } 个
 page-without = 假设已经故障：{ $hosts }
 
 page-heading-single = 单点故障
-page-heading-capabilities = 各项功能的容错能力
+page-heading-capabilities = 各项功能的可容忍故障数
 page-heading-architecture = 架构
 page-heading-losses = 导致功能中断的最小故障组合
 page-heading-cuts = 故障域被隔离时

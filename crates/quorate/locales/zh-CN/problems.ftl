@@ -564,7 +564,7 @@ problem-kubernetes-value = `{ $value }` 不能用作 `{ $key }`。
     .hint = { $key ->
         [programs] 请写以 https:// 开头且不含密码的地址，或主机上以 / 开头的目录。
         [imageRepository] 请写镜像仓库，可带端口和路径，使用小写且不带 https://，例如 registry.example.com/kubernetes。
-        [networkPlugin] 请写 bridge、none，或网络插件清单的位置：以 https:// 开头的地址，或主节点上的路径。
+        [networkPlugin] 请写 bridge、none，或网络插件清单的位置：以 https:// 开头的地址，或控制平面节点上的路径。
         [proxy] 请写 http://、主机和端口，例如 http://proxy.example.com:3128。其中不能有密码，因为节点上的每个账号都能读到它。
         [noProxy] 请写一个列表，每项是域名、IPv4 地址或网段，例如 [example.com, 10.0.0.0/8]。
         [etcd] 请写 own（Kubernetes 独用一个 etcd）或 shared（使用集群的 etcd）。
@@ -594,7 +594,7 @@ problem-files-backup-place = { $other ->
 
 problem-snapshots-twice = `platform` 和 `database` 下都写了 `backup`。
     .reason = 一个集群只有一个备份位置，Kubernetes 的快照随数据库的备份一起存放。
-    .hint = 请删除这一处。必须有主节点能访问另一处：请把那些备份发往对象存储，或把其目录放在同时具有两个角色的主机上。
+    .hint = 请删除这一处。必须有控制平面节点能访问另一处：请把那些备份发往对象存储，或把其目录放在同时具有两个角色的主机上。
 
 problem-kubernetes-lacks = 按文件现在的写法无法部署 Kubernetes。
     .reason = 这里写的内容与文件的其余部分不相符。
@@ -606,7 +606,7 @@ kubernetes-needs = { $why ->
     [even] 请让具有 control 角色的主机数为奇数：每台都有 Kubernetes 的一个 etcd 成员，而两个成员能容忍的故障并不比一个多
     [members] 请让每台 control 主机也具有 etcd 角色，因为 API 服务器只连接本机的成员；或删除 `etcd: shared`
     [rights] 请删除 `etcd: shared`：Rainbond 会得到 Kubernetes 的 etcd 的全部权限，而它不应拥有集群 etcd 的权限
-    [mount] 使用 `storageClass` 时，所有主节点和工作节点须把共享存储挂载到 /home 和 /root 之外的同一路径：请写带 `glusterfs` 或 `external` 导出的 `storage`，并检查其 `mounts` 下的角色
+    [mount] 使用 `storageClass` 时，所有控制平面节点和工作节点须把共享存储挂载到 /home 和 /root 之外的同一路径：请写带 `glusterfs` 或 `external` 导出的 `storage`，并检查其 `mounts` 下的角色
     [secret] 请删除 `etcdProxy`：只有 Rainbond 会得到 Kubernetes 的 etcd 的证书
     [ipv6] 请为每台 control 和 compute 主机使用 IPv4 地址
     [overlap] 请选择互不重叠、也不与主机网络重叠的 `podNetwork`（默认 10.244.0.0/16）和 `serviceNetwork`（默认 10.96.0.0/16）
@@ -676,7 +676,7 @@ problem-platform-database-alone = 部署在多台主机上的 { $kind } { $versi
     .hint = 请在 spec.database 中写 galera: {"{}"} 或 replication: {"{}"}；已有的数据库写 external: {"{ host: …, user: … }"}。
 
 problem-platform-without-database = 没有说明 { $kind } 的数据保存在哪里。
-    .reason = 它的控制平面依赖数据库；不知道数据库在哪里，就无法计算容错能力。
+    .reason = 它的控制平面依赖数据库；不知道数据库在哪里，就无法计算可容忍故障数。
     .hint = 请添加 spec.database（已有的数据库：{"{ external: { host: …, user: … } }"}）。平台自带的数据库是它的一个服务：{"{ name: mysql, hosts: [node1], capability: database }"}。
 
 problem-service-place-missing = 没有说明服务 `{ $service }` 运行在哪里。

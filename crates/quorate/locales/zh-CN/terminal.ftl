@@ -26,7 +26,7 @@ column-hosts = 主机
 
 note-output-incomplete = 标准输出没有写完（{ $error }）：现有内容不完整；请腾出空间后重新执行
 note-cluster-taken-back = { $cluster } 没有部署：已在本机上用 `quorate destroy` 将其卸载。要重新部署，请在终端运行 `quorate apply` 并核对主机指纹，或加上 --accept-new-host-keys：{ $keys }
-next-kubeconfig = 下一步：`quorate kubeconfig{ $file }` 输出供 kubectl 使用的 kubeconfig；在主节点上可直接使用 kubectl
+next-kubeconfig = 下一步：`quorate kubeconfig{ $file }` 输出供 kubectl 使用的 kubeconfig；在控制平面节点上可直接使用 kubectl
 next-handover = 下一步：`quorate handover{ $file }` 为平台的安装程序写好输入文件，并说明如何运行
 handover-written = 已写入（只有您能读取）：{ $files }
 region-nothing = 没有任何数据中心记录只指向本集群的某一台主机。

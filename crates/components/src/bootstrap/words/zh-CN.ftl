@@ -1,8 +1,8 @@
 component-bootstrap = 火种节点
 component-sources = 镜像和软件包来源
-watch-bootstrap-standby = 火种节点的名称指向备用节点已有一小时；请修复主节点，然后运行 `quorate bootstrap failback`
+watch-bootstrap-standby = 火种节点的名称指向备用火种节点已有一小时；请修复主火种节点，然后运行 `quorate bootstrap failback`
 note-bootstrap-empty = 火种节点上还没有内容，`apt-get update` 对它会失败。用 `quorate bootstrap push BUNDLE` 推送离线包
-note-bootstrap-on-standby = 火种节点的名称指向备用节点 { $standby }{ $minutes ->
+note-bootstrap-on-standby = 火种节点的名称指向备用火种节点 { $standby }{ $minutes ->
         [none] {""}
        *[other] ，已有 { $minutes } 分钟
     }。{ $primary } 恢复且未被排空后，请立即运行 `quorate bootstrap failback`
@@ -35,7 +35,7 @@ note-bootstrap-port-taken = 火种节点要使用端口 { $port }，而 { $unit 
 note-bootstrap-replaces = { $path } 将被替换，其中的镜像源和账号不再生效。要保留它，请把 { $registry } 从 `bootstrap.mirrors` 中去掉
 note-plan-bootstrap-ends = { $name } 将不再提供任何内容，各主机也不再把它作为镜像源和软件源。它的内容保留在 { $directory }
 note-plan-bootstrap-renamed = 火种节点将改为 { $new }。写着 { $name } 的镜像和地址将无法再获取
-note-plan-bootstrap-primary = { $host } 将成为火种节点的主节点：推送和 `failback` 都要求名称指向它
+note-plan-bootstrap-primary = { $host } 将成为主火种节点：推送和 `failback` 都要求名称指向它
 note-plan-bootstrap-no-resolvers = { $was } 将不再应答 DNS 查询。请把它们从您的委派和每个 /etc/resolv.conf 中去掉：Quorate 不会修改这两者
 note-bootstrap-to-be-asked = /etc/resolv.conf 中没有火种节点。除非您的 DNS 已把 { $name } 委派给它们，否则请在每台主机上该文件的开头为 { $resolvers } 各写一行 `nameserver`，并加上 `options timeout:1`
 note-plan-bootstrap-alone = 将只剩一台火种节点：它丢失后，所有主机都取不到镜像和软件包

@@ -6,5 +6,5 @@ note-endpoint-external-silent = 在 { $endpoint } 的负载均衡器 { $address 
 note-balancer-unresolved = 解析器没有给出 { $name } 的地址
 note-endpoint-external-unresolved = 各主机和本机都无法在一秒内解析 { $name }，因此无法得知 { $endpoint } 的负载均衡器是否正常。请试试 `getent ahosts { $name }`；把该名称加入 DNS 或 /etc/hosts，或改写为负载均衡器的 IP 地址
 note-endpoint-external-shut = 其他机器都连不到 { $hosts } 的端口 { $port }，{ $endpoint } 的负载均衡器无法依靠它。请检查那里的包过滤规则（`nft list ruleset`）
-note-endpoint-external-unused = 发往 { $endpoint } 端口 { $port } 的请求没有一个到达 { $hosts }。除非负载均衡器把它们留作备用或按客户端地址选择，否则就是连不到它们，实际容错能力低于所示。请用 `quorate export balancer` 核对其后端
+note-endpoint-external-unused = 发往 { $endpoint } 端口 { $port } 的请求没有一个到达 { $hosts }。除非负载均衡器把它们留作备用或按客户端地址选择，否则就是连不到它们，实际可容忍故障数低于所示。请用 `quorate export balancer` 核对其后端
 note-endpoint-external-unknown-to = { $hosts } 无法解析 { $name }，在那里运行的程序连不到 { $endpoint }。请在那里试试 `getent ahosts { $name }`
