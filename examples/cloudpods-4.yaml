@@ -1,6 +1,6 @@
-# Cloudpods on four hosts, after its guide for high availability (4节点版).
-# The guide's claim: any one of the three control hosts may be lost; when the database host is lost, so is the platform.
-# There is one virtual IP, the platform's. The database has a name that leads to its host, and no address that could
+# Cloudpods on four hosts, following its HA guide (4节点版).
+# According to the guide, any one of the three control hosts may be lost; when the database host is lost, so is the platform.
+# There is one virtual IP, the platform's. The database has a name that resolves to its host, so its address cannot
 # move: with a second database host, the name stays and only this file changes.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
@@ -15,7 +15,7 @@ spec:
     - { name: lan, cidr: 10.88.0.0/24 }
 
   hosts:
-    # compute: the control hosts carry virtual machines too (Enable Controlplane Host Agent).
+    # compute: the control hosts also run virtual machines (Enable Controlplane Host Agent).
     - { name: node1, address: 10.88.0.11, roles: [control, gateway, compute] }
     - { name: node2, address: 10.88.0.12, roles: [control, gateway, compute] }
     - { name: node3, address: 10.88.0.13, roles: [control, gateway, compute] }
@@ -26,14 +26,14 @@ spec:
     - { name: database, host: node4, names: [db.example.com] }
 
   database:
-    single: {}                              # one server: the plan's single point of failure, and named as one
+    single: {}                              # one server: reported as a single point of failure
     schemas:
       - { name: cloudpods }
 
-  time: {}                                  # the control hosts are the site's source of time
+  time: {}                                  # the control hosts act as the cluster's NTP servers
 
-  platform: { kind: cloudpods, version: 3.11.9 }   # installed by ocboot: `quorate handover` writes its input
+  platform: { kind: cloudpods, version: 3.11.9 }   # installed by ocboot: `quorate handover` generates its configuration
 
   services:
-    # MinIO keeps the images and moves to another host when its own is lost.
+    # MinIO stores the images and is rescheduled if its host fails.
     - { name: minio, hosts: [node1, node2, node3], capability: artifacts }

@@ -1,6 +1,6 @@
-# Cloudpods on five hosts, after its guide for high availability (5节点版).
-# The guide's claim: any one of the three control hosts and, at the same time, any one of the two database hosts may be
-# lost. Two database hosts can keep that promise only with replication that etcd arbitrates: Galera would need a vote
+# Cloudpods on five hosts, following its HA guide (5节点版).
+# According to the guide, any one of the three control hosts and, at the same time, any one of the two database hosts may be
+# lost. Two database hosts can achieve that only with replication that etcd arbitrates: Galera would need a vote
 # on a control host, and losing that one together with a database host would lose its quorum.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
@@ -15,7 +15,7 @@ spec:
     - { name: lan, cidr: 10.88.0.0/24 }
 
   hosts:
-    # compute: the control hosts carry virtual machines too (Enable Controlplane Host Agent).
+    # compute: the control hosts also run virtual machines (Enable Controlplane Host Agent).
     - { name: node1, address: 10.88.0.11, roles: [control, gateway, compute] }
     - { name: node2, address: 10.88.0.12, roles: [control, gateway, compute] }
     - { name: node3, address: 10.88.0.13, roles: [control, gateway, compute] }
@@ -31,10 +31,10 @@ spec:
     schemas:
       - { name: cloudpods }
 
-  time: {}                                  # the control hosts are the site's source of time
+  time: {}                                  # the control hosts act as the cluster's NTP servers
 
-  platform: { kind: cloudpods, version: 3.11.9 }   # installed by ocboot: `quorate handover` writes its input
+  platform: { kind: cloudpods, version: 3.11.9 }   # installed by ocboot: `quorate handover` generates its configuration
 
   services:
-    # MinIO keeps the images and moves to another host when its own is lost.
+    # MinIO stores the images and is rescheduled if its host fails.
     - { name: minio, hosts: [node1, node2, node3], capability: artifacts }

@@ -1,5 +1,5 @@
 # Cloudpods for managing other clouds, on Quorate's Kubernetes and database. These two survive any one host.
-# After `quorate apply`, `quorate handover` writes the values for its Helm chart and prints the commands that are left.
+# After `quorate apply`, `quorate handover` writes the values for its Helm chart and prints the remaining commands.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -13,7 +13,7 @@ spec:
     - { name: lan, cidr: 10.88.0.0/24 }
 
   hosts:
-    # Masters are the control hosts, workers the compute hosts.
+    # The control hosts run the control plane, and the compute hosts are workers.
     - { name: node1, address: 10.88.0.11, roles: [control, compute, database] }
     - { name: node2, address: 10.88.0.12, roles: [control, compute, database] }
     - { name: node3, address: 10.88.0.13, roles: [control, compute, database] }

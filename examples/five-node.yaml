@@ -1,5 +1,5 @@
-# Five hosts, with the load of the control plane and of the database kept apart.
-# node1 to node3 are the front: etcd, the gateway and the balancers in front of the database.
+# Five hosts, separating the control plane load from the database load.
+# node1 to node3 are the front end: etcd, the gateway and the balancers in front of the database.
 # node3 to node5 hold the data. node3 does both: Galera needs a third vote, and a database of two members would
 # stop with the first failure. With a sixth host, move node3's database role there.
 # It tolerates the failure of any one host, and of one of node1 and node2 together with one of node4 and node5.
@@ -10,7 +10,7 @@ metadata:
 spec:
   ssh:
     user: root
-    keyFile: ~/.ssh/id_ed25519              # left out: this key and those in ssh-agent
+    keyFile: ~/.ssh/id_ed25519              # default: this key and those in ssh-agent
 
   networks:
     - { name: lan, cidr: 10.88.0.0/24 }
@@ -26,13 +26,13 @@ spec:
   endpoints:
     # The hosts with the role gateway hold the first address, those with the role balancer the second.
     - { name: platform, vip: 10.88.0.100, names: [platform.example.com, console.example.com] }
-    # Of three balancers two may hold the address: fewer places to look when a connection is in question.
+    # Only two of the three balancers can hold the address, which simplifies troubleshooting.
     - { name: database, vip: 10.88.0.101, candidates: [node1, node2], names: [db.example.com] }
 
   database:
     galera:
-      bufferPoolMib: 1024                   # about half the memory of a host that does nothing else
-      gcacheMib: 512                        # what a member may miss and still come back without a full copy
+      bufferPoolMib: 1024                   # about half the memory of a dedicated host
+      gcacheMib: 512                        # writes a member can miss and still rejoin without a full state transfer
       maxConnections: 500
     schemas:
-      - { name: platform }                  # the account is named like the schema, its password is generated
+      - { name: platform }                  # creates an account of the same name with a generated password

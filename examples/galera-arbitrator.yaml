@@ -1,6 +1,6 @@
-# Two database hosts, and a third host that has a vote in their group and none of the data.
-# Two of the three votes must stay, so any one of the three hosts may be lost. The arbitrator counts as much as a
-# database host: losing it and one of them in one moment ends the database, although the other one has everything.
+# Two database hosts, and an arbitrator that votes but stores no data.
+# Quorum is two of three votes, so any one of the three hosts may be lost. The arbitrator counts as much as a
+# database host: losing it and one of them at once takes the database down, although the survivor has all data.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -14,7 +14,7 @@ spec:
     - { name: lan, cidr: 10.88.0.0/24 }
 
   hosts:
-    # Three failure domains: the arbitrator beside one of the database hosts would be lost together with it.
+    # Three failure domains: an arbitrator that shared one with a database host would fail with it.
     - { name: node1, address: 10.88.0.11, roles: [control, gateway, database], failureDomain: { rack: a } }
     - { name: node2, address: 10.88.0.12, roles: [control, gateway, database], failureDomain: { rack: b } }
     - { name: node3, address: 10.88.0.13, roles: [control], failureDomain: { rack: c } }
@@ -24,6 +24,6 @@ spec:
     - { name: database, vip: 10.88.0.101 }
 
   database:
-    galera: { arbitrator: node3 }           # a small host will do: it stores nothing and takes part in every write's order
+    galera: { arbitrator: node3 }           # a small host is enough: it stores nothing, but takes part in ordering every write
     schemas:
       - { name: platform }

@@ -1,5 +1,5 @@
-# Kubernetes with three masters behind a virtual IP, and two workers (docs/kubernetes.md).
-# Any one host may be lost: the API answers again within seconds, and pods go on.
+# Kubernetes with three control plane nodes behind a virtual IP, and two workers (docs/kubernetes.md).
+# Any one host may be lost: the API recovers within seconds, and pods keep running.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -13,7 +13,7 @@ spec:
     - { name: lan, cidr: 10.88.0.0/24 }
 
   hosts:
-    # Masters are the control hosts, workers the compute hosts; a host may be both.
+    # The control hosts run the control plane, and the compute hosts are workers; a host may be both.
     - { name: node1, address: 10.88.0.11, roles: [control] }
     - { name: node2, address: 10.88.0.12, roles: [control] }
     - { name: node3, address: 10.88.0.13, roles: [control] }
@@ -24,5 +24,5 @@ spec:
     - { name: control, vip: 10.88.0.100, names: [api.example.com] }
 
   platform: { kind: kubernetes, version: 1.29.4 }
-  # Or, with hourly snapshots on a disk that is mounted on the last master:
+  # Or, with hourly snapshots on a disk that is mounted on the last control host:
   # platform: { kind: kubernetes, version: 1.29.4, backup: { to: { directory: { path: /mnt/backup } } } }

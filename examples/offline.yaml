@@ -1,5 +1,5 @@
-# A site without internet: two equal hosts serve images, charts, files and packages to all others (docs/bootstrap.md).
-# When the one that serves is lost, the other one has the same, under the same name.
+# An air-gapped site: two identical hosts serve images, charts, files and packages to all others (docs/bootstrap.md).
+# If the active host fails, the standby serves the same content under the same name.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -22,8 +22,8 @@ spec:
     - { name: bootstrap, vip: 10.88.0.102, names: [bootstrap.example.com] }
 
   bootstrap:
-    # In its place, the line that `quorate bundle create` prints.
+    # Replace this with the line that `quorate bundle create` prints.
     signer: AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA
     mirrors: [registry.example.com]
-    # Clients may push images of their own:
+    # To let clients push their own images:
     # uploads: true

@@ -1,9 +1,9 @@
-# Rainbond 5.1 on few servers: roles share hosts (复用式), after its guide for high availability.
-# The guide's claims: three manage nodes, because of etcd; as many gateways behind a virtual IP; two compute nodes or
-# more; storage on two or more; and a database outside, because the built-in one stays on the first manage node and
-# takes the management of the cluster with it.
+# Rainbond 5.1 on few servers: roles share hosts (复用式), following its HA guide.
+# The guide requires three manage nodes, because of etcd; as many gateways behind a virtual IP; two compute nodes or
+# more; storage on two or more; and an external database, because the built-in one stays on the first manage node and
+# is a single point of failure for cluster management.
 #
-# Each storage host needs a filesystem of its own at /srv/glusterfs.
+# Each storage host needs a dedicated filesystem at /srv/glusterfs.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -38,18 +38,18 @@ spec:
         - region.goodrain.me
 
   database:
-    # Two masters behind a virtual IP of their own: their keeper's promise, not this file's.
+    # Two primaries behind their own virtual IP. Their administrator is responsible for failover.
     external: { host: 10.88.0.201, user: rainbond, passwordFrom: { env: RAINBOND_DB_PASSWORD } }
 
   storage:
     # Mounted at /grdata on manage and compute hosts. Either storage host may be lost: manage1 becomes their arbiter.
     glusterfs: { replicas: 2 }
 
-  time: {}                                  # the control hosts are the site's source of time
+  time: {}                                  # the control hosts act as the cluster's NTP servers
   platform: { kind: rainbond, version: 5.1 } # installed by grctl
-  etcd: { by: platform }                    # grctl brings one, and nothing here needs another
+  etcd: { by: platform }                    # grctl installs etcd, and no other component needs one
 
   services:
-    # The console (rbd-app-ui), run as an application of the platform with two replicas; as installed, it would be on
-    # manage1 alone.
+    # The console (rbd-app-ui), run as an application of the platform with two replicas; by default, it runs on
+    # manage1 only.
     - { name: console, hosts: [compute1, compute2], capability: control }

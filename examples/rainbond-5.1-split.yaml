@@ -1,7 +1,7 @@
-# Rainbond 5.1 with a server for each role (完全拆分), after its guide for high availability.
-# The same claims as in rainbond-5.1-shared.yaml. Managers and gateways are apart, so each group has a virtual IP.
+# Rainbond 5.1 with a server for each role (完全拆分), following its HA guide.
+# The same requirements as in rainbond-5.1-shared.yaml. Managers and gateways are separate, so each group has a virtual IP.
 #
-# Each storage host needs a filesystem of its own at /srv/glusterfs.
+# Each storage host needs a dedicated filesystem at /srv/glusterfs.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -43,18 +43,18 @@ spec:
     - { name: platform, vip: 10.88.0.100, portsBy: platform, ports: [80, 443], names: [apps.example.com] }
 
   database:
-    # Two masters behind a virtual IP of their own: their keeper's promise, not this file's.
+    # Two primaries behind their own virtual IP. Their administrator is responsible for failover.
     external: { host: 10.88.0.201, user: rainbond, passwordFrom: { env: RAINBOND_DB_PASSWORD } }
 
   storage:
     # Mounted at /grdata on manage and compute hosts. Either storage host may be lost: manage1 becomes their arbiter.
     glusterfs: { replicas: 2 }
 
-  time: {}                                  # the control hosts are the site's source of time
+  time: {}                                  # the control hosts act as the cluster's NTP servers
   platform: { kind: rainbond, version: 5.1 } # installed by grctl
-  etcd: { by: platform }                    # grctl brings one, and nothing here needs another
+  etcd: { by: platform }                    # grctl installs etcd, and no other component needs one
 
   services:
-    # The console (rbd-app-ui), run as an application of the platform with two replicas; as installed, it would be on
-    # manage1 alone.
+    # The console (rbd-app-ui), run as an application of the platform with two replicas; by default, it runs on
+    # manage1 only.
     - { name: console, hosts: [compute1, compute2], capability: control }

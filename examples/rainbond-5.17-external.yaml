@@ -1,6 +1,6 @@
-# Rainbond 5.17 on Kubernetes as its guide wants it: the built-in services of rainbond-5.17.yaml replaced by ones
-# outside, etcd shared with Kubernetes, and the console moved into the cluster. Any one host may be lost; what is
-# outside stays outside, and `quorate survive` says what hangs on it.
+# Rainbond 5.17 on Kubernetes as its guide recommends: the built-in services of rainbond-5.17.yaml replaced by external
+# ones, etcd shared with Kubernetes, and the console moved into the cluster. Any one host may be lost.
+# `quorate survive` shows which capabilities depend on the external services.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -23,15 +23,15 @@ spec:
     - { name: platform, external: { address: 10.88.0.200 }, portsBy: platform, ports: [80, 443, 6060, 7070, 8443], names: [rainbond.example.com] }
 
   database:
-    # MySQL 5.7 or 8.0, in the same local network; `quorate check --hosts` and `quorate apply` look whether it is.
+    # MySQL 5.7 or 8.0, in the same local network; `quorate check --hosts` and `quorate apply` verify this.
     external: { host: mysql.example.com, user: rainbond, passwordFrom: { env: RAINBOND_DB_PASSWORD } }
-    # utf8mb4; made where they are missing and the account may.
+    # utf8mb4; created if they are missing and the account has the privilege.
     schemas: [{ name: console }, { name: region }]
 
   storage:
     external: { address: nas.example.com }  # NFS v3 or v4 with locks and no_root_squash
 
-  time: {}                                  # the control hosts are the site's source of time
+  time: {}                                  # the control hosts act as the cluster's NTP servers
 
   platform: { kind: rainbond, version: 5.17 } # installed by its own installer
 

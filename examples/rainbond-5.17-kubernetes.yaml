@@ -1,5 +1,5 @@
-# Rainbond 5.17 with all that it stands on from this one file: Kubernetes, its etcd, the database and shared files.
-# After `quorate apply`, `quorate handover` prints the Helm commands that are left. Any one host may be lost.
+# Rainbond 5.17 with all its dependencies in one file: Kubernetes, its etcd, the database and shared files.
+# After `quorate apply`, `quorate handover` prints the remaining Helm commands. Any one host may be lost.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -13,7 +13,7 @@ spec:
     - { name: lan, cidr: 10.88.0.0/24 }
 
   hosts:
-    # Masters are the control hosts; gateway, compute and build hosts are workers.
+    # The control hosts run the control plane; gateway, compute and build hosts are workers.
     - { name: node1, address: 10.88.0.11, roles: [control, gateway, compute, build, database, storage] }
     - { name: node2, address: 10.88.0.12, roles: [control, gateway, compute, build, database, storage] }
     - { name: node3, address: 10.88.0.13, roles: [control, gateway, compute, build, database, storage] }
@@ -28,10 +28,10 @@ spec:
     schemas: [{ name: console }, { name: region }]
 
   storage:
-    glusterfs: {}                           # needs a filesystem of its own at /srv/glusterfs
+    glusterfs: {}                           # needs a dedicated filesystem at /srv/glusterfs
 
   platform: { kind: rainbond, version: 5.17, kubernetes: 1.27.16, storageClass: shared }
 
   services:
-    # The one that comes with Rainbond runs on one host.
+    # Rainbond's built-in registry runs on one host.
     - { name: registry, external: { address: registry.example.com }, capability: artifacts }

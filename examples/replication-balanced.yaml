@@ -1,10 +1,10 @@
-# A database that loses no acknowledged write, behind two balancers: clients that write are led to the primary, clients that
-# only read to a replica that is near enough.
-# The primary's own agent says that it may be written, so no session stays with one that was replaced. A replica is read
-# from while its agent says that it follows the primary and is no more than maxLagSeconds behind; where no replica is near
-# enough, the primary answers.
+# A database that loses no acknowledged write, behind two balancers: clients that write go to the primary, clients that
+# only read to a replica within the lag limit.
+# The primary's agent reports whether it is writable, so no session stays on a former primary. A replica serves
+# reads while its agent reports that it is replicating and at most maxLagSeconds behind. If no replica
+# qualifies, the primary serves reads.
 # Without `through: haproxy` the primary holds the address of the database itself, as in replication.yaml; database-read may
-# stand beside that, too.
+# be used in that setup too.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -31,6 +31,6 @@ spec:
 
   database:
     replication:
-      maxLagSeconds: 10                     # a replica that is further behind is not read from
+      maxLagSeconds: 10                     # a replica with more lag serves no reads
     schemas:
       - { name: platform }

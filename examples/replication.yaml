@@ -1,7 +1,7 @@
-# Three hosts that each do everything, with a database that loses no acknowledged write.
-# One host is the primary and is written to; a second one confirms every write before the client is told; the third
-# follows and takes the second one's place when that is lost. The hosts' agents fail over with a lease in etcd, and whoever
-# is the primary holds the database's virtual IP itself.
+# Three hosts that each have all roles, with a database that loses no acknowledged write.
+# One host is the primary. The second is a synchronous replica that receives every write before it is acknowledged. The third
+# is an asynchronous replica that replaces the second if it fails. The agents fail over using a lease in etcd, and
+# the primary holds the database's virtual IP itself.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -25,7 +25,7 @@ spec:
 
   database:
     replication:
-      timing: safe                          # a silent primary is replaced after 5 s; fast: 2 s, for quick networks and disks
-      onReplicaLoss: degrade                # without any replica writes go on after a short pause; block: they wait
+      timing: safe                          # an unresponsive primary is replaced after 5 s; fast: 2 s, for quick networks and disks
+      onReplicaLoss: degrade                # without a replica, writes continue after a short pause; block: they wait
     schemas:
       - { name: platform }

@@ -1,5 +1,5 @@
-# A server of your own on three hosts, over a Galera database and behind gateways with TLS. It goes on when any one host
-# fails, and a change under `run` replaces it on one host after another.
+# Your own service on three hosts, with a Galera database and TLS gateways. It stays available when any one host
+# fails, and a change under `run` triggers a rolling update.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:
@@ -18,7 +18,7 @@ spec:
     - { name: node3, address: 10.88.0.13, roles: [control, gateway, database] }
 
   endpoints:
-    # Without `certificateFile` and `keyFile` the cluster's own authority issues the certificate.
+    # Without `certificateFile` and `keyFile` the cluster CA issues the certificate.
     - { name: platform, vip: 10.88.0.100, names: [shop.example.com], tls: { redirect: false } }
     - { name: database, vip: 10.88.0.101 }
 
@@ -31,7 +31,7 @@ spec:
     - name: shop
       role: control
       run:
-        # Stands in for your program. A container takes `image`, a package's own unit `unit`.
+        # Placeholder for your application. Use `image` for a container, or `unit` for a packaged systemd unit.
         command: [/usr/bin/python3, -m, http.server, 8080, --directory, /srv/shop]
         packages: [python3]
         memoryMib: 256

@@ -10,7 +10,7 @@ use crate::names::Binlog;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Gap {
     /// The moment is before the backup's end.
-    #[error("the moment is before the backup")]
+    #[error("the recovery target is earlier than the backup")]
     Before,
     /// No host's logs go on from where the backup ends.
     #[error("no host's binary logs begin before the backup does")]

@@ -149,23 +149,23 @@ fn cut(direction: Direction) -> How {
 /// Why a fault could not be understood: what was written, and what would do.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Misunderstood {
-    #[error("`{0}` is no fault; write for instance: {EXAMPLES}")]
+    #[error("`{0}` is not a valid fault; examples: {EXAMPLES}")]
     Grammar(String),
     #[error("there is no host `{name}` in the file; there are {hosts}")]
     Host { name: String, hosts: String },
-    #[error("`{component}` does not run on {host}, or nothing of it can be broken there; there is {running}")]
+    #[error("`{component}` does not run on {host}, or supports no faults there; available: {running}")]
     Component { component: String, host: String, running: String },
-    #[error("{component} on {host} cannot be broken like that: {verb}")]
+    #[error("{component} on {host} does not support this fault: {verb}")]
     Verb { component: String, host: String, verb: String },
     #[error("{0} needs test hosts (--lab): a real host cannot be stopped or switched off from outside")]
     LabOnly(String),
-    #[error("`reset host` switches a host off hard; say --allow-power if that is wanted")]
+    #[error("`reset host` performs a hard reset; add --allow-power to allow it")]
     Power,
-    #[error("{0} cannot be cut from itself; name it on one side alone")]
+    #[error("{0} cannot be cut from itself; list it on one side only")]
     Itself(String),
-    #[error("only one cut between groups of hosts can be made at a time; `cut host` cuts one off from everybody")]
+    #[error("only one cut between groups of hosts can be made at a time; `cut host` isolates a single host")]
     TwoCuts,
-    #[error("{0} is struck twice, and the first fault leaves nothing of it to break; leave one of them out")]
+    #[error("{0} is targeted twice, and the first fault already takes it down; remove one of them")]
     Twice(String),
 }
 

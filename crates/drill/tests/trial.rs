@@ -156,7 +156,7 @@ fn what_cannot_be_done_is_refused_by_its_reason() {
 #[test]
 fn the_grammars_own_examples_are_understood() {
     let message = Misunderstood::Grammar(String::new()).to_string();
-    let examples = message.split("for instance: ").nth(1).unwrap().split(';').next().unwrap();
+    let examples = message.split("examples: ").nth(1).unwrap().split(';').next().unwrap();
     for part in examples.trim().split(", ") {
         // An option in brackets is left out.
         let text = part.split(" [").next().unwrap();

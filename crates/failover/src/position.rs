@@ -24,7 +24,7 @@ pub struct Position(BTreeMap<u32, Gtid>);
 
 /// The text is no list of GTIDs.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("`{0}` is no replication position: expected DOMAIN-SERVER-SEQUENCE, separated by commas")]
+#[error("`{0}` is not a replication position: expected DOMAIN-SERVER-SEQUENCE, separated by commas")]
 pub struct NoPosition(String);
 
 impl Position {

@@ -12,7 +12,7 @@ pub enum Error {
     Command { program: String, outcome: String, message: String },
     #[error("the database refused: {0}")]
     Sql(String),
-    #[error("what nobody acknowledged cannot be taken back from the server's log: {0}")]
+    #[error("cannot roll back unacknowledged writes in the server's log: {0}")]
     Uncut(String),
     #[error("{0}")]
     Damaged(String),

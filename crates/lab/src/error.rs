@@ -10,7 +10,7 @@ use ipnet::Ipv4Net;
 /// Why a lab operation did not do what was asked.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("lab hosts need root: containers, bridges and mounts are made; run this as root")]
+    #[error("lab hosts need root to create containers, bridges and mounts; run this as root")]
     NotRoot,
 
     #[error("the program `{tool}` is not installed; run `apt-get install {package}`")]
@@ -35,7 +35,7 @@ pub enum Error {
     #[error("the lab has no Debian `{asked}`; its hosts can run {known}")]
     NoRelease { asked: String, known: String },
 
-    #[error("`{name}` cannot name a {what}: use 1 to {max} lower-case letters, digits and inner hyphens")]
+    #[error("`{name}` is not a valid {what} name: use 1 to {max} lower-case letters, digits and inner hyphens")]
     BadName { what: &'static str, name: String, max: usize },
 
     #[error("the name `{0}` is used by two hosts")]
@@ -47,7 +47,7 @@ pub enum Error {
     #[error("host {host}: address {address} is not a usable address of {subnet}")]
     OutsideSubnet { host: String, address: Ipv4Addr, subnet: Ipv4Net },
 
-    #[error("a lab of {wanted} hosts was asked for; {subnet} has room for 1 to {room}")]
+    #[error("cannot create a lab of {wanted} hosts: {subnet} has room for 1 to {room}")]
     HostCount { wanted: usize, room: usize, subnet: Ipv4Net },
 
     #[error("this cluster cannot be a lab: {0}; a lab has one network, with IPv4 addresses")]
@@ -57,17 +57,17 @@ pub enum Error {
     SubnetTaken { subnet: Ipv4Net, by: String },
 
     #[error(
-        "`{0}` is no filesystem for lab hosts: write a directory and a size from 32M to 16G, such as /var/lib/mysql=400M"
+        "`{0}` is not a valid lab filesystem: specify a directory and a size from 32M to 16G, such as /var/lib/mysql=400M"
     )]
     BadFilesystem(String),
 
     #[error(
-        "host {0} is to be a virtual machine, and filesystems of limited size were asked for: those are made for containers only; leave out one of the two"
+        "host {0} is a virtual machine, but size-limited filesystems are only supported for containers; omit one of the two options"
     )]
     VmFilesystem(String),
 
     #[error(
-        "the disks of lab {0} cannot be kept: it has virtual machines or filesystems of limited size, or goes on from kept ones itself"
+        "the disks of lab {0} cannot be saved: it has virtual machines or size-limited filesystems, or was itself started from saved disks"
     )]
     NotToBeSaved(String),
 
@@ -91,16 +91,14 @@ pub enum Error {
     )]
     NotReady { host: String, address: Ipv4Addr, waited: Duration, why: String, said: String, console: PathBuf },
 
-    #[error(
-        "the process that would have undone the fault of lab {lab} did not start, so nothing was broken; its last words: {said}"
-    )]
+    #[error("the fault supervisor of lab {lab} did not start, so no fault was injected; its output: {said}")]
     NotArmed { lab: String, said: String },
 
-    #[error("processes of {what} are still alive {waited:?} after they were killed; they probably wait for the disk")]
+    #[error("processes of {what} are still alive {waited:?} after they were killed; they may be blocked on disk I/O")]
     StillAlive { what: String, waited: Duration },
 
     #[error(
-        "the state of lab {name} in {path} cannot be read ({why}); `quorate lab down --name {name}` removes it all the same"
+        "the state of lab {name} in {path} cannot be read ({why}); `quorate lab down --name {name}` can still remove it"
     )]
     BadState { name: String, path: PathBuf, why: String },
 }

@@ -120,7 +120,7 @@ fn a_dead_operator_leaves_nothing_broken() {
     // A program that does not supervise is no supervisor, and one that waits ends with the lab.
     let wrong = Supervisor { program: "/bin/false".into(), args: vec![] };
     let refused = lab.arm_undo_by(&wrong, AFTER, Undo::Start(vec!["node1".into()])).unwrap_err();
-    assert!(refused.to_string().contains("nothing was broken"), "{refused}");
+    assert!(refused.to_string().contains("no fault was injected"), "{refused}");
     assert!(lab.undo_orders().is_empty());
     drop(lab.arm_undo_by(&supervisor(), Duration::from_secs(600), Undo::Start(vec!["node1".into()])).unwrap());
     let processes = supervisors(&lab);

@@ -26,6 +26,6 @@ pub enum Error {
     Read { path: PathBuf, source: std::io::Error },
     #[error("cannot listen at {address}: {source}")]
     Listen { address: std::net::SocketAddr, source: std::io::Error },
-    #[error("this host has no notifier by its configuration; `quorate apply` writes that again")]
+    #[error("no notifier is configured for this host; run `quorate apply` to rewrite its configuration")]
     NotHere,
 }

@@ -15,7 +15,7 @@ pub enum Flaw {
     Order { step: String, needs: String },
     #[error("steps {0} and {1} would disturb the same component at the same time")]
     TwoAtOnce(String, String),
-    #[error("{0} and {1} would both found the cluster")]
+    #[error("{0} and {1} would both bootstrap the cluster")]
     TwoBootstraps(String, String),
     #[error("step {0} carries a secret")]
     Secret(String),

@@ -66,7 +66,7 @@ pub enum Error {
     /// A new cluster would be bootstrapped on hosts that are not ready for it; nothing was changed.
     #[error("the hosts are not ready")]
     NotReady(Vec<planner::preflight::Finding>),
-    #[error("the plan is flawed and was not carried out: {0}")]
+    #[error("the plan is invalid and was not applied: {0}")]
     Flawed(String),
 }
 

@@ -258,10 +258,10 @@ fn what_is_broken_is_said_with_its_place() {
     let bomb = "<!DOCTYPE x [<!ENTITY a \"aaaaaaaaaa\"><!ENTITY b \"&a;&a;&a;&a;&a;&a;\">]><opsa-mef>&b;</opsa-mef>";
     let long = format!("<opsa-mef {}/>", (0..10_000).map(|at| format!("a{at}=\"\" ")).collect::<String>());
     let cases: [(String, (u32, u32), &str); 36] = [
-        (String::new(), (1, 1), "no well-formed XML"),
-        ("<opsa-mef>\n  <oops".to_owned(), (1, 1), "no well-formed XML"),
-        ("<opsa-mef></wrong>".to_owned(), (1, 11), "no well-formed XML"),
-        (bomb.to_owned(), (1, 1), "no well-formed XML"),
+        (String::new(), (1, 1), "not well-formed XML"),
+        ("<opsa-mef>\n  <oops".to_owned(), (1, 1), "not well-formed XML"),
+        ("<opsa-mef></wrong>".to_owned(), (1, 11), "not well-formed XML"),
+        (bomb.to_owned(), (1, 1), "not well-formed XML"),
         (long, (1, 1), "longer than"),
         (gate(&deep), (2, 986), "nested deeper"),
         ("<fault-tree/>".to_owned(), (1, 1), "not `fault-tree`"),

@@ -13,9 +13,9 @@ pub enum NotText {
     /// Saving it as UTF-8 would spoil the lines that are in UTF-8 already.
     #[error("line {line} is probably in {encoding}, and other lines are in UTF-8: type that line again")]
     Mixed { line: usize, encoding: &'static str },
-    #[error("line {line} ends in the middle of a character: the file was cut off, so copy or save it again")]
+    #[error("line {line} ends in the middle of a character: the file is truncated, so copy or save it again")]
     CutOff { line: usize },
-    #[error("it is no text but a program's own format, perhaps compressed")]
+    #[error("it is a binary or compressed file, not text")]
     Binary,
     #[error("it holds UTF-16 that ends in the middle of a character, or is damaged")]
     DamagedUtf16,

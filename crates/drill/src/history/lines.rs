@@ -14,7 +14,7 @@ pub enum Damaged {
     Read(#[from] io::Error),
     #[error("line {line} of the history is damaged: {reason}; run the drill again, or restore the file")]
     Line { line: usize, reason: String },
-    #[error("the history is not complete: it ends without saying so; run the drill again, or restore the file")]
+    #[error("the history is not complete: its end marker is missing; run the drill again, or restore the file")]
     Cut,
 }
 

@@ -13,7 +13,7 @@ pub enum TreeError {
     Undefined { gate: String, what: &'static str, index: usize },
     #[error("the top event is the {what} number {index}, which does not exist")]
     UndefinedTop { what: &'static str, index: usize },
-    #[error("a gate depends on itself: {}; break the circle", .path.join(" → "))]
+    #[error("a gate depends on itself: {}; remove the cycle", .path.join(" → "))]
     Cycle { path: Vec<String> },
     #[error("the basic event `{event}` is defined twice, or with two different probabilities")]
     DuplicateEvent { event: String },

@@ -15,7 +15,7 @@ pub struct OpenPsaError {
 /// What is wrong.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum Problem {
-    #[error("this is no well-formed XML: {0}")]
+    #[error("this is not well-formed XML: {0}")]
     Xml(String),
     #[error("the file has {bytes} bytes, the models together more than {limit}: too large to read")]
     TooLarge { bytes: usize, limit: usize },

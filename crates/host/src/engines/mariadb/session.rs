@@ -38,10 +38,10 @@ pub enum Trouble {
     #[error("the server does not answer: {0}")]
     Silent(String),
     /// The account is not there yet, or may not do this.
-    #[error("the server does not let this account do it: {0}")]
+    #[error("access denied: {0}")]
     Denied(String),
     /// Clients have taken all connections.
-    #[error("all connections of the server are taken")]
+    #[error("all server connections are in use")]
     TooMany,
     /// The member has no quorum.
     #[error("the member is not in the primary component")]
