@@ -381,7 +381,7 @@ problem-privilege-administers = Application accounts cannot have the global { $p
     .hint = Grant what is needed on the application's own schemas, such as privileges: [ALL], on: schema.*.
 
 problem-privilege-on-system = { $privilege } on { $on } would allow changes to system tables.
-    .reason = Use access to those tables allows privilege escalation.
+    .reason = Write access to those tables allows privilege escalation.
     .hint = Grant at most SELECT, which is enough for monitoring.
 
 problem-privilege-level = { $privilege } cannot be granted on { $on }.
@@ -438,7 +438,7 @@ problem-backup-target = Backups need exactly one target; { $count ->
        *[other] two are given.
     }
     .reason = A restore must know where to find the backups.
-    .hint = Use to: {"{ directory: { path: /mnt/backup } }"} or to: {"{ s3: { endpoint: …, bucket: …, accessKeyFrom: …, secretKeyFrom: … } }"}.
+    .hint = Add to: {"{ directory: { path: /mnt/backup } }"} or to: {"{ s3: { endpoint: …, bucket: …, accessKeyFrom: …, secretKeyFrom: … } }"}.
 
 problem-backup-schedule = Invalid schedule `{ $schedule }`.
     .reason = Only fixed intervals are supported, because the maximum backup age is derived from the schedule.
@@ -685,7 +685,7 @@ problem-service-place-missing = Service `{ $service }` has no hosts.
 
 problem-service-place-several = Service `{ $service }` is configured both on cluster hosts and as external.
     .reason = Its failure tolerance would be ambiguous.
-    .hint = Keep either `hosts` or `external`, or use two services.
+    .hint = Keep either `hosts` or `external`, or define two services.
 
 problem-needs-without-hosts = `needs` does not apply to the external service `{ $service }`.
     .reason = It sets the minimum number of healthy cluster hosts for a service.
@@ -727,7 +727,7 @@ problem-endpoint-kind-missing = Endpoint `{ $endpoint }` has no address.
 
 problem-endpoint-kind-several = Endpoint `{ $endpoint }` has multiple address types: { $kinds }.
     .reason = An endpoint has exactly one address.
-    .hint = Keep one of them, or use two endpoints.
+    .hint = Keep one of them, or define two endpoints.
 
 problem-only-with-vip = `{ $key }` requires a virtual IP, but `{ $endpoint }` has none.
     .reason = Quorate does not control the target of an external address or DNS name.
@@ -843,7 +843,7 @@ problem-endpoint-without-database = There is an endpoint for the database, but n
 
 problem-endpoint-external-database = The database is managed externally, at { $host }, and needs no endpoint here.
     .reason = Quorate does not control its failover, so an address here would only add a point of failure.
-    .hint = Remove the endpoint, or use it as external: {"{ address: … }"}.
+    .hint = Remove the endpoint, or declare it as external: {"{ address: … }"}.
 
 problem-owner-not-here = `{ $endpoint }` cannot be managed by the platform in this configuration.
     .reason = { $why ->
