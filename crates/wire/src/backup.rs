@@ -215,6 +215,24 @@ pub struct BackupStatus {
     /// Why that directory was not to be used at the last look.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gone: Option<crate::Note>,
+    #[serde(default)]
+    pub database_history: BackupHistory,
+    #[serde(default)]
+    pub files_history: BackupHistory,
+}
+
+/// Distinguishes a cluster that has lost its backups from one that has not taken any yet.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum BackupHistory {
+    #[default]
+    NoneYet,
+    /// This host has seen a backup.
+    Seen,
+    /// That fact is also stored in etcd, where it survives this host.
+    Recorded,
+    /// The cluster had backups, and the target has none.
+    Lost,
 }
 
 /// A backup that was not made, or not verified.

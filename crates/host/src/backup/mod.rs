@@ -13,6 +13,7 @@ mod context;
 mod files;
 mod floats;
 mod grants;
+mod history;
 mod keys;
 mod leftovers;
 mod live;
@@ -44,6 +45,7 @@ pub(crate) use live::is_current;
 pub(crate) use ship::closed;
 pub use snapshots::{open as open_snapshot, open_authorities};
 pub(crate) use staged::{seen as loads_cut_off, under_way as load_under_way};
+pub(crate) use status::inherit as inherit_status;
 pub(crate) use target::absent;
 pub use timers::{files_here, ship_here, snapshots_here, take_here};
 

@@ -4,10 +4,11 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-use wire::backup::{BackupRecord, BackupStatus, FailedBackup, STATUS};
+use wire::backup::{BackupHistory, BackupRecord, BackupStatus, FailedBackup, STATUS};
 
 use super::context::{self, Context};
 use super::files;
+use super::history::Marker;
 use super::take::now_s;
 use crate::error::Error;
 use crate::store;
@@ -19,6 +20,18 @@ fn read() -> Option<BackupStatus> {
 /// The directory in which this host's backups were last seen.
 pub(super) fn place() -> Option<PathBuf> {
     read()?.place
+}
+
+/// Writes the first status of a host that takes over the backups of a cluster, so that their loss is reported before
+/// its first timer fires. Does nothing without root privileges.
+pub(crate) fn inherit() {
+    if !Path::new(STATUS).exists()
+        && let Ok(context) = Context::load()
+        && (Marker::database(&context).exists() || Marker::files(&context).exists())
+        && let Err(error) = update(&context, |_| ())
+    {
+        tracing::warn!(%error, "cannot write the backup status");
+    }
 }
 
 /// Notes what a piece of work came to, with a fresh look at the target.
@@ -52,12 +65,20 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
         status.since_s = now_s();
     }
     change(&mut status);
+    let (database, shared_files) = (Marker::database(context), Marker::files(context));
+    status.database_history = database.recall(status.database_history);
+    status.files_history = if context.config.files.is_empty() {
+        BackupHistory::NoneYet
+    } else {
+        shared_files.recall(status.files_history)
+    };
     match context.backups() {
         Ok(mut backups) => {
             // Of before backups were asked for here, another cluster's: they say nothing of this one's.
             let ours = |r: &BackupRecord| r.cluster.is_some() || r.ended_s >= status.since_s;
             backups.retain(|b| !b.of_another && b.failed.is_none() && !b.record.without_primary && ours(&b.record));
             status.latest_s = backups.iter().map(|b| b.record.ended_s).max();
+            status.database_history = database.advance(status.database_history, status.latest_s.is_some());
             let verified_s = backups.iter().filter_map(|b| Some(b.verified.as_ref()?.at_s)).max();
             let begun_s = backups.iter().map(|b| b.record.begun_s).max();
             status.failed.take_if(|failed| begun_s.max(verified_s) > Some(failed.at_s));
@@ -74,6 +95,7 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
         (status.files_s, status.files_failed) = (None, None);
     } else if let Ok(present) = files::present(context) {
         let latest_s = present.latest_verified(files::own(context)).map(|backup| backup.taken_s);
+        status.files_history = shared_files.advance(status.files_history, latest_s.is_some());
         status.files_awaited = latest_s.is_none() && (status.files_awaited || status.files_s.is_none());
         status.files_s = latest_s.or(status.files_s).or(Some(now_s()));
         status.files_failed.take_if(|failed| latest_s >= Some(failed.at_s));

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use backup::{Freshness, binlogs_late, freshness, stamp};
 use wire::Note;
-use wire::backup::{BackupStatus, STATUS};
+use wire::backup::{BackupHistory, BackupStatus, STATUS};
 
 use super::ProbeResult;
 
@@ -33,6 +33,7 @@ pub(super) fn files(interval_s: u64, directory: Option<&Path>) -> ProbeResult {
 }
 
 fn by_status(path: &Path, directory: Option<&Path>, judge: impl Fn(&BackupStatus, i64) -> ProbeResult) -> ProbeResult {
+    crate::backup::inherit_status();
     let status: BackupStatus = match fs::read(path) {
         Ok(bytes) => serde_json::from_slice(&bytes).unwrap_or_default(),
         // Deployed a moment ago: the timers have not looked yet. They are units that `apply` sees running.
@@ -67,6 +68,9 @@ fn late_snapshots(status: &BackupStatus, binlogs_every_s: u64, now_s: i64) -> Op
 }
 
 fn late_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> Option<Note> {
+    if status.files_history == BackupHistory::Lost {
+        return Some(Note::new("files-backups-lost"));
+    }
     let last_s = status.files_s.filter(|last_s| backup::files::late(*last_s, interval_s, now_s))?;
     let why = status.files_failed.as_ref().map_or_else(|| "-".to_owned(), |failed| failed.why.to_string());
     Some(Note::new("files-late").with("at", stamp(last_s)).with("error", why))
@@ -115,6 +119,7 @@ fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, n
     let files = late_files(status, interval_s, now_s);
     let mut seen = match freshness(status, interval_s, now_s) {
         _ if status.gone.is_some() => ProbeResult { note: status.gone.clone(), ..ProbeResult::default() },
+        _ if status.database_history == BackupHistory::Lost => ProbeResult::bad(Note::new("backups-lost")),
         Freshness::Fresh if late.is_some() => {
             let at_s = late.unwrap_or_default();
             let note = Note::new("backup-binlogs-late").with("at", stamp(at_s)).with("minutes", (now_s - at_s) / 60);
@@ -170,6 +175,15 @@ mod tests {
         assert_eq!(said(None, true), (false, "files-failed".to_owned()));
         let awaited = BackupStatus { files_s: Some(9 * DAY), files_awaited: true, ..Default::default() };
         assert!(judge_files(&awaited, 86_400, 10 * DAY).readings.is_empty());
+    }
+
+    #[test]
+    fn lost_backups_fail_the_probe_and_a_new_cluster_passes() {
+        let new = BackupStatus { since_s: 990, ..BackupStatus::default() };
+        let database = BackupStatus { database_history: BackupHistory::Lost, ..new.clone() };
+        let files = BackupStatus { files_history: BackupHistory::Lost, ..new.clone() };
+        assert_eq!([&new, &database, &files].map(|status| judge(status, 100, Some(60), 1000).ok), [true, false, false]);
+        assert_eq!([&new, &files].map(|status| judge_files(status, 100, 1000).ok), [true, false]);
     }
 
     #[test]

@@ -246,15 +246,19 @@ impl Leaving {
         }
         let unattended = wish.run.yes;
         wish.run.yes = true;
-        let report = tell_the_others(&wish, &names, texts)?;
+        let mut report = tell_the_others(&wish, &names, texts)?;
         // Or the cluster would be without any until the next one is due. The authorities take longer, and are owed if cut off.
         let mut no_backup = None;
-        if let Some(moved) = backups_move.filter(|_| apply::ended(&report) == ExitCode::SUCCESS) {
+        if let Some(moved) = backups_move.filter(|_| report.complete() && !report.stopped) {
             println!("\n{}", texts.plain("node-backup"));
-            let files = || wish.after.files_backup.iter().try_for_each(|_| storage::back_up(&wish.run.file, texts));
+            let files =
+                || wish.after.files_makers().iter().take(1).try_for_each(|_| storage::back_up(&wish.run.file, texts));
             if let Err(why) = upgrade::back_up(&wish.after, &wish.run.file, texts).and_then(|()| files()) {
                 why.print(texts);
                 no_backup = Some(Failure::note(exit::DEGRADED, Note { code: "node-no-backup".into(), ..moved }));
+            } else {
+                // The run ended degraded, because the new target had no backup.
+                report.health = super::status::look(&wish.run.file, texts)?;
             }
         }
         let ended = shut_out(&wish, &report, (names, unattended), texts)?;
