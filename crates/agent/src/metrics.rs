@@ -1,5 +1,6 @@
 //! The board in Prometheus' text format.
 
+use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use components::Gauge;
@@ -71,6 +72,7 @@ pub fn render(board: &Board) -> String {
         head(&mut text, metric, help, kind);
         sample(&mut text, metric, &[], *value);
     }
+    conditions(&mut text, &all);
     groups(&mut text, &all);
     read(&mut text, &all, board.metrics());
     of_cluster(&text, board.cluster())
@@ -111,11 +113,34 @@ fn read(text: &mut String, all: &[(&'static str, Verdict, Answer)], own: &[Metri
             component.is_none_or(|c| *c == r.component).then_some(())?;
             Some((r.component.clone(), r.readings.get(reading)?.parse::<u64>().ok()?))
         };
-        for (place, (component, value)) in reports.iter().filter_map(read).enumerate() {
+        // A series must be unique, and a gateway has one reading for each certificate.
+        let mut lowest = BTreeMap::<String, u64>::new();
+        for (component, value) in reports.iter().filter_map(read) {
+            lowest.entry(component).and_modify(|known| *known = value.min(*known)).or_insert(value);
+        }
+        for (place, (component, value)) in lowest.into_iter().enumerate() {
             if place == 0 {
                 head(text, metric, help, "gauge");
             }
             sample(text, metric, &[("component", &component)], value);
+        }
+    }
+}
+
+/// Conditions that `status` reports although the probes pass.
+fn conditions(text: &mut String, all: &[(&'static str, Verdict, Answer)]) {
+    let fresh = all.iter().filter(|(_, verdict, _)| verdict.age_ms <= STALE_MS);
+    let passed = fresh.flat_map(|(_, _, answer)| &answer.reports).filter(|r| r.ok && r.component != "endpoint");
+    let metric = "quorate_probe_warning";
+    head(text, metric, "A probe passes, but reports a problem that degrades the cluster.", "gauge");
+    for (report, note) in passed.clone().filter_map(|r| Some((r, r.note.as_ref()?))) {
+        sample(text, metric, &[("component", &report.component), ("name", &report.name), ("code", &note.code)], 1);
+    }
+    let metric = "quorate_service_active";
+    head(text, metric, "Whether this host sees an active instance of a service that runs once.", "gauge");
+    for report in passed.filter(|r| components::is_part(&r.component, components::SERVICE)) {
+        if let Some(holder) = report.readings.get(wire::LEADS).or_else(|| report.readings.get(wire::once::STANDBY)) {
+            sample(text, metric, &[("component", &report.component)], u64::from(!holder.is_empty()));
         }
     }
 }

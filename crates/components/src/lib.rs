@@ -34,6 +34,7 @@ mod platform;
 mod reach;
 mod render;
 mod replication;
+mod requirement;
 mod room;
 mod rule;
 mod services;
@@ -78,6 +79,7 @@ pub use platform::{inspection, installers_login};
 pub use reach::{Published, gateways_of, published, used_by_hosts};
 pub use render::render;
 pub use replication::replicas::Replicas;
+pub use requirement::{AFFECTED, Requirement, Scope, Subject, named_services, requirements, scopes};
 pub use rule::{Capability, Losses, Rule, quorum, succession};
 pub use services::{
     ID as SERVICE, clash as service_clash, leaf as service_leaf, own_packages as service_packages, routes_cut_off,

@@ -24,6 +24,28 @@ fn desired(cluster: &Cluster, host: &Host) -> Vec<(&'static str, Resource)> {
         .collect()
 }
 
+#[test]
+fn the_agent_can_read_every_certificate_of_every_example() {
+    let examples = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples")).unwrap().flatten();
+    for text in examples.filter_map(|entry| std::fs::read_to_string(entry.path()).ok()) {
+        let cluster = model::parse(&text).unwrap();
+        for resources in cluster.hosts.iter().map(|host| desired(&cluster, host)) {
+            for (_, resource) in &resources {
+                let Resource::Certificate(certificate) = resource else { continue };
+                let hides = |(_, other): &(_, Resource)| {
+                    matches!(other, Resource::Directory { path, group, mode, .. }
+                        if certificate.dir.starts_with(path) && mode & 0o5 != 0o5 && group != "quorate")
+                };
+                assert!(
+                    certificate.dir.starts_with(wire::CONFIG_DIR) && !resources.iter().any(hides),
+                    "{}",
+                    resource.key()
+                );
+            }
+        }
+    }
+}
+
 fn content(resource: &Resource) -> Option<(&Path, &str)> {
     match resource {
         Resource::File { path, content, .. }

@@ -119,6 +119,14 @@ impl Prediction {
         Self { trial, capabilities, holders, reads }
     }
 
+    /// The services that the trial takes down, including those for which the drill has no client.
+    pub fn lost_services(&self, cluster: &Cluster) -> Vec<String> {
+        let lost = Lost::new(cluster, &self.trial.losses);
+        let scopes = components::scopes(cluster).into_iter();
+        let down = scopes.filter(|scope| !scope.rule.holds(Losses::AtOnce, &|c, h| lost.leaves(c, h)));
+        down.filter_map(|scope| scope.subject.service).collect()
+    }
+
     /// Whether some capability may be lost: such a trial is run only on the operator's word.
     pub fn expects_loss(&self) -> bool {
         self.capabilities.iter().any(|p| p.expected != Expected::Serves)

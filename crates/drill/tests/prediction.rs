@@ -258,3 +258,11 @@ fn a_service_is_lost_with_its_servers_and_may_miss_its_database() {
     assert_eq!(of("stop service/shop node1 + stop service/shop node2 + freeze service/shop node3"), Expected::Lost);
     assert_eq!(of("kill host node1 + kill host node2"), Expected::Open);
 }
+
+#[test]
+fn a_service_without_a_drill_client_is_not_taken_down_unannounced() {
+    let service = "  services: [{ name: worker, hosts: [node2], run: { unit: worker } }]\n";
+    let cluster = model::parse(&(model::preset(model::Preset::ThreeNode).to_owned() + service)).unwrap();
+    assert_eq!(predicted(&cluster, "kill host node2").lost_services(&cluster), ["worker"]);
+    assert!(predicted(&cluster, "kill host node1").lost_services(&cluster).is_empty());
+}

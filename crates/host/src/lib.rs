@@ -47,4 +47,4 @@ pub use error::Error;
 pub use journal::now_ms;
 pub use knock::knock;
 pub use maintenance::maintained;
-pub use progress::generation;
+pub use progress::{generation, unfinished_run_age};

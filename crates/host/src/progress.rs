@@ -59,6 +59,11 @@ pub fn generation() -> Option<u64> {
     [GENERATION_FILE, ADDRESSES_FILE].into_iter().filter_map(|file| generation_in(Path::new(STATE_DIR), file)).max()
 }
 
+/// The time since a run that has not finished began on this host. Needs no privileges.
+pub fn unfinished_run_age() -> Option<std::time::Duration> {
+    fs::metadata(Path::new(STATE_DIR).join(BEGUN)).ok()?.modified().ok()?.elapsed().ok()
+}
+
 fn generation_in(directory: &Path, file: &str) -> Option<u64> {
     fs::read_to_string(directory.join(file)).ok()?.trim().parse().ok()
 }

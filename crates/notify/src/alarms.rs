@@ -1,229 +1,281 @@
-//! What is wrong by the agents' metrics, and when that has become an event. No I/O.
+//! Which alerts fire, and which of them only repeat another one's cause. No I/O.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use components::Published;
 use model::{Cluster, HostName, Owner};
-use survival::alerts::Alert;
+use survival::alerts::{Alert, Level, ReadingAlert, alerts, reading_alerts};
 use wire::Note;
 
-/// Seconds that a loss must last at least: longer than a failover, in which no member counts.
-const LOST_S: u64 = 15;
-/// And anything less.
+use crate::Error;
+use crate::promql::{self, Expr, INSTANCE, Metrics};
+
+/// Seconds that an outage must last: longer than a failover, in which no member counts.
+const OUTAGE_S: u64 = 15;
+/// Seconds that anything less must last: longer than a reboot.
 const REBOOT_S: u64 = 60;
-/// Seconds for which a failure must be over.
-const OVER_S: u64 = 30;
+/// The most hosts that one line names.
+const NAMED: usize = 20;
+const PROBE_OK: &str = "quorate_probe_ok";
 
-/// What one agent exports.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Metrics {
-    /// Component, name, and whether it is well.
-    probes: Vec<(String, String, bool)>,
-    /// The names of those whose server is not installed yet.
-    awaited: BTreeSet<String>,
-    maintained: BTreeSet<String>,
-}
+/// Watches that mean that clients are not served.
+const OUTAGES: [&str; 2] = ["replication-no-primary", "service-inactive"];
+/// Watches for which `status` prints a remark and stays healthy.
+const ADVISORIES: [&str; 3] = ["certificate", "alone", "standby"];
+/// Watches that fire on the other hosts whenever a member is missing.
+const MEMBER_SYMPTOMS: [&str; 5] = ["size", "unwatched", "healing", "brick-unreached", "not-synchronous"];
+/// Watches that fire whenever their group is down.
+const OUTAGE_SYMPTOMS: [&str; 8] =
+    ["not-primary", "not-ready", "not-synced", "canary", "paused", "no-primary", "not-following", "warning"];
 
-impl Metrics {
-    pub fn parse(text: &str) -> Self {
-        let label =
-            |line: &str, name: &str| Some(line.split_once(&format!("{name}=\""))?.1.split_once('"')?.0.to_owned());
-        let of = |metric: &'static str| text.lines().filter(move |line| line.starts_with(metric));
-        let probe = |line| Some((label(line, "component")?, label(line, "name")?, line.ends_with(" 1")));
-        Self {
-            probes: of("quorate_probe_ok{").filter_map(probe).collect(),
-            awaited: of("quorate_probe_awaited{").filter_map(|line| label(line, "name")).collect(),
-            maintained: of("quorate_maintenance{").filter_map(|line| label(line, "host")).collect(),
-        }
-    }
-
-    fn has_worked(&self, probe: &str) -> bool {
-        self.probes.iter().any(|(_, name, _)| name == probe) && !self.awaited.contains(probe)
-    }
-
-    fn works(&self, component: &str) -> bool {
-        let mut probes = self.probes.iter().filter(|(of, ..)| of == component).peekable();
-        probes.peek().is_some() && probes.all(|(.., ok)| *ok)
-    }
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Severity {
+    Advisory,
+    Degraded,
+    Outage,
 }
 
 /// Something that is wrong now.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Alarm {
-    pub down: bool,
-    hold_s: u64,
-    pub note: Note,
+    pub severity: Severity,
+    /// Seconds after which it causes a message. `None` if it is expected or another alarm reports its cause; it then only
+    /// prevents the all-clear.
+    pub hold_s: Option<u64>,
+    /// Its line in a message, unless another line covers it.
+    note: Option<Note>,
+    /// Alarms with the same note share a line, which lists their values of this argument.
+    listed: Option<(&'static str, String)>,
 }
 
 /// By their names.
 pub type Alarms = BTreeMap<String, Alarm>;
 
-/// Of each component the gravest of `alerts` that fires, and the published ports that nobody reaches. A host that is missing
-/// from `metrics` did not answer.
-pub fn alarms(cluster: &Cluster, alerts: &[Alert], metrics: &BTreeMap<HostName, Metrics>) -> Alarms {
-    let maintenance = metrics.values().any(|m| !m.maintained.is_empty());
-    let fires = |alert: &&Alert| {
-        alert.fires(metrics.values().filter(|m| m.works(&alert.component)).count()) && (alert.outage || !maintenance)
-    };
-    // They come mildest first, so the gravest stays.
-    let gravest: BTreeMap<&str, &Alert> =
-        alerts.iter().filter(fires).map(|alert| (alert.component.as_str(), alert)).collect();
-    let alarm = |alert: &Alert| Alarm {
-        down: alert.outage,
-        hold_s: alert.hold_s.max(if alert.outage { LOST_S } else { REBOOT_S }),
-        note: alert.note(),
-    };
-    let mut alarms: Alarms = gravest.into_values().map(|alert| (alert.name(), alarm(alert))).collect();
-    // Another program at one of its ports is not the platform yet.
-    let expected = |Published { endpoint, address, .. }: &Published<'_>| {
-        let worked = |port: &&u16| metrics.values().any(|m| m.has_worked(&components::listener(endpoint, **port)));
-        let installed = || 2 * endpoint.ports.iter().filter(worked).count() > endpoint.ports.len();
-        endpoint.ports_by == Owner::Quorate || (worked(&&address.port) && installed())
-    };
-    for place in components::published(cluster).into_iter().filter(expected) {
-        let mut tried =
-            metrics.values().flat_map(|m| &m.probes).filter(|(_, name, _)| *name == place.probe.name).peekable();
-        if tried.peek().is_some() && tried.all(|(.., ok)| !ok) {
-            let note =
-                Note::new("event-unreached").with("endpoint", &place.endpoint.name).with("address", &place.address);
-            alarms.insert(format!("QuorateUnreached:{}", place.address), Alarm { down: true, hold_s: LOST_S, note });
+/// All alerts of a cluster.
+pub struct Evaluator<'c> {
+    cluster: &'c Cluster,
+    members: Vec<(Alert, Expr)>,
+    readings: Vec<(ReadingAlert, Expr)>,
+    /// The outage conditions that have been false at least once. While a change is applied, the others belong to something
+    /// that is being deployed and has no clients yet.
+    pub established: BTreeSet<String>,
+}
+
+impl<'c> Evaluator<'c> {
+    pub fn new(cluster: &'c Cluster, established: BTreeSet<String>) -> Result<Self, Error> {
+        let parse = |text: &str| promql::parse(text).ok_or_else(|| Error::Expression(text.to_owned()));
+        let members = alerts(cluster).into_iter().map(|alert| parse(&alert.condition()).map(|expr| (alert, expr)));
+        let readings =
+            reading_alerts(cluster).into_iter().map(|alert| parse(&alert.watch.expression).map(|expr| (alert, expr)));
+        Ok(Self {
+            cluster,
+            members: members.collect::<Result<_, _>>()?,
+            readings: readings.collect::<Result<_, _>>()?,
+            established,
+        })
+    }
+
+    /// `changing`: a run of `apply` has begun and not finished.
+    pub fn alarms(&mut self, metrics: &Metrics, changing: bool) -> Alarms {
+        let previous = std::mem::take(&mut self.established);
+        let mut round = Round {
+            cluster: self.cluster,
+            metrics,
+            changing,
+            previous,
+            established: BTreeSet::new(),
+            down: BTreeSet::new(),
+            alarms: Alarms::new(),
+        };
+        round.count_members(&self.members);
+        round.check_ports();
+        for (alert, expr) in &self.readings {
+            round.check_reading(alert, expr);
+        }
+        self.established = round.established;
+        round.alarms
+    }
+}
+
+/// One evaluation of all alerts.
+struct Round<'a> {
+    cluster: &'a Cluster,
+    metrics: &'a Metrics,
+    changing: bool,
+    previous: BTreeSet<String>,
+    established: BTreeSet<String>,
+    /// The components whose `Lost` alert fires.
+    down: BTreeSet<String>,
+    alarms: Alarms,
+}
+
+impl Round<'_> {
+    fn in_maintenance(&self, host: &str) -> bool {
+        !self.metrics.values("quorate_maintenance", &[("host", host)]).is_empty()
+    }
+
+    fn works(&self, component: &str, host: &HostName) -> bool {
+        let probes = self.metrics.values(PROBE_OK, &[("component", component), (INSTANCE, host.as_str())]);
+        !probes.is_empty() && probes.iter().all(|ok| *ok > 0.0)
+    }
+
+    /// Records the state of an outage condition. Returns whether its subject is still being deployed.
+    fn track(&mut self, condition: String, fires: bool) -> bool {
+        let established = !fires || self.previous.contains(&condition);
+        self.established.extend(established.then_some(condition));
+        self.changing && !established
+    }
+
+    fn raise(&mut self, name: String, alarm: Alarm, deploying: bool) {
+        if deploying {
+            // Under another name, so that the outage is news if it outlasts the change.
+            let note = Some(Note::new("event-deploying"));
+            let alarm = Alarm { severity: Severity::Degraded, hold_s: Some(5 * REBOOT_S), note, listed: None };
+            self.alarms.insert("QuorateDeploying".to_owned(), alarm);
+        } else {
+            self.alarms.insert(name, alarm);
         }
     }
-    alarms
-}
 
-/// What a message says of them. Beside an outage the rest is only counted: it would hide that one.
-pub fn said(alarms: &Alarms) -> Vec<Note> {
-    let (down, rest): (Vec<_>, Vec<_>) = alarms.values().partition(|alarm| alarm.down);
-    let further = (!down.is_empty() && !rest.is_empty()).then(|| Note::new("event-further").with("count", rest.len()));
-    let named = if down.is_empty() { rest } else { down };
-    let advice = (!named.is_empty()).then(|| Note::new("event-advice"));
-    named.into_iter().map(|alarm| alarm.note.clone()).chain(further).chain(advice).collect()
-}
-
-/// The hosts that did not answer and were expected to.
-pub fn silent(cluster: &Cluster, metrics: &BTreeMap<HostName, Metrics>) -> Vec<String> {
-    let maintained = |host: &str| metrics.values().any(|m| m.maintained.contains(host));
-    let silent =
-        cluster.hosts.iter().filter(|host| !metrics.contains_key(&host.name) && !maintained(host.name.as_str()));
-    silent.map(|host| host.name.to_string()).collect()
-}
-
-/// Since when what is wrong differs from what people were told.
-#[derive(Debug, Default)]
-pub struct Patience {
-    /// By the alarm's name, in seconds.
-    since: BTreeMap<String, u64>,
-    /// Since when nothing has come or gone.
-    steady: (BTreeSet<String>, u64),
-}
-
-impl Patience {
-    /// Whether there is news. One message then names all that is wrong, also what has not lasted long enough by itself: it
-    /// makes no second one later.
-    pub fn is_news(&mut self, alarms: &Alarms, told: &BTreeSet<String>, now_s: u64) -> bool {
-        self.since.retain(|name, _| alarms.contains_key(name));
-        let names: BTreeSet<String> = alarms.keys().cloned().collect();
-        if names != self.steady.0 {
-            self.steady = (names, now_s);
+    fn count_members(&mut self, members: &[(Alert, Expr)]) {
+        // They come mildest first, so the gravest stays.
+        let mut gravest = BTreeMap::new();
+        for (alert, expr) in members {
+            let fires = !self.metrics.query(expr).is_empty();
+            let deploying = alert.outage && self.track(format!("{}<{}", alert.name(), alert.below), fires);
+            gravest.extend(fires.then_some((&alert.component, (alert, deploying))));
         }
-        let mut news = false;
-        for (name, alarm) in alarms {
-            let lasted = now_s - *self.since.entry(name.clone()).or_insert(now_s);
-            news |= !told.contains(name) && lasted >= alarm.hold_s;
+        for &(alert, deploying) in gravest.values() {
+            self.down.extend((alert.level == Level::Lost).then(|| alert.component.clone()));
+            self.raise(alert.name(), self.member_alarm(alert), deploying);
         }
-        // What comes back does so piece by piece.
-        news || (!told.is_subset(&self.steady.0) && now_s - self.steady.1 >= OVER_S)
+        let (cluster, metrics) = (self.cluster, self.metrics);
+        for host in cluster.hosts.iter().map(|host| &host.name).filter(|host| !metrics.responds(host)) {
+            let holds = gravest.values().filter(|(alert, _)| alert.hosts.contains(host)).map(|(alert, _)| alert.hold_s);
+            let hold_s = holds.min().unwrap_or_default().max(REBOOT_S);
+            let (name, hold_s, note) = match self.in_maintenance(host.as_str()) {
+                true => ("QuorateHostInMaintenance", None, Note::new("event-maintenance")),
+                false => ("QuorateHostUnreachable", Some(hold_s), Note::new("event-silent")),
+            };
+            let listed = Some(("hosts", host.to_string()));
+            self.raise(
+                format!("{name}:{host}"),
+                Alarm { severity: Severity::Degraded, hold_s, note: Some(note), listed },
+                false,
+            );
+        }
     }
+
+    fn member_alarm(&self, alert: &Alert) -> Alarm {
+        let mut failed = alert.hosts.iter().filter(|host| !self.works(&alert.component, host));
+        let explained = failed.all(|host| !self.metrics.responds(host) || self.in_maintenance(host.as_str()));
+        let alarm = Alarm { severity: Severity::Degraded, hold_s: None, note: Some(alert.note()), listed: None };
+        match alert.level {
+            _ if alert.outage => {
+                Alarm { severity: Severity::Outage, hold_s: Some(alert.hold_s.max(OUTAGE_S)), ..alarm }
+            }
+            _ if !explained => Alarm { hold_s: Some(alert.hold_s.max(REBOOT_S)), ..alarm },
+            Level::Lost => alarm,
+            Level::NoMargin => Alarm {
+                note: Some(Note::new("event-no-margin")),
+                listed: Some(("componentList", alert.component.clone())),
+                ..alarm
+            },
+            Level::Reduced => Alarm { note: None, ..alarm },
+        }
+    }
+
+    fn check_ports(&mut self) {
+        let metrics = self.metrics;
+        // Another program at one of its ports is not the platform yet.
+        let expected = |Published { endpoint, address, .. }: &Published<'_>| {
+            let worked = |port: &&u16| {
+                let name = components::listener(endpoint, **port);
+                let count = |metric| metrics.values(metric, &[("name", name.as_str())]).len();
+                count(PROBE_OK) > count("quorate_probe_awaited")
+            };
+            let installed = || 2 * endpoint.ports.iter().filter(worked).count() > endpoint.ports.len();
+            endpoint.ports_by == Owner::Quorate || (worked(&&address.port) && installed())
+        };
+        for place in components::published(self.cluster).into_iter().filter(expected) {
+            let tried = metrics.values(PROBE_OK, &[("name", place.probe.name.as_str())]);
+            let (name, reached) = (format!("QuorateUnreached:{}", place.address), tried.iter().any(|ok| *ok > 0.0));
+            let deploying = self.track(name.clone(), !reached);
+            if !reached && !tried.is_empty() {
+                let note =
+                    Note::new("event-unreached").with("endpoint", &place.endpoint.name).with("address", &place.address);
+                let alarm =
+                    Alarm { severity: Severity::Outage, hold_s: Some(OUTAGE_S), note: Some(note), listed: None };
+                self.raise(name, alarm, deploying);
+            }
+        }
+    }
+
+    fn check_reading(&mut self, alert: &ReadingAlert, expr: &Expr) {
+        let (id, watch, firing) = (alert.id(), &alert.watch, self.metrics.query(expr));
+        let severity = if OUTAGES.contains(&id.as_str()) {
+            Severity::Outage
+        } else if ADVISORIES.contains(&watch.name) {
+            Severity::Advisory
+        } else {
+            Severity::Degraded
+        };
+        let deploying = severity == Severity::Outage && self.track(alert.name(), !firing.is_empty());
+        let hold_s = watch.hold_s.max(if watch.critical || severity == Severity::Outage { OUTAGE_S } else { REBOOT_S });
+        let quiet = Alarm { severity, hold_s: None, note: None, listed: None };
+        for labels in firing.keys() {
+            self.raise(alert.name(), quiet.clone(), deploying);
+            let (host, component) =
+                (labels.get(INSTANCE), labels.get("component").map_or(alert.component, String::as_str));
+            let expected =
+                !watch.critical && severity == Severity::Degraded && host.is_some_and(|host| self.in_maintenance(host));
+            // `check_ports` reports each unreachable port.
+            if expected || id == "vip-unreached" || self.is_symptom(watch.name, component) {
+                continue;
+            }
+            // One alarm for each series: a second full disk is news, too.
+            let part = (component != alert.component).then(|| component.to_owned());
+            let name: Vec<_> = [Some(alert.name()), part, host.cloned()].into_iter().flatten().collect();
+            let note = if host.is_some() { Note::new("event-reading-on") } else { Note::new("event-reading") };
+            let note = Some(note.with("component", component).with("watch", &id));
+            let listed = host.map(|host| ("hosts", host.clone()));
+            self.raise(name.join(":"), Alarm { severity, hold_s: Some(hold_s), note, listed }, deploying);
+        }
+    }
+
+    fn is_symptom(&self, watch: &str, component: &str) -> bool {
+        let member_missing =
+            || components::hosts_of(self.cluster, component).iter().any(|host| !self.works(component, &host.name));
+        let host_missing = || {
+            components::hosts_with_data(self.cluster)
+                .chain(self.cluster.arbitrator())
+                .any(|host| !self.metrics.responds(&host.name))
+        };
+        (MEMBER_SYMPTOMS.contains(&watch) && (member_missing() || host_missing()))
+            || (OUTAGE_SYMPTOMS.contains(&watch) && self.down.contains(component))
+    }
+}
+
+/// The lines of a message: unreachable hosts first, as the likely cause, then by severity.
+pub fn lines(alarms: &Alarms) -> Vec<Note> {
+    let mut groups: BTreeMap<_, Vec<&(&str, String)>> = BTreeMap::new();
+    for alarm in alarms.values() {
+        let Some(note) = &alarm.note else { continue };
+        groups
+            .entry((note.code != "event-silent", std::cmp::Reverse(alarm.severity), note))
+            .or_default()
+            .extend(&alarm.listed);
+    }
+    let mut lines = Vec::new();
+    for ((.., note), listed) in groups {
+        let values = listed.iter().take(NAMED).map(|(_, value)| value.as_str());
+        let values: Vec<_> = values.chain((listed.len() > NAMED).then_some("…")).collect();
+        lines.push(listed.first().map_or_else(|| note.clone(), |(name, _)| note.clone().with(name, values.join(", "))));
+    }
+    lines.extend((!alarms.is_empty()).then(|| Note::new("event-advice")));
+    lines
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// The alarms of three hosts of which so many answer; Galera and etcd work where they have their quorum.
-    fn with(answer: usize, more: &str) -> Alarms {
-        let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
-        let line = |component: &str| {
-            let ok = u8::from(answer > 1 || !["etcd", "galera"].contains(&component));
-            format!("quorate_probe_ok{{component=\"{component}\",name=\"x\",cluster=\"demo\"}} {ok}\n")
-        };
-        let text = ["etcd", "galera", "agent", "balancer", "gateway", "vip"].map(line).concat() + more;
-        let metrics =
-            cluster.hosts.iter().take(answer).map(|host| (host.name.clone(), Metrics::parse(&text))).collect();
-        alarms(&cluster, &survival::alerts::alerts(&cluster), &metrics)
-    }
-
-    /// The seconds at which there is news, where so many hosts answer from each second on.
-    fn news(course: &[(u64, usize)]) -> Vec<u64> {
-        let (mut patience, mut told) = (Patience::default(), BTreeSet::new());
-        let states = [1, 2, 3].map(|answer| with(answer, ""));
-        let is_news = |second: &u64| {
-            let alarms = &states[course.iter().rfind(|(from, _)| from <= second).map_or(3, |(_, answer)| *answer) - 1];
-            let news = patience.is_news(alarms, &told, *second);
-            if news {
-                told = alarms.keys().cloned().collect();
-            }
-            news
-        };
-        (0..1000).filter(is_news).collect()
-    }
-
-    #[test]
-    fn one_failure_is_one_event_and_its_end_another() {
-        assert_eq!(news(&[(100, 1)]), [115], "two of three at once (RA16-11)");
-        assert_eq!(news(&[(100, 1), (500, 2), (510, 3)]), [115, 540]);
-        assert_eq!(news(&[(100, 2), (600, 1)]), [160, 615], "one, and later another");
-        assert_eq!(news(&[(100, 2), (150, 3), (300, 1), (310, 3)]), [0; 0], "a reboot, a failover");
-    }
-
-    #[test]
-    fn an_outage_is_not_hidden_among_lesser_things() {
-        let codes = |answer| said(&with(answer, "")).into_iter().map(|note| note.code).collect::<Vec<_>>();
-        assert_eq!(codes(1), ["alert-lost", "alert-lost", "event-further", "event-advice"]);
-        assert_eq!(codes(2).len(), with(2, "").len() + 1);
-        assert_eq!(codes(3), [""; 0]);
-    }
-
-    #[test]
-    fn maintenance_holds_back_all_but_outages() {
-        let maintenance = "quorate_maintenance{host=\"node3\",cluster=\"demo\"} 1\n";
-        assert!(with(2, "").contains_key("QuorateGaleraNoMargin") && with(2, maintenance).is_empty());
-        assert_eq!(with(1, maintenance).keys().collect::<Vec<_>>(), ["QuorateEtcdLost", "QuorateGaleraLost"]);
-    }
-
-    #[test]
-    fn backups_that_stop_are_no_outage() {
-        let backup = "    backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:";
-        let cluster = model::parse(&model::preset(model::Preset::ThreeNode).replace("    schemas:", backup)).unwrap();
-        let alarms = alarms(&cluster, &survival::alerts::alerts(&cluster), &BTreeMap::new());
-        assert_eq!((alarms["QuorateBackupLost"].down, alarms["QuorateGaleraLost"].down), (false, true));
-    }
-
-    #[test]
-    fn a_port_that_nobody_reaches_is_an_outage() {
-        let unreached = with(3, "quorate_probe_ok{component=\"endpoint\",name=\"reach-database-3306\"} 0\n");
-        assert!(unreached["QuorateUnreached:10.88.0.101:3306"].down);
-    }
-
-    #[test]
-    fn a_port_of_the_platform_is_missed_once_it_has_listened() {
-        let cluster = model::parse(include_str!("../../../examples/cloudpods-3.yaml")).unwrap();
-        let missed = |awaited: &[u16]| {
-            let line = |metric: &str, port: &u16| {
-                format!("quorate_probe_{metric}{{component=\"listeners\",name=\"listens-platform-{port}\"}} 1\n")
-            };
-            let mut text = "quorate_probe_ok{component=\"endpoint\",name=\"reach-platform-80\"} 0\n".to_owned();
-            text.extend(
-                [80, 443, 6443]
-                    .iter()
-                    .map(|port| line("ok", port))
-                    .chain(awaited.iter().map(|port| line("awaited", port))),
-            );
-            alarms(&cluster, &[], &[("node1".into(), Metrics::parse(&text))].into())
-                .contains_key("QuorateUnreached:10.88.0.100:80")
-        };
-        assert!(missed(&[]) && missed(&[443]));
-        assert!(!missed(&[80]) && !missed(&[443, 6443]), "not yet; a stranger");
-    }
-}
+#[path = "alarms_tests.rs"]
+mod tests;

@@ -9,18 +9,19 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use std::{fs, io};
 
-use components::notify::{Config, LEDGER, TROUBLE, notifiers, secret_file};
+use components::notify::{Config, ESTABLISHED, LEDGER, TROUBLE, notifiers, secret_file};
 use model::{Cluster, HostName};
 use secret::Secret;
 use serde::Serialize;
-use survival::alerts::Alert;
 use wire::{AGENT_PORT, Note};
 
 use crate::Error;
-use crate::alarms::{Alarms, Metrics, Patience, alarms, said, silent};
+use crate::alarms::{Alarms, Evaluator, Severity, lines};
 use crate::ledger::{Event, Ledger, State, TURN_S, has_turn};
 use crate::message::Words;
+use crate::patience::Patience;
 use crate::peers::{self, side_by_side};
+use crate::promql::Metrics;
 use crate::send::Sender;
 
 /// Between two rounds.
@@ -29,8 +30,8 @@ pub const EACH: Duration = Duration::from_secs(2);
 const DEPLOYING_S: u64 = 600;
 /// Seconds after which every notifier is taken to have a secret that this one has got.
 const SPREAD_S: i64 = 10;
-/// So many silent hosts are named.
-const NAMED: usize = 20;
+/// An unfinished run that began longer ago was abandoned.
+const LONGEST_RUN: Duration = Duration::from_secs(components::COPY_LIMIT);
 
 fn read(path: &Path) -> Result<String, Error> {
     fs::read_to_string(path).map_err(|source| Error::Read { path: path.to_owned(), source })
@@ -51,14 +52,15 @@ pub fn run(config: &Config, words: Words<'_>) -> Result<(), Error> {
     let address = all.iter().find(|(host, _)| *host == config.host).ok_or(Error::NotHere)?.1;
     let listener = TcpListener::bind(address).map_err(|source| Error::Listen { address, source })?;
     // One that is lost or damaged comes back from the others.
-    let ledger: Ledger = fs::read(LEDGER).ok().and_then(|text| serde_json::from_slice(&text).ok()).unwrap_or_default();
+    let ledger: Ledger = load(LEDGER);
     let shown = Arc::new(Mutex::new(ledger.clone()));
     let served = Arc::clone(&shown);
     std::thread::spawn(move || peers::serve(&listener, &served));
     let mut notifier = Notifier {
         host: &config.host,
         all,
-        alerts: survival::alerts::alerts(cluster),
+        evaluator: Evaluator::new(cluster, load(ESTABLISHED))?,
+        metrics: Metrics::default(),
         sender: Sender { cluster, secrets: &secrets, words },
         started: Instant::now(),
         changed_s,
@@ -79,7 +81,8 @@ struct Notifier<'a> {
     host: &'a HostName,
     /// This one among them.
     all: Vec<(HostName, SocketAddr)>,
-    alerts: Vec<Alert>,
+    evaluator: Evaluator<'a>,
+    metrics: Metrics,
     sender: Sender<'a>,
     started: Instant,
     /// When a URL or a password was written last, in seconds since 1970.
@@ -97,26 +100,34 @@ struct Notifier<'a> {
 impl Notifier<'_> {
     fn round(&mut self) {
         let cluster = self.sender.cluster;
-        let of = |host: &model::Host| {
-            Some((host.name.clone(), Metrics::parse(&peers::metrics(SocketAddr::new(host.address, AGENT_PORT))?)))
-        };
-        let metrics: BTreeMap<_, _> = side_by_side(&cluster.hosts, of).into_iter().flatten().collect();
+        let of =
+            |host: &model::Host| Some((host.name.clone(), peers::metrics(SocketAddr::new(host.address, AGENT_PORT))?));
+        self.metrics.record(side_by_side(&cluster.hosts, of).into_iter().flatten(), self.started.elapsed().as_secs());
         // Last, so that what another one has just sent is known.
         let (place, of) = self.copy_ledgers();
-        let alarms = alarms(cluster, &self.alerts, &metrics);
-        if let Some(event) = self.event(&alarms, silent(cluster, &metrics)).filter(|_| place == 0) {
+        let changing = host::unfinished_run_age().is_some_and(|age| age < LONGEST_RUN);
+        let alarms = self.evaluator.alarms(&self.metrics, changing);
+        save(ESTABLISHED, &self.evaluator.established);
+        if let Some(event) = self.event(&alarms, changing).filter(|_| place == 0) {
             self.ledger.add(event);
             self.keep();
         }
         let now_s = u64::try_from(host::now_ms() / 1000).unwrap_or_default();
         if has_turn(place, of, now_s) && self.tried != now_s / TURN_S {
             self.tried = now_s / TURN_S;
+            // During a backoff, the notifier that was rejected keeps showing the server's full answer.
+            let waiting = self.ledger.mail.backoff(host::now_ms() / 1000).is_some();
+            let answer = self.refused.remove_entry("email").filter(|_| waiting);
             self.refused = self.sender.deliver(&mut self.ledger);
+            self.refused.extend(answer);
         }
         self.keep();
         self.refused.retain(|channel, _| self.ledger.owed(channel).is_some());
         if self.refused.is_empty() {
-            let _ = fs::remove_file(TROUBLE);
+            match self.sender.skipped_recipients(&self.ledger) {
+                Some(note) => save(TROUBLE, &note),
+                None => drop(fs::remove_file(TROUBLE)),
+            }
         } else {
             let channels = self.refused.keys().copied().collect::<Vec<_>>().join(", ");
             let errors = self.refused.values().map(String::as_str).collect::<Vec<_>>().join("; ");
@@ -139,7 +150,7 @@ impl Notifier<'_> {
     }
 
     /// What people should be told now.
-    fn event(&mut self, alarms: &Alarms, mut silent: Vec<String>) -> Option<Event> {
+    fn event(&mut self, alarms: &Alarms, changing: bool) -> Option<Event> {
         let (running_s, last) = (self.started.elapsed().as_secs(), self.ledger.last());
         let channels: BTreeSet<String> = self.sender.channels().map(|channel| channel.word().to_owned()).collect();
         let news =
@@ -153,21 +164,21 @@ impl Notifier<'_> {
         let first =
             last.is_none_or(|event| !channels.is_subset(&event.channels) || event.mailed != mailed || untried(event));
         let due = match last {
-            None => alarms.is_empty() || running_s >= DEPLOYING_S,
+            None => alarms.is_empty() || (news && !changing) || running_s >= DEPLOYING_S,
             Some(event) => news || (first && alarms.keys().eq(&event.alerts)),
         };
-        let state = match alarms.values().map(|alarm| alarm.down).max() {
-            None => State::Healthy,
-            Some(false) => State::Degraded,
-            Some(true) => State::Lost,
+        let (cluster, severity) = (self.sender.cluster, alarms.values().map(|alarm| alarm.severity).max());
+        let state = match severity {
+            None | Some(Severity::Advisory) => State::Healthy,
+            Some(Severity::Degraded) => State::Degraded,
+            Some(Severity::Outage) => State::Lost,
         };
-        let mut notes = vec![subject(self.sender.cluster, state)];
+        let mut notes = vec![match severity {
+            Some(Severity::Advisory) => Note::new("event-warning").with("cluster", &cluster.name),
+            _ => subject(cluster, state),
+        }];
         notes.extend(first.then(|| Note::new("event-first")));
-        if silent.len() > NAMED {
-            silent.splice(NAMED.., ["…".to_owned()]);
-        }
-        notes.extend((!silent.is_empty()).then(|| Note::new("event-silent").with("hosts", silent.join(", "))));
-        notes.extend(said(alarms));
+        notes.extend(lines(alarms));
         due.then(|| Event {
             mailed,
             ..Event::now(self.host.as_str(), state, alarms.keys().cloned().collect(), notes, channels)
@@ -205,6 +216,10 @@ impl Event {
         let (seen_from, at_s) = (seen_from.to_owned(), host::now_ms() / 1000);
         Self { number: 0, seen_from, at_s, state, alerts, notes, channels, owed: BTreeSet::new(), mailed: 0 }
     }
+}
+
+fn load<T: serde::de::DeserializeOwned + Default>(path: &str) -> T {
+    fs::read(path).ok().and_then(|text| serde_json::from_slice(&text).ok()).unwrap_or_default()
 }
 
 /// As a whole or not at all. A full disk is just when people must be told, so that goes on without it.

@@ -7,6 +7,8 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 use wire::Note;
 
+use crate::smtp::MailState;
+
 /// So many are kept, for a channel that is away for long.
 const KEPT: usize = 100;
 /// Seconds for which one notifier may send. All others stay silent meanwhile, and have heard of it when their turn comes.
@@ -51,6 +53,8 @@ impl Event {
 pub struct Ledger {
     /// The oldest first.
     events: Vec<Event>,
+    #[serde(default)]
+    pub mail: MailState,
 }
 
 impl Ledger {
@@ -61,10 +65,13 @@ impl Ledger {
     /// Gives it the next number, and owes it to its channels.
     pub fn add(&mut self, event: Event) {
         let number = self.last().map_or(1, |last| last.number.saturating_add(1));
-        self.merge(Self { events: vec![Event { number, owed: event.channels.clone(), ..event }] });
+        self.merge(Self { events: vec![Event { number, owed: event.channels.clone(), ..event }], ..Self::default() });
+        // An outage, or a corrected password, must not wait for the backoff.
+        self.mail.retry_now();
     }
 
     pub fn merge(&mut self, other: Self) {
+        self.mail = std::mem::take(&mut self.mail).max(other.mail);
         for event in other.events {
             match self.events.binary_search_by(|known| known.key().cmp(&event.key())) {
                 Ok(place) => self.events[place].owed.retain(|channel| event.owed.contains(channel)),

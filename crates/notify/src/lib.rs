@@ -8,8 +8,11 @@ mod alarms;
 mod daemon;
 mod ledger;
 mod message;
+mod patience;
 mod peers;
+mod promql;
 mod send;
+mod smtp;
 mod watcher;
 
 use std::path::PathBuf;
@@ -28,4 +31,6 @@ pub enum Error {
     Listen { address: std::net::SocketAddr, source: std::io::Error },
     #[error("no notifier is configured for this host; run `quorate apply` to rewrite its configuration")]
     NotHere,
+    #[error("cannot evaluate the alert `{0}`; this is a bug in Quorate")]
+    Expression(String),
 }

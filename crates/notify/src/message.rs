@@ -78,8 +78,8 @@ impl<'a> Message<'a> {
 
 /// Whether a hook that has not taken a message may take the same one later.
 pub fn is_busy(status: u16, body: &str) -> bool {
-    // "System busy", and the rate limits of DingTalk (two), WeCom and Feishu.
-    const CODES: [i64; 5] = [-1, 130_101, 410_100, 45_009, 11_232];
+    // "System busy", and the rate limits of DingTalk (three), WeCom and Feishu.
+    const CODES: [i64; 6] = [-1, 130_101, 410_100, 660_026, 45_009, 11_232];
     let answer: Value = serde_json::from_str(body).unwrap_or_default();
     let code = answer["errcode"].as_i64().or(answer["code"].as_i64()).filter(|_| status == 200);
     matches!(status, 408 | 429 | 500..) || code.is_some_and(|code| CODES.contains(&code))
@@ -139,6 +139,11 @@ mod tests {
         let content = request(Hook::Wecom).1["text"]["content"].as_str().unwrap().to_owned();
         assert!(content.starts_with("subject\n库") && content.len() <= LONGEST);
         assert_eq!(request(Hook::Webhook).1["id"], "1.0.a.demo");
+    }
+
+    #[test]
+    fn throttling_by_dingtalk_is_temporary() {
+        assert!(is_busy(200, r#"{"errcode":660026,"errmsg":"sending too many messages per minute"}"#));
     }
 
     #[test]

@@ -14,6 +14,7 @@ use secret::Secret;
 
 use crate::ledger::{Event, Ledger};
 use crate::message::{Message, Words, is_busy, refusal};
+use crate::smtp::{self, ContentRejected, MailState, Skipped};
 
 /// For one message: it must be over within its sender's turn.
 const LIMIT: Duration = Duration::from_secs(6);
@@ -73,12 +74,21 @@ impl Sender<'_> {
         let (before, begun) = (&ledger.clone(), Instant::now());
         let to = |channel: &Channel| {
             let mut own = before.clone();
-            let send = |event: &Event| self.send(channel, &Message::new(&self.cluster.name, event, self.words));
-            while let Some(event) = own.owed(channel.word()).filter(|_| begun.elapsed() < BACKLOG) {
-                if let Err(NotTaken { why: error, refused }) = send(event) {
+            let send = |event: &Event, state: &mut MailState| {
+                self.send(channel, &Message::new(&self.cluster.name, event, self.words), state)
+            };
+            if let Channel::Email(email) = channel {
+                match (own.mail.backoff(host::now_ms() / 1000), own.owed(channel.word()).is_some()) {
+                    (Some(why), true) if own.mail.blocks_channel() => return (own, Some((channel.word(), why))),
+                    (None, false) => self.retry_skipped(email, self.secrets.get(&channel.secret_name()), &mut own),
+                    _ => {}
+                }
+            }
+            while let Some(event) = own.owed(channel.word()).filter(|_| begun.elapsed() < BACKLOG).cloned() {
+                if let Err(NotTaken { why: error, refused }) = send(&event, &mut own.mail) {
                     // One that is never taken must not hide an outage, and the latest names all that is wrong.
                     let latest = own.instead(channel.word()).filter(|_| refused && begun.elapsed() < INSTEAD);
-                    if latest.is_some_and(|latest| send(&latest).is_ok()) {
+                    if latest.is_some_and(|latest| send(&latest, &mut own.mail).is_ok()) {
                         tracing::warn!(channel = channel.word(), %error, "a message was refused; the latest was taken instead");
                         while own.owed(channel.word()).is_some() {
                             own.taken(channel.word());
@@ -102,13 +112,47 @@ impl Sender<'_> {
         refused
     }
 
-    fn send(&self, channel: &Channel, message: &Message<'_>) -> Result<(), NotTaken> {
+    /// Sends the latest event, which names all that is wrong, to the recipients that did not get it.
+    fn retry_skipped(&self, email: &Email, password: Option<&Secret>, ledger: &mut Ledger) {
+        let Some(event) = ledger.last().filter(|e| !ledger.mail.skipped.is_empty() && e.mailed == self.mailed()) else {
+            return;
+        };
+        let message = Message::new(&self.cluster.name, event, self.words);
+        match mail(email, password, &message, Some(&ledger.mail.skipped)) {
+            Ok(skipped) => ledger.mail.sent(skipped, host::now_ms() / 1000),
+            Err(_) => ledger.mail.failed(String::new(), host::now_ms() / 1000),
+        }
+    }
+
+    /// For `status`: the recipients that the mail server rejected.
+    pub fn skipped_recipients(&self, ledger: &Ledger) -> Option<wire::Note> {
+        let email = self.channels().find_map(|c| if let Channel::Email(email) = c { Some(email) } else { None })?;
+        // Positions refer to the list of recipients at that time.
+        ledger.last().filter(|event| event.mailed == self.mailed() && ledger.owed("email").is_none())?;
+        let skipped = ledger.mail.skipped.iter();
+        let named: Vec<_> =
+            skipped.filter_map(|(index, code)| Some(format!("{} ({code})", email.to.get(*index)?))).collect();
+        (!named.is_empty()).then(|| wire::Note::new("notify-recipients-rejected").with("recipients", named.join(", ")))
+    }
+
+    fn send(&self, channel: &Channel, message: &Message<'_>, state: &mut MailState) -> Result<(), NotTaken> {
         let secret = self.secrets.get(&channel.secret_name());
         match channel {
             Channel::Hook { kind, .. } => {
                 post(*kind, self.secrets.get(&channel.url_name()).ok_or("its URL is not known")?, secret, message)
             }
-            Channel::Email(email) => mail(email, secret, message).map_err(|error| explained(error.to_string()).into()),
+            Channel::Email(email) => {
+                let now_s = host::now_ms() / 1000;
+                mail(email, secret, message, None).map(|skipped| state.sent(skipped, now_s)).map_err(|error| {
+                    if let Some(code) = smtp::permanent_code(&*error) {
+                        state.failed(code, now_s);
+                    }
+                    NotTaken {
+                        why: smtp::with_remedy(explained(error.to_string())),
+                        refused: error.is::<ContentRejected>(),
+                    }
+                })
+            }
         }
     }
 }
@@ -136,7 +180,12 @@ fn explained(error: String) -> String {
     if error.contains("invalid peer certificate") { web::stranger(error).to_string() } else { error }
 }
 
-fn mail(email: &Email, password: Option<&Secret>, message: &Message<'_>) -> Result<(), Box<dyn std::error::Error>> {
+fn mail(
+    email: &Email,
+    password: Option<&Secret>,
+    message: &Message<'_>,
+    only: Option<&Skipped>,
+) -> Result<Skipped, Box<dyn std::error::Error>> {
     let mut letter = lettre::Message::builder().from(email.from.parse()?).subject(&message.subject);
     for to in &email.to {
         letter = letter.to(to.parse()?);
@@ -157,10 +206,10 @@ fn mail(email: &Email, password: Option<&Secret>, message: &Message<'_>) -> Resu
     if let Some(((user, _), password)) = email.login.as_ref().zip(password) {
         server.auth(DEFAULT_MECHANISMS, &Credentials::new(user.clone(), password.expose().to_owned()))?;
     }
-    server.send(letter.envelope(), &letter.formatted())?;
+    let skipped = smtp::transmit(&mut server, &letter, only)?;
     // It has the letter, however it takes leave.
     let _ = server.quit();
-    Ok(())
+    Ok(skipped)
 }
 
 #[cfg(test)]

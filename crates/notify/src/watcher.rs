@@ -59,7 +59,7 @@ pub fn watch(
                 let gone = Note::new("event-site").with("hosts", &names);
                 (State::Lost, [ALERT.to_owned()].into(), vec![subject(cluster, State::Lost), gone])
             };
-            ledger.add(Event::now(me, state, alerts, notes, channels()));
+            ledger.add(Event { mailed: sender.mailed(), ..Event::now(me, state, alerts, notes, channels()) });
         }
         if changes || tried.elapsed().as_secs() >= TURN_S {
             tried = Instant::now();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use components::{Capability, Losses, Rule, is_part};
+use components::{AFFECTED, Losses, Requirement, Rule, is_part, requirements};
 use model::{Cluster, HostName};
 use wire::backup::RESTORE_UNDER_WAY;
 use wire::{BY_WAY_OF, Note, Probe, ProbeReport};
@@ -38,13 +38,14 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
         let what = report.readings.get(RESTORE_UNDER_WAY).cloned().unwrap_or_default();
         return Err(Note::new(RESTORING).with("component", component).with("host", host).with("what", what));
     }
-    for (capability, rule) in components::capabilities(seen.cluster) {
+    let required = requirements(seen.cluster);
+    for Requirement { subject, rule, .. } in required.iter().filter(|r| has_backend(seen, r, &required)) {
         let mut guarded = vec![rule.clone()];
-        if keeps_data || components::by_id(component).is_some_and(|c| c.rolls_back()) {
+        if keeps_data {
             // A quorum is guarded by itself: what else the capability lacks at this moment, such as a balancer that is
             // being reloaded, may be there in the next.
             guarded.extend(
-                parts(&rule).into_iter().filter(|part| part.leaves().iter().any(|(c, _)| is_part(c, component))),
+                parts(rule).into_iter().filter(|part| part.leaves().iter().any(|(c, _)| is_part(c, component))),
             );
         }
         let lost = guarded.iter().find(|rule| would_lose(seen, rule, component, host));
@@ -58,14 +59,23 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
                 continue;
             }
             let down: Vec<&str> = down.into_iter().map(HostName::as_str).collect();
-            return Err(Note::new(REFUSED)
+            return Err(subject
+                .describe(Note::new(REFUSED))
                 .with("component", component)
                 .with("host", host)
-                .with("capability", capability.id())
                 .with("down", if down.is_empty() { "-".to_owned() } else { down.join(", ") }));
         }
     }
     Ok(())
+}
+
+/// Whether the data behind a requirement is available. A load balancer in front of a database that is down serves no
+/// client, and restarting it may be part of the repair.
+fn has_backend(seen: ClusterReports<'_>, requirement: &Requirement, all: &[Requirement]) -> bool {
+    let mut backends = all.iter().filter(|r| r.stateful && r.subject == requirement.subject).peekable();
+    let works =
+        |r: &Requirement| r.rule.as_settled(&|c, h| seen.up(c, h)).holds(Losses::AtOnce, &|c, h| seen.runs(c, h));
+    requirement.stateful || backends.peek().is_none() || backends.any(works)
 }
 
 /// The hosts whose probes [`guard`] and [`doubts`] go by when these components restart on a host.
@@ -87,9 +97,11 @@ pub fn hosts_to_probe(cluster: &Cluster, disturbed: &[&str], host: &HostName) ->
 /// What is said while a refusal may still pass.
 pub fn while_waiting(refusal: Note) -> Note {
     match (refusal.code == REFUSED, refusal.args.get("capability"), refusal.args.get("down")) {
-        (true, Some(capability), Some(down)) => Note::new("guard-waits")
-            .with("capability", capability)
-            .with("down", if down == "-" { "none" } else { down }),
+        (true, Some(capability), Some(down)) => {
+            let note = Note::new("guard-waits").with("capability", capability);
+            let note = refusal.args.get(AFFECTED).into_iter().fold(note, |note, id| note.with(AFFECTED, id));
+            note.with("down", if down == "-" { "none" } else { down })
+        }
         _ => refusal,
     }
 }
@@ -121,21 +133,20 @@ pub fn beside_maintenance(
 ) -> Result<(), Note> {
     let stays = |_: &str, h: &HostName| !resting.contains(h);
     let undisturbed = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
-    let relies = |(_, rule): &(Capability, Rule)| {
+    let relies = |Requirement { rule, .. }: &Requirement| {
         let holds = |up: &dyn Fn(&str, &HostName) -> bool| rule.holds(Losses::AtOnce, up);
         holds(&stays) && holds(&undisturbed) && !holds(&|c, h| stays(c, h) && undisturbed(c, h))
     };
-    let Some((capability, _)) = components::capabilities(cluster).into_iter().find(relies) else { return Ok(()) };
+    let Some(Requirement { subject, .. }) = requirements(cluster).into_iter().find(relies) else { return Ok(()) };
     let resting: Vec<_> = resting.iter().map(HostName::as_str).collect();
     let note = Note::new("guard-maintenance").with("component", component).with("host", host);
-    Err(note.with("capability", capability.id()).with("resting", resting.join(",")))
+    Err(subject.describe(note).with("resting", resting.join(",")))
 }
 
 /// Refuses to do without these hosts where something works now, and would not without them.
 pub fn without(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note> {
-    let now = |c: &str, h: &HostName| seen.up(c, h);
-    let lost = |(_, rule): &(Capability, Rule)| {
-        let settled = rule.as_settled(&now);
+    let lost = |Requirement { rule, .. }: &Requirement| {
+        let settled = seen.effective(rule);
         // Copies that are behind each other still serve together, until one of them goes.
         let leaves = rule.leaves();
         let touched = |component: &str| leaves.iter().any(|(c, h)| *c == component && hosts.contains(h));
@@ -144,17 +155,21 @@ pub fn without(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note>
         };
         settled.holds(Losses::AtOnce, &|c, h| seen.runs(c, h)) && !settled.holds(Losses::AtOnce, &then)
     };
-    let lost: Vec<_> = components::capabilities(seen.cluster).into_iter().filter(lost).collect();
+    let lost: Vec<_> = requirements(seen.cluster).into_iter().filter(lost).collect();
     if lost.is_empty() {
         return Ok(());
     }
-    let what: Vec<_> = lost.iter().map(|(capability, _)| capability.id()).collect();
-    let leaves: Vec<_> = lost.iter().flat_map(|(_, rule)| rule.leaves()).collect();
+    let (mut what, mut affected): (Vec<_>, Vec<_>) =
+        lost.iter().map(|r| (r.subject.capability.id(), r.subject.id())).unzip();
+    what.dedup();
+    affected.dedup();
+    let leaves: Vec<_> = lost.iter().flat_map(|r| r.rule.leaves()).collect();
     let down =
         |h: &&model::Host| !hosts.contains(&h.name) && leaves.iter().any(|(c, l)| **l == h.name && !seen.up(c, l));
     let down: Vec<_> = seen.cluster.hosts.iter().filter(down).map(|h| h.name.as_str()).collect();
     let down = if down.is_empty() { "none".to_owned() } else { down.join(", ") };
-    Err(Note::new("stop-loses").with("capabilities", what.join(", ")).with("down", down))
+    let note = Note::new("stop-loses").with("capabilities", what.join(", ")).with("down", down);
+    Err(if affected == what { note } else { note.with(AFFECTED, affected.join(", ")) })
 }
 
 /// An asynchronous replica stands in for nobody while the synchronous one does not work.
@@ -167,19 +182,18 @@ fn has_a_way(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool
 /// Refuses to shrink a cluster where something that works now would not with the hosts that are left.
 pub fn shrinks(seen: ClusterReports<'_>, after: &Cluster) -> Result<(), Note> {
     let up = |c: &str, h: &HostName| seen.up(c, h);
-    let now = components::capabilities(seen.cluster);
-    let works = |capability: &Capability| {
+    let now = requirements(seen.cluster);
+    let works = |next: &Requirement| {
         now.iter()
-            .any(|(c, rule)| c == capability && rule.as_settled(&up).holds(Losses::AtOnce, &|c, h| seen.runs(c, h)))
+            .any(|r| r.corresponds_to(next) && r.rule.as_settled(&up).holds(Losses::AtOnce, &|c, h| seen.runs(c, h)))
     };
-    let lost =
-        components::capabilities(after).into_iter().find(|(c, rule)| works(c) && !rule.holds(Losses::AtOnce, &up));
-    let Some((capability, rule)) = lost else { return Ok(()) };
+    let lost = requirements(after).into_iter().find(|r| works(r) && !r.rule.holds(Losses::AtOnce, &up));
+    let Some(Requirement { subject, rule, .. }) = lost else { return Ok(()) };
     let mut down: Vec<_> = rule.leaves().into_iter().filter(|(c, h)| !seen.up(c, h)).map(|(_, h)| h.as_str()).collect();
     down.sort_unstable();
     down.dedup();
     let down = if down.is_empty() { "none".to_owned() } else { down.join(", ") };
-    Err(Note::new("remove-loses").with("capability", capability.id()).with("down", down))
+    Err(subject.describe(Note::new("remove-loses")).with("down", down))
 }
 
 /// What must all hold for a rule to hold.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use components::inspection::Check;
-use components::{Capability, Component, Losses, Rule};
+use components::{Capability, Component, Losses, Rule, Scope};
 use model::{Cluster, HostName};
 use serde::Serialize;
 use wire::backup::{RESTORE_CUT_OFF, RESTORE_FAILED, RESTORE_REPLACED, RESTORE_UNDER_WAY};
@@ -13,6 +13,9 @@ use crate::reached::{Finding, findings};
 
 /// That a host in maintenance leaves something to others.
 const MAINTENANCE: &str = "maintenance-yields";
+
+/// The note of a Galera member whose primary component has fewer members than the cluster file.
+const REDUCED_GROUP: &str = "galera-cluster-small";
 
 /// How many further losses are looked for; more than this is "many".
 pub(crate) const MARGIN_LIMIT: usize = 4;
@@ -33,6 +36,37 @@ impl ClusterReports<'_> {
     /// Whether a component works on a host, and could stand in for another one.
     pub fn up(&self, component: &str, host: &HostName) -> bool {
         self.runs(component, host) && !self.behind(component, host)
+    }
+
+    /// The rule for the groups as they are now. A group that is growing, or whose other members left gracefully, has a
+    /// quorum with fewer members than the cluster file implies, and then needs all of them.
+    pub(crate) fn effective(&self, rule: &Rule) -> Rule {
+        let up = |c: &str, h: &HostName| self.up(c, h);
+        let reduced = |r: &ProbeReport| {
+            r.readings.contains_key(NOT_JOINED) || r.note.as_ref().is_some_and(|note| note.code == REDUCED_GROUP)
+        };
+        let has_quorum = |(component, host): (&str, &HostName)| {
+            up(component, host)
+                && self.reports.get(host).into_iter().flatten().any(|r| r.component == component && reduced(r))
+        };
+        match rule {
+            Rule::All(of) => Rule::All(of.iter().map(|rule| self.effective(rule)).collect()),
+            Rule::Quorum { of, .. }
+                if !rule.holds(Losses::Settled, &up) && rule.leaves().into_iter().any(has_quorum) =>
+            {
+                Rule::All(of.iter().filter(|member| member.holds(Losses::AtOnce, &up)).cloned().collect())
+            }
+            _ => rule.as_settled(&up),
+        }
+    }
+
+    /// Whether a working member only reports that the unreachable hosts are missing from its group.
+    fn repeats_absence(&self, note: &Note) -> bool {
+        let number = |name: &str| note.args.get(name).and_then(|value| value.parse::<usize>().ok());
+        let voters = self.cluster.database_members().into_iter().chain(self.cluster.arbitrator());
+        let absent = voters.filter(|host| !self.reports.contains_key(&host.name)).count();
+        note.code == REDUCED_GROUP
+            && number("size").zip(number("members")).is_some_and(|(size, all)| size + absent >= all)
     }
 
     /// Whether others say that its copy of the data misses writes.
@@ -117,12 +151,21 @@ pub struct Health {
 #[serde(rename_all = "camelCase")]
 pub struct CapabilityHealth {
     pub capability: Capability,
+    /// The service that this entry of `parts` describes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub service: Option<String>,
     pub state: State,
-    /// Further host losses of the worst kind that it survives now; `None` when lost.
+    /// Further host losses of the worst kind that it survives now; `None` when lost or external.
     pub margin: Option<usize>,
     /// The margin when everything is up.
     pub full_margin: Option<usize>,
     pub notes: Vec<Note>,
+    /// It runs outside the cluster, so its failure tolerance is unknown.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub external: bool,
+    /// If services contribute to the capability: each of them, and the remainder without a `service`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub parts: Vec<CapabilityHealth>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -131,6 +174,9 @@ pub struct ComponentHealth {
     pub component: String,
     pub healthy: usize,
     pub total: usize,
+    /// Members on unreachable hosts.
+    #[serde(skip)]
+    pub unreachable: usize,
     pub notes: Vec<(HostName, Note)>,
 }
 
@@ -168,6 +214,10 @@ impl Health {
             self.state = State::Lost;
             if let Some(lost) = self.capabilities.iter_mut().find(|c| c.capability == capability) {
                 (lost.state, lost.margin) = (State::Lost, None);
+                if let Some(part) = lost.parts.iter_mut().find(|part| part.service.is_none()) {
+                    (part.state, part.margin) = (State::Lost, None);
+                    part.notes.push(why.clone());
+                }
                 lost.notes.push(why);
             }
         }
@@ -225,7 +275,17 @@ pub fn health_from(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
     };
     let rules = components::capabilities(seen.cluster).into_iter().filter(|(_, rule)| seen_of(rule));
     let mut remarks = BTreeSet::new();
-    let capabilities: Vec<_> = rules.map(|rule| capability(seen, here, &mut remarks, rule)).collect();
+    let has_services = |capability| components::named_services(seen.cluster).any(|s| s.capability == capability);
+    let scopes = if seen.cluster.services.is_empty() { vec![] } else { components::scopes(seen.cluster) };
+    let mut capabilities = Vec::new();
+    for (which, rule) in rules {
+        let foundation = components::foundation(seen.cluster, which);
+        let found = findings(seen, here, &foundation, &|service| foundation.contains(&service.capability));
+        let mut whole = capability(seen, here, &mut remarks, (which, &rule), found);
+        let parts = scopes.iter().filter(|s| s.subject.capability == which && has_services(which) && seen_of(&s.rule));
+        whole.parts = parts.map(|scope| part(seen, here, scope)).collect();
+        capabilities.push(whole);
+    }
     remarks.extend(seen.reports.values().flatten().flat_map(of_loads));
     let components = components::all()
         .iter()
@@ -238,6 +298,7 @@ pub fn health_from(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
             (!probed.is_empty()).then(|| ComponentHealth {
                 healthy: probed.iter().filter(|h| seen.up(&leaf, &h.name)).count(),
                 total: probed.len(),
+                unreachable: probed.iter().filter(|h| !seen.reports.contains_key(&h.name)).count(),
                 notes: notes.chain(together.into_iter().filter(of_part)).collect(),
                 component: leaf.clone(),
             })
@@ -261,30 +322,34 @@ pub fn health_from(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
     }
 }
 
+fn part(seen: ClusterReports<'_>, here: &[ProbeReport], scope: &Scope) -> CapabilityHealth {
+    let Scope { subject, cluster, foundation, rule } = scope;
+    let relevant = |service: &model::Service| subject.service.is_some() || foundation.contains(&service.capability);
+    let found = findings(ClusterReports { cluster, ..seen }, here, foundation, &relevant);
+    let health = capability(seen, here, &mut BTreeSet::new(), (subject.capability, rule), found);
+    CapabilityHealth { service: subject.service.clone(), ..health }
+}
+
 fn capability(
     seen: ClusterReports<'_>,
     here: &[ProbeReport],
     remarks: &mut BTreeSet<Note>,
-    (capability, rule): (Capability, Rule),
+    (capability, rule): (Capability, &Rule),
+    found: Vec<Finding>,
 ) -> CapabilityHealth {
     let hosts: Vec<HostName> = seen.cluster.hosts.iter().map(|h| h.name.clone()).collect();
     let up = |c: &str, h: &HostName| seen.up(c, h);
-    let settled = rule.as_settled(&up);
+    let settled = seen.effective(rule);
     let now = survival::margin(&settled, &hosts, Losses::AtOnce, &up, MARGIN_LIMIT);
-    let full = survival::margin(&rule, &hosts, Losses::AtOnce, &|_, _| true, MARGIN_LIMIT);
+    let full = survival::margin(rule, &hosts, Losses::AtOnce, &|_, _| true, MARGIN_LIMIT);
     let mut notes = Vec::new();
     let outside = |what: &str| seen.outside(what);
-    // A member that has a quorum, and knows of fewer members than the file: some have not joined yet.
     let leaves = rule.leaves();
-    let fewer = |r: &ProbeReport| {
-        r.ok && r.readings.contains_key(NOT_JOINED) && leaves.iter().all(|(component, _)| *component == r.component)
-    };
-    let joining = !now.works && seen.reports.values().flatten().any(fewer);
     // Copies that each lack something else: while all of them run, every file has a current one.
     let all_run = |component: &str| leaves.iter().all(|(c, h)| *c != component || seen.runs(c, h));
     let together = |c: &str, h: &HostName| seen.up(c, h) || (seen.runs(c, h) && all_run(c));
-    let joining = joining || (!now.works && settled.holds_with(Losses::AtOnce, &together, &outside));
-    let mut works = joining || (now.works && settled.holds_with(Losses::AtOnce, &up, &outside));
+    let healing = !now.works && settled.holds_with(Losses::AtOnce, &together, &outside);
+    let mut works = healing || (now.works && settled.holds_with(Losses::AtOnce, &up, &outside));
     let lost = rule.outside().into_iter().filter(|what| !outside(what));
     notes.extend(lost.map(|what| Note::new("outside-lost").with("what", what)));
     for (host, reports) in seen.reports {
@@ -294,8 +359,8 @@ fn capability(
             notes.push(Note::new("held-up").with("host", host));
         }
     }
-    let mut most = if joining { 0 } else { now.survives.unwrap_or(MARGIN_LIMIT) };
-    for finding in findings(seen, here, capability) {
+    let mut most = if healing { 0 } else { now.survives.unwrap_or(MARGIN_LIMIT) };
+    for finding in found {
         match finding {
             Finding::Lost(note) => {
                 works = false;
@@ -319,7 +384,9 @@ fn capability(
         (true, true) => State::Degraded,
         (true, false) => State::Healthy,
     };
-    CapabilityHealth { capability, state, margin, full_margin, notes }
+    let external = leaves.is_empty();
+    let [margin, full_margin] = [margin, full_margin].map(|margin| margin.filter(|_| !external));
+    CapabilityHealth { capability, service: None, state, margin, full_margin, notes, external, parts: vec![] }
 }
 
 /// Restores that are under way or have failed, and what those left behind that were cut off: clients miss nothing, but it takes
@@ -341,6 +408,7 @@ fn notes_of(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Vec<(
         .iter()
         .filter(|r| r.component == component)
         .filter_map(|r| r.note.clone())
+        .filter(|note| !seen.repeats_absence(note))
         .map(|note| (host.clone(), note))
         .collect()
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use model::HostName;
 use wire::{Begun, Note, Progress};
 
-use crate::health::{Health, State};
+use crate::health::{CapabilityHealth, Health, State};
 
 /// So many steps are named; of the rest the number says enough.
 const NAMED: usize = 4;
@@ -78,13 +78,21 @@ impl Health {
     /// While a change has not ended, clients may be served as the file before it says: `before` is the health by that file.
     #[must_use]
     pub fn or_as_before(mut self, before: &Self) -> Self {
-        for lost in self.capabilities.iter_mut().filter(|c| c.state == State::Lost) {
-            if before.capabilities.iter().any(|c| c.capability == lost.capability && c.state != State::Lost) {
-                (lost.state, lost.margin, lost.notes) = (State::Degraded, Some(0), vec![Note::new("serves-as-before")]);
-            }
-        }
+        serve_as_before(&mut self.capabilities, &before.capabilities);
         self.state = self.capabilities.iter().map(|c| c.state).fold(State::Degraded, State::max);
         self
+    }
+}
+
+fn serve_as_before(now: &mut [CapabilityHealth], before: &[CapabilityHealth]) {
+    for lost in now.iter_mut().filter(|c| c.state == State::Lost) {
+        let Some(was) = before.iter().find(|c| c.capability == lost.capability && c.service == lost.service) else {
+            continue;
+        };
+        serve_as_before(&mut lost.parts, if was.parts.is_empty() { std::slice::from_ref(was) } else { &was.parts });
+        if was.state != State::Lost {
+            (lost.state, lost.margin, lost.notes) = (State::Degraded, Some(0), vec![Note::new("serves-as-before")]);
+        }
     }
 }
 

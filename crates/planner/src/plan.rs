@@ -117,6 +117,23 @@ impl Step {
         all
     }
 
+    /// Like [`Self::disturbed`], with only the services that restart: one step covers all services of a host.
+    pub fn disturbed_parts(&self, cluster: &Cluster) -> Vec<String> {
+        let restarts =
+            |unit: String| self.changes.iter().any(|c| c.key == format!("unit:{unit}") && c.kind != ChangeKind::Reload);
+        let narrow = |component: &str| {
+            let leaves = cluster.services.iter().map(|service| components::service_leaf(&service.name));
+            let leaves: Vec<_> = leaves
+                .filter(|leaf| {
+                    components::is_part(leaf, component)
+                        && components::service_unit(cluster, leaf).is_some_and(restarts)
+                })
+                .collect();
+            if leaves.is_empty() { vec![component.to_owned()] } else { leaves }
+        };
+        self.disturbed(cluster).into_iter().flat_map(narrow).collect()
+    }
+
     /// Whether the host goes back to what it had if the step fails.
     pub fn rolls_back(&self) -> bool {
         self.stage == Stage::Run && components::by_id(&self.component).is_some_and(|c| c.rolls_back())

@@ -2,9 +2,9 @@
 
 mod balancer;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use components::{FENCE, MOUNT, Published, behind, foundation, gateways_of, listener, published, routes_cut_off};
+use components::{FENCE, MOUNT, Published, behind, gateways_of, listener, published, routes_cut_off};
 use model::{Capability, Endpoint, EndpointKind, HostName, Owner, Service};
 use wire::{HOSTS_ONLY, Note, ProbeReport};
 
@@ -23,10 +23,14 @@ pub(crate) enum Finding {
     Remark(Note),
 }
 
-/// The endpoints in front of a capability and of what it rests on; `here` is what the operator's machine saw, as far as it
+/// The endpoints in front of these capabilities, and the relevant services; `here` is what the operator's machine saw, as far as it
 /// tried.
-pub(crate) fn findings(seen: ClusterReports<'_>, here: &[ProbeReport], capability: Capability) -> Vec<Finding> {
-    let foundation = foundation(seen.cluster, capability);
+pub(crate) fn findings(
+    seen: ClusterReports<'_>,
+    here: &[ProbeReport],
+    foundation: &BTreeSet<Capability>,
+    relevant: &dyn Fn(&Service) -> bool,
+) -> Vec<Finding> {
     let mut all = published(seen.cluster);
     let mut endpoints: Vec<&Endpoint> = all.iter().map(|p| p.endpoint).collect();
     endpoints.dedup();
@@ -35,7 +39,7 @@ pub(crate) fn findings(seen: ClusterReports<'_>, here: &[ProbeReport], capabilit
     all.retain(|p| expected(p.endpoint, p.address.port));
     endpoints.retain(|e| foundation.contains(&behind(e)) && !(e.address_by == Owner::Platform && awaited(e)));
     let found = endpoints.into_iter().flat_map(|e| moving(seen, here, e, of_endpoint(seen, here, e, &all)));
-    let services = seen.cluster.services.iter().filter(|service| foundation.contains(&service.capability));
+    let services = seen.cluster.services.iter().filter(|service| relevant(service));
     let found = found.chain(services.flat_map(|s| [of_service(seen, s), of_once(seen, s)]).flatten());
     let found = found.chain(foundation.contains(&Capability::Storage).then(|| of_mounts(seen)).flatten());
     let found = found.chain(foundation.contains(&Capability::Artifacts).then(|| of_sources(seen)).flatten());

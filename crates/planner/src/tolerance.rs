@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use components::{Capability, Losses, Rule};
+use components::{Losses, Rule, Subject};
 use model::{Cluster, HostName};
 use wire::Note;
 
@@ -22,7 +22,7 @@ pub fn of_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
     let restarts = |step: &&Step| step.blocked.is_none() && (step.disturbs || does(step, ChangeKind::Restart));
     let restarting: Vec<_> = plan.steps.iter().filter(restarts).filter(|step| noticed(step)).collect();
     let mut notes = Vec::new();
-    for (capability, whole) in components::capabilities(before) {
+    for (subject, whole) in subjects(before) {
         // A restart leaves a group no time to settle without its member.
         let rule = whole.as_settled(&now);
         let leaves = rule.leaves();
@@ -46,7 +46,7 @@ pub fn of_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
             None => Note::new("plan-tolerance-stops"),
         };
         let note = note.with("hosts", hosts.into_iter().collect::<Vec<_>>().join(", "));
-        notes.push(between(note, capability, was, after, &reached));
+        notes.push(between(note, &subject, was, after, &reached));
     }
     notes
 }
@@ -57,19 +57,14 @@ pub fn lost_for_good(before: &Cluster, after: &Cluster) -> Vec<Note> {
     if before.hosts.iter().any(|host| host.replaces.as_ref().is_some_and(|former| after.host(former).is_none())) {
         return vec![];
     }
-    let rules = components::capabilities(after);
-    let lower = |(capability, rule): (Capability, Rule)| {
-        let (_, new) = rules.iter().find(|(c, new)| *c == capability && *new != rule)?;
+    let rules = subjects(after);
+    let lower = |(subject, rule): (Subject, Rule)| {
+        let (_, new) = rules.iter().find(|(c, new)| *c == subject && *new != rule)?;
         let was = margin(before, &rule, &|_, _| true, MARGIN_LIMIT)?;
         let then = margin(after, new, &|_, _| true, was).filter(|then| *then < was)?;
-        Some(
-            Note::new("plan-tolerance-falls")
-                .with("capability", capability.id())
-                .with("before", was)
-                .with("after", then),
-        )
+        Some(subject.describe(Note::new("plan-tolerance-falls")).with("before", was).with("after", then))
     };
-    components::capabilities(before).into_iter().filter_map(lower).collect()
+    subjects(before).into_iter().filter_map(lower).collect()
 }
 
 /// For hosts that leave before their successors do all that they did. `both`: the cluster in which successors have joined first.
@@ -81,11 +76,10 @@ pub fn of_replacement(
     absent: &[&HostName],
 ) -> Vec<Note> {
     let now = |_: &str, host: &HostName| !absent.contains(&host);
-    let beside = both.map(components::capabilities).unwrap_or_default();
+    let beside = both.map(subjects).unwrap_or_default();
     let names = leaving.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ");
-    let lower = |(capability, rule): (Capability, Rule)| {
-        let leaves: Vec<_> =
-            beside.iter().filter(|(c, _)| *c == capability).flat_map(|(_, rule)| rule.leaves()).collect();
+    let lower = |(subject, rule): (Subject, Rule)| {
+        let leaves: Vec<_> = beside.iter().filter(|(c, _)| *c == subject).flat_map(|(_, rule)| rule.leaves()).collect();
         let stood_in = |leaf: &str, former| {
             both.and_then(|both| both.successor(former)).is_some_and(|new| leaves.contains(&(leaf, &new.name)))
         };
@@ -94,9 +88,9 @@ pub fn of_replacement(
         let was = margin(before, &rule, &now, MARGIN_LIMIT)?;
         let during = margin(before, &rule, &|c, host| now(c, host) && stays(c, host), was).filter(|m| *m < was)?;
         let note = Note::new("plan-tolerance-replaced").with("host", &names).with("during", during);
-        Some(between(note, capability, was, after, &now))
+        Some(between(note, &subject, was, after, &now))
     };
-    components::capabilities(before).into_iter().filter_map(lower).collect()
+    subjects(before).into_iter().filter_map(lower).collect()
 }
 
 /// Whether a step is about this component on this host; another engine over the same data is the same server.
@@ -118,9 +112,14 @@ fn margin(cluster: &Cluster, rule: &Rule, up: Up<'_>, limit: usize) -> Option<us
     found.works.then(|| found.survives.unwrap_or(limit))
 }
 
-fn between(note: Note, capability: Capability, was: usize, after: &Cluster, up: Up<'_>) -> Note {
-    let rule = components::capabilities(after).into_iter().find(|(c, _)| *c == capability);
+fn between(note: Note, subject: &Subject, was: usize, after: &Cluster, up: Up<'_>) -> Note {
+    let rule = subjects(after).into_iter().find(|(c, _)| c == subject);
     let then = rule.and_then(|(_, rule)| margin(after, &rule.as_settled(up), up, MARGIN_LIMIT));
     let then = then.map_or_else(|| "-".to_owned(), |margin| margin.to_string());
-    note.with("capability", capability.id()).with("before", was).with("after", then)
+    subject.describe(note).with("before", was).with("after", then)
+}
+
+/// Each service has its own tolerance: one that is down, or runs on one host, must not hide what happens to the others.
+fn subjects(cluster: &Cluster) -> Vec<(Subject, Rule)> {
+    components::scopes(cluster).into_iter().map(|scope| (scope.subject, scope.rule)).collect()
 }

@@ -168,6 +168,7 @@ pub fn read(path: &Path, texts: &Texts) -> Result<(Cluster, String), Failure> {
         Ok(mut cluster) => {
             cluster.doubts.extend(model::without_value(&text));
             render::file::warn(&cluster, texts);
+            texts.name_services_of(&cluster);
             Ok((cluster, text))
         }
         Err(problems) => Err(Failure::file(Refused { path: path.to_owned(), text, problems })),

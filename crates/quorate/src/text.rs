@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 use std::collections::HashMap;
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, LazyLock, OnceLock};
 
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
@@ -127,6 +127,8 @@ type Revise = Arc<dyn Fn(&str) -> String + Send + Sync>;
 pub struct Texts {
     language: Language,
     revise: Option<Revise>,
+    /// The subjects that make up the capability `control`, if the cluster file has services in it.
+    control: OnceLock<Vec<String>>,
 }
 
 impl Texts {
@@ -138,7 +140,37 @@ impl Texts {
             .unwrap_or_default();
         let wanted = asked.map_or(from_environment, str::to_owned).to_lowercase();
         let language = if wanted.starts_with("zh") { Language::Chinese } else { Language::English };
-        Self { language, revise: None }
+        Self { language, revise: None, control: OnceLock::new() }
+    }
+
+    /// From now on, calls the capability `control` by the names of this cluster's services.
+    pub fn name_services_of(&self, cluster: &model::Cluster) {
+        let control = model::Capability::Control;
+        // The services of a platform are parts of its control plane, unless Quorate runs them.
+        let own = |s: &&model::Service| s.capability == control && (cluster.platform.is_none() || s.run.is_some());
+        let mut subjects: Vec<_> =
+            cluster.services.iter().filter(own).map(|s| components::service_leaf(&s.name)).collect();
+        if subjects.is_empty() || cluster.platform.is_some() || cluster.kubernetes.is_some() {
+            subjects.insert(0, control.id().to_owned());
+        }
+        // A command works on one cluster.
+        let _ = self.control.set(subjects);
+    }
+
+    /// The name of a service (`service/NAME`), or of a capability without its services.
+    pub fn subject(&self, id: &str) -> String {
+        match id.split_once('/') {
+            Some((_, service)) => self.get("subject-service", &[("service", service.to_owned())]),
+            None => self.find(&format!("capability-{id}"), &[]).unwrap_or_else(|| id.to_owned()),
+        }
+    }
+
+    /// The name of a whole capability.
+    pub fn capability(&self, id: &str) -> String {
+        match self.control.get().filter(|_| id == model::Capability::Control.id()) {
+            Some(subjects) => subjects.iter().map(|id| self.subject(id)).collect::<Vec<_>>().join(" + "),
+            None => self.subject(id),
+        }
     }
 
     /// The same texts, revised before they are shown.
@@ -182,6 +214,12 @@ impl Texts {
         if let Some(at) = note.args.get("at_ms").and_then(|ms| ms.parse().ok()) {
             values.insert(Cow::Borrowed("at"), FluentValue::from(clock(at)));
         }
+        if let Some(affected) = note.args.get(components::AFFECTED) {
+            let names = affected.split(", ").map(|id| self.subject(id)).collect::<Vec<_>>().join(", ");
+            values.extend(
+                ["capability", "capabilities"].map(|name| (Cow::Borrowed(name), FluentValue::from(names.clone()))),
+            );
+        }
         let text = self.look_up(&format!("note-{}", note.code), &values).unwrap_or_else(|| note.to_string());
         let key = note.args.get(FILE_KEY).map(|key| format!("{key}: "));
         let causes =
@@ -191,11 +229,17 @@ impl Texts {
 
     /// The text of a code that an argument carries, or of a phrase that the program itself uses for an error.
     fn word(&self, argument: &str, code: &str) -> Option<String> {
-        if argument == "capabilities" {
-            let words = code.split(", ").map(|one| self.word("capability", one).unwrap_or_else(|| one.to_owned()));
-            return Some(words.collect::<Vec<_>>().join(", "));
-        }
+        let list = |kind| {
+            let words = code.split(", ").map(|one| self.word(kind, one).unwrap_or_else(|| one.to_owned()));
+            Some(words.collect::<Vec<_>>().join(", "))
+        };
+        let services_only = self.control.get().is_some_and(|subjects| subjects.iter().all(|id| id.contains('/')));
         let kind = match argument {
+            "capabilities" => return list("capability"),
+            "componentList" => return list("component"),
+            "watch" => return self.find(&format!("watch-{code}"), &[]),
+            "capability" if services_only => return Some(self.capability(code)),
+            "component" if code.starts_with("service/") => return Some(self.subject(code)),
             "why" => "reason",
             "capability" | "component" | "error" | "verb" => argument,
             _ => return None,
@@ -256,6 +300,21 @@ mod tests {
             let lines = language.sources().into_iter().flat_map(str::lines).map(str::to_lowercase);
             let found: Vec<_> = lines.filter(|line| claims.iter().any(|claim| line.contains(claim))).collect();
             assert!(matches!(&found[..], [only] if only.starts_with("no-changes =")), "{found:#?}");
+        }
+    }
+
+    #[test]
+    fn a_service_is_called_by_its_name() {
+        let services = "  services: [{ name: wiki, role: control, run: { unit: wiki } }]\n";
+        let cluster = model::parse(&(model::preset(model::Preset::ThreeNode).to_owned() + services)).unwrap();
+        for language in ["en", "zh"] {
+            let texts = Texts::choose(Some(language));
+            let refusal = Note::new("stop-loses").with("capabilities", "control").with("down", "none");
+            let guarded = texts.note(&refusal.clone().with(components::AFFECTED, "service/wiki"));
+            texts.name_services_of(&cluster);
+            for text in [guarded, texts.note(&refusal), texts.capability("control")] {
+                assert!(text.contains("wiki") && !text.contains(&texts.plain("capability-control")), "{text}");
+            }
         }
     }
 

@@ -215,7 +215,7 @@ async fn wait_for_guard(run: &Run, step: &Step) -> Result<(), Note> {
         let seen = ClusterReports { cluster: &run.cluster, reports: &reports, absent: &absent, moving: None };
         let doubt = doubts(seen, &step.component, &step.host);
         doubted = doubt.as_ref().map(|_| doubted.unwrap_or_else(Instant::now));
-        match disturbed.iter().try_for_each(|component| guard(seen, component, &step.host)) {
+        match step.disturbed_parts(&run.cluster).iter().try_for_each(|component| guard(seen, component, &step.host)) {
             Ok(()) => match doubt.zip(doubted) {
                 Some((note, since)) if since.elapsed() < GUARD_DOUBT => run.waits(step, note, &mut said),
                 _ => return Ok(()),

@@ -79,7 +79,7 @@ pub(crate) fn allows(cluster: &Cluster, plan: &Plan, facts: &BTreeMap<HostName, 
         return Ok(());
     }
     plan.steps.iter().filter(|step| step.disturbs).try_for_each(|step| {
-        step.disturbed(cluster)
+        step.disturbed_parts(cluster)
             .iter()
             .try_for_each(|component| beside_maintenance(cluster, &resting, component, &step.host))
     })

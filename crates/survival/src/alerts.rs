@@ -5,10 +5,10 @@
 //! `quorate_probe_ok`, which every agent exports; an agent that vanished counts as members that do not work, so silence
 //! never looks like health.
 
-use components::{Component, Losses, Rule};
-use model::{Cluster, HostName};
+use components::{Component, Losses, Rule, Watch};
+use model::{Capability, Cluster, HostName};
 use serde::Serialize;
-use wire::Note;
+use wire::{Note, ProbeKind};
 
 use crate::margin::margin;
 
@@ -45,6 +45,45 @@ pub struct Alert {
     /// Whether clients lose a capability when it fires: they are served without backups, or with clocks left alone.
     #[serde(skip)]
     pub outage: bool,
+    /// The hosts of the members.
+    #[serde(skip)]
+    pub hosts: Vec<HostName>,
+    /// A PromQL expression that proves that the group serves with fewer members, as it does while it grows or shrinks.
+    #[serde(skip)]
+    serving: Option<String>,
+}
+
+/// An alert on a reading, with the component that defines it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReadingAlert {
+    pub component: &'static str,
+    pub watch: Watch,
+}
+
+impl ReadingAlert {
+    /// The identifier of its text, after `watch-`.
+    pub fn id(&self) -> String {
+        format!("{}-{}", self.component, self.watch.name)
+    }
+
+    /// The name in Prometheus.
+    pub fn name(&self) -> String {
+        prometheus_name(&self.id())
+    }
+}
+
+/// Every alert of a cluster that does not count members.
+pub fn reading_alerts(cluster: &Cluster) -> Vec<ReadingAlert> {
+    let all = components::all().iter();
+    all.flat_map(|c| c.watches(cluster).into_iter().map(|watch| ReadingAlert { component: c.id(), watch })).collect()
+}
+
+fn prometheus_name(id: &str) -> String {
+    let mut name = String::from("Quorate");
+    for word in id.split('-') {
+        name.extend(word.chars().take(1).flat_map(char::to_uppercase).chain(word.chars().skip(1)));
+    }
+    name
 }
 
 impl Alert {
@@ -67,18 +106,24 @@ impl Alert {
     /// The name in Prometheus.
     pub fn name(&self) -> String {
         let (component, part) = self.component.split_once('/').map_or((&*self.component, None), |(c, p)| (c, Some(p)));
-        let mut name = String::from("Quorate");
-        for word in component.split('-') {
-            name.extend(word.chars().take(1).flat_map(char::to_uppercase).chain(word.chars().skip(1)));
-        }
+        let mut name = prometheus_name(component);
         name.extend(part.map(|part| format!("_{}_", part.replace(['/', '-'], "_"))));
         name + self.level.id()
     }
 
-    /// The expression in PromQL; without any series the sum is zero, not nothing.
-    pub fn expression(&self) -> String {
+    /// The condition in PromQL, regardless of maintenance; without any series the sum is zero, not nothing.
+    pub fn condition(&self) -> String {
         let working = format!("min by (instance) (quorate_probe_ok{{component=\"{}\"}})", self.component);
         let fewer = format!("(sum({working}) or vector(0)) < {}", self.below);
+        match &self.serving {
+            Some(serving) => format!("{fewer} unless on () {serving}"),
+            None => fewer,
+        }
+    }
+
+    /// The expression of the Prometheus rule.
+    pub fn expression(&self) -> String {
+        let fewer = self.condition();
         match self.level {
             // A loss wakes somebody in any case.
             Level::Lost => fewer,
@@ -138,9 +183,10 @@ fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String,
     }
     let for_clients = needed(cluster, &leaf, &hosts);
     let needed = for_clients.unwrap_or(1);
-    let alert = |level, below, hold_s| {
+    let alert = |level, below: usize, hold_s| {
         let outage = level == Level::Lost && for_clients.is_some();
-        Alert { component: leaf.clone(), level, below, total, hold_s, outage }
+        let serving = (outage && below > 1).then(|| serving(cluster, component)).flatten();
+        Alert { component: leaf.clone(), level, below, total, hold_s, outage, hosts: hosts.clone(), serving }
     };
     let mut alerts = Vec::new();
     // An arbitrator that is lost takes nothing away by itself.
@@ -156,6 +202,24 @@ fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String,
     }
     alerts.reverse();
     alerts
+}
+
+/// The engine's own proof of a quorum. Thresholds assume the membership of the cluster file, and the actual group may be
+/// smaller.
+fn serving(cluster: &Cluster, component: &dyn Component) -> Option<String> {
+    let probes = component.probes(cluster, component.hosts(cluster).first()?);
+    if let Some(probe) = probes.iter().find(|probe| matches!(probe.kind, ProbeKind::Etcd { .. })) {
+        return Some(format!("quorate_probe_ok{{component=\"{}\",name=\"{}\"}} == 1", probe.component, probe.name));
+    }
+    let of_database = components::requirements(cluster).iter().any(|r| {
+        // Such a primary stays open without a replica, but its writes block.
+        let blocks = matches!(r.rule, Rule::Succession { alone: false, .. });
+        r.stateful
+            && !blocks
+            && r.subject.capability == Capability::Database
+            && r.rule.leaves().iter().any(|(leaf, _)| *leaf == component.id())
+    });
+    of_database.then(|| format!("quorate_verdict{{name=\"{}\"}} == 1", model::DATABASE))
 }
 
 /// How many members of a component must work, whichever they are, for every capability that rests on it, if any does.
@@ -275,7 +339,8 @@ mod tests {
         assert_eq!(alert.name(), "QuorateEtcdLost");
         assert_eq!(
             alert.expression(),
-            "(sum(min by (instance) (quorate_probe_ok{component=\"etcd\"})) or vector(0)) < 2"
+            "(sum(min by (instance) (quorate_probe_ok{component=\"etcd\"})) or vector(0)) < 2 \
+             unless on () quorate_probe_ok{component=\"etcd\",name=\"member\"} == 1"
         );
     }
 }

@@ -182,6 +182,10 @@ pub enum ProbeKind {
     Expiry {
         certificate: PathBuf,
     },
+    /// The same for the first to expire of all certificates below these directories that have their key next to them.
+    Certificates {
+        directories: Vec<PathBuf>,
+    },
     /// The service's server passes [its own check](crate::service::Spec). One that somebody else starts is [`AWAITED`] until
     /// it has once; who `notes` that makes a file.
     Service {

@@ -130,6 +130,7 @@ impl Probe {
             | ProbeKind::Director { services: _ }
             | ProbeKind::Has { address: _ }
             | ProbeKind::Expiry { certificate: _ }
+            | ProbeKind::Certificates { directories: _ }
             | ProbeKind::Connections
             | ProbeKind::Balancer { address: _, sign: _, seldom: _ }
             | ProbeKind::Doors { doors: _ }

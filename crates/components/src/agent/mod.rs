@@ -13,8 +13,8 @@ use model::{Cluster, DatabaseMode, Host, HostName};
 use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{
-    Addresses, At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Start, VerdictName, Words,
-    unit_failures,
+    Addresses, At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Start, VerdictName, Watch,
+    Words, unit_failures,
 };
 use crate::etcd;
 use crate::external_balancer;
@@ -162,6 +162,12 @@ impl Component for Agent {
     fn watched(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         // Whoever reads what it says has seen it answer.
         vec![]
+    }
+
+    fn watches(&self, _cluster: &Cluster) -> Vec<Watch> {
+        // `status` is degraded by any such note. A missing Galera member has alerts of its own.
+        let expression = "quorate_probe_warning{code!=\"galera-cluster-small\"} == 1".to_owned();
+        vec![Watch { name: "warning", expression, hold_s: 300, critical: false }]
     }
 
     fn awaits(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {

@@ -68,7 +68,7 @@ impl Component for Arbitrator {
         vec![
             Resource::package("galera-arbitrator-4"),
             Resource::User { name: ACCOUNT.to_owned() },
-            directory(CERTIFICATES, "root", ACCOUNT, 0o750),
+            directory(CERTIFICATES, "root", ACCOUNT, 0o755),
             Resource::Certificate(identity::certificate(
                 at,
                 (CERTIFICATES, CERTIFICATE),

@@ -76,7 +76,7 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
         Resource::package(REGISTRY.name),
         directory(DIRECTORY, "root", "root", 0o755),
         directory(CONFIGURATION, "root", "root", 0o755),
-        directory(&certificates, "root", "root", 0o700),
+        directory(&certificates, "root", "root", 0o755),
         Resource::Certificate(Certificate { subjects: subjects(at, service), serves_only: true, ..certificate }),
         plain_file(&format!("{CONFIGURATION}/nginx.conf"), text(include_str!("nginx.conf.j2")), reload()),
         plain_file(

@@ -89,7 +89,7 @@ impl Component for Etcd {
             Resource::package(CLIENT),
             // The package makes it once: a lost disk takes it along.
             directory(self.data_dir(at.cluster).trim_end_matches("/quorate"), "etcd", "etcd", 0o700),
-            directory(self.certificates(), "root", "etcd", 0o750),
+            directory(self.certificates(), "root", "etcd", 0o755),
             Resource::Certificate(Certificate {
                 dir: self.certificates().into(),
                 name: "member".to_owned(),

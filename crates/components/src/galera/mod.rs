@@ -100,7 +100,7 @@ impl Component for Galera {
         let restart = || vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
         let votes: Vec<_> = group::votes(at.cluster).iter().map(|h| h.address.to_string()).collect();
         let mut resources = packages();
-        resources.push(directory(CERTIFICATES, "root", "mysql", 0o750));
+        resources.push(directory(CERTIFICATES, "root", "mysql", 0o755));
         resources.push(certificate(at, true));
         resources.push(Resource::File {
             path: settings_path().into(),

@@ -46,7 +46,7 @@ pub(super) fn watch(cluster: &Cluster) -> Option<Watch> {
     cluster.endpoints.iter().any(is_given).then_some(Watch {
         name: "certificate",
         expression,
-        hold_s: 600,
+        hold_s: 60,
         critical: false,
     })
 }
@@ -79,7 +79,7 @@ pub(super) fn desired(at: At<'_>, reload: &Touch) -> Vec<Resource> {
     }
     if !issued.is_empty() {
         let dir = format!("{DIRECTORY}/issued");
-        resources.push(directory(&dir, "root", "root", 0o700));
+        resources.push(directory(&dir, "root", "root", 0o755));
         resources.push(Resource::Certificate(Certificate {
             dir: dir.into(),
             name: "gateway".to_owned(),

@@ -130,7 +130,7 @@ impl Component for Gateway {
     }
 
     fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
-        reports.values().flatten().filter_map(certificates::ending).collect()
+        reports.values().flatten().filter(|r| r.component == ID).filter_map(certificates::ending).collect()
     }
 
     fn watches(&self, cluster: &Cluster) -> Vec<Watch> {

@@ -1,16 +1,27 @@
 //! Each host's own certificate, by which the others know it, and Quorate's directories.
 
-use model::{Cluster, Host};
-use wire::resource::Certificate;
-use wire::{Resource, Touch};
+use std::collections::BTreeMap;
 
-use crate::component::{At, Component, Words};
+use model::{Cluster, Host, HostName};
+use wire::resource::Certificate;
+use wire::{Note, Probe, ProbeKind, ProbeReport, Resource, Touch};
+
+use crate::component::{At, Component, Metric, VerdictName, Watch, Words};
 use crate::files::directory;
 
 pub struct Identity;
 
 /// Where the host's certificate lies; root only.
 pub const DIR: &str = "/etc/quorate/pki";
+
+const SECONDS_LEFT: Metric = Metric {
+    name: "quorate_certificate_seconds_left",
+    help: "Time until the first of the cluster's certificates on this host expires.",
+    reading: "secondsLeft",
+};
+
+/// Only `apply` renews them, and a stable cluster may see none for a year.
+const EXPIRY_WARNING_S: u64 = 30 * 86_400;
 
 impl Component for Identity {
     fn id(&self) -> &'static str {
@@ -27,6 +38,44 @@ impl Component for Identity {
 
     fn prepares_host(&self) -> bool {
         true
+    }
+
+    fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        let kubernetes = cluster.kubernetes.as_ref().map(|_| wire::kubernetes::PKI);
+        let directories = [wire::CONFIG_DIR].into_iter().chain(kubernetes).map(Into::into).collect();
+        let kind = ProbeKind::Certificates { directories };
+        vec![Probe { component: self.id().to_owned(), name: "expiry".to_owned(), kind }]
+    }
+
+    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![]
+    }
+
+    fn counted(&self) -> bool {
+        false
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+        self.probes(cluster, host).into_iter().map(|probe| (None, probe)).collect()
+    }
+
+    fn metrics(&self) -> &'static [Metric] {
+        &[SECONDS_LEFT]
+    }
+
+    fn watches(&self, _cluster: &Cluster) -> Vec<Watch> {
+        let expression = format!("{} < {EXPIRY_WARNING_S}", SECONDS_LEFT.name);
+        vec![Watch { name: "certificate", expression, hold_s: 60, critical: false }]
+    }
+
+    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+        let expiring = |(host, reports): (&HostName, &Vec<ProbeReport>)| {
+            let readings = &reports.iter().find(|report| report.component == self.id())?.readings;
+            let left_s: u64 = readings.get(SECONDS_LEFT.reading)?.parse().ok()?;
+            let note = Note::new("certificate-expiring").with("host", host).with("path", readings.get("path")?);
+            (1..EXPIRY_WARNING_S).contains(&left_s).then_some((left_s, note.with("until", readings.get("until")?)))
+        };
+        reports.iter().filter_map(expiring).min().map(|(_, note)| note).into_iter().collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {

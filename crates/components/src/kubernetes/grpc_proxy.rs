@@ -52,7 +52,7 @@ impl Component for GrpcProxy {
         let unit = render(include_str!("grpc-proxy.service.j2"), context! { listen, members, folder => FOLDER });
         let mut resources = self.packages().iter().map(|package| Resource::package(package.name)).collect::<Vec<_>>();
         resources.extend([
-            directory(FOLDER, "root", "etcd", 0o750),
+            directory(FOLDER, "root", "etcd", 0o755),
             Resource::Certificate(Certificate {
                 dir: FOLDER.into(),
                 name: "proxy".to_owned(),

@@ -54,7 +54,7 @@ impl Component for Mariadb {
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let mut resources = vec![
             Resource::package("mariadb-server"),
-            directory(server::CERTIFICATES, "root", "mysql", 0o750),
+            directory(server::CERTIFICATES, "root", "mysql", 0o755),
             server::certificate(at, false),
             directory(server::ADDITIONS, "root", "root", 0o755),
             server::reload(false),

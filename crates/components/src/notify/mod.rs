@@ -27,6 +27,8 @@ const PORT: u16 = 9348;
 const MOST: usize = 5;
 /// Its ledger of events.
 pub const LEDGER: &str = "/var/lib/quorate/notify/ledger.json";
+/// The outage alerts that it has seen clear at least once.
+pub const ESTABLISHED: &str = "/var/lib/quorate/notify/established.json";
 /// Holds a note for as long as a message is not taken.
 pub const TROUBLE: &str = "/var/lib/quorate/notify/trouble.json";
 
@@ -55,17 +57,31 @@ pub(crate) fn touch(cluster: &Cluster, host: &Host) -> Option<Touch> {
     here.then(|| Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart })
 }
 
-/// The daemon with its configuration. It comes with the agent's work, which brings the program that both run.
-pub(crate) fn desired(at: At<'_>) -> Vec<Resource> {
-    let Some(touch) = touch(at.cluster, at.host) else { return vec![] };
-    let mut cluster = at.cluster.clone();
+/// The cluster as a notifier sees it: enough to derive every alert, and nothing else to leak or to restart for. Its
+/// configuration is world-readable.
+pub fn redacted(cluster: &Cluster) -> Cluster {
+    let mut cluster = cluster.clone();
     for host in &mut cluster.hosts {
-        // How the operator logs in is nothing to restart it for.
         host.ssh =
             Ssh { user: String::new(), port: 0, auth: SshAuth::UsualKeys, passphrase: None, sudo: None, bastion: None };
     }
-    // Everybody may read its configuration.
-    cluster.services.iter_mut().for_each(|service| (service.run, service.account) = (None, None));
+    for service in &mut cluster.services {
+        service.account = None;
+        service.run.take_if(|run| !run.once && !run.storage);
+        if let Some(run) = &mut service.run {
+            run.program = model::Program::Command(vec![]);
+            (run.packages, run.env, run.files, run.secrets) = Default::default();
+            (run.uid, run.entrypoint) = (None, None);
+            (run.memory_mib, run.user, run.time_zone, run.start_s, run.drain_s) = Default::default();
+        }
+    }
+    cluster
+}
+
+/// The daemon with its configuration. It comes with the agent's work, which brings the program that both run.
+pub(crate) fn desired(at: At<'_>) -> Vec<Resource> {
+    let Some(touch) = touch(at.cluster, at.host) else { return vec![] };
+    let cluster = redacted(at.cluster);
     let secret = |(name, _): (String, _)| Resource::SecretFile {
         path: secret_file(&name),
         owner: "root".to_owned(),

@@ -132,7 +132,7 @@ impl Component for Replication {
             server::reload(false),
         ];
         resources.extend(["mariadb-server", "mariadb-backup", "nftables"].map(Resource::package));
-        resources.push(directory(server::CERTIFICATES, "root", "mysql", 0o750));
+        resources.push(directory(server::CERTIFICATES, "root", "mysql", 0o755));
         resources.push(server::certificate(at, false));
         resources.push(file(
             &format!("{}/90-quorate-replication.cnf", server::OPTIONS),

@@ -22,7 +22,7 @@ use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, Probe
 
 use crate::component::{
     At, Caller, ClusterFacts, Component, Deployable, Finding, Membership, Port, Rollout, Severity, Start, VerdictName,
-    Words, unit_failures,
+    Watch, Words, unit_failures,
 };
 use crate::files::directory;
 use crate::gateway::proxy;
@@ -348,6 +348,13 @@ impl Component for Services {
 
     fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         checked(cluster, host).map(|service| (Some(ID), probe(service, true))).collect()
+    }
+
+    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+        // Standbys pass their probes, so counting members does not show that none of them serves.
+        let expression = "max by (component) (quorate_service_active) == 0".to_owned();
+        let watch = Watch { name: "inactive", expression, hold_s: 60, critical: true };
+        cluster.services.iter().any(Service::runs_once).then_some(watch).into_iter().collect()
     }
 
     fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {

@@ -124,6 +124,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Has { address } => ProbeResult::bad(Note::new("address-missing").with("address", address)),
         ProbeKind::Director { services } => director::forwards(services),
         ProbeKind::Expiry { certificate } => expiry::left(certificate),
+        ProbeKind::Certificates { directories } => expiry::earliest(directories),
         ProbeKind::Service { name, notes } => crate::service::probe(name, *notes),
         ProbeKind::Fence => crate::once::fence::probe(),
         ProbeKind::Brick => glusterfs::healing::probe(),

@@ -88,16 +88,18 @@ capability-artifacts = image registry
 capability-storage = storage
 capability-export = NFS export
 capability-workloads = workloads
+subject-service = service { $service }
+margin-external = external
 hosts-not-ready = Fix these errors first. `quorate check --hosts` shows all findings, including warnings.
 no-changes = No changes were made.
 
 note-alert-reduced = { $component }: at least one of { $total } members is down; redundancy is reduced
-note-alert-no-margin = { $component }: fewer than { $below } of { $total } members are healthy; no redundancy is left, and the next failure takes the service down
-note-alert-stopped = { $component }: down on all hosts; clients are still served
-note-alert-lost = { $component }: { $below ->
+note-alert-no-margin = { $component }: no redundancy is left; it cannot tolerate another failure
+note-alert-stopped = { $component }: failing on every host; clients are not affected
+note-alert-lost = { $component } is down: { $below ->
         [1] no member is healthy
-       *[other] fewer than { $below } of { $total } members are healthy
-    }; the service and its dependents are down
+       *[other] it needs { $below } of its { $total } members
+    }
 
 apply-resumed = the previous run was interrupted during { $step } (started at { $at }); resuming from the current state of the hosts
 

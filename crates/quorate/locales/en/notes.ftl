@@ -187,6 +187,7 @@ note-drill-not-steady = the cluster is not healthy, so no fault was injected{ $w
        *[other] : { $what }
     }. See `quorate status`
 note-drill-not-served = { $capability } is unavailable to the drill's test clients, so no fault was injected
+note-drill-loses-services = it would take down these services: { $services }. Add --expect-loss to run it
 note-drill-no-lab = only lab hosts can be killed or paused. Specify their lab with --lab
 note-drill-not-broken = the fault could not be injected: { $error }
 note-drill-half-broken = cannot inject the fault ({ $error }), and cleanup failed: { $left }. Its timer or supervisor retries the cleanup within { $seconds } s. Do not start another drill until `quorate status` shows the cluster healthy

@@ -85,16 +85,18 @@ capability-artifacts = 镜像仓库
 capability-storage = 存储
 capability-export = NFS 导出
 capability-workloads = 工作负载
+subject-service = 服务 { $service }
+margin-external = 外部
 hosts-not-ready = 请先解决以上问题。`quorate check --hosts` 会列出全部检查结果，包括警告。
 no-changes = 未做任何更改。
 
 note-alert-reduced = { $component }：{ $total } 个成员中至少有一个故障；冗余降低
-note-alert-no-margin = { $component }：{ $total } 个成员中正常的不足 { $below } 个；已无冗余；再有一个成员故障，服务就会中断
+note-alert-no-margin = { $component }：已无冗余，无法再容忍任何故障
 note-alert-stopped = { $component }：没有任何主机在正常工作；客户端不受影响
-note-alert-lost = { $component }：{ $below ->
+note-alert-lost = { $component } 已中断：{ $below ->
         [1] 没有正常的成员
-       *[other] { $total } 个成员中正常的不足 { $below } 个
-    }；该服务及依赖它的功能已中断
+       *[other] { $total } 个成员中需要 { $below } 个正常
+    }
 
 apply-resumed = 上一次运行在 { $step }（开始于 { $at }）中途被打断；现从主机的实际状态继续
 

@@ -187,6 +187,7 @@ note-drill-not-steady = 集群不健康，因此未注入任何故障{ $what ->
        *[other] ：{ $what }
     }。请查看 `quorate status`
 note-drill-not-served = 演练的客户端无法使用{ $capability }，因此未注入任何故障
+note-drill-loses-services = 它会使这些服务中断：{ $services }。如需执行，请加上 --expect-loss
 note-drill-no-lab = 只有测试主机能从外部断电或冻结；请用 --lab 指明所属实验环境
 note-drill-not-broken = 无法注入该故障：{ $error }
 note-drill-half-broken = 无法注入该故障（{ $error }），而已开始的部分尚未恢复：{ $left }。其定时器或监督进程会在 { $seconds } 秒内再次尝试；请查看 `quorate status`，集群恢复健康之前不要开始其他演练

@@ -2,10 +2,9 @@
 
 use std::process::ExitCode;
 
-use components::Watch;
 use model::Cluster;
 use serde_json::json;
-use survival::alerts::{Alert, Level, alerts, of_cluster};
+use survival::alerts::{Alert, Level, ReadingAlert, alerts, of_cluster, reading_alerts};
 
 use crate::args::AlertsArgs;
 use crate::context;
@@ -21,9 +20,7 @@ pub fn run(args: &AlertsArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 /// The file of rules. JSON is YAML: Prometheus reads it as it is, and so does every tool that checks it.
 fn document(cluster: &Cluster, texts: &Texts) -> serde_json::Value {
     let mut rules: Vec<_> = alerts(cluster).iter().map(|a| rule(a, &cluster.name, texts)).collect();
-    for component in components::all() {
-        rules.extend(component.watches(cluster).iter().map(|w| watch(component.id(), w, &cluster.name, texts)));
-    }
+    rules.extend(reading_alerts(cluster).iter().map(|alert| watch(alert, &cluster.name, texts)));
     json!({ "groups": [{ "name": format!("quorate-{}", cluster.name), "rules": rules }] })
 }
 
@@ -40,18 +37,13 @@ fn rule(alert: &Alert, cluster: &str, texts: &Texts) -> serde_json::Value {
     })
 }
 
-fn watch(component: &str, watch: &Watch, cluster: &str, texts: &Texts) -> serde_json::Value {
-    let words: String = component.split('-').chain(watch.name.split('-')).map(capital).collect();
+fn watch(alert: &ReadingAlert, cluster: &str, texts: &Texts) -> serde_json::Value {
+    let watch = &alert.watch;
     json!({
-        "alert": format!("Quorate{words}"), "expr": of_cluster(&watch.expression, cluster), "for": format!("{}s", watch.hold_s),
+        "alert": alert.name(), "expr": of_cluster(&watch.expression, cluster), "for": format!("{}s", watch.hold_s),
         "labels": { "cluster": cluster, "severity": if watch.critical { "critical" } else { "warning" } },
-        "annotations": { "summary": texts.plain(&format!("watch-{component}-{}", watch.name)) },
+        "annotations": { "summary": texts.plain(&format!("watch-{}", alert.id())) },
     })
-}
-
-fn capital(word: &str) -> String {
-    let mut letters = word.chars();
-    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
 }
 
 #[cfg(test)]
@@ -64,12 +56,10 @@ mod tests {
         let mut names: Vec<_> = alerts(&cluster).iter().map(Alert::name).collect();
         for language in ["en", "zh-CN"] {
             let texts = Texts::choose(Some(language));
-            for component in components::all() {
-                for reading in component.watches(&cluster) {
-                    let rule = watch(component.id(), &reading, "demo", &texts);
-                    assert!(!rule["annotations"]["summary"].as_str().unwrap().starts_with("watch-"), "{rule}");
-                    names.push(format!("{language} {}", rule["alert"]));
-                }
+            for reading in reading_alerts(&cluster) {
+                let rule = watch(&reading, "demo", &texts);
+                assert!(!rule["annotations"]["summary"].as_str().unwrap().starts_with("watch-"), "{rule}");
+                names.push(format!("{language} {}", rule["alert"]));
             }
         }
         let count = names.len();
@@ -121,7 +111,7 @@ mod tests {
             document(&model::parse(&text).unwrap(), &texts)
         };
         let mut series = Vec::new();
-        for (cluster, up, paused) in [("well", 3, 0), ("ill", 1, 30_000_000_000_u64)] {
+        for (cluster, up, paused) in [("well", 3, 0), ("ill", 0, 30_000_000_000_u64)] {
             for host in 1..=3 {
                 let of = format!("cluster=\"{cluster}\",instance=\"{cluster}{host}:9346\"");
                 let works = u8::from(host <= up);

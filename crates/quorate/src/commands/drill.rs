@@ -104,10 +104,14 @@ fn hold_s(cluster: &Cluster, args: &DrillArgs) -> u64 {
 
 /// What is tried, and what is not because it is predicted to end badly.
 fn planned(cluster: &Cluster, args: &DrillArgs, means: Means) -> Result<(Vec<Prediction>, Vec<NotTested>), Failure> {
-    let why = || Note::new("drill-expects-loss");
+    let why = |p: &Prediction| match p.expects_loss() {
+        true => Note::new("drill-expects-loss"),
+        false => Note::new("drill-loses-services").with("services", p.lost_services(cluster).join(", ")),
+    };
+    let harmless = |p: &Prediction| !p.expects_loss() && p.lost_services(cluster).is_empty();
     let sorted = |all: Vec<Prediction>| {
-        let (made, refused): (Vec<_>, Vec<_>) = all.into_iter().partition(|p| args.expect_loss || !p.expects_loss());
-        (made, refused.into_iter().map(|p| NotTested { what: p.trial.name, why: why() }).collect())
+        let (made, refused): (Vec<_>, Vec<_>) = all.into_iter().partition(|p| args.expect_loss || harmless(p));
+        (made, refused.into_iter().map(|p| NotTested { why: why(&p), what: p.trial.name }).collect())
     };
     if let Some(path) = &args.predictions {
         let unreadable = |error: String| {

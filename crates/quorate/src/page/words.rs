@@ -12,7 +12,7 @@ fn known(texts: &Texts, id: &str) -> Option<String> {
 
 /// The name of a capability.
 pub fn capability(texts: &Texts, capability: Capability) -> String {
-    texts.plain(&format!("capability-{}", capability.id()))
+    texts.capability(capability.id())
 }
 
 /// The name of a component: its identifier where the catalogue has no better one.

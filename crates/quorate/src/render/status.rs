@@ -52,14 +52,17 @@ fn capabilities(health: &Health, texts: &Texts) {
         None,
         ["column-capability", "column-state", "column-margin", "column-message"].map(|c| texts.plain(c)).to_vec(),
     )];
-    for c in &health.capabilities {
+    for c in
+        health.capabilities.iter().flat_map(|c| if c.parts.is_empty() { std::slice::from_ref(c) } else { &c.parts })
+    {
         let margin = match (c.margin, c.full_margin) {
+            _ if c.external => texts.plain("margin-external"),
             (Some(now), Some(full)) if now == full => now.to_string(),
             (Some(now), Some(full)) => texts.get("margin-of", &[("now", now.to_string()), ("full", full.to_string())]),
             _ => "-".to_owned(),
         };
         let notes: Vec<_> = c.notes.iter().map(|n| texts.note(n)).collect();
-        let name = texts.plain(&format!("capability-{}", c.capability.id()));
+        let name = texts.subject(&components::Subject { capability: c.capability, service: c.service.clone() }.id());
         rows.push((
             Some(c.state),
             vec![name, known(c.state, health, texts), margin, notes.join(&texts.plain("page-semicolon"))],
@@ -148,8 +151,9 @@ fn platform(health: &Health, texts: &Texts) {
 
 fn condition(component: &ComponentHealth) -> State {
     match component.healthy {
-        all if all == component.total && component.notes.is_empty() => State::Healthy,
         0 if component.total > 0 => State::Lost,
+        // An unreachable host is reported once, not once for each of its components.
+        healthy if healthy + component.unreachable == component.total && component.notes.is_empty() => State::Healthy,
         _ => State::Degraded,
     }
 }
@@ -179,6 +183,11 @@ pub fn show(health: &Health, texts: &Texts) {
     for note in &health.owed {
         println!("{WARN}!{WARN:#} {}", texts.note(note));
     }
+    for h in health.hosts.iter().filter(|h| !h.reached) {
+        for note in &h.notes {
+            println!("{WARN}!{WARN:#} {}: {}", h.host, texts.note(note));
+        }
+    }
     // What does not work is then no news.
     if health.owed.iter().any(|note| note.code == runner::status::NOT_DEPLOYED) {
         return;
@@ -202,11 +211,6 @@ pub fn show(health: &Health, texts: &Texts) {
         rows.push((Some(h.state), vec![h.host.to_string(), h.address.clone(), roles.join(","), state]));
     }
     print(rows);
-    for h in health.hosts.iter().filter(|h| !h.reached) {
-        for note in &h.notes {
-            println!("{DIM}{}: {}{DIM:#}", h.host, texts.note(note));
-        }
-    }
     // Where a capability is down, what brings it back comes first, and is said with it. One that somebody works on comes back.
     let rests = health.remarks.iter().any(|note| ["host-maintenance", "host-drained"].contains(&note.code.as_str()));
     let removed =

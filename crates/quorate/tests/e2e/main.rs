@@ -43,6 +43,7 @@ mod failover;
 mod faults;
 mod files_backup;
 mod firewall;
+mod health;
 mod installers;
 mod kill_walk;
 mod kubeadm;

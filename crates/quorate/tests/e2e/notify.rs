@@ -14,18 +14,18 @@ use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 
 const MINUTE: Duration = Duration::from_secs(60);
-const TOKEN: &str = "t0ken-of-the-hook";
+pub const TOKEN: &str = "t0ken-of-the-hook";
 
 /// A server on this machine that keeps what it has taken.
 #[derive(Clone, Default)]
-struct Inbox {
+pub struct Inbox {
     taken: Arc<Mutex<Vec<String>>>,
     refuses: Arc<AtomicBool>,
 }
 
 impl Inbox {
     /// Its port.
-    fn serve(&self, demo: &Demo, speak: fn(&mut BufReader<TcpStream>, bool) -> Option<String>) -> u16 {
+    pub fn serve(&self, demo: &Demo, speak: fn(&mut BufReader<TcpStream>, bool) -> Option<String>) -> u16 {
         let listener = TcpListener::bind((demo.lab.operator(), 0)).unwrap();
         let (port, inbox) = (listener.local_addr().unwrap().port(), self.clone());
         std::thread::spawn(move || {
@@ -38,7 +38,7 @@ impl Inbox {
         port
     }
 
-    fn taken(&self) -> Vec<String> {
+    pub fn taken(&self) -> Vec<String> {
         self.taken.lock().unwrap().clone()
     }
 }
@@ -51,7 +51,7 @@ fn until(stream: &mut BufReader<TcpStream>, end: &str) -> Option<String> {
     Some(text)
 }
 
-fn http(stream: &mut BufReader<TcpStream>, refuses: bool) -> Option<String> {
+pub fn http(stream: &mut BufReader<TcpStream>, refuses: bool) -> Option<String> {
     let head = until(stream, "\r\n\r\n")?.to_lowercase();
     let mut body = vec![0; head.split_once("content-length: ")?.1.lines().next()?.parse().ok()?];
     stream.read_exact(&mut body).ok()?;

@@ -11,6 +11,7 @@ note-service-ended = the server exited before its health check passed
 note-service-late = its health check did not pass within { $seconds } s (`startSeconds`): { $why }
 note-service-not-yet = { $service } is healthy on other hosts but has never been healthy on this one: start it here too
 note-service-awaited = Service { $service } has not been healthy on any host yet. Until it is started, it does not affect cluster health and its clients get the maintenance page
+watch-service-inactive = a single-instance service is not active on any host
 note-service-check-refused = { $service } passes its current health check on this host but fails the new one: { $why }. The gateways would stop routing to it. Fix `health` or the port in `publish`
 note-service-clash = { $service } and { $other } both need { $what } on this host. Change it for the service, or move the service to other hosts
 note-rollback-done = the new version failed: { $why }. This host was rolled back, and the remaining hosts were not updated. Fix the cluster file, then run `quorate apply`

@@ -11,6 +11,7 @@ note-service-ended = 服务进程在通过健康检查之前就退出了
 note-service-late = 健康检查未在 { $seconds } 秒（`startSeconds`）内通过：{ $why }
 note-service-not-yet = { $service } 在其他主机上正常，在此主机上却从未运行过：请在此主机上也启动它
 note-service-awaited = 服务 { $service } 尚未在任何主机上运行过；在有人启动它之前不对它作判断，其客户端会看到维护页面
+watch-service-inactive = 单实例服务未在任何主机上运行
 note-service-check-refused = { $service } 在此主机上能通过现有的健康检查，却通不过新的：{ $why }。网关会摘除它的服务器。请改正 `health` 或 `publish` 中的端口
 note-service-clash = { $service } 和 { $other } 在此主机上都需要 { $what }。请给该服务另选一个，或换用其他主机
 note-rollback-done = 新版本无法工作：{ $why }。此主机已恢复运行原版本，其余主机未被改动。请改正文件后再次 apply

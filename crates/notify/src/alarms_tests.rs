@@ -1,0 +1,180 @@
+use super::*;
+use crate::patience::Patience;
+
+const STORAGE: &str = "  storage: { glusterfs: {} }\n";
+
+fn cluster(more: &str) -> Cluster {
+    let roles = if more.contains(STORAGE) { "roles: [storage, control" } else { "roles: [control" };
+    model::parse(&(model::preset(model::Preset::ThreeNode).replace("roles: [control", roles) + more)).unwrap()
+}
+
+fn probe(component: &str, ok: bool) -> String {
+    format!("quorate_probe_ok{{component=\"{component}\",name=\"member\"}} {}\n", u8::from(ok))
+}
+
+/// One responding host for each text: healthy, except for what the text says.
+fn scrape(cluster: &Cluster, hosts: &[&str]) -> Metrics {
+    let mut healthy: String = alerts(cluster).iter().map(|alert| probe(&alert.component, true)).collect();
+    healthy += &format!("quorate_canary_age_milliseconds 1\nquorate_galera_cluster_size {}\n", hosts.len());
+    let mut metrics = Metrics::default();
+    metrics.record(cluster.hosts.iter().zip(hosts).map(|(host, text)| (host.name.clone(), healthy.clone() + text)), 0);
+    metrics
+}
+
+fn evaluate(cluster: &Cluster, hosts: &[&str]) -> Alarms {
+    Evaluator::new(cluster, BTreeSet::new()).unwrap().alarms(&scrape(cluster, hosts), false)
+}
+
+/// The alarms of three hosts of which so many answer; Galera and etcd work where they have their quorum.
+fn with(answer: usize, more: &str) -> Alarms {
+    let text = probe("etcd", answer > 1) + &probe("galera", answer > 1) + more;
+    evaluate(&cluster(""), &vec![text.as_str(); answer])
+}
+
+fn worst(alarms: &Alarms) -> Option<Severity> {
+    alarms.values().map(|alarm| alarm.severity).max()
+}
+
+/// The seconds at which there is news, given the alarms from each second on.
+fn news(course: &[(u64, &Alarms)]) -> Vec<u64> {
+    let (mut patience, mut told, none) = (Patience::default(), BTreeSet::new(), Alarms::new());
+    let is_news = |second: &u64| {
+        let alarms = course.iter().rfind(|(from, _)| from <= second).map_or(&none, |(_, alarms)| *alarms);
+        let news = patience.is_news(alarms, &told, *second);
+        if news {
+            told = alarms.keys().cloned().collect();
+        }
+        news
+    };
+    (0..1000).filter(is_news).collect()
+}
+
+#[test]
+fn one_failure_is_one_event_and_its_end_another() {
+    let [one, two, three] = &[1, 2, 3].map(|answer| with(answer, ""));
+    assert_eq!(news(&[(100, one)]), [115], "two of three at once (RA16-11)");
+    assert_eq!(news(&[(100, one), (500, two), (510, three)]), [115, 540]);
+    assert_eq!(news(&[(100, two), (600, one)]), [160, 615], "one, and later another");
+    assert_eq!(news(&[(100, two), (150, three), (300, one), (310, three)]), [0; 0], "a reboot, a failover");
+    assert_eq!(news(&[(100, one), (200, &with(1, "quorate_galera_ready 0")), (400, one)]), [115], "a late symptom");
+}
+
+#[test]
+fn a_dead_host_is_one_finding() {
+    let codes = |answer| lines(&with(answer, "")).into_iter().map(|note| note.code).collect::<Vec<_>>();
+    assert_eq!(codes(2), ["event-silent", "event-no-margin", "event-advice"]);
+    assert_eq!(codes(1), ["event-silent", "alert-lost", "alert-lost", "event-no-margin", "event-advice"]);
+    assert_eq!(codes(3), [""; 0]);
+    assert!(with(2, "").contains_key("QuorateGaleraNoMargin"));
+}
+
+#[test]
+fn maintenance_holds_back_all_but_outages_and_is_no_all_clear() {
+    let maintenance = "quorate_maintenance{host=\"node3\"} 1\n";
+    assert_eq!(news(&[(100, &with(2, maintenance))]), [0; 0]);
+    assert_eq!(worst(&with(2, maintenance)), Some(Severity::Degraded));
+    assert_eq!(news(&[(100, &with(1, maintenance))]), [115]);
+}
+
+#[test]
+fn the_notifier_reports_every_alert_of_every_example() {
+    let examples = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples")).unwrap().flatten();
+    let mut clusters: Vec<_> = examples
+        .filter_map(|e| std::fs::read_to_string(e.path()).ok())
+        .map(|text| model::parse(&text).unwrap())
+        .collect();
+    assert!(clusters.len() > 15);
+    clusters.push(cluster(&format!(
+        "{STORAGE}  services: [{{ name: a, role: control, run: {{ unit: a, once: true }} }}]\n"
+    )));
+    for cluster in &clusters {
+        let redacted = components::notify::redacted(cluster);
+        let mut evaluator = Evaluator::new(&redacted, BTreeSet::new()).unwrap();
+        let members: Vec<_> = evaluator.members.drain(..).map(|(alert, _)| alert).collect();
+        let readings: Vec<_> = evaluator.readings.drain(..).map(|(alert, _)| alert).collect();
+        assert_eq!((&members, &readings), (&alerts(cluster), &reading_alerts(cluster)));
+        let metrics = scrape(cluster, &vec![""; cluster.hosts.len()]);
+        for alert in readings.into_iter().filter(|alert| alert.id() != "vip-unreached") {
+            evaluator.readings = vec![(alert.clone(), Expr::Number(1.0))];
+            let alarm = &evaluator.alarms(&metrics, false)[&alert.name()];
+            assert!(alarm.hold_s.is_some() && alarm.note.is_some(), "{alert:?}");
+        }
+    }
+}
+
+#[test]
+fn each_filling_disk_is_reported_also_during_an_outage() {
+    let disk = "quorate_disk_free_bytes{component=\"etcd\"} 1e9\nquorate_disk_size_bytes{component=\"etcd\"} 1e10\n";
+    let [one, two] = &[["", disk, ""], ["", disk, disk]].map(|hosts| evaluate(&cluster(""), &hosts));
+    assert_eq!(news(&[(0, one), (400, two)]), [300, 700]);
+    assert_eq!(lines(two)[0].to_string(), "event-reading-on component=etcd hosts=node2, node3 watch=etcd-disk-filling");
+    assert_eq!(news(&[(0, &with(1, "")), (100, &with(1, disk))]), [15, 400]);
+}
+
+#[test]
+fn an_expiring_certificate_is_a_warning() {
+    let expiring = with(3, "quorate_certificate_seconds_left{component=\"identity\"} 86400\n");
+    assert_eq!((worst(&expiring), news(&[(0, &expiring)])), (Some(Severity::Advisory), vec![60]));
+}
+
+#[test]
+fn there_is_no_all_clear_while_a_brick_heals_or_a_probe_warns() {
+    for text in ["quorate_storage_unhealed_files 377", "quorate_probe_warning{component=\"backup\",code=\"x\"} 1"] {
+        assert_eq!(worst(&evaluate(&cluster(STORAGE), &[text, "", ""])), Some(Severity::Degraded), "{text}");
+    }
+    assert_eq!(evaluate(&cluster(STORAGE), &[""; 3]), Alarms::new());
+}
+
+#[test]
+fn a_group_that_serves_with_one_member_is_not_down() {
+    let joining = probe("galera", false) + &probe("etcd", false);
+    let severity = |first| worst(&evaluate(&cluster(""), &[first, &joining, &joining]));
+    assert_eq!(severity("quorate_verdict{name=\"database\"} 1"), Some(Severity::Degraded));
+    assert_eq!(severity("quorate_verdict{name=\"database\"} 0"), Some(Severity::Outage));
+}
+
+#[test]
+fn a_component_is_not_down_while_it_is_first_deployed() {
+    let (cluster, failing) = (cluster(STORAGE), probe("glusterfs", false));
+    let mut evaluator = Evaluator::new(&cluster, BTreeSet::new()).unwrap();
+    let mut severity = |text: &str, changing| worst(&evaluator.alarms(&scrape(&cluster, &[text; 3]), changing));
+    assert_eq!(severity(&failing, true), Some(Severity::Degraded));
+    assert_eq!(severity(&failing, false), Some(Severity::Outage));
+    assert_eq!(severity("", true), None);
+    assert_eq!(severity(&failing, true), Some(Severity::Outage), "a change does not hide a real outage");
+}
+
+#[test]
+fn backups_that_stop_are_no_outage() {
+    let backup = "    backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:";
+    let cluster = model::parse(&model::preset(model::Preset::ThreeNode).replace("    schemas:", backup)).unwrap();
+    let alarms = evaluate(&cluster, &[]);
+    assert_eq!(
+        ["QuorateBackupLost", "QuorateGaleraLost"].map(|name| alarms[name].severity),
+        [Severity::Degraded, Severity::Outage]
+    );
+}
+
+#[test]
+fn a_port_that_nobody_reaches_is_an_outage() {
+    let unreached = with(3, "quorate_probe_ok{component=\"endpoint\",name=\"reach-database-3306\"} 0\n");
+    assert_eq!(unreached["QuorateUnreached:10.88.0.101:3306"].severity, Severity::Outage);
+    assert!(unreached.contains_key("QuorateVipUnreached"));
+}
+
+#[test]
+fn a_port_of_the_platform_is_missed_once_it_has_listened() {
+    let cluster = model::parse(include_str!("../../../examples/cloudpods-3.yaml")).unwrap();
+    let missed = |awaited: &[u16]| {
+        let line = |metric: &str, port: &u16| {
+            format!("quorate_probe_{metric}{{component=\"listeners\",name=\"listens-platform-{port}\"}} 1\n")
+        };
+        let mut text = "quorate_probe_ok{component=\"endpoint\",name=\"reach-platform-80\"} 0\n".to_owned();
+        text.extend(
+            [80, 443, 6443].iter().map(|port| line("ok", port)).chain(awaited.iter().map(|port| line("awaited", port))),
+        );
+        evaluate(&cluster, &[&text]).contains_key("QuorateUnreached:10.88.0.100:80")
+    };
+    assert!(missed(&[]) && missed(&[443]));
+    assert!(!missed(&[80]) && !missed(&[443, 6443]), "not yet; a stranger");
+}

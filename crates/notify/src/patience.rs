@@ -1,0 +1,49 @@
+//! When a change of the alarms is worth a message. No I/O.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::alarms::Alarms;
+
+/// Seconds without any change before a recovery is reported: things come back piece by piece.
+const STEADY_S: u64 = 30;
+/// Seconds after which a recovery is reported even though another alarm keeps flapping.
+const CLEARED_S: u64 = 300;
+
+#[derive(Debug, Default)]
+pub struct Patience {
+    /// Since when each alarm has been due for a message of its own.
+    since: BTreeMap<String, u64>,
+    /// Since when each reported alarm has been clear.
+    cleared: BTreeMap<String, u64>,
+    /// Alarms that last fired without being due for a message. Their end is no news either, unless it is the all-clear.
+    quiet: BTreeSet<String>,
+    /// The current alarms, and since when none has come or gone.
+    steady: (BTreeSet<String>, u64),
+}
+
+impl Patience {
+    /// Whether there is news. One message then names all that is wrong, also what has not lasted long enough by itself: it
+    /// makes no second one later.
+    pub fn is_news(&mut self, alarms: &Alarms, told: &BTreeSet<String>, now_s: u64) -> bool {
+        self.since.retain(|name, _| alarms.get(name).is_some_and(|alarm| alarm.hold_s.is_some()));
+        self.cleared.retain(|name, _| told.contains(name) && !alarms.contains_key(name));
+        self.quiet.retain(|name| told.contains(name) && !alarms.contains_key(name));
+        if !alarms.keys().eq(&self.steady.0) {
+            self.steady = (alarms.keys().cloned().collect(), now_s);
+        }
+        let mut news = false;
+        for (name, alarm) in alarms {
+            let Some(hold_s) = alarm.hold_s else {
+                self.quiet.insert(name.clone());
+                continue;
+            };
+            let lasted = now_s - *self.since.entry(name.clone()).or_insert(now_s);
+            news |= !told.contains(name) && lasted >= hold_s;
+        }
+        for name in told.difference(&self.steady.0).filter(|name| alarms.is_empty() || !self.quiet.contains(*name)) {
+            let clear_s = now_s - *self.cleared.entry(name.clone()).or_insert(now_s);
+            news |= now_s - self.steady.1 >= STEADY_S || clear_s >= CLEARED_S;
+        }
+        news
+    }
+}

@@ -1,0 +1,165 @@
+//! Parser for the subset of PromQL that alerts use. A test over all examples rejects alerts outside this subset.
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Expr {
+    Number(f64),
+    Select(Selector),
+    /// The window is in seconds.
+    Rate(Selector, u64),
+    Vector(Box<Expr>),
+    Aggregate {
+        function: Aggregation,
+        by: Vec<String>,
+        of: Box<Expr>,
+    },
+    Binary {
+        operator: Operator,
+        on: Option<Vec<String>>,
+        left: Box<Expr>,
+        right: Box<Expr>,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Selector {
+    pub metric: String,
+    /// Label, whether it must be equal, and value.
+    pub matchers: Vec<(String, bool, String)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Aggregation {
+    Sum,
+    Min,
+    Max,
+    Count,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Operator {
+    Or,
+    And,
+    Unless,
+    Eq,
+    Ne,
+    Le,
+    Ge,
+    Lt,
+    Gt,
+    Add,
+    Sub,
+    Mul,
+    Div,
+}
+
+/// By ascending precedence.
+const OPERATORS: [&[(&str, Operator)]; 5] = {
+    use Operator::{Add, And, Div, Eq, Ge, Gt, Le, Lt, Mul, Ne, Or, Sub, Unless};
+    [
+        &[("or", Or)],
+        &[("and", And), ("unless", Unless)],
+        &[("==", Eq), ("!=", Ne), ("<=", Le), (">=", Ge), ("<", Lt), (">", Gt)],
+        &[("+", Add), ("-", Sub)],
+        &[("*", Mul), ("/", Div)],
+    ]
+};
+
+/// `None` if the text is outside the subset.
+pub fn expression(text: &str) -> Option<Expr> {
+    let mut parser = Parser { rest: text };
+    parser.binary(0).filter(|_| parser.rest.trim().is_empty())
+}
+
+/// A line of the text exposition format, which is a selector followed by a value.
+pub fn sample(line: &str) -> Option<(Selector, f64)> {
+    let mut parser = Parser { rest: line };
+    let metric = parser.word()?;
+    Some((parser.selector(metric)?, parser.rest.trim().parse().ok()?))
+}
+
+struct Parser<'t> {
+    rest: &'t str,
+}
+
+impl<'t> Parser<'t> {
+    fn accept(&mut self, token: &str) -> bool {
+        self.require(token).is_some()
+    }
+
+    fn require(&mut self, token: &str) -> Option<()> {
+        self.rest = self.rest.trim_start().strip_prefix(token)?;
+        Some(())
+    }
+
+    fn word(&mut self) -> Option<&'t str> {
+        let text = self.rest.trim_start();
+        let end = text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_' && c != '.').unwrap_or(text.len());
+        let (word, rest) = text.split_at(end);
+        self.rest = rest;
+        (!word.is_empty()).then_some(word)
+    }
+
+    fn binary(&mut self, level: usize) -> Option<Expr> {
+        let Some(operators) = OPERATORS.get(level) else { return self.operand() };
+        let mut left = self.binary(level + 1)?;
+        while let Some(&(_, operator)) = operators.iter().find(|(token, _)| self.accept(token)) {
+            let on = if self.accept("on") { Some(self.labels()?) } else { None };
+            left = Expr::Binary { operator, on, left: Box::new(left), right: Box::new(self.binary(level + 1)?) };
+        }
+        Some(left)
+    }
+
+    fn operand(&mut self) -> Option<Expr> {
+        let function = match self.word() {
+            None => return self.parenthesized(),
+            Some("sum") => Aggregation::Sum,
+            Some("min") => Aggregation::Min,
+            Some("max") => Aggregation::Max,
+            Some("count") => Aggregation::Count,
+            Some("vector") => return Some(Expr::Vector(Box::new(self.parenthesized()?))),
+            Some("rate") => return self.rate(),
+            Some(word) => return word.parse().ok().map(Expr::Number).or_else(|| self.selector(word).map(Expr::Select)),
+        };
+        let by = if self.accept("by") { self.labels()? } else { vec![] };
+        Some(Expr::Aggregate { function, by, of: Box::new(self.parenthesized()?) })
+    }
+
+    fn parenthesized(&mut self) -> Option<Expr> {
+        self.require("(")?;
+        self.binary(0).filter(|_| self.accept(")"))
+    }
+
+    fn rate(&mut self) -> Option<Expr> {
+        self.require("(")?;
+        let metric = self.word()?;
+        let selector = self.selector(metric)?;
+        self.require("[")?;
+        let window_s = self.word()?.strip_suffix('m')?.parse::<u64>().ok()?.checked_mul(60)?;
+        (self.accept("])") && window_s <= super::HISTORY_S).then_some(Expr::Rate(selector, window_s))
+    }
+
+    fn labels(&mut self) -> Option<Vec<String>> {
+        self.require("(")?;
+        let mut labels = Vec::new();
+        while !self.accept(")") {
+            labels.push(self.word()?.to_owned());
+            self.accept(",");
+        }
+        Some(labels)
+    }
+
+    fn selector(&mut self, metric: &str) -> Option<Selector> {
+        let mut matchers = Vec::new();
+        if self.accept("{") {
+            while !self.accept("}") {
+                let (label, equal) = (self.word()?, !self.accept("!"));
+                self.require("=\"")?;
+                let (value, rest) = self.rest.split_once('"')?;
+                self.rest = rest;
+                matchers.push((label.to_owned(), equal, value.to_owned()));
+                self.accept(",");
+            }
+        }
+        Some(Selector { metric: metric.to_owned(), matchers })
+    }
+}
