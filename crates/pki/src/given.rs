@@ -16,7 +16,11 @@ use crate::read;
 /// # Errors
 /// Why clients would not be served with them now.
 pub fn given(certificates: &str, key: &Secret, now: OffsetDateTime) -> Result<(String, Secret), Note> {
-    let (chain, key) = (blocks(certificates, "CERTIFICATE"), Secret::new(blocks(key.expose(), "PRIVATE KEY")));
+    let certificates = blocks(certificates, "CERTIFICATE");
+    if let Some(index) = certificates.iter().position(|block| validity(block).is_none()).filter(|index| *index > 0) {
+        return Err(Note::new("tls-damaged").with("number", index + 1));
+    }
+    let (chain, key) = (certificates.concat(), Secret::new(blocks(key.expose(), "PRIVATE KEY").concat()));
     let (from, until) = validity(&chain).ok_or_else(|| Note::new("tls-no-certificate"))?;
     if now < from || until < now {
         return Err(Note::new("tls-not-valid").with("from", from.date()).with("until", until.date()));
@@ -40,26 +44,22 @@ pub fn covers(pem: &str, name: &str) -> bool {
         .is_some_and(|(leaf, name)| verify_server_name(&leaf, &name).is_ok())
 }
 
-/// When the first certificate of a text ends.
-pub fn valid_until(pem: &str) -> Option<OffsetDateTime> {
-    validity(pem).map(|(_, until)| until)
-}
-
 fn validity(pem: &str) -> Option<(OffsetDateTime, OffsetDateTime)> {
     Some(read::validity(&read::certificate(read::blocks(pem)?.first()?)?))
 }
 
-/// The blocks whose label ends so.
-fn blocks(text: &str, label: &str) -> String {
-    let (mut kept, mut inside) = (String::new(), false);
-    for line in text.lines().map(str::trim) {
-        inside |= line.starts_with("-----BEGIN") && line.trim_end_matches('-').ends_with(label);
-        if inside {
-            kept.extend([line, "\n"]);
-        }
-        inside &= !line.starts_with("-----END");
-    }
-    kept
+/// The blocks whose label ends so, in the strict form of RFC 7468. Line breaks in the text do not matter: files get
+/// joined without one, and pasting turns them into spaces.
+fn blocks(text: &str, suffix: &str) -> Vec<String> {
+    const LINE_LENGTH: usize = 64;
+    let text: String = text.split_inclusive(['\n', '\r']).filter(|line| !line.trim_start().starts_with('#')).collect();
+    let block = |text: &str| {
+        let (label, rest) = text.split_once("-----").filter(|(label, _)| label.ends_with(suffix))?;
+        let body: Vec<_> = rest.split("-----END").next()?.chars().filter(|c| !c.is_whitespace()).collect();
+        let lines: String = body.chunks(LINE_LENGTH).flat_map(|line| line.iter().chain(&['\n'])).collect();
+        Some(format!("-----BEGIN {label}-----\n{lines}-----END {label}-----\n"))
+    };
+    text.split("-----BEGIN ").skip(1).filter_map(block).collect()
 }
 
 #[cfg(test)]
@@ -74,8 +74,20 @@ mod tests {
         let (one, other) = (issue(), issue());
         let both = format!("Bag Attributes\n{}{}", one.key.expose(), one.chain).replace('\n', "\r\n");
         assert_eq!(given(&both, &Secret::new(both.clone()), now), Ok((one.chain.clone(), one.key.clone())));
+        let plain = format!("{}{}", one.chain, one.key.expose());
+        for saved in [
+            plain.replace("-----\n-----", "----------"),
+            plain.replace("-----BEGIN", "\u{feff}-----BEGIN"),
+            plain.replace('\n', " "),
+            plain.replace('\n', "\r"),
+            plain.replace('\n', "\n\n  "),
+            format!("# {}\n{plain}", other.chain.replace('\n', "\n# ")),
+        ] {
+            assert_eq!(given(&saved, &Secret::new(saved.clone()), now), Ok((one.chain.clone(), one.key.clone())));
+        }
         assert!(covers(&one.chain, "a.example.com") && !covers(&one.chain, "b.example.com"));
         let refused = |chain: &str, key: &Secret, now| given(chain, key, now).unwrap_err().code;
+        assert_eq!(refused(&one.chain[..one.chain.len() - 100], &one.key, now), "tls-damaged");
         assert_eq!(refused(&one.chain, &other.key, now), "tls-other-key");
         assert_eq!(refused(&one.chain, &one.key, now + time::Duration::days(400)), "tls-not-valid");
         assert_eq!(refused(one.key.expose(), &one.key, now), "tls-no-certificate");

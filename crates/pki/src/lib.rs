@@ -8,6 +8,7 @@
 //! Nothing here reads a clock or a file: the time comes in as an argument, certificates and keys as PEM.
 
 mod authority;
+mod chain;
 mod error;
 mod given;
 pub mod kubernetes;
@@ -18,8 +19,9 @@ mod renewal;
 mod template;
 
 pub use authority::{Intermediate, Root, anchor, new_intermediate, new_root, prolonged};
+pub use chain::{client_problems, valid_until};
 pub use error::Error;
-pub use given::{covers, given, valid_until};
+pub use given::{covers, given};
 pub use leaf::{issue, issue_client, issue_server};
 pub use read::{each, first};
 pub use renewal::{Reason, fits, intermediate_needs_renewal, needs_renewal};

@@ -166,7 +166,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         let using = options.cluster.services.iter().filter(|service| service.uses_database());
         notes.extend(using.map(|service| Note::new("plan-service-password").with("service", &service.name)));
     }
-    notes.extend(secrets::other_names(&options.cluster, &options.passwords));
+    notes.extend(secrets::certificate_warnings(&options.cluster, &options.passwords));
     Ok(Intended { state, new, root, notes })
 }
 

@@ -76,8 +76,24 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMa
     }
 }
 
+/// Why clients may reject the operator's certificates. These are warnings, because the clients' trust is not known.
+pub fn certificate_warnings(cluster: &Cluster, given: &BTreeMap<String, Secret>) -> Vec<Note> {
+    let mut warnings = other_names(cluster, given);
+    for endpoint in &cluster.endpoints {
+        let files = endpoint.tls.as_ref().and_then(|tls| tls.files.as_ref());
+        let Some(((path, _), chain)) = files.zip(given.get(&endpoint.tls_secrets()[0])) else { continue };
+        for why in pki::client_problems(chain.expose(), OffsetDateTime::now_utc()) {
+            let warning = Note::new("plan-tls-clients").with("certificate", path.display()).with_note("why", &why);
+            if !warnings.contains(&warning) {
+                warnings.push(warning);
+            }
+        }
+    }
+    warnings
+}
+
 /// Names of endpoints that the operator's certificates are not for. No refusal: some may be for the hosts alone.
-pub fn other_names(cluster: &Cluster, given: &BTreeMap<String, Secret>) -> Vec<Note> {
+fn other_names(cluster: &Cluster, given: &BTreeMap<String, Secret>) -> Vec<Note> {
     let of = |endpoint: &model::Endpoint| {
         let certificate = given.get(&endpoint.tls_secrets()[0])?;
         let routed =

@@ -108,15 +108,17 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 fn foreseen(context: &Context, texts: &Texts) -> Vec<String> {
     let clash = components::service_clash(&context.cluster);
     let clash = clash.map(|(host, note)| format!("{}: {}", host.name, texts.note(&note)));
-    let certificate =
-        read_local(&context.cluster, model::Endpoint::SECRETS).err().and_then(|failure| match failure.message {
-            Message::Note(note) => Some(texts.note(&note)),
-            _ => None,
-        });
+    let certificates = read_local(&context.cluster, model::Endpoint::SECRETS);
+    let given = certificates.as_ref().cloned().unwrap_or_default();
+    let of_clients = runner::secrets::certificate_warnings(&context.cluster, &given);
+    let certificate = certificates.err().and_then(|failure| match failure.message {
+        Message::Note(note) => Some(texts.note(&note)),
+        _ => None,
+    });
     let refusals = clash.into_iter().chain(certificate).map(|why| texts.get("apply-would-refuse", &[("why", why)]));
     let found = components::all().iter().flat_map(|component| component.findings_in_file(&context.cluster));
     let warnings = found.filter(|(severity, _)| *severity != Severity::Info).map(|(_, note)| texts.note(&note));
-    refusals.chain(warnings).collect()
+    refusals.chain(warnings).chain(of_clients.iter().map(|note| texts.note(note))).collect()
 }
 
 /// The hosts' answers to preflight's questions and to some more, and by how many milliseconds each one's clock is ahead.
