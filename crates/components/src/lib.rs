@@ -41,6 +41,7 @@ mod services;
 mod settings;
 mod storage;
 mod time;
+pub mod validators;
 mod vip;
 
 pub use agent::{CONFIGURATION as AGENT_CONFIGURATION, UNIT as AGENT_UNIT, config as agent_config};
@@ -65,6 +66,7 @@ pub use files::{directory, plain_file};
 pub use firewall::openings;
 pub use galera::answers_late;
 pub use galera::group::GROUP_PORT as GALERA_PORT;
+pub use gateway::certificates::file as gateway_certificate;
 pub use gateway::proxy::{HEALTH as GATEWAY_PAGE, UNIT as GATEWAY_UNIT, configuration as gateway_configuration};
 pub use leftovers::ID as LEFTOVERS;
 pub use mariadb::server;
@@ -87,7 +89,9 @@ pub use services::{
 };
 pub use storage::{MOUNT, VERDICT as STORAGE_VERDICT, storage_class};
 pub use time::ID as TIME;
-pub use vip::{Held, ID as VIP, UNIT as VIP_UNIT, held_with_inbound_blocked};
+pub use vip::{
+    DROP_IN as VIP_DROP_IN, Held, ID as VIP, SETTINGS as VIP_SETTINGS, UNIT as VIP_UNIT, held_with_inbound_blocked,
+};
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;

@@ -43,7 +43,7 @@ pub(crate) fn exec(image: &Path, needs: Needs<'_>, program: &str, arguments: &[S
 }
 
 /// The root is no directory of the image: when that is removed, the kernel takes away what is mounted in it.
-fn enter(image: &Path, needs: Needs<'_>) -> io::Result<()> {
+pub(crate) fn enter(image: &Path, needs: Needs<'_>) -> io::Result<()> {
     let none = None::<&str>;
     let set = |path: &Path, propagation: MsFlags| mount(none, path, none, propagation, none);
     // Every mount is still a peer of the host's. Only the mount point's stays so.

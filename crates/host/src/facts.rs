@@ -104,7 +104,9 @@ pub(crate) fn interfaces() -> Vec<Interface> {
         });
         found.entry(entry.interface_name).or_default().push((ip, prefix));
     }
-    found.into_iter().map(|(name, addresses)| Interface { name, addresses }).collect()
+    let mut all: Vec<_> = found.into_iter().map(|(name, addresses)| Interface { name, addresses }).collect();
+    all.sort_by_cached_key(|interface| crate::addresses::preference(&interface.name));
+    all
 }
 
 fn selinux() -> String {

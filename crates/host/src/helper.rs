@@ -28,7 +28,7 @@ use crate::store::Store;
 use crate::{
     agent, etcd, facts, faults, image, journal, lock, maintenance, probes, progress, reboot, resources, withdraw,
 };
-use crate::{rollback, under_way};
+use crate::{revert, rollback, under_way, validate};
 
 /// What actions under way get to end before the lock of a run that lost its operator is given up.
 const GRACE: Duration = Duration::from_secs(3);
@@ -215,6 +215,15 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             let (removed, kept) = withdraw::withdraw(store, &cluster, delete_data)?;
             Reply::Withdrawn { removed, kept }
         }
+        Request::Validate { steps } => {
+            steps.iter().try_for_each(|resources| validate::step(resources))?;
+            Reply::Noted
+        }
+        Request::Revert { token, cluster, units } => {
+            lock::admit(store, token)?;
+            revert::pending(store, &cluster, &units)?;
+            Reply::Noted
+        }
         Request::Act(act) => Reply::Acted(act_within_limit(store, act, connection)),
         Request::Inject(injection) => {
             lock::admit(store, injection.token)?;
@@ -353,6 +362,7 @@ fn apply_all(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<St
         thread::sleep(PAUSE);
     }
     let _setting_up = image::batch::join(&act.resources);
+    let mut transaction = revert::Transaction::begin(store, act)?;
     let applied = if act.rolls_back {
         let _replacing = under_way::begin(replacements, act.token)?;
         // One that fails is no reason to leave the others undone.
@@ -367,8 +377,8 @@ fn apply_all(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<St
         apply_each(store, act, progress, changed, &mut left)
     };
     store.leave(left)?;
-    applied?;
-    await_all(&act.awaits, progress)
+    let outcome = applied.and_then(|()| await_all(&act.awaits, progress, &mut transaction));
+    transaction.finish(outcome, changed)
 }
 
 fn apply_each(
@@ -378,7 +388,9 @@ fn apply_each(
     changed: &mut Vec<String>,
     left: &mut BTreeMap<String, String>,
 ) -> Result<(), Error> {
+    let mut validation = validate::Validation::new(&act.resources);
     for resource in &act.resources {
+        validation.check(resource)?;
         if progress.cancelled.load(Ordering::SeqCst) {
             return Err(Error::Noted(Note::new("step-cancelled")));
         }
@@ -401,13 +413,14 @@ const STUCK_LIMIT: Duration = Duration::from_secs(90);
 
 /// Repeats the probes until all of them see their function performed; the step's limit ends the wait, and what waiting
 /// does not change ends it earlier.
-fn await_all(awaited: &[Probe], progress: &Progress) -> Result<(), Error> {
+fn await_all(awaited: &[Probe], progress: &Progress, transaction: &mut revert::Transaction<'_>) -> Result<(), Error> {
     let mut open: Vec<Probe> = awaited.to_vec();
     let mut stuck: Option<Instant> = None;
     loop {
         let reports = probes::run_all(&open);
         open = open.into_iter().zip(&reports).filter(|(_, r)| !r.ok).map(|(p, _)| p).collect();
         let Some(waiting) = reports.iter().find(|r| !r.ok) else { return Ok(()) };
+        transaction.detect_crash_loop()?;
         let lasting =
             reports.iter().filter(|r| !r.ok).find_map(|r| r.note.as_ref().filter(|n| STUCK.contains(&&*n.code)));
         stuck = lasting.map(|_| stuck.unwrap_or_else(Instant::now));

@@ -13,7 +13,9 @@ pub mod probes;
 pub mod processes;
 pub mod service;
 pub mod storage;
+pub mod watchdog;
 
+mod addresses;
 mod chroot;
 mod command;
 mod disk;
@@ -34,10 +36,12 @@ mod progress;
 mod queries;
 mod reboot;
 mod resources;
+mod revert;
 mod rollback;
 mod store;
 mod systemd;
 mod under_way;
+mod validate;
 pub mod web;
 mod withdraw;
 

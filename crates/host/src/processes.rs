@@ -1,6 +1,7 @@
 //! The processes of a unit, by its control group: whether there are any, told as soon as they come or go, and ended at
 //! once.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::mem::MaybeUninit;
 use std::path::{Path, PathBuf};
@@ -27,6 +28,13 @@ pub fn runs(unit: &str) -> bool {
         Err(_) if root().is_some() => false,
         Err(_) => !units::processes(unit).unwrap_or_default().is_empty(),
     }
+}
+
+/// The IDs of the unit's processes, without starting a program.
+pub(crate) fn ids(unit: &str) -> BTreeSet<u32> {
+    let root = root().unwrap_or(Path::new("/sys/fs/cgroup/systemd"));
+    let listed = fs::read_to_string(root.join("system.slice").join(unit).join("cgroup.procs")).unwrap_or_default();
+    listed.lines().filter_map(|line| line.parse().ok()).collect()
 }
 
 /// Tells whenever the unit's first process comes or its last one goes, at once where the kernel's control groups can; for

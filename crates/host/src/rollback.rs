@@ -1,21 +1,18 @@
 //! A step that leaves the former version running when the new one does not work.
 
-use std::fs;
-use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
 
 use wire::{Act, Note, Resource, UnitEffect};
 
 use crate::error::Error;
-use crate::resources::{self, unit};
-use crate::store::{self, Store};
+use crate::resources::unit;
+use crate::revert::SavedFile;
+use crate::store::Store;
 use crate::{command, service, systemd};
-
-type File = (Vec<u8>, fs::Metadata);
 
 /// The files of a step as they were, and those of its units that ran. In memory alone: they hold secrets.
 struct Former<'a> {
-    files: Vec<(&'a PathBuf, Option<File>)>,
+    files: Vec<SavedFile>,
     running: Vec<&'a str>,
     /// Those of them that ran with other files than these already.
     outdated: Vec<&'a str>,
@@ -61,7 +58,7 @@ pub fn replace(store: &Store, part: &Act, mut apply: impl FnMut(&Act) -> Result<
     let done = store.owe(&beside, UnitEffect::Restart).and_then(|()| set(true)).and_then(|()| apply(&units));
     let done = match done {
         Err(error) if is_lock_lost(&error) => return Err(error),
-        Err(error) if former.starts.contains(&start_of(old)) => Err(former.spare(store, error)),
+        Err(error) if former.starts.contains(&systemd::invocation(old)) => Err(former.spare(store, error)),
         done => done.map_err(restore),
     };
     if stands_in(&beside) {
@@ -77,11 +74,6 @@ pub fn replace(store: &Store, part: &Act, mut apply: impl FnMut(&Act) -> Result<
 fn stands_in(name: &str) -> bool {
     let runs = |name: &str| unit::runs(&systemd::unit(name).active);
     wire::service::stood_in_for(name).is_some_and(|server| runs(name) && !runs(&server))
-}
-
-/// Changes with each start of a unit.
-fn start_of(unit: &str) -> Option<PathBuf> {
-    fs::read_link(format!("/run/systemd/units/invocation:{unit}")).ok()
 }
 
 /// Whoever has the lock now decides what runs.
@@ -109,16 +101,11 @@ impl<'a> Former<'a> {
                 _ => {}
             }
         }
-        let file = |resource: &'a Resource| match resource {
-            Resource::File { path, .. } | Resource::SecretFile { path, .. } => {
-                Some((path, fs::read(path).ok().zip(fs::metadata(path).ok())))
-            }
-            _ => None,
-        };
+        let files = act.resources.iter().flat_map(Resource::files).map(SavedFile::read).collect::<Result<_, _>>()?;
         let debts = store.debts()?;
         let outdated = running.iter().copied().filter(|name| debts.contains_key(*name)).collect();
-        let starts = running.iter().map(|name| start_of(name)).collect();
-        Ok(Self { files: act.resources.iter().filter_map(file).collect(), running, outdated, starts })
+        let starts = running.iter().map(|name| systemd::invocation(name)).collect();
+        Ok(Self { files, running, outdated, starts })
     }
 
     /// After the new version has failed beside the former one, which still runs; what the operator is told.
@@ -158,17 +145,7 @@ impl<'a> Former<'a> {
     }
 
     fn put_files_back(&self) -> Result<(), Error> {
-        for (path, former) in &self.files {
-            match former {
-                Some((content, metadata)) => {
-                    let (owner, group) = resources::owner_of(metadata);
-                    let mode = metadata.mode() & 0o7777;
-                    store::replace_with(path, content, mode, |file| resources::set_owner(file, &owner, &group))?;
-                }
-                None if path.exists() => fs::remove_file(path).map_err(Error::file("cannot remove", *path))?,
-                None => {}
-            }
-        }
+        self.files.iter().try_for_each(SavedFile::restore)?;
         unit::note_change()
     }
 }

@@ -25,6 +25,11 @@ pub fn told_to_stop(name: &str) -> bool {
     jobs.is_ok_and(|jobs| jobs.stdout.lines().any(|job| job.split_whitespace().nth(2) == Some("stop")))
 }
 
+/// Changes with each start of a unit; `None` while it is stopped.
+pub fn invocation(name: &str) -> Option<std::path::PathBuf> {
+    fs::read_link(format!("/run/systemd/units/invocation:{name}")).ok()
+}
+
 /// A unit's state as systemd tells it.
 pub fn unit(name: &str) -> UnitFacts {
     understood(name, &show(name))
@@ -97,7 +102,7 @@ pub fn show(name: &str) -> BTreeMap<String, String> {
 
 fn asked(names: &[&str]) -> String {
     const PROPERTIES: &str = "LoadState,ActiveState,SubState,InactiveEnterTimestampMonotonic,NeedDaemonReload,Result,\
-                              CanReload,ConditionResult";
+                              CanReload,ConditionResult,MainPID";
     let arguments = [&["show", "-p", PROPERTIES, "--"], names].concat();
     command::run("systemctl", &arguments, command::SHORT).map(|o| o.stdout).unwrap_or_default()
 }

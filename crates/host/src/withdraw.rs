@@ -59,6 +59,7 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
     image::remove()?;
     // The helper goes too, though it is this very process: what runs needs its name no longer.
     store.remove()?;
+    crate::revert::discard_all();
     let _ = fs::remove_dir_all(wire::RUNTIME_DIR);
     Ok((removed, kept))
 }
@@ -78,6 +79,7 @@ pub fn leftover(store: &Store, key: &str) -> Result<bool, Error> {
     if let Some(package) = components::installed::declared_by(key) {
         image::forget(store, package)?;
     }
+    key.strip_prefix("file:").into_iter().for_each(crate::revert::save_leftover);
     let went = take_back(store, &entry)?;
     store.disown(key)?;
     Ok(went)
@@ -157,13 +159,9 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             Ok(command::run("nft", &["delete", "table", "inet", wire::replication::GATE], command::SHORT)?.success)
         }
         ("address", Before::Nothing) => {
-            // Whoever holds it knows where; it is on at most one interface.
-            let held = nix::ifaddrs::getifaddrs().into_iter().flatten().find(|i| carries(i, name));
-            match held {
-                Some(i) => command::succeed("ip", &["address", "del", name, "dev", &i.interface_name], command::SHORT)
-                    .map(|_| true),
-                None => Ok(false),
-            }
+            let Ok(vip) = name.parse::<ipnet::IpNet>() else { return Ok(false) };
+            let Some(interface) = crate::addresses::interface_of(vip.addr()) else { return Ok(false) };
+            crate::replication::Vip { address: vip.addr(), prefix: vip.prefix_len(), interface }.leave().map(|()| true)
         }
         ("command", Before::Unset { run }) => crate::resources::command::take_back(run),
         ("sysctl", Before::Value { text }) => crate::resources::set_kernel(name, text).map(|()| true),
@@ -176,14 +174,6 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
         // Data and packages stay: a package may have become somebody else's in the meantime, data is never ours.
         _ => Ok(false),
     }
-}
-
-fn carries(interface: &nix::ifaddrs::InterfaceAddress, cidr: &str) -> bool {
-    let wanted: Option<std::net::IpAddr> = cidr.split('/').next().and_then(|a| a.parse().ok());
-    let Some(address) = &interface.address else { return false };
-    let v4 = address.as_sockaddr_in().map(|a| std::net::IpAddr::V4(a.ip()));
-    let v6 = address.as_sockaddr_in6().map(|a| std::net::IpAddr::V6(a.ip()));
-    wanted.is_some() && v4.or(v6) == wanted
 }
 
 fn remove_file(path: &Path) -> Result<bool, Error> {

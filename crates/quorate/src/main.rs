@@ -130,6 +130,10 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
             host::kubernetes::keep();
             Ok(ExitCode::SUCCESS)
         }
+        Command::Watchdog => {
+            log();
+            host::watchdog::run()
+        }
         Command::Schema => commands::schema::run(),
         Command::Completions { shell } => usage::complete::register(shell),
         Command::Man { directory } => usage::man::write(&directory),

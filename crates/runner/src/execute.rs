@@ -163,6 +163,9 @@ pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome
             outcomes.insert(id, outcome);
         }
     }
+    for note in crate::validate::revert_pending(&run, plan, &outcomes).await {
+        run.tell(Event::Noted { note });
+    }
     outcomes
 }
 
@@ -298,7 +301,9 @@ async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutco
     let outcome = match telling_what_is_awaited(run, step, link, acted).await {
         Ok(Reply::Acted(result)) => match result.failure {
             None => StepOutcome::Done { changed: result.changed, took_ms: result.took_ms },
-            Some(note) if step.rolls_back() => StepOutcome::Failed(secrets::scrub(note, &run.secrets)),
+            Some(note) if step.rolls_back() || note.is_rollback() || note.is_rejected_config() => {
+                StepOutcome::Failed(secrets::scrub(note, &run.secrets))
+            }
             Some(note) => StepOutcome::Failed(note),
         },
         Ok(_) => StepOutcome::Failed(Note::new("host-answer").with("host", &step.host)),

@@ -38,6 +38,7 @@ pub mod snapshot;
 pub mod state;
 pub mod status;
 pub mod targets;
+pub mod validate;
 
 pub use admit::keeps_out;
 pub use apply::{ApplyOptions, Report, apply};

@@ -31,6 +31,7 @@ pub mod snapshot;
 pub mod state;
 pub mod storage;
 pub mod time_zone;
+pub mod watchdog;
 
 pub use backup::{BackupReply, BackupRequest};
 pub use disk::Disk;

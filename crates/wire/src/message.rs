@@ -35,7 +35,17 @@ pub enum Request {
         resources: Vec<Resource>,
         lock: Option<LockRequest>,
     },
+    /// Run the engines' validators on the files of each step, without writing them.
+    Validate {
+        steps: Vec<Vec<Resource>>,
+    },
     Act(Act),
+    /// Restore the previous files of these units, if they have not loaded the new ones.
+    Revert {
+        token: u64,
+        cluster: String,
+        units: Vec<String>,
+    },
     Probe {
         probes: Vec<Probe>,
     },

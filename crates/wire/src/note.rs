@@ -31,6 +31,11 @@ impl Note {
         self.code.starts_with("rollback-")
     }
 
+    /// Whether an engine's validator has rejected a file.
+    pub fn is_rejected_config(&self) -> bool {
+        self.code == "config-rejected"
+    }
+
     /// The last line of Quorate's block in this file is missing.
     pub fn block_without_end(path: &std::path::Path, line: &str) -> Self {
         Self::new("block-without-end").with("path", path.display()).with("line", line)

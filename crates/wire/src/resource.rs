@@ -281,6 +281,14 @@ pub struct Certificate {
     pub authority: Option<String>,
 }
 
+impl Certificate {
+    /// The paths of the chain, the key and the root.
+    pub fn paths(&self) -> [PathBuf; 3] {
+        [format!("{}.crt", self.name), format!("{}.key", self.name), "ca.crt".to_owned()]
+            .map(|name| self.dir.join(name))
+    }
+}
+
 /// What a comparison calls a root that was trusted and is no more.
 pub const FORMER_ROOT: &str = "former root";
 
@@ -414,6 +422,25 @@ impl Resource {
             Self::SqlWriterTable => "table:quorate.writer".to_owned(),
             Self::Command { name, .. } => format!("command:{name}"),
             Self::TakeBack { key } => format!("takeBack:{key}"),
+        }
+    }
+
+    /// The configuration and certificate files that it replaces.
+    pub fn files(&self) -> Vec<PathBuf> {
+        match self {
+            Self::File { path, .. } | Self::ServerSettings { path, .. } | Self::SecretFile { path, .. } => {
+                vec![path.clone()]
+            }
+            Self::Certificate(certificate) => certificate.paths().into(),
+            _ => vec![],
+        }
+    }
+
+    /// The unit that it keeps running.
+    pub fn running_unit(&self) -> Option<&str> {
+        match self {
+            Self::Unit { name, active: true, .. } | Self::Piloted { unit: name, .. } => Some(name),
+            _ => None,
         }
     }
 

@@ -48,6 +48,8 @@ pub struct Door {
 struct State {
     /// When the address was taken, and how often it was announced since.
     held: Option<(Duration, usize)>,
+    /// The interface that the address was last put on.
+    interface: Option<String>,
     /// Who is to be admitted and is not yet.
     owed: Option<BTreeSet<String>>,
     /// Who was admitted last.
@@ -109,11 +111,19 @@ impl Door {
         false
     }
 
+    fn placed_vips(&self) -> impl Iterator<Item = Vip> {
+        self.vips.iter().map(|vip| vip.following(self.site.addresses.get(&self.site.me).copied()))
+    }
+
     fn open(&self, until: Duration, state: &mut State) {
         if !self.let_in(|gate| gate.open(until), state) {
             return;
         }
-        for vip in &self.vips {
+        for vip in self.placed_vips() {
+            // A bridge may have another MAC address, so the announcements begin again.
+            if state.interface.replace(vip.interface.clone()).is_some_and(|previous| previous != vip.interface) {
+                state.held = None;
+            }
             match vip.hold(until) {
                 Ok(()) => state.held = state.held.or(Some((clock::now(), 0))),
                 Err(error) => tracing::error!(%error, "the virtual IP cannot be taken"),
@@ -160,7 +170,7 @@ impl Door {
         let due = times.checked_sub(1).map_or(Some(Duration::ZERO), |t| AGAIN.get(t).copied());
         if due.is_some_and(|due| clock::now().saturating_sub(*since) >= due) {
             *times += 1;
-            for error in self.vips.iter().filter_map(|vip| announce(vip).err()) {
+            for error in self.placed_vips().filter_map(|vip| announce(&vip).err()) {
                 tracing::warn!(%error, "the virtual IP is not announced");
             }
         }

@@ -3,6 +3,7 @@
 
 pub mod config;
 mod recovery;
+mod watchdog;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
@@ -91,6 +92,8 @@ impl Component for Agent {
         let mut program = restart();
         program.extend(recovers.then(recovery::touch));
         program.extend(notify::touch(at.cluster, at.host));
+        let watchdog = watchdog::config(at.cluster, at.host);
+        program.extend(watchdog.is_some().then(watchdog::touch));
         let mut resources = vec![
             Resource::User { name: server::AGENT_ACCOUNT.to_owned() },
             directory(CERTIFICATES, "root", server::AGENT_ACCOUNT, 0o750),
@@ -121,6 +124,7 @@ impl Component for Agent {
             resources.extend(recovery::desired(at));
         }
         resources.extend(notify::desired(at));
+        resources.extend(watchdog.iter().flat_map(watchdog::desired));
         resources
     }
 

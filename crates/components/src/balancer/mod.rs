@@ -21,8 +21,8 @@ use crate::rule::{Capability, Rule};
 pub struct Balancer;
 
 pub(crate) const ID: &str = "balancer";
-const UNIT: &str = "haproxy.service";
-const SOCKET: &str = "/run/haproxy/quorate.sock";
+pub(crate) const UNIT: &str = "haproxy.service";
+pub(crate) const SOCKET: &str = "/run/haproxy/quorate.sock";
 
 impl Component for Balancer {
     fn id(&self) -> &'static str {

@@ -24,7 +24,7 @@ fn is_given(endpoint: &Endpoint) -> bool {
 }
 
 /// The file that HAProxy is told of. Of an issued one it finds the key beside it.
-pub(super) fn file(endpoint: &Endpoint) -> String {
+pub fn file(endpoint: &Endpoint) -> String {
     if is_given(endpoint) {
         format!("{DIRECTORY}/{}.pem", endpoint.name)
     } else {

@@ -1,6 +1,6 @@
 //! The gateways, where clients come in: a [`proxy`] in front of the services, or a [`page`] while nothing is published.
 
-mod certificates;
+pub(crate) mod certificates;
 pub(crate) mod page;
 pub(crate) mod proxy;
 

@@ -52,6 +52,6 @@ pub(crate) fn answers(cluster: &Cluster, host: &Host, port: u16) -> ProbeKind {
     ProbeKind::Http { address, path: HEALTH.to_owned(), contains }
 }
 
-pub(super) fn ports(cluster: &Cluster) -> Vec<u16> {
+pub(crate) fn ports(cluster: &Cluster) -> Vec<u16> {
     cluster.endpoint(model::PLATFORM).map_or_else(|| vec![80], |e| e.ports.clone())
 }

@@ -18,7 +18,7 @@ use crate::render::render;
 /// Not the database's balancer, which ends its sessions with each reload.
 pub const UNIT: &str = "quorate-gateway.service";
 pub(super) const DIRECTORY: &str = "/etc/quorate/gateway";
-const SOCKET: &str = "/run/haproxy/quorate-gateway.sock";
+pub(crate) const SOCKET: &str = "/run/haproxy/quorate-gateway.sock";
 /// Names cluster and host. No service would want it.
 pub const HEALTH: &str = "/.quorate/healthz";
 

@@ -18,7 +18,7 @@ use wire::reach::Choice;
 use wire::replication::ROLE_FILE;
 use wire::{AGENT_PORT, Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
-use crate::agent::{self, config, etcd_access};
+use crate::agent::{config, etcd_access};
 use crate::component::{
     At, COPY_LIMIT, Caller, ClusterFacts, Component, Engine, Finding, Gauge, Membership, Once, Port, Rollout, Start,
     Watch, Words,
@@ -30,8 +30,8 @@ use crate::mariadb::server::{self, DATA, PORT, SOCKET_UNIT, UNIT};
 use crate::mariadb::tables::Tables;
 use crate::reach::{ENDPOINT, candidates};
 use crate::render::render;
+use crate::room;
 use crate::rule::{Capability, Rule};
-use crate::{room, vip};
 
 pub struct Replication;
 
@@ -248,7 +248,6 @@ impl Component for Replication {
         let mut probes = self.awaits(cluster, host);
         probes.extend([room::disk(ID, DATA), room::connections(ID)]);
         probes.extend(server::contents(ID, cluster));
-        probes.extend(address(cluster).map(|_| vip::interface(ID, host, agent::CONFIGURATION)));
         // At the former address, too, while it moves: clients are there until names point to the new one.
         probes.extend(held(cluster).map(|(endpoint, vip)| Probe {
             component: ENDPOINT.to_owned(),

@@ -23,7 +23,8 @@ pub struct Vip;
 
 pub const ID: &str = "vip";
 pub const UNIT: &str = "keepalived.service";
-const SETTINGS: &str = "/etc/keepalived/keepalived.conf";
+pub const DROP_IN: &str = "/etc/systemd/system/keepalived.service.d/quorate.conf";
+pub const SETTINGS: &str = "/etc/keepalived/keepalived.conf";
 
 /// The component that answers at an endpoint's address.
 fn service(cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
@@ -91,10 +92,10 @@ fn running() -> Vec<Probe> {
     }]
 }
 
-/// Whether a component's configuration still names the interface that has the host's address.
-pub(crate) fn interface(component: &str, host: &Host, configuration: &str) -> Probe {
-    let kind = ProbeKind::Interface { address: host.address, named_in: configuration.into() };
-    Probe { component: component.to_owned(), name: "interface".to_owned(), kind }
+/// Whether keepalived's configuration still names the interface that has the host's address.
+fn interface(host: &Host) -> Probe {
+    let kind = ProbeKind::Interface { address: host.address, named_in: SETTINGS.into() };
+    Probe { component: ID.to_owned(), name: "interface".to_owned(), kind }
 }
 
 /// Where others try a candidate. A director has no ports at its own address.
@@ -178,7 +179,7 @@ impl Component for Vip {
                 mode: 0o755,
             },
             Resource::File {
-                path: "/etc/systemd/system/keepalived.service.d/quorate.conf".into(),
+                path: DROP_IN.into(),
                 content: render(include_str!("keepalived.service.j2"), context! { addresses, interface, directed }),
                 owner: "root".to_owned(),
                 group: "root".to_owned(),
@@ -249,7 +250,7 @@ impl Component for Vip {
         let theirs = of_host(cluster, host).into_iter().filter(|(e, _)| e.ports_by == Owner::Platform);
         let kind = ProbeKind::Reached { agent, choices, theirs: theirs.map(|(e, _)| (choice(e), ports(e))).collect() };
         probes.push(Probe { component: ID.to_owned(), name: "reached".to_owned(), kind });
-        probes.push(interface(ID, host, SETTINGS));
+        probes.push(interface(host));
         probes
     }
 

@@ -42,6 +42,12 @@ const PREFIX: &str = "quorate-drill-";
 /// The name of a unit, a table and a file must hold the identifier.
 const LONGEST_ID: usize = 64;
 
+/// Whether a drill has frozen this unit.
+pub(crate) fn is_frozen(store: &Store, name: &str) -> bool {
+    let mut records = record::all(store).into_iter().filter_map(|(_, record)| record);
+    records.any(|record| matches!(&record.injection.fault, Fault::Freeze { unit } if unit == name))
+}
+
 /// Breaks something, after the host itself has been told when to undo it.
 ///
 /// # Errors

@@ -15,7 +15,7 @@ use super::frontends::{self, Frontend, MARK, Place};
 use super::{Shut, look};
 use crate::command::{self, SHORT};
 use crate::error::Error;
-use crate::resources::{holds_block, put_block, remove_block};
+use crate::resources::{holds_block, put_block, remove_block, with_block};
 use crate::store::{Before, Store};
 
 const RULES: &str = "/etc/nftables.conf";
@@ -155,8 +155,10 @@ fn block(opened: &Opened) -> String {
 
 fn open_nftables(opened: &Opened) -> Result<(), Error> {
     let rules = Path::new(RULES);
+    crate::validate::file(rules, with_block(rules, MARKER, &block(opened))?)?;
     put_block(rules, MARKER, &block(opened))?;
-    // A file that does not load would leave the host without a firewall after its next start.
+    // A file that does not load would leave the host without a firewall after its next start. So it is checked
+    // in place too, for hosts on which the candidate could not be staged.
     if let Err(error) = command::succeed("nft", &["--check", "--file", RULES], SHORT) {
         remove_block(rules, MARKER)?;
         return Err(error);

@@ -7,9 +7,9 @@ use std::time::Duration;
 use components::OnceSite;
 use ipnet::IpNet;
 
+use crate::addresses::interface_of;
 use crate::clock;
 use crate::error::Error;
-use crate::probes::interface_of;
 use crate::replication::{Vip, announce};
 
 /// A former host that thaws answers for the address until its keeper has looked.

@@ -144,7 +144,7 @@ fn ask(socket: &Path, command: &str) -> io::Result<String> {
 
 /// Connects without waiting: a stopped HAProxy fills its queue, and the standard library's connect would then
 /// wait for ever.
-fn connect(socket: &Path) -> io::Result<UnixStream> {
+pub(crate) fn connect(socket: &Path) -> io::Result<UnixStream> {
     let flags = SocketFlags::CLOEXEC | SocketFlags::NONBLOCK;
     let descriptor = rustix::net::socket_with(AddressFamily::UNIX, SocketType::STREAM, flags, None)?;
     rustix::net::connect(&descriptor, &SocketAddrUnix::new(socket)?)?;

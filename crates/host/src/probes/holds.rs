@@ -6,15 +6,11 @@ use std::path::Path;
 use wire::Note;
 
 use super::ProbeResult;
+use crate::addresses::interface_of;
 
 /// Whether it does, as far as the kernel tells.
 pub fn holds(held: IpAddr) -> bool {
     address(held).readings.get("holds").is_some_and(|holds| holds == "yes")
-}
-
-/// The interface that has it.
-pub(crate) fn interface_of(own: IpAddr) -> Option<String> {
-    address(own).readings.remove("interface")
 }
 
 /// Never a failure in itself: how many hosts hold the address is counted by whoever asks all of them.

@@ -9,7 +9,7 @@ mod clock;
 mod director;
 mod expected;
 mod expiry;
-mod haproxy;
+pub(crate) mod haproxy;
 mod holds;
 pub(crate) mod http;
 pub(crate) mod names;
@@ -27,7 +27,6 @@ use crate::mariadb::{connections, external_probe, greeting, schemas};
 use crate::{etcd, galera, glusterfs, mariadb, replication};
 
 pub use holds::holds;
-pub(crate) use holds::interface_of;
 pub use rounds::Rounds;
 
 /// What a probe may take by itself.

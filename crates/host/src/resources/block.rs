@@ -80,8 +80,12 @@ pub fn apply(store: &Store, cluster: &str, path: &Path, marker: &str, content: &
 /// Writes the block, for whoever keeps its own record of it.
 pub fn put(path: &Path, marker: &str, content: &str) -> Result<(), Error> {
     let _turn = turn(path);
-    let (rest, _) = read(path, marker)?;
-    write(path, &joined(&rest, marker, content))
+    write(path, &rendered(path, marker, content)?)
+}
+
+/// The file's text with this block.
+pub fn rendered(path: &Path, marker: &str, content: &str) -> Result<String, Error> {
+    Ok(joined(&read(path, marker)?.0, marker, content))
 }
 
 /// Blocks of one file are written side by side, and each write replaces the file: so its directory is locked. Any account could

@@ -1,7 +1,6 @@
 //! A private key with its certificate chain, and the root that its peers must chain to.
 
 use std::fs;
-use std::path::PathBuf;
 
 use secret::Secret;
 use time::OffsetDateTime;
@@ -12,13 +11,8 @@ use super::{change, differs, file};
 use crate::error::Error;
 use crate::store::Store;
 
-fn paths(certificate: &Certificate) -> [PathBuf; 3] {
-    let at = |name: String| certificate.dir.join(name);
-    [at(format!("{}.crt", certificate.name)), at(format!("{}.key", certificate.name)), at("ca.crt".to_owned())]
-}
-
 pub fn observe(wanted: &Certificate) -> Result<Difference, Error> {
-    let [chain, key, root] = paths(wanted);
+    let [chain, key, root] = wanted.paths();
     let (Ok(text), Ok(secret)) = (fs::read_to_string(&chain), fs::read_to_string(&key).map(Secret::new)) else {
         return Ok(Difference::Missing);
     };
@@ -77,7 +71,7 @@ pub fn apply(store: &Store, cluster: &str, wanted: &Certificate) -> Result<(), E
     let Some(issued) = &wanted.issued else {
         return Err(Error::Damaged("the step came without the certificate that it installs".to_owned()));
     };
-    let [chain, key, root] = paths(wanted);
+    let [chain, key, root] = wanted.paths();
     let group = "root";
     for path in [&chain, &key, &root] {
         file::note_before(store, cluster, &format!("file:{}", path.display()), path)?;

@@ -26,10 +26,11 @@ use crate::error::Error;
 use crate::mariadb::{external, settings, sql};
 use crate::replication::piloted;
 use crate::store::{Before, Store, hex};
+use crate::validate::Candidate;
 use crate::{etcd, firewall, galera, glusterfs, image, systemd, withdraw};
 
 pub use block::remove as remove_block;
-pub(crate) use block::{holds as holds_block, put as put_block};
+pub(crate) use block::{holds as holds_block, put as put_block, rendered as with_block};
 pub use file::{owner_of, set_attributes, set_owner};
 pub use kernel::set as set_kernel;
 
@@ -261,6 +262,27 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         }
     }
     Ok(true)
+}
+
+/// The files that applying a resource would write.
+pub fn candidates(resource: &Resource) -> Vec<Candidate> {
+    let public = |text: &String, mode| (Secret::new(text.clone()), mode);
+    let contents = match resource {
+        Resource::File { content, mode, .. } => vec![public(content, *mode)],
+        Resource::SecretFile { around, value: Some(value), mode, .. } => {
+            vec![(with_secret(around.as_deref(), value), *mode)]
+        }
+        Resource::Certificate(wire::resource::Certificate { issued: Some(issued), root, .. }) => {
+            vec![public(&issued.chain, 0o644), (issued.key.clone(), 0o400), public(root, 0o644)]
+        }
+        _ => vec![],
+    };
+    resource
+        .files()
+        .into_iter()
+        .zip(contents)
+        .map(|(path, (content, mode))| Candidate { path, content, mode })
+        .collect()
 }
 
 /// The content of a file that holds a secret.

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use wire::{Difference, UnitEffect, UnitFacts};
 
 use super::{change, differs};
 use crate::error::Error;
 use crate::store::{Before, Store};
-use crate::{command, systemd};
+use crate::{command, processes, systemd, validate};
 
 /// What systemd says of a unit, by property.
 type Shown = BTreeMap<String, String>;
@@ -19,6 +19,8 @@ type Shown = BTreeMap<String, String>;
 /// A database that copies its state from another is starting all the while, and tells systemd to wait for it. The step's own
 /// limit, an hour for that, comes first.
 const START: Duration = Duration::from_secs(3700);
+/// For a proxy to start new workers after a reload, on a busy host.
+const RELOAD: Duration = Duration::from_secs(30);
 
 pub fn compare(store: &Store, name: &str, unit: &UnitFacts, enabled: bool, active: bool) -> Result<Difference, Error> {
     if !unit.exists {
@@ -126,14 +128,27 @@ pub fn apply(
             Err(_) if crate::engines::starts_by_itself(name) => {}
             started => started?,
         }
-    } else {
-        match store.debts()?.get(name) {
-            Some(UnitEffect::Restart) => systemctl("restart", name)?,
-            Some(UnitEffect::Reload) => systemctl("reload-or-restart", name)?,
-            None => {}
-        }
+    } else if let Some(effect) = store.debts()?.get(name) {
+        load_changes(name, *effect)?;
     }
     store.came_up(name)
+}
+
+fn load_changes(name: &str, effect: UnitEffect) -> Result<(), Error> {
+    let verb = if effect == UnitEffect::Restart { "restart" } else { "reload-or-restart" };
+    let Some(validator) = components::validators::of_unit(name) else { return systemctl(verb, name) };
+    validate::installed(validator)?;
+    let before = processes::ids(name);
+    systemctl(verb, name)?;
+    // A reload only sends a signal. If a port is taken, for example, the proxy keeps its old workers.
+    let begun = Instant::now();
+    while !before.is_empty() && processes::ids(name).is_subset(&before) {
+        if begun.elapsed() > RELOAD {
+            return Err(Error::Noted(wire::Note::new("reload-ignored").with("unit", name).with("log", log(name))));
+        }
+        std::thread::sleep(Duration::from_millis(20));
+    }
+    Ok(())
 }
 
 /// Where unit files and what is added to them are written.
@@ -187,14 +202,21 @@ pub fn systemctl(verb: &str, name: &str) -> Result<(), Error> {
 
 fn ordered(order: &[&str], verb: &str, name: &str) -> Result<(), Error> {
     let Err(error) = command::succeed("systemctl", &[order, &[name]].concat(), START) else { return Ok(()) };
-    let last_lines = || {
+    Err(Error::Noted(failure(verb, name).with("error", error)))
+}
+
+pub fn failure(verb: &str, name: &str) -> wire::Note {
+    wire::Note::new("unit-failed").with("unit", name).with("verb", verb).with("log", log(name))
+}
+
+/// The engine's reason for a failure, or else the end of the unit's journal.
+fn log(name: &str) -> String {
+    crate::engines::complaint(name).unwrap_or_else(|| {
         let read = command::run("journalctl", &["-u", name, "-n", "8", "--no-pager", "-o", "cat"], command::SHORT);
-        read.map(|o| o.stdout.trim().replace('\n', "; ")).unwrap_or_default()
-    };
-    let log = crate::engines::complaint(name).unwrap_or_else(last_lines);
-    let note =
-        wire::Note::new("unit-failed").with("unit", name).with("verb", verb).with("log", log).with("error", error);
-    Err(Error::Noted(note))
+        let text = read.map(|output| output.stdout).unwrap_or_default();
+        let alerts: Vec<_> = text.lines().filter(|line| line.contains("[ALERT]") || line.contains("[emerg]")).collect();
+        if alerts.is_empty() { text.trim().replace('\n', "; ") } else { alerts.join("; ") }
+    })
 }
 
 #[cfg(test)]

@@ -86,6 +86,9 @@ pub enum Command {
     /// Keep this node's routes and certificates: what its unit runs
     #[command(hide = true)]
     KubeKeeper,
+    /// Restart hung proxies and remove stray virtual IPs on this host
+    #[command(hide = true)]
+    Watchdog,
     /// Print a load balancer configuration or a StorageClass
     #[command(subcommand)]
     Export(Export),

@@ -30,14 +30,14 @@ const LONG: Duration = Duration::from_secs(120);
 const LIMIT: Duration = Duration::from_secs(60);
 
 /// An operator with a connection to one host and the run lock there.
-struct Operator {
+pub struct Operator {
     runtime: tokio::runtime::Runtime,
     fleet: Fleet,
     token: u64,
 }
 
 impl Operator {
-    fn new(lab: &Lab, host: &str) -> Self {
+    pub fn new(lab: &Lab, host: &str) -> Self {
         let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().unwrap();
         let keys = runtime.block_on(ssh::Keys::new(None)).named(&lab.key_file(), &mut |_, _| Ok(None)).unwrap();
         let target = Target {
@@ -59,7 +59,7 @@ impl Operator {
         Self { runtime, fleet, token: now.try_into().unwrap() }
     }
 
-    fn ask(&self, request: Request) -> Result<Reply, Note> {
+    pub fn ask(&self, request: Request) -> Result<Reply, Note> {
         let link = self.fleet.links.values().next().unwrap();
         self.runtime.block_on(link.request(request, LIMIT))
     }

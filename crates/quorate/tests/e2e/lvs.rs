@@ -12,7 +12,7 @@ use crate::web::{HOST, WebSocket, ask, server, told};
 
 const DIRECTORS: [&str; 2] = ["node4", "node5"];
 const LIMIT: Duration = Duration::from_secs(90);
-const FILE: &str = r#"apiVersion: quorate.dev/v1alpha1
+pub const FILE: &str = r#"apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata: { name: demo }
 spec:

@@ -568,9 +568,10 @@ fn another_interface_and_another_role_concern_one_host_alone() {
                  ip address add {address}/24 dev br0 && ip route replace default via {router}"
             ),
         );
-        eventually("status names the bridge", Duration::from_secs(30), || {
-            demo.run(&["status"]).stdout.says(msg!("note-interface-moved", interface = "br0"))
+        eventually("keepalived follows to the bridge", Duration::from_secs(30), || {
+            demo.sh(host, "cat /etc/keepalived/keepalived.conf").contains("interface br0")
         });
+        demo.wait_for_recovery("all is healthy before an apply");
         let concerns = |host: &str| {
             let done = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
             let steps = done["outcomes"].as_object().unwrap();

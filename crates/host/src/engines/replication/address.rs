@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Gate;
 use super::netlink::{self, Address};
+use crate::addresses::{self, Assignment};
 use crate::clock;
 use crate::error::Error;
 
@@ -43,8 +44,16 @@ pub fn end_move(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
 }
 
 impl Vip {
+    /// The same on the interface that has the host's own address now. Installers move that address to a bridge.
+    #[must_use]
+    pub fn following(&self, own: Option<IpAddr>) -> Self {
+        Self { interface: own.and_then(addresses::interface_of).unwrap_or_else(|| self.interface.clone()), ..*self }
+    }
+
     /// Holds the address until this moment, rounded up to a second, or longer when asked again before.
     pub fn hold(&self, until: Duration) -> Result<(), Error> {
+        // A permanent copy gets a lifetime here, and may then expire.
+        self.copies().iter().flatten().for_each(Assignment::protect_secondaries);
         let life = seconds(until.saturating_sub(clock::now()));
         netlink::hold(&self.on_link()?, life).map_err(|e| self.failed(&e))
     }
@@ -60,34 +69,24 @@ impl Vip {
         self.leave()
     }
 
-    /// The same without a word to its clients.
+    /// The same without a word to its clients. Another program may have copied it to other interfaces.
     pub fn leave(&self) -> Result<(), Error> {
-        if !self.held() {
-            return Ok(());
-        }
-        let gone = netlink::leave(&self.on_link()?);
-        // Its life may just have ended.
-        if gone.is_err() && !self.held() { Ok(()) } else { gone.map_err(|e| self.failed(&e)) }
+        self.copies().and_then(|copies| copies.iter().try_for_each(Assignment::remove)).map_err(|e| self.failed(&e))
     }
 
     fn held(&self) -> bool {
-        nix::ifaddrs::getifaddrs().is_ok_and(|mut all| {
-            all.any(|i| {
-                let found = i.address.as_ref();
-                let v4 = found.and_then(|a| a.as_sockaddr_in()).map(|a| IpAddr::V4(a.ip()));
-                let v6 = found.and_then(|a| a.as_sockaddr_in6()).map(|a| IpAddr::V6(a.ip()));
-                v4.or(v6) == Some(self.address)
-            })
-        })
+        self.copies().is_ok_and(|copies| !copies.is_empty())
+    }
+
+    fn copies(&self) -> std::io::Result<Vec<Assignment>> {
+        let mut all = addresses::list()?;
+        all.retain(|copy| copy.address == self.address && (copy.interface == self.interface || !copy.is_local_only()));
+        Ok(all)
     }
 
     fn on_link(&self) -> Result<Address, Error> {
         let interface = if_nametoindex(self.interface.as_str()).map_err(|e| self.failed(&e.into()))?;
-        let bytes = match self.address {
-            IpAddr::V4(address) => address.octets().to_vec(),
-            IpAddr::V6(address) => address.octets().to_vec(),
-        };
-        Ok(Address { bytes, prefix: self.prefix, interface })
+        Ok(Address::new(self.address, self.prefix, interface))
     }
 
     fn failed(&self, error: &std::io::Error) -> Error {

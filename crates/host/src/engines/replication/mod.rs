@@ -10,7 +10,7 @@ mod filter;
 mod gate;
 mod inspect;
 mod instance;
-mod netlink;
+pub(crate) mod netlink;
 pub(crate) mod piloted;
 mod place;
 mod probe;

@@ -4,6 +4,7 @@
 //! in every step of a failover. The form is the kernel's public one (rtnetlink(7); libnftnl's `set_elem.c` for the sets).
 
 use std::io;
+use std::net::IpAddr;
 use std::os::fd::{AsFd, AsRawFd};
 use std::time::Duration;
 
@@ -15,7 +16,9 @@ const ACK: u16 = 0x004;
 const REPLACE: u16 = 0x100;
 const CREATE: u16 = 0x400;
 const NESTED: u16 = 0x8000;
+const DUMP: u16 = 0x300;
 const ERROR: u16 = 2;
+const DONE: u16 = 3;
 /// Of `linux/netfilter/nfnetlink.h`: what lies between these two is one transaction.
 const BEGIN: u16 = 16;
 const END: u16 = 17;
@@ -27,9 +30,12 @@ const INET: u8 = 1;
 /// Of `linux/rtnetlink.h`.
 const NEW_ADDRESS: u16 = 20;
 const DELETE_ADDRESS: u16 = 21;
+const GET_ADDRESS: u16 = 22;
 
 /// Of `linux/if_addr.h`: nobody is asked first whether he has the address.
 const NO_DETECTION: u8 = 0x02;
+/// The same: it has no lifetime.
+const PERMANENT: u8 = 0x80;
 /// The same: no route to its network comes with it.
 const NO_ROUTE: u32 = 0x200;
 
@@ -51,7 +57,7 @@ pub(super) fn change(table: &str, changes: &[Change<'_>]) -> io::Result<()> {
 
 /// An address of an interface.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Address {
+pub(crate) struct Address {
     /// In the order of the network.
     pub bytes: Vec<u8>,
     pub prefix: u8,
@@ -65,10 +71,47 @@ pub(super) fn hold(address: &Address, seconds: u32) -> io::Result<()> {
 }
 
 /// Takes an address from an interface.
-pub(super) fn leave(address: &Address) -> io::Result<()> {
+pub(crate) fn leave(address: &Address) -> io::Result<()> {
     let mut message = Message::new(DELETE_ADDRESS, REQUEST | ACK, 1, &address.header());
     message.attribute(LOCAL, &address.bytes);
+    // With this the prefix must match too: an interface can have one address with several prefixes.
+    message.attribute(ADDRESS, &address.bytes);
     exchange(SockProtocol::NetlinkRoute, &message.done(), 1)
+}
+
+/// The addresses of all interfaces, and whether each is permanent, which getifaddrs(3) does not report.
+pub(crate) fn addresses() -> io::Result<Vec<(Address, bool)>> {
+    let socket = socket(AddressFamily::Netlink, SockType::Raw, SockFlag::SOCK_CLOEXEC, SockProtocol::NetlinkRoute)?;
+    send(socket.as_raw_fd(), &Message::new(GET_ADDRESS, REQUEST | DUMP, 1, &[0; 8]).done(), MsgFlags::empty())?;
+    let (mut found, mut buffer) = (Vec::new(), vec![0; 32 << 10]);
+    loop {
+        let received = recv(socket.as_raw_fd(), &mut buffer, MsgFlags::MSG_DONTWAIT)?;
+        let mut bytes = buffer.get(..received).unwrap_or_default();
+        while let [a, b, c, d, low, high, ..] = *bytes {
+            let length = usize::try_from(u32::from_ne_bytes([a, b, c, d])).unwrap_or(usize::MAX);
+            match u16::from_ne_bytes([low, high]) {
+                DONE => return Ok(found),
+                ERROR => return Err(io::ErrorKind::InvalidData.into()),
+                _ => found.extend(bytes.get(HEADER..length).and_then(parse_address)),
+            }
+            bytes = bytes.get(padded(length).max(HEADER)..).unwrap_or_default();
+        }
+    }
+}
+
+fn parse_address(message: &[u8]) -> Option<(Address, bool)> {
+    let (&[_, prefix, flags, _, a, b, c, d], mut attributes) = message.split_first_chunk::<8>()?;
+    let mut bytes = None;
+    while let [l0, l1, k0, k1, ..] = *attributes {
+        let (length, kind) = (usize::from(u16::from_ne_bytes([l0, l1])), u16::from_ne_bytes([k0, k1]));
+        let value = attributes.get(4..length)?;
+        // Where both are present, ADDRESS can be the peer's.
+        if kind == LOCAL || (kind == ADDRESS && bytes.is_none()) {
+            bytes = Some(value.to_vec());
+        }
+        attributes = attributes.get(padded(length)..).unwrap_or_default();
+    }
+    Some((Address { bytes: bytes?, prefix, interface: u32::from_ne_bytes([a, b, c, d]) }, flags & PERMANENT != 0))
 }
 
 fn transaction(table: &str, changes: &[Change<'_>]) -> Vec<u8> {
@@ -109,6 +152,14 @@ const LIFE: u16 = 6;
 const FLAGS: u16 = 8;
 
 impl Address {
+    pub(crate) fn new(address: IpAddr, prefix: u8, interface: u32) -> Self {
+        let bytes = match address {
+            IpAddr::V4(address) => address.octets().to_vec(),
+            IpAddr::V6(address) => address.octets().to_vec(),
+        };
+        Self { bytes, prefix, interface }
+    }
+
     fn header(&self) -> [u8; 8] {
         // Another host may have had it a moment ago: IPv6 would ask first whether somebody still has, IPv4 never does.
         let (family, flags) = if self.bytes.len() == 4 { (AF_INET, 0) } else { (AF_INET6, NO_DETECTION) };

@@ -1,0 +1,191 @@
+//! The engines' own configuration checks, and the files that each of them reads.
+//!
+//! A host runs them against candidate files before those replace the working ones. etcd, GlusterFS, NFS-Ganesha, garbd,
+//! the registry and the kubelet have no such check; their files are restored if the unit fails with them.
+
+use std::path::Path;
+
+use crate::gateway::{page, proxy};
+use crate::{balancer, bootstrap, kubernetes};
+
+/// One check of one configuration.
+#[derive(Clone, Copy, Debug)]
+pub struct Validator {
+    /// Path prefixes of the files that it covers.
+    pub inputs: &'static [&'static str],
+    /// The package that provides the program, if that can come from the engine image.
+    pub package: Option<&'static str>,
+    /// The program and its arguments, which may include [`UNIT_NAME`].
+    pub command: &'static [&'static str],
+    /// The program's path in the engine image, if it runs in the host's root.
+    pub linked_program: Option<&'static str>,
+    /// A file of another component without which the check fails, so that it is skipped.
+    pub requires: Option<&'static str>,
+    pub acceptance: Acceptance,
+    /// A unit that reloads these files by starting new workers. Its reload command succeeds even if none starts.
+    pub reloads: Option<&'static str>,
+}
+
+/// How the result of a check is read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Acceptance {
+    ExitStatus,
+    /// The output contains this text.
+    Prints(&'static str),
+    /// The check also fails for problems that the engine tolerates. Only lines that the current files do not cause
+    /// count, and of those only lines with one of these texts, if any are given.
+    NoNewErrors(&'static [&'static str]),
+}
+
+/// Stands for the unit that a changed file defines or extends.
+pub const UNIT_NAME: &str = "@UNIT@";
+const UNITS: &str = "/etc/systemd/system/";
+
+type Words = &'static [&'static str];
+
+const fn of_host(inputs: Words, command: Words, acceptance: Acceptance) -> Validator {
+    Validator { inputs, package: None, command, linked_program: None, requires: None, acceptance, reloads: None }
+}
+
+const fn of_package(package: &'static str, inputs: Words, command: Words) -> Validator {
+    Validator { package: Some(package), ..of_host(inputs, command, Acceptance::ExitStatus) }
+}
+
+const fn haproxy(unit: &'static str, inputs: Words, command: Words) -> Validator {
+    Validator { reloads: Some(unit), ..of_package("haproxy", inputs, command) }
+}
+
+/// After loading configuration and certificates, `nginx -t` binds addresses that a later step may provide.
+const fn nginx(unit: &'static str, inputs: Words, command: Words) -> Validator {
+    let acceptance = Acceptance::Prints("syntax is ok");
+    Validator { reloads: Some(unit), acceptance, ..of_package(page::PACKAGE.name, inputs, command) }
+}
+
+pub const ALL: &[Validator] = &[
+    haproxy(balancer::UNIT, &["/etc/haproxy/haproxy.cfg"], &["haproxy", "-c", "-f", "/etc/haproxy/haproxy.cfg"]),
+    haproxy(proxy::UNIT, &["/etc/quorate/gateway/"], &["haproxy", "-c", "-f", "/etc/quorate/gateway/haproxy.cfg"]),
+    haproxy(
+        kubernetes::BALANCER_UNIT,
+        &["/etc/quorate/kubernetes/haproxy.cfg", "/etc/quorate/kubernetes/ca.crt"],
+        &["haproxy", "-c", "-f", "/etc/quorate/kubernetes/haproxy.cfg"],
+    ),
+    nginx(page::UNIT, &[page::CONFIGURATION], &["nginx", "-t"]),
+    nginx(
+        bootstrap::WEB_UNIT,
+        &["/etc/quorate/bootstrap/nginx.conf", "/etc/quorate/bootstrap/tls/"],
+        &["nginx", "-t", "-c", "/etc/quorate/bootstrap/nginx.conf"],
+    ),
+    Validator {
+        requires: Some(wire::PROGRAM),
+        acceptance: Acceptance::NoNewErrors(&[]),
+        ..of_package("keepalived", &[crate::vip::SETTINGS], &["keepalived", "-t", "-f", crate::vip::SETTINGS])
+    },
+    // The operator's own settings get a stricter check, which also refuses values that the server would adjust.
+    Validator {
+        acceptance: Acceptance::NoNewErrors(&["unknown variable", "unknown option", "while setting", "config file"]),
+        ..of_package(
+            "mariadb-server",
+            &["/etc/mysql/mariadb.conf.d/90-quorate"],
+            &["mariadbd", "--user=mysql", "--verbose", "--help"],
+        )
+    },
+    of_package("chrony", &["/etc/chrony/quorate.conf"], &["chronyd", "-p", "-f", "/etc/chrony/quorate.conf"]),
+    of_package(
+        "chrony",
+        &["/etc/chrony/quorate-start.conf"],
+        &["chronyd", "-p", "-f", "/etc/chrony/quorate-start.conf"],
+    ),
+    of_package(
+        "bind9",
+        &["/etc/bind/quorate.conf", "/etc/bind/quorate.key"],
+        &["named-checkconf", "/etc/bind/quorate.conf"],
+    ),
+    // Owner names in both zones are relative, so any origin will do. `-i local` avoids DNS lookups.
+    of_package(
+        "bind9",
+        &["/etc/bind/quorate.zone"],
+        &["named-checkzone", "-i", "local", "zone.invalid", "/etc/bind/quorate.zone"],
+    ),
+    of_package(
+        "bind9",
+        &["/etc/bind/quorate-reverse.zone"],
+        &["named-checkzone", "-i", "local", "zone.invalid", "/etc/bind/quorate-reverse.zone"],
+    ),
+    Validator {
+        linked_program: Some("usr/libexec/containerd/containerd"),
+        ..of_package(
+            "containerd",
+            &["/etc/containerd/config.toml"],
+            &["containerd", "--config", "/etc/containerd/config.toml", "config", "dump"],
+        )
+    },
+    of_host(&["/etc/nftables.conf"], &["nft", "--check", "--file", "/etc/nftables.conf"], Acceptance::ExitStatus),
+    of_host(&["/etc/apt/apt.conf.d/"], &["apt-config", "dump"], Acceptance::NoNewErrors(&["E: "])),
+    // Unknown keys are ignored at run time, and programs may be in the engine image or come with a later step.
+    of_host(
+        &[UNITS],
+        &["systemd-analyze", "verify", "--man=no", "--", UNIT_NAME],
+        Acceptance::NoNewErrors(&["bad unit file setting", "Refusing", "fatal error", "Invalid section header"]),
+    ),
+];
+
+impl Validator {
+    pub fn covers(&self, path: &Path) -> bool {
+        path.to_str().is_some_and(|path| self.inputs.iter().any(|prefix| path.starts_with(prefix)))
+    }
+
+    /// The command that checks a change of this file.
+    pub fn command_for(&self, path: &Path) -> Vec<String> {
+        let entry = path.to_str().and_then(|path| path.strip_prefix(UNITS)?.split('/').next()).unwrap_or_default();
+        let unit = entry.strip_suffix(".d").unwrap_or(entry);
+        self.command.iter().map(|word| if *word == UNIT_NAME { unit } else { *word }.to_owned()).collect()
+    }
+}
+
+pub fn of_file(path: &Path) -> Option<&'static Validator> {
+    ALL.iter().find(|validator| validator.covers(path))
+}
+
+/// The validator that [reloads](Validator::reloads) names this unit in.
+pub fn of_unit(unit: &str) -> Option<&'static Validator> {
+    ALL.iter().find(|validator| validator.reloads == Some(unit))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_input_is_a_file_that_a_component_writes() {
+        let with_dns = include_str!("../../../examples/offline.yaml")
+            .replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: bootstrap.example.com }")
+            .replace("    mirrors:", "    dns: {}\n    mirrors:")
+            + "  time: {}\n";
+        let examples = [
+            include_str!("../../../examples/three-node.yaml"),
+            include_str!("../../../examples/services.yaml"),
+            include_str!("../../../examples/kubernetes.yaml"),
+            &with_dns,
+        ];
+        let (facts, mut written) = (wire::Facts::default(), Vec::new());
+        for cluster in examples.map(|text| model::parse(text).unwrap()) {
+            for host in &cluster.hosts {
+                let at = crate::At { cluster: &cluster, host, facts: &facts };
+                written.extend(crate::on(&cluster, host).flat_map(|c| c.desired(at)).flat_map(|r| r.files()));
+            }
+        }
+        for (validator, package) in ALL.iter().filter_map(|validator| Some((validator, validator.package?))) {
+            assert!(crate::installed::packages().iter().any(|known| known.name == package), "{package}");
+            for input in validator.inputs {
+                assert!(written.iter().any(|path| path.to_str().unwrap().starts_with(input)), "{input}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_drop_in_is_checked_with_its_unit() {
+        for path in ["/etc/systemd/system/a.service", "/etc/systemd/system/a.service.d/b.conf"].map(Path::new) {
+            assert_eq!(of_file(path).unwrap().command_for(path).last().unwrap(), "a.service");
+        }
+    }
+}

@@ -1,0 +1,169 @@
+//! Runs the [engines' validators](components::validators) on files before they are written.
+
+mod staging;
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use components::validators::{self, Acceptance, Validator};
+use secret::Secret;
+use wire::{Note, Resource};
+
+use crate::command::{self, Output};
+use crate::error::Error;
+use crate::{image, resources};
+
+const LIMIT: Duration = Duration::from_secs(60);
+const PROGRAM_DIRECTORIES: [&str; 6] = ["/usr/sbin", "/usr/bin", "/sbin", "/bin", "/usr/local/sbin", "/usr/local/bin"];
+const REPORTED_LINES: usize = 4;
+
+/// A file that is about to be written.
+pub struct Candidate {
+    pub path: PathBuf,
+    pub content: Secret,
+    pub mode: u32,
+}
+
+/// The validation of one step. Its files are checked together, because they refer to each other.
+pub struct Validation {
+    files: Vec<Candidate>,
+    commands_run: BTreeSet<Vec<String>>,
+}
+
+impl Validation {
+    pub fn new(resources: &[Resource]) -> Self {
+        let files = resources.iter().flat_map(resources::candidates);
+        let files = files.filter(|file| validators::of_file(&file.path).is_some()).collect();
+        Self { files, commands_run: BTreeSet::new() }
+    }
+
+    /// Runs the validators that cover this resource, unless an earlier resource of the step has triggered them.
+    pub fn check(&mut self, resource: &Resource) -> Result<(), Error> {
+        for path in resource.files() {
+            let Some(validator) = validators::of_file(&path) else { continue };
+            // Without a current file, tolerated problems cannot be told from new ones, and nothing is replaced.
+            let comparable = path.exists() || !matches!(validator.acceptance, Acceptance::NoNewErrors(_));
+            if comparable && self.commands_run.insert(validator.command_for(&path)) {
+                run(validator, &path, &self.files)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Checks all files of a step without applying it.
+pub fn step(resources: &[Resource]) -> Result<(), Error> {
+    let mut validation = Validation::new(resources);
+    resources.iter().try_for_each(|resource| validation.check(resource))
+}
+
+/// Checks a file that is not written as a resource.
+pub fn file(path: &Path, content: String) -> Result<(), Error> {
+    let candidate = Candidate { path: path.to_owned(), content: Secret::new(content), mode: 0o644 };
+    validators::of_file(path).map_or(Ok(()), |validator| run(validator, path, &[candidate]))
+}
+
+/// Checks the files on disk before a running proxy loads them. The engine or an included file may have changed.
+pub fn installed(validator: &Validator) -> Result<(), Error> {
+    validator.inputs.first().map_or(Ok(()), |input| run(validator, Path::new(input), &[]))
+}
+
+/// A validator that cannot run rejects nothing: the engine still checks the files when it loads them, and they are
+/// restored if it fails.
+fn run(validator: &Validator, changed: &Path, files: &[Candidate]) -> Result<(), Error> {
+    if validator.requires.is_some_and(|path| !Path::new(path).exists()) {
+        return Ok(());
+    }
+    let words = validator.command_for(changed);
+    let Some((program, arguments)) = words.split_first() else { return Ok(()) };
+    let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();
+    let image = validator.package.and_then(image::of);
+    let linked = image.as_ref().zip(validator.linked_program).map(|(image, path)| image.join(path));
+    let root = image.filter(|_| linked.is_none());
+    let execute = || {
+        let mut installed = PROGRAM_DIRECTORIES.iter().map(|directory| Path::new(directory).join(program));
+        let path = linked.clone().or_else(|| installed.find(|path| path.exists()))?;
+        command::run(path.to_str()?, &arguments, LIMIT).ok()
+    };
+    let output = |files: &[Candidate]| staging::with_files(files, root.as_deref(), execute).ok().flatten();
+    let Some(errors) = output(files).and_then(|new| rejection(validator.acceptance, &new, || output(&[]))) else {
+        return Ok(());
+    };
+    let file = offending_file(&errors, files).unwrap_or(changed);
+    let reason: Vec<_> = errors.iter().take(REPORTED_LINES).map(|line| command::tame(line)).collect();
+    let note = Note::new("config-rejected").with("program", program).with("file", file.display());
+    Err(Error::Noted(note.with("reason", reason.join("; "))))
+}
+
+/// The validator's error lines, if it rejects the files. `current` runs it on the files that are on disk.
+fn rejection(acceptance: Acceptance, new: &Output, current: impl FnOnce() -> Option<Output>) -> Option<Vec<String>> {
+    let mut errors = error_lines(new);
+    match acceptance {
+        _ if new.success => None,
+        Acceptance::ExitStatus => Some(errors),
+        Acceptance::Prints(text) => (!new.stderr.contains(text)).then_some(errors),
+        Acceptance::NoNewErrors(fatal) => {
+            let is_fatal = |line: &String| fatal.is_empty() || fatal.iter().any(|text| line.contains(text));
+            if !errors.iter().any(is_fatal) {
+                return None;
+            }
+            // Timestamps and line numbers differ between the two runs.
+            let stable = |line: &String| line.replace(|c: char| c.is_ascii_digit(), "");
+            let known: Vec<_> = error_lines(&current()?).iter().map(stable).collect();
+            errors.retain(|line| !known.contains(&stable(line)));
+            errors.iter().any(is_fatal).then_some(errors)
+        }
+    }
+}
+
+fn error_lines(output: &Output) -> Vec<String> {
+    const NOISE: [&str; 5] = ["[NOTICE]", "[WARNING]", "[warn]", "Error(s) found in", "Fatal errors found in"];
+    let text = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
+    let lines = text.lines().filter(|line| !line.trim().is_empty() && !NOISE.iter().any(|noise| line.contains(noise)));
+    // HAProxy's lines begin with its process ID, which would make the reason differ between hosts.
+    lines
+        .map(|line| line.strip_prefix("[ALERT]").and_then(|rest| rest.split_once(" : ")).map_or(line, |(_, text)| text))
+        .map(str::to_owned)
+        .collect()
+}
+
+/// Engines name the configuration first, and then the certificate or included file that it failed at.
+fn offending_file<'f>(errors: &[String], files: &'f [Candidate]) -> Option<&'f Path> {
+    errors.iter().find_map(|line| {
+        let named = files.iter().filter_map(|file| Some((line.rfind(file.path.to_str()?)?, file.path.as_path())));
+        named.max().map(|(_, path)| path)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn failed(stderr: &str) -> Output {
+        Output { success: false, stdout: String::new(), stderr: stderr.to_owned() }
+    }
+
+    #[test]
+    fn the_certificate_is_blamed_rather_than_the_configuration_that_names_it() {
+        let output = failed(
+            "[NOTICE]   (7) : haproxy version is 2.6\n\
+             [ALERT]    (7) : parsing [/g/haproxy.cfg:4] : cannot load '/g/a.pem'\n\
+             [ALERT]    (7) : config : Error(s) found in configuration file : /g/haproxy.cfg\n",
+        );
+        let errors = rejection(Acceptance::ExitStatus, &output, || None).unwrap();
+        assert_eq!(errors, ["parsing [/g/haproxy.cfg:4] : cannot load '/g/a.pem'"]);
+        let file = |path: &str| Candidate { path: path.into(), content: Secret::new(String::new()), mode: 0 };
+        assert_eq!(offending_file(&errors, &["/g/a.pem", "/g/haproxy.cfg"].map(file)), Some(Path::new("/g/a.pem")));
+    }
+
+    #[test]
+    fn problems_that_the_engine_already_runs_with_reject_nothing() {
+        let judge =
+            |fatal, new| rejection(Acceptance::NoNewErrors(fatal), &failed(new), || Some(failed("line 9: old")));
+        assert_eq!(judge(&[], "line 12: old"), None);
+        assert_eq!(judge(&[], "line 12: old\nline 13: new").unwrap(), ["line 13: new"]);
+        assert_eq!(judge(&["Refusing"], "Unknown key"), None);
+        assert_eq!(rejection(Acceptance::Prints("is ok"), &failed("syntax is ok\nbind() failed"), || None), None);
+    }
+}

@@ -1,0 +1,105 @@
+//! Distinguishes a hung daemon from a slow one by the scheduler's view of its threads, not by response times.
+//!
+//! On an overloaded host a thread is runnable or is switched in now and then. A hung one is neither. Time is counted in
+//! the watchdog's rounds, so a paused or starved host does not age its processes.
+
+use std::fs;
+
+/// Rounds for which a process may be stopped by a signal or a debugger.
+const STOPPED_ROUNDS: u32 = 3;
+/// Rounds without progress after which workers are woken up, in case they are idle.
+const IDLE_ROUNDS: u32 = 4;
+/// Rounds without progress after which they count as hung.
+const BLOCKED_ROUNDS: u32 = 12;
+/// The same in uninterruptible sleep, which a slow disk can cause.
+const DISK_ROUNDS: u32 = 60;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Thread {
+    process: u32,
+    parent: u32,
+    state: char,
+    context_switches: u64,
+}
+
+impl Thread {
+    pub fn all_of(process: u32) -> Vec<Self> {
+        let tasks = fs::read_dir(format!("/proc/{process}/task")).into_iter().flatten().flatten();
+        tasks.filter_map(|task| Self::parse(process, &fs::read_to_string(task.path().join("status")).ok()?)).collect()
+    }
+
+    fn parse(process: u32, status: &str) -> Option<Self> {
+        let field = |name: &str| status.lines().find_map(|line| line.strip_prefix(name)).map(str::trim);
+        let count = |name: &str| field(name)?.parse::<u64>().ok();
+        Some(Self {
+            process,
+            parent: field("PPid:")?.parse().ok()?,
+            state: field("State:")?.chars().next()?,
+            context_switches: count("voluntary_ctxt_switches:")? + count("nonvoluntary_ctxt_switches:")?,
+        })
+    }
+}
+
+#[derive(Default)]
+pub(super) struct HangDetector {
+    previous: Vec<Thread>,
+    stopped_rounds: u32,
+    stalled_rounds: u32,
+}
+
+impl HangDetector {
+    /// Takes one round's threads of a unit. `wake` gives the workers something to do, and returns whether it could.
+    pub fn is_hung(&mut self, threads: Vec<Thread>, wake: impl FnOnce() -> bool) -> bool {
+        let stalled = |thread: &Thread| thread.state != 'R' && self.previous.contains(thread);
+        let stopped = threads.iter().any(|thread| matches!(thread.state, 'T' | 't') && stalled(thread));
+        // A master process sleeps for as long as its workers live.
+        let is_worker = |thread: &&Thread| threads.iter().any(|other| other.process == thread.parent);
+        let workers: Vec<_> = threads.iter().filter(is_worker).collect();
+        let blocked = !workers.is_empty()
+            && workers.iter().all(|thread| stalled(thread))
+            && (self.stalled_rounds != IDLE_ROUNDS || wake());
+        let limit = if workers.iter().any(|thread| thread.state == 'D') { DISK_ROUNDS } else { BLOCKED_ROUNDS };
+        self.stopped_rounds = if stopped { self.stopped_rounds.saturating_add(1) } else { 0 };
+        self.stalled_rounds = if blocked { self.stalled_rounds.saturating_add(1) } else { 0 };
+        self.previous = threads;
+        self.stopped_rounds >= STOPPED_ROUNDS || self.stalled_rounds >= limit
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The round in which a master with one worker is found hung. The worker runs once in `period` rounds.
+    fn detected(master: char, worker: char, period: u32, wakes: bool) -> Option<u32> {
+        let mut detector = HangDetector::default();
+        (0..200).find(|round| {
+            let threads = vec![
+                Thread { process: 10, parent: 1, state: master, context_switches: 0 },
+                Thread { process: 11, parent: 10, state: worker, context_switches: u64::from(round / period) },
+            ];
+            detector.is_hung(threads, || wakes)
+        })
+    }
+
+    #[test]
+    fn stopped_and_blocked_processes_are_hung() {
+        assert_eq!(detected('T', 'S', 1, true), Some(STOPPED_ROUNDS));
+        assert_eq!(detected('S', 'T', u32::MAX, false), Some(STOPPED_ROUNDS));
+        assert_eq!(detected('S', 'S', u32::MAX, true), Some(BLOCKED_ROUNDS));
+        assert_eq!(detected('S', 'D', u32::MAX, true), Some(DISK_ROUNDS));
+    }
+
+    #[test]
+    fn starved_slow_traced_and_idle_processes_are_not() {
+        assert_eq!(detected('S', 'R', u32::MAX, true), None);
+        assert_eq!(detected('S', 'D', 40, true), None);
+        assert_eq!(detected('S', 't', 1, true), None);
+        assert_eq!(detected('S', 'S', u32::MAX, false), None);
+    }
+
+    #[test]
+    fn the_threads_of_this_process_are_read() {
+        assert!(Thread::all_of(std::process::id()).iter().any(|thread| thread.state == 'R'));
+    }
+}

@@ -1,0 +1,125 @@
+//! Queries keepalived for the addresses that it holds, and moves it to another interface.
+
+use std::fs;
+use std::net::IpAddr;
+use std::os::unix::fs::MetadataExt;
+use std::time::{Duration, Instant};
+
+use components::{VIP_DROP_IN, VIP_SETTINGS, VIP_UNIT};
+use ipnet::IpNet;
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+
+use crate::command::{self, SHORT};
+use crate::error::Error;
+use crate::{store, systemd};
+
+const DUMP_LIMIT: Duration = Duration::from_secs(1);
+const POLL: Duration = Duration::from_millis(20);
+
+/// The addresses of the instances in state MASTER. `None` if keepalived does not answer.
+pub(super) fn held_addresses() -> Option<Vec<IpNet>> {
+    let unit = systemd::show(VIP_UNIT);
+    match unit.get("ActiveState")?.as_str() {
+        "active" => {}
+        "inactive" | "failed" => return Some(vec![]),
+        // While it starts, the signal would terminate it.
+        _ => return (unit.get("SubState")? == "auto-restart").then(Vec::new),
+    }
+    let pid: i32 = unit.get("MainPID")?.parse().ok().filter(|pid| *pid > 1)?;
+    let path = |part: &str| format!("/proc/{pid}/root/tmp/keepalived{part}.data");
+    let remove_dumps = || ["", "_parent", "_check"].into_iter().for_each(|part| drop(fs::remove_file(path(part))));
+    remove_dumps();
+    kill(Pid::from_raw(pid), Signal::SIGUSR1).ok()?;
+    let (begun, mut held) = (Instant::now(), None);
+    while held.is_none() && begun.elapsed() < DUMP_LIMIT {
+        std::thread::sleep(POLL);
+        // Any account can create files in /tmp.
+        if fs::symlink_metadata(path("")).is_ok_and(|file| file.is_file() && file.uid() == 0) {
+            held = fs::read_to_string(path("")).ok().and_then(|dump| parse_dump(&dump));
+        }
+    }
+    remove_dumps();
+    held
+}
+
+/// `None` for a dump that is incomplete or in an unknown format, so that it never costs the holder its address.
+fn parse_dump(dump: &str) -> Option<Vec<IpNet>> {
+    let (topology, _) = dump.split_once("< VRRP Topology >")?.1.split_once("\n------<")?;
+    let address = |line: &str| {
+        let word = line.split_whitespace().next().filter(|_| line.contains(" dev "))?;
+        word.parse::<IpNet>().ok().or_else(|| word.parse::<IpAddr>().ok().map(IpNet::from))
+    };
+    let mut held = Vec::new();
+    for instance in topology.split_once("VRRP Instance = ")?.1.split("VRRP Instance = ") {
+        let state = instance.lines().find_map(|line| line.trim().strip_prefix("State = "))?;
+        let addresses: Vec<_> = instance.lines().filter_map(address).collect();
+        if addresses.is_empty() {
+            return None;
+        }
+        if !["BACKUP", "FAULT", "INIT"].iter().any(|passive| state.starts_with(passive)) {
+            held.extend(addresses);
+        }
+    }
+    Some(held)
+}
+
+pub(super) fn configured_interface() -> Option<String> {
+    let settings = fs::read_to_string(VIP_SETTINGS).ok()?;
+    settings.lines().find_map(|line| line.trim().strip_prefix("interface ")).map(str::to_owned)
+}
+
+/// On a port of a bridge keepalived receives no advertisements, and becomes a second master. The rewritten files are
+/// those that `apply` would write, so they are not drift.
+pub(super) fn change_interface(old: &str, new: &str) -> Result<(), Error> {
+    let rewrite = |path: &str| {
+        let text = fs::read_to_string(path).map_err(Error::file("cannot read", path))?;
+        store::replace(path.as_ref(), with_interface(&text, old, new).as_bytes(), 0o644)
+    };
+    rewrite(VIP_DROP_IN)?;
+    command::succeed("systemctl", &["daemon-reload"], SHORT)?;
+    // Last, so that an earlier failure is retried in the next round.
+    rewrite(VIP_SETTINGS)?;
+    command::succeed("systemctl", &["--no-block", "try-restart", VIP_UNIT], SHORT).map(drop)
+}
+
+fn with_interface(text: &str, old: &str, new: &str) -> String {
+    [(" interface", '\n'), (" dev", '\n'), (" lvs_sync_daemon", ' ')]
+        .iter()
+        .fold(text.to_owned(), |text, (key, end)| {
+            text.replace(&format!("{key} {old}{end}"), &format!("{key} {new}{end}"))
+        })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const DUMP: &str = "------< VRRP Topology >------
+ VRRP Instance = platform
+   State = MASTER
+   Virtual IP (1):
+     10.0.0.100 dev eth0 scope global set
+   Unicast Peer :
+     10.0.0.12 min_ttl 0 max_ttl 255
+ VRRP Instance = database
+   State = BACKUP
+   Wantstate = MASTER
+   Virtual IP (1):
+     10.0.0.101/32 dev eth0 scope global
+------< VRRP Sockpool >------
+";
+
+    #[test]
+    fn only_a_complete_dump_tells_which_addresses_are_held() {
+        assert_eq!(parse_dump(DUMP), Some(vec!["10.0.0.100/32".parse().unwrap()]));
+        assert_eq!(parse_dump(&DUMP[..DUMP.len() - 40]), None);
+        assert_eq!(parse_dump(&DUMP.replace(" dev ", " on ")), None);
+    }
+
+    #[test]
+    fn only_interface_names_are_replaced() {
+        let text = |name| format!(" router_id e0\n lvs_sync_daemon {name} id 1\n interface {name}\n ::1 dev {name}\n");
+        assert_eq!(with_interface(&text("e0"), "e0", "br0"), text("br0"));
+    }
+}

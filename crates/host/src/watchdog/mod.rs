@@ -1,0 +1,151 @@
+//! The watchdog: restarts keepalived and the proxies when they hang, and keeps each virtual IP on one host.
+//!
+//! A virtual IP is held either under a lease, with a lifetime that the kernel enforces, or by keepalived as VRRP master.
+//! So a permanent copy that keepalived does not claim is stray, whichever program added it.
+
+mod hang;
+mod keepalived;
+
+use std::collections::BTreeMap;
+use std::net::TcpStream;
+use std::time::Duration;
+use std::{fs, io, thread};
+
+use components::VIP_UNIT;
+use sd_notify::NotifyState;
+use wire::watchdog::{CONFIGURATION, Config, Wakeup};
+
+use self::hang::{HangDetector, Thread};
+use crate::addresses::{self, Assignment};
+use crate::command::{self, SHORT};
+use crate::error::Error;
+use crate::resources::unit;
+use crate::store::Store;
+use crate::{faults, probes, processes, systemd};
+
+const ROUND: Duration = Duration::from_millis(500);
+/// Rounds before a new copy is judged. Meanwhile a lease holder gives its copy a lifetime again.
+const GRACE_ROUNDS: u32 = 3;
+/// Rounds before keepalived is asked again after it did not answer.
+const RETRY_ROUNDS: u32 = 10;
+/// The same after it confirmed a copy. It logs each query, and removes its own address when it stops being master.
+const RECHECK_ROUNDS: u32 = 600;
+
+struct Watchdog {
+    store: Store,
+    detectors: BTreeMap<String, HangDetector>,
+    /// Permanent copies of virtual IPs, with the rounds left until each is judged.
+    copies: BTreeMap<Assignment, u32>,
+    /// The interface that had the host's address in the previous round.
+    interface: Option<String>,
+}
+
+pub fn run() -> ! {
+    let store = Store::new(wire::STATE_DIR);
+    let mut watchdog = Watchdog { store, detectors: BTreeMap::new(), copies: BTreeMap::new(), interface: None };
+    let mut logged = None;
+    loop {
+        let _ = sd_notify::notify(&[NotifyState::Watchdog]);
+        let error = load().and_then(|config| watchdog.round(&config)).err().map(|error| error.to_string());
+        if let Some(error) = error.as_ref().filter(|_| error != logged) {
+            tracing::error!(%error, "the watchdog failed and will retry");
+        }
+        logged = error;
+        thread::sleep(ROUND);
+    }
+}
+
+fn load() -> Result<Config, Error> {
+    let config = fs::read(CONFIGURATION).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
+    config.map_err(Error::file("cannot read", CONFIGURATION))
+}
+
+impl Watchdog {
+    fn round(&mut self, config: &Config) -> Result<(), Error> {
+        let hung: Vec<_> =
+            config.units.iter().filter(|(name, wakeup)| self.is_hung(name, wakeup)).map(|(name, _)| name).collect();
+        let mut outcome = self.check_addresses(config, hung.iter().any(|name| *name == VIP_UNIT));
+        // A drill's prediction is for a unit that stays frozen.
+        for name in hung.into_iter().filter(|name| !faults::is_frozen(&self.store, name)) {
+            self.detectors.remove(name);
+            outcome = outcome.and(restart(name));
+        }
+        outcome
+    }
+
+    /// Until `apply` has reached a unit, it may run with a configuration that is not the cluster's.
+    fn manages(&self, name: &str) -> bool {
+        self.store.owns(&format!("unit:{name}")).unwrap_or(false)
+    }
+
+    fn is_hung(&mut self, name: &str, wakeup: &Wakeup) -> bool {
+        let threads = processes::ids(name).into_iter().flat_map(Thread::all_of).collect();
+        self.detectors.entry(name.to_owned()).or_default().is_hung(threads, || wake(wakeup)) && self.manages(name)
+    }
+
+    fn check_addresses(&mut self, config: &Config, keepalived_hangs: bool) -> Result<(), Error> {
+        if config.virtual_ips.is_empty() {
+            return Ok(());
+        }
+        let all = addresses::list().map_err(|error| Error::Damaged(format!("cannot list IP addresses: {error}")))?;
+        let interface = all.iter().find(|own| own.address == config.address).map(|own| own.interface.clone());
+        let settled = std::mem::replace(&mut self.interface, interface.clone()) == interface;
+        let copies = all.into_iter().filter(|copy| copy.permanent && config.virtual_ips.contains(&copy.address));
+        let removed = self.remove_strays(copies.filter(|copy| !copy.is_local_only()), keepalived_hangs);
+        if let Some(new) = interface.filter(|_| settled && config.units.contains_key(VIP_UNIT))
+            && let Some(old) = keepalived::configured_interface().filter(|old| *old != new && self.manages(VIP_UNIT))
+        {
+            tracing::warn!(%old, %new, "the host's address has moved to another interface; moving keepalived");
+            keepalived::change_interface(&old, &new)?;
+        }
+        removed
+    }
+
+    fn remove_strays(&mut self, copies: impl Iterator<Item = Assignment>, keepalived_hangs: bool) -> Result<(), Error> {
+        let (known, mut held) = (std::mem::take(&mut self.copies), None);
+        for copy in copies {
+            let wait = match known.get(&copy).copied().unwrap_or(GRACE_ROUNDS) {
+                _ if keepalived_hangs => None,
+                rounds @ 1.. => Some(rounds - 1),
+                _ if self.interface.as_ref() != Some(&copy.interface) => None,
+                _ => match held.get_or_insert_with(keepalived::held_addresses) {
+                    None => Some(RETRY_ROUNDS),
+                    Some(held) => held
+                        .iter()
+                        .any(|net| (net.addr(), net.prefix_len()) == (copy.address, copy.prefix))
+                        .then_some(RECHECK_ROUNDS),
+                },
+            };
+            if let Some(rounds) = wait {
+                self.copies.insert(copy, rounds);
+            } else {
+                tracing::warn!(address = %copy.address, interface = %copy.interface, "removing a stray virtual IP");
+                copy.remove().map_err(|error| Error::Damaged(format!("cannot remove {}: {error}", copy.address)))?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Whether a worker now has something to do. The kernel queues a connection even if no worker accepts it.
+fn wake(wakeup: &Wakeup) -> bool {
+    match wakeup {
+        Wakeup::Timer => true,
+        Wakeup::Unix(path) => {
+            probes::haproxy::connect(path).err().is_none_or(|error| error.kind() == io::ErrorKind::WouldBlock)
+        }
+        Wakeup::Tcp(address) => TcpStream::connect_timeout(address, ROUND).is_ok(),
+    }
+}
+
+fn restart(name: &str) -> Result<(), Error> {
+    // systemd's own timeouts cover a unit that is starting or stopping.
+    if !unit::runs(&systemd::unit(name).active) {
+        return Ok(());
+    }
+    tracing::warn!(unit = name, "restarting a hung unit");
+    // A hung process ignores SIGTERM, and systemd refuses to restart a frozen cgroup.
+    command::run("systemctl", &["thaw", name], SHORT)?;
+    command::run("systemctl", &["kill", "--signal=KILL", name], SHORT)?;
+    command::succeed("systemctl", &["--no-block", "restart", name], SHORT).map(drop)
+}
