@@ -26,6 +26,7 @@ pub(crate) fn is_read_only(request: &Request) -> bool {
     match request {
         Request::Facts { .. }
         | Request::Observe { .. }
+        | Request::Validate { .. }
         | Request::Probe { .. }
         | Request::Lock(_)
         | Request::Finish { generation: None, .. }

@@ -28,7 +28,7 @@ pub async fn complete_run(options: &ApplyOptions, fleet: &mut Fleet) -> Result<P
         let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None };
         let restarts = plan.steps.iter().filter(|step| step.disturbs);
         let mut refused = restarts.filter_map(|step| {
-            step.disturbed(cluster).iter().try_for_each(|component| guard(seen, component, &step.host)).err()
+            step.disturbed_parts(cluster).iter().try_for_each(|component| guard(seen, component, &step.host)).err()
         });
         let note = refused.find(|note| lacks_absent(note, &fleet.absent));
         refusals.extend(note.map(|note| Finding { severity: Severity::Error, host: None, note: fleet.explain(note) }));
@@ -83,6 +83,7 @@ async fn plan_ahead(options: &ApplyOptions, fleet: &mut Fleet, seen: &FleetFacts
     installable(options, &plan, &state, seen)?;
     plan.remarks.extend(notes);
     review(options, fleet, &mut plan, facts).await?;
+    crate::validate::plan(cluster, &fleet.links, &plan, &state.secrets).await?;
     Ok(plan)
 }
 

@@ -36,12 +36,8 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     // Nobody has asked the hosts that left, so their groups seem to have no room for new ones.
     let asked_in_part = applied.as_ref().filter(|_| !strangers.is_empty() && recover_with.is_none());
     let is_new = |applied: &Cluster, host: &HostName| applied.host(host).is_none_or(|host| host.replaces.is_some());
+    disagreements(check, view, selection);
     for component in components::all() {
-        for (host, note) in component.agreement(view).refusals {
-            if selection.covers(component.id(), &host) {
-                member(check, &host, note);
-            }
-        }
         let membership = component.membership(view);
         // A host that only lost a role is told of by the data that it serves.
         let left = |name: &String| check.cluster.host(&HostName::from(name.as_str())).is_none();
@@ -82,7 +78,19 @@ pub(super) fn check_without_groups(check: &mut Check<'_>, selection: &Selection)
     newcomers(check, applied.as_ref());
     unwanted_data(check, &exchanged, None, applied.as_ref());
     settings(check, selection);
+    disagreements(check, view, selection);
     check.findings.extend(refused_on(view, &Vec::from_iter(view.facts.keys().cloned()), selection));
+}
+
+/// Hosts that cannot take a value that must be the same across the cluster.
+fn disagreements(check: &mut Check<'_>, view: ClusterFacts<'_>, selection: &Selection) {
+    for component in components::all() {
+        for (host, note) in component.agreement(view).refusals {
+            if selection.covers(component.id(), &host) {
+                member(check, &host, note);
+            }
+        }
+    }
 }
 
 /// What keeps components from hosts that they are new to. Where one serves its data already, it has found a way.
