@@ -57,6 +57,10 @@ struct Board {
     wanted: Option<Generation>,
     /// The digest of its uploads.
     their_uploads: Option<Digest>,
+    /// Whether those have been compared with this host's since the keeper started.
+    uploads_compared: bool,
+    /// Whether uploads that this host has lost are being copied.
+    copying_uploads: bool,
     /// Since when no knock at the other host was answered.
     silent: Option<Instant>,
 }
@@ -140,6 +144,14 @@ impl Keeper {
         let alone = settings.peer.is_some() && peer.is_none() && told.is_none();
         let unsure = alone && newest > 0 && !flag.exists() && since.begun.elapsed() < AFTER_BOOT;
         let withheld = read(runtime(WITHHELD)).or_else(|| unsure.then(|| Note::new("bootstrap-unsure")));
+        // A host that was restored from a snapshot can have the newest generation, but outdated tags.
+        let their_uploads = peer.as_ref().and_then(|seen| seen.status.uploads.clone());
+        let uploads = self.depot.uploads_digest();
+        let unverified = !flag.exists() && !self.board().uploads_compared;
+        let outdated =
+            their_uploads.is_some() && their_uploads != uploads && (unverified || self.board().copying_uploads);
+        let defers = outdated && (peer_serves || since.begun.elapsed() < AFTER_BOOT);
+        let withheld = withheld.or_else(|| defers.then(|| Note::new("bootstrap-uploads-behind")));
         let peer_whole = peer_serves && peer.as_ref().is_some_and(|seen| seen.status.damaged_count == 0);
         let worse = peer_whole && self.board().status.damaged_count > 0;
         since.worse = worse.then(|| since.worse.unwrap_or_else(Instant::now));
@@ -152,8 +164,6 @@ impl Keeper {
         let overdue = in_doubt && since.peer_served.unwrap_or(since.begun).elapsed() > PATIENCE;
         let gone = self.board().silent.is_some_and(|since| since.elapsed() > SILENCE);
         let peer_lost = !peer_serves && (overdue || (gone && since.peer_served.is_some()));
-        let their_uploads = peer.as_ref().and_then(|seen| seen.status.uploads.clone());
-        let uploads = self.depot.uploads_digest();
         let choice = self.choose(settings, peer.and_then(|seen| seen.status.choice), peer_serves, peer_lost);
         let host = settings.me.host.clone();
         let on_standby = choice.host == host && host != settings.primary;
@@ -175,6 +185,8 @@ impl Keeper {
                 },
                 wanted,
                 their_uploads,
+                uploads_compared: board.uploads_compared,
+                copying_uploads: board.copying_uploads,
                 silent: board.silent,
             };
             board.status.clone()
@@ -274,7 +286,10 @@ impl Keeper {
         let (theirs, own) = (self.board().their_uploads.clone(), self.depot.uploads_digest());
         let is_lost = || own.is_none() || (damaged && self.depot.uploads().is_none());
         if theirs.is_some() && ((theirs != *seen && theirs != own) || is_lost()) {
-            repair::uploads(&self.depot, settings)?;
+            let merged = repair::uploads(&self.depot, settings, || self.board().copying_uploads = true);
+            self.board().copying_uploads &= merged.is_err();
+            merged?;
+            self.board().uploads_compared = true;
             *seen = theirs;
         }
         let lacking = damaged.then(|| self.depot.uploads().unwrap_or_default().catalogue().sizes);

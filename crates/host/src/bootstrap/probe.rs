@@ -16,12 +16,15 @@ use crate::{dns, now_ms, web};
 
 /// For a reverse record. Where there is none, a lost resolver is waited for so long.
 const REVERSE: Duration = Duration::from_millis(500);
+const CATCHING_UP: [&str; 2] = ["bootstrap-behind", "bootstrap-uploads-behind"];
 
 pub(crate) fn probe(check: &Check) -> ProbeResult {
     match check {
         Check::Serves { service, address } => serves(service, *address),
         Check::Started { service, address } => match serves(service, *address) {
-            seen if seen.note.as_ref().is_some_and(|note| note.code == "bootstrap-behind") => ProbeResult::good(),
+            seen if seen.note.as_ref().is_some_and(|note| CATCHING_UP.contains(&note.code.as_str())) => {
+                ProbeResult::good()
+            }
             seen => seen,
         },
         Check::ByName { service, by_dns, resolvers } => by_name(service, *by_dns, resolvers),

@@ -35,12 +35,16 @@ pub(super) fn fetch(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest,
 }
 
 /// Takes over what the other host knows of uploads. Those whose blobs cannot be had count as damaged from then on.
-pub(super) fn uploads(depot: &Depot, settings: &Settings) -> Result<(), Error> {
+/// `on_copy` is called first if blobs must be copied, which can take long.
+pub(super) fn uploads(depot: &Depot, settings: &Settings, on_copy: impl FnOnce()) -> Result<(), Error> {
     let Some(peer) = &settings.peer else { return Ok(()) };
     let Some(theirs) = Client::here(&settings.service, peer.address, LIMIT).uploads().map_err(Error::Noted)? else {
         return Ok(());
     };
     let blobs = depot.uploads().unwrap_or_default().news(&theirs).catalogue().sizes;
+    if !depot.lacking(&blobs).is_empty() {
+        on_copy();
+    }
     match depot.hold(blobs.keys()).and_then(|()| fetch(depot, settings, &blobs)) {
         Err(Error::Noted(note)) if note.code == SILENT => Err(Error::Noted(note)),
         _ => depot.restore_uploads(&theirs),
@@ -71,7 +75,7 @@ pub(super) fn complete(depot: &Depot, settings: &Settings, content: &Content) ->
 /// Comes to serve a generation that the other host serves.
 pub(super) fn catch_up(depot: &Depot, settings: &Settings, generation: &Generation) -> Result<(), Error> {
     complete(depot, settings, &generation.content)?;
-    uploads(depot, settings)?;
+    uploads(depot, settings, || ())?;
     depot.stage(generation)?;
     follow(depot, generation)
 }

@@ -96,6 +96,31 @@ impl Demo {
 }
 
 #[test]
+fn a_restored_host_does_not_serve_an_outdated_tag() {
+    let mut demo =
+        deployed("e2e-pair-stale", &EXAMPLE.replace("    mirrors:", "    uploads: true\n    mirrors:"), 3, "");
+    demo.on_primary();
+    demo.log_in("skopeo");
+    assert_eq!(demo.upload("1", 1).0, 0);
+    demo.sh("node2", &format!("cp -a {DIRECTORY} /srv/snapshot"));
+    assert_eq!(demo.upload("2", 2).0, 0);
+    demo.sh("node3", &format!("skopeo delete docker://{NAME}/team/own:1"));
+    let restore = format!("find {DIRECTORY} -mindepth 1 -delete; cp -a /srv/snapshot/. {DIRECTORY}");
+    // The immutable list keeps the host from catching up.
+    demo.sh(
+        "node2",
+        &format!("set -e; systemctl stop quorate-bootstrap-keeper; {restore}; chattr +i {DIRECTORY}/uploads"),
+    );
+    demo.lab.kill("node2").unwrap();
+    demo.lab.start("node2").unwrap();
+    eventually("the host is reported", LIMIT, || demo.status().stdout.contains("bootstrap-uploads-behind"));
+    assert_eq!(demo.have_own("1"), [false; 2]);
+    demo.sh("node2", &format!("chattr -i {DIRECTORY}/uploads"));
+    demo.pair_is_well();
+    assert_eq!([demo.have_own("1"), demo.have_own("2")], [[false; 2], [true; 2]]);
+}
+
+#[test]
 fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     let mut demo = deployed("e2e-uploads", &EXAMPLE.replace("    mirrors:", "    uploads: true\n    mirrors:"), 3, "");
     demo.nothing_to_do();
@@ -363,12 +388,8 @@ fn apply_goes_on_when_the_active_host_dies() {
     eventually("apt is fetching", LIMIT, || demo.try_sh("node3", "ls /var/cache/apt/archives/partial/busybox*").0 == 0);
     demo.lab.kill("node1").unwrap();
     let first = ended(apply);
-    let serves = |demo: &Demo| demo.try_sh("node3", "ss -Hltn sport 8080 | grep .").0 == 0;
-    if !serves(&demo) {
-        println!("once more, after {first:?}");
-        let second = demo.run(&["apply", "--yes"]);
-        assert!(serves(&demo), "{second:?}");
-    }
+    println!("exit {}\n{}{}", first.code, first.stdout, first.stderr);
+    assert_eq!(demo.try_sh("node3", "ss -Hltn sport 8080 | grep .").0, 0, "the first run starts the service");
     demo.lab.start("node1").unwrap();
     demo.pair_is_well();
     demo.apply().expect(0);

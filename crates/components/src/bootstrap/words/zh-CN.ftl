@@ -30,6 +30,7 @@ note-bootstrap-overtaken = 其间有人推送了第 { $number } 代。请查看 
 note-bootstrap-no-peer = 没有另一台火种节点可供获取
 note-bootstrap-not-deployed = 这台主机还没有运行火种节点。请先运行 `quorate apply`
 note-bootstrap-unsure = { $host } 刚刚启动，还没有别的主机告诉它是否有最新的一代。最迟 30 秒后它会提供服务
+note-bootstrap-uploads-behind = { $host } 可能缺少最近的上传（例如从快照恢复）。从另一台主机复制完成后它会恢复服务。若持续如此，请检查其磁盘剩余空间
 note-bootstrap-unsound = { $path } 已损坏且无法删除（{ $error }），因此这台火种节点不再提供任何内容。请检查它的磁盘，然后重启
 note-bootstrap-port-taken = 火种节点要使用端口 { $port }，而 { $unit } 的 { $process } 正在监听它。请停止它，或给端点 `bootstrap` 换一个端口；若是端口 53，请把那台服务器写在 `bootstrap.dns.server` 下
 note-bootstrap-replaces = { $path } 将被替换，其中的镜像源和账号不再生效。要保留它，请把 { $registry } 从 `bootstrap.mirrors` 中去掉
