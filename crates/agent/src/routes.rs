@@ -14,8 +14,8 @@ use serde_json::json;
 use crate::board::Board;
 use crate::metrics;
 
-/// `/healthz`, `/verdict/{name}`, `/primary`, `/replica?max_lag=SECONDS`, `/server/{name}`, `/reach`, `/grant` and
-/// `/metrics`; anything else is not found.
+/// `/healthz`, `/verdict/{name}`, `/primary`, `/replica?max_lag=SECONDS`, `/server/{name}`, `/reach`, `/grant`,
+/// `/brick` and `/metrics`; anything else is not found.
 pub fn router(board: Arc<Board>) -> Router {
     Router::new()
         .route("/healthz", get(healthz))
@@ -26,6 +26,7 @@ pub fn router(board: Arc<Board>) -> Router {
         .route("/server/{name}/last-resort", get(crate::servers::last_resort))
         .route("/server/{name}/beside", get(crate::servers::beside))
         .route("/reach", get(reach))
+        .route(host::glusterfs::peers::ROUTE, get(brick))
         .route("/grant", get(grant))
         .route("/metrics", get(metrics))
         .with_state(board)
@@ -77,6 +78,14 @@ async fn reach(State(board): State<Arc<Board>>) -> Response {
     match board.told() {
         Some(told) => Json(told).into_response(),
         None => StatusCode::SERVICE_UNAVAILABLE.into_response(),
+    }
+}
+
+/// The report of this host's GlusterFS brick for its peers; 503 while its state is unknown.
+async fn brick() -> Response {
+    match tokio::task::spawn_blocking(host::glusterfs::peers::local).await {
+        Ok(Some(report)) => Json(report).into_response(),
+        _ => StatusCode::SERVICE_UNAVAILABLE.into_response(),
     }
 }
 

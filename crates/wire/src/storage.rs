@@ -2,6 +2,7 @@
 //! itself.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
@@ -78,7 +79,47 @@ pub struct Watch {
     pub directory: PathBuf,
     /// Milliseconds from one write through a mount to the next.
     pub every_ms: u64,
+    /// The addresses of `bricks`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub addresses: Vec<IpAddr>,
+    /// The places of the arbiters.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub arbiters: Vec<usize>,
 }
+
+impl Watch {
+    pub fn place_of(&self, host: &str) -> Option<usize> {
+        self.bricks.iter().position(|brick| brick == host)
+    }
+
+    /// The place of this host's brick.
+    pub fn place(&self) -> Option<usize> {
+        self.place_of(&self.host)
+    }
+
+    /// The places of the other bricks in this host's replica set.
+    pub fn peers(&self) -> Vec<usize> {
+        let set = self.sets.iter().map(|set| &set.bricks).find(|bricks| bricks.contains(&self.host));
+        let others = set.unwrap_or(&self.bricks).iter().filter(|host| **host != self.host);
+        others.filter_map(|host| self.place_of(host)).collect()
+    }
+
+    pub fn hosts(&self, places: &[usize]) -> Vec<String> {
+        places.iter().filter_map(|place| self.bricks.get(*place).cloned()).collect()
+    }
+}
+
+/// How many bricks must accept a write in a replica set of this size.
+pub fn quorum(bricks: usize) -> usize {
+    if bricks == 2 { 1 } else { bricks / 2 + 1 }
+}
+
+/// Readings of a brick: the peers that it knows to be rolled back, and those that it cannot query, separated by spaces.
+pub const ROLLED_BACK: &str = "rolledBack";
+pub const UNCHECKED: &str = "unchecked";
+/// Readings of a brick: the number of paths whose copies differ, and the directories with data saved before a repair.
+pub const DIVERGENT: &str = "divergent";
+pub const SAVED: &str = "saved";
 
 /// What is in a brick's directory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,7 +7,8 @@ use minijinja::context;
 use model::{Cluster, Host, HostName, ReplicaSet};
 use wire::engines::Image;
 use wire::storage::{
-    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT, DATA, HEAL_UNIT, JOIN, PORT, VOLUME, alone,
+    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT, DATA, DIVERGENT, HEAL_UNIT, JOIN, PORT, ROLLED_BACK,
+    SAVED, UNCHECKED, VOLUME, alone,
 };
 use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
@@ -37,7 +38,23 @@ const METRICS: &[Metric] = &[
         help: "Files whose copies were changed apart from each other.",
         reading: "splitBrain",
     },
+    Metric {
+        name: "quorate_storage_divergent_files",
+        help: "Files and directories whose copies differ although no heal is pending.",
+        reading: DIVERGENT,
+    },
+    Metric {
+        name: "quorate_storage_stale_bricks",
+        help: "Other bricks that this brick knows to have lost acknowledged writes.",
+        reading: "staleBricks",
+    },
 ];
+
+/// Whether any brick lists the host in this reading.
+fn is_listed(reports: &BTreeMap<HostName, Vec<ProbeReport>>, reading: &str, host: &HostName) -> bool {
+    let lists = reports.values().flatten().filter(|r| r.component == ID).filter_map(|r| r.readings.get(reading));
+    lists.flat_map(|list| list.split(' ')).any(|name| name == host.as_str())
+}
 
 fn probe(name: &str, kind: ProbeKind) -> Probe {
     Probe { component: ID.to_owned(), name: name.to_owned(), kind }
@@ -201,6 +218,7 @@ impl Component for Bricks {
             let cut_off: Vec<_> = told_by(MOUNT).map(|(other, _)| other.as_str()).collect();
             let files = told_by(ID).filter_map(|(_, r)| r.readings.get("unhealed")?.parse::<u64>().ok()).max();
             let note = match files {
+                _ if is_listed(reports, ROLLED_BACK, host) => Note::new("brick-stale-serving"),
                 _ if !cut_off.is_empty() => {
                     Note::new("brick-unreached").with("hosts", cut_off.join(", ")).with("port", PORT)
                 }
@@ -210,6 +228,19 @@ impl Component for Bricks {
             Some((host.clone(), note))
         };
         reports.iter().filter_map(of).collect()
+    }
+
+    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+        let mut remarks = Vec::new();
+        for (host, own) in reports {
+            let Some(brick) = own.iter().find(|r| r.component == ID && r.name == "brick") else { continue };
+            let saved = brick.readings.get(SAVED).filter(|paths| !paths.is_empty());
+            remarks.extend(saved.map(|paths| Note::new("brick-data-saved").with("host", host).with("paths", paths)));
+            if brick.ok && is_listed(reports, UNCHECKED, host) {
+                remarks.push(Note::new("brick-unchecked").with("host", host).with("port", wire::AGENT_PORT));
+            }
+        }
+        remarks
     }
 
     fn metrics(&self) -> &'static [Metric] {
@@ -224,6 +255,8 @@ impl Component for Bricks {
         let own = [
             Watch { name: "healing", expression: any(&METRICS[0]), hold_s: 600, critical: false },
             Watch { name: "split-brain", expression: any(&METRICS[1]), hold_s: 5, critical: true },
+            Watch { name: "divergent", expression: any(&METRICS[2]), hold_s: 5, critical: true },
+            Watch { name: "stale", expression: any(&METRICS[3]), hold_s: 60, critical: true },
         ];
         room::disk_watches(ID).into_iter().chain(own).collect()
     }

@@ -53,12 +53,16 @@ fn touch(unit: &str, effect: UnitEffect) -> Vec<Touch> {
 /// What the watcher with this directory is told.
 pub(super) fn watch(at: At<'_>, dir: &str) -> Resource {
     let volume = at.cluster.glusterfs();
+    let bricks = || volume.into_iter().flat_map(|volume| volume.bricks());
+    let arbiters = volume.iter().flat_map(|volume| &volume.sets).filter_map(|set| set.arbiter.as_ref());
     let watch = wire::storage::Watch {
         host: at.host.name.to_string(),
-        bricks: volume.iter().flat_map(|volume| volume.bricks()).map(HostName::to_string).collect(),
+        bricks: bricks().map(HostName::to_string).collect(),
         sets: volume.filter(|volume| volume.sets.len() > 1).map(volume::sets).unwrap_or_default(),
         directory: volume.map(|volume| volume.directory.clone()).unwrap_or_default().into(),
         every_ms: (names(at.cluster).count() as u64 * WRITE_MS).max(1000),
+        addresses: bricks().filter_map(|host| Some(at.cluster.host(host)?.address)).collect(),
+        arbiters: arbiters.filter_map(|arbiter| bricks().position(|host| host == arbiter)).collect(),
     };
     plain_file(&format!("{dir}/{WATCH}"), config::text(&watch), vec![])
 }

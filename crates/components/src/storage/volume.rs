@@ -65,10 +65,7 @@ pub(super) fn place<'v>(volume: &'v Glusterfs, host: &HostName) -> Option<(&'v R
 
 /// How many bricks of a set must take a write.
 pub(super) fn quorum(set: &ReplicaSet) -> usize {
-    match set.bricks().count() {
-        2 => 1,
-        bricks => bricks / 2 + 1,
-    }
+    wire::storage::quorum(set.bricks().count())
 }
 
 /// The replica sets as hosts are told of them.

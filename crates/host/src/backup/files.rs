@@ -64,15 +64,25 @@ fn mount() -> Result<PathBuf, Error> {
     }
     // A storage that is full can be read.
     let readable = seen.ok || seen.note.as_ref().is_some_and(|note| note.code == "disk-full");
-    point::mounted().filter(|_| readable).ok_or_else(|| {
-        let why = seen.note.unwrap_or_else(|| Note::new("mount-missing"));
-        Error::Noted(Note::new("files-unreadable").with_note("why", &why))
-    })
+    point::mounted()
+        .filter(|_| readable)
+        .ok_or_else(|| unreadable(&seen.note.unwrap_or_else(|| Note::new("mount-missing"))))
+}
+
+fn unreadable(why: &Note) -> Error {
+    Error::Noted(Note::new("files-unreadable").with_note("why", why))
+}
+
+/// A backup of stale files would count as the newest, and retention would delete good ones for it.
+fn current_mount() -> Result<PathBuf, Error> {
+    let mount = mount()?;
+    crate::glusterfs::peers::ensure_current(&mount).map_err(|why| unreadable(&why))?;
+    Ok(mount)
 }
 
 /// Makes one; with the key, reads it back; then lets go what need not be kept any longer.
 pub(super) fn take(context: &Context, identity: Option<&Secret>) -> Result<ListedFiles, Error> {
-    let (mount, target) = (mount()?, &context.target);
+    let (mount, target) = (current_mount()?, &context.target);
     // This host makes one at a time: what else it has begun was cut off.
     let present = present(context)?;
     for wreck in present.begun.iter().filter(|it| it.host == context.config.host && it.cluster == own(context)) {
@@ -131,7 +141,7 @@ fn archive(context: &Context, top: &Path, name: &str) -> Result<u64, Error> {
     }
     tar::only_moved(&missed)?;
     // A storage that has gone as a whole looks like files that were removed.
-    mount()?;
+    current_mount()?;
     let runtime = Path::new(wire::RUNTIME_DIR);
     let list: String = missed.iter().flat_map(|line| [line, "\n"]).collect();
     crate::store::replace(&runtime.join(MISSED), list.as_bytes(), 0o600)?;

@@ -14,7 +14,9 @@ use wire::engines::CURRENT;
 
 /// Whether a unit that did not start was stopped by its hosts' own recovery, and has been started by that since.
 pub(crate) fn starts_by_itself(unit: &str) -> bool {
-    galera::is_held(unit) && galera::comes_back()
+    // A brick that waits for its peers or for a refill needs the units that are started after it.
+    let is_waiting_brick = unit == wire::storage::BRICK_UNIT && glusterfs::admission::is_pending();
+    is_waiting_brick || (galera::is_held(unit) && galera::comes_back())
 }
 
 /// Whether a unit waits for something that may never come, and heeds no request to stop meanwhile.

@@ -75,6 +75,7 @@ mod secrets;
 mod services;
 mod snapshots;
 mod soak;
+mod stale_bricks;
 mod status;
 mod storage;
 mod survive;

@@ -170,9 +170,7 @@ fn three_copies_outlive_any_host_too() {
     demo.sh("node4", "echo new > /grdata/late; sync /grdata/late");
     demo.lab.kill_all(&["node2", "node3"]).unwrap();
     demo.lab.start("node1").unwrap();
-    eventually("its brick runs", LIMIT, || {
-        demo.try_sh("node1", "systemctl is-active quorate-brick quorate-mount").0 == 0
-    });
+    eventually("it is mounted", LIMIT, || demo.try_sh("node1", "systemctl is-active quorate-mount").0 == 0);
     for host in ["node1", "node4"] {
         assert_ne!(demo.try_sh(host, "dd if=/grdata/late iflag=direct bs=1M count=1").1, "old\n", "{host}");
     }

@@ -5,11 +5,13 @@ use std::fs::{self, DirBuilder};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 
+use failover::bricks::Ledger;
 use rustix::fs::{XattrFlags, getxattr, listxattr, setxattr};
 use wire::Note;
-use wire::storage::{BRICK_DIR, BrickFacts, DATA, NewBrick, PLACE, VOLUME_ID};
+use wire::storage::{BRICK_DIR, BrickFacts, DATA, NewBrick, PLACE, VOLUME_ID, Watch};
 
 use super::aside::Aside;
+use super::ledger::{self, LedgerFile};
 use crate::error::Error;
 use crate::{mounts, queries, store};
 
@@ -33,7 +35,7 @@ fn prepared(data: &Path) -> bool {
 }
 
 /// A directory that cannot be read is not taken for empty.
-fn filled(data: &Path) -> bool {
+pub(super) fn filled(data: &Path) -> bool {
     let own = |name: &str| name.starts_with(OWN) || name == "lost+found";
     match fs::read_dir(data) {
         Ok(mut entries) => entries.any(|entry| !entry.is_ok_and(|entry| own(&entry.file_name().to_string_lossy()))),
@@ -43,6 +45,14 @@ fn filled(data: &Path) -> bool {
 
 fn number(path: &Path) -> u64 {
     fs::read_to_string(path).ok().and_then(|text| text.trim().parse().ok()).unwrap_or(0)
+}
+
+pub(super) fn generation(directory: &Path) -> u64 {
+    number(&directory.join(GENERATION))
+}
+
+pub(super) fn configuration() -> Result<Watch, Error> {
+    crate::storage::told(BRICK_DIR).map_err(|_| Error::Noted(Note::new("brick-not-configured")))
 }
 
 pub(super) fn generations(data: &Path) -> BTreeMap<String, u64> {
@@ -61,7 +71,7 @@ pub fn facts(directory: &Path) -> BrickFacts {
         place: fs::read_to_string(directory.join(PLACE)).ok().map(|place| crate::command::tame(&place)),
         prepared: prepared(&data),
         filled: filled(&data),
-        generation: number(&directory.join(GENERATION)),
+        generation: generation(directory),
         generations: generations(&data),
         system_disk: queries::own_disk(&data),
         unmounted: mounts::unmounted(&data),
@@ -79,7 +89,7 @@ pub fn starting(directory: &Path) -> Result<(), Error> {
         return Err(Error::Noted(Note::new("brick-not-prepared").with("directory", directory.display())));
     }
     // A disk that was replaced, and has been put back.
-    if number(&directory.join(GENERATION)) < number(Path::new(LAST_MADE)) {
+    if generation(directory) < number(Path::new(LAST_MADE)) {
         return Err(Error::Noted(Note::new("brick-outdated").with("path", directory.join(DATA).display())));
     }
     Ok(())
@@ -93,32 +103,47 @@ pub fn prepare(brick: &NewBrick) -> Result<(), Error> {
         return Err(Error::Noted(note.with("wanted", &brick.place).with("found", "none")));
     }
     if !brick.sources.is_empty() {
-        call_empty(brick).map_err(|why| Error::Noted(Note::new("brick-not-noted").with("why", why)))?;
+        let counter = (brick.subvolume.clone(), brick.generation);
+        call_empty(Path::new(JOIN_POINT), &brick.subvolume, &brick.sources, counter)
+            .map_err(|why| Error::Noted(Note::new("brick-not-noted").with("why", why)))?;
     }
-    let make = |path: &Path, mode| {
-        DirBuilder::new().recursive(true).mode(mode).create(path).map_err(Error::file("cannot make", path))
-    };
-    make(&data, 0o755)?;
-    make(&data.join(OWN).join("indices"), 0o700)?;
+    create_directory(&data, 0o755)?;
     store::replace(&brick.directory.join(PLACE), format!("{}\n", brick.place).as_bytes(), 0o644)?;
     let generation = format!("{}\n", brick.generation);
     store::replace(&brick.directory.join(GENERATION), generation.as_bytes(), 0o644)?;
     if brick.generation != number(Path::new(LAST_MADE)) {
         store::replace(Path::new(LAST_MADE), generation.as_bytes(), 0o644)?;
     }
-    setxattr(&data, ID, &volume_id(), XattrFlags::empty())
-        .map_err(|e| Error::file("cannot set an attribute of", &data)(e.into()))?;
-    fs::File::open(&data).and_then(|data| data.sync_all()).map_err(Error::file("cannot write", &data))
+    initialize(&data, &ledger::initial(brick.generation))
+}
+
+fn create_directory(path: &Path, mode: u32) -> Result<(), Error> {
+    DirBuilder::new().recursive(true).mode(mode).create(path).map_err(Error::file("cannot create", path))
+}
+
+/// Turns an empty directory into one that GlusterFS serves.
+pub(super) fn initialize(data: &Path, ledger: &Ledger) -> Result<(), Error> {
+    create_directory(&data.join(OWN).join("indices"), 0o700)?;
+    LedgerFile::open(data)?.store(ledger)?;
+    setxattr(data, ID, &volume_id(), XattrFlags::empty())
+        .map_err(|e| Error::file("cannot set an attribute of", data)(e.into()))?;
+    fs::File::open(data).and_then(|data| data.sync_all()).map_err(Error::file("cannot write", data))
 }
 
 /// Has every brick with the files note that this one lacks them all.
-fn call_empty(brick: &NewBrick) -> Result<(), String> {
-    let set = Aside::of_set(Path::new(JOIN_POINT))?;
-    set.wait_for(&brick.sources)?;
-    let (latest, generation) = (format!("{LATEST}{}", brick.subvolume), brick.generation.to_be_bytes());
+/// `counter` is stored at the top of the volume, where a change restarts the self-heal daemons.
+pub(super) fn call_empty(
+    point: &Path,
+    subvolume: &str,
+    sources: &[String],
+    counter: (String, u64),
+) -> Result<(), String> {
+    let set = Aside::of_set(point)?;
+    set.wait_for(sources)?;
+    let (latest, generation) = (format!("{LATEST}{}", counter.0), counter.1.to_be_bytes());
     setxattr(&set.point, latest, &generation, XattrFlags::empty()).map_err(|e| e.to_string())?;
-    set.blame(&brick.subvolume, Path::new(".")).map_err(|e| e.to_string())?;
-    set.reaches(&brick.sources)
+    set.blame(subvolume, Path::new(".")).map_err(|e| e.to_string())?;
+    set.reaches(sources)
 }
 
 #[cfg(test)]

@@ -45,7 +45,7 @@ pub(super) fn repair_if_due(data: &Path, repaired: &mut Option<PathBuf>) {
 }
 
 /// The identifier as GlusterFS writes it, below its two directories.
-fn handle(path: &Path) -> Option<PathBuf> {
+pub(super) fn handle(path: &Path) -> Option<PathBuf> {
     let mut id = [0; 16];
     lgetxattr(path, "trusted.gfid", &mut id).ok()?;
     let hex = store::hex(&id);

@@ -9,10 +9,13 @@ use std::time::Duration;
 
 use rustix::fs::lgetxattr;
 use serde::{Deserialize, Serialize};
-use wire::storage::{BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT, DATA, HEAL_UNIT, VOLUME, Watch, subvolume};
+use wire::storage::{
+    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT, DATA, DIVERGENT, HEAL_UNIT, ROLLED_BACK, SAVED, UNCHECKED, VOLUME,
+    Watch, subvolume,
+};
 use wire::{BEHIND, COPY, Note};
 
-use super::{brick, handles, program, removals};
+use super::{admission, brick, handles, peers, program, refill, removals, scrub};
 use crate::error::Error;
 use crate::probes::{ProbeResult, unit};
 use crate::storage::{ROUND, publish, read, superseded, told};
@@ -70,6 +73,15 @@ fn look(watch: &Watch) -> HealingFacts {
     HealingFacts { at: clock::now(), unhealed: if behind.is_empty() { 0 } else { files.len() }, behind, split: 0 }
 }
 
+/// The places of the bricks that lack changes which this brick has.
+pub(super) fn blamed(watch: &Watch) -> BTreeSet<usize> {
+    watched().unwrap_or_else(|| look(watch)).behind.iter().filter_map(|host| watch.place_of(host)).collect()
+}
+
+fn watched() -> Option<HealingFacts> {
+    read::<HealingFacts>(Path::new(SEEN)).filter(|seen| clock::now().saturating_sub(seen.at) < FRESH)
+}
+
 /// The files in what `glfsheal … split-brain-info` prints, brick by brick.
 fn split_files(printed: &str) -> BTreeSet<String> {
     printed.lines().filter(|line| line.starts_with(['/', '<'])).map(command::tame).collect()
@@ -118,6 +130,9 @@ pub fn watch() -> Result<(), Error> {
     let shared = Arc::clone(&seen);
     std::thread::spawn(move || find_split(&shared));
     let data = told(BRICK_DIR)?.directory.join(DATA);
+    admission::monitor(&told(BRICK_DIR)?);
+    std::thread::spawn(refill::watch);
+    scrub::start();
     let (repaired, compared) = (data.clone(), data.clone());
     std::thread::spawn(move || removals::watch(&compared));
     std::thread::spawn(move || {
@@ -148,18 +163,21 @@ fn has_just_started() -> bool {
 }
 
 pub fn probe() -> ProbeResult {
-    let told = told(BRICK_DIR).ok();
-    let watched = read::<HealingFacts>(Path::new(SEEN)).filter(|seen| clock::now().saturating_sub(seen.at) < FRESH);
+    let told = match brick::configuration() {
+        Ok(told) => told,
+        Err(error) => return ProbeResult::bad(error.note()),
+    };
+    let (watched, report, scrub) = (watched(), peers::local().unwrap_or_default(), scrub::summary());
     let split = watched.as_ref().map_or(0, |seen| seen.split);
     // The guard is told what is, and not what was a second ago.
-    let seen = told.as_ref().filter(|_| rustix::process::geteuid().is_root()).map(look).or(watched).unwrap_or_default();
-    let directory = told.map(|told| told.directory).unwrap_or_default();
+    let seen = rustix::process::geteuid().is_root().then(|| look(&told)).or(watched).unwrap_or_default();
+    let directory = &told.directory;
     let runs = unit::active(BRICK_UNIT);
     let mut helpers = [(HEAL_UNIT, "heal"), (BRICK_WATCH_UNIT, "watch")].into_iter();
     let remark = |note| ProbeResult { note: Some(note), ..ProbeResult::good() };
     let result = if !runs.ok {
-        let lost = rustix::process::geteuid().is_root().then(|| brick::starting(&directory).err()).flatten();
-        lost.map_or(runs, |error| ProbeResult::bad(error.note()))
+        let lost = rustix::process::geteuid().is_root().then(|| brick::starting(directory).err()).flatten();
+        lost.map(|error| error.note()).or(report.obstacle).map_or(runs, ProbeResult::bad)
     } else if has_just_started() {
         ProbeResult::bad(Note::new("brick-starting"))
     } else if split > 0 && seen.unhealed > 0 {
@@ -170,10 +188,24 @@ pub fn probe() -> ProbeResult {
     } else if let Some((unit, task)) = helpers.find(|(unit, _)| !unit::active(unit).ok) {
         remark(Note::new("brick-unaided").with("unit", unit).with("task", task))
     } else {
-        ProbeResult::good()
+        scrub.note(&told).map_or_else(ProbeResult::good, remark)
     };
-    let behind = seen.behind.into_iter().collect::<Vec<_>>().join(" ");
-    result.reading(COPY, "yes").reading(BEHIND, behind).reading("unhealed", seen.unhealed).reading("splitBrain", split)
+    let rolled_back = told.hosts(&report.rolled_back);
+    // The pending heals of an excluded brick are as outdated as its files.
+    let is_excluded = report.brick.is_some_and(|brick| brick.ledger.excluded.is_some());
+    let behind: BTreeSet<_> = seen.behind.into_iter().filter(|_| !is_excluded).chain(rolled_back.clone()).collect();
+    let behind = Vec::from_iter(behind).join(" ");
+    let saved: Vec<_> = refill::set_aside(directory, refill::KEPT).iter().map(|it| it.display().to_string()).collect();
+    result
+        .reading(COPY, "yes")
+        .reading(BEHIND, behind)
+        .reading("unhealed", seen.unhealed)
+        .reading("splitBrain", split)
+        .reading(ROLLED_BACK, rolled_back.join(" "))
+        .reading("staleBricks", rolled_back.len())
+        .reading(UNCHECKED, told.hosts(&report.unreachable).join(" "))
+        .reading(DIVERGENT, scrub.divergent.len())
+        .reading(SAVED, saved.join(", "))
 }
 
 #[cfg(test)]
@@ -192,6 +224,8 @@ mod tests {
             sets: vec![],
             directory: directory.path().to_owned(),
             every_ms: 1000,
+            addresses: vec![],
+            arbiters: vec![],
         };
         let index = data.join(INDEX);
         for made in [&index, &data.join(".glusterfs/ab/cd"), &data.join("folder")] {
@@ -213,6 +247,11 @@ mod tests {
         assert_eq!(note("file", 1, 0), (0, String::new()), "healed, and not struck out yet");
         assert_eq!(note("file", 1, 3), (2, "b".to_owned()));
         assert_eq!(note("folder", 2, 1), (2, "bc".to_owned()));
+    }
+
+    #[test]
+    fn a_host_without_a_brick_configuration_reports_that() {
+        assert_eq!(probe().note.unwrap().code, "brick-not-configured");
     }
 
     #[test]

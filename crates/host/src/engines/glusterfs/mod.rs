@@ -1,14 +1,19 @@
 //! GlusterFS on a host: its brick and its client.
 
+pub mod admission;
 mod aside;
 pub mod brick;
 pub mod client;
 pub(crate) mod growth;
 mod handles;
 pub mod healing;
+mod ledger;
 pub mod names;
+pub mod peers;
 pub mod program;
+pub mod refill;
 mod removals;
+pub mod scrub;
 
 use std::fs;
 use std::path::Path;

@@ -177,10 +177,8 @@ pub(super) fn watch(data: &Path) {
 /// `since`: what has not changed from then on was compared.
 fn compare_while_due(since: &mut i64) -> Result<(), String> {
     let told = told(BRICK_DIR).map_err(|e| e.to_string())?;
-    let place = |host: &String| told.bricks.iter().position(|brick| brick == host);
-    let hosts = told.sets.iter().map(|set| &set.bricks).find(|bricks| bricks.contains(&told.host));
-    let places: Vec<_> = hosts.unwrap_or(&told.bricks).iter().filter_map(place).collect();
-    let (own, data) = (place(&told.host).ok_or("this host has no brick")?, told.directory.join(DATA));
+    let places: Vec<_> = told.peers().into_iter().chain(told.place()).collect();
+    let (own, data) = (told.place().ok_or("this host has no brick")?, told.directory.join(DATA));
 
     let point = |name: &str| Path::new(POINTS).join(name);
     let mount = |place: &usize| Ok((*place, Aside::of_brick(*place, &point(&subvolume(*place)))?));

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Subcommand;
-use host::glusterfs::{brick, client, healing, names, program};
+use host::glusterfs::{admission, client, healing, names, program, refill, scrub};
 use host::nfs;
 use host::storage::{point, writing};
 
@@ -32,6 +32,15 @@ pub enum Work {
     },
     #[command(hide = true)]
     WatchBrick,
+    // Operators run these four on a storage host.
+    #[command(hide = true)]
+    AcceptBrick,
+    #[command(hide = true)]
+    RefillBrick,
+    #[command(hide = true)]
+    VerifyBrick,
+    #[command(hide = true)]
+    KeepCopy { path: PathBuf },
     #[command(hide = true)]
     MountStarting { path: PathBuf },
     #[command(hide = true)]
@@ -59,9 +68,13 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
     match work {
         Work::Backup(args) => backup::take(args, texts)?,
         Work::Restore(args) => backup::restore(args, texts)?,
-        Work::BrickStarting { directory } => brick::starting(directory).map_err(failed)?,
+        Work::BrickStarting { directory } => admission::check_start(directory).map_err(failed)?,
         Work::Inside { program, arguments } => match program::inside(program, arguments).map_err(failed)? {},
         Work::WatchBrick => healing::watch().map_err(failed)?,
+        Work::AcceptBrick => refill::accept().map_err(failed)?,
+        Work::RefillBrick => refill::request().map_err(failed)?,
+        Work::VerifyBrick => scrub::verify().map_err(failed)?,
+        Work::KeepCopy { path } => scrub::keep_copy(path).map_err(failed)?,
         Work::MountStarting { path } => client::starting(path).map_err(failed)?,
         Work::MountStarted => client::started(),
         Work::MountReloading { client } => names::changed(*client).map_err(failed)?,

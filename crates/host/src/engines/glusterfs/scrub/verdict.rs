@@ -1,0 +1,93 @@
+//! Decides which copies of a path are damaged.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
+
+use wire::bootstrap::Digest;
+
+/// One brick's copy of a path.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Replica {
+    /// The entries of a directory.
+    pub names: Option<BTreeSet<OsString>>,
+    /// GlusterFS's inode number of any other file. `None` if the file was not created through GlusterFS.
+    pub inode: Option<u64>,
+    /// The content of a regular file. An arbiter has none.
+    pub digest: Option<Digest>,
+}
+
+pub(super) type Replicas = BTreeMap<usize, Replica>;
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Verdict {
+    Equal,
+    /// These bricks lack entries of the directory, and have none that healing would remove.
+    EntriesMissing(Vec<usize>),
+    /// The local file was replaced by another one.
+    Foreign,
+    /// The local content is wrong.
+    Damaged,
+    /// These bricks have different content, and nothing indicates that the local content is wrong.
+    ContentDiffers(Vec<usize>),
+    /// Another brick or the operator must act.
+    Undecided,
+}
+
+fn majority<T: PartialEq + Copy>(values: impl Iterator<Item = T>) -> Option<T> {
+    let values: Vec<_> = values.collect();
+    values.iter().copied().find(|value| values.iter().filter(|other| *other == value).count() * 2 > values.len())
+}
+
+pub(super) fn places(replicas: &Replicas, matches: impl Fn(&Replica) -> bool) -> Vec<usize> {
+    replicas.iter().filter(|(_, replica)| matches(replica)).map(|(place, _)| *place).collect()
+}
+
+/// `edited`: the local file was modified without GlusterFS, which breaks a tie.
+pub(super) fn judge(own: &Replica, replicas: &Replicas, edited: bool) -> Verdict {
+    let all = || replicas.values();
+    if all().any(|other| other.names != own.names) {
+        let Some(names) = &own.names else { return Verdict::Undecided };
+        let lacking = places(replicas, |it| it.names.as_ref().is_some_and(|it| it != names && it.is_subset(names)));
+        let decided = majority(all()) == Some(own) && !lacking.is_empty();
+        return if decided { Verdict::EntriesMissing(lacking) } else { Verdict::Undecided };
+    }
+    let digests = || all().filter_map(|other| other.digest.as_ref());
+    if all().any(|other| other.inode != own.inode) {
+        let outvoted = majority(all().map(|other| other.inode)).flatten().is_some_and(|it| Some(it) != own.inode);
+        return if outvoted { Verdict::Foreign } else { Verdict::Undecided };
+    }
+    match &own.digest {
+        _ if digests().min() == digests().max() => Verdict::Equal,
+        None => Verdict::Undecided,
+        Some(digest) if majority(digests()).map_or(edited, |most| most != digest) => Verdict::Damaged,
+        Some(_) => Verdict::ContentDiffers(places(replicas, |it| it.digest.is_some() && it.digest != own.digest)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_copy_is_condemned_only_by_a_majority_or_by_a_direct_edit() {
+        let file = |inode, byte| Replica { names: None, inode: Some(inode), digest: Some(Digest::new([byte; 32])) };
+        let arbiter = || Replica { inode: Some(1), ..Replica::default() };
+        let dir =
+            |names: &str| Replica { names: Some(names.split(' ').map(Into::into).collect()), ..Replica::default() };
+        for (replicas, edited, expected) in [
+            ([file(1, 1), file(1, 1), arbiter()], true, Verdict::Equal),
+            ([file(1, 2), file(1, 1), file(1, 1)], false, Verdict::Damaged),
+            ([file(1, 1), file(1, 1), file(1, 2)], true, Verdict::ContentDiffers(vec![2])),
+            ([file(1, 2), file(1, 1), arbiter()], true, Verdict::Damaged),
+            ([file(1, 2), file(1, 1), arbiter()], false, Verdict::ContentDiffers(vec![1])),
+            ([file(2, 2), file(1, 1), arbiter()], false, Verdict::Foreign),
+            ([file(1, 1), file(2, 2), arbiter()], false, Verdict::Undecided),
+            ([dir("a b"), dir("a"), dir("a b")], false, Verdict::EntriesMissing(vec![1])),
+            ([dir("a b"), dir("a c"), dir("a b")], false, Verdict::Undecided),
+            ([dir("a"), dir("a"), dir("a b")], false, Verdict::Undecided),
+        ] {
+            let replicas: Replicas = replicas.into_iter().enumerate().collect();
+            assert_eq!(judge(&replicas[&0], &replicas, edited), expected, "{replicas:?}");
+        }
+    }
+}
