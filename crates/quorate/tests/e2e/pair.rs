@@ -382,13 +382,21 @@ fn apply_goes_on_when_the_active_host_dies() {
         "  bootstrap:\n",
         &format!("  services:\n    - {{ name: web, role: build, ports: [8080], {run} }}\n  bootstrap:\n"),
     );
-    let slow = format!("ip daddr {} tcp sport 443 limit rate over 100 kbytes/second drop", demo.address("node3"));
+    let slow = format!("ip daddr {} tcp sport 443 limit rate over 30 kbytes/second drop", demo.address("node3"));
     demo.sh("node1", &format!("nft 'add table inet slow; add chain inet slow out {{ type filter hook output priority 0; }}; add rule inet slow out {slow}'"));
+    let plan = demo.run(&["plan", "--json"]).json();
     let apply = demo.spawn(&["apply", "--yes"]);
+    // The guard may refuse to restart an agent once node1 is down.
+    eventually("the agents are updated", LIMIT, || {
+        let journal = demo.run_directory(apply.id()).and_then(|run| fs::read_to_string(run.join("journal.jsonl")).ok());
+        let entries = journal.iter().flat_map(|text| text.lines()).flat_map(serde_json::from_str::<serde_json::Value>);
+        let done: Vec<_> =
+            entries.filter(|entry| entry["outcome"] == "done").map(|entry| entry["step"].clone()).collect();
+        plan["steps"].as_array().unwrap().iter().all(|step| step["component"] != "agent" || done.contains(&step["id"]))
+    });
     eventually("apt is fetching", LIMIT, || demo.try_sh("node3", "ls /var/cache/apt/archives/partial/busybox*").0 == 0);
     demo.lab.kill("node1").unwrap();
-    let first = ended(apply);
-    println!("exit {}\n{}{}", first.code, first.stdout, first.stderr);
+    ended(apply).expect(3);
     assert_eq!(demo.try_sh("node3", "ss -Hltn sport 8080 | grep .").0, 0, "the first run starts the service");
     demo.lab.start("node1").unwrap();
     demo.pair_is_well();
