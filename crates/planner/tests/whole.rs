@@ -186,19 +186,18 @@ fn what_is_in_the_way_of_a_new_server_is_refused() {
     }
 }
 
-/// What hosts remember that were deployed by the first version whose clusters are taken over, as it was recorded there.
-#[test]
-fn a_cluster_of_the_first_format_is_taken_over() {
-    let state: ClusterState = serde_json::from_str(include_str!("../../wire/fixtures/format-1/state.json")).unwrap();
+fn recorded(release: &str, name: &str) -> String {
+    std::fs::read_to_string(format!("{}/../wire/fixtures/{release}/{name}.json", env!("CARGO_MANIFEST_DIR"))).unwrap()
+}
+
+/// Plans against the recorded hosts of a released version. Nothing may be refused or removed.
+fn restarts_when_taking_over(release: &str) -> BTreeSet<String> {
+    let state: ClusterState = serde_json::from_str(&recorded(release, "state")).unwrap();
     let file = state.file.clone();
     let mut world = World::of(model::parse(&file).unwrap(), true);
-    let manifests = [
-        ("node1", include_str!("../../wire/fixtures/format-1/node1.manifest.json")),
-        ("node2", include_str!("../../wire/fixtures/format-1/node2.manifest.json")),
-        ("node3", include_str!("../../wire/fixtures/format-1/node3.manifest.json")),
-    ];
-    for (host, manifest) in manifests {
-        let manifest: serde_json::Value = serde_json::from_str(manifest).unwrap();
+    for host in ["node1", "node2", "node3"] {
+        let manifest: serde_json::Value =
+            serde_json::from_str(&recorded(release, &format!("{host}.manifest"))).unwrap();
         let words = |value: &serde_json::Value| value.as_str().unwrap().to_owned();
         let facts = world.facts.get_mut(&host.into()).unwrap();
         facts.cluster = Some(words(&manifest["cluster"]));
@@ -207,27 +206,36 @@ fn a_cluster_of_the_first_format_is_taken_over() {
         facts.state = Some(state.clone());
     }
     assert_eq!(all(&world), [""; 0]);
-    let plan = with_first_files(world).plan();
+    let plan = with_recorded_files(world, release).plan();
     assert!(plan.leftovers.is_empty(), "{:?}", plan.leftovers);
     let changes = plan.steps.iter().flat_map(|step| &step.changes);
-    let restarts: BTreeSet<_> = changes.filter(|c| c.kind == ChangeKind::Restart).map(|c| c.key.as_str()).collect();
-    // The server has other settings by now, and Quorate's own daemons another program. etcd and keepalived go on.
-    let reasoned = ["unit:mariadb.service", "unit:quorate-agent.service", "unit:quorate-galera-recover.service"];
-    assert_eq!(restarts, reasoned.into());
     assert!(plan.steps.iter().all(|step| step.blocked.is_none()));
+    changes.filter(|c| c.kind == ChangeKind::Restart).map(|c| c.key.clone()).collect()
 }
 
-/// The hosts have the first version's program, and the configuration files that it wrote.
-fn with_first_files(mut world: World) -> World {
-    let written = [
-        ("node1", include_str!("../../wire/fixtures/format-1/node1.files.json")),
-        ("node2", include_str!("../../wire/fixtures/format-1/node2.files.json")),
-        ("node3", include_str!("../../wire/fixtures/format-1/node3.files.json")),
-    ];
+#[test]
+fn a_cluster_of_the_first_format_is_taken_over() {
+    // The server has other settings by now, and Quorate's own daemons another program. etcd and keepalived go on.
+    let reasoned = ["unit:mariadb.service", "unit:quorate-agent.service", "unit:quorate-galera-recover.service"];
+    assert_eq!(restarts_when_taking_over("format-1"), reasoned.map(String::from).into());
+}
+
+#[test]
+fn a_cluster_of_dba2f92f_is_taken_over() {
+    let restarts = restarts_when_taking_over("dba2f92f");
+    assert!(restarts.contains("unit:quorate-agent.service"), "{restarts:?}");
+    for unit in ["keepalived", "haproxy", "quorate-gateway", "quorate-service-web"] {
+        assert!(!restarts.contains(&format!("unit:{unit}.service")), "{restarts:?}");
+    }
+}
+
+/// The hosts have a released version's binary, and the configuration files that it wrote.
+fn with_recorded_files(mut world: World, release: &str) -> World {
     world.facts.values_mut().for_each(|facts| facts.interfaces[0].name = "host0".to_owned());
     let wanted = desired::per_host(&desired::parts(&world.cluster, &world.facts, None, desired::Supply::Packages));
-    for (host, files) in written {
-        let files: BTreeMap<PathBuf, String> = serde_json::from_str(files).unwrap();
+    for host in ["node1", "node2", "node3"] {
+        let files: BTreeMap<PathBuf, String> =
+            serde_json::from_str(&recorded(release, &format!("{host}.files"))).unwrap();
         for resource in &wanted[&host.into()] {
             if matches!(resource, Resource::Program { .. }) {
                 world = world.with(host, &resource.key(), Difference::Differs(vec![]));

@@ -3,6 +3,8 @@
 //! What is proved here is proved by looking at the hosts, not by believing the program's own output.
 #![allow(clippy::disallowed_methods, clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
+#[path = "../ended/mod.rs"]
+mod ended;
 #[path = "../format_1/mod.rs"]
 mod format_1;
 #[path = "../messages/mod.rs"]
@@ -78,7 +80,6 @@ mod soak;
 mod stale_bricks;
 mod status;
 mod storage;
-mod survive;
 mod time;
 mod total_loss;
 mod upgrade;

@@ -407,7 +407,9 @@ fn only_two_copies_without_an_arbiter_part_ways() {
             demo.take_glusterfs_from_the_image();
         }
         let foretold = msg!("note-glusterfs-may-split", one = "node1", other = "node2");
-        let said = crate::survive::run(demo.directory(), &["survive", demo.file().to_str().unwrap()]).expect(0).stdout;
+        let mut survive = std::process::Command::new(&demo.program);
+        let output = survive.args(["survive", "--lang", "en"]).arg(demo.file()).output().unwrap();
+        let said = crate::support::Ended::from(output).expect(0).stdout;
         assert_eq!(said.says(foretold), parts, "{said}");
         demo.apply().expect(0);
         demo.sh("node1", "echo before > /grdata/file; sync /grdata/file");

@@ -1,162 +1,9 @@
-//! Wrong input: refused before anything is touched, with the place and the way out, and never with a panic.
+//! Unusable hosts are reported before anything is changed.
 
-use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
-use crate::messages::{Expected, Says, msg};
-use crate::support::{Demo, Ended, HOSTS};
-
-/// The program, without any host.
-fn run(directory: &Path, words: &[&str]) -> Ended {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_quorate"));
-    command.args(words).current_dir(directory).env("XDG_STATE_HOME", directory.join("state")).env("LANG", "C");
-    command.env_remove("SSH_AUTH_SOCK");
-    let ended: Ended = command.stdin(Stdio::null()).output().unwrap().into();
-    never_panics(words, &ended);
-    ended
-}
-
-#[track_caller]
-fn never_panics(words: &[&str], ended: &Ended) {
-    for text in ["panicked", "RUST_BACKTRACE", "unwrap", "src/"] {
-        assert!(!ended.stderr.contains(text), "{words:?}: {}", ended.stderr);
-    }
-    assert!([0, 1, 2, 3, 4].contains(&ended.code), "{words:?} ended with {}", ended.code);
-}
-
-const EXAMPLE: &str = include_str!("../../../../examples/three-node.yaml");
-
-#[test]
-fn wrong_files_are_refused_with_the_place_and_the_way_out() {
-    let directory = tempfile::tempdir().unwrap();
-    let path = |name: &str| directory.path().join(name);
-    std::fs::write(path("id.pub"), "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAA me\n").unwrap();
-    // A public key under a name that does not say so.
-    std::fs::write(path("key"), "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAA me\n").unwrap();
-    let key = |name: &str| format!("keyFile: {}", path(name).display());
-    let replaced = |from: &str, to: &str| {
-        assert!(EXAMPLE.contains(from), "{from}");
-        EXAMPLE.replacen(from, to, 1)
-    };
-    let old_key = "keyFile: ~/.ssh/id_ed25519";
-    // What is in the file, and what must be said about it: the place as line:column, what was found, what to write.
-    let cases: [(&str, String, &[Expected]); 9] = [
-        (
-            "bracket",
-            replaced("[control, gateway, database]", "[control, gateway"),
-            &[
-                "cluster.yaml:24:".into(),
-                msg!("problem-yaml-syntax", detail = "comma").or(msg!("problem-yaml-syntax", detail = "bracket-close")),
-            ],
-        ),
-        (
-            "key",
-            replaced("failureDomain:", "failureDomian:"),
-            &["failureDomian".into(), "failureDomain".into(), "cluster.yaml:24:".into()],
-        ),
-        ("twice", replaced("name: node2,", "name: node1,"), &["node1".into()]),
-        ("type", replaced("name: demo", "name: [demo]"), &["cluster.yaml:".into()]),
-        ("empty", String::new(), &["quorate init".into()]),
-        ("password", replaced("user: root", "user: root\n    password: hunter2"), &["passwordFrom".into()]),
-        ("vip", replaced("vip: 10.88.0.100", "vip: 10.88.0.11"), &["10.88.0.11".into(), "node1".into()]),
-        (
-            "even",
-            replaced("node3, address", "node3, address").replacen(
-                "roles: [control, gateway, database], failureDomain: { rack: c }",
-                "roles: [gateway, database], failureDomain: { rack: c }",
-                1,
-            ),
-            &[msg!("problem-etcd-even", members = 2)],
-        ),
-        ("binary", "\u{0}\u{1}\u{fffd}: [".to_owned(), &["cluster.yaml:".into()]),
-    ];
-    for (name, text, said) in cases {
-        std::fs::write(path("cluster.yaml"), text).unwrap();
-        for command in ["check", "plan", "apply", "status", "destroy"] {
-            let ended = run(directory.path(), &[command]).expect(2);
-            for expected in said {
-                assert!(ended.stderr.says(expected), "{name}, {command}: {expected:?} is not in {}", ended.stderr);
-            }
-            assert!(!ended.stderr.contains("hunter2"), "{name}: a password is shown");
-        }
-    }
-    std::fs::write(path("cluster.yaml"), [0xff, 0xfe, 0x00, 0x80]).unwrap();
-    let ended = run(directory.path(), &["check"]).expect(2);
-    assert!(ended.stderr.contains("cluster.yaml"), "{}", ended.stderr);
-
-    // What the file says is right; what it names is not.
-    let mut keygen = Command::new("ssh-keygen");
-    keygen.args(["-q", "-t", "ed25519", "-N", "open sesame", "-f"]).arg(path("locked"));
-    assert!(keygen.status().unwrap().success());
-    std::fs::write(path("empty"), "").unwrap();
-    std::fs::write(path("blank"), "\r\nhunter2\r\n").unwrap();
-    let password = |name: &str| format!("passwordFrom: {{ file: {} }}", path(name).display());
-    let cases: [(String, &[Expected]); 9] = [
-        (key("key"), &[msg!("note-ssh-key-public")]),
-        (key("id.pub"), &[msg!("note-ssh-key-public")]),
-        (key("locked"), &[msg!("note-ssh-key-encrypted")]),
-        (
-            format!("{}\n    passphraseFrom: {{ file: {} }}", key("locked"), path("key").display()),
-            &[msg!("note-ssh-key-wrong-passphrase")],
-        ),
-        (key("nothing"), &[msg!("note-ssh-key-missing")]),
-        ("passwordFrom: { env: QUORATE_NOT_SET }".to_owned(), &["QUORATE_NOT_SET".into()]),
-        (password("nothing"), &["nothing".into()]),
-        (password("empty"), &[msg!("note-secret-file-empty", what = "file")]),
-        (password("blank"), &[msg!("note-secret-file-empty", what = "line")]),
-    ];
-    for (login, said) in cases {
-        std::fs::write(path("cluster.yaml"), replaced(old_key, &login)).unwrap();
-        run(directory.path(), &["check"]).expect(0);
-        let ended = run(directory.path(), &["plan"]).expect(2);
-        assert!(said.iter().all(|text| ended.stderr.says(text)), "{login}: {}", ended.stderr);
-        assert!(!ended.stderr.contains("hunter2"), "{login}: a password is shown");
-    }
-    assert!(!path("state").exists(), "nothing was remembered of a file that is wrong");
-}
-
-#[test]
-fn wrong_words_are_refused_and_chinese_is_spoken() {
-    let directory = tempfile::tempdir().unwrap();
-    let file = directory.path().join("cluster.yaml");
-    std::fs::write(&file, EXAMPLE).unwrap();
-    std::fs::write(directory.path().join("broken.json"), "{").unwrap();
-    let cases: [(&[&str], &str); 16] = [
-        (&["check", "missing.yaml"], "missing.yaml"),
-        (&["check", "."], "."),
-        (&["apply", "-j", "x", "--yes"], "3+"),
-        (&["apply", "-j", "0", "--yes"], "3+"),
-        (&["plan", "-j", "1,,2"], "3+"),
-        (&["plan", "-j", "4-2"], "4-2"),
-        (&["plan", "-j", "99"], "99"),
-        (&["plan", "--only", "ectd"], "etcd"),
-        (&["plan", "--only", "node9"], "node9"),
-        (&["apply", "--plan", "missing.json"], "missing.json"),
-        (&["apply", "--plan", "broken.json"], "broken.json"),
-        (&["apply", "--from-generation", "x"], "from-generation"),
-        (&["destroy", "--yes", "other.yaml"], "other.yaml --yes NAME"),
-        (&["applly"], "apply"),
-        (&["plan", "--bogus"], "--bogus"),
-        (&["init", "-o", "cluster.yaml"], "cluster.yaml"),
-    ];
-    for (words, said) in cases {
-        let ended = run(directory.path(), words);
-        assert_eq!(ended.code, 2, "{words:?}: {ended:?}");
-        assert!(ended.stderr.contains(said), "{words:?}: {said} is not in {}", ended.stderr);
-    }
-    assert_eq!(std::fs::read_to_string(&file).unwrap(), EXAMPLE, "an existing file is left alone");
-
-    let chinese = |s: &str| s.chars().filter(|c| ('\u{4e00}'..='\u{9fff}').contains(c)).count();
-    let right = run(directory.path(), &["check", "--lang", "zh-CN"]).expect(0);
-    assert!(chinese(&right.stdout) > 3, "{}", right.stdout);
-    std::fs::write(&file, EXAMPLE.replace("failureDomain", "failureDomian")).unwrap();
-    let wrong = run(directory.path(), &["check", "--lang", "zh-CN"]).expect(2);
-    assert!(chinese(&wrong.stderr) > 20, "{}", wrong.stderr);
-    let missing = run(directory.path(), &["plan", "missing.yaml", "--lang", "zh-CN"]).expect(2);
-    assert!(chinese(&missing.stderr) > 3, "{}", missing.stderr);
-    let english = run(directory.path(), &["plan", "missing.yaml"]).expect(2);
-    assert_eq!(chinese(&english.stderr), 0, "{}", english.stderr);
-}
+use crate::messages::{Says, msg};
+use crate::support::{Demo, HOSTS};
 
 #[test]
 fn hosts_that_cannot_be_worked_on_are_named_and_nothing_is_done() {
@@ -164,7 +11,7 @@ fn hosts_that_cannot_be_worked_on_are_named_and_nothing_is_done() {
     let file = std::fs::read_to_string(demo.file()).unwrap();
     let run = |words: &[&str]| {
         let ended = demo.run(words);
-        never_panics(words, &ended);
+        ended.assert_no_panic(words);
         ended
     };
 
@@ -200,7 +47,7 @@ fn hosts_that_cannot_be_worked_on_are_named_and_nothing_is_done() {
     // A host whose key is another than before is not talked to.
     demo.sh("node2", "rm /etc/ssh/ssh_host_ed25519_key*; ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key; systemctl restart ssh");
     let ended = demo.run(&["apply", "--yes"]);
-    never_panics(&["apply"], &ended);
+    ended.assert_no_panic(&["apply"]);
     assert!(ended.code == 1 && ended.stderr.contains("node2") && ended.stderr.contains("known_hosts"), "{ended:?}");
 
     // Nobody answers at all.
@@ -208,25 +55,9 @@ fn hosts_that_cannot_be_worked_on_are_named_and_nothing_is_done() {
     for words in [&["plan"][..], &["apply", "--yes"], &["status"], &["check", "--hosts"], &["destroy", "--yes", "demo"]]
     {
         let ended = demo.run(words);
-        never_panics(words, &ended);
+        ended.assert_no_panic(words);
         assert_ne!(ended.code, 0, "{words:?}: {ended:?}");
         let text = format!("{}{}", ended.stdout, ended.stderr);
         assert!(HOSTS.iter().all(|h| text.contains(h)), "{words:?} names every host: {text}");
     }
-}
-
-/// What the file may ask for and this version cannot bring: said before any host is touched.
-#[test]
-fn what_cannot_be_deployed_yet_is_refused_before_anything_is_touched() {
-    let directory = tempfile::tempdir().unwrap();
-    let file = include_str!("../../../../examples/rainbond-5.1-split.yaml");
-    let file =
-        file.replace("glusterfs: { replicas: 2 }", "nfs: {}").replace("42, roles: [storage]", "42, roles: [compute]");
-    std::fs::write(directory.path().join("cluster.yaml"), file).unwrap();
-    run(directory.path(), &["check"]).expect(0);
-    let ended = run(directory.path(), &["apply", "--yes"]).expect(1);
-    assert!(ended.stderr.contains("NFS server") && ended.stderr.contains("(storage1)"), "{}", ended.stderr);
-    assert!(!directory.path().join("state").exists(), "nothing was begun");
-    let chinese = run(directory.path(), &["--lang", "zh-CN", "apply", "--yes"]).expect(1);
-    assert!(chinese.stderr.contains("尚不能部署"), "{}", chinese.stderr);
 }

@@ -2,6 +2,8 @@
 
 #![allow(clippy::disallowed_methods, clippy::unwrap_used, clippy::panic)]
 
+#[path = "../ended/mod.rs"]
+mod ended;
 #[path = "../format_1/mod.rs"]
 mod format_1;
 #[path = "../messages/mod.rs"]
@@ -17,3 +19,5 @@ mod matching;
 mod output;
 mod refused;
 mod run;
+mod survive;
+mod wrong_input;

@@ -2,7 +2,9 @@
 
 use std::ffi::OsStr;
 use std::path::Path;
-use std::process::{Command, Output, Stdio};
+use std::process::{Command, Stdio};
+
+pub use crate::ended::Ended;
 
 pub const EXAMPLE: &str = include_str!("../../../../examples/three-node.yaml");
 
@@ -50,26 +52,5 @@ impl Place {
         let mut script = self.at_home(Command::new("script"));
         script.args(["-qec", &format!("stty cols {columns} rows 24; {line}"), "/dev/null"]);
         script.env("quorate", env!("CARGO_BIN_EXE_quorate")).env("SHELL", "/bin/sh").output().unwrap().into()
-    }
-}
-
-#[derive(Debug)]
-pub struct Ended {
-    pub code: i32,
-    pub stdout: String,
-    pub stderr: String,
-}
-
-impl From<Output> for Ended {
-    #[track_caller]
-    fn from(output: Output) -> Self {
-        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        let ended = Self {
-            code: output.status.code().unwrap_or(-1),
-            stdout: text(&output.stdout),
-            stderr: text(&output.stderr),
-        };
-        assert!(!ended.stderr.contains("panicked") && !ended.stdout.contains("panicked"), "{ended:?}");
-        ended
     }
 }

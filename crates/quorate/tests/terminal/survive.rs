@@ -6,9 +6,9 @@ use std::process::Command;
 use serde_json::Value;
 
 use crate::messages::{Says, msg};
-use crate::support::Ended;
+use crate::run::Ended;
 
-pub fn run(directory: &Path, words: &[&str]) -> Ended {
+fn run(directory: &Path, words: &[&str]) -> Ended {
     Command::new(env!("CARGO_BIN_EXE_quorate"))
         .args(words)
         .current_dir(directory)

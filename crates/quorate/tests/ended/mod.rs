@@ -1,0 +1,46 @@
+//! The exit code and output of a finished command.
+
+use std::process::Output;
+
+/// How a run of the program ended.
+#[derive(Debug)]
+pub struct Ended {
+    pub code: i32,
+    pub stdout: String,
+    pub stderr: String,
+}
+
+impl From<Output> for Ended {
+    #[track_caller]
+    fn from(output: Output) -> Self {
+        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+        let ended = Self {
+            code: output.status.code().unwrap_or(-1),
+            stdout: text(&output.stdout),
+            stderr: text(&output.stderr),
+        };
+        assert!(!ended.stderr.contains("panicked") && !ended.stdout.contains("panicked"), "{ended:?}");
+        ended
+    }
+}
+
+impl Ended {
+    /// Asserts the exit code, showing everything that was said otherwise.
+    #[track_caller]
+    pub fn expect(self, code: i32) -> Self {
+        assert_eq!(self.code, code, "stdout:\n{}\nstderr:\n{}", self.stdout, self.stderr);
+        self
+    }
+
+    #[track_caller]
+    pub fn assert_no_panic(&self, words: &[&str]) {
+        for text in ["panicked", "RUST_BACKTRACE", "unwrap", "src/"] {
+            assert!(!self.stderr.contains(text), "{words:?}: {}", self.stderr);
+        }
+        assert!([0, 1, 2, 3, 4].contains(&self.code), "{words:?} ended with {}", self.code);
+    }
+
+    pub fn json(&self) -> serde_json::Value {
+        serde_json::from_str(&self.stdout).unwrap_or_else(|e| panic!("{e}: {}{}", self.stdout, self.stderr))
+    }
+}
