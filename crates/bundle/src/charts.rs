@@ -7,16 +7,18 @@ use std::io::Read;
 
 use flate2::read::MultiGzDecoder;
 use serde::{Deserialize, Serialize};
+use url::Url;
 use wire::Note;
 use wire::bootstrap::{CHARTS, Digest, is_repository, is_tag};
 
 use crate::archive::at_most;
+use crate::client::{Client, invalid_url};
 use crate::collector::Collector;
-use crate::download::{get, is_url};
+use crate::download::is_url;
 use crate::oci::{self, Descriptor, Manifest};
 use crate::recipe::Chart;
 use crate::reference::Reference;
-use crate::{images, unreadable};
+use crate::{helm, images, unreadable};
 
 const CONFIG: &str = "application/vnd.cncf.helm.config.v1+json";
 const CONTENT: &str = "application/vnd.cncf.helm.chart.content.v1.tar+gzip";
@@ -103,9 +105,32 @@ fn described(packed: &[u8]) -> Result<Listed, Note> {
     Ok(Listed { keywords, annotations, urls: vec![], digest: None, ..yaml(&text)? })
 }
 
-fn from_index(into: &Collector<'_>, repository: &str, name: &str, version: &str) -> Result<Vec<u8>, Note> {
-    let (repository, agent) = (repository.trim_end_matches('/'), &into.agent);
-    let index = into.fetch(&mut |headers| get(agent, &format!("{repository}/index.yaml"), headers), None, LARGEST)?;
+fn fetch(into: &Collector<'_>, client: &Client<'_>, url: &Url, digest: Option<&Digest>) -> Result<Vec<u8>, Note> {
+    into.fetch(&mut |headers| client.get(url.as_str(), headers), digest, LARGEST).map_err(|note| {
+        match note.args.get("status").map(String::as_str) {
+            Some(status @ ("401" | "403")) => Note::new("bundle-chart-denied")
+                .with("server", url.origin().ascii_serialization())
+                .with("status", status)
+                .with("account", if client.login.is_some() { "yes" } else { "no" }),
+            _ => note,
+        }
+    })
+}
+
+/// Resolves a link as Helm does: relative to the repository's directory, and with its query, which may be a token.
+fn resolve_link(repository: &Url, link: &str) -> Result<Url, Note> {
+    let mut base = repository.clone();
+    base.set_path(&helm::directory(repository));
+    let mut url = base.join(link).map_err(invalid_url)?;
+    if url.query().is_none() && url.origin() == repository.origin() {
+        url.set_query(repository.query());
+    }
+    Ok(url)
+}
+
+fn from_index(into: &mut Collector<'_>, repository: &str, name: &str, version: &str) -> Result<Vec<u8>, Note> {
+    let (client, repository) = helm::client_for(into, repository)?;
+    let index = fetch(into, &client, &resolve_link(&repository, "index.yaml")?, None)?;
     let versions = yaml::<Index>(&index)?.entries.remove(name).unwrap_or_default();
     let listed =
         versions.iter().find(|listed| listed.version.trim_start_matches('v') == version.trim_start_matches('v'));
@@ -116,20 +141,20 @@ fn from_index(into: &Collector<'_>, repository: &str, name: &str, version: &str)
     })?;
     let url = match place.strip_prefix("oci://") {
         Some(reference) => return from_registry(into, reference),
-        None if is_url(place) => place.clone(),
-        None if place.starts_with('/') => repository.splitn(4, '/').take(3).collect::<Vec<_>>().join("/") + place,
-        None => format!("{repository}/{place}"),
+        None => resolve_link(&repository, place)?,
     };
     let digest = listed.digest.as_deref().and_then(|digest| Digest::from_hex(digest.trim_start_matches("sha256:")));
-    into.fetch(&mut |headers| get(agent, &url, headers), digest.as_ref(), LARGEST)
+    fetch(into, &client, &url, digest.as_ref())
 }
 
-fn from_registry(into: &Collector<'_>, name: &str) -> Result<Vec<u8>, Note> {
+fn from_registry(into: &mut Collector<'_>, name: &str) -> Result<Vec<u8>, Note> {
     let reference = Reference::parse(&name.replace('+', "_"))?;
-    let mut from = into.repository(&reference);
-    let manifest = Manifest::read(&images::resolve(into, &mut from, &reference)?)?;
-    let digest = &manifest.blobs().find(|layer| layer.media_type == CONTENT).ok_or_else(|| no_chart(CONTENT))?.digest;
-    into.fetch(&mut |headers| from.get(&format!("blobs/{digest}"), headers), Some(digest), LARGEST)
+    into.with_repository(&reference, |into, from| {
+        let manifest = Manifest::read(&images::resolve(into, from, &reference)?)?;
+        let digest =
+            &manifest.blobs().find(|layer| layer.media_type == CONTENT).ok_or_else(|| no_chart(CONTENT))?.digest;
+        into.fetch(&mut |headers| from.get(&format!("blobs/{digest}"), headers), Some(digest), LARGEST)
+    })
 }
 
 pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> Result<Listed, Note> {
@@ -149,7 +174,8 @@ pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> R
         }
         (None, Some(name), Some(version)) if is_url(from) => from_index(into, from, name, version)?,
         (None, None, None) if is_url(from) => {
-            into.fetch(&mut |headers| get(&into.agent, from, headers), None, LARGEST)?
+            let (client, url) = helm::client_for(into, from)?;
+            fetch(into, &client, &url, None)?
         }
         (None, None, None) => {
             let path = into.here(from);

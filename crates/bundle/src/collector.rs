@@ -9,8 +9,10 @@ use host::bootstrap::hash;
 use wire::Note;
 use wire::bootstrap::{Digest, is_path};
 
+use crate::client::Client;
 use crate::create::Order;
 use crate::download::{self, Request};
+use crate::mirror::Mirror;
 use crate::oci::Descriptor;
 use crate::open::MOST_ITEMS;
 use crate::reference::Reference;
@@ -23,7 +25,9 @@ pub type Blob = (Digest, u64);
 
 pub struct Collector<'o> {
     pub order: &'o Order<'o>,
-    pub agent: ureq::Agent,
+    pub client: Client<'o>,
+    /// By registry.
+    pub mirrors: BTreeMap<String, Mirror>,
     /// Where downloads lie until they are whole.
     pub work: PathBuf,
     pub platforms: Vec<String>,
@@ -48,8 +52,25 @@ impl Collector<'_> {
         path.strip_prefix("~").map_or_else(|_| self.order.directory.join(path), |rest| self.order.home.join(rest))
     }
 
-    pub fn repository(&self, of: &Reference) -> Repository {
-        Repository::new(&self.agent, of, self.order.recipe.plain_http.contains(&of.registry), self.order.logins)
+    /// Runs `pull` against the registry's mirror, if it has one, and against the registry if that fails.
+    pub fn with_repository<T>(
+        &mut self,
+        image: &Reference,
+        pull: impl Fn(&mut Self, &mut Repository<'_>) -> Result<T, Note>,
+    ) -> Result<T, Note> {
+        let (order, client) = (self.order, self.client.clone());
+        let open = |image: &Reference, plain| Repository::new(&client, image, plain, order.logins);
+        if let Some(mirror) = self.mirrors.get(&image.registry) {
+            let (copy, plain) = (mirror.locate(image), mirror.is_plain_http());
+            match pull(self, &mut open(&copy, plain)) {
+                Err(why) if !crate::ends_all(&why) => {
+                    let note = Note::new("bundle-mirror-failed").with("mirror", copy.registry);
+                    (order.warns)(note.with("registry", &image.registry).with_note("why", &why));
+                }
+                result => return result,
+            }
+        }
+        pull(self, &mut open(image, order.recipe.plain_http.contains(&image.registry)))
     }
 
     /// Takes a blob that need not be fetched: the site has it from the former bundle, or this one has it already.

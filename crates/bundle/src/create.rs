@@ -9,8 +9,10 @@ use engines::Key;
 use wire::Note;
 
 use crate::archive::{INDEX, LAYOUT, SIGNATURE};
+use crate::client::Client;
 use crate::collector::Collector;
-use crate::download::{PATIENCE, shown};
+use crate::download::shown;
+use crate::mirror::Mirror;
 use crate::oci::{self, Descriptor, Manifest};
 use crate::open::{Bundle, LEFT_OUT, Signature};
 use crate::packages::{self, Apt, Listed};
@@ -27,6 +29,8 @@ pub struct Order<'o> {
     pub home: &'o Path,
     /// Files in which accounts of registries are saved.
     pub logins: &'o [PathBuf],
+    /// Helm's `repositories.yaml`.
+    pub helm_repositories: &'o Path,
     pub output: &'o Path,
     pub part_size: Option<u64>,
     /// Blobs of this one are left out.
@@ -68,6 +72,7 @@ pub fn create(order: &Order<'_>) -> Result<Bundle, Vec<Note>> {
 }
 
 fn make(order: &Order<'_>, failed: &mut Failed) -> Result<Bundle, Note> {
+    let mirrors = Mirror::parse_all(&order.recipe.registry_mirrors)?;
     let output = order.output;
     let folder = output.parent().filter(|folder| !folder.as_os_str().is_empty());
     if output.as_os_str().as_encoded_bytes().ends_with(b"/") || folder.is_some_and(|folder| !folder.is_dir()) {
@@ -84,7 +89,7 @@ fn make(order: &Order<'_>, failed: &mut Failed) -> Result<Bundle, Note> {
         fs::create_dir(&work).or_else(|e| if work.is_dir() { Ok(()) } else { Err(e) }).and_then(|()| File::open(&work));
     let lock = lock.map_err(unwritable)?;
     lock.try_lock().map_err(|_| busy())?;
-    let mut into = collector(order, &work)?;
+    let mut into = collector(order, &work, mirrors)?;
     collect(&mut into, failed)?;
     if !failed.0.is_empty() {
         return Err(Note::new("bundle-incomplete").with("count", failed.0.len()).with("work", work.display()));
@@ -94,7 +99,7 @@ fn make(order: &Order<'_>, failed: &mut Failed) -> Result<Bundle, Note> {
     Bundle::open(output, None)
 }
 
-fn collector<'o>(order: &'o Order<'o>, work: &Path) -> Result<Collector<'o>, Note> {
+fn collector<'o>(order: &'o Order<'o>, work: &Path, mirrors: BTreeMap<String, Mirror>) -> Result<Collector<'o>, Note> {
     // Parts of another size are of no use.
     let name = format!("parts-{}", order.part_size.unwrap_or(0));
     let other = |path: &PathBuf| {
@@ -106,7 +111,8 @@ fn collector<'o>(order: &'o Order<'o>, work: &Path) -> Result<Collector<'o>, Not
     let own = format!("linux/{}", engines::architecture());
     let mut into = Collector {
         order,
-        agent: host::web::downloads(PATIENCE, &[]),
+        client: Client::new(order.warns),
+        mirrors,
         work: work.to_owned(),
         platforms: if order.recipe.platforms.is_empty() {
             vec![own]
@@ -121,7 +127,7 @@ fn collector<'o>(order: &'o Order<'o>, work: &Path) -> Result<Collector<'o>, Not
         files: BTreeMap::new(),
     };
     if let Some(path) = order.recipe.authorities.as_ref().map(|path| into.here(path)) {
-        into.agent = host::web::downloads(PATIENCE, &fs::read(&path).map_err(unreadable(&path))?);
+        into.client.trust(&fs::read(&path).map_err(unreadable(&path))?);
     }
     Ok(into)
 }

@@ -9,7 +9,7 @@ use wire::Note;
 use wire::bootstrap::{Digest, ENGINES, FILES};
 
 use crate::collector::Collector;
-use crate::download::{get, is_url, shown};
+use crate::download::{is_url, shown};
 use crate::recipe::File;
 use crate::unreadable;
 
@@ -32,8 +32,8 @@ pub fn add(into: &mut Collector<'_>, File { from, name, sha256 }: &File) -> Resu
         return Err(Note::new("bundle-sha256"));
     }
     into.may_name(&path)?;
-    let agent = into.agent.clone();
-    let blob = into.download(&mut |headers| get(&agent, from, headers), expected.as_ref(), u64::MAX)?;
+    let client = into.client.clone();
+    let blob = into.download(&mut |headers| client.get(from, headers), expected.as_ref(), u64::MAX)?;
     into.name_file(path, blob)
 }
 

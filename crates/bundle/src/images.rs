@@ -1,10 +1,11 @@
 //! Images into a bundle: from a registry, or from an OCI image layout on this machine. No byte of them changes, so no digest does.
 
 use std::collections::BTreeMap;
-use std::fs::File;
+use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
+use host::bootstrap::hash;
 use wire::Note;
 use wire::bootstrap::Digest;
 
@@ -15,35 +16,54 @@ use crate::parts::Parts;
 use crate::recipe::Archive;
 use crate::reference::Reference;
 use crate::registry::Repository;
-use crate::unreadable;
+use crate::{unreadable, unwritable};
 
 /// Where `docker save` and containerd write an image's whole name.
 const WHOLE_NAME: &str = "io.containerd.image.name";
 
-/// The manifest that a name stands for now.
-pub fn resolve(into: &Collector<'_>, from: &mut Repository, reference: &Reference) -> Result<Vec<u8>, Note> {
+fn manifest_path(into: &Collector<'_>, digest: &Digest) -> PathBuf {
+    into.work.join(format!("manifest-{}", digest.hex()))
+}
+
+/// A manifest from this run, an interrupted run or the previous bundle.
+fn cached_manifest(into: &Collector<'_>, digest: &Digest) -> Option<Vec<u8>> {
+    let previous = || at_most(oci::LONGEST, into.order.former?.blob(digest)?).ok();
+    let bytes = into.writer.read(digest).or_else(previous).or_else(|| fs::read(manifest_path(into, digest)).ok())?;
+    checked(bytes, Some(digest)).ok()
+}
+
+/// The manifest that a name stands for now. Docker Hub counts each GET of a manifest against its quota, but no HEAD.
+pub fn resolve(into: &Collector<'_>, from: &mut Repository<'_>, reference: &Reference) -> Result<Vec<u8>, Note> {
     let which = reference.digest.as_ref().map(Digest::to_string).or_else(|| reference.tag.clone()).unwrap_or_default();
-    into.fetch(&mut |headers| from.get(&format!("manifests/{which}"), headers), reference.digest.as_ref(), oci::LONGEST)
+    let digest = reference.digest.clone().or_else(|| into.may_know.then(|| from.digest_of(&which)).flatten());
+    if let Some(bytes) = digest.and_then(|digest| cached_manifest(into, &digest)) {
+        return Ok(bytes);
+    }
+    let path = format!("manifests/{which}");
+    let bytes = into.fetch(&mut |headers| from.get(&path, headers), reference.digest.as_ref(), oci::LONGEST)?;
+    // The archive does not keep the original manifest of a chart.
+    fs::write(manifest_path(into, &hash::of(&bytes)), &bytes).map_err(unwritable)?;
+    Ok(bytes)
 }
 
 pub fn pull(into: &mut Collector<'_>, name: &str) -> Result<(), Note> {
     let reference = Reference::parse(name)?;
-    let mut from = into.repository(&reference);
-    let first = resolve(into, &mut from, &reference)?;
+    let top = into.with_repository(&reference, |into, from| copy(into, from, &reference))?;
+    compare_platforms(into, name, &top);
+    into.name_image(reference.served(&top.digest), top)
+}
+
+fn copy(into: &mut Collector<'_>, from: &mut Repository<'_>, reference: &Reference) -> Result<Descriptor, Note> {
+    let first = resolve(into, from, reference)?;
     let top = Descriptor::new(Manifest::read(&first)?.kind(), into.carry(&first)?);
     let (_, blobs) = oci::walk(&top, &into.platforms.clone(), &mut |Descriptor { digest, .. }| {
-        if *digest == top.digest {
-            return Ok(first.clone());
-        }
-        let bytes =
-            into.fetch(&mut |headers| from.get(&format!("manifests/{digest}"), headers), Some(digest), oci::LONGEST)?;
+        let bytes = resolve(into, from, &Reference { digest: Some(digest.clone()), ..reference.clone() })?;
         into.carry(&bytes).map(|_| bytes)
     })?;
     for Descriptor { digest, size, .. } in blobs {
         into.download(&mut |headers| from.get(&format!("blobs/{digest}"), headers), Some(&digest), size)?;
     }
-    compare_platforms(into, name, &top);
-    into.name_image(reference.served(&top.digest), top)
+    Ok(top)
 }
 
 /// Warns where an image is not made for every platform of the recipe. No failure: few sites run every image on every host.

@@ -11,7 +11,7 @@ use wire::bootstrap::{Digest, FILES};
 use wire::kubernetes::{FOLDER, PROGRAMS, images, lists_images, program};
 
 use crate::collector::Collector;
-use crate::download::{self, get, is_url};
+use crate::download::{self, is_url};
 use crate::recipe::Kubernetes;
 use crate::reference::Reference;
 use crate::{unreadable, unwritable};
@@ -32,10 +32,10 @@ pub fn add(into: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>,
     for platform in into.platforms.clone() {
         for name in PROGRAMS {
             let path = program(&version, platform.split('/').nth(1).unwrap_or_default(), name);
-            let (source, agent) = (format!("{from}/{path}"), into.agent.clone());
+            let (source, client) = (format!("{from}/{path}"), into.client.clone());
             let sum = sum(into, &source)?;
             let blob = if is_url(from) {
-                into.download(&mut |headers| get(&agent, &source, headers), Some(&sum), u64::MAX)?
+                into.download(&mut |headers| client.get(&source, headers), Some(&sum), u64::MAX)?
             } else {
                 into.local(&into.here(&source), Some(&sum))?
             };
@@ -56,7 +56,7 @@ pub fn add(into: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>,
 fn sum(into: &Collector<'_>, program: &str) -> Result<Digest, Note> {
     let source = format!("{program}.sha256");
     let text = if is_url(program) {
-        into.fetch(&mut |headers| get(&into.agent, &source, headers), None, 1024)?
+        into.fetch(&mut |headers| into.client.get(&source, headers), None, 1024)?
     } else {
         fs::read(into.here(&source)).map_err(unreadable(&into.here(&source)))?
     };
@@ -69,7 +69,7 @@ fn ask(into: &Collector<'_>, source: &str, version: &str, repository: &str) -> R
     let (expected, kubeadm) = (sum(into, source)?, into.work.join("kubeadm"));
     let _ = fs::remove_file(&kubeadm);
     if is_url(source) {
-        download::to_file(&mut |headers| get(&into.agent, source, headers), &kubeadm, false, u64::MAX)?;
+        download::to_file(&mut |headers| into.client.get(source, headers), &kubeadm, false, u64::MAX)?;
     } else {
         fs::copy(into.here(source), &kubeadm).map_err(unreadable(&into.here(source)))?;
     }

@@ -5,12 +5,15 @@
 
 mod archive;
 mod charts;
+mod client;
 mod collector;
 mod create;
 mod download;
 mod files;
+mod helm;
 mod images;
 mod kubernetes;
+mod mirror;
 mod open;
 mod packages;
 mod parts;

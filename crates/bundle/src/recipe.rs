@@ -1,5 +1,6 @@
 //! What goes into a bundle, as the operator writes it. Paths begin at the recipe's directory.
 
+use std::collections::BTreeMap;
 use std::marker::PhantomData;
 use std::path::PathBuf;
 
@@ -36,6 +37,9 @@ pub struct Recipe {
     /// Registries that speak no TLS.
     #[serde(default)]
     pub plain_http: Vec<String>,
+    /// For each registry, the URL of a mirror that is tried first.
+    #[serde(default)]
+    pub registry_mirrors: BTreeMap<String, String>,
 }
 
 #[derive(Clone, Debug, Deserialize)]

@@ -9,14 +9,15 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use secret::Secret;
 use serde_json::Value;
 use ureq::Body;
-use ureq::http::Response;
+use ureq::http::{Method, Response};
 use wire::Note;
+use wire::bootstrap::Digest;
 
-use crate::download::get;
+use crate::client::Client;
 use crate::reference::{Reference, USUAL};
 
-pub struct Repository {
-    agent: ureq::Agent,
+pub struct Repository<'c> {
+    client: &'c Client<'c>,
     url: String,
     registry: String,
     scope: String,
@@ -29,13 +30,16 @@ pub struct Repository {
 fn account(logins: &[PathBuf], registry: &str) -> Option<Secret> {
     let is_it = |key: &str| {
         let server = key.rsplit("://").next().unwrap_or_default().split('/').next().unwrap_or_default();
-        server == registry || (registry == USUAL && server.strip_prefix("index.") == Some(USUAL))
+        server == registry
+            || (registry == USUAL
+                && ["index.", "registry-1."].iter().any(|alias| server.strip_prefix(alias) == Some(USUAL)))
     };
     logins.iter().find_map(|path| {
         let saved: Value = serde_json::from_slice(&std::fs::read(path).ok()?).ok()?;
         let mut accounts = saved.get("auths")?.as_object()?.iter().filter(|(key, _)| is_it(key));
-        let auth =
-            accounts.find_map(|(_, entry)| entry.get("auth")?.as_str().filter(|auth| STANDARD.decode(auth).is_ok()))?;
+        let auth = accounts.find_map(|(_, entry)| {
+            entry.get("auth")?.as_str().filter(|auth| !auth.is_empty() && STANDARD.decode(auth).is_ok())
+        })?;
         Some(Secret::new(auth.to_owned()))
     })
 }
@@ -55,10 +59,10 @@ fn challenge(header: &str) -> (String, BTreeMap<String, String>) {
     (scheme.to_ascii_lowercase(), parameters)
 }
 
-impl Repository {
-    pub fn new(agent: &ureq::Agent, of: &Reference, plain: bool, logins: &[PathBuf]) -> Self {
+impl<'c> Repository<'c> {
+    pub fn new(client: &'c Client<'c>, of: &Reference, plain: bool, logins: &[PathBuf]) -> Self {
         Self {
-            agent: agent.clone(),
+            client,
             url: format!("{}://{}/v2/{}", if plain { "http" } else { "https" }, of.server(), of.repository),
             registry: of.registry.clone(),
             scope: format!("repository:{}:pull", of.repository),
@@ -69,20 +73,31 @@ impl Repository {
 
     /// `what`: such as `manifests/1.0`.
     pub fn get(&mut self, what: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
-        let mut answer = self.ask(what, headers)?;
+        self.request(&Method::GET, what, headers)
+    }
+
+    /// The digest that a tag points to, by a HEAD request. `None` if the registry does not report it.
+    pub fn digest_of(&mut self, tag: &str) -> Option<Digest> {
+        let response = self.request(&Method::HEAD, &format!("manifests/{tag}"), &[]).ok()?;
+        let digest = response.headers().get("docker-content-digest").filter(|_| response.status() == 200)?;
+        Digest::try_from(digest.to_str().ok()?.to_owned()).ok()
+    }
+
+    fn request(&mut self, method: &Method, what: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
+        let mut answer = self.ask(method, what, headers)?;
         if answer.status() == 401 {
             let header = answer.headers().get("www-authenticate").and_then(|value| value.to_str().ok());
             self.authorization = Some(self.log_in(header.unwrap_or_default())?);
-            answer = self.ask(what, headers)?;
+            answer = self.ask(method, what, headers)?;
         }
         if [401, 403].contains(&answer.status().as_u16()) { Err(self.denied()) } else { Ok(answer) }
     }
 
-    fn ask(&self, what: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
+    fn ask(&self, method: &Method, what: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
         let mut headers = headers.to_vec();
         headers.push(("accept", format!("{}, */*;q=0.1", host::bootstrap::Client::ACCEPT)));
         headers.extend(self.authorization.as_ref().map(|value| ("authorization", value.expose().to_owned())));
-        get(&self.agent, &format!("{}/{what}", self.url), &headers)
+        self.client.request(method, &format!("{}/{what}", self.url), &headers)
     }
 
     fn denied(&self) -> Note {
@@ -106,7 +121,7 @@ impl Repository {
         let url =
             format!("{realm}{}scope={}{service}", if realm.contains('?') { '&' } else { '?' }, escaped(&self.scope));
         let headers: Vec<_> = basic.map(|value| ("authorization", value)).into_iter().collect();
-        let told: Value = get(&self.agent, &url, &headers)?.body_mut().read_json().unwrap_or_default();
+        let told: Value = self.client.get(&url, &headers)?.body_mut().read_json().unwrap_or_default();
         let token = ["token", "access_token"].into_iter().find_map(|key| told.get(key)?.as_str());
         token.map(|token| Secret::new(format!("Bearer {token}"))).ok_or_else(|| self.denied())
     }

@@ -67,6 +67,8 @@ pub enum BackupTo {
         /// Without slashes at its ends; may be empty.
         prefix: String,
         region: String,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        proxy: Option<String>,
         access_key_from: SecretSource,
         secret_key_from: SecretSource,
     },

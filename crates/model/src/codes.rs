@@ -133,6 +133,7 @@ codes! {
     BACKUP_ENDPOINT = "backup-endpoint" ["endpoint"];
     BACKUP_BUCKET = "backup-bucket" ["bucket"];
     BACKUP_PREFIX = "backup-prefix" ["prefix"];
+    BAD_HTTP_PROXY = "bad-http-proxy" ["value"];
     BACKUP_EXTERNAL = "backup-external" [];
 
     // Shared storage.

@@ -8,6 +8,9 @@ use crate::types::SecretSource;
 #[serde(rename_all = "camelCase")]
 pub struct Notify {
     pub chinese: bool,
+    /// The HTTP proxy for hooks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proxy: Option<String>,
     /// Never empty; one of each kind at most.
     pub channels: Vec<Channel>,
 }

@@ -23,6 +23,7 @@ use serde::de::{IgnoredAny, MapAccess, SeqAccess, Visitor, value::MapAccessDeser
 use serde::{Deserialize, Deserializer};
 
 use crate::charset::Charset;
+use crate::database_tls::DatabaseTls;
 use crate::types::{Firewall, OnReplicaLoss, Owner, Role, Through, Timing};
 use crate::yaml::{At, Written};
 
@@ -398,6 +399,9 @@ pub(crate) struct ExternalDatabase {
     /// TCP port; 3306 unless said otherwise.
     #[schemars(range(min = 1, max = 65535))]
     pub port: Option<At<i64>>,
+    /// `preferred` (the default), `required`, or `disabled` for a server with obsolete TLS.
+    #[schemars(with = "Option<DatabaseTls>")]
+    pub tls: Option<At<String>>,
     /// Account to connect as.
     pub user: At<String>,
     /// Where its password comes from.

@@ -15,6 +15,7 @@ use crate::availability::{Availabilities, Availability};
 use crate::backup::Backup;
 use crate::bootstrap::Bootstrap;
 use crate::charset::Charset;
+use crate::database_tls::DatabaseTls;
 pub use crate::endpoint::{Endpoint, EndpointKind, Owner, Through, Vip};
 use crate::notify::Notify;
 use crate::platform::{Offline, Platform};
@@ -353,7 +354,14 @@ pub enum DatabaseMode {
     /// the role `database`.
     Replication(Replication),
     /// A database that somebody else keeps.
-    External { host: String, port: u16, user: String, password_from: Option<SecretSource> },
+    External {
+        host: String,
+        port: u16,
+        user: String,
+        password_from: Option<SecretSource>,
+        #[serde(default, skip_serializing_if = "DatabaseTls::is_preferred")]
+        tls: DatabaseTls,
+    },
 }
 
 impl DatabaseMode {

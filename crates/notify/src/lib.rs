@@ -13,6 +13,7 @@ mod peers;
 mod promql;
 mod send;
 mod smtp;
+mod smtp_tls;
 mod watcher;
 
 use std::path::PathBuf;

@@ -7,9 +7,7 @@ use std::time::{Duration, Instant};
 use host::web;
 use lettre::message::header::ContentType;
 use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
-use lettre::transport::smtp::client::{SmtpConnection, TlsParameters};
-use lettre::transport::smtp::extension::ClientId;
-use model::{Channel, Cluster, Email, Hook, MailTls};
+use model::{Channel, Cluster, Email, Hook};
 use secret::Secret;
 
 use crate::ledger::{Event, Ledger};
@@ -139,7 +137,14 @@ impl Sender<'_> {
         let secret = self.secrets.get(&channel.secret_name());
         match channel {
             Channel::Hook { kind, .. } => {
-                post(*kind, self.secrets.get(&channel.url_name()).ok_or("its URL is not known")?, secret, message)
+                let proxy = self.cluster.notify.as_ref().and_then(|notify| notify.proxy.as_deref());
+                post(
+                    *kind,
+                    proxy,
+                    self.secrets.get(&channel.url_name()).ok_or("its URL is not known")?,
+                    secret,
+                    message,
+                )
             }
             Channel::Email(email) => {
                 let now_s = host::now_ms() / 1000;
@@ -147,17 +152,20 @@ impl Sender<'_> {
                     if let Some(code) = smtp::permanent_code(&*error) {
                         state.failed(code, now_s);
                     }
-                    NotTaken {
-                        why: smtp::with_remedy(explained(error.to_string())),
-                        refused: error.is::<ContentRejected>(),
-                    }
+                    NotTaken { why: smtp::with_remedy(error.to_string()), refused: error.is::<ContentRejected>() }
                 })
             }
         }
     }
 }
 
-fn post(kind: Hook, url: &Secret, secret: Option<&Secret>, message: &Message<'_>) -> Result<(), NotTaken> {
+fn post(
+    kind: Hook,
+    proxy: Option<&str>,
+    url: &Secret,
+    secret: Option<&Secret>,
+    message: &Message<'_>,
+) -> Result<(), NotTaken> {
     let (query, body) = message.request(kind, secret, host::now_ms());
     let url = url.expose().trim();
     let joint = if query.is_empty() {
@@ -167,17 +175,12 @@ fn post(kind: Hook, url: &Secret, secret: Option<&Secret>, message: &Message<'_>
     } else {
         "?"
     };
-    let request =
-        web::client(LIMIT, LIMIT).post(format!("{url}{joint}{query}")).content_type("application/json; charset=utf-8");
-    let mut answer = request.send(body.to_string()).map_err(|error| web::plain(error).to_string())?;
+    let client = web::client(LIMIT, LIMIT, proxy)?;
+    let request = client.post(format!("{url}{joint}{query}")).content_type("application/json; charset=utf-8");
+    let mut answer = request.send(body.to_string()).map_err(|error| web::explain(error, client.config().proxy()))?;
     let text = answer.body_mut().with_config().limit(LONGEST_ANSWER).read_to_string().unwrap_or_default();
     let status = answer.status().as_u16();
     refusal(kind, status, &text).map_or(Ok(()), |why| Err(NotTaken { why, refused: !is_busy(status, &text) }))
-}
-
-/// The mail library hands on only the words of a failed handshake.
-fn explained(error: String) -> String {
-    if error.contains("invalid peer certificate") { web::stranger(error).to_string() } else { error }
 }
 
 fn mail(
@@ -193,16 +196,7 @@ fn mail(
     // Mailboxes drop a second letter with the same identifier.
     let letter = letter.message_id(Some(format!("<{}@quorate>", message.id())));
     let letter = letter.header(ContentType::TEXT_PLAIN).body(message.text.clone())?;
-    let addresses = web::resolve(&email.server, email.port);
-    if addresses.is_empty() {
-        return Err("its name is not known to this host's resolver".into());
-    }
-    let tls = (email.tls != MailTls::None).then(|| TlsParameters::new(email.server.clone())).transpose()?;
-    let (hello, at_once) = (ClientId::default(), tls.as_ref().filter(|_| email.tls == MailTls::Implicit));
-    let mut server = SmtpConnection::connect(&addresses[..], Some(LIMIT), &hello, at_once, None)?;
-    if let Some(tls) = tls.as_ref().filter(|_| email.tls == MailTls::Starttls) {
-        server.starttls(tls, &hello)?;
-    }
+    let mut server = crate::smtp_tls::connect(email, &web::TrustStore::new(&[]), LIMIT)?;
     if let Some(((user, _), password)) = email.login.as_ref().zip(password) {
         server.auth(DEFAULT_MECHANISMS, &Credentials::new(user.clone(), password.expose().to_owned()))?;
     }

@@ -56,7 +56,14 @@ pub enum BackupTarget {
     /// A directory of this host.
     Directory { path: PathBuf },
     /// A bucket of an S3-compatible store, addressed by its path.
-    S3 { endpoint: String, bucket: String, prefix: String, region: String },
+    S3 {
+        endpoint: String,
+        bucket: String,
+        prefix: String,
+        region: String,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        proxy: Option<String>,
+    },
 }
 
 /// How many backups stay: the last of each of the latest days and weeks that have one.

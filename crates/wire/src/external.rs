@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use secret::Secret;
 use serde::{Deserialize, Serialize};
 
+use crate::Note;
 use crate::resource::Grant;
 
 /// The server, and the account that it is used with.
@@ -14,6 +15,9 @@ pub struct ExternalServer {
     pub host: String,
     pub port: u16,
     pub user: String,
+    /// Whether the session uses TLS; `None`: if the server offers it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls: Option<bool>,
     /// Filled in on the way to a host; never part of a plan.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password: Option<Secret>,
@@ -43,6 +47,9 @@ pub struct ExternalFacts {
     pub schemas: BTreeMap<String, SchemaFacts>,
     /// What the account may do, without anything that tells how it logs in.
     pub grants: Vec<Grant>,
+    /// Exceptions to its global grants (MySQL's partial revokes).
+    #[serde(default)]
+    pub revokes: Vec<Grant>,
     /// Whether it has roles too, which may let it do more.
     pub roles: bool,
 }
@@ -63,8 +70,29 @@ pub enum ExternalTrouble {
     Denied(String),
     /// The server knows no account that may come from this host.
     NotFromHere(String),
+    /// The server offers TLS, but the handshake failed.
+    TlsHandshake(String),
+    /// TLS is required, and the server does not offer it.
+    TlsNotOffered,
+    /// The account uses this authentication plugin, which the client does not implement.
+    AuthPlugin(String),
     /// Anything else.
     Refused(String),
+}
+
+impl ExternalTrouble {
+    /// The cause and its remedy.
+    pub fn note(&self, database: &str, user: &str) -> Note {
+        let note = match self {
+            Self::Unreachable(error) => Note::new("external-silent").with("error", error),
+            Self::Denied(error) | Self::NotFromHere(error) => Note::new("external-denied").with("error", error),
+            Self::TlsHandshake(error) => Note::new("external-tls-handshake").with("error", error),
+            Self::TlsNotOffered => Note::new("external-tls-not-offered"),
+            Self::AuthPlugin(plugin) => Note::new("external-auth-plugin").with("plugin", plugin),
+            Self::Refused(error) => Note::new("external-refuses").with("error", error),
+        };
+        note.with("database", database).with("user", user)
+    }
 }
 
 /// One statement for a database, over TCP.

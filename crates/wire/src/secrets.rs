@@ -154,7 +154,7 @@ impl Probe {
 
 impl ExternalServer {
     fn carries_secret(&self) -> bool {
-        let Self { password, host: _, port: _, user: _ } = self;
+        let Self { password, host: _, port: _, user: _, tls: _ } = self;
         password.is_some()
     }
 }

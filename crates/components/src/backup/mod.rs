@@ -251,11 +251,12 @@ fn configuration(at: At<'_>) -> Option<String> {
         host: at.host.name.to_string(),
         target: match cluster.backups_to()? {
             BackupTo::Directory { path, .. } => BackupTarget::Directory { path: path.clone() },
-            BackupTo::S3 { endpoint, bucket, prefix, region, .. } => BackupTarget::S3 {
+            BackupTo::S3 { endpoint, bucket, prefix, region, proxy, .. } => BackupTarget::S3 {
                 endpoint: endpoint.clone(),
                 bucket: bucket.clone(),
                 prefix: prefix.clone(),
                 region: region.clone(),
+                proxy: proxy.clone(),
             },
         },
         keep: Keep { daily, weekly },

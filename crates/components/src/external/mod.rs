@@ -6,8 +6,10 @@
 
 pub mod version;
 
-use model::{Cluster, DatabaseMode, Host, Role};
-use wire::{ExternalServer, FactQuery, Probe, ProbeKind, Resource};
+use std::collections::BTreeMap;
+
+use model::{Cluster, DatabaseMode, DatabaseTls, Host, HostName, Role};
+use wire::{ExternalServer, FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 use crate::component::{ClusterFacts, Component, Once, Words};
 use crate::server::AGENT_ACCOUNT;
@@ -19,10 +21,15 @@ pub(crate) const ID: &str = "external";
 const PASSWORD_FILE: &str = "/etc/quorate/external-database.password";
 
 /// The server and its account, without the password; `None` where Quorate keeps the database itself.
-fn server(cluster: &Cluster) -> Option<ExternalServer> {
+pub(crate) fn server(cluster: &Cluster) -> Option<ExternalServer> {
     match cluster.database.as_ref().map(|d| &d.mode) {
-        Some(DatabaseMode::External { host, port, user, .. }) => {
-            Some(ExternalServer { host: host.clone(), port: *port, user: user.clone(), password: None })
+        Some(DatabaseMode::External { host, port, user, tls, .. }) => {
+            let tls = match tls {
+                DatabaseTls::Preferred => None,
+                DatabaseTls::Required => Some(true),
+                DatabaseTls::Disabled => Some(false),
+            };
+            Some(ExternalServer { host: host.clone(), port: *port, user: user.clone(), tls, password: None })
         }
         _ => None,
     }
@@ -85,6 +92,16 @@ impl Component for External {
             collation: schema.collation.clone(),
         });
         Some(Once { through: through.name.clone(), resources: resources.collect() })
+    }
+
+    fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+        let mut own = reports.values().flatten().filter(|report| report.component == ID);
+        let plain = own.any(|report| report.readings.get("encrypted").is_some_and(|value| value == "no"));
+        let server = server(cluster).filter(|server| plain && server.tls.is_none());
+        server
+            .map(|server| Note::new("preflight-external-plain").with("database", server.place()))
+            .into_iter()
+            .collect()
     }
 
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::hosts::{Checked, lasting};
 use super::{Findings, accounts, backup, names, platform, quorum, settings, ssh};
 use crate::charset::Charset;
+use crate::database_tls::DatabaseTls;
 use crate::problem::Problem;
 use crate::types::{
     DATABASE_PORT, Database, DatabaseMode, Galera, HostName, OnReplicaLoss, Replication, Role, Schema, Timing,
@@ -224,6 +225,7 @@ fn external(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseMode {
         host: raw.host.value.clone(),
         port: raw.port.as_ref().and_then(|p| found.port(p)).unwrap_or(DATABASE_PORT),
         user: raw.user.value.clone(),
+        tls: choice("tls", raw.tls.as_ref(), &DatabaseTls::ALL, DatabaseTls::word, found),
         password_from: raw.password_from.as_ref().and_then(|p| ssh::secret(p, found)),
     }
 }

@@ -175,12 +175,12 @@ fn is_place(text: &str) -> bool {
     rest.is_some_and(|rest| !rest.is_empty() && !rest.contains(char::is_control))
 }
 
-fn without_password(value: &str) -> String {
+pub(super) fn without_password(value: &str) -> String {
     value.rsplit_once('@').map_or_else(|| value.to_owned(), |(_, rest)| format!("***@{rest}"))
 }
 
 /// Without a password, for everybody on a node can read it.
-fn is_proxy(text: &str) -> bool {
+pub(super) fn is_proxy(text: &str) -> bool {
     let place = text.strip_prefix("http://").and_then(|rest| rest.split_once(':'));
     place.is_some_and(|(host, port)| is_host(host) && port.parse::<std::num::NonZeroU16>().is_ok())
 }

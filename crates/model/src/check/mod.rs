@@ -15,6 +15,7 @@ mod export;
 mod files_backup;
 mod front;
 mod hosts;
+mod http_proxy;
 mod kubernetes;
 mod misread;
 mod names;

@@ -9,7 +9,7 @@ const IMPLICIT: u16 = 465;
 
 pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
     // All by name: a channel that is added and not read here would be accepted and never told.
-    let raw @ raw::Notify { language: _, email: _, webhook, wecom, dingtalk, feishu } = &at.value;
+    let raw @ raw::Notify { language: _, proxy: _, email: _, webhook, wecom, dingtalk, feishu } = &at.value;
     let plain = [(Hook::Webhook, webhook), (Hook::Wecom, wecom)];
     let signed = [(Hook::Dingtalk, dingtalk), (Hook::Feishu, feishu)];
     let plain = plain.into_iter().filter_map(|(kind, hook)| Some((kind, &hook.as_ref()?.url_from, None)));
@@ -27,7 +27,12 @@ pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
     }
     channels.extend(raw.email.as_ref().map(|raw| Channel::Email(email(raw, found))));
     let word = |chinese| if chinese { "zh-CN" } else { "en" };
-    Notify { chinese: database::choice("language", raw.language.as_ref(), &[false, true], word, found), channels }
+    let proxy = super::http_proxy::check(raw.proxy.as_ref(), found);
+    Notify {
+        chinese: database::choice("language", raw.language.as_ref(), &[false, true], word, found),
+        proxy,
+        channels,
+    }
 }
 
 fn email(raw: &raw::Email, found: &mut Findings) -> Email {

@@ -109,6 +109,8 @@ pub(crate) struct BackupS3 {
     pub prefix: Option<At<String>>,
     /// The store's region; us-east-1 unless said otherwise.
     pub region: Option<At<String>>,
+    /// The HTTP proxy through which hosts reach the store, as `http://HOST:PORT`.
+    pub proxy: Option<At<String>>,
     /// Where the access key comes from.
     pub access_key_from: At<SecretSource>,
     /// Where the secret key comes from.

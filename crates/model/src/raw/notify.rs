@@ -13,6 +13,8 @@ use crate::yaml::At;
 pub(crate) struct Notify {
     /// Language of the messages: en (the default) or zh-CN.
     pub language: Option<At<String>>,
+    /// The HTTP proxy for all hooks, as `http://HOST:PORT`. Mail does not use it.
+    pub proxy: Option<At<String>>,
     /// A server of yours, which gets each message as JSON in a POST.
     pub webhook: Option<Hook>,
     /// The robot of a DingTalk group.

@@ -225,6 +225,7 @@ fn backups() {
         (s3(("https://", "ftp://")), "backup-endpoint"),
         (s3(("https://", "https://user@")), "backup-endpoint"),
         (s3(("9000", "9000/x")), "backup-endpoint"),
+        (s3(("db-backups", "db-backups, proxy: 'ftp://proxy'")), "bad-http-proxy"),
         (s3(("db-backups", "Db")), "backup-bucket"),
         (s3(("/a/b/", "'a b'")), "backup-prefix"),
         (s3(("{ env: B }", "hunter2")), "plain-password"),

@@ -4,16 +4,20 @@
 //! from host to host.
 
 use components::external_query;
-use model::{Cluster, DatabaseMode, Host, Schema};
+use model::{Cluster, DatabaseMode, DatabaseTls, Host, PlatformKind, Schema};
 use wire::{ExternalFacts, ExternalTrouble, Fact, Grant, Note, SchemaFacts};
 
 use super::{Check, Severity};
-use components::external_version::{Server, Support, verdict};
+use components::external_version::{Family, Server, Support, verdict};
 
 /// Microseconds for a statement that does nothing. One page of a console, or one change by a controller, is tens of
 /// statements one after another: a hundred of them take half a second at the first bound and two seconds at the second.
 /// Hosts of one local network are below a millisecond apart, sites of one city at about two.
 const ROUND_TRIP_US: (u64, u64) = (5_000, 20_000);
+
+/// The privileges that an application needs to run its schema migrations.
+const MIGRATION_PRIVILEGES: [&str; 9] =
+    ["SELECT", "INSERT", "UPDATE", "DELETE", "CREATE", "ALTER", "DROP", "INDEX", "REFERENCES"];
 
 pub(super) fn check(check: &mut Check<'_>) {
     let cluster = check.cluster;
@@ -27,13 +31,17 @@ pub(super) fn check(check: &mut Check<'_>) {
     }
 }
 
-/// A note about the database, which names it.
-fn about(cluster: &Cluster, code: &str) -> Note {
-    let (place, user) = match cluster.database.as_ref().map(|d| &d.mode) {
+fn address_and_user(cluster: &Cluster) -> (String, &str) {
+    match cluster.database.as_ref().map(|d| &d.mode) {
         Some(DatabaseMode::External { host, port, user, .. }) => (format!("{host}:{port}"), user.as_str()),
         _ => (String::new(), ""),
-    };
-    Note::new(code).with("database", place).with("user", user)
+    }
+}
+
+/// A note about the database, which names it.
+fn about(cluster: &Cluster, code: &str) -> Note {
+    let (address, user) = address_and_user(cluster);
+    Note::new(code).with("database", address).with("user", user)
 }
 
 fn described(cluster: &Cluster, trouble: &ExternalTrouble) -> Note {
@@ -42,6 +50,10 @@ fn described(cluster: &Cluster, trouble: &ExternalTrouble) -> Note {
         ExternalTrouble::Denied(error) => (super::EXTERNAL_DENIED, error),
         ExternalTrouble::NotFromHere(error) => ("preflight-external-not-from-here", error),
         ExternalTrouble::Refused(error) => ("preflight-external-refuses", error),
+        ExternalTrouble::TlsHandshake(_) | ExternalTrouble::TlsNotOffered | ExternalTrouble::AuthPlugin(_) => {
+            let (address, user) = address_and_user(cluster);
+            return trouble.note(&address, user);
+        }
     };
     about(cluster, code).with("error", error)
 }
@@ -61,8 +73,11 @@ fn server(check: &mut Check<'_>, host: &Host, seen: &ExternalFacts) {
         }
         _ => {}
     }
-    if !seen.encrypted {
-        check.once(Severity::Info, about(cluster, "preflight-external-plain"));
+    let mode = cluster.database.as_ref().map(|database| &database.mode);
+    if matches!(mode, Some(DatabaseMode::External { tls: DatabaseTls::Disabled, .. })) {
+        check.once(Severity::Info, about(cluster, "preflight-external-tls-disabled"));
+    } else if !seen.encrypted {
+        check.once(Severity::Warning, about(cluster, "preflight-external-plain"));
     }
     if seen.read_only {
         check.once(Severity::Error, about(cluster, "preflight-external-read-only"));
@@ -105,6 +120,7 @@ fn schema(check: &mut Check<'_>, seen: &ExternalFacts, wanted: &Schema) {
     match seen.schemas.get(&wanted.name) {
         None if !may(seen, &wanted.name, "CREATE") => {
             check.once(Severity::Error, note("preflight-external-schema-missing"));
+            return;
         }
         None => check.once(Severity::Info, note("preflight-external-schema-created")),
         Some(found) => {
@@ -115,9 +131,31 @@ fn schema(check: &mut Check<'_>, seen: &ExternalFacts, wanted: &Schema) {
             }
             if !["CREATE", "INSERT"].iter().all(|p| may(seen, &wanted.name, p)) {
                 check.once(Severity::Error, note("preflight-external-schema-denied"));
+                return;
             }
         }
     }
+    migration_privileges(check, seen, &wanted.name);
+}
+
+fn migration_privileges(check: &mut Check<'_>, seen: &ExternalFacts, schema: &str) {
+    // MariaDB creates foreign keys without REFERENCES.
+    let is_mysql = Server::of(&seen.version, &seen.comment).is_some_and(|server| server.family == Family::MySql);
+    let needed = MIGRATION_PRIVILEGES.into_iter().filter(|privilege| is_mysql || *privilege != "REFERENCES");
+    let missing: Vec<_> = needed
+        .filter(|privilege| !includes(&seen.grants, schema, privilege) || includes(&seen.revokes, schema, privilege))
+        .collect();
+    if missing.is_empty() {
+        return;
+    }
+    // Only an installation that is certain to fail is refused. Privileges are often reduced after the installation,
+    // and not every server lists the privileges of roles.
+    let installs_rainbond = check.cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Rainbond)
+        && check.facts.values().all(|facts| facts.state.is_none());
+    let essential = missing.iter().any(|privilege| !["DELETE", "DROP"].contains(privilege));
+    let severity = if installs_rainbond && essential && !seen.roles { Severity::Error } else { Severity::Warning };
+    let note = about(check.cluster, "preflight-external-privileges").with("schema", schema);
+    check.once(severity, note.with("privileges", missing.join(", ")));
 }
 
 /// Whether a schema has the character set that the file wants, and the collation where it wants one.
@@ -130,6 +168,10 @@ fn fits(found: &SchemaFacts, wanted: &Schema) -> bool {
 
 /// Whether the account may do this everywhere in a schema. Roles may let it, and are not looked into.
 fn may(seen: &ExternalFacts, schema: &str, privilege: &str) -> bool {
+    seen.roles || includes(&seen.grants, schema, privilege)
+}
+
+fn includes(grants: &[Grant], schema: &str, privilege: &str) -> bool {
     let allows = |grant: &Grant| {
         grant.privileges.split(',').map(str::trim).any(|p| p == privilege || p == "ALL PRIVILEGES" || p == "ALL")
     };
@@ -138,7 +180,7 @@ fn may(seen: &ExternalFacts, schema: &str, privilege: &str) -> bool {
         Some((pattern, "*")) => like(pattern, &schema.to_lowercase()),
         _ => false,
     };
-    seen.roles || seen.grants.iter().any(|g| allows(g) && covers(g))
+    grants.iter().any(|g| allows(g) && covers(g))
 }
 
 /// SQL's LIKE: `%` stands for any text; `_` is compared as itself, for the grants come without the backslashes that

@@ -88,6 +88,7 @@ fn external() -> ExternalFacts {
         grants: ["console.*", "region.*"]
             .map(|on| Grant { privileges: "ALL PRIVILEGES".to_owned(), on: on.to_owned() })
             .to_vec(),
+        revokes: vec![],
         roles: false,
     }
 }

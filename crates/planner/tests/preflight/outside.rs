@@ -18,6 +18,7 @@ fn outside(hosts: &[&str], wrong: impl Fn(&mut Answered)) -> (Vec<String>, Vec<S
     (found.iter().map(line).collect(), stands.iter().map(line).collect())
 }
 
+const WITHOUT_REFERENCES: &str = "SELECT, INSERT, UPDATE, DELETE, CREATE, ALTER, DROP, INDEX";
 const ALL: [&str; 3] = ["node1", "node2", "node3"];
 
 #[test]
@@ -25,7 +26,8 @@ fn an_external_database_as_it_should_be() {
     assert_eq!(outside(&[], |_| ()), (vec![], vec![]));
     let pattern = |seen: &mut Answered| {
         let seen = seen.as_mut().unwrap();
-        seen.grants = vec![Grant { privileges: "CREATE, INSERT".to_owned(), on: "%".to_owned() + ".*" }];
+        seen.grants =
+            vec![Grant { privileges: format!("{WITHOUT_REFERENCES}, REFERENCES"), on: "%".to_owned() + ".*" }];
         seen.schemas.get_mut("region").unwrap().collation = "utf8mb4_bin".to_owned();
     };
     assert_eq!(outside(&ALL, pattern).0, Vec::<String>::new());
@@ -57,7 +59,7 @@ fn what_can_be_wrong_with_an_external_database() {
         (
             "no encryption",
             |s| s.encrypted = false,
-            &["Info - preflight-external-plain database=mysql.example.com:3306 user=rainbond"],
+            &["Warning - preflight-external-plain database=mysql.example.com:3306 user=rainbond"],
         ),
         (
             "a schema that may be made",
@@ -88,10 +90,19 @@ fn what_can_be_wrong_with_an_external_database() {
         (
             "rights that roles may give",
             |s| {
-                s.grants.clear();
+                s.grants.truncate(1);
                 s.roles = true;
             },
-            &[],
+            &[
+                "Warning - preflight-external-privileges database=mysql.example.com:3306 privileges=SELECT, INSERT, UPDATE, DELETE, CREATE, ALTER, DROP, INDEX, REFERENCES schema=region user=rainbond",
+            ],
+        ),
+        (
+            "no foreign keys",
+            |s| s.grants[1].privileges = WITHOUT_REFERENCES.to_owned(),
+            &[
+                "Error - preflight-external-privileges database=mysql.example.com:3306 privileges=REFERENCES schema=region user=rainbond",
+            ],
         ),
         (
             "another character set",

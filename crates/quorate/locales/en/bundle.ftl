@@ -29,7 +29,25 @@ note-bundle-no-platform = it is built for { $has }, not for { $platforms }. Chec
 note-bundle-no-layout = it is not an uncompressed OCI image layout. Create one with `docker save` (version 25 or later), or convert an older archive with `skopeo copy docker-archive:OLD oci-archive:NEW`
 note-bundle-which-image = `as` must match one of the images in the archive: { $names }
 note-bundle-download = download failed: { $error }
-note-bundle-download-tls = TLS connection failed: { $error }. Set `authorities` to the server's CA file, or list a registry without TLS under `plainHttp`
+note-bundle-download-tls = the TLS handshake failed: { $error }. { $cause ->
+        [name] The certificate must list the server's name or address as a subject alternative name
+        [validity] Renew the server's certificate, or correct this machine's clock
+        [protocol] The server must offer TLS 1.2 or later. List a registry without TLS under `plainHttp`
+       *[untrusted] Set `authorities` to a PEM file with the server's certificate or its CA
+    }
+note-bundle-url = the URL is invalid: { $error }. Percent-encode special characters in a user name or password, such as %2F for /
+note-bundle-retrying = { $server } returned HTTP { $status }; retrying in { $seconds } s
+note-bundle-rate-limited = the request quota of { $server } is exhausted (HTTP 429). Run this command again { $minutes ->
+        [unknown] later
+       *[other] in { $minutes } min
+    } to fetch the rest. For a registry, you can also run `docker login` or set `registryMirrors` in the recipe
+note-bundle-mirror = the `registryMirrors` entry for `{ $registry }` is invalid. Write it like `registry.example.com: https://mirror.example.com`, without a password; log in to the mirror with `docker login`
+note-bundle-mirror-failed = using { $registry }, because the mirror { $mirror } failed: { $why }
+note-bundle-helm-config = cannot read { $path }, so Helm's saved logins are not used. Check the file with `helm repo list`
+note-bundle-chart-denied = { $server } denied access (HTTP { $status }). { $account ->
+        [yes] Check the login in the URL, or update it with `helm repo add --force-update`. It is sent only to the repository's own scheme, host and port
+       *[no] Save a login with `helm repo add NAME URL --username USER`
+    }
 note-bundle-download-status = the server returned status { $status }{ $status ->
         [404] {" "}(not found)
        *[other] {""}

@@ -467,6 +467,10 @@ problem-backup-prefix = Invalid prefix `{ $prefix }`.
     .reason = Only letters, digits and - _ . / are portable between object stores.
     .hint = Use a value such as backups/production, or omit it.
 
+problem-bad-http-proxy = `{ $value }` is not a valid proxy URL.
+    .reason = The URL needs http://, a host and a port. It cannot contain a password, because it is stored on the hosts in plain text.
+    .hint = Write it like http://proxy.example.com:3128.
+
 problem-backup-external = Quorate does not back up an externally managed database.
     .reason = mariabackup needs access to the server's files, which Quorate does not have.
     .hint = Remove `backup`, and ask the database's administrator for its backups.

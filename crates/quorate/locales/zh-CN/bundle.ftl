@@ -29,7 +29,25 @@ note-bundle-no-platform = 它只有 { $has } 的版本，没有 { $platforms } �
 note-bundle-no-layout = 它不是 OCI 镜像布局，或被压缩过。`docker save` 从第 25 版起输出这种格式；更早的归档可用 `skopeo copy docker-archive:旧文件 oci-archive:新文件` 转换
 note-bundle-which-image = `as` 没有指向其中任何一个镜像；其中有 { $names }
 note-bundle-download = 未能取得：{ $error }
-note-bundle-download-tls = 无法建立安全连接：{ $error }。请把该服务器的 CA 证书文件写为 `authorities`；不用 TLS 的镜像仓库写在 `plainHttp` 下
+note-bundle-download-tls = TLS 握手失败：{ $error }。{ $cause ->
+        [name] 证书的主题备用名称（SAN）必须包含服务器的名称或地址
+        [validity] 请更新服务器证书，或校正本机时钟
+        [protocol] 服务器必须支持 TLS 1.2 或更高版本。不用 TLS 的镜像仓库请写在 `plainHttp` 下
+       *[untrusted] 请把 `authorities` 设为含有该服务器证书或其 CA 证书的 PEM 文件
+    }
+note-bundle-url = URL 无效：{ $error }。用户名和密码中的特殊字符需要百分号编码，例如 / 写作 %2F
+note-bundle-retrying = { $server } 返回 HTTP { $status }；{ $seconds } 秒后重试
+note-bundle-rate-limited = { $server } 的请求配额已用完（HTTP 429）。请{ $minutes ->
+        [unknown] 稍后
+       *[other] 在 { $minutes } 分钟后
+    }再次运行此命令以获取其余内容。对于镜像仓库，也可以运行 `docker login` 或设置 `registryMirrors`
+note-bundle-mirror = `registryMirrors` 中 `{ $registry }` 的条目无效。请写成 `registry.example.com: https://mirror.example.com` 的形式，不含密码；请用 `docker login` 登录加速地址
+note-bundle-mirror-failed = 改用 { $registry }，因为加速地址 { $mirror } 失败：{ $why }
+note-bundle-helm-config = 无法读取 { $path }，因此不使用 Helm 保存的账号。请用 `helm repo list` 检查该文件
+note-bundle-chart-denied = { $server } 拒绝访问（HTTP { $status }）。{ $account ->
+        [yes] 请检查 URL 中的账号，或用 `helm repo add --force-update` 更新。账号只发送给与仓库协议、主机和端口都相同的地址
+       *[no] 请用 `helm repo add NAME URL --username USER` 保存账号
+    }
 note-bundle-download-status = 服务器的应答是 { $status }{ $status ->
         [404] ：它没有这项内容
        *[other] {""}

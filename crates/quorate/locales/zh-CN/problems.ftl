@@ -467,6 +467,10 @@ problem-backup-prefix = `{ $prefix }` 不能作为前缀。
     .reason = 只有字母、数字以及 - _ . / 这些字符在所有存储中含义相同。
     .hint = 请写类似 backups/production 的前缀，或省略它。
 
+problem-bad-http-proxy = `{ $value }` 不是有效的代理地址。
+    .reason = 地址必须包含 http://、主机和端口。它以明文保存在主机上，因此不能包含密码。
+    .hint = 请写成 http://proxy.example.com:3128 的形式。
+
 problem-backup-external = Quorate 不备份外部管理的数据库。
     .reason = mariabackup 读取服务器的文件，而 Quorate 在那台主机上没有任何文件。
     .hint = 请删除 `backup`，并向数据库的管理员索取备份。

@@ -136,18 +136,23 @@ fn create(
     if is_new {
         render::warning(&Note::new("bundle-new-key").with("path", key_file.display()), texts);
     }
-    let named = |variable| std::env::var_os(variable).map(PathBuf::from);
+    let named = |variable| std::env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from);
+    let config = named("XDG_CONFIG_HOME").unwrap_or_else(|| home.join(".config"));
+    let helm = named("HELM_CONFIG_HOME").unwrap_or_else(|| config.join("helm"));
     let logins = [
         named("REGISTRY_AUTH_FILE"),
         named("XDG_RUNTIME_DIR").map(|directory| directory.join("containers/auth.json")),
         Some(format!("/run/containers/{}/auth.json", rustix::process::geteuid().as_raw()).into()),
         Some(named("DOCKER_CONFIG").unwrap_or_else(|| home.join(".docker")).join("config.json")),
+        Some(config.join("containers/auth.json")),
+        Some(named("HELM_REGISTRY_CONFIG").unwrap_or_else(|| helm.join("registry/config.json"))),
     ];
     let order = Order {
         recipe: &recipe,
         directory: path.parent().unwrap_or(Path::new("")),
         home: &home,
         logins: &logins.into_iter().flatten().collect::<Vec<_>>(),
+        helm_repositories: &named("HELM_REPOSITORY_CONFIG").unwrap_or_else(|| helm.join("repositories.yaml")),
         output,
         part_size,
         former,
@@ -161,7 +166,9 @@ fn create(
         let last = notes.pop().unwrap_or_else(|| Note::new("bundle-none"));
         notes.into_iter().for_each(|note| Failure::note(exit::FAILED, note).print(texts));
         Failure::note(
-            if ["bundle-exists", "bundle-no-place", "bundle-former-signer"].contains(&last.code.as_str()) {
+            if ["bundle-exists", "bundle-mirror", "bundle-no-place", "bundle-former-signer"]
+                .contains(&last.code.as_str())
+            {
                 exit::USAGE
             } else {
                 exit::FAILED

@@ -233,7 +233,11 @@ fn an_s3_store_keeps_backups() {
          INSERT INTO platform.parts SELECT seq, RANDOM_BYTES(1024) FROM platform.seq_1_to_40000");
 
     let stranger = demo.run(&["db", "backup"]).expect(1);
-    assert!(stranger.stderr.contains("node1: ") && stranger.stderr.contains("prove who it is"), "{}", stranger.stderr);
+    assert!(
+        stranger.stderr.contains("node1: ") && stranger.stderr.contains("update-ca-certificates"),
+        "{}",
+        stranger.stderr
+    );
     let trusted = ["sh", "-c", "cat > /usr/local/share/ca-certificates/store.crt && update-ca-certificates"];
     demo.lab.exec_with_stdin("node1", &trusted, &store.authority()).unwrap();
     let missing = demo.run(&["db", "backup"]).expect(1);

@@ -36,10 +36,10 @@ impl Target {
                 let known = place == Some(&root);
                 Self::Directory(directory::Directory::new(root, known))
             }
-            BackupTarget::S3 { endpoint, bucket, prefix, region } => {
+            BackupTarget::S3 { endpoint, bucket, prefix, region, proxy } => {
                 let prefix = if prefix.is_empty() { String::new() } else { format!("{prefix}/") };
                 let prefix = format!("{prefix}{}/", config.cluster);
-                Self::S3(Box::new(s3::Store::new(endpoint, bucket, prefix, region, credentials)?))
+                Self::S3(Box::new(s3::Store::new(endpoint, bucket, prefix, region, proxy.as_deref(), credentials)?))
             }
         })
     }

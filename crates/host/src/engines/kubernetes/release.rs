@@ -2,12 +2,10 @@
 
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
-use std::net::IpAddr;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use ipnet::IpNet;
 use wire::Note;
 use wire::kubernetes::{
     CURRENT, PAUSE, PROGRAMS, Proxy, RELEASES, Release, images, lists_images, minor, nested, program,
@@ -60,17 +58,6 @@ pub(super) fn keep_only(kept: &[&str]) {
     }
 }
 
-/// By the rules that containerd has for its exceptions.
-fn leads_to(proxy: &Proxy, url: &str) -> bool {
-    let host =
-        url.parse::<ureq::http::Uri>().ok().and_then(|uri| uri.host().map(str::to_ascii_lowercase)).unwrap_or_default();
-    let covers = |entry: &String| match (entry.parse::<IpNet>(), host.parse::<IpAddr>()) {
-        (Ok(network), Ok(address)) => network.contains(&address),
-        _ => host == *entry || host.ends_with(&format!(".{entry}")),
-    };
-    !proxy.except.iter().any(covers)
-}
-
 fn proxy() -> Option<Proxy> {
     super::settings().ok()?.proxy
 }
@@ -81,9 +68,9 @@ pub(super) fn open(from: &str) -> io::Result<Box<dyn Read>> {
         return Ok(Box::new(File::open(from)?));
     }
     let ours = fs::read(wire::bootstrap::AUTHORITY).unwrap_or_default();
-    let proxy = proxy().filter(|proxy| leads_to(proxy, from)).map(|proxy| ureq::Proxy::new(&proxy.url));
-    let request = web::downloads(ANSWER, &ours).get(from).config().proxy(proxy.transpose().map_err(web::plain)?);
-    let answer = request.build().call().map_err(web::plain)?;
+    let proxies = proxy().map(|proxy| web::ProxyRules::fixed(&proxy.url, &proxy.except)).unwrap_or_default();
+    let downloader = web::Downloader::new(ANSWER, web::TrustStore::new(&ours), proxies);
+    let answer = downloader.request(&ureq::http::Method::GET, from.parse().map_err(io::Error::other)?, &[], None)?;
     if answer.status() != 200 {
         return Err(io::Error::other(format!("HTTP {}", answer.status())));
     }
@@ -181,15 +168,6 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_proxy_is_not_asked_for_what_is_exempt() {
-        let proxy =
-            Proxy { url: String::new(), except: ["example.com", "10.0.0.0/8", "192.0.2.1"].map(str::to_owned).into() };
-        let asked = |host: &str| leads_to(&proxy, &format!("https://{host}/release"));
-        assert!(!["example.com", "A.Example.com:8443", "10.1.2.3", "192.0.2.1"].into_iter().any(asked));
-        assert!(["anexample.com", "example.org", "192.0.2.10"].into_iter().all(asked));
-    }
 
     #[test]
     fn a_program_gets_its_name_only_with_its_sum() {

@@ -1,9 +1,9 @@
 //! A database that somebody else keeps, over TCP: logging in, looking at it, and making a schema that is missing.
 //!
-//! The session is encrypted where the server offers it. Its certificate is not held against any authority, for none is
-//! known; the password never crosses the line in clear text either way.
+//! The cluster file chooses whether the session uses TLS. A failed handshake never leads to a plain-text session. The
+//! server's certificate is not verified, because no CA is known.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -31,7 +31,9 @@ const NO_TABLE: [u16; 2] = [1049, 1146];
 
 /// Servers that this process has found without encryption. Asking costs each of them a login that is broken off, which
 /// it would write into its log at every look of the agent.
-static PLAIN: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+static PLAIN: Mutex<BTreeMap<SocketAddr, Instant>> = Mutex::new(BTreeMap::new());
+/// After this time TLS is tried again, in case it was enabled.
+const PLAIN_FOR: Duration = Duration::from_secs(600);
 
 /// Logs in; every wait for the server is bounded. Also says whether the session is encrypted.
 pub fn connect(server: &ExternalServer, limit: Duration) -> Result<(Conn, bool), ExternalTrouble> {
@@ -60,17 +62,30 @@ fn log_in(server: &ExternalServer, address: SocketAddr, limit: Duration) -> Resu
             .max_allowed_packet(Some(1 << 20))
     };
     let plain = || PLAIN.lock().unwrap_or_else(PoisonError::into_inner);
-    if !plain().contains(&server.place()) {
+    let known_plain = plain().get(&address).is_some_and(|since| since.elapsed() < PLAIN_FOR);
+    if server.tls.unwrap_or(!known_plain) {
         let tls = SslOpts::default().with_danger_accept_invalid_certs(true).with_danger_skip_domain_validation(true);
         match Conn::new(options().ssl_opts(Some(tls))) {
             Ok(connection) => return Ok((connection, true)),
-            Err(mysql::Error::DriverError(DriverError::TlsNotSupported)) => {
-                plain().insert(server.place());
+            Err(mysql::Error::DriverError(DriverError::TlsNotSupported)) if server.tls.is_none() => {
+                plain().insert(address, Instant::now());
             }
             Err(error) => return Err(trouble(error)),
         }
     }
-    Conn::new(options()).map(|connection| (connection, false)).map_err(trouble)
+    Conn::new(options()).map(|connection| (connection, false)).map_err(|error| {
+        // The server may require TLS by now.
+        plain().remove(&address);
+        trouble(error)
+    })
+}
+
+fn io_trouble(error: &std::io::Error) -> ExternalTrouble {
+    match error.get_ref().and_then(|inner| inner.downcast_ref::<rustls::Error>()) {
+        Some(tls) => ExternalTrouble::TlsHandshake(tls.to_string()),
+        None if error.kind() == std::io::ErrorKind::WouldBlock => ExternalTrouble::Unreachable("timed out".to_owned()),
+        None => ExternalTrouble::Unreachable(error.to_string()),
+    }
 }
 
 fn trouble(error: mysql::Error) -> ExternalTrouble {
@@ -78,11 +93,26 @@ fn trouble(error: mysql::Error) -> ExternalTrouble {
         mysql::Error::MySqlError(e) if DENIED.contains(&e.code) => ExternalTrouble::Denied(e.message),
         mysql::Error::MySqlError(e) if NOT_FROM_HERE.contains(&e.code) => ExternalTrouble::NotFromHere(e.message),
         mysql::Error::MySqlError(e) => ExternalTrouble::Refused(format!("{} {}", e.code, e.message)),
-        mysql::Error::IoError(e) => ExternalTrouble::Unreachable(e.to_string()),
+        mysql::Error::IoError(e) => io_trouble(&e),
+        mysql::Error::CodecError(e) => match std::error::Error::source(&e).and_then(|source| source.downcast_ref()) {
+            Some(source) => io_trouble(source),
+            None => ExternalTrouble::Refused(e.to_string()),
+        },
+        mysql::Error::DriverError(DriverError::TlsNotSupported) => ExternalTrouble::TlsNotOffered,
+        mysql::Error::DriverError(DriverError::UnknownAuthPlugin(name)) => {
+            ExternalTrouble::AuthPlugin(command::tame(&name))
+        }
+        mysql::Error::DriverError(DriverError::CleartextPluginDisabled) => {
+            ExternalTrouble::AuthPlugin("mysql_clear_password".to_owned())
+        }
+        mysql::Error::DriverError(DriverError::OldMysqlPasswordDisabled) => {
+            ExternalTrouble::AuthPlugin("mysql_old_password".to_owned())
+        }
         mysql::Error::DriverError(DriverError::ConnectTimeout | DriverError::Timeout) => {
             ExternalTrouble::Unreachable("no answer in time".to_owned())
         }
         mysql::Error::DriverError(DriverError::CouldNotConnect(Some((_, why, _)))) => ExternalTrouble::Unreachable(why),
+        mysql::Error::DriverError(e) => ExternalTrouble::Refused(e.to_string()),
         other => ExternalTrouble::Refused(other.to_string()),
     }
 }
@@ -117,11 +147,14 @@ fn gather(connection: &mut Conn, schemas: &[String]) -> mysql::Result<ExternalFa
     let lines: Vec<String> = rows(connection, "SHOW GRANTS")?;
     facts.roles = lines.iter().any(|l| l.starts_with("GRANT ") && !l.contains(" ON "));
     // Older servers show the password's hash in these lines; only what is granted goes on from here.
-    facts.grants = lines
-        .iter()
-        .filter_map(|l| sql::parse_grant(l))
-        .map(|(privileges, on)| Grant { privileges: privileges.into_iter().collect::<Vec<_>>().join(", "), on })
-        .collect();
+    let grant = |line: &str| {
+        let (privileges, on) = sql::parse_grant(line)?;
+        Some(Grant { privileges: privileges.into_iter().collect::<Vec<_>>().join(", "), on })
+    };
+    facts.grants = lines.iter().filter_map(|line| grant(line)).collect();
+    let revokes = lines.iter().filter_map(|line| line.strip_prefix("REVOKE "));
+    facts.revokes =
+        revokes.filter_map(|rest| grant(&format!("GRANT {}", rest.replacen(" FROM ", " TO ", 1)))).collect();
     Ok(facts)
 }
 
@@ -161,11 +194,7 @@ pub fn statement(Statement { server, text, values }: &Statement) -> Result<Optio
 }
 
 fn refused(server: &ExternalServer, trouble: &ExternalTrouble) -> Error {
-    let (ExternalTrouble::Unreachable(why)
-    | ExternalTrouble::Denied(why)
-    | ExternalTrouble::NotFromHere(why)
-    | ExternalTrouble::Refused(why)) = trouble;
-    Error::Sql(format!("{}: {why}", server.place()))
+    Error::Noted(trouble.note(&server.place(), &server.user))
 }
 
 #[cfg(test)]
@@ -187,8 +216,13 @@ mod tests {
     #[test]
     fn nobody_there_is_unreachable() {
         let closed = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-        let server =
-            ExternalServer { host: "127.0.0.1".into(), port: closed.port(), user: "app".into(), password: None };
+        let server = ExternalServer {
+            host: "127.0.0.1".into(),
+            port: closed.port(),
+            user: "app".into(),
+            tls: None,
+            password: None,
+        };
         assert!(matches!(look(&server, &[]), Err(ExternalTrouble::Unreachable(_))));
     }
 }

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use secret::Secret;
-use wire::{ExternalServer, ExternalTrouble, Note};
+use wire::{ExternalServer, Note};
 
 use super::{external, first, takes_writes};
 use crate::probes::{LIMIT, ProbeResult};
@@ -21,7 +21,7 @@ pub fn writable(server: &ExternalServer, password_file: &Path) -> ProbeResult {
     let server = ExternalServer { password: Some(password), ..server.clone() };
     let (mut connection, encrypted) = match external::connect(&server, LIMIT) {
         Ok(session) => session,
-        Err(trouble) => return ProbeResult::bad(described(&server, &trouble)),
+        Err(trouble) => return ProbeResult::bad(trouble.note(&server.place(), &server.user)),
     };
     match first::<(String, String)>(&mut connection, "SELECT @@version, @@GLOBAL.read_only") {
         Ok(Some((version, read_only))) if takes_writes(&read_only) => {
@@ -31,14 +31,4 @@ pub fn writable(server: &ExternalServer, password_file: &Path) -> ProbeResult {
         Ok(None) => ProbeResult::bad(note("external-refuses").with("error", "no answer")),
         Err(error) => ProbeResult::bad(note("external-refuses").with("error", error)),
     }
-}
-
-/// The trouble in the operator's catalogue.
-fn described(server: &ExternalServer, trouble: &ExternalTrouble) -> Note {
-    let (code, error) = match trouble {
-        ExternalTrouble::Unreachable(error) => ("external-silent", error),
-        ExternalTrouble::Denied(error) | ExternalTrouble::NotFromHere(error) => ("external-denied", error),
-        ExternalTrouble::Refused(error) => ("external-refuses", error),
-    };
-    Note::new(code).with("database", server.place()).with("user", &server.user).with("error", error)
 }

@@ -3,6 +3,7 @@
 //! Objects go up in parts and come down in ranges, so that no request lasts long and each can be tried again. Memory
 //! holds one part at a time. Where stores differ from Amazon's, the difference and its name stand beside the code.
 
+mod download;
 mod http;
 #[cfg(test)]
 mod tests;
@@ -20,12 +21,12 @@ use wire::backup::Credentials;
 
 use super::Object;
 use crate::error::Error;
-use http::{ATTEMPTS, LONGEST_ANSWER, Refused, Response, agent, attempt, in_one_namespace, plain};
+use download::Download;
+use http::{ANSWER, Refused, Response, RetryPolicy, in_one_namespace, text};
 use upload::Writing;
 
 /// How long a signed request may be used; longer than any one takes.
 const SIGNED_FOR: Duration = Duration::from_secs(900);
-const RANGE: u64 = 16 << 20;
 /// What stores answer that want the bucket's name in the host's: Alibaba's OSS; Tencent's COS for buckets since 2024.
 const WANTS_HOST: [&str; 2] = ["SecondLevelDomainForbidden", "PathStyleDomainForbidden"];
 
@@ -39,6 +40,7 @@ pub struct Store {
     /// With a slash at its end.
     prefix: String,
     agent: ureq::Agent,
+    retries: RetryPolicy,
 }
 
 impl Store {
@@ -47,6 +49,7 @@ impl Store {
         bucket: &str,
         prefix: String,
         region: &str,
+        proxy: Option<&str>,
         credentials: &Credentials,
     ) -> Result<Self, Error> {
         let (Some(access), Some(secret)) = (&credentials.access_key, &credentials.secret_key) else {
@@ -63,7 +66,8 @@ impl Store {
             takes: OnceLock::new(),
             credentials: rusty_s3::Credentials::new(access.expose(), secret.expose()),
             prefix,
-            agent: agent(),
+            agent: crate::web::client(ANSWER, ANSWER * 4, proxy).map_err(|e| bad(&e))?,
+            retries: RetryPolicy::default(),
         })
     }
 
@@ -75,7 +79,7 @@ impl Store {
             action.with_max_keys(1);
             let url = action.sign(SIGNED_FOR);
             // Whatever else is wrong is told by the request that is wanted.
-            let refused = attempt(|| self.agent.get(url.as_str()).call()).err();
+            let refused = self.attempt(|| self.agent.get(url.as_str()).call()).err();
             let code = refused.as_ref().and_then(Refused::of).map(|r| r.code.as_str());
             if code.is_some_and(|c| WANTS_HOST.contains(&c)) { UrlStyle::VirtualHost } else { UrlStyle::Path }
         });
@@ -110,11 +114,7 @@ impl Store {
     }
 
     pub fn read(&self, name: &str) -> io::Result<Box<dyn Read + '_>> {
-        let mut reading =
-            Reading { store: self, key: self.key(name), at: 0, range: io::Cursor::default(), ended: false };
-        // So that what is not there is said now and not in the middle of something.
-        reading.next()?;
-        Ok(Box::new(reading))
+        Ok(Box::new(Download::start(self, self.key(name))?))
     }
 
     pub fn write(&self, name: &str) -> io::Result<Box<dyn Object + '_>> {
@@ -133,64 +133,12 @@ impl Store {
 
     /// The body of a request's answer.
     fn answer(&self, request: impl Fn() -> Result<Response, ureq::Error>) -> io::Result<String> {
-        let mut response = attempt(request)?;
-        response.body_mut().with_config().limit(LONGEST_ANSWER).read_to_string().map_err(plain)
+        self.retry(|| text(self.check(request())?))
     }
 }
 
 impl fmt::Display for Store {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}/{}", self.path.base_url().as_str().trim_end_matches('/'), self.prefix.trim_end_matches('/'))
-    }
-}
-
-/// An object on its way down.
-struct Reading<'a> {
-    store: &'a Store,
-    key: String,
-    at: u64,
-    range: io::Cursor<Vec<u8>>,
-    ended: bool,
-}
-
-impl Reading<'_> {
-    /// Gets the next range; an empty one is the end.
-    fn next(&mut self) -> io::Result<()> {
-        let url = self.store.bucket().get_object(Some(&self.store.credentials), &self.key).sign(SIGNED_FOR);
-        let range = format!("bytes={}-{}", self.at, self.at + RANGE - 1);
-        let mut made = 0;
-        let bytes = loop {
-            made += 1;
-            let outcome = attempt(|| self.store.agent.get(url.as_str()).header("range", &range).call());
-            let mut response = match outcome {
-                // Asked for what is behind the end.
-                Err(e) if Refused::of(&e).is_some_and(|r| r.status == 416) => break Vec::new(),
-                outcome => outcome?,
-            };
-            if self.at > 0 && response.status().as_u16() != 206 {
-                return Err(io::Error::other("it does not hand out parts of objects"));
-            }
-            match response.body_mut().with_config().limit(u64::MAX).read_to_vec() {
-                Ok(bytes) => break bytes,
-                Err(e) if made >= ATTEMPTS => return Err(plain(e)),
-                Err(_) => {}
-            }
-        };
-        self.at += bytes.len() as u64;
-        self.ended = (bytes.len() as u64) < RANGE;
-        self.range = io::Cursor::new(bytes);
-        Ok(())
-    }
-}
-
-impl Read for Reading<'_> {
-    fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
-        loop {
-            let read = self.range.read(out)?;
-            if read > 0 || self.ended || out.is_empty() {
-                return Ok(read);
-            }
-            self.next()?;
-        }
     }
 }

@@ -3,6 +3,7 @@
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
 
 use base64::Engine;
 use md5::{Digest, Md5};
@@ -17,6 +18,8 @@ struct Request {
     target: String,
     host: String,
     md5: Option<String>,
+    /// First and last byte.
+    range: Option<(usize, usize)>,
     body: Vec<u8>,
 }
 
@@ -35,6 +38,10 @@ impl Request {
             let Some((name, value)) = line.trim().split_once(": ") else { break };
             match name.to_lowercase().as_str() {
                 "host" => request.host = value.to_owned(),
+                "range" => {
+                    let (first, last) = value.trim_start_matches("bytes=").split_once('-')?;
+                    request.range = first.parse().ok().zip(last.parse().ok());
+                }
                 "content-md5" => request.md5 = Some(value.to_owned()),
                 "content-length" => length = value.parse().unwrap(),
                 _ => {}
@@ -51,10 +58,10 @@ impl Request {
 }
 
 /// Status, further headers and body; `None` ends the connection without a word.
-type Answer = Option<(u16, &'static str, String)>;
+type Answer = Option<(u16, String, String)>;
 
 fn said(status: u16, body: &str) -> Answer {
-    Some((status, "", body.to_owned()))
+    Some((status, String::new(), body.to_owned()))
 }
 
 fn error(status: u16, code: &str, message: &str) -> Answer {
@@ -95,7 +102,7 @@ fn store(answer: impl Fn(&Request, usize) -> Answer + Send + 'static) -> (Store,
         secret_key: Some(secret::Secret::new("secret".to_owned())),
     };
     let endpoint = format!("http://localhost:{port}");
-    (Store::new(&endpoint, "db", "lab/".to_owned(), "here", &credentials).unwrap(), asked)
+    (Store::new(&endpoint, "db", "lab/".to_owned(), "here", None, &credentials).unwrap(), asked)
 }
 
 const AMAZON: &str = "http://s3.amazonaws.com/doc/2006-03-01/";
@@ -127,7 +134,7 @@ fn in_parts(request: &Request) -> Answer {
                  </InitiateMultipartUploadResult>"
             ),
         ),
-        "PUT" => Some((200, "etag: \"part\"\r\n", String::new())),
+        "PUT" => Some((200, "etag: \"part\"\r\n".to_owned(), String::new())),
         "GET" => said(200, &listing(AMAZON, &[])),
         _ => said(204, ""),
     }
@@ -204,10 +211,11 @@ fn parts_are_put_together_in_spite_of_an_error_behind_a_200() {
 
 #[test]
 fn what_a_store_says_when_it_gives_up_is_shown_and_the_parts_are_taken_back() {
-    let (store, asked) = store(|request, _| match request.method.as_str() {
+    let (mut store, asked) = store(|request, _| match request.method.as_str() {
         "POST" if request.target.contains("uploadId") => error(200, "InternalError", "Try again."),
         _ => in_parts(request),
     });
+    store.retries.outage = Duration::from_secs(1);
     assert_eq!(upload(&store).unwrap_err().to_string(), "it answered 200 InternalError: Try again.");
     assert!(asked.lock().unwrap().last().unwrap().is("DELETE", "uploadId=u1"));
 }
@@ -220,7 +228,7 @@ fn an_upload_whose_last_answer_was_lost_has_arrived() {
             "POST" if request.target.contains("uploadId") => {
                 error(404, "NoSuchUpload", "The specified upload does not exist.")
             }
-            "HEAD" if whole => Some((200, "content-length: 17825792\r\n", String::new())),
+            "HEAD" if whole => Some((200, "content-length: 17825792\r\n".to_owned(), String::new())),
             "HEAD" => said(404, ""),
             _ => in_parts(request),
         });
@@ -251,4 +259,85 @@ fn own_uploads_that_were_cut_off_long_ago_are_taken_back() {
     let asked = asked.lock().unwrap();
     let taken: Vec<_> = asked.iter().filter(|r| r.method == "DELETE").map(|r| r.target.as_str()).collect();
     assert!(taken.len() == 1 && taken[0].contains("uploadId=old"), "{taken:?}");
+}
+
+const RANGE: usize = super::download::RANGE as usize;
+
+/// Its period does not divide a range, so a wrong offset shows.
+fn content(size: usize) -> String {
+    "0123456".repeat(size / 7 + 1)[..size].to_owned()
+}
+
+fn partial(object: &str, first: usize, last: usize) -> Answer {
+    Some((206, format!("content-range: bytes {first}-{last}/{}\r\n", object.len()), object[first..=last].to_owned()))
+}
+
+fn download(store: &Store) -> std::io::Result<String> {
+    std::io::read_to_string(store.read("base/one.age")?)
+}
+
+#[test]
+fn later_ranges_never_pass_the_end_of_the_object() {
+    for size in [0, 5, RANGE, RANGE + 5] {
+        let (store, requests) = store(move |request, _| match request.range {
+            Some((first, last)) if last < size => partial(&content(size), first, last),
+            // As Alibaba's OSS does.
+            Some(_) => said(200, &content(size)),
+            None => in_parts(request),
+        });
+        assert!(download(&store).unwrap() == content(size), "{size}");
+        let ranges: Vec<_> = requests.lock().unwrap().iter().filter_map(|request| request.range).collect();
+        assert!(ranges[1..].iter().all(|(_, last)| *last < size), "{ranges:?}");
+    }
+}
+
+#[test]
+fn an_interrupted_download_resumes_on_a_store_that_ignores_ranges() {
+    let size = RANGE + 500;
+    let (store, _) = store(move |request, earlier| match earlier {
+        0 => in_parts(request),
+        1 => Some((200, format!("content-length: {size}\r\n"), content(size - 100))),
+        _ => said(200, &content(size)),
+    });
+    assert!(download(&store).unwrap() == content(size));
+}
+
+#[test]
+fn a_short_range_is_continued_and_a_wrong_range_is_an_error() {
+    for correct in [true, false] {
+        let (mut store, _) = store(move |request, _| match request.range {
+            Some((first, _)) if correct => partial(&content(30), first, first + 9),
+            Some(_) => partial(&content(30), 0, 9),
+            None => in_parts(request),
+        });
+        store.retries.outage = Duration::ZERO;
+        assert_eq!(download(&store).ok(), correct.then(|| content(30)));
+    }
+}
+
+#[test]
+fn an_upload_survives_a_restart_of_the_store() {
+    let (store, requests) = store(|request, earlier| match (request.method.as_str(), earlier) {
+        ("PUT", 1 | 2) => None,
+        ("PUT", 3) => error(503, "XMinioServerNotInitialized", ""),
+        ("PUT", 4) => error(400, "RequestTimeout", ""),
+        ("POST", 1) => said(200, COMPLETED),
+        _ => in_parts(request),
+    });
+    upload(&store).unwrap();
+    assert_eq!(requests.lock().unwrap().iter().filter(|request| request.is("PUT", "partNumber=1")).count(), 1);
+}
+
+#[test]
+fn throttled_and_truncated_responses_are_retried_but_a_denial_is_not() {
+    let (store, requests) = store(|request, earlier| match earlier {
+        1 => Some((503, "retry-after: 2\r\n".to_owned(), String::new())),
+        2 => Some((200, "content-length: 500\r\n".to_owned(), "<ListBucket".to_owned())),
+        4 => error(403, "AccessDenied", ""),
+        _ => in_parts(request),
+    });
+    let start = Instant::now();
+    assert!(store.list("base/").unwrap().is_empty() && start.elapsed() >= Duration::from_secs(2));
+    assert!(store.list("base/").is_err());
+    assert_eq!(requests.lock().unwrap().len(), 5);
 }

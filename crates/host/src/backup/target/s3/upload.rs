@@ -1,7 +1,6 @@
 //! An object on its way up, and what became of those that never arrived.
 
 use std::io::{self, Write};
-use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -12,17 +11,13 @@ use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
 use super::super::Object;
-use super::http::{Refused, attempt, element, in_one_namespace, plain};
-use super::{LONGEST_ANSWER, SIGNED_FOR, Store};
+use super::http::{Refused, element, in_one_namespace, text};
+use super::{SIGNED_FOR, Store};
 
 /// The first parts; later ones grow, for a store takes 10,000 of them: so 880 GB fit.
 const PART: usize = 16 << 20;
 /// After so many parts, parts are larger by another [`PART`].
 const PARTS_OF_A_SIZE: usize = 1000;
-/// How often parts are put together before hours of uploading are given up.
-const COMPLETIONS: u32 = 6;
-/// Between two of these, times their number.
-const PAUSE: Duration = Duration::from_secs(if cfg!(test) { 0 } else { 2 });
 /// No upload is under way for so long.
 const LOST_S: i64 = 2 * 86_400;
 
@@ -75,43 +70,24 @@ impl<'a> Writing<'a> {
         let tags = self.tags.iter().map(String::as_str);
         let action = CompleteMultipartUpload::new(store.bucket(), Some(&store.credentials), &self.key, upload, tags);
         let (url, body) = (action.sign(SIGNED_FOR), action.body());
-        let mut made = 0;
-        loop {
-            made += 1;
-            let error = match store.agent.post(url.as_str()).send(body.as_str()) {
-                Err(error) => plain(error),
-                Ok(mut response) => {
-                    let status = response.status();
-                    match response.body_mut().with_config().limit(LONGEST_ANSWER).read_to_string() {
-                        Err(error) => plain(error),
-                        Ok(said) if status.is_success() && said.contains("<CompleteMultipartUploadResult") => {
-                            return Ok(());
-                        }
-                        Ok(said) => {
-                            let refused = Refused::read(status.as_u16(), &said);
-                            if refused.status == 404 && made > 1 && self.arrived() {
-                                return Ok(());
-                            }
-                            if status.is_client_error() && status.as_u16() != 429 {
-                                return Err(refused.into());
-                            }
-                            refused.into()
-                        }
-                    }
-                }
-            };
-            if made >= COMPLETIONS {
-                return Err(error);
+        let mut attempts = 0;
+        store.retry(|| {
+            attempts += 1;
+            match store.check(store.agent.post(url.as_str()).send(body.as_str())).and_then(text) {
+                Ok(answer) if answer.contains("<CompleteMultipartUploadResult") => Ok(()),
+                Ok(answer) => Err(Refused::read(200, &answer).into()),
+                Err(error) if error.kind() == io::ErrorKind::NotFound && attempts > 1 && self.arrived() => Ok(()),
+                Err(error) => Err(error),
             }
-            std::thread::sleep(PAUSE * made);
-        }
+        })
     }
 
     /// Whether the whole object is there.
     fn arrived(&self) -> bool {
         let store = self.store;
         let url = store.bucket().head_object(Some(&store.credentials), &self.key).sign(SIGNED_FOR);
-        let length = attempt(|| store.agent.head(url.as_str()).call())
+        let length = store
+            .attempt(|| store.agent.head(url.as_str()).call())
             .ok()
             .and_then(|r| r.headers().get("content-length")?.to_str().ok()?.parse().ok());
         length == Some(self.sent)
@@ -162,7 +138,7 @@ impl Store {
         let sum = STANDARD.encode(Md5::digest(bytes));
         action.headers_mut().insert("content-md5", sum.clone());
         let url = action.sign(SIGNED_FOR);
-        attempt(|| self.agent.put(url.as_str()).header("content-md5", &sum).send(bytes))
+        self.attempt(|| self.agent.put(url.as_str()).header("content-md5", &sum).send(bytes))
     }
 
     fn abort(&self, key: &str, upload: &str) -> io::Result<()> {

@@ -1,5 +1,11 @@
 //! The way to servers outside the cluster: the host's own resolver and authorities, and errors without secrets.
 
+mod download;
+mod proxy;
+pub mod retry;
+mod transport;
+mod trust;
+
 use std::collections::BTreeSet;
 use std::io::{self, Read};
 use std::net::{IpAddr, SocketAddr};
@@ -13,40 +19,30 @@ use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
 
 use crate::command;
 
+pub use download::{BasicLogin, Downloader};
+pub use proxy::ProxyRules;
+pub use trust::{TlsFailure, TrustStore};
+
 const CONNECT: Duration = Duration::from_secs(5);
 /// For a platform's health page.
 const PAGE: Duration = Duration::from_secs(2);
-/// The host's authorities, those that an operator added included: on Debian, and on RPM distributions.
-const AUTHORITIES: [&str; 2] = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"];
 
-/// Follows no redirect and uses no proxy. `answer`: until an answer begins; `whole`: for a request with all of it.
-pub fn client(answer: Duration, whole: Duration) -> ureq::Agent {
+/// Follows no redirect and ignores the proxy variables. `answer` limits the wait for a response, `whole` the request.
+pub fn client(answer: Duration, whole: Duration, proxy: Option<&str>) -> io::Result<ureq::Agent> {
     let config = ureq::Agent::config_builder()
-        .proxy(None)
+        .proxy(proxy.map(ureq::Proxy::new).transpose().map_err(plain)?)
         .max_redirects(0)
         .http_status_as_error(false)
         .timeout_connect(Some(CONNECT))
         .timeout_global(Some(whole))
         .timeout_recv_response(Some(answer))
         .user_agent("quorate");
-    by_name(config.tls_config(trusting(&authorities())).build())
+    Ok(ureq::Agent::with_parts(config.build(), transport::connector(TrustStore::new(&[])), HostsResolver))
 }
 
 /// A client that looks names up as the host does.
 pub(crate) fn by_name(config: ureq::config::Config) -> ureq::Agent {
     ureq::Agent::with_parts(config, DefaultConnector::default(), HostsResolver)
-}
-
-/// For downloads of any length on the operator's machine: it follows redirects, without credentials, and the environment's
-/// proxy. `further`: authorities beside the machine's, as PEM.
-pub fn downloads(answer: Duration, further: &[u8]) -> ureq::Agent {
-    let config = ureq::Agent::config_builder()
-        .http_status_as_error(false)
-        .timeout_connect(Some(answer))
-        .timeout_recv_response(Some(answer))
-        .user_agent("quorate")
-        .tls_config(trusting(&[&authorities()[..], b"\n", further].concat()));
-    by_name(config.build())
 }
 
 /// A body whose reading fails when nothing comes for a while: a server that is gone says nothing, and the client has a limit for
@@ -89,10 +85,6 @@ impl Read for Flowing {
     }
 }
 
-fn authorities() -> Vec<u8> {
-    AUTHORITIES.iter().find_map(|path| std::fs::read(path).ok()).unwrap_or_default()
-}
-
 /// These authorities, and no others.
 pub(crate) fn trusting(pem: &[u8]) -> TlsConfig {
     let of = |item| match item {
@@ -118,7 +110,7 @@ pub(crate) fn page(url: &str) -> io::Result<(u16, String)> {
 
 /// The same of a server that one of the host's authorities vouches for.
 pub(crate) fn trusted_page(url: &str) -> io::Result<(u16, String)> {
-    client(CONNECT, 2 * CONNECT).get(url).call().map(beginning).map_err(plain)
+    client(CONNECT, 2 * CONNECT, None)?.get(url).call().map(beginning).map_err(plain)
 }
 
 fn beginning(mut answer: ureq::http::Response<ureq::Body>) -> (u16, String) {
@@ -128,25 +120,23 @@ fn beginning(mut answer: ureq::http::Response<ureq::Body>) -> (u16, String) {
     (answer.status().as_u16(), command::tame(&String::from_utf8_lossy(&body)))
 }
 
-/// That a server's certificate was not taken, and what to do.
-pub fn stranger(error: impl std::fmt::Display) -> io::Error {
-    io::Error::other(format!(
-        "it cannot prove who it is: {error} (the authority of its certificate must be among this host's: put one of \
-         your own into /usr/local/share/ca-certificates as a .crt file and run update-ca-certificates)"
-    ))
+/// Like [`plain`], and names the proxy, which may be the cause.
+pub fn explain(error: ureq::Error, proxy: Option<&ureq::Proxy>) -> io::Error {
+    let error = plain(error);
+    match proxy.filter(|_| TlsFailure::of(&error).is_none()) {
+        Some(proxy) => io::Error::new(error.kind(), format!("proxy {}:{}: {error}", proxy.host(), proxy.port())),
+        None => error,
+    }
 }
 
 /// An error without the address that was asked: signatures and tokens stand in it.
 pub fn plain(error: ureq::Error) -> io::Error {
     match error {
-        ureq::Error::Io(error) => match error.get_ref().and_then(|e| e.downcast_ref::<rustls::Error>()) {
-            Some(error) => stranger(error),
-            None => error,
-        },
+        ureq::Error::Io(error) => error,
         ureq::Error::Timeout(_) => io::Error::new(io::ErrorKind::TimedOut, "no answer in time"),
         ureq::Error::HostNotFound => io::Error::other("its name is not known to this host's resolver"),
         ureq::Error::ConnectionFailed => io::Error::other("no connection"),
-        ureq::Error::Rustls(error) => stranger(&error),
+        ureq::Error::Rustls(error) => io::Error::other(TlsFailure(error)),
         other => io::Error::other(other.to_string().split("://").next().unwrap_or_default().to_owned()),
     }
 }
@@ -181,7 +171,11 @@ impl Resolver for HostsResolver {
         _timeout: NextTimeout,
     ) -> Result<ResolvedSocketAddrs, ureq::Error> {
         let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
-        let port = uri.port_u16().unwrap_or(if uri.scheme_str() == Some("http") { 80 } else { 443 });
+        let port = uri.port_u16().unwrap_or(match uri.scheme_str() {
+            Some("http") => 80,
+            Some(scheme) if scheme.starts_with("socks") => 1080,
+            _ => 443,
+        });
         let mut found = self.empty();
         resolve(host, port).into_iter().for_each(|address| found.push(address));
         if found.is_empty() { Err(ureq::Error::HostNotFound) } else { Ok(found) }

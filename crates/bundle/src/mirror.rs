@@ -1,0 +1,48 @@
+//! Registry mirrors, written as in the cluster file. An image keeps its own name whichever server supplies it.
+
+use std::collections::BTreeMap;
+
+use url::Url;
+use wire::Note;
+
+use crate::download::shown;
+use crate::reference::Reference;
+
+pub struct Mirror(Url);
+
+impl Mirror {
+    /// The recipe's mirrors, by registry.
+    pub fn parse_all(written: &BTreeMap<String, String>) -> Result<BTreeMap<String, Self>, Note> {
+        let parse = |(registry, url): (&String, &String)| {
+            let registry = registry.to_ascii_lowercase();
+            let is_registry = Reference::parse(&format!("{registry}/a")).is_ok_and(|image| image.registry == registry);
+            let url = Url::parse(&if url.contains("://") { url.clone() } else { format!("https://{url}") });
+            match url {
+                Ok(url)
+                    if is_registry
+                        && matches!(url.scheme(), "http" | "https")
+                        && !url.as_str().contains(['@', '?', '#']) =>
+                {
+                    Ok((registry, Self(url)))
+                }
+                _ => Err(Note::new("bundle-mirror").with("registry", shown(&registry))),
+            }
+        };
+        written.iter().map(parse).collect()
+    }
+
+    pub fn is_plain_http(&self) -> bool {
+        self.0.scheme() == "http"
+    }
+
+    /// The image's name on the mirror. A path, with or without `/v2`, is a project such as a Harbor proxy cache.
+    pub fn locate(&self, image: &Reference) -> Reference {
+        let path = format!("{}/", self.0.path().trim_end_matches('/'));
+        let project = path.strip_prefix("/v2/").unwrap_or(path.trim_start_matches('/'));
+        Reference {
+            registry: self.0.authority().to_owned(),
+            repository: format!("{project}{}", image.repository),
+            ..image.clone()
+        }
+    }
+}
