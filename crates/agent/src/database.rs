@@ -31,6 +31,8 @@ const LOOK: Duration = Duration::from_millis(500);
 const WRITE: Duration = Duration::from_secs(2);
 /// For a member to keep up. Galera gives up after half a minute; a session that is left before that would stay.
 const KEEP_UP: Duration = Duration::from_secs(35);
+/// How long a lost inconsistency vote is exported. The member may be repaired between two scrapes.
+const EVICTION_REPORTED: Duration = Duration::from_secs(300);
 
 /// Starts looking at the host's database, if it has one.
 pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
@@ -81,6 +83,7 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
         let mut line = Line::new(LOOK);
         let mut changes = Changes::default();
         let mut canary = Canary { last: None, at: clock::now() };
+        let mut evicted_until = Duration::ZERO;
         loop {
             let since = Instant::now();
             // Taken before the look: what it shows is at least this new.
@@ -117,6 +120,10 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
             let mut answer = answer(&decision, &seen, &reading);
             answer.gauges = gauges(&config.host, &reading, changes.count);
             answer.gauges.insert("quorate_canary_age_milliseconds", canary.age(now));
+            if reading.as_ref().is_ok_and(|(status, _)| status.is_inconsistent()) {
+                evicted_until = now + EVICTION_REPORTED;
+            }
+            answer.gauges.insert("quorate_galera_inconsistent", u64::from(now < evicted_until));
             answer.note = yields.or(answer.note);
             answer.reports = vec![report(&probe, seen, since.elapsed())];
             board.publish_at(NAME, answer, now);
@@ -148,6 +155,7 @@ fn member(now: Duration, reading: &Reading, writers: &[Candidate]) -> MemberStat
             view: Group::default(),
             row: None,
             paused: false,
+            backlog: false,
             granted: None,
             leaves: false,
         };
@@ -162,7 +170,8 @@ fn member(now: Duration, reading: &Reading, writers: &[Candidate]) -> MemberStat
     let row = row.as_ref().ok().cloned().flatten();
     let row = row.map(|w| Row { host: w.host, epoch: w.epoch, beat: w.beat });
     let view = view(&status.incoming, writers);
-    MemberState { now, fitness, view, row, paused: status.paused, granted: None, leaves: false }
+    let backlog = status.number("wsrep_local_recv_queue") != Some(0);
+    MemberState { now, fitness, view, row, paused: status.paused, backlog, granted: None, leaves: false }
 }
 
 /// Votes without data: Galera lists where each member is reached, and of an arbitrator nothing.

@@ -15,6 +15,8 @@
 //! * **Silence counts only while this member keeps up.** Before it replaces a silent writer, it makes sure that it has
 //!   taken in all that the group wrote; while it cannot, the silence starts over.
 //! * **Nor does it count while flow control pauses the group**: no other member could write either.
+//! * **Flow control extends the lease.** No claim can commit during a pause, so a writer that has applied everything keeps
+//!   its role. It needs no grants, which the lagging member may be unable to give.
 //! * **As long again.** The writer may need longer than this member for the same change. Its silence counts only once it has had
 //!   as long again as this member was held up, or has written since.
 //! * **The others' grant.** Each member says for how long it leaves the writer alone. A writer without an acknowledged beat
@@ -92,6 +94,8 @@ pub struct MemberState {
     pub row: Option<Row>,
     /// The group takes no writes, for it waits for a member that is too far behind: flow control.
     pub paused: bool,
+    /// This member has not applied all write sets that it received, so `row` may be outdated.
+    pub backlog: bool,
     /// What all others granted this host last.
     pub granted: Option<Grant>,
     /// Another host can write, and this one is to leave it to that.
@@ -191,6 +195,8 @@ pub struct Election {
     asked: Option<Duration>,
     /// Since when this host has said "no" in order to leave writing to another one.
     leaving: Option<Duration>,
+    /// When the current flow control pause was first and last observed.
+    pause: Option<(Duration, Duration)>,
 }
 
 /// The epoch in which a write of this host was acknowledged, when the last such write was sent, and until when this host is
@@ -230,6 +236,7 @@ impl Election {
             unsure: None,
             asked: None,
             leaving: None,
+            pause: None,
         }
     }
 
@@ -252,6 +259,9 @@ impl Election {
             return self.leave(row, ours, member.now);
         }
         self.leaving = None;
+        if ours && member.paused && !member.backlog {
+            self.extend_during_pause(row.epoch, member.now);
+        }
         let until = if ours { self.confirmed_until(row, member) } else { None };
         let (reason, wish) = if ours { self.own(row, until, member.now) } else { self.others(row, member) };
         let action = self.begin(wish, member.now);
@@ -318,7 +328,18 @@ impl Election {
         self.held = Some(Held { epoch, sent, until: before.max(sent + LEASE) });
     }
 
+    /// An expired lease is restored only once the other members have had time to observe the pause, too.
+    fn extend_during_pause(&mut self, epoch: u64, now: Duration) {
+        let since = self.pause.filter(|(_, last)| now.saturating_sub(*last) <= BLIND).map_or(now, |(first, _)| first);
+        self.pause = Some((since, now));
+        let valid = self.held.is_some_and(|held| held.epoch == epoch && now < held.until);
+        if valid || now.saturating_sub(since) >= LEASE {
+            self.hold(epoch, now);
+        }
+    }
+
     fn forget(&mut self) {
+        self.pause = None;
         self.held = None;
         self.watched = None;
         self.last_look = None;

@@ -23,6 +23,7 @@ fn member(now: u64, view_of: &str, host: &str, epoch: u64, beat: u64) -> MemberS
         view: view(view_of),
         row: Some(Row { host: host.to_owned(), epoch, beat }),
         paused: false,
+        backlog: false,
         granted: None,
         leaves: false,
     }
@@ -212,6 +213,19 @@ fn with_a_grant_a_writer_goes_on_without_an_acknowledged_beat() {
     a.done(Outcome::Done);
     let mut a = winner("a", 1, 0);
     assert_eq!(look(&mut a, 200, 2, 9000).until, Some(ms(2500)), "granted for another epoch");
+}
+
+#[test]
+fn flow_control_keeps_the_writer_without_beats_or_grants() {
+    let serves = |mut election: Election, backlog| -> Vec<u64> {
+        let paused = |now| MemberState { paused: true, backlog, ..member(now, "abc", "a", 1, 1) };
+        (0..70_000).step_by(200).filter(|now| election.look(&paused(*now)).yes()).collect()
+    };
+    let between = |from: u64, to| (from..to).step_by(200).collect::<Vec<_>>();
+    assert_eq!(serves(winner("a", 1, 0), false), between(0, 70_000));
+    assert_eq!(serves(election("a"), false), between(2600, 70_000), "a restarted agent regains its role");
+    assert_eq!(serves(winner("a", 1, 0), true), between(0, 2500), "the backlog may contain a claim");
+    assert!(serves(election("b"), false).is_empty());
 }
 
 #[test]
@@ -407,6 +421,7 @@ impl Simulation {
                 view: Group { hosts: self.view(h), strangers: 0 },
                 row: Some(self.log[self.hosts[h].applied - 1].0.clone()),
                 paused: self.now < self.paused,
+                backlog: self.hosts[h].applied < self.log.len(),
                 granted: self.hosts[h].granted.clone(),
             };
             let decision = self.hosts[h].election.look(&member);

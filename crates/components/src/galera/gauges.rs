@@ -6,6 +6,10 @@ pub(super) const ALL: &[Gauge] = &[
     Gauge::new("quorate_galera_cluster_size", "Members in this member's view of the group."),
     Gauge::new("quorate_galera_arbitrators", "Votes without data in this member's view of the group."),
     Gauge::new("quorate_galera_primary", "Whether this member is in the primary component."),
+    Gauge::new(
+        "quorate_galera_inconsistent",
+        "Whether this member lost an inconsistency vote in the last five minutes.",
+    ),
     Gauge::new("quorate_galera_ready", "Whether this member takes statements."),
     Gauge::new("quorate_galera_local_state", "What this member does with the group's data; 4 is synced."),
     Gauge::new("quorate_galera_conf_id", "Number of this member's view of the group, the same on all members."),

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use wire::{AGENT_PORT, Note};
 
-use super::{Membership, Status};
+use super::Status;
 use crate::error::Error;
 use crate::mariadb::{DATA, Session, takes_writes};
 use crate::probes::{LIMIT, ProbeResult, http};
@@ -54,7 +54,7 @@ pub(crate) fn could_write() -> ProbeResult {
 
 /// That this member has told all others to wait, and has taken in nothing of the writer's for a while.
 pub(super) fn holds_all_up(status: &Status, session: &mut Session) -> Option<Note> {
-    if status.membership != Membership::Synced || status.value("wsrep_flow_control_requested") != "true" {
+    if !status.primary || status.value("wsrep_flow_control_requested") != "true" {
         return None;
     }
     let age = canary_age_ms().filter(|age| *age >= STALLED_MS)?;

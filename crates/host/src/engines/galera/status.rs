@@ -75,7 +75,9 @@ impl Status {
     /// The probe's answer, when the group should have this many members.
     pub fn judge(&self, members: usize) -> ProbeResult {
         let comment = self.value("wsrep_local_state_comment");
-        let mut seen = if !self.primary && !self.catching_up() {
+        let mut seen = if self.is_inconsistent() {
+            ProbeResult::bad(Note::new("galera-inconsistent"))
+        } else if !self.primary && !self.catching_up() {
             ProbeResult::bad(recovery::word().unwrap_or_else(|| Note::new("galera-not-primary")))
         } else if self.membership == Membership::Other && !comment.is_empty() {
             ProbeResult::bad(Note::new("galera-joining").with("state", comment))
@@ -114,6 +116,11 @@ impl Status {
             }
         }
         seen
+    }
+
+    /// Whether the member left the cluster because it lost an inconsistency vote.
+    pub fn is_inconsistent(&self) -> bool {
+        self.value("wsrep_local_state_comment") == "Inconsistent"
     }
 
     /// Whether it takes in what it has missed. All that while it calls its component non-primary, whatever its group is.
@@ -282,6 +289,8 @@ mod tests {
             judge(&[("wsrep_local_state", "1"), ("wsrep_local_state_comment", "Joining")]),
             (false, "galera-joining state=Joining".into())
         );
+        let evicted = [("wsrep_cluster_status", "Disconnected"), ("wsrep_local_state_comment", "Inconsistent")];
+        assert_eq!(judge(&evicted), (false, "galera-inconsistent".into()));
         let transfer = ("wsrep_local_state_comment", "Joining: receiving State Transfer");
         assert_eq!(
             judge(&[("wsrep_cluster_status", "non-Primary"), ("wsrep_local_state", "1"), transfer]),
