@@ -44,6 +44,7 @@ mod time;
 pub mod validators;
 mod vip;
 
+pub use agent::recovery::UNIT as GALERA_RECOVERY_UNIT;
 pub use agent::{CONFIGURATION as AGENT_CONFIGURATION, UNIT as AGENT_UNIT, config as agent_config};
 pub use agreement::Agreement;
 pub use backup::{
@@ -54,6 +55,7 @@ pub use component::{
     Addresses, At, COPY_LIMIT, Caller, ClusterFacts, Component, Deployable, Engine, Finding, Gauge, Membership, Metric,
     Once, Port, Rollout, Severity, Snapshots, Start, Steps, VerdictName, Watch, Words, unit_failures,
 };
+pub use etcd::integrity::{DAMAGE_MARKER as ETCD_DAMAGE_MARKER, LocalMember as LocalEtcdMember};
 pub use etcd::{
     LOCAL_ONLY as ETCD_LOCAL_ONLY, SETTINGS as ETCD_SETTINGS, UNITS as ETCD_UNITS, access as etcd_access,
     access_of_agent as etcd_access_of_agent, access_of_kubernetes as kube_etcd_access, data_dir as etcd_data,

@@ -27,12 +27,14 @@ enum Host {
     Stopped,
     /// With data, and it runs as the only member of another cluster.
     Alone,
+    /// With data that the integrity check has rejected.
+    Damaged,
     /// With data, left in the middle of a restore.
     LocalOnly,
     /// With data, and it tells which members have ever started.
     Tells(&'static [&'static str]),
 }
-use Host::{Absent, Alone, Data, Empty, Gone, LocalOnly, Stopped, Tells};
+use Host::{Absent, Alone, Damaged, Data, Empty, Gone, LocalOnly, Stopped, Tells};
 
 /// The start of every reached member, in a word.
 fn starts(preset: Preset, hosts: &[Host]) -> String {
@@ -75,6 +77,7 @@ fn decided(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) -> Strin
                 FactQuery::Exists(path) if path.ends_with(components::ETCD_LOCAL_ONLY) => {
                     Fact::Exists(*seen == LocalOnly)
                 }
+                FactQuery::File(_) => Fact::File((*seen == Damaged).then(|| "hash".to_owned())),
                 FactQuery::Exists(_) => Fact::Exists(!matches!(seen, Empty | Gone)),
                 FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(match seen {
                     Tells(started) => Ok(known(started)),
@@ -244,6 +247,15 @@ fn all_votes_without_data_go_before_the_first_one_comes_back() {
         decided(five_members(), &[Tells(FIVE), Gone, Tells(FIVE), Gone, Tells(FIVE)], None),
         "node1 plain, node2 etcdLeave:node4 and joins, node3 plain, node4 joins after node2, node5 plain"
     );
+}
+
+#[test]
+fn a_damaged_member_rejoins_and_is_never_the_source_of_a_recovery() {
+    const ALL: &[&str] = &["node1", "node2", "node3"];
+    let waits = "node1 (etcd-damaged evidence=hash)";
+    assert_eq!(starts(Preset::ThreeNode, &[Damaged, Tells(ALL), Tells(ALL)]), "node1 joins, node2 plain, node3 plain");
+    assert_eq!(starts(Preset::ThreeNode, &[Damaged, Stopped, Stopped]), format!("{waits}, node2 plain, node3 plain"));
+    assert!(recovered(Preset::ThreeNode, &[Damaged, Stopped, Empty], Some("node1")).starts_with(waits));
 }
 
 #[test]

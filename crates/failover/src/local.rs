@@ -58,4 +58,6 @@ pub struct Source {
     /// The source does not have what this server asks for (error 1236): their logs differ, or it was thrown away.
     /// Also of a server that has left writes out.
     pub diverged: bool,
+    /// Table checksums differ from the source's. Either side may be the damaged one, so the data is not replaced automatically.
+    pub rows_differ: bool,
 }

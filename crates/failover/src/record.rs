@@ -80,6 +80,12 @@ pub struct Report {
     /// Whether it is about to be stopped.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub rests: bool,
+    /// See [`crate::Source::rows_differ`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub rows_differ: bool,
+    /// The last position received from the primary of `lineage`. Unlike `received`, it is kept while the server is down.
+    #[serde(default, skip_serializing_if = "Position::is_empty")]
+    pub watermark: Position,
 }
 
 /// One consistent read of all that etcd keeps.

@@ -35,8 +35,9 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
     // Units first: nothing may run while its files go.
     let (units, rest): (Vec<_>, Vec<_>) = manifest.entries.into_iter().partition(|e| e.key.starts_with("unit:"));
     // The agent before all: it would start again what it keeps running.
+    let supervisors = [components::AGENT_UNIT, components::GALERA_RECOVERY_UNIT].map(Some);
     let (agent, units): (Vec<_>, Vec<_>) =
-        units.into_iter().partition(|e| e.key.strip_prefix("unit:") == Some(components::AGENT_UNIT));
+        units.into_iter().partition(|e| supervisors.contains(&e.key.strip_prefix("unit:")));
     for entry in agent.into_iter().chain(units.into_iter().rev()).chain(rest.into_iter().rev()) {
         if take_back(store, &entry)? {
             removed.push(entry.key.clone())
@@ -95,8 +96,11 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             if !now.exists {
                 return Ok(false);
             }
-            if !active && engines::ignores_stop(name) {
+            if !active && engines::needs_peers_to_stop(name) {
+                // The stop job is queued first, or systemd would restart the killed server.
+                command::succeed("systemctl", &["stop", "--no-block", name], command::SHORT)?;
                 unit::kill(name)?;
+                let _ = command::run("systemctl", &["reset-failed", name], command::SHORT);
             } else if !active && now.active != "inactive" {
                 unit::systemctl("stop", name)?;
             }

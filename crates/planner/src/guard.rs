@@ -33,6 +33,7 @@ fn data_unit(component: &str) -> Option<&'static str> {
 pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Result<(), Note> {
     let unit = data_unit(component);
     let keeps_data = unit.is_some();
+    crate::leases::guard(seen, &|c, h| keeps_data && is_part(c, component) && h == host)?;
     let under_way = |r: &&ProbeReport| data_unit(&r.component) == unit && r.readings.contains_key(RESTORE_UNDER_WAY);
     if keeps_data && let Some(report) = seen.reports.get(host).into_iter().flatten().find(under_way) {
         let what = report.readings.get(RESTORE_UNDER_WAY).cloned().unwrap_or_default();
@@ -145,6 +146,7 @@ pub fn beside_maintenance(
 
 /// Refuses to do without these hosts where something works now, and would not without them.
 pub fn without(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note> {
+    crate::leases::guard(seen, &|_, host| hosts.contains(host))?;
     let lost = |Requirement { rule, .. }: &Requirement| {
         let settled = seen.effective(rule);
         // Copies that are behind each other still serve together, until one of them goes.

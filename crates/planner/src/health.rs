@@ -337,6 +337,8 @@ fn capability(
     (capability, rule): (Capability, &Rule),
     found: Vec<Finding>,
 ) -> CapabilityHealth {
+    let leased = crate::leases::reports_for(seen, capability, rule);
+    let seen = ClusterReports { reports: leased.as_ref().unwrap_or(seen.reports), ..seen };
     let hosts: Vec<HostName> = seen.cluster.hosts.iter().map(|h| h.name.clone()).collect();
     let up = |c: &str, h: &HostName| seen.up(c, h);
     let settled = seen.effective(rule);
@@ -360,6 +362,10 @@ fn capability(
         }
     }
     let mut most = if healing { 0 } else { now.survives.unwrap_or(MARGIN_LIMIT) };
+    if leased.is_some() {
+        most = 0;
+        notes.push(Note::new(wire::NO_FAILOVER));
+    }
     for finding in found {
         match finding {
             Finding::Lost(note) => {

@@ -8,6 +8,7 @@ pub mod check;
 pub mod desired;
 pub mod guard;
 pub mod health;
+mod leases;
 pub mod leave;
 pub mod leftovers;
 pub mod moving;

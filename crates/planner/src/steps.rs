@@ -64,7 +64,7 @@ pub fn plan(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     remarks.extend(parts.iter().filter_map(|part| connections_cut(part, &steps)));
     remarks.extend(preflight::disagreements(cluster, seen.facts));
     remarks.extend(preflight::no_backups(cluster, seen.facts));
-    let newest = seen.facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
+    let newest = seen.facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.version());
     if let Some(state) = newest.filter(|state| !state.leaving.is_empty()) {
         let stays = state.leaving.iter().any(|name| cluster.host(&name.as_str().into()).is_some());
         let note = if stays { Note::new("plan-removal-undone") } else { Note::new("removal-not-ended") };

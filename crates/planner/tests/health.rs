@@ -106,6 +106,21 @@ impl Probed {
 }
 
 #[test]
+fn a_full_etcd_leaves_a_replicated_database_without_failover() {
+    let cluster = model::parse(include_str!("../../../examples/replication.yaml")).unwrap();
+    let mut full = Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() };
+    for report in full.reports.values_mut().flatten().filter(|r| r.component == "etcd" && r.name == "member") {
+        report.ok = false;
+        report.readings.insert(wire::READ_ONLY.to_owned(), "yes".to_owned());
+    }
+    let line = full.line();
+    assert!(line.contains("database Degraded 0/1 no-failover") && line.contains("coordination Lost"), "{line}");
+    assert_eq!(full.guard("replication", "node1"), "guard-no-failover capability=database");
+    assert!(planner::guard::without(full.seen(), &["node1".into()]).is_err());
+    assert!(full.held("database", &[]).line().contains("database Lost"));
+}
+
+#[test]
 fn capabilities_and_their_margins() {
     let three = || Probed::well(Preset::ThreeNode);
     let cases: &[(&str, Probed, &str)] = &[

@@ -63,7 +63,7 @@ pub async fn other_source(
     facts: &BTreeMap<HostName, Facts>,
 ) -> Result<BTreeSet<Note>, Error> {
     let cluster = &options.cluster;
-    let newest = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.generation);
+    let newest = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.version());
     let (image, leaves) = match (&options.engines, newest.map(|state| &state.engines)) {
         (Some(Source::Packages), Some(Some(image))) => (image, true),
         (Some(Source::Image(carried)), Some(None)) => (&carried.image, false),

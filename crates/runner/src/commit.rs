@@ -91,6 +91,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
                 left: vec![],
                 leaving: vec![],
                 lost: vec![],
+                token: None,
             };
             (state, Some(root))
         }

@@ -6,12 +6,12 @@ use std::time::{Duration, Instant};
 use components::Capability;
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
-use planner::health::State;
+use planner::health::CapabilityHealth;
 use wire::replication::{Ask, MemberState, NEEDED, RELIEF, Status, Told};
 use wire::{Note, Reply, Request};
 
 use crate::fleet::{self, Fleet};
-use crate::{here, status};
+use crate::status;
 
 /// An agent answers from memory.
 const ANSWER: Duration = Duration::from_secs(2);
@@ -45,17 +45,15 @@ pub async fn statuses(cluster: &Cluster, fleet: &Fleet) -> (BTreeMap<HostName, S
     (told, silent)
 }
 
-/// Why no client is served, whatever the agents say; nothing where some are. This machine may be on another network, so
-/// where it gets no answer the hosts try too.
-pub async fn unserved(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Note> {
-    if here::tried(cluster).await.iter().all(|report| report.ok) {
-        return vec![];
-    }
-    let all = status::status(cluster, fleet, 2 * ANSWER).await.capabilities;
-    all.into_iter()
-        .filter(|c| c.capability == Capability::Database && c.state == State::Lost)
-        .flat_map(|c| c.notes)
-        .collect()
+/// The database's health as `status` reports it, and the problems of the components that it depends on.
+pub async fn health(cluster: &Cluster, fleet: &mut Fleet) -> (Option<CapabilityHealth>, Vec<(HostName, Note)>) {
+    let health = status::status(cluster, fleet, 2 * ANSWER).await;
+    let rules = components::capabilities(cluster);
+    let leaves: Vec<_> =
+        rules.iter().filter(|(c, _)| *c == Capability::Database).flat_map(|(_, r)| r.leaves()).collect();
+    let needed = health.components.into_iter().filter(|c| leaves.iter().any(|(leaf, _)| *leaf == c.component));
+    let problems = needed.flat_map(|component| component.notes).collect();
+    (health.capabilities.into_iter().find(|c| c.capability == Capability::Database), problems)
 }
 
 /// The primary and the host that it can hand over to, also right after another switchover.

@@ -131,6 +131,7 @@ pub async fn compare(
 
 /// Puts the cluster's state onto its keepers; a majority must have it before anything is built on it.
 pub async fn store(fleet: &mut Fleet, keepers: &[HostName], token: u64, state: &ClusterState) -> Result<(), Error> {
+    let state = ClusterState { token: Some(token), ..state.clone() };
     let answers = fleet
         .ask_all(LIMIT, |host| keepers.contains(host).then(|| Request::Store { token, state: Box::new(state.clone()) }))
         .await;

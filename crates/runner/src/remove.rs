@@ -178,7 +178,7 @@ async fn all(
     tell: impl Fn(Note),
 ) -> Result<(), Error> {
     let stay = keepers(removal.after);
-    let newest = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.generation);
+    let newest = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.version());
     let Some(mut state) = newest.cloned() else { return Err(fleet.no_state().into()) };
     let names = || removal.hosts.iter().map(HostName::to_string);
     state.leaving = names().collect();

@@ -197,6 +197,7 @@ pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
             *value = pieces.iter().map(text).collect::<Option<String>>().map(Secret::new);
         }
         Resource::SqlAccount { auth: SqlAuth::Password { name, value }, .. }
+        | Resource::SqlLogin { user: name, password: value, .. }
         | Resource::SecretFile { secret: name, value, .. } => {
             *value = secrets.passwords.get(name).cloned();
         }

@@ -77,10 +77,10 @@ pub fn is_equivalent(one: &str, other: &str) -> bool {
 /// The newest state; among several of one generation the one that most hosts keep.
 pub(crate) fn latest(facts: &BTreeMap<HostName, Facts>) -> Option<ClusterState> {
     let states: Vec<&ClusterState> = facts.values().filter_map(|f| f.state.as_ref()).collect();
-    let newest = states.iter().map(|s| s.generation).max()?;
+    let newest = states.iter().map(|s| s.version()).max()?;
     states
         .iter()
-        .filter(|s| s.generation == newest)
+        .filter(|s| s.version() == newest)
         .max_by_key(|s| states.iter().filter(|o| o == s).count())
         .map(|s| (*s).clone())
 }
@@ -124,6 +124,7 @@ mod tests {
             left: vec![],
             leaving: vec![],
             lost: vec![],
+            token: None,
         }
     }
 
@@ -160,6 +161,15 @@ mod tests {
             relate(&cluster(), "mine", &seen, Some(&Memory { generation: 3 }), None),
             Ok(Relation::Next(_))
         ));
+    }
+
+    #[test]
+    fn a_rolled_back_copy_of_the_same_generation_never_wins() {
+        let current = ClusterState { token: Some(20), ..state(3, "f") };
+        for token in [None, Some(10)] {
+            let stale = Some(ClusterState { token, ..state(3, "f") });
+            assert_eq!(latest(&facts(&[Some(current.clone()), stale.clone(), stale])).as_ref(), Some(&current));
+        }
     }
 
     #[test]

@@ -47,7 +47,7 @@ async fn all_kept(fleet: &mut Fleet, limit: Duration) -> Kept {
     for (host, answer) in answers {
         let Ok(Reply::Kept(kept)) = answer else { continue };
         // A removal is noted on the hosts that stay, and is no new generation.
-        state = state.into_iter().chain(kept.state).max_by_key(|s| (s.generation, s.left.len(), s.leaving.len()));
+        state = state.into_iter().chain(kept.state).max_by_key(|s| (s.version(), s.left.len(), s.leaving.len()));
         images.extend(kept.image.map(|condition| (host.clone(), condition)));
         progress.insert(host, kept.progress);
         maintained.push(kept.maintenance);

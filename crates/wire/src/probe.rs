@@ -275,6 +275,10 @@ pub const BEHIND: &str = "behind";
 
 /// The reading of a member that all others wait for: what rests on it does not work, however many are well.
 pub const HOLDS_UP: &str = "holdsUp";
+/// The reading of a coordination member that rejects writes, but still serves reads and renews leases.
+pub const READ_ONLY: &str = "rejectsWrites";
+/// The note of a capability that works, but cannot fail over because coordination is [`READ_ONLY`].
+pub const NO_FAILOVER: &str = "no-failover";
 /// The reading of a member that takes over only by way of one of these hosts, with commas between them.
 pub const BY_WAY_OF: &str = "byWayOf";
 /// The reading of a member that leads nothing, and has a task that another one takes over when its host is drained.

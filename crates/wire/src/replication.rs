@@ -26,6 +26,12 @@ pub const KEYS: &str = "quorate/database/";
 /// The trouble of a replica that has a replication filter, and of one that had.
 pub const FILTERED: &str = "replication-filtered";
 pub const WAS_FILTERED: &str = "replication-was-filtered";
+/// The trouble of a replica whose table checksums differ from the primary's.
+pub const ROWS_DIFFER: &str = "replication-rows-differ";
+/// The trouble of a replica that has committed a transaction of its own.
+pub const ERRANT: &str = "replication-errant";
+/// The trouble of a former primary whose data is older than that of the replica named by the argument `ahead`.
+pub const ROLLED_BACK: &str = "replication-rolled-back";
 
 /// Why a server is needed.
 pub const NEEDED: [&str; 3] = [LEADS, AWAITS_RELIEF, MAY_TAKE_OVER];
@@ -48,6 +54,8 @@ pub enum Ask {
     Force {},
     /// Throw this host's data away and copy the primary's.
     Rebuild {},
+    /// Compare this replica's tables with the primary's now.
+    Verify {},
     /// This host's server is to be stopped. Refused for as long as it is needed, with [`LEADS`], [`AWAITS_RELIEF`] or
     /// [`MAY_TAKE_OVER`]; another replica becomes synchronous meanwhile.
     Rest {},
@@ -91,12 +99,43 @@ pub struct Status {
     /// Why the server does not start or cannot be copied again, as it was last tried.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trouble: Option<Note>,
+    /// Commits have waited for a replica's acknowledgement for longer than it takes to replace the replica.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub writes_stalled: bool,
+    /// A comparison requested by [`Ask::Verify`] has not finished yet.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub verifying: bool,
+    /// The latest comparison with the primary since the agent started.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub verification: Option<Verification>,
+}
+
+/// The result of comparing a replica's tables with the primary's.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Verification {
+    /// The number of identical tables.
+    pub identical: usize,
+    pub different: Vec<String>,
+    /// Tables that could not be compared completely.
+    pub skipped: Vec<String>,
+    /// Why the comparison ended early.
+    pub error: Option<Note>,
 }
 
 impl Status {
     /// Whether the host may lack writes that its log's position counts.
     pub fn filtered(&self) -> bool {
         self.trouble.as_ref().is_some_and(|note| [FILTERED, WAS_FILTERED].contains(&note.code.as_str()))
+    }
+
+    /// Whether the host's data is known to be stale, or to differ from the last primary's.
+    pub fn has_bad_data(&self) -> bool {
+        self.filtered()
+            || self
+                .trouble
+                .as_ref()
+                .is_some_and(|note| [ROWS_DIFFER, ERRANT, ROLLED_BACK].contains(&note.code.as_str()))
     }
 
     /// How far the host's log goes, received or applied: the last sequence number of all domains together.

@@ -169,6 +169,14 @@ pub enum Resource {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         anew: bool,
     },
+    /// Waits until this account can log in through the database endpoint.
+    SqlLogin {
+        host: String,
+        port: u16,
+        user: String,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        password: Option<Secret>,
+    },
     /// Who belongs to an etcd cluster that runs, changed by asking these members.
     EtcdMember {
         member: String,
@@ -404,6 +412,7 @@ impl Resource {
             Self::MountPoint { path } => format!("mountPoint:{}", path.display()),
             Self::NewBrick(brick) => format!("newBrick:{}", brick.directory.display()),
             Self::Growth(growth) => growth.key(),
+            Self::SqlLogin { user, .. } => format!("sqlLogin:{user}"),
             Self::GaleraLead { member, .. } => format!("galeraLead:{member}"),
             Self::EtcdMember { member, change, .. } => match change {
                 EtcdChange::Join { .. } => format!("etcdJoin:{member}"),
@@ -503,6 +512,7 @@ impl Resource {
                 | Self::Kill { .. }
                 | Self::GaleraSeed { .. }
                 | Self::GaleraLead { .. }
+                | Self::SqlLogin { .. }
                 | Self::NewBrick(_)
                 | Self::Growth(_)
                 | Self::EtcdMember { .. }

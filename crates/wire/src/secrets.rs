@@ -61,6 +61,7 @@ impl Resource {
                 | Work::RestartPods
                 | Work::Leave { node: _ } => false,
             },
+            Self::SqlLogin { password, host: _, port: _, user: _ } => password.is_some(),
             Self::GaleraSeed { seed, member: _, members: _ } => seed.is_some(),
             Self::ExternalSchema { server, name: _, charset: _, collation: _ } => server.carries_secret(),
             Self::SqlAccount { auth, user: _, host: _, grants: _, within: _ } => match auth {

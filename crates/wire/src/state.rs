@@ -35,6 +35,17 @@ pub struct ClusterState {
     /// Hosts that were removed and are still trusted, until the replacement of the authorities has begun.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost: Vec<String>,
+    /// Fencing token of the run that stored this copy. Secrets change within a generation, so the generation alone cannot
+    /// distinguish a stale copy, such as one on a host restored from a snapshot.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub token: Option<u64>,
+}
+
+impl ClusterState {
+    /// Orders copies of the state: the greatest is the newest.
+    pub fn version(&self) -> (u64, Option<u64>) {
+        (self.generation, self.token)
+    }
 }
 
 /// The origin of a configuration revision.

@@ -19,6 +19,7 @@ use super::events::{self, Leads};
 use super::lease::{self, Held};
 use super::show::{self, Aside};
 use super::store::Store;
+use super::verifier::Verifier;
 use super::watch::{self, Pace};
 use super::{Inbox, Input, Replication, door, give, socket};
 use crate::board::Board;
@@ -82,6 +83,7 @@ pub struct Driver {
     node_state: NodeState,
     settled: Settled,
     leads: Leads,
+    verifier: Arc<Verifier>,
 }
 
 impl Driver {
@@ -108,6 +110,7 @@ impl Driver {
         coordination::start(config.etcd.clone(), &site, Arc::clone(&settled), Arc::clone(board))?;
         let leads = Leads::default();
         events::start(Arc::clone(&leads), host::replication::rest)?;
+        let verifier = Verifier::start(site.data_dir.clone())?;
         socket::start(inbox.clone())?;
         let (me, unit) = (site.me.clone(), site.unit.clone());
         give(config, site)?;
@@ -135,6 +138,7 @@ impl Driver {
             node_state,
             settled,
             leads,
+            verifier,
         })
     }
 
@@ -265,7 +269,11 @@ impl Driver {
         let order = match ask {
             Ask::Status {} => {
                 let status = show::status(&self.node, &self.me, &self.aside, clock::now());
-                return Told::Status(Box::new(status));
+                return Told::Status(Box::new(self.verifier.add_to(status)));
+            }
+            Ask::Verify {} => {
+                self.verifier.request();
+                return Told::Accepted;
             }
             Ask::Switchover { to } if matches!(self.node.state(), NodeState::Primary { .. }) => {
                 Order::Switchover { to }

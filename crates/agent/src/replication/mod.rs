@@ -14,6 +14,7 @@ mod lease;
 mod show;
 mod socket;
 mod store;
+mod verifier;
 mod watch;
 
 use std::net::TcpListener;

@@ -25,6 +25,8 @@ const CUT_OFF: Duration = Duration::from_secs(5);
 
 /// A primary whose log does not go back far enough says so only after the connection is made.
 const ACCEPTED: Duration = Duration::from_millis(500);
+/// A failed synchronous replica is replaced sooner than this, unless etcd rejects the change.
+const STALLED: Duration = Duration::from_secs(5);
 
 /// What is known besides what the protocol keeps.
 #[derive(Clone, Debug, Default)]
@@ -215,7 +217,7 @@ pub fn copying(node: &Node, lag: Option<Duration>) -> Option<Copying<'_>> {
 fn source(node: &Node) -> Option<&Source> {
     let (view, Server::Up(up)) = (node.view()?, &node.local()?.server) else { return None };
     let owner = owner(view);
-    up.source.as_ref().filter(|s| owner == Some(s.host.as_str()) && s.sql && !s.diverged)
+    up.source.as_ref().filter(|s| owner == Some(s.host.as_str()) && s.sql && !s.diverged && !s.rows_differ)
 }
 
 /// Who leads and owns the record.
@@ -244,6 +246,11 @@ fn gauges(node: &Node, me: &str, aside: &Aside) -> BTreeMap<&'static str, u64> {
     let primary = matches!(node.state(), NodeState::Primary { .. });
     gauges.insert("quorate_replication_primary", u64::from(primary));
     gauges.insert("quorate_replication_following", u64::from(follows(node) && aside.hindrance(node).is_none()));
+    let diverged = aside
+        .halted
+        .as_ref()
+        .is_some_and(|(_, why)| [wire_db::ROWS_DIFFER, wire_db::ERRANT].contains(&why.code.as_str()));
+    gauges.insert("quorate_replication_diverged", u64::from(diverged));
     if let Some(record) = node.view().and_then(EtcdFacts::known) {
         gauges.insert("quorate_replication_epoch", record.epoch);
         if record.primary.host == me {
@@ -283,11 +290,18 @@ pub fn status(node: &Node, me: &str, aside: &Aside, now: Duration) -> wire_db::S
         }),
         server: server(node, aside),
         trouble: trouble(node, me, aside),
+        writes_stalled: node.in_vain(now) >= STALLED,
+        ..wire_db::Status::default()
     }
 }
 
 /// Why the server does not work, if it was tried to get it to.
 fn trouble(node: &Node, me: &str, aside: &Aside) -> Option<Note> {
+    if let Some(ahead) = node.rolled_back_behind().filter(|_| matches!(node.state(), NodeState::Following { .. }))
+        && node.view().is_some_and(|view| view.leader.is_none())
+    {
+        return Some(Note::new(wire_db::ROLLED_BACK).with("ahead", ahead));
+    }
     // A start that failed is what the copy repairs. The other failures speak of the copy themselves.
     if let (Some(source), None | Some((Tried::Start, _))) = (node.copies_from(), &aside.failed) {
         return Some(Note::new(wire::COPYING).with("leader", source));

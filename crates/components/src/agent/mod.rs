@@ -2,7 +2,7 @@
 //! database be written, is its gateway serving — for HAProxy and keepalived.
 
 pub mod config;
-mod recovery;
+pub(crate) mod recovery;
 mod watchdog;
 
 use std::collections::{BTreeMap, BTreeSet};

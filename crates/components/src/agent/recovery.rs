@@ -11,7 +11,7 @@ use crate::files::plain_file;
 use crate::galera;
 use crate::render::render;
 
-const UNIT: &str = "quorate-galera-recover.service";
+pub const UNIT: &str = "quorate-galera-recover.service";
 
 /// Whether it runs on this host.
 pub fn runs(cluster: &Cluster, host: &Host) -> bool {

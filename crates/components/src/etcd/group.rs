@@ -62,6 +62,7 @@ impl<'a> Group<'a> {
         let has_data = |h: &&Host| {
             matches!(view.fact(&h.name, &etcd.data_query(view.cluster)), Some(Fact::Exists(true)))
                 && !astray.contains(&&h.name)
+                && etcd.damage(view, &h.name).is_none()
         };
         let is_local_only = |h: &&Host| {
             etcd.local_only_query().is_some_and(|query| matches!(view.fact(&h.name, &query), Some(Fact::Exists(true))))

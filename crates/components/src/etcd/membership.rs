@@ -44,9 +44,15 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
         membership.then.insert(host.name.clone(), in_the_way);
     }
     let (mut joining, mut lost): (Vec<HostName>, Vec<&str>) = (vec![], vec![]);
+    let mut damaged: Vec<&str> = vec![];
     let mut room_made = false;
     let absent: Vec<_> = view.absent(&group.members).iter().map(|host| host.name.as_str()).collect();
     for host in group.in_order() {
+        let damage = etcd.damage(view, &host.name);
+        if let Some(note) = damage.clone().filter(|_| !group.agrees()) {
+            membership.starts.insert(host.name.clone(), Start::Waits(note));
+            continue;
+        }
         let start = match group.case(host) {
             Case::Away => continue,
             Case::Other(refusal) => Start::Refused(refusal),
@@ -62,7 +68,8 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
             Case::Newcomer(former) => match join(&group, host, former, joining.last(), room_made) {
                 Ok(start) => {
                     room_made = true;
-                    lost.extend(former.map(|_| host.name.as_str()));
+                    let rejoining = if damage.is_some() { &mut damaged } else { &mut lost };
+                    rejoining.extend(former.map(|_| host.name.as_str()));
                     joining.push(host.name.clone());
                     start
                 }
@@ -86,11 +93,17 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
         }
         membership.starts.insert(host.name.clone(), start);
     }
-    let new: Vec<_> = joining.iter().map(HostName::as_str).filter(|name| !lost.contains(name)).collect();
+    let new: Vec<_> =
+        joining.iter().map(HostName::as_str).filter(|name| !lost.contains(name) && !damaged.contains(name)).collect();
     let astray = group.astray.iter().map(|host| host.as_str()).collect();
-    let remarks = [("plan-etcd-joins", new), ("plan-etcd-rejoins", lost), ("plan-etcd-astray", astray)]
-        .into_iter()
-        .filter(|(_, h)| !h.is_empty());
+    let remarks = [
+        ("plan-etcd-joins", new),
+        ("plan-etcd-rejoins", lost),
+        ("plan-etcd-damaged", damaged),
+        ("plan-etcd-astray", astray),
+    ]
+    .into_iter()
+    .filter(|(_, h)| !h.is_empty());
     membership.remarks = remarks.map(|(code, hosts)| Note::new(code).with("hosts", hosts.join(", "))).collect();
     membership
 }

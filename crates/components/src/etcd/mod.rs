@@ -3,6 +3,7 @@
 mod apart;
 mod group;
 mod instance;
+pub(crate) mod integrity;
 mod membership;
 
 use std::collections::BTreeMap;
@@ -67,7 +68,12 @@ impl Component for Etcd {
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        let queries = [self.unit_query(), self.data_query(cluster), self.members_query(cluster, host)];
+        let queries = [
+            self.unit_query(),
+            self.data_query(cluster),
+            self.members_query(cluster, host),
+            self.damage_query(cluster),
+        ];
         queries.into_iter().chain(self.local_only_query()).collect()
     }
 
@@ -148,6 +154,7 @@ impl Component for Etcd {
             )
         };
         resources.extend((!self.is_own()).then(unit));
+        resources.extend(self.integrity_units(at.cluster));
         resources.push(self.runs(true));
         resources
     }

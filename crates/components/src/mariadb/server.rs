@@ -33,6 +33,21 @@ pub const OF_DATA: [&str; 3] = ["innodb_data_file_path", "innodb_page_size", "lo
 /// For the programs that Debian's own unit starts, such as the one that brings the server's own tables to a new version.
 const MAINTENANCE: &str = "# For programs that look after the server on this host, through its socket.\n\
                            [client]\nuser = root\nskip-ssl\n";
+/// The command that creates the system tables.
+pub const INSTALL_DB: &[&str] = &[
+    "mariadb-install-db",
+    "--user=mysql",
+    "--skip-test-db",
+    "--auth-root-authentication-method=socket",
+    "--force",
+    // Whoever runs this flushes once, at the end.
+    "--loose-debug-no-sync",
+    // To clear the usual buffers takes a quarter of its time.
+    "--innodb-buffer-pool-size=32M",
+    "--innodb-log-buffer-size=2M",
+    "--aria-pagecache-buffer-size=4M",
+    "--key-buffer-size=1M",
+];
 /// The server, what copies its data, and the gate in front of a replicated one.
 pub(crate) const PACKAGES: &[Package] = &[
     Package {
@@ -43,23 +58,7 @@ pub(crate) const PACKAGES: &[Package] = &[
                       d /run/mysqld 0755 mysql root -\nL /etc/mysql/my.cnf - - - - /etc/mysql/mariadb.cnf\n",
         configuration: &["mysql"],
         written: &[("mysql/debian.cnf", MAINTENANCE)],
-        first: Some((
-            "/var/lib/mysql/mysql",
-            &[
-                "mariadb-install-db",
-                "--user=mysql",
-                "--skip-test-db",
-                "--auth-root-authentication-method=socket",
-                "--force",
-                // Whoever runs this flushes once, at the end.
-                "--loose-debug-no-sync",
-                // To clear the usual buffers takes a quarter of its time.
-                "--innodb-buffer-pool-size=32M",
-                "--innodb-log-buffer-size=2M",
-                "--aria-pagecache-buffer-size=4M",
-                "--key-buffer-size=1M",
-            ],
-        )),
+        first: Some(("/var/lib/mysql/mysql", INSTALL_DB)),
         ..Package::plain("mariadb-server")
     },
     Package { programs: &["mariadb", "mariadb-admin", "mariadb-dump"], ..Package::plain("mariadb-client") },

@@ -13,5 +13,6 @@ pub(super) const ALL: &[Gauge] = &[
         "The epoch of the last primary; it grows with every change of the primary.",
     ),
     Gauge::new("quorate_replication_synchronous", "Hosts that hold every acknowledged write, as the primary keeps it."),
+    Gauge::new("quorate_replication_diverged", "Whether this replica's data differs from the primary's."),
     Gauge::new("quorate_replication_lag_milliseconds", "How far this replica is behind its source, where it knows."),
 ];

@@ -109,7 +109,8 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> Membership {
         // It may have what no other host has.
         let note = Note::new("replication-log-unread").with("host", host);
         membership.starts.values_mut().for_each(|start| *start = Start::Waits(note.clone()));
-    } else if let Some((host, _)) = view.recover_with.filter(|_| unrecorded).and_then(|_| furthest(&reached)) {
+    } else if let Some((host, _)) = view.recover_with.filter(|_| unrecorded).and_then(|named| furthest(named, &reached))
+    {
         // The databases' own logs decide, whichever of them the operator has named.
         let found = Resource::Flag { path: FOUND_FLAG.into(), content: String::new() };
         membership.starts = reached.iter().map(|(host, _)| ((*host).clone(), Start::Plain)).collect();
@@ -119,12 +120,14 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> Membership {
     membership
 }
 
-/// The host whose data go furthest.
-fn furthest<'a>(reached: &[(&'a HostName, &'a ReplicaFacts)]) -> Option<(&'a HostName, u64)> {
+/// The host whose data go furthest. A diverged replica comes last, unless the operator has named it.
+fn furthest<'a>(named: &HostName, reached: &[(&'a HostName, &'a ReplicaFacts)]) -> Option<(&'a HostName, u64)> {
     let with_data = reached.iter().filter(|(_, facts)| facts.data);
     let logs = with_data.filter_map(|(host, facts)| Some((*host, facts.furthest()?)));
+    let diverged =
+        |host: &HostName| reached.iter().any(|(h, f)| *h == host && f.agent.as_ref().is_some_and(|a| a.has_bad_data()));
     // Of several the first in the file.
-    logs.rev().max_by_key(|(_, log)| *log)
+    logs.rev().max_by_key(|(host, log)| (*host == named || !diverged(host), *log))
 }
 
 /// The host through which schemas and accounts are made: the primary, or the one that will be.

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use model::{Cluster, DatabaseMode, HostName, OnReplicaLoss};
-use wire::replication::{MemberState, Status};
+use wire::replication::{MemberState, ROLLED_BACK, Status};
 use wire::{Note, replication::RecordSummary};
 
 use crate::rule::{Capability, Losses};
@@ -166,13 +166,17 @@ impl<'a> Replicas<'a> {
         if let Some(primary) = self.primary() {
             return Err(Note::new("db-has-primary").with("host", primary));
         }
+        // Stopped replicas report no position, but a rolled-back primary knows from etcd which of them is ahead.
+        let troubles = || self.told.values().filter_map(|status| status.trouble.as_ref());
+        let is_ahead =
+            |host: &HostName| troubles().any(|n| n.code == ROLLED_BACK && n.args.get("ahead") == Some(&host.0));
         let chosen = match to {
             Some(to) => self.told.get_key_value(&self.member(to)?),
             None => self
                 .told
                 .iter()
                 .filter(|(h, _)| self.hosts.contains(h))
-                .max_by_key(|(_, s)| (!s.filtered(), s.furthest())),
+                .max_by_key(|(host, s)| (!s.has_bad_data(), is_ahead(host), s.furthest())),
         };
         let Some((host, status)) = chosen else {
             return Err(Note::new("db-host-silent").with("host", to.unwrap_or("-")));

@@ -258,14 +258,15 @@ impl Component for Services {
             let earlier = cluster.hosts.iter().take_while(|other| other.name != host.name).map(|other| &other.name);
             let first = |service: &Service| earlier.clone().find(|other| service.hosts().contains(other)).cloned();
             let after: Vec<_> = runs().filter(|service| new && service.uses_database()).filter_map(first).collect();
+            let login = values::login(cluster).filter(|_| new && runs().any(Service::uses_database));
             let obstacle = |at| {
                 clashes::on(at)
                     .or_else(|| runs().find_map(|s| container::lacking(at, s).or_else(|| keeper::found_running(at, s))))
             };
             match view.facts.get(&host.name).and_then(|facts| obstacle(At { cluster, host, facts })) {
                 Some(note) => Start::Refused(note),
-                None if after.is_empty() => Start::Plain,
-                None => Start::With { flags: vec![], after },
+                None if after.is_empty() && login.is_none() => Start::Plain,
+                None => Start::With { flags: login.into_iter().collect(), after },
             }
         };
         let hosts = self.hosts(cluster).into_iter().filter(|host| checked(cluster, host).next().is_some());

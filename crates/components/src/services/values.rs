@@ -14,6 +14,18 @@ pub(super) fn database(cluster: &Cluster) -> Option<(String, u16)> {
     Some((name_of(cluster, endpoint), *endpoint.ports.first()?))
 }
 
+/// The login that must succeed before a service starts for the first time. An external database is checked by preflight, and
+/// an external load balancer may be configured only after `apply`.
+pub(super) fn login(cluster: &Cluster) -> Option<wire::Resource> {
+    let endpoint = cluster.endpoint(model::DATABASE)?;
+    if cluster.database_members().is_empty() || matches!(endpoint.kind, model::EndpointKind::External { .. }) {
+        return None;
+    }
+    let (host, port) = database(cluster)?;
+    let user = cluster.database.as_ref()?.schemas.first()?.user.clone();
+    Some(wire::Resource::SqlLogin { host, port, user, password: None })
+}
+
 /// As it stands before a port.
 pub(super) fn authority((host, port): &(String, u16)) -> String {
     if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }

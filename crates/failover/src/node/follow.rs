@@ -31,7 +31,9 @@ impl Node {
     /// moment nothing new is known: its readers have what is left of that time.
     fn lend(&mut self, now: Duration, out: &mut Vec<Action>) {
         let reads = match self.local().map(|s| &s.server) {
-            Some(Server::Up(up)) => !up.writable && up.source.is_some() && !self.lanes.killing,
+            Some(Server::Up(up)) => {
+                !up.writable && up.source.as_ref().is_some_and(|s| !s.diverged && !s.rows_differ) && !self.lanes.killing
+            }
             Some(Server::Silent) if !self.lanes.killing => return,
             _ => false,
         };
@@ -250,10 +252,10 @@ impl Node {
         let last = record.primary.host == self.me() && local.data.as_ref() == Some(&record.primary.data);
         match &local.server {
             Server::Stopped if last => Right::Primary,
-            Server::Up(up) if last && up.source.is_none() => Right::Primary,
+            Server::Up(up) if last && up.source.is_none() && self.rolled_back_behind().is_none() => Right::Primary,
             Server::Up(up) => {
                 let same = record.member(self.me()).is_some_and(|m| m.instance == up.instance);
-                let applies = up.source.as_ref().is_none_or(|s| s.sql && !s.diverged);
+                let applies = up.source.as_ref().is_none_or(|s| s.sql && !s.diverged && !s.rows_differ);
                 // What another one has received can be told only in the life in which it received it.
                 let known = |m: &&Member| view.report(&m.host).is_some_and(|r| r.instance == m.instance);
                 let told = record.sync.iter().filter(|m| m.host != self.me()).all(|m| known(&m));
@@ -280,7 +282,7 @@ impl Node {
             Some(Server::Stopped) if now >= self.retry => return self.serve_task(Task::Start(Role::Primary), out),
             _ => return,
         };
-        if up.source.as_ref().is_some_and(|s| !s.sql || s.diverged) {
+        if up.source.as_ref().is_some_and(|s| !s.sql || s.diverged || s.rows_differ) {
             // What it received and cannot apply is given up as well.
             return self.serve_task(Task::Detach, out);
         }

@@ -13,6 +13,7 @@ mod follow;
 mod members;
 mod promote;
 mod rest;
+mod rollback;
 mod serve;
 mod take_in;
 mod tell;

@@ -80,7 +80,9 @@ impl Node {
                 return None;
             }
         };
-        if last {
+        // A last primary that the operator has forced starts a new lineage, because its log may be shorter than it was.
+        let forced = member.as_ref().is_some_and(|member| member.instance == up.instance);
+        if last && !forced {
             self.come_back(now, since, record, &up, view, out)
         } else {
             self.take_over(now, since, member, &up, view, out)
@@ -99,6 +101,10 @@ impl Node {
     ) -> Option<&'static str> {
         if up.source.is_some() {
             self.stand_down(now, "follows", out);
+            return None;
+        }
+        if self.rolled_back_behind().is_some() {
+            self.stand_down(now, "not-eligible", out);
             return None;
         }
         let sync = record.map(|r| r.sync.clone()).unwrap_or_default();
@@ -160,7 +166,7 @@ impl Node {
             }
         }
         if let Some(source) = &up.source {
-            if !source.sql {
+            if !source.sql || source.rows_differ {
                 self.stand_down(now, "not-applying", out);
                 return None;
             }

@@ -62,8 +62,9 @@ impl Node {
         led && self.heard_lately(now, primary) && self.orders.rest.is_none_or(spoke)
     }
 
-    /// Whether a host may be stopped at any moment: it is in maintenance, or says so itself.
+    /// Whether a host may be stopped at any moment: it is in maintenance, or says so itself. A replica whose
+    /// rows differ counts too: it cannot be promoted, so another one should be synchronous.
     pub(super) fn rests(&self, host: &str, view: &EtcdFacts) -> bool {
-        self.resting.contains(host) || view.report(host).is_some_and(|report| report.rests)
+        self.resting.contains(host) || view.report(host).is_some_and(|report| report.rests || report.rows_differ)
     }
 }

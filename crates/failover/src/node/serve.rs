@@ -74,7 +74,7 @@ impl Node {
         // and what was acknowledged the synchronous host has in any case.
         let ready = record.sync.iter().any(|m| {
             self.heard_lately(now, &m.host)
-                && view.report(&m.host).is_some_and(|r| r.instance == m.instance && r.io && r.sql)
+                && view.report(&m.host).is_some_and(|r| r.instance == m.instance && r.io && r.sql && !r.rows_differ)
         });
         ready && stuck.is_some_and(long)
     }
@@ -184,7 +184,9 @@ impl Node {
         else {
             return false;
         };
-        let Some(report) = view.report(&member.host).filter(|r| r.instance == member.instance && r.io && r.sql) else {
+        let Some(report) =
+            view.report(&member.host).filter(|r| r.instance == member.instance && r.io && r.sql && !r.rows_differ)
+        else {
             return false;
         };
         if handover.shut.is_none() {

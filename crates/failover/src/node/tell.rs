@@ -38,7 +38,12 @@ impl Node {
         let up = match &self.local()?.server {
             Server::Up(up) => up,
             // A server that is gone acknowledges nothing, and starts without.
-            Server::Stopped => return Some((Report { lineage: self.lineage(), ..Report::default() }, None)),
+            Server::Stopped => {
+                return Some((
+                    Report { lineage: self.lineage(), watermark: self.watermark(view), ..Report::default() },
+                    None,
+                ));
+            }
             // It may yet do what it could.
             Server::Silent => return None,
         };
@@ -51,6 +56,7 @@ impl Node {
             lineage: self.lineage(),
             stopped_for: self.stopped_for(up, view),
             rests: self.orders.rest.is_some(),
+            watermark: self.watermark(view),
             ..Self::said_of(up, semi)
         };
         Some((report, guard))
@@ -66,6 +72,7 @@ impl Node {
             semi,
             received: source.map(|s| s.received.clone()).unwrap_or_default().or_further(&up.written),
             applied: up.written.clone(),
+            rows_differ: source.is_some_and(|s| s.rows_differ),
             ..Report::default()
         }
     }
@@ -96,6 +103,11 @@ impl Node {
 }
 
 fn only_positions(before: &Report, after: &Report) -> bool {
-    let steady = |r: &Report| Report { received: Default::default(), applied: Default::default(), ..r.clone() };
+    let steady = |r: &Report| Report {
+        received: Default::default(),
+        applied: Default::default(),
+        watermark: Default::default(),
+        ..r.clone()
+    };
     steady(before) == steady(after)
 }

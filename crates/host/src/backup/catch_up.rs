@@ -2,18 +2,17 @@
 //! every test restore: so it first applies all that the primary has.
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use components::agent_config::Reserve;
 use failover::Position;
 use wire::Note;
 
 use super::{live, others, progress};
 use crate::agent;
 use crate::error::Error;
-use crate::mariadb::Session;
+use crate::mariadb::{DATA, Session};
+use crate::replication::{divergence, source_login};
 
 const PAUSE: Duration = Duration::from_millis(250);
 const ANSWER: Duration = Duration::from_secs(2);
@@ -68,6 +67,10 @@ fn with_the_primary() -> Result<Has, Error> {
         let answers = primary.is_some();
         goal = goal.or(primary);
         let alone = !answers && !another_leads();
+        // Without a primary this may be the last copy, and an imperfect backup is better than none.
+        if !alone && divergence::is_known(DATA.as_ref()) {
+            return Err(Error::Noted(Note::new("backup-replica-diverged")));
+        }
         let received = source.get("gtid_io_pos").and_then(|received| received.parse().ok());
         let applies = runs("slave_sql_running") && !received.as_ref().is_none_or(has);
         if goal.as_ref().is_some_and(has) {
@@ -98,13 +101,7 @@ fn position(session: &mut Session, variable: &str) -> Option<Position> {
 
 /// How far the source's log goes, asked the way the replica itself connects. What agents report is up to a second old.
 fn position_of(source: &Source) -> Option<Position> {
-    let way = Reserve {
-        address: SocketAddr::new(source.get("master_host")?.parse().ok()?, source.get("master_port")?.parse().ok()?),
-        account: source.get("master_user")?.clone(),
-        ca: source.get("master_ssl_ca_file")?.into(),
-        certificate: source.get("master_ssl_cert")?.into(),
-        key: source.get("master_ssl_key")?.into(),
-    };
+    let way = source_login(source)?;
     position(&mut Session::open_reserved(&way, ANSWER).ok()?, "gtid_binlog_pos")
 }
 

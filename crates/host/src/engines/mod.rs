@@ -24,6 +24,16 @@ pub(crate) fn ignores_stop(unit: &str) -> bool {
     galera::waits_for_peers(unit)
 }
 
+/// Whether a unit may never finish stopping when its peers stop at the same time.
+pub(crate) fn needs_peers_to_stop(unit: &str) -> bool {
+    unit == mariadb::UNIT && galera::is_unsynced()
+}
+
+/// Creates the data that a unit needs for its first start.
+pub(crate) fn prepare_start(unit: &str) -> Result<(), crate::Error> {
+    if unit == mariadb::UNIT { mariadb::initialize_if_empty() } else { Ok(()) }
+}
+
 /// Why a unit did not start, where the last lines of its journal are only what came of that.
 pub(crate) fn complaint(unit: &str) -> Option<String> {
     (unit == mariadb::UNIT).then(|| mariadb::complaint(unit)).flatten()

@@ -58,6 +58,7 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
         | Resource::Kill { .. }
         | Resource::GaleraSeed { .. }
         | Resource::GaleraLead { .. }
+        | Resource::SqlLogin { .. }
         | Resource::NewBrick(_)
         | Resource::Growth(_)
         | Resource::EtcdMember { .. }
@@ -220,6 +221,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         | Resource::Kill { .. }
         | Resource::GaleraSeed { .. }
         | Resource::GaleraLead { .. }
+        | Resource::SqlLogin { .. }
         | Resource::NewBrick(_)
         | Resource::Growth(_)
         | Resource::EtcdMember { .. }
@@ -296,6 +298,9 @@ fn act(resource: &Resource) -> Result<(), Error> {
         Resource::Flag { path, content } => file::write_flag(path, content),
         Resource::Kill { unit } => unit::kill(unit),
         Resource::GaleraSeed { member, members, seed } => galera::seed(member, members, seed.as_ref()),
+        Resource::SqlLogin { host, port, user, password } => {
+            crate::mariadb::wait_for_login((host, *port), user, password.as_ref())
+        }
         Resource::GaleraLead { anew: false, .. } => galera::mark_leader(),
         Resource::GaleraLead { anew: true, .. } => galera::lead_again(),
         Resource::Growth(growth) => glusterfs::growth::perform(growth),

@@ -119,6 +119,7 @@ pub fn apply(
         return store.settle(name);
     }
     if start {
+        crate::engines::prepare_start(name)?;
         // A unit that failed too often lately must still be startable by hand.
         if shown.get("InactiveEnterTimestampMonotonic").is_none_or(|ended| ended != "0") {
             let _ = command::run("systemctl", &["reset-failed", name], command::SHORT);

@@ -1,6 +1,6 @@
 //! What a service's unit runs before its start, after it, and before its stop.
 
-use std::net::{TcpStream, ToSocketAddrs};
+use std::net::ToSocketAddrs;
 use std::path::Path;
 use std::time::{Duration, Instant};
 use std::{fs, thread};
@@ -11,7 +11,7 @@ use wire::service::{Check, spec_file};
 use super::{passes, read, ready, runtime, spec};
 use crate::command;
 use crate::error::Error;
-use crate::probes::LIMIT;
+use crate::mariadb::greeting::greets;
 use crate::resources::file::write_flag;
 
 /// Until every gateway has heard of a change: the agent looks twice a second, and is asked more often.
@@ -47,10 +47,9 @@ pub fn starting(name: &str) -> Result<(), Error> {
         let _ = command::run("docker", &["rm", "--force", container], command::SHORT);
     }
     write_flag(&runtime(name, "json"), &serde_json::to_string(&spec).unwrap_or_default())?;
-    let listens = |database: &String| {
-        database.to_socket_addrs().into_iter().flatten().any(|at| TcpStream::connect_timeout(&at, LIMIT).is_ok())
-    };
-    until(DATABASE, || spec.database.as_ref().is_none_or(listens));
+    // A load balancer accepts connections before it has a server to pass them to.
+    let answers = |database: &String| database.to_socket_addrs().into_iter().flatten().any(|at| greets(at).ok);
+    until(DATABASE, || spec.database.as_ref().is_none_or(answers));
     Ok(())
 }
 

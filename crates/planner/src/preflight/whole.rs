@@ -21,7 +21,7 @@ pub fn before<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<Cluster> {
 }
 
 fn newest<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<&'f wire::ClusterState> {
-    facts.filter_map(|f| f.state.as_ref()).max_by_key(|s| s.generation)
+    facts.filter_map(|f| f.state.as_ref()).max_by_key(|s| s.version())
 }
 
 pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, selection: &Selection) {

@@ -29,6 +29,7 @@ impl Site {
                 Some(cluster) => Ok(self.world.clusters[cluster].1.iter().map(member).collect()),
                 None => Err("nobody answers".to_owned()),
             }),
+            FactQuery::File(path) if path.ends_with(components::ETCD_DAMAGE_MARKER) => Fact::File(None),
             FactQuery::Galera => Fact::Galera(self.database.position(&host.name)),
             FactQuery::Replication => {
                 Fact::Replication(Box::new(self.database.replica(&host.name, self.coordinated())))
@@ -218,5 +219,6 @@ fn kept(file: &str, left: &[String]) -> ClusterState {
         left,
         leaving,
         lost: vec![],
+        token: None,
     }
 }

@@ -127,6 +127,7 @@ help-db-switchover--to = 新的主库；不写则为同步从库
 help-db-failover = 让一台主机成为主库，即使它可能缺少已确认的写入（仅限 --force）
 help-db-failover--force = 必须写明：不写则什么也不做，因为只要不会丢失数据，agent 会自动切换
 help-db-failover--to = 成为主库的主机；不写则为日志最新的那台
+help-db-verify = 将每个从库的表与主库比较
 help-db-reinit = 用主库的副本替换一台主机的数据
 help-db-reinit--host = 数据将被主库副本替换的主机
 help-db-backup = 立即备份并做恢复验证，或列出已有的备份

@@ -86,7 +86,7 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         findings.push(preflight::Finding { severity, host: None, note });
     }
     findings.extend(room.into_iter().flat_map(|room| room.findings(&facts)));
-    let state = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
+    let state = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.version());
     runner::remember_if_current(&context.directory, &context.text, state);
     let remembered =
         state.and_then(|state| state.engines.as_ref()).filter(|_| !matches!(source, Some(Source::Packages)));

@@ -58,7 +58,7 @@ pub fn show(context: &Context, args: &PlanArgs, texts: &Texts) -> Result<ExitCod
         let listening = runtime.enter();
         let whole = render::plan::show(&context.cluster, &planned.plan, args.details, texts);
         drop(listening);
-        let present = planned.facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.generation);
+        let present = planned.facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.version());
         let before = present.and_then(|state| model::parse(&state.file).ok());
         survives(before.as_ref(), &context.cluster, texts)?;
         if !whole {

@@ -4,6 +4,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::Subcommand;
+use host::etcd::integrity;
 use host::once::{fence, keeper, state};
 use host::service::hooks;
 use ipnet::IpNet;
@@ -31,6 +32,12 @@ pub enum Hook {
     FenceStarting,
     #[command(hide = true)]
     Fence,
+    #[command(hide = true)]
+    EtcdStarting { unit: String },
+    #[command(hide = true)]
+    EtcdStopped { unit: String },
+    #[command(hide = true)]
+    EtcdMonitor { unit: String },
 }
 
 pub fn run(hook: &Hook) -> Result<ExitCode, Failure> {
@@ -44,6 +51,9 @@ pub fn run(hook: &Hook) -> Result<ExitCode, Failure> {
         Hook::KeeperStopped { name, server, vip } => state::stopped(name, server, *vip),
         Hook::FenceStarting => fence::starting(),
         Hook::Fence => fence::watch(),
+        Hook::EtcdStarting { unit } => integrity::starting(unit),
+        Hook::EtcdStopped { unit } => integrity::stopped(unit),
+        Hook::EtcdMonitor { unit } => integrity::monitor(unit),
     };
     done.map(|()| ExitCode::SUCCESS).map_err(|error| Failure::note(exit::FAILED, error.note()))
 }

@@ -47,6 +47,7 @@ mod files_backup;
 mod firewall;
 mod health;
 mod installers;
+mod integrity;
 mod kill_walk;
 mod kubeadm;
 mod kubernetes;

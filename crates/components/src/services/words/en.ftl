@@ -6,6 +6,7 @@ note-service-unwell = { $service } is unhealthy on this host: { $why }. The gate
 note-service-port-silent = nothing is listening on { $address }
 note-service-command-fails = `{ $command }` failed: { $said }
 note-service-out = it is starting or being drained
+note-database-login-timeout = services were not started because { $user } cannot log in to the database at { $address } ({ $error }). Check `quorate status`, then run `quorate apply` again
 note-service-missing = { $service } is not deployed here: run `quorate apply`
 note-service-ended = the server exited before its health check passed
 note-service-late = its health check did not pass within { $seconds } s (`startSeconds`): { $why }

@@ -6,6 +6,7 @@ note-service-unwell = { $service } 在此主机上不可用：{ $why }。网关�
 note-service-port-silent = { $address } 上没有程序监听
 note-service-command-fails = `{ $command }` 失败：{ $said }
 note-service-out = 它正在启动或排空连接
+note-database-login-timeout = { $user } 无法登录 { $address } 上的数据库（{ $error }），因此没有启动服务。请查看 `quorate status`，然后重新运行 `quorate apply`
 note-service-missing = { $service } 尚未部署到此主机：请运行 `quorate apply`
 note-service-ended = 服务进程在通过健康检查之前就退出了
 note-service-late = 健康检查未在 { $seconds } 秒（`startSeconds`）内通过：{ $why }

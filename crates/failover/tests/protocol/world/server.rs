@@ -48,6 +48,8 @@ pub struct Process {
     pub stuck: bool,
     /// A client's transaction keeps the applying thread waiting.
     pub locked: bool,
+    /// Its table checksums differ from its source's.
+    pub rows_differ: bool,
     pub instance: String,
     pub writable: bool,
     pub semi_primary: bool,
@@ -78,6 +80,7 @@ impl Process {
             frozen: false,
             stuck: false,
             locked: false,
+            rows_differ: false,
             instance,
             writable: false,
             semi_primary: false,
@@ -159,6 +162,7 @@ pub fn local(disk: &Disk, process: Option<&Process>, acknowledging: u32, name: i
                 sql: c.sql,
                 received: position(&disk.last_received(process).into_iter().collect::<Vec<_>>()),
                 diverged: c.diverged,
+                rows_differ: p.rows_differ,
             }),
             written: position(&disk.log),
             semi_primary: p.semi_primary,

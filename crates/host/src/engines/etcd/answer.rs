@@ -41,6 +41,11 @@ impl Status {
         &self.header.member_id
     }
 
+    /// The latest revision that the member has applied.
+    pub fn revision(&self) -> u64 {
+        self.header.revision
+    }
+
     /// Which election's leader it follows.
     pub fn raft_term(&self) -> &str {
         &self.header.raft_term

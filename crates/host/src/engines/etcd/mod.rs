@@ -7,6 +7,7 @@
 
 mod answer;
 mod client;
+pub mod integrity;
 mod membership;
 mod probe;
 pub(crate) mod snapshot;

@@ -42,7 +42,13 @@ pub fn members(address: SocketAddr, ca: &Path, certificate: &Path, key: &Path) -
 
 pub fn member(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResult {
     let mut seen = look(address, access, expected);
-    if access.ca.starts_with(wire::kubernetes::ETCD_CERTIFICATES) {
+    let of_kubernetes = access.ca.starts_with(wire::kubernetes::ETCD_CERTIFICATES);
+    if !seen.ok {
+        seen.note = super::integrity::damage(components::ETCD_UNITS[usize::from(of_kubernetes)]).or(seen.note);
+    }
+    if of_kubernetes {
+        // No failover depends on this cluster's leases.
+        seen.readings.remove(wire::READ_ONLY);
         let named = |note: Note| if note.args.contains_key(UNIT) { note.with(UNIT, "quorate-kube-etcd") } else { note };
         seen.note = seen.note.map(named).as_ref().map(Note::of_kube_etcd);
         seen.readings.entry(wire::LEADS.to_owned()).and_modify(|what| what.insert_str(0, "kube-"));
@@ -69,6 +75,11 @@ fn look(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResul
         compares: vec![Compare::Modified { key: KEY.to_owned(), revision: NEVER }],
         changes: vec![Change::Put { key: KEY.to_owned(), value: vec![], lease: None }],
     };
+    // A member can reject a write without asking the others. A linearizable read proves the quorum that leases need.
+    let alarm = |note| match client.range(KEY, deadline) {
+        Ok(_) => ProbeResult::bad(note).reading(wire::READ_ONLY, "yes"),
+        Err(_) => ProbeResult::bad(note),
+    };
     let seen = match client.txn(&write, deadline) {
         Ok(_) => match client.members(deadline) {
             Ok(members) => compare(expected, &members),
@@ -76,7 +87,8 @@ fn look(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResul
         },
         Err(_) if status.leaderless() => ProbeResult::bad(Note::new("etcd-no-leader")),
         Err(Trouble::Late) => ProbeResult::bad(Note::new("etcd-no-quorum")),
-        Err(trouble) if trouble.full() => ProbeResult::bad(Note::new("etcd-full").with("address", address)),
+        Err(trouble) if trouble.full() => alarm(Note::new("etcd-full").with("address", address)),
+        Err(trouble) if trouble.corrupt() => alarm(Note::new("etcd-corrupt")),
         Err(trouble) => ProbeResult::bad(note(&trouble, address)),
     };
     if seen.ok {

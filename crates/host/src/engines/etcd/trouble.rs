@@ -54,6 +54,11 @@ impl Trouble {
         matches!(self, Self::Refused { code: EXHAUSTED, words } if words.contains("database space exceeded"))
     }
 
+    /// Whether etcd rejects writes because of the CORRUPT alarm.
+    pub fn corrupt(&self) -> bool {
+        matches!(self, Self::Refused { words, .. } if words.contains("corrupt cluster"))
+    }
+
     /// Whether what was asked for is not there, such as a lease that has ended.
     pub fn missing(&self) -> bool {
         matches!(self, Self::Refused { code: NOT_FOUND, .. })

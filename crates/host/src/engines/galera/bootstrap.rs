@@ -99,6 +99,7 @@ pub fn seed(member: &str, members: &[String], seed: Option<&GaleraSeed>) -> Resu
     let Some(own) = seed.members.get(member) else {
         return Err(Error::Damaged(format!("the seed does not name {member}")));
     };
+    crate::mariadb::initialize_if_empty()?;
     let data = Path::new(DATA);
     for name in ["galera.cache", "gvwstate.dat", "grastate.dat"] {
         let _ = fs::remove_file(data.join(name));

@@ -167,6 +167,16 @@ pub(crate) fn waits_for_peers(name: &str) -> bool {
     name == UNIT && doing() == Doing::Waits
 }
 
+/// Whether the server is a Galera member that is starting, joining, or outside the primary component.
+pub(crate) fn is_unsynced() -> bool {
+    let is_member = network::listens(GROUP_PORT) || Path::new(DATA).join("galera.cache").exists();
+    is_member
+        && match Session::open(ASK).and_then(|mut session| Status::read(&mut session)) {
+            Ok(status) => status.membership == status::Membership::Other,
+            Err(_) => matches!(systemd::unit(UNIT).active.as_str(), "activating" | "deactivating"),
+        }
+}
+
 /// Waits for a member that the recovery has stopped to come back by it; whether it did.
 pub(crate) fn comes_back() -> bool {
     let deadline = Instant::now() + RECOVERY;

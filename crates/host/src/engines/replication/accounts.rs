@@ -3,9 +3,11 @@
 //!
 //! The account has no password: a replica proves itself by its host's certificate, and comes from its host's address.
 
-use std::net::IpAddr;
+use std::collections::BTreeMap;
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
+use components::agent_config::Reserve;
 use wire::replication::AGENT_ACCOUNT;
 
 use super::Site;
@@ -30,8 +32,8 @@ const CANARY: &str =
 pub fn provide(site: &Site) -> Result<(), Trouble> {
     let mut session = Session::open(LIMIT)?;
     begin_log(&mut session)?;
-    let known: Vec<String> =
-        session.column(&format!("SELECT Host FROM mysql.user WHERE User = {}", literal(REPLICA)))?;
+    let known: Vec<String> = session
+        .column(&format!("SELECT Host FROM mysql.user WHERE User = {} AND Select_priv = 'Y'", literal(REPLICA)))?;
     for address in site.addresses.values().filter(|a| !known.contains(&a.to_string())) {
         for statement in account(*address) {
             session.change(&statement)?;
@@ -70,8 +72,22 @@ fn begin_log(session: &mut Session) -> Result<(), Trouble> {
 
 fn account(address: IpAddr) -> [String; 2] {
     let name = format!("{}@{}", literal(REPLICA), literal(&address.to_string()));
-    // One transaction each: an account without its requirement never exists.
-    [format!("CREATE USER IF NOT EXISTS {name} REQUIRE X509"), format!("GRANT REPLICATION SLAVE ON *.* TO {name}")]
+    // One transaction each: an account without its requirement never exists. SELECT is for table checksums.
+    [
+        format!("CREATE USER IF NOT EXISTS {name} REQUIRE X509"),
+        format!("GRANT REPLICATION SLAVE, SELECT ON *.* TO {name}"),
+    ]
+}
+
+/// The login that a replica uses at its source, from a row of `SHOW SLAVE STATUS`.
+pub(crate) fn source_login(source: &BTreeMap<String, String>) -> Option<Reserve> {
+    Some(Reserve {
+        address: SocketAddr::new(source.get("master_host")?.parse().ok()?, source.get("master_port")?.parse().ok()?),
+        account: source.get("master_user")?.clone(),
+        ca: source.get("master_ssl_ca_file")?.into(),
+        certificate: source.get("master_ssl_cert")?.into(),
+        key: source.get("master_ssl_key")?.into(),
+    })
 }
 
 /// Writes a heartbeat, and returns when it was acknowledged.
@@ -95,6 +111,6 @@ mod tests {
     fn a_replica_proves_itself_by_its_certificate_and_comes_from_its_address() {
         let [user, grant] = account("10.0.0.2".parse().unwrap());
         assert_eq!(user, "CREATE USER IF NOT EXISTS 'quorate_replica'@'10.0.0.2' REQUIRE X509");
-        assert_eq!(grant, "GRANT REPLICATION SLAVE ON *.* TO 'quorate_replica'@'10.0.0.2'");
+        assert_eq!(grant, "GRANT REPLICATION SLAVE, SELECT ON *.* TO 'quorate_replica'@'10.0.0.2'");
     }
 }

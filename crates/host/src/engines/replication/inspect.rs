@@ -8,7 +8,7 @@ use failover::{LocalState, Position, Server, Source, Up};
 use wire::Note;
 use wire::replication::{FILTERED, WAS_FILTERED};
 
-use super::{Site, filter, instance, place};
+use super::{Site, divergence, filter, instance, place};
 use crate::mariadb::{Session, Trouble, takes_writes};
 use crate::{command, processes};
 
@@ -66,6 +66,12 @@ fn up(site: &Site, session: &mut Option<Session>) -> Result<(Up, Option<Duration
     {
         tracing::warn!(%error, "the replica has a filter, and that cannot be noted");
     }
+    // Recorded now, because the next change of source would add the transaction to `gtid_slave_pos`.
+    if let Some(gtid) = read.errant_transaction()
+        && let Err(error) = divergence::record_errant(&site.data_dir, &gtid)
+    {
+        tracing::warn!(%error, gtid, "cannot record an errant transaction");
+    }
     let unsure = || Trouble::Silent("the server was restarted under the look".to_owned());
     let instance = instance::now(&site.unit).filter(|i| before.as_ref() == Some(i)).ok_or_else(unsure)?;
     let up = read.judge(site, instance).ok_or_else(|| Trouble::Silent("its answers are not understood".to_owned()))?;
@@ -84,7 +90,7 @@ struct Read {
 
 const VARIABLES: &str = "SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.gtid_binlog_pos AS gtid_binlog_pos, \
     @@GLOBAL.gtid_slave_pos AS gtid_slave_pos, @@GLOBAL.rpl_semi_sync_master_enabled AS semi_primary, \
-    @@GLOBAL.rpl_semi_sync_slave_enabled AS semi_replica";
+    @@GLOBAL.rpl_semi_sync_slave_enabled AS semi_replica, @@GLOBAL.server_id AS server_id";
 
 fn read(session: &mut Option<Session>) -> Result<Read, Trouble> {
     let session = Session::kept(session, LIMIT)?;
@@ -96,6 +102,18 @@ fn read(session: &mut Option<Session>) -> Result<Read, Trouble> {
 }
 
 impl Read {
+    /// The GTID of a transaction that this replica has logged under its own server ID instead of receiving it.
+    fn errant_transaction(&self) -> Option<String> {
+        self.source.as_ref()?;
+        let position = |name: &str| self.variables.get(name)?.parse::<Position>().ok();
+        let (logged, applied) = (position("gtid_binlog_pos")?, position("gtid_slave_pos")?);
+        let own: u32 = self.variables.get("server_id")?.parse().ok()?;
+        let replicated = |domain, sequence| applied.domains().any(|(d, gtid)| d == domain && gtid.sequence >= sequence);
+        let (domain, gtid) =
+            logged.domains().find(|(domain, gtid)| gtid.server == own && !replicated(*domain, gtid.sequence))?;
+        Some(format!("{domain}-{own}-{}", gtid.sequence))
+    }
+
     fn halted(&self, site: &Site) -> Option<Note> {
         let status = self.source.as_ref()?;
         if let Some(filter) = filter::of(status) {
@@ -103,6 +121,9 @@ impl Read {
         }
         if filter::marked(&site.data_dir) {
             return Some(Note::new(WAS_FILTERED));
+        }
+        if let Some(note) = divergence::note(&site.data_dir, &site.me) {
+            return Some(note);
         }
         let stopped = status.get("slave_sql_running").is_some_and(|runs| runs == "No");
         let error = status.get("last_sql_error").filter(|error| stopped && !error.is_empty())?;
@@ -163,7 +184,10 @@ fn source(site: &Site, status: &BTreeMap<String, String>) -> Option<Source> {
         sql: field("slave_sql_running") == "Yes" && !filters,
         received: field("gtid_io_pos").parse().ok()?,
         // Not before the filter is gone: one in a file of options would spoil every new copy.
-        diverged: field("last_io_errno") == NOT_THERE || (!filters && filter::marked(&site.data_dir)),
+        diverged: field("last_io_errno") == NOT_THERE
+            || (!filters && filter::marked(&site.data_dir))
+            || divergence::has_errant(&site.data_dir),
+        rows_differ: divergence::rows_differ(&site.data_dir),
     })
 }
 
@@ -228,6 +252,19 @@ mod tests {
         assert_eq!(source.host, "10.0.0.9");
         // A copy that has not applied anything yet.
         assert_eq!(up.written, Position::at(1, 10));
+    }
+
+    #[test]
+    fn errant_transactions_are_found_in_any_domain() {
+        let errant = |logged, applied| {
+            let mut read = Read { variables: variables(logged, applied), status: map(&[]), source: Some(map(&[])) };
+            read.variables.insert("server_id".into(), "7".into());
+            read.errant_transaction()
+        };
+        assert_eq!(errant("0-7-11", "0-2-10").as_deref(), Some("0-7-11"));
+        assert_eq!(errant("0-2-10,5-7-1", "0-2-10").as_deref(), Some("5-7-1"));
+        assert_eq!(errant("0-2-11", "0-2-10"), None, "a replicated transaction is being committed");
+        assert_eq!(errant("0-7-10", "0-7-10"), None, "a former primary");
     }
 
     #[test]

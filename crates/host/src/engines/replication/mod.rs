@@ -3,7 +3,9 @@
 
 mod accounts;
 mod address;
+mod checksum;
 mod copy;
+pub(crate) mod divergence;
 mod events;
 mod facts;
 mod filter;
@@ -19,11 +21,13 @@ mod server;
 mod stale;
 mod tasks;
 mod upgrade;
+mod verify;
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::path::PathBuf;
 
+pub(crate) use accounts::source_login;
 pub use accounts::{beat, provide};
 pub use address::{Vip, announce, end_move};
 pub use copy::{Donor, Trust, give};
@@ -38,6 +42,7 @@ pub(crate) use probe::member;
 pub use server::start;
 pub use stale::{end_dead, end_stale};
 pub use tasks::Tasks;
+pub use verify::verify;
 
 /// Directory of everything that must not outlive a boot.
 const RUN: &str = "/run/quorate";

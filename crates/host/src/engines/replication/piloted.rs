@@ -79,6 +79,9 @@ fn own_ways(store: &Store, cluster: &str, address: Option<&str>) -> Result<(), E
 pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) -> Result<(), Error> {
     let before = systemd::unit(name);
     let ours = store.owns(&format!("unit:{name}"))?;
+    if !ours {
+        crate::mariadb::initialize_if_empty()?;
+    }
     unit::take_over(store, cluster, name)?;
     own_ways(store, cluster, address)?;
     let owes = store.debts()?.get(name).copied();

@@ -26,6 +26,7 @@ fn judge(status: &Status) -> ProbeResult {
     let verdict = match status.state {
         MemberState::Primary if !server.writable => bad("replication-primary-shut"),
         MemberState::Primary if status.asynchronous => Some((true, Note::new("replication-asynchronous"))),
+        MemberState::Primary if status.writes_stalled => Some((true, Note::new("replication-writes-stalled"))),
         MemberState::Primary if !status.coordinated => Some((true, Note::new("replication-no-etcd"))),
         MemberState::Primary if status.lease_overdue => Some((true, Note::new("replication-lease-overdue"))),
         MemberState::Primary => None,
@@ -53,6 +54,7 @@ fn judge(status: &Status) -> ProbeResult {
         ("leader", status.leader.clone()),
         ("epoch", record.map(|r| r.epoch.to_string())),
         ("synchronous", Some(if synchronous { "yes" } else { "no" }.to_owned())),
+        (wire::HOLDS_UP, (status.writes_stalled && !status.asynchronous).then(|| "yes".to_owned())),
         (RELIEVABLE, status.relievable.then(|| "yes".to_owned())),
         (BY_WAY_OF, record.filter(|_| role == "replica" && !synchronous).map(|r| r.sync.join(","))),
         ("syncSet", record.map(|r| r.sync.join(","))),

@@ -8,7 +8,7 @@ use std::{fs, io};
 
 use failover::{Position, Task};
 
-use super::{Donor, Gate, Site, Trust, accounts, copy, events, filter, instance, place, server, upgrade};
+use super::{Donor, Gate, Site, Trust, accounts, copy, divergence, events, filter, instance, place, server, upgrade};
 use crate::error::Error;
 use crate::mariadb::{Session, Trouble, literal, quote};
 use crate::{clock, processes};
@@ -202,7 +202,8 @@ impl Tasks {
         self.gate.unblock_sources()?;
         stopped?;
         sql(&mut session, "SET GLOBAL rpl_semi_sync_slave_enabled = 0")?;
-        sql(&mut session, "RESET SLAVE ALL")
+        sql(&mut session, "RESET SLAVE ALL")?;
+        divergence::clear(&self.site.data_dir)
     }
 
     /// Takes writes, unless it is past `until`.

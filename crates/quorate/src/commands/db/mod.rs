@@ -5,6 +5,7 @@ mod lead;
 mod orders;
 mod restore;
 mod status;
+mod verify;
 
 use std::collections::BTreeMap;
 use std::process::ExitCode;
@@ -49,6 +50,8 @@ pub enum DbAction {
     Failover(orders::FailoverArgs),
     /// Reinitialize a replica with a copy of the primary's data
     Reinit(orders::ReinitArgs),
+    /// Compare the tables of every replica with the primary's
+    Verify(status::DbStatusArgs),
     /// Create a backup and verify it with a test restore, or list backups
     Backup(backup::BackupArgs),
     /// Restore a backup or a point in time into a scratch instance, and optionally load schemas or tables from it
@@ -61,6 +64,7 @@ pub fn run(args: DbArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         DbAction::Switchover(args) => orders::switchover(&args, texts),
         DbAction::Failover(args) => orders::failover(&args, texts),
         DbAction::Reinit(args) => orders::reinit(&args, texts),
+        DbAction::Verify(args) => verify::run(&args, texts),
         DbAction::Backup(args) => backup::run(&args, texts),
         DbAction::Restore(args) => restore::run(&args, texts),
     }

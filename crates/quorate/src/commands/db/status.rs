@@ -4,6 +4,7 @@ use std::process::ExitCode;
 
 use clap::Args;
 use components::Replicas;
+use planner::health::State;
 use wire::replication::{MemberState, Status};
 
 use super::Connected;
@@ -24,15 +25,22 @@ pub struct DbStatusArgs {
 
 pub fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let mut connected = Connected::to(&args.file, texts)?;
+    let (health, problems) =
+        connected.runtime.block_on(runner::database::health(&connected.context.cluster, &mut connected.fleet));
+    let (state, margin, notes) = health.map_or((State::Lost, None, vec![]), |h| (h.state, h.margin, h.notes));
+    let unserved = if state == State::Lost { notes.as_slice() } else { &[] };
+    let no_failover = notes.iter().any(|note| note.code == wire::NO_FAILOVER);
     let (told, silent) = connected.statuses();
-    let unserved = if silent.is_empty() && told.values().any(|status| status.state == MemberState::Primary) {
-        connected.runtime.block_on(runner::database::unserved(&connected.context.cluster, &mut connected.fleet))
-    } else {
-        vec![]
-    };
+    // As in `status`, a failed member counts even if the failure tolerance is unchanged.
+    let state = if problems.is_empty() && silent.is_empty() { state } else { state.max(State::Degraded) };
     let replicas = Replicas::new(&connected.context.cluster, &told);
     let record = replicas.record();
-    let if_lost = |host| replicas.if_lost(host, &connected.context.cluster, &connected.fleet.absent);
+    let if_lost = |host: &model::HostName| {
+        if no_failover && record.is_some_and(|r| r.primary == host.0 || r.sync.contains(&host.0)) {
+            return wire::Note::new("db-fate-no-failover");
+        }
+        replicas.if_lost(host, &connected.context.cluster, &connected.fleet.absent)
+    };
     if args.json {
         let hosts: serde_json::Map<_, _> = replicas
             .all()
@@ -41,7 +49,10 @@ pub fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
                 (host.to_string(), serde_json::json!({ "status": status, "silent": silent.get(host), "ifLost": lost }))
             })
             .collect();
-        let all = serde_json::json!({ "primary": replicas.primary(), "record": record, "hosts": hosts, "unserved": unserved });
+        let all = serde_json::json!({
+            "primary": replicas.primary(), "record": record, "hosts": hosts, "unserved": unserved,
+            "state": state, "margin": margin, "notes": notes, "problems": problems,
+        });
         println!("{}", serde_json::to_string_pretty(&all).unwrap_or_default());
     } else {
         if let Some(record) = record {
@@ -73,23 +84,21 @@ pub fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         for (place, line) in table(&rows).into_iter().enumerate() {
             if place == 0 { println!("{BOLD}{line}{BOLD:#}") } else { println!("{line}") }
         }
-        let troubled = replicas.all().filter_map(|(host, s)| Some((host, s?.trouble.as_ref()?)));
+        let troubled = problems.iter().filter(|(host, _)| !silent.contains_key(host)).map(|(host, note)| (host, note));
         // Some notes begin with the host themselves.
         let of_host = |(host, note): (&model::HostName, &wire::Note)| {
             let text = texts.note(note);
             if text.starts_with(host.as_str()) { text } else { format!("{host}: {text}") }
         };
-        let said = silent.iter().chain(troubled).map(of_host).chain(unserved.iter().map(|note| texts.note(note)));
+        let said = silent.iter().chain(troubled).map(of_host).chain(notes.iter().map(|note| texts.note(note)));
         for (number, text) in said.enumerate() {
             println!("{}{text}", if number == 0 { "\n" } else { "" });
         }
     }
-    let whole = replicas.all().all(|(h, s)| s.is_some() && (replicas.primary() == Some(h) || replicas.follows(h)));
-    Ok(ExitCode::from(match (replicas.primary(), record) {
-        (None, _) | (_, None) => exit::LOST,
-        _ if !unserved.is_empty() => exit::LOST,
-        (_, Some(record)) if record.sync.is_empty() || !whole => exit::DEGRADED,
-        _ => exit::DONE,
+    Ok(ExitCode::from(match state {
+        State::Healthy => exit::DONE,
+        State::Degraded => exit::DEGRADED,
+        State::Lost => exit::LOST,
     }))
 }
 

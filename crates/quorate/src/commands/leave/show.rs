@@ -72,7 +72,7 @@ impl Leaving {
     fn show_authorities(&self, texts: &Texts) {
         let Self { wish, hosts, facts, .. } = self;
         let before = &self.running.context.cluster;
-        let state = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
+        let state = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.version());
         println!("{}", texts.plain("node-then-authorities"));
         let absent = self.running.fleet.absent.keys().filter(|host| !hosts.contains(host));
         let absent: Vec<_> = absent.map(HostName::as_str).collect();

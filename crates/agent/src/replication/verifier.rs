@@ -1,0 +1,70 @@
+//! Schedules the comparison of a replica's tables with the primary's.
+
+use std::path::PathBuf;
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use wire::replication::{Status, Verification};
+
+use crate::{Error, worker};
+
+const MIN_INTERVAL: Duration = Duration::from_secs(300);
+const MAX_INTERVAL: Duration = Duration::from_secs(24 * 3600);
+/// The pause after a comparison is this multiple of its duration, so a large database is compared less often.
+const PAUSE_FACTOR: u32 = 200;
+
+#[derive(Default)]
+pub struct Verifier {
+    state: Mutex<State>,
+    wake: Condvar,
+}
+
+#[derive(Default)]
+struct State {
+    requests: u64,
+    /// The number of requests that had arrived when the latest finished comparison started.
+    served: u64,
+    latest: Option<Verification>,
+}
+
+impl Verifier {
+    pub fn start(data: PathBuf) -> Result<Arc<Self>, Error> {
+        let shared = Arc::new(Self::default());
+        let verifier = Arc::clone(&shared);
+        worker::start("verify", move || {
+            let mut interval = MIN_INTERVAL;
+            loop {
+                let requests = verifier.wait(interval);
+                let started = Instant::now();
+                let result = host::replication::verify(&data);
+                interval = (started.elapsed() * PAUSE_FACTOR).clamp(MIN_INTERVAL, MAX_INTERVAL);
+                if let Some(result) = &result {
+                    tracing::info!(?result, "compared the tables with the primary");
+                }
+                let mut state = verifier.lock();
+                (state.served, state.latest) = (requests, result);
+            }
+        })?;
+        Ok(shared)
+    }
+
+    pub fn request(&self) {
+        self.lock().requests += 1;
+        self.wake.notify_one();
+    }
+
+    pub fn add_to(&self, status: Status) -> Status {
+        let state = self.lock();
+        Status { verifying: state.requests != state.served, verification: state.latest.clone(), ..status }
+    }
+
+    /// Waits for a request or for the end of the interval, and returns the number of requests so far.
+    fn wait(&self, interval: Duration) -> u64 {
+        let woken = self.wake.wait_timeout_while(self.lock(), interval, |state| state.requests == state.served);
+        woken.unwrap_or_else(PoisonError::into_inner).0.requests
+    }
+
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

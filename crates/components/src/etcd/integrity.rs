@@ -1,0 +1,85 @@
+//! Units and paths of the integrity checks, which stop a member whose data differs from the majority's.
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+
+use minijinja::context;
+use model::{Cluster, HostName};
+use wire::{Fact, FactQuery, Note, Resource};
+
+use super::{ETCD_MEMBERS, Etcd};
+use crate::agent_config::Access;
+use crate::component::{ClusterFacts, Component};
+use crate::files::plain_file;
+use crate::render::render;
+
+/// Keeps a member from starting, and contains the evidence. It is relative to the data directory and moves with the data.
+pub const DAMAGE_MARKER: &str = "member/quorate-damaged";
+
+/// A host's own member, as the checks on that host see it.
+pub struct LocalMember {
+    pub unit: &'static str,
+    pub access: Access,
+    /// The client addresses of the other members in the cluster file.
+    pub peers: Vec<SocketAddr>,
+    pub damage_marker: PathBuf,
+    /// The environment file that enables etcd's initial corruption check.
+    pub initial_check: PathBuf,
+}
+
+impl LocalMember {
+    /// `read` returns the contents of a file on the host.
+    pub fn load(unit: &str, read: impl Fn(&str) -> Option<String>) -> Option<Self> {
+        let etcd = [Etcd::Own, Etcd::OfKubernetes].into_iter().find(|etcd| etcd.unit() == unit)?;
+        let settings = read(etcd.settings())?;
+        let value = |prefix: &str| settings.lines().find_map(|line| line.strip_prefix(prefix));
+        let address = |url: &str| url.rsplit_once("//")?.1.parse::<SocketAddr>().ok();
+        let own = address(value("ETCD_ADVERTISE_CLIENT_URLS=")?)?;
+        let members = value(ETCD_MEMBERS)?.split(',').filter_map(address);
+        Some(Self {
+            unit: etcd.unit(),
+            access: etcd.access(&[own]),
+            peers: members.map(|peer| SocketAddr::new(peer.ip(), own.port())).filter(|peer| *peer != own).collect(),
+            damage_marker: Path::new(value("ETCD_DATA_DIR=")?).join(DAMAGE_MARKER),
+            initial_check: etcd.initial_check().into(),
+        })
+    }
+}
+
+impl Etcd {
+    fn initial_check(self) -> String {
+        format!("/run/quorate/{}-initial-check.env", self.id())
+    }
+
+    fn damage_marker(self, cluster: &Cluster) -> String {
+        format!("{}/{DAMAGE_MARKER}", self.data_dir(cluster))
+    }
+
+    pub(super) fn damage_query(self, cluster: &Cluster) -> FactQuery {
+        FactQuery::File(self.damage_marker(cluster).into())
+    }
+
+    /// Why a host's member was stopped as damaged, if it was.
+    pub(super) fn damage(self, view: ClusterFacts<'_>, host: &HostName) -> Option<Note> {
+        match view.fact(host, &self.damage_query(view.cluster)) {
+            Some(Fact::File(Some(evidence))) => Some(Note::new("etcd-damaged").with("evidence", evidence)),
+            _ => None,
+        }
+    }
+
+    /// These files take effect at the member's next start.
+    pub(super) fn integrity_units(self, cluster: &Cluster) -> [Resource; 2] {
+        let monitor = format!("quorate-{}-integrity.service", self.id());
+        let values = context! {
+            program => wire::PROGRAM, unit => self.unit(), monitor => monitor.as_str(),
+            marker => self.damage_marker(cluster), initial_check => self.initial_check(),
+        };
+        [
+            (monitor, include_str!("integrity.service.j2")),
+            (format!("{}.d/quorate-integrity.conf", self.unit()), include_str!("integrity.conf.j2")),
+        ]
+        .map(|(name, template)| {
+            plain_file(&format!("/etc/systemd/system/{name}"), render(template, values.clone()), vec![])
+        })
+    }
+}

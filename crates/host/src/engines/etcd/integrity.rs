@@ -1,0 +1,223 @@
+//! Takes a damaged or rolled-back member out of service. The evidence comes from etcd: HashKV, its initial corruption
+//! check, and its checks of the Raft log.
+//!
+//! etcd's own reactions do not identify the damaged member: the initial check also stops an intact member that has a
+//! damaged peer, and the CORRUPT alarm stops writes on all members. So a member is judged only against a majority of other
+//! members that agree with each other.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::time::{Duration, Instant};
+use std::{env, fs, thread};
+
+use components::LocalEtcdMember;
+use serde_json::Value;
+use wire::Note;
+
+use super::{Access, Client};
+use crate::error::Error;
+use crate::resources::{file, unit};
+use crate::{chroot, command, store};
+
+const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
+const HASH_TIMEOUT: Duration = Duration::from_secs(20);
+const RETRY: Duration = Duration::from_secs(2);
+const INTERVAL: Duration = Duration::from_secs(60);
+const MAX_INTERVAL: Duration = Duration::from_secs(600);
+/// The pause after a comparison is this multiple of its duration, so a large database is hashed less often.
+const PAUSE_FACTOR: u32 = 100;
+/// Messages with which etcd exits when its data is inconsistent, rolled back or unreadable.
+const FATAL_MESSAGES: [&str; 6] = [
+    "found data inconsistency with peers",
+    "raft log corrupted, truncated, or lost",
+    "crc mismatch",
+    "snapshot file doesn't exist",
+    "invalid database",
+    "freepages: failed to get all reachable pages",
+];
+
+/// A HashKV result.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct KvHash {
+    /// Cluster ID, compact revision and revision. Only hashes with the same scope are comparable.
+    scope: (u64, i64, u64),
+    hash: u64,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+enum Verdict {
+    Intact,
+    Outvoted { revision: u64 },
+}
+
+/// Runs before each start of the member.
+pub fn starting(unit: &str) -> Result<(), Error> {
+    let member = load(unit)?;
+    let _ = fs::remove_file(&member.initial_check);
+    let voters = member.peers.len() + 1;
+    let has_data = member.damage_marker.parent().is_some_and(std::path::Path::exists);
+    if has_data && majority(&hashes(&member.access, &member.peers, voters), voters).is_some() {
+        file::write_flag(&member.initial_check, "ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK=true\n")?;
+    }
+    Ok(())
+}
+
+/// Runs after each exit of the member.
+pub fn stopped(unit: &str) -> Result<(), Error> {
+    let member = load(unit)?;
+    let has_intact_peers = member.initial_check.exists();
+    if !has_intact_peers || env::var("SERVICE_RESULT").is_ok_and(|result| result == "success") {
+        return Ok(());
+    }
+    let invocation = format!("_SYSTEMD_INVOCATION_ID={}", env::var("INVOCATION_ID").unwrap_or_default());
+    let log = command::run("journalctl", &["-q", "-o", "cat", "-n", "200", &invocation], command::SHORT)?.stdout;
+    fatal_message(&log).map_or(Ok(()), |message| quarantine(&member, message))
+}
+
+/// Compares the member with its peers for as long as its unit runs.
+pub fn monitor(unit: &str) -> Result<(), Error> {
+    let member = load(unit)?;
+    let (mut pause, mut suspected) = (RETRY, false);
+    loop {
+        thread::sleep(pause);
+        let started = Instant::now();
+        match compare(&member) {
+            Some(Verdict::Intact) => {
+                (pause, suspected) = ((started.elapsed() * PAUSE_FACTOR).clamp(INTERVAL, MAX_INTERVAL), false);
+            }
+            Some(Verdict::Outvoted { revision }) if suspected => {
+                return quarantine(&member, &format!("HashKV mismatch at revision {revision}"));
+            }
+            // A single mismatch may be a race with a compaction.
+            Some(Verdict::Outvoted { .. }) => (pause, suspected) = (RETRY, true),
+            // Not at once: at boot, the member may still be waiting for the network.
+            None if pause >= INTERVAL && unit::at_rest(unit) => return Ok(()),
+            None => pause = (pause + RETRY).min(INTERVAL),
+        }
+    }
+}
+
+/// Why the member was taken out of service, if it was. Only root can read this.
+pub(super) fn damage(unit: &str) -> Option<Note> {
+    let member = LocalEtcdMember::load(unit, |path| fs::read_to_string(path).ok())?;
+    Some(Note::new("etcd-damaged").with("evidence", fs::read_to_string(member.damage_marker).ok()?))
+}
+
+fn load(unit: &str) -> Result<LocalEtcdMember, Error> {
+    chroot::leave();
+    LocalEtcdMember::load(unit, |path| fs::read_to_string(path).ok())
+        .ok_or_else(|| Error::Damaged(format!("cannot read the configuration of {unit}; run `quorate apply`")))
+}
+
+/// Warnings about slow requests quote keys, which must not be mistaken for etcd's own messages.
+fn fatal_message(log: &str) -> Option<&'static str> {
+    let lines = || log.lines().filter(|line| !line.contains("key:"));
+    FATAL_MESSAGES.into_iter().find(|message| lines().any(|line| line.contains(message)))
+}
+
+fn quarantine(member: &LocalEtcdMember, evidence: &str) -> Result<(), Error> {
+    tracing::error!(unit = member.unit, evidence, "stopping the damaged member; `quorate apply` replaces its data");
+    // Stop the member even if its disk rejects the marker.
+    let marked = store::replace(&member.damage_marker, evidence.as_bytes(), 0o644);
+    command::succeed("systemctl", &["stop", "--no-block", member.unit], command::SHORT).and(marked)
+}
+
+/// `None` if no verdict is possible now.
+fn compare(member: &LocalEtcdMember) -> Option<Verdict> {
+    // Not the cluster file's members: during a recovery, those may still form the previous cluster.
+    let mut voters = Client::new(&member.access).ok()?.members(Instant::now() + STATUS_TIMEOUT).ok()?;
+    voters.retain(|voter| !voter.learner);
+    if voters.len() < 3 {
+        return None;
+    }
+    let endpoints: Vec<_> = voters.iter().filter_map(|voter| address(voter.client_urls.first()?)).collect();
+    judge(member.access.endpoints.first()?, &hashes(&member.access, &endpoints, voters.len()), voters.len())
+}
+
+fn judge(own: &SocketAddr, hashes: &BTreeMap<SocketAddr, KvHash>, voters: usize) -> Option<Verdict> {
+    let own = hashes.get(own)?;
+    let agreed = majority(hashes, voters).filter(|agreed| agreed.scope == own.scope)?;
+    Some(if agreed == own { Verdict::Intact } else { Verdict::Outvoted { revision: own.scope.2 } })
+}
+
+fn majority(hashes: &BTreeMap<SocketAddr, KvHash>, voters: usize) -> Option<&KvHash> {
+    hashes.values().find(|hash| hashes.values().filter(|other| other == hash).count() > voters / 2)
+}
+
+/// The hashes of the responding endpoints at a revision that all of them have, if they are a majority.
+fn hashes(access: &Access, endpoints: &[SocketAddr], voters: usize) -> BTreeMap<SocketAddr, KvHash> {
+    let revision = |endpoint: SocketAddr| {
+        let client = Client::new(&Access { endpoints: vec![endpoint], ..access.clone() }).ok()?;
+        Some((format!("https://{endpoint}"), client.status(Instant::now() + STATUS_TIMEOUT).ok()?.revision()))
+    };
+    let (urls, revisions): (Vec<_>, Vec<_>) = thread::scope(|scope| {
+        let requests: Vec<_> = endpoints.iter().map(|endpoint| scope.spawn(|| revision(*endpoint))).collect();
+        requests.into_iter().filter_map(|request| request.join().ok().flatten()).unzip()
+    });
+    let Some(common) = revisions.into_iter().min().filter(|_| urls.len() > voters / 2) else { return BTreeMap::new() };
+    let hashes = hash_kv(access, &urls, Some(common));
+    // An idle cluster is compacted up to its current revision, which etcd then hashes only as "latest".
+    if hashes.is_empty() { hash_kv(access, &urls, None) } else { hashes }
+}
+
+/// Uses etcdctl, because the JSON gateways of etcd 3.4 and 3.5 have one path for both Hash and HashKV.
+fn hash_kv(access: &Access, urls: &[String], revision: Option<u64>) -> BTreeMap<SocketAddr, KvHash> {
+    let options = [
+        format!("--endpoints={}", urls.join(",")),
+        format!("--cacert={}", access.ca.display()),
+        format!("--cert={}", access.certificate.display()),
+        format!("--key={}", access.key.display()),
+        format!("--rev={}", revision.unwrap_or(0)),
+        format!("--command-timeout={}s", HASH_TIMEOUT.as_secs()),
+    ];
+    let mut arguments = vec!["endpoint", "hashkv", "--write-out=json"];
+    arguments.extend(options.iter().map(String::as_str));
+    let output =
+        command::run("etcdctl", &arguments, HASH_TIMEOUT).inspect_err(|error| tracing::warn!(%error, "HashKV failed"));
+    // If some endpoints fail, etcdctl still prints the results of the others.
+    let results: Vec<Value> =
+        output.ok().and_then(|output| serde_json::from_str(&output.stdout).ok()).unwrap_or_default();
+    let parse = |result: &Value| {
+        let response = &result["HashKV"];
+        let scope = (
+            response["header"]["cluster_id"].as_u64()?,
+            response["compact_revision"].as_i64().unwrap_or(0),
+            revision.or(response["header"]["revision"].as_u64())?,
+        );
+        Some((address(result["Endpoint"].as_str()?)?, KvHash { scope, hash: response["hash"].as_u64()? }))
+    };
+    results.iter().filter_map(parse).collect()
+}
+
+fn address(url: &str) -> Option<SocketAddr> {
+    url.strip_prefix("https://")?.parse().ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Judges the first member. Each is given as its compact revision and hash.
+    fn verdict(members: &[(i64, u64)], voters: usize) -> Option<Verdict> {
+        let endpoint = |port| SocketAddr::from(([127, 0, 0, 1], port));
+        let hashes = members.iter().map(|&(compacted, hash)| KvHash { scope: (1, compacted, 9), hash });
+        judge(&endpoint(1), &(1..).map(endpoint).zip(hashes).collect(), voters)
+    }
+
+    #[test]
+    fn only_a_majority_of_comparable_hashes_outvotes_a_member() {
+        assert_eq!(verdict(&[(0, 1), (0, 2), (0, 2)], 3), Some(Verdict::Outvoted { revision: 9 }));
+        assert_eq!(verdict(&[(0, 2), (0, 1), (0, 2)], 3), Some(Verdict::Intact));
+        assert_eq!(verdict(&[(0, 1), (0, 2)], 3), None);
+        assert_eq!(verdict(&[(0, 1), (0, 2), (0, 2)], 5), None);
+        assert_eq!(verdict(&[(0, 1), (5, 2), (5, 2)], 3), None);
+    }
+
+    #[test]
+    fn a_quoted_key_is_no_evidence_of_damage() {
+        let panic =
+            "panic: tocommit(90) is out of range [lastIndex(40)]. Was the raft log corrupted, truncated, or lost?";
+        assert!(fatal_message(panic).is_some());
+        assert_eq!(fatal_message(r#"read-only range request "key:\"crc mismatch\" " took too long"#), None);
+    }
+}

@@ -1,0 +1,54 @@
+//! Capabilities while coordination is read-only. Existing leases are renewed, so their holders keep serving, but no other
+//! host can acquire one: the capability works and tolerates no failure.
+
+use std::collections::BTreeMap;
+
+use components::{Capability, Losses, Rule};
+use model::HostName;
+use wire::{Note, ProbeReport, READ_ONLY};
+
+use crate::health::ClusterReports;
+
+/// The reports with read-only members counted as working, if there are any and the capability only needs leases from them.
+pub(crate) fn reports_for(
+    seen: ClusterReports<'_>,
+    capability: Capability,
+    rule: &Rule,
+) -> Option<BTreeMap<HostName, Vec<ProbeReport>>> {
+    let read_only = |report: &ProbeReport| {
+        report.readings.contains_key(READ_ONLY) && rule.leaves().iter().any(|(leaf, _)| *leaf == report.component)
+    };
+    if capability == Capability::Coordination || !seen.reports.values().flatten().any(read_only) {
+        return None;
+    }
+    let foundation = components::foundation(seen.cluster, capability);
+    // A control plane that shares the store must write to it.
+    let writes = |report: &ProbeReport| {
+        let rules = components::by_id(&report.component).map(|store| store.rules(seen.cluster)).unwrap_or_default();
+        rules.iter().any(|(served, _)| *served != Capability::Coordination && foundation.contains(served))
+    };
+    if !foundation.contains(&Capability::Coordination)
+        || seen.reports.values().flatten().any(|r| read_only(r) && writes(r))
+    {
+        return None;
+    }
+    let mut reports = seen.reports.clone();
+    for report in reports.values_mut().flatten() {
+        report.ok |= read_only(report);
+    }
+    Some(reports)
+}
+
+/// Refuses to stop anything that such a capability depends on. `stops` selects components on hosts.
+pub(crate) fn guard(seen: ClusterReports<'_>, stops: &dyn Fn(&str, &HostName) -> bool) -> Result<(), Note> {
+    for (capability, rule) in components::capabilities(seen.cluster) {
+        let Some(reports) = reports_for(seen, capability, &rule) else { continue };
+        let leased = ClusterReports { reports: &reports, ..seen };
+        let up = |component: &str, host: &HostName| leased.up(component, host);
+        let affected = rule.leaves().into_iter().any(|(component, host)| up(component, host) && stops(component, host));
+        if affected && rule.as_settled(&up).holds(Losses::AtOnce, &up) {
+            return Err(Note::new("guard-no-failover").with("capability", capability.id()));
+        }
+    }
+    Ok(())
+}
