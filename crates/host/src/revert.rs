@@ -66,10 +66,9 @@ impl SavedFile {
         }
     }
 
-    /// Ignores the extension, because HAProxy finds a key next to its certificate.
     fn refers_to(&self, other: &Path) -> bool {
-        let stem = other.with_extension("").display().to_string();
-        self.version.as_ref().is_some_and(|version| String::from_utf8_lossy(&version.content).contains(&stem))
+        let path = other.display().to_string();
+        self.version.as_ref().is_some_and(|version| String::from_utf8_lossy(&version.content).contains(&path))
     }
 }
 
@@ -91,11 +90,12 @@ impl Checkpoint {
         (store.debts().ok()?.contains_key(name) && systemd::invocation(name)? == saved.invocation).then_some(saved)
     }
 
-    fn restore(&self, store: &Store, cluster: &str) -> Result<(), Error> {
+    fn restore(&self, store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
         let files = || self.files.values().flatten();
         for removed in REMOVED.lock().unwrap_or_else(PoisonError::into_inner).iter() {
+            let is_input = validators::of_unit(name).is_some_and(|validator| validator.covers(&removed.path));
             if let Some(old) = &removed.version
-                && files().any(|file| file.refers_to(&removed.path))
+                && (is_input || files().any(|file| file.refers_to(&removed.path)))
             {
                 resources::file::apply(store, cluster, &removed.path, &old.content, &old.owner, &old.group, old.mode)?;
             }
@@ -108,7 +108,7 @@ impl Checkpoint {
 
     /// For a unit that has not loaded the new files.
     fn restore_unused(&self, store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
-        self.restore(store, cluster)?;
+        self.restore(store, cluster, name)?;
         if self.outdated { Ok(()) } else { store.settle(name) }
     }
 }
@@ -265,7 +265,7 @@ impl<'a> Transaction<'a> {
         if running && !restarted && !changed.contains(&resource.key()) {
             return checkpoint.restore_unused(store, cluster, name);
         }
-        checkpoint.restore(store, cluster)?;
+        checkpoint.restore(store, cluster, name)?;
         let effect = if restarted { UnitEffect::Restart } else { UnitEffect::Reload };
         // The agent keeps trying to start a piloted unit.
         let Resource::Unit { enabled, .. } = resource else {

@@ -99,10 +99,12 @@ fn run(validator: &Validator, changed: &Path, files: &[Candidate]) -> Result<(),
 /// The validator's error lines, if it rejects the files. `current` runs it on the files that are on disk.
 fn rejection(acceptance: Acceptance, new: &Output, current: impl FnOnce() -> Option<Output>) -> Option<Vec<String>> {
     let mut errors = error_lines(new);
+    errors.dedup();
     match acceptance {
-        _ if new.success => None,
+        Acceptance::ExitStatus | Acceptance::Prints(_) | Acceptance::NoNewErrors([]) if new.success => None,
         Acceptance::ExitStatus => Some(errors),
         Acceptance::Prints(text) => (!new.stderr.contains(text)).then_some(errors),
+        // After a syntax error in an included file, MariaDB skips the rest of that file and exits with success.
         Acceptance::NoNewErrors(fatal) => {
             let is_fatal = |line: &String| fatal.is_empty() || fatal.iter().any(|text| line.contains(text));
             if !errors.iter().any(is_fatal) {
@@ -119,7 +121,7 @@ fn rejection(acceptance: Acceptance, new: &Output, current: impl FnOnce() -> Opt
 
 fn error_lines(output: &Output) -> Vec<String> {
     const NOISE: [&str; 5] = ["[NOTICE]", "[WARNING]", "[warn]", "Error(s) found in", "Fatal errors found in"];
-    let text = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
+    let text = if output.stderr.trim().is_empty() && !output.success { &output.stdout } else { &output.stderr };
     let lines = text.lines().filter(|line| !line.trim().is_empty() && !NOISE.iter().any(|noise| line.contains(noise)));
     // HAProxy's lines begin with its process ID, which would make the reason differ between hosts.
     lines

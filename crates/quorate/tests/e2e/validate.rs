@@ -36,6 +36,7 @@ fn reverted(demo: &Demo) -> Vec<Value> {
     let report = demo.run(&["apply", "--yes", "--json"]).expect(1).json();
     let outcomes = report["outcomes"].as_object().unwrap_or_else(|| panic!("{report:#}"));
     let failed: Vec<_> = outcomes.values().filter_map(|outcome| outcome.get("failed")).cloned().collect();
+    assert!(!failed.is_empty(), "{report:#}");
     println!("{}", failed[0]["args"]["why"]);
     assert!(failed.iter().all(|note| note["code"] == "rollback-config"), "{failed:#?}");
     failed
@@ -44,8 +45,8 @@ fn reverted(demo: &Demo) -> Vec<Value> {
 fn drop_in(demo: &Demo, unit: &str, setting: &str) {
     let directory = format!("/run/systemd/system/{unit}.service.d");
     let script = format!("mkdir -p {directory}; cat > {directory}/test.conf <<'END'\n[Service]\n{setting}\nEND");
-    for host in HOSTS {
-        demo.sh(host, &format!("{script}\nsystemctl daemon-reload"));
+    for host in demo.lab.hosts() {
+        demo.sh(&host.name, &format!("{script}\nsystemctl daemon-reload"));
     }
 }
 
@@ -63,10 +64,10 @@ fn a_configuration_that_does_not_work_stays_on_no_host() {
     let (working, state) = (files(), checksums(&demo, "/var/lib/quorate/state.json"));
 
     demo.edit("sha256.pem", "sha1.pem");
-    for words in [&["plan", "--json"][..], &["apply", "--yes", "--json"]] {
-        let refused = demo.run(words).expect(1).stdout;
+    for words in [&["plan"][..], &["apply", "--yes"]] {
+        let refused = demo.run(words).expect(1).stderr;
         println!("{refused}");
-        assert!(["config-rejected", "sha1.pem", "platform.pem"].iter().all(|part| refused.contains(part)));
+        assert!(["haproxy", "sha1.pem", "platform.pem"].iter().all(|part| refused.contains(part)));
     }
     assert_eq!((&files(), checksums(&demo, "/var/lib/quorate/state.json")), (&working, state));
 
@@ -74,8 +75,16 @@ fn a_configuration_that_does_not_work_stays_on_no_host() {
     drop_in(&demo, "quorate-gateway", "ExecReload=\nExecReload=/bin/false");
     assert_eq!(reverted(&demo).len(), HOSTS.len());
     assert_eq!(files(), working);
-    drop_in(&demo, "quorate-gateway", "");
     demo.edit("sha384.pem", "sha256.pem");
+
+    // The reload has no effect, and the operator's certificate has been removed as a leftover by then.
+    drop_in(&demo, "quorate-gateway", "ExecReload=\nExecReload=/bin/true");
+    demo.edit(&tls, "tls: {}, names:");
+    assert_eq!(reverted(&demo)[0]["args"]["why.code"], "reload-ignored");
+    assert_eq!(files(), working);
+    drop_in(&demo, "quorate-gateway", "");
+    demo.edit("tls: {}, names:", &tls);
+    demo.apply().expect(0);
 
     // All hosts get this file at once, and the first restart fails.
     drop_in(&demo, "mariadb", "ExecStartPre=/bin/sh -c '! grep -rq max_connections.*333 /etc/mysql'");
@@ -131,6 +140,15 @@ fn each_engine_accepts_its_rendered_files_and_rejects_damaged_ones() {
     assert!(wrong.is_empty(), "{wrong:#?}");
     assert_eq!(rejecting, expected);
     assert_eq!(etc(), before);
+
+    // A restart of this unit succeeds even if the daemon exits at once.
+    let file = "/etc/chrony/quorate.conf";
+    let (server, working) = (demo.platform_vip(), demo.sh("node1", &format!("cat {file}")));
+    let start = format!("! grep -q ^server {file} && exec /usr/sbin/chronyd -n -x -f {file}");
+    drop_in(&demo, "quorate-time", &format!("ExecStart=\nExecStart=!/bin/sh -c '{start}'"));
+    demo.edit("time: {}", &format!("time: {{ servers: [{server}] }}"));
+    assert_eq!(reverted(&demo).len(), 1);
+    assert_eq!(demo.sh("node1", &format!("systemctl is-active -q quorate-time && cat {file}")), working);
 }
 
 /// Each file of a cluster once, except those that need a certificate. One unit stands for all.
