@@ -170,7 +170,9 @@ mod tests {
         }
 
         fn add_event(&mut self) {
-            self.ledger.add(Event::now("a", State::Lost, [].into(), vec![], ["email".to_owned()].into()));
+            let mailed = Sender { cluster: &self.cluster, secrets: &[].into(), words: &wire::Note::to_string }.mailed();
+            self.ledger
+                .add(Event { mailed, ..Event::now("a", State::Lost, [].into(), vec![], ["email".to_owned()].into()) });
         }
 
         /// Takes one turn. Returns how often the server has received each command so far.

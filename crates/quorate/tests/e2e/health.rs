@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use crate::notify::{Inbox, TOKEN, http};
 use crate::support::{Demo, eventually};
+use crate::writer::Writer;
 
 const LIMIT: Duration = Duration::from_secs(150);
 const SERVICES: &str = "  services:
@@ -13,13 +14,55 @@ const SERVICES: &str = "  services:
     - { name: second, hosts: [node1], run: { command: [/usr/bin/sleep, infinity] } }
 ";
 
+fn add_webhook(demo: &Demo) -> Inbox {
+    let (hook, url) = (Inbox::default(), demo.directory().join("url"));
+    std::fs::write(&url, format!("http://{}:{}/{TOKEN}", demo.lab.operator(), hook.serve(demo, http))).unwrap();
+    let notify = format!("  notify: {{ webhook: {{ urlFrom: {{ file: {} }} }} }}\n", url.display());
+    demo.edit("  endpoints:\n", &(notify + "  endpoints:\n"));
+    hook
+}
+
+#[test]
+fn growth_is_not_reported_as_an_outage() {
+    let demo = Demo::of("e2e-health-growth", model::Preset::Single, 3);
+    let hook = add_webhook(&demo);
+    demo.apply().expect(0);
+    let events = || hook.taken().iter().map(|body| serde_json::from_str(body).unwrap()).collect::<Vec<Value>>();
+    eventually("the first message arrives", LIMIT, || events().len() == 1);
+
+    let mut hosts = String::new();
+    for n in [2, 3] {
+        hosts += &format!(
+            "    - {{ name: node{n}, address: {}1{n}, roles: [control, gateway, database] }}\n",
+            demo.prefix()
+        );
+    }
+    demo.edit("  notify:", &(hosts + "  storage: { glusterfs: { systemDisk: true } }\n  notify:"));
+    demo.edit("single: {}", "galera: {}");
+    let file = std::fs::read_to_string(demo.file()).unwrap();
+    std::fs::write(demo.file(), file.replace("roles: [control", "roles: [storage, control")).unwrap();
+    let writer = Writer::start(&demo);
+    demo.apply().expect(0);
+
+    // Galera has one member again, as it has for as long as the first joiner copies a large database.
+    for host in ["node3", "node2"] {
+        demo.sh(host, "systemctl mask --runtime --now mariadb");
+    }
+    let before = events().len();
+    eventually("the missing members are reported", LIMIT, || events().len() > before);
+    println!("{:#?}", hook.taken());
+    writer.write(5, LIMIT);
+    // The conversion restarts the only server, which on a slow machine is a real outage.
+    let interrupted = writer.stop().longest_gap > Duration::from_secs(12);
+    assert_eq!(events().last().unwrap()["state"], demo.status().expect(3).json()["state"]);
+    assert!(interrupted || events().iter().all(|event| event["state"] != "lost"));
+}
+
 #[test]
 fn status_the_guard_and_notifications_agree() {
     let mut demo = Demo::fresh("e2e-health");
-    let (hook, url) = (Inbox::default(), demo.directory().join("url"));
-    std::fs::write(&url, format!("http://{}:{}/{TOKEN}", demo.lab.operator(), hook.serve(&demo, http))).unwrap();
-    let notify = format!("  notify: {{ webhook: {{ urlFrom: {{ file: {} }} }} }}\n", url.display());
-    demo.edit("  endpoints:\n", &format!("{notify}{SERVICES}  endpoints:\n"));
+    let hook = add_webhook(&demo);
+    demo.edit("  endpoints:\n", &format!("{SERVICES}  endpoints:\n"));
     demo.add_backups("    schemas:", "    backup: { to: { directory: { host: node3, path: /srv } } }\n    schemas:");
     demo.apply().expect(0);
     let latest = || hook.taken().last().map_or(Value::Null, |body| serde_json::from_str(body).unwrap());
