@@ -37,7 +37,7 @@ struct Site {
 
 impl Site {
     fn new(version: &str, platform: &str) -> Self {
-        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/mysql");
+        let script = "../../scripts/mysql";
         let prefix = Ended::from(Command::new(script).arg(version).output().unwrap()).expect(0).stdout.trim().into();
         let demo = Demo::with(&format!("e2e-my{}", version.replace('.', "")), &format!("{FILE}{platform}"), 1);
         let (password, host) = (demo.directory().join("password"), demo.lab.operator());
