@@ -2,7 +2,7 @@
 
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
 
-use components::{ClusterFacts, Component, Start};
+use components::{At, ClusterFacts, Component, Start};
 use model::{Cluster, HostName};
 use wire::storage::{BRICK_DIR, BRICK_UNIT, BrickFacts};
 use wire::{Fact, Facts, Resource};
@@ -164,4 +164,13 @@ fn only_a_host_that_has_left_gives_up_its_place() {
             after.storage
         );
     }
+}
+
+#[test]
+fn the_watcher_restarts_when_it_learns_the_addresses_of_its_peers() {
+    let cluster = cluster("", "");
+    let desired = bricks().desired(At { cluster: &cluster, host: &cluster.hosts[0], facts: &Facts::default() });
+    let file = desired.iter().find(|resource| resource.key().ends_with(wire::storage::WATCH)).unwrap();
+    let units: Vec<_> = file.touches().iter().map(|touch| touch.unit.clone()).collect();
+    assert_eq!(units, [wire::storage::BRICK_WATCH_UNIT]);
 }

@@ -3,7 +3,10 @@
 use minijinja::context;
 use model::{Cluster, Glusterfs, Host, HostName, Storage};
 use wire::engines::Image;
-use wire::storage::{BRICK_UNIT, CLIENT, MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, NAMES, NAMES_MARKER, SOURCE, WATCH};
+use wire::storage::{
+    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT, MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, NAMES, NAMES_MARKER,
+    SOURCE, WATCH,
+};
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::volume::{self, Client};
@@ -64,7 +67,9 @@ pub(super) fn watch(at: At<'_>, dir: &str) -> Resource {
         addresses: bricks().filter_map(|host| Some(at.cluster.host(host)?.address)).collect(),
         arbiters: arbiters.filter_map(|arbiter| bricks().position(|host| host == arbiter)).collect(),
     };
-    plain_file(&format!("{dir}/{WATCH}"), config::text(&watch), vec![])
+    // The brick watcher of an earlier release keeps running after an upgrade, and would detect no rollback.
+    let touches = if dir == BRICK_DIR { touch(BRICK_WATCH_UNIT, UnitEffect::Reload) } else { vec![] };
+    plain_file(&format!("{dir}/{WATCH}"), config::text(&watch), touches)
 }
 
 /// `part_of`: the unit with which it ends and starts.
