@@ -70,7 +70,11 @@ fn a_port_that_is_wanted_twice_and_a_missing_certificate_are_named_without_hosts
     let tls = format!("tls: {{ certificateFile: site.pem, keyFile: site.key }}, {vip}");
     std::fs::write(place.path().join("cluster.yaml"), EXAMPLE.replacen(vip, &tls, 1) + service).unwrap();
     let ended = place.run(&["check"]).stderr;
-    assert!(ended.contains("node1: web and agent both need tcp/9346") && ended.contains("read site.pem"), "{ended}");
+    assert!(
+        ended.says(msg!("note-service-clash", service = "web", other = "agent", what = "tcp/9346").on("node1"))
+            && ended.says(msg!("note-tls-unreadable", path = "site.pem")),
+        "{ended}"
+    );
     let said: serde_json::Value = serde_json::from_str(&place.run(&["check", "--json"]).stdout).unwrap();
     assert_eq!(said["warnings"].as_array().map(Vec::len), Some(2));
 }
