@@ -96,13 +96,8 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             if !now.exists {
                 return Ok(false);
             }
-            if !active && engines::needs_peers_to_stop(name) {
-                // The stop job is queued first, or systemd would restart the killed server.
-                command::succeed("systemctl", &["stop", "--no-block", name], command::SHORT)?;
-                unit::kill(name)?;
-                let _ = command::run("systemctl", &["reset-failed", name], command::SHORT);
-            } else if !active && now.active != "inactive" {
-                unit::systemctl("stop", name)?;
+            if !active && now.active != "inactive" {
+                engines::stop_without_peers(name)?;
             }
             // Pods outlive their kubelet.
             if name == wire::kubernetes::KUBELET {

@@ -24,9 +24,12 @@ pub(crate) fn ignores_stop(unit: &str) -> bool {
     galera::waits_for_peers(unit)
 }
 
-/// Whether a unit may never finish stopping when its peers stop at the same time.
-pub(crate) fn needs_peers_to_stop(unit: &str) -> bool {
-    unit == mariadb::UNIT && galera::is_unsynced()
+/// Stops a unit whose peers may be stopping at the same time.
+pub(crate) fn stop_without_peers(unit: &str) -> Result<(), crate::Error> {
+    if unit == mariadb::UNIT && galera::stop_without_peers()? {
+        return Ok(());
+    }
+    crate::resources::unit::systemctl("stop", unit)
 }
 
 /// Creates the data that a unit needs for its first start.

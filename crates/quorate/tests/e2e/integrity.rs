@@ -67,6 +67,12 @@ fn damaged_etcd_members_are_stopped_and_replaced() {
     demo.sh("node2", &format!("{corrupt}; systemctl try-restart quorate-etcd-integrity"));
     replaced("node2", "HashKV", "intact-value");
 
+    // etcd's initial check knows its peers only from a Raft snapshot.
+    demo.sh("node3", "systemctl set-environment ETCD_SNAPSHOT_COUNT=5 && systemctl restart etcd");
+    eventually("there is a Raft snapshot", LIMIT, || {
+        demo.try_sh("node3", &format!("ls {ETCD_DATA}/snap/*.snap")).0 == 0
+    });
+    demo.sh("node3", "systemctl unset-environment ETCD_SNAPSHOT_COUNT");
     demo.sh("node3", &format!("systemctl stop etcd; {corrupt}; systemctl start --no-block etcd"));
     replaced("node3", "inconsistency", "intact-value");
 

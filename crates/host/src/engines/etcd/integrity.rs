@@ -21,7 +21,7 @@ use crate::{chroot, command, store};
 
 const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
 const HASH_TIMEOUT: Duration = Duration::from_secs(20);
-const RETRY: Duration = Duration::from_secs(2);
+const RETRY: Duration = Duration::from_millis(500);
 const INTERVAL: Duration = Duration::from_secs(60);
 const MAX_INTERVAL: Duration = Duration::from_secs(600);
 /// The pause after a comparison is this multiple of its duration, so a large database is hashed less often.
@@ -92,7 +92,7 @@ pub fn monitor(unit: &str) -> Result<(), Error> {
             Some(Verdict::Outvoted { .. }) => (pause, suspected) = (RETRY, true),
             // Not at once: at boot, the member may still be waiting for the network.
             None if pause >= INTERVAL && unit::at_rest(unit) => return Ok(()),
-            None => pause = (pause + RETRY).min(INTERVAL),
+            None => pause = (pause * 5 / 4).min(INTERVAL),
         }
     }
 }

@@ -16,5 +16,5 @@ pub(crate) use arbitrator::counted;
 pub(crate) use bootstrap::{lead as mark_leader, lead_again, seed};
 pub(crate) use components::GALERA_PORT as GROUP_PORT;
 pub(crate) use hindrance::could_write;
-pub(crate) use recovery::{comes_back, facts, is_held, is_unsynced, waits_for_peers};
+pub(crate) use recovery::{comes_back, facts, is_held, stop_without_peers, waits_for_peers};
 pub(crate) use status::{member, position as known_position};

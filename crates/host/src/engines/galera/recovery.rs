@@ -16,7 +16,7 @@ use crate::error::Error;
 use crate::mariadb::{DATA, Session, Trouble, UNIT, foreign_schemas};
 use crate::resources::file::write_flag;
 use crate::resources::unit;
-use crate::{command, network, store, systemd};
+use crate::{command, network, processes, store, systemd};
 
 /// The member was stopped for a recovery, and where it stood then. Any start of the unit removes it.
 const HELD: &str = "/run/quorate/galera-held.json";
@@ -167,14 +167,23 @@ pub(crate) fn waits_for_peers(name: &str) -> bool {
     name == UNIT && doing() == Doing::Waits
 }
 
-/// Whether the server is a Galera member that is starting, joining, or outside the primary component.
-pub(crate) fn is_unsynced() -> bool {
-    let is_member = network::listens(GROUP_PORT) || Path::new(DATA).join("galera.cache").exists();
-    is_member
-        && match Session::open(ASK).and_then(|mut session| Status::read(&mut session)) {
-            Ok(status) => status.membership == status::Membership::Other,
-            Err(_) => matches!(systemd::unit(UNIT).active.as_str(), "activating" | "deactivating"),
-        }
+/// Stops a member whose peers may be stopping too, and returns whether the server is a member. A joiner would wait for its
+/// donor, and a donor for its joiner. Killing either is safe, because every commit is on disk.
+pub(crate) fn stop_without_peers() -> Result<bool, Error> {
+    if !network::listens(GROUP_PORT) && !Path::new(DATA).join("galera.cache").exists() {
+        return Ok(false);
+    }
+    let joining = matches!(doing(), Doing::Waits | Doing::Runs { catching_up: Some(_), .. });
+    // The stop job is queued first, or systemd would restart the killed server.
+    command::succeed("systemctl", &["stop", "--no-block", UNIT], command::SHORT)?;
+    if joining {
+        processes::kill(UNIT)
+    } else {
+        processes::stop(UNIT)
+    }
+    unit::systemctl("stop", UNIT)?;
+    let _ = command::run("systemctl", &["reset-failed", UNIT], command::SHORT);
+    Ok(true)
 }
 
 /// Waits for a member that the recovery has stopped to come back by it; whether it did.
