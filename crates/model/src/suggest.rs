@@ -31,7 +31,7 @@ const ELSEWHERE: [(&str, &[&str]); 20] = [
 const COMPOSE: [(&str, &[&str]); 11] = [
     ("build", &["build", "pull_policy", "pull", "platform"]),
     ("order", &["depends_on", "links", "link"]),
-    ("env", &["env_file"]),
+    ("env", &["env_file", "secrets"]),
     ("network", &["networks", "extra_hosts", "add_host", "dns", "hostname", "expose"]),
     ("deploy", &["deploy", "scale", "resources", "memory"]),
     ("logs", &["logging", "log_driver", "log_opt"]),

@@ -112,6 +112,8 @@ fn options() -> serde_saphyr::Options {
             max_replay_stack_depth: 16,
         },
         merge_keys: MergeKeyPolicy::Merge,
+        // A commit hash such as 12e4567 looks like an overflowing number.
+        non_finite_float_policy: serde_saphyr::options::NonFiniteFloatPolicy::AsString,
         with_snippet: false,
     }
 }

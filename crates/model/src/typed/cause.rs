@@ -40,6 +40,15 @@ impl<'a> Causes<'a> {
         {
             return found;
         }
+        // Without its hyphen, a service reads as a mapping of services by name.
+        let first_service =
+            lines.said_before(at).and_then(|line| lines.get(line)).is_some_and(|line| line.trim() == "services:");
+        if first_service
+            && problem.code == "wrong-type"
+            && lines.get(at).is_some_and(|line| line.trim().starts_with("name:"))
+        {
+            return problem.arg("expected", "list");
+        }
         // The reader notices a slip on the line where it is or on the next one that says something.
         let near = || lines.said(at).into_iter().chain(lines.said_before(at));
         let hyphen = || near().find_map(|line| missing_space(lines, line));

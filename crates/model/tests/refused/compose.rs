@@ -77,6 +77,8 @@ fn unclear_forms_are_refused_with_advice() {
         let found = findings(&file(keys));
         assert!(matches!(&found[..], [one] if one.starts_with("16:") && one.ends_with(expected)), "{keys}: {found:?}");
     }
+    let without_hyphen = format!("{BASE}  services:\n    name: web\n");
+    assert_eq!(findings(&without_hyphen), ["16:11 wrong-type expected=list meant=none"]);
     let found = findings(&BASE.replace("galera: {}", "galera: {}, timeZone: Asia/Beijing"));
     assert_eq!(found, ["14:37 unknown-time-zone nearest=Asia/Shanghai zone=Asia/Beijing"]);
 }

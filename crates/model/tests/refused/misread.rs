@@ -68,7 +68,7 @@ fn suspicious_values_elsewhere_are_reported() {
     ] {
         assert_eq!(warnings(&text), expected, "{text}");
     }
-    let recipe = "name: s\nfiles:\n  - from: f.txt\n    sha256:\n";
+    let recipe = "name: 12e4567\nfiles:\n  - from: f.txt\n    sha256:\n";
     assert_eq!(model::without_value(recipe), [model::Doubt::NoValue("sha256".to_owned(), 4)]);
 }
 
