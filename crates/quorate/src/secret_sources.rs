@@ -211,8 +211,9 @@ impl<'c> LocalSecrets<'c> {
             return Ok(self.values);
         }
         let state = runner::status::kept(fleet, runner::apply::FACTS_LIMIT).await.0;
-        if state.is_none() && !fleet.absent.is_empty() {
-            render::warning(&fleet.no_state(), texts);
+        // Only a majority of the control hosts can show that there is no deployed value.
+        if state.is_none() && runner::lock::obtainable(cluster, fleet).is_err() {
+            return Err(fleet.no_state().into());
         }
         let (values, warnings) = self.resolve(state.as_ref().filter(|state| state.cluster == cluster.name))?;
         validate(cluster, &values)?;

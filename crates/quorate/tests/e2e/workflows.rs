@@ -90,6 +90,9 @@ fn later_steps_are_checked_before_the_first() {
     demo.lab.kill("node3").unwrap();
     let error = refused(&demo, &["apply", "--yes"], 1).stderr;
     assert!(error.contains(&format!("{}:22", demo.address("node3"))) && !error.contains("--recover-with"));
+    demo.lab.kill("node1").unwrap();
+    let checked = demo.run(&["check", "--hosts", "--json"]).expect(1).json();
+    assert_eq!(checked["errors"][0]["code"], "state-unreachable", "the missing secret is not the cause");
 }
 
 #[test]
