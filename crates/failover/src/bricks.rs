@@ -259,7 +259,9 @@ impl SetView {
         if !requested && sources.iter().any(|b| b.arbiter) && !sources.iter().any(|b| !b.arbiter && is_complete(b)) {
             return Some(Recovery::NoSource);
         }
-        let overlaps_every_quorum = sources.iter().filter(|b| is_complete(b)).count() + self.quorum() > self.size();
+        // A source that was just refilled itself is not an independent copy.
+        let witnesses = sources.iter().filter(|peer| is_complete(peer) && own.lags(peer)).count();
+        let overlaps_every_quorum = witnesses + self.quorum() > self.size();
         let incarnation = Incarnation { refills: known.refills.saturating_add(1), ..own.ledger.incarnation };
         Some(Recovery::Refill {
             sources: sources.iter().map(|peer| peer.place).collect(),
