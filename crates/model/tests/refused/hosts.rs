@@ -75,7 +75,7 @@ fn secrets() {
     case(&[("user: root", "passwordFrom: hunter2")], &["5:24 plain-password key=passwordFrom"]);
     case(&[("user: root", "passwordFrom: 123456")], &["5:24 plain-password key=passwordFrom"]);
     case(&[("user: root", "passwordFrom: [hunter2]")], &["5:24 plain-password key=passwordFrom"]);
-    case(&[("user: root", "passwordFrom: 1e999")], &["5:24 wrong-type expected=other meant=none"]);
+    case(&[("user: root", "passwordFrom: 1e999")], &["5:24 plain-password key=passwordFrom"]);
     case(&[("user: root", "passwordFrom:")], &[]);
     case(&[("user: root", "passwordFrom: {}")], &["5:24 secret-source found=none"]);
     case(&[("user: root", "passwordFrom: { env: A, file: b }")], &["5:24 secret-source found=env, file"]);
