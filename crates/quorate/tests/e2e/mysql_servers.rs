@@ -122,6 +122,10 @@ impl Drop for Site {
 fn mysql_5_7_with_obsolete_tls_needs_consent_to_plain_text() {
     let mut site = Site::new("5.7.20", RAINBOND);
     Ended::from(site.program("mysql_ssl_rsa_setup").output().unwrap()).expect(0);
+    // OpenSSL 3 writes the key as PKCS #8, which this server's TLS library cannot read.
+    let mut openssl = Command::new("openssl");
+    openssl.args(["rsa", "-traditional", "-in", "server-key.pem", "-out", "server-key.pem"]);
+    Ended::from(openssl.current_dir(site.demo.directory().join("data")).output().unwrap()).expect(0);
     site.restart(&[]);
     site.create_account();
     site.assert_finding("error", "external-tls-handshake");
