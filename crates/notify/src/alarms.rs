@@ -24,7 +24,7 @@ const OUTAGES: [&str; 2] = ["replication-no-primary", "service-inactive"];
 const ADVISORIES: [&str; 3] = ["certificate", "alone", "standby"];
 /// Watches that fire on the other hosts whenever a member is missing.
 const MEMBER_SYMPTOMS: [&str; 5] = ["size", "unwatched", "healing", "brick-unreached", "not-synchronous"];
-/// Watches that fire whenever their group is down.
+/// Watches that fire whenever their member or its group is down.
 const OUTAGE_SYMPTOMS: [&str; 8] =
     ["not-primary", "not-ready", "not-synced", "canary", "paused", "no-primary", "not-following", "warning"];
 
@@ -230,7 +230,7 @@ impl Round<'_> {
             let expected =
                 !watch.critical && severity == Severity::Degraded && host.is_some_and(|host| self.in_maintenance(host));
             // `check_ports` reports each unreachable port.
-            if expected || id == "vip-unreached" || self.is_symptom(watch.name, component) {
+            if expected || id == "vip-unreached" || self.is_symptom(watch.name, component, host.map(String::as_str)) {
                 continue;
             }
             // One alarm for each series: a second full disk is news, too.
@@ -243,7 +243,8 @@ impl Round<'_> {
         }
     }
 
-    fn is_symptom(&self, watch: &str, component: &str) -> bool {
+    fn is_symptom(&self, watch: &str, component: &str, host: Option<&str>) -> bool {
+        let failed_here = host.is_some_and(|host| !self.works(component, &host.into()));
         let member_missing =
             || components::hosts_of(self.cluster, component).iter().any(|host| !self.works(component, &host.name));
         let host_missing = || {
@@ -252,7 +253,7 @@ impl Round<'_> {
                 .any(|host| !self.metrics.responds(&host.name))
         };
         (MEMBER_SYMPTOMS.contains(&watch) && (member_missing() || host_missing()))
-            || (OUTAGE_SYMPTOMS.contains(&watch) && self.down.contains(component))
+            || (OUTAGE_SYMPTOMS.contains(&watch) && (failed_here || self.down.contains(component)))
     }
 }
 

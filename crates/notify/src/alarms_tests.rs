@@ -69,6 +69,13 @@ fn a_dead_host_is_one_finding() {
 }
 
 #[test]
+fn a_stopped_member_is_one_finding() {
+    let stopped = probe("galera", false) + "quorate_galera_ready 0\n";
+    let lines = lines(&evaluate(&cluster(""), &["", "", &stopped]));
+    assert_eq!(lines.into_iter().map(|note| note.code).collect::<Vec<_>>(), ["alert-no-margin", "event-advice"]);
+}
+
+#[test]
 fn maintenance_holds_back_all_but_outages_and_is_no_all_clear() {
     let maintenance = "quorate_maintenance{host=\"node3\"} 1\n";
     assert_eq!(news(&[(100, &with(2, maintenance))]), [0; 0]);

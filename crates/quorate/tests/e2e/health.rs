@@ -43,6 +43,7 @@ fn growth_is_not_reported_as_an_outage() {
     std::fs::write(demo.file(), file.replace("roles: [control", "roles: [storage, control")).unwrap();
     let writer = Writer::start(&demo);
     demo.apply().expect(0);
+    eventually("the last message is an all-clear", LIMIT, || events().last().unwrap()["state"] == "healthy");
 
     // Galera has one member again, as it has for as long as the first joiner copies a large database.
     for host in ["node3", "node2"] {
