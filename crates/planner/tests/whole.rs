@@ -217,7 +217,12 @@ fn restarts_when_taking_over(release: &str) -> BTreeSet<String> {
 #[test]
 fn a_cluster_of_the_first_format_is_taken_over() {
     // The server has other settings by now, and Quorate's own daemons another program. etcd and keepalived go on.
-    let reasoned = ["unit:mariadb.service", "unit:quorate-agent.service", "unit:quorate-galera-recover.service"];
+    let reasoned = [
+        "unit:mariadb.service",
+        "unit:quorate-agent.service",
+        "unit:quorate-galera-recover.service",
+        "unit:quorate-watchdog.service",
+    ];
     assert_eq!(restarts_when_taking_over("format-1"), reasoned.map(String::from).into());
 }
 

@@ -94,7 +94,9 @@ fn a_configuration_that_does_not_work_stays_on_no_host() {
     assert_eq!(files(), working);
     demo.assert_one_of_each();
     demo.edit("galera: { maxConnections: 333 }", "galera: {}");
-    demo.nothing_to_do();
+    let plan = demo.run(&["plan", "--json"]).expect(0).json();
+    // The balancers loaded their own connection limit successfully.
+    assert!(plan["steps"].as_array().unwrap().iter().all(|step| step["component"] == "balancer"), "{plan:#}");
 }
 
 #[test]
@@ -143,10 +145,9 @@ fn each_engine_accepts_its_rendered_files_and_rejects_damaged_ones() {
 
     // A restart of this unit succeeds even if the daemon exits at once.
     let file = "/etc/chrony/quorate.conf";
-    let (server, working) = (demo.platform_vip(), demo.sh("node1", &format!("cat {file}")));
-    let start = format!("! grep -q ^server {file} && exec /usr/sbin/chronyd -n -x -f {file}");
+    let working = demo.sh("node1", &format!("echo '# required' >> {file}; cat {file}"));
+    let start = format!("grep -qx ..required {file} && exec /usr/sbin/chronyd -n -x -f {file}");
     drop_in(&demo, "quorate-time", &format!("ExecStart=\nExecStart=!/bin/sh -c '{start}'"));
-    demo.edit("time: {}", &format!("time: {{ servers: [{server}] }}"));
     assert_eq!(reverted(&demo).len(), 1);
     assert_eq!(demo.sh("node1", &format!("systemctl is-active -q quorate-time && cat {file}")), working);
 }
