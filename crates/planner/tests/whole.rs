@@ -216,8 +216,9 @@ fn restarts_when_taking_over(release: &str) -> BTreeSet<String> {
 
 #[test]
 fn a_cluster_of_the_first_format_is_taken_over() {
-    // The server has other settings by now, and Quorate's own daemons another program. etcd and keepalived go on.
+    // etcd and MariaDB have new settings, and Quorate's daemons a new binary. keepalived keeps running.
     let reasoned = [
+        "unit:etcd.service",
         "unit:mariadb.service",
         "unit:quorate-agent.service",
         "unit:quorate-galera-recover.service",
