@@ -1,6 +1,6 @@
 //! Keeps a stale brick out of service, before each start and while it runs. [`failover::bricks`] makes the decisions.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -43,7 +43,8 @@ pub(super) fn load(watch: &Watch, peers: BTreeMap<usize, Peer>) -> Result<(Ledge
     brick::starting(&watch.directory)?;
     let place = watch.place().ok_or_else(|| Error::Noted(Note::new("brick-not-configured")))?;
     let serving = has_process() && unit::active(BRICK_UNIT).ok;
-    let mut file = LedgerFile::open(&watch.directory.join(DATA))?;
+    // The operator may be deleting a stopped brick.
+    let mut file = LedgerFile::open(&watch.directory.join(DATA), serving || is_pending())?;
     let ledger = file.load(brick::generation(&watch.directory))?;
     let own =
         Brick { place, arbiter: watch.arbiters.contains(&place), serving, blames: healing::blamed(watch), ledger };
@@ -91,17 +92,23 @@ pub fn check_start(directory: &Path) -> Result<(), Error> {
     }
 }
 
+/// The latest results of the queries, by place.
+struct PeerStates {
+    peers: BTreeMap<usize, Peer>,
+    lost: BTreeSet<usize>,
+}
+
 /// Starts one thread per peer, so that an unreachable host does not delay the others.
 pub(super) fn monitor(watch: &Watch) {
-    let latest: BTreeMap<_, _> = watch.peers().into_iter().map(|place| (place, Peer::Unreachable)).collect();
-    let latest = Arc::new(Mutex::new(latest));
+    let peers = watch.peers().into_iter().map(|place| (place, Peer::Unreachable)).collect();
+    let latest = Arc::new(Mutex::new(PeerStates { peers, lost: BTreeSet::new() }));
     for place in watch.peers() {
         let latest = Arc::clone(&latest);
         thread::spawn(move || follow(place, &latest));
     }
 }
 
-fn follow(place: usize, latest: &Mutex<BTreeMap<usize, Peer>>) {
+fn follow(place: usize, latest: &Mutex<PeerStates>) {
     let (mut failures, mut logged) = (0_u32, None);
     loop {
         // During an upgrade the binary arrives before the addresses.
@@ -109,8 +116,10 @@ fn follow(place: usize, latest: &Mutex<BTreeMap<usize, Peer>>) {
             let peer = peers::query(&watch, place);
             failures = if peer == Peer::Unreachable { failures.saturating_add(1) } else { 0 };
             let mut latest = latest.lock().unwrap_or_else(PoisonError::into_inner);
-            latest.insert(place, peer);
-            let error = update(&watch, latest.clone(), place, failures >= LOST_AFTER).err().map(|e| e.to_string());
+            latest.peers.insert(place, peer);
+            latest.lost.remove(&place);
+            latest.lost.extend((failures >= LOST_AFTER).then_some(place));
+            let error = update(&watch, &latest, place).err().map(|e| e.to_string());
             if error.is_some() && error != logged {
                 tracing::warn!(error, "cannot update the brick's ledger");
             }
@@ -120,12 +129,12 @@ fn follow(place: usize, latest: &Mutex<BTreeMap<usize, Peer>>) {
     }
 }
 
-fn update(watch: &Watch, peers: BTreeMap<usize, Peer>, place: usize, is_lost: bool) -> Result<(), Error> {
+fn update(watch: &Watch, latest: &PeerStates, place: usize) -> Result<(), Error> {
     // A disk that is not mounted yet may have the newest data, so it is not reported as empty.
     if brick::starting(&watch.directory).is_err() && mounts::unmounted(&watch.directory.join(DATA)).is_none() {
         return Report::default().publish();
     }
-    let (file, mut view) = load(watch, peers)?;
+    let (file, mut view) = load(watch, latest.peers.clone())?;
     let before = view.own.ledger.clone();
     view.own.ledger.excluded = view.exclusion();
     if view.own.ledger.excluded.is_some() && has_process() {
@@ -135,7 +144,7 @@ fn update(watch: &Watch, peers: BTreeMap<usize, Peer>, place: usize, is_lost: bo
     }
     match view.peers.get(&place) {
         Some(Peer::Tracked(peer)) => view.own.exchange(peer),
-        _ if is_lost && view.own.serving => view.own.record_absence(place, Contact::Lost),
+        _ if latest.lost.contains(&place) && view.own.serving => view.own.record_absence(place, Contact::Lost),
         _ => {}
     }
     if view.own.ledger != before {
@@ -144,7 +153,7 @@ fn update(watch: &Watch, peers: BTreeMap<usize, Peer>, place: usize, is_lost: bo
     Report {
         obstacle: obstacle(watch, &view).filter(|_| is_pending() || view.own.ledger.excluded.is_some()),
         rolled_back: view.rolled_back(),
-        unreachable: view.unreachable(),
+        unreachable: latest.lost.iter().copied().collect(),
         in_sync: view.is_in_sync(),
         brick: Some(view.own),
         ..Report::default()

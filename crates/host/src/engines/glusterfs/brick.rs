@@ -124,7 +124,7 @@ fn create_directory(path: &Path, mode: u32) -> Result<(), Error> {
 /// Turns an empty directory into one that GlusterFS serves.
 pub(super) fn initialize(data: &Path, ledger: &Ledger) -> Result<(), Error> {
     create_directory(&data.join(OWN).join("indices"), 0o700)?;
-    LedgerFile::open(data)?.store(ledger)?;
+    LedgerFile::open(data, true)?.store(ledger)?;
     setxattr(data, ID, &volume_id(), XattrFlags::empty())
         .map_err(|e| Error::file("cannot set an attribute of", data)(e.into()))?;
     fs::File::open(data).and_then(|data| data.sync_all()).map_err(Error::file("cannot write", data))

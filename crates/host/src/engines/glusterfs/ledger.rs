@@ -24,9 +24,9 @@ pub(super) fn initial(generation: u64) -> Ledger {
 }
 
 impl LedgerFile {
-    pub fn open(data: &Path) -> Result<Self, Error> {
+    pub fn open(data: &Path, create: bool) -> Result<Self, Error> {
         let path = data.join(OWN).join("quorate-ledger");
-        let file = File::options().read(true).write(true).create(true).truncate(false).mode(0o600).open(&path);
+        let file = File::options().read(true).write(true).create(create).truncate(false).mode(0o600).open(&path);
         let file = file.and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot open", &path))?;
         Ok(Self { file, path })
     }
