@@ -32,12 +32,12 @@ pub fn serve(configuration: &Path, mount: &Path) -> Result<(), Error> {
         fs::create_dir_all(&directory).map_err(Error::file("cannot make", &directory))?;
     }
     let path = Path::new(MOUNT_DIR).join(CLIENT);
-    let text = fs::read(&path).map_err(Error::file("cannot read", &path))?;
+    let text = without_strict_locks(&fs::read_to_string(&path).map_err(Error::file("cannot read", &path))?);
     // Before it starts: it would load whatever somebody else there told it to.
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, VOLFILE_PORT));
     let listener =
         listener.map_err(|error| Error::Damaged(format!("cannot listen at port {VOLFILE_PORT}: {error}")))?;
-    thread::spawn(move || volfile::serve(&listener, &text));
+    thread::spawn(move || volfile::serve(&listener, text.as_bytes()));
     let mut command = command::engine(PROGRAM);
     command.args(["-F", "-L", "STDERR", "-p", PID, "-f"]).arg(configuration).stderr(Stdio::piped());
     let mut server = command.spawn().map_err(Error::file("cannot start", PROGRAM))?;
@@ -61,6 +61,12 @@ pub fn serve(configuration: &Path, mount: &Path) -> Result<(), Error> {
     Err(Error::Damaged(format!("{PROGRAM} has ended: {ended}")))
 }
 
+/// nfs-ganesha is the only server and tracks its clients' locks itself, so they stay valid when bricks restart. With
+/// `strict-locks`, a rolling restart would make their locked files unusable.
+fn without_strict_locks(volfile: &str) -> String {
+    volfile.split_inclusive('\n').filter(|line| !line.trim_start().starts_with("option strict-locks ")).collect()
+}
+
 /// Why not, if it does not.
 pub(crate) fn answers(address: SocketAddr) -> Result<(), Note> {
     let call = || {
@@ -69,4 +75,15 @@ pub(crate) fn answers(address: SocketAddr) -> Result<(), Note> {
         rpc::call(&mut stream, NULL)
     };
     call().map_err(|error| Note::new("service-nfs-silent").with("address", address).with("error", error))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_export_uses_the_volume_file_of_the_mount_without_strict_locks() {
+        let brick = |extra: &str| format!("volume a\n    option ping-timeout 5\n{extra}end-volume\n");
+        assert_eq!(without_strict_locks(&brick("    option strict-locks on\n").repeat(3)), brick("").repeat(3));
+    }
 }
