@@ -66,7 +66,10 @@ pub(super) fn fetch(watch: &Watch, place: usize) -> Option<Report> {
 
 pub(super) fn query(watch: &Watch, place: usize) -> Peer {
     match fetch(watch, place).map(|report| report.brick) {
-        Some(Some(brick)) if brick.place == place => Peer::Tracked(brick),
+        // Reports are not authenticated, and an arbiter must never count as a copy of the data.
+        Some(Some(brick)) if brick.place == place => {
+            Peer::Tracked(Brick { arbiter: watch.arbiters.contains(&place), ..brick })
+        }
         Some(None) => Peer::Untracked,
         _ => Peer::Unreachable,
     }
