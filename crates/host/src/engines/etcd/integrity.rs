@@ -56,7 +56,7 @@ pub fn starting(unit: &str) -> Result<(), Error> {
     let _ = fs::remove_file(&member.initial_check);
     let voters = member.peers.len() + 1;
     let has_data = member.damage_marker.parent().is_some_and(std::path::Path::exists);
-    if has_data && majority(&hashes(&member.access, &member.peers, voters), voters).is_some() {
+    if has_data && peers_agree(&hashes(&member.access, &member.peers, voters), voters) {
         file::write_flag(&member.initial_check, "ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK=true\n")?;
     }
     Ok(())
@@ -92,6 +92,8 @@ pub fn monitor(unit: &str) -> Result<(), Error> {
             Some(Verdict::Outvoted { .. }) => (pause, suspected) = (RETRY, true),
             // Not at once: at boot, the member may still be waiting for the network.
             None if pause >= INTERVAL && unit::at_rest(unit) => return Ok(()),
+            // etcd keeps hashing after the client gives up, so quick retries would pile up on a slow disk.
+            None if started.elapsed() >= HASH_TIMEOUT => pause = MAX_INTERVAL,
             None => pause = (pause * 5 / 4).min(INTERVAL),
         }
     }
@@ -142,6 +144,11 @@ fn judge(own: &SocketAddr, hashes: &BTreeMap<SocketAddr, KvHash>, voters: usize)
 
 fn majority(hashes: &BTreeMap<SocketAddr, KvHash>, voters: usize) -> Option<&KvHash> {
     hashes.values().find(|hash| hashes.values().filter(|other| other == hash).count() > voters / 2)
+}
+
+/// etcd's initial check fails if any one peer differs, so a majority alone is not enough.
+fn peers_agree(hashes: &BTreeMap<SocketAddr, KvHash>, voters: usize) -> bool {
+    majority(hashes, voters).is_some_and(|agreed| hashes.values().all(|hash| hash == agreed))
 }
 
 /// The hashes of the responding endpoints at a revision that all of them have, if they are a majority.
@@ -211,6 +218,17 @@ mod tests {
         assert_eq!(verdict(&[(0, 1), (0, 2)], 3), None);
         assert_eq!(verdict(&[(0, 1), (0, 2), (0, 2)], 5), None);
         assert_eq!(verdict(&[(0, 1), (5, 2), (5, 2)], 3), None);
+    }
+
+    #[test]
+    fn one_damaged_peer_disables_the_initial_check() {
+        let agree = |peers: &[u64]| {
+            let endpoints = (1..).map(|port| SocketAddr::from(([127, 0, 0, 1], port)));
+            peers_agree(&endpoints.zip(peers.iter().map(|&hash| KvHash { scope: (1, 0, 9), hash })).collect(), 5)
+        };
+        assert!(agree(&[1, 1, 1]));
+        assert!(!agree(&[1, 1, 1, 2]));
+        assert!(!agree(&[1, 1]));
     }
 
     #[test]
