@@ -7,7 +7,8 @@ mod hang;
 mod keepalived;
 
 use std::collections::BTreeMap;
-use std::net::TcpStream;
+use std::io::Read;
+use std::net::{Shutdown, TcpStream};
 use std::time::Duration;
 use std::{fs, io, thread};
 
@@ -134,8 +135,14 @@ fn wake(wakeup: &Wakeup) -> bool {
         Wakeup::Unix(path) => {
             probes::haproxy::connect(path).err().is_none_or(|error| error.kind() == io::ErrorKind::WouldBlock)
         }
-        Wakeup::Tcp(address) => TcpStream::connect_timeout(address, ROUND).is_ok(),
+        Wakeup::Tcp(address) => TcpStream::connect_timeout(address, ROUND).is_ok_and(is_unanswered),
     }
+}
+
+/// An answered connection is no evidence against idle workers: a DNAT rule may have sent it to another server.
+fn is_unanswered(mut stream: TcpStream) -> bool {
+    let sent = stream.set_read_timeout(Some(ROUND)).and_then(|()| stream.shutdown(Shutdown::Write));
+    sent.and_then(|()| stream.read_exact(&mut [0])).is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock)
 }
 
 fn restart(name: &str) -> Result<(), Error> {
@@ -148,4 +155,21 @@ fn restart(name: &str) -> Result<(), Error> {
     command::run("systemctl", &["thaw", name], SHORT)?;
     command::run("systemctl", &["kill", "--signal=KILL", name], SHORT)?;
     command::succeed("systemctl", &["--no-block", "restart", name], SHORT).map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::TcpListener;
+
+    use super::*;
+
+    #[test]
+    fn only_an_unanswered_connection_counts_as_pending_work() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let address = listener.local_addr().unwrap();
+        let answered = TcpStream::connect(address).unwrap();
+        listener.accept().unwrap().0.shutdown(Shutdown::Both).unwrap();
+        assert!(!is_unanswered(answered));
+        assert!(wake(&Wakeup::Tcp(address)));
+    }
 }
