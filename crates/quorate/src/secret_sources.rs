@@ -144,6 +144,16 @@ impl Reference<'_> {
     }
 }
 
+/// Whether a file was read and is wrong. No deployed value replaces it, so it is reported without connecting to the hosts.
+fn is_invalid(failure: &Failure) -> bool {
+    let Message::Note(note) = &failure.message else { return false };
+    match note.code.as_str() {
+        "secret-file-empty" | "secret-file-encoding" => true,
+        "tls-refused" => note.inner("why").is_some_and(|why| why.code != "tls-not-valid"),
+        _ => false,
+    }
+}
+
 fn read_pem(path: &Path) -> Result<String, Failure> {
     files::saved(&runner::targets::expand(path, &home()), "tls-unreadable")
 }
@@ -197,6 +207,7 @@ impl<'c> LocalSecrets<'c> {
         for reference in references(cluster) {
             match reference.read() {
                 Ok(values) if values.values().all(|value| !value.expose().is_empty()) => local.values.extend(values),
+                Err(failure) if is_invalid(&failure) => return Err(failure),
                 other => local.unresolved.push((reference, other)),
             }
         }
@@ -302,6 +313,12 @@ spec:
             "endpoints[platform].tls",
         ];
         assert_eq!(warnings.iter().map(|note| &note.args[FILE_KEY]).collect::<Vec<_>>(), expected);
+    }
+
+    #[test]
+    fn an_empty_secret_file_is_a_usage_error_before_any_connection() {
+        let cluster = model::parse(&FILE.replace("/nonexistent/shop", "/dev/null")).unwrap();
+        assert_eq!(LocalSecrets::read(&cluster).err().map(|failure| failure.code), Some(exit::USAGE));
     }
 
     #[test]
