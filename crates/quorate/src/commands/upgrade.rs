@@ -55,7 +55,7 @@ pub fn run(args: UpgradeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     }
     let hosts: Vec<String> = wanting.iter().map(|(host, _)| host.to_string()).collect();
     let reboots = args.reboot && !hosts.is_empty();
-    if let Some(note) = unchecked.as_ref().filter(|_| args.reboot) {
+    if let Some(note) = unchecked.as_ref().filter(|_| reboots) {
         return Err(note.clone().into());
     }
     if reboots {
