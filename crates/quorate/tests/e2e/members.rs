@@ -268,7 +268,9 @@ fn a_single_host_becomes_three() {
         moved
     });
     eventually("the database is not called down", Duration::from_secs(60), || {
-        demo.run(&["status"]).stdout.says(msg!("note-serves-as-before"))
+        let health = demo.status().json();
+        let mut capabilities = health["capabilities"].as_array().unwrap().iter();
+        capabilities.any(|c| c["capability"] == "database" && c["state"] == "degraded" && c["margin"] == 0)
     });
     operator.kill().unwrap();
     operator.wait().unwrap();
