@@ -145,7 +145,7 @@ pub(crate) async fn review(
     plan: &mut Plan,
     facts: &BTreeMap<HostName, Facts>,
 ) -> Result<Option<ImageCopy>, Error> {
-    let image_copy = at_hand(&fleet.links, plan, options.engines.as_ref()).await?;
+    let image_copy = at_hand(&fleet.links, plan, options.engines.as_ref(), options.cluster.signer()).await?;
     maintenance::allows(&options.cluster, plan, facts)?;
     let warnings = rollout_warnings(&options.cluster, fleet, plan).await;
     plan.remarks.extend(image_copy.iter().map(ImageCopy::note).chain(warnings));

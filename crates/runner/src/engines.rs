@@ -75,6 +75,7 @@ pub(crate) async fn at_hand(
     links: &BTreeMap<HostName, Link>,
     plan: &Plan,
     source: Option<&Source>,
+    signer: Option<&str>,
 ) -> Result<Option<ImageCopy>, Error> {
     if matches!(source, Some(Source::Image(_))) {
         return Ok(None);
@@ -88,7 +89,7 @@ pub(crate) async fn at_hand(
         }
     }
     let Some(digest) = wanting.values().next() else { return Ok(None) };
-    ImageCopy::plan(links, &Vec::from_iter(wanting.keys().cloned()), digest).await
+    ImageCopy::plan(links, &Vec::from_iter(wanting.keys().cloned()), digest, signer).await
 }
 
 /// Gives hosts the engines of this cluster before anything depends on them, or says why they cannot have them.
@@ -96,6 +97,7 @@ pub async fn equip(
     fleet: &mut Fleet,
     hosts: &[HostName],
     source: Option<&Source>,
+    signer: Option<&str>,
     directory: &Path,
 ) -> Result<(), Error> {
     let (_going_on, stop) = watch::channel(false);
@@ -108,7 +110,7 @@ pub async fn equip(
         }
         _ => {
             let Some(image) = status::kept(fleet, LOOK).await.0.and_then(|state| state.engines) else { return Ok(()) };
-            let Some(copy) = ImageCopy::plan(&fleet.links, hosts, &image.digest).await? else { return Ok(()) };
+            let Some(copy) = ImageCopy::plan(&fleet.links, hosts, &image.digest, signer).await? else { return Ok(()) };
             copy.run(directory, &stop).await
         }
     }

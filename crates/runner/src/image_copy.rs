@@ -1,7 +1,8 @@
 //! Copies the deployed engine image from one host to others when the operator does not have the image file.
 //!
 //! Hosts keep only the unpacked image, so the signature of the file cannot be checked again. The source is therefore
-//! always a host that stores the cluster state, and is already trusted with the CA key.
+//! always a host that stores the cluster state, and is already trusted with the CA key. A cluster file that pins a
+//! signer allows no copy.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -32,6 +33,7 @@ impl ImageCopy {
         links: &BTreeMap<HostName, Link>,
         hosts: &[HostName],
         digest: &str,
+        signer: Option<&str>,
     ) -> Result<Option<Self>, Error> {
         let answers = fleet::ask(links, LOOK, |_| Some(Request::EnginesHeld { digest: digest.to_owned() })).await;
         let has_image = |host: &HostName| Some(answers.get(host)?.clone().and_then(held).ok()?.1);
@@ -48,6 +50,9 @@ impl ImageCopy {
             _ => None,
         });
         match sources.min().and_then(|(_, host)| links.get(&host)) {
+            Some(_) if signer.is_some() => {
+                Err(Note::new("engines-copy-unsigned").with("hosts", names(&targets)).into())
+            }
             Some(source) => Ok(Some(Self { digest: digest.to_owned(), source: source.clone(), targets })),
             None => Err(Note::new("engines-missing").with("hosts", names(&targets)).with("digest", digest).into()),
         }

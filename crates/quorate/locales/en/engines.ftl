@@ -59,6 +59,7 @@ note-engines-other-processor = { $path } is built for { $has }, but the hosts ar
 note-engines-bringing = uploading the engine image ({ $mib } MiB) to hosts that do not have it
 note-engines-not-brought = cannot upload the engine image to { $host }: { $error }. No host was reconfigured
 note-engines-missing = the cluster's engine image (SHA-256 { $digest }) is missing on { $hosts } and on this machine. Copy it to the path set by `engines:` in the cluster file, or specify it with `--engines`
+note-engines-copy-unsigned = the engine image is missing on { $hosts } and on this machine, and a copy from another host cannot be checked against `engines.signer`. Pass the signed image with `--engines`, or remove `signer` from the cluster file to accept an unsigned copy
 note-plan-engines-copied = engines: the deployed image will be copied from { $source } to { $hosts }. The copy has no signature; to use the original image file instead, pass `--engines`
 note-engines-kept = engines: { $path } is not on this machine. Keeping the deployed engine image
 note-engines-no-copies = between { $package } { $was } and { $now }, Galera supports incremental state transfer (IST) but not a full transfer (SST). A member that misses more writes than gcache.size holds cannot rejoin, which stops the upgrade. Upgrade under low write load, and do not add or replace hosts until all run the new version

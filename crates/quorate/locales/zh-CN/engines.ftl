@@ -59,6 +59,7 @@ note-engines-other-processor = { $path } 适用于 { $has } 处理器，而主�
 note-engines-bringing = 正在向缺少引擎镜像的主机发送镜像（{ $mib } MiB）
 note-engines-not-brought = { $host } 无法接收引擎镜像：{ $error }。没有更改任何主机
 note-engines-missing = { $hosts } 没有集群所用的引擎镜像（SHA-256 { $digest }），本机上也没有：请把它复制到集群文件 `engines:` 所指的位置，或用 `--engines` 指定
+note-engines-copy-unsigned = { $hosts } 和本机都没有引擎镜像，而从其他主机复制的副本无法用 `engines.signer` 验证。请用 `--engines` 指定已签名的镜像，或从集群文件中删除 `signer` 以接受未签名的副本
 note-plan-engines-copied = engines: 已部署的镜像将从 { $source } 复制到 { $hosts }。副本没有签名；要改用原始镜像文件，请指定 `--engines`
 note-engines-kept = engines: 本机没有 { $path }。保留已部署的引擎镜像
 note-engines-no-copies = 从 { $package } { $was } 到 { $now }，Galera 成员可以增量追赶，但无法从另一个版本获得全量副本。错过的写入超过其他成员保留量（gcache.size）的成员将无法加入，运行会就此停止：请选择写入少的时段，并且在全部主机升级完成之前不要添加或替换主机

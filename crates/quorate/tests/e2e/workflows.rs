@@ -4,6 +4,7 @@ use std::fs;
 
 use lab::Options;
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, options};
 
 const UNCHANGED: &str = "No changes were made.";
@@ -105,6 +106,11 @@ fn a_colleague_recovers_without_the_secrets_and_the_engine_image() {
 
     demo.lab.kill("node3").unwrap();
     let successor = format!("node4={}", demo.address("node4"));
+    let pinned = "spec:\n  engines: { image: elsewhere.img, signer: bm9ib2R5 }\n";
+    demo.edit("spec:\n", pinned);
+    let error = refused(&demo, &["node", "replace", "--lost", "node3", &successor, "--yes"], 1).stderr;
+    assert!(error.says(msg!("note-engines-copy-unsigned", hosts = "node4")), "{error}");
+    demo.edit(pinned, "spec:\n");
     let replaced = as_colleague(&demo, &["node", "replace", "--lost", "node3", &successor, "--yes"]).expect(0);
     println!("{}", replaced.stdout);
     assert_eq!(replaced.stderr.matches(TOKEN_KEY).count(), 1, "{}", replaced.stderr);

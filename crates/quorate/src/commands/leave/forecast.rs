@@ -19,6 +19,12 @@ impl Leaving {
         PlanArgs { from_generation, engines, ..plan::of_file(run.file.clone(), vec![]) }
     }
 
+    /// If all hosts with the cluster state are replaced, their successors get it only when they join, which is checked.
+    pub(super) fn can_forecast(&self) -> bool {
+        self.both.is_none()
+            || self.facts.iter().any(|(host, facts)| !self.hosts.contains(host) && facts.state.is_some())
+    }
+
     /// Returns the plan that brings the remaining and the new hosts to the new file, if it can be known yet.
     pub(super) fn forecast(&self, texts: &Texts) -> Result<Option<Plan>, Failure> {
         let Self { wish, hosts, facts, .. } = self;
@@ -28,8 +34,7 @@ impl Leaving {
         if wish.text != wish.saved.text {
             files::check_replaceable(&wish.run.file.file)?;
         }
-        // If all hosts with the cluster state are replaced, their successors get it when they join, which is checked.
-        if self.both.is_some() && facts.iter().all(|(host, facts)| hosts.contains(host) || facts.state.is_none()) {
+        if !self.can_forecast() {
             return Ok(None);
         }
         let leaving: Vec<_> =

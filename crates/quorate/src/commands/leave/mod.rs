@@ -229,6 +229,8 @@ impl Leaving {
         if run.file.file.is_file() && files::cluster(&run.file.file)? != saved.text {
             return Err(saved_meanwhile(&run.file.file, "nothing"));
         }
+        // Without a forecast, other edits of the file have not been shown and need their own confirmation.
+        let all_shown = self.can_forecast() || saved.cluster == self.running.context.cluster;
         let backups_move = planner::backups_move(&self.running.context.cluster, &self.wish.after);
         self.equip(texts)?;
         if let Some(both) = self.both.take() {
@@ -245,8 +247,8 @@ impl Leaving {
             return Err(Failure::note(exit::INTERRUPTED, Note::new("remove-then-apply").with("hosts", names)));
         }
         let unattended = wish.run.yes;
-        wish.run.yes = true;
-        let mut report = tell_the_others(&wish, &names, texts)?;
+        wish.run.yes |= all_shown;
+        let mut report = tell_the_others(&wish, &names, all_shown, texts)?;
         // Or the cluster would be without any until the next one is due. The authorities take longer, and are owed if cut off.
         let mut no_backup = None;
         if let Some(moved) = backups_move.filter(|_| report.complete() && !report.stopped) {
@@ -276,7 +278,13 @@ impl Leaving {
         }
         let source = engines::wanted(run.engines.as_deref(), &run.file.file, &mut after.clone(), texts)?;
         let (runtime, mut fleet) = self.wish.next().connect(&run.file, Limits::default(), texts)?;
-        Ok(runtime.block_on(runner::engines::equip(&mut fleet, &new, source.as_ref(), &saved.directory))?)
+        Ok(runtime.block_on(runner::engines::equip(
+            &mut fleet,
+            &new,
+            source.as_ref(),
+            after.signer(),
+            &saved.directory,
+        ))?)
     }
 
     /// Successors join, and the cluster is looked at again.
@@ -313,12 +321,13 @@ impl Leaving {
 }
 
 /// Brings those that stay to the file.
-fn tell_the_others(wish: &Wish, names: &str, texts: &Texts) -> Result<Report, Failure> {
+fn tell_the_others(wish: &Wish, names: &str, shown: bool, texts: &Texts) -> Result<Report, Failure> {
     println!("{}", texts.plain("node-removed"));
     let untold = |code| Failure::note(code, Note::new("remove-then-apply").with("hosts", names));
-    match apply::carry_out(wish.run.clone(), Aim { shown: true, ..Aim::default() }, texts) {
+    match apply::carry_out(wish.run.clone(), Aim { shown, ..Aim::default() }, texts) {
         Ok(Some(report)) => Ok(report),
         Ok(None) => Err(untold(exit::INTERRUPTED)),
+        Err(Failure { code, message: Message::Note(note) }) if note.code == "apply-declined" => Err(untold(code)),
         Err(other) => {
             other.print(texts);
             Err(untold(other.code))
