@@ -100,6 +100,25 @@ fn serve_as_before(now: &mut [CapabilityHealth], before: &[CapabilityHealth]) {
 mod tests {
     use super::*;
 
+    #[test]
+    fn a_capability_that_works_by_the_previous_file_is_degraded() {
+        let database = |state| CapabilityHealth {
+            capability: model::Capability::Database,
+            service: None,
+            state,
+            margin: None,
+            full_margin: Some(1),
+            notes: vec![],
+            external: false,
+            parts: vec![],
+        };
+        let mut now = [database(State::Lost)];
+        serve_as_before(&mut now, &[database(State::Lost)]);
+        assert_eq!(now[0].state, State::Lost);
+        serve_as_before(&mut now, &[database(State::Healthy)]);
+        assert_eq!((now[0].state, now[0].notes[0].code.as_str()), (State::Degraded, "serves-as-before"));
+    }
+
     fn begun(run: &str, generation: u64, steps: &[&str]) -> Option<Begun> {
         let steps = steps.iter().map(|s| (*s).to_owned()).collect();
         Some(Begun { run: run.into(), holder: "root@desk".into(), generation, at_ms: 7, steps, under_way: false })
