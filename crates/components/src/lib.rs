@@ -67,7 +67,7 @@ pub use fence::{ID as FENCE, Site as OnceSite};
 pub use files::{directory, plain_file};
 pub use firewall::openings;
 pub use galera::answers_late;
-pub use galera::group::GROUP_PORT as GALERA_PORT;
+pub use galera::group::{GROUP_PORT as GALERA_PORT, REDUCED_GROUP};
 pub use gateway::certificates::file as gateway_certificate;
 pub use gateway::proxy::{HEALTH as GATEWAY_PAGE, UNIT as GATEWAY_UNIT, configuration as gateway_configuration};
 pub use leftovers::ID as LEFTOVERS;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use components::inspection::Check;
-use components::{Capability, Component, Losses, Rule, Scope};
+use components::{Capability, Component, Losses, REDUCED_GROUP, Rule, Scope};
 use model::{Cluster, HostName};
 use serde::Serialize;
 use wire::backup::{RESTORE_CUT_OFF, RESTORE_FAILED, RESTORE_REPLACED, RESTORE_UNDER_WAY};
@@ -13,9 +13,6 @@ use crate::reached::{Finding, findings};
 
 /// That a host in maintenance leaves something to others.
 const MAINTENANCE: &str = "maintenance-yields";
-
-/// The note of a Galera member whose primary component has fewer members than the cluster file.
-const REDUCED_GROUP: &str = "galera-cluster-small";
 
 /// How many further losses are looked for; more than this is "many".
 pub(crate) const MARGIN_LIMIT: usize = 4;

@@ -6,6 +6,9 @@ use model::{Cluster, Host};
 /// Where votes are counted.
 pub const GROUP_PORT: u16 = 4567;
 
+/// The note of a Galera member whose primary component has fewer members than the cluster file.
+pub const REDUCED_GROUP: &str = "galera-cluster-small";
+
 /// A silent one is suspected after 1 s, gone after 3 s; the other times follow from it.
 pub(crate) const TIMES: &str = "evs.keepalive_period=PT0.3S;evs.inactive_check_period=PT0.1S;evs.suspect_timeout=PT1S;\
     evs.inactive_timeout=PT3S;evs.install_timeout=PT3S;evs.join_retrans_period=PT0.2S;gmcast.time_wait=PT1S;\
