@@ -12,7 +12,7 @@ use rustix::io::Errno;
 use wire::bootstrap::Digest;
 use wire::storage::{DATA, Watch, subvolume};
 
-use super::verdict::{Replica, Replicas, Verdict, judge};
+use super::verdict::{Replica, Replicas, Verdict, judge, unreadable};
 use crate::bootstrap::hash;
 use crate::glusterfs::aside::Aside;
 use crate::glusterfs::brick::OWN;
@@ -81,7 +81,7 @@ fn digest(file: &Path) -> io::Result<Digest> {
     let _ = fadvise(&file, 0, None, Advice::DontNeed);
     match hashed {
         // A bad sector is damage to this copy, not a reason to stop.
-        Err(error) if Errno::from_io_error(&error) == Some(Errno::IO) => Ok(Digest::new([0; 32])),
+        Err(error) if Errno::from_io_error(&error) == Some(Errno::IO) => Ok(unreadable()),
         hashed => hashed.map(|(digest, _)| digest),
     }
 }

@@ -33,6 +33,11 @@ pub(super) enum Verdict {
     Undecided,
 }
 
+/// The digest of a copy that fails with an I/O error. Such a copy has no vote.
+pub(super) fn unreadable() -> Digest {
+    Digest::new([0; 32])
+}
+
 fn majority<T: PartialEq + Copy>(values: impl Iterator<Item = T>) -> Option<T> {
     let values: Vec<_> = values.collect();
     values.iter().copied().find(|value| values.iter().filter(|other| *other == value).count() * 2 > values.len())
@@ -56,10 +61,12 @@ pub(super) fn judge(own: &Replica, replicas: &Replicas, edited: bool) -> Verdict
         let outvoted = majority(all().map(|other| other.inode)).flatten().is_some_and(|it| Some(it) != own.inode);
         return if outvoted { Verdict::Foreign } else { Verdict::Undecided };
     }
+    let readable = digests().filter(|digest| **digest != unreadable());
+    let agreed = majority(readable);
     match &own.digest {
         _ if digests().min() == digests().max() => Verdict::Equal,
         None => Verdict::Undecided,
-        Some(digest) if majority(digests()).map_or(edited, |most| most != digest) => Verdict::Damaged,
+        Some(digest) if agreed.map_or(edited, |most| most != digest) => Verdict::Damaged,
         Some(_) => Verdict::ContentDiffers(places(replicas, |it| it.digest.is_some() && it.digest != own.digest)),
     }
 }
@@ -80,6 +87,8 @@ mod tests {
             ([file(1, 1), file(1, 1), file(1, 2)], true, Verdict::ContentDiffers(vec![2])),
             ([file(1, 2), file(1, 1), arbiter()], true, Verdict::Damaged),
             ([file(1, 2), file(1, 1), arbiter()], false, Verdict::ContentDiffers(vec![1])),
+            ([file(1, 1), file(1, 0), file(1, 0)], false, Verdict::ContentDiffers(vec![1, 2])),
+            ([file(1, 0), file(1, 1), arbiter()], false, Verdict::Damaged),
             ([file(2, 2), file(1, 1), arbiter()], false, Verdict::Foreign),
             ([file(1, 1), file(2, 2), arbiter()], false, Verdict::Undecided),
             ([dir("a b"), dir("a"), dir("a b")], false, Verdict::EntriesMissing(vec![1])),
