@@ -38,5 +38,9 @@ pub(crate) fn publish(path: &str, seen: &impl Serialize) -> Result<(), Error> {
 
 /// Whether the program was replaced since this process began. A watcher then ends, and its unit starts the new one.
 pub(crate) fn superseded() -> bool {
-    fs::read_link("/proc/self/exe").is_ok_and(|program| program.to_string_lossy().ends_with(" (deleted)"))
+    // An upgrade changes the link, and the previous binary stays on the host.
+    static STARTED_AS: std::sync::OnceLock<Option<std::path::PathBuf>> = std::sync::OnceLock::new();
+    let current = fs::read_link(wire::PROGRAM).ok();
+    *STARTED_AS.get_or_init(|| current.clone()) != current
+        || fs::read_link("/proc/self/exe").is_ok_and(|program| program.to_string_lossy().ends_with(" (deleted)"))
 }

@@ -143,9 +143,7 @@ pub fn watch() -> Result<(), Error> {
         }
     });
     let mut generations = brick::generations(&data);
-    // An upgrade changes the link, and the previous binary stays on the host.
-    let started_as = fs::read_link(wire::PROGRAM).ok();
-    while !superseded() && fs::read_link(wire::PROGRAM).ok() == started_as {
+    while !superseded() {
         handles::note_if_full(&data);
         restart_for_a_new_brick(&mut generations, brick::generations(&data));
         let now = look(&told(BRICK_DIR)?);
