@@ -167,7 +167,17 @@ fn facts(cluster: &Cluster, host: &Host, settled: bool) -> Facts {
             FactQuery::Directory(_) => Fact::Directory { exists: true, own_disk: true },
             FactQuery::ServerSettings { .. } => Fact::ServerSettings(None),
             FactQuery::TimeZone => Fact::TimeZone(wire::time_zone::ZoneFacts::default()),
-            FactQuery::OtherServer { .. } | FactQuery::Kernel { .. } => Fact::Obstacle(None),
+            FactQuery::Brick(_) => {
+                let place = 1 + cluster.hosts.iter().position(|other| other.name == host.name).unwrap();
+                let place = settled.then(|| format!("cluster demo, brick {place} of 3, 3 copies"));
+                Fact::Brick(wire::storage::BrickFacts {
+                    place,
+                    prepared: settled,
+                    filled: settled,
+                    ..Default::default()
+                })
+            }
+            FactQuery::OtherServer { .. } | FactQuery::Kernel { .. } | FactQuery::MountPoint(_) => Fact::Obstacle(None),
             FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(Err("nobody answers".to_owned())),
             FactQuery::Packages(_) => Fact::Packages(BTreeMap::new()),
             other => panic!("what does a host answer to {other:?}?"),

@@ -87,7 +87,8 @@ fn refused_setting(demo: &Demo) {
     let kept = || demo.sh("node1", "cat /var/lib/quorate/state.json");
     let state = kept();
     let said = [&["plan"][..], &["apply", "--yes"]].map(|words| demo.run(words).expect(1).stderr);
-    assert!(said[0].contains("slow_qery_log") && said[0] == said[1], "{said:?}");
+    assert!(said[0].contains("slow_qery_log") && said[1].starts_with(&said[0]), "{said:?}");
+    assert!(said[1].says(msg!("no-changes")), "{said:?}");
     assert!(demo.run(&["check", "--hosts"]).expect(1).stdout.contains("slow_qery_log"));
     assert!(state == kept(), "a refused file was recorded as applied");
     demo.edit("slow_qery_log: ON", "default_time_zone: Asia/Shanghai");
