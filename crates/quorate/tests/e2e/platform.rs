@@ -161,7 +161,7 @@ fn the_virtual_ip_goes_where_rainbonds_gateway_listens() {
     });
     eventually("status says which port is silent", LIMIT, || {
         let status = demo.run(&["status"]);
-        status.code == 3 && status.stdout.says(msg!("note-listeners-silent", port = 8443).on(&holder))
+        status.code == 3 && status.stdout.says(msg!("note-listeners-silent", port = 8443).on(holder))
     });
     demo.run(&["destroy", "--yes", "rainbond"]).expect(0);
     demo.sh("node1", "test ! -e /var/lib/quorate && systemctl is-active theirs-80");
