@@ -4,16 +4,22 @@
 SHELL := /bin/bash
 CARGO ?= cargo
 
-.PHONY: protocol help build package deps demo test suites proof kubernetes bench lint lint-text fuzz kill-walk soak clean-labs
+.PHONY: protocol help build package docs docs-generate deps demo test suites proof kubernetes bench lint lint-text fuzz kill-walk soak clean-labs
 
 help: ## Show the targets
-	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 12
+	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 15
 
 build: ## The program, ready for hosts: target/x86_64-unknown-linux-gnu/release/quorate
 	$(CARGO) build --release --locked --package quorate
 
 package: build ## A tarball for any Linux and a package for Debian, in target/package
 	scripts/package
+
+docs: ## The manual as a searchable offline site, in target/docs
+	scripts/docs
+
+docs-generate: build ## Regenerate the CLI reference and the pictures from the binary
+	scripts/generate_docs.py $${CARGO_TARGET_DIR:-target}/x86_64-unknown-linux-gnu/release/quorate
 
 deps: ## What the lab and the tests need from Debian
 	@scripts/deps
