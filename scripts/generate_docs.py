@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Generates the CLI reference and the pictures from the binary. Fails if an example's alert has no runbook entry."""
+"""Generates the CLI reference and the pictures from the binary.
+
+Fails if an example's alert has no runbook entry, or if the cluster file reference omits a key of the schema.
+"""
 
 import argparse
 import html
@@ -51,7 +54,7 @@ def extract(pattern: str, report: str) -> str:
     match = re.search(pattern, report, re.DOTALL)
     if not match:
         sys.exit(f"the HTML report has changed: nothing matches {pattern}")
-    return match[0]
+    return match.group()
 
 
 def topology(cli: Cli, example: str) -> str:
@@ -107,8 +110,18 @@ def alert_anchors(cli: Cli) -> Iterator[str]:
             yield from (re.sub("_.*_", "", rule["alert"]).lower() for rule in group["rules"])
 
 
+def schema_keys(node: object) -> Iterator[str]:
+    if isinstance(node, dict):
+        yield from node.get("properties", {})
+        node = list(node.values())
+    if isinstance(node, list):
+        for child in node:
+            yield from schema_keys(child)
+
+
 def problems(binary: Path, check: bool) -> Iterator[str]:
     alerts = sorted(set(alert_anchors(Cli(binary, "en"))))
+    keys = set(schema_keys(json.loads(Cli(binary, "en").run("schema"))))
     for language, directory in DIRECTORIES.items():
         for name, text in generated(Cli(binary, language)):
             path = directory / name
@@ -119,6 +132,9 @@ def problems(binary: Path, check: bool) -> Iterator[str]:
                 yield f"{path} is outdated; run: make docs-generate"
         runbook = (directory / "runbook.md").read_text(encoding="utf-8")
         yield from (f"{directory}/runbook.md has no anchor #{a}" for a in alerts if f'<a id="{a}">' not in runbook)
+        spans = re.findall(r"`([^`\n]+)`", (directory / "cluster-file.md").read_text(encoding="utf-8"))
+        missing = keys - set(re.findall(r"\w+", " ".join(spans)))
+        yield from (f"{directory}/cluster-file.md omits the key {key}" for key in sorted(missing))
 
 
 if __name__ == "__main__":
