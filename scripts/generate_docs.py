@@ -54,7 +54,7 @@ def extract(pattern: str, report: str) -> str:
     match = re.search(pattern, report, re.DOTALL)
     if not match:
         sys.exit(f"the HTML report has changed: nothing matches {pattern}")
-    return match.group()
+    return match[0]
 
 
 def topology(cli: Cli, example: str) -> str:
@@ -63,7 +63,7 @@ def topology(cli: Cli, example: str) -> str:
         page = Path(directory, "report.html")
         cli.run("survive", f"examples/{example}.yaml", "--html", str(page))
         report = page.read_text(encoding="utf-8")
-    colours = dict(re.findall(r"(--[\w-]+): (#\w+)", extract(r":root \{.*?\}", report)))
+    colours: dict[str, str] = dict(re.findall(r"(--[\w-]+): (#\w+)", extract(r":root \{.*?\}", report)))
     rules = "\n".join(re.findall(r"^svg [^{].*\}$", report, re.MULTILINE))
     rules = re.sub(r"var\((--[\w-]+)\)", lambda variable: colours[variable[1]], rules)
     tag, body = extract(r'<svg id="architecture".*?</svg>', report).split(">", 1)
