@@ -10,7 +10,20 @@ use crate::typed::source::Source;
 const SOURCES: [&str; 3] = ["env", "file", "prompt"];
 
 /// What keys begin with whose values are secrets, in lower case.
-const WORDS: [&str; 9] = ["pass", "pwd", "accesskey", "secret", "url", "token", "key-data", "密码", "口令"];
+const WORDS: [&str; 12] = [
+    "pass",
+    "pwd",
+    "api_key",
+    "apikey",
+    "access_key",
+    "accesskey",
+    "secret",
+    "url",
+    "token",
+    "key-data",
+    "密码",
+    "口令",
+];
 
 /// And under `notify`, where robots and mailboxes have their own words for one.
 const TOLD: [&str; 6] = ["key", "sign", "code", "pasw", "加签", "授权码"];
@@ -20,7 +33,7 @@ const TOLD: [&str; 6] = ["key", "sign", "code", "pasw", "加签", "授权码"];
 pub fn mask_secrets(text: &str) -> String {
     // As the reader sees it: `password：…` is a password too.
     let source = Source::new(text);
-    let read = mask(&source.text);
+    let read = mask_options(&mask(&source.text));
     let mut masked = String::with_capacity(text.len());
     let mut done = 0;
     for (at, c) in source.text.char_indices().filter(|(at, c)| !read[*at..].starts_with(*c)) {
@@ -97,7 +110,8 @@ fn mask(text: &str) -> String {
         let hook = line.find("://").map(|at| at + 3).or_else(|| of_hook(&lower));
         let hook = hook.filter(|_| notify.is_some()).map(|at| (at, line.len()));
         let address = hook.filter(|(at, _)| secret_start(0).is_none_or(|start| start >= *at));
-        if let Some((start, end)) = address.or_else(|| in_address(line).filter(|_| secret_start(0).is_none())) {
+        let login = in_address(line).filter(|(_, end)| secret_start(0).is_none_or(|start| start > *end));
+        if let Some((start, end)) = address.or(login) {
             masked.push_str(&line[..start]);
             hide(&line[start..end], &mut masked);
             done = end;
@@ -120,6 +134,36 @@ fn mask(text: &str) -> String {
     masked
 }
 
+/// Hides a command line from its first password argument to the end of the line.
+fn mask_options(text: &str) -> String {
+    const ENDINGS: [&str; 7] = ["pass", "password", "passwd", "secret", "token", "api-key", "masterauth"];
+    let mut masked = String::with_capacity(text.len());
+    // In a block list, the value is on the line after its option.
+    let mut expects_value = false;
+    for line in text.split_inclusive('\n') {
+        let mut shown = 0;
+        let (mut mysql, mut redis) = (false, false);
+        for piece in line.split_inclusive([' ', ',', '[']) {
+            let word = piece.trim_matches(|c: char| c.is_whitespace() || ",[\"'\\".contains(c));
+            if !["", "-"].contains(&word) {
+                let is_value = expects_value && !word.starts_with("--") && !word.starts_with("{{");
+                if is_value || (mysql && word.len() > 2 && word.starts_with("-p")) {
+                    expects_value = false;
+                    break;
+                }
+                let named = word.starts_with('-') && ENDINGS.iter().any(|ending| word.ends_with(ending));
+                expects_value = named || (redis && word == "-a");
+                mysql |= word.contains("mysql") || word.contains("mariadb");
+                redis |= word.ends_with("redis-cli");
+            }
+            shown += piece.len();
+        }
+        masked.push_str(&line[..shown]);
+        hide(&line[shown..], &mut masked);
+    }
+    masked
+}
+
 /// Where the value of the next password key begins, unless it is the mapping that is asked for.
 fn secret_start(lower: &str, mut from: usize, words: &[&str]) -> Option<usize> {
     // The usual short form of a store's secret key, which other words end in.
@@ -133,7 +177,9 @@ fn secret_start(lower: &str, mut from: usize, words: &[&str]) -> Option<usize> {
         let value = value.trim_start_matches([' ', '\t']);
         let inside = value.strip_prefix('{').map(|v| v.trim_start_matches([' ', '"', '\'']).trim_end());
         let source = inside.is_some_and(|v| v.is_empty() || v.starts_with('}') || is_source(v));
-        if !source && !value.starts_with("# ") && !value.starts_with('*') {
+        // Under any other key, the asterisk may be the first character of a password.
+        let alias = value.starts_with('*') && lower[key..from].ends_with("from");
+        if !source && !value.starts_with("# ") && !alias {
             return Some(lower.len() - value.len());
         }
     }
@@ -227,6 +273,13 @@ mod tests {
             ("accessKeyFrom: { env: A }\nsecretKey: b\n", "accessKeyFrom: { env: A }\nsecretKey: *\n"),
             ("passwordFrom: { env: a! }\n", "passwordFrom: * **** ** *\n"),
             ("passwordFrom:\n  env: a!\n", "passwordFrom:\n  **** **\n"),
+            ("DB_PASSWORD: *a1\npasswordFrom: *db\n", "DB_PASSWORD: ***\npasswordFrom: *db\n"),
+            ("API_KEY: a1\nS3_ACCESS_KEY=b2\n", "API_KEY: **\nS3_ACCESS_KEY=**\n"),
+            ("-e A=b://u:a1@h -e TOKEN=b2\n", "-e A=b://u:**@h -e TOKEN=**\n"),
+            ("command: a --requirepass a1\nb: 1\n", "command: a --requirepass **\nb: 1\n"),
+            ("- --password\n- a1\n- b\n", "- --password\n- **\n- b\n"),
+            ("[mysqladmin, ping, -pa1]\n", "[mysqladmin, ping, *****\n"),
+            ("redis-cli -a a1\nls -a b -p80\n", "redis-cli -a **\nls -a b -p80\n"),
             ("password: #a\n", "password: **\n"),
             ("Passwd: é\n", "Passwd: **\n"),
             (
