@@ -4,7 +4,7 @@
 const MAX_CHARS: usize = 64;
 
 /// What other tools call things, and what they are called here.
-const ELSEWHERE: [(&str, &[&str]); 20] = [
+const ELSEWHERE: [(&str, &[&str]); 21] = [
     ("control", &["master", "masters", "manage", "manager", "controlplane", "controller", "server"]),
     ("compute", &["worker", "workers", "agent", "slave", "minion"]),
     ("database", &["db", "mysql", "mariadb", "databases"]),
@@ -23,6 +23,7 @@ const ELSEWHERE: [(&str, &[&str]); 20] = [
     ("serviceNetwork", &["servicesubnet", "servicecidr"]),
     ("networkPlugin", &["cni"]),
     ("registryMirrors", &["mirrors", "mirror", "registries"]),
+    ("proxy", &["httpproxy", "httpsproxy"]),
     ("zh-CN", &["cn", "zh", "zhcn", "chinese", "中文"]),
     ("keyFile", &["sshkeypath", "privatekey", "privatekeypath", "identityfile", "sshkey"]),
 ];
@@ -130,5 +131,6 @@ mod tests {
         ] {
             assert_eq!(nearest(typed, keys), meant, "{typed}");
         }
+        assert_eq!(nearest("httpProxy", ["etcdProxy", "proxy"]), Some("proxy"));
     }
 }

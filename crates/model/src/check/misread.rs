@@ -10,8 +10,20 @@ use crate::types::Role;
 use crate::yaml::At;
 
 const SHELLS: [&str; 5] = ["sh", "bash", "dash", "ash", "zsh"];
-const SECRET_NAMES: [&str; 10] =
-    ["PASSWORD", "PASSWD", "_PASS", "_PWD", "PASSPHRASE", "SECRET", "TOKEN", "API_KEY", "SECRET_KEY", "ACCESS_KEY"];
+const SECRET_NAMES: [&str; 12] = [
+    "PASSWORD",
+    "REQUIREPASS",
+    "MASTERAUTH",
+    "PASSWD",
+    "_PASS",
+    "_PWD",
+    "PASSPHRASE",
+    "SECRET",
+    "TOKEN",
+    "API_KEY",
+    "SECRET_KEY",
+    "ACCESS_KEY",
+];
 /// Well-known ports of protocols other than plain HTTP.
 const NOT_HTTP: [i64; 11] = [22, 443, 1883, 3306, 5432, 5672, 6379, 6443, 8443, 11211, 27017];
 
@@ -219,7 +231,8 @@ fn is_plain_secret(name: &str, value: &str) -> bool {
     let name = name.to_ascii_uppercase().replace(['-', '.'], "_");
     let switch =
         ["", "0", "1", "true", "false", "yes", "no", "on", "off"].contains(&value.to_ascii_lowercase().as_str());
-    let indirect = value.contains("{{") || value.starts_with(['/', '$', '-']);
+    let upstream = name.ends_with("PROXY_PASS") && value.contains("://");
+    let indirect = upstream || value.contains("{{") || value.starts_with(['/', '$', '-']);
     has_url_password(value) || (SECRET_NAMES.iter().any(|ending| name.ends_with(ending)) && !switch && !indirect)
 }
 
@@ -228,7 +241,9 @@ fn has_url_password(text: &str) -> bool {
         let (_, password) = rest.split(['/', '\n']).next()?.rsplit_once('@')?.0.split_once(':')?;
         Some(!password.is_empty() && !password.contains("{{") && !password.starts_with('$'))
     };
-    text.split("://").skip(1).any(|rest| password(rest) == Some(true))
+    // The DSN of Go's MySQL driver has no scheme.
+    let dsn = text.split(char::is_whitespace).filter(|word| word.contains("@tcp("));
+    text.split("://").skip(1).chain(dsn).any(|rest| password(rest) == Some(true))
 }
 
 fn file(path: &str, content: &str) -> Option<&'static str> {

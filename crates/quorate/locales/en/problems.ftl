@@ -890,7 +890,10 @@ problem-mail-password-in-clear = This password would be sent unencrypted.
 
 problem-key-needs = `{ $key }` requires `{ $needed }`.
     .reason = It would have no effect here.
-    .hint = Remove `{ $key }`, or add `{ $needed }`.
+    .hint = { $key ->
+        [uid] Remove `uid`. For a container, set `user` instead.
+       *[other] Remove `{ $key }`, or add `{ $needed }`.
+    }
 
 problem-one-of = `{ $key }` takes one of these keys: { $keys }.
     .reason = They are mutually exclusive.

@@ -890,7 +890,10 @@ problem-mail-password-in-clear = 这个密码会以明文传输。
 
 problem-key-needs = `{ $key }` 只有与 `{ $needed }` 一起才有意义。
     .reason = 写在这里不会起作用。
-    .hint = 请删除 `{ $key }`，或写上 `{ $needed }`。
+    .hint = { $key ->
+        [uid] 请删除 `uid`。容器请改用 `user`。
+       *[other] 请删除 `{ $key }`，或写上 `{ $needed }`。
+    }
 
 problem-one-of = `{ $key }` 只能使用这些键中的一个：{ $keys }。
     .reason = 它们互相排斥。
