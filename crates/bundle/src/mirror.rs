@@ -6,7 +6,7 @@ use url::Url;
 use wire::Note;
 
 use crate::download::shown;
-use crate::reference::Reference;
+use crate::reference::{Reference, USUAL, USUAL_SERVER};
 
 pub struct Mirror(Url);
 
@@ -15,6 +15,12 @@ impl Mirror {
     pub fn parse_all(written: &BTreeMap<String, String>) -> Result<BTreeMap<String, Self>, Note> {
         let parse = |(registry, url): (&String, &String)| {
             let registry = registry.to_ascii_lowercase();
+            // Images name Docker Hub `docker.io`, whichever of its servers the recipe names.
+            let registry = if [USUAL_SERVER, "index.docker.io"].contains(&registry.as_str()) {
+                USUAL.to_owned()
+            } else {
+                registry
+            };
             let is_registry = Reference::parse(&format!("{registry}/a")).is_ok_and(|image| image.registry == registry);
             let url = Url::parse(&if url.contains("://") { url.clone() } else { format!("https://{url}") });
             match url {
@@ -43,6 +49,19 @@ impl Mirror {
             registry: self.0.authority().to_owned(),
             repository: format!("{project}{}", image.repository),
             ..image.clone()
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_name_of_docker_hub_selects_its_mirror() {
+        for name in ["docker.io", "index.docker.io", "registry-1.docker.io"] {
+            let mirrors = Mirror::parse_all(&[(name.to_owned(), "mirror.example.com".to_owned())].into()).unwrap();
+            assert!(mirrors.contains_key(USUAL), "{name}");
         }
     }
 }

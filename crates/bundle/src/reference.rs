@@ -5,7 +5,7 @@ use wire::bootstrap::{Digest, is_repository, is_tag};
 
 /// The registry of names that have none, and the server that answers for it.
 pub const USUAL: &str = "docker.io";
-const USUAL_SERVER: &str = "registry-1.docker.io";
+pub const USUAL_SERVER: &str = "registry-1.docker.io";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reference {
