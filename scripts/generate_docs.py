@@ -107,7 +107,7 @@ def generated(cli: Cli) -> Iterator[tuple[str, str]]:
 def alert_anchors(cli: Cli) -> Iterator[str]:
     for example in ROOT.glob("examples/*.yaml"):
         for group in json.loads(cli.run("alerts", str(example)))["groups"]:
-            yield from (re.sub("_.*_", "", rule["alert"]).lower() for rule in group["rules"])
+            yield from (rule["annotations"]["runbook"].split("#")[1] for rule in group["rules"])
 
 
 def schema_keys(node: object) -> Iterator[str]:

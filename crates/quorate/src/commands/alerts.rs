@@ -33,7 +33,7 @@ fn rule(alert: &Alert, cluster: &str, texts: &Texts) -> serde_json::Value {
     json!({
         "alert": alert.name(), "expr": of_cluster(&alert.expression(), cluster), "for": format!("{}s", alert.hold_s),
         "labels": { "cluster": cluster, "severity": severity },
-        "annotations": { "summary": texts.note(&alert.note()) },
+        "annotations": { "summary": texts.note(&alert.note()), "runbook": runbook(&alert.name()) },
     })
 }
 
@@ -42,8 +42,15 @@ fn watch(alert: &ReadingAlert, cluster: &str, texts: &Texts) -> serde_json::Valu
     json!({
         "alert": alert.name(), "expr": of_cluster(&watch.expression, cluster), "for": format!("{}s", watch.hold_s),
         "labels": { "cluster": cluster, "severity": if watch.critical { "critical" } else { "warning" } },
-        "annotations": { "summary": texts.plain(&format!("watch-{}", alert.id())) },
+        "annotations": { "summary": texts.plain(&format!("watch-{}", alert.id())), "runbook": runbook(&alert.name()) },
     })
+}
+
+/// The alert's entry in the manual. All services share their entries, so the `_NAME_` part is omitted.
+fn runbook(alert: &str) -> String {
+    let mut parts = alert.split('_');
+    let (first, last) = (parts.next().unwrap_or_default(), parts.next_back().unwrap_or_default());
+    format!("docs/runbook.md#{first}{last}").to_lowercase()
 }
 
 #[cfg(test)]
