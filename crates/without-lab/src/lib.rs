@@ -1,4 +1,4 @@
-//! Tools that some tests compare Quorate with. A contributor's machine may lack them; CI may not.
+//! Tools and privileges that some tests need. A contributor's machine may lack them; CI may not.
 
 const TOOLS: &str = include_str!("../tools.txt");
 
@@ -14,4 +14,16 @@ pub fn has_tool(tool: &str) -> bool {
     let installed = !missing_tools().contains(&tool);
     assert!(installed || std::env::var_os("CI").is_none(), "{tool} is not installed: run `make deps`");
     installed
+}
+
+/// Whether a test can set the `trusted.*` attributes of a GlusterFS brick. Panics in CI if it cannot.
+pub fn is_privileged() -> bool {
+    const CAP_SYS_ADMIN: u64 = 1 << 21;
+    let read = |name: &str| std::fs::read_to_string(format!("/proc/self/{name}")).unwrap_or_default();
+    let effective =
+        read("status").lines().find_map(|line| u64::from_str_radix(line.strip_prefix("CapEff:")?.trim(), 16).ok());
+    // The capability counts only in the initial user namespace, which maps every user ID.
+    let privileged = effective.is_some_and(|set| set & CAP_SYS_ADMIN != 0) && read("uid_map").contains("4294967295");
+    assert!(privileged || std::env::var_os("CI").is_none(), "CI must run the tests as root, with CAP_SYS_ADMIN");
+    privileged
 }

@@ -6,6 +6,9 @@ fn main() {
         return;
     }
     println!("\nnot run: the tests on lab hosts and against a real sshd. Run `make test` as root for those.");
+    if !without_lab::is_privileged() {
+        println!("not run: the tests of GlusterFS brick attributes, which need root.");
+    }
     for tool in without_lab::missing_tools() {
         println!("not run: the checks that use {tool}, which is not installed. `make deps` installs it.");
     }

@@ -152,6 +152,9 @@ mod tests {
 
     #[test]
     fn only_a_directory_without_anybodys_files_becomes_a_brick() {
+        if !without_lab::is_privileged() {
+            return;
+        }
         let directory = tempfile::tempdir().unwrap();
         let (place, subvolume) = ("cluster demo, brick 1 of 3, 3 copies".to_owned(), wire::storage::subvolume(0));
         let brick = NewBrick {

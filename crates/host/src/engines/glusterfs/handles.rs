@@ -93,6 +93,9 @@ mod tests {
 
     #[test]
     fn files_and_directories_are_found_by_their_identifiers_again() {
+        if !without_lab::is_privileged() {
+            return;
+        }
         let data = tempfile::tempdir().unwrap();
         let (data, own) = (data.path(), data.path().join(".glusterfs"));
         fs::create_dir_all(own.join("00/00")).unwrap();

@@ -216,6 +216,9 @@ mod tests {
 
     #[test]
     fn who_lacks_changes_is_read_from_files_and_directories() {
+        if !without_lab::is_privileged() {
+            return;
+        }
         let directory = tempfile::tempdir().unwrap();
         let (data, bricks) = (directory.path().join(DATA), ["a", "b", "c"].map(str::to_owned).to_vec());
         let watch = Watch {
