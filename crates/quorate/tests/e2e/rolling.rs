@@ -132,7 +132,7 @@ fn galera(demo: &Demo) {
     no_steps(demo);
 }
 
-/// One that the server knows and cannot start with stops the first host, and is on no other one.
+/// A valid setting that keeps the server from starting is rolled back on the first host, and reaches no other.
 fn fatal_setting(demo: &Demo) {
     let (sound, fatal) = ("long_query_time: 0.5 }", "long_query_time: 0.5, tmpdir: /proc }");
     let has = |host: &&str| demo.try_sh(host, "grep -rqE 'tmpdir = /(proc|nowhere)' /etc/mysql").0 == 0;
@@ -141,8 +141,11 @@ fn fatal_setting(demo: &Demo) {
     assert_eq!(HOSTS.into_iter().filter(has).count(), 0);
     demo.edit("/nowhere", "/proc");
     let failed = demo.apply().expect(1);
-    assert!(failed.stderr.contains("/proc") && failed.stderr.says(msg!("note-settings-fatal")), "{}", failed.stderr);
-    assert_eq!(HOSTS.into_iter().filter(has).count(), 1);
+    assert!(failed.stderr.contains("/proc") && failed.stderr.says(msg!("note-rollback-config")), "{}", failed.stderr);
+    assert_eq!(HOSTS.into_iter().filter(has).count(), 0);
+    eventually("the server rejoins with its previous settings", Duration::from_secs(60), || {
+        HOSTS.iter().all(|host| demo.galera(host).1 == "3")
+    });
     demo.edit(fatal, sound);
     demo.apply().expect(0);
     no_steps(demo);
