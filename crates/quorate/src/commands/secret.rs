@@ -57,9 +57,11 @@ fn rotate(what: &RotateArgs, yes: bool, file: &FileArgs, texts: &Texts) -> Resul
         ("rotate-plan-authorities", authorities.as_ref().map(Replacement::first_run)),
     ];
     let runs = runs.into_iter().filter_map(|(heading, renew)| Some((texts.get(heading, &arguments), renew?)));
-    preview(&context, file, runs.collect(), texts)?;
+    let has_steps = preview(&context, file, runs.collect(), texts)?;
     authorities.iter().for_each(|replacement| replacement.warn(texts));
-    apply::confirm(yes, texts)?;
+    if has_steps || authorities.is_some() {
+        apply::confirm(yes, texts)?;
+    }
 
     if let Some(passwords) = passwords {
         everywhere(passwords, file, texts)?;
@@ -72,8 +74,8 @@ fn rotate(what: &RotateArgs, yes: bool, file: &FileArgs, texts: &Texts) -> Resul
     authorities.map_or(Ok(ExitCode::SUCCESS), |replacement| replacement.carry_out(file, yes, texts))
 }
 
-/// Checks all runs, then shows their plans under their headings.
-fn preview(context: &Context, file: &FileArgs, runs: Vec<(String, Renew)>, texts: &Texts) -> Result<(), Failure> {
+/// Checks all runs, then shows their plans under their headings. Returns whether any plan has a step.
+fn preview(context: &Context, file: &FileArgs, runs: Vec<(String, Renew)>, texts: &Texts) -> Result<bool, Failure> {
     let (args, several) = (plan::of_file(file.clone(), vec![]), runs.len() > 1);
     let mut plans = Vec::new();
     for (heading, renew) in runs {
@@ -87,12 +89,12 @@ fn preview(context: &Context, file: &FileArgs, runs: Vec<(String, Renew)>, texts
             })?;
         plans.push((heading, planned));
     }
-    for (heading, planned) in plans {
+    for (heading, planned) in &plans {
         println!("{BOLD}{heading}{BOLD:#}");
-        render::plan::show(&context.cluster, &planned, false, texts);
+        render::plan::show(&context.cluster, planned, false, texts);
         println!();
     }
-    Ok(())
+    Ok(plans.iter().any(|(_, plan)| !plan.is_empty()))
 }
 
 /// Makes secrets again that one run brings to all hosts.
