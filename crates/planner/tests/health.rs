@@ -3,6 +3,8 @@
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
 
 mod common;
+#[path = "health/parts.rs"]
+mod parts;
 
 use std::collections::BTreeMap;
 
@@ -706,87 +708,4 @@ fn one_missed_probe_does_not_prove_a_quorum_lost() {
         down.reports.values_mut().flatten().for_each(|report| report.took_ms = 1000);
         assert!(doubted(&down));
     }
-}
-
-/// `t` runs on node2, `u` on node3 and `web` on node1 and node2.
-fn with_services() -> Probed {
-    let service = |(name, hosts)| format!("    - {{ name: {name}, hosts: [{hosts}], run: {{ unit: {name} }} }}\n");
-    let services = [("t", "node2"), ("u", "node3"), ("web", "node1, node2")].map(service).concat();
-    probed(&format!("{}  services:\n{services}", model::preset(Preset::ThreeNode)))
-}
-
-fn probed(file: &str) -> Probed {
-    let cluster = model::parse(file).unwrap();
-    Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() }
-}
-
-#[test]
-fn a_service_that_is_down_does_not_disable_the_guard_for_the_others() {
-    let broken = with_services().failing("service/u", "node3");
-    let stop = |probed: &Probed, host: &str| planner::guard::without(probed.seen(), &[host.into()]);
-    assert_eq!(
-        stop(&broken, "node2").unwrap_err().to_string(),
-        "stop-loses affected=service/t capabilities=control down=none"
-    );
-    assert_eq!([stop(&broken, "node1"), stop(&broken, "node3")], [Ok(()), Ok(())]);
-    let refusal = beside_maintenance(&broken.cluster, &["node1".into()], "service", &"node2".into()).unwrap_err();
-    assert_eq!(refusal.args["affected"], "service/web");
-
-    let broken = broken.failing("service/web", "node1");
-    assert!(broken.guard("service/web", "node2").starts_with("guard-refused affected=service/web"));
-    assert_eq!(broken.guard("service/t", "node2"), "go on");
-    let mut after = broken.cluster.clone();
-    after.services[2].place = model::ServicePlace::Hosts { hosts: vec!["node1".into()], needs: 1 };
-    assert_eq!(planner::guard::shrinks(broken.seen(), &after).unwrap_err().args["affected"], "service/web");
-}
-
-#[test]
-fn each_service_has_its_own_state_and_tolerance() {
-    let control = with_services().failing("service/u", "node3").health().capabilities.remove(0);
-    let parts: Vec<_> = control.parts.iter().map(|p| (p.service.as_deref().unwrap(), p.state, p.margin)).collect();
-    assert_eq!(parts, [("t", State::Healthy, Some(0)), ("u", State::Lost, None), ("web", State::Healthy, Some(1))]);
-    assert_eq!(control.state, State::Lost);
-}
-
-#[test]
-fn an_endpoint_that_is_down_does_not_disable_the_guard_for_another() {
-    let mut cluster = cluster(Preset::ThreeNode);
-    let mut second = cluster.endpoint("platform").unwrap().clone();
-    let model::EndpointKind::Vip(vip) = &mut second.kind else { panic!() };
-    (vip.candidates, second.name) = (vec!["node3".into()], "intranet".to_owned());
-    cluster.endpoints.push(second);
-    let all = Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() };
-    let last = all.failing("vip", "node3").failing("gateway", "node2");
-    assert!(last.guard("gateway", "node1").starts_with("guard-refused capability=ingress"));
-    assert_eq!(planner::guard::without(last.seen(), &["node1".into()]).unwrap_err().args["capabilities"], "ingress");
-}
-
-fn galera_size(mut probed: Probed, size: usize) -> Probed {
-    for report in
-        probed.reports.values_mut().flatten().filter(|r| r.ok && r.component == "galera" && r.name == "member")
-    {
-        report.note = Some(Note::new("galera-cluster-small").with("size", size).with("members", 3));
-    }
-    probed
-}
-
-#[test]
-fn the_last_galera_member_serves_and_is_guarded() {
-    let alone = galera_size(Probed::well(Preset::ThreeNode).failing("galera", "node2").failing("galera", "node3"), 1);
-    assert!(alone.line().contains("database Degraded 0/1"), "{}", alone.line());
-    assert!(planner::guard::without(alone.seen(), &["node1".into()]).is_err());
-}
-
-#[test]
-fn a_dead_host_is_no_finding_on_the_other_hosts() {
-    let health = galera_size(Probed::well(Preset::ThreeNode).without("node3"), 2).health();
-    assert_eq!(health.hosts.iter().map(|h| h.state).collect::<Vec<_>>(), [State::Healthy, State::Healthy, State::Lost]);
-    assert_eq!(galera_size(Probed::well(Preset::ThreeNode), 2).health().state, State::Degraded);
-}
-
-#[test]
-fn an_external_database_has_no_known_tolerance() {
-    let health = probed(include_str!("../../../examples/rainbond-5.17-external.yaml")).health();
-    let database = health.capabilities.iter().find(|c| c.capability.id() == "database").unwrap();
-    assert_eq!((database.state, database.margin, database.full_margin), (State::Healthy, None, None));
 }
