@@ -155,7 +155,7 @@ impl Board {
         let before = entries.get(name).map(|e| (e.answer.ok, code(&e.answer)));
         if before.as_ref().is_none_or(|(ok, code_before)| (*ok, code_before) != (answer.ok, &code(&answer))) {
             let why = answer.note.as_ref().map(ToString::to_string).unwrap_or_default();
-            tracing::info!(verdict = name, ok = answer.ok, why, "changed");
+            tracing::info!(verdict = name, ok = answer.ok, why, "health status changed");
         }
         entries.insert(name, Entry { answer, at });
     }

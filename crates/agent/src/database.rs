@@ -302,7 +302,7 @@ fn write(me: &str, wishes: &mpsc::Receiver<Action>, ends: &mpsc::Sender<Outcome>
             Ok(false) | Err(_) => Outcome::Refused,
         };
         if let (Action::Claim { seen, .. }, Outcome::Done) = (action, outcome) {
-            tracing::info!(epoch = seen + 1, "this host writes");
+            tracing::info!(epoch = seen + 1, "this host is now the writer");
         }
         if ends.send(outcome).is_err() {
             return;

@@ -20,28 +20,32 @@ const LONGEST_MS: i64 = 24 * 3600 * 1000;
 pub fn render(board: &Board) -> String {
     let all = board.all();
     let mut text = String::new();
-    head(&mut text, "quorate_agent_info", "The agent on this host.", "gauge");
+    head(&mut text, "quorate_agent_info", "Host name and version of the agent.", "gauge");
     let labels = [("host", board.host()), ("version", env!("CARGO_PKG_VERSION"))];
     sample(&mut text, "quorate_agent_info", &labels, 1);
-    head(&mut text, "quorate_verdict", "Whether this host may serve, by verdict.", "gauge");
+    head(&mut text, "quorate_verdict", "Whether this host passes the health check, by verdict.", "gauge");
     for (name, verdict, _) in &all {
         sample(&mut text, "quorate_verdict", &[("name", name)], u64::from(verdict.ok));
     }
-    head(&mut text, "quorate_verdict_age_milliseconds", "Age of the look that a verdict rests on.", "gauge");
+    head(&mut text, "quorate_verdict_age_milliseconds", "Age of the latest health check, by verdict.", "gauge");
     for (name, verdict, _) in &all {
         sample(&mut text, "quorate_verdict_age_milliseconds", &[("name", name)], verdict.age_ms);
     }
     let awaited = all.iter().flat_map(|(_, _, answer)| &answer.reports).filter(|r| r.readings.contains_key(AWAITED));
     for (place, report) in awaited.enumerate() {
         if place == 0 {
-            head(&mut text, "quorate_probe_awaited", "A server that others install has never worked here.", "gauge");
+            head(
+                &mut text,
+                "quorate_probe_awaited",
+                "An externally installed service has never passed its probe on this host.",
+                "gauge",
+            );
         }
         sample(&mut text, "quorate_probe_awaited", &[("component", &report.component), ("name", &report.name)], 1);
     }
-    for (metric, help) in [
-        ("quorate_probe_ok", "Whether a probe saw its function performed."),
-        ("quorate_probe_milliseconds", "How long a probe took."),
-    ] {
+    for (metric, help) in
+        [("quorate_probe_ok", "Whether the probe succeeded."), ("quorate_probe_milliseconds", "How long a probe took.")]
+    {
         head(&mut text, metric, help, "gauge");
         for (_, verdict, answer) in &all {
             // Who cannot resolve a name has not tried it.
@@ -62,7 +66,7 @@ pub fn render(board: &Board) -> String {
     let waiting = |m: &Maintained| m.quiet && host::now_ms() - m.since_ms < LONGEST_MS;
     for (place, host) in board.maintained().hosts.into_iter().filter(waiting).map(|m| m.host).enumerate() {
         if place == 0 {
-            head(&mut text, "quorate_maintenance", "Hosts whose absence is expected, for a day at most.", "gauge");
+            head(&mut text, "quorate_maintenance", "Hosts in maintenance, each reported for at most one day.", "gauge");
         }
         sample(&mut text, "quorate_maintenance", &[("host", &host)], 1);
     }
@@ -97,9 +101,9 @@ fn of_cluster(text: &str, cluster: &str) -> String {
 /// Metric, help, and the reading that it is, of whatever component has such a probe.
 const OF_ALL: [(&str, &str, &str); 4] = [
     ("quorate_disk_size_bytes", "Size of the filesystem on which a component keeps its data.", "diskSize"),
-    ("quorate_disk_free_bytes", "What is free on that filesystem.", "diskFree"),
-    ("quorate_database_connections", "Connections of the local database that are taken.", "connections"),
-    ("quorate_database_connections_limit", "Connections that the local database accepts.", "connectionsLimit"),
+    ("quorate_disk_free_bytes", "Free space on the filesystem that holds a component's data.", "diskFree"),
+    ("quorate_database_connections", "Connections in use on the local database.", "connections"),
+    ("quorate_database_connections_limit", "Connection limit of the local database.", "connectionsLimit"),
 ];
 
 /// What probes have read: what the engines have left on this host, and what components want to have shown.
@@ -137,7 +141,7 @@ fn conditions(text: &mut String, all: &[(&'static str, Verdict, Answer)]) {
         sample(text, metric, &[("component", &report.component), ("name", &report.name), ("code", &note.code)], 1);
     }
     let metric = "quorate_service_active";
-    head(text, metric, "Whether this host sees an active instance of a service that runs once.", "gauge");
+    head(text, metric, "Whether this host sees a running instance of a single-instance service.", "gauge");
     for report in passed.filter(|r| components::is_part(&r.component, components::SERVICE)) {
         if let Some(holder) = report.readings.get(wire::LEADS).or_else(|| report.readings.get(wire::once::STANDBY)) {
             sample(text, metric, &[("component", &report.component)], u64::from(!holder.is_empty()));

@@ -27,6 +27,6 @@ pub fn keep(listener: &impl AsFd) {
     if let Err(error) =
         sd_notify::notify_with_fds(&[NotifyState::FdStore, NotifyState::FdName(NAME)], &[listener.as_fd()])
     {
-        tracing::warn!(%error, "systemd does not keep the port: it will be closed while the agent restarts");
+        tracing::warn!(%error, "systemd did not store the listening socket: the port will be closed while the agent restarts");
     }
 }

@@ -64,7 +64,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
         let next = Instant::now() + EACH;
         recovery.look();
         if let Ok(Err(error)) = Session::kept(&mut session, LIMIT).map(galera::note_switched_off) {
-            tracing::warn!(%error, "Galera was switched off here, and that cannot be noted");
+            tracing::warn!(%error, "cannot record that Galera replication was disabled on this member");
         }
         // A member runs only the events that it made itself, so the writer makes them its own.
         *writes.lock().unwrap_or_else(PoisonError::into_inner) = writer_here(&mut session, &me);
@@ -112,10 +112,10 @@ impl Recovery {
             Err(Failed::Host(error)) => Some(Note::new("galera-recovery-failed").with("error", error)),
         };
         if word != self.word {
-            tracing::info!(word = word.as_ref().map(ToString::to_string), state = ?own.state, "changed");
+            tracing::info!(word = word.as_ref().map(ToString::to_string), state = ?own.state, "recovery state changed");
         }
         if let Err(error) = galera::say(word.as_ref()) {
-            tracing::warn!(%error, "cannot leave word");
+            tracing::warn!(%error, "cannot publish this member's recovery state");
         }
         self.word = word;
     }

@@ -58,7 +58,7 @@ pub async fn serve(listen: SocketAddr, mut kept: Option<std::net::TcpListener>, 
         _ = terminate.recv() => {}
         _ = interrupt.recv() => {}
     }
-    tracing::info!("told to stop");
+    tracing::info!("received a stop signal");
     for (door, _) in &doors {
         door.abort();
     }

@@ -58,7 +58,7 @@ pub fn start(site: Site, canary: Arc<Mutex<Canary>>) -> Result<(), Error> {
                 if provided.is_none_or(|at| at.elapsed() > PROVIDE) {
                     provided = Some(since);
                     if let Err(trouble) = provide(&site) {
-                        tracing::warn!(%trouble, "the agents' own tables and accounts");
+                        tracing::warn!(%trouble, "cannot create the agent's database tables and accounts");
                     }
                 }
                 lock(&canary).began = Some(clock::now());

@@ -40,7 +40,7 @@ pub fn start(access: Access, site: &Site, settled: Settled, board: Arc<Board>) -
                 Ok(false) => {}
                 Ok(true) => std::thread::sleep(REST),
                 Err(trouble) => {
-                    tracing::warn!(%trouble, "etcd's lead is not handed on");
+                    tracing::warn!(%trouble, "cannot transfer etcd leadership");
                     std::thread::sleep(REST);
                 }
             }
@@ -72,7 +72,7 @@ impl Members {
             return Ok(false);
         };
         client.hand_on(to, Instant::now() + HAND_ON)?;
-        tracing::info!(to, "etcd's lead was handed on: the host of the primary should not have it");
+        tracing::info!(to, "transferred etcd leadership away from the database primary's host");
         Ok(true)
     }
 

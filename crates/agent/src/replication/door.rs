@@ -89,7 +89,7 @@ impl Door {
             Ask::Withdraw => {
                 state.held = None;
                 for error in self.vips.iter().filter_map(|vip| vip.withdraw(&self.gate).err()) {
-                    tracing::warn!(%error, "the virtual IP is not given up; it ends by itself");
+                    tracing::warn!(%error, "cannot release the virtual IP; it will expire");
                 }
             }
             Ask::Admit(hosts) => state.owed = Some(hosts),
@@ -105,8 +105,8 @@ impl Door {
         });
         match done {
             Ok(true) => return true,
-            Ok(false) => tracing::warn!("what let clients in ended before the door was open"),
-            Err(error) => tracing::error!(%error, "the door cannot be opened"),
+            Ok(false) => tracing::warn!("the lease expired before client access was enabled"),
+            Err(error) => tracing::error!(%error, "cannot enable client access to the database"),
         }
         false
     }
@@ -126,7 +126,7 @@ impl Door {
             }
             match vip.hold(until) {
                 Ok(()) => state.held = state.held.or(Some((clock::now(), 0))),
-                Err(error) => tracing::error!(%error, "the virtual IP cannot be taken"),
+                Err(error) => tracing::error!(%error, "cannot acquire the virtual IP"),
             }
         }
     }
@@ -134,7 +134,7 @@ impl Door {
     /// Somebody may have loaded other rules into the packet filter, and thrown everything away before. Whoever could copy the
     /// log can do so again, and everybody else is shut out.
     fn build_again(&self, error: &host::Error, state: &mut State) -> Result<(), host::Error> {
-        tracing::warn!(%error, "the gate is built again");
+        tracing::warn!(%error, "rebuilding the database's nftables rules");
         self.gate.prepare()?;
         state.owed = state.owed.take().or_else(|| state.admitted.clone());
         Ok(())
@@ -143,7 +143,7 @@ impl Door {
     fn shut(&self, state: &mut State) {
         state.ajar = false;
         if let Err(error) = self.gate.shut() {
-            tracing::error!(%error, "the door cannot be shut; it shuts by itself");
+            tracing::error!(%error, "cannot block client access to the database; access will expire with the lease");
             state.ajar = true;
         }
     }
@@ -156,10 +156,10 @@ impl Door {
                 self.inbox.event(Event::Admitted(hosts));
             }
             Err(error) => {
-                tracing::error!(%error, "replicas cannot be admitted");
+                tracing::error!(%error, "cannot allow replicas through the database's nftables rules");
                 state.owed = Some(hosts);
                 if let Err(error) = self.build_again(&error, state) {
-                    tracing::error!(%error, "the gate cannot be built");
+                    tracing::error!(%error, "cannot create the database's nftables rules");
                 }
             }
         }
@@ -171,7 +171,7 @@ impl Door {
         if due.is_some_and(|due| clock::now().saturating_sub(*since) >= due) {
             *times += 1;
             for error in self.placed_vips().filter_map(|vip| announce(&vip).err()) {
-                tracing::warn!(%error, "the virtual IP is not announced");
+                tracing::warn!(%error, "cannot announce the virtual IP");
             }
         }
     }

@@ -203,7 +203,7 @@ impl Driver {
     }
 
     fn carry_out(&mut self, action: Action) {
-        tracing::debug!(?action, "asked for");
+        tracing::debug!(?action, "executing an action");
         // A lane whose thread is gone has ended the process.
         match action {
             Action::Open { until } => drop(self.door.send(door::Ask::Open(until))),
@@ -217,7 +217,7 @@ impl Driver {
             Action::Admit(hosts) => drop(self.door.send(door::Ask::Admit(hosts))),
             Action::Kill => self.kill(),
             Action::Serve(task) => {
-                tracing::info!(?task, "on the server");
+                tracing::info!(?task, "running a task on the database server");
                 drop(self.tasks.send(task));
             }
             Action::Claim { record } => drop(self.store.send(StoreWork::Claim { record })),
@@ -230,7 +230,7 @@ impl Driver {
                 drop(self.store.send(StoreWork::Release { epoch, lease }));
             }
             Action::Amend(amendment) => {
-                tracing::info!(record = ?amendment.record, "to be kept");
+                tracing::info!(record = ?amendment.record, "updating the replication state in etcd");
                 drop(self.store.send(StoreWork::Amend(amendment)));
             }
             Action::Tell { report, seen, record } => drop(self.reports.send(Saying { report, seen, record })),
@@ -245,7 +245,7 @@ impl Driver {
 
     /// On a thread of its own, so that no task that hangs is waited for.
     fn kill(&self) {
-        tracing::warn!("ends the server");
+        tracing::warn!("killing the database server");
         let (unit, inbox, bell) = (self.unit.clone(), self.inbox.clone(), self.look_pace.clone());
         let killing = worker::start("kill", move || {
             if host::replication::opened() {
@@ -258,7 +258,7 @@ impl Driver {
             bell.now();
         });
         if let Err(error) = killing {
-            tracing::error!(%error, "no thread to end the server from");
+            tracing::error!(%error, "cannot start a thread to kill the database server");
             host::processes::kill(&self.unit);
             self.inbox.event(Event::Killed);
         }
@@ -286,7 +286,7 @@ impl Driver {
             Ask::Force {} => Order::Force,
             Ask::Rebuild {} => Order::Rebuild,
         };
-        tracing::warn!(?order, "an operator's order");
+        tracing::warn!(?order, "received an operator command");
         self.step(Event::Ordered(order));
         Told::Accepted
     }
@@ -321,7 +321,7 @@ impl Driver {
         let node_state = self.node.state();
         let same = std::mem::discriminant(&node_state) == std::mem::discriminant(&self.node_state);
         if !same {
-            tracing::info!(?node_state, "now");
+            tracing::info!(?node_state, "replication state changed");
         }
         let primary = matches!(node_state, NodeState::Primary { .. });
         let changed = node_state != self.node_state;
@@ -343,7 +343,7 @@ impl Driver {
         // A primary that nobody reaches serves nobody. The lead goes only to a host that has every acknowledged write.
         if primary && now.saturating_sub(self.handed) >= HAND_OVER && self.board.yields(reach::WRITER).is_some() {
             self.handed = now;
-            tracing::warn!("other hosts do not reach this one: hands the lead over");
+            tracing::warn!("other hosts cannot reach this primary; starting a switchover");
             self.step(Event::Ordered(Order::Switchover { to: None }));
         }
         self.view_pace.set(self.node.read_again());
@@ -402,7 +402,7 @@ fn renewal_lane(config: &Replication, answering: &Answering, inbox: &Inbox) -> R
                 Ok(true) => inbox.event(Event::Renewed { sent }),
                 Ok(false) => inbox.event(Event::NotRenewed { gone: true }),
                 Err(trouble) => {
-                    tracing::warn!(%trouble, "the lease is not renewed");
+                    tracing::warn!(%trouble, "cannot renew the primary lease");
                     inbox.event(Event::NotRenewed { gone: trouble.missing() });
                 }
             }
@@ -433,8 +433,8 @@ fn task_lane(work: Tasks, inbox: &Inbox, look: &Pace) -> Result<Sender<Task>, Er
             let done = work.run(&task);
             let took_ms = clock::now().saturating_sub(since).as_millis();
             match &done {
-                Ok(()) => tracing::info!(?task, took_ms, "done"),
-                Err(error) => tracing::warn!(?task, %error, took_ms, "not done"),
+                Ok(()) => tracing::info!(?task, took_ms, "database task completed"),
+                Err(error) => tracing::warn!(?task, %error, took_ms, "database task failed"),
             }
             let ended = match &done {
                 Ok(()) => Ended::Done,

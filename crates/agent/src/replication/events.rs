@@ -30,7 +30,7 @@ pub fn start(leads: Leads, aside: fn(&mut Session) -> Result<(), Trouble>) -> Re
             if let Err(trouble) = done {
                 session = None;
                 if epoch.is_some() {
-                    tracing::warn!(%trouble, "scheduled events were not looked after");
+                    tracing::warn!(%trouble, "cannot reconcile scheduled events");
                 }
             }
             std::thread::sleep(EACH.saturating_sub(since.elapsed()).max(EACH / 5));

@@ -32,7 +32,7 @@ pub fn keep(held: Option<Held>) {
         None => fs::remove_file(path).or_else(|e| if e.kind() == io::ErrorKind::NotFound { Ok(()) } else { Err(e) }),
     };
     if let Err(error) = done {
-        tracing::warn!(%error, file = FILE, "the lease is not kept");
+        tracing::warn!(%error, file = FILE, "cannot update the lease file");
         // An older one would say less than is so.
         let _ = fs::remove_file(path);
     }

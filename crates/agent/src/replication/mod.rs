@@ -91,11 +91,11 @@ fn run(config: &Replication, board: &Arc<Board>) {
     let gate = Gate { port: config.port, replication_port: config.replication_port };
     // Nothing is decided before the gate stands.
     while let Err(error) = gate.prepare() {
-        tracing::error!(%error, "the gate cannot be set up");
+        tracing::error!(%error, "cannot set up the database's nftables rules");
         std::thread::sleep(AGAIN);
     }
     if let Err(error) = host::replication::end_move(&vips(config), &gate) {
-        tracing::warn!(%error, "the former virtual IP is not given up; it ends by itself");
+        tracing::warn!(%error, "cannot release the previous virtual IP; it will expire");
     }
     let kept = lease::kept();
     let node = Node::new(config.settings.clone(), kept.map(|held| held.lease));
@@ -104,7 +104,7 @@ fn run(config: &Replication, board: &Arc<Board>) {
         Ok(mut driver) => driver.run(&inputs),
         // Without its threads the agent is of no use; systemd starts it again.
         Err(error) => {
-            tracing::error!(%error, "the agent cannot start its part in the replication");
+            tracing::error!(%error, "cannot start the replication controller");
             std::process::abort();
         }
     }
@@ -148,7 +148,7 @@ fn give(config: &Replication, site: Site) -> Result<(), Error> {
             match TcpListener::bind((own, port)) {
                 Ok(listener) => break listener,
                 Err(error) => {
-                    tracing::warn!(%error, port, "cannot listen for hosts that need a copy yet");
+                    tracing::warn!(%error, port, "cannot listen for data copy requests yet");
                     std::thread::sleep(AGAIN);
                 }
             }
@@ -161,11 +161,11 @@ fn give(config: &Replication, site: Site) -> Result<(), Error> {
             let (trust, site) = (trust.clone(), site.clone());
             let giving = std::thread::Builder::new().name("copy".to_owned()).spawn(move || {
                 if let Err(error) = host::replication::give(stream, &trust, &site) {
-                    tracing::warn!(%error, "a copy was not given");
+                    tracing::warn!(%error, "cannot send a data copy");
                 }
             });
             if let Err(error) = giving {
-                tracing::warn!(%error, "a copy was not given");
+                tracing::warn!(%error, "cannot send a data copy");
             }
         }
     })

@@ -30,7 +30,7 @@ pub fn start(inbox: Inbox) -> Result<(), Error> {
                 // One after another: whoever asks is root, and gets its answer from memory.
                 Ok(stream) => {
                     if let Err(error) = answer(stream, &inbox) {
-                        tracing::debug!(%error, "a question on the agent's socket");
+                        tracing::debug!(%error, "cannot answer a request on the agent's socket");
                     }
                 }
                 Err(_) => std::thread::sleep(Duration::from_millis(10)),

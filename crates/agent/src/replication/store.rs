@@ -61,7 +61,7 @@ impl Store {
     pub fn view(&mut self) -> Result<EtcdFacts, Trouble> {
         let range = self.client()?.range(PREFIX, Instant::now() + READ)?;
         self.cluster.clone_from(&range.cluster);
-        parse(&range).map_err(|key| Trouble::Silent(format!("what etcd keeps under {key} is not understood")))
+        parse(&range).map_err(|key| Trouble::Silent(format!("cannot parse the value of etcd key {key}")))
     }
 
     /// Takes the lead, if nobody has it and the record is as it was seen. The lease lives from before this returns.
@@ -71,7 +71,7 @@ impl Store {
         let lease = match self.client().and_then(|client| client.grant(seconds, deadline)) {
             Ok(lease) => lease,
             Err(trouble) => {
-                tracing::warn!(%trouble, "no lease from etcd");
+                tracing::warn!(%trouble, "cannot obtain a lease from etcd");
                 return Claim { stored: Stored::Refused, lease: 0 };
             }
         };
@@ -127,7 +127,7 @@ impl Store {
     fn end(&mut self, lease: u64) {
         // Otherwise it ends by itself.
         if let Err(trouble) = self.client().and_then(|c| c.revoke(lease, Instant::now() + CHANGE)) {
-            tracing::debug!(%trouble, "a lease is left to end by itself");
+            tracing::debug!(%trouble, "cannot revoke the lease; it will expire");
         }
     }
 
@@ -136,7 +136,7 @@ impl Store {
             Ok(Swap::Done(revision)) => Stored::Done(revision),
             Ok(Swap::Changed) => Stored::Refused,
             Err(trouble) => {
-                tracing::warn!(%trouble, "etcd did not take a change");
+                tracing::warn!(%trouble, "cannot update the replication state in etcd");
                 if trouble.untouched() { Stored::Refused } else { Stored::Unknown }
             }
         }

@@ -83,7 +83,7 @@ pub fn store(mut store: Store, inbox: Inbox, pace: Pace, rung: Receiver<()>) -> 
             match store.view() {
                 Ok(view) => {
                     if !well {
-                        tracing::info!("etcd answers again");
+                        tracing::info!("etcd is reachable again");
                     }
                     well = true;
                     let seen = (store.cluster().to_owned(), view.revision);
@@ -110,7 +110,7 @@ pub fn store(mut store: Store, inbox: Inbox, pace: Pace, rung: Receiver<()>) -> 
 /// the agent again, without any.
 fn restart_if_restored(last: Option<&(String, u64)>, seen: &(String, u64)) {
     if last.is_some_and(|last| last.0 != seen.0 || seen.1 < last.1) {
-        tracing::warn!(?last, ?seen, "etcd went back to an earlier state: the agent starts over");
+        tracing::warn!(?last, ?seen, "etcd was rolled back to an earlier state; restarting the agent");
         std::process::exit(1);
     }
 }
@@ -148,8 +148,10 @@ pub fn server(
             std::thread::sleep(SWEEP);
             let ended = end_dead(port);
             match &ended {
-                Ok(count @ 1..) => tracing::info!(count, "the connections of replicas that are gone were ended"),
-                Err(error) if !failing => tracing::warn!(%error, "a replica that comes back may wait for its data"),
+                Ok(count @ 1..) => tracing::info!(count, "closed stale replica connections"),
+                Err(error) if !failing => {
+                    tracing::warn!(%error, "cannot close stale replica connections; a reconnecting replica may be delayed")
+                }
                 _ => {}
             }
             failing = ended.is_err();
@@ -177,9 +179,10 @@ pub fn server(
 fn end_stale_ones(port: u16) {
     match end_stale(port) {
         Ok(0) => {}
-        Ok(count) => tracing::warn!(count, "writes wait, and the connections of replicas that are gone were ended"),
+        Ok(count) => tracing::warn!(count, "writes are blocked; closed stale replica connections"),
         Err(error) => {
-            tracing::warn!(%error, "the connections of replicas that are gone cannot be ended: as one comes back the server may hang, and is then restarted")
+            tracing::warn!(%error, "cannot close stale replica connections; if the server hangs when a replica reconnects, it will \
+             be restarted")
         }
     }
 }
