@@ -13,7 +13,7 @@ pub enum Gap {
     #[error("the recovery target is earlier than the backup")]
     Before,
     /// No host's logs go on from where the backup ends.
-    #[error("no host's binary logs begin before the backup does")]
+    #[error("no host's binary logs reach back to the start of the backup")]
     None,
     /// The logs of the best host end before the moment; the second since 1970 that can be reached.
     #[error("the binary logs end at {0}")]

@@ -27,12 +27,12 @@ type Hash = Hmac<Sha256>;
 /// Why a key or an object is not what it should be.
 #[derive(Debug, thiserror::Error)]
 pub enum Broken {
-    #[error("this is no private key of backups (age, X25519)")]
+    #[error("not a valid backup private key (age, X25519)")]
     Identity,
-    #[error("this is no public key of backups (age, X25519)")]
+    #[error("not a valid backup public key (age, X25519)")]
     Recipient,
     /// Another key, other content, another name, or cut short.
-    #[error("it is not what a host of this cluster wrote under this name")]
+    #[error("authentication failed: the file was modified, renamed or not written by this cluster")]
     Tampered,
     #[error(transparent)]
     Io(#[from] io::Error),

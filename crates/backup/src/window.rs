@@ -180,7 +180,7 @@ impl<'a, W: Write> Sieve<'a, W> {
     /// The log has come to its end.
     pub fn finish(mut self) -> io::Result<W> {
         if self.at == 0 || !self.head.is_empty() || self.rest > 0 {
-            return Err(odd("it ends in the middle of something"));
+            return Err(odd("the file is truncated"));
         }
         self.to.flush()?;
         Ok(self.to)
@@ -190,7 +190,7 @@ impl<'a, W: Write> Sieve<'a, W> {
     fn judge(&mut self) -> io::Result<()> {
         if self.at == 0 {
             if self.head != MAGIC {
-                return Err(odd("it is no binary log"));
+                return Err(odd("the file is not a binary log"));
             }
             return self.hand_on(MAGIC.len() as u64, true);
         }
@@ -201,7 +201,7 @@ impl<'a, W: Write> Sieve<'a, W> {
         let part = |from| u32::try_from(number(from, 4)).unwrap_or_default();
         let (kind, length) = (self.head.get(4).copied(), number(9, 4));
         if length < self.head.len() as u64 {
-            return Err(odd("an event is shorter than its beginning"));
+            return Err(odd("an event is shorter than its header"));
         }
         let passes = match kind {
             Some(GTID) if self.head.len() < GTID_HEADER => {
