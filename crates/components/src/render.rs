@@ -11,7 +11,7 @@ pub fn render(template: &str, context: Value) -> String {
     // Block tags stand on lines of their own in the templates and leave nothing behind.
     match SyntaxConfig::builder().trim_blocks(true).lstrip_blocks(true).keep_trailing_newline(true).build() {
         Ok(syntax) => environment.set_syntax(syntax),
-        Err(error) => return format!("the template syntax is refused: {error:#}\n"),
+        Err(error) => return format!("invalid template syntax: {error:#}\n"),
     }
     environment
         .render_str(template, context)
