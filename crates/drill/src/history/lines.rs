@@ -66,10 +66,10 @@ impl History {
             let damaged = |reason: String| Damaged::Line { line: index + 1, reason };
             let line = serde_json::from_str(&text?).map_err(|e| damaged(e.to_string()))?;
             if complete {
-                return Err(damaged("it stands after the end".to_owned()));
+                return Err(damaged("unexpected data after the end marker".to_owned()));
             }
             if matches!(line, Line::Head(_)) != (index == 0) {
-                return Err(damaged("the clients are told in the first line, and only there".to_owned()));
+                return Err(damaged("the client list must be on the first line only".to_owned()));
             }
             match line {
                 Line::Head(head) => (history.drill, history.clients) = (head.drill, head.clients),

@@ -68,12 +68,12 @@ impl Traces {
                  sequence BIGINT UNSIGNED NOT NULL, host VARCHAR(255), KEY (writer, sequence)) ENGINE=InnoDB",
                 self.table
             );
-            at(target, target.address, "make a table", |c| c.query_drop(statement))?;
+            at(target, target.address, "create a table", |c| c.query_drop(statement))?;
         }
         if let Some(target) = &self.targets.coordination {
             let there = asked(target, "read keys", |g| g.some(&self.prefix, 1))?;
             if let Some(key) = there.first() {
-                let (what, reason) = ("begin without keys".to_owned(), format!("{key:?} is there already"));
+                let (what, reason) = ("check for leftover keys".to_owned(), format!("{key:?} already exists"));
                 return Err(Error::Coordination { what, reason });
             }
         }

@@ -137,12 +137,12 @@ impl Gateway {
 
     fn range(&mut self, body: &Json) -> Result<Range, Trouble> {
         let answer = self.ask("range", body)?;
-        serde_json::from_value(answer).map_err(|e| Trouble::Unknown(format!("an answer that cannot be read: {e}")))
+        serde_json::from_value(answer).map_err(|e| Trouble::Unknown(format!("cannot parse the response: {e}")))
     }
 
     fn ask(&mut self, call: &str, body: &Json) -> Result<Json, Trouble> {
         let Some((_, address)) = self.members.get(self.turn) else {
-            return Err(Trouble::NotSent("there is no member to ask".to_owned()));
+            return Err(Trouble::NotSent("no etcd member to query".to_owned()));
         };
         let answer = self.answer(&format!("https://{address}/v3/kv/{call}"), body);
         self.note(answer.as_ref().err());
@@ -208,9 +208,7 @@ fn after(prefix: &str) -> String {
 
 fn decode(key: &str) -> Result<String, Trouble> {
     let bytes = STANDARD.decode(key).ok();
-    bytes
-        .and_then(|b| String::from_utf8(b).ok())
-        .ok_or_else(|| Trouble::Unknown("a key that cannot be read".to_owned()))
+    bytes.and_then(|b| String::from_utf8(b).ok()).ok_or_else(|| Trouble::Unknown("cannot decode a key".to_owned()))
 }
 
 fn parse(prefix: &str, key: &Key) -> Result<(Value, u64), Trouble> {
@@ -220,7 +218,7 @@ fn parse(prefix: &str, key: &Key) -> Result<(Value, u64), Trouble> {
         .and_then(|n| n.split_once('/'))
         .and_then(|(writer, sequence)| Some(Value { writer: writer.parse().ok()?, sequence: sequence.parse().ok()? }));
     let version = key.version.as_u64().or_else(|| key.version.as_str()?.parse().ok());
-    value.zip(version).ok_or_else(|| Trouble::Unknown(format!("a key that is not the drill's: {name:?}")))
+    value.zip(version).ok_or_else(|| Trouble::Unknown(format!("key {name:?} does not belong to the drill")))
 }
 
 #[cfg(test)]
