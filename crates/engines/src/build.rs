@@ -45,7 +45,7 @@ pub fn build(output: &Path, recipe: &Recipe<'_>) -> Result<Carried, Error> {
     let beside = output.with_file_name(format!(".{name}.quorate-building"));
     // What an interrupted one has left.
     let _ = fs::remove_dir_all(&beside);
-    fs::create_dir(&beside).map_err(Error::file("cannot make the directory", &beside))?;
+    fs::create_dir(&beside).map_err(Error::file("cannot create the directory", &beside))?;
     let made = make(&beside, recipe).and_then(|file| {
         fs::rename(&file, output).map_err(Error::file("cannot move the image to", output))?;
         open(output)
@@ -119,7 +119,7 @@ fn add_services(recipe: &Recipe<'_>, names: &BTreeSet<String>, tree: &Path) -> R
 /// Makes a tree of packages and runs a script in it; the version of every package there.
 fn extract(recipe: &Recipe<'_>, names: &[&str], script: &str, tree: &Path) -> Result<BTreeMap<String, String>, Error> {
     let work = tree.with_extension("work");
-    fs::create_dir(&work).map_err(Error::file("cannot make the directory", &work))?;
+    fs::create_dir(&work).map_err(Error::file("cannot create the directory", &work))?;
     let script = format!("{}ON_HOSTS={CURRENT}/usr\n{script}", include_str!("tree.sh"));
     lab::root::extract(&work, (recipe.release, recipe.sources), names, &script, tree)
         .map_err(|error| explained(error, recipe.release))?;

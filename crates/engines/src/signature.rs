@@ -29,7 +29,7 @@ impl Key {
             let made = Ed25519KeyPair::generate_pkcs8(&SystemRandom::new()).map_err(|_| refused())?;
             if let Some(parent) = path.parent().filter(|p| !p.as_os_str().is_empty()) {
                 let made = DirBuilder::new().recursive(true).mode(0o700).create(parent);
-                made.map_err(Error::file("cannot make the directory", parent))?;
+                made.map_err(Error::file("cannot create the directory", parent))?;
             }
             let file = OpenOptions::new().create_new(true).write(true).mode(0o600).open(path);
             file.and_then(|mut file| file.write_all(made.as_ref()).and_then(|()| file.sync_all()))
