@@ -13,7 +13,7 @@ const LIMIT: Duration = Duration::from_millis(900);
 
 /// Why there was no answer.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the agent does not answer at {AGENT_SOCKET}: {0}")]
+#[error("the agent is not responding at {AGENT_SOCKET}: {0}")]
 pub struct Silent(String);
 
 /// This host's part in a replicated database, if it has one.
@@ -45,7 +45,7 @@ pub fn ask(ask: &Ask) -> Result<Told, Silent> {
 pub fn status() -> Result<Status, Silent> {
     match ask(&Ask::Status {})? {
         Told::Status(status) => Ok(*status),
-        Told::Accepted => Err(Silent("it answered another question".to_owned())),
+        Told::Accepted => Err(Silent("unexpected response type".to_owned())),
         Told::Refused(note) => Err(Silent(note.to_string())),
     }
 }

@@ -66,7 +66,7 @@ pub fn unprivileged(list: &[String], limit: Duration) -> Result<Output, Error> {
 
 fn listed(list: &[String], input: Option<&Secret>, ids: Option<(u32, u32)>, limit: Duration) -> Result<Output, Error> {
     let Some((program, args)) = list.split_first() else {
-        return Err(Error::Damaged("a command without a program".to_owned()));
+        return Err(Error::Damaged("the command is empty".to_owned()));
     };
     fed(program, &args.iter().map(String::as_str).collect::<Vec<_>>(), input, ids, limit)
 }
@@ -118,7 +118,7 @@ fn fed(
             Ok(None) if Instant::now() >= deadline => {
                 let _ = child.kill();
                 let _ = child.wait();
-                return Err(failed(format!("did not end within {} s", limit.as_secs()), String::new()));
+                return Err(failed(format!("timed out after {} s", limit.as_secs()), String::new()));
             }
             // Its pipes close a moment before it has ended, unless it has handed them on.
             Ok(None) if closed.recv_timeout(LONGEST_PAUSE) == Err(mpsc::RecvTimeoutError::Timeout) => {}

@@ -10,7 +10,7 @@ pub enum Error {
     File { what: &'static str, path: PathBuf, source: std::io::Error },
     #[error("`{program}` {outcome}: {message}")]
     Command { program: String, outcome: String, message: String },
-    #[error("the database refused: {0}")]
+    #[error("database error: {0}")]
     Sql(String),
     #[error("cannot roll back unacknowledged writes in the server's log: {0}")]
     Uncut(String),

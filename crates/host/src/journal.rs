@@ -28,7 +28,7 @@ pub fn append(store: &Store, run: &str, step: &str, outcome: Outcome) -> Result<
     let mut line = serde_json::to_vec(&entry).map_err(|e| Error::Damaged(e.to_string()))?;
     line.push(b'\n');
     let path = store.root().join(NAME);
-    fs::create_dir_all(store.root()).map_err(Error::file("cannot make the directory", store.root()))?;
+    fs::create_dir_all(store.root()).map_err(Error::file("cannot create the directory", store.root()))?;
     if fs::metadata(&path).is_ok_and(|m| m.len() > ROTATE_AT) {
         let _ = fs::rename(&path, store.root().join(PREVIOUS));
     }

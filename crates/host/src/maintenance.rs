@@ -31,11 +31,11 @@ pub fn note(store: &Store, me: &str, list: &Maintenance) -> Result<(), Error> {
     for own in [crate::etcd::own(), crate::etcd::of_kubernetes()].iter().filter(|_| list.has(me)) {
         if let Err(trouble) = hand_on_etcd(own, list) {
             // The others elect one by themselves when it stops.
-            tracing::warn!(?trouble, "etcd's lead stays here");
+            tracing::warn!(?trouble, "cannot transfer etcd leadership away from this host");
         }
     }
     if let Err(why) = crate::kubernetes::end_maintenance(me) {
-        tracing::warn!(%why, "the node is left to its keeper");
+        tracing::warn!(%why, "cannot uncordon the node; quorate-kube-keeper will retry");
     }
     Ok(())
 }

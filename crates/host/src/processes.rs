@@ -76,7 +76,7 @@ pub fn kill(unit: &str) {
         sleep(Duration::from_millis(2));
         if clock::now().saturating_sub(told) > Duration::from_secs(5) {
             told = clock::now();
-            tracing::warn!(unit, "was killed and is not gone yet");
+            tracing::warn!(unit, "the unit was killed, but its processes have not exited yet");
         }
     }
 }

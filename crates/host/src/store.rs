@@ -229,7 +229,7 @@ impl Store {
     fn write_bytes(&self, name: &str, bytes: &[u8]) -> Result<(), Error> {
         let path = self.root.join(name);
         if let Some(parent) = path.parent() {
-            fs::create_dir_all(parent).map_err(Error::file("cannot make the directory", parent))?;
+            fs::create_dir_all(parent).map_err(Error::file("cannot create the directory", parent))?;
             fs::set_permissions(&self.root, fs::Permissions::from_mode(0o711))
                 .map_err(Error::file("cannot protect", &self.root))?;
         }

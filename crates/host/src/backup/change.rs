@@ -231,7 +231,7 @@ impl Change {
             }
             match self.codes(session).and_then(|now| self.complete(session, staged, &now)) {
                 Ok(()) => return Ok(true),
-                Err(error) => tracing::warn!(%error, "what was loaded cannot be completed: the change is taken back"),
+                Err(error) => tracing::warn!(%error, "cannot finalize the loaded data; rolling back"),
             }
             self.reverse(session, staged)?;
         } else if left.phase == Phase::Changing {

@@ -277,7 +277,7 @@ fn run(schema: &str, script: &str) -> Result<(), Error> {
     let mut client = Running::start("mariadb", &arguments, &[], Stdio::piped(), Stdio::null())?;
     let written = client.stdin().map_or(Ok(0), |mut input| io::copy(&mut bytes.as_slice(), &mut input));
     client.end()?;
-    written.map(|_| ()).map_err(Error::file("cannot load through", SOCKET))
+    written.map(|_| ()).map_err(Error::file("cannot load data with", SOCKET))
 }
 
 #[cfg(test)]

@@ -146,7 +146,7 @@ fn awaited(name: &str) -> Result<OwnedFd, Error> {
 
 fn locked(name: &str, operation: FlockOperation) -> Result<Option<OwnedFd>, Error> {
     let directory = Path::new(wire::RUNTIME_DIR);
-    fs::create_dir_all(directory).map_err(Error::file("cannot make the directory", directory))?;
+    fs::create_dir_all(directory).map_err(Error::file("cannot create the directory", directory))?;
     let path = directory.join(name);
     let file = fs::OpenOptions::new()
         .create(true)

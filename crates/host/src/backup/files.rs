@@ -124,7 +124,7 @@ fn archive(context: &Context, top: &Path, name: &str) -> Result<u64, Error> {
             [&["--create", "--sparse", &top], excluded, &["--null", "--no-unquote", "--files-from=-"]].concat();
         let mut tar = tar::start(&arguments, Stdio::piped(), Stdio::piped())?;
         let (mut input, mut stream) =
-            tar.stdin().zip(tar.stdout()).ok_or_else(|| Error::Damaged("tar has no pipes".to_owned()))?;
+            tar.stdin().zip(tar.stdout()).ok_or_else(|| Error::Damaged("cannot open the pipes to tar".to_owned()))?;
         std::thread::spawn(move || input.write_all(&Vec::from_iter(paths).join(&0)));
         io::copy(&mut stream, &mut Counted(&mut sealer)).map_err(|error| target.failed(&error))?;
         tar::created(tar)
@@ -154,7 +154,7 @@ fn archive(context: &Context, top: &Path, name: &str) -> Result<u64, Error> {
 /// Gives a backup to tar, and waits for that; how many bytes it had.
 fn feed(context: &Context, backup: &Snapshot, identity: &Secret, mut tar: Running) -> Result<u64, Error> {
     let name = object(backup, ARCHIVE);
-    let mut input = Counted(tar.stdin().ok_or_else(|| Error::Damaged("tar has no input".to_owned()))?);
+    let mut input = Counted(tar.stdin().ok_or_else(|| Error::Damaged("cannot open the stdin of tar".to_owned()))?);
     let opened = seal::open(context.target.read(&name)?, &name, identity, &mut input);
     let opened = opened.and_then(|bytes| input.flush().map(|()| bytes).map_err(Broken::Io));
     drop(input);
@@ -231,7 +231,7 @@ pub(super) fn restore(
     progress::stage_of("load", bytes);
     // A rename replaces nothing but an empty directory.
     let unpacked = unpack(context, &backup, &identity, paths, &hidden)
-        .and_then(|files| fs::rename(files, &path).map_err(Error::file("cannot make", &path)));
+        .and_then(|files| fs::rename(files, &path).map_err(Error::file("cannot create", &path)));
     let _ = fs::remove_dir_all(&hidden);
     unpacked?;
     let list = path.join(MISSED);
@@ -250,8 +250,8 @@ fn unpack(
     hidden: &Path,
 ) -> Result<PathBuf, Error> {
     let files = hidden.join("files");
-    fs::DirBuilder::new().mode(0o700).create(hidden).map_err(Error::file("cannot make", hidden))?;
-    fs::DirBuilder::new().mode(0o755).create(&files).map_err(Error::file("cannot make", &files))?;
+    fs::DirBuilder::new().mode(0o700).create(hidden).map_err(Error::file("cannot create", hidden))?;
+    fs::DirBuilder::new().mode(0o755).create(&files).map_err(Error::file("cannot create", &files))?;
     let into = format!("--directory={}", files.display());
     feed(context, backup, identity, reading(&["--extract", &into], paths, Stdio::null())?)?;
     Ok(files)

@@ -77,7 +77,7 @@ pub(super) fn finished(context: &Context, staged: &Staged, change: &Change) -> R
     match proved(context, change) {
         Ok(()) => staged.remove(&mut session)?,
         Err(error) => {
-            tracing::warn!(%error, "what was replaced stays in the database");
+            tracing::warn!(%error, "verification failed; keeping the replaced data in the database");
             staged.enter(&mut session, true, Phase::Kept)?;
             let places = (0..change.homes.len()).map(|place| staged.replaced(place));
             restored.kept = Some(places.collect::<Vec<_>>().join(", "));

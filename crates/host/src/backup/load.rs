@@ -121,7 +121,7 @@ pub(super) fn load(
     drop(alive);
     // What was loaded serves: what fails now is no failure of that, and what was replaced is still there.
     leftovers::finished(context, &staged, &change).or_else(|error| {
-        tracing::warn!(%error, "what was replaced was not removed");
+        tracing::warn!(%error, "cannot remove the replaced data");
         let places = || (0..change.homes.len()).map(|place| staged.replaced(place)).collect::<Vec<_>>().join(", ");
         Ok(Restored { kept: (!change.go.is_empty()).then(places), ..change.restored })
     })
@@ -333,12 +333,12 @@ fn pour(dump: &[&str], to: &str) -> Result<(), Error> {
     let mut dump = Running::start("mariadb-dump", &dump, &[], Stdio::null(), Stdio::piped())?;
     let mut client = Running::start("mariadb", &client, &[], Stdio::piped(), Stdio::null())?;
     let (Some(mut output), Some(input)) = (dump.stdout(), client.stdin()) else {
-        return Err(Error::Damaged("mariadb-dump and mariadb were not connected".to_owned()));
+        return Err(Error::Damaged("cannot pipe mariadb-dump into mariadb".to_owned()));
     };
     let copied = io::copy(&mut output, &mut Counted(input));
     drop(output);
     client.end()?;
-    copied.map_err(Error::file("cannot load through", SOCKET))?;
+    copied.map_err(Error::file("cannot load data with", SOCKET))?;
     dump.end()
 }
 

@@ -30,7 +30,7 @@ fn write(noted: &Noted) {
     // Who asked for it is told in any case; a full disk must not end the restore that may be the way out.
     let text = serde_json::to_vec(noted).unwrap_or_default();
     if let Err(error) = store::replace(&file(), &text, 0o600) {
-        tracing::warn!(%error, "the restore was not noted");
+        tracing::warn!(%error, "cannot record the result of the restore");
     }
 }
 

@@ -124,7 +124,7 @@ impl Applying {
         let file = fs::File::open(&index).map_err(Error::file("cannot open", &index))?;
         resources::set_owner(&file, "mysql", "mysql")?;
         let source = format!("log{}", log.sequence);
-        let bytes = fs::metadata(&path).map_err(Error::file("cannot look at", &path))?.len();
+        let bytes = fs::metadata(&path).map_err(Error::file("cannot inspect", &path))?.len();
         session.change(&format!(
             "CHANGE MASTER {} TO MASTER_HOST='none', MASTER_USER='none', RELAY_LOG_FILE={}, RELAY_LOG_POS=4",
             literal(&source),

@@ -72,7 +72,7 @@ fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
         progress::stage("ship");
         // What the live server still holds belongs to the moment as well; where it is gone, what was shipped must do.
         if let Err(error) = ship::ship(context) {
-            tracing::warn!(%error, "the present binary log was not brought over");
+            tracing::warn!(%error, "cannot archive the current binary log");
         }
     }
     let binlogs = context.own(false).logs_for(&listed.record, context.binlogs()?);
@@ -86,7 +86,7 @@ fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
     let scratch = Scratch::new(listed.record.raw_bytes)?;
     progress::stage_of("unpack", listed.record.raw_bytes);
     let mut unpacking = scratch.unpack()?;
-    let mut input = unpacking.stdin().ok_or_else(|| Error::Damaged("mbstream has no input".to_owned()))?;
+    let mut input = unpacking.stdin().ok_or_else(|| Error::Damaged("cannot open the stdin of mbstream".to_owned()))?;
     let object = parsed.object("age");
     let opened = seal::open(context.target.read(&object)?, &object, identity, &mut Counted(&mut input));
     drop(input);

@@ -49,7 +49,7 @@ impl Drop for Safety<'_> {
         if !self.held
             && let Err(error) = take::remove(self.context, &self.name)
         {
-            tracing::warn!(%error, "a backup that is not needed is left");
+            tracing::warn!(%error, "cannot remove an unneeded safety backup");
         }
     }
 }

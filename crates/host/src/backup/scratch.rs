@@ -40,7 +40,7 @@ impl Scratch {
         // Preparing writes logs, and applying binary logs lets tables grow.
         room(bytes + bytes / 4 + SPARE)?;
         for directory in [scratch.root.clone(), scratch.data()] {
-            fs::create_dir_all(&directory).map_err(Error::file("cannot make the directory", &directory))?;
+            fs::create_dir_all(&directory).map_err(Error::file("cannot create the directory", &directory))?;
             resources::set_attributes(&directory, "mysql", "mysql", 0o700)?;
         }
         Ok(scratch)
@@ -154,7 +154,7 @@ impl Scratch {
 impl Drop for Scratch {
     fn drop(&mut self) {
         if let Err(error) = self.clear() {
-            tracing::warn!(%error, "a restored backup is left");
+            tracing::warn!(%error, "cannot remove a temporary restore");
         }
     }
 }
@@ -162,7 +162,7 @@ impl Drop for Scratch {
 /// Refuses to go on where there is less free space than this.
 fn room(needed: u64) -> Result<(), Error> {
     let parent = Path::new(wire::STATE_DIR);
-    let space = rustix::fs::statvfs(parent).map_err(|e| Error::file("cannot look at", parent)(e.into()))?;
+    let space = rustix::fs::statvfs(parent).map_err(|e| Error::file("cannot inspect", parent)(e.into()))?;
     let free = space.f_bavail.saturating_mul(space.f_frsize);
     if free >= needed {
         return Ok(());
@@ -201,7 +201,7 @@ fn give(directory: &Path) -> Result<(), Error> {
     let mut open = vec![directory.to_owned()];
     while let Some(path) = open.pop() {
         for entry in fs::read_dir(&path).map_err(Error::file("cannot read", &path))?.flatten() {
-            let kind = entry.file_type().map_err(Error::file("cannot look at", entry.path()))?;
+            let kind = entry.file_type().map_err(Error::file("cannot inspect", entry.path()))?;
             if kind.is_dir() {
                 open.push(entry.path());
             } else if kind.is_file() {

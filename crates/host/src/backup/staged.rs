@@ -222,7 +222,7 @@ impl Left {
         let mark = self.staged.mark(self.changed);
         let parts: Vec<String> = session.column(&format!("SELECT text FROM {mark} WHERE part > 0 ORDER BY part"))?;
         serde_json::from_str(&parts.concat())
-            .map_err(|e| Error::Damaged(format!("what {mark} says of a load that was cut off is damaged: {e}")))
+            .map_err(|e| Error::Damaged(format!("the record of an interrupted load in {mark} is damaged: {e}")))
     }
 }
 

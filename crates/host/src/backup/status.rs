@@ -104,9 +104,9 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
     status.place = context.target.place().or(status.place);
     let path = Path::new(STATUS);
     let directory = path.parent().unwrap_or(Path::new(wire::STATE_DIR));
-    fs::create_dir_all(directory).map_err(Error::file("cannot make the directory", directory))?;
+    fs::create_dir_all(directory).map_err(Error::file("cannot create the directory", directory))?;
     fs::set_permissions(directory, fs::Permissions::from_mode(0o755))
-        .map_err(Error::file("cannot open up", directory))?;
+        .map_err(Error::file("cannot set the permissions of", directory))?;
     let bytes = serde_json::to_vec_pretty(&status).map_err(|e| Error::Damaged(e.to_string()))?;
     store::replace(path, &bytes, 0o644)
 }

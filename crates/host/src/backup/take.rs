@@ -101,10 +101,10 @@ fn make(context: &Context, name: &BackupName, has: Has, held_until_s: Option<i64
     drop(session);
     // Worth having, and no reason to be without a backup.
     if let Err(error) = contents::write(context, name) {
-        tracing::warn!(%error, "which tables the backup has is not written down");
+        tracing::warn!(%error, "cannot record the backup's table list");
     }
     let _ = fs::remove_dir_all(DESCRIPTION);
-    fs::create_dir_all(DESCRIPTION).map_err(Error::file("cannot make the directory", DESCRIPTION))?;
+    fs::create_dir_all(DESCRIPTION).map_err(Error::file("cannot create the directory", DESCRIPTION))?;
     let object_name = name.object("age");
     let object = context.target.write(&object_name)?;
     let mut sealer = Sealer::new(object, &object_name, &context.credentials.recipient, &context.credentials.seal)
@@ -114,7 +114,7 @@ fn make(context: &Context, name: &BackupName, has: Has, held_until_s: Option<i64
     let target = format!("--target-dir={DESCRIPTION}");
     let arguments = ["--backup", "--stream=mbstream", "--user=root", &socket, &description, &target];
     let mut copy = Running::start("mariabackup", &arguments, &[], Stdio::null(), Stdio::piped())?;
-    let mut stream = copy.stdout().ok_or_else(|| Error::Damaged("mariabackup has no output".to_owned()))?;
+    let mut stream = copy.stdout().ok_or_else(|| Error::Damaged("cannot open the stdout of mariabackup".to_owned()))?;
     let copied = io::copy(&mut stream, &mut Counted(&mut sealer));
     // What it complains of is the cause, where it is the one that failed; a target that failed only breaks its pipe.
     drop(stream);

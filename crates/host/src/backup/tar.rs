@@ -84,7 +84,7 @@ pub(super) fn created(tar: Running) -> Result<Vec<String>, Error> {
     let of_a_file = |c: &&String| path(c).is_some() || c.contains(": Warning: ");
     let (of_files, others): (Vec<_>, Vec<_>) = complaints.iter().partition(of_a_file);
     match status.code() {
-        _ if complaints.len() == MOST => Err(failed(format!("has {MOST} complaints"), &of_files)),
+        _ if complaints.len() == MOST => Err(failed(format!("reported {MOST} errors"), &of_files)),
         Some(0 | 1) => Ok(of_files.into_iter().cloned().collect()),
         Some(2) if others.is_empty() && !of_files.is_empty() => Ok(complaints),
         _ => Err(failed(format!("failed ({status})"), &others)),

@@ -19,7 +19,8 @@ use crate::store::Store;
 const UNVERIFIED_S: i64 = 30 * 60;
 /// For the host before this one to begin, and for a mount after a boot.
 const FILES_WAIT: Duration = Duration::from_secs(120);
-const NOT_DUE: &str = "none is due: the latest was begun less than half a period ago. `quorate db backup` makes one";
+const NOT_DUE: &str =
+    "no backup is due: the latest started less than half an interval ago. To take one now, run `quorate db backup`";
 
 /// A scheduled backup: made by the first host whose turn it is.
 pub fn take_here() -> ExitCode {
@@ -27,7 +28,7 @@ pub fn take_here() -> ExitCode {
         let context = Context::load()?;
         let maker = live::maker(&context.config.host);
         let Some(patience) = backup::patience(&context.config.makers, &context.config.host, maker) else {
-            return Ok("this host's server does not serve; the others make it".to_owned());
+            return Ok("the database on this host is not serving; leaving the backup to the other hosts".to_owned());
         };
         std::thread::sleep(patience);
         status::noted_backup(&context, || {
@@ -41,10 +42,14 @@ pub fn take_here() -> ExitCode {
                 return Ok(NOT_DUE.to_owned());
             }
             let (made, gone) = take::take(&context, has, identity()?.as_ref())?;
-            let lacks = if made.record.without_primary { "; it may lack writes: no primary was reached" } else { "" };
-            let verified = if made.verified.is_some() { "and restored for a trial" } else { "not restored yet" };
+            let lacks = if made.record.without_primary {
+                "; the primary was unreachable, so recent writes may be missing"
+            } else {
+                ""
+            };
+            let verified = if made.verified.is_some() { "verified by a test restore" } else { "not verified yet" };
             Ok(format!(
-                "{} made, {} bytes, {verified}; {} removed{lacks}",
+                "{} created, {} bytes, {verified}; {} removed{lacks}",
                 made.record.name,
                 made.record.stored_bytes,
                 gone.len()
@@ -67,8 +72,8 @@ pub fn ship_here() -> ExitCode {
             status::noted_backup(&context, || take::verify(&context, &late.record.name, &identity))?;
         }
         Ok(shipped.map_or_else(
-            || "the server writes no binary logs".to_owned(),
-            |at_s| format!("binary logs are there until {}", backup::stamp(at_s)),
+            || "binary logging is disabled".to_owned(),
+            |at_s| format!("binary logs are archived up to {}", backup::stamp(at_s)),
         ))
     })
 }
@@ -77,7 +82,7 @@ pub fn ship_here() -> ExitCode {
 pub fn snapshots_here() -> ExitCode {
     told(|| {
         let context = Context::load()?;
-        status::noted(&context, || snapshots::take_if_due(&context)).map(|()| "no snapshot is owed".to_owned())
+        status::noted(&context, || snapshots::take_if_due(&context)).map(|()| "no snapshot is due".to_owned())
     })
 }
 
@@ -93,15 +98,11 @@ pub fn files_here() -> ExitCode {
         }
         let take = || {
             if !files::present(&context)?.is_due(files::own(&context), context.config.interval_s, now_s()) {
-                return Ok("none is due. `quorate storage backup` makes one".to_owned());
+                return Ok("no backup is due. To take one now, run `quorate storage backup`".to_owned());
             }
             let _turn = context::files_turn()?;
             let made = files::take(&context, identity()?.as_ref())?;
-            Ok(format!(
-                "{} made, {}",
-                made.name,
-                if made.verified.is_some() { "and read back" } else { "not read back" }
-            ))
+            Ok(format!("{} created, {}", made.name, if made.verified.is_some() { "verified" } else { "not verified" }))
         };
         let taken: Result<_, Error> = take();
         let failed = taken.as_ref().err().map(|error| FailedBackup { at_s: now_s(), why: error.note() });

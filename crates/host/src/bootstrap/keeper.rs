@@ -90,7 +90,8 @@ pub fn keep(take_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
     let keeper: &Keeper = Box::leak(Box::new(Keeper { depot: Depot::at(DIRECTORY), board: Mutex::new(board) }));
     let helpers =
         [Keeper::scrub, Keeper::repair, Keeper::knock, Keeper::point].map(|work| thread::spawn(move || work(keeper)));
-    let uploads = thread::spawn(move || take_uploads().unwrap_or_else(|error| tracing::error!(%error, "no uploads")));
+    let uploads =
+        thread::spawn(move || take_uploads().unwrap_or_else(|error| tracing::error!(%error, "cannot serve uploads")));
     let program = || fs::metadata(PROGRAM).ok().map(|file| file.ino());
     let (started_as, mut since) =
         (program(), Since { begun: Instant::now(), peer_served: None, fetched: None, worse: None });

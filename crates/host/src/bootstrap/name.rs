@@ -71,7 +71,7 @@ pub(super) fn point(name: &str, to: IpAddr, server: IpAddr, (ttl_s, key): (u32, 
     let (program, script) =
         (["nsupdate", "-t", "3", "-k", key].map(str::to_owned), update(name, &found, to, server, ttl_s));
     said(command::of_list(&program, Some(&Secret::new(script)), LIMIT).map_err(|error| error.to_string())?)?;
-    tracing::info!(name, %to, "the name is pointed");
+    tracing::info!(name, %to, "updated the DNS record");
     Ok(())
 }
 

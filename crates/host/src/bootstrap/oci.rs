@@ -173,7 +173,7 @@ pub(super) fn walk_for(
     for child in &chosen {
         let child = Manifest::read(&read(child)?)?;
         if child.config.is_none() {
-            return Err(Note::new("bundle-manifest").with("error", "an index within an index"));
+            return Err(Note::new("bundle-manifest").with("error", "nested image indexes are not supported"));
         }
         blobs.extend(child.blobs().cloned());
     }

@@ -38,7 +38,7 @@ pub(super) fn pass(depot: &Depot, since_s: Option<i64>, mut rest: impl FnMut(Dur
         };
         // It may have been replaced by a good one meanwhile.
         if damaged && path.metadata().is_ok_and(|now| now.ino() == before.ino()) {
-            tracing::warn!(%digest, "a blob is damaged, and is removed");
+            tracing::warn!(%digest, "removing a damaged blob");
             let stays = |error| Note::new("bootstrap-unsound").with("path", path.display()).with("error", error);
             depot.remove(&digest).map_err(stays)?;
         }

@@ -65,7 +65,7 @@ fn load(id: &str, rules: &str) -> Result<(), Error> {
     if tables()?.iter().filter(|t| t.ends_with(&format!(" {}", name(id)))).count() >= 2 {
         return Ok(());
     }
-    Err(Error::Damaged(format!("nftables took the tables {} and does not show them", name(id))))
+    Err(Error::Damaged(format!("nftables accepted the tables {} but does not list them", name(id))))
 }
 
 /// Stops ARP of a host that nobody shall hear where the interfaces send it. An older kernel cannot, and leaves the cut

@@ -24,7 +24,7 @@ const STEPS: (u64, u64) = (1 << 30, 1 << 10);
 
 /// Refuses a directory whose filesystem must not be filled. Returns the file that will fill it, and its device.
 pub fn check(store: &Store, directory: &Path, id: &str) -> Result<(PathBuf, u64), Error> {
-    let device = |path: &Path| fs::metadata(path).map(|m| m.dev()).map_err(Error::file("cannot look at", path));
+    let device = |path: &Path| fs::metadata(path).map(|m| m.dev()).map_err(Error::file("cannot inspect", path));
     let mount = mount_of(directory)?;
     let note = |code: Note| Error::Noted(code.with("directory", directory.display()).with("mount", mount.display()));
     let shared = ["/", "/etc", "/run", "/tmp", "/var/log"].map(Path::new);
@@ -42,8 +42,8 @@ pub fn check(store: &Store, directory: &Path, id: &str) -> Result<(PathBuf, u64)
 
 /// The root of the filesystem that a directory is on, as it is mounted.
 fn mount_of(directory: &Path) -> Result<PathBuf, Error> {
-    let look = |path: &Path| fs::metadata(path).map_err(Error::file("cannot look at", path));
-    let mut mount = fs::canonicalize(directory).map_err(Error::file("cannot look at", directory))?;
+    let look = |path: &Path| fs::metadata(path).map_err(Error::file("cannot inspect", path));
+    let mut mount = fs::canonicalize(directory).map_err(Error::file("cannot inspect", directory))?;
     let device = look(&mount)?.dev();
     while let Some(parent) = mount.parent().map(Path::to_owned) {
         if look(&parent)?.dev() != device {
@@ -55,7 +55,7 @@ fn mount_of(directory: &Path) -> Result<PathBuf, Error> {
 }
 
 fn free(mount: &Path) -> Result<u64, Error> {
-    let state = statvfs(mount).map_err(|e| Error::file("cannot look at", mount)(e.into()))?;
+    let state = statvfs(mount).map_err(|e| Error::file("cannot inspect", mount)(e.into()))?;
     Ok(state.f_bfree.saturating_mul(state.f_frsize))
 }
 

@@ -65,7 +65,7 @@ pub fn create(store: &Store, record: &Record) -> Result<Held, Error> {
     if let Ok(root) = File::open(store.root()) {
         let _ = root.sync_all();
     }
-    hold(store, id)?.ok_or_else(|| Error::Damaged(format!("the record of fault {id} was removed while it was made")))
+    hold(store, id)?.ok_or_else(|| Error::Damaged(format!("the record of fault {id} was removed during injection")))
 }
 
 /// Waits until nobody else works on a record; `None` when there is none any more.
@@ -77,7 +77,7 @@ pub fn hold(store: &Store, id: &str) -> Result<Option<Held>, Error> {
             other => other.map_err(Error::file("cannot open", &path))?,
         };
         flock(&lock, FlockOperation::LockExclusive).map_err(|e| Error::file("cannot lock", &path)(e.into()))?;
-        let held = lock.metadata().map_err(Error::file("cannot look at", &path))?;
+        let held = lock.metadata().map_err(Error::file("cannot inspect", &path))?;
         // While we waited it may have been removed, or recreated.
         if fs::metadata(&path).is_ok_and(|now| (now.dev(), now.ino()) == (held.dev(), held.ino())) {
             return Ok(store.read(&file(id))?.map(|record| Held { record, _lock: lock }));

@@ -31,10 +31,10 @@ pub fn arm(record: &Record) -> Result<(), Error> {
     let service = format!("{}.service", name(id));
     let path = Path::new(UNITS).join(&service);
     store::replace(&path, service_text(record, &program()?).as_bytes(), 0o644)?;
-    fs::create_dir_all(AT_BOOT).map_err(Error::file("cannot make the directory", AT_BOOT))?;
+    fs::create_dir_all(AT_BOOT).map_err(Error::file("cannot create the directory", AT_BOOT))?;
     let link = Path::new(AT_BOOT).join(&service);
     match symlink(&path, &link) {
-        Err(e) if e.kind() != ErrorKind::AlreadyExists => return Err(Error::file("cannot make the link", &link)(e)),
+        Err(e) if e.kind() != ErrorKind::AlreadyExists => return Err(Error::file("cannot create the link", &link)(e)),
         _ => {}
     }
     if let Ok(directory) = fs::File::open(AT_BOOT) {

@@ -126,7 +126,7 @@ fn shut_again(before: &Opened, now: Option<&Opened>) -> Result<(), Error> {
             for rule in frontends::ufw(&before.openings).iter().filter(|r| !wanted.contains(r)) {
                 // One that the operator has deleted is gone, and that is all.
                 if let Err(error) = ufw(&["delete"], rule, &[]) {
-                    tracing::warn!(%error, "a rule of ufw was not there any more");
+                    tracing::warn!(%error, "cannot delete a ufw rule; it may already be gone");
                 }
             }
             Ok(())

@@ -51,7 +51,7 @@ fn flush(directory: &Path) -> std::io::Result<()> {
 
 /// Makes a directory that everybody may look into, whatever this process keeps from others.
 fn open(path: &Path) -> Result<(), Error> {
-    fs::create_dir_all(path).map_err(Error::file("cannot make the directory", path))?;
+    fs::create_dir_all(path).map_err(Error::file("cannot create the directory", path))?;
     for path in path.parent().into_iter().chain([path]) {
         fs::set_permissions(path, fs::Permissions::from_mode(0o755)).map_err(Error::file("cannot open", path))?;
     }
@@ -186,7 +186,7 @@ fn set_up(root: &Path, setup: &Setup, before: Option<&Path>) -> Result<(), Error
             return Ok(());
         }
         let file = Path::new(wire::RUNTIME_DIR).join("engines.conf");
-        fs::create_dir_all(wire::RUNTIME_DIR).map_err(Error::file("cannot make the directory", wire::RUNTIME_DIR))?;
+        fs::create_dir_all(wire::RUNTIME_DIR).map_err(Error::file("cannot create the directory", wire::RUNTIME_DIR))?;
         fs::write(&file, text).map_err(Error::file("cannot write", &file))?;
         let name = file.display().to_string();
         let arguments: Vec<&str> = [&[WITHOUT_DYNAMIC_USERS, program], flag, &[&name]].concat();
@@ -232,7 +232,7 @@ fn copy(from: &Path, to: &Path, before: Option<&Path>) -> Result<(), Error> {
     let unreadable = || Error::file("cannot read", from);
     let kind = fs::symlink_metadata(from).map_err(unreadable())?.file_type();
     if kind.is_dir() {
-        fs::create_dir_all(to).map_err(Error::file("cannot make the directory", to))?;
+        fs::create_dir_all(to).map_err(Error::file("cannot create the directory", to))?;
         for entry in fs::read_dir(from).map_err(unreadable())?.flatten() {
             let name = entry.file_name();
             copy(&entry.path(), &to.join(&name), before.map(|b| b.join(&name)).as_deref())?;

@@ -52,7 +52,7 @@ pub fn receive(
     data: &[u8],
 ) -> Result<(u64, bool), Error> {
     if digest.len() != 64 || !digest.bytes().all(|b| b.is_ascii_hexdigit()) {
-        return Err(Error::Damaged("an image without a digest".to_owned()));
+        return Err(Error::Damaged("the image has no digest".to_owned()));
     }
     let (path, bytes) = (part(digest), at + data.len() as u64);
     open(Path::new(ENGINES))?;
@@ -97,7 +97,7 @@ fn part(digest: &str) -> PathBuf {
 }
 
 fn free() -> Result<u64, Error> {
-    let space = rustix::fs::statvfs(ENGINES).map_err(|e| Error::file("cannot look at", ENGINES)(e.into()))?;
+    let space = rustix::fs::statvfs(ENGINES).map_err(|e| Error::file("cannot inspect", ENGINES)(e.into()))?;
     Ok(space.f_bavail.saturating_mul(space.f_frsize))
 }
 
@@ -238,7 +238,7 @@ fn skeleton(root: &Path) -> Result<(), Error> {
     open(root)?;
     for path in BOUND.iter().chain(&["/dev", "/proc", "/sys", "/tmp"]) {
         let place = root.join(path.trim_start_matches('/'));
-        fs::create_dir_all(&place).map_err(Error::file("cannot make the directory", &place))?;
+        fs::create_dir_all(&place).map_err(Error::file("cannot create the directory", &place))?;
     }
     for name in INTO_USR {
         let link = root.join(name);

@@ -35,7 +35,7 @@ pub(super) fn of_abandoned(link: &mut Link, range: &Range) -> Result<(), Trouble
         let Some((_, runs)) = seen.to_fence().find(|(fenced, _)| **fenced == host) else { continue };
         // A keeper that is frozen may be about to start it.
         if !processes::runs(&keeper(&service)) && Unit::new(&service, &runs.unit).is_gone() {
-            tracing::info!(service, "no longer runs here, and the bricks are told");
+            tracing::info!(service, "the service has stopped on this host; releasing it on the bricks");
             release(link, &service, &seen)?;
         }
     }

@@ -24,7 +24,7 @@ pub(super) fn listens(address: SocketAddr, seen: &Path, notes: bool, is_ours: im
     match (listens, known) {
         (true, false) if notes => {
             if let Err(error) = std::fs::File::create(seen) {
-                tracing::warn!(%error, path = %seen.display(), "cannot note that the platform listens");
+                tracing::warn!(%error, path = %seen.display(), "cannot record that the platform is listening");
             }
             ProbeResult::good()
         }

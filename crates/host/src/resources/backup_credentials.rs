@@ -14,7 +14,7 @@ const MODE: u32 = 0o600;
 
 fn text(credentials: Option<&Credentials>) -> Result<String, Error> {
     let credentials =
-        credentials.ok_or_else(|| Error::Damaged("the step came without the secrets that it installs".to_owned()))?;
+        credentials.ok_or_else(|| Error::Damaged("the step is missing the secrets to install".to_owned()))?;
     serde_json::to_string(credentials).map_err(|e| Error::Damaged(e.to_string()))
 }
 

@@ -43,7 +43,7 @@ pub fn apply(store: &Store, cluster: &str, resource: &Wanted<'_>) -> Result<(), 
     match observe(resource.shows, resource.wanted)? {
         Difference::None => Ok(()),
         // It would be set again and again, with every run.
-        _ => Err(failed("changed nothing", &format!("{} does not print what is wanted", resource.shows.join(" ")))),
+        _ => Err(failed("changed nothing", &format!("{} does not print the expected value", resource.shows.join(" ")))),
     }
 }
 

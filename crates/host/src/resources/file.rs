@@ -29,7 +29,7 @@ pub fn owner_of(metadata: &fs::Metadata) -> (String, String) {
 pub fn set_owner(file: &fs::File, owner: &str, group: &str) -> Result<(), Error> {
     let (uid, gid) = ids(owner, group)?;
     nix::unistd::fchown(file, Some(uid), Some(gid))
-        .map_err(|e| Error::Damaged(format!("cannot give a file to {owner}:{group}: {e}")))
+        .map_err(|e| Error::Damaged(format!("cannot change a file's owner to {owner}:{group}: {e}")))
 }
 
 fn ids(owner: &str, group: &str) -> Result<(Uid, Gid), Error> {
@@ -94,7 +94,7 @@ fn masked(present: &Secret, wanted: &Secret, pieces: &[Piece]) -> Option<(String
 pub fn observe_directory(path: &Path, owner: &str, group: &str, mode: u32) -> Result<Difference, Error> {
     let Some(metadata) = metadata(path)? else { return Ok(Difference::Missing) };
     if !metadata.is_dir() {
-        return Err(Error::Damaged(format!("{} is in the way: it is not a directory", path.display())));
+        return Err(Error::Damaged(format!("{} exists but is not a directory", path.display())));
     }
     Ok(differs(attributes(&metadata, owner, group, mode)))
 }
@@ -110,7 +110,7 @@ fn metadata(path: &Path) -> Result<Option<fs::Metadata>, Error> {
     match fs::metadata(path) {
         Ok(metadata) => Ok(Some(metadata)),
         Err(e) if e.kind() == std::io::ErrorKind::NotFound => Ok(None),
-        Err(e) => Err(Error::file("cannot look at", path)(e)),
+        Err(e) => Err(Error::file("cannot inspect", path)(e)),
     }
 }
 
@@ -138,7 +138,7 @@ pub fn apply(
 ) -> Result<(), Error> {
     note_before(store, cluster, &format!("file:{}", path.display()), path)?;
     if let Some(parent) = path.parent() {
-        fs::create_dir_all(parent).map_err(Error::file("cannot make the directory", parent))?;
+        fs::create_dir_all(parent).map_err(Error::file("cannot create the directory", parent))?;
     }
     store::replace_with(path, content, mode, |file| set_owner(file, owner, group))
 }
@@ -170,7 +170,7 @@ pub fn apply_directory(
             }
         })
     })?;
-    fs::create_dir_all(path).map_err(Error::file("cannot make the directory", path))?;
+    fs::create_dir_all(path).map_err(Error::file("cannot create the directory", path))?;
     set_attributes(path, owner, group, mode)
 }
 
@@ -183,7 +183,7 @@ pub fn set_attributes(path: &Path, owner: &str, group: &str, mode: u32) -> Resul
 
 pub fn write_flag(path: &Path, content: &str) -> Result<(), Error> {
     if let Some(parent) = path.parent() {
-        fs::create_dir_all(parent).map_err(Error::file("cannot make the directory", parent))?;
+        fs::create_dir_all(parent).map_err(Error::file("cannot create the directory", parent))?;
     }
     store::replace(path, content.as_bytes(), 0o644)
 }

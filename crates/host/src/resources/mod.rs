@@ -229,7 +229,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         | Resource::TakeBack { .. } => act(resource),
         Resource::SecretFile { path, owner, group, mode, secret, around, value, .. } => {
             let value =
-                value.as_ref().ok_or_else(|| Error::Damaged(format!("the step came without the secret {secret}")))?;
+                value.as_ref().ok_or_else(|| Error::Damaged(format!("the step is missing the secret {secret}")))?;
             let content = with_secret(around.as_deref(), value);
             file::apply(store, cluster, path, content.expose().as_bytes(), owner, group, *mode)
         }
@@ -245,7 +245,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         Resource::SqlWriterTable => sql::apply_writer_table(store, cluster),
         Resource::Command { name, shows, wanted, sets, unsets, secret, value } => {
             if let (Some(secret), None) = (secret, value) {
-                return Err(Error::Damaged(format!("the step came without the secret {secret}")));
+                return Err(Error::Damaged(format!("the step is missing the secret {secret}")));
             }
             command::apply(
                 store,

@@ -39,7 +39,7 @@ pub fn update() -> Result<String, String> {
     let done = command::succeed("apt-get", &arguments, INSTALL).map_err(|e| e.to_string())?;
     let lists = command::succeed("apt-get", &["indextargets"], command::SHORT).map_err(|e| e.to_string())?;
     if lists.stdout.trim().is_empty() {
-        return Err("/etc/apt names no package source".to_owned());
+        return Err("no package source is configured in /etc/apt".to_owned());
     }
     Ok(done.stdout)
 }

@@ -32,7 +32,7 @@ pub fn apply(store: &Store, cluster: &str) -> Result<(), Error> {
     store.own(cluster, &format!("program:{PROGRAM}"), || Ok(Before::Nothing))?;
     let path = Path::new(PROGRAM);
     if let Some(parent) = path.parent() {
-        fs::create_dir_all(parent).map_err(Error::file("cannot make the directory", parent))?;
+        fs::create_dir_all(parent).map_err(Error::file("cannot create the directory", parent))?;
     }
     let temporary = path.with_extension("new");
     let _ = fs::remove_file(&temporary);

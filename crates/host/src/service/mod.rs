@@ -131,7 +131,7 @@ fn judged(name: &str, notes: bool) -> ProbeResult {
                 && notes
                 && let Err(error) = fs::File::create(&seen)
             {
-                tracing::warn!(%error, path = %seen.display(), "cannot note that the service has worked");
+                tracing::warn!(%error, path = %seen.display(), "cannot record the service's first successful health check");
             }
             ProbeResult::good()
         }

@@ -83,7 +83,7 @@ pub(crate) fn make(path: &Path) -> Result<(), Error> {
     if let Some(note) = in_the_way(path) {
         return Err(Error::Noted(note));
     }
-    fs::create_dir_all(path).map_err(Error::file("cannot make", path))?;
+    fs::create_dir_all(path).map_err(Error::file("cannot create", path))?;
     seal(path, true)
         .map_err(|e| Error::Noted(Note::new("mount-not-sealed").with("path", path.display()).with("error", e)))
 }

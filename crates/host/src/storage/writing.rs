@@ -147,7 +147,7 @@ pub fn wait() {
     crate::chroot::leave();
     if !probe().ok {
         tracing::warn!(
-            "waiting until the shared storage can be written on this host; `quorate status` says why it cannot"
+            "waiting for the shared storage to become writable on this host; run `quorate status` for the cause"
         );
     }
     while !probe().ok {

@@ -134,7 +134,7 @@ pub fn plain(error: ureq::Error) -> io::Error {
     match error {
         ureq::Error::Io(error) => error,
         ureq::Error::Timeout(_) => io::Error::new(io::ErrorKind::TimedOut, "no answer in time"),
-        ureq::Error::HostNotFound => io::Error::other("its name is not known to this host's resolver"),
+        ureq::Error::HostNotFound => io::Error::other("cannot resolve the host name"),
         ureq::Error::ConnectionFailed => io::Error::other("no connection"),
         ureq::Error::Rustls(error) => io::Error::other(TlsFailure(error)),
         other => io::Error::other(other.to_string().split("://").next().unwrap_or_default().to_owned()),

@@ -111,7 +111,7 @@ impl Target {
         };
         // It costs money, not data, and not every key may look for them.
         if let Err(error) = outcome {
-            tracing::warn!(%error, "interrupted uploads were not looked for");
+            tracing::warn!(%error, "cannot check for interrupted uploads");
         }
     }
 

@@ -75,7 +75,7 @@ impl Peer for Settings {
 pub fn answer(request: Request<&mut dyn Read>) -> Response<Vec<u8>> {
     let password = std::fs::read_to_string(UPLOAD_PASSWORD).ok().filter(|password| !password.is_empty());
     let (Ok(settings), Some(password)) = (settings(), password) else {
-        return Refusal::unsupported("this pair takes no uploads: see `bootstrap.uploads`").into();
+        return Refusal::unsupported("uploads are disabled on this registry: see `bootstrap.uploads`").into();
     };
     let (depot, account) = (Depot::at(DIRECTORY), Account::new(&password));
     Registry { depot: &depot, account: &account, peer: &settings, now_ms: now_ms() }.answer(request)

@@ -21,7 +21,8 @@ use crate::bootstrap::{Depot, hash};
 pub(super) const MOST_NAMES: usize = 10_000;
 /// Where nginx sends clients for a token.
 const TOKEN: &str = "/quorate/token";
-const NO_IMAGE: &str = "it is no image, nor an index of 1 to 64 images; BuildKit's cache needs `image-manifest=true`";
+const NO_IMAGE: &str =
+    "the manifest is neither an image nor an index of 1 to 64 images; BuildKit's cache needs `image-manifest=true`";
 const LONGEST_FORM: u64 = 16 << 10;
 
 type Answer = Result<Response<Vec<u8>>, Refusal>;
@@ -66,7 +67,11 @@ fn all_of(body: &mut dyn Read, longest: u64) -> Result<Vec<u8>, Refusal> {
     let mut bytes = Vec::new();
     body.take(longest + 1).read_to_end(&mut bytes).map_err(|error| Refusal::new(400, "MANIFEST_INVALID", error))?;
     if bytes.len() as u64 > longest {
-        return Err(Refusal::new(413, "SIZE_INVALID", format!("it may have {} KiB", longest >> 10)));
+        return Err(Refusal::new(
+            413,
+            "SIZE_INVALID",
+            format!("the request body exceeds the limit of {} KiB", longest >> 10),
+        ));
     }
     Ok(bytes)
 }
@@ -99,14 +104,14 @@ impl Registry<'_> {
             (_, TOKEN, _) => Ok(json_answer(&json!({ "token": token, "access_token": token }))),
             ("POST", OFFER, _) => self.offered(body),
             (.., Some((repository, ..))) if !is_repository(repository) => {
-                Err(Refusal::new(400, "NAME_INVALID", "a name has small letters, digits and `._-/`"))
+                Err(Refusal::new(400, "NAME_INVALID", "a name may contain only lower-case letters, digits and `._-/`"))
             }
             ("HEAD", _, Some((_, "blobs", which))) => self.has(&digest(which)?),
             ("POST", _, Some((repository, "blobs/uploads", ""))) => self.begin(repository, head, body),
             (_, _, Some((repository, "blobs/uploads", id))) => go_on(repository, self.depot.session(id)?, head, body),
             ("PUT", _, Some((repository, "manifests", which))) => self.put(repository, which, &all_of(body, LONGEST)?),
             ("DELETE", _, Some((repository, "manifests", which))) => self.delete(repository, which),
-            _ => Err(Refusal::unsupported("blobs go by themselves when their manifests are deleted")),
+            _ => Err(Refusal::unsupported("blobs are removed automatically when their manifests are deleted")),
         }
     }
 
@@ -123,7 +128,7 @@ impl Registry<'_> {
     /// Before gigabytes are sent in vain.
     fn is_open(&self) -> Result<(), Refusal> {
         if self.depot.current().is_none() {
-            return Err(Refusal::denied("the pair serves nothing before its first bundle: `quorate bootstrap push`"));
+            return Err(Refusal::denied("no bundle has been pushed yet: run `quorate bootstrap push`"));
         }
         self.peer.is_there()
     }
@@ -157,17 +162,21 @@ impl Registry<'_> {
     fn listed(&self) -> Result<Uploads, Refusal> {
         self.depot
             .uploads()
-            .ok_or_else(|| Refusal::denied("the list of uploads is damaged: `quorate bootstrap status`"))
+            .ok_or_else(|| Refusal::denied("the list of uploads is damaged: run `quorate bootstrap status`"))
     }
 
     fn put(&self, repository: &str, which: &str, bytes: &[u8]) -> Answer {
         self.is_open()?;
         let ((name, tag), top) = (Self::name(repository, which)?, hash::of(bytes));
         if tag.is_none() && digest(which)? != top {
-            return Err(Refusal::new(400, "DIGEST_INVALID", format!("its digest is {top}")));
+            return Err(Refusal::new(
+                400,
+                "DIGEST_INVALID",
+                format!("digest mismatch: the manifest's digest is {top}"),
+            ));
         }
         if self.bundled(&name)?.is_some_and(|signed| signed != top) {
-            return Err(Refusal::denied(format!("{name} comes from the signed bundle: take another tag")));
+            return Err(Refusal::denied(format!("{name} comes from the signed bundle: use another tag")));
         }
         let (is, listed) = (self.whole(&top, bytes)?, self.listed()?);
         let news = listed.with(repository, tag, &is, self.now_ms);
@@ -200,13 +209,19 @@ impl Registry<'_> {
             let said = note.args.values().cloned().collect::<Vec<_>>().join(" ");
             match note.code.as_str() {
                 ABSENT => Refusal::new(400, "MANIFEST_BLOB_UNKNOWN", said),
-                "bundle-foreign" => Refusal::new(400, "MANIFEST_INVALID", format!("it sends clients to {said}")),
+                "bundle-foreign" => {
+                    Refusal::new(400, "MANIFEST_INVALID", format!("the manifest references a foreign layer: {said}"))
+                }
                 _ => Refusal::new(400, "MANIFEST_INVALID", format!("{NO_IMAGE} ({said})")),
             }
         })?;
         sizes.extend(blobs.into_iter().map(|blob| (blob.digest, blob.size)));
         match self.depot.lacking(&sizes).into_keys().find(|digest| digest != top) {
-            Some(digest) => Err(Refusal::new(400, "MANIFEST_BLOB_UNKNOWN", format!("{digest}, with the size named"))),
+            Some(digest) => Err(Refusal::new(
+                400,
+                "MANIFEST_BLOB_UNKNOWN",
+                format!("blob {digest} is missing or differs from its declared size"),
+            )),
             None => Ok(Uploaded { image, sizes, tagged: false }),
         }
     }
@@ -219,7 +234,7 @@ impl Registry<'_> {
             return Err(Refusal::new(
                 404,
                 "MANIFEST_UNKNOWN",
-                "it is no upload of its own: it goes with its index or its bundle, if it is there",
+                "no such upload; a manifest that belongs to an index or a bundle cannot be deleted separately",
             ));
         }
         self.publish(&news).and_then(|()| respond(202, &[]))
@@ -233,7 +248,7 @@ impl Registry<'_> {
 
     fn offered(&self, body: &mut dyn Read) -> Answer {
         let news = serde_json::from_slice(&all_of(body, LONGEST_LIST)?).ok().filter(list::is_sound);
-        let news = news.ok_or_else(|| Refusal::new(400, "MANIFEST_INVALID", "it is no list of uploads"))?;
+        let news = news.ok_or_else(|| Refusal::new(400, "MANIFEST_INVALID", "invalid list of uploads"))?;
         let blobs = news.catalogue().sizes;
         self.depot.hold(blobs.keys())?;
         self.depot

@@ -30,14 +30,17 @@ impl Refusal {
 
     pub(super) fn without(peer: &str) -> Self {
         Self::denied(format!(
-            "uploads need both bootstrap hosts, and {peer} does not serve. Pulls go on. See `quorate bootstrap status`"
+            "{peer} is unavailable, and uploads need both bootstrap hosts. Pulls still work. See `quorate \
+             bootstrap status`"
         ))
     }
 
     pub(super) fn of_peer(peer: &str, status: u16, answer: &str) -> Self {
         let said = serde_json::from_str::<Value>(answer).unwrap_or_default();
         match said["errors"][0]["message"].as_str() {
-            Some(said) => Self::denied(format!("the other bootstrap host, {peer}, did not take it ({status}): {said}")),
+            Some(said) => {
+                Self::denied(format!("the other bootstrap host, {peer}, rejected the upload ({status}): {said}"))
+            }
             None => Self::without(peer),
         }
     }
@@ -47,13 +50,15 @@ impl From<Error> for Refusal {
     fn from(error: Error) -> Self {
         let said = |note: &Note, name: &str| note.args.get(name).cloned().unwrap_or_default();
         match &error {
-            Error::Noted(note) if note.code == "bootstrap-blob-differs" => {
-                Self::new(400, "DIGEST_INVALID", format!("what came as {} has another digest", said(note, "digest")))
-            }
+            Error::Noted(note) if note.code == "bootstrap-blob-differs" => Self::new(
+                400,
+                "DIGEST_INVALID",
+                format!("the uploaded content does not match digest {}", said(note, "digest")),
+            ),
             Error::Noted(note) if note.code == "bootstrap-no-room" => {
                 let [directory, free, needed] = ["directory", "free", "needed"].map(|name| said(note, name));
                 Self::denied(format!(
-                    "{directory} has {free} MiB free, and needs {needed}: delete images, or make room"
+                    "{directory} has {free} MiB free, and needs {needed}: delete images or free disk space"
                 ))
             }
             _ => Self::denied(format!("{error}. See `quorate bootstrap status`")),

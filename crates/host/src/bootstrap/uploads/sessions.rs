@@ -43,7 +43,13 @@ impl Depot {
     }
 
     pub(super) fn session(&self, id: &str) -> Result<Session<'_>, Refusal> {
-        let unknown = || Refusal::new(404, "BLOB_UPLOAD_UNKNOWN", "this upload has ended, or is on the other host");
+        let unknown = || {
+            Refusal::new(
+                404,
+                "BLOB_UPLOAD_UNKNOWN",
+                "this upload session has ended, or belongs to the other bootstrap host",
+            )
+        };
         let id = Digest::from_hex(id).ok_or_else(unknown)?;
         let path = self.sessions().join(id.hex());
         let file = File::options().read(true).append(true).open(&path).and_then(|file| file.lock().map(|()| file));

@@ -122,7 +122,7 @@ impl Client {
     fn always(&self, change: Change, deadline: Instant) -> Result<u64, Trouble> {
         match self.txn(&Txn { compares: vec![], changes: vec![change] }, deadline)? {
             Swap::Done(revision) => Ok(revision),
-            Swap::Changed => Err(Trouble::Silent("etcd refused what it was asked to do in any case".to_owned())),
+            Swap::Changed => Err(Trouble::Silent("etcd rejected an unconditional transaction".to_owned())),
         }
     }
 
@@ -237,7 +237,7 @@ impl Client {
 
 /// The first object of an answer: keep-alives are answered by a stream.
 fn understand<A: for<'de> Deserialize<'de>>(well: bool, text: &str) -> Result<A, Trouble> {
-    let damaged = |e: serde_json::Error| Trouble::Silent(format!("etcd's answer is not understood: {e}"));
+    let damaged = |e: serde_json::Error| Trouble::Silent(format!("cannot parse the response from etcd: {e}"));
     let first = serde_json::Deserializer::from_str(text).into_iter::<Value>().next();
     let answer = first.unwrap_or(Ok(Value::Null)).map_err(damaged)?;
     match (well, answer.get("error")) {
@@ -250,7 +250,8 @@ fn understand<A: for<'de> Deserialize<'de>>(well: bool, text: &str) -> Result<A,
 
 fn refusal(answer: &Value) -> Trouble {
     let Refusal { code, message } = serde_json::from_value(answer.clone()).unwrap_or_default();
-    let words = if message.is_empty() { "etcd refused without words".to_owned() } else { message };
+    let words =
+        if message.is_empty() { "etcd rejected the request without an error message".to_owned() } else { message };
     Trouble::Refused { code, words }
 }
 

@@ -75,7 +75,7 @@ fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &
             match members.iter().find(|m| m.name == name) {
                 Some(member) if member.learner => client.promote(&member.id, soon()),
                 Some(_) => Ok(()),
-                None => Err(Trouble::Silent("it has not come up yet".to_owned())),
+                None => Err(Trouble::Silent("the member has not started yet".to_owned())),
             }
         })
         .and_then(|()| allow_for_catching_up(unit, false)),

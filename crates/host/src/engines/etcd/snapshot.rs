@@ -58,7 +58,7 @@ impl Stream {
         }
         let Line { result, error } = serde_json::from_slice(&line)?;
         let Some(piece) = result else {
-            return Err(io::Error::other(format!("etcd broke off: {}", error.unwrap_or_default())));
+            return Err(io::Error::other(format!("etcd aborted the snapshot: {}", error.unwrap_or_default())));
         };
         STANDARD.decode(piece.blob).map(Some).map_err(io::Error::other)
     }
@@ -77,7 +77,12 @@ impl Read for Stream {
                     self.piece = io::Cursor::new(piece);
                 }
                 None if self.proof.clone().is_whole() => return Ok(0),
-                None => return Err(io::Error::new(io::ErrorKind::UnexpectedEof, "etcd's snapshot is not whole")),
+                None => {
+                    return Err(io::Error::new(
+                        io::ErrorKind::UnexpectedEof,
+                        "the etcd snapshot is incomplete or corrupt",
+                    ));
+                }
             }
         }
     }
@@ -146,7 +151,7 @@ fn open(path: &Path, empty: bool) -> Result<fs::File, Error> {
 }
 
 fn kept(path: &Path) -> Result<SnapshotReply, Error> {
-    let bytes = fs::metadata(path).map_err(Error::file("cannot look at", path))?.len();
+    let bytes = fs::metadata(path).map_err(Error::file("cannot inspect", path))?.len();
     Ok(SnapshotReply::Kept { path: path.to_owned(), bytes })
 }
 

@@ -72,7 +72,7 @@ fn marked(text: &str) -> String {
 /// Writes the seed into a pristine data directory; refuses any other.
 pub fn seed(member: &str, members: &[String], seed: Option<&GaleraSeed>) -> Result<(), Error> {
     let Some(seed) = seed else {
-        return Err(Error::Damaged("the step came without the identities that it seeds".to_owned()));
+        return Err(Error::Damaged("the step is missing the Galera member identities".to_owned()));
     };
     if formed() {
         return Err(Error::Noted(Note::new("galera-already-formed").with("host", member)));
@@ -97,7 +97,7 @@ pub fn seed(member: &str, members: &[String], seed: Option<&GaleraSeed>) -> Resu
         }
     }
     let Some(own) = seed.members.get(member) else {
-        return Err(Error::Damaged(format!("the seed does not name {member}")));
+        return Err(Error::Damaged(format!("the Galera bootstrap state does not list {member}")));
     };
     crate::mariadb::initialize_if_empty()?;
     let data = Path::new(DATA);

@@ -29,7 +29,7 @@ const NULL: [u32; 3] = [100_003, 4, 0];
 /// Always, in the end.
 pub fn serve(configuration: &Path, mount: &Path) -> Result<(), Error> {
     for directory in [FILES, STATE].map(|name| mount.join(name)) {
-        fs::create_dir_all(&directory).map_err(Error::file("cannot make", &directory))?;
+        fs::create_dir_all(&directory).map_err(Error::file("cannot create", &directory))?;
     }
     let path = Path::new(MOUNT_DIR).join(CLIENT);
     let text = without_strict_locks(&fs::read_to_string(&path).map_err(Error::file("cannot read", &path))?);
@@ -58,7 +58,7 @@ pub fn serve(configuration: &Path, mount: &Path) -> Result<(), Error> {
         }
     }
     let ended = server.wait().map_err(Error::file("cannot wait for", PROGRAM))?;
-    Err(Error::Damaged(format!("{PROGRAM} has ended: {ended}")))
+    Err(Error::Damaged(format!("{PROGRAM} exited: {ended}")))
 }
 
 /// nfs-ganesha is the only server and tracks its clients' locks itself, so they stay valid when bricks restart. With

@@ -39,7 +39,7 @@ pub(super) fn repair_if_due(data: &Path, repaired: &mut Option<PathBuf>) {
                 let _ = fs::remove_file(WAS_FULL);
             }
             Ok(false) => {}
-            Err(error) => tracing::warn!(%error, "links that are missing in the brick cannot be made"),
+            Err(error) => tracing::warn!(%error, "cannot create the brick's missing GFID links"),
         }
     }
 }
@@ -77,8 +77,8 @@ fn repair(data: &Path, changed_before: i64) -> io::Result<bool> {
             };
             match made {
                 Err(error) if error.kind() == io::ErrorKind::StorageFull => return Err(error),
-                Err(error) => tracing::warn!(%error, ?path, "not linked"),
-                Ok(()) => tracing::info!(?path, "a missing link was made"),
+                Err(error) => tracing::warn!(%error, ?path, "cannot create a GFID link"),
+                Ok(()) => tracing::info!(?path, "created a missing GFID link"),
             }
         }
     }

@@ -119,7 +119,7 @@ fn restart_for_a_new_brick(known: &mut BTreeMap<String, u64>, now: BTreeMap<Stri
     if *known != now {
         match command::succeed("systemctl", &["try-restart", "--no-block", HEAL_UNIT], command::SHORT) {
             Ok(_) => *known = now,
-            Err(error) => tracing::warn!(%error, "the self-heal daemon has not learnt of the new brick"),
+            Err(error) => tracing::warn!(%error, "the self-heal daemon has not detected the new brick"),
         }
     }
 }

@@ -34,7 +34,7 @@ pub(crate) fn keep() -> Option<Note> {
         return None;
     }
     let put = put_block(file, NAMES_MARKER, &names);
-    put.inspect(|()| tracing::warn!("the names of the bricks in /etc/hosts were changed, and are put back"))
+    put.inspect(|()| tracing::warn!("the brick entries in /etc/hosts were modified; restoring them"))
         .err()
         .map(|error| Note::new("mount-names").with_note("why", &error.note()))
 }
@@ -46,7 +46,7 @@ pub fn changed(client: i32) -> Result<(), Error> {
     let bricks: Vec<IpAddr> = configured()?.lines().filter_map(|line| line.split(' ').next()?.parse().ok()).collect();
     if let Err(error) = hang_up_on_all_but(client, &bricks, PORT) {
         // Before Linux 5.6.
-        tracing::warn!("cannot end the connection to a replaced brick ({error}), so the storage is remounted");
+        tracing::warn!("cannot close the connection to a replaced brick ({error}); remounting the storage");
         let _ = kill_process(client, Signal::TERM);
     }
     Ok(())

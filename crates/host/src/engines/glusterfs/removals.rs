@@ -217,8 +217,10 @@ fn blame(odd: &BTreeSet<(usize, PathBuf)>, places: &[usize], point: &Path) -> Re
     for (place, directory) in odd {
         let brick = subvolume(*place);
         match set.blame(&brick, directory) {
-            Ok(()) => tracing::info!(brick, ?directory, "its subdirectories differ from the others', and are healed"),
-            Err(error) => tracing::warn!(%error, brick, ?directory, "its subdirectories differ from the others'"),
+            Ok(()) => tracing::info!(brick, ?directory, "subdirectories differ between the bricks; healing them"),
+            Err(error) => {
+                tracing::warn!(%error, brick, ?directory, "subdirectories differ between the bricks, and healing cannot be started")
+            }
         }
     }
     Ok(())

@@ -127,7 +127,7 @@ fn spread_dns(api: &Api, awaited: bool) {
         if others.is_empty() { Ok(()) } else { Err(Note::new("kubernetes-no-dns")) }
     };
     if let Err(error) = patiently(if awaited { LIMIT / 8 } else { Duration::ZERO }, attempt) {
-        tracing::warn!("CoreDNS stays on one node: {error}");
+        tracing::warn!("cannot spread CoreDNS across nodes: {error}");
     }
 }
 

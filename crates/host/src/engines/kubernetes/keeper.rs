@@ -118,7 +118,7 @@ fn certificates(node: &Node) -> Result<(), Error> {
     if left(&written) < DUE {
         credentials::renew(&written.master, OffsetDateTime::now_utc())?;
     }
-    tracing::info!("the control plane restarts with its new certificates");
+    tracing::info!("restarting the control plane to load its new certificates");
     written.start()?;
     if turn.is_some() {
         Api::any_master().and_then(|api| RENEWAL.end(&api)).map_err(Error::Noted)?;

@@ -94,8 +94,7 @@ pub(super) fn is_enrolled() -> bool {
 }
 
 pub(super) fn enrol(issued: Option<&Issued>) -> Result<(), Error> {
-    let issued =
-        issued.ok_or_else(|| Error::Damaged("the step came without the certificate that it installs".to_owned()))?;
+    let issued = issued.ok_or_else(|| Error::Damaged("the step is missing the certificate to install".to_owned()))?;
     // The kubelet insists on a link, which it points to each certificate that it gets.
     let file = Path::new(KUBELET_IDENTITY).with_file_name("kubelet-client-first.pem");
     put(&file, format!("{}{}", issued.chain, issued.key.expose()).as_bytes(), 0o600)?;

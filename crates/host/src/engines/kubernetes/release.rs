@@ -106,7 +106,10 @@ fn download(from: &str, to: &Path) -> io::Result<()> {
     let mut file = File::options().write(true).create(true).truncate(true).mode(0o755).open(&fresh)?;
     let (digest, _) = hash::through(&mut open(from)?, &mut |piece| file.write_all(piece))?;
     if !sum.split_whitespace().next().is_some_and(|sum| sum.eq_ignore_ascii_case(digest.hex())) {
-        return Err(io::Error::other(format!("its SHA-256 is {}, not what its .sha256 says", digest.hex())));
+        return Err(io::Error::other(format!(
+            "checksum mismatch: SHA-256 {} differs from the .sha256 file",
+            digest.hex()
+        )));
     }
     file.sync_all()?;
     fs::rename(fresh, to)

@@ -24,7 +24,7 @@ pub(super) fn restart_containers(done: &mut Option<String>) -> Result<(), Error>
         let mut words = line.split_whitespace();
         let Some((id, process)) = words.next().zip(words.next()) else { continue };
         if mounts::of(process).iter().any(stale) {
-            tracing::info!("the container {id} restarts: the shared storage was remounted");
+            tracing::info!("the shared storage was remounted; restarting container {id}");
             // It can save nothing any more.
             tasks(&["kill", "--signal", "SIGKILL", id])?;
         }

@@ -185,7 +185,7 @@ pub(super) fn serve(node: &Node, served: &mut Served) -> Result<(), Error> {
     for claim in waiting(&api).map_err(Error::Noted)? {
         if let Some(key) = unsupported(&claim) {
             let message =
-                format!("volumes of the shared storage are empty directories: make the claim without `{key}`");
+                format!("shared storage volumes start as empty directories: create the claim without `{key}`");
             tell(&api, &claim, "unsupported", &message).map_err(Error::Noted)?;
             continue;
         }

@@ -35,7 +35,7 @@ const USES: u32 = 100;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Trouble {
     /// Nobody answers, or not in time. The session is over.
-    #[error("the server does not answer: {0}")]
+    #[error("the server is not responding: {0}")]
     Silent(String),
     /// The account is not there yet, or may not do this.
     #[error("access denied: {0}")]
@@ -49,7 +49,7 @@ pub enum Trouble {
     /// The table is not there yet.
     #[error("there is no such table: {0}")]
     Missing(String),
-    #[error("the server refused: {0}")]
+    #[error("the server returned an error: {0}")]
     Refused(String),
 }
 
@@ -81,7 +81,7 @@ impl From<mysql::Error> for Trouble {
             mysql::Error::IoError(e) => Self::Silent(e.to_string()),
             mysql::Error::DriverError(e) => Self::Silent(e.to_string()),
             mysql::Error::CodecError(e) => Self::Silent(e.to_string()),
-            mysql::Error::FromRowError(_) => Self::Refused("its answer is not understood".to_owned()),
+            mysql::Error::FromRowError(_) => Self::Refused("cannot parse the server's response".to_owned()),
             other => Self::Silent(other.to_string()),
         }
     }

@@ -34,7 +34,7 @@ fn connect() -> Result<Option<Conn>, Error> {
 }
 
 fn connected() -> Result<Conn, Error> {
-    connect()?.ok_or_else(|| Error::Sql(format!("nobody answers at {SOCKET}")))
+    connect()?.ok_or_else(|| Error::Sql(format!("the database is not responding at {SOCKET}")))
 }
 
 fn sql(e: mysql::Error) -> Error {
@@ -135,7 +135,7 @@ fn identified(auth: &SqlAuth) -> Result<(String, String), Error> {
             Ok(("mysql_native_password".to_owned(), native_hash(password.expose())))
         }
         SqlAuth::Password { name, value: None } => {
-            Err(Error::Damaged(format!("the step came without the password of the account {name}")))
+            Err(Error::Damaged(format!("the step is missing the password of the account {name}")))
         }
     }
 }

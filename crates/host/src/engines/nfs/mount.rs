@@ -49,7 +49,7 @@ pub(crate) fn forget() {
 /// Runs until it is stopped.
 pub fn keep(path: &Path) -> Result<(), Error> {
     let export: Export = configured(Path::new(CONFIGURATION))?;
-    fs::create_dir_all(DIRECTORY).map_err(Error::file("cannot make", Path::new(DIRECTORY)))?;
+    fs::create_dir_all(DIRECTORY).map_err(Error::file("cannot create", Path::new(DIRECTORY)))?;
     let mut last = Attempt { source: export.source(), point: None, failure: None };
     loop {
         if point::mounted().is_none() {
@@ -58,7 +58,7 @@ pub fn keep(path: &Path) -> Result<(), Error> {
             publish(ATTEMPT, &last)?;
             let failure = made.and_then(|()| super::attach(&export, path, &[])).err();
             if let Some(failure) = failure.as_ref().filter(|_| failure != last.failure) {
-                tracing::warn!("not mounted, and tried again every second: {failure}");
+                tracing::warn!("mount failed, retrying every second: {failure}");
             }
             last.failure = failure;
             publish(ATTEMPT, &last)?;

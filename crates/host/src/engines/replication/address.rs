@@ -64,7 +64,7 @@ impl Vip {
             return Ok(());
         }
         if let Err(error) = gate.refuse_at(self.address) {
-            tracing::warn!(%error, "clients of the address will wait longer");
+            tracing::warn!(%error, "cannot reject connections to the virtual IP; clients will take longer to reconnect");
         }
         self.leave()
     }

@@ -93,10 +93,12 @@ pub fn lead(session: &mut Session, epoch: u64, known: &mut Scheduled) -> Result<
             continue;
         }
         match put(session, event, status) {
-            Ok(()) => tracing::info!(event = ?event.name, status, "an event is as it was on the last primary"),
+            Ok(()) => {
+                tracing::info!(event = ?event.name, status, "restored a scheduled event to its state on the previous primary")
+            }
             Err(Trouble::Refused(why)) => {
                 known.left.insert(event.name.clone());
-                tracing::warn!(event = ?event.name, status, why, "an event cannot be put in the state that it had");
+                tracing::warn!(event = ?event.name, status, why, "cannot restore the state of a scheduled event");
             }
             Err(trouble) => return Err(trouble),
         }
@@ -108,7 +110,7 @@ pub fn lead(session: &mut Session, epoch: u64, known: &mut Scheduled) -> Result<
     }
     for name in work.unknown {
         if known.told.insert(name.clone()) {
-            tracing::warn!(event = ?name, "nobody knows whether this event was enabled: it stays off until `ALTER EVENT … ENABLE`");
+            tracing::warn!(event = ?name, "the previous state of this scheduled event is unknown: it stays disabled until `ALTER EVENT … ENABLE`");
         }
     }
     scheduler(session, epoch)

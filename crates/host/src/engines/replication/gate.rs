@@ -38,7 +38,8 @@ impl Gate {
     pub fn prepare(&self) -> Result<(), Error> {
         run(&self.rules())?;
         if let Err(error) = run(&self.refusal_rules()) {
-            tracing::warn!(%error, "clients of an address that moves will wait a second longer (this needs Linux 5.9)");
+            tracing::warn!(%error, "cannot install the reject rules (Linux 5.9 or later is required); clients will wait a second \
+             longer when the virtual IP moves");
         }
         Ok(())
     }
@@ -167,7 +168,8 @@ fn key(address: IpAddr) -> Vec<u8> {
 }
 
 fn change(changes: &[Change<'_>]) -> Result<(), Error> {
-    netlink::change(GATE, changes).map_err(|e| Error::Damaged(format!("the gate in front of the database: {e}")))
+    netlink::change(GATE, changes)
+        .map_err(|e| Error::Damaged(format!("cannot update the database's nftables rules: {e}")))
 }
 
 /// Carries a script out as one transaction.

@@ -64,7 +64,7 @@ fn up(site: &Site, session: &mut Option<Session>) -> Result<(Up, Option<Duration
     if let Some(filter) = read.source.as_ref().and_then(filter::of)
         && let Err(error) = filter::mark(&site.data_dir, &filter)
     {
-        tracing::warn!(%error, "the replica has a filter, and that cannot be noted");
+        tracing::warn!(%error, "cannot record that the replica has a replication filter");
     }
     // Recorded now, because the next change of source would add the transaction to `gtid_slave_pos`.
     if let Some(gtid) = read.errant_transaction()
@@ -72,9 +72,10 @@ fn up(site: &Site, session: &mut Option<Session>) -> Result<(Up, Option<Duration
     {
         tracing::warn!(%error, gtid, "cannot record an errant transaction");
     }
-    let unsure = || Trouble::Silent("the server was restarted under the look".to_owned());
+    let unsure = || Trouble::Silent("the server restarted during the health check".to_owned());
     let instance = instance::now(&site.unit).filter(|i| before.as_ref() == Some(i)).ok_or_else(unsure)?;
-    let up = read.judge(site, instance).ok_or_else(|| Trouble::Silent("its answers are not understood".to_owned()))?;
+    let up =
+        read.judge(site, instance).ok_or_else(|| Trouble::Silent("cannot parse the server's responses".to_owned()))?;
     let lag = read.lag(&up);
     Ok((up, lag, read.halted(site)))
 }

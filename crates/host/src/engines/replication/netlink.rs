@@ -198,7 +198,7 @@ fn exchange(protocol: SockProtocol, messages: &[u8], last: u32) -> io::Result<()
             }
         }
     }
-    Err(io::Error::new(io::ErrorKind::InvalidData, "the kernel has not said whether it was done"))
+    Err(io::Error::new(io::ErrorKind::InvalidData, "the kernel did not acknowledge the netlink request"))
 }
 
 /// Each answer's number and error; 0: none.

@@ -74,7 +74,8 @@ impl Tasks {
         if place::identity(&self.site.data_dir).is_none() {
             let data = self.site.data_dir.display();
             let said = format!(
-                "{data} holds no database; mount its disk, or, if that is new and empty, have `quorate apply` copy the data"
+                "{data} holds no database; mount its disk or, if the disk is new, run `quorate apply` to copy \
+                 the data"
             );
             return Err(Error::Damaged(said));
         }
@@ -99,7 +100,7 @@ impl Tasks {
         // its client as done if this were switched off.
         let waiting = session.status("Rpl_semi_sync_master_wait_sessions").map_err(sql_error)?;
         if waiting.values().any(|count| count != "0") {
-            return Err(Error::Sql("a commit waits for an acknowledgement here".to_owned()));
+            return Err(Error::Sql("a commit on this server is waiting for a semi-sync acknowledgement".to_owned()));
         }
         instance::renew()?;
         events::rest(&mut session).map_err(sql_error)?;
@@ -118,7 +119,7 @@ impl Tasks {
         sql(&mut session, "RESET SLAVE")?;
         sql(&mut session, &self.change_master(address))?;
         if let Some(filter) = status(&mut session)?.as_ref().and_then(filter::of) {
-            return Err(Error::Damaged(format!("nothing is applied while {filter} is set")));
+            return Err(Error::Damaged(format!("cannot apply the relay log while {filter} is set")));
         }
         sql(&mut session, "START SLAVE")?;
         copy::settled(&self.site.data_dir)
@@ -175,7 +176,7 @@ impl Tasks {
         stopped?;
         match threads(&mut session)? {
             Some(Threads { io: false, .. }) | None => Ok(()),
-            Some(_) => Err(Error::Sql("the receiving thread has not ended".to_owned())),
+            Some(_) => Err(Error::Sql("the replication I/O thread has not stopped".to_owned())),
         }
     }
 
@@ -183,7 +184,7 @@ impl Tasks {
         let mut session = open()?;
         // Only where it can be started again without anything being thrown away.
         if !threads(&mut session)?.is_some_and(|t| t.sql) {
-            return Err(Error::Sql("the applying thread does not run".to_owned()));
+            return Err(Error::Sql("the replication SQL thread is not running".to_owned()));
         }
         if on {
             // Whatever it confirms from now on is on disk, and so is all that came before.
@@ -213,7 +214,7 @@ impl Tasks {
         // Sessions of readers number their writes as when they began.
         end_sessions(&mut session)?;
         if clock::now() >= until {
-            return Err(Error::Sql("the lease ended before the server was opened".to_owned()));
+            return Err(Error::Sql("the lease expired before the server became writable".to_owned()));
         }
         sql(&mut session, "SET GLOBAL read_only = 0")
     }
@@ -238,7 +239,7 @@ impl Tasks {
         if let Some(source) = source
             && let Err(error) = self.gate.block_source(source)
         {
-            tracing::warn!(%error, "cannot refuse the source");
+            tracing::warn!(%error, "cannot block connections to the replication source");
         }
     }
 }
@@ -253,12 +254,14 @@ fn confirm(received: &Position) -> Result<(), Error> {
     let log: String = session.first("SELECT @@GLOBAL.gtid_binlog_pos").map_err(sql_error)?.unwrap_or_default();
     let log = log.parse::<Position>().map_err(|e| Error::Sql(e.to_string()))?;
     if !received.covers(&log) {
-        return Err(Error::Sql(format!("the log goes on to {log}, and the synchronous host has {received}")));
+        return Err(Error::Sql(format!(
+            "the binary log is at {log}, but the synchronous replica has only received {received}"
+        )));
     }
     for query in waiting {
         // It may be done already.
         if let Err(trouble) = session.change(&format!("KILL QUERY ID {query}")) {
-            tracing::info!(query, %trouble, "a commit that waited");
+            tracing::info!(query, %trouble, "cannot kill a waiting commit; it may have finished");
         }
     }
     Ok(())
@@ -283,7 +286,7 @@ fn flush_received(session: &mut Session) -> Result<(), Error> {
         }
         fs::File::open(directory)?.sync_all()
     };
-    flush().map_err(Error::file("flushing what was received in", directory))
+    flush().map_err(Error::file("flushing the relay logs in", directory))
 }
 
 /// What runs of a replica.
@@ -312,7 +315,7 @@ fn start_io(session: &mut Session, reconnect: bool) -> Result<(), Error> {
     let before = instance::renew()?;
     if !threads(session)?.is_some_and(|t| t.sql) {
         return instance::keep(&before).and(Err(Error::Sql(
-            "the applying thread does not run: what was received would be thrown away".to_owned(),
+            "the replication SQL thread is not running: the relay log would be discarded".to_owned(),
         )));
     }
     if reconnect {
@@ -322,7 +325,7 @@ fn start_io(session: &mut Session, reconnect: bool) -> Result<(), Error> {
     if threads(session)?.is_some_and(|t| t.sql) {
         return instance::keep(&before);
     }
-    tracing::warn!("the applying thread ended: what was received may have been thrown away");
+    tracing::warn!("the replication SQL thread stopped: the relay log may have been discarded");
     Ok(())
 }
 

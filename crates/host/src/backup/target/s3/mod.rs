@@ -55,7 +55,7 @@ impl Store {
         let (Some(access), Some(secret)) = (&credentials.access_key, &credentials.secret_key) else {
             return Err(Error::Noted(Note::new("backup-no-credentials")));
         };
-        let bad = |e: &dyn fmt::Display| Error::Damaged(format!("{endpoint} is no place of an S3 store: {e}"));
+        let bad = |e: &dyn fmt::Display| Error::Damaged(format!("{endpoint} is not a valid S3 endpoint: {e}"));
         let of = |style| {
             let url = endpoint.parse().map_err(|e| bad(&e))?;
             Bucket::new(url, style, bucket.to_owned(), region.to_owned()).map_err(|e| bad(&e))
@@ -104,7 +104,7 @@ impl Store {
             let url = action.sign(SIGNED_FOR);
             let body = self.answer(|| self.agent.get(url.as_str()).call())?;
             let page = ListObjectsV2::parse_response(&in_one_namespace(&body))
-                .map_err(|e| io::Error::other(format!("its listing cannot be read: {e}")))?;
+                .map_err(|e| io::Error::other(format!("cannot parse the bucket listing: {e}")))?;
             names.extend(page.contents.iter().filter_map(|o| o.key.strip_prefix(&self.prefix)).map(str::to_owned));
             token = page.next_continuation_token;
             if token.is_none() {

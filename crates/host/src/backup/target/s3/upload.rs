@@ -50,14 +50,14 @@ impl<'a> Writing<'a> {
                 let url = CreateMultipartUpload::new(store.bucket(), credentials, &self.key).sign(SIGNED_FOR);
                 let body = store.answer(|| store.agent.post(url.as_str()).send_empty())?;
                 let answer = CreateMultipartUpload::parse_response(&in_one_namespace(&body))
-                    .map_err(|e| io::Error::other(format!("its answer cannot be read: {e}")))?;
+                    .map_err(|e| io::Error::other(format!("cannot parse the response: {e}")))?;
                 self.upload.insert(answer.upload_id().to_owned()).clone()
             }
         };
-        let number = u16::try_from(self.tags.len() + 1).map_err(|_| io::Error::other("it is too large"))?;
+        let number = u16::try_from(self.tags.len() + 1).map_err(|_| io::Error::other("the object is too large"))?;
         let response = store.put(store.bucket().upload_part(credentials, &self.key, number, &upload), &self.buffer)?;
         let tag = response.headers().get("etag").and_then(|t| t.to_str().ok());
-        self.tags.push(tag.ok_or_else(|| io::Error::other("it did not name the part that it got"))?.to_owned());
+        self.tags.push(tag.ok_or_else(|| io::Error::other("the response to a part upload has no ETag"))?.to_owned());
         self.sent += self.buffer.len() as u64;
         self.buffer.clear();
         Ok(())

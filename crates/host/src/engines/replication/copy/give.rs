@@ -45,10 +45,10 @@ impl Drop for Turn {
 
 /// Answers one connection. Blocking, for as long as the copy takes.
 pub fn give(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> {
-    let failed = Error::file("giving a copy to", "another host");
+    let failed = Error::file("sending a data copy to", "another host");
     let peer = stream.peer_addr().map_err(failed)?.ip().to_canonical();
     if !site.others().any(|a| a == peer) {
-        return Err(Error::Damaged(format!("{peer} asked for a copy of the data and is no database host")));
+        return Err(Error::Damaged(format!("{peer} requested a data copy but is not a database host")));
     }
     let through = || -> Result<Result<(), Error>, io::Error> {
         stream.set_read_timeout(Some(PATIENCE))?;
@@ -62,7 +62,7 @@ pub fn give(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> 
         let mut asked = [0];
         tls.read_exact(&mut asked)?;
         if !is_at(&tls.conn, peer) {
-            return Ok(Err(Error::Damaged(format!("{peer} asked for a copy with another host's certificate"))));
+            return Ok(Err(Error::Damaged(format!("{peer} requested a data copy with another host's certificate"))));
         }
         if asked == [logs::LOGS] {
             logs::give(&mut tls)?;
@@ -70,7 +70,7 @@ pub fn give(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> 
             return tls.flush().map(Ok);
         }
         let Some(_turn) = Turn::take() else {
-            say(&mut tls, &Head::Refused("a copy is being given to another host".to_owned()))?;
+            say(&mut tls, &Head::Refused("a data copy to another host is in progress".to_owned()))?;
             return Ok(Ok(()));
         };
         say(&mut tls, &Head::Coming { bytes: size(&site.data_dir) })?;
@@ -89,7 +89,7 @@ pub fn give(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> 
             End::Failed(why) => Err(Error::Damaged(format!("mariabackup: {why}"))),
         })
     };
-    through().map_err(Error::file("giving a copy to", peer.to_string()))?
+    through().map_err(Error::file("sending a data copy to", peer.to_string()))?
 }
 
 /// Sends mariabackup's stream; the inner error is mariabackup's, the outer one the connection's.
@@ -131,13 +131,13 @@ fn attend(running: &Mutex<Option<u32>>, other_end: &TcpStream) {
         let running = running.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(pid) = *running else { return };
         if !quiet {
-            tracing::warn!("the host that asked for a copy is gone");
+            tracing::warn!("the host that requested the data copy disconnected");
             let _ = i32::try_from(pid).map(|pid| kill(Pid::from_raw(pid), Signal::SIGKILL));
             return;
         }
         drop(running);
         if let Err(trouble) = let_on() {
-            tracing::warn!(%trouble, "nobody knows whether commits keep the backup waiting");
+            tracing::warn!(%trouble, "cannot check whether pending commits are blocking the data copy");
         }
     }
 }
@@ -151,7 +151,10 @@ fn let_on() -> Result<(), Trouble> {
         WHERE STATE LIKE 'Waiting for semi-sync ACK%' AND TIME_MS > 5000 AND EXISTS \
         (SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE = 'Waiting for backup lock' AND INFO LIKE 'BACKUP STAGE%')";
     for id in session.column::<u64>(waiting)? {
-        tracing::warn!(id, "a commit that waits for a replica keeps the backup for the replica waiting");
+        tracing::warn!(
+            id,
+            "a commit waiting for a semi-sync acknowledgement is blocking the data copy; killing its connection"
+        );
         match session.change(&format!("KILL HARD CONNECTION {id}")) {
             Ok(_) | Err(Trouble::Refused(_)) => {}
             Err(trouble) => return Err(trouble),

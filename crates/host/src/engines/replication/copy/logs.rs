@@ -67,7 +67,7 @@ pub(super) fn give(to: &mut (impl Read + Write)) -> io::Result<()> {
 fn present() -> Result<Vec<(Log, PathBuf)>, Error> {
     let mut session = Session::open(super::give::PATIENCE)?;
     if !is_current(&mut session)? {
-        return Err(Error::Damaged("this server does not have what is written now, either".to_owned()));
+        return Err(Error::Damaged("this server is not up to date either".to_owned()));
     }
     let logs = closed(&mut session)?.unwrap_or_default();
     Ok(logs.into_iter().map(|(from_s, sequence, to_s, path)| (Log { from_s, sequence, to_s }, path)).collect())
@@ -87,7 +87,7 @@ pub fn fetch_logs(
     match hear(&mut tls).map_err(failed)? {
         Head::Logs => {}
         Head::Refused(why) => return Err(failed(io::Error::other(why))),
-        Head::Coming { .. } => return Err(failed(io::Error::other("its agent is of an older version"))),
+        Head::Coming { .. } => return Err(failed(io::Error::other("its agent runs an older version"))),
     }
     while let Some(log) = hear::<Option<Log>>(&mut tls).map_err(failed)? {
         let mut content = Content { from: &mut tls, piece: Vec::new(), at: 0, ended: false };

@@ -72,7 +72,7 @@ pub(super) fn failed(what: &str, donor: &Donor, error: &io::Error) -> Error {
 /// Refuses a copy that would fill the disk under the data.
 fn room(directory: &Path, bytes: u64) -> Result<(), Error> {
     let disk = rustix::fs::statvfs(directory)
-        .map_err(|e| Error::file("asking for free space at", directory)(io::Error::from(e)))?;
+        .map_err(|e| Error::file("checking the free space at", directory)(io::Error::from(e)))?;
     let free = disk.f_bavail.saturating_mul(disk.f_frsize);
     let needed = bytes.saturating_add(bytes / 10).saturating_add(SPARE);
     if free >= needed {
@@ -121,8 +121,7 @@ fn ready(new: &Path, data: &Path) -> Result<(), Error> {
     let target = format!("--target-dir={}", new.display());
     command::succeed("mariabackup", &["--prepare", &target], PREPARE)?;
     let info = INFO.iter().find_map(|name| fs::read_to_string(new.join(name)).ok()).unwrap_or_default();
-    let position =
-        gtid(&info).ok_or_else(|| Error::Damaged("the copy does not say how far its log goes".to_owned()))?;
+    let position = gtid(&info).ok_or_else(|| Error::Damaged("the data copy has no binary log position".to_owned()))?;
     let path = new.join(POSITION);
     fs::write(&path, position.to_string()).map_err(Error::file("writing", path))?;
     place::mark(new)?;
@@ -133,8 +132,8 @@ fn ready(new: &Path, data: &Path) -> Result<(), Error> {
             let _ = fs::copy(entry.path(), new.join(&name));
         }
     }
-    let owner = fs::metadata(data).map_err(Error::file("looking at", data))?;
-    own(new, &owner).map_err(Error::file("giving to the server", new))?;
+    let owner = fs::metadata(data).map_err(Error::file("inspecting", data))?;
+    own(new, &owner).map_err(Error::file("changing the owner of", new))?;
     rustix::fs::sync();
     Ok(())
 }
