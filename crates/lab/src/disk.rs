@@ -108,7 +108,7 @@ pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, logins: &Logins)
         let file = fs::File::create_new(&image).doing("cannot write", &image)?;
         // Takes space on the machine's disk only as it is written to.
         file.set_len(filesystem.mib << 20).doing("cannot write", &image)?;
-        run("making a host's filesystem", "mkfs.ext4", &["-q", "-F", &image.to_string_lossy()], &[])?;
+        run("creating a host's filesystem", "mkfs.ext4", &["-q", "-F", &image.to_string_lossy()], &[])?;
     }
     // Directories must look as the root's do: an overlay shows the upper one's owner and mode.
     let dirs = ["etc", "etc/ssh", "home", "home/ops", "root", "root/.ssh", "home/ops/.ssh"];
@@ -151,7 +151,7 @@ pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, logins: &Logins)
 /// Makes an ed25519 key pair and returns its public half.
 fn keygen(key: &Path, comment: &str) -> Result<String> {
     let path = key.to_string_lossy();
-    run("making an SSH key", "ssh-keygen", &["-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", &path], &[])?;
+    run("generating an SSH key", "ssh-keygen", &["-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", &path], &[])?;
     let public = key.with_extension("pub");
     fs::read_to_string(&public).doing("cannot read", &public)
 }

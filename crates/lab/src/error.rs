@@ -28,7 +28,8 @@ pub enum Error {
     NoCgroup,
 
     #[error(
-        "no package source for Debian {suite} (component main) in /etc/apt/sources.list or /etc/apt/sources.list.d; the lab's root is made from this machine's own Debian sources"
+        "no package source for Debian {suite} (component main) in /etc/apt/sources.list or \
+         /etc/apt/sources.list.d; the lab's root filesystem is built from this machine's Debian sources"
     )]
     NoSources { suite: &'static str },
 

@@ -107,7 +107,7 @@ fn quoted(name: &str) -> String {
 
 /// Makes the network be as the state says.
 pub fn apply(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> Result<()> {
-    run("changing who reaches whom in the lab", "nft", &["-f", "-"], ruleset(names, hosts, cuts).as_bytes())?;
+    run("updating the lab's network partitions", "nft", &["-f", "-"], ruleset(names, hosts, cuts).as_bytes())?;
     Ok(())
 }
 

@@ -52,7 +52,7 @@ pub fn create_bridge(names: &Names, subnet: Ipv4Net, operator: Ipv4Addr, owner: 
          link set dev {bridge} up\n",
         owner.display()
     );
-    run("making the lab's bridge", "ip", &["-batch", "-"], script.as_bytes())?;
+    run("creating the lab's bridge", "ip", &["-batch", "-"], script.as_bytes())?;
     Ok(())
 }
 
@@ -61,7 +61,7 @@ pub fn create_bridge(names: &Names, subnet: Ipv4Net, operator: Ipv4Addr, owner: 
 pub fn lay_cable(names: &Names, index: usize) -> Result<()> {
     let (link, bridge) = (names.link(index), names.bridge());
     let script = format!("tuntap add dev {link} mode tap\nlink set dev {link} master {bridge} up\n");
-    run("laying a network cable", "ip", &["-batch", "-"], script.as_bytes())?;
+    run("creating a network interface", "ip", &["-batch", "-"], script.as_bytes())?;
     Ok(())
 }
 
@@ -111,7 +111,7 @@ pub fn raise_limits() {
         if now.is_some_and(|n| n < floor)
             && let Err(error) = fs::write(&path, floor.to_string())
         {
-            tracing::warn!(key, floor, %error, "cannot raise a limit of this machine: labs with many hosts may fail");
+            tracing::warn!(key, floor, %error, "cannot raise a kernel limit on this machine: labs with many hosts may fail");
         }
     }
 }

@@ -41,7 +41,7 @@ pub(crate) fn wait(lab: &Lab, hosts: &[HostState], deadline: Duration) -> Result
             *stage = observe(host, cgroup, reachable, *stage, start.elapsed());
             let why = match stage {
                 Stage::Ready => continue,
-                Stage::Dead => "it ended",
+                Stage::Dead => "it exited",
                 _ if start.elapsed() < limit => continue,
                 Stage::Launching => "its systemd did not start",
                 Stage::Booting => "its sshd does not listen yet",

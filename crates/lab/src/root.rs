@@ -93,7 +93,7 @@ fn build(site: &Site, release: Release, bare: bool, root: &Path) -> Result<()> {
         fs::remove_dir_all(&work).doing("cannot remove the remains of an interrupted build", &work)?;
     }
     make_dir(&work, 0o755)?;
-    tracing::info!(root = %root.display(), "building the lab's root, once per recipe: about a minute");
+    tracing::info!(root = %root.display(), "building the lab's root filesystem (about a minute, first use only)");
 
     let sources = sources(&work, release)?;
     let (packages, customize) = recipe(bare);
@@ -108,12 +108,12 @@ fn build(site: &Site, release: Release, bare: bool, root: &Path) -> Result<()> {
     args.push(format!("--customize-hook={}", customize.display()));
     args.extend([release.suite().to_owned(), tree.display().to_string(), sources.display().to_string()]);
     let args: Vec<&str> = args.iter().map(String::as_str).collect();
-    run("building the lab's root", "mmdebstrap", &args, &[])?;
+    run("building the lab's root filesystem", "mmdebstrap", &args, &[])?;
 
     fs::set_permissions(&tree, fs::Permissions::from_mode(0o755)).doing("cannot change the mode of", &tree)?;
-    fs::rename(&tree, root).doing("cannot move the finished root to", root)?;
+    fs::rename(&tree, root).doing("cannot move the root filesystem to", root)?;
     fs::remove_dir_all(&work).doing("cannot remove", &work)?;
-    tracing::info!(seconds = started.elapsed().unwrap_or_default().as_secs(), "the lab's root is built");
+    tracing::info!(seconds = started.elapsed().unwrap_or_default().as_secs(), "built the lab's root filesystem");
     Ok(())
 }
 
@@ -287,7 +287,7 @@ fn prune(site: &Site, current: &Path) {
     for root in roots.into_iter().skip(KEEP).filter(|root| !needed(root)) {
         let _ = fs::remove_file(marker(&root));
         if let Err(error) = fs::remove_dir_all(&root) {
-            tracing::warn!(root = %root.display(), %error, "cannot remove an old root of the lab");
+            tracing::warn!(root = %root.display(), %error, "cannot remove an old lab root filesystem");
         }
     }
 }

@@ -32,7 +32,7 @@ impl Lab {
         for host in &self.state.hosts {
             let (own, kept) = (Disk::of(&self.dir, host.index), Disk::of(to, host.index));
             make_dir(kept.upper.parent().unwrap_or(to), 0o755)?;
-            fs::rename(&own.upper, &kept.upper).doing("cannot move to where it is kept", &own.upper)?;
+            fs::rename(&own.upper, &kept.upper).doing("cannot save the disk", &own.upper)?;
             fs::remove_dir_all(&own.work).doing("cannot remove", &own.work)?;
             own.create()?;
         }
@@ -56,7 +56,7 @@ pub(crate) fn go_on(lab_dir: &Path, state: &State, saved: &Path) -> Result<()> {
 fn shrink(saved: &Path) -> Result<()> {
     let path = saved.to_string_lossy();
     let large = [&*path, "-type", "f", "-size", "+4M", "-exec", "fallocate", "--dig-holes", "{}", ";"];
-    run("making saved disks smaller", "find", &large, &[]).map(drop)
+    run("shrinking the saved disks", "find", &large, &[]).map(drop)
 }
 
 /// Copies the key and the password that the hosts accept.

@@ -86,11 +86,11 @@ pub(crate) fn lock_dir(path: &Path) -> Result<File> {
     loop {
         let file = File::open(path).doing("cannot open", path)?;
         FileExt::lock_exclusive(&file).doing("cannot lock", path)?;
-        let held = file.metadata().doing("cannot look at", path)?;
+        let held = file.metadata().doing("cannot inspect", path)?;
         // While we waited the directory may have been removed, and made again by somebody else.
         match fs::metadata(path) {
             Ok(now) if (now.dev(), now.ino()) != (held.dev(), held.ino()) => {}
-            other => return other.map(|_| file).doing("cannot look at", path),
+            other => return other.map(|_| file).doing("cannot inspect", path),
         }
     }
 }

@@ -176,7 +176,7 @@ pub fn supervise(site: &Site) -> Result<()> {
     let named = std::env::var(ORDER).unwrap_or_default();
     let (lab, id) = named.split_once('/').unwrap_or((&named, ""));
     let path = path_of(&site.lab_dir(lab), id);
-    let file = File::open(&path).doing("cannot open the order", &path)?;
+    let file = File::open(&path).doing("cannot open the fault's undo record", &path)?;
     FileExt::lock_exclusive(&file).doing("cannot lock", &path)?;
     let start = Instant::now();
     let order: Order = serde_json::from_reader(&file).map_err(std::io::Error::from).doing("cannot read", &path)?;

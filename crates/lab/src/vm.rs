@@ -93,7 +93,7 @@ pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, kernel: &Kernel)
     );
     let (mount, image) = (disk.mount.to_string_lossy(), files.disk.to_string_lossy());
     let args = ["--mount", "--propagation", "private", "sh", "-c", MAKE_DISK, "make-disk", &layers, &mount, &image];
-    run("making the disk of an emulated host", "unshare", &args, &[]).map(drop)
+    run("creating the disk of an emulated host", "unshare", &args, &[]).map(drop)
 }
 
 /// Switches the host on, in the background and detached from this process; it boots on its own.
