@@ -87,16 +87,16 @@ impl Sender<'_> {
                     // One that is never taken must not hide an outage, and the latest names all that is wrong.
                     let latest = own.instead(channel.word()).filter(|_| refused && begun.elapsed() < INSTEAD);
                     if latest.is_some_and(|latest| send(&latest, &mut own.mail).is_ok()) {
-                        tracing::warn!(channel = channel.word(), %error, "a message was refused; the latest was taken instead");
+                        tracing::warn!(channel = channel.word(), %error, "a notification was rejected; delivered the latest one instead");
                         while own.owed(channel.word()).is_some() {
                             own.taken(channel.word());
                         }
                         break;
                     }
-                    tracing::warn!(channel = channel.word(), %error, "a message was not taken, and is sent again");
+                    tracing::warn!(channel = channel.word(), %error, "cannot deliver a notification; retrying");
                     return (own, Some((channel.word(), error)));
                 }
-                tracing::info!(channel = channel.word(), event = event.number, "a message was taken");
+                tracing::info!(channel = channel.word(), event = event.number, "delivered a notification");
                 own.taken(channel.word());
             }
             (own, None)
@@ -141,7 +141,7 @@ impl Sender<'_> {
                 post(
                     *kind,
                     proxy,
-                    self.secrets.get(&channel.url_name()).ok_or("its URL is not known")?,
+                    self.secrets.get(&channel.url_name()).ok_or("the channel's URL is missing")?,
                     secret,
                     message,
                 )
