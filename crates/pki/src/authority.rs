@@ -79,8 +79,10 @@ fn intermediate_name(cluster: &str) -> Result<String, Error> {
 }
 
 fn key_of(intermediate: &Secret) -> Result<KeyPair, Error> {
-    KeyPair::from_pem(intermediate.expose())
-        .map_err(|_| Error::Authority { authority: "intermediate", reason: "its key is no PKCS#8 PEM text".to_owned() })
+    KeyPair::from_pem(intermediate.expose()).map_err(|_| Error::Authority {
+        authority: "intermediate",
+        reason: "its key is not in PKCS#8 PEM format".to_owned(),
+    })
 }
 
 /// An authority's parameters; below it stand at most `below` further authorities.
@@ -108,7 +110,7 @@ impl Signer {
     /// Reads an authority and sees that it may sign now.
     pub fn load(authority: &'static str, pem: &str, key: &Secret, now: OffsetDateTime) -> Result<Self, Error> {
         let unusable = |reason: String| Error::Authority { authority, reason };
-        let blocks = read::blocks(pem).ok_or_else(|| unusable("its certificate is no PEM text".to_owned()))?;
+        let blocks = read::blocks(pem).ok_or_else(|| unusable("its certificate is not in PEM format".to_owned()))?;
         let certificate = blocks
             .first()
             .and_then(read::certificate)
@@ -118,10 +120,11 @@ impl Signer {
             let (from, until, now) = (from.to_string(), until.to_string(), now.to_string());
             return Err(Error::NotValid { authority, from, until, now });
         }
-        let key = KeyPair::from_pem(key.expose()).map_err(|_| unusable("its key is no PKCS#8 PEM text".to_owned()))?;
+        let key =
+            KeyPair::from_pem(key.expose()).map_err(|_| unusable("its key is not in PKCS#8 PEM format".to_owned()))?;
         // A signature by another key would be noticed only by the peers, as a handshake that fails.
         if key.subject_public_key_info() != certificate.public_key().raw {
-            return Err(unusable("its key is not the key of its certificate".to_owned()));
+            return Err(unusable("its key does not match its certificate".to_owned()));
         }
         let issuer = Issuer::from_ca_cert_pem(pem, key).map_err(|e| unusable(e.to_string()))?;
         Ok(Self { issuer, until })

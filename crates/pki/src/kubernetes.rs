@@ -64,7 +64,7 @@ pub fn issue(
     key: Option<&Secret>,
     now: OffsetDateTime,
 ) -> Result<Issued, Error> {
-    let signer = Signer::load("Kubernetes authority", &by.certificate, &by.key, now)?;
+    let signer = Signer::load("Kubernetes", &by.certificate, &by.key, now)?;
     let mut params = template::params(holder.user, now, holder.days, Some(signer.until))?;
     // Each organisation in it is a group with rights.
     params.distinguished_name = DistinguishedName::new();

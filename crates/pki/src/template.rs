@@ -26,7 +26,8 @@ pub(crate) fn params(
     days: i64,
     until: Option<OffsetDateTime>,
 ) -> Result<CertificateParams, Error> {
-    let never = || Error::Make { what: "certificate", reason: format!("{now} is no time that a certificate can name") };
+    let never =
+        || Error::Make { what: "certificate", reason: format!("{now} is outside the date range of a certificate") };
     let not_before = now.checked_sub(SKEW).ok_or_else(never)?;
     let not_after = now.checked_add(Duration::days(days)).ok_or_else(never)?;
     let mut params = CertificateParams::default();

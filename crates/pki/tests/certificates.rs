@@ -171,7 +171,7 @@ fn an_authority_that_cannot_sign_says_why() {
     let (other, _) = authorities(now);
     let mixed = Root { certificate: root.certificate.clone(), key: other.key };
     let error = new_intermediate("demo", &mixed, now).unwrap_err().to_string();
-    assert!(error.contains("the root CA cannot sign: its key is not the key of its certificate"), "{error}");
+    assert!(error.contains("the root CA cannot sign: its key does not match its certificate"), "{error}");
     let damaged = Intermediate { certificate: "x".to_owned(), key: intermediate.key.clone() };
     assert!(matches!(issue(&damaged, NAME, &subjects(), now), Err(Error::Authority { authority: "intermediate", .. })));
     let late = now + Duration::days(1827);
