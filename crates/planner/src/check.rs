@@ -13,7 +13,7 @@ pub enum Flaw {
     Duplicate(String),
     #[error("step {step} needs {needs}, which does not come before it")]
     Order { step: String, needs: String },
-    #[error("steps {0} and {1} would disturb the same component at the same time")]
+    #[error("steps {0} and {1} would disrupt the same component at the same time")]
     TwoAtOnce(String, String),
     #[error("{0} and {1} would both bootstrap the cluster")]
     TwoBootstraps(String, String),
