@@ -26,8 +26,8 @@ fn main() -> io::Result<()> {
     }
     if !there("libc.a") {
         println!(
-            "cargo:warning=there is no static C library here (libc.a; Debian has it in libc6-dev, others in glibc-static): \
-             the program will work only on hosts whose C library is as new as this machine's"
+            "cargo:warning=no static C library found (libc.a, in libc6-dev on Debian and glibc-static \
+             elsewhere): the binary will work only on hosts whose C library is as new as this machine's"
         );
         return Ok(());
     }

@@ -145,7 +145,7 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
             options.bare = *bare;
             options.nested = *nested || cluster.is_some_and(|it| it.kubernetes.is_some() && vms.is_empty());
             if !lab::root::is_built(&site, *release, *bare) {
-                eprintln!("building the lab's root from Debian packages: about a minute, once");
+                eprintln!("building the lab's root filesystem from Debian packages (about a minute, first use only)");
             }
             let lab = Lab::up(options)?;
             if *json { print_json(&description(&lab)) } else { print_lab(&lab) }
