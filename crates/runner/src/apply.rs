@@ -249,7 +249,7 @@ pub async fn apply(options: ApplyOptions, mut fleet: Fleet, confirm: impl Fn(&Pl
     }
     // Not before: a step without an end may belong to a run that still has the lock.
     for entry in fleet_facts.facts.values().flat_map(|f| f.unfinished.clone()) {
-        journal.log(&format!("{} was cut off in run {}", entry.step, entry.run));
+        journal.log(&format!("{} was interrupted in run {}", entry.step, entry.run));
         let _ = options.events.send(Event::Resumed { entry });
     }
     fence(&fleet.links, &granted_by, token).await;

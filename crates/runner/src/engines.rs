@@ -189,6 +189,6 @@ impl<'a> Upload<'a> {
 pub(crate) fn held(reply: Reply) -> Result<(u64, bool), Note> {
     match reply {
         Reply::Engines { bytes, whole } => Ok((bytes, whole)),
-        _ => Err(Note::new("engines-failed").with("error", "the helper gave another answer")),
+        _ => Err(Note::new("engines-failed").with("error", "unexpected response from the helper")),
     }
 }

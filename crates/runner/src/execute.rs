@@ -108,7 +108,7 @@ impl Run {
     /// To whoever watches, and to the run's log.
     fn tell(&self, event: Event) {
         self.journal.log(&match &event {
-            Event::Resumed { entry } => format!("{} was cut off in run {}", entry.step, entry.run),
+            Event::Resumed { entry } => format!("{} was interrupted in run {}", entry.step, entry.run),
             Event::Noted { note } => note.to_string(),
             Event::Waiting { step, note } => format!("{step} waits: {note}"),
             Event::Started { step } => format!("{step} begins"),
@@ -118,7 +118,7 @@ impl Run {
                 }
                 StepOutcome::Failed(note) => format!("{step} failed: {note}"),
                 StepOutcome::Blocked(note) => format!("{step} blocked: {note}"),
-                StepOutcome::Skipped { needs } => format!("{step} skipped: {needs} did not get done"),
+                StepOutcome::Skipped { needs } => format!("{step} skipped: {needs} did not complete"),
             },
         });
         let _ = self.events.send(event);

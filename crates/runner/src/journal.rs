@@ -42,7 +42,7 @@ impl Journal {
             .recursive(true)
             .mode(0o700)
             .create(&directory)
-            .map_err(failed("cannot make the directory", &directory))?;
+            .map_err(failed("cannot create the directory", &directory))?;
         let path = directory.join("journal.jsonl");
         let file = fs::OpenOptions::new()
             .create(true)
@@ -87,7 +87,7 @@ pub fn write_private(path: &Path, bytes: &[u8]) -> Result<(), Error> {
             .recursive(true)
             .mode(0o700)
             .create(parent)
-            .map_err(failed("cannot make the directory", parent))?;
+            .map_err(failed("cannot create the directory", parent))?;
     }
     let temporary = path.with_extension(format!("new-{}", std::process::id()));
     let _ = fs::remove_file(&temporary);
