@@ -203,7 +203,7 @@ impl client::Handler for Verifier {
     }
 
     async fn auth_banner(&mut self, banner: &str, _: &mut client::Session) -> Result<(), Failure> {
-        tracing::debug!(host = self.target.host, banner, "the server greets");
+        tracing::debug!(host = self.target.host, banner, "received the SSH banner");
         Ok(())
     }
 
