@@ -204,7 +204,7 @@ impl Evaluator<'_, '_> {
                 periodic(*rate, *repair, *between, *first, *time)
             }
             ("periodic-test", [_, _, _, _, _, _, _, _, _, _, _]) => {
-                return Err(self.unsupported(element, "only the forms with four and five arguments are"));
+                return Err(self.unsupported(element, "use the form with four or five arguments"));
             }
             ("uniform-deviate", [low, high]) => low.midpoint(*high),
             ("normal-deviate", [mean, _]) => *mean,
@@ -244,7 +244,7 @@ impl Evaluator<'_, '_> {
         }
         match otherwise {
             Some(value) => self.value(value, base),
-            None => Err(self.arity(element, "a value for when no case holds", 0)),
+            None => Err(self.arity(element, "a default value", 0)),
         }
     }
 

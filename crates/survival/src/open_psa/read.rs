@@ -216,7 +216,7 @@ impl<'s, 'a> Reader<'s, 'a> {
     fn left_out(&mut self, element: Element<'_>) {
         if self.notes.len() < MOST_NOTES {
             let place = self.sources.place(element.at());
-            self.notes.push(format!("{place}: `{}` was left out: only fault trees are analysed", element.tag()));
+            self.notes.push(format!("{place}: `{}` was ignored: only fault trees are analysed", element.tag()));
         }
     }
 
@@ -472,7 +472,7 @@ impl<'s, 'a> Reader<'s, 'a> {
             if let Some((level, at)) = factor.attribute("level")
                 && level.parse() != Ok(wanted)
             {
-                let text = format!("this factor is of level {level}; level {wanted} is what comes here");
+                let text = format!("this factor has level {level}; expected level {wanted}");
                 return Err(self.sources.error(at, Problem::CommonCause(text)));
             }
             if wanted > members {
