@@ -21,7 +21,7 @@ pub enum NotText {
     DamagedUtf16,
     #[error("it declares the encoding {encoding}, which is not known: save it as UTF-8")]
     UnknownEncoding { encoding: String },
-    #[error("it declares the encoding {encoding}, and line {line} is not in it: save it as UTF-8")]
+    #[error("it declares the encoding {encoding}, but line {line} is not valid in that encoding: save it as UTF-8")]
     WrongEncoding { line: usize, encoding: &'static str },
 }
 
