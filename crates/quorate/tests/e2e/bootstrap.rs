@@ -177,7 +177,7 @@ fn clients_are_served(demo: &Demo) {
     assert!(
         demo.try_sh("node3", &format!("skopeo copy -q dir:/tmp/pulled docker://{NAME}/a:1 2>&1"))
             .1
-            .contains("uploads are off")
+            .contains("bootstrap.uploads")
     );
     assert!(demo.run(&["status"]).expect(0).stdout.says(msg!("capability-artifacts")));
 }

@@ -232,7 +232,7 @@ fn a_host_that_lost_its_disks_is_taken_in_again() {
     // The disk of its data alone is a new one: the same, but not while a disk waits to be mounted there.
     demo.sh(lost, "systemctl stop quorate-agent mariadb; find /var/lib/mysql -mindepth 1 -delete");
     demo.sh(lost, "echo '/dev/sdz /var/lib/mysql ext4 defaults 0 2' >> /etc/fstab");
-    let planned = || demo.run(&["plan"]).expect(0).stdout.contains("data: none → a copy of the primary's");
+    let planned = || demo.run(&["plan", "--json"]).expect(0).json().to_string().contains(r#""aspect":"data""#);
     assert!(!planned());
     demo.sh(lost, "sed -i '/sdz/d' /etc/fstab");
     assert!(planned());
@@ -514,7 +514,8 @@ fn a_host_in_maintenance_leads_nothing() {
     demo.run(&["maintenance", "enter", leader]).expect(0);
     assert_eq!(led(leader), 0);
     let listed = demo.run(&["node", "list"]).expect(0).stdout;
-    assert!(listed.contains("  in maintenance") && !listed.contains("degraded"), "{listed}");
+    let row = listed.lines().find(|line| line.starts_with(&format!("{leader}  "))).unwrap();
+    assert!(row.says(msg!("state-maintenance")) && !listed.says(msg!("state-degraded")), "{listed}");
     let other = HOSTS.into_iter().find(|host| *host != leader).unwrap();
     let refused = demo.run(&["maintenance", "enter", other]);
     assert!(refused.code != 0 && refused.stderr.says(msg!("note-stop-loses")), "{}", refused.stderr);

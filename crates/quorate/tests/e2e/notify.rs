@@ -157,5 +157,5 @@ fn each_event_is_told_once_by_whoever_is_left() {
         "{text}"
     );
     assert_eq!(events[4]["alerts"][0], "QuorateSiteLost");
-    assert!(letters[3].contains("Subject: [demo] DOWN"), "{}", letters[3]);
+    assert!(letters[3].says(msg!("note-event-down", cluster = "demo").on("Subject")), "{}", letters[3]);
 }

@@ -61,6 +61,14 @@ assert ask('HEAD', f'/v2/a/blobs/{digest}', 200, **me).headers['content-length']
 ask('GET', f'/v2/a/blobs/{digest}', 404, **me)
 ";
 
+/// The host and the command that an upload error names while node2 is down.
+const NODE2_DOWN: [&str; 2] = ["node2", "quorate bootstrap status"];
+
+/// Whether skopeo reports the registry error code DENIED, with these values in its message.
+fn is_denied(output: &str, values: &[&str]) -> bool {
+    output.split_once("denied").is_some_and(|(_, message)| values.iter().all(|value| message.contains(value)))
+}
+
 impl Demo {
     /// The image of the bundle with one more layer of so many MiB, as `team/own:TAG`; what skopeo says.
     fn upload(&self, tag: &str, mib: usize) -> (i32, String) {
@@ -144,14 +152,14 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     );
     let over =
         format!("skopeo copy -q docker://{NAME}/team/own:1 docker://{NAME}/registry.example.com/team/web:1 2>&1");
-    assert!(demo.try_sh("node3", &over).1.contains("signed bundle"));
+    assert!(is_denied(&demo.try_sh("node3", &over).1, &["team/web:1"]));
     for host in PAIR {
         demo.sh(
             host,
             &format!("fallocate -l $(($(df -k --output=avail {DIRECTORY} | tail -1) - 70000))K {DIRECTORY}/theirs"),
         );
         let (code, said) = demo.upload("large", 8);
-        assert!(code != 0 && said.contains("MiB free") && demo.have_own("large") == [false; 2], "{host}: {said}");
+        assert!(code != 0 && is_denied(&said, &["MiB"]) && demo.have_own("large") == [false; 2], "{host}: {said}");
         demo.sh(host, &format!("rm {DIRECTORY}/theirs"));
     }
     demo.on_primary();
@@ -172,7 +180,7 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     demo.lab.kill("node2").unwrap();
     eventually("the other one has both", LIMIT, || demo.pulls_own(NAME, "2") && demo.pulls_own(NAME, "1"));
     let (code, said) = demo.upload("3", 1);
-    assert!(code != 0 && said.contains("node2 does not serve") && !demo.pulls_own(NAME, "3"), "{said}");
+    assert!(code != 0 && is_denied(&said, &NODE2_DOWN) && !demo.pulls_own(NAME, "3"), "{said}");
     demo.lab.start("node2").unwrap();
     demo.pair_is_well();
     demo.sh("node2", &format!("systemctl stop quorate-bootstrap-keeper; find {DIRECTORY} -mindepth 1 -delete; systemctl start quorate-bootstrap-keeper"));
@@ -201,7 +209,7 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
         demo.sh("node3", &format!("systemd-run --quiet --unit again sh -c '{again}'"));
         demo.at_bar("node2", DIRECTORY);
         demo.lab.pause("node2").unwrap();
-        eventually("it is refused", LIMIT, || demo.sh("node3", "cat /tmp/said").contains("node2 does not serve"));
+        eventually("it is refused", LIMIT, || is_denied(&demo.sh("node3", "cat /tmp/said"), &NODE2_DOWN));
         demo.lab.resume("node2").unwrap();
         demo.unbar("node2");
         eventually("both have what one has taken", LIMIT, || demo.have_own("4") == [true; 2]);
@@ -503,7 +511,11 @@ fn a_host_of_the_pair_is_replaced_and_no_upload_is_lost() {
     let successor = format!("node4={}", demo.address("node4"));
     let theirs = "server { listen 443; }";
     demo.sh("node4", &format!("echo '{theirs}' > /etc/nginx/sites-enabled/default; systemctl start nginx"));
-    says(demo.run(&["node", "replace", "node1", &successor, "--yes"]), 1, "port 443");
+    says(
+        demo.run(&["node", "replace", "node1", &successor, "--yes"]),
+        1,
+        msg!("note-bootstrap-port-taken", port = 443).or(msg!("note-preflight-port-taken", port = 443)),
+    );
     demo.both_serve("first");
     demo.sh("node4", "systemctl stop nginx");
     let root = fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();

@@ -87,8 +87,8 @@ fn is_restored_twice(demo: &mut Demo, path: &str) {
     demo.lab.kill("node1").unwrap();
     eventually("the others have it", LIMIT, || demo.run(&restore).stdout.says(msg!("snapshot-restored")));
     demo.lab.start("node1").unwrap();
-    eventually("both are named", LIMIT, || demo.run(&["status"]).stdout.contains("split-brain"));
-    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.contains("split-brain"));
+    eventually("both are named", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-etcd-two-clusters")));
+    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.says(msg!("note-etcd-two-clusters")));
     demo.run(&["apply", "--yes", "--recover-with", "node2"]).expect(0);
     assert_eq!(demo.etcd_members("node1"), HOSTS);
 }

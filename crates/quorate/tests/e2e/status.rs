@@ -43,7 +43,7 @@ fn another_key(demo: &Demo) {
     demo.run(&["apply", "--yes"]).expect(1);
     let said = demo.run(&["status"]).expect(3).stdout;
     assert!(said.says(msg!("note-ssh-host-key-changed")) && said.contains("known_hosts"), "{said}");
-    assert!(said.lines().any(|l| l.starts_with("node1 ") && l.contains("healthy")), "{said}");
+    assert!(said.lines().any(|l| l.starts_with("node1 ") && l.says(msg!("state-healthy"))), "{said}");
     demo.sh("node3", "systemctl stop ssh");
     let said = demo.run(&["status"]).expect(3).stdout;
     assert!(said.says(msg!("note-ssh-connection-refused")) && !said.contains("--lost"), "{said}");
@@ -155,14 +155,14 @@ fn healthy(demo: &Demo) {
     }
     let text = demo.run(&["status"]).expect(0).stdout;
     for columns in [
-        &["CAPABILITY", "STATE", "FAILURE TOLERANCE"][..],
-        &["COMPONENT", "HEALTHY"],
-        &["HOST", "ADDRESS", "ROLES", "STATE"],
-        &["MariaDB", "Galera", "3/3"],
-        &["etcd", "3/3"],
-        &["node3", "control,gateway,database", "healthy"],
+        &[msg!("column-capability"), msg!("column-state"), msg!("column-margin")][..],
+        &[msg!("column-service"), msg!("column-healthy")],
+        &[msg!("column-node"), msg!("column-address"), msg!("column-roles"), msg!("column-state")],
+        &["MariaDB".into(), "Galera".into(), "3/3".into()],
+        &["etcd".into(), "3/3".into()],
+        &["node3".into(), "control,gateway,database".into(), msg!("state-healthy")],
     ] {
-        let has = |l: &&str| columns.iter().all(|c| l.contains(c));
+        let has = |l: &&str| columns.iter().all(|c| l.says(c));
         assert!(text.lines().any(|l| has(&l)), "{columns:?}: {text}");
     }
     // The hosts are Quorate's now: what runs there is no finding any more.
@@ -199,7 +199,7 @@ fn dead_host(demo: &mut Demo) {
     let why = host(&status, victim)["notes"][0]["message"].as_str().unwrap();
     assert!(why.contains(victim) || why.contains(host(&status, victim)["address"].as_str().unwrap()), "{why}");
     let text = demo.run(&["status"]).expect(3).stdout;
-    assert!(text.lines().any(|l| l.starts_with(victim) && l.contains("unreachable")), "{text}");
+    assert!(text.lines().any(|l| l.starts_with(victim) && l.says(msg!("state-unreachable"))), "{text}");
     demo.lab.start(victim).unwrap();
     eventually("all is well again", Duration::from_secs(90), || demo.status().code == 0);
 }

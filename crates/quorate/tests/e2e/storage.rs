@@ -427,7 +427,7 @@ fn only_two_copies_without_an_arbiter_part_ways() {
             let mut said = String::new();
             eventually("the file is named", HEALING, || {
                 said = demo.run(&["status"]).stdout;
-                said.contains("split-brain") && said.contains("(/file)")
+                said.says(msg!("note-brick-split-brain", files = "/file"))
             });
             assert_ne!(demo.try_sh("node4", "cat /grdata/file").0, 0);
             let repair = said.split('`').find(|part| part.contains("source-brick")).unwrap();

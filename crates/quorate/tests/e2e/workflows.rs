@@ -7,8 +7,6 @@ use lab::Options;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, options};
 
-const UNCHANGED: &str = "No changes were made.";
-
 const SITE: &str = "
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
@@ -49,7 +47,9 @@ fn refused(demo: &Demo, words: &[&str], code: i32) -> Ended {
     let ended = demo.run(words).expect(code);
     println!("{}{}", ended.stdout, ended.stderr);
     assert!(state() == before, "{words:?} made a change");
-    assert_eq!(ended.stderr.matches(UNCHANGED).count(), 1);
+    let unchanged = msg!("no-changes");
+    let first = unchanged.position(&ended.stderr).unwrap();
+    assert!(!ended.stderr.split_at(first + 1).1.says(unchanged), "the message is repeated");
     ended
 }
 

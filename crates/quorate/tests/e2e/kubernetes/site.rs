@@ -91,7 +91,7 @@ impl Demo {
             .stdout
             .lines()
             .chain(ended.stderr.lines())
-            .filter(|line| line.contains("/run ") || line.contains(" steps done"))
+            .filter(|line| line.contains("/run ") || line.says(msg!("apply-done")))
             .for_each(|line| println!("    {line}"));
         self.is_well();
         ended

@@ -33,7 +33,7 @@ fn grows(cut_off: bool) {
     let both = ["node5", "node6"].map(|host| format!("{host}={}", demo.address(host)));
     assert_ne!(demo.run(&["node", "add", &both[0], "--roles", "storage"]).code, 0, "one host is no replica set");
     let said = demo.run(&["node", "add", &both.join(","), "--roles", "storage"]).stdout;
-    assert!(said.says(msg!("note-plan-growth", sets = 2)) && !said.contains("blocked"), "{said}");
+    assert!(said.says(msg!("note-plan-growth", sets = 2)) && !said.says(msg!("plan-summary")), "{said}");
     demo.run(&["apply", "--yes", "--only", "node1"]);
     demo.sh("node1", "findmnt /grdata");
     if cut_off {

@@ -187,7 +187,7 @@ fn budgets_are_kept(demo: &Demo) {
     demo.kubectl("node1", "patch pdb web -p '{\"spec\":{\"minAvailable\":2}}'");
     refused(demo, &["maintenance", "enter", worker], msg!("note-kubernetes-undrained"));
     assert!(!state().contains("SchedulingDisabled"));
-    assert!(!demo.run(&["status"]).stdout.contains("maintenance"));
+    assert!(!demo.run(&["status"]).stdout.says(msg!("state-maintenance").or(msg!("note-host-maintenance"))));
     demo.kubectl("node1", "delete pdb web");
     demo.run(&["maintenance", "enter", worker]).expect(0);
     let (drained, pods) = (state(), pods());

@@ -41,7 +41,7 @@ fn a_claim_binds_and_its_data_follow_the_pod() {
     demo.nothing_to_do();
     claim(&demo, "node1", "raw", json!({ "volumeMode": "Block" }));
     binds(&demo, "node1", "data", None);
-    prints(&demo, "node1", "describe pvc raw", "without `volumeMode: Block`");
+    prints(&demo, "node1", "describe pvc raw", "`volumeMode: Block`");
     demo.create("node1", include_str!("volumes.yaml"));
     demo.kubectl("node1", "rollout status deployment/keeps --timeout=120s");
     demo.kubectl("node1", "exec deployment/keeps -- sh -c 'echo kept > /part/file && busybox sync /part/file'");
