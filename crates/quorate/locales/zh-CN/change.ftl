@@ -1,7 +1,7 @@
 ## 文件对运行中的集群提出、但无法完成的改动
 
 change-remove = 移除
-note-preflight-host-left = { $hosts } 属于该集群，但文件中已没有它。若确实如此，`quorate apply --remove-hosts` 会将它移出；它已永久丢失时请用 `quorate node remove --lost`；否则请把它写回文件
+note-preflight-host-left = 集群文件中缺少以下成员：{ $hosts }。请将其加回文件，或用 `quorate apply --remove-hosts` 移除（已永久丢失的主机用 `quorate node remove --lost`）
 note-preflight-newcomer-silent = 该主机是文件中新增的，但无法通过 { $address } 连接：请更正地址、开机，或先不写入文件
 note-preflight-engine-exchanged = 数据库目前为{ $was ->
     [mariadb] 单台服务器
@@ -9,18 +9,18 @@ note-preflight-engine-exchanged = 数据库目前为{ $was ->
 }，而文件要求{ $now ->
     [mariadb] 单台服务器
    *[other] {" "}{ $now }
-}：数据不会随之迁移。请改回集群现有的方式；如需更换，请先导出文件中列出的库，运行 `quorate destroy --delete-data`，再在每台数据库主机上执行 `mv /var/lib/mysql /var/lib/mysql.old && mariadb-install-db --user=mysql`，部署新文件后在负责写入的主机上重新导入；账号此时使用新密码
-note-preflight-data-unwanted = { $unit } 曾在这台主机上提供数据，而文件不再要求它在此运行：主机保留时不能单独移除其中的成员。请恢复文件中对它的要求（主机的角色，或 `database`、`storage` 部分）；或者用 `quorate node remove` 或 `node replace` 移出该主机，再以其余角色重新加入。一旦有主机带有 `etcd` 角色，控制主机也需要该角色才能保留 etcd
-note-preflight-data-of-former = 这台主机上还留有它作为成员时的 { $unit }，此后它已被放弃。请先清理：`quorate node clean { $host }={ $address }`
+}：数据不会随之迁移。请恢复原数据库模式；如需更换，请先导出文件中列出的库，运行 `quorate destroy --delete-data`，再在每台数据库主机上执行 `mv /var/lib/mysql /var/lib/mysql.old && mariadb-install-db --user=mysql`，部署新文件后在负责写入的主机上重新导入；账号此时使用新密码
+note-preflight-data-unwanted = { $unit } 在此主机上存有数据，但集群文件不再将其部署于此：成员只能随主机一起移除。请恢复原配置（主机的角色，或 `database`、`storage` 部分）；或者用 `quorate node remove` 或 `node replace` 移出该主机，再以其余角色重新加入。一旦有主机带有 `etcd` 角色，控制主机也需要该角色才能保留 etcd
+note-preflight-data-of-former = 此主机已从集群移除，但仍残留旧的 { $unit }。请先清理：`quorate node clean { $host }={ $address }`
 file-differs = 该文件不是最近部署的文件（配置版本 { $generation }）。以下按已部署的文件判断；`quorate plan` 可查看该文件会带来的改动。
 note-file-not-applied = 该文件不是最近部署的文件（配置版本 { $generation }），与运行中的集群不符：请先运行 `quorate apply`，或改用已部署的文件
 
 ## 主机尚缺少最近应用的文件中的哪些内容
 
-note-host-older = { $hosts } 尚未具备最近部署的文件（配置版本 { $applied }{ $generation ->
+note-host-older = { $hosts } 尚未完整应用最新配置（配置版本 { $applied }{ $generation ->
     [none] {""}
    *[other] ，该主机为 { $generation }
-}）的全部内容：部署时它不在线，或有一部分被排除。请运行 `quorate apply`；在此之前，它不会占用此后已移走的虚拟 IP
+}）：部署时主机不可达，或跳过了部分步骤。请运行 `quorate apply`；在此之前，它不会占用此后已移走的虚拟 IP
 note-run-not-ended = { $holder } 于 { $at } 开始的运行没有完成。还有 { $steps } 步未完成：{ $named }{ $more ->
     [0] {""}
    *[other] {""}，另有 { $more } 步
@@ -32,78 +32,78 @@ note-reach-outdated = 本机错过了集群文件的一次改动（配置版本 
 
 note-plan-hosts-added = 将加入集群：{ $hosts }
 note-plan-members-stay = { $hosts } 将保存集群的数据。把文件改回去并不能撤销：只有 `quorate node remove` 能让成员连同其主机一起退出
-note-plan-address-moves = { $endpoint } 的虚拟 IP 从 { $from } 改为 { $to }。旧地址最后会被移除：不使用名称的客户端届时必须已改用新地址
+note-plan-address-moves = { $endpoint } 的虚拟 IP 从 { $from } 改为 { $to }。旧地址最后会被移除：其连接会断开，请提前更新通过 IP 地址连接的客户端
 note-plan-connections-end = { $host } 正在为数据库的客户端服务，最后重启：届时已打开的连接会中断，应用需要重新连接
 note-plan-connections-cut = { $host } 上的负载均衡器应用更改时，经它到数据库的连接会中断：应用需要重新连接
 note-plan-tolerance = { $capability }：可容忍故障数当前为 { $before }，{ $hosts } 上每次重启期间最低为 { $during }，完成后为 { $after }
 note-plan-tolerance-falls = { $capability }：可容忍故障数从 { $before } 降到 { $after }，且不会恢复；原因见 `quorate survive`
 note-plan-tolerance-stops = { $hosts } 上重启期间{ $capability }不可用：没有其他主机可以接替。可容忍故障数当前为 { $before }，完成后为 { $after }
 note-plan-tolerance-replaced = { $capability }：可容忍故障数当前为 { $before }，从 { $host } 退出到接替的主机加入之间为 { $during }，完成后为 { $after }
-note-plan-backup-missing = 备份写入 { $host } 上的 { $path }，但该目录不存在：请创建它，或挂载应在那里的磁盘，否则无法制作备份
+note-plan-backup-missing = 备份写入 { $host } 上的 { $path }，但该目录不存在：请创建它，或挂载应在那里的磁盘，否则无法创建备份
 note-plan-backups-elsewhere = 备份将改在 { $to } 上进行，不再在 { $from } 上；{ $from } 上 { $path } 中已有的备份留在原处，恢复时找不到它们。{ $stays ->
-    [yes] 要继续使用原处：在 `backup.to.directory` 下写 `host: { $from }`
+    [yes] 要继续使用原处：在 `backup.to.directory` 下设置 `host: { $from }`
    *[no] 要保留它们，请把该目录的内容复制到 { $to }
 }
 note-plan-schemas-empty = { $new } 将是空的：不会重命名库，数据仍在 { $old } 中。如需继续使用这些数据，请在文件中保留原名
 note-plan-ports-close = { $ports } 将不再发布：此后客户端必须使用新端口
 note-plan-data-stay = 文件不再列出这些库：{ $schemas }；以及这些账号：{ $accounts }。它们会留在数据库服务器上，账号仍可登录。如需连同数据一起删除：{ $statements }
-note-address-moves = { $endpoints } 的地址将改变：新地址先开始应答，再切换名称，最后移除旧地址
-note-settling = 最多等待 { $seconds } 秒，直到一切正常{ $host ->
+note-address-moves = { $endpoints } 的地址将改变：先添加新地址，再更新域名，最后移除旧地址
+note-settling = 最多等待 { $seconds } 秒，直到集群健康{ $host ->
     [none] {""}
    *[other] （{ $host }：{ $what }）
 }
 
 ## 主机的加入与移出
 
-node-remove = { $hosts } 将离开集群：由它主导的服务先切换到其他主机，然后停止并移除 `apply` 在其上创建的全部内容。数据库的数据和共享文件保留在磁盘上。
-node-remove-lost = { $hosts } 将被视为永久丢失。请确保它不会再以现有状态开机：它仍会认为自己属于集群，并可能在其地址上应答。请先清空它。
+node-remove = { $hosts } 将从集群中移除：其活动角色先切换到其他主机，然后停止并移除 `apply` 在其上创建的全部内容。数据库的数据和共享文件保留在磁盘上。
+node-remove-lost = { $hosts } 将被视为永久丢失。再次开机前请先清除其数据，否则它仍会以集群成员身份运行，并可能抢占集群地址。
 node-successor = 随后 { $host }（{ $address }）加入。
-node-successor-first = { $host }（{ $address }）先加入，之后 { $former } 离开。
+node-successor-first = { $host }（{ $address }）先加入，然后移除 { $former }。
 node-backup = 备份现在改在另一台主机上进行，因此先在那里做第一次备份。
-note-node-no-backup = 主机已离开，但 { $to } 上还没有备份。请处理上面的问题，然后运行 `quorate db backup`（没有数据库时用 `quorate snapshot take` 或 `quorate storage backup`）。以前的备份仍在 { $from } 的 { $path } 中
+note-node-no-backup = 主机已移除，但 { $to } 上还没有备份。请处理上面的问题，然后运行 `quorate db backup`（没有数据库时用 `quorate snapshot take` 或 `quorate storage backup`）。以前的备份仍在 { $from } 的 { $path } 中
 note-remove-hands-over = { $host } 将主库切换到 { $to }：客户端需要重新连接
 node-after-that = 之后：
 node-leaves = { $host } 将退出以下各组：{ $groups }。
-node-successor-copies = 随后 { $host } 复制数据库；在此之前数据库容不下更多主机。
-note-node-other-successor = { $successor } 本应接替 { $host }，而这次替换尚未完成。请用同一条命令完成它，或先放弃：`quorate node remove { $successor }`，它已丢失时加上 `--lost`
+node-successor-copies = 随后 { $host } 复制数据库；因为当前数据库主机数已达上限。
+note-node-other-successor = 用 { $successor } 替换 { $host } 的操作尚未完成。请用同一条命令完成它，或先放弃：`quorate node remove { $successor }`，它已丢失时加上 `--lost`
 note-node-not-joined = { $successor } 尚未完全加入，因此 { $host } 暂时保留。要继续，请再次运行同一条命令。要放弃：`quorate node remove { $successor }`，它已丢失时加上 `--lost`
-note-replacement-not-ended = { $successor } 本应接替 { $host }，而后者仍在集群中。要继续，请再次运行同一条 `quorate node replace` 或 `quorate apply --remove-hosts`。要放弃：用仍含 { $host } 的文件运行 `quorate node remove { $successor }`
-node-had-outside-key = { $hosts } 曾持有这些服务器的密钥。集群内的主机将拒绝它；集群之外的客户端只要仍信任该根证书，就会接受它。该密钥会在其上删除。如果它的磁盘还有副本，请随后运行 `quorate secret rotate --authorities`，并把新的根证书交给这些客户端。
-node-had-passwords = 集群的各个密码不变，而 { $hosts } 的磁盘上可能存有它们。如果这些磁盘可能落入他人之手，请随后运行 `quorate secret rotate --all`。
-node-then-authorities = 随后在所有主机上更换证书颁发机构（`--keep-authorities` 则不更换）。信任它们的服务器逐台重启，其间可容忍故障数减一。届时需要保管新的 `root-ca.key`。
+note-replacement-not-ended = 用 { $successor } 替换 { $host } 的操作尚未完成。要继续，请再次运行同一条 `quorate node replace` 或 `quorate apply --remove-hosts`。要放弃：用仍含 { $host } 的文件运行 `quorate node remove { $successor }`
+node-had-outside-key = { $hosts } 曾持有这些服务器的密钥。集群内的主机将拒绝它；外部客户端只要仍信任该根证书，就会接受它。该密钥会在其上删除。如果它的磁盘还有副本，请随后运行 `quorate secret rotate --authorities`，并把新的根证书交给这些客户端。
+node-had-passwords = 集群的各个密码不变，而 { $hosts } 的磁盘上可能存有它们。如果这些磁盘存在泄露风险，请随后运行 `quorate secret rotate --all`。
+node-then-authorities = 随后在所有主机上轮换 CA（`--keep-authorities` 则不更换）。信任它们的服务器逐台重启，其间可容忍故障数减一。届时需要保管新的 `root-ca.key`。
 node-rotation-postponed = { $hosts } 无法连接时不能轮换 CA。请在它恢复后运行 `quorate secret rotate --authorities`。
 node-plan-apply = 随后将应用新的集群文件：
 node-remove-refused = 去掉 { $hosts } 之后集群文件会有错误，见下文。可以用 `quorate node replace 主机 名称=地址` 换上新主机，或一次指明所有要离开的主机：`quorate node remove 主机,主机`。主机已永久丢失时加上 `--lost`。
-node-removed = 主机已离开。现在通知其余主机不再依赖它们。
-node-keys-kept = 按您的要求，{ $hosts } 的证书仍然有效。如果它的磁盘可能落入他人之手，`quorate secret rotate --authorities` 可以让这些证书失效。
+node-removed = 主机已移除，正在更新其余主机的配置。
+node-keys-kept = 按您的要求，{ $hosts } 的证书仍然有效。如果它的磁盘存在泄露风险，`quorate secret rotate --authorities` 可以让这些证书失效。
 node-keys-deleted = { $hosts } 上的密钥已删除。如果它的磁盘还有副本（例如虚拟机快照），`quorate secret rotate --authorities` 可以让这些副本失效。
-node-ok-to-stop = 现在可以关闭 { $hosts }：目前正常的一切都会继续。
-note-remove-begins = { $host } 正在离开
-note-remove-host-silent = 无法连接 { $host }。请开机，以便它完成切换并停止；如果它已永久丢失，请使用带 `--lost` 的 `node remove` 或 `node replace`
-note-remove-host-serves = { $host } 并未丢失：{ $witness } 仍能连上它的 { $component }，写到那里的内容其继任者将永远得不到。请关闭 { $host } 后重新运行；或修复它的 SSH 并去掉 `--lost`
+node-ok-to-stop = 现在可以停止 { $hosts }，不会造成服务中断。
+note-remove-begins = 正在移除 { $host }
+note-remove-host-silent = 无法连接 { $host }。请开机，以便平滑移除；如果它已永久丢失，请使用带 `--lost` 的 `node remove` 或 `node replace`
+note-remove-host-serves = { $host } 并未丢失：{ $witness } 仍能连上它的 { $component }，该组件可能继续接受写入，而新主机无法获得这些数据。请关闭 { $host } 后重新运行；或修复它的 SSH 并去掉 `--lost`
 note-remove-host-answers = { $host } 可以连接，并未丢失：请去掉 `--lost`，它会先切换再停止
 note-remove-to-single = 将只剩一台数据库主机，而 Galera 和主从复制都不能变回单台服务器。请用另一台主机接替（`quorate node replace`），或者导出再导入数据：见 docs/zh-CN/changing.md 的“更换数据库方式”
-note-remove-last = 没有这些主机，集群将不再具备：{ $capability }
-note-remove-loses = 以下功能目前正常，但没有这些主机就会失效：{ $capability }{ $down ->
+note-remove-last = 无法移除这些主机，否则没有主机提供以下功能：{ $capability }
+note-remove-loses = 无法移除这些主机，否则以下功能将不可用：{ $capability }{ $down ->
     [none] {""}
    *[other] （已失效：{ $down }）
 }；请先修复或添加其他主机
-note-remove-no-heir = { $host } 是数据库的主库，没有其他主机能够接管。请查看 `quorate db status`，因此它继续运行
+note-remove-no-heir = 无法移除 { $host }：它是主库，且没有其他主机可以接管。请查看 `quorate db status`
 note-node-unknown = { $host } 不是集群的主机；集群的主机有 { $hosts }
 note-clean-belongs = { $host }（{ $address }）属于集群：`quorate node remove { $host }` 可将其移出；如果它已永久丢失，`quorate node replace --lost { $host } NAME=ADDRESS` 可由另一台机器接替
 note-clean-nobody-tells = 能连接的控制主机太少，无法确定 { $host } 是否仍属于集群。请先恢复其中的多数，再执行同一条命令
-node-clean = 集群 { $cluster } 在 { $host } 上留下的全部内容将被停止并移除。数据库的数据保留在磁盘上。
+node-clean = 将清除集群 { $cluster } 在 { $host } 上残留的所有服务和文件，数据库数据和共享文件除外。
 node-clean-nothing = { $host } 上没有集群 { $cluster } 的任何内容。
 node-clean-data-stay = 未删除任何数据：该主机上已没有能证明数据归属的记录。如果 { $path } 仍在，请手动删除。
 note-node-there-already = 文件中已有 { $host }：如果它还没有加入，`quorate apply` 会让它加入
 note-node-successor-reached = 将通过 { $address } 连接 { $host }，这是被接替主机的 `externalAddress`。如果它的地址不同，请先写入文件
-note-node-file-changed = 本命令运行期间 { $path } 被保存过，文件保持保存后的样子。{ $done ->
-    [left] 这些主机已退出，其他主机尚不知情：请再次运行同一命令
-   *[nothing] 请再次运行同一命令
+note-node-file-changed = 本命令运行期间 { $path } 已被修改，因此未覆盖该文件。{ $done ->
+    [left] 这些主机已退出，其余主机的配置尚未更新：请重新运行此命令
+   *[nothing] 请重新运行此命令
 }
-note-node-role = “{ $role }”不是角色；可用的角色有 { $roles }
-note-node-address = “{ $host }”不是主机名和地址，应类似 node4=10.88.0.14
-note-node-by-hand = { $path } 中主机的写法只有您能修改，例如写在方括号中的列表，或带有被其他主机引用的锚点：请手工编辑。之后 `quorate apply` 会加入新主机，`quorate node remove 主机` 会移除文件中已没有的主机
+note-node-role = 未知角色“{ $role }”；可用的角色有 { $roles }
+note-node-address = 主机“{ $host }”无效：格式应为 NAME=ADDRESS，例如 node4=10.88.0.14
+note-node-by-hand = 无法自动修改 { $path } 中的主机列表：其中使用了方括号列表、共享锚点等 YAML 语法。请手工编辑。之后 `quorate apply` 会加入新主机，`quorate node remove 主机` 会移除文件中已没有的主机
 node-to-galera = 单台数据库服务器将成为 Galera 集群的第一个成员（`galera: {"{}"}`）。若要主从复制，请在应用文件之前把它改为 `replication: {"{}"}`。
 node-added = 新主机已写入 { $path }；运行 `quorate apply` 后才会加入。
 node-never-applied = 含有 { $hosts } 的文件从未应用过，因此只修改了文件。
@@ -113,46 +113,46 @@ node-remove-stopping = 正在完成当前主机的移出；再次按 Ctrl-C 立�
 note-remove-stopped = 已在两台主机之间停止；`quorate node remove { $hosts }` 会从那里继续
 note-plan-removal-undone = 移出 { $hosts } 的操作已经开始，而这份文件会让它重新加入。若要完成移出，请再次运行同一条 `quorate node remove` 或 `quorate node replace`
 note-removal-not-ended = 移出 { $hosts } 的操作已开始但未完成：请再次运行同一条 `quorate node remove` 或 `quorate node replace`；`quorate apply` 则会撤销移出
-note-node-also-left = 文件中也不再有 { $hosts }：`quorate node remove { $all }`
+note-node-also-left = 集群文件中也已删除 { $hosts }，请一并移除：`quorate node remove { $all }`
 note-node-not-named = 没有指定主机：主机名写在文件之前，例如 `node1 { $file }`
-note-node-commas = 多台主机写成一个词，用逗号分隔：`{ $first },{ $second }`
+note-node-commas = 多台主机请用逗号而非空格分隔：`{ $first },{ $second }`
 note-node-successor-silent = 无法通过 { $address } 连接 { $host }：请开机或更正地址
 note-plan-on-host = { $host }：{ $warning }
 note-step-needs-hosts = { $absent } 无法连接时 { $component } 不能启动。请恢复访问后重试。要同时替换多台主机，请把接替者写入文件，并把所有旧主机一起传给 `quorate node remove`
 note-replace-same-machine = 不能用同一台机器替换 { $former }：它的 { $component } 数据会留在磁盘上，且无法以新名称重新加入。请使用另一台机器，或保留名称 { $former }
-note-remove-then-apply = { $hosts } 已离开，其余主机尚未得知：请运行 `quorate apply`
-note-stop-loses = 现在不行：没有这些主机将失去 { $capabilities }{ $down ->
+note-remove-then-apply = { $hosts } 已移除，其余主机的配置尚未更新：请运行 `quorate apply`
+note-stop-loses = 无法停止这些主机，否则以下功能将不可用：{ $capabilities }{ $down ->
     [none] {""}
    *[other] （已故障：{ $down }）
 }
 
 ## 维护
 
-column-leads = 主导
+column-leads = 活动角色
 leads-address = { $endpoint } 的地址
 leads-service = 服务 { $service }
 leads-writes = 数据库写入
-maintenance-entered = { $hosts } 主导的工作已由其他主机接管，成员缺失的告警最多暂停一天。现在可以停机。恢复后请运行：`quorate maintenance exit { $word }`
-node-drained = { $hosts } 主导的工作已由其他主机接管。要让它重新主导：`quorate node undrain { $word }`
-maintenance-left = { $hosts } 可以重新主导。其他主机已接管的工作保持不变。副本可能仍在追赶：处理下一台主机之前请先运行 `quorate node ok-to-stop`。
+maintenance-entered = { $hosts } 已进入维护模式，可以停机。其活动角色已迁移到其他主机，成员故障告警最多静默一天。恢复后请运行 `quorate maintenance exit { $word }`
+node-drained = { $hosts } 已排空，其活动角色已迁移到其他主机。如需撤销，请运行 `quorate node undrain { $word }`
+maintenance-left = { $hosts } 可以重新承担活动角色，已迁走的角色不会迁回。副本可能仍在追赶：处理下一台主机之前请先运行 `quorate node ok-to-stop`。
 maintenance-was-not = { $hosts } 既不在维护中，也未排空。
 note-maintenance-still-leads = { $host } 仍在承担：{ $what }。目前没有其他主机能接管：请查看 `quorate status`，以及还有哪些主机已排空。一旦有主机能接管就会切换；`quorate { $ends } { $hosts }` 可以撤销
 note-drain-nobody-left = 没有剩余主机可以接管
-note-maintenance-yields = 本机处于维护状态，它可以主导的工作由其他主机承担
-note-host-maintenance = { $host } 自 { $since } 起处于维护状态（{ $by }）：它不主导任何工作，成员缺失的告警暂停。恢复后请运行：`quorate maintenance exit { $host }`
+note-maintenance-yields = 此主机处于维护模式，活动角色由其他主机承担
+note-host-maintenance = { $host } 自 { $since } 起处于维护模式（{ $by }）：不承担活动角色，成员故障告警已静默。恢复后请运行：`quorate maintenance exit { $host }`
 note-db-switchover-to = 没有名为 { $host } 的文件。新的主库请用 `--to { $host }` 指定
-note-db-successor-rests = { $host } 正在维护或已排空，因此不接受写入。请用 --to 指定另一台主机，或先运行 `quorate { $ends } { $host }`
-maintenance-ended-too = { $hosts } 原本处于维护状态，现已一并结束：告警会重新计入它，其他主机的重启也可能依赖它。
+note-db-successor-rests = { $host } 正在维护或已排空，不能成为主库。请用 --to 指定另一台主机，或先运行 `quorate { $ends } { $host }`
+maintenance-ended-too = { $hosts } 原本处于维护模式，现已一并结束：告警会重新计入它，其他主机的重启也可能依赖它。
 stop-has-backups = 备份存放在 { $host } 的目录中：它关机期间，无法备份，也无法恢复。
-note-host-drained = { $host } 自 { $since } 起已排空（{ $by }）：它不主导任何工作。要让它重新主导：`quorate node undrain { $host }`
+note-host-drained = { $host } 自 { $since } 起已排空（{ $by }）：不承担活动角色。如需撤销，请运行 `quorate node undrain { $host }`
 
 ## 升级与重启
 
 upgrade-looking = 正在所有主机上查找新版本
 upgrade-newest = 引擎已是各主机软件源提供的最新版本。
-upgrade-image-same = 各主机已在使用该镜像中的引擎。`quorate engines build` 可制作更新的镜像。
-note-upgrade-image-whole = 镜像中的引擎只能一起换到所有主机上：请去掉 `--engine` 和 `--hosts`
-upgrade-backup = 在改动之前先备份
+upgrade-image-same = 各主机已在使用该镜像中的引擎。`quorate engines build` 可构建更新的镜像。
+note-upgrade-image-whole = 引擎镜像会升级所有主机上的全部引擎：请去掉 `--engine` 和 `--hosts`
+upgrade-backup = 正在创建升级前备份
 upgrade-no-reboot = 没有主机需要重启。
 upgrade-wants-reboot = { $host } 需要重启：{ $why }
 upgrade-plan-backup = 升级第一台主机之前将先做备份。
@@ -160,40 +160,40 @@ upgrade-plan-reboots = 将逐台重启以下主机，每台停机期间可容忍
 note-upgrade-reboot-unknown = 无法确定 { $host } 是否需要重启：{ $error }。请解决后重试
 note-upgrade-hosts-unchecked = 无法检查连接不上的主机是否需要升级或重启。请恢复访问后重试，或用 --hosts 选择其余主机
 note-reboot-needs-all = 有主机无法连接时不能重启多台主机：两次重启之间集群必须健康。请恢复访问后重试
-upgrade-then-reboot = 依次重启：`quorate node reboot { $hosts }`
-reboot-question = 依次重启 { $hosts }？[y/N]
+upgrade-then-reboot = 滚动重启：`quorate node reboot { $hosts }`
+reboot-question = 滚动重启 { $hosts }？[y/N]
 reboot-ends-maintenance = { $host } 正在维护或已排空：它重启完成后该状态即告结束
 note-upgrade-no-such-engine = 本集群没有运行 { $engine }；它有 { $known }
 reboot-begun = { $host } 正在重启
-reboot-done = { $host } 已恢复，一切正常。
-note-upgrade-of-image = 本集群的引擎来自镜像：请用 `quorate engines build` 制作更新的镜像，再运行 `quorate upgrade --engines 镜像`。只需重启时：`quorate upgrade --reboot`
+reboot-done = { $host } 已恢复，集群健康。
+note-upgrade-of-image = 本集群的引擎来自镜像：请用 `quorate engines build` 构建更新的镜像，再运行 `quorate upgrade --engines 镜像`。只需重启时：`quorate upgrade --reboot`
 note-upgrade-no-source = { $host } 无法获取软件包列表，因此不知道有哪些新版本。请检查 /etc/apt 以及到软件源的网络：{ $error }
-note-upgrade-unsaved = 文件没有要求备份，因此升级前不会备份
-note-upgrade-unfinished = 并非所有主机都已换用新引擎；各版本可以共同工作。请先处理上面报告的问题，再次运行同一条命令
-note-reboot-declined = 没有重启任何主机；无人应答时请使用 --yes
-note-reboot-no-return = { $host } 在 20 分钟内没有恢复。它仍处于维护状态，其他主机均未重启。请查看它的控制台；恢复后，对其余主机再次运行同一命令
-note-reboot-not-well = { $host } 已恢复，但并非一切正常，因此没有重启其他主机：见 `quorate status`
+note-upgrade-unsaved = 未配置备份，跳过升级前备份
+note-upgrade-unfinished = 升级尚未完成，新旧版本可以兼容运行。请先处理上面报告的问题，再次运行同一条命令
+note-reboot-declined = 没有重启任何主机；非交互式会话中请使用 --yes
+note-reboot-no-return = { $host } 在 20 分钟内没有恢复。它仍处于维护模式，其他主机均未重启。请查看它的控制台；恢复后，对其余主机重新运行此命令
+note-reboot-not-well = { $host } 已恢复，但集群不健康，滚动重启已停止：见 `quorate status`
 
 ## 单个数据库变为多个
 
-note-plan-single-replicated = { $host } 的数据库成为第一个主库；其他主机在它服务期间复制其数据。其他主机就绪后它才重启，客户端最多等待 20 秒；若运行恰在此时中止，数据库将停止服务，直到再次执行 `apply`。之后请做一次备份：无法恢复到上次备份与此次改动之间的时刻
+note-plan-single-replicated = { $host } 的数据库成为第一个主库；其他主机在它服务期间复制其数据。其他主机就绪后它才重启，客户端最多等待 20 秒；若运行恰在此时中止，数据库将停止服务，直到再次执行 `apply`。之后请做一次备份：无法恢复到上次备份与此次改动之间的时间点
 
 ## 数据库记录随 etcd 成员丢失
 
-note-plan-database-recovers = etcd 中已没有数据库的记录：数据库从日志最完整的 { $host } 继续，其他主机跟随它。如果有主机丢失，只存在于这些主机上的写入随之丢失；否则不会丢失任何写入
-maintenance-told-later = 无法连接 { $hosts }，它恢复后会从其他主机得知。
-note-stop-loses-beside = { $why }。{ $others } 也算在内：它处于维护状态，随时可能停机
+note-plan-database-recovers = etcd 中已没有数据库的记录：数据最新的 { $host } 将成为主库。如果有主机丢失，只存在于这些主机上的写入随之丢失；否则不会丢失任何写入
+maintenance-told-later = 无法连接 { $hosts }，它恢复后会从其他主机同步此变更。
+note-stop-loses-beside = { $why }。{ $others } 按已停机计算：它处于维护模式，随时可能停机
 note-stop-is-off = 无法连接 { $host }：它已经关机，或网络不通
 note-node-lost-then-rotate = 其余主机尚未完全换用新文件，{ $hosts } 的证书仍被接受。请运行 `quorate apply`，再运行 `quorate secret rotate --authorities`
-reboot-stopping = 处理完这台主机后不再重启其他主机。再按一次 Ctrl-C 立即退出：该主机将停留在维护状态。
-note-reboot-stopped = 已停止，一切正常。其余主机请运行：`quorate node reboot { $hosts }`
-note-recover-host-answers = { $host }（{ $address }）已不在文件中，但仍有应答：它会带着相同的数据与本集群并存。如果它已永久放弃，请将其关机；否则请把它放回文件
-note-guard-maintenance = { $host } 上的 { $component } 需要重启，而 { $resting } 处于维护状态，随时可能停机：届时{ $capability }会不可用。请先运行 `quorate maintenance exit { $resting }`，或用 `--only 主机` 只改动处于维护状态的主机
+reboot-stopping = 处理完这台主机后不再重启其他主机。再按一次 Ctrl-C 立即退出：该主机将停留在维护模式。
+note-reboot-stopped = 已停止，集群健康。其余主机请运行：`quorate node reboot { $hosts }`
+note-recover-host-answers = { $host }（{ $address }）已不在文件中，但仍可连接：它会使用相同的数据继续运行，造成脑裂。请将其永久关机，或加回集群文件
+note-guard-maintenance = { $host } 上的 { $component } 需要重启，而 { $resting } 处于维护模式，随时可能停机：届时{ $capability }会不可用。请先运行 `quorate maintenance exit { $resting }`，或用 `--only 主机` 只改动处于维护模式的主机
 note-settling-copy = 正在等待 { $host } 完成数据复制；按 Ctrl-C 停止等待后复制仍会继续
 note-maintenance-nobody = 没有任何主机可以连接：{ $why }
 note-maintenance-unseen = 已通知其他主机，但无法连接 { $host }：{ $why }。如果它仍在运行，可能还担任着某些角色：停止它之前请再次运行本命令
 note-node-replaced-already = 集群文件中有 { $successor } 而没有 { $host }。如果这次替换曾被中断，`quorate status` 会说明还需要做什么
 note-run-tries-again = 重新检查各主机，重试失败的步骤（第 { $pass } 次，最多 { $passes } 次）；按 Ctrl-C 可结束运行
-note-plan-address-known = 平台的安装程序可能已经拿到了 { $from }：请同时修改平台的配置和证书
-note-plan-address-left = Quorate 将放弃 { $vip }：在平台接管之前，该地址无人应答
+note-plan-address-known = 安装平台时可能使用了 { $from }：请同时修改平台的配置和证书
+note-plan-address-left = Quorate 将释放 { $vip }：平台接管前该地址不可达
 maintenance-platform = { $vip } 由平台自己切换：持有它的主机停机后才会迁移。

@@ -5,9 +5,9 @@ label-warning = 警告：
 label-info = 提示：
 label-help = 建议：
 
-file-right = { $cluster }：文件正确，共 { $hosts } 台主机
+file-right = { $cluster }：文件校验通过，共 { $hosts } 台主机
 file-problems-alike = … 同类问题还有 { $count } 处，位于第 { $lines } 行
-file-problems = { $path }：有 { $count } 处需要修改
+file-problems = { $path }：发现 { $count } 个错误
 host-keys-new = 以下主机是第一次连接。请在主机控制台上用 `ssh-keygen -lf` 核对指纹：
 host-keys-question = 指纹是否正确？[y/N]
 preflight-summary = { $hosts } 台主机：{ $errors } 个错误，{ $warnings } 个警告
@@ -28,13 +28,13 @@ change-drift = 配置漂移：在 Quorate 之外被改动
 
 plan-empty = { $hosts } 台主机无需改动
 plan-summary = { $hosts } 台主机共 { $steps } 步，其中 { $blocked } 步受阻
-plan-leftovers = { $host } 上仍有文件不再要求的内容：{ $keys }
+plan-leftovers = { $host } 上仍有已从集群文件中删除的资源：{ $keys }
 
 apply-question = 执行以上计划？[y/N]
 apply-question-details = 执行以上计划？[y/N，d 显示每一处改动]
 apply-stopping = { $steps ->
     [0] 正在停止：没有正在执行的步骤，也不再开始新的步骤。再按一次 Ctrl-C 立即退出，锁随后最多再保持 20 秒。
-   *[other] 正在做完 { $steps } 步，不再开始新的步骤。再按一次 Ctrl-C 立即退出，锁随后最多再保持 20 秒。
+   *[other] 将在当前 { $steps } 个步骤完成后停止。再按一次 Ctrl-C 立即退出，锁随后最多再保持 20 秒。
 }
 apply-first-part = 这是两份计划中的第一份。离线包推送之后再部署 Kubernetes、存储和服务。
 apply-unchanged = 没有需要改动的内容，用时 { $seconds } 秒
@@ -51,7 +51,7 @@ destroy-kept = { $kind ->
         [data] 保留的数据
         [directory] 保留的目录
         [package] 保留的软件包
-        [user] 保留的账户
+        [user] 保留的账号
        *[other] 另外保留
     }：{ $names }
 
@@ -61,7 +61,7 @@ state-lost = 不可用
 state-maintenance = 维护中
 state-drained = 已排空
 state-unknown = 未知
-state-unreachable = 联系不上
+state-unreachable = 不可达
 host-gone-for-good = 如果 { $host } 已永久丢失，`quorate node replace --lost { $host } NAME=ADDRESS` 可由另一台机器接替它的工作。
 margin-of = { $now }（健康时 { $full }）
 
@@ -119,16 +119,16 @@ db-role-promoting = 正在提升为主库（{ $why }）
 db-role-handing-over = 正在主从切换
 db-role-fencing = 正在自我隔离（{ $why }）
 db-role-starting = 正在启动
-db-role-silent = 无应答
-db-role-uncoordinated = （最近没有 etcd 的应答）
+db-role-silent = 无响应
+db-role-uncoordinated = （最近没有 etcd 的响应）
 db-switched = { $host } 现为主库（{ $seconds } 秒）
 db-switching = 最多等待 { $seconds } 秒，让 { $host } 应用已写入的内容；在此之前仍由 { $primary } 接受写入
-db-switched-alone = 还没有从库确认写入，因此没有主机能接替 { $host }：停止任何主机之前请先查看 `quorate db status`
-db-forced = { $host } 已被强制提升为主库（{ $seconds } 秒）。请核对其数据与应用的预期是否一致。
+db-switched-alone = 还没有同步从库，因此没有主机能接替 { $host }：停止任何主机之前请先查看 `quorate db status`
+db-forced = { $host } 已被强制提升为主库（{ $seconds } 秒）。请检查应用是否有写入丢失。
 db-reinitialised = { $host } 已用主库数据的新副本重新开始复制（{ $seconds } 秒）
 db-failover-warning =
-    只要不会丢失数据，agent 会自动切换。现在没有切换：上一任主库是 { $primary }，已确认的写入在它上面，或在：{ $sync }。
-    把 { $host } 提升为主库（其日志止于 { $log }）会永久丢失它缺少的所有已确认写入。没有应答的主机：{ $silent }。
-    也可以恢复 { $primary } 或同步从库：这样不会丢失任何数据，其余由 agent 完成。
+    由于可能丢失数据，未执行自动故障切换。上一任主库是 { $primary }，已确认的写入位于该主机或其同步从库：{ $sync }。
+    把 { $host } 提升为主库（其日志止于 { $log }）会永久丢失它缺少的所有已确认写入。无响应的主机：{ $silent }。
+    也可以恢复 { $primary } 或同步从库：这样不会丢失任何数据，数据库随后自动恢复。
 db-reinit-warning = { $host } 上的数据将被主库数据的副本替换。现有数据会保留在数据目录的 .quorate-old 中，直到下一次替换。
 db-go-on = 继续吗？（是/否，yes/no）

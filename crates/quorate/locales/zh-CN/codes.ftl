@@ -3,7 +3,7 @@
 reason-lease-gone = 它在 etcd 中的租约已不存在
 reason-lease-over = 它的租约已到期
 reason-stray-primary = 它不是主库却可写
-reason-server-silent = 数据库服务器无应答
+reason-server-silent = 数据库服务器无响应
 reason-server-ended = 数据库服务器已停止
 reason-server-lost = 数据库服务器在此期间故障
 reason-server-stuck = 数据库服务器停滞
@@ -11,7 +11,7 @@ reason-start = 数据库服务器正在启动
 reason-start-failed = 数据库服务器未能启动
 reason-look = 正在检查数据库服务器
 reason-no-sight = 尚未检查数据库服务器
-reason-no-store = etcd 尚未应答
+reason-no-store = etcd 尚未响应
 reason-no-record = etcd 中没有数据库的记录
 reason-stale-lead = 正在释放自己先前的租约
 reason-follow = 正在建立复制
@@ -41,5 +41,5 @@ verb-stop = 停止
 verb-restart = 重启
 verb-reload-or-restart = 重新加载或重启
 
-error-no-answer-in-time = 未及时应答
+error-no-answer-in-time = 未及时响应
 error-no-connection-in-time = 未能及时建立连接

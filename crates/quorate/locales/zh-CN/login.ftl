@@ -3,7 +3,7 @@
 note-at-host = { $host }：{ $error }
 note-ssh-said = { $text }
 note-ssh-not-utf8 = 第 { $line } 行不是 UTF-8，可能是 { $encoding }；请将文件另存为 UTF-8
-note-ssh-binary = 它不是文本，而是某个程序自己的格式
+note-ssh-binary = 该文件是二进制文件，不是文本
 note-ssh-text-cut-off = 第 { $line } 行在一个字符中间结束：文件被截断了；请重新复制或保存
 note-ssh-damaged-utf16 = 文件是损坏的 UTF-16；请把文件另存为 UTF-8
 
@@ -11,7 +11,7 @@ note-ssh-unreachable = { $error }（{ $address }）
 note-ssh-connection-refused = 连接被拒绝，该处没有 SSH 服务在监听
 note-ssh-no-route = 没有到该主机的路由，主机已关机或不在此网络中
 note-ssh-no-network = 本机没有到该网络的路由
-note-ssh-bastion-answers = 跳板机不转发：{ $error }
+note-ssh-bastion-answers = 跳板机无法转发连接：{ $error }
 note-ssh-bastion = 经跳板机 { $bastion }：{ $error }
 note-ssh-timeout = { $phase ->
         [connect] 连接
@@ -19,16 +19,16 @@ note-ssh-timeout = { $phase ->
         [start] 启动 helper
         [upload] 上传 helper
        *[finish] 结束 helper
-    }时，{ $address } 在 { $seconds } 秒内没有应答
-note-ssh-handshake = { $address } 有应答，但不是可用的 SSH 服务：{ $error }；端口是否正确？sshd 是否过载？
+    }时，{ $address } 在 { $seconds } 秒内无响应
+note-ssh-handshake = 与 { $address } 的 SSH 握手失败：{ $error }。请检查端口是否正确、sshd 是否过载
 note-ssh-lost = SSH 连接中断：{ $error }
 note-ssh-closed = 连接已被关闭
-note-ssh-silent = 主机不再应答
+note-ssh-silent = 主机停止响应
 note-ssh-nothing-common = 没有共同的 { $kind } 算法；服务器只提供 { $theirs }
 
-note-ssh-host-key-unknown = 尚不认识它的 SSH 主机密钥（{ $algorithm }）{ $fingerprint }；请在主机控制台上用 `ssh-keygen -lf` 核对，然后确认，或使用 --accept-new-host-keys
-note-ssh-host-key-changed = { $location } 的 SSH 主机密钥已改变：记录的是 { $pinned }，现在给出的是（{ $algorithm }）{ $fingerprint }。可能是主机重装过，也可能有人冒充它，因此没有向它发送任何内容。如果确实重装过，请用 `ssh-keygen -f { $file } -R '{ $location }'` 删除旧密钥（第 { $line } 行），再重新连接
-note-ssh-host-key-revoked = { $location } 的 SSH 主机密钥（{ $algorithm }）{ $fingerprint } 已在 { $file } 的第 { $line } 行被吊销：用它应答的可能不是该主机，因此没有向它发送任何内容。请为主机更换密钥；如果该行有误，请将其删除
+note-ssh-host-key-unknown = 未知的 SSH 主机密钥（{ $algorithm }）{ $fingerprint }；请在主机控制台上用 `ssh-keygen -lf` 核对，然后确认，或使用 --accept-new-host-keys
+note-ssh-host-key-changed = { $location } 的 SSH 主机密钥已改变：记录的是 { $pinned }，现在给出的是（{ $algorithm }）{ $fingerprint }。可能是主机重装过，也可能存在中间人攻击，因此没有向它发送任何内容。如果确实重装过，请用 `ssh-keygen -f { $file } -R '{ $location }'` 删除旧密钥（第 { $line } 行），再重新连接
+note-ssh-host-key-revoked = { $location } 的 SSH 主机密钥（{ $algorithm }）{ $fingerprint } 已在 { $file } 的第 { $line } 行被吊销：服务器可能被冒充，因此没有向它发送任何内容。请为主机更换密钥；如果该行有误，请将其删除
 note-ssh-host-key-unclear = 无法判断 { $location } 的 SSH 主机密钥（{ $algorithm }）{ $fingerprint } 是否正确，因为 { $file } 的第 { $line } 行无法识别，而它可能与该主机有关；没有发送任何内容。请改正或删除该行
 note-known-hosts-line = { $path } 的第 { $line } 行不是可识别的主机密钥，不会因它信任任何主机：请改正或删除该行
 note-ssh-known-hosts = 无法使用 { $path } 中记录的主机密钥：{ $error }
@@ -36,16 +36,16 @@ note-ssh-known-hosts = 无法使用 { $path } 中记录的主机密钥：{ $erro
 note-ssh-key-file = 无法使用密钥 { $path }：{ $error }
 note-ssh-key-public = 这是公钥，需要的是对应的私钥：{ $agent ->
         [none] 请写私钥的路径，通常是去掉 .pub 的同名文件；或启动 ssh-agent 并把私钥加入其中（未设置 SSH_AUTH_SOCK）
-        [silent] 请写私钥的路径，通常是去掉 .pub 的同名文件；ssh-agent 没有应答（{ $error }）
+        [silent] 请写私钥的路径，通常是去掉 .pub 的同名文件；ssh-agent 无响应（{ $error }）
        *[lacks] 请写私钥的路径，通常是去掉 .pub 的同名文件；或把它加入 ssh-agent，目前其中没有（`ssh-add -l` 可列出已有的密钥）
     }
 note-ssh-key-missing = 没有这个文件；请用 keyFile 指定您的密钥，或省略 keyFile 并用 `ssh-add` 把密钥加入 ssh-agent
-note-ssh-key-encrypted = 它带有口令，而现在无法询问；请在终端中运行，或用 `ssh-add` 把密钥加入 ssh-agent，或用 passphraseFrom 说明口令在何处
-note-ssh-key-wrong-passphrase = 口令无法解开它
+note-ssh-key-encrypted = 密钥需要口令，但当前为非交互式会话；请在终端中运行，或用 `ssh-add` 把密钥加入 ssh-agent，或用 passphraseFrom 指定口令来源
+note-ssh-key-wrong-passphrase = 口令错误
 note-ssh-key-old-encryption = 它采用的旧加密方式不受支持；用 `ssh-keygen -p -f` 加上它的路径可改写为现在的格式
 note-ssh-key-none = 其中没有密钥；应为 OpenSSH、PEM 或 PuTTY 格式的 ed25519、ECDSA 或 RSA 私钥
 note-ssh-key-damaged = 其中的密钥已损坏或类型不受支持（{ $error }）；应为 OpenSSH、PEM 或 PuTTY 格式的 ed25519、ECDSA 或 RSA 私钥
-note-ssh-not-signed = ssh-agent 中有密钥 { $key }，但没有用它签名（{ $error }）：是否拒绝了询问，或 agent 已锁定？
+note-ssh-not-signed = ssh-agent 中有密钥 { $key }，但没有用它签名（{ $error }）：请检查是否拒绝了确认请求，或 agent 已锁定
 
 note-ssh-login-refused = { $user } { $with ->
         [password] 用密码
@@ -56,16 +56,16 @@ note-ssh-login-refused = { $user } { $with ->
         [second] 还要求第二重验证 { $methods }，目前不支持
        *[other] 接受 { $methods }
     }
-note-ssh-login-cut = { $user } 登录时服务器挂断了连接；可能是尝试次数过多（ssh-agent 中密钥很多时，请用 keyFile 指定一个），或账号已锁定
+note-ssh-login-cut = { $user } 登录时服务器断开了连接；可能是尝试次数过多（ssh-agent 中密钥很多时，请用 keyFile 指定一个），或账号已锁定
 note-ssh-no-command = SSH 服务器拒绝为 { $user } 运行命令：{ $error }
 note-ssh-no-channel = { $error }；可能已达到 sshd_config 中的 MaxSessions
 note-ssh-commands-forbidden = 不允许该账号运行任何命令
 
-note-ssh-shell = { $user } 的登录 shell 没有运行我们的命令（{ $exit }）{ $said ->
+note-ssh-shell = { $user } 的登录 shell 未执行命令（{ $exit }）{ $said ->
         [no] {""}
-       *[yes] ；它的输出：{ $output }
+       *[yes] ；输出：{ $output }
     }
-note-ssh-shell-noise = 它输出了其他内容
+note-ssh-shell-noise = 非预期的输出
 note-ssh-exit-status = 退出码 { $status }
 note-ssh-exit-signal = 被信号 SIG{ $signal } 终止
 note-ssh-exit-refused = 从未启动
@@ -76,15 +76,15 @@ note-ssh-sudo-password-wrong = 密码错误
 note-ssh-sudo-not-allowed = 该账号不能以 root 身份运行命令；请把它加入 sudo 组或 sudoers（sudo 的输出：{ $output }）
 note-ssh-sudo-needs-tty = sudoers 要求终端；请为该账号去掉 `requiretty`
 note-ssh-sudo-missing = 没有安装；请安装它，或用 root 登录
-note-ssh-sudo-stuck = 它既没有运行命令，也没有拒绝；它的输出：{ $output }
+note-ssh-sudo-stuck = 命令无响应；输出：{ $output }
 note-ssh-sudo-other = 执行失败：{ $output }
 
-note-ssh-architecture = 是 { $remote }，而本程序是为 { $program } 构建的；请使用 { $remote } 版本的 Quorate
+note-ssh-architecture = 主机架构为 { $remote }，而本程序是为 { $program } 构建的；请使用 { $remote } 版本的 Quorate
 note-ssh-helper-directory = helper 的目录 { $directory } 必须是绝对路径，且只含字母、数字、`/`、`.`、`_` 和 `-`
 note-ssh-upload = 无法把 helper 安装到 { $directory }（{ $step ->
         [directory] 创建目录
         [write] 写文件
-        [checksum] 校验内容，传来的内容已损坏
+        [checksum] 校验和不匹配
         [install] 把文件移到位
        *[other] { $step }
     }）{ $said ->
@@ -93,16 +93,16 @@ note-ssh-upload = 无法把 helper 安装到 { $directory }（{ $step ->
     }
 note-ssh-helper-ended = helper 已结束（{ $exit }）{ $said ->
         [no] {""}
-       *[yes] ；它的输出：{ $output }
+       *[yes] ；输出：{ $output }
     }
 note-ssh-helper-done = helper 已结束
 note-ssh-frame-large = 消息有 { $bytes } 字节，太大而无法发送（最多 { $limit }）
-note-ssh-frame-garbage = helper 发来的不是消息；开头是 { $text }
+note-ssh-frame-garbage = helper 发送了无效消息；开头是 { $text }
 
 ## 在本机读取的机密
 
 passphrase-question = { $path } 的口令
-passphrase-again = 口令无法解开它。{ $path } 的口令
+passphrase-again = 口令错误。{ $path } 的口令
 note-secret-file-empty = { $path } 的第一行应为密码，但{ $what ->
         [file] 文件是空的
        *[line] 第一行是空的

@@ -4,10 +4,10 @@
 ## 文件本身
 
 problem-file-too-large = 文件有 { $size } 字节，最多读取 { $limit } 字节。
-    .reason = 集群文件由人手写，一百台主机大约只需 20 KiB。
+    .reason = 集群文件通常很小，一百台主机大约只需 20 KiB。
     .hint = 请确认这是集群文件，而不是别的文件。
 
-problem-yaml-empty = 文件没有描述任何内容。
+problem-yaml-empty = 文件中没有配置。
     .reason = 文件为空、只有注释，或在某个值的中间结束。
     .hint = 可以从示例开始：quorate init --preset three-node
 
@@ -21,7 +21,7 @@ problem-yaml-syntax = { $detail ->
         [comma] 括号中的各项之间少了逗号，或者少了右括号。
         [quote-open] 引号打开后没有关闭。
         [quote-behind] 右引号后面还有内容。
-        [escape] 双引号中的反斜杠表示转义，而这种转义不存在。
+        [escape] 双引号字符串中含有无效的转义序列。
         [colon] 键后面没有冒号，或者冒号后面没有空格。
         [colon-inside] 值中有冒号加空格，或者这一行缩进过深。
         [indent] 这一行的缩进与它所属的各行不一致。
@@ -38,7 +38,7 @@ problem-yaml-syntax = { $detail ->
         [comma] 请在各项之间写逗号，并关闭每个括号；也请检查上一行。
         [quote-open] 请在同一行补上右引号；单引号内的单引号要写两次（''）。
         [quote-behind] 请把整个值放进引号，或删除后面的内容。
-        [escape] 改用单引号，其中的反斜杠就是反斜杠本身。
+        [escape] 改用单引号，其中的反斜杠不会被转义。
         [colon] 请写成 `键: 值`；也请检查上一行。
         [colon-inside] 请用单引号把值括起来，或让这一行与同级的键对齐。
         [indent] 请让它与同级键的第一个字母对齐，或与同级列表项的连字符对齐。
@@ -57,7 +57,7 @@ problem-yaml-alias = 这个别名没有对应的锚点。
     .reason = 别名 *name 重复的是文件前面用 &name 标记的值。
     .hint = 请在此行之前用 &name 标记该值；如果文本确实以星号开头，请加引号。
 
-problem-unknown-key = 这里没有键 `{ $key }`。
+problem-unknown-key = 未知的键 `{ $key }`。
     .reason = 写错的键若被悄悄忽略，设置就不会生效。
     .hint = { $nearest ->
         [empty] 这里不接受任何键：请让花括号保持为空。
@@ -65,12 +65,12 @@ problem-unknown-key = 这里没有键 `{ $key }`。
        *[other] 您要写的是 `{ $nearest }` 吗？这里可用的键：{ $expected }。
     }
 
-problem-duplicate-key = 键 `{ $key }` 在这里第二次出现。
+problem-duplicate-key = 键 `{ $key }` 重复。
     .reason = 两个值只有一个能生效。
     .hint = 删除其中一个，或把两者合并。
 
-problem-missing-key = 这里缺少键 `{ $key }`。
-    .reason = 没有合理的默认值可以代替它。
+problem-missing-key = 缺少必填的键 `{ $key }`。
+    .reason = 该键没有默认值。
     .hint = 请在这里加上 `{ $key }:`；`quorate schema` 说明每个键，`quorate init` 生成示例。
 
 problem-wrong-type = { $expected ->
@@ -81,7 +81,7 @@ problem-wrong-type = { $expected ->
         [boolean] 这里应当是 true 或 false。
        *[other] 这里不能写这种类型的值。
     }
-    .reason = 这里的值是另一种类型，其含义只能靠猜测。
+    .reason = 值缺失或类型不符。
     .hint = { $expected ->
         [mapping] 请写成 {"{ 键: 值 }"}，或在下面各行缩进写出各个键。
         [list] { $meant ->
@@ -98,7 +98,7 @@ problem-wrong-type = { $expected ->
 
 ## 文件头、名称和普通值
 
-problem-api-version = 不认识的格式 `{ $found }`。
+problem-api-version = 不支持的 apiVersion `{ $found }`。
     .reason = 本程序读取 { $expected }；其他格式中的键可能有别的含义。
     .hint = 请写 apiVersion: { $expected }，或使用与该文件对应的 Quorate 版本。
 
@@ -121,7 +121,7 @@ problem-bad-dns-name = `{ $name }` 不是 DNS 域名。
     .hint = 请写用点分隔的小写标签，例如 platform.example.com；不要写地址。
 
 problem-bad-server = `{ $value }` 既不是 DNS 域名，也不是 IP 地址。
-    .reason = 需要连接到这个地方。
+    .reason = Quorate 或集群主机需要连接该服务器。
     .hint = 请写 server.example.com 这样的域名，或 192.0.2.10 这样的地址，不带协议和端口。请用小写，不带方括号和末尾的点。
 
 problem-bad-database-name = `{ $name }` 不能作为数据库名。
@@ -132,7 +132,7 @@ problem-bad-database-user = `{ $name }` 不能作为数据库账号名。
     .reason = MariaDB 不接受它，或其中有看不见的字符。
     .hint = 请使用最多 80 个字符（中文最多 51 个），不含控制字符和表情符号，结尾不能是空格。
 
-problem-reserved-database-name = `{ $name }` 属于数据库服务器自身。
+problem-reserved-database-name = `{ $name }` 是数据库服务器的保留名称。
     .reason = 拥有它的应用可以修改其他应用的账号。
     .hint = 请为该库或其账号另选名称。
 
@@ -154,7 +154,7 @@ problem-duplicate-name = 名称 `{ $name }` 已被{ $what ->
     .hint = 请为其中一个改名，或删除误复制的那一个。
 
 problem-out-of-range = { $key } 的值是 { $value }，必须在 { $min } 到 { $max } 之间。
-    .reason = 这个值无法生效。
+    .reason = 取值超出范围。
     .hint = 请在 { $min } 到 { $max } 之间选择，或省略 { $key } 以使用默认值。
 
 ## 网络
@@ -163,7 +163,7 @@ problem-no-networks = 没有定义网络。
     .reason = 主机和虚拟 IP 的地址必须属于某个网络。
     .hint = 请添加一个网络，例如 {"{ name: lan, cidr: 10.88.0.0/24 }"}。
 
-problem-bad-cidr = `{ $cidr }` 不是地址范围。
+problem-bad-cidr = `{ $cidr }` 不是有效的 CIDR 网段。
     .reason = 网络包含哪些地址，决定虚拟 IP 可以在哪里漂移。
     .hint = 请写网络地址和前缀长度，例如 10.88.0.0/24。
 
@@ -182,7 +182,7 @@ problem-no-hosts = 没有定义主机。
     .hint = 请添加一台，例如 {"{ name: node1, address: 10.88.0.11, roles: [control, gateway, database] }"}。
 
 problem-bad-address = `{ $address }` 不是主机可以使用的 IP 地址。
-    .reason = 多数派不能依赖域名解析，所以地址要写成数字；环回、组播和全零地址到不了任何主机。
+    .reason = 多数派不能依赖域名解析，因此不能使用主机名；环回、组播和全零地址不能标识主机。
     .hint = 请写 10.88.0.11 这样的地址，不带前缀长度和端口。
 
 problem-address-outside-networks = 主机 { $host } 的地址 { $address } 不在任何网络中（{ $networks }）。
@@ -205,7 +205,7 @@ problem-no-roles = 主机 { $host } 没有角色。
     .reason = 在它上面不会部署任何东西。
     .hint = 请至少给它一个角色，例如 [compute]，或删除该主机。
 
-problem-unknown-role = 没有角色 `{ $role }`。
+problem-unknown-role = 未知角色 `{ $role }`。
     .reason = 角色决定主机运行什么。
     .hint = { $nearest ->
         [none] 可用的角色：{ $expected }。
@@ -218,12 +218,12 @@ problem-duplicate-role = 主机 { $host } 的角色 { $role } 写了两次。
 
 ## 登录与机密
 
-problem-bad-user = 这不能作为登录账号名。
+problem-bad-user = 登录用户名无效。
     .reason = 它为空、以连字符开头，或含有空格、冒号、斜杠、@、# 等符号。变量不会被替换。
     .hint = 请只写账号名，例如 root 或 admin；地址写在别处。
 
 problem-auth-twice = 同时给出了 keyFile 和 passwordFrom。
-    .reason = 无法判断用哪一个登录。
+    .reason = 只能使用一种认证方式。
     .hint = 请只保留一个。sudo 的密码写在 sudo: {"{ passwordFrom: … }"} 中。
 
 problem-passphrase-without-key = passphraseFrom 与 passwordFrom 写在一起。
@@ -239,7 +239,7 @@ problem-key-empty = keyFile 为空。
     .hint = 请写私钥的路径，或省略 keyFile 以使用 ~/.ssh/id_ed25519。
 
 problem-plain-password = 本文件中任何地方都不能写明文密码（`{ $key }`）。
-    .reason = 文件会保存在主机上、显示在计划中并纳入版本管理，读到它的人就得到了密码。
+    .reason = 文件会保存在主机上、显示在计划中并纳入版本管理，导致密码泄露。
     .hint = 请说明它的来源：{ $key ->
             [passphrase] passphraseFrom
             [passphraseFrom] passphraseFrom
@@ -258,7 +258,7 @@ problem-secret-env = 这不是环境变量的名称。
     .hint = 请写变量名，例如 {"{ env: SSH_PASSWORD }"}，并在 shell 中设置该变量。
 
 problem-secret-empty = `{ $key }` 的值为空。
-    .reason = 没有地方可以取得密码。
+    .reason = 未指定机密的来源。
     .hint = 请写变量名、文件路径或提示文本。
 
 ## 多数派与数量
@@ -280,7 +280,7 @@ problem-etcd-version = 暂时无法部署 etcd `{ $version }`。
     .hint = 请写 "3.4"，或不写版本。
 
 problem-ipv6-member = { $host } 的地址是 IPv6（{ $address }），{ $engine } 无法在其上部署。
-    .reason = etcd 和 Galera 的成员只通过 IPv4 地址相互告知，否则彼此无法发现。
+    .reason = Quorate 仅使用 IPv4 地址配置 etcd 和 Galera 的成员间通信。
     .hint = 请为主机使用 IPv4 地址。虚拟 IP 以及没有 etcd 和 Galera 的主机仍可使用 IPv6 地址。
 
 problem-compute-too-few = 计算主机有 { $count } 台；高可用集群需要 2 到 100 台。
@@ -293,8 +293,8 @@ problem-compute-too-many = 计算主机有 { $count } 台；一个集群最多 1
 
 ## 数据库
 
-problem-database-mode-missing = 没有说明数据库的模式。
-    .reason = 部署什么、可容忍哪些故障，都取决于它。
+problem-database-mode-missing = 未指定数据库的模式。
+    .reason = 该设置决定部署的组件及其可容忍故障数。
     .hint = { $empty ->
         [none] 请写 galera: {"{}"}、replication: {"{}"}、single: {"{}"}、external: {"{ host: …, user: … }"} 之一。
        *[other] `{ $empty }` 没有值，等于没有写。请写成 { $empty }: {"{}"}
@@ -305,7 +305,7 @@ problem-database-mode-several = 给出了多种数据库模式：{ $modes }。
     .hint = 请只保留一种。
 
 problem-replication-count = 主从复制需要两台或三台角色为 database 的主机，现在有 { $count } 台。
-    .reason = 每次写入都等待一台同步从库，第三台随时接替它。只有一台就没有从库，更多的只会跟随复制。
+    .reason = 主库需要一个同步从库，第三台主机作为该从库的备用。更多主机只能作为异步从库。
     .hint = 请给两台或三台主机 database 角色；只有一台时请写 single: {"{}"}。
 
 problem-replication-server-ids = { $host } 与 { $other } 的 server_id 会相同：两者地址的末 32 位相同。
@@ -313,15 +313,15 @@ problem-replication-server-ids = { $host } 与 { $other } 的 server_id 会相�
     .hint = 请给其中一台换一个地址。
 
 problem-replication-candidates = 端点 { $endpoint } 没有包含 { $missing }。
-    .reason = 主从复制的主库自己持有该地址，而每台数据库主机都可能成为主库：地址无法跟随时，客户端将找不到数据库。
+    .reason = 虚拟 IP 随主库漂移，而任何数据库主机都可能成为主库。
     .hint = 请省略 candidates，或列出所有数据库主机。
 
-problem-read-needs-replication = `{ $endpoint }` 用于从从库读取，而该数据库没有从库。
-    .reason = 只有 database: {"{ replication: {} }"} 才有 Quorate 知道其延迟的从库。
+problem-read-needs-replication = `{ $endpoint }` 需要只读从库，但该数据库没有从库。
+    .reason = 只有 database: {"{ replication: {} }"} 模式会跟踪从库延迟。
     .hint = 请删除该端点，或改为由外部管理的地址或 DNS 名称。
 
 problem-port-of-server = `{ $endpoint }` 不能在 { $host } 上使用端口 { $port }：数据库服务器占用了它。
-    .reason = 主从复制的服务器监听主机的所有地址，因此旁边的 HAProxy 需要另一个端口。
+    .reason = 主从复制的服务器监听主机的所有地址，因此同一主机上的 HAProxy 需要另一个端口。
     .hint = 请写另一个端口，例如 ports: [3308]，或让角色为 balancer 而没有 database 角色的主机持有该地址。
 
 problem-unknown-choice = { $key } 不能是 { $value }。
@@ -339,7 +339,7 @@ problem-galera-too-few = Galera 至少需要 2 台角色为 database 的主机�
     .reason = 只有多数派可以写入；少于三票时，一个成员故障后就不再有多数派。
     .hint = 请给三台主机 database 角色，或给两台并写 galera: {"{ arbitrator: HOST }"}；只有一台时请写 single: {"{}"}。
 
-problem-unknown-charset = 没有字符集 `{ $charset }`。
+problem-unknown-charset = 未知字符集 `{ $charset }`。
     .reason = 服务器会拒绝建库，或以另一种字符集建库。
     .hint = { $nearest ->
         [none] 可用的字符集：{ $expected }。
@@ -350,7 +350,7 @@ problem-bad-collation = `{ $collation }` 不是 { $charset } 的排序规则。
     .reason = 排序规则属于一种字符集，名称以该字符集开头。
     .hint = 请写以 { $charset }_ 开头的排序规则，或省略而由服务器选择。
 
-problem-bad-account-host = `{ $host }` 不能说明账号可从哪里登录。
+problem-bad-account-host = 账号的主机匹配模式 `{ $host }` 无效。
     .reason = 服务器用它与连接者的地址或名称比较。
     .hint = 请写 "%"（任意来源）、地址、名称、"10.88.0.%" 这样的模式，或 10.88.0.0/24 这样的 IPv4 网络。
 
@@ -369,19 +369,19 @@ problem-privileges-missing = 在 { $on } 上没有给出任何权限。
     .reason = 没有权限的授权等于没有授权。
     .hint = 请列出权限，例如 [SELECT]，或删除该授权。
 
-problem-unknown-privilege = 没有权限 `{ $privilege }`。
+problem-unknown-privilege = 未知权限 `{ $privilege }`。
     .reason = 服务器会拒绝它，账号将得不到该权限。
     .hint = { $nearest ->
         [none] 可用的权限：{ $expected }。
        *[other] 您要写的是 `{ $nearest }` 吗？可用的权限：{ $expected }。
     }
 
-problem-privilege-administers = 应用的账号不得在服务器上拥有 { $privilege }。
+problem-privilege-administers = 应用的账号不能拥有全局权限 { $privilege }。
     .reason = 这是管理服务器的权限：应用可借此写入只读的从库、修改其他账号或读取服务器的密钥，各副本将不再一致。
     .hint = 请在应用自己的库上授予所需权限，例如 privileges: [ALL], on: schema.*。
 
-problem-privilege-on-system = 在 { $on } 上的 { $privilege } 会改动服务器自身的内容。
-    .reason = 能改动这些表的人可以取得任何权限。
+problem-privilege-on-system = 在 { $on } 上的 { $privilege } 允许修改系统表。
+    .reason = 系统表的写权限可用于提权。
     .hint = 最多授予 SELECT，监控账号只需要它。
 
 problem-privilege-level = 不能在 { $on } 上授予 { $privilege }。
@@ -410,7 +410,7 @@ problem-setting-reserved = 设置 `{ $name }` 由 Quorate 管理。
 
 problem-setting-has-key = 设置 `{ $name }` 有专用的键。
     .reason = 同一个值写在两处会互相矛盾。
-    .hint = 请在 galera 或 replication 下写 `{ $key }`。
+    .hint = 请在 galera 或 replication 下设置 `{ $key }`。
 
 problem-galera-even = { $count } 台数据库主机组成 Galera 时，可容忍的故障并不比 { $fewer } 台更多。
     .reason = 故障之后必须仍有多数派，即 { $count } 个成员中的 { $need } 个；因此最多可同时隔离 { $survives } 个。若网络分区把它们分成相等的两半，两边都会停止，只有再多一票才能裁决。
@@ -433,23 +433,23 @@ problem-arbitrator-host = 没有可作为仲裁节点的主机 `{ $name }`。
 
 ## 数据库备份
 
-problem-backup-target = 备份只能存到一个地方；{ $count ->
+problem-backup-target = 必须且只能配置一个备份目标；{ $count ->
         [0] 这里一个都没有给出。
        *[other] 这里给出了两个。
     }
-    .reason = 真正需要备份的那天，它在哪里必须毫无疑问。
+    .reason = 恢复时需要确定备份的位置。
     .hint = 请写 to: {"{ directory: { path: /mnt/backup } }"} 或 to: {"{ s3: { endpoint: …, bucket: …, accessKeyFrom: …, secretKeyFrom: … } }"}。
 
-problem-backup-schedule = `{ $schedule }` 不是时间表。
-    .reason = 最近一次备份允许多旧由它计算，因此只认识这几种写法。
+problem-backup-schedule = 备份计划 `{ $schedule }` 无效。
+    .reason = 备份的过期阈值由备份计划推算，因此仅支持固定间隔。
     .hint = 请写 hourly、every 6h（24 的约数）、daily 02:30 或 weekly sun 02:30；时间为 UTC。
 
 problem-backup-path = 备份不能存放在 `{ $path }`。
     .reason = 路径必须是绝对路径，且不得位于 MariaDB、Quorate 或系统自己的目录中，也不得位于被备份的文件之中：与数据放在一起的备份会与数据一起丢失。
-    .hint = 请挂载另一台机器的磁盘（例如挂载到 /mnt/backup），再写该路径。
+    .hint = 请挂载远程存储（例如挂载到 /mnt/backup），再写该路径。
 
 problem-backup-host = `{ $name }` 不是具有 database 角色的主机。
-    .reason = 拥有该目录的主机负责制作备份，而 mariabackup 直接读取本机服务器的文件。
+    .reason = 拥有该目录的主机负责创建备份，而 mariabackup 直接读取本机服务器的文件。
     .hint = { $nearest ->
         [none] 数据库主机：{ $expected }。
        *[other] 您要写的是 `{ $nearest }` 吗？数据库主机：{ $expected }。
@@ -472,13 +472,13 @@ problem-bad-http-proxy = `{ $value }` 不是有效的代理地址。
     .hint = 请写成 http://proxy.example.com:3128 的形式。
 
 problem-backup-external = Quorate 不备份外部管理的数据库。
-    .reason = mariabackup 读取服务器的文件，而 Quorate 在那台主机上没有任何文件。
+    .reason = mariabackup 需要读取数据库文件，而 Quorate 无法访问这些文件。
     .hint = 请删除 `backup`，并向数据库的管理员索取备份。
 
 ## 共享存储
 
-problem-storage-kind-missing = 没有说明存储的类型。
-    .reason = 部署什么、可容忍哪些故障，都取决于它。
+problem-storage-kind-missing = 未指定存储的类型。
+    .reason = 该设置决定部署的组件及其可容忍故障数。
     .hint = { $empty ->
         [none] 请写 glusterfs: {"{}"}、nfs: {"{}"}、external: {"{ address: … }"} 之一。
        *[other] `{ $empty }` 没有值，等于没有写。请写成 { $empty }: {"{}"}
@@ -516,16 +516,16 @@ problem-mount-twice = { $host } 已在 { $other } 挂载共享存储。
     .hint = 请使用同一挂载点下的不同目录，或为各挂载点指定不会同时出现在一台主机上的角色。
 
 problem-mount-in-brick = 挂载点 { $path } 与 brick 目录 { $directory } 互相包含。
-    .reason = brick 是 GlusterFS 自己的存放处。程序只能通过挂载点使用文件。
+    .reason = brick 仅供 GlusterFS 内部使用，应用必须通过挂载点访问文件。
     .hint = 请选择它之外的路径，例如 /shared。
 
 problem-backup-without-mount = { $hosts } 上没有挂载共享存储。
-    .reason = 共享文件由能访问集群备份位置的主机来备份。
+    .reason = 共享文件由能访问集群备份目标的主机来备份。
     .hint = 请在 `storage.mounts` 下加入该主机的某个角色。
 
 problem-service-without-mount = { $service } 需要共享存储，而 { $host } 没有挂载它。
-    .reason = 它会写到该主机自己的磁盘上，其他主机看不到。
-    .hint = 请配置 `storage.glusterfs`，并在 `storage.mounts` 中写上 { $host } 的某个角色。
+    .reason = 它会写到该主机的本地磁盘上，其他主机看不到。
+    .hint = 请配置 `storage.glusterfs`，并在 `storage.mounts` 中添加 { $host } 的某个角色。
 
 problem-nfs-count = NFS 服务器运行在恰好一台角色为 storage 的主机上，现在有 { $count } 台。
     .reason = 必须明确文件存放在哪台主机上。
@@ -533,7 +533,7 @@ problem-nfs-count = NFS 服务器运行在恰好一台角色为 storage 的主�
 
 ## 平台及其服务
 
-problem-unknown-platform = 没有平台 `{ $kind }`。
+problem-unknown-platform = 未知平台 `{ $kind }`。
     .reason = 平台决定其控制平面需要什么。
     .hint = { $nearest ->
         [none] 可用的平台：{ $expected }。
@@ -544,10 +544,10 @@ problem-platform-without-control = 没有主机运行 { $kind } 的控制平面�
     .reason = 控制台和 API 运行在角色为 control 的主机上。
     .hint = 请给一台或更多主机 control 角色，或删除 spec.platform。
 
-problem-kubernetes-key = `{ $key }` 只对 kubernetes 有意义，而此平台是 { $kind }。
+problem-kubernetes-key = `{ $key }` 只对 kubernetes 有效，而此平台是 { $kind }。
     .reason = 它的 Kubernetes 由它自己的安装程序部署。
     .hint = { $takes ->
-        [yes] 请删除 `{ $key }`，或写上 `kubernetes: 1.27.16` 这样的键，由 Quorate 部署 Kubernetes。
+        [yes] 请删除 `{ $key }`，或添加 `kubernetes: 1.27.16` 这样的键，由 Quorate 部署 Kubernetes。
        *[no] 请删除 `{ $key }`。
     }
 
@@ -558,8 +558,8 @@ problem-kubernetes-beneath = `kubernetes` 只对 `version: 5.17` 的 rainbond �
     }
     .hint = { $kind ->
         [kubernetes] 请把版本写在 `version` 中，并删除此键。
-        [rainbond] 请写上这样的 `version`；或删除此键，由它的安装程序部署 Kubernetes。
-        [cloudpods] 请写上这样的 `version`；或删除此键，由 ocboot 部署 Kubernetes。
+        [rainbond] 请设置受支持的 `version`；或删除此键，由它的安装程序部署 Kubernetes。
+        [cloudpods] 请设置受支持的 `version`；或删除此键，由 ocboot 部署 Kubernetes。
        *[other] 请删除此键。
     }
 
@@ -580,7 +580,7 @@ problem-kubernetes-value = `{ $value }` 不能用作 `{ $key }`。
     }
 
 problem-snapshots-host = `{ $name }` 不是具有 control 角色的主机。
-    .reason = 拥有该目录的主机负责制作存放到那里的内容，而只有控制主机持有密钥并能访问 Kubernetes 的 etcd。
+    .reason = 拥有该目录的主机负责执行备份，而只有控制主机持有密钥并能访问 Kubernetes etcd。
     .hint = { $nearest ->
         [none] 控制主机：{ $expected }。
        *[other] 您要写的是 `{ $nearest }` 吗？控制主机：{ $expected }。
@@ -588,7 +588,7 @@ problem-snapshots-host = `{ $name }` 不是具有 control 角色的主机。
 
 problem-files-backup-place = { $other ->
         [none] 文件没有说明备份存放在哪里。
-       *[other] 除了 `{ $other }` 下的备份位置，共享文件又写了自己的备份位置。
+       *[other] 除了 `{ $other }` 下的备份目标，共享文件又写了自己的备份目标。
     }
     .reason = 一个集群的所有备份只有一个位置。
     .hint = { $other ->
@@ -597,10 +597,10 @@ problem-files-backup-place = { $other ->
     }
 
 problem-snapshots-twice = `platform` 和 `database` 下都写了 `backup`。
-    .reason = 一个集群只有一个备份位置，Kubernetes 的快照随数据库的备份一起存放。
+    .reason = 一个集群只有一个备份目标，Kubernetes 的快照随数据库的备份一起存放。
     .hint = 请删除这一处。必须有控制平面节点能访问另一处：请把那些备份发往对象存储，或把其目录放在同时具有两个角色的主机上。
 
-problem-kubernetes-lacks = 按文件现在的写法无法部署 Kubernetes。
+problem-kubernetes-lacks = 无法按当前配置部署 Kubernetes。
     .reason = 这里写的内容与文件的其余部分不相符。
     .hint = 在文件中，{ kubernetes-needs }。
 
@@ -609,21 +609,21 @@ kubernetes-needs = { $why ->
     [endpoint] 请添加一个专供其 API 使用、只有一个端口（不能是 etcd 或 kubelet 的端口）且不带 `tls` 的端点，例如 `{"{"} name: control, vip: 10.88.0.100 {"}"}`
     [even] 请让具有 control 角色的主机数为奇数：每台都有 Kubernetes 的一个 etcd 成员，而两个成员能容忍的故障并不比一个多
     [members] 请让每台 control 主机也具有 etcd 角色，因为 API 服务器只连接本机的成员；或删除 `etcd: shared`
-    [rights] 请删除 `etcd: shared`：Rainbond 会得到 Kubernetes 的 etcd 的全部权限，而它不应拥有集群 etcd 的权限
+    [rights] 请删除 `etcd: shared`：Rainbond 会得到 Kubernetes etcd 的全部权限，而它不应拥有集群 etcd 的权限
     [mount] 使用 `storageClass` 时，所有控制平面节点和工作节点须把共享存储挂载到 /home 和 /root 之外的同一路径：请写带 `glusterfs` 或 `external` 导出的 `storage`，并检查其 `mounts` 下的角色
-    [secret] 请删除 `etcdProxy`：只有 Rainbond 会得到 Kubernetes 的 etcd 的证书
+    [secret] 请删除 `etcdProxy`：只有 Rainbond 会得到 Kubernetes etcd 的证书
     [ipv6] 请为每台 control 和 compute 主机使用 IPv4 地址
     [overlap] 请选择互不重叠、也不与主机网络重叠的 `podNetwork`（默认 10.244.0.0/16）和 `serviceNetwork`（默认 10.96.0.0/16）
     [apart] 请把所有 control 和 compute 主机放在同一个网络中（网桥只在同一网络的主机间路由），或指定 `networkPlugin`
    *[crowded] 请选择更大的 `podNetwork`：每个节点需要其中的一个 /24；使用网桥时由节点地址的末尾决定是哪一个
 }
 
-problem-platform-offline = `offline` 只对 dce 有意义，而此平台是 { $kind }。
+problem-platform-offline = `offline` 只对 dce 有效，而此平台是 { $kind }。
     .reason = 其他安装程序不需要知道离线包的位置。
     .hint = 请删除 `offline`。
 
 problem-platform-path = `{ $key }` 不是 Linux 主机上的完整路径。
-    .reason = 安装程序在每台火种主机上读取它，而不是在本机上。
+    .reason = 安装程序在每台火种节点上读取它，而不是在本机上。
     .hint = 请把它复制到这些主机，并从根目录写出它在那里的路径，例如 /home/offline。
 
 problem-bootstrap-ports = 端点 `bootstrap` 需要三个端口，且第三个端口的下一个端口须空闲。
@@ -636,7 +636,7 @@ problem-bootstrap-hosts = `bootstrap` 需要一台或两台角色为 bootstrap �
 
 problem-bootstrap-endpoint = { $why ->
         [missing] `bootstrap` 需要一个同名的端点。
-        [ports] 端点 `bootstrap` 只有一个端口。
+        [ports] 端点 `bootstrap` 必须且只能有一个端口。
         [dns] `bootstrap.dns` 只用于带 DNS 名称的端点。
        *[shared] 端点 `bootstrap` 只属于火种节点。
     }
@@ -647,7 +647,7 @@ problem-bootstrap-beside-dce = DCE 会在火种节点上安装自己的镜像仓
     .reason = 它的安装程序和 Quorate 会争用同一个名称和端口。
     .hint = 删除 `bootstrap`；`quorate handover` 会写出 DCE 两台火种节点的文件。
 
-problem-bootstrap-signer = 这不是离线包的签名者。
+problem-bootstrap-signer = 离线包签名者无效。
     .reason = 签名者由 128 个字母、数字、+ 和 / 组成。
     .hint = 复制 `quorate bundle create` 输出的那一行；`quorate bundle inspect` 会再次输出它。
 
@@ -655,7 +655,7 @@ problem-bootstrap-mirror = `{ $value }` 不是镜像仓库的名称。
     .reason = 它是镜像名称中第一个斜杠之前的部分，不带 https://。
     .hint = 例如写 `mirrors: [registry.example.com, "hub.example.com:5000"]`。
 
-problem-bootstrap-dns-server = 这不是 DNS 服务器的 `{ $key }`。
+problem-bootstrap-dns-server = DNS 服务器的 `{ $key }` 无效。
     .reason = `address` 是 IP 地址，`key` 是 TSIG 密钥的名称，而不是密钥本身。
     .hint = 例如写 {"server: { address: 192.0.2.53, key: bootstrap, secretFrom: { env: DNS_KEY } }"}。
 
@@ -663,11 +663,11 @@ problem-time-server = `{ $server }` 不是时间服务器的名称或地址。
     .reason = 每一项是一个服务器，不带端口，也不带 pool、iburst 这类 chrony 的关键字。
     .hint = 例如写 `servers: [ntp.example.com, 192.0.2.1]`。
 
-problem-time-server-inside = `{ $server }` 是本集群自己，而不是集群之外的时间服务器。
+problem-time-server-inside = `{ $server }` 属于本集群，不是上游时间服务器。
     .reason = 所有主机本来就从控制主机获取时间。
     .hint = 请把它从 `servers` 中删除；`time: {"{}"}` 不需要任何服务器。
 
-problem-platform-version = `{ $version }` 不是这里已知的 { $kind } 版本。
+problem-platform-version = { $kind } 版本 `{ $version }` 不受支持或格式错误。
     .reason = 平台对数据库的要求取决于它的版本。
     .hint = { $kind ->
         [rancher] 只支持 Rancher 1.6。Rancher 2 运行在 Kubernetes 上：请部署 `kind: kubernetes`，再用 Helm 安装 Rancher。
@@ -675,15 +675,15 @@ problem-platform-version = `{ $version }` 不是这里已知的 { $kind } 版本
        *[other] 请只用数字写版本号，例如 { $expected }。
     }
 
-problem-platform-database-alone = 部署在多台主机上的 { $kind } { $version } 所依赖的数据库会随其中一台主机一起故障。
+problem-platform-database-alone = { $kind } { $version } 的数据库存在单点故障。
     .reason = 它的高可用指南要求使用外部数据库或高可用数据库：默认情况下，唯一的数据在首台管理主机上，该主机故障后管理功能失效。
     .hint = 请在 spec.database 中写 galera: {"{}"} 或 replication: {"{}"}；已有的数据库写 external: {"{ host: …, user: … }"}。
 
-problem-platform-without-database = 没有说明 { $kind } 的数据保存在哪里。
+problem-platform-without-database = 未给 { $kind } 配置数据库。
     .reason = 它的控制平面依赖数据库；不知道数据库在哪里，就无法计算可容忍故障数。
     .hint = 请添加 spec.database（已有的数据库：{"{ external: { host: …, user: … } }"}）。平台自带的数据库是它的一个服务：{"{ name: mysql, hosts: [node1], capability: database }"}。
 
-problem-service-place-missing = 没有说明服务 `{ $service }` 运行在哪里。
+problem-service-place-missing = 服务 `{ $service }` 未指定主机。
     .reason = 可容忍哪些故障，取决于它运行在哪些主机上。
     .hint = 请写出主机：hosts: [node1, node2]。若它不在这些主机上运行，请写 external: {"{ address: … }"}。
 
@@ -691,18 +691,18 @@ problem-service-place-several = 服务 `{ $service }` 既在本集群的主机�
     .reason = 必须明确它可容忍哪些故障。
     .hint = 请只保留 `hosts` 或 `external`，或写成两个服务。
 
-problem-needs-without-hosts = `needs` 只对运行在本集群主机上的服务有意义，而 `{ $service }` 在集群之外。
-    .reason = 它表示这些主机中有几台就足够。
+problem-needs-without-hosts = `needs` 只对运行在本集群主机上的服务有效，而 `{ $service }` 在集群之外。
+    .reason = 该键指定服务所需的最少健康主机数。
     .hint = 请删除 `needs`，或写出主机。
 
-problem-unknown-capability = 没有功能 `{ $capability }`。
+problem-unknown-capability = 未知功能 `{ $capability }`。
     .reason = 它说明该服务停止时用户会失去什么。
     .hint = { $nearest ->
         [none] 可用的功能：{ $expected }。
        *[other] 您要写的是 `{ $nearest }` 吗？可用的功能：{ $expected }。
     }
 
-problem-unknown-host = 没有主机 `{ $name }`。
+problem-unknown-host = 未知主机 `{ $name }`。
     .reason = 这里只能写本文件中的主机。
     .hint = { $nearest ->
         [none] 已定义的主机：{ $expected }。
@@ -710,7 +710,7 @@ problem-unknown-host = 没有主机 `{ $name }`。
     }
 
 problem-duplicate-service-host = `{ $name }` 在服务 `{ $service }` 中出现两次。
-    .reason = 这台主机故障时两者同时故障，第二个没有任何作用。
+    .reason = 重复的条目不会增加冗余。
     .hint = 请删除，或改成本来要写的主机。
 
 ## 可用性
@@ -725,28 +725,28 @@ problem-repair-too-long = 修复需要 { $mttr } 小时，而下一次故障在 
 
 ## 端点
 
-problem-endpoint-kind-missing = 没有说明端点 `{ $endpoint }` 在哪里。
+problem-endpoint-kind-missing = 端点 `{ $endpoint }` 未指定地址。
     .reason = 客户端需要地址或域名。
     .hint = 请添加 vip: 10.88.0.100、external: {"{ address: … }"}、dns: {"{ name: … }"}、host: node1 之一。
 
-problem-endpoint-kind-several = 端点 `{ $endpoint }` 同时在多个地方：{ $kinds }。
-    .reason = 一个端点是客户端连接的一个地方。
+problem-endpoint-kind-several = 端点 `{ $endpoint }` 设置了多种地址类型：{ $kinds }。
+    .reason = 每个端点只能有一个地址。
     .hint = 请只保留一个，或写成两个端点。
 
-problem-only-with-vip = `{ $key }` 只对虚拟 IP 有意义，而 `{ $endpoint }` 不是虚拟 IP。
+problem-only-with-vip = `{ $key }` 只对虚拟 IP 有效，而 `{ $endpoint }` 不是虚拟 IP。
     .reason = 外部地址或域名指向哪里不由 Quorate 决定。
     .hint = 请删除 `{ $key }`，或为该端点设置 vip。
 
 problem-vip-outside-networks = 虚拟 IP { $vip } 不在任何网络中（{ $networks }）。
-    .reason = 不在本网段的地址，相邻主机找不到。
+    .reason = 虚拟 IP 仅在所属子网内可达。
     .hint = 请选择某个网络中的空闲地址，或在 spec.networks 中添加其网络。
 
 problem-vip-outside-its-network = 虚拟 IP { $vip } 不在网络 { $network }（{ $cidr }）中。
-    .reason = 不在本网段的地址，相邻主机找不到。
+    .reason = 虚拟 IP 仅在所属子网内可达。
     .hint = 请选择 { $cidr } 中的空闲地址，或更正 `network`；省略时取包含该地址的网络。
 
-problem-unknown-network = 没有网络 `{ $name }`。
-    .reason = 虚拟 IP 将无处可放。
+problem-unknown-network = 未知网络 `{ $name }`。
+    .reason = 虚拟 IP 将不属于任何网络。
     .hint = { $nearest ->
         [none] 已定义的网络：{ $expected }。省略时取包含该地址的网络。
        *[other] 您要写的是 `{ $nearest }` 吗？已定义的网络：{ $expected }。省略时取包含该地址的网络。
@@ -772,7 +772,7 @@ problem-vrids-exhausted = 没有剩余的 VRID 可供 `{ $endpoint }` 使用。
     .reason = VRRP 只有 255 个编号，其他端点已全部占用。
     .hint = 请减少虚拟 IP；一个虚拟 IP 可以有多个域名和端口。
 
-problem-unknown-candidate = 没有主机 `{ $name }`。
+problem-unknown-candidate = 未知主机 `{ $name }`。
     .reason = 候选主机是可以持有虚拟 IP 的主机。
     .hint = { $nearest ->
         [none] 已定义的主机：{ $expected }。
@@ -784,7 +784,7 @@ problem-duplicate-candidate = `{ $name }` 在 `{ $endpoint }` 的候选主机中
     .hint = 请删除，或改成本来要写的主机。
 
 problem-candidate-lacks-role = { $host } 不能持有 `{ $endpoint }` 的虚拟 IP：它没有 { $roles } 中的任何角色。
-    .reason = 在该地址应答的服务不在这台主机上运行，由它持有地址时连接会失败。
+    .reason = 该端点的后端服务不在这台主机上运行，由它持有地址时连接会失败。
     .hint = 请给 { $host } 其中一个角色（{ $roles }），或把它从候选主机中删除。
 
 problem-candidate-outside-network = { $host } 不能持有 `{ $endpoint }` 的虚拟 IP：它不在网络 { $network } 中。
@@ -810,7 +810,7 @@ problem-duplicate-port = `{ $endpoint }` 的端口 { $port } 写了两次。
     .reason = 其中一个可能本来是另一个端口。
     .hint = 请删除或更正。
 
-problem-names-need-address = `{ $endpoint }` 的域名没有可以对应的地址。
+problem-names-need-address = `{ $endpoint }` 的域名需要固定 IP 地址。
     .reason = 每台主机要自己解析这些域名，而该端点由域名给出，其地址可能在外部更改。
     .hint = 请删除 `names` 并由 DNS 解析，或写 external: {"{ address: … }"} 并填 IP 地址。
 
@@ -818,20 +818,20 @@ problem-name-is-host = `{ $name }` 是一台主机的名称。
     .reason = 各主机会把它解析到端点，再也无法用名称访问那台主机。
     .hint = 请为端点另选名称。
 
-problem-name-is-local = `{ $name }` 是每台主机对自己的称呼。
+problem-name-is-local = `{ $name }` 是本地主机的保留名称。
     .reason = 每台主机的 `/etc/hosts` 中已有该名称，指向自身。
     .hint = 请另选名称。
 
-problem-endpoint-host-lacks-role = { $host } 不能代表 `{ $endpoint }`：它没有 { $roles } 中的任何角色。
-    .reason = 在该端点应答的服务不在这台主机上运行。
+problem-endpoint-host-lacks-role = { $host } 无法承载 `{ $endpoint }`：它没有 { $roles } 中的任何角色。
+    .reason = 该端点的后端服务不在这台主机上运行。
     .hint = 请给 { $host } 其中一个角色（{ $roles }），或写另一台主机。
 
-problem-endpoint-host-is-one-of-several = { $host } 只是保存数据库的多台主机之一，而 `{ $endpoint }` 只通向它。
+problem-endpoint-host-is-one-of-several = { $host } 只是保存数据库的多台主机之一，而 `{ $endpoint }` 只指向该主机。
     .reason = 这台主机故障时客户端就失去数据库，尽管其他主机仍在工作。
-    .hint = 请为该端点设置 vip。只有在 database: {"{ single: {} }"}，或 Galera 前面使用 through: maxscale 时，才能由一台主机代表它。
+    .hint = 请为该端点设置 vip。只有在 database: {"{ single: {} }"}，或 Galera 前面使用 through: maxscale 时，才能指向单台主机。
 
-problem-unknown-through = 连接不能经过 `{ $through }`。
-    .reason = 它说明端点地址与服务器之间是什么。
+problem-unknown-through = 未知的代理类型 `{ $through }`。
+    .reason = 该键指定端点地址与后端服务器之间的代理。
     .hint = { $nearest ->
         [none] 可用的值：{ $expected }。
        *[other] 您要写的是 `{ $nearest }` 吗？可用的值：{ $expected }。
@@ -842,22 +842,22 @@ problem-through-not-here = `{ $endpoint }` 不能经过 { $through }。
     .hint = 请删除 `through`，或写到它所属的端点上。
 
 problem-endpoint-without-database = 有数据库的端点，却没有数据库。
-    .reason = 这个地址上不会有任何应答。
+    .reason = 该端点将没有后端。
     .hint = 请添加 spec.database，例如 database: {"{ galera: {} }"}，或删除该端点。
 
 problem-endpoint-external-database = 数据库由外部管理，位于 { $host }，这里不需要端点。
     .reason = 它的故障切换不由 Quorate 掌握，这里的地址只会多一个可能的故障点。
     .hint = 请删除该端点，或写成 external: {"{ address: … }"}。
 
-problem-owner-not-here = `{ $endpoint }` 不能这样交给平台。
+problem-owner-not-here = `{ $endpoint }` 在当前配置下无法由平台管理。
     .reason = { $why ->
         [installer] 文件没有指定自带安装程序的平台。
-        [api] 该端点由 Quorate 部署的 Kubernetes 应答。
-        [balanced] 该端点由 Quorate 自己的数据库或负载均衡器应答。
+        [api] 该端点由 Quorate 部署的 Kubernetes 响应。
+        [balanced] 该端点由 Quorate 自己的数据库或负载均衡器响应。
        *[ports] 平台会把地址迁移到它自己监听的主机上。
     }
     .hint = { $why ->
-        [installer] 请写上 `platform`（cloudpods、rainbond、rancher 或 dce），或删除此键。
+        [installer] 请添加 `platform`（cloudpods、rainbond、rancher 或 dce），或删除此键。
         [api] 请删除此键。
         [balanced] 请删除此键。
        *[ports] 请删除 `portsBy`。
@@ -867,7 +867,7 @@ problem-etcd-needed = etcd 不能交给平台。
     .reason = { $why ->
         [installer] 文件没有指定安装程序自带 etcd 的平台。
         [database] Quorate 部署的数据库需要 Quorate 的 etcd。
-        [once] 只运行一份的服务或 NFS 导出把租约保存在 Quorate 的 etcd 中。
+        [once] 单实例服务或 NFS 导出把租约保存在 Quorate 的 etcd 中。
        *[own] etcd 角色、`clientPort` 和 `peerPort` 只用于 Quorate 的 etcd。
     }
     .hint = 请删除 `by`。与 Rainbond 5.1 并存时，再把 etcd 角色分给不运行平台的主机。
@@ -876,9 +876,9 @@ problem-etcd-port-twice = etcd 不能在同一个端口 { $port } 上同时监�
     .reason = 两者各需要一个端口。
     .hint = 请为 `clientPort` 和 `peerPort` 指定不同的端口号。
 
-problem-notify-nobody = 这里没有指定任何通知对象。
-    .reason = 消息需要有去处。
-    .hint = 请写上 webhook、dingtalk、feishu、wecom 或 email 及其地址，或删除 `notify`。
+problem-notify-nobody = 未配置通知渠道。
+    .reason = 至少需要一个通知渠道。
+    .hint = 请添加 webhook、dingtalk、feishu、wecom 或 email 及其地址，或删除 `notify`。
 
 problem-bad-mailbox = `{ $address }` 不是电子邮件地址。
     .reason = 邮件服务器会拒绝它。
@@ -888,11 +888,11 @@ problem-mail-password-in-clear = 这个密码会以明文传输。
     .reason = `tls` 是 none。
     .hint = 请写 `tls: starttls` 或 `tls: implicit`，或删除 `passwordFrom`。
 
-problem-key-needs = `{ $key }` 只有与 `{ $needed }` 一起才有意义。
+problem-key-needs = `{ $key }` 必须与 `{ $needed }` 一起使用。
     .reason = 写在这里不会起作用。
     .hint = { $key ->
         [uid] 请删除 `uid`。容器请改用 `user`。
-       *[other] 请删除 `{ $key }`，或写上 `{ $needed }`。
+       *[other] 请删除 `{ $key }`，或添加 `{ $needed }`。
     }
 
 problem-one-of = `{ $key }` 只能使用这些键中的一个：{ $keys }。
@@ -901,12 +901,12 @@ problem-one-of = `{ $key }` 只能使用这些键中的一个：{ $keys }。
 
 problem-bad-value = { $what ->
         [line] `{ $value }` 的值含有换行或其他控制字符。
-       *[other] `{ $value }` 不能用在这里。
+       *[other] 值 `{ $value }` 无效。
     }
     .reason = { $what ->
         [name] 由 Quorate 运行的服务，名称最多 28 个字符：其账号以它命名。
         [image] 镜像须用摘要固定，使所有主机运行同一个镜像。
-        [id] 从归档文件载入的镜像以其 ID 识别。
+        [id] 从归档文件导入的镜像以其 ID 识别。
         [program] 程序须写绝对路径，其参数不经过 shell。
         [file] 路径须为绝对路径，只含字母、数字和 ._-+@，且不在 Quorate 自己的目录及 /run、/proc、/sys、/dev 之下。
         [directory] 目录须为绝对路径，只含字母、数字和 ._-+@，且与系统、Quorate 和数据库的目录互不包含。
@@ -942,7 +942,7 @@ problem-bad-value = { $what ->
        *[other] 请使用字母、数字、连字符和下划线。
     }
 
-problem-unknown-variable = 集群无法填入 `{ $name }`。
+problem-unknown-variable = 未知的模板变量 `{ $name }`。
     .reason = 双花括号中可写：cluster、host.name、host.address、peers、port（服务只有一个端口时）、endpoint.NAME、secret.NAME（须列在 `secrets` 下）、heapMib（须有 `memoryMib`）；有 `database` 端点或外部数据库时还有 database.host、database.port、database.SCHEMA.user、.password 和 .url。
     .hint = { $nearest ->
         [none] 请写其中之一，并闭合花括号。要保留两个花括号，请写四个：{"{{{{"}。
@@ -961,7 +961,7 @@ problem-not-once = `{ $service }` 无法作为可迁移的单实例运行。
         [docker] Docker 的容器不会随其单元一起结束。
         [instance] 名称中带 @ 的单元，无法确认其进程已经结束。
         [needs] `needs` 要求同时运行多个服务进程。
-        [name] `storage.export` 正是以这个名称运行的。
+        [name] 该名称保留给 `storage.export` 使用。
        *[other] 只有 Quorate 部署的 GlusterFS 能阻止原主机继续访问该服务的文件。
     }
     .hint = { $why ->
@@ -980,7 +980,7 @@ problem-service-vip-taken = { $vip } 已经是 `{ $other }` 的虚拟 IP。
     .hint = 请另选一个未使用的地址。
 
 problem-service-vip-elsewhere = { $host } 无法持有 { $vip }。
-    .reason = 该主机在另一个网络中，那里不会有人寻找这个地址。
+    .reason = 该主机在另一个网络中，该地址在其中不可达。
     .hint = 请选择同一网络中的主机和地址。
 
 problem-export-client = `{ $value }` 不能作为导出的客户端。
@@ -1002,7 +1002,7 @@ problem-not-beside = `{ $service }` 的新版本无法与旧版本同时运行�
         [same] 备用端口就是服务自己的端口。
         [health] 用命令做的健康检查无法区分这两个版本。
         [file] 两者会读取同一个文件，而该文件含有 {"{{ port }}"}。
-       *[other] 没有任何配置告诉服务进程该监听哪个端口。
+       *[other] 端口未传递给服务进程。
     }
     .hint = { $why ->
         [same] 请另选一个在其主机上空闲的端口。
@@ -1019,9 +1019,9 @@ problem-unknown-endpoint = 没有名为 `{ $name }` 的端点。
        *[other] 是否想写 `{ $nearest }`？
     }
 
-problem-no-gateway = `{ $endpoint }` 上没有 Quorate 的网关应答。
+problem-no-gateway = `{ $endpoint }` 不由 Quorate 网关提供服务。
     .reason = { $why ->
-        [database] 该端点由数据库应答。
+        [database] 该端点由数据库响应。
         [platform] 它的端口已交给平台。
        *[gateway] 没有主机具有 gateway 角色。
     }
@@ -1037,7 +1037,7 @@ problem-route-port = `{ $endpoint }` 没有可供这条路由使用的端口。
        *[other] 请把该端口加到端点上，或用 `at` 指定以下之一：{ $free }。
     }
 
-problem-duplicate-route = 同样的连接同时发布给了 `{ $other }` 和 `{ $service }`。
+problem-duplicate-route = `{ $other }` 和 `{ $service }` 发布了相同的路由。
     .reason = 网关只能把每个连接转给一个服务。
     .hint = 请用 `hosts`、`path` 或 `at` 区分这些路由。
 

@@ -1,14 +1,14 @@
 ## 客户端能连到什么
 
-note-endpoint-unreached = 无人能连到 { $endpoint }（端口 { $ports }）：{ $holder } 持有该地址且自身能得到应答，{ $hosts } 得不到。请检查 { $holder } 上的包过滤规则（`nft list ruleset`）
-note-endpoint-shut = 无人能连到 { $endpoint }（端口 { $ports }）：{ $holder } 持有该地址且自身能得到应答，但其他主机都连不到它们。请检查这些主机上的包过滤规则（`nft list ruleset`）
+note-endpoint-unreached = 无法访问 { $endpoint }（端口 { $ports }）：{ $holder } 持有该地址且本地访问正常，但 { $hosts } 无法访问。请检查 { $holder } 上的防火墙规则（`nft list ruleset`）
+note-endpoint-shut = 无法访问 { $endpoint }（端口 { $ports }）：{ $holder } 持有该地址且本地访问正常，但其他主机都无法连接它们。请检查这些主机上的防火墙规则（`nft list ruleset`）
 note-endpoint-at-former = { $endpoint } 仍在 { $address } 提供服务：向新地址的迁移没有完成，名称仍指向旧地址；请执行 `quorate apply`
-note-endpoint-missed = { $hosts } 连不到 { $holder } 上的 { $endpoint }（端口 { $ports }），其他主机可以。请检查 { $holder } 上的包过滤规则，以及 { $hosts } 上限制出站的规则（`nft list ruleset`）
-note-endpoint-not-from-here = 本机连不到 { $holder } 上的 { $endpoint }（端口 { $ports }），集群主机可以。本机可能在其他网络，或包过滤规则未放行本机
-note-endpoint-hosts-only = 没有客户端能访问 { $endpoint }（端口 { $ports }）：{ $holder } 上的包过滤规则只放行集群主机。请放行您的客户端；下面的命令放行所有来源
-note-endpoint-standby-hosts-only = { $holder } 不能接管 { $endpoint }：它的包过滤规则只放行集群主机，不放行客户端
-note-reach-yields = 其他主机连不到本机（{ $choice }），但能连到 { $host }，由它接管。请检查本机的包过滤规则（`nft list ruleset`）。如果规则删除后仍有此提示，请在该主机上运行 `systemctl restart quorate-agent`
-note-port-silent = { $address } 上无人监听（{ $error }）
+note-endpoint-missed = { $hosts } 无法连接 { $holder } 上的 { $endpoint }（端口 { $ports }），其他主机可以。请检查 { $holder } 上的防火墙规则，以及 { $hosts } 上限制出站的规则（`nft list ruleset`）
+note-endpoint-not-from-here = 本机无法连接 { $holder } 上的 { $endpoint }（端口 { $ports }），集群主机可以。本机可能在其他网络，或防火墙规则未放行本机
+note-endpoint-hosts-only = 没有客户端能访问 { $endpoint }（端口 { $ports }）：{ $holder } 上的防火墙规则只放行集群主机。请放行您的客户端；下面的命令放行所有来源
+note-endpoint-standby-hosts-only = { $holder } 不能接管 { $endpoint }：它的防火墙规则只放行集群主机，不放行客户端
+note-reach-yields = 其他主机无法连接本机（{ $choice }），但能连到 { $host }，由它接管。请检查本机的防火墙规则（`nft list ruleset`）。如果规则删除后仍有此提示，请在该主机上运行 `systemctl restart quorate-agent`
+note-port-silent = { $address } 上没有进程监听（{ $error }）
 note-no-host-reached = 从本机无法连接任何主机，因此无法得知集群状况，它可能仍在正常工作：原因见下
 note-held-up = 所有写入都在等待 { $host }：原因见下
 note-serves-as-before = 仍按变更前的方式提供服务，变更尚未完成；如果当前没有正在进行的变更，请再次运行 `quorate apply`

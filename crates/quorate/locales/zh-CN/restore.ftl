@@ -4,30 +4,30 @@ backup-stage-logs = 正在读取此前的二进制日志
 backup-progress-of = { $bytes }，共约 { $total }
 
 restore-load-tables-warning =
-    { $backup } 将恢复到线上数据库旁边（{ $until }），其中的 { $schema } 将以 { $under } 载入线上数据库，不带外键和触发器。已有内容不会改变。
+    { $backup } 将恢复到临时实例（{ $until }），其中的 { $schema } 将以 { $under } 导入线上数据库，不带外键和触发器。已有内容不会改变。
 restore-replace-tables-warning =
-    { $backup } 将恢复到线上数据库旁边（{ $until }），并对全部线上数据重新备份一次。随后，恢复出的 { $schema } 连同外键和触发器取代 { $under }，后者被**删除**。
+    { $backup } 将恢复到临时实例（{ $until }），并对全部线上数据重新备份一次。随后，恢复出的 { $schema } 连同外键和触发器取代 { $under }，后者被**删除**。
     在此之前应用看到的是旧表，之后是恢复后的表，绝不会混杂。其间写入的内容只留在那次新备份及其后的二进制日志中：请先停止应用。
 restore-dangling = { $table } 中有 { $rows } 行引用了 { $refers } 中不存在的行：两张表现在处于不同时刻
 
-plan-differs = { $key } 与文件不同，保持其应用所设：{ $differences }。若要更改，请在文件中写明字符集
+plan-differs = { $key } 与文件不同，保留应用的设置：{ $differences }。若要更改，请在文件中写明字符集
 
-note-restore-cut-off = 恢复结束之前与 { $host } 失去连接。{ $what } 的数据行都在：要么是原来的，要么是恢复后的。但可能缺少触发器、视图、存储过程或外键。请重新执行同一命令：它会完成这次恢复，或撤销后重新开始。如果备份就在 { $host } 上，须先等它恢复；数据库的状况请查看 `quorate status`
-note-restore-trial-cut-off = 恢复结束之前与 { $host } 失去连接。线上数据库未受影响：请重新执行同一命令
+note-restore-cut-off = 恢复结束之前与 { $host } 失去连接。{ $what } 的数据行都在：要么是原来的，要么是恢复后的。但可能缺少触发器、视图、存储过程或外键。请重新运行此命令：它会完成这次恢复，或撤销后重新开始。如果备份就在 { $host } 上，须先等它恢复；数据库的状况请查看 `quorate status`
+note-restore-trial-cut-off = 恢复结束之前与 { $host } 失去连接。线上数据库未受影响：请重新运行此命令
 note-restore-half-changed = 恢复 { $what } 时在替换表的过程中被中断：数据行都在，但触发器、视图、存储过程或外键可能缺失。请重新执行同一 `quorate db restore`：它会完成或撤销这次恢复
-note-restore-left-loading = 恢复 { $what } 时被中断，线上数据库尚未改变。已载入的部分会占用空间，直到下一次载入数据的 `quorate db restore`。
-note-restore-under-way = 正在恢复 { $what }。请等到此行消失；再次执行 `quorate db restore` 会重新开始。
+note-restore-left-loading = 恢复 { $what } 时被中断，线上数据库尚未改变。已导入的部分会占用空间，直到下一次导入数据的 `quorate db restore`。
+note-restore-under-way = 正在恢复 { $what }。请等待完成；再次执行 `quorate db restore` 会重新开始。
 note-restore-failed = 上次恢复 { $what } 失败：{ $error }
-note-restore-left-replaced = { $what } 中是被恢复内容取代的旧数据。下一次载入数据的 `quorate db restore` 会在证实备份中有这些数据后将其删除。
-restore-ended = { $schema } 已在线上数据库中：此命令上次已载入它但被中断，这次只完成了收尾
+note-restore-left-replaced = { $what } 中是被恢复内容取代的旧数据。下一次导入数据的 `quorate db restore` 会在证实备份中有这些数据后将其删除。
+restore-ended = { $schema } 已在线上数据库中：此命令上次已导入它但被中断，这次只完成了收尾
 restore-open-to = 以下账号可以使用它：{ $accounts }
 restore-events-off = 备份没有说明以下事件原来是否启用，因此保持停用：{ $events }。如需启用：ALTER EVENT … ENABLE
-restore-left-out = 以下视图引用了不存在的内容（备份中即如此），未载入：{ $views }
-restore-kept = 被取代的数据仍在数据库中，名为 { $schema }：未能证实备份中有其全部内容。下一次载入数据的恢复会再次尝试
+restore-left-out = 以下视图引用了不存在的内容（备份中即如此），未导入：{ $views }
+restore-kept = 被取代的数据仍在数据库中，名为 { $schema }：无法确认其已备份，或删除失败。下一次导入数据的恢复会再次尝试
 backup-stage-lead = 等待追上进度并成为主库
 backup-stage-change = 正在替换线上的表
 backup-stage-settle = 正在完成被中断的恢复
 backup-column-reaches = 可恢复到
-backup-hole = { $from } 与 { $to } 之间的时刻都无法恢复：缺少那段二进制日志。
+backup-hole = { $from } 与 { $to } 之间的时间点都无法恢复：缺少那段二进制日志。
 note-switchover-while-loading = 正在把备份中的 { $what } 加载到数据库，切换会中断加载：请等待其结束
-restore-may-lack = { $backup } 可能缺少写入：{ $host } 制作它时连不上主库，其中的数据可能比名称所示的更旧。`quorate db backup --list` 可列出其他备份。
+restore-may-lack = { $backup } 可能缺少写入：{ $host } 创建它时无法连接主库，其中的数据可能比名称所示的更旧。`quorate db backup --list` 可列出其他备份。

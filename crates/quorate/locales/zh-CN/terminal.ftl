@@ -3,10 +3,10 @@
 next-init = 下一步：把各主机的名称和地址写进文件，然后执行 `quorate check{ $file }`
 next-init-printed = 下一步：用 `quorate init -o cluster.yaml` 保存，写入您的主机，然后执行 `quorate check`
 next-check = 下一步：`quorate check --hosts{ $file }` 检查主机是否就绪；不做任何改动
-next-check-hosts = 下一步：`quorate plan{ $file }` 显示将要做什么
+next-check-hosts = 下一步：`quorate plan{ $file }` 预览变更
 next-plan = 下一步：`quorate apply{ $file }` 确认后执行
 next-engines = 下一步：`quorate apply --engines{ $file }` 在只有 systemd 和 SSH 的主机上部署
-next-apply = 下一步：`quorate status{ $file }` 显示什么正常、还能容忍几台主机故障；`quorate drill{ $file }` 实际检验
+next-apply = 下一步：`quorate status{ $file }` 显示健康状态和可容忍故障数；`quorate drill{ $file }` 测试故障切换
 
 step-waits = { $step } 在等待：{ $what }
 steps-for-one-reason = { $steps } 步{ $why }
@@ -24,15 +24,15 @@ column-number = 编号
 column-component = 组件
 column-hosts = 主机
 
-note-output-incomplete = 标准输出没有写完（{ $error }）：现有内容不完整；请腾出空间后重新执行
+note-output-incomplete = 标准输出没有写完（{ $error }）：现有内容不完整；请释放空间后重新执行
 note-cluster-taken-back = { $cluster } 没有部署：已在本机上用 `quorate destroy` 将其卸载。要重新部署，请在终端运行 `quorate apply` 并核对主机指纹，或加上 --accept-new-host-keys：{ $keys }
 next-kubeconfig = 下一步：`quorate kubeconfig{ $file }` 输出供 kubectl 使用的 kubeconfig；在控制平面节点上可直接使用 kubectl
-next-handover = 下一步：`quorate handover{ $file }` 为平台的安装程序写好输入文件，并说明如何运行
+next-handover = 下一步：`quorate handover{ $file }` 为平台的安装程序生成配置文件，并说明如何运行
 handover-written = 已写入（只有您能读取）：{ $files }
 region-nothing = 没有任何数据中心记录只指向本集群的某一台主机。
 region-updated = 这些记录现在指向端点。
 note-region-declined = 更新需要确认：请回答 y，或加上 --yes
-note-handover-not-healthy = 集群不健康时不做交接：否则平台会装在不能正常工作的基础上。请先处理上面显示的问题，再重新运行
+note-handover-not-healthy = 安装平台前集群必须处于健康状态。请先处理上面显示的问题，再重新运行
 note-handover-file-differs = { $path } 被编辑过或并非由此生成，未作改动；没有写入任何文件。请把它移走，或用 --output 指定其他目录
 note-handover-password-changed = { $names } 的密码已不是上次应用的那个，平台会得到旧密码；未写入任何文件。请先运行 `quorate apply`：即使没有主机需要更改，它也会保存新密码
 note-handover-not-written = 无法写入 { $path }：{ $error }；请用 --output 指定其他目录

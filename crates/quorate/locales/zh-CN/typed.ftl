@@ -8,9 +8,9 @@ problem-yaml-hyphen = 连字符后面少了一个空格。
     .reason = 没有空格时，连字符属于后面的词，不表示列表的一项。
     .hint = 列表的每一行都写成 `- ` 再加内容。
 
-problem-yaml-backslash = 双引号中的反斜杠表示转义，而这种转义不存在。
-    .reason = 例如 "\n" 在这里表示换行；这一个表示什么无从得知。
-    .hint = 改用单引号，其中的反斜杠就是反斜杠本身。
+problem-yaml-backslash = 双引号字符串中含有无效的转义序列。
+    .reason = 在双引号中，反斜杠表示转义序列的开始，例如 "\n"。
+    .hint = 改用单引号，其中的反斜杠不会被转义。
 
 problem-yaml-sign = 值不能以 `{ $sign }` 开头。
     .reason = 这个符号由 YAML 保留。
@@ -31,9 +31,9 @@ problem-odd-character = 这里有{ $character ->
         [odd-space] 特殊空格
         [direction] 不可见的书写方向标记
         [invisible] 不可见字符
-       *[other] 不是英文键盘输入的字母
+       *[other] 非 ASCII 字母
     }（{ $code }）。
-    .reason = 它看起来像另一个字符，或者什么都看不见，但对程序来说两者都不是。
+    .reason = 该字符不可见或与其他字符形似，但解析结果不同。
     .hint = { $meant ->
         [none] 请删除它，并重新输入这个词。
         [space] 请换成普通空格。
@@ -41,7 +41,7 @@ problem-odd-character = 这里有{ $character ->
     }
 
 problem-lost-characters = 名称 `{ $name }` 中有字符丢失。
-    .reason = 某个程序用不含这些字符的编码保存或打开过文件，并把它们都换成了同一个符号，于是不同的名称看起来一样。
+    .reason = 文件曾以错误的编码打开或保存，不同的名称可能因此变得相同。
     .hint = 请重新输入名称，或取用文件的旧副本，并另存为 UTF-8。
 
 problem-other-tool = { $tool ->
@@ -72,11 +72,11 @@ problem-merge-conflict = 这里留有 Git 合并冲突，还没有选定版本�
     .hint = 请保留其中一个版本，并删除这些标记行。
 
 problem-placeholder = 这里是占位符，不是值。
-    .reason = Quorate 不替换变量：文件对每个读者的含义必须相同。
-    .hint = 请直接写出值，或由认识这些变量的程序生成文件。密码请用 `passwordFrom` 指定来源。在服务的 `run` 下，以花括号开头的文本请加引号。
+    .reason = Quorate 只展开服务 `run` 下带引号的模板，不展开环境变量或其他工具的模板。
+    .hint = 请直接写出值，或先用模板工具渲染文件。密码请用 `passwordFrom` 指定来源。在服务的 `run` 下，以花括号开头的文本请加引号。
 
-problem-not-decimal = `{ $written }` 在这里不是数字。
-    .reason = 有的程序把它读作 { $meant }，有的则拒绝。
+problem-not-decimal = `{ $written }` 不是普通的十进制数。
+    .reason = 部分 YAML 解析器将其解析为 { $meant }，有的则拒绝。
     .hint = 只写数字；如果就是这个意思，请写 { $meant }。
 
 problem-path-windows = 这是 Windows 的路径。
@@ -84,7 +84,7 @@ problem-path-windows = 这是 Windows 的路径。
     .hint = 请写本机上的路径，例如 ~/.ssh/id_ed25519；在 WSL 中，C: 盘是 /mnt/c。
 
 problem-path-url = 这是 URL，不是路径。
-    .reason = 在这里它不表示任何文件。
+    .reason = 此处需要本地文件路径。
     .hint = 只写路径，例如写 /home/me/.ssh/id_ed25519，而不是 file:///home/me/.ssh/id_ed25519。
 
 problem-path-home = 这里只有 `~/` 表示主目录，即您自己的主目录。
@@ -92,11 +92,11 @@ problem-path-home = 这里只有 `~/` 表示主目录，即您自己的主目录
     .hint = 请写出完整路径，例如 /home/admin/.ssh/id_ed25519。
 
 problem-stray-end = 这个值以 `{ $sign }` 结尾。
-    .reason = 在花括号和方括号之外，这个符号属于值的一部分，于是它表示的就是别的东西了。
+    .reason = 在花括号和方括号之外，这个符号属于值的一部分。
     .hint = 请删除它：每行一个键时，行尾不需要符号。
 
 problem-path-variable = 路径中的变量在这里不会被替换。
-    .reason = 只有 shell 才会替换，而这个文件对每个读它的人都应是同一个意思。
+    .reason = 集群文件不能依赖 shell 环境。
     .hint = 请写出路径本身；`~/` 表示您的主目录。
 
 failure-domains-respelled = 名称容易混淆的故障域按同一个计算。请写成一样；如果确实是两个，请取差别更明显的名称
@@ -104,7 +104,7 @@ failure-domain-respelled = `{ $written }` 视为 `{ $taken }`（{ $hosts }）
 failure-domains-respelled-more = 另有 { $count } 处
 failure-domain-kinds = 有些主机的故障域种类是其他主机没有的：{ $kinds }。如果它们是同一个意思，请统一成一个词；否则同一个地方会被算成几个
 
-note-file-too-large = { $path } 超过 { $mib } MiB，这类文件最多读取这么多；请确认文件是否正确
+note-file-too-large = { $path } 超过 { $mib } MiB 的大小上限；请确认文件是否正确
 note-file-is-no-page = `{ $path }` 已存在，且不是报告页面：未作改动；请为页面指定另一个文件
 note-file-not-text = { $path } { $why ->
         [other] 不是 UTF-8 编码，很可能是 { $encoding }（第 { $line } 行）；请另存为 UTF-8
@@ -114,13 +114,13 @@ note-file-not-text = { $path } { $why ->
         [damaged] 是 UTF-16 编码且已损坏；请重新保存为 UTF-8
         [cut] 在一个字符中间结束（第 { $line } 行）：文件被截断了；请重新复制或保存
         [zeroes] 含有零字节（第 { $line } 行），断电后的文件常会这样；请取用较早的副本
-       *[binary] 不是文本，而是某个程序的专用格式，也可能经过压缩；请确认文件是否正确
+       *[binary] 是二进制或压缩文件，不是文本；请确认文件是否正确
     }
 note-model-unreadable = 无法读取 { $path }：{ $error }；请指定 Open-PSA 格式的故障树
 note-predictions-unreadable = { $path } 中没有可读取的预测：{ $error }；请使用先前演练保存的预测
 note-key-unreadable = 无法读取 { $path }：{ $error }；请指定存放备份密钥的文件
 apply-would-refuse = `apply` 会因此拒绝：{ $why }
-tls-empty = 端点 { $endpoint } 的 `tls` 没有值，因此不启用 TLS。若要使用集群证书机构签发的证书，请写 `tls: {"{}"}`；否则请删去该键
+tls-empty = 端点 { $endpoint } 的 `tls` 没有值，因此不启用 TLS。若要使用集群 CA 签发的证书，请写 `tls: {"{}"}`；否则请删去该键
 doubts-more = 另有 { $count } 处同类问题
 problem-unquoted-variable = 含变量的值必须加引号。
     .reason = 不加引号时，YAML 会把花括号读作映射。
@@ -135,7 +135,7 @@ problem-unknown-time-zone = 未知的时区 `{ $zone }`。
 
 problem-port-mapping = 无法把端口 { $outer } 映射到端口 { $inner }。
     .reason = 服务使用主机网络，只有网关能把一个端口转发到另一个端口。
-    .hint = HTTP 服务请在服务下写 `publish: ["{ $outer }:{ $inner }"]`，端点须有端口 { $outer }。否则请写 `ports: [{ $inner }]` 并直接连接该端口。
+    .hint = HTTP 服务请在服务下设置 `publish: ["{ $outer }:{ $inner }"]`，端点须有端口 { $outer }。否则请写 `ports: [{ $inner }]` 并直接连接该端口。
 
 problem-compose-key = 不支持 `{ $key }`。
     .reason = Quorate 只读取有对应功能的 Compose 键和 `docker run` 选项。
@@ -157,7 +157,7 @@ problem-compose-value = 不支持此值。
     .reason = { $what ->
         [quote] 命令中的引号没有闭合。
         [shell] 命令含有重定向或运算符，但它不经过 shell。
-        [inherited] 该变量没有值，也不会从你的环境中取值。
+        [inherited] 该变量没有值，也不会从您的环境中取值。
         [size] 这不是大小。
         [duration] 这不是时长。
         [restart] 服务退出后总会被重启。
@@ -202,11 +202,11 @@ misread-container-name = 服务 { $service }：容器名称被忽略，它总是
 misread-health-timing = 服务 { $service }：`interval`、`timeout` 和 `retries` 被忽略。检查每秒运行两次，须在一秒内结束。请删除它们
 misread-health-on-host = 服务 { $service }：健康检查命令在主机上运行，而不在容器内。请用 `health.http` 或 `health.port`，或在 `health.command` 下以列表写出主机上的程序
 misread-health-variable = { $key }：健康检查命令中的变量不会被替换。请直接写值，或用 `health.http`
-misread-route-hosts = 服务 { $service }：`publish` 下的 `hosts` 匹配 HTTP Host 头，而 `{ $name }` 是集群的主机或角色。要指定服务在哪里运行，请直接在服务下写 `hosts` 或 `role`
+misread-route-hosts = 服务 { $service }：`publish` 下的 `hosts` 匹配 HTTP Host 头，而 `{ $name }` 是集群的主机或角色。要指定服务在哪里运行，请直接在服务下设置 `hosts` 或 `role`
 misread-route-protocol = 服务 { $service }：端口 { $port } 按明文 HTTP 发布，这不是它的常见用途。请写 `protocol: tcp`，或写 `protocol: http` 予以确认
 misread-role-unused = 有主机具有角色 { $role }，但文件没有 `{ $role }` 一节，因此不会为它部署任何内容。请在 `spec` 下添加该节，或删除该角色
 misread-mail-user = notify.email：没有 `passwordFrom` 时 `user` 被忽略，邮件将不经登录发送。请添加 `passwordFrom`，或删除 `user`
 misread-mail-port = notify.email：`tls` 与 `port` 不匹配。465 端口用 `implicit`，25 和 587 端口用 `starttls`
-no-value = 第 { $line } 行的 `{ $key }` 没有值，因此没有说明任何内容。请写出想要的值，或删去该键
+no-value = 第 { $line } 行的 `{ $key }` 没有值，已被忽略。请设置一个值，或删去该键
 no-address = `{ $name }` 不是 IP 地址，将被当作名称解析。IPv4 地址由四个 0 到 255 的数字组成，且不带前导零
 key-public-missing = `keyFile: { $path }` 指向公钥，而且本机没有这个文件。请指定私钥，通常是去掉扩展名的同一路径

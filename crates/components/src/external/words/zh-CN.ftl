@@ -1,5 +1,5 @@
 component-external = 外部数据库
-note-external-silent = 数据库 { $database } 对本机没有应答（{ $error }）：平台无法保存任何数据；请询问其管理员，并检查中间的网络
+note-external-silent = 数据库 { $database } 对本机无响应（{ $error }）：平台无法保存任何数据；请检查网络，并联系数据库管理员
 note-external-denied = 数据库 { $database } 不再允许 `{ $user }` 从本机登录（{ $error }）：密码已改或账号已被删除；请更正 passwordFrom 后运行 `quorate apply`
 note-external-refuses = 数据库 { $database } 拒绝本机：{ $error }
 note-external-tls-handshake = 与数据库 { $database } 的 TLS 握手失败（{ $error }）。Quorate 需要 TLS 1.3，或使用 ECDHE 的 TLS 1.2；许多 MySQL 5.6 和 5.7 两者都不支持。请升级服务器，或在 `database.external` 下设置 `tls: disabled` 以允许明文

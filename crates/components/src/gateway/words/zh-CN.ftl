@@ -1,10 +1,10 @@
 component-gateway = 网关
-note-tls-unreadable = 无法读取 `tls` 指定的 { $path }：{ $error }。路径从运行本命令的目录算起
+note-tls-unreadable = 无法读取 `tls` 指定的 { $path }：{ $error }。相对路径基于当前目录
 note-tls-refused = 网关无法使用 { $certificate } 和 { $key }：{ $why }
 note-tls-no-certificate = 其中没有 PEM 格式的证书；请导出为 PEM（nginx 所用的格式）
 note-tls-not-valid = 证书的有效期为 { $from } 至 { $until }；请更换新证书
-note-tls-no-key = 没有不带口令的 PEM 格式私钥；可用 `openssl pkey` 生成
-note-tls-other-key = 私钥不属于第一张证书；服务器自己的证书应在最前，其后是签发者
+note-tls-no-key = 没有不带口令的 PEM 格式私钥；可用 `openssl pkey` 转换
+note-tls-other-key = 私钥与第一张证书不匹配；服务器自己的证书应在最前，其后是签发者
 note-tls-unusable = { $error }；请使用 2048 位以上的 RSA、P-256 或 P-384
 note-tls-damaged = 文件中的第 { $number } 张证书不完整或已损坏；请重新导出证书链
 note-plan-tls-clients = 客户端可能拒绝 { $certificate }：{ $why }

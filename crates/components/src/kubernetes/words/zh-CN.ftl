@@ -3,23 +3,23 @@ component-kube-balancer = kubelet 的负载均衡器
 component-kubernetes = Kubernetes 控制平面
 component-kubelet = kubelet
 component-kube-addons = Kubernetes 插件
-component-kube-etcd = Kubernetes 的 etcd
-component-kube-etcd-proxy = Kubernetes 的 etcd 的 grpc-proxy
+component-kube-etcd = Kubernetes etcd
+component-kube-etcd-proxy = Kubernetes etcd 的 grpc-proxy
 watch-kube-etcd-disk-filling = { watch-disk-filling }
 watch-kube-etcd-disk-full = { watch-disk-full }
 watch-kubernetes-certificate = 某个 API 服务器的证书将在 60 天内到期且尚未更新：请在该控制平面节点上查看 `journalctl -u quorate-kube-keeper`，并运行 `quorate apply`
-note-kube-etcd = 在 Kubernetes 自己的 etcd 中，{ $said }
-note-kubernetes-lacks = 按文件现在的写法无法部署 Kubernetes：{ kubernetes-needs }
+note-kube-etcd = 在 Kubernetes etcd 中，{ $said }
+note-kubernetes-lacks = 无法按当前配置部署 Kubernetes：{ kubernetes-needs }
 note-kubernetes-none = 此集群没有由 Quorate 部署的 Kubernetes：需要 `platform: {"{"} kind: kubernetes, version: … {"}"}`、名为 `control` 的端点，并运行 `quorate apply`
 note-kubernetes-foreign = 此主机上有一个并非 Quorate 部署的 Kubernetes（{ $path }），Quorate 不会接管它。请换一台主机，或用它自己的工具（如 `kubeadm reset`）将其移除
 note-kubernetes-fixed = Kubernetes 正以 { $key } { $was } 运行，此项不能更改：证书、Pod 和服务都在使用它。请在文件中改回原值
 note-kubernetes-proxy-goes-first = etcd 的 grpc-proxy 占用着工作节点的 2379 端口，必须先移除它才能换用另一种代理。请先用 `etcdProxy: false` 执行一次 apply
-note-kubernetes-proxy-beside-etcd = 此工作节点上运行着不属于集群的 etcd.service。使用 `etcdProxy: grpc` 后它将无法再次启动。如果没有人需要它，请在该主机上运行 `systemctl disable --now etcd`；否则请写 `etcdProxy: true`
-note-preflight-kubernetes-mirror-unused = { $registry } 已由火种节点代替，因此 `registryMirrors` 中的这一项不会生效。请删除该项
+note-kubernetes-proxy-beside-etcd = 此工作节点上运行着不属于集群的 etcd.service。使用 `etcdProxy: grpc` 后它将无法再次启动。如果不再使用，请在该主机上运行 `systemctl disable --now etcd`；否则请写 `etcdProxy: true`
+note-preflight-kubernetes-mirror-unused = { $registry } 已使用火种节点作为镜像源，因此 `registryMirrors` 中的这一项不会生效。请删除该项
 note-kubernetes-node-stays = { $host } 是 Kubernetes 的节点，而文件中它既没有 control 也没有 compute 角色：其 Pod 会未经排空就被终止。请恢复该角色，运行 `quorate node remove { $host }`，然后重新添加这台主机
 note-kubernetes-etcd-old = Kubernetes { $version } 需要 etcd { $oldest } 或更高版本，而此主机将运行 { $has }。请为控制平面节点提供带有更新 etcd-server 的软件源或引擎镜像（Debian 13 中有；运行中的集群随后执行 `quorate upgrade`），或改用较旧的 Kubernetes
-note-kubernetes-containerd-newer = 此主机上是 containerd { $has }，镜像中的 { $comes } 将取代它，且可能无法读取它的数据。制作镜像时不加 `--for` 可保留主机自己的版本；加 `--release trixie` 则镜像带有 containerd 1.7
-note-kubernetes-containerd = Kubernetes { $version } 需要 containerd { $needs }，而此主机已有或将要安装的是 { $has }：它的 kubelet 将无法启动。请为它提供这样的 containerd，或改用其他版本的 Kubernetes
+note-kubernetes-containerd-newer = 此主机上是 containerd { $has }，镜像中的 { $comes } 将取代它，且可能无法读取它的数据。构建镜像时不加 `--for` 可保留主机自己的版本；加 `--release trixie` 则镜像带有 containerd 1.7
+note-kubernetes-containerd = Kubernetes { $version } 需要 containerd { $needs }，而此主机已有或将要安装的是 { $has }：它的 kubelet 将无法启动。请安装兼容的 containerd，或改用其他版本的 Kubernetes
 note-kubernetes-skew = Kubernetes 现在不能变更到 { $version }：{ $why ->
     [back] 所有控制平面节点都已运行 1.{ $runs } 或更高版本，数据无法回退到更早的次版本。请改回 1.{ $runs }；或参见 docs/zh-CN/kubernetes.md 中的“回退”
     [jump] 有控制平面节点运行 1.{ $runs }，次版本不能跳过。请先应用 1.{ $next } 的某个版本
@@ -28,81 +28,81 @@ note-kubernetes-skew = Kubernetes 现在不能变更到 { $version }：{ $why ->
    *[kubelets] { $hosts } 上的 kubelet 对该版本而言过旧或过新。请用 `quorate apply` 把该节点升到当前版本，或将其移除
 }
 note-plan-kubernetes-version = Kubernetes 将从 { $from } 变更到 { $to }：先逐台变更控制平面节点，再变更 kubelet。{ $drains ->
-    [yes] 每个节点会先被排空，最多等待中断预算 { $seconds } 秒。最后一台控制平面节点变更之前，还可以把文件改回原来的版本；此后要回退，只能重建集群并使用升级前的快照：`quorate snapshot save --kubernetes`
+    [yes] 每个节点会先被排空，最多等待干扰预算 { $seconds } 秒。最后一台控制平面节点变更之前，还可以把文件改回原来的版本；此后要回退，只能重建集群并使用升级前的快照：`quorate snapshot save --kubernetes`
    *[no] Pod 不受影响
 }
-note-kubernetes-swap = 此主机启用了交换空间。kubelet 仍会运行，但 Pod 可能被换出，其内存限制也会打折扣：请执行 `swapoff -a`，并从 /etc/fstab 中删除
-note-kubernetes-secret-stays = { $name } 属于 Kubernetes 的证书颁发机构，不能单独更换：`quorate secret rotate --authorities` 会把它们全部更换
+note-kubernetes-swap = 此主机启用了交换空间。kubelet 仍会运行，但 Pod 可能被换出，导致内存限制不可靠：请执行 `swapoff -a`，并从 /etc/fstab 中删除
+note-kubernetes-secret-stays = { $name } 属于 Kubernetes PKI，无法单独轮换。请用 `quorate secret rotate --authorities` 轮换所有 CA
 note-kubernetes-waited = 在 { $seconds } 秒内未完成：{ $why }
 note-kubernetes-certificate = 此主机访问 Kubernetes 的证书无法使用（{ $error }）：请运行 `quorate apply` 重新生成
-note-kubernetes-silent = { $address } 上没有 API 服务器应答（{ $error }）；请在控制平面节点上查看 `journalctl -u kubelet` 和 /var/log/pods/kube-system_kube-apiserver-*，并运行 `quorate apply`
+note-kubernetes-silent = { $address } 上没有 API 服务器响应（{ $error }）；请在控制平面节点上查看 `journalctl -u kubelet` 和 /var/log/pods/kube-system_kube-apiserver-*，并运行 `quorate apply`
 note-kubernetes-refuses = { $address } 上的 API 服务器对 { $path } 返回 { $status }：{ $said }；请查看 `quorate status` 以及控制平面节点上的 /var/log/pods/kube-system_kube-apiserver-*
 note-kubernetes-unhealthy = { $program } 不健康（{ $said }），此控制平面节点无法接替其他控制平面节点；请查看 /var/log/pods 下的日志
 note-kubernetes-unregistered = Kubernetes 中没有节点 { $node }；请在该主机上查看 `journalctl -u kubelet`。被删除的节点会在其 kubelet 重启后重新注册
 note-kubernetes-not-joined = 本主机无法通过端点 { $endpoint } 加入 Kubernetes，而它的 Pod 访问任何 Service 都需要该端点。它的 kubelet 没有启动；已在运行的节点不受影响。请确认该主机能访问此地址和端口，然后再次运行 `quorate apply`。原因：{ $why }
 note-kubernetes-unreported = { $node } 的 kubelet 尚未向 Kubernetes 上报；请在该主机上查看 `journalctl -u kubelet`，然后再次运行 `quorate apply`
-note-kubernetes-master-missing = 这台控制平面节点还没有控制平面：请不带选择条件运行 `quorate apply`
+note-kubernetes-master-missing = 此节点尚未部署控制平面：请不带选择条件运行 `quorate apply`
 note-kubernetes-not-ready = 节点 { $node } 未就绪，不会分配到 Pod（{ $said }）；请在该主机上查看 `journalctl -u kubelet`，并确认网络插件在运行
 note-kubernetes-kubelets = { $hosts } 上运行 kubelet { $version }
-note-kubernetes-still-drained = 维护已结束，但该节点还未恢复接收 Pod；若持续如此，请查看 `journalctl -u quorate-kube-keeper`
-note-kubernetes-no-service = API 的服务地址 { $address } 没有应答，此节点上的 Pod 可能无法访问任何服务；请用 `kubectl -n kube-system get pods -o wide` 查看它的 kube-proxy
+note-kubernetes-still-drained = 维护已结束，但该节点仍处于禁止调度（cordon）状态；若持续如此，请查看 `journalctl -u quorate-kube-keeper`
+note-kubernetes-no-service = API 的服务地址 { $address } 无响应，此节点上的 Pod 可能无法访问任何服务；请用 `kubectl -n kube-system get pods -o wide` 查看它的 kube-proxy
 note-kubernetes-pod-awaited = 新的 { $pod } 没有运行；请查看 `journalctl -u kubelet` 及 /var/log/pods 下的日志。其他控制平面节点保持原样：请再次运行 `quorate apply`，或改回原版本后运行
 note-kubernetes-kubelet-awaited = { $node } 报告的 kubelet 版本仍是 { $version }；请在该主机上查看 `journalctl -u kubelet`，然后再次运行 `quorate apply`
-note-kubernetes-undrained = 这些 Pod 还没有离开 { $node }：{ $pods }。中断预算不允许（`kubectl get pdb -A`），或它们退出得太慢。该节点已恢复接收 Pod。请增加副本数或调大 `drainSeconds`，然后重新执行该命令
+note-kubernetes-undrained = 无法排空 { $node }：以下 Pod 受干扰预算限制（`kubectl get pdb -A`）或终止过慢：{ $pods }。节点已恢复调度。请增加副本数或调大 `drainSeconds`，然后重新执行该命令
 note-kubernetes-bare-pods = { $node } 上有不会被任何控制器在别处重建的 Pod：{ $pods }。若可以删除，请用 kubectl 删除后重新执行该命令
 note-kubernetes-master-first = 此控制平面节点尚未运行文件中的 Kubernetes，插件须在其后部署：请不带筛选条件运行 `quorate apply`
-note-kubernetes-turn = { $master } 先更新其证书
-note-kubernetes-unfetched = 无法获取 { $from }（{ $error }）；正在运行的内容未被改动。若使用火种节点，请推送一个在 `kubernetes` 下列出此版本的离线包；否则请检查文件中的 `programs`
-note-kubernetes-unpulled = 无法拉取镜像 { $image }（{ $error }）；正在运行的内容未被改动。若使用火种节点，请推送一个在 `kubernetes` 下列出此版本的离线包；否则请检查文件中的 `imageRepository`
-note-bundle-kubernetes-plain = 不会通过明文 HTTP 获取程序，因为校验和也会经同一途径传来：请写 https 地址或目录
+note-kubernetes-turn = 正在等待 { $master } 续期证书
+note-kubernetes-unfetched = 无法获取 { $from }（{ $error }）；运行中的组件不受影响。若使用火种节点，请推送一个在 `kubernetes` 下列出此版本的离线包；否则请检查文件中的 `programs`
+note-kubernetes-unpulled = 无法拉取镜像 { $image }（{ $error }）；运行中的组件不受影响。若使用火种节点，请推送一个在 `kubernetes` 下列出此版本的离线包；否则请检查文件中的 `imageRepository`
+note-bundle-kubernetes-plain = 不支持通过明文 HTTP 下载二进制文件，因为其校验和同样不可信。请使用 https URL 或目录
 note-bundle-kubeadm = 该版本的 kubeadm 未能在本机列出其镜像：{ $said }
-note-kubernetes-no-dns = CoreDNS 没有就绪的 Pod，Pod 无法按名称找到服务；请查看 `kubectl -n kube-system describe pods -l k8s-app=kube-dns`，然后再次运行 `quorate apply`
+note-kubernetes-no-dns = CoreDNS 没有就绪的 Pod，Pod 无法解析服务名；请查看 `kubectl -n kube-system describe pods -l k8s-app=kube-dns`，然后再次运行 `quorate apply`
 note-kubernetes-stays = 集群正在运行 Kubernetes，而文件中没有它：所有 Pod 都会被终止。请恢复 `platform`；`quorate destroy` 会把它随集群一起卸载
 note-kubernetes-other-snapshot = { $of ->
     [kubernetes] { $path } 是 Kubernetes 的快照，却将被用来替换集群自己的 etcd。请加上 `--kubernetes`
    *[other] { $path } 不是 Kubernetes 的快照，用它恢复会终止所有 Pod。请使用 `quorate snapshot save --kubernetes` 保存的快照
 }
-snapshot-restore-kubernetes = Kubernetes 将回到 { $path }：此后创建的对象及其 Pod 都会消失。API 会中断一两分钟，CoreDNS 和 kube-proxy 也是如此。之后请重启您自己的控制器
-note-kubernetes-snapshot-failed = 未能取得 Kubernetes 的 etcd 快照：{ $error }
-note-kubernetes-snapshots-late = Kubernetes 最新的 etcd 快照距今 { $hours } 小时（{ $at }）：若所有控制平面节点丢失，此后写入的内容也会丢失。最近的错误：{ $error }。请在制作快照的控制平面节点上查看 `journalctl -u quorate-snapshots -u quorate-binlogs`
+snapshot-restore-kubernetes = Kubernetes 将从 { $path } 恢复：此后创建的对象及其 Pod 都将被删除。API 会中断一两分钟，CoreDNS 和 kube-proxy 也是如此。之后请重启您自己的控制器
+note-kubernetes-snapshot-failed = 未能取得 Kubernetes etcd 快照：{ $error }
+note-kubernetes-snapshots-late = Kubernetes 最新的 etcd 快照距今 { $hours } 小时（{ $at }）：若所有控制平面节点丢失，此后写入的内容也会丢失。最近的错误：{ $error }。请在创建快照的控制平面节点上查看 `journalctl -u quorate-snapshots -u quorate-binlogs`
 note-preflight-kubernetes-unsaved = { $why ->
-    [none] 没有为 Kubernetes 制作快照：所有控制平面节点丢失时，它的全部内容也会丢失。请在 `platform` 下写 `backup`
-    [shared] Kubernetes 的证书颁发机构不在备份中，因为执行备份的主机都不是控制平面节点。请改由 control 主机执行备份，或保存一次 `quorate snapshot save` 生成的 `.pki` 文件
-   *[apart] Kubernetes 的 etcd 不在备份中，因为备份目录不在任何控制平面节点上。请改由 control 主机执行备份，或把备份发往对象存储
+    [none] 没有为 Kubernetes 创建快照：所有控制平面节点丢失时，它的全部内容也会丢失。请在 `platform` 下设置 `backup`
+    [shared] Kubernetes 的 CA 不在备份中，因为执行备份的主机都不是控制平面节点。请改由 control 主机执行备份，或保存一次 `quorate snapshot save` 生成的 `.pki` 文件
+   *[apart] Kubernetes etcd 不在备份中，因为备份目录不在任何控制平面节点上。请改由 control 主机执行备份，或把备份发往对象存储
 }
 note-kubernetes-pods-stay = 有些 Pod 被强制终止后仍未结束，它们可能在等待某个卷。`ctr --namespace k8s.io tasks list` 会列出它们。请重启该主机，然后重新执行该命令
-snapshot-authorities-saved = 它的证书颁发机构保存在 { $path }；请把这两个文件放在一起。得到此文件的人拥有 Kubernetes 的全部权限。
-note-kubernetes-authorities-return = { $path } 中的证书颁发机构将取代此 Kubernetes 自己的。原集群的令牌和 kubeconfig 重新生效，其主机上的私钥也是如此；此后生成的 kubeconfig 则失效。如果那些主机可能已落入他人之手，请随后运行 `quorate secret rotate --authorities`
-note-kubernetes-authorities-missing = 该快照来自证书颁发机构不同的 Kubernetes，而 { $path } 不存在。恢复一分钟后请重启所有节点：在此之前 Service 无法工作，而 `status` 未必看得出来。请重新生成 kubeconfig 和保存服务账号令牌的 Secret
-note-kubernetes-authorities-unfit = { $path } 已损坏，或其中的证书颁发机构不属于该快照的 Kubernetes。请使用与快照一同保存的文件，或移走此文件后再恢复
-note-kubernetes-restore-again = 在启用快照的证书颁发机构之前已停止，Kubernetes 目前不可用。请重新运行此命令
+snapshot-authorities-saved = Kubernetes CA 已保存到 { $path }。请与快照一起妥善保管：该文件可用于获取 Kubernetes 的全部权限。
+note-kubernetes-authorities-return = { $path } 中的 CA 将替换当前的 Kubernetes CA。原集群的令牌和 kubeconfig 重新生效，其主机上的私钥也是如此；此后生成的 kubeconfig 则失效。如果那些主机可能已被入侵，请随后运行 `quorate secret rotate --authorities`
+note-kubernetes-authorities-missing = 该快照来自 CA 不同的 Kubernetes，而 { $path } 不存在。恢复一分钟后请重启所有节点：在此之前 Service 无法工作，而 `status` 可能无法发现此问题。请重新生成 kubeconfig 和保存服务账号令牌的 Secret
+note-kubernetes-authorities-unfit = { $path } 已损坏，或其中的 CA 不属于该快照的 Kubernetes。请使用与快照一同保存的文件，或移走此文件后再恢复
+note-kubernetes-restore-again = 在启用快照的 CA 之前已停止，Kubernetes 目前不可用。请重新运行此命令
 note-kubernetes-renamed = 此主机在 Kubernetes 中是节点 { $was }，而节点不能改名。请在文件中改回该名称；如需其他名称，请运行 `quorate node remove { $was }`，然后重新添加这台主机
 component-kube-snapshots = Kubernetes 快照
-check-pod = Pod 能被调度
+check-pod = Pod 调度
 watch-kubernetes-quota = 存放 Kubernetes 数据的 etcd 已用去配额的 80 %，用满后将拒绝一切写入：见 docs/zh-CN/troubleshooting.md 中的“etcd 写满时”
 note-kubernetes-quota = 存放 Kubernetes 数据的 etcd 已用 { $size } MiB，配额为 { $quota } MiB，用满后将拒绝一切写入：请按 docs/zh-CN/troubleshooting.md 中“etcd 写满时”的说明删除占用空间的内容并整理碎片
-note-kubernetes-shares = Kubernetes 与集群共用 etcd：它若写满 etcd，数据库就无法故障切换；而且集群的任何证书都能访问 Kubernetes 的全部内容。每台主机的 root 以及代理和 MariaDB 的账户都持有这样的证书。`etcd: own` 没有这两种风险，但以后不能再改
+note-kubernetes-shares = Kubernetes 与集群共用 etcd：它若写满 etcd，数据库就无法故障切换；而且集群的任何证书都能访问 Kubernetes 的全部内容。每台主机的 root 以及 agent 和 MariaDB 的账号都持有这样的证书。`etcd: own` 没有这两种风险，但部署后无法改用
 note-kubernetes-kubelet-silent = kubelet 不健康（{ $said }）：此节点不会启动新的 Pod，正在运行的 Pod 不受影响。请查看 `journalctl -u kubelet`，并运行 `quorate apply`
 note-kubernetes-unscheduled = 新的 Pod 没有分配到节点（{ $said }），因此结束的 Pod 不会被替换。丢失一台控制平面节点后，这种情况会在半分钟内消失；否则请查看 `kubectl get nodes` 以及 /var/log/pods 下调度器的日志
 note-kubernetes-no-pod = API 已就绪，但无法创建 Pod：请检查准入 Webhook（`kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`）和 kube-system 的配额。原因：{ $why }
-note-kubernetes-snapshots-down = 无法连接 { $hosts }（{ $error }），而其他主机都无法访问快照的存放位置。`quorate snapshot save --kubernetes FILE` 可以立即制作一份。若目录所在的主机永久丢失，请把目录挂载到另一台控制平面节点，在 `backup.to.directory.host` 中写上该主机，然后执行 apply
-snapshot-without-authorities = 此快照旁没有证书颁发机构，因为它不是由控制平面节点制作的。它可以恢复到本集群；全部丢失时请改用其他快照。
-kubernetes-authorities-go = Kubernetes 的客户端将使用新的证书颁发机构：所有带证书的 kubeconfig 都会失效，可用 `quorate kubeconfig` 重新生成。三步中的每一步都会逐台重启控制平面节点；kubelet 也会重启。
-kubernetes-tokens-go = Kubernetes 的 API 服务器将使用新的证书颁发机构，令牌将使用新的密钥：集群之外的令牌和该颁发机构的副本都会失效。每一步都会驱逐服务账号绑定了角色的 Pod：每个控制器一次一个，并遵守其干扰预算；其 `emptyDir` 中的内容会丢失。其他 Pod 照常运行。
-note-kubernetes-authorities-replaced = 该快照是在此 Kubernetes 更换证书颁发机构之前生成的。新的证书颁发机构保持不变：快照中的令牌会重新签发，服务账号绑定了角色的 Pod 会重启
-note-kubernetes-tokens-awaited = Kubernetes 的 controller manager 还没有把新的证书颁发机构和令牌写入 { $names }：请查看控制平面节点上它的日志
-note-kubernetes-restart-unready = Pod 正在为新的证书颁发机构重启，而 { $controllers } 就绪的 Pod 比之前少，所以不再驱逐它们的其他 Pod。请查看 `kubectl describe`，修复或缩容后重新执行该命令
-note-kubernetes-restart-budget = Pod 需要为新的证书颁发机构重启，但干扰预算不允许驱逐 { $pods }。请在合适的时候用 kubectl 删除它们，然后重新执行该命令
-note-kubernetes-restart-kept = 原证书颁发机构失效后 { $pods } 将无法访问 API。它们没有控制器，或者是运行到结束的任务，因此不会被驱逐。请等它们结束，或用 kubectl 删除后重新创建，然后重新执行该命令
-kubernetes-etcd-secret-goes = Kubernetes 的 etcd 将使用新的证书颁发机构：挂载 `rbd-etcd-secret` 的 Pod 在每一步都会重启。如果这个 Secret 是您自己创建的，请先删除它；`quorate apply` 会重新创建。
+note-kubernetes-snapshots-down = 无法连接 { $hosts }（{ $error }），而其他主机都无法访问快照的存放位置。`quorate snapshot save --kubernetes FILE` 可以立即创建一份。若目录所在的主机永久丢失，请把目录挂载到另一台控制平面节点，将 `backup.to.directory.host` 设为该主机，然后运行 `quorate apply`
+snapshot-without-authorities = 此快照不含 CA，因为它不是由控制平面节点创建的。它可以恢复到本集群；如用于灾难恢复，请另行创建快照。
+kubernetes-authorities-go = 将轮换 Kubernetes 客户端 CA：所有带证书的 kubeconfig 都会失效，可用 `quorate kubeconfig` 重新生成。三步中的每一步都会逐节点重启控制平面组件；kubelet 也会重启。
+kubernetes-tokens-go = 将轮换 API 服务器 CA 和令牌签名密钥：集群之外的令牌和该 CA 的副本都会失效。每一步都会驱逐服务账号绑定了角色的 Pod：每个控制器一次一个，并遵守其干扰预算；其 `emptyDir` 中的内容会丢失。其他 Pod 照常运行。
+note-kubernetes-authorities-replaced = 该快照是在此 Kubernetes 轮换 CA 之前生成的。新的 CA 保持不变：快照中的令牌会重新签发，服务账号绑定了角色的 Pod 会重启
+note-kubernetes-tokens-awaited = Kubernetes 的 controller manager 还没有把新的 CA 和令牌写入 { $names }：请查看控制平面节点上它的日志
+note-kubernetes-restart-unready = CA 轮换所需的 Pod 重启已暂停：{ $controllers } 的就绪 Pod 数量减少。请查看 `kubectl describe`，修复或缩容后重新执行该命令
+note-kubernetes-restart-budget = 轮换 CA 需要重启 Pod，但干扰预算不允许驱逐 { $pods }。请在合适的时候用 kubectl 删除它们，然后重新执行该命令
+note-kubernetes-restart-kept = 原 CA 失效后 { $pods } 将无法访问 API。它们没有控制器，或者是一次性任务，因此不会被驱逐。请等它们结束，或用 kubectl 删除后重新创建，然后重新执行该命令
+kubernetes-etcd-secret-goes = Kubernetes etcd 将使用新的 CA：挂载 `rbd-etcd-secret` 的 Pod 在每一步都会重启。如果这个 Secret 是您自己创建的，请先删除它；`quorate apply` 会重新创建。
 kubernetes-kubeconfigs-ended = 以前的 kubeconfig 现在会被拒绝：请用 `quorate kubeconfig` 重新生成。
-note-kubernetes-left-drained = 一次升级排空了此节点，它不再接收 Pod；除非那次运行仍在进行，请用 `quorate apply` 继续
+note-kubernetes-left-drained = 此节点因升级被排空，仍处于禁止调度状态。若升级已中断，请运行 `quorate apply` 继续
 check-dns = CoreDNS 已就绪
-check-volumes = 卷声明能得到卷
+check-volumes = 存储卷制备
 note-kubernetes-class-taken = Kubernetes 中已有存储类 { $class }，其制备器是 { $provisioner }。请为 `storageClass` 另取名称
-note-kubernetes-no-class = 存储类 { $class } 已不存在，新的卷声明得不到卷；`quorate apply` 会重新创建它
-note-kubernetes-unbound = 以下卷声明等待卷已超过一分钟，其 Pod 无法启动：{ $claims }。请查看 `kubectl describe pvc` 以及控制平面节点上的 `journalctl -u quorate-kube-keeper`
-note-kubernetes-export-stays = Kubernetes 的卷位于 { $was }，正在运行的 Pod 会继续写入那里。请先保留该导出、删除 `storageClass` 并执行 apply；停止这些 Pod 并复制文件；然后写上新的导出，再写回 `storageClass`
+note-kubernetes-no-class = 存储类 { $class } 已不存在，新的卷声明无法绑定存储卷；`quorate apply` 会重新创建它
+note-kubernetes-unbound = 以下卷声明处于 Pending 状态已超过一分钟，其 Pod 无法启动：{ $claims }。请查看 `kubectl describe pvc` 以及控制平面节点上的 `journalctl -u quorate-kube-keeper`
+note-kubernetes-export-stays = Kubernetes 的卷位于 { $was }，正在运行的 Pod 会继续写入那里。请先保留该导出、删除 `storageClass` 并执行 apply；停止这些 Pod 并复制文件；然后添加新的导出，再写回 `storageClass`
 note-kubernetes-volumes-stay = Kubernetes 的卷位于 { $was } 之下，因此所有节点必须继续把共享存储挂载在那里。要移动它，请先照此保留 `mounts`、删除 `storageClass` 并执行 apply；再删除各卷的卷声明和 PersistentVolume（目录会保留）；然后修改挂载
-note-kubernetes-volumes-there = 以下卷位于 { $path } 之下，而文件没有让所有节点把共享存储挂载在那里，Pod 会因此写到各节点自己的磁盘上：{ $volumes }。请保留该挂载，或先删除它们的卷声明和这些卷（`kubectl delete pv`）；目录会保留
-note-plan-kubernetes-class-goes = 存储类 { $class } 将被删除。它的卷保留；新的卷声明得不到卷，StatefulSet 扩容时的卷声明也是如此
+note-kubernetes-volumes-there = 以下卷位于 { $path } 之下，而文件没有让所有节点把共享存储挂载在那里，Pod 会因此写到各节点的本地磁盘上：{ $volumes }。请保留该挂载，或先删除它们的卷声明和这些卷（`kubectl delete pv`）；目录会保留
+note-plan-kubernetes-class-goes = 存储类 { $class } 将被删除。它的卷保留；新的卷声明无法绑定存储卷，StatefulSet 扩容时的卷声明也是如此

@@ -1,1 +1,1 @@
-component-leftovers = 文件不再要求的内容
+component-leftovers = 废弃资源

@@ -1,4 +1,4 @@
-note-mariadb-data-of-group = { $host } 上的数据库是某个集群（Galera 或主从复制）的成员，而文件要求单台服务器：其他成员会撇开它继续运行。请改回集群现有的方式
+note-mariadb-data-of-group = { $host } 上的数据库是某个集群（Galera 或主从复制）的成员，而文件要求单台服务器：其他成员会脱离它继续运行。请恢复原数据库模式
 component-mariadb = MariaDB
 watch-mariadb-disk-filling = { watch-disk-filling }
 watch-mariadb-disk-full = { watch-disk-full }
@@ -7,8 +7,8 @@ watch-mariadb-connections-used-up = { watch-connections-used-up }
 note-preflight-server-shares-files = 另一个数据库服务器（进程 { $pid }）会与本集群的服务器共用配置文件、/var/lib/mysql 或 mariadb.service：它下次启动时会用上本集群的设置。只要它有自己的服务单元、数据目录、套接字、端口（不能是 3306 或 3307）和配置文件（`--defaults-file=FILE`），就可以保留
 note-preflight-zone-missing = { $host } 的 /usr/share/zoneinfo 中没有时区 { $zone } 的文件，程序将使用 UTC。请检查名称，或在该主机上安装 tzdata
 note-database-zone-changes = { $host } 上数据库的时区将从 { $from } 改为 { $to }。已存储的 DATETIME 值不会转换
-note-database-zone-kept = 数据库使用时区 { $zone }，而 { $host } 的时区是 { $other }。请在 `database` 下写 `timeZone: { $zone }` 予以确认，或写其他时区予以更改
+note-database-zone-kept = 数据库使用时区 { $zone }，而 { $host } 的时区是 { $other }。请在 `database` 下设置 `timeZone: { $zone }` 予以确认，或写其他时区予以更改
 note-database-zones-differ = 数据库成员的时区不一致：{ $zones }。故障切换后 NOW() 会偏移。请在 `database` 下设置 `timeZone` 并运行 `quorate apply`
 note-preflight-options-foreign = 主机上的配置文件属于另一个数据库服务器（{ $options }）：本集群的服务器会读到它们，并覆盖这类目录中的数据。请删除这些行，或让那个服务器使用自己的配置文件（`--defaults-file=FILE`）、服务单元、套接字和端口（不能是 3306 或 3307）。若想让本集群的服务器使用另一块磁盘，请把它挂载到 /var/lib/mysql
-note-preflight-options-unread = { $file } 没有包含 { $directory }，数据库服务器启动时读不到它的设置。请把该文件移走：`apply` 会在原处放上 MariaDB 自己的文件
+note-preflight-options-unread = { $file } 没有包含 { $directory }，数据库服务器启动时读不到它的设置。请把该文件移走：`apply` 会安装 MariaDB 的默认文件
 note-preflight-packages-displaced = 安装 MariaDB 会卸载这些软件包：{ $packages }。请自行卸载，或保留它们并改用引擎镜像（`quorate engines build`、`apply --engines`）

@@ -1,10 +1,10 @@
 component-outside = 外部管理的服务
 note-outside-lost = { $what }：需要它的主机都无法使用
 note-export-nothing = 文件中没有后端为本集群主机的 `external` 端点，因此无需配置您的负载均衡器
-note-export-needs-checks = nginx 无法向 agent 询问 { $endpoint } 的哪台服务器可用，会把写入发给所有服务器：请使用 `--for haproxy` 或 `--for f5`
-note-endpoint-external-silent = 在 { $endpoint } 的负载均衡器 { $address } 上，谁都得不到集群的应答：`quorate export balancer` 会输出其管理员所需的配置
-note-balancer-unresolved = 解析器没有给出 { $name } 的地址
-note-endpoint-external-unresolved = 各主机和本机都无法在一秒内解析 { $name }，因此无法得知 { $endpoint } 的负载均衡器是否正常。请试试 `getent ahosts { $name }`；把该名称加入 DNS 或 /etc/hosts，或改写为负载均衡器的 IP 地址
-note-endpoint-external-shut = 其他机器都连不到 { $hosts } 的端口 { $port }，{ $endpoint } 的负载均衡器无法依靠它。请检查那里的包过滤规则（`nft list ruleset`）
-note-endpoint-external-unused = 发往 { $endpoint } 端口 { $port } 的请求没有一个到达 { $hosts }。除非负载均衡器把它们留作备用或按客户端地址选择，否则就是连不到它们，实际可容忍故障数低于所示。请用 `quorate export balancer` 核对其后端
-note-endpoint-external-unknown-to = { $hosts } 无法解析 { $name }，在那里运行的程序连不到 { $endpoint }。请在那里试试 `getent ahosts { $name }`
+note-export-needs-checks = nginx 无法对 { $endpoint } 使用 agent 的健康检查，会把写入发给所有服务器：请使用 `--for haproxy` 或 `--for f5`
+note-endpoint-external-silent = 无法通过 { $endpoint } 的负载均衡器 { $address } 访问集群。请用 `quorate export balancer` 导出所需配置
+note-balancer-unresolved = 无法解析 { $name }
+note-endpoint-external-unresolved = 各主机和本机都无法在一秒内解析 { $name }，因此无法得知 { $endpoint } 的负载均衡器是否正常。请尝试 `getent ahosts { $name }`；把该名称加入 DNS 或 /etc/hosts，或改写为负载均衡器的 IP 地址
+note-endpoint-external-shut = 其他机器都无法连接 { $hosts } 的端口 { $port }，{ $endpoint } 的负载均衡器无法使用该端口。请检查那里的防火墙规则（`nft list ruleset`）
+note-endpoint-external-unused = 发往 { $endpoint } 端口 { $port } 的请求没有一个到达 { $hosts }。除非负载均衡器把它们留作备用或按客户端地址选择，否则就是无法连接它们，实际可容忍故障数低于所示。请用 `quorate export balancer` 核对其后端
+note-endpoint-external-unknown-to = { $hosts } 无法解析 { $name }，在该主机上运行的程序无法连接 { $endpoint }。请在那里尝试 `getent ahosts { $name }`

@@ -1,10 +1,10 @@
 component-time = 时间（chrony）
-note-time-silent = chrony 没有应答（{ $error }），此时钟将会漂移。请查看 `journalctl -u quorate-time`；`quorate apply` 会重新启动它
+note-time-silent = chrony 无响应（{ $error }），此时钟将会漂移。请查看 `journalctl -u quorate-time`；`quorate apply` 会重新启动它
 note-time-no-source = chrony 尚未从控制主机获得时间。若持续如此，请确认从这里能访问控制主机的 UDP 123 端口
-note-time-ahead = 时钟比本站点的时间快 { $seconds } 秒。`systemctl restart quorate-time` 可立即校正
-note-time-behind = 时钟比本站点的时间慢 { $seconds } 秒。`systemctl restart quorate-time` 可立即校正
-note-time-alone = 没有跟随任何外部时间服务器（{ $servers }）：各主机的时钟一致，但会一起漂移。在控制主机上运行 `chronyc sources` 可查看它们是否应答，`chronyc selectdata` 可查看应答的服务器为何不被信任
-watch-time-alone = 已有一小时没有跟随任何外部时间服务器，各主机的时钟正在一起漂移；请在控制主机上查看 `chronyc sources`
+note-time-ahead = 时钟比集群时间快 { $seconds } 秒。`systemctl restart quorate-time` 可立即校正
+note-time-behind = 时钟比集群时间慢 { $seconds } 秒。`systemctl restart quorate-time` 可立即校正
+note-time-alone = 未与上游时间服务器同步（{ $servers }）：各主机的时钟一致，但会一起漂移。在控制主机上运行 `chronyc sources` 可查看它们是否响应，`chronyc selectdata` 可查看响应的服务器为何不被信任
+watch-time-alone = 已有一小时未与上游时间服务器同步，各主机的时钟正在一起漂移；请在控制主机上查看 `chronyc sources`
 note-time-rival = 此主机的时间由 { $package } 维护，而 Quorate 不会删除任何软件包。请用 chrony 替换它，或从文件中删除 `time`：
-note-time-replaces = { $unit } 将被停止，不再询问它的服务器。请把这些服务器写在 `time.servers` 下，否则本站点将使用自己的时间
-note-time-container = 此主机是容器，使用宿主机的时钟：chrony 只测量而不能设置它
+note-time-replaces = { $unit } 将被停止，其时间服务器将不再使用。请把这些服务器写在 `time.servers` 下，否则集群将没有上游时间源
+note-time-container = 此主机是容器，使用宿主机的时钟：chrony 只能监测时钟，无法校时
