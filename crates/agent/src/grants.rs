@@ -8,10 +8,13 @@ use std::time::Duration;
 
 use components::agent_config::{Config, Writer};
 use host::clock;
+use host::signed::{self, Challenge, SignedReport};
 use serde::{Deserialize, Serialize};
 
 use crate::election::{Grant, Group, LEASE, NOTICE};
 use crate::{Error, ask, worker};
+
+pub const ROUTE: &str = "/grant";
 
 /// Between two questions to the others.
 const ASK: Duration = Duration::from_millis(300);
@@ -89,13 +92,17 @@ fn asker(me: String) -> Result<(mpsc::Sender<Question>, mpsc::Receiver<Option<Gr
     Ok((wish, ends))
 }
 
+/// A grant extends the writer's lease, so only a signed one counts.
+fn fetch(agent: SocketAddr) -> Option<Told> {
+    let challenge = Challenge::random(ROUTE);
+    let (_, body) = ask::question(agent, &challenge.path()).ok()?;
+    let report: SignedReport = serde_json::from_str(&body).ok()?;
+    challenge.verify(&signed::credentials(), agent.ip(), &report)
+}
+
 fn told(agents: &[SocketAddr]) -> Vec<Told> {
-    let one = |agent: SocketAddr| match ask::question(agent, "/grant") {
-        Ok((200, body)) => serde_json::from_str(&body).ok(),
-        _ => None,
-    };
     std::thread::scope(|scope| {
-        let asked: Vec<_> = agents.iter().map(|agent| scope.spawn(move || one(*agent))).collect();
+        let asked: Vec<_> = agents.iter().map(|agent| scope.spawn(move || fetch(*agent))).collect();
         asked.into_iter().filter_map(|a| a.join().ok().flatten()).collect()
     })
 }
@@ -110,10 +117,25 @@ fn common(me: &str, epoch: u64, told: &[Told], of: usize) -> Option<Duration> {
 
 #[cfg(test)]
 mod tests {
+    use std::io::{BufRead, BufReader, Write};
+    use std::net::TcpListener;
+
     use super::*;
 
     fn told(host: &str, epoch: u64, for_ms: u64) -> Told {
         Told { host: host.into(), epoch, for_ms }
+    }
+
+    #[test]
+    fn an_unsigned_grant_is_ignored() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let address = listener.local_addr().unwrap();
+        std::thread::spawn(move || {
+            let (mut stream, _) = listener.accept().unwrap();
+            assert!(BufReader::new(&stream).lines().any(|line| line.unwrap().is_empty()));
+            write!(stream, "HTTP/1.1 200 OK\r\n\r\n{}", serde_json::to_string(&told("a", 3, 2000)).unwrap()).unwrap();
+        });
+        assert!(super::told(&[address]).is_empty());
     }
 
     #[test]

@@ -8,7 +8,8 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use axum::{Json, Router};
-use serde::Deserialize;
+use host::signed::{self, Challenge};
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::board::Board;
@@ -27,7 +28,7 @@ pub fn router(board: Arc<Board>) -> Router {
         .route("/server/{name}/beside", get(crate::servers::beside))
         .route("/reach", get(reach))
         .route(host::glusterfs::peers::ROUTE, get(brick))
-        .route("/grant", get(grant))
+        .route(crate::grants::ROUTE, get(grant))
         .route("/metrics", get(metrics))
         .with_state(board)
 }
@@ -81,20 +82,39 @@ async fn reach(State(board): State<Arc<Board>>) -> Response {
     }
 }
 
+#[derive(Deserialize)]
+struct ReportQuery {
+    /// Absent in requests from operators and from earlier releases, which get the report unsigned.
+    nonce: Option<String>,
+}
+
+/// Responds with a report, or with 503 if there is none or it cannot be signed. File access must not delay health checks.
+async fn report<T: Serialize + 'static>(
+    route: &'static str,
+    query: ReportQuery,
+    read: impl FnOnce() -> Option<T> + Send + 'static,
+) -> Response {
+    let respond = move || match (read(), query.nonce) {
+        (None, _) => StatusCode::SERVICE_UNAVAILABLE.into_response(),
+        (Some(content), None) => Json(content).into_response(),
+        (Some(content), Some(nonce)) => {
+            match Challenge::received(route, nonce).sign(&signed::credentials(), &content) {
+                Ok(signed) => Json(signed).into_response(),
+                Err(error) => (StatusCode::SERVICE_UNAVAILABLE, error.to_string()).into_response(),
+            }
+        }
+    };
+    tokio::task::spawn_blocking(respond).await.unwrap_or_else(|_| StatusCode::SERVICE_UNAVAILABLE.into_response())
+}
+
 /// The report of this host's GlusterFS brick for its peers; 503 while its state is unknown.
-async fn brick() -> Response {
-    match tokio::task::spawn_blocking(host::glusterfs::peers::local).await {
-        Ok(Some(report)) => Json(report).into_response(),
-        _ => StatusCode::SERVICE_UNAVAILABLE.into_response(),
-    }
+async fn brick(Query(query): Query<ReportQuery>) -> Response {
+    report(host::glusterfs::peers::ROUTE, query, host::glusterfs::peers::local).await
 }
 
 /// For how long this host leaves the one that writes alone; 503 where it grants nobody anything.
-async fn grant(State(board): State<Arc<Board>>) -> Response {
-    match board.granted() {
-        Some(told) => Json(told).into_response(),
-        None => StatusCode::SERVICE_UNAVAILABLE.into_response(),
-    }
+async fn grant(State(board): State<Arc<Board>>, Query(query): Query<ReportQuery>) -> Response {
+    report(crate::grants::ROUTE, query, move || board.granted()).await
 }
 
 async fn metrics(State(board): State<Arc<Board>>) -> Response {

@@ -45,7 +45,9 @@ pub mod validators;
 mod vip;
 
 pub use agent::recovery::UNIT as GALERA_RECOVERY_UNIT;
-pub use agent::{CONFIGURATION as AGENT_CONFIGURATION, UNIT as AGENT_UNIT, config as agent_config};
+pub use agent::{
+    CONFIGURATION as AGENT_CONFIGURATION, UNIT as AGENT_UNIT, certificate as agent_certificate, config as agent_config,
+};
 pub use agreement::Agreement;
 pub use backup::{
     keepers as backup_keepers, keepers_down as backup_keepers_down, kept_in as backups_in, masters as backup_masters,

@@ -115,7 +115,17 @@ pub enum Peer {
     Unreachable,
     /// The host has an empty disk, or runs a release without ledgers.
     Untracked,
+    /// The host used to sign its reports and now responds like a release without ledgers. That response could be forged,
+    /// so it raises an alert but permits nothing.
+    Downgraded,
     Tracked(Brick),
+}
+
+impl Peer {
+    /// Whether the peer has given no trusted report.
+    pub fn is_unknown(&self) -> bool {
+        matches!(self, Self::Unreachable | Self::Downgraded)
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -168,14 +178,14 @@ impl SetView {
     }
 
     pub fn unreachable(&self) -> Vec<usize> {
-        self.peers.iter().filter(|(_, peer)| **peer == Peer::Unreachable).map(|(place, _)| *place).collect()
+        self.peers.iter().filter(|(_, peer)| peer.is_unknown()).map(|(place, _)| *place).collect()
     }
 
     /// The peers that this brick knows to be stale, including those restored to a release without ledgers.
     pub fn rolled_back(&self) -> Vec<usize> {
         let is_stale = |(place, peer): &(&usize, &Peer)| match peer {
             Peer::Unreachable => false,
-            Peer::Untracked => self.own.link(**place).count > 1,
+            Peer::Untracked | Peer::Downgraded => self.own.link(**place).count > 1,
             Peer::Tracked(brick) => brick.lags(&self.own),
         };
         self.peers.iter().filter(|_| self.own.is_included()).filter(is_stale).map(|(place, _)| *place).collect()

@@ -174,6 +174,8 @@ fn a_snapshot_from_a_release_without_ledgers_is_detected() {
     let mut view = set.view(1);
     view.peers.insert(0, Peer::Untracked);
     assert_eq!(view.rolled_back(), [0]);
+    view.peers.insert(0, Peer::Downgraded);
+    assert_eq!((view.rolled_back(), view.unreachable()), (vec![0], vec![0]));
     set.bricks[0].ledger = Ledger::default();
     assert_eq!(set.view(0).exclusion(), Some(Exclusion::RolledBack));
 }

@@ -12,6 +12,7 @@ pub mod once;
 pub mod probes;
 pub mod processes;
 pub mod service;
+pub mod signed;
 pub mod storage;
 pub mod watchdog;
 

@@ -199,7 +199,7 @@ impl Component for Agent {
 }
 
 /// Root, certificate and key by which the agent proves itself to etcd and to the database.
-pub(crate) fn certificate() -> (PathBuf, PathBuf, PathBuf) {
+pub fn certificate() -> (PathBuf, PathBuf, PathBuf) {
     let file = |name: &str| PathBuf::from(CERTIFICATES).join(name);
     (file("ca.crt"), file("agent.crt"), file("agent.key"))
 }

@@ -109,6 +109,7 @@ fn a_host_restored_from_a_snapshot_is_kept_out_and_refilled() {
     let mut demo = deploy("e2e-stale-host", FILE);
     write_files(&demo, 12, "old");
     let_counts_advance(&demo, "node1");
+    demo.sh("node1", "cd /var/lib/quorate && test -e brick-signed-1 && test -e brick-signed-2");
     with_disks(&mut demo, "node1", "mkdir snapshot; cp -a upper fs0.img snapshot");
     demo.lab.start("node1").unwrap();
     demo.healed(COPIES);

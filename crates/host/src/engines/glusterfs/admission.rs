@@ -114,7 +114,7 @@ fn follow(place: usize, latest: &Mutex<PeerStates>) {
         // During an upgrade the binary arrives before the addresses.
         if let Some(watch) = told(BRICK_DIR).ok().filter(|watch| !watch.addresses.is_empty()) {
             let peer = peers::query(&watch, place);
-            failures = if peer == Peer::Unreachable { failures.saturating_add(1) } else { 0 };
+            failures = if peer.is_unknown() { failures.saturating_add(1) } else { 0 };
             let mut latest = latest.lock().unwrap_or_else(PoisonError::into_inner);
             latest.peers.insert(place, peer);
             latest.lost.remove(&place);

@@ -14,11 +14,14 @@ use wire::{AGENT_PORT, Note};
 use super::{connected, scrub};
 use crate::error::Error;
 use crate::probes::http;
+use crate::signed::{self, Challenge, SignedReport};
 use crate::storage::{publish, read, told};
-use crate::{clock, mounts};
+use crate::{clock, mounts, store};
 
 pub const ROUTE: &str = "/brick";
 const PUBLISHED: &str = "/run/quorate-brick/report.json";
+/// Followed by a place. Exists once that peer has signed a report, after which its unsigned reports are rejected.
+const HAS_SIGNED: &str = "/var/lib/quorate/brick-signed-";
 const MAX_AGE: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -54,23 +57,56 @@ pub fn local() -> Option<Report> {
     })
 }
 
-pub(super) fn fetch(watch: &Watch, place: usize) -> Option<Report> {
-    let address = SocketAddr::new(*watch.addresses.get(place)?, AGENT_PORT);
-    match http::get(&format!("http://{address}{ROUTE}")).ok()? {
-        (200, body) => serde_json::from_str(&body).ok(),
-        // The agent of an earlier release.
-        (404, _) => Some(Report::default()),
-        _ => None,
+enum Rejection {
+    Unusable,
+    Downgraded,
+}
+
+fn request(watch: &Watch, place: usize) -> Result<Report, Rejection> {
+    let address = SocketAddr::new(*watch.addresses.get(place).ok_or(Rejection::Unusable)?, AGENT_PORT);
+    let challenge = Challenge::random(ROUTE);
+    let (status, body) =
+        http::get(&format!("http://{address}{}", challenge.path())).map_err(|_| Rejection::Unusable)?;
+    let marker = format!("{HAS_SIGNED}{place}");
+    accept(status, &body, Path::new(&marker), |report| challenge.verify(&signed::credentials(), address.ip(), report))
+}
+
+fn accept(
+    status: u16,
+    body: &str,
+    marker: &Path,
+    verify: impl FnOnce(&SignedReport) -> Option<Report>,
+) -> Result<Report, Rejection> {
+    let has_signed = marker.try_exists().unwrap_or(true);
+    match (status, serde_json::from_str::<SignedReport>(body)) {
+        (200, Ok(signed)) => {
+            let report = verify(&signed).ok_or(Rejection::Unusable)?;
+            if !has_signed {
+                // A full disk must not keep the brick from starting. The next report retries.
+                let _ = store::replace(marker, b"", 0o644);
+            }
+            Ok(report)
+        }
+        // The agents of earlier releases do not sign, or lack the route.
+        (200, Err(_)) if !has_signed => serde_json::from_str(body).map_err(|_| Rejection::Unusable),
+        (404, _) if !has_signed => Ok(Report::default()),
+        (404, _) => Err(Rejection::Downgraded),
+        _ => Err(Rejection::Unusable),
     }
 }
 
+pub(super) fn fetch(watch: &Watch, place: usize) -> Option<Report> {
+    request(watch, place).ok()
+}
+
 pub(super) fn query(watch: &Watch, place: usize) -> Peer {
-    match fetch(watch, place).map(|report| report.brick) {
-        // Reports are not authenticated, and an arbiter must never count as a copy of the data.
-        Some(Some(brick)) if brick.place == place => {
+    match request(watch, place).map(|report| report.brick) {
+        // An arbiter must never count as a copy of the data, whatever it reports.
+        Ok(Some(brick)) if brick.place == place => {
             Peer::Tracked(Brick { arbiter: watch.arbiters.contains(&place), ..brick })
         }
-        Some(None) => Peer::Untracked,
+        Ok(None) => Peer::Untracked,
+        Err(Rejection::Downgraded) => Peer::Downgraded,
         _ => Peer::Unreachable,
     }
 }
@@ -105,6 +141,28 @@ mod tests {
     use failover::bricks::Link;
 
     use super::*;
+
+    #[test]
+    fn unsigned_reports_are_accepted_only_until_the_peer_has_signed_one() {
+        let directory = tempfile::tempdir().unwrap();
+        let marker = directory.path().join("signed");
+        let signed = r#"{"report":"{}","chain":[],"signature":""}"#;
+        for (status, body, is_valid, expected) in [
+            (200, signed, false, "unusable"),
+            (404, "", false, "accepted"),
+            (200, "{}", false, "accepted"),
+            (200, signed, true, "accepted"),
+            (200, "{}", false, "unusable"),
+            (404, "", false, "downgraded"),
+        ] {
+            let outcome = match accept(status, body, &marker, |_| is_valid.then(Report::default)) {
+                Ok(_) => "accepted",
+                Err(Rejection::Unusable) => "unusable",
+                Err(Rejection::Downgraded) => "downgraded",
+            };
+            assert_eq!(outcome, expected, "{status} {body}");
+        }
+    }
 
     #[test]
     fn backups_avoid_a_brick_that_started_alone_but_not_one_that_outlived_its_peer() {

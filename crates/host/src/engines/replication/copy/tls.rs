@@ -49,7 +49,7 @@ impl Trust {
         ClientConnection::new(Arc::new(config), ServerName::from(from)).map_err(damaged)
     }
 
-    fn roots(&self) -> Result<RootCertStore, rustls::Error> {
+    pub(crate) fn roots(&self) -> Result<RootCertStore, rustls::Error> {
         let mut roots = RootCertStore::empty();
         let general = |e| rustls::Error::General(format!("{}: {e}", self.ca.display()));
         for root in CertificateDer::pem_file_iter(&self.ca).map_err(general)? {
@@ -58,7 +58,7 @@ impl Trust {
         Ok(roots)
     }
 
-    fn own(&self) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), Error> {
+    pub(crate) fn own(&self) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), Error> {
         let chain = CertificateDer::pem_file_iter(&self.certificate).and_then(Iterator::collect).map_err(damaged)?;
         Ok((chain, PrivateKeyDer::from_pem_file(&self.key).map_err(damaged)?))
     }
