@@ -120,6 +120,8 @@ pub const UNCHECKED: &str = "unchecked";
 /// Readings of a brick: the number of paths whose copies differ, and the directories with data saved before a repair.
 pub const DIVERGENT: &str = "divergent";
 pub const SAVED: &str = "saved";
+/// Reading of a mount: the hosts whose bricks have lost one of its file locks.
+pub const LOST_LOCKS: &str = "lostLocks";
 
 /// What is in a brick's directory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

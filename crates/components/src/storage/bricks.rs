@@ -7,8 +7,8 @@ use minijinja::context;
 use model::{Cluster, Host, HostName, ReplicaSet};
 use wire::engines::Image;
 use wire::storage::{
-    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT, DATA, DIVERGENT, HEAL_UNIT, JOIN, PORT, ROLLED_BACK,
-    SAVED, UNCHECKED, VOLUME, alone,
+    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT, DATA, DIVERGENT, HEAL_UNIT, JOIN, LOST_LOCKS, PORT,
+    ROLLED_BACK, SAVED, UNCHECKED, VOLUME, alone,
 };
 use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
@@ -230,9 +230,15 @@ impl Component for Bricks {
         reports.iter().filter_map(of).collect()
     }
 
-    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+    fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
         let mut remarks = Vec::new();
         for (host, own) in reports {
+            let lost = own.iter().filter(|r| r.component == MOUNT).find_map(|r| r.readings.get(LOST_LOCKS));
+            if let Some(bricks) = lost.filter(|bricks| !bricks.is_empty())
+                && let Some(path) = cluster.storage.as_ref().and_then(|storage| storage.mount_on(host))
+            {
+                remarks.push(Note::new("mount-lock-lost").with("host", host).with("bricks", bricks).with("path", path));
+            }
             let Some(brick) = own.iter().find(|r| r.component == ID && r.name == "brick") else { continue };
             let saved = brick.readings.get(SAVED).filter(|paths| !paths.is_empty());
             remarks.extend(saved.map(|paths| Note::new("brick-data-saved").with("host", host).with("paths", paths)));

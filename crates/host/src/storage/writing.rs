@@ -7,7 +7,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use wire::storage::{MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, Watch};
+use wire::storage::{LOST_LOCKS, MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, Watch};
 use wire::{BEHIND, Disk, Note};
 
 use super::point::mounted;
@@ -33,6 +33,8 @@ struct WriteFacts {
     /// Why nothing can be written.
     failure: Option<Note>,
     unreached: Vec<String>,
+    #[serde(default)]
+    lost_locks: Vec<String>,
     /// Why a brick would not be found again.
     names: Option<Note>,
     /// Of somebody else's server: bricks look at their own.
@@ -67,7 +69,8 @@ fn of_volume(watch: &Watch, due: bool) -> WriteFacts {
         return names.map_or_else(|| fails("mount-fails", &error), failed);
     }
     let unreached = client::unreached(&mount, &watch.bricks);
-    WriteFacts { at: clock::now(), failure: lost_set(watch, &unreached), unreached, names, ..WriteFacts::default() }
+    let lost_locks = client::lost_locks(&mount, &watch.bricks);
+    WriteFacts { at: clock::now(), failure: lost_set(watch, &unreached), unreached, lost_locks, names, disk: None }
 }
 
 fn lost_set(watch: &Watch, unreached: &[String]) -> Option<Note> {
@@ -138,7 +141,10 @@ fn judge(seen: Option<WriteFacts>, now: Duration, export: Option<String>) -> Pro
         disk::judge(&disk.mount, &disk)
     } else {
         let works = ProbeResult { note: seen.names, ..ProbeResult::good() };
-        works.reading("unreached", seen.unreached.len()).reading(BEHIND, seen.unreached.join(" "))
+        works
+            .reading("unreached", seen.unreached.len())
+            .reading(BEHIND, seen.unreached.join(" "))
+            .reading(LOST_LOCKS, seen.lost_locks.join(", "))
     }
 }
 

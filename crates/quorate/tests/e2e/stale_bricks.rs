@@ -243,6 +243,11 @@ fn a_process_that_lost_its_lock_cannot_write() {
         demo.healed(COPIES);
     }
     demo.sh("node1", "flock -n /grdata/f1 true");
+    eventually("status reports the lost lock", LIMIT, || {
+        let status = demo.status().json();
+        let mut remarks = status["remarks"].as_array().into_iter().flatten();
+        remarks.any(|note| note["code"] == "mount-lock-lost" && note["args"]["host"] == "node3")
+    });
     demo.sh("node3", "touch /srv/resume");
     eventually("the write returns", LIMIT, || demo.try_sh("node3", "test -s /srv/result").0 == 0);
     assert_ne!(demo.sh("node3", "cat /srv/result"), "0\n");

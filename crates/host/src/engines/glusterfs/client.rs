@@ -5,7 +5,7 @@ use std::path::Path;
 use nix::mount::{MntFlags, umount2};
 use wire::storage::{SOURCE, subvolume};
 
-use super::{connected, growth, names};
+use super::{client_state, connected, growth, names};
 use crate::error::Error;
 use crate::mounts::{self, Mount};
 use crate::storage::point::{self, PAUSE};
@@ -52,4 +52,33 @@ pub fn started() {
 pub(crate) fn unreached(mount: &Path, bricks: &[String]) -> Vec<String> {
     let lacks = |(place, _): &(usize, &String)| connected(mount, &subvolume(*place)) != Some(true);
     bricks.iter().enumerate().filter(lacks).map(|(_, host)| host.clone()).collect()
+}
+
+/// The hosts whose bricks are connected again, but have lost a file lock that a process on this host holds.
+pub(crate) fn lost_locks(mount: &Path, bricks: &[String]) -> Vec<String> {
+    let is_affected = |place: usize| client_state(mount, &subvolume(place)).is_some_and(|state| has_lost_lock(&state));
+    bricks.iter().enumerate().filter(|(place, _)| is_affected(*place)).map(|(_, host)| host.clone()).collect()
+}
+
+/// With `strict-locks`, the client does not reopen a locked file after a reconnect, so its remote descriptor stays -1.
+fn has_lost_lock(state: &str) -> bool {
+    let mut descriptors = state.split(".remote_fd = ").skip(1);
+    state.lines().any(|line| line == "connected = 1")
+        && descriptors.any(|descriptor| descriptor.starts_with("-1") && descriptor.contains("granted-posix-lock"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lock_is_lost_if_its_file_is_not_open_on_a_connected_brick() {
+        for (unlocked, locked, link, expected) in [(0, -1, 1, true), (-1, 0, 1, false), (-1, -1, 0, false)] {
+            let state = format!(
+                "fd.0.remote_fd = {unlocked}\nfd.1.remote_fd = {locked}\n\
+                 granted-posix-lock[0] = owner = 1\nconnected = {link}\n"
+            );
+            assert_eq!(has_lost_lock(&state), expected, "{state}");
+        }
+    }
 }
