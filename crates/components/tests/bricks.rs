@@ -167,6 +167,13 @@ fn only_a_host_that_has_left_gives_up_its_place() {
 }
 
 #[test]
+fn a_host_that_is_renamed_in_the_file_keeps_its_brick() {
+    let (before, after) = (cluster("name: b,", "name: old,"), cluster("", ""));
+    assert_eq!(bricks().unchangeable(&before, &after), None);
+    assert_eq!(starts(&after, "whole whole whole", None), "plain plain plain");
+}
+
+#[test]
 fn the_watcher_restarts_when_it_learns_the_addresses_of_its_peers() {
     let cluster = cluster("", "");
     let desired = bricks().desired(At { cluster: &cluster, host: &cluster.hosts[0], facts: &Facts::default() });

@@ -122,7 +122,7 @@ note-node-commas = separate multiple hosts with commas, not spaces: `{ $first },
 note-node-successor-silent = { $host } is unreachable at { $address }. Power it on or check its address
 note-plan-on-host = { $host }: { $warning }
 note-step-needs-hosts = { $component } cannot start while { $absent } is unreachable. Restore access, then retry. To replace several hosts at once, write their successors into the file and pass all of the old hosts to `quorate node remove`
-note-replace-same-machine = cannot replace { $former } with the same machine: its { $component } data would stay on the disk and could not rejoin under a new name. Use another machine, or keep the name { $former }
+note-replace-same-machine = cannot replace { $former } with the same machine: its { $component } data would stay on the disk and could not rejoin under a new name. Use another machine, or keep the name { $former }. For a GlusterFS brick in a healthy cluster, you can also stop `quorate-brick` on that host, move its `brick` directory aside, and retry
 note-remove-then-apply = { $hosts } was removed, but the remaining hosts are not reconfigured yet. Run `quorate apply`
 note-stop-loses = cannot stop these hosts: { $capabilities } would go down{ $down ->
         [none] {""}

@@ -119,7 +119,7 @@ note-node-commas = 多台主机请用逗号而非空格分隔：`{ $first },{ $s
 note-node-successor-silent = 无法通过 { $address } 连接 { $host }：请开机或更正地址
 note-plan-on-host = { $host }：{ $warning }
 note-step-needs-hosts = { $absent } 无法连接时 { $component } 不能启动。请恢复访问后重试。要同时替换多台主机，请把接替者写入文件，并把所有旧主机一起传给 `quorate node remove`
-note-replace-same-machine = 不能用同一台机器替换 { $former }：它的 { $component } 数据会留在磁盘上，且无法以新名称重新加入。请使用另一台机器，或保留名称 { $former }
+note-replace-same-machine = 不能用同一台机器替换 { $former }：它的 { $component } 数据会留在磁盘上，且无法以新名称重新加入。请使用另一台机器，或保留名称 { $former }。对于健康集群中的 GlusterFS brick，也可以在该主机上停止 `quorate-brick`，移走其 `brick` 目录后重试
 note-remove-then-apply = { $hosts } 已移除，其余主机的配置尚未更新：请运行 `quorate apply`
 note-stop-loses = 无法停止这些主机，否则以下功能将不可用：{ $capabilities }{ $down ->
     [none] {""}
