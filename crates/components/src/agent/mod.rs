@@ -170,7 +170,7 @@ impl Component for Agent {
 
     fn watches(&self, _cluster: &Cluster) -> Vec<Watch> {
         // `status` is degraded by any such note. A missing Galera member has alerts of its own.
-        let expression = "quorate_probe_warning{code!=\"galera-cluster-small\"} == 1".to_owned();
+        let expression = format!("quorate_probe_warning{{code!=\"{}\"}} == 1", crate::REDUCED_GROUP);
         vec![Watch { name: "warning", expression, hold_s: 300, critical: false }]
     }
 
