@@ -31,6 +31,8 @@ fn data_unit(component: &str) -> Option<&'static str> {
 /// Where the file provides no other host that could stand in even when all is well, waiting would change nothing: then
 /// the step is agreed to, and the interruption is the plan's.
 pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Result<(), Note> {
+    let adjusted = crate::leases::reports_for_restart(seen, component, host);
+    let seen = ClusterReports { reports: adjusted.as_ref().unwrap_or(seen.reports), ..seen };
     let unit = data_unit(component);
     let keeps_data = unit.is_some();
     crate::leases::guard(seen, &|c, h| keeps_data && is_part(c, component) && h == host)?;

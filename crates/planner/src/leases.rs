@@ -39,6 +39,27 @@ pub(crate) fn reports_for(
     Some(reports)
 }
 
+/// The reports by which to guard the restart of a member of the read-only store itself. Its members still form the
+/// quorum that renews leases, so they count as working. `None` for other components, and if no quorum can exist without
+/// this member.
+pub(crate) fn reports_for_restart(
+    seen: ClusterReports<'_>,
+    component: &str,
+    host: &HostName,
+) -> Option<BTreeMap<HostName, Vec<ProbeReport>>> {
+    seen.reports.values().flatten().find(|r| r.component == component && r.readings.contains_key(READ_ONLY))?;
+    let stays = |_: &str, other: &HostName| other != host;
+    let rules = components::by_id(component)?.rules(seen.cluster);
+    if !rules.iter().all(|(_, rule)| rule.holds(Losses::AtOnce, &stays)) {
+        return None;
+    }
+    let mut reports = seen.reports.clone();
+    for report in reports.values_mut().flatten().filter(|report| report.component == component) {
+        report.ok |= report.readings.remove(READ_ONLY).is_some();
+    }
+    Some(reports)
+}
+
 /// Refuses to stop anything that such a capability depends on. `stops` selects components on hosts.
 pub(crate) fn guard(seen: ClusterReports<'_>, stops: &dyn Fn(&str, &HostName) -> bool) -> Result<(), Note> {
     for (capability, rule) in components::capabilities(seen.cluster) {

@@ -119,6 +119,9 @@ fn a_full_etcd_leaves_a_replicated_database_without_failover() {
     assert!(line.contains("database Degraded 0/1 no-failover") && line.contains("coordination Lost"), "{line}");
     assert_eq!(full.guard("replication", "node1"), "guard-no-failover capability=database");
     assert!(planner::guard::without(full.seen(), &["node1".into()]).is_err());
+    assert_eq!(full.guard("etcd", "node1"), "go on");
+    let copy = Probed { cluster: full.cluster.clone(), reports: full.reports.clone(), absent: BTreeMap::new() };
+    assert!(copy.without("node3").guard("etcd", "node1").starts_with("guard-refused"));
     assert!(full.held("database", &[]).line().contains("database Lost"));
 }
 

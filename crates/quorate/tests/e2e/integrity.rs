@@ -140,6 +140,12 @@ fn etcd_alarms_and_a_rolled_back_primary_are_reported() {
         assert_eq!(status["hosts"][primary]["ifLost"]["code"], "db-fate-no-failover");
         demo.assert_both_vips_answer();
         demo.run(&["node", "ok-to-stop", primary]).expect(1);
+        if alarm == "NOSPACE" {
+            let before = demo.sh("node3", "echo ETCD_MAX_WALS=6 >> /etc/quorate/etcd/etcd.env; pidof etcd");
+            let applied = demo.run(&["apply", "--yes", "--json", "--only", "etcd"]).stdout;
+            assert!(!applied.contains("step-timeout"), "{applied}");
+            assert_ne!(demo.sh("node3", "pidof etcd"), before, "{applied}");
+        }
         demo.etcdctl("node1", "alarm disarm");
         demo.wait_for_recovery("etcd accepts writes");
     }

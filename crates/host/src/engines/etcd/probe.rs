@@ -47,8 +47,6 @@ pub fn member(address: SocketAddr, access: &Access, expected: &[String]) -> Prob
         seen.note = super::integrity::damage(components::ETCD_UNITS[usize::from(of_kubernetes)]).or(seen.note);
     }
     if of_kubernetes {
-        // No failover depends on this cluster's leases.
-        seen.readings.remove(wire::READ_ONLY);
         let named = |note: Note| if note.args.contains_key(UNIT) { note.with(UNIT, "quorate-kube-etcd") } else { note };
         seen.note = seen.note.map(named).as_ref().map(Note::of_kube_etcd);
         seen.readings.entry(wire::LEADS.to_owned()).and_modify(|what| what.insert_str(0, "kube-"));
