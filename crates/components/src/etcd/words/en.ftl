@@ -10,7 +10,7 @@ note-guard-no-failover = { $capability } cannot fail over while etcd rejects wri
 note-etcd-silent = etcd at { $address } is not responding ({ $error }): it is stopped or hung. Check `journalctl -u { $unit }`, then run `quorate apply`. For corrupt data, see “One host has failed” in docs/troubleshooting.md
 note-etcd-refuses = etcd at { $address } rejected the request: { $error }. Check `journalctl -u { $unit }`
 note-etcd-certificate = cannot use the etcd client certificate ({ $error }). Run `quorate apply` to issue a new one
-note-etcd-no-leader = etcd has no leader: it cannot accept writes. Bring a majority of its members online and check the network between them. If a majority is permanently lost, replace those machines, then run `quorate apply --recover-with HOST`
+note-etcd-no-leader = etcd has no leader: it cannot accept writes. Bring a majority of its members online and check the network between them. etcd then elects a leader automatically
 note-etcd-no-quorum = etcd did not commit a write in time: this member is starting, is overloaded or has lost quorum. If all members report this, bring a majority online and check their disk load
 note-etcd-members-differ = { $state ->
         [incomplete] etcd has only { $joined } of { $of } members (not joined: { $missing }{ $unlisted ->

@@ -10,7 +10,7 @@ note-guard-no-failover = etcd 拒绝写入期间 { $capability } 无法故障切
 note-etcd-silent = { $address } 的 etcd 无响应（{ $error }）：已停止或卡住；请查看 `journalctl -u { $unit }`，然后运行 `quorate apply`。数据损坏时见 docs/zh-CN/troubleshooting.md
 note-etcd-refuses = { $address } 的 etcd 拒绝了请求：{ $error }；请查看 `journalctl -u { $unit }`
 note-etcd-certificate = 访问 etcd 的证书不可用（{ $error }）：请运行 `quorate apply` 重新签发
-note-etcd-no-leader = etcd 没有 leader，不接受写入；请恢复多数成员并检查它们之间的网络。如果大多数已永久丢失：请换上新机器，然后运行 `quorate apply --recover-with HOST`
+note-etcd-no-leader = etcd 没有 leader，无法写入。请让多数成员上线并检查它们之间的网络，之后 etcd 会自动选出 leader
 note-etcd-no-quorum = etcd 没有及时确认写入：该成员仍在启动、过载或已失去多数派。如果所有成员都如此，请恢复多数成员并检查其磁盘负载
 note-etcd-members-differ = { $state ->
     [incomplete] etcd 尚不完整，{ $of } 个成员中只有 { $joined } 个（未加入：{ $missing }{ $unlisted ->
