@@ -250,12 +250,18 @@ fn all_votes_without_data_go_before_the_first_one_comes_back() {
 }
 
 #[test]
-fn a_damaged_member_rejoins_and_is_never_the_source_of_a_recovery() {
+fn a_damaged_member_rejoins_and_is_a_recovery_source_only_as_the_last_copy() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
     let waits = "node1 (etcd-damaged evidence=hash)";
     assert_eq!(starts(Preset::ThreeNode, &[Damaged, Tells(ALL), Tells(ALL)]), "node1 joins, node2 plain, node3 plain");
     assert_eq!(starts(Preset::ThreeNode, &[Damaged, Stopped, Stopped]), format!("{waits}, node2 plain, node3 plain"));
     assert!(recovered(Preset::ThreeNode, &[Damaged, Stopped, Empty], Some("node1")).starts_with(waits));
+    let last_copy = [Damaged, Empty, Absent];
+    assert!(starts(Preset::ThreeNode, &last_copy).starts_with(waits));
+    assert_eq!(
+        recovered(Preset::ThreeNode, &last_copy, Some("node1")),
+        "node1 goes on alone, node2 (etcd-recovery-follows host=node1)"
+    );
 }
 
 #[test]

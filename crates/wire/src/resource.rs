@@ -320,6 +320,8 @@ pub enum EtcdChange {
     Forget { prefix: String },
     /// From its next start on it serves other hosts again.
     Open,
+    /// The member may start although an integrity check has rejected its data.
+    AcceptDamaged,
     /// A directory is made beside its data, with what this snapshot has and with it as the only member.
     Restore { snapshot: PathBuf, peer_url: String },
     /// What it has is set aside: it comes again, or goes on with what was restored.
@@ -418,6 +420,7 @@ impl Resource {
                 EtcdChange::Join { .. } => format!("etcdJoin:{member}"),
                 EtcdChange::Vote => format!("etcdVote:{member}"),
                 EtcdChange::Forget { prefix } => format!("etcdForget:{prefix}"),
+                EtcdChange::AcceptDamaged => format!("etcdAcceptDamaged:{member}"),
                 EtcdChange::Open => format!("etcdOpen:{member}"),
                 EtcdChange::Restore { .. } => format!("etcdRestore:{member}"),
                 EtcdChange::SetAside { .. } => format!("etcdSetAside:{member}"),

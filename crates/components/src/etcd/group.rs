@@ -108,6 +108,14 @@ impl<'a> Group<'a> {
         }
     }
 
+    /// The member with this name, if a recovery can start from it. Damaged data qualifies only if no reachable member has
+    /// intact data.
+    pub fn recovery_source(&self, name: &HostName) -> Option<&'a Host> {
+        let last_copy = self.populated.is_empty() && self.etcd.damage(self.view, name).is_some();
+        let candidates = if last_copy { &self.members } else { &self.populated };
+        candidates.iter().copied().find(|host| host.name == *name)
+    }
+
     /// Members that the file does not name.
     pub fn strangers(&self) -> Vec<String> {
         let named = |m: &&EtcdMember| self.members.iter().any(|h| is(m, h) || self.is_at(m, h));

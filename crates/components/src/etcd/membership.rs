@@ -30,7 +30,7 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
     }
     // The operator's word, where most members are gone and will not come back.
     let left = view.recover_with.filter(|_| group.lost_quorum());
-    if let Some(survivor) = left.and_then(|name| group.populated.iter().find(|h| h.name == *name)) {
+    if let Some(survivor) = left.and_then(|name| group.recovery_source(name)) {
         return recover(&group, survivor);
     }
     if let Some(host) = group.local_only.filter(|_| group.lost_quorum()) {
@@ -177,7 +177,9 @@ fn recover(group: &Group<'_>, survivor: &Host) -> Membership {
         membership.starts.insert(survivor.name.clone(), Start::Refused(refusal));
         return membership;
     }
-    let before = alone(etcd, view.cluster, survivor, None, ETCD_ALONE);
+    let damaged = etcd.damage(view, &survivor.name).is_some();
+    let accept = damaged.then(|| group.change(survivor, EtcdChange::AcceptDamaged));
+    let before = alone(etcd, view.cluster, survivor, accept, ETCD_ALONE);
     let runs =
         matches!(view.fact(&survivor.name, &etcd.unit_query()), Some(Fact::Unit(unit)) if unit.active == "active");
     if runs {
@@ -186,11 +188,12 @@ fn recover(group: &Group<'_>, survivor: &Host) -> Membership {
         membership.starts.insert(survivor.name.clone(), Start::With { flags: before, after: vec![] });
     }
     membership.remarks.push(Note::new("plan-etcd-recovers").with("host", &survivor.name));
+    membership.remarks.extend(damaged.then(|| Note::new("plan-etcd-recovers-damaged").with("host", &survivor.name)));
     membership.remarks.extend(etcd.carries_kubernetes(view.cluster).then(|| Note::new("plan-etcd-recovers-nodes")));
     membership
 }
 
-/// What lets a member go on without the others at its next start, which is told this. `first` gives it other data.
+/// What lets a member go on without the others at its next start, which is told this. `first` prepares its data.
 fn alone(etcd: Etcd, cluster: &Cluster, survivor: &Host, first: Option<Resource>, told: &str) -> Vec<Resource> {
     let flag = |content| Resource::Flag { path: etcd.flag().into(), content };
     // Its end takes away what a start was told, so it has ended before.

@@ -147,8 +147,11 @@ impl World {
                 let all: Vec<u64> = self.clusters[cluster].1.iter().filter(leaves).map(|p| p.id).collect();
                 all.into_iter().try_for_each(|id| self.remove(cluster, id))?;
             }
-            EtcdChange::Forget { .. } | EtcdChange::Open | EtcdChange::Restore { .. } | EtcdChange::SetAside { .. } => {
-            }
+            EtcdChange::Forget { .. }
+            | EtcdChange::Open
+            | EtcdChange::AcceptDamaged
+            | EtcdChange::Restore { .. }
+            | EtcdChange::SetAside { .. } => {}
         }
         Ok(())
     }

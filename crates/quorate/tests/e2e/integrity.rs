@@ -81,6 +81,12 @@ fn damaged_etcd_members_are_stopped_and_replaced() {
     demo.sh("node1", &format!("systemctl stop etcd && rm -r {ETCD_DATA} && mv /var/snapshot {ETCD_DATA}"));
     demo.sh("node1", "systemctl start --no-block etcd");
     replaced("node1", "raft log", "newer");
+
+    for host in HOSTS {
+        demo.sh(host, &format!("systemctl stop etcd && echo test > {ETCD_DATA}/quorate-damaged"));
+    }
+    demo.run(&["apply", "--yes", "--recover-with", "node1"]).expect(0);
+    assert_eq!(demo.etcdctl("node3", "get key --print-value-only").trim(), "newer");
 }
 
 #[test]

@@ -35,6 +35,7 @@ note-etcd-two-clusters = split-brain: { $one } and { $other } belong to separate
 note-etcd-data-elsewhere = the etcd data on { $host } is missing, and { $absent } is unreachable. If a restore was in progress, the unreachable host has the snapshot: power it on and rerun this command. Otherwise check for an unmounted filesystem
 note-etcd-recovery-follows = this host joins etcd after it has been recovered from { $host }
 note-plan-etcd-recovers = etcd will be recovered from the data on { $host } only: writes held only by the lost members are discarded. Never start those members again with their old data
+note-plan-etcd-recovers-damaged = the etcd data on { $host } failed an integrity check, and no reachable member has an intact copy. Keys may be wrong or missing, or etcd may not start. If you have a snapshot, run `quorate snapshot restore` instead
 note-etcd-join-needs-all = { $host } cannot join etcd while { $absent } is down: all existing members must be running. Bring it online, or remove it permanently with `quorate node remove --lost` or `quorate node replace --lost`
 note-etcd-ports-fixed = cannot change the ports of a deployed etcd ({ $client } and { $peer }). Set `etcd: {"{"} clientPort: { $client }, peerPort: { $peer } {"}"}` under `spec`
 note-etcd-port-shared = etcd cannot listen on port { $port }, which { $component } uses. Set another port under `etcd`

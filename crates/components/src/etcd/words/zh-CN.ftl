@@ -35,6 +35,7 @@ note-etcd-two-clusters = 脑裂：{ $one } 和 { $other } 分属两个都在接�
 note-etcd-data-elsewhere = { $host } 上的 etcd 数据缺失，且 { $absent } 不可达。如果此前正在恢复，快照就在那台主机上：请将它开机，重新运行此命令。否则请检查是否有文件系统没有挂载
 note-etcd-recovery-follows = 先由 { $host } 恢复 etcd，然后该主机加入
 note-plan-etcd-recovers = 将仅使用 { $host } 的数据恢复 etcd：只存在于已丢失成员上的写入将被丢弃。切勿再用旧数据启动这些成员
+note-plan-etcd-recovers-damaged = { $host } 上的 etcd 数据未通过完整性检查，且可连接的成员都没有完好的副本。键可能有误或缺失，etcd 也可能无法启动。如有快照，请改用 `quorate snapshot restore`
 note-etcd-join-needs-all = { $host } 现在不能加入 etcd：只有现有成员全部运行时 etcd 才接纳新成员，而 { $absent } 没有运行。请恢复它，或将其永久移出：`quorate node remove --lost`，或 `quorate node replace --lost`
 note-etcd-ports-fixed = etcd 正使用端口 { $client } 和 { $peer }，不能更改。请保留它们：在 `spec` 下设置 `etcd: {"{"} clientPort: { $client }, peerPort: { $peer } {"}"}`
 note-etcd-port-shared = etcd 不能监听端口 { $port }，{ $component } 要使用它。请在 `etcd` 下指定其他端口

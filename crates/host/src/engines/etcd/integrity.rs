@@ -20,7 +20,10 @@ use crate::resources::{file, unit};
 use crate::{chroot, command, store};
 
 const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
-const HASH_TIMEOUT: Duration = Duration::from_secs(20);
+/// Hashing before a start counts against the unit's start timeout. The monitor verifies larger databases afterwards.
+const QUICK_HASH: Duration = Duration::from_secs(20);
+/// Enough for all members to hash a full database on slow disks, one after another.
+const HASH_TIMEOUT: Duration = Duration::from_secs(1800);
 const RETRY: Duration = Duration::from_millis(500);
 const INTERVAL: Duration = Duration::from_secs(60);
 const MAX_INTERVAL: Duration = Duration::from_secs(600);
@@ -56,7 +59,7 @@ pub fn starting(unit: &str) -> Result<(), Error> {
     let _ = fs::remove_file(&member.initial_check);
     let voters = member.peers.len() + 1;
     let has_data = member.damage_marker.parent().is_some_and(std::path::Path::exists);
-    if has_data && peers_agree(&hashes(&member.access, &member.peers, voters), voters) {
+    if has_data && peers_agree(&hashes(&member.access, &member.peers, voters, QUICK_HASH), voters) {
         file::write_flag(&member.initial_check, "ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK=true\n")?;
     }
     Ok(())
@@ -92,8 +95,8 @@ pub fn monitor(unit: &str) -> Result<(), Error> {
             Some(Verdict::Outvoted { .. }) => (pause, suspected) = (RETRY, true),
             // Not at once: at boot, the member may still be waiting for the network.
             None if pause >= INTERVAL && unit::at_rest(unit) => return Ok(()),
-            // etcd keeps hashing after the client gives up, so quick retries would pile up on a slow disk.
-            None if started.elapsed() >= HASH_TIMEOUT => pause = MAX_INTERVAL,
+            // Quick retries would keep a slow disk busy.
+            None if started.elapsed() >= QUICK_HASH => pause = MAX_INTERVAL,
             None => pause = (pause * 5 / 4).min(INTERVAL),
         }
     }
@@ -133,7 +136,11 @@ fn compare(member: &LocalEtcdMember) -> Option<Verdict> {
         return None;
     }
     let endpoints: Vec<_> = voters.iter().filter_map(|voter| address(voter.client_urls.first()?)).collect();
-    judge(member.access.endpoints.first()?, &hashes(&member.access, &endpoints, voters.len()), voters.len())
+    judge(
+        member.access.endpoints.first()?,
+        &hashes(&member.access, &endpoints, voters.len(), HASH_TIMEOUT),
+        voters.len(),
+    )
 }
 
 fn judge(own: &SocketAddr, hashes: &BTreeMap<SocketAddr, KvHash>, voters: usize) -> Option<Verdict> {
@@ -152,7 +159,7 @@ fn peers_agree(hashes: &BTreeMap<SocketAddr, KvHash>, voters: usize) -> bool {
 }
 
 /// The hashes of the responding endpoints at a revision that all of them have, if they are a majority.
-fn hashes(access: &Access, endpoints: &[SocketAddr], voters: usize) -> BTreeMap<SocketAddr, KvHash> {
+fn hashes(access: &Access, endpoints: &[SocketAddr], voters: usize, limit: Duration) -> BTreeMap<SocketAddr, KvHash> {
     let revision = |endpoint: SocketAddr| {
         let client = Client::new(&Access { endpoints: vec![endpoint], ..access.clone() }).ok()?;
         Some((format!("https://{endpoint}"), client.status(Instant::now() + STATUS_TIMEOUT).ok()?.revision()))
@@ -162,25 +169,26 @@ fn hashes(access: &Access, endpoints: &[SocketAddr], voters: usize) -> BTreeMap<
         requests.into_iter().filter_map(|request| request.join().ok().flatten()).unzip()
     });
     let Some(common) = revisions.into_iter().min().filter(|_| urls.len() > voters / 2) else { return BTreeMap::new() };
-    let hashes = hash_kv(access, &urls, Some(common));
+    let started = Instant::now();
+    let hashes = hash_kv(access, &urls, Some(common), limit);
     // An idle cluster is compacted up to its current revision, which etcd then hashes only as "latest".
-    if hashes.is_empty() { hash_kv(access, &urls, None) } else { hashes }
+    if hashes.is_empty() && started.elapsed() < limit { hash_kv(access, &urls, None, limit) } else { hashes }
 }
 
 /// Uses etcdctl, because the JSON gateways of etcd 3.4 and 3.5 have one path for both Hash and HashKV.
-fn hash_kv(access: &Access, urls: &[String], revision: Option<u64>) -> BTreeMap<SocketAddr, KvHash> {
+fn hash_kv(access: &Access, urls: &[String], revision: Option<u64>, limit: Duration) -> BTreeMap<SocketAddr, KvHash> {
     let options = [
         format!("--endpoints={}", urls.join(",")),
         format!("--cacert={}", access.ca.display()),
         format!("--cert={}", access.certificate.display()),
         format!("--key={}", access.key.display()),
         format!("--rev={}", revision.unwrap_or(0)),
-        format!("--command-timeout={}s", HASH_TIMEOUT.as_secs()),
+        format!("--command-timeout={}s", limit.as_secs()),
     ];
     let mut arguments = vec!["endpoint", "hashkv", "--write-out=json"];
     arguments.extend(options.iter().map(String::as_str));
     let output =
-        command::run("etcdctl", &arguments, HASH_TIMEOUT).inspect_err(|error| tracing::warn!(%error, "HashKV failed"));
+        command::run("etcdctl", &arguments, limit).inspect_err(|error| tracing::warn!(%error, "HashKV failed"));
     // If some endpoints fail, etcdctl still prints the results of the others.
     let results: Vec<Value> =
         output.ok().and_then(|output| serde_json::from_str(&output.stdout).ok()).unwrap_or_default();
