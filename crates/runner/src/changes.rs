@@ -20,7 +20,7 @@ pub fn attempted() -> bool {
     CHANGED.load(Ordering::SeqCst)
 }
 
-/// The run lock, caches and temporary files do not count as changes.
+/// The run lock, caches, temporary files and routine log shipping do not count as changes.
 pub(crate) fn is_read_only(request: &Request) -> bool {
     use bootstrap::Ask::{Catalogue, Look, Uploads};
     match request {
@@ -40,7 +40,11 @@ pub(crate) fn is_read_only(request: &Request) -> bool {
         | Request::Database(replication::Ask::Status {})
         | Request::Bootstrap(Look | Catalogue(_) | Uploads)
         | Request::Backup(
-            BackupRequest::Maker | BackupRequest::List | BackupRequest::ListFiles | BackupRequest::Progress,
+            BackupRequest::Maker
+            | BackupRequest::List
+            | BackupRequest::ListFiles
+            | BackupRequest::Progress
+            | BackupRequest::CheckRestore { .. },
         ) => true,
         Request::Sql(statement) => statement.text.starts_with("SELECT "),
         _ => false,

@@ -332,6 +332,14 @@ pub enum BackupRequest {
         #[serde(default)]
         lead: bool,
     },
+    /// Run the checks of [`Self::Restore`] that do not need the restored data.
+    CheckRestore {
+        backup: String,
+        until: Until,
+        identity: Secret,
+        load: Load,
+        lead: bool,
+    },
     /// Back the shared files up, and verify that with this key.
     TakeFiles {
         identity: Secret,
@@ -374,6 +382,7 @@ pub enum BackupReply {
         #[serde(default)]
         own_disk: bool,
     },
+    RestoreChecked,
     Restored(Restored),
     /// All backups of the shared files, oldest first; or the one that was just made.
     Files {

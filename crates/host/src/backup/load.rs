@@ -59,9 +59,7 @@ pub(super) fn admit(context: &Context, asked: &Asked, lead: bool) -> Result<Opti
     }
     // Whoever gets the lead ends the sessions from before.
     let mut session = live::session()?;
-    if !session.writable()? && !lead {
-        return Err(Error::Noted(Note::new("backup-load-not-writable")));
-    }
+    require_writable(&mut session, lead)?;
     if session.writable()?
         && let Some(ended) = leftovers::settle(context, asked)?
     {
@@ -69,6 +67,18 @@ pub(super) fn admit(context: &Context, asked: &Asked, lead: bool) -> Result<Opti
     }
     vacant(&mut session, &asked.load)?;
     Ok(None)
+}
+
+/// The refusals of [`admit`], without its changes.
+pub(super) fn precheck(load: &Load, lead: bool) -> Result<(), Error> {
+    let mut session = live::session()?;
+    require_writable(&mut session, lead)?;
+    // Undoing an interrupted load may free the destination.
+    if super::staged::left(&mut session)?.is_empty() { vacant(&mut session, load) } else { Ok(()) }
+}
+
+fn require_writable(session: &mut Session, lead: bool) -> Result<(), Error> {
+    if session.writable()? || lead { Ok(()) } else { Err(Error::Noted(Note::new("backup-load-not-writable"))) }
 }
 
 /// Loads what is wanted, and says in `restored` what came of it.

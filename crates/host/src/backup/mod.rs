@@ -96,6 +96,11 @@ pub fn answer(request: BackupRequest, alone: &dyn Fn() -> bool) -> Result<Backup
                 None => work()?,
             })
         }
+        BackupRequest::CheckRestore { backup, until, identity, load, lead } => {
+            let _turn = context::turn()?;
+            restore::precheck(&context, &change::Asked { backup, until, load }, &identity, lead)?;
+            BackupReply::RestoreChecked
+        }
         BackupRequest::TakeFiles { identity } => {
             let _turn = context::files_turn()?;
             let backups = vec![files::take(&context, Some(&identity))?];

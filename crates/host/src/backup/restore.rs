@@ -11,7 +11,7 @@ use super::change::Asked;
 use super::context::Context;
 use super::progress::{self, Counted};
 use super::scratch::Scratch;
-use super::{check, contents, load, replay, safety, ship, take, whose};
+use super::{check, contents, leftovers, live, load, replay, safety, ship, take, whose};
 use crate::error::Error;
 
 /// A trial applies what was logged since the backup began, but no more than so many logs, of 128 MiB each: it is there
@@ -44,6 +44,36 @@ pub(super) fn restore(
     run(context, &Order { backup: name, until, keys: identity, load, trial: false })
 }
 
+/// Runs every check that does not need the restored data. The restore repeats them, because the operator may take long
+/// to confirm it.
+pub(super) fn precheck(context: &Context, asked: &Asked, keys: &Secret, lead: bool) -> Result<(), Error> {
+    let (parsed, listed) = context.backup(&asked.backup)?;
+    whose::opener(context, &parsed, keys)?;
+    load::precheck(&asked.load, lead)?;
+    if leftovers::can_be_ended(&mut live::session()?, asked)? {
+        return Ok(());
+    }
+    contents::admit(context, &parsed, &asked.until, &asked.load, keys)?;
+    let find_gap = || -> Result<Option<Gap>, Error> {
+        let binlogs = context.own(false).logs_for(&listed.record, context.binlogs()?);
+        Ok(backup::replay(&listed.record, &asked.until, &binlogs).err())
+    };
+    if find_gap()?.is_some() {
+        ship_current_log(context);
+        if let Some(gap) = find_gap()? {
+            return Err(unreachable(&listed.record, gap));
+        }
+    }
+    Scratch::check_space(listed.record.raw_bytes).map(drop)
+}
+
+/// The recovery target may be in the live server's current log. If that server is gone, the shipped logs must suffice.
+fn ship_current_log(context: &Context) {
+    if let Err(error) = ship::ship(context) {
+        tracing::warn!(%error, "cannot ship the current binary log");
+    }
+}
+
 fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
     let begun = Instant::now();
     let Order { backup: name, until, keys, load: wanted, trial } = *order;
@@ -70,10 +100,7 @@ fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
     };
     if *until != Until::Backup {
         progress::stage("ship");
-        // What the live server still holds belongs to the moment as well; where it is gone, what was shipped must do.
-        if let Err(error) = ship::ship(context) {
-            tracing::warn!(%error, "cannot archive the current binary log");
-        }
+        ship_current_log(context);
     }
     let binlogs = context.own(false).logs_for(&listed.record, context.binlogs()?);
     let logs = match backup::replay(&listed.record, until, &binlogs) {

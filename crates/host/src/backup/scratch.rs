@@ -35,14 +35,20 @@ pub(super) struct Scratch {
 impl Scratch {
     /// An empty place with room for this many bytes. What an earlier one left when its host died goes first.
     pub fn new(bytes: u64) -> Result<Self, Error> {
-        let scratch = Self { root: PathBuf::from(DIRECTORY) };
-        scratch.clear()?;
-        // Preparing writes logs, and applying binary logs lets tables grow.
-        room(bytes + bytes / 4 + SPARE)?;
+        let scratch = Self::check_space(bytes)?;
         for directory in [scratch.root.clone(), scratch.data()] {
             fs::create_dir_all(&directory).map_err(Error::file("cannot create the directory", &directory))?;
             resources::set_attributes(&directory, "mysql", "mysql", 0o700)?;
         }
+        Ok(scratch)
+    }
+
+    /// Removes the remains of an earlier instance, and checks that a backup of this size fits. Creates nothing.
+    pub fn check_space(bytes: u64) -> Result<Self, Error> {
+        let scratch = Self { root: PathBuf::from(DIRECTORY) };
+        scratch.clear()?;
+        // Preparing writes logs, and applying binary logs lets tables grow.
+        room(bytes + bytes / 4 + SPARE)?;
         Ok(scratch)
     }
 

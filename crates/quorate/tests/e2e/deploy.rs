@@ -149,6 +149,8 @@ fn a_table_comes_back(demo: &Demo) {
     let before = moment(demo);
     sql("DROP TABLE orders");
     demo.run(&["db", "restore", "latest", "--table", "platform.orders", "--until", &before, "--yes"]).expect(0);
+    // The occupied destination is refused before the confirmation, whose absence would exit with 2.
+    demo.run(&["db", "restore", "latest", "--table", "platform.orders"]).expect(1);
     eventually("clients find both rows", Duration::from_secs(30), || {
         let database = writer::connect(&demo.database_vip(), &demo.password("platform")).ok();
         database.and_then(|mut d| d.query_first("SELECT COUNT(*) FROM orders_restored").ok()?) == Some(2)

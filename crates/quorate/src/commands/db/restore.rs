@@ -6,7 +6,8 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{ArgGroup, Args};
-use runner::backup::For;
+use model::HostName;
+use runner::backup::{For, host_for};
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, ListedBackup, Load, LoadTable, Piece, Until};
 
@@ -77,6 +78,14 @@ pub fn run(args: &RestoreArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     // The live name of what is loaded.
     let mut loading = None;
     if let Some(load) = &load {
+        let request = BackupRequest::CheckRestore {
+            backup: name.clone(),
+            until: until.clone(),
+            identity: identity.clone(),
+            load: load.clone(),
+            lead: lead.is_some(),
+        };
+        precheck(&mut connected, lead.as_ref(), request)?;
         let id = match (&load.piece, load.replace) {
             (Piece::Tables(_), false) => "restore-load-tables-warning",
             (Piece::Tables(_), true) => "restore-replace-tables-warning",
@@ -122,6 +131,18 @@ pub fn run(args: &RestoreArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         shown::restored(&restored, texts);
     }
     Ok(ExitCode::from(exit::DONE))
+}
+
+/// Asks the host that will restore. [`Connected::ask`] would capture Ctrl-C, which must still work at the prompt.
+fn precheck(connected: &mut Connected, lead: Option<&HostName>, request: BackupRequest) -> Result<(), Failure> {
+    let link = match lead {
+        Some(host) => connected.fleet.links.get(host).cloned().ok_or_else(|| odd(host))?,
+        None => connected.runtime.block_on(host_for(&connected.context.cluster, &mut connected.fleet, For::Writing))?,
+    };
+    match connected.runtime.block_on(runner::backup::ask(&link, request, |_, _, _| ()))? {
+        BackupReply::RestoreChecked => Ok(()),
+        _ => Err(odd(&link.host)),
+    }
 }
 
 /// What is loaded, by its names in the backup and in the live database.
