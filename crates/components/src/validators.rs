@@ -5,6 +5,9 @@
 
 use std::path::Path;
 
+use wire::Resource;
+use wire::kubernetes::{Master, Work};
+
 use crate::gateway::{page, proxy};
 use crate::{balancer, bootstrap, kubernetes};
 
@@ -151,6 +154,17 @@ pub fn of_unit(unit: &str) -> Option<&'static Validator> {
     ALL.iter().find(|validator| validator.reloads == Some(unit))
 }
 
+/// The control plane that a resource configures, if its release has `kubeadm config validate`. Older releases check the
+/// configuration when they render the manifests, which also happens before those replace the working ones.
+pub fn kubeadm_input(resource: &Resource) -> Option<&Master> {
+    let Resource::Kubernetes(Work::Master { master, .. } | Work::Join { master }) = resource else { return None };
+    if has_config_validate(&master.version) { Some(master) } else { None }
+}
+
+fn has_config_validate(version: &str) -> bool {
+    version.split('.').nth(1).and_then(|minor| minor.parse::<u32>().ok()).is_some_and(|minor| minor >= 28)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -180,6 +194,11 @@ mod tests {
                 assert!(written.iter().any(|path| path.to_str().unwrap().starts_with(input)), "{input}");
             }
         }
+    }
+
+    #[test]
+    fn old_kubeadm_releases_are_not_asked_to_validate() {
+        assert_eq!(["v1.20.15", "v1.27.30", "v1.28.0"].map(has_config_validate), [false, false, true]);
     }
 
     #[test]

@@ -216,8 +216,8 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             Reply::Withdrawn { removed, kept }
         }
         Request::Validate { steps } => {
-            steps.iter().try_for_each(|resources| validate::step(resources))?;
-            Reply::Noted
+            let warnings: Vec<_> = steps.iter().map(|resources| validate::step(resources)).collect::<Result<_, _>>()?;
+            Reply::Validated(warnings.concat())
         }
         Request::Revert { token, cluster, units } => {
             lock::admit(store, token)?;
@@ -293,6 +293,7 @@ fn database(ask: &Ask) -> Reply {
 /// What a step is doing, for the message when its time is up, and whether it may go on.
 struct Progress {
     doing: Mutex<String>,
+    warnings: Mutex<Vec<Note>>,
     cancelled: AtomicBool,
     connection: Arc<Connection>,
 }
@@ -308,6 +309,7 @@ fn act_within_limit(store: &Store, act: Act, connection: &Arc<Connection>) -> Ac
     let limit = Duration::from_millis(act.timeout_ms);
     let progress = Arc::new(Progress {
         doing: Mutex::default(),
+        warnings: Mutex::default(),
         cancelled: AtomicBool::new(false),
         connection: Arc::clone(connection),
     });
@@ -325,7 +327,8 @@ fn act_within_limit(store: &Store, act: Act, connection: &Arc<Connection>) -> Ac
         let doing = progress.doing.lock().unwrap_or_else(PoisonError::into_inner).clone();
         (vec![], Some(Note::new("step-timeout").with("seconds", limit.as_secs()).with("doing", doing)))
     });
-    ActResult { changed, failure, took_ms: u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX) }
+    let warnings = progress.warnings.lock().unwrap_or_else(PoisonError::into_inner).clone();
+    ActResult { changed, failure, warnings, took_ms: u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX) }
 }
 
 fn perform(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
@@ -390,7 +393,8 @@ fn apply_each(
 ) -> Result<(), Error> {
     let mut validation = validate::Validation::new(&act.resources);
     for resource in &act.resources {
-        validation.check(resource)?;
+        let warnings = validation.check(resource)?;
+        progress.warnings.lock().unwrap_or_else(PoisonError::into_inner).extend(warnings);
         if progress.cancelled.load(Ordering::SeqCst) {
             return Err(Error::Noted(Note::new("step-cancelled")));
         }

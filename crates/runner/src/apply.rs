@@ -134,7 +134,7 @@ pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan
     plan.remarks.extend(notes);
     announce(options, &mut plan, &fleet_facts);
     review(options, fleet, &mut plan, &fleet_facts.facts).await?;
-    crate::validate::plan(&options.cluster, &fleet.links, &plan, &state.secrets).await?;
+    crate::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
     Ok(Planned { plan, generation: state.generation, facts: fleet_facts.facts })
 }
 
@@ -307,7 +307,7 @@ async fn locked(
         plan.remarks.extend(tolerance::lost_for_good(&before, &options.cluster));
     }
     let image_copy = review(options, fleet, &mut plan, &fleet_facts.facts).await?;
-    crate::validate::plan(&options.cluster, &fleet.links, &plan, &state.secrets).await?;
+    crate::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
     let noted = Noted {
         token,
         run: journal.run.clone(),

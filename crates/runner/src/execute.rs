@@ -298,7 +298,13 @@ async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutco
         },
     };
     let acted = link.request(Request::Act(act), limit + GRACE);
-    let outcome = match telling_what_is_awaited(run, step, link, acted).await {
+    let answer = telling_what_is_awaited(run, step, link, acted).await;
+    if let Ok(Reply::Acted(result)) = &answer {
+        for warning in &result.warnings {
+            run.tell(Event::Noted { note: crate::validate::on_host(&step.host, warning) });
+        }
+    }
+    let outcome = match answer {
         Ok(Reply::Acted(result)) => match result.failure {
             None => StepOutcome::Done { changed: result.changed, took_ms: result.took_ms },
             Some(note) if step.rolls_back() || note.is_rollback() || note.is_rejected_config() => {

@@ -83,7 +83,7 @@ async fn plan_ahead(options: &ApplyOptions, fleet: &mut Fleet, seen: &FleetFacts
     installable(options, &plan, &state, seen)?;
     plan.remarks.extend(notes);
     review(options, fleet, &mut plan, facts).await?;
-    crate::validate::plan(cluster, &fleet.links, &plan, &state.secrets).await?;
+    crate::validate::plan(cluster, &fleet.links, &mut plan, &state.secrets).await?;
     Ok(plan)
 }
 

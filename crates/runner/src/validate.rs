@@ -8,7 +8,7 @@ use model::{Cluster, HostName};
 use planner::{Plan, Step};
 use time::OffsetDateTime;
 use wire::state::ClusterSecrets;
-use wire::{Note, Request, Resource};
+use wire::{Note, Reply, Request, Resource};
 
 use crate::Error;
 use crate::execute::{Run, StepOutcome};
@@ -18,11 +18,12 @@ use crate::secrets::{self, Identities};
 
 const LIMIT: Duration = Duration::from_secs(120);
 
-/// Has the engines on each host check the files that a plan would write. Changes nothing.
+/// Has the engines on each host check the files that a plan would write. Changes no host. The plan gets a
+/// warning for each validator that cannot run.
 pub async fn plan(
     cluster: &Cluster,
     links: &BTreeMap<HostName, Link>,
-    plan: &Plan,
+    plan: &mut Plan,
     secrets: &ClusterSecrets,
 ) -> Result<(), Error> {
     let (identities, now) = (Identities::default(), OffsetDateTime::now_utc());
@@ -31,7 +32,9 @@ pub async fn plan(
     let installs =
         |step: &Step| step.resources.iter().any(|r| matches!(r, Resource::Package { .. } | Resource::User { .. }));
     for step in plan.steps.iter().filter(|step| !installs(step)) {
-        let covered = step.resources.iter().filter(|r| r.files().iter().any(|it| validators::of_file(it).is_some()));
+        let covered = step.resources.iter().filter(|r| {
+            validators::kubeadm_input(r).is_some() || r.files().iter().any(|it| validators::of_file(it).is_some())
+        });
         let filled: Vec<_> =
             covered.map(|r| secrets::fill_and_issue(r, secrets, &identities, now)).collect::<Result<_, _>>()?;
         if !filled.is_empty() {
@@ -39,25 +42,41 @@ pub async fn plan(
         }
     }
     let answers = ask(links, LIMIT, |host| Some(Request::Validate { steps: steps.get(host)?.clone() })).await;
-    // A host that does not answer is reported by its steps.
-    match answers.into_iter().find_map(|(host, answer)| Some((host, answer.err().filter(Note::is_rejected_config)?))) {
-        Some((host, note)) => {
-            Err(Error::AtHost { host, note: with_source_files(cluster, secrets::scrub(note, secrets)) })
+    for (host, answer) in answers {
+        match answer {
+            Err(note) if note.is_rejected_config() => {
+                let note = explain_certificate(cluster, secrets, secrets::scrub(note, secrets));
+                return Err(Error::AtHost { host, note });
+            }
+            // Another step may install the validator. If it still cannot run then, the step that needs it warns.
+            Ok(Reply::Validated(warnings)) if !plan.steps.iter().any(|step| step.host == host && installs(step)) => {
+                plan.remarks.extend(warnings.iter().map(|warning| on_host(&host, warning)));
+            }
+            // A host that does not answer is reported by its steps.
+            _ => {}
         }
-        None => Ok(()),
     }
+    Ok(())
 }
 
-/// Names the operator's own files if the rejected file is a gateway certificate.
-fn with_source_files(cluster: &Cluster, why: Note) -> Note {
+pub(crate) fn on_host(host: &HostName, warning: &Note) -> Note {
+    Note::new("plan-on-host").with("host", host).with_note("warning", warning)
+}
+
+/// If the rejected file is a gateway certificate, names the operator's own files. Also names a weak signature or key,
+/// for which HAProxy reports only that it cannot load the certificate.
+fn explain_certificate(cluster: &Cluster, secrets: &ClusterSecrets, why: Note) -> Note {
     let rejected = cluster.endpoints.iter().find(|e| why.args.get("file") == Some(&components::gateway_certificate(e)));
     let Some((certificate, key)) = rejected.and_then(|endpoint| endpoint.tls.as_ref()?.files.as_ref()) else {
         return why;
     };
-    Note::new("tls-refused")
-        .with("certificate", certificate.display())
-        .with("key", key.display())
-        .with_note("why", &why)
+    let chain = rejected.and_then(|endpoint| secrets.passwords.get(&endpoint.tls_secrets()[0]));
+    let problems = chain.map(|pem| pki::client_problems(pem.expose(), OffsetDateTime::now_utc())).unwrap_or_default();
+    let note = match problems.iter().find(|it| matches!(it.code.as_str(), "tls-weak-signature" | "tls-weak-key")) {
+        Some(weakness) => Note::new("tls-refused-weak").with_note("weakness", weakness),
+        None => Note::new("tls-refused"),
+    };
+    note.with("certificate", certificate.display()).with("key", key.display()).with_note("why", &why)
 }
 
 /// After one host has reverted a component's files, reverts them on the hosts whose turn did not come. They would

@@ -184,6 +184,8 @@ pub enum Reply {
         lock: Option<LockGrant>,
     },
     Acted(ActResult),
+    /// No file was rejected. Holds a warning for each validator that could not run.
+    Validated(Vec<Note>),
     Probed(Vec<ProbeReport>),
     Lock(LockGrant),
     Finished {
@@ -226,5 +228,8 @@ pub struct ActResult {
     pub changed: Vec<String>,
     /// `None`: done and seen to work.
     pub failure: Option<Note>,
+    /// Validators that could not run.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Note>,
     pub took_ms: u64,
 }

@@ -39,57 +39,78 @@ impl Validation {
     }
 
     /// Runs the validators that cover this resource, unless an earlier resource of the step has triggered them.
-    pub fn check(&mut self, resource: &Resource) -> Result<(), Error> {
+    /// Returns a warning for each validator that could not run.
+    pub fn check(&mut self, resource: &Resource) -> Result<Vec<Note>, Error> {
+        if let Some(master) = validators::kubeadm_input(resource) {
+            crate::kubernetes::validate_configuration(master)?;
+        }
+        let mut warnings = Vec::new();
         for path in resource.files() {
             let Some(validator) = validators::of_file(&path) else { continue };
             // Without a current file, tolerated problems cannot be told from new ones, and nothing is replaced.
             let comparable = path.exists() || !matches!(validator.acceptance, Acceptance::NoNewErrors(_));
             if comparable && self.commands_run.insert(validator.command_for(&path)) {
-                run(validator, &path, &self.files)?;
+                warnings.extend(run(validator, &path, &self.files)?);
             }
         }
-        Ok(())
+        Ok(warnings)
     }
 }
 
 /// Checks all files of a step without applying it.
-pub fn step(resources: &[Resource]) -> Result<(), Error> {
+pub fn step(resources: &[Resource]) -> Result<Vec<Note>, Error> {
     let mut validation = Validation::new(resources);
-    resources.iter().try_for_each(|resource| validation.check(resource))
+    Ok(resources.iter().map(|resource| validation.check(resource)).collect::<Result<Vec<_>, _>>()?.concat())
 }
 
-/// Checks a file that is not written as a resource.
+/// Checks a file that is not written as a resource. The caller checks it again in place.
 pub fn file(path: &Path, content: String) -> Result<(), Error> {
     let candidate = Candidate { path: path.to_owned(), content: Secret::new(content), mode: 0o644 };
-    validators::of_file(path).map_or(Ok(()), |validator| run(validator, path, &[candidate]))
+    validators::of_file(path).map_or(Ok(()), |validator| run(validator, path, &[candidate]).map(drop))
 }
 
 /// Checks the files on disk before a running proxy loads them. The engine or an included file may have changed.
 pub fn installed(validator: &Validator) -> Result<(), Error> {
-    validator.inputs.first().map_or(Ok(()), |input| run(validator, Path::new(input), &[]))
+    validator.inputs.first().map_or(Ok(()), |input| run(validator, Path::new(input), &[]).map(drop))
 }
 
-/// A validator that cannot run rejects nothing: the engine still checks the files when it loads them, and they are
-/// restored if it fails.
-fn run(validator: &Validator, changed: &Path, files: &[Candidate]) -> Result<(), Error> {
-    if validator.requires.is_some_and(|path| !Path::new(path).exists()) {
-        return Ok(());
-    }
+/// A validator that cannot run yields a warning and rejects nothing: the engine still checks the files when it loads
+/// them, and they are restored if it fails.
+fn run(validator: &Validator, changed: &Path, files: &[Candidate]) -> Result<Option<Note>, Error> {
     let words = validator.command_for(changed);
-    let Some((program, arguments)) = words.split_first() else { return Ok(()) };
+    let Some((program, arguments)) = words.split_first() else { return Ok(None) };
+    let skipped = |why: Note| {
+        Note::new("config-not-validated")
+            .with("program", program)
+            .with("file", changed.display())
+            .with_note("why", &why)
+    };
+    let missing = |name: &str| Note::new("validator-missing").with("name", name);
+    if let Some(path) = validator.requires.filter(|path| !Path::new(path).exists()) {
+        return Ok(Some(skipped(missing(path))));
+    }
     let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();
     let image = validator.package.and_then(image::of);
     let linked = image.as_ref().zip(validator.linked_program).map(|(image, path)| image.join(path));
     let root = image.filter(|_| linked.is_none());
-    let execute = || {
+    let execute = || -> Result<Output, Note> {
         let mut installed = PROGRAM_DIRECTORIES.iter().map(|directory| Path::new(directory).join(program));
-        let path = linked.clone().or_else(|| installed.find(|path| path.exists()))?;
-        command::run(path.to_str()?, &arguments, LIMIT).ok()
+        let path = linked.clone().or_else(|| installed.find(|path| path.exists())).ok_or_else(|| missing(program))?;
+        command::run(&path.to_string_lossy(), &arguments, LIMIT).map_err(|error| error.note())
     };
-    let output = |files: &[Candidate]| staging::with_files(files, root.as_deref(), execute).ok().flatten();
-    let Some(errors) = output(files).and_then(|new| rejection(validator.acceptance, &new, || output(&[]))) else {
-        return Ok(());
+    let output = |files: &[Candidate]| {
+        staging::with_files(files, root.as_deref(), execute)
+            .unwrap_or_else(|error| Err(Error::file("cannot stage", changed)(error).note()))
     };
+    let new = match output(files) {
+        Ok(new) => new,
+        // The first configuration of an engine may precede its installation.
+        Err(why) if why == missing(program) && !changed.exists() => return Ok(None),
+        Err(why) => return Ok(Some(skipped(why))),
+    };
+    let mut failure = None;
+    let current = || output(&[]).inspect_err(|why| failure = Some(why.clone())).ok();
+    let Some(errors) = rejection(validator.acceptance, &new, current) else { return Ok(failure.map(skipped)) };
     let file = offending_file(&errors, files).unwrap_or(changed);
     let reason: Vec<_> = errors.iter().take(REPORTED_LINES).map(|line| command::tame(line)).collect();
     let note = Note::new("config-rejected").with("program", program).with("file", file.display());
@@ -144,6 +165,15 @@ mod tests {
 
     fn failed(stderr: &str) -> Output {
         Output { success: false, stdout: String::new(), stderr: stderr.to_owned() }
+    }
+
+    #[test]
+    fn a_validator_that_cannot_run_yields_a_warning() {
+        let absent = Validator { package: None, command: &["quorate-no-such-validator"], ..validators::ALL[0] };
+        let warning = run(&absent, &std::env::current_exe().unwrap(), &[]).unwrap().unwrap();
+        assert_eq!(warning.code, "config-not-validated");
+        assert_eq!(warning.inner("why").unwrap().code, "validator-missing");
+        assert_eq!(run(&absent, Path::new("/nonexistent/first.conf"), &[]).unwrap(), None);
     }
 
     #[test]

@@ -67,7 +67,7 @@ fn a_configuration_that_does_not_work_stays_on_no_host() {
     for words in [&["plan"][..], &["apply", "--yes"]] {
         let refused = demo.run(words).expect(1).stderr;
         println!("{refused}");
-        assert!(["haproxy", "sha1.pem", "platform.pem"].iter().all(|part| refused.contains(part)));
+        assert!(["SHA-1", "haproxy", "sha1.pem", "platform.pem"].iter().all(|part| refused.contains(part)));
     }
     assert_eq!((&files(), checksums(&demo, "/var/lib/quorate/state.json")), (&working, state));
 
@@ -130,7 +130,7 @@ fn each_engine_accepts_its_rendered_files_and_rejects_damaged_ones() {
         let damage = if path.ends_with("keepalived.conf") { "nonsense 1" } else { "[nonsense" };
         let damaged = components::plain_file(path.to_str().unwrap(), format!("{content}\n{damage}\n"), vec![]);
         match [file.clone(), damaged].map(|file| operator.ask(Request::Validate { steps: vec![vec![file]] })) {
-            [Ok(Reply::Noted), Err(note)] if note.is_rejected_config() && path.ends_with(&note.args["file"]) => {
+            [Ok(Reply::Validated(_)), Err(note)] if note.is_rejected_config() && path.ends_with(&note.args["file"]) => {
                 println!("{note}");
                 rejecting.insert(validator.command[0]);
             }

@@ -1,6 +1,7 @@
 component-gateway = gateway
 note-tls-unreadable = cannot read the `tls` file { $path }: { $error }. Relative paths are resolved from the current directory
 note-tls-refused = the gateways cannot use the certificate { $certificate } with the key { $key }: { $why }
+note-tls-refused-weak = the gateways cannot use the certificate { $certificate } with the key { $key }: { $weakness }. Details: { $why }
 note-tls-no-certificate = no PEM certificate found; export it in PEM format, as for nginx
 note-tls-not-valid = the certificate is only valid from { $from } to { $until }; obtain a new one
 note-tls-no-key = no unencrypted PEM private key found; convert the key with `openssl pkey`

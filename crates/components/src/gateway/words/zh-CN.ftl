@@ -1,6 +1,7 @@
 component-gateway = 网关
 note-tls-unreadable = 无法读取 `tls` 指定的 { $path }：{ $error }。相对路径基于当前目录
 note-tls-refused = 网关无法使用 { $certificate } 和 { $key }：{ $why }
+note-tls-refused-weak = 网关无法使用证书 { $certificate } 和私钥 { $key }：{ $weakness }。详情：{ $why }
 note-tls-no-certificate = 其中没有 PEM 格式的证书；请导出为 PEM（nginx 所用的格式）
 note-tls-not-valid = 证书的有效期为 { $from } 至 { $until }；请更换新证书
 note-tls-no-key = 没有不带口令的 PEM 格式私钥；可用 `openssl pkey` 转换

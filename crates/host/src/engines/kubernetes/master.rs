@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use components::kubernetes::BALANCER;
+use secret::Secret;
 use serde::{Deserialize, Serialize};
 use time::OffsetDateTime;
 use wire::Note;
@@ -154,6 +155,19 @@ pub(super) fn alone() -> Result<File, Error> {
     let path = note_file("");
     directory(&path)?;
     File::open(&path).and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot lock", path))
+}
+
+/// Runs `kubeadm config validate`. A release that the run has yet to install is checked by the step that uses it.
+pub(crate) fn validate_configuration(master: &Master) -> Result<(), Error> {
+    let program = release::kubeadm(&master.version);
+    let words = [program.as_str(), "config", "validate", "--config", "/dev/stdin"].map(str::to_owned);
+    // Without a kubeadm that runs, the step fails when it renders the manifests.
+    let output = command::of_list(&words, Some(&Secret::new(master.kubeadm.clone())), command::SHORT);
+    let Some(output) = output.ok().filter(|output| !output.success) else { return Ok(()) };
+    let errors = output.stderr.lines().filter(|line| !line.starts_with("To see the stack trace"));
+    let reason: Vec<_> = errors.map(command::tame).collect();
+    let note = Note::new("config-rejected").with("program", "kubeadm").with("file", "kubeadm.yaml");
+    Err(Error::Noted(note.with("reason", reason.join("; "))))
 }
 
 /// In a root of its own, for kubeadm would write straight into the directory that the kubelet watches.

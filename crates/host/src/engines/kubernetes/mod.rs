@@ -33,6 +33,7 @@ use wire::kubernetes::{Node, SETTINGS, Work};
 pub use api::Api;
 pub(crate) use facts::facts;
 pub use keeper::keep;
+pub(crate) use master::validate_configuration;
 pub(crate) use node::{drain_for_maintenance, end_maintenance};
 pub(crate) use probe::probe;
 pub(crate) use reset::reset;
