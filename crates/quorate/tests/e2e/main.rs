@@ -85,6 +85,7 @@ mod status;
 mod storage;
 mod time;
 mod total_loss;
+mod tutorials;
 mod upgrade;
 mod validate;
 mod vip;
