@@ -18,7 +18,7 @@ package: build ## A tarball for any Linux and a package for Debian, in target/pa
 docs: ## The manual as a searchable offline site, in target/docs
 	scripts/docs
 
-docs-generate: build ## Regenerate the CLI reference and the pictures from the binary
+docs-generate: build ## Regenerate the CLI and cluster file references and the pictures from the binary
 	scripts/generate_docs.py $${CARGO_TARGET_DIR:-target}/x86_64-unknown-linux-gnu/release/quorate
 
 deps: ## What the lab and the tests need from Debian

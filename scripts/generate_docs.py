@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Generates the CLI reference and the pictures from the binary.
+"""Generates the CLI reference, the tables of the cluster file reference and the pictures from the binary.
 
-Fails if an example's alert has no runbook entry, or if the cluster file reference omits a key of the schema.
+Fails if an example's alert has no runbook entry, or if a field has no Chinese description in docs/zh-CN/fields.toml.
 """
 
 import argparse
@@ -11,10 +11,13 @@ import re
 import subprocess
 import sys
 import tempfile
+import tomllib
 import unicodedata
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
+
+from field_reference import TABLE, FieldReference
 
 ROOT = Path(__file__).resolve().parent.parent
 DIRECTORIES = {"en": ROOT / "docs", "zh-CN": ROOT / "docs/zh-CN"}
@@ -110,20 +113,17 @@ def alert_anchors(cli: Cli) -> Iterator[str]:
             yield from (rule["annotations"]["runbook"].split("#")[1] for rule in group["rules"])
 
 
-def schema_keys(node: object) -> Iterator[str]:
-    if isinstance(node, dict):
-        yield from node.get("properties", {})
-        node = list(node.values())
-    if isinstance(node, list):
-        for child in node:
-            yield from schema_keys(child)
-
-
 def problems(binary: Path, check: bool) -> Iterator[str]:
     alerts = sorted(set(alert_anchors(Cli(binary, "en"))))
-    keys = set(schema_keys(json.loads(Cli(binary, "en").run("schema"))))
+    schema = json.loads(Cli(binary, "en").run("schema"))
+    translations = {"zh-CN": tomllib.loads((DIRECTORIES["zh-CN"] / "fields.toml").read_text(encoding="utf-8"))}
+    layouts = set()
     for language, directory in DIRECTORIES.items():
-        for name, text in generated(Cli(binary, language)):
+        fields = FieldReference(schema, translations.get(language))
+        page = fields.render((directory / "cluster-file.md").read_text(encoding="utf-8"))
+        layouts.add(tuple(TABLE.findall(page)))
+        yield from (f"{directory}: {problem}" for problem in sorted(fields.problems))
+        for name, text in [("cluster-file.md", page), *generated(Cli(binary, language))]:
             path = directory / name
             if not check:
                 path.parent.mkdir(exist_ok=True)
@@ -132,9 +132,8 @@ def problems(binary: Path, check: bool) -> Iterator[str]:
                 yield f"{path} is outdated; run: make docs-generate"
         runbook = (directory / "runbook.md").read_text(encoding="utf-8")
         yield from (f"{directory}/runbook.md has no anchor #{a}" for a in alerts if f'<a id="{a}">' not in runbook)
-        spans = re.findall(r"`([^`\n]+)`", (directory / "cluster-file.md").read_text(encoding="utf-8"))
-        missing = keys - set(re.findall(r"\w+", " ".join(spans)))
-        yield from (f"{directory}/cluster-file.md omits the key {key}" for key in sorted(missing))
+    if len(layouts) > 1:
+        yield "cluster-file.md must have the same field tables in both languages"
 
 
 if __name__ == "__main__":

@@ -2,27 +2,27 @@
 
 use serde::{Deserialize, Serialize};
 
-/// What a user of the platform notices.
+/// A function that users depend on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Capability {
-    /// Console and API answer.
+    /// The console and the API respond.
     Control,
     /// etcd accepts a write.
     Coordination,
     /// A write is acknowledged.
     Database,
-    /// A read is answered by a replica that is near enough, or by the primary where none is.
+    /// A replica within the lag limit serves reads, or the primary if there is none.
     Reads,
-    /// Applications answer through the gateway.
+    /// Applications are reachable through the gateway.
     Ingress,
     /// Images, charts, files and packages are served.
     Artifacts,
     /// A shared file can be written.
     Storage,
-    /// The shared storage answers by NFS.
+    /// The shared storage is reachable over NFS.
     Export,
-    /// What runs keeps running.
+    /// Running workloads continue to run.
     Workloads,
 }
 

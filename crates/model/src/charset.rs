@@ -9,7 +9,7 @@ pub enum Charset {
     /// All of Unicode.
     #[default]
     Utf8mb4,
-    /// Unicode's first plane alone, at most three bytes a character; servers also call it utf8mb3.
+    /// The Basic Multilingual Plane only, with up to three bytes per character. Also called utf8mb3.
     Utf8,
     Latin1,
     Gbk,

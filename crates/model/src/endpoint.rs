@@ -40,14 +40,14 @@ pub struct Endpoint {
     pub former: bool,
 }
 
-/// Who brings something about.
+/// The tool that manages a resource.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Owner {
     /// Quorate deploys it.
     #[default]
     Quorate,
-    /// The platform's installer does; Quorate leaves room for it, and checks it.
+    /// The platform's installer deploys it. Quorate avoids conflicts with it and checks it.
     Platform,
 }
 
@@ -100,7 +100,7 @@ pub enum Through {
     Lvs,
     /// MaxScale in front of Galera.
     Maxscale,
-    /// HAProxy: what stands in front of Galera anyway, and of a replicated database's primary where it is asked for.
+    /// HAProxy: the default for Galera, and optional for a replicated database.
     Haproxy,
 }
 

@@ -30,7 +30,7 @@ pub struct Lvs {
     pub sorry: Option<(IpAddr, usize)>,
 }
 
-/// IPVS' own names: round robin, the fewest connections, each by weights too, and by the client's address.
+/// An IPVS scheduler: round robin, least connections, their weighted variants, or source hash.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Scheduler {

@@ -51,16 +51,16 @@ pub struct Email {
     pub login: Option<(String, SecretSource)>,
 }
 
-/// How the way to a mail server is encrypted.
+/// Encryption of the SMTP connection.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum MailTls {
-    /// After the greeting, and nothing is sent without it. Port 587.
+    /// Mandatory STARTTLS. Port 587.
     #[default]
     Starttls,
-    /// From the first byte. Port 465.
+    /// Implicit TLS. Port 465.
     Implicit,
-    /// Not at all, for a relay on the same network. Port 25.
+    /// No encryption, for a relay on the same network. Port 25.
     None,
 }
 

@@ -47,15 +47,15 @@ pub struct Offline {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum PlatformKind {
-    /// Cloudpods, with the Kubernetes that its installer brings.
+    /// Cloudpods, which runs on Kubernetes.
     Cloudpods,
     /// Rainbond, as of version 5.1 or on a Kubernetes of its own (5.17).
     Rainbond,
-    /// Rancher 1.6: servers that keep everything in their database.
+    /// Rancher 1.6, which stores all state in its database.
     Rancher,
-    /// Kubernetes alone.
+    /// Kubernetes without another platform.
     Kubernetes,
-    /// DaoCloud Enterprise 5, with the Kubernetes and the bootstrap hosts that its installer brings.
+    /// DaoCloud Enterprise 5, whose installer deploys Kubernetes and the bootstrap hosts.
     Dce,
 }
 

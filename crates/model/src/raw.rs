@@ -43,89 +43,148 @@ pub(crate) use time::Time;
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(rename = "Cluster")]
 pub(crate) struct File {
-    /// Version of this format: quorate.dev/v1alpha1.
+    /// Format version.
+    ///
+    /// Example: `quorate.dev/v1alpha1`
     #[schemars(extend("const" = "quorate.dev/v1alpha1"))]
     pub api_version: At<String>,
-    /// What the file describes: Cluster.
+    /// Document type.
+    ///
+    /// Example: `Cluster`
     #[schemars(extend("const" = "Cluster"))]
     pub kind: At<String>,
-    /// Names the cluster.
+    /// Cluster identity.
     pub metadata: Metadata,
-    /// The cluster itself.
+    /// Cluster specification.
     pub spec: Spec,
 }
 
-/// Names the cluster.
+/// Cluster identity.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Metadata {
-    /// The cluster's name: lower-case letters, digits and hyphens. `quorate destroy` asks for it.
+    /// Cluster name: up to 63 lower-case letters, digits and hyphens. `destroy` asks for it as confirmation. Keep it
+    /// unique, because clusters with the same name share a backup key.
+    ///
+    /// Example: `demo`
+    /// See: docs/backups.md#store-and-rotate-the-encryption-key
     pub name: At<String>,
 }
 
-/// The cluster itself.
+/// The cluster specification.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Spec {
-    /// How to log in to the hosts; a host may override each setting.
+    /// SSH login settings.
+    ///
+    /// Default: root, with the default keys
+    /// Example: `{ user: admin }`
     pub ssh: Option<Ssh>,
-    /// The networks that the hosts' addresses and the virtual IPs belong to.
+    /// The networks of the hosts and virtual IPs.
     pub networks: At<Vec<Network>>,
-    /// The machines. Their order breaks ties (who bootstraps, VRRP priority), nothing else.
+    /// The hosts. Their order only breaks ties, such as the first member and VRRP priority.
     pub hosts: At<Vec<Host>>,
-    /// The stable endpoints that clients are given instead of hosts.
+    /// Stable addresses that clients use instead of hosts.
+    ///
+    /// Default: none
     #[serde(default)]
     pub endpoints: Vec<Endpoint>,
-    /// Settings of etcd. It runs on the hosts with the role etcd, or on the control hosts where none has it.
+    /// etcd settings. etcd runs on the hosts with the `etcd` role, otherwise on the control hosts.
     pub etcd: Option<Etcd>,
-    /// The database that the platform uses.
+    /// The database of the platform.
+    ///
+    /// Default: none
+    /// Example: `{ galera: {} }`
     pub database: Option<At<Database>>,
-    /// Where shared files are kept.
+    /// Shared file storage.
+    ///
+    /// Default: none
     pub storage: Option<At<Storage>>,
-    /// The platform that runs on the control hosts.
+    /// The platform on the control hosts.
+    ///
+    /// Default: none
+    /// Example: `{ kind: rancher }`
     pub platform: Option<At<Platform>>,
-    /// Servers that Quorate runs on these hosts and publishes through the gateways; also those that another installer runs
-    /// or somebody else keeps, which it counts on when it says what is survived.
+    /// Application services, run by Quorate or externally.
+    ///
+    /// Default: none
     #[serde(default, deserialize_with = "forms::services")]
     pub services: Vec<Service>,
-    /// How often things fail and how long that lasts, where you know better than the defaults.
+    /// Failure rates and repair times.
+    ///
+    /// Default: published figures and assumptions
     pub availability: Option<Availabilities>,
-    /// Who opens the hosts' own firewalls for what runs there. `operator` (the default): you, and `check --hosts` and
-    /// `status` name the lines. `managed`: Quorate, among your rules, which stay as they are.
+    /// `operator`: you open the firewall ports. `managed`: Quorate adds its rules alongside yours.
+    ///
+    /// Default: `operator`
+    /// Example: `managed`
+    /// See: docs/install.md#open-firewall-ports
     #[schemars(with = "Option<Firewall>")]
     pub firewall: Option<At<String>>,
-    /// Where the hosts have their engines from: `packages`, or an image of `quorate engines build` on this machine, for hosts
-    /// that install nothing; its path begins at this file. Default: as they have them.
+    /// Source of the engines: `packages`, or the path of an engine image, relative to this file. `{ image: PATH,
+    /// signer: KEY }` accepts only images signed with that key.
+    ///
+    /// Default: the hosts' current source; packages for a new cluster
+    /// Example: `quorate-engines.img`
+    /// See: docs/install.md#deploy-without-a-package-repository
+    /// docs/install.md#pin-the-signing-key-and-package-versions
     pub engines: Option<At<Engines>>,
-    /// Who is told when something fails, by the hosts themselves.
+    /// Notification channels.
+    ///
+    /// Default: none
     pub notify: Option<At<Notify>>,
-    /// Quorate keeps the hosts' clocks together; `time: {}` where the site has no NTP server. Default: you do.
+    /// Enables time synchronisation.
+    ///
+    /// Default: unmanaged
+    /// Example: `{}`
     #[serde(default, deserialize_with = "Time::there")]
     #[schemars(with = "Option<Time>")]
     pub time: Option<Time>,
-    /// Quorate serves images, charts, files and packages from the hosts with the role bootstrap.
+    /// Enables the bootstrap pair.
+    ///
+    /// Default: none
+    /// Example: `{ signer: … }`
     pub bootstrap: Option<At<Bootstrap>>,
 }
 
-/// How to log in to a host.
+/// SSH login settings.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Ssh {
-    /// Account to log in as; root unless said otherwise.
+    /// Account to log in as.
+    ///
+    /// Default: `root`
+    /// Example: `admin`
     pub user: Option<At<String>>,
-    /// TCP port of sshd; 22 unless said otherwise.
+    /// TCP port of sshd.
+    ///
+    /// Default: `22`
+    /// Example: `2222`
     #[schemars(range(min = 1, max = 65535))]
     pub port: Option<At<i64>>,
-    /// The private key on this machine, or the public one of a key that ssh-agent holds; `~/` is the home directory.
-    /// Default: ~/.ssh/id_ed25519 and the keys in ssh-agent.
+    /// Local private key, or the public key of an ssh-agent identity. `~/` is your home directory.
+    ///
+    /// Default: `~/.ssh/id_ed25519` and the keys in ssh-agent
+    /// Example: `~/.ssh/prod`
     pub key_file: Option<At<String>>,
-    /// Where the key's passphrase comes from. Default: ssh-agent, or a question at the terminal.
+    /// Source of the key's passphrase.
+    ///
+    /// Default: ssh-agent, or a prompt
+    /// Example: `{ env: KEY_PASSPHRASE }`
     pub passphrase_from: Option<At<SecretSource>>,
-    /// Where the login password comes from, instead of a key.
+    /// Source of the login password, used instead of a key.
+    ///
+    /// Example: `{ prompt: "Password" }`
     pub password_from: Option<At<SecretSource>>,
-    /// How to become root when the user is not root. Default: sudo without a password.
+    /// sudo settings for a non-root user.
+    ///
+    /// Default: sudo without a password (NOPASSWD)
+    /// Example: `{ passwordFrom: { env: SUDO } }`
     pub sudo: Option<Sudo>,
-    /// A host that connections go through.
+    /// Jump host for SSH connections.
+    ///
+    /// Default: none
+    /// Example: `{ address: jump.example.com }`
     pub bastion: Option<Bastion>,
     #[schemars(skip)]
     #[serde(default, deserialize_with = "Hidden::there")]
@@ -135,33 +194,41 @@ pub(crate) struct Ssh {
     pub passphrase: Option<At<Hidden>>,
 }
 
-/// How to become root.
+/// Privilege escalation with sudo.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Sudo {
-    /// Where sudo's password comes from; without it, sudo must ask for none (NOPASSWD).
+    /// Source of the sudo password.
+    ///
+    /// Default: no password (NOPASSWD)
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
     #[serde(default, deserialize_with = "Hidden::there")]
     pub password: Option<At<Hidden>>,
 }
 
-/// A host that connections go through.
+/// An SSH jump host.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Bastion {
-    /// Name or address, as this machine reaches it.
+    /// Name or address of the jump host, as reached from your machine.
     pub address: At<String>,
-    /// Account on the bastion; that of the hosts unless said otherwise.
+    /// Account on the jump host.
+    ///
+    /// Default: the hosts' user
     pub user: Option<At<String>>,
-    /// TCP port of its sshd; 22 unless said otherwise.
+    /// SSH port of the jump host.
+    ///
+    /// Default: `22`
     #[schemars(range(min = 1, max = 65535))]
     pub port: Option<At<i64>>,
-    /// The key for the bastion, as for the hosts; theirs unless said otherwise.
+    /// SSH key for the jump host.
+    ///
+    /// Default: the hosts' key
     pub key_file: Option<At<String>>,
-    /// Where that key's passphrase comes from.
+    /// Source of the key's passphrase.
     pub passphrase_from: Option<At<SecretSource>>,
-    /// Where the bastion's password comes from, instead of a key.
+    /// Source of the login password, used instead of a key.
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
     #[serde(default, deserialize_with = "Hidden::there")]
@@ -176,8 +243,12 @@ pub(crate) struct Bastion {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Network {
     /// Name by which endpoints refer to it.
+    ///
+    /// Example: `lan`
     pub name: At<String>,
-    /// Address range, such as 10.88.0.0/24.
+    /// Address range; networks must not overlap.
+    ///
+    /// Example: `10.88.0.0/24`
     pub cidr: At<String>,
 }
 
@@ -185,23 +256,43 @@ pub(crate) struct Network {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Host {
-    /// The host's name: a DNS label, unique in the cluster.
+    /// A DNS label, unique in the cluster.
+    ///
+    /// Example: `node1`
     pub name: At<String>,
-    /// The address that the other hosts use; inside one of the networks.
+    /// The address that the other hosts use, inside one of the networks. IPv4 for members of etcd and Galera.
+    ///
+    /// Example: `10.88.0.11`
     pub address: At<String>,
-    /// The address that this machine uses, where it differs.
+    /// The address that your machine uses, if it differs.
+    ///
+    /// Default: `address`
+    /// Example: `203.0.113.11`
     pub external_address: Option<At<String>>,
-    /// What the host is for.
+    /// One or more roles.
+    ///
+    /// Example: `[control, database]`
     #[schemars(with = "Vec<Role>", length(min = 1))]
     pub roles: At<Vec<At<String>>>,
-    /// What the host shares with others that may fail together: kind → name, such as rack: a.
+    /// Failure domains of the host, as a map from kind to name. Names that look alike count as the same domain.
+    ///
+    /// Default: none
+    /// Example: `{ rack: a }`
     #[serde(default)]
     pub failure_domain: BTreeMap<String, At<String>>,
-    /// Settings that differ from spec.ssh.
+    /// Overrides of `spec.ssh`.
+    ///
+    /// Example: `{ port: 2222 }`
     pub ssh: Option<Ssh>,
-    /// How often this host fails and how long that lasts.
+    /// `mtbfHours` and `mttrHours` of this host.
+    ///
+    /// Default: `spec.availability.host`
     pub availability: Option<Availability>,
-    /// The host that is to leave once this one has joined; until then etcd and Galera may have an even number of members.
+    /// Host to remove after this one has joined. Until then, etcd and Galera may have an even number of members. `node
+    /// replace` sets this key temporarily.
+    ///
+    /// Default: none
+    /// Example: `node2`
     pub replaces: Option<At<String>>,
 }
 
@@ -210,67 +301,104 @@ pub(crate) struct Host {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(extend("oneOf" = [{"required": ["vip"]}, {"required": ["external"]}, {"required": ["dns"]}, {"required": ["host"]}]))]
 pub(crate) struct Endpoint {
-    /// `platform` stands in front of the gateways, `database` in front of the database, `database-read` in front of a
-    /// replicated database's replicas, `control` in front of the control plane where it has an address of its own,
-    /// `bootstrap` in front of the bootstrap hosts; others are yours.
+    /// Unique name, which selects the backend: `platform` (gateways), `database`, `database-read` (replicas), `control`
+    /// (control plane) or `bootstrap`. Other names are for your own services.
+    ///
+    /// Example: `platform`
     pub name: At<String>,
-    /// A virtual IP that keepalived moves between the candidates; idle, inside one of the networks.
+    /// Virtual IP (VIP) that moves between the candidates: an unused address in one of the networks.
+    ///
+    /// Example: `10.88.0.100`
     pub vip: Option<At<String>>,
-    /// A load balancer or address that somebody else keeps.
+    /// An externally managed load balancer or address.
+    ///
+    /// Example: `{ address: 203.0.113.5 }`
     pub external: Option<At<External>>,
-    /// A DNS name that somebody else keeps.
+    /// An externally managed DNS name.
+    ///
+    /// Example: `{ name: lb.example.com }`
     pub dns: Option<At<DnsName>>,
-    /// Name of the one host that answers: clients get a name that they can keep, and nothing takes over.
+    /// A single fixed host. Clients get a stable name, but there is no failover.
+    ///
+    /// Example: `db1`
     pub host: Option<At<String>>,
-    /// What connections go through: `lvs` (directors that hold the virtual IP and spread over all gateways), `maxscale`
-    /// (in front of Galera) or `haproxy`. Default for database: HAProxy, but with replication nothing, for the primary
-    /// holds the virtual IP itself; for database-read: HAProxy.
+    /// Proxy type: `haproxy` (`database`, `database-read`), `maxscale` (`database`, with Galera), `lvs` (other virtual
+    /// IPs).
+    ///
+    /// Default: HAProxy; none for `database` with `replication`
+    /// Example: `haproxy`
+    /// See: docs/database.md#use-maxscale-instead-of-haproxy docs/services.md#scale-out-the-gateways-with-lvs
     #[schemars(with = "Option<Through>")]
     pub through: Option<At<String>>,
-    /// VRRP's virtual router ID, unique on the segment. Default: the last octet of the virtual IP.
+    /// VRRP's virtual router ID, 1 to 255, unique on the segment.
+    ///
+    /// Default: from the virtual IP's last octet
+    /// Example: `51`
     #[schemars(range(min = 1, max = 255))]
     pub vrid: Option<At<i64>>,
-    /// Name of the virtual IP's network. Default: the one that contains it.
+    /// Name of the virtual IP's network.
+    ///
+    /// Default: the one that contains it
+    /// Example: `lan`
     pub network: Option<At<String>>,
-    /// Hosts that may hold the virtual IP, most preferred first. Default for platform: the gateway hosts (the control
-    /// hosts where there is no gateway); for database and database-read: the balancer hosts (the database hosts where
-    /// there is none, or where the primary holds the address itself); for control: the control hosts; through lvs: the balancer hosts.
+    /// Hosts that may hold the virtual IP, most preferred first.
+    ///
+    /// Default: depends on `name`; gateway hosts for `platform`
+    /// Example: `[node1, node2]`
     pub candidates: Option<At<Vec<At<String>>>>,
-    /// Ports that clients use. Default for platform: 80, with tls 443 too; for database and database-read: 3306.
+    /// Client ports. The gateway serves plain HTTP on each, including 443, unless `tls` or a `tcp` route uses the port.
+    /// A database server that holds the address itself supports only 3306. HAProxy on a replication host needs a
+    /// different port.
+    ///
+    /// Default: depends on `name`; 80 for `platform` (with `tls` also 443), 3306 for the database
+    /// Example: `[80, 443]`
     #[schemars(inner(range(min = 1, max = 65535)))]
     pub ports: Option<At<Vec<At<i64>>>>,
-    /// `platform`: its installer brings what moves the virtual IP and what listens at the ports, as Cloudpods' does.
-    /// Quorate keeps both free, counts on them and checks them. Default: `quorate`.
+    /// `platform`: the platform manages the virtual IP and serves the ports.
+    ///
+    /// Default: `quorate`
+    /// Example: `platform`
+    /// See: docs/platforms.md#assign-virtual-ips-and-ports-to-the-platform
     #[schemars(with = "Option<Owner>")]
     pub by: Option<At<String>>,
-    /// `platform`: it listens at the ports itself, as Rainbond's gateway does, and Quorate moves the virtual IP to a host
-    /// where it answers. Default: as `by` says.
+    /// `platform`: the platform serves the ports, and Quorate manages the virtual IP.
+    ///
+    /// Default: same as `by`; `platform` for a `control` virtual IP without routes
+    /// Example: `platform`
     #[schemars(with = "Option<Owner>")]
     pub ports_by: Option<At<String>>,
-    /// TLS at the gateways, with your certificate or one of the cluster's authority.
+    /// TLS at the gateways.
+    ///
+    /// Default: none
+    /// Example: `{}`
     #[serde(default, deserialize_with = "crate::yaml::written")]
     #[schemars(with = "Option<Tls>")]
     pub tls: Written<At<Tls>>,
-    /// Settings of the directors, where connections go through lvs.
+    /// With `through: lvs`: settings of the directors.
+    ///
+    /// Example: `{ scheduler: rr }`
     pub lvs: Option<At<Lvs>>,
-    /// DNS names that every host resolves to this endpoint.
+    /// DNS names for this endpoint, added to `/etc/hosts` on every host. `NAME.CLUSTER` is always added.
+    ///
+    /// Default: none
+    /// Example: `[db.example.com]`
     #[serde(default)]
     pub names: Vec<At<String>>,
 }
 
-/// A load balancer or address that somebody else keeps.
+/// An externally managed load balancer or address.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct External {
-    /// Its address or name.
+    /// IP address or DNS name.
     pub address: At<String>,
 }
 
-/// A DNS name that somebody else keeps.
+/// An externally managed DNS name.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct DnsName {
-    /// The name.
+    /// DNS name that clients use.
     pub name: At<String>,
 }
 
@@ -278,17 +406,31 @@ pub(crate) struct DnsName {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Etcd {
-    /// `platform`: only the etcd of the platform's installer runs, on the control hosts. For a cluster whose database is
-    /// external, and in which no service runs once. Default: `quorate`.
+    /// `platform`: the platform's installer provides etcd, and Quorate deploys none. Not allowed with a Quorate-managed
+    /// database, Kubernetes or singleton service, or after Quorate has deployed etcd.
+    ///
+    /// Default: `quorate`
+    /// Example: `platform`
     #[schemars(with = "Option<Owner>")]
     pub by: Option<At<String>>,
-    /// Major and minor version: "3.4", which is Debian's own.
+    /// Major and minor version; only `"3.4"` is accepted. The packages or the engine image determine the installed
+    /// version.
+    ///
+    /// Default: `"3.4"`
+    /// Example: `"3.4"`
+    /// See: docs/support.md#engines
     pub version: Option<At<String>>,
-    /// Where members listen for clients: 2379, or 12379 where an endpoint is left to a platform that brings an etcd of its
-    /// own. It cannot be changed later.
+    /// Client port; cannot be changed later. If it is not 2379, data is stored in `/var/lib/quorate-etcd` instead of
+    /// `/var/lib/etcd`.
+    ///
+    /// Default: 2379; 12379 if an endpoint is assigned to Cloudpods or Rainbond
+    /// Example: `22379`
     #[schemars(range(min = 1, max = 65535))]
     pub client_port: Option<At<i64>>,
-    /// Where they listen for each other: 2380, or 12380 beside such a platform. It cannot be changed later.
+    /// Peer port; cannot be changed later.
+    ///
+    /// Default: 2380; 12380 if an endpoint is assigned to Cloudpods or Rainbond
+    /// Example: `22380`
     #[schemars(range(min = 1, max = 65535))]
     pub peer_port: Option<At<i64>>,
 }
@@ -298,36 +440,52 @@ pub(crate) struct Etcd {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(extend("oneOf" = [{"required": ["single"]}, {"required": ["galera"]}, {"required": ["replication"]}, {"required": ["external"]}]))]
 pub(crate) struct Database {
-    /// One MariaDB server on the only host with the role database. Survives nothing.
+    /// One MariaDB server on the only database host; tolerates no failure.
+    ///
+    /// Example: `{}`
     pub single: Option<At<Single>>,
-    /// A Galera cluster on all hosts with the role database: three or more, an odd number; or an even number, also two,
-    /// with an arbitrator on a further host.
+    /// A Galera cluster on all database hosts.
+    ///
+    /// Example: `{}`
     pub galera: Option<At<Galera>>,
-    /// A database that somebody else keeps.
+    /// An externally managed database.
     pub external: Option<At<ExternalDatabase>>,
-    /// A primary with one synchronous replica, on the two or three hosts with the role database: what was acknowledged
-    /// is on both, and writes go on after one of them is lost. Fails over with the help of etcd.
+    /// A primary with a synchronous replica, on two or three database hosts.
+    ///
+    /// Example: `{}`
     pub replication: Option<At<Replication>>,
-    /// Databases that applications use. In an external database, those that are missing are created; their accounts are
-    /// its keeper's.
+    /// Application databases, each with an owner account. In an external database, missing schemas are created, but
+    /// accounts are not.
+    ///
+    /// Default: none
+    /// Example: `[{ name: platform }]`
     #[serde(default)]
     pub schemas: Vec<Schema>,
-    /// Further accounts that the platform needs, with exactly these privileges. Not for an external database.
+    /// Additional accounts; not with `external`.
+    ///
+    /// Default: none
     #[serde(default)]
     pub accounts: Vec<At<Account>>,
-    /// Backups, on a schedule, with binary logs in between. Not for an external database.
+    /// Scheduled backups; not with `external`.
+    ///
+    /// Default: none
     pub backup: Option<At<Backup>>,
-    /// Further settings of the MariaDB servers, such as slow_query_log: ON. Not those that the cluster rests on, and not
-    /// for an external database.
+    /// Additional MariaDB settings; not with `external`.
+    ///
+    /// Default: none
+    /// Example: `{ slow_query_log: ON }`
     #[serde(default)]
     #[schemars(with = "BTreeMap<String, Scalar>")]
     pub settings: BTreeMap<String, At<String>>,
-    /// Time zone of the MariaDB servers, such as Asia/Shanghai. Default: the hosts' zone at the first deployment, which
-    /// the servers then keep.
+    /// The servers' time zone; not with `external`.
+    ///
+    /// Default: the hosts' zone at the first deployment
+    /// Example: `Asia/Shanghai`
+    /// See: docs/database.md#set-the-time-zone
     pub time_zone: Option<At<String>>,
 }
 
-/// How a setting's value may be written.
+/// A string, number or boolean.
 #[derive(JsonSchema)]
 #[serde(untagged)]
 #[expect(dead_code, reason = "for the schema alone: the file's text is what counts")]
@@ -346,23 +504,39 @@ pub(crate) struct Single {}
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Replication {
-    /// Memory for InnoDB's buffer pool, in MiB; 256 unless said otherwise. About half of a dedicated host's memory.
+    /// InnoDB's buffer pool in MiB, 32 to 1048576; about half the memory of a dedicated host.
+    ///
+    /// Default: `256`
+    /// Example: `4096`
     #[schemars(range(min = 32, max = 1_048_576))]
     #[serde(default, deserialize_with = "forms::mib")]
     pub buffer_pool_mib: Option<At<i64>>,
-    /// Connections that each server accepts; 500 unless said otherwise.
+    /// Maximum client connections per server, 10 to 100000.
+    ///
+    /// Default: `500`
+    /// Example: `1000`
     #[schemars(range(min = 10, max = 100_000))]
     pub max_connections: Option<At<i64>>,
-    /// `safe` (the default): a primary that fell silent is replaced after five seconds. `fast`: after two, for networks
-    /// and disks that are known to be quick; an election inside etcd may then stop a healthy primary for a moment.
+    /// Timeout for an unresponsive primary. `safe`: five seconds. `fast`: two seconds, for fast networks and disks.
+    /// With `fast`, an etcd election can briefly stop a healthy primary.
+    ///
+    /// Default: `safe`
+    /// Example: `fast`
+    /// See: docs/database.md#set-up-primary-replica-replication
     #[schemars(with = "Option<Timing>")]
     pub timing: Option<At<String>>,
-    /// What becomes of writes while no synchronous replica is left. `degrade` (the default): they go on after a short
-    /// pause, and until there is a replica again nobody else may be the primary. `block`: they wait until there is one.
+    /// Behaviour without a synchronous replica. `degrade`: writes continue after a short pause. `block`: writes wait
+    /// for a replica. Failover is disabled until a replica is available.
+    ///
+    /// Default: `degrade`
+    /// Example: `block`
     #[schemars(with = "Option<OnReplicaLoss>")]
     pub on_replica_loss: Option<At<String>>,
-    /// Seconds that a replica may be behind and still be read from through the endpoint database-read; 10 unless said
-    /// otherwise. A replica of which that is not known is not read from.
+    /// Maximum replication lag of a replica that serves `database-read`, 1 to 86400. A replica with unknown lag serves
+    /// no reads.
+    ///
+    /// Default: `10`
+    /// Example: `30`
     #[schemars(range(min = 1, max = 86_400))]
     #[serde(default, deserialize_with = "forms::seconds")]
     pub max_lag_seconds: Option<At<i64>>,
@@ -372,39 +546,66 @@ pub(crate) struct Replication {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Galera {
-    /// Memory for InnoDB's buffer pool, in MiB; 256 unless said otherwise. About half of a dedicated host's memory.
+    /// InnoDB's buffer pool in MiB, 32 to 1048576; about half the memory of a dedicated host.
+    ///
+    /// Default: `256`
+    /// Example: `4096`
     #[schemars(range(min = 32, max = 1_048_576))]
     #[serde(default, deserialize_with = "forms::mib")]
     pub buffer_pool_mib: Option<At<i64>>,
-    /// Write-set cache on disk, in MiB; 128 unless said otherwise. It is what a member may miss and still rejoin
-    /// without a full copy.
+    /// Size of the on-disk write-set cache in MiB, 16 to 1048576. A member that misses more than this needs a full
+    /// state transfer (SST).
+    ///
+    /// Default: `128`
+    /// Example: `512`
     #[schemars(range(min = 16, max = 1_048_576))]
     #[serde(default, deserialize_with = "forms::mib")]
     pub gcache_mib: Option<At<i64>>,
-    /// Connections that each server accepts; 500 unless said otherwise.
+    /// Maximum client connections per server, 10 to 100000.
+    ///
+    /// Default: `500`
+    /// Example: `1000`
     #[schemars(range(min = 10, max = 100_000))]
     pub max_connections: Option<At<i64>>,
-    /// Name of a host without the role database that has a vote and no data, where the number of database hosts is even.
-    /// It belongs into a failure domain of its own: lost together with a database host it takes the majority along.
+    /// A host without the role `database` that votes and stores no data, for an even number of database hosts. Place it
+    /// in a separate failure domain.
+    ///
+    /// Default: none
+    /// Example: `node3`
+    /// See: docs/database.md#add-an-arbitrator-to-a-two-node-cluster
     pub arbitrator: Option<At<String>>,
 }
 
-/// A database that somebody else keeps.
+/// An externally managed database.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(rename = "ExternalDatabase")]
 pub(crate) struct ExternalDatabase {
     /// Name or address of the server.
+    ///
+    /// Example: `mysql.example.com`
     pub host: At<String>,
-    /// TCP port; 3306 unless said otherwise.
+    /// TCP port.
+    ///
+    /// Default: `3306`
+    /// Example: `3307`
     #[schemars(range(min = 1, max = 65535))]
     pub port: Option<At<i64>>,
-    /// `preferred` (the default), `required`, or `disabled` for a server with obsolete TLS.
+    /// `preferred`, `required` or `disabled`: TLS modes.
+    ///
+    /// Default: `preferred`
+    /// Example: `required`
+    /// See: docs/database.md#configure-tls-and-authentication
     #[schemars(with = "Option<DatabaseTls>")]
     pub tls: Option<At<String>>,
     /// Account to connect as.
+    ///
+    /// Example: `rainbond`
     pub user: At<String>,
-    /// Where its password comes from.
+    /// Source of the password.
+    ///
+    /// Default: none
+    /// Example: `{ env: DB_PASSWORD }`
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
     #[serde(default, deserialize_with = "Hidden::there")]
@@ -415,37 +616,60 @@ pub(crate) struct ExternalDatabase {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Schema {
-    /// Name of the database.
+    /// The database's name, up to 64 characters (51 if they are Chinese).
+    ///
+    /// Example: `web-shop`
     pub name: At<String>,
-    /// Its character set, which `apply` then holds; made with utf8mb4 unless said otherwise, and left to the application.
+    /// `utf8mb4`, `utf8`, `latin1`, `gbk` or `ascii`; enforced if set.
+    ///
+    /// Default: created with `utf8mb4`; the application may change it
+    /// Example: `utf8`
     #[schemars(with = "Option<Charset>")]
     pub charset: Option<At<String>>,
-    /// Its collation, such as utf8mb4_unicode_ci; the server's own choice for the character set unless said otherwise.
+    /// A collation of that character set.
+    ///
+    /// Default: the server's choice
+    /// Example: `utf8mb4_unicode_ci`
     pub collation: Option<At<String>>,
-    /// Account that owns it; named like the database unless said otherwise.
+    /// The account that owns it; no effect with `external`.
+    ///
+    /// Default: the database name
+    /// Example: `console`
     pub user: Option<At<String>>,
-    /// Where the account's password comes from; generated once for the cluster unless said otherwise.
+    /// Source of the account's password.
+    ///
+    /// Default: generated once
+    /// Example: `{ env: CONSOLE_DB }`
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
     #[serde(default, deserialize_with = "Hidden::there")]
     pub password: Option<At<Hidden>>,
 }
 
-/// An account of the database, beside the owners of the schemas.
+/// An additional database account.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Account {
     /// The account's name.
+    ///
+    /// Example: `monitor`
     pub user: At<String>,
-    /// Where its password comes from; generated once for the cluster unless said otherwise.
+    /// Source of the password.
+    ///
+    /// Default: generated once
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
     #[serde(default, deserialize_with = "Hidden::there")]
     pub password: Option<At<Hidden>>,
-    /// From where it may log in: addresses, names, or patterns of them with %. From anywhere unless said otherwise.
+    /// Allowed client hosts: addresses, names, patterns with `%`, IPv4 networks.
+    ///
+    /// Default: anywhere
+    /// Example: `["10.88.0.%"]`
     #[schemars(with = "Option<Vec<String>>", length(min = 1))]
     pub hosts: Option<At<Vec<At<String>>>>,
-    /// What it may do; nothing but log in unless said otherwise.
+    /// The account's complete list of privileges.
+    ///
+    /// Default: login only
     #[serde(default)]
     pub grants: Vec<Grant>,
 }
@@ -454,10 +678,14 @@ pub(crate) struct Account {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Grant {
-    /// SQL privileges, such as SELECT or REPLICATION CLIENT.
+    /// SQL privileges.
+    ///
+    /// Example: `[SELECT]`
     #[schemars(with = "Vec<String>", length(min = 1))]
     pub privileges: At<Vec<At<String>>>,
-    /// What they are for: schema.*, schema.table, or *.* for the server as a whole.
+    /// `schema.*`, `schema.table` (which need not exist yet), or `"*.*"` for the server.
+    ///
+    /// Example: `cattle.*`
     pub on: At<String>,
 }
 
@@ -486,17 +714,23 @@ pub(crate) enum SecretSource {
     From(SecretFrom),
 }
 
-/// Where a secret comes from: exactly one of env, file and prompt.
+/// The source of a secret: exactly one of `env`, `file` and `prompt`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(rename = "SecretSource")]
 #[schemars(extend("minProperties" = 1, "maxProperties" = 1))]
 pub(crate) struct SecretFrom {
     /// Name of an environment variable.
+    ///
+    /// Example: `{ env: NAME }`
     pub env: Option<At<String>>,
-    /// A file on this machine; its first line is the secret.
+    /// Local file whose first line is the secret.
+    ///
+    /// Example: `{ file: PATH }`
     pub file: Option<At<String>>,
-    /// Ask at the terminal, with this text.
+    /// Text of an interactive prompt.
+    ///
+    /// Example: `{ prompt: TEXT }`
     pub prompt: Option<At<String>>,
 }
 

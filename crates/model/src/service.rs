@@ -103,14 +103,14 @@ pub enum Program {
     Export { clients: Vec<IpNet> },
 }
 
-/// What runs a container.
+/// A container runtime.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Runtime {
-    /// Installed where it is missing.
+    /// Podman, which Quorate installs if necessary.
     #[default]
     Podman,
-    /// The one that the host has.
+    /// Docker, which must already be installed.
     Docker,
 }
 
@@ -170,12 +170,12 @@ pub struct Route {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Protocol {
-    /// Requests go to the servers in turn; they may become WebSockets.
+    /// HTTP with round-robin balancing. WebSocket upgrades are allowed.
     #[default]
     Http,
-    /// The same, but to the server with the fewest connections.
+    /// HTTP and WebSocket with least-connections balancing.
     Websocket,
-    /// Connections are passed on as they are.
+    /// TCP passthrough.
     Tcp,
 }
 

@@ -47,7 +47,7 @@ impl From<&str> for HostName {
     }
 }
 
-/// What a host is for.
+/// A host role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Role {
@@ -55,13 +55,13 @@ pub enum Role {
     Control,
     /// Member of etcd.
     Etcd,
-    /// Answers for the platform: applications and console come in here.
+    /// Receives incoming traffic for applications and the console.
     Gateway,
     /// Balances connections to the database.
     Balancer,
     /// Runs workloads.
     Compute,
-    /// Keeps shared files.
+    /// Stores shared files.
     Storage,
     /// Builds images.
     Build,
@@ -183,14 +183,14 @@ pub enum Engines {
     Image { path: PathBuf, signer: Option<String> },
 }
 
-/// Who opens the hosts' own firewalls for what runs there.
+/// Management of the host firewalls.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Firewall {
-    /// Their operator.
+    /// You open the ports. `check --hosts` and `status` print the required rules.
     #[default]
     Operator,
-    /// Quorate, among the operator's rules.
+    /// Quorate adds its rules alongside yours.
     Managed,
 }
 
@@ -396,14 +396,14 @@ pub struct Replication {
     pub max_lag_s: u32,
 }
 
-/// How long a primary that fell silent is waited for.
+/// The timeout for an unresponsive primary.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Timing {
     /// A lease of five seconds: an election inside etcd does not stop a healthy primary.
     #[default]
     Safe,
-    /// A lease of two seconds, for networks and disks that are known to be quick.
+    /// A lease of two seconds, for fast networks and disks.
     Fast,
 }
 
@@ -420,14 +420,14 @@ impl Timing {
     }
 }
 
-/// What becomes of writes while no synchronous replica is left.
+/// Write behaviour without a synchronous replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum OnReplicaLoss {
-    /// They go on after a short pause, and until there is a replica again nobody else may be the primary.
+    /// Writes continue after a short pause. Failover is disabled until a replica is available.
     #[default]
     Degrade,
-    /// They wait until there is a replica again: nothing is ever on one host alone.
+    /// Writes wait for a replica, so every acknowledged write is on two hosts.
     Block,
 }
 

@@ -7,18 +7,24 @@ use serde::{Deserialize, Deserializer};
 use super::SecretSource;
 use crate::yaml::At;
 
-/// Backups of the database. They are encrypted; the key is made once and kept by the control hosts and by you.
+/// Encrypted database backups. The key is generated once and stored on the control hosts and on your machine.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Backup {
-    /// Where they are kept: exactly one of directory and s3.
+    /// Backup destination. Set exactly one of `directory` and `s3`.
     pub to: At<BackupTo>,
-    /// When they are made, in UTC: `hourly`, `every 6h`, `daily 02:30` or `weekly sun 02:30`. Default: daily 02:30.
+    /// Backup schedule in UTC: `hourly`, `every 6h` (a divisor of 24), `daily 02:30` or `weekly sun 02:30`.
+    ///
+    /// Default: `daily 02:30`
+    /// Example: `every 6h`
     pub schedule: Option<At<String>>,
-    /// How many stay.
+    /// Retention policy. The latest backup and the latest verified backup are always kept.
     pub keep: Option<Keep>,
-    /// Minutes between two times that binary logs are brought over, which is what may be lost with a host; 5 unless said
-    /// otherwise.
+    /// Minutes between binary log uploads, 1 to 1440. This is the data loss window (RPO) if all database hosts are
+    /// lost.
+    ///
+    /// Default: `5`
+    /// Example: `1`
     #[schemars(range(min = 1, max = 1440))]
     #[serde(default, deserialize_with = "super::forms::minutes")]
     pub binlog_every: Option<At<i64>>,
@@ -29,20 +35,22 @@ pub(crate) struct Backup {
 #[schemars(untagged)]
 pub(crate) enum FilesBackup {
     Alone(Box<FilesAlone>),
-    /// Whether they go with the cluster's other backups.
+    /// Whether to use the destination of the cluster's other backups.
     Beside(bool),
 }
 
-/// Backups of the shared files in a cluster that has no others. They are encrypted; the key is kept by the control hosts and by
-/// you.
+/// Encrypted backups of the shared files in a cluster without other backups. The key is stored on the control hosts
+/// and on your machine.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct FilesAlone {
-    /// Where they are kept: exactly one of directory and s3.
+    /// Backup destination. Set exactly one of `directory` and `s3`.
     pub to: At<BackupTo>,
-    /// When they are made, as in database.backup; twice a day at most. Default: daily 02:30.
+    /// Backup schedule as in `database.backup`, at most twice a day.
+    ///
+    /// Default: `daily 02:30`
     pub schedule: Option<At<String>>,
-    /// How many stay.
+    /// Retention policy. The latest backup and the latest verified backup are always kept.
     pub keep: Option<Keep>,
 }
 
@@ -76,14 +84,14 @@ impl<'de> Visitor<'de> for FilesVisitor {
     }
 }
 
-/// Where backups are kept: exactly one of directory and s3.
+/// A backup destination: exactly one of `directory` and `s3`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(extend("oneOf" = [{"required": ["directory"]}, {"required": ["s3"]}]))]
 pub(crate) struct BackupTo {
-    /// A directory of the host that makes them: another machine's disk, mounted there.
+    /// Directory on the host that creates the backups.
     pub directory: Option<BackupDirectory>,
-    /// A bucket of an S3-compatible store.
+    /// Bucket in an S3-compatible store.
     pub s3: Option<BackupS3>,
 }
 
@@ -91,9 +99,15 @@ pub(crate) struct BackupTo {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct BackupDirectory {
-    /// The host that has it, and makes the backups. Default: the last host with the role database, or the last master.
+    /// Host that has the directory and creates the backups.
+    ///
+    /// Default: the last database host; for `platform.backup` and `storage.backup`, a control host
+    /// Example: `node3`
     pub host: Option<At<String>>,
-    /// The absolute path. Quorate's, MariaDB's and the system's own directories are refused.
+    /// Absolute path on the backup host; mount remote storage there. System, MariaDB and Quorate directories are
+    /// rejected.
+    ///
+    /// Example: `/mnt/backup`
     pub path: At<String>,
 }
 
@@ -101,30 +115,52 @@ pub(crate) struct BackupDirectory {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct BackupS3 {
-    /// Where the store answers, such as https://s3.example.com:9000. Its certificate must be known to the hosts.
+    /// URL of an S3-compatible store. The hosts must trust its certificate.
+    ///
+    /// Example: `https://s3.example.com:9000`
     pub endpoint: At<String>,
-    /// The bucket; it must exist.
+    /// An existing bucket.
+    ///
+    /// Example: `db-backups`
     pub bucket: At<String>,
-    /// What names in the bucket begin with, before the cluster's name.
+    /// Object key prefix, placed before the cluster name.
+    ///
+    /// Default: none
+    /// Example: `prod`
     pub prefix: Option<At<String>>,
-    /// The store's region; us-east-1 unless said otherwise.
+    /// The store's region.
+    ///
+    /// Default: `us-east-1`
+    /// Example: `cn-north-1`
     pub region: Option<At<String>>,
-    /// The HTTP proxy through which hosts reach the store, as `http://HOST:PORT`.
+    /// HTTP proxy for the store, without credentials.
+    ///
+    /// Default: none
+    /// Example: `http://proxy.example.com:3128`
     pub proxy: Option<At<String>>,
-    /// Where the access key comes from.
+    /// Source of the access key.
+    ///
+    /// Example: `{ env: S3_ACCESS }`
     pub access_key_from: At<SecretSource>,
-    /// Where the secret key comes from.
+    /// Source of the secret key.
     pub secret_key_from: At<SecretSource>,
 }
 
-/// How many backups stay. The latest and the latest that was restored for a trial stay in any case.
+/// A backup retention policy.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Keep {
-    /// Days of which the last stays; 7 unless said otherwise.
+    /// Number of days whose last backup is kept, 0 to 366.
+    ///
+    /// Default: `7`
+    /// Example: `14`
+    /// See: docs/backups.md#configure-retention
     #[schemars(range(min = 0, max = 366))]
     pub daily: Option<At<i64>>,
-    /// Weeks of which the last stays; 4 unless said otherwise.
+    /// Number of weeks whose last backup is kept, 0 to 520.
+    ///
+    /// Default: `4`
+    /// Example: `8`
     #[schemars(range(min = 0, max = 520))]
     pub weekly: Option<At<i64>>,
 }

@@ -6,42 +6,64 @@ use serde::Deserialize;
 use super::SecretSource;
 use crate::yaml::At;
 
-/// The one or two hosts with the role bootstrap serve what bundles bring, at the endpoint `bootstrap`.
+/// One or two bootstrap hosts that serve the content of bundles at the `bootstrap` endpoint.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Bootstrap {
-    /// Take only bundles that this key has signed; `quorate bundle create` prints it.
+    /// Public key that bundles must be signed with.
+    ///
+    /// Example: the line that `bundle create` prints
     pub signer: At<String>,
-    /// Whether the pair is a package source of every host that has apt; true unless said otherwise.
+    /// Adds the pair as a package repository on every host with APT.
+    ///
+    /// Default: `true`
+    /// Example: `false`
     pub packages: Option<bool>,
-    /// Whether the account `upload` may push images to the pair; false unless said otherwise.
+    /// The account `upload` may push images.
+    ///
+    /// Default: `false`
+    /// Example: `true`
+    /// See: docs/bootstrap.md#push-your-own-images-to-the-registry
     pub uploads: Option<bool>,
-    /// Registries whose images containerd and podman look for at the pair first.
+    /// Registries for which containerd and Podman try the pair first.
+    ///
+    /// Default: none
+    /// Example: `[registry.example.com]`
     #[serde(default)]
     pub mirrors: Vec<At<String>>,
-    /// Quorate points the endpoint's DNS name at the host that serves; `dns: {}` runs BIND on the pair. Default: you do.
+    /// Lets Quorate update the endpoint's DNS record.
+    ///
+    /// Default: manual updates
+    /// Example: `{}`
+    /// See: docs/bootstrap.md#switch-over-and-fail-back
     pub dns: Option<At<BootstrapDns>>,
 }
 
-/// How the name is pointed.
+/// DNS updates for the bootstrap endpoint.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct BootstrapDns {
-    /// Seconds for which resolvers may remember the address; 5 unless said otherwise.
+    /// TTL of the record, 1 to 300.
+    ///
+    /// Default: `5`
+    /// Example: `30`
     #[schemars(range(min = 1, max = 300))]
     pub ttl_seconds: Option<At<i64>>,
-    /// A DNS server that exists and takes updates (RFC 2136), instead of BIND on the pair.
+    /// Server for dynamic DNS updates: `address`, TSIG `key` name and `secretFrom`.
+    ///
+    /// Default: BIND on the pair
+    /// Example: `{ address: 192.0.2.53, key: bootstrap, secretFrom: { env: DNS_KEY } }`
     pub server: Option<DnsServer>,
 }
 
-/// A DNS server that takes updates.
+/// A DNS server that accepts dynamic updates.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct DnsServer {
-    /// Its IP address.
+    /// IP address of a DNS server that accepts RFC 2136 updates.
     pub address: At<String>,
-    /// Name of the TSIG key (hmac-sha256) that may change the endpoint's name.
+    /// Name of the TSIG key (hmac-sha256) that may update the record.
     pub key: At<String>,
-    /// Where the key's secret comes from, in Base64.
+    /// Source of the Base64-encoded TSIG secret.
     pub secret_from: At<SecretSource>,
 }

@@ -59,8 +59,8 @@ impl JsonSchema for Engines {
                 {
                     "type": "object",
                     "properties": {
-                        "image": { "type": "string", "description": "The image, made by `quorate engines build`." },
-                        "signer": { "type": "string", "description": "Take only images that this key has signed; `quorate engines show` prints it." },
+                        "image": { "type": "string", "description": "Path of an image built by `quorate engines build`." },
+                        "signer": { "type": "string", "description": "Public key that the image must be signed with, as printed by `quorate engines show`." },
                     },
                     "required": ["image"],
                     "additionalProperties": false,

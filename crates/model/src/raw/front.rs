@@ -12,34 +12,61 @@ use crate::yaml::At;
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Tls {
-    /// Those of the endpoint's ports that speak it; 443 unless said otherwise.
+    /// Endpoint ports that use TLS.
+    ///
+    /// Default: `[443]`
+    /// Example: `[8443]`
+    /// See: docs/services.md#enable-https-tls
     #[schemars(inner(range(min = 1, max = 65535)))]
     pub ports: Option<At<Vec<At<i64>>>>,
-    /// A PEM file on this machine with the certificate, and behind it its issuers. Default: the cluster's own authority
-    /// issues one.
+    /// Local PEM file with the certificate, followed by its chain.
+    ///
+    /// Default: issued by the cluster CA
+    /// Example: `~/tls/site.pem`
     pub certificate_file: Option<At<String>>,
-    /// A PEM file on this machine with its key, without a passphrase.
+    /// Local PEM file with the unencrypted private key.
+    ///
+    /// Default: required with `certificateFile`
+    /// Example: `~/tls/site.key`
     pub key_file: Option<At<String>>,
-    /// Whether plain HTTP at the endpoint's other ports is sent here; true unless said otherwise.
+    /// Redirects HTTP on the endpoint's other ports to the first TLS port.
+    ///
+    /// Default: `true`
+    /// Example: `false`
     pub redirect: Option<bool>,
 }
 
-/// How directors spread connections over the gateways.
+/// Load balancing settings of the LVS directors.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Lvs {
-    /// rr, wrr (the default), lc, wlc or sh.
+    /// `rr` (round robin), `lc` (least connections), `wrr` and `wlc` (weighted variants), `sh` (source hash).
+    ///
+    /// Default: `wrr`
+    /// Example: `lc`
     #[schemars(with = "Option<Scheduler>")]
     pub scheduler: Option<At<String>>,
-    /// Seconds for which a client stays with its gateway; 0 unless said otherwise.
+    /// Session persistence timeout, 0 to 2678400.
+    ///
+    /// Default: `0`
+    /// Example: `3600`
     #[schemars(range(min = 0, max = 2_678_400))]
     pub persistence_seconds: Option<At<i64>>,
-    /// By gateway, for wrr and wlc; 1 unless said otherwise.
+    /// Weight of each gateway for `wrr` and `wlc`, 1 to 65535.
+    ///
+    /// Default: 1 each
+    /// Example: `{ node1: 2 }`
     #[serde(default)]
     pub weights: BTreeMap<String, At<i64>>,
-    /// Address of a server of yours that answers while too few gateways do. It must have the virtual IP on `lo`.
+    /// Address of your fallback server, used when too few gateways respond. It must have the virtual IP on `lo`.
+    ///
+    /// Default: none
+    /// Example: `10.88.0.30`
     pub sorry_server: Option<At<String>>,
-    /// How many gateways must answer for the sorry server to stay out; 1 unless said otherwise. Not with weights.
+    /// Minimum number of healthy gateways, below which `sorryServer` is used; not with `weights`.
+    ///
+    /// Default: `1`
+    /// Example: `2`
     #[schemars(range(min = 1))]
     pub quorum: Option<At<i64>>,
 }

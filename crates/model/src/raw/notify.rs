@@ -7,64 +7,100 @@ use super::{Hidden, SecretSource};
 use crate::notify::MailTls;
 use crate::yaml::At;
 
-/// Who is told when something fails: one or several of webhook, dingtalk, feishu, wecom and email.
+/// Notification channels: one or more of `webhook`, `dingtalk`, `feishu`, `wecom` and `email`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Notify {
-    /// Language of the messages: en (the default) or zh-CN.
+    /// Message language: `en` or `zh-CN`.
+    ///
+    /// Default: `en`
+    /// Example: `zh-CN`
     pub language: Option<At<String>>,
-    /// The HTTP proxy for all hooks, as `http://HOST:PORT`. Mail does not use it.
+    /// HTTP proxy for all channels except email, without credentials.
+    ///
+    /// Default: none
+    /// Example: `http://proxy.example.com:3128`
     pub proxy: Option<At<String>>,
-    /// A server of yours, which gets each message as JSON in a POST.
+    /// Webhook that receives each message as a JSON POST request.
+    ///
+    /// Default: none
     pub webhook: Option<Hook>,
-    /// The robot of a DingTalk group.
+    /// DingTalk group bot.
+    ///
+    /// Default: none
     pub dingtalk: Option<SignedHook>,
-    /// The bot of a Feishu or Lark group.
+    /// Feishu or Lark group bot.
+    ///
+    /// Default: none
     pub feishu: Option<SignedHook>,
-    /// The robot of a WeCom group.
+    /// WeCom group bot.
+    ///
+    /// Default: none
     pub wecom: Option<Hook>,
-    /// A mail server.
+    /// Email over SMTP.
+    ///
+    /// Default: none
     pub email: Option<Email>,
 }
 
-/// An address that takes messages.
+/// A webhook.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Hook {
-    /// Where its URL comes from: it holds a token, and so is never written into this file.
+    /// Source of the webhook URL, which contains a token.
+    ///
+    /// Example: `{ env: HOOK }`
     pub url_from: At<SecretSource>,
 }
 
-/// An address that takes messages, perhaps only signed ones.
+/// A webhook with optional message signing.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct SignedHook {
-    /// Where its URL comes from: it holds a token, and so is never written into this file.
+    /// Source of the webhook URL, which contains a token.
+    ///
+    /// Example: `{ env: HOOK }`
     pub url_from: At<SecretSource>,
-    /// Where the secret comes from that messages are signed with, if the robot asks for that.
+    /// Source of the signing secret, if the bot requires signed messages.
+    ///
+    /// Example: `{ file: ~/robot }`
     pub secret_from: Option<At<SecretSource>>,
 }
 
-/// A mail server, and who gets the mail.
+/// SMTP settings and recipients.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Email {
-    /// Its name or address.
+    /// Name or address of the SMTP server.
+    ///
+    /// Example: `smtp.example.com`
     pub server: At<String>,
-    /// Default: 587, 465 or 25, as `tls` says.
+    /// SMTP port.
+    ///
+    /// Default: 587, 465 or 25, depending on `tls`
     #[schemars(range(min = 1, max = 65535))]
     pub port: Option<At<i64>>,
-    /// `starttls` (the default), `implicit`, or `none` for a relay that wants no password.
+    /// `starttls`, `implicit`, or `none` for a relay without a password.
+    ///
+    /// Default: `starttls`; at port 465 `implicit`
+    /// Example: `implicit`
     #[schemars(with = "Option<MailTls>")]
     pub tls: Option<At<String>>,
-    /// The sender's address.
+    /// Sender address.
     pub from: At<String>,
-    /// The addresses of those who are told.
+    /// Recipient addresses.
+    ///
+    /// Example: `[ops@example.com]`
     #[schemars(with = "Vec<String>", length(min = 1))]
     pub to: At<Vec<At<String>>>,
-    /// The account at the server; the sender's address unless said otherwise.
+    /// SMTP user name.
+    ///
+    /// Default: the sender address
     pub user: Option<At<String>>,
-    /// Where its password comes from; without it, nobody logs in.
+    /// Source of the SMTP password.
+    ///
+    /// Default: no login
+    /// Example: `{ env: SMTP_PASSWORD }`
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
     #[serde(default, deserialize_with = "Hidden::there")]

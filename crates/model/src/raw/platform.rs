@@ -13,96 +13,168 @@ use crate::yaml::At;
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Platform {
-    /// cloudpods, rainbond, rancher (1.6), dce or kubernetes. The first four have installers of their own: Quorate builds
-    /// what they stand on, and never deploys them.
+    /// `cloudpods`, `rainbond`, `rancher` (1.6), `dce` (5) or `kubernetes`. The first three need a database:
+    /// `spec.database`, or a service with the capability `database`.
+    ///
+    /// Example: `rainbond`
     #[schemars(with = "PlatformKind")]
     pub kind: At<String>,
-    /// Its version, such as 5.17 or 3.11.9: what it asks of its database, and its installer's input, depend on it.
+    /// Platform version, which determines the database requirements and the installer configuration. Rainbond 5.1 on
+    /// several hosts needs an external or a highly available database.
+    ///
+    /// Example: `5.17`
     pub version: Option<At<String>>,
-    /// For dce: where its installer finds what it installs, on each bootstrap host.
+    /// For `dce`: paths of the installation media on each bootstrap host.
     pub offline: Option<At<Offline>>,
-    /// For rainbond 5.17, and cloudpods from 3.11 on: the version of a Kubernetes that Quorate deploys for it, such as 1.27.16;
-    /// the keys for kubernetes then hold for that one. Default: its installer brings one.
+    /// For `rainbond` 5.17 and `cloudpods` 3.11 or later: the Kubernetes version that Quorate deploys. The Kubernetes
+    /// keys then apply to it.
+    ///
+    /// Default: installed by the platform
+    /// Example: `1.27.16`
+    /// See: docs/kubernetes.md#install-rainbond docs/kubernetes.md#install-cloudpods
     pub kubernetes: Option<At<String>>,
-    /// For kubernetes: an https address, or a directory on the hosts, with VERSION/bin/linux/ARCHITECTURE/kubeadm and so on.
-    /// Default: the bootstrap pair, or without one Kubernetes' own downloads.
+    /// For `kubernetes`: HTTPS URL or host directory with the binaries, such as `v1.29.4/bin/linux/amd64/kubeadm`, each
+    /// with a `.sha256` file.
+    ///
+    /// Default: the bootstrap pair, otherwise the official downloads
+    /// Example: `https://mirror.example.com/release`
     pub programs: Option<At<String>>,
-    /// For kubernetes: where its images are, as kubeadm's key of this name. Default: Kubernetes' own registry.
+    /// For `kubernetes`: repository of the Kubernetes images.
+    ///
+    /// Default: the official registry
+    /// Example: `registry.example.com/kubernetes`
     pub image_repository: Option<At<String>>,
-    /// For kubernetes: bridge (default), none, or a manifest to apply, by its https address or its path on the masters.
+    /// For `kubernetes`: `bridge`, `none`, or a manifest.
+    ///
+    /// Default: `bridge`
+    /// Example: `/root/calico.yaml`
+    /// See: docs/kubernetes.md#choose-a-network-plugin-cni
     pub network_plugin: Option<At<String>>,
-    /// For kubernetes: the addresses of pods, /8 to /22. Default: 10.244.0.0/16.
+    /// For `kubernetes`: pod CIDR, /8 to /22.
+    ///
+    /// Default: `10.244.0.0/16`
+    /// Example: `172.20.0.0/16`
     pub pod_network: Option<At<String>>,
-    /// For kubernetes: the addresses of services, /12 to /24. Default: 10.96.0.0/16.
+    /// For `kubernetes`: service CIDR, /12 to /24.
+    ///
+    /// Default: `10.96.0.0/16`
+    /// Example: `172.21.0.0/16`
     pub service_network: Option<At<String>>,
-    /// For kubernetes: how long a drain waits for disruption budgets and for pods to end. Default: 300.
+    /// For `kubernetes`: drain timeout, 1 to 900.
+    ///
+    /// Default: `300`
+    /// Example: `600`
+    /// See: docs/kubernetes.md#add-drain-or-remove-a-node
     #[schemars(range(min = 1, max = 900))]
     pub drain_seconds: Option<At<i64>>,
-    /// For kubernetes: the name of a StorageClass whose volumes are directories of the shared storage.
+    /// For `kubernetes`: name of a StorageClass with volumes on the shared storage. Unless `storage.mounts` is set, all
+    /// nodes mount the storage.
+    ///
+    /// Default: none
+    /// Example: `shared`
+    /// See: docs/kubernetes.md#provision-persistent-volumes
     pub storage_class: Option<At<String>>,
-    /// For rainbond on Quorate's Kubernetes: whether each worker has Kubernetes' etcd at 127.0.0.1:2379; with grpc, by etcd's
-    /// grpc-proxy.
+    /// For `rainbond` with `kubernetes`: exposes the Kubernetes etcd at 127.0.0.1:2379 on workers. The value `grpc`
+    /// uses etcd's grpc-proxy.
+    ///
+    /// Default: `false`
+    /// Example: `true`
+    /// See: docs/kubernetes.md#enable-the-etcd-proxy-on-workers
     #[schemars(with = "Option<EtcdProxy>")]
     pub etcd_proxy: Option<At<String>>,
-    /// For kubernetes: the HTTP proxy through which nodes fetch programs and images, as `http://HOST:PORT`.
+    /// For `kubernetes`: HTTP proxy for binaries and images, without credentials.
+    ///
+    /// Default: none
+    /// Example: `http://proxy.example.com:3128`
     pub proxy: Option<At<String>>,
-    /// For kubernetes: domains, addresses and networks that nodes reach without the proxy, beside the cluster's own.
+    /// For `kubernetes`: domains, addresses and networks that bypass the proxy, in addition to those of the cluster.
+    ///
+    /// Default: none
+    /// Example: `[example.com]`
     pub no_proxy: Option<At<Vec<At<String>>>>,
-    /// For kubernetes: by registry, such as docker.io, the address of a mirror that nodes ask first.
+    /// For `kubernetes`: map from a registry to the mirror that nodes try first.
+    ///
+    /// Default: none
+    /// Example: `{ docker.io: 'https://mirror.example.com' }`
     pub registry_mirrors: Option<At<BTreeMap<String, At<String>>>>,
-    /// For kubernetes: own (default), an etcd for it alone; or shared, the cluster's. It cannot change later.
+    /// For `kubernetes`: `own` for a dedicated etcd, or `shared` for the cluster's etcd. Cannot be changed later.
+    ///
+    /// Default: `own`
+    /// Example: `shared`
+    /// See: docs/kubernetes.md#choose-a-dedicated-or-shared-etcd
     pub etcd: Option<At<String>>,
-    /// For kubernetes: where snapshots of its etcd go every hour. With database.backup they go there, without this key.
+    /// For `kubernetes` without `database.backup`: destination of snapshots. Takes `to` and `keep` as in
+    /// `database.backup`. A directory's `host` must be a control plane node.
+    ///
+    /// Default: none
+    /// See: docs/kubernetes.md#back-up-and-restore-kubernetes
     pub backup: Option<At<Snapshots>>,
 }
 
-/// Snapshots of Kubernetes' etcd, with its authorities. They are encrypted; the key is kept by the control hosts and by you.
+/// Hourly encrypted snapshots of the Kubernetes etcd and CAs. The key is stored on the control hosts and on your
+/// machine.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Snapshots {
-    /// Where they are kept: exactly one of directory and s3.
+    /// Backup destination. Set exactly one of `directory` and `s3`.
     pub to: At<BackupTo>,
-    /// How many stay, beside all of the latest day.
+    /// Retention policy. All snapshots of the latest day are also kept.
     pub keep: Option<Keep>,
 }
 
-/// Where DCE's installer finds what it installs, on each bootstrap host.
+/// Paths of the DCE installation media on each bootstrap host.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Offline {
-    /// The unpacked offline package, with dce5-installer in it.
+    /// The unpacked offline package.
+    ///
+    /// Example: `/home/offline`
     pub directory: At<String>,
     /// The ISO image of the hosts' distribution.
+    ///
+    /// Example: `/home/system.iso`
     pub iso: At<String>,
-    /// DCE's archive of packages for that distribution (os-pkgs).
+    /// DCE's archive of packages for that distribution.
+    ///
+    /// Example: `/home/os-pkgs.tar.gz`
     pub packages: At<String>,
 }
 
-/// How often something fails and how long that lasts.
+/// A failure rate and a repair time.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Availability {
-    /// Mean time between failures, in hours.
+    /// Mean time between failures (MTBF), in hours.
     #[schemars(extend("exclusiveMinimum" = 0))]
     pub mtbf_hours: At<f64>,
-    /// Mean time until repair, in hours; shorter than between failures.
+    /// Mean time to repair (MTTR), in hours; must be less than `mtbfHours`.
     #[schemars(extend("exclusiveMinimum" = 0))]
     pub mttr_hours: At<f64>,
 }
 
-/// How often things of each kind fail and how long that lasts.
+/// Failure rates and repair times for each kind of failure.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Availabilities {
-    /// A host; a host may say otherwise for itself.
+    /// Failure rate and repair time of a host.
+    ///
+    /// Default: `{ mtbfHours: 3139, mttrHours: 4 }`
     pub host: Option<Availability>,
-    /// A component on a host.
+    /// Failure rate and repair time of a component on a host.
+    ///
+    /// Default: `{ mtbfHours: 4380, mttrHours: 0.5 }`
     pub component: Option<Availability>,
-    /// A failure domain with all its hosts.
+    /// Failure rate and repair time of a failure domain with all its hosts.
+    ///
+    /// Default: `{ mtbfHours: 89352, mttrHours: 4 }`
     pub domain: Option<Availability>,
-    /// The way to a failure domain.
+    /// Failure rate and repair time of the network to a failure domain.
+    ///
+    /// Default: `{ mtbfHours: 43800, mttrHours: 1 }`
     pub cut: Option<Availability>,
-    /// Something that somebody else keeps.
+    /// Failure rate and repair time of an external service.
+    ///
+    /// Default: `{ mtbfHours: 999, mttrHours: 1 }`
     pub outside: Option<Availability>,
 }
 

@@ -17,161 +17,265 @@ use crate::yaml::At;
 #[schemars(extend("oneOf" = [{"required": ["hosts"]}, {"required": ["role"]}, {"required": ["external"]}]))]
 #[schemars(extend("required" = ["name"]))]
 pub(crate) struct Service {
-    /// The service's name: lower-case letters, digits and hyphens; unique among the services.
+    /// Unique name of lower-case letters, digits and hyphens; at most 28 characters with `run`.
+    ///
+    /// Example: `console`
     #[serde(default)]
     pub name: At<String>,
-    /// The hosts that it runs on.
+    /// Hosts that it runs on.
+    ///
+    /// Example: `[node1, node2]`
     #[schemars(with = "Option<Vec<String>>", length(min = 1))]
     pub hosts: Option<At<Vec<At<String>>>>,
-    /// It runs on the hosts with this role.
+    /// Runs the service on the hosts with this role.
+    ///
+    /// Example: `control`
     #[schemars(with = "Option<Role>")]
     pub role: Option<At<String>>,
-    /// On so many of those alone, the first in the file.
+    /// With `role`: number of hosts to use, in file order.
+    ///
+    /// Default: all
+    /// Example: `2`
     #[schemars(range(min = 1))]
     pub replicas: Option<At<i64>>,
-    /// How many of the hosts suffice; 1 unless said otherwise.
+    /// Minimum number of working instances.
+    ///
+    /// Default: `1`
+    /// Example: `2`
     #[schemars(range(min = 1))]
     pub needs: Option<At<i64>>,
-    /// Where it is, when none of these hosts runs it.
+    /// Address of a service outside the cluster.
+    ///
+    /// Example: `{ address: hub.example.com }`
     pub external: Option<At<External>>,
-    /// For an external registry: the account that `quorate handover` gives to the platform.
+    /// Login of an external registry, for `handover`: `user` and `passwordFrom`. The password is stored on the control
+    /// hosts, readable only by root.
+    ///
+    /// Default: none
+    /// Example: `{ user: rainbond, passwordFrom: { env: HUB } }`
+    /// See: docs/platforms.md#generate-the-configuration-and-run-the-installer
     pub account: Option<At<ServiceAccount>>,
-    /// What does not work without it. Default for one that is run, checked or published: control.
+    /// Capability that depends on the service: `control`, `coordination`, `database`, `reads`, `ingress`, `artifacts`,
+    /// `storage`, `export` or `workloads`.
+    ///
+    /// Default: `control`; required for one that is only calculated
+    /// Example: `artifacts`
+    /// See: docs/monitoring.md#capabilities
     #[schemars(with = "Option<Capability>")]
     pub capability: Option<At<String>>,
-    /// How Quorate runs it. Without this, somebody else does.
+    /// Runtime settings.
+    ///
+    /// Default: externally managed
     pub run: Option<At<Run>>,
-    /// An unused address that moves with a service that runs `once`.
+    /// Unused address that moves with a singleton service.
+    ///
+    /// Default: none
+    /// Example: `10.88.0.105`
+    /// See: docs/services.md#run-a-singleton-active-passive-service
     pub vip: Option<At<String>>,
-    /// Further TCP ports at which it listens, beside those of `publish` and `health`.
+    /// TCP listening ports, in addition to those in `publish` and `health`.
+    ///
+    /// Default: none
+    /// Example: `[9345]`
     pub ports: Option<At<Vec<At<OrText<Port>>>>>,
-    /// How one sees that a server works. Default: its first port accepts a connection.
+    /// Health check.
+    ///
+    /// Default: its first port accepts a connection; without a port, its unit is active
+    /// Example: `{ http: /ping }`
     pub health: Option<At<Health>>,
-    /// What the gateways pass on to it.
+    /// List of gateway routes.
+    ///
+    /// Default: none
+    /// Example: `[{ port: 8080 }]`
     #[serde(default, deserialize_with = "super::forms::routes")]
     #[schemars(with = "Vec<OrText<Route>>")]
     pub publish: Vec<At<Route>>,
-    /// As in Compose: the same as `run.image`.
+    /// Compose alias of `run.image`.
     pub image: Option<At<String>>,
-    /// As in Compose: the same as `run.command`.
+    /// Compose alias of `run.command`.
     #[schemars(with = "Option<OrText<Vec<Scalar>>>")]
     pub command: Option<At<Words>>,
-    /// As in Compose: the same as `run.volumes`.
+    /// Compose alias of `run.volumes`.
     pub volumes: Option<At<Vec<At<OrText<Volume>>>>>,
-    /// As in Compose: the same as `run.user`.
+    /// Compose alias of `run.user`.
     #[schemars(with = "Option<Scalar>")]
     pub user: Option<At<String>>,
-    /// As in Compose: replaces the image's entrypoint.
+    /// Compose alias of `run.entrypoint`.
     #[schemars(with = "Option<OrText<Vec<Scalar>>>")]
     pub entrypoint: Option<At<Words>>,
-    /// Compose's name for `run.env`.
+    /// Compose alias of `run.env`.
     #[schemars(with = "Option<Entries<Scalar>>")]
     pub environment: Option<At<Entries<At<String>>>>,
-    /// Compose's name for `health`.
+    /// Compose alias of `health`.
     pub healthcheck: Option<At<Health>>,
-    /// As in Compose: the memory limit, such as 512m.
+    /// Compose key: memory limit.
+    ///
+    /// Example: `512m`
     #[serde(rename = "mem_limit")]
     #[schemars(with = "Option<Scalar>")]
     pub mem_limit: Option<At<String>>,
-    /// As in Compose: `always` or `unless-stopped`. Every service is restarted.
+    /// Compose key: `always` or `unless-stopped`. Services are always restarted.
     pub restart: Option<At<String>>,
-    /// As in Compose: `host`. Every service uses the host's network.
+    /// Compose key: only `host`. All services use the host network.
     #[serde(rename = "network_mode")]
     pub network_mode: Option<At<String>>,
-    /// Ignored with a warning: the container is named quorate-SERVICE.
+    /// Compose key, ignored with a warning. The container is named `quorate-SERVICE`.
     #[serde(rename = "container_name")]
     pub container_name: Option<At<String>>,
 }
 
-/// How Quorate runs a service: exactly one of image, unit and command. In args, command, env and files, {{ name }} stands
-/// for what the cluster knows.
+/// Runtime settings: exactly one of `image`, `unit` and `command`. Variables (`{{ name }}`) are expanded in `args`,
+/// `command`, `env` and `files`.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(extend("oneOf" = [{"required": ["image"]}, {"required": ["unit"]}, {"required": ["command"], "not": {"required": ["image"]}}]))]
 pub(crate) struct Run {
-    /// A container, in the host's network: name@sha256:… from a registry, or an image's id, sha256:….
+    /// Container image, pinned by registry digest or image ID.
+    ///
+    /// Example: `NAME@sha256:…`, `sha256:…`
     pub image: Option<At<String>>,
-    /// What runs the container: `podman` (the default), or `docker`, which the hosts must have.
+    /// With `image`: `podman`, or `docker`, which must already be installed.
+    ///
+    /// Default: `podman`
+    /// Example: `docker`
     #[schemars(with = "Option<Runtime>")]
     pub runtime: Option<At<String>>,
-    /// A file on each host from which the image of that id is loaded.
+    /// With an image ID: archive on each host to load the image from.
+    ///
+    /// Default: none
+    /// Example: `/srv/web.tar`
     pub archive: Option<At<String>>,
-    /// The container's arguments.
+    /// With `image`: the container's arguments.
+    ///
+    /// Default: the image's
+    /// Example: `[--port, 8080]`
     #[schemars(with = "Option<OrText<Vec<Scalar>>>")]
     pub args: Option<At<Words>>,
-    /// The container's volumes, as /on/the/host:/inside, or with :ro behind that.
+    /// With `image`: bind mounts as `HOST:CONTAINER`, with `:ro` if read-only. A missing host path is created, owned by
+    /// `user` if that is numeric.
+    ///
+    /// Default: none
+    /// Example: `["/srv/web:/data"]`
     pub volumes: Option<At<Vec<At<OrText<Volume>>>>>,
-    /// A systemd unit that a package brings.
+    /// Systemd unit installed by a package.
+    ///
+    /// Example: `keystone.service`
     pub unit: Option<At<String>>,
-    /// A program by its absolute path, and its arguments; no shell reads them. With `image`: the same as `args`.
+    /// Absolute path of an executable, and its arguments; no shell is used. With `image`, an alias of `args`.
+    ///
+    /// Example: `[/opt/web/server, 8080]`
     #[schemars(with = "Option<OrText<Vec<Scalar>>>")]
     pub command: Option<At<Words>>,
-    /// Packages of the distribution that are installed first.
+    /// Distribution packages to install first.
+    ///
+    /// Default: none
+    /// Example: `[python3-flask]`
     #[serde(default)]
     pub packages: Vec<At<String>>,
-    /// Its environment; only root and the service can read it.
+    /// Environment variables, with single-line values. Only root and the service can read them.
+    ///
+    /// Default: none
+    /// Example: `{ NODE: "{{ host.name }}" }`
     #[schemars(with = "Option<Entries<Scalar>>")]
     pub env: Option<At<Entries<At<String>>>>,
     /// `env` and `environment`, merged by the checks.
     #[serde(skip)]
     pub variables: BTreeMap<String, At<String>>,
-    /// Files by their absolute paths, with their text.
+    /// Map from absolute path to file content. In a container, the files are mounted read-only.
+    ///
+    /// Default: none
+    /// Example: `{ /etc/web.conf: "debug = 0" }`
     #[serde(default)]
     pub files: BTreeMap<String, At<String>>,
-    /// Secrets of its own, for {{ secret.NAME }}.
+    /// List of the service's secrets.
+    ///
+    /// Default: none
+    /// Example: `[{ name: token }]`
     #[serde(default)]
     pub secrets: Vec<ServiceSecret>,
-    /// The most memory that it may use, in MiB; {{ heapMib }} is three quarters of it.
+    /// Memory limit in MiB, 16 to 16777216. `{{ heapMib }}` is 75% of this limit.
+    ///
+    /// Default: no limit
+    /// Example: `2048`
     #[schemars(range(min = 16, max = 16_777_216))]
     #[serde(default, deserialize_with = "super::forms::mib")]
     pub memory_mib: Option<At<i64>>,
-    /// The account that it runs as. Default for a command: one of its own; for a container: the image's. Of a unit: the
-    /// account that may read its files with secrets.
+    /// The account that it runs as; with `unit`, the account that may read its files with secrets.
+    ///
+    /// Default: `command`: `svc-NAME`; `image`: the image's; `unit`: root
+    /// Example: `keystone`
     #[schemars(with = "Option<Scalar>")]
     pub user: Option<At<String>>,
-    /// The uid and gid of a command's own account. Setting it renumbers an existing account. Default: chosen once for the
-    /// cluster.
+    /// With `command` and without `user`: the uid and gid of `svc-NAME`. Setting it renumbers an existing account.
+    ///
+    /// Default: chosen once for the cluster
+    /// Example: `61000`
+    /// See: docs/services.md#fix-mismatched-service-uids
     #[schemars(range(min = 100, max = 2_147_483_647))]
     pub uid: Option<At<i64>>,
-    /// Such as Asia/Shanghai. Default: the host's.
+    /// Time zone of the service.
+    ///
+    /// Default: the host's
+    /// Example: `Asia/Shanghai`
     pub time_zone: Option<At<String>>,
-    /// Seconds from its start until its health check must pass; 60 unless said otherwise.
+    /// Startup timeout for the health check to pass, 1 to 3000.
+    ///
+    /// Default: `60`
+    /// Example: `300`
     #[schemars(range(min = 1, max = 3000))]
     #[serde(default, deserialize_with = "super::forms::seconds")]
     pub start_seconds: Option<At<i64>>,
-    /// Seconds for which its connections are waited for before it is stopped; 10 unless said otherwise.
+    /// Time to wait for open connections before a stop, 0 to 600.
+    ///
+    /// Default: `10`
+    /// Example: `60`
     #[schemars(range(min = 0, max = 600))]
     #[serde(default, deserialize_with = "super::forms::seconds")]
     pub drain_seconds: Option<At<i64>>,
-    /// A free port at which a new version is started beside the old one, and serves while that is replaced. The server
-    /// must listen at {{ port }}.
+    /// Free port on which a new version runs alongside the old one. The service must listen on `{{ port }}`.
+    ///
+    /// Default: none
+    /// Example: `8081`
+    /// See: docs/services.md#update-with-zero-downtime
     #[schemars(range(min = 1, max = 65535))]
     pub spare_port: Option<At<i64>>,
-    /// Whether it needs the shared storage, and waits for it. A container with a volume there does.
+    /// Makes the service depend on, and wait for, the shared storage.
+    ///
+    /// Default: `true` for a container with a volume there, else `false`
+    /// Example: `true`
+    /// See: docs/storage.md#mount-the-storage-and-use-it-from-a-service
     pub storage: Option<At<bool>>,
-    /// Whether one host alone runs it, and another one takes over. It needs GlusterFS, which keeps a former host away from
-    /// its data.
+    /// Runs a singleton (active-passive) service on one host at a time; requires shared storage.
+    ///
+    /// Default: `false`
+    /// Example: `true`
+    /// See: docs/services.md#run-a-singleton-active-passive-service
     pub once: Option<At<bool>>,
-    /// The same as the service's `ports`.
+    /// Alias of the service's `ports`.
     pub ports: Option<At<Vec<At<OrText<Port>>>>>,
-    /// As in Compose: replaces the image's entrypoint.
+    /// With `image`: replaces the image's entrypoint.
+    ///
+    /// Default: the image's
+    /// Example: `[/bin/web]`
     #[schemars(with = "Option<OrText<Vec<Scalar>>>")]
     pub entrypoint: Option<At<Words>>,
-    /// Compose's name for `run.env`.
+    /// Compose alias of `run.env`.
     #[schemars(with = "Option<Entries<Scalar>>")]
     pub environment: Option<At<Entries<At<String>>>>,
-    /// Compose's name for `health`.
+    /// Compose alias of `health`.
     pub healthcheck: Option<At<Health>>,
-    /// As in Compose: the memory limit, such as 512m.
+    /// Compose key: memory limit.
+    ///
+    /// Example: `512m`
     #[serde(rename = "mem_limit")]
     #[schemars(with = "Option<Scalar>")]
     pub mem_limit: Option<At<String>>,
-    /// As in Compose: `always` or `unless-stopped`. Every service is restarted.
+    /// Compose key: `always` or `unless-stopped`. Services are always restarted.
     pub restart: Option<At<String>>,
-    /// As in Compose: `host`. Every service uses the host's network.
+    /// Compose key: only `host`. All services use the host network.
     #[serde(rename = "network_mode")]
     pub network_mode: Option<At<String>>,
-    /// Ignored with a warning: the container is named quorate-SERVICE.
+    /// Compose key, ignored with a warning. The container is named `quorate-SERVICE`.
     #[serde(rename = "container_name")]
     pub container_name: Option<At<String>>,
 }
@@ -180,13 +284,13 @@ pub(crate) struct Run {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Port {
-    /// The port on which the service listens.
+    /// Port on which the service listens.
     #[schemars(with = "Scalar")]
     pub target: String,
     /// Must equal `target`.
     #[schemars(with = "Option<Scalar>")]
     pub published: Option<String>,
-    /// Only `tcp`.
+    /// Only `tcp` is supported.
     pub protocol: Option<String>,
 }
 
@@ -194,14 +298,16 @@ pub(crate) struct Port {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Volume {
-    /// Only `bind`.
+    /// Only `bind` is supported.
     #[serde(rename = "type")]
     pub kind: Option<String>,
-    /// An absolute path on the host.
+    /// Absolute path on the host.
     pub source: Option<String>,
-    /// The path in the container.
+    /// Path in the container.
     pub target: String,
-    /// Whether it is mounted read-only.
+    /// Mounts the volume read-only.
+    ///
+    /// Default: `false`
     #[serde(default)]
     pub read_only: bool,
 }
@@ -210,9 +316,9 @@ pub(crate) struct Volume {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct ServiceAccount {
-    /// Its name.
+    /// Registry user name.
     pub user: At<String>,
-    /// Where its password comes from.
+    /// Source of the registry password.
     pub password_from: At<SecretSource>,
 }
 
@@ -220,72 +326,111 @@ pub(crate) struct ServiceAccount {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct ServiceSecret {
-    /// Its name in {{ secret.NAME }}.
+    /// Its name in `{{ secret.NAME }}`.
+    ///
+    /// Example: `token`
     pub name: At<String>,
-    /// Where it comes from; generated once for the cluster unless said otherwise.
+    /// Source of the value.
+    ///
+    /// Default: generated once
+    /// Example: `{ env: TOKEN }`
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
     #[serde(default, deserialize_with = "Hidden::there")]
     pub password: Option<At<Hidden>>,
 }
 
-/// A health check: a page, a port or a command. It must end within a second.
+/// An HTTP, TCP or command health check. It must finish within one second.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Health {
-    /// The path of a page that answers with a status below 400.
+    /// HTTP path that must return a status below 400.
+    ///
+    /// Example: `/ping`
     pub http: Option<At<String>>,
-    /// The port of that page, or by itself a port that accepts a connection. Default: the service's first.
+    /// Port for `http`; without `http`, a TCP connection check.
+    ///
+    /// Default: the service's first port
+    /// Example: `8081`
     #[schemars(range(min = 1, max = 65535))]
     pub port: Option<At<i64>>,
-    /// A program on the host and its arguments, which ends with 0. It runs without privileges, twice a second.
+    /// Executable on the host, and its arguments. It runs as the user `quorate` and must exit with 0. It runs twice per
+    /// second.
+    ///
+    /// Example: `[/opt/web/check]`
     #[schemars(with = "Option<OrText<Vec<Scalar>>>")]
     pub command: Option<At<Words>>,
-    /// Compose's name for `command`: [CMD, …], [CMD-SHELL, …] or a string.
+    /// Compose alias of `command`: `[CMD, …]`, `[CMD-SHELL, …]` or a string.
     #[schemars(with = "Option<OrText<Vec<Scalar>>>")]
     pub test: Option<At<Words>>,
-    /// As in Compose: extends `run.startSeconds` by this duration.
+    /// Compose key: duration added to `run.startSeconds`.
     #[serde(rename = "start_period")]
     pub start_period: Option<At<String>>,
-    /// Ignored with a warning: the timing of checks is fixed.
+    /// Compose key, ignored with a warning. Health check timing is fixed.
     #[schemars(with = "Option<Scalar>")]
     pub interval: Option<At<String>>,
-    /// Ignored with a warning: the timing of checks is fixed.
+    /// Compose key, ignored with a warning. Health check timing is fixed.
     #[schemars(with = "Option<Scalar>")]
     pub timeout: Option<At<String>>,
-    /// Ignored with a warning: the timing of checks is fixed.
+    /// Compose key, ignored with a warning. Health check timing is fixed.
     #[schemars(with = "Option<Scalar>")]
     pub retries: Option<At<String>>,
 }
 
-/// What an endpoint passes on to a service.
+/// A gateway route from an endpoint to a service.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Route {
-    /// The endpoint's name; platform unless said otherwise.
+    /// Endpoint that clients connect to; not a database endpoint or one assigned to the platform.
+    ///
+    /// Default: `platform`
+    /// Example: `control`
     pub endpoint: Option<At<String>>,
     /// The port at which the service listens.
+    ///
+    /// Example: `8080`
     #[schemars(range(min = 1, max = 65535))]
     pub port: At<i64>,
-    /// `http` (the default), `websocket` or `tcp`.
+    /// `http`, `websocket` or `tcp`; `tcp` not at a port with TLS.
+    ///
+    /// Default: `http`
+    /// Example: `websocket`
     #[schemars(with = "Option<Protocol>")]
     pub protocol: Option<At<String>>,
-    /// The port of the endpoint. Default for tcp: the same as the service's; otherwise all that tcp leaves.
+    /// One of the endpoint's `ports`.
+    ///
+    /// Default: `tcp`: same as `port`; otherwise all ports without a `tcp` route
+    /// Example: `6443`
     #[schemars(range(min = 1, max = 65535))]
     pub at: Option<At<i64>>,
-    /// Names that clients ask for, such as a.example.com or "*.example.com". Default: any.
+    /// Host names to match; not with `tcp`.
+    ///
+    /// Default: any
+    /// Example: `[a.example.com, "*.example.com"]`
     pub hosts: Option<At<Vec<At<String>>>>,
-    /// This path and those below it. Default: all.
+    /// Path prefix to match, forwarded unchanged; not with `tcp`.
+    ///
+    /// Default: all
+    /// Example: `/api`
     pub path: Option<At<String>>,
-    /// Seconds for which a server or a WebSocket may be silent; 900 unless said otherwise.
+    /// Idle timeout for a backend or a WebSocket, 1 to 604800.
+    ///
+    /// Default: `900`
+    /// Example: `3600`
     #[schemars(range(min = 1, max = 604_800))]
     #[serde(default, deserialize_with = "super::forms::seconds")]
     pub timeout_seconds: Option<At<i64>>,
-    /// Requests that announce a longer body are refused, in MiB. Default: none is.
+    /// Maximum declared request body size, 1 to 1048576. Larger requests get status 413; not with `tcp`.
+    ///
+    /// Default: no limit
+    /// Example: `100`
     #[schemars(range(min = 1, max = 1_048_576))]
     #[serde(default, deserialize_with = "super::forms::mib")]
     pub max_body_mib: Option<At<i64>>,
-    /// Whether a client stays with one server, by its address.
+    /// Session affinity by client address.
+    ///
+    /// Default: `false`
+    /// Example: `true`
     #[serde(default)]
     pub sticky: bool,
 }

@@ -7,37 +7,56 @@ use super::FilesBackup;
 use crate::types::Role;
 use crate::yaml::At;
 
-/// Where shared files are kept: exactly one of glusterfs, nfs and external.
+/// Shared file storage: exactly one of `glusterfs`, `nfs` and `external`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(extend("oneOf" = [{"required": ["glusterfs"]}, {"required": ["nfs"]}, {"required": ["external"]}]))]
 pub(crate) struct Storage {
-    /// GlusterFS on all hosts with the role storage, two or more.
+    /// GlusterFS on all storage hosts; requires at least two.
     pub glusterfs: Option<At<Glusterfs>>,
-    /// One NFS server on the only host with the role storage. Survives nothing. Deployed by a later version.
+    /// One NFS server on the only storage host; tolerates no failure. Only for `survive`; `apply` rejects it.
+    ///
+    /// Example: `{}`
     pub nfs: Option<At<Nfs>>,
-    /// Storage that somebody else keeps.
+    /// Externally managed NFS server or NAS.
     pub external: Option<At<ExternalStorage>>,
-    /// Where hosts see the files of GlusterFS or of an export. Default: /grdata on control and compute hosts with Rainbond,
-    /// otherwise /shared on the storage hosts, or an export on all hosts. With platform.storageClass, on all nodes too.
+    /// Mount points of the shared storage.
+    ///
+    /// Default: Rainbond: `/grdata` on control and compute hosts. Otherwise `/shared` on the storage hosts, or on all
+    /// hosts for an external export
     pub mounts: Option<At<Vec<Mount>>>,
-    /// Backups of the shared files: true, to where database.backup or platform.backup says; without those, where they go. A
-    /// host that makes them must mount the files.
+    /// `true` backs up the shared files to the destination of `database.backup` or `platform.backup`. If neither is
+    /// set, specify `to`, `schedule` and `keep` as in `database.backup`. A directory's `host` must be a control host.
+    /// The backup host must mount the storage.
+    ///
+    /// Default: `false`
+    /// Example: `true`
+    /// See: docs/backups.md#back-up-and-restore-shared-files
     pub backup: Option<At<FilesBackup>>,
-    /// An NFS server in front of GlusterFS, which moves with its address: for containers and Kubernetes.
+    /// NFSv4 export of the GlusterFS directory `nfs`, which fails over with its virtual IP.
+    ///
+    /// Default: none
     pub export: Option<At<OwnExport>>,
 }
 
-/// The directory nfs of the shared storage, by NFS 4.
+/// An NFSv4 export of the `nfs` directory of the shared storage.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct OwnExport {
-    /// An unused address, at which clients mount it.
+    /// The address of the NFS export of GlusterFS.
+    ///
+    /// Example: `10.88.0.106`
+    /// See: docs/storage.md#export-the-volume-over-nfs
     pub vip: At<String>,
-    /// Hosts that may serve it, all of which mount the storage. Default: the storage hosts that do, or else the first three.
+    /// Hosts that may serve the export; they must mount the storage.
+    ///
+    /// Default: storage hosts with a mount, otherwise the first three hosts with one
+    /// Example: `[node1, node2]`
     pub hosts: Option<At<Vec<At<String>>>>,
-    /// Who may mount it, as root too: roles, addresses and networks. Default: the roles control, compute and build, and with
-    /// Rainbond gateway.
+    /// Allowed clients: roles, addresses, networks. Clients have root access.
+    ///
+    /// Default: `control`, `compute`, `build`; with Rainbond `gateway` too
+    /// Example: `[compute, 10.1.0.0/24]`
     pub clients: Option<At<Vec<At<String>>>>,
 }
 
@@ -45,44 +64,76 @@ pub(crate) struct OwnExport {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Glusterfs {
-    /// On how many hosts each file is kept; the number of storage hosts must be a multiple. Default: 3 where that fits,
-    /// otherwise 2.
+    /// Copies of each file, 2 to 9. The number of storage hosts must be a multiple of it.
+    ///
+    /// Default: `3` if possible, otherwise `2`
+    /// Example: `2`
     #[schemars(range(min = 2, max = 9))]
     pub replicas: Option<At<i64>>,
-    /// With two replicas: for each pair of storage hosts a further host, which keeps no content and decides which copy is
-    /// current. Chosen by Quorate unless said otherwise. An empty list does without, at the risk of a split-brain.
+    /// With two replicas: one arbiter host per pair. `[]` disables arbiters and risks split-brain.
+    ///
+    /// Default: chosen by Quorate
+    /// Example: `[node3]`
+    /// See: docs/storage.md#choose-the-replica-count
     pub arbiters: Option<At<Vec<At<String>>>>,
-    /// Where each host keeps its brick, on a filesystem of its own; /srv/glusterfs unless said otherwise.
+    /// Brick directory on each host.
+    ///
+    /// Default: `/srv/glusterfs`
+    /// Example: `/data/gluster`
     pub directory: Option<At<String>>,
-    /// Whether the copies may lie on the disk of the system or of the database, and fill it.
+    /// Allows bricks on the system or database disk.
+    ///
+    /// Default: `false`
+    /// Example: `true`
     pub system_disk: Option<At<bool>>,
-    /// Whether hosts prove who they are and encrypt what they send; they do unless said otherwise.
+    /// Enables mutual TLS.
+    ///
+    /// Default: `true`
+    /// Example: `false`
+    /// See: docs/storage.md#control-access-to-the-bricks
     pub tls: Option<At<bool>>,
 }
 
-/// Somebody else's NFS server or NAS.
+/// An externally managed NFS server or NAS.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct ExternalStorage {
-    /// Its address or name.
+    /// Name or address of the storage server.
+    ///
+    /// Example: `nas.example.com`
     pub address: At<String>,
-    /// The directory that it exports, such as /data. With it the server is checked, mounted and watched; without, it is
-    /// only calculated with.
+    /// Exported NFS directory, which Quorate checks, mounts and monitors.
+    ///
+    /// Default: none: the server is used only in calculations
+    /// Example: `/data`
+    /// See: docs/storage.md#use-an-existing-nfs-server
     pub export: Option<At<String>>,
-    /// Of NFS: 3, 4.0, 4.1 or 4.2; the latest of version 4 that the server has unless said otherwise.
+    /// NFS version: `3`, `4.0`, `4.1`, `4.2`.
+    ///
+    /// Default: `4`: the latest minor version that the server supports
+    /// Example: `3`
     #[schemars(extend("type" = ["string", "number", "null"]))]
     pub version: Option<At<String>>,
-    /// Further options of the mount, such as noresvport or rsize=1048576.
+    /// Additional mount options: `noac`, `noresvport`, `resvport`, and with a value `actimeo`, `lookupcache`,
+    /// `mountport`, `nconnect`, `port`, `retrans`, `rsize`, `timeo`, `wsize`.
+    ///
+    /// Default: none
+    /// Example: `[noresvport]`
     pub options: Option<At<Vec<At<String>>>>,
 }
 
-/// A place at which hosts see the shared files.
+/// A mount point of the shared storage.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Mount {
-    /// An empty directory, or none yet, such as /grdata.
+    /// Mount point, with `glusterfs` or `external.export`; one per host. The directory must be empty or absent.
+    ///
+    /// Example: `/srv/files`
     pub path: At<String>,
-    /// On the hosts with one of these roles; on all unless said otherwise.
+    /// Roles of the hosts that use this mount.
+    ///
+    /// Default: all hosts
+    /// Example: `[control, compute]`
     #[schemars(with = "Option<Vec<Role>>")]
     pub roles: Option<At<Vec<At<String>>>>,
 }

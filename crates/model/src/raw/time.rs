@@ -9,8 +9,10 @@ use crate::yaml::At;
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Time {
-    /// NTP servers outside the cluster that the control hosts follow, by name or address. Without any, or while none
-    /// answers, they keep the time among themselves.
+    /// Upstream NTP servers of the control hosts. If none responds, the control hosts synchronise with each other.
+    ///
+    /// Default: none
+    /// Example: `[ntp.example.com]`
     #[serde(default)]
     pub servers: Vec<At<String>>,
 }
