@@ -54,7 +54,7 @@ pub(crate) fn mask_arguments(problems: &mut [Problem], text: &str) {
     // What is nearly a variable's name is no secret.
     let slip =
         |p: &Problem| p.code == crate::codes::UNKNOWN_VARIABLE.id && p.args.get("nearest").is_some_and(|n| n != "none");
-    for problem in problems.iter_mut().filter(|problem| !slip(problem)) {
+    for problem in problems.iter_mut().filter(|problem| !slip(problem) && !is_about_container_option(problem)) {
         let near = |text: &'_ str| {
             let from = text.floor_char_boundary(problem.span.offset);
             text[from..text.floor_char_boundary(from + NEAR)].to_owned()
@@ -69,6 +69,17 @@ pub(crate) fn mask_arguments(problems: &mut [Problem], text: &str) {
             "***".clone_into(value);
         }
     }
+}
+
+/// A `docker run` line is hidden from its first password onwards, but its options, ports, volumes and image are no secrets.
+fn is_about_container_option(problem: &Problem) -> bool {
+    use crate::codes::{BAD_VALUE, COMPOSE_KEY, COMPOSE_VALUE, PORT_MAPPING};
+    if problem.code != BAD_VALUE.id {
+        return [COMPOSE_KEY.id, COMPOSE_VALUE.id, PORT_MAPPING.id].contains(&problem.code);
+    }
+    // A bare word in place of the image may be the rest of an unquoted password.
+    problem.args.get("what").is_some_and(|what| what == "image" || what == "volume")
+        && problem.args.get("value").is_some_and(|value| value.contains([':', '/']) && !value.contains(['@', '=', ' ']))
 }
 
 fn mask(text: &str) -> String {

@@ -228,8 +228,19 @@ fn wrong_type(expected: &str, place: Span, text: &str) -> Problem {
         "other"
     };
     let written = text.get(place.offset..place.offset + place.len).unwrap_or_default().trim();
-    let meant = meant(kind, written).unwrap_or_else(|| "none".to_owned());
+    let before = text.get(..place.offset).unwrap_or_default();
+    let meant = meant(kind, written).unwrap_or_else(|| hint_for_key(kind, before).to_owned());
     codes::WRONG_TYPE.at(place).arg("expected", kind).arg("meant", meant)
+}
+
+/// Selects the hint for keys that other tools write in a different shape. `before` is the text up to the value.
+fn hint_for_key(kind: &str, before: &str) -> &'static str {
+    let key = before.rsplit([' ', '\r', '\n', '{', ',']).find_map(|word| word.strip_suffix(':'));
+    match (kind, key) {
+        ("mapping", Some("registryMirrors")) => "mirrors",
+        ("text", Some("env" | "environment")) if before.trim_end().ends_with(['-', '[', ',']) => "assignment",
+        _ => "none",
+    }
 }
 
 /// The value as it should be written, where what was written leaves no doubt. Repeats words of a list, and digits: no

@@ -135,7 +135,7 @@ fn s3(raw: &raw::BackupS3, found: &mut Findings) -> Option<BackupTo> {
         bucket: bucket.clone(),
         prefix,
         region: raw.region.as_ref().map_or_else(|| REGION.to_owned(), |r| r.value.clone()),
-        proxy: super::http_proxy::check(raw.proxy.as_ref(), found),
+        proxy: super::http_proxy::check("backup.to.s3.proxy", raw.proxy.as_ref(), found),
         access_key_from: ssh::secret(&raw.access_key_from, found)?,
         secret_key_from: ssh::secret(&raw.secret_key_from, found)?,
     })

@@ -5,11 +5,12 @@ use super::kubernetes::{is_proxy, without_password};
 use crate::codes;
 use crate::yaml::At;
 
-pub(super) fn check(at: Option<&At<String>>, found: &mut Findings) -> Option<String> {
+pub(super) fn check(key: &str, at: Option<&At<String>>, found: &mut Findings) -> Option<String> {
     let at = at?;
     let url = at.value.trim().trim_end_matches('/');
     if !is_proxy(url) {
         found.add(codes::BAD_HTTP_PROXY.at(at.span).arg("value", without_password(url)));
     }
+    super::misread::loopback(key, url, found);
     Some(url.to_owned())
 }

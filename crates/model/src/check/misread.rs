@@ -1,6 +1,7 @@
 //! Warnings for input that is valid but probably does not do what its author expects. They name keys and never quote a
 //! value that could be a secret.
 
+use std::net::Ipv4Addr;
 use std::path::Path;
 
 use super::services::made_of;
@@ -29,6 +30,14 @@ const NOT_HTTP: [i64; 11] = [22, 443, 1883, 3306, 5432, 5672, 6379, 6443, 8443, 
 
 pub(super) fn check(spec: &raw::Spec, found: &mut Findings) {
     roles(spec, found);
+    if let Some(At { value: platform, .. }) = &spec.platform {
+        if let Some(at) = &platform.proxy {
+            loopback("platform.proxy", &at.value, found);
+        }
+        for (registry, at) in platform.registry_mirrors.iter().flat_map(|at| &at.value) {
+            loopback(&format!("platform.registryMirrors[{registry}]"), &at.value, found);
+        }
+    }
     if let Some(email) = spec.notify.as_ref().and_then(|at| at.value.email.as_ref()) {
         mail(email, found);
     }
@@ -58,6 +67,15 @@ fn roles(spec: &raw::Spec, found: &mut Findings) {
         if assigned && !of_services.any(|at| at.value == role) {
             found.warn("role-unused", &[("role", role)]);
         }
+    }
+}
+
+/// Warns about a URL that the hosts connect to, but that probably refers to the operator's machine.
+pub(super) fn loopback(key: &str, url: &str, found: &mut Findings) {
+    let host = url.split_once("://").and_then(|(_, rest)| rest.split([':', '/']).next()).unwrap_or_default();
+    let is_local = host.parse::<Ipv4Addr>().is_ok_and(|address| address.is_loopback() || address.is_unspecified());
+    if is_local || host.eq_ignore_ascii_case("localhost") {
+        found.warn("loopback", &[("key", key), ("host", host)]);
     }
 }
 
@@ -120,6 +138,9 @@ fn run(service: &str, run: &raw::Run, found: &mut Findings) {
             found.warn("secret-unused", &[("service", service), ("name", name)]);
         }
     }
+    if run.uid.as_ref().is_some_and(|at| matches!(at.value, 65534 | 65535)) {
+        found.warn("uid-reserved", &[("key", &key("uid"))]);
+    }
     if run.container_name.as_ref().is_some_and(|at| at.value != format!("quorate-{service}")) {
         found.warn("container-name", &[("service", service)]);
     }
@@ -154,7 +175,9 @@ fn arguments(key: &str, words: &[At<String>], found: &mut Findings) {
         let (name, value) = word.split_once('=').unwrap_or((word, next.unwrap_or_default()));
         let is_option = name.starts_with('-');
         kinds.extend(literal(word).or_else(|| literal(word.split_once('=').filter(|_| is_option)?.1)));
-        kinds.extend((is_shell_operator(word) || (word.starts_with('/') && word.contains("*."))).then_some("shell"));
+        // A word split from a command string has an empty span. An operator there was quoted on purpose.
+        let operator = is_shell_operator(word) && words[place].span.len > 0;
+        kinds.extend((operator || (word.starts_with('/') && word.contains("*."))).then_some("shell"));
         let spaced = name.split("{{").next().is_some_and(|name| name.contains(' '));
         kinds.extend((is_option && spaced).then_some("one-word"));
         kinds.extend((has_url_password(word) || (is_option && is_plain_secret(name, value))).then_some("plain-secret"));

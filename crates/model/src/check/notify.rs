@@ -27,7 +27,7 @@ pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
     }
     channels.extend(raw.email.as_ref().map(|raw| Channel::Email(email(raw, found))));
     let word = |chinese| if chinese { "zh-CN" } else { "en" };
-    let proxy = super::http_proxy::check(raw.proxy.as_ref(), found);
+    let proxy = super::http_proxy::check("notify.proxy", raw.proxy.as_ref(), found);
     Notify {
         chinese: database::choice("language", raw.language.as_ref(), &[false, true], word, found),
         proxy,

@@ -18,6 +18,7 @@ fn pasted_forms_equal_the_native_ones() {
             "run: { unit: a, env: { A: '1.10', B: 'yes', C: '007', D: a$b } }",
         ),
         (r#"command: '/a -n {{ host.name }} "b c" #d'"#, "run: { command: [/a, -n, '{{ host.name }}', b c, '#d'] }"),
+        (r#"command: /a ';' "|" \; '>b'"#, "run: { command: [/a, ';', '|', ';', '>b'] }"),
         ("run: { command: [/a, 1.10, no] }", "run: { command: [/a, '1.10', 'no'] }"),
         (
             "image: IMAGE, command: serve -v, mem_limit: 1.5g, restart: always, network_mode: host",
@@ -68,6 +69,11 @@ fn unclear_forms_are_refused_with_advice() {
         ("image: IMAGE, depends_on: [db]", "compose-key advice=order key=depends_on"),
         ("command: docker run --privileged IMAGE", "compose-key advice=other key=--privileged"),
         ("command: /a > /b", "compose-value what=shell"),
+        ("command: /a ';' >'/b'", "compose-value what=shell"),
+        ("command: 'docker run -e PASSWORD=hunter2 redis:7'", "bad-value value=redis:7 what=image"),
+        ("command: 'docker run -e PASSWORD=my hunter2 redis:7'", "bad-value value=*** what=image"),
+        ("command: 'docker run -e PASSWORD=hunter2 -p 80:8080 IMAGE'", "port-mapping inner=8080 outer=80"),
+        ("image: IMAGE, environment: [A=b, { C: d }]", "wrong-type expected=text meant=assignment"),
         ("command: /a 'b", "compose-value what=quote"),
         ("run: { unit: a, startSeconds: soon }", "wrong-type expected=number meant=none"),
         ("run: { unit: a, uid: 900 }", "key-needs key=uid needed=command"),
@@ -77,6 +83,8 @@ fn unclear_forms_are_refused_with_advice() {
         let found = findings(&file(keys));
         assert!(matches!(&found[..], [one] if one.starts_with("16:") && one.ends_with(expected)), "{keys}: {found:?}");
     }
+    let mirrors = format!("{BASE}  platform: {{kind: kubernetes, registryMirrors: [a]}}\n");
+    assert_eq!(findings(&mirrors), ["15:49 wrong-type expected=mapping meant=mirrors"]);
     let without_hyphen = format!("{BASE}  services:\n    name: web\n");
     assert_eq!(findings(&without_hyphen), ["16:11 wrong-type expected=list meant=none"]);
     let found = findings(&BASE.replace("galera: {}", "galera: {}, timeZone: Asia/Beijing"));

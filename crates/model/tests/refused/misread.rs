@@ -38,6 +38,8 @@ fn suspicious_values_under_run_are_reported() {
         ("command: [/a, --port, $PORT]", "variable"),
         ("command: [/a, --data=~/a]", "variable"),
         ("command: [/a, '>', /b]", "shell"),
+        ("command: /a ';'", ""),
+        ("command: [/a], uid: 65534", "uid-reserved"),
         ("command: [/a, --port 81]", "one-word"),
         ("command: [/a, --peers=b,c]", "comma"),
         ("command: [/a, --requirepass, hunter2]", "plain-secret"),
@@ -59,6 +61,8 @@ fn suspicious_values_under_run_are_reported() {
 
 #[test]
 fn suspicious_values_elsewhere_are_reported() {
+    let proxy =
+        |host| format!("{BASE}  notify: {{ proxy: 'http://{host}:3128', webhook: {{ urlFrom: {{ env: A }} }} }}\n");
     let mail = |keys| format!("{BASE}  notify: {{ email: {{ server: a.cn, from: a@a.cn, to: [b@a.cn], {keys} }} }}\n");
     for (text, expected) in [
         (file("health: { command: ['/usr/bin/curl -f localhost:81'] }"), "one-word"),
@@ -66,6 +70,9 @@ fn suspicious_values_elsewhere_are_reported() {
         (file("publish: [{ port: 81, hosts: [node1, node2] }]"), "route-hosts"),
         (file("publish: [{ port: 6379 }]"), "route-protocol"),
         (BASE.replace("database]", "database, storage]"), "role-unused"),
+        (proxy("127.0.0.1"), "loopback"),
+        (proxy("localhost"), "loopback"),
+        (proxy("10.88.0.1"), ""),
         (mail("user: a"), "mail-user"),
         (mail("port: 465, tls: starttls"), "mail-port"),
     ] {

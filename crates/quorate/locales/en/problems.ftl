@@ -83,12 +83,18 @@ problem-wrong-type = { $expected ->
     }
     .reason = The value is missing or has a different type.
     .hint = { $expected ->
-        [mapping] Use {"{ key: value }"}, or the keys indented on the lines below.
+        [mapping] { $meant ->
+            [mirrors] Map each registry to its mirror: {"{ docker.io: 'https://mirror.example.com' }"}.
+           *[other] Use {"{ key: value }"}, or the keys indented on the lines below.
+        }
         [list] { $meant ->
             [none] Use [one, two], or one entry per line, each after a hyphen.
            *[other] Use { $meant }: a list is written in brackets, even if it has a single entry.
         }
-        [text] Use one value; quote it if it contains : or # or begins with a special character.
+        [text] { $meant ->
+            [assignment] Write `- NAME=value` in a list, or `NAME: value` without the hyphen. Quote an entry that contains a colon followed by a space.
+           *[other] Use one value; quote it if it contains : or # or begins with a special character.
+        }
         [number] { $meant ->
             [none] Use digits only, without unit or quotes.
            *[other] Use { $meant }: leading zeros are not allowed.
@@ -900,6 +906,7 @@ problem-one-of = `{ $key }` takes one of these keys: { $keys }.
     .hint = Set exactly one of them.
 
 problem-bad-value = { $what ->
+        [image] Invalid image reference `{ $value }`.
         [line] The value of `{ $value }` has a line break or another control character.
        *[other] Invalid value `{ $value }`.
     }

@@ -83,12 +83,18 @@ problem-wrong-type = { $expected ->
     }
     .reason = 值缺失或类型不符。
     .hint = { $expected ->
-        [mapping] 请写成 {"{ 键: 值 }"}，或在下面各行缩进写出各个键。
+        [mapping] { $meant ->
+            [mirrors] 请为每个镜像仓库指定镜像站：{"{ docker.io: 'https://mirror.example.com' }"}。
+           *[other] 请写成 {"{ 键: 值 }"}，或在下面各行缩进写出各个键。
+        }
         [list] { $meant ->
             [none] 请写成 [one, two]，或每行一项、以连字符开头。
            *[other] 请写成 { $meant }：列表要放在方括号里，只有一项时也一样。
         }
-        [text] 请只写一个值；含有 : 或 #，或以特殊字符开头时请加引号。
+        [text] { $meant ->
+            [assignment] 请在列表中写 `- NAME=value`，或去掉连字符写 `NAME: value`。含有冒号加空格的列表项需要加引号。
+           *[other] 请只写一个值；含有 : 或 #，或以特殊字符开头时请加引号。
+        }
         [number] { $meant ->
             [none] 请只写数字，不带单位和引号。
            *[other] 请写成 { $meant }：数字不以零开头。
@@ -900,6 +906,7 @@ problem-one-of = `{ $key }` 只能使用这些键中的一个：{ $keys }。
     .hint = 请只写其中一个。
 
 problem-bad-value = { $what ->
+        [image] 镜像引用 `{ $value }` 无效。
         [line] `{ $value }` 的值含有换行或其他控制字符。
        *[other] 值 `{ $value }` 无效。
     }

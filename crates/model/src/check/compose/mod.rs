@@ -75,16 +75,24 @@ fn split(line: &str, span: Span) -> Option<Vec<At<String>>> {
     Some(words.into_iter().map(word).collect())
 }
 
+fn has_unquoted_operator(line: &str, span: Span) -> bool {
+    // Splitting removes quotes and backslashes, so each one leaves a mark that no operator starts with.
+    let escapes = line.replace("\\\n", "").replace(r"\\", "_").replace('\\', r"_\");
+    let marked = escapes.replace('\'', "'_").replace('"', "\"_");
+    split(&marked, span).is_some_and(|words| words.iter().any(|word| is_shell_operator(&word.value)))
+}
+
 fn words(at: At<Words>, found: &mut Findings) -> Vec<At<String>> {
     let line = match at.value {
         OrText::Full(list) => return list,
         OrText::Text(line) => line,
     };
     // YAML has joined the lines of a command that was continued with backslashes.
-    let list = split(&line.replace(" \\ ", " "), at.span);
+    let line = line.replace(" \\ ", " ");
+    let list = split(&line, at.span);
     match &list {
         None => unsupported("quote", at.span, found),
-        Some(list) if list.iter().any(|word| is_shell_operator(&word.value)) => unsupported("shell", at.span, found),
+        Some(_) if has_unquoted_operator(&line, at.span) => unsupported("shell", at.span, found),
         Some(_) => {}
     }
     list.unwrap_or_default()
