@@ -89,7 +89,7 @@ class FieldReference:
         parts = parse_description(node["description"])
         if self.translations is None:
             for page in re.findall(r"docs/(\S+)", parts.get("see", "")):
-                parts["text"] += f" See [{page.split('#')[-1].replace('-', ' ')}]({page})."
+                parts["text"] += f" [Details]({page})."
             return parts
         translated = self.translations.get(name, {}).get(key, {})
         # A literal default is not translated, so that it cannot differ between the languages.

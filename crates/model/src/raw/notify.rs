@@ -80,7 +80,7 @@ pub(crate) struct Email {
     /// Default: 587, 465 or 25, depending on `tls`
     #[schemars(range(min = 1, max = 65535))]
     pub port: Option<At<i64>>,
-    /// `starttls`, `implicit`, or `none` for a relay without a password.
+    /// TLS mode. Use `none` only for a relay without a password.
     ///
     /// Default: `starttls`; at port 465 `implicit`
     /// Example: `implicit`

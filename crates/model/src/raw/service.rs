@@ -22,7 +22,7 @@ pub(crate) struct Service {
     /// Example: `console`
     #[serde(default)]
     pub name: At<String>,
-    /// Hosts that it runs on.
+    /// Hosts that run the service.
     ///
     /// Example: `[node1, node2]`
     #[schemars(with = "Option<Vec<String>>", length(min = 1))]
@@ -200,7 +200,7 @@ pub(crate) struct Run {
     #[schemars(range(min = 16, max = 16_777_216))]
     #[serde(default, deserialize_with = "super::forms::mib")]
     pub memory_mib: Option<At<i64>>,
-    /// The account that it runs as; with `unit`, the account that may read its files with secrets.
+    /// Account that runs the service; with `unit`, the account that may read its files with secrets.
     ///
     /// Default: `command`: `svc-NAME`; `image`: the image's; `unit`: root
     /// Example: `keystone`
@@ -326,7 +326,7 @@ pub(crate) struct ServiceAccount {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct ServiceSecret {
-    /// Its name in `{{ secret.NAME }}`.
+    /// Name of the secret in `{{ secret.NAME }}`.
     ///
     /// Example: `token`
     pub name: At<String>,
@@ -391,7 +391,7 @@ pub(crate) struct Route {
     /// Example: `8080`
     #[schemars(range(min = 1, max = 65535))]
     pub port: At<i64>,
-    /// `http`, `websocket` or `tcp`; `tcp` not at a port with TLS.
+    /// Protocol of the route. `tcp` cannot use a TLS port.
     ///
     /// Default: `http`
     /// Example: `websocket`
