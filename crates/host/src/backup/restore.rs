@@ -13,6 +13,7 @@ use super::progress::{self, Counted};
 use super::scratch::Scratch;
 use super::{check, contents, leftovers, live, load, replay, safety, ship, take, whose};
 use crate::error::Error;
+use crate::mariadb::time_zone;
 
 /// A trial applies what was logged since the backup began, but no more than so many logs, of 128 MiB each: it is there
 /// to see that they fit, and a backup that is tried late may have a long tail.
@@ -142,6 +143,11 @@ fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
         reached_s: reached.reached_s,
         checked: checked.tables,
         saved_as: saved.as_ref().map(|s| s.name.to_string()),
+        other_time_zone: listed
+            .record
+            .time_zone
+            .clone()
+            .filter(|zone| time_zone::pinned().is_some_and(|own| time_zone::differ(zone, &own))),
         ..Restored::default()
     };
     if let Some((asked, lead)) = &asked {

@@ -23,6 +23,7 @@ restore-ended = { $schema } is in the live database: completed an earlier restor
 restore-open-to = accounts with access: { $accounts }
 restore-events-off = these events stay disabled, because the backup does not record whether they were enabled: { $events }. To enable one: ALTER EVENT … ENABLE
 restore-left-out = skipped views that already referred to missing objects in the backup: { $views }
+restore-time-zone = the backup was created in the time zone { $zone }, but this database uses another zone. DATETIME values are not converted. To use the original zone, set `database.timeZone` to { $zone } and run `quorate apply`
 restore-kept = the replaced data is kept as { $schema }: it could not be verified as backed up, or could not be dropped. The next restore that loads data retries the cleanup
 note-switchover-while-loading = a switchover would interrupt the running restore of { $what }. Wait for it to finish
 backup-stage-lead = waiting to catch up and become the primary

@@ -23,6 +23,7 @@ restore-ended = { $schema } 已在线上数据库中：此命令上次已导入�
 restore-open-to = 以下账号可以使用它：{ $accounts }
 restore-events-off = 备份没有说明以下事件原来是否启用，因此保持停用：{ $events }。如需启用：ALTER EVENT … ENABLE
 restore-left-out = 以下视图引用了不存在的内容（备份中即如此），未导入：{ $views }
+restore-time-zone = 备份创建时的时区是 { $zone }，但当前数据库使用其他时区。DATETIME 值不会转换。如需使用原时区，请将 `database.timeZone` 设为 { $zone } 并运行 `quorate apply`
 restore-kept = 被取代的数据仍在数据库中，名为 { $schema }：无法确认其已备份，或删除失败。下一次导入数据的恢复会再次尝试
 backup-stage-lead = 等待追上进度并成为主库
 backup-stage-change = 正在替换线上的表

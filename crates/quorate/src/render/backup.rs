@@ -205,6 +205,9 @@ pub fn restored(restored: &Restored, texts: &Texts) {
     if !restored.left_out.is_empty() {
         println!("{WARN}!{WARN:#} {}", texts.get("restore-left-out", &[("views", restored.left_out.join(", "))]));
     }
+    if let Some(zone) = &restored.other_time_zone {
+        println!("{WARN}!{WARN:#} {}", texts.get("restore-time-zone", &[("zone", zone.clone())]));
+    }
     if let Some(kept) = &restored.kept {
         println!("{WARN}!{WARN:#} {}", texts.get("restore-kept", &[("schema", kept.clone())]));
     }

@@ -21,6 +21,13 @@ pub(crate) fn pinned() -> Option<String> {
     fs::read_to_string(DROP_IN).ok()?.lines().find_map(|line| line.strip_prefix(SETTING)).map(str::to_owned)
 }
 
+/// Whether two zones have different offsets. Aliases of one zone do not; a zone that is not installed is assumed to.
+pub(crate) fn differ(one: &str, other: &str) -> bool {
+    let unknown = |name: &str| wire::time_zone::needs_file(name) && TimeZone::from_posix_tz(name).is_err();
+    let instants = instants();
+    one != other && (unknown(one) || unknown(other) || offsets(one, &instants) != offsets(other, &instants))
+}
+
 pub(crate) fn facts() -> ZoneFacts {
     let installed = installed(Path::new(ZONEINFO));
     let instants = instants();
@@ -133,6 +140,14 @@ pub(crate) fn probe() -> ProbeResult {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn zones_are_compared_by_their_offsets() {
+        assert!(differ("CST-8", UTC));
+        assert!(differ("Not/Installed", UTC));
+        assert!(!differ("CST-8", "HKT-8"));
+        assert!(!differ("Etc/UTC", UTC));
+    }
 
     #[test]
     fn a_zone_is_identified_by_its_offsets() {
