@@ -411,7 +411,7 @@ mod tests {
         assert!(english.note(&fenced).contains("(its lease has expired)"), "{}", english.note(&fenced));
         assert!(english.note(&unit).starts_with("nginx failed to start"), "{}", english.note(&unit));
         let chinese = Texts::choose(Some("zh"));
-        for (note, said) in [(fenced, "租约已到期"), (silent, "未及时应答"), (unit, "nginx 启动失败")] {
+        for (note, said) in [(fenced, "租约已到期"), (silent, "请求超时"), (unit, "nginx 启动失败")] {
             assert!(chinese.note(&note).contains(said), "{}", chinese.note(&note));
         }
         let other = Note::new("replication-fenced").with("why", "another code");

@@ -41,5 +41,5 @@ verb-stop = 停止
 verb-restart = 重启
 verb-reload-or-restart = 重新加载或重启
 
-error-no-answer-in-time = 未及时响应
-error-no-connection-in-time = 未能及时建立连接
+error-no-answer-in-time = 请求超时
+error-no-connection-in-time = 连接超时

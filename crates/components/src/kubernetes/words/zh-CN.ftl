@@ -21,7 +21,7 @@ note-kubernetes-etcd-old = Kubernetes { $version } 需要 etcd { $oldest } 或�
 note-kubernetes-containerd-newer = 此主机上是 containerd { $has }，镜像中的 { $comes } 将取代它，且可能无法读取它的数据。构建镜像时不加 `--for` 可保留主机自己的版本；加 `--release trixie` 则镜像带有 containerd 1.7
 note-kubernetes-containerd = Kubernetes { $version } 需要 containerd { $needs }，而此主机已有或将要安装的是 { $has }：它的 kubelet 将无法启动。请安装兼容的 containerd，或改用其他版本的 Kubernetes
 note-kubernetes-skew = Kubernetes 现在不能变更到 { $version }：{ $why ->
-    [back] 所有控制平面节点都已运行 1.{ $runs } 或更高版本，数据无法回退到更早的次版本。请改回 1.{ $runs }；或参见 docs/zh-CN/kubernetes.md 中的“回退”
+    [back] 所有控制平面节点都已运行 1.{ $runs } 或更高版本，数据无法回退到更早的次版本。请改回 1.{ $runs }；或参见 docs/zh-CN/kubernetes.md 中的“回退升级”
     [jump] 有控制平面节点运行 1.{ $runs }，次版本不能跳过。请先应用 1.{ $next } 的某个版本
     [absent] { $hosts } 恢复后，其 API 服务器会比各 kubelet 旧。请先恢复它，或在文件中写回原版本后替换它
     [new] { $hosts } 会在其他控制平面节点仍运行 1.{ $runs } 时加入。请先以原版本添加它，然后再升级
