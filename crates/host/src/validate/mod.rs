@@ -141,7 +141,16 @@ fn rejection(acceptance: Acceptance, new: &Output, current: impl FnOnce() -> Opt
 }
 
 fn error_lines(output: &Output) -> Vec<String> {
-    const NOISE: [&str; 5] = ["[NOTICE]", "[WARNING]", "[warn]", "Error(s) found in", "Fatal errors found in"];
+    const NOISE: &[&str] = &[
+        "[NOTICE]",
+        "[WARNING]",
+        "[warn]",
+        "Error(s) found in",
+        "Fatal errors found in",
+        // The `loose` prefix tells MariaDB to ignore an option that only other versions have.
+        "unknown variable 'loose",
+        "unknown option '--loose",
+    ];
     let text = if output.stderr.trim().is_empty() && !output.success { &output.stdout } else { &output.stderr };
     let lines = text.lines().filter(|line| !line.trim().is_empty() && !NOISE.iter().any(|noise| line.contains(noise)));
     // HAProxy's lines begin with its process ID, which would make the reason differ between hosts.
@@ -187,6 +196,14 @@ mod tests {
         assert_eq!(errors, ["parsing [/g/haproxy.cfg:4] : cannot load '/g/a.pem'"]);
         let file = |path: &str| Candidate { path: path.into(), content: Secret::new(String::new()), mode: 0 };
         assert_eq!(offending_file(&errors, &["/g/a.pem", "/g/haproxy.cfg"].map(file)), Some(Path::new("/g/a.pem")));
+    }
+
+    #[test]
+    fn mariadb_may_ignore_a_new_loose_option() {
+        let validator = validators::of_file(Path::new("/etc/mysql/mariadb.conf.d/90-quorate.cnf")).unwrap();
+        let judge = |new| rejection(validator.acceptance, &failed(new), || Some(failed("")));
+        assert_eq!(judge("[Warning] mariadbd: unknown variable 'loose_slave_connections_needed_for_purge=0'"), None);
+        assert!(judge("[ERROR] mariadbd: unknown variable 'slave_connections_needed_for_purge=0'").is_some());
     }
 
     #[test]

@@ -326,7 +326,7 @@ fn a_single_database_is_replicated_with_all_that_it_has() {
     // Backups keep binary logs, which do not go back to the beginning of all data.
     demo.sh("node1", "mkdir -p /mnt/backup");
     demo.add_backups("    single: {}", "    backup: { to: { directory: { path: /mnt/backup } } }\n    single: {}");
-    demo.apply();
+    demo.apply().expect(0);
     let data = "CREATE DATABASE legacy; CREATE USER old IDENTIFIED BY 'old'; GRANT ALL ON legacy.* TO old;
         CREATE TABLE legacy.t (id INT PRIMARY KEY, v TEXT);
         INSERT INTO legacy.t SELECT seq, REPEAT(MD5(seq), 20) FROM legacy.seq_1_to_50000;\n";
