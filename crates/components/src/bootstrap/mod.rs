@@ -72,7 +72,8 @@ pub fn remarks(cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>
     let reading = |name| reports.values().flatten().filter_map(move |report| report.readings.get(name));
     let mut notes = Vec::new();
     if reading(SERVED).next().is_some() && reading(SERVED).all(|number| number == "0") {
-        notes.push(Note::new("bootstrap-empty"));
+        let packages = cluster.bootstrap.as_ref().is_some_and(|pair| pair.packages);
+        notes.push(Note::new("bootstrap-empty").with("packages", packages));
     }
     let by_name = || reports.values().flatten().filter(|report| report.component == SOURCES);
     let spread = cluster.pair_endpoint().is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::External { .. }));

@@ -118,5 +118,5 @@ note-bundle-two-signers = the bundles are signed with different keys; a cluster 
 note-bundle-no-signer = --signer expects the 128-character value printed by `quorate bundle create`
 note-bundle-of-nothing = the recipe has no items, so the bundle is empty
 note-bundle-empty-directory = { $path } is empty. Is its disk mounted?
-bootstrap-brought-back = The bootstrap endpoint points to the primary again.
+bootstrap-brought-back = Moved the bootstrap endpoint from the standby to the primary.
 note-bootstrap-drained = it is drained or in maintenance. Run `quorate node undrain { $host }` first

@@ -118,5 +118,5 @@ note-bundle-two-signers = 两者由不同的密钥签名；一个集群只接受
 note-bundle-no-signer = --signer 的值是 `quorate bundle create` 输出的那 128 个字符
 note-bundle-of-nothing = 清单里没有任何内容，离线包将是空的
 note-bundle-empty-directory = { $path } 是空的。它的磁盘挂载了吗？
-bootstrap-brought-back = 火种节点端点已切回主火种节点。
+bootstrap-brought-back = 已把火种节点端点从备用节点切换到主节点。
 note-bootstrap-drained = 它已被排空或正在维护。请先运行 `quorate node undrain { $host }`

@@ -38,6 +38,8 @@ pub struct Aim {
     pub shown: bool,
     /// The rest follows at once, so what does not work yet is not reported.
     pub first_part: bool,
+    /// The command pushes a bundle if this run completes.
+    pub push_follows: bool,
     /// Those of a snapshot, in the place of Kubernetes' own.
     pub authorities: Option<Authorities>,
 }
@@ -174,6 +176,9 @@ pub fn bring_to(context: &Context, args: ApplyArgs, aim: Aim, texts: &Texts) -> 
         return Ok(Some(report));
     }
     commands::bootstrap::after_run(context, &args.file, &mut report, texts);
+    if aim.push_follows && report.complete() {
+        report.health.remarks.retain(|note| note.code != "bootstrap-empty");
+    }
     if args.json {
         println!("{}", serde_json::to_string_pretty(&report).unwrap_or_default());
     } else {

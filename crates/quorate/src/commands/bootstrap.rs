@@ -118,7 +118,8 @@ pub fn apply_from(mut args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failur
     // Nodes get their programs from the pair, so they come after the push.
     let nodes = context.cluster.kubernetes.as_ref().map(|_| ApplyArgs { engines: None, ..args.clone() });
     args.select.except.extend(components::after_the_push(&context.cluster).into_iter().map(str::to_owned));
-    let applied = apply::carry_out(args, apply::Aim { first_part: nodes.is_some(), ..apply::Aim::default() }, texts);
+    let aim = apply::Aim { first_part: nodes.is_some(), push_follows: true, ..apply::Aim::default() };
+    let applied = apply::carry_out(args, aim, texts);
     let _ = engines.map(std::fs::remove_file);
     match applied? {
         None => Ok(ExitCode::from(exit::INTERRUPTED)),
@@ -219,7 +220,10 @@ pub fn after_run(context: &Context, file: &FileArgs, report: &mut runner::Report
         && runtime.block_on(pair::bring_back(&context.cluster, &mut fleet))
     {
         report.health.remarks.retain(|note| note.code != "bootstrap-on-standby");
-        eprintln!("{}", texts.plain("bootstrap-brought-back"));
+        // Before the first push, the move is part of the deployment and affects no client.
+        if !report.health.remarks.iter().any(|note| note.code == "bootstrap-empty") {
+            eprintln!("{}", texts.plain("bootstrap-brought-back"));
+        }
     }
 }
 

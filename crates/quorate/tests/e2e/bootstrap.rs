@@ -146,7 +146,9 @@ fn both_hosts_serve_the_same_or_nothing() {
     let mut demo = Demo::of_options(EXAMPLE, Options { filesystems, bare: false, ..options("e2e-bootstrap", 3) });
     demo.stock();
     let first = demo.bundle("first", "packages: { names: [hello] }", &[]);
-    demo.run(&["apply", "--yes", "--from", &first]).expect(0);
+    let applied = demo.run(&["apply", "--yes", "--from", &first]).expect(0);
+    assert!(!applied.stdout.says(msg!("note-bootstrap-empty")), "{applied:?}");
+    assert!(!applied.stderr.says(msg!("bootstrap-brought-back")), "{applied:?}");
     demo.nothing_to_do();
     clients_are_served(&demo);
     if proof() {

@@ -1,7 +1,10 @@
 component-bootstrap = bootstrap pair
 component-sources = image and package sources
 watch-bootstrap-standby = the bootstrap endpoint has pointed to the standby for an hour. Repair the primary, then run `quorate bootstrap failback`
-note-bootstrap-empty = The bootstrap pair has no bundle yet, so `apt-get update` fails for its repository. Run `quorate bootstrap push BUNDLE`
+note-bootstrap-empty = The bootstrap pair has no bundle yet{ $packages ->
+    [true] , so `apt-get update` fails for its repository
+   *[false] {""}
+}. Run `quorate bootstrap push BUNDLE`
 note-bootstrap-on-standby = The bootstrap endpoint points to the standby { $standby }{ $minutes ->
         [none] {""}
        *[other] {" "}(for { $minutes } min)

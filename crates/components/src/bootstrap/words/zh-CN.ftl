@@ -1,7 +1,10 @@
 component-bootstrap = 火种节点
 component-sources = 镜像和软件包来源
 watch-bootstrap-standby = 火种节点端点指向备用火种节点已有一小时；请修复主火种节点，然后运行 `quorate bootstrap failback`
-note-bootstrap-empty = 火种节点上尚无离线包，`apt-get update` 访问其软件源会失败。请运行 `quorate bootstrap push BUNDLE`
+note-bootstrap-empty = 火种节点上尚无离线包{ $packages ->
+    [true] ，`apt-get update` 访问其软件源会失败
+   *[false] {""}
+}。请运行 `quorate bootstrap push BUNDLE`
 note-bootstrap-on-standby = 火种节点端点指向备用火种节点 { $standby }{ $minutes ->
         [none] {""}
        *[other] ，已有 { $minutes } 分钟
