@@ -451,7 +451,7 @@ mod tests {
         assert_eq!(
             Texts::choose(Some("en")).note(&note),
             "unreachable: through the bastion 10.0.0.9: connection refused, no SSH server is listening \
-             (10.0.0.1:22). Skipped this host; rerun this command when it is reachable"
+             (10.0.0.1:22)"
         );
         let chinese = Texts::choose(Some("zh")).note(&note);
         assert!(chinese.contains("经跳板机 10.0.0.9：连接被拒绝") && !chinese.contains("refused"), "{chinese}");

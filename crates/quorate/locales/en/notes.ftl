@@ -126,7 +126,7 @@ note-journal-failed = cannot write the run journal on this machine, so no more s
 ## Hosts and steps
 
 note-host-refuses = state unknown: { $error }
-note-host-unreachable = unreachable: { $error }. Skipped this host; rerun this command when it is reachable
+note-host-unreachable = unreachable: { $error }
 note-host-lost = lost the connection to { $host }: { $error }. Rerun this command when it is reachable
 note-host-silent = { $host } has not responded for { $seconds } s. Check its load and disk, then retry
 note-host-absent = { $host } is unreachable

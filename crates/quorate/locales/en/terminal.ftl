@@ -10,6 +10,7 @@ next-apply = Next: `quorate status{ $file }` shows health and failure tolerance;
 
 step-waits = { $step } is waiting: { $what }
 steps-for-one-reason = { counted-steps } { $why }
+host-skipped = { $reason }. Skipped this host; rerun this command when it is reachable
 status-also-on = { $what } (also on { $others })
 
 plan-total = { counted-steps } on { counted-hosts }

@@ -126,7 +126,7 @@ note-journal-failed = 本机日志无法写入，因此不再开始新的步骤�
 ## 主机与步骤
 
 note-host-refuses = 状态未知：{ $error }
-note-host-unreachable = 无法连接：{ $error }。已跳过此主机；主机恢复后请重新运行此命令
+note-host-unreachable = 不可达：{ $error }
 note-host-lost = { $host } 中途失联：{ $error }。主机恢复后请重新运行此命令
 note-host-silent = { $host } 已有 { $seconds } 秒无响应；请检查负载和磁盘，重新运行此命令
 note-host-absent = { $host } 不可达

@@ -10,6 +10,7 @@ next-apply = 下一步：`quorate status{ $file }` 显示健康状态和可容�
 
 step-waits = { $step } 在等待：{ $what }
 steps-for-one-reason = { $steps } 步{ $why }
+host-skipped = { $reason }。已跳过此主机；主机恢复后请重新运行此命令
 status-also-on = { $what }（{ $others } 也一样）
 
 plan-total = { $hosts } 台主机共 { $steps } 步

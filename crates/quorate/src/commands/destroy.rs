@@ -95,7 +95,7 @@ pub fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         code = exit::FAILED;
     }
     for (host, note) in &fleet.absent {
-        eprintln!("{host}: {}", texts.note(note));
+        eprintln!("{host}: {}", crate::render::report::skipped_host(note, texts));
     }
     if code == exit::DONE {
         // A cluster of the same name, recreated, must not be taken for this one; its runs and root key stay.

@@ -21,7 +21,7 @@ const IN_DATABASE: [&str; 3] = ["schema:", "account:", "table:"];
 /// Shows the plan; the details in the pager where they were asked for. Says whether everything was shown.
 pub fn show(cluster: &Cluster, plan: &Plan, details: bool, texts: &Texts) -> bool {
     for (host, note) in &plan.absent {
-        println!("{BAD}✘{BAD:#} {host}: {}", texts.note(note));
+        println!("{BAD}✘{BAD:#} {host}: {}", super::report::skipped_host(note, texts));
     }
     let mut whole = true;
     if plan.is_empty() {

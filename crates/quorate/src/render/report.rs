@@ -83,9 +83,15 @@ pub fn undone(outcomes: &BTreeMap<String, StepOutcome>, failures_told: bool, tex
     lines
 }
 
+/// Why a command leaves a host unchanged. The advice is not in the note, because `status` shows that note too.
+pub fn skipped_host(note: &Note, texts: &Texts) -> String {
+    let reason = texts.note(note);
+    if note.code == "host-unreachable" { texts.get("host-skipped", &[("reason", reason)]) } else { reason }
+}
+
 pub fn show(report: &Report, told: &Told, texts: &Texts) {
     for (host, note) in report.absent.iter().filter(|(host, _)| !told.absent.contains(host)) {
-        println!("{BAD}✘{BAD:#} {host}: {}", texts.note(note));
+        println!("{BAD}✘{BAD:#} {host}: {}", skipped_host(note, texts));
     }
     for line in undone(&report.outcomes, told.failures, texts) {
         println!("{line}");
@@ -125,6 +131,16 @@ mod tests {
         let outcomes = outcomes.iter().map(|(s, o)| ((*s).to_owned(), o.clone())).collect();
         let lines = undone(&outcomes, told, &Texts::choose(Some("en")));
         lines.iter().map(|l| anstream::adapter::strip_str(l).to_string()).collect()
+    }
+
+    #[test]
+    fn only_a_skipped_host_gets_the_advice_to_rerun() {
+        let note = Note::new("host-unreachable").with("error", "ETIMEDOUT");
+        for texts in ["en", "zh"].map(|language| Texts::choose(Some(language))) {
+            let (status, advice) = (texts.note(&note), texts.get("host-skipped", &[("reason", String::new())]));
+            assert!(status.ends_with("ETIMEDOUT"), "{status}");
+            assert_eq!(skipped_host(&note, &texts), format!("{status}{advice}"));
+        }
     }
 
     #[test]
