@@ -14,8 +14,9 @@ host-skipped = { $reason }. Skipped this host; rerun this command when it is rea
 status-also-on = { $what } (also on { $others })
 
 plan-total = { counted-steps } on { counted-hosts }
+plan-numbers = Component numbers are fixed (see `apply -j`); only components with planned steps are listed.
 plan-details = Every change, with its diff: `quorate plan --details{ $file }`
-column-made = MADE
+column-made = CREATED
 column-changed = CHANGED
 column-started = STARTED
 column-restarted = RESTARTED

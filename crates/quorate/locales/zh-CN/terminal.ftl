@@ -14,6 +14,7 @@ host-skipped = { $reason }。已跳过此主机；主机恢复后请重新运行
 status-also-on = { $what }（{ $others } 也一样）
 
 plan-total = { $hosts } 台主机共 { $steps } 步
+plan-numbers = 组件编号是固定的（见 `apply -j`）；这里只列出本次计划涉及的组件。
 plan-details = 查看每一处改动及每个文件的差异：`quorate plan --details{ $file }`
 column-made = 新建
 column-changed = 修改

@@ -1,6 +1,6 @@
 //! The plan: in short what becomes of each host and component, and in detail what changes, with a diff for every file.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use model::{Cluster, HostName};
@@ -34,7 +34,7 @@ pub fn show(cluster: &Cluster, plan: &Plan, details: bool, texts: &Texts) -> boo
         whole = details || all.lines().count() <= SHORT;
         match (details, whole) {
             (true, _) => pager::show(&format!("{}{all}", summary(plan, texts))),
-            (false, true) => print!("{all}"),
+            (false, true) => print!("{all}{}", numbering_hint(plan, texts)),
             (false, false) => print!("{}", summary(plan, texts)),
         }
     }
@@ -114,6 +114,7 @@ fn summary(plan: &Plan, texts: &Texts) -> String {
         vec![number.to_string(), texts.plain(&format!("component-{component}")), on]
     }));
     titled(&mut out, &rows);
+    out.push_str(&numbering_hint(plan, texts));
     out.push('\n');
 
     let drifted = plan.steps.iter().flat_map(|s| s.changes.iter().map(move |c| (s, c))).filter(|(_, c)| drifted(c));
@@ -124,6 +125,13 @@ fn summary(plan: &Plan, texts: &Texts) -> String {
         let _ = writeln!(out, "{BAD}✘ {}: {}{BAD:#}", step.id, texts.note(note));
     }
     out
+}
+
+/// A line that explains the gaps in the component numbers; empty if there are none.
+fn numbering_hint(plan: &Plan, texts: &Texts) -> String {
+    let numbers: BTreeSet<usize> = plan.steps.iter().map(|step| step.number).collect();
+    let has_gaps = numbers.last().is_some_and(|last| *last > numbers.len());
+    if has_gaps { format!("{DIM}{}{DIM:#}\n", texts.plain("plan-numbers")) } else { String::new() }
 }
 
 fn titled(out: &mut String, rows: &[Vec<String>]) {
@@ -257,10 +265,15 @@ mod tests {
         let plan = Plan { cluster: "demo".to_owned(), steps, absent, leftovers, differs: vec![], remarks: vec![] };
         let shown = anstream::adapter::strip_str(&summary(&plan, &Texts::choose(Some("en")))).to_string();
         let rows: Vec<Vec<&str>> = shown.lines().map(|l| l.split_whitespace().collect()).collect();
-        assert_eq!(rows[0], ["HOST", "MADE", "CHANGED", "STARTED", "RESTARTED", "STOPPED", "REMOVED"]);
+        assert_eq!(rows[0], ["HOST", "CREATED", "CHANGED", "STARTED", "RESTARTED", "STOPPED", "REMOVED"]);
         assert_eq!(rows[1], ["a", "1", "-", "1", "-", "-", "-"]);
         assert_eq!(rows[2], ["b", "-", "1", "-", "1", "-", "-"]);
         assert_eq!(rows[5], ["4", "etcd", "a,", "b"]);
         assert!(shown.contains("! b: file:/y (configuration drift"), "{shown}");
+
+        let texts = Texts::choose(Some("en"));
+        assert!(shown.contains(&texts.plain("plan-numbers")), "{shown}");
+        let consecutive = Plan { steps: vec![planner::Step { number: 1, ..step("a", vec![]) }], ..plan };
+        assert_eq!(numbering_hint(&consecutive, &texts), "");
     }
 }
