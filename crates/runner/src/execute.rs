@@ -29,6 +29,8 @@ const GUARD_DOUBT: Duration = Duration::from_secs(6);
 const GUARD_PAUSE: Duration = Duration::from_millis(500);
 /// After so long without a result, and again after each further such time, a step says what it waits for.
 const WAIT_PAUSE: Duration = Duration::from_secs(3);
+/// Probes are expected to fail for this long during a normal start.
+const NORMAL_START: Duration = Duration::from_secs(20);
 /// What the helper needs beyond a step's own limit to say that the limit was reached.
 const GRACE: Duration = Duration::from_secs(5);
 
@@ -328,6 +330,7 @@ async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutco
 /// Waits for a step's result, and says meanwhile which of the awaited functions is not there yet.
 async fn telling_what_is_awaited<T>(run: &Run, step: &Step, link: &Link, acted: impl Future<Output = T>) -> T {
     let mut acted = std::pin::pin!(acted);
+    let started = Instant::now();
     let mut said = None;
     loop {
         let missing = async {
@@ -344,8 +347,27 @@ async fn telling_what_is_awaited<T>(run: &Run, step: &Step, link: &Link, acted: 
             biased;
             result = &mut acted => return result,
             missing = missing => if let Some(note) = missing {
-                run.waits(step, note, &mut said);
+                run.waits(step, waiting_reason(note, started.elapsed()), &mut said);
             }
         }
+    }
+}
+
+/// A probe's failure reads like an outage, so it is shown only when the start is slow. Until then, it is only logged.
+fn waiting_reason(failure: Note, elapsed: Duration) -> Note {
+    if elapsed < NORMAL_START { Note::new("step-starting").with_note("error", &failure) } else { failure }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failing_probe_is_shown_only_when_the_start_is_slow() {
+        let failure = Note::new("database-silent");
+        let early = waiting_reason(failure.clone(), WAIT_PAUSE);
+        assert_eq!(early.code, "step-starting");
+        assert_eq!(early.inner("error").as_ref(), Some(&failure));
+        assert_eq!(waiting_reason(failure.clone(), NORMAL_START), failure);
     }
 }

@@ -9,6 +9,7 @@ next-engines = Next: `quorate apply --engines{ $file }` deploys on hosts that ha
 next-apply = Next: `quorate status{ $file }` shows health and failure tolerance; `quorate drill{ $file }` tests failover
 
 step-waits = { $step } is waiting: { $what }
+note-step-starting = readiness checks are in progress
 steps-for-one-reason = { counted-steps } { $why }
 host-skipped = { $reason }. Skipped this host; rerun this command when it is reachable
 status-also-on = { $what } (also on { $others })

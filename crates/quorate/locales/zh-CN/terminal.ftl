@@ -9,6 +9,7 @@ next-engines = 下一步：`quorate apply --engines{ $file }` 在只有 systemd 
 next-apply = 下一步：`quorate status{ $file }` 显示健康状态和可容忍故障数；`quorate drill{ $file }` 测试故障切换
 
 step-waits = { $step } 在等待：{ $what }
+note-step-starting = 正在进行就绪检查
 steps-for-one-reason = { $steps } 步{ $why }
 host-skipped = { $reason }。已跳过此主机；主机恢复后请重新运行此命令
 status-also-on = { $what }（{ $others } 也一样）
