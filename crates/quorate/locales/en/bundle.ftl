@@ -2,6 +2,8 @@
 bundle-summary = { $name }, created { $made }: images { $images }, charts { $charts }, files { $files }, packages { $packages }; { $size }
 bundle-partial = This incremental bundle omits { $size }, which the site must already have from the base bundle.
 bundle-signer = To trust this bundle, add this line under `bootstrap` in the cluster file:
+bundle-signer-unchecked = This does not prove who created the bundle. Compare this signer with the one from the build machine, or pass --signer:
+bundle-signer-matches = the signer matches --signer
 bundle-verified = verified the signature and all content ({ $size })
 bundle-difference = { $added } new, { $changed } changed, { $removed } removed; { $size } of new content
 note-recipe-unreadable = cannot read the bundle recipe { $path }: { $error }. The recipe lists the bundle's contents; see docs/bootstrap.md for an example

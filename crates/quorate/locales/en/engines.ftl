@@ -28,6 +28,7 @@ note-preflight-setting-fixed = cannot change `{ $setting }` on an existing datab
 ## The image with all engines
 
 engines-building = Building the image from Debian packages (one to three minutes)
+note-engines-new-key = generated a new signing key: { $path }. Back it up: a cluster only accepts engine images signed with one key
 engines-image = { $path }: { $mib } MiB, SHA-256 { $digest }
 engines-left-out = the engine image does not include { $packages }, so hosts must install them from a package source. To include them, run `quorate engines build --for CLUSTER.YAML`
 note-engines-unknown-packages = packages not found in Debian { $release }: { $packages }. No image was built. Check the names in the service's `run.packages`, or specify other sources with `--sources`

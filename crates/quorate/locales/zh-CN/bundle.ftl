@@ -2,10 +2,12 @@
 bundle-summary = { $name }，创建于 { $made }：镜像 { $images } 个，chart { $charts } 个，文件 { $files } 个，软件包 { $packages } 个；{ $size }
 bundle-partial = 此增量离线包省略了 { $size } 内容，站点必须已通过基础离线包获得这些内容。
 bundle-signer = 如需信任此离线包，请在集群文件的 `bootstrap` 下添加：
+bundle-signer-unchecked = 这不能证明离线包的来源。请把下面的签名者与构建机上的签名者核对，或使用 --signer：
+bundle-signer-matches = 签名者与 --signer 一致
 bundle-verified = 签名正确，全部 { $size } 内容无误
 bundle-difference = 新增 { $added } 项，变更 { $changed } 项，移除 { $removed } 项；新内容 { $size }
 note-recipe-unreadable = 无法读取 { $path }：{ $error }。它是离线包内容的清单；示例见 docs/zh-CN/bootstrap.md
-note-bundle-new-key = 这个离线包由新密钥签名：{ $path }。请保留副本，因为集群只接受同一把密钥签名的离线包
+note-bundle-new-key = 已生成新的签名密钥：{ $path }。请备份该密钥：集群只接受同一密钥签名的离线包
 note-bundle-item = { $item }：{ $why }
 note-bundle-incomplete = 没有生成离线包，因为有 { $count } 项未能取得。其余内容保留在 { $work }：请修改清单后重新运行此命令
 note-bundle-exists = { $path } 已存在，未作改动。请用 --output 指定别的文件

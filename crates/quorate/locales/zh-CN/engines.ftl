@@ -28,6 +28,7 @@ note-preflight-setting-fixed = `{ $setting }` 决定数据库如何存储数据�
 ## 包含全部引擎的镜像
 
 engines-building = 正在用 Debian 软件包构建镜像：一到三分钟
+note-engines-new-key = 已生成新的签名密钥：{ $path }。请备份该密钥：集群只接受同一密钥签名的引擎镜像
 engines-image = { $path }：{ $mib } MiB，SHA-256 { $digest }
 engines-left-out = 引擎镜像中没有 { $packages }：主机需要从软件源获取它们。`quorate engines build --for CLUSTER.YAML` 可以创建包含它们的镜像
 note-engines-unknown-packages = Debian { $release } 的软件源中没有 { $packages }。请更正服务的 `run.packages` 中的名称，或用 `--sources` 指定其他软件源。未生成镜像

@@ -88,6 +88,7 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
             let made = create(recipe, (output, *part_size), former.as_ref(), &key, texts)?;
             made.files().iter().for_each(|path| println!("{}", path.display()));
             summary(&made, texts);
+            show_signer(&made, "bundle-signer", texts);
         }
         Work::Verify { bundle, signer } => {
             if signer.as_deref().is_some_and(|signer| !signer::is_signer(signer)) {
@@ -98,6 +99,11 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
             let bytes = opened.verify().map_err(|why| Failure::note(exit::USAGE, refused(why)))?;
             println!("{GOOD}✔{GOOD:#} {}", texts.get("bundle-verified", &[("size", size(bytes))]));
             summary(&opened, texts);
+            if signer.is_some() {
+                println!("{GOOD}✔{GOOD:#} {}", texts.plain("bundle-signer-matches"));
+            } else {
+                show_signer(&opened, "bundle-signer-unchecked", texts);
+            }
         }
         Work::Inspect { bundle, json } => inspect(&open(bundle, None)?, *json, texts),
         Work::Diff { old, new, json } => {
@@ -200,7 +206,10 @@ fn summary(bundle: &Bundle, texts: &Texts) {
             .fold(0, |sum: u64, size| sum.saturating_add(*size));
         println!("{}", texts.get("bundle-partial", &[("size", size(bytes))]));
     }
-    println!("{}\n    signer: {}", texts.plain("bundle-signer"), bundle.signer);
+}
+
+fn show_signer(bundle: &Bundle, message: &str, texts: &Texts) {
+    println!("{}\n    signer: {}", texts.plain(message), bundle.signer);
 }
 
 fn inspect(bundle: &Bundle, json: bool, texts: &Texts) {
@@ -218,6 +227,7 @@ fn inspect(bundle: &Bundle, json: bool, texts: &Texts) {
     let files = catalogue.files.iter().map(|(path, digest)| (path, bytes(digest)));
     images.chain(files).for_each(|(name, bytes)| println!("{:>10}  {name}", size(bytes)));
     summary(bundle, texts);
+    show_signer(bundle, "bundle-signer", texts);
 }
 
 /// At most so many of each kind.

@@ -70,8 +70,12 @@ pub fn run(args: &EnginesArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             let read = |path: &PathBuf| context::read(path, texts).map(|(cluster, _)| cluster);
             let clusters = clusters.iter().map(read).collect::<Result<Vec<_>, _>>()?;
             let failed = |e: engines::Error| Failure::note(exit::FAILED, e.note());
-            let key =
-                Key::at(key.as_ref().unwrap_or(&context::state_home().join("quorate/engines.key"))).map_err(failed)?;
+            let key_file = key.clone().unwrap_or_else(|| context::state_home().join("quorate/engines.key"));
+            let is_new = !key_file.exists();
+            let key = Key::at(&key_file).map_err(failed)?;
+            if is_new {
+                render::warning(&Note::new("engines-new-key").with("path", key_file.display()), texts);
+            }
             eprintln!("{}", texts.plain("engines-building"));
             let recipe = Recipe { release: *release, sources: sources.as_deref(), key: &key, clusters: &clusters };
             let made = engines::build(output, &recipe).map_err(failed)?;

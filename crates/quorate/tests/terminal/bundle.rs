@@ -47,7 +47,9 @@ fn a_bundle_in_parts_is_an_image_layout_with_a_signed_repository() {
         &["bundle.tar.003".into(), "images 1, charts 1, files 2".into()],
     );
     let signer = made.rsplit("signer: ").next().unwrap().trim();
-    ends(0, place.run(&["bundle", "verify", "--signer", signer]), &[]);
+    let verified = ends(0, place.run(&["bundle", "verify", "--signer", signer]), &[msg!("bundle-signer-matches")]);
+    assert!(!verified.says(msg!("bundle-signer")), "{verified}");
+    ends(0, place.run(&["bundle", "verify"]), &[msg!("bundle-signer-unchecked"), signer.into()]);
     ends(2, place.run(&["bundle", "verify", "--signer", &"A".repeat(128)]), &[msg!("note-bundle-other-signer")]);
     ends(2, place.run(&["bundle", "create"]), &[msg!("note-bundle-exists")]);
     let listed: Value =
@@ -87,6 +89,18 @@ fn a_bundle_in_parts_is_an_image_layout_with_a_signed_repository() {
     }
     ends(2, place.shell("rm bundle.tar.003; $quorate bundle verify"), &["bundle.tar.003".into(), "missing".into()]);
     ends(2, place.run(&["bundle", "verify", "web.tgz"]), &[msg!("note-bundle-none")]);
+}
+
+#[test]
+fn a_new_engine_signing_key_is_reported_once() {
+    let place = Place::new();
+    // An existing output stops the build before it downloads anything.
+    fs::write(place.path().join("existing.img"), "").unwrap();
+    for is_new in [true, false] {
+        let ended = place.run(&["engines", "build", "--output", "existing.img", "--key", "new.key"]);
+        assert!(ended.stderr.says(msg!("note-engines-exists")) && place.path().join("new.key").exists(), "{ended:?}");
+        assert_eq!(ended.stderr.says(msg!("note-engines-new-key", path = "new.key")), is_new, "{ended:?}");
+    }
 }
 
 #[test]
