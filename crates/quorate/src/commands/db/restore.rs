@@ -18,7 +18,7 @@ use crate::context;
 use crate::exit;
 use crate::failure::Failure;
 use crate::render::backup as shown;
-use crate::text::Texts;
+use crate::text::{Texts, clock};
 
 /// What a table is called that is loaded beside the live one, unless `--as` says.
 const BESIDE: &str = "_restored";
@@ -94,12 +94,8 @@ pub fn run(args: &RestoreArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         };
         let (from, to) = names(load);
         loading = Some(to.clone());
-        let arguments = [
-            ("schema", from),
-            ("under", to),
-            ("backup", name.clone()),
-            ("until", args.until.clone().unwrap_or_else(|| texts.plain("restore-as-backed-up"))),
-        ];
+        let arguments =
+            [("schema", from), ("under", to), ("backup", name.clone()), ("until", recovery_target(&until, texts))];
         let mut warning = vec![texts.get(id, &arguments)];
         warning.extend(lead.as_ref().map(|h| texts.get("restore-lead-warning", &[("host", h.to_string())])));
         // What a program reads is JSON and nothing else.
@@ -228,6 +224,16 @@ fn parts(text: &str) -> Option<(String, String)> {
     (end == rest.len() && !schema.is_empty() && !table.is_empty()).then_some((schema, table))
 }
 
+/// Describes the parsed target, so that the operator notices a wrong time zone before confirming.
+fn recovery_target(until: &Until, texts: &Texts) -> String {
+    match until {
+        Until::Backup => texts.plain("restore-as-backed-up"),
+        Until::Latest => texts.plain("restore-target-latest"),
+        Until::Time(at_s) => texts.get("restore-target-time", &[("time", clock(at_s.saturating_mul(1000)))]),
+        Until::Gtid(gtid) => texts.get("restore-target-gtid", &[("gtid", gtid.clone())]),
+    }
+}
+
 /// The backup of that name, or the one that `latest` means; otherwise why there is none.
 fn choose(name: &str, until: &Until, backups: &[ListedBackup]) -> Result<String, Note> {
     let found = match name {
@@ -244,7 +250,21 @@ fn choose(name: &str, until: &Until, backups: &[ListedBackup]) -> Result<String,
 
 #[cfg(test)]
 mod tests {
-    use super::parts;
+    use super::{Texts, parts, recovery_target};
+
+    #[test]
+    fn the_recovery_target_is_shown_in_utc_or_as_a_gtid() {
+        for texts in ["en", "zh"].map(|language| Texts::choose(Some(language))) {
+            for (typed, expected) in [
+                ("2026-11-20 14:05:00", "2026-11-20 14:05:00 UTC"),
+                ("2026-11-20T22:05:00+08:00", "2026-11-20 14:05:00 UTC"),
+                ("0-1-15", "GTID 0-1-15"),
+            ] {
+                let shown = recovery_target(&backup::parse_until(typed).unwrap(), &texts);
+                assert!(shown.contains(expected), "{shown}");
+            }
+        }
+    }
 
     #[test]
     fn a_table_is_named_as_in_sql() {
