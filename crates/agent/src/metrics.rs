@@ -236,7 +236,7 @@ mod tests {
         let metric = Metric {
             component: "cache".into(),
             name: "quorate_cache_entries".into(),
-            help: "Entries that it holds.".into(),
+            help: "Number of cached entries.".into(),
             reading: "entries".into(),
         };
         let board = Board::new("node1").showing(&[metric]);
@@ -251,7 +251,7 @@ mod tests {
         let reports = vec![report("cache", "7"), report("other", "8")];
         board.publish("others", Answer { ok: true, reports, ..Answer::default() });
         let text = render(&board);
-        assert!(text.contains("# HELP quorate_cache_entries Entries that it holds.\n"), "{text}");
+        assert!(text.contains("# HELP quorate_cache_entries Number of cached entries.\n"), "{text}");
         assert!(text.contains("\nquorate_cache_entries{component=\"cache\"} 7\n"), "{text}");
         assert_eq!(text.matches("quorate_cache_entries{").count(), 1);
     }

@@ -31,7 +31,7 @@ pub const ID: &str = "bootstrap";
 
 const STANDBY: Metric = Metric {
     name: "quorate_bootstrap_standby_seconds",
-    help: "For how long the bootstrap name has led to the standby; 0 while it does not.",
+    help: "Seconds since the bootstrap endpoint moved to the standby; 0 if it is not on the standby.",
     reading: ON_STANDBY,
 };
 /// The guide wants the primary back at once (DCE-1).
@@ -280,12 +280,12 @@ impl Component for Pair {
         &[
             Metric {
                 name: "quorate_bootstrap_generation",
-                help: "The generation that this host serves.",
+                help: "Bundle generation served by this host.",
                 reading: SERVED,
             },
             Metric {
                 name: "quorate_bootstrap_damaged",
-                help: "Images and files that this host cannot serve, for a blob is damaged or missing.",
+                help: "Number of images and files on this host with a corrupt or missing blob.",
                 reading: DAMAGED,
             },
             STANDBY,

@@ -182,7 +182,7 @@ impl Component for Sources {
     fn metrics(&self) -> &'static [Metric] {
         &[Metric {
             name: PUSHED_METRIC,
-            help: "The newest generation of the bootstrap pair that this host was told of.",
+            help: "Latest bundle generation of the bootstrap pair known to this host.",
             reading: PUSHED,
         }]
     }

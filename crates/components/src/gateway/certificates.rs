@@ -12,7 +12,7 @@ use crate::names;
 
 pub(super) const LEFT: Metric = Metric {
     name: "quorate_gateway_certificate_seconds",
-    help: "For how long the operator's certificate at this gateway is valid yet.",
+    help: "Seconds until the user-provided certificate on this gateway expires.",
     reading: "secondsLeft",
 };
 

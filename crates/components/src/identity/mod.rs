@@ -16,7 +16,7 @@ pub const DIR: &str = "/etc/quorate/pki";
 
 const SECONDS_LEFT: Metric = Metric {
     name: "quorate_certificate_seconds_left",
-    help: "Time until the first of the cluster's certificates on this host expires.",
+    help: "Seconds until the earliest expiry of a cluster certificate on this host.",
     reading: "secondsLeft",
 };
 

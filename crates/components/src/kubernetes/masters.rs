@@ -221,11 +221,11 @@ impl Component for Masters {
         &[
             Metric {
                 name: SECONDS_LEFT,
-                help: "How long the API server's certificate is valid yet.",
+                help: "Seconds until the API server certificate expires.",
                 reading: "secondsLeft",
             },
-            Metric { name: SIZE, help: "The size of the etcd that has Kubernetes' data.", reading: ETCD_SIZE },
-            Metric { name: QUOTA, help: "The size at which that etcd refuses writes.", reading: ETCD_QUOTA },
+            Metric { name: SIZE, help: "Size of the Kubernetes etcd database in bytes.", reading: ETCD_SIZE },
+            Metric { name: QUOTA, help: "Kubernetes etcd storage quota in bytes.", reading: ETCD_QUOTA },
         ]
     }
 

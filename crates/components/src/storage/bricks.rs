@@ -30,22 +30,22 @@ pub(super) const ID: &str = "glusterfs";
 const METRICS: &[Metric] = &[
     Metric {
         name: "quorate_storage_unhealed_files",
-        help: "Files of which another brick lacks what this one has.",
+        help: "Number of files with a pending heal from this brick to another brick.",
         reading: "unhealed",
     },
     Metric {
         name: "quorate_storage_split_brain_files",
-        help: "Files whose copies were changed apart from each other.",
+        help: "Number of files in split-brain.",
         reading: "splitBrain",
     },
     Metric {
         name: "quorate_storage_divergent_files",
-        help: "Files and directories whose copies differ although no heal is pending.",
+        help: "Number of files and directories whose replicas differ although no heal is pending.",
         reading: DIVERGENT,
     },
     Metric {
         name: "quorate_storage_stale_bricks",
-        help: "Other bricks that this brick knows to have lost acknowledged writes.",
+        help: "Number of peer bricks known to have lost acknowledged writes.",
         reading: "staleBricks",
     },
 ];

@@ -37,7 +37,7 @@ const WRITE_MS: u64 = 50;
 
 const UNREACHED: Metric = Metric {
     name: "quorate_storage_unreached_bricks",
-    help: "Bricks that this host's mount is not connected to.",
+    help: "Number of bricks disconnected from this host's mount.",
     reading: "unreached",
 };
 

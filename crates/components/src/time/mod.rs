@@ -207,14 +207,10 @@ impl Component for Time {
         &[
             Metric {
                 name: "quorate_clock_ahead_seconds",
-                help: "By how much the host's clock is ahead of the site's sources of time.",
+                help: "Clock offset from the site's time sources in seconds; positive if this host is ahead.",
                 reading: CLOCK_AHEAD,
             },
-            Metric {
-                name: STRATUM_METRIC,
-                help: "How many NTP servers lie between the host and a reference.",
-                reading: STRATUM,
-            },
+            Metric { name: STRATUM_METRIC, help: "NTP stratum of this host.", reading: STRATUM },
         ]
     }
 

@@ -84,7 +84,7 @@ impl Component for Cache {
     }
 
     fn metrics(&self) -> &'static [Metric] {
-        &[Metric { name: "quorate_cache_items", help: "Entries that it holds.", reading: "items" }]
+        &[Metric { name: "quorate_cache_items", help: "Number of cached entries.", reading: "items" }]
     }
 
     fn watches(&self, _cluster: &Cluster) -> Vec<Watch> {
