@@ -11,7 +11,7 @@ use wire::replication::{Ask, MemberState, NEEDED, RELIEF, Status, Told};
 use wire::{Note, Reply, Request};
 
 use crate::fleet::{self, Fleet};
-use crate::status;
+use crate::{maintenance, status};
 
 /// An agent answers from memory.
 const ANSWER: Duration = Duration::from_secs(2);
@@ -58,10 +58,11 @@ pub async fn health(cluster: &Cluster, fleet: &mut Fleet) -> (Option<CapabilityH
 
 /// The primary and the host that it can hand over to, also right after another switchover.
 pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Result<(HostName, HostName), Note> {
+    let maintained = maintenance::peek(fleet).await;
     let begun = Instant::now();
     loop {
         let (told, _) = statuses(cluster, fleet).await;
-        let replicas = Replicas::new(cluster, &told);
+        let replicas = Replicas::new(cluster, &told).with_maintenance(&maintained);
         match replicas.switchover(to) {
             Err(refusal) if replicas.settles(&refusal) && begun.elapsed() < SETTLING => {}
             decided => return decided,

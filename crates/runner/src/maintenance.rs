@@ -12,7 +12,7 @@ use wire::maintenance::{Maintained, Maintenance};
 use wire::replication::RELIEF;
 use wire::{Facts, Note, ProbeKind, RELIEVABLE, Reply, Request};
 
-use crate::fleet::Fleet;
+use crate::fleet::{self, Fleet};
 use crate::observe::now_ms;
 use crate::{Error, database, remove};
 
@@ -25,7 +25,15 @@ pub async fn listed(fleet: &mut Fleet) -> Vec<Maintained> {
 }
 
 async fn latest(fleet: &mut Fleet) -> Maintenance {
-    let answers = fleet.ask_all(ANSWER, |_| Some(Request::Kept)).await;
+    latest_in(fleet.ask_all(ANSWER, |_| Some(Request::Kept)).await)
+}
+
+/// Like [`listed`], for callers that share the fleet with a running request.
+pub(crate) async fn peek(fleet: &Fleet) -> Vec<Maintained> {
+    latest_in(fleet::ask(&fleet.links, ANSWER, |_| Some(Request::Kept)).await).hosts
+}
+
+fn latest_in(answers: BTreeMap<HostName, Result<Reply, Note>>) -> Maintenance {
     let kept = answers.into_values().filter_map(|answer| match answer {
         Ok(Reply::Kept(kept)) => Some(kept.maintenance),
         _ => None,

@@ -221,8 +221,10 @@ async fn end_maintenance(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(),
 
 /// The primary of a replicated database hands over before its host goes.
 async fn hand_over(removal: &Removal<'_>, fleet: &Fleet, host: &HostName, tell: impl Fn(Note)) -> Result<(), Error> {
+    let maintained = maintenance::peek(fleet).await;
     let (told, _) = database::statuses(removal.before, fleet).await;
-    let Some(heir) = Replicas::new(removal.before, &told).heir(host, removal.hosts)? else { return Ok(()) };
+    let heir = Replicas::new(removal.before, &told).with_maintenance(&maintained).heir(host, removal.hosts)?;
+    let Some(heir) = heir else { return Ok(()) };
     tell(Note::new("remove-hands-over").with("host", host).with("to", &heir));
     database::order(fleet, host, Ask::Switchover { to: Some(heir.to_string()) }).await?;
     let led = |told: &BTreeMap<_, _>| Replicas::new(removal.before, told).primary() == Some(&heir);

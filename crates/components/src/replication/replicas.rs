@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use model::{Cluster, DatabaseMode, HostName, OnReplicaLoss};
+use wire::maintenance::Maintained;
 use wire::replication::{MemberState, ROLLED_BACK, Status};
 use wire::{Note, replication::RecordSummary};
 
@@ -18,6 +19,7 @@ pub struct Replicas<'a> {
     /// Whether writes wait where no replica is left.
     blocks: bool,
     told: &'a BTreeMap<HostName, Status>,
+    maintained: &'a [Maintained],
 }
 
 impl<'a> Replicas<'a> {
@@ -26,7 +28,17 @@ impl<'a> Replicas<'a> {
         let hosts = cluster.database_members().iter().map(|h| h.name.clone()).collect();
         let mode = cluster.database.as_ref().map(|d| &d.mode);
         let blocks = matches!(mode, Some(DatabaseMode::Replication(r)) if r.on_replica_loss == OnReplicaLoss::Block);
-        Self { hosts, blocks, told }
+        Self { hosts, blocks, told, maintained: &[] }
+    }
+
+    /// Adds the hosts that are in maintenance or drained. Their agents hand the primary role on as soon as they get it.
+    #[must_use]
+    pub fn with_maintenance(self, maintained: &'a [Maintained]) -> Self {
+        Self { maintained, ..self }
+    }
+
+    fn maintenance_of(&self, host: &HostName) -> Option<&'a Maintained> {
+        self.maintained.iter().find(|entry| entry.host == host.0)
     }
 
     /// Whether writes wait where no replica is left; otherwise the primary goes on alone.
@@ -66,8 +78,9 @@ impl<'a> Replicas<'a> {
             return Ok(None);
         }
         let synchronous = self.record().into_iter().flat_map(|r| &r.sync).map(|h| HostName::from(h.as_str()));
-        let mut others = synchronous.chain(self.hosts.iter().cloned());
-        let heir = others.find(|other| !leaving.contains(other) && self.follows(other));
+        let others = synchronous.chain(self.hosts.iter().cloned());
+        let candidates = others.filter(|other| !leaving.contains(other) && self.follows(other));
+        let heir = candidates.min_by_key(|other| self.maintenance_of(other).is_some());
         heir.map(Some).ok_or_else(|| Note::new("remove-no-heir").with("host", host))
     }
 
@@ -135,6 +148,14 @@ impl<'a> Replicas<'a> {
         };
         if to == *primary {
             return Err(Note::new("db-already-primary").with("host", &to));
+        }
+        if let Some(entry) = self.maintenance_of(&to) {
+            let ends = if entry.quiet { "maintenance exit" } else { "node undrain" };
+            return Err(Note::new("db-successor-rests").with("host", &to).with("ends", ends));
+        }
+        let unfit = self.told.get(&to).filter(|status| status.has_bad_data() || !self.follows(&to));
+        if let Some(why) = unfit.and_then(|status| status.trouble.as_ref()) {
+            return Err(Note::new("db-successor-unfit").with("host", &to).with_note("why", why));
         }
         if !self.follows(&to) {
             return Err(Note::new("db-does-not-follow").with("host", &to).with("primary", primary));

@@ -33,7 +33,7 @@ fn told(hosts: &[(&str, MemberState, &str, &str)], sync: &[&str]) -> BTreeMap<Ho
 }
 
 fn replicas(told: &BTreeMap<HostName, Status>) -> Replicas<'_> {
-    Replicas { hosts: ["a", "b", "c"].map(HostName::from).to_vec(), blocks: false, told }
+    Replicas { hosts: ["a", "b", "c"].map(HostName::from).to_vec(), blocks: false, told, maintained: &[] }
 }
 
 const A: (&str, MemberState, &str, &str) = ("a", MemberState::Primary, "", "0-1-9");
@@ -190,4 +190,34 @@ fn the_heir_of_a_primary_that_leaves_is_synchronous_if_that_one_stays() {
     };
     assert_eq!([heir(&["a"]), heir(&["a", "c"]), heir(&["b"])], [Ok(Some("c".into())), Ok(Some("b".into())), Ok(None)]);
     assert_eq!(heir(&["a", "b", "c"]), Err("remove-no-heir".to_owned()));
+}
+
+#[test]
+fn planned_switchovers_avoid_hosts_in_maintenance() {
+    let told = told(&[A, B, C], &["b"]);
+    for (quiet, ends) in [(true, "maintenance exit"), (false, "node undrain")] {
+        let maintained = [Maintained { host: "b".into(), since_ms: 0, by: String::new(), quiet }];
+        let replicas = replicas(&told).with_maintenance(&maintained);
+        for to in [None, Some("b")] {
+            assert_eq!(
+                replicas.switchover(to),
+                Err(Note::new("db-successor-rests").with("host", "b").with("ends", ends))
+            );
+        }
+        assert_eq!(replicas.switchover(Some("c")), Ok(("a".into(), "c".into())));
+        assert_eq!(replicas.heir(&"a".into(), &["a".into()]), Ok(Some("c".into())));
+        assert_eq!(replicas.heir(&"a".into(), &["a".into(), "c".into()]), Ok(Some("b".into())));
+    }
+}
+
+#[test]
+fn a_refused_switchover_reports_the_fault_of_the_replica() {
+    use wire::replication::{ERRANT, FILTERED, ROWS_DIFFER};
+    for (code, applies) in [(ROWS_DIFFER, false), (ERRANT, true), (FILTERED, false), ("replication-apply-fails", false)]
+    {
+        let mut told = told(&[A, B, C], &["b"]);
+        let replica = told.get_mut(&"c".into()).unwrap();
+        (replica.trouble, replica.server.sql) = (Some(Note::new(code)), applies);
+        assert_eq!(replicas(&told).switchover(Some("c")).unwrap_err().inner("why"), Some(Note::new(code)));
+    }
 }

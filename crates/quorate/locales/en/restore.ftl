@@ -18,6 +18,7 @@ note-restore-half-changed = the restore of { $what } was interrupted while repla
 note-restore-left-loading = The restore of { $what } was interrupted before it changed the live database. The partial data uses disk space until the next `quorate db restore` that loads data.
 note-restore-under-way = { $what } is being restored. Wait for it to finish; another `quorate db restore` would start over.
 note-restore-failed = The last restore of { $what } failed: { $error }
+note-restore-cannot-promote = the backup host must be the primary to load data, but { $why }
 note-restore-left-replaced = { $what } holds the data that a restore replaced. The next `quorate db restore` that loads data drops it, after verifying that it is backed up.
 restore-ended = { $schema } is in the live database: completed an earlier restore that was interrupted after loading it
 restore-open-to = accounts with access: { $accounts }

@@ -18,6 +18,7 @@ note-restore-half-changed = 恢复 { $what } 时在替换表的过程中被中�
 note-restore-left-loading = 恢复 { $what } 时被中断，线上数据库尚未改变。已导入的部分会占用空间，直到下一次导入数据的 `quorate db restore`。
 note-restore-under-way = 正在恢复 { $what }。请等待完成；再次执行 `quorate db restore` 会重新开始。
 note-restore-failed = 上次恢复 { $what } 失败：{ $error }
+note-restore-cannot-promote = 导入数据时备份主机必须担任主库，但目前无法切换：{ $why }
 note-restore-left-replaced = { $what } 中是被恢复内容取代的旧数据。下一次导入数据的 `quorate db restore` 会在证实备份中有这些数据后将其删除。
 restore-ended = { $schema } 已在线上数据库中：此命令上次已导入它但被中断，这次只完成了收尾
 restore-open-to = 以下账号可以使用它：{ $accounts }

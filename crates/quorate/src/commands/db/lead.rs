@@ -38,7 +38,11 @@ pub(super) fn needed(connected: &mut Connected) -> Result<Option<HostName>, Fail
     };
     let cluster = &connected.context.cluster;
     let able = connected.runtime.block_on(runner::database::successor(cluster, &connected.fleet, host.as_deref()));
-    able.map(|(_, to)| Some(to)).map_err(|note| Failure::note(exit::FAILED, note))
+    able.map(|(_, to)| Some(to)).map_err(|why| cannot_promote(&why))
+}
+
+fn cannot_promote(why: &Note) -> Failure {
+    Failure::note(exit::FAILED, Note::new("restore-cannot-promote").with_note("why", why))
 }
 
 /// Has the host restore, and hands it the lead once it asks for that: all that can be refused has been looked at by then.
@@ -86,7 +90,7 @@ pub(super) fn ask(
     match lent {
         Some(Ok(lent)) => give_back(connected, &lent, texts),
         // Why it did not get the lead says more than that it has none.
-        Some(Err(note)) if answer.is_err() => return Err(Failure::note(exit::FAILED, note)),
+        Some(Err(note)) if answer.is_err() => return Err(cannot_promote(&note)),
         _ => {}
     }
     Ok((to.clone(), answer?))
@@ -111,12 +115,12 @@ async fn lend(cluster: &Cluster, fleet: &Fleet, to: &HostName) -> Result<Lent, N
 fn give_back(connected: &Connected, lent: &Lent, texts: &Texts) {
     let deadline = Instant::now() + SWITCHOVER;
     let (cluster, fleet) = (&connected.context.cluster, &connected.fleet);
-    while connected.runtime.block_on(lend(cluster, fleet, &lent.from)).is_err() {
+    while let Err(why) = connected.runtime.block_on(lend(cluster, fleet, &lent.from)) {
         let (told, _) = connected.runtime.block_on(runner::database::statuses(cluster, fleet));
         if !told.contains_key(&lent.to) {
             return;
         }
-        if Instant::now() >= deadline {
+        if Instant::now() >= deadline || why.code == "db-successor-rests" {
             let arguments = [("host", lent.to.to_string()), ("before", lent.from.to_string())];
             return eprintln!("{}", texts.get("restore-lead-stays", &arguments));
         }

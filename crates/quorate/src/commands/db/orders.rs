@@ -68,14 +68,9 @@ pub fn switchover(args: &SwitchoverArgs, texts: &Texts) -> Result<ExitCode, Fail
     if !path.exists() && path.extension().is_none() {
         return Err(Failure::note(exit::USAGE, Note::new("db-switchover-to").with("host", path.display())));
     }
-    let mut connected = Connected::to(&args.file, texts)?;
+    let connected = Connected::to(&args.file, texts)?;
     let successor = runner::database::successor(&connected.context.cluster, &connected.fleet, args.to.as_deref());
     let (from, to) = connected.runtime.block_on(successor).map_err(|note| Failure::note(exit::FAILED, note))?;
-    let resting = connected.runtime.block_on(runner::maintenance::listed(&mut connected.fleet));
-    if let Some(resting) = resting.iter().find(|m| m.host == to.0) {
-        let ends = if resting.quiet { "maintenance exit" } else { "node undrain" };
-        return Err(Failure::note(exit::FAILED, Note::new("db-successor-rests").with("host", &to).with("ends", ends)));
-    }
     connected.order(&from, Ask::Switchover { to: Some(to.0.clone()) })?;
     let waits =
         [("host", to.to_string()), ("primary", from.to_string()), ("seconds", SWITCHOVER.as_secs().to_string())];
