@@ -50,8 +50,8 @@ pub use agent::{
 };
 pub use agreement::Agreement;
 pub use backup::{
-    keepers as backup_keepers, keepers_down as backup_keepers_down, kept_in as backups_in, masters as backup_masters,
-    unsaved as kubernetes_unsaved, without_keepers as without_backups,
+    RESTORE_ORPHANS, keepers as backup_keepers, keepers_down as backup_keepers_down, kept_in as backups_in,
+    masters as backup_masters, unsaved as kubernetes_unsaved, without_keepers as without_backups,
 };
 pub use component::{
     Addresses, At, COPY_LIMIT, Caller, ClusterFacts, Component, Deployable, Engine, Finding, Gauge, Membership, Metric,

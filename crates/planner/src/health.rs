@@ -397,6 +397,7 @@ fn capability(
 fn of_loads(report: &ProbeReport) -> Vec<Note> {
     let kinds = [
         (RESTORE_CUT_OFF, "restore-left-loading"),
+        (components::RESTORE_ORPHANS, "restore-left-empty"),
         (RESTORE_REPLACED, "restore-left-replaced"),
         (RESTORE_UNDER_WAY, "restore-under-way"),
     ];

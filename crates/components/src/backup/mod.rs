@@ -25,6 +25,9 @@ pub(crate) use snapshots::{ID as SNAPSHOTS, Snapshots};
 
 pub struct Backup;
 
+/// The reading that lists empty staging schemas left by interrupted restores.
+pub const RESTORE_ORPHANS: &str = "restoreOrphans";
+
 pub(crate) const ID: &str = "backup";
 const DIRECTORY: &str = "/etc/quorate/backup";
 

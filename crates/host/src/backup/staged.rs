@@ -67,10 +67,20 @@ pub(super) struct Staged {
 }
 
 impl Staged {
+    /// IDs are UTC timestamps, so they sort by age.
+    fn at(time_s: i64) -> Self {
+        Self { id: backup::stamp(time_s).chars().filter(char::is_ascii_digit).collect() }
+    }
+
+    /// The load that a schema belongs to, judging by its name.
+    fn of(schema: &str) -> Option<Self> {
+        let id = schema.strip_prefix(LOADING).or_else(|| schema.strip_prefix(REPLACED))?.split('_').next()?;
+        (!id.is_empty() && id.bytes().all(|b| b.is_ascii_digit())).then(|| Self { id: id.to_owned() })
+    }
+
     /// Makes the place; `what` is loaded, in words.
     pub fn begin(session: &mut Session, host: &str, what: &str) -> Result<Self, Error> {
-        let id: String = backup::stamp(now_s()).chars().filter(char::is_ascii_digit).collect();
-        let staged = Self { id };
+        let staged = Self::at(now_s());
         session.change(&format!("CREATE DATABASE {}", quote(&staged.loading(0))))?;
         let mark = staged.mark(false);
         session.change(&format!(
@@ -230,11 +240,7 @@ impl Left {
 pub(super) fn left(session: &mut Session) -> Result<Vec<Left>, Trouble> {
     let schemas: Vec<String> =
         session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {NAMED}"))?;
-    let id = |schema: &String| {
-        let id = schema.strip_prefix(LOADING).or_else(|| schema.strip_prefix(REPLACED))?;
-        id.bytes().all(|b| b.is_ascii_digit()).then(|| Staged { id: id.to_owned() })
-    };
-    let mut all: Vec<Staged> = schemas.iter().filter_map(id).collect();
+    let mut all: Vec<Staged> = schemas.iter().filter_map(|schema| Staged::of(schema)).collect();
     all.sort();
     all.dedup();
     let mut found = Vec::new();
@@ -257,15 +263,38 @@ pub(super) fn left(session: &mut Session) -> Result<Vec<Left>, Trouble> {
     Ok(found)
 }
 
-/// Takes away what was made and never got as far as its mark, if it is empty.
-pub(super) fn sweep(session: &mut Session) -> Result<(), Error> {
+/// Staging schemas without data that no mark accounts for. Creating the schema, the mark and its row takes three
+/// statements, and a load can be interrupted after each.
+fn orphans(session: &mut Session) -> Result<Vec<String>, Trouble> {
+    let schemas: Vec<String> =
+        session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {NAMED}"))?;
     let marked = left(session)?;
-    let empty: Vec<String> = session.column(&format!(
-        "SELECT schema_name FROM information_schema.schemata s WHERE {NAMED} \
-         AND NOT EXISTS (SELECT 1 FROM information_schema.tables t WHERE t.table_schema = s.schema_name)"
-    ))?;
-    for schema in empty.iter().filter(|s| !marked.iter().any(|l| l.staged.has(s))) {
-        session.change(&format!("DROP DATABASE IF EXISTS {}", quote(schema)))?;
+    let mut found = Vec::new();
+    for schema in schemas.into_iter().filter(|s| !marked.iter().any(|l| l.staged.has(s))) {
+        let tables: Vec<String> = session.column(&format!(
+            "SELECT table_name FROM information_schema.tables WHERE table_schema = {}",
+            literal(&schema)
+        ))?;
+        if is_empty_staging(&schema, &tables) {
+            found.push(schema);
+        }
+    }
+    Ok(found)
+}
+
+fn is_empty_staging(schema: &str, tables: &[String]) -> bool {
+    Staged::of(schema).is_some() && tables.iter().all(|table| table == MARK)
+}
+
+/// Whether the schema is too old to belong to a load that is just starting.
+fn is_stale(schema: &str, time_s: i64) -> bool {
+    Staged::of(schema).is_some_and(|staged| staged < Staged::at(time_s - SILENCE_BY_CLOCK_S))
+}
+
+/// Drops the orphaned staging schemas.
+pub(super) fn sweep(session: &mut Session) -> Result<(), Error> {
+    for schema in orphans(session)? {
+        session.change(&format!("DROP DATABASE IF EXISTS {}", quote(&schema)))?;
     }
     Ok(())
 }
@@ -279,9 +308,14 @@ pub(crate) fn under_way() -> Option<String> {
 
 /// What the live database shows of loads that were cut off. Never a failure: the server works.
 pub(crate) fn seen() -> ProbeResult {
-    let found = Session::open(crate::probes::LIMIT).and_then(|mut session| left(&mut session));
+    let found =
+        Session::open(crate::probes::LIMIT).and_then(|mut session| Ok((left(&mut session)?, orphans(&mut session)?)));
     // What is wrong with a server that does not answer is said by those who look at the server.
-    outcome::told(judge(&found.unwrap_or_default()))
+    let (loads, mut orphaned) = found.unwrap_or_default();
+    orphaned.retain(|schema| is_stale(schema, now_s()));
+    orphaned.sort();
+    let seen = outcome::told(judge(&loads));
+    if orphaned.is_empty() { seen } else { seen.reading(components::RESTORE_ORPHANS, orphaned.join(", ")) }
 }
 
 fn judge(found: &[Left]) -> ProbeResult {
@@ -329,5 +363,16 @@ mod tests {
         assert_eq!(told(Phase::Loading, 99), (None, reading(wire::backup::RESTORE_CUT_OFF, "shop")));
         assert_eq!(told(Phase::Changing, 99), (Some("restore-half-changed".into()), None));
         assert_eq!(told(Phase::Done, 99), (None, reading(wire::backup::RESTORE_REPLACED, "quorate_replaced_7")));
+    }
+
+    #[test]
+    fn a_schema_with_only_the_mark_is_disposable_and_is_reported_after_a_minute() {
+        let staged = Staged::at(1_800_000_000);
+        for schema in [staged.loading(0), staged.replaced(2)] {
+            assert!(is_empty_staging(&schema, &[]) && is_empty_staging(&schema, &[MARK.into()]));
+            assert!(!is_empty_staging(&schema, &[MARK.into(), "orders".into()]));
+            assert!(!is_stale(&schema, 1_800_000_060) && is_stale(&schema, 1_800_000_061));
+        }
+        assert!(!is_empty_staging("quorate_loading_dock", &[]));
     }
 }

@@ -16,6 +16,7 @@ note-restore-cut-off = lost the connection to { $host } during the restore. { $w
 note-restore-trial-cut-off = lost the connection to { $host } during the restore. The live database was not changed. Rerun this command
 note-restore-half-changed = the restore of { $what } was interrupted while replacing its tables: all rows are present, but triggers, views, routines or foreign keys may be missing. Rerun the same `quorate db restore` to complete or roll back the restore
 note-restore-left-loading = The restore of { $what } was interrupted before it changed the live database. The partial data uses disk space until the next `quorate db restore` that loads data.
+note-restore-left-empty = An interrupted restore left empty staging schemas: { $what }. The next `quorate db restore` that loads data drops them.
 note-restore-under-way = { $what } is being restored. Wait for it to finish; another `quorate db restore` would start over.
 note-restore-failed = The last restore of { $what } failed: { $error }
 note-restore-cannot-promote = the backup host must be the primary to load data, but { $why }

@@ -16,6 +16,7 @@ note-restore-cut-off = 恢复结束之前与 { $host } 失去连接。{ $what } 
 note-restore-trial-cut-off = 恢复结束之前与 { $host } 失去连接。线上数据库未受影响：请重新运行此命令
 note-restore-half-changed = 恢复 { $what } 时在替换表的过程中被中断：数据行都在，但触发器、视图、存储过程或外键可能缺失。请重新执行同一 `quorate db restore`：它会完成或撤销这次恢复
 note-restore-left-loading = 恢复 { $what } 时被中断，线上数据库尚未改变。已导入的部分会占用空间，直到下一次导入数据的 `quorate db restore`。
+note-restore-left-empty = 被中断的恢复遗留了空的暂存库：{ $what }。下一次导入数据的 `quorate db restore` 会将其删除。
 note-restore-under-way = 正在恢复 { $what }。请等待完成；再次执行 `quorate db restore` 会重新开始。
 note-restore-failed = 上次恢复 { $what } 失败：{ $error }
 note-restore-cannot-promote = 导入数据时备份主机必须担任主库，但目前无法切换：{ $why }

@@ -173,7 +173,15 @@ fn a_dropped_table_comes_back_as_of_the_moment_before() {
     sql("UPDATE \\`web-shop\\`.kinds SET f = f / 7, hidden = f / 11");
     demo.run(&["db", "backup"]).expect(0);
     assert!(!failure_is_named());
+    // A restore that was interrupted between creating its mark and inserting the row.
+    let orphan = "quorate_loading_20200101000000";
+    sql(&format!(
+        "CREATE DATABASE {orphan}; \
+         CREATE TABLE {orphan}.quorate_restore (part INT PRIMARY KEY, text TEXT, host TEXT, phase TEXT, beat BIGINT)"
+    ));
+    assert!(demo.run(&["status"]).stdout.says(msg!("note-restore-left-empty", what = orphan)));
     demo.run(&["db", "restore", "latest", "--table", "web-shop.kinds", "--yes"]).expect(0);
+    assert!(!sql("SHOW DATABASES").contains(orphan));
     let sum =
         |table: &str| sql(&format!("CHECKSUM TABLE \\`web-shop\\`.{table}")).split_once('\t').unwrap().1.to_owned();
     assert_eq!(sum("kinds_restored"), sum("kinds"), "every value is what it was, to the last bit");
