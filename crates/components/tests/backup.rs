@@ -149,3 +149,17 @@ fn the_operators_settings_have_a_file_that_stays_until_it_is_empty() {
     let written = of("settings: { Slow-Query-Log: ON, long_query_time: 0.5, tmp_table_size: 64M }", &[]);
     assert_eq!(written.as_deref(), Some("long_query_time = 0.5\nslow_query_log = ON\ntmp_table_size = 64M\n"));
 }
+
+#[test]
+fn status_probes_the_timers_and_agents_do_not() {
+    let cluster = cluster(STORE);
+    let (backup, host) = (components::by_id("backup").unwrap(), &cluster.hosts[0]);
+    let unit = |probe: wire::Probe| match probe.kind {
+        wire::ProbeKind::Unit { unit } => Some(unit),
+        _ => None,
+    };
+    let probed: Vec<_> = backup.probes(&cluster, host).into_iter().filter_map(unit).collect();
+    assert_eq!(probed, ["quorate-backup.timer", "quorate-binlogs.timer"]);
+    let watched: Vec<_> = backup.watched(&cluster, host).into_iter().map(|(_, probe)| probe.name).collect();
+    assert_eq!(watched, ["fresh"]);
+}

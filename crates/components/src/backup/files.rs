@@ -6,8 +6,8 @@ use std::path::Path;
 use model::{Cluster, Host, HostName};
 use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
 
-use super::{Backup, FILES, Snapshots, folder, kept_in, none_yet, told};
-use crate::component::{At, Component};
+use super::{Backup, FILES, Snapshots, folder, kept_in, none_yet, timer_probe, told, without_timers};
+use crate::component::{At, Component, VerdictName};
 
 pub struct Files;
 
@@ -45,11 +45,15 @@ impl Component for Files {
             name: "fresh".to_owned(),
             kind: ProbeKind::FilesBackup { interval_s: settings.schedule.interval_s(), directory: folder(cluster) },
         };
-        cluster.files_backup.iter().map(probe).collect()
+        cluster.files_backup.iter().map(probe).chain([timer_probe(ID, FILES.unit)]).collect()
     }
 
     fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
         none_yet(reports, ID, "files").then(|| Note::new("files-none-yet")).into_iter().collect()
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+        without_timers(self.probes(cluster, host))
     }
 
     fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {

@@ -14,7 +14,7 @@ use model::{Backup as Settings, BackupTo, Cluster, Host, HostName};
 use wire::backup::{BackupConfig, BackupTarget, CONFIG, CREDENTIALS, Keep, STATUS};
 use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
-use crate::component::{At, Component, Words};
+use crate::component::{At, Component, VerdictName, Words};
 use crate::etcd;
 use crate::files::{directory, plain_file};
 use crate::installed::Package;
@@ -141,12 +141,21 @@ impl Component for Backup {
         &["names", "identity", "agent", "galera", "mariadb", "replication"]
     }
 
-    fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        settings(cluster).map(|s| probe(cluster, s)).into_iter().collect()
+    fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        let Some(settings) = settings(cluster) else { return vec![] };
+        let mut probes = vec![probe(cluster, settings), timer_probe(ID, TAKE), timer_probe(ID, SHIP)];
+        if settings.files.contains(&host.name) {
+            probes.push(timer_probe(ID, FILES.unit));
+        }
+        probes
     }
 
     fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
         none_yet(reports, ID, "latest").then(|| Note::new("backup-none-yet")).into_iter().collect()
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+        without_timers(self.probes(cluster, host))
     }
 
     fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
@@ -190,6 +199,21 @@ fn probe(cluster: &Cluster, settings: &Settings) -> Probe {
             binlogs_every_s: Some(u64::from(settings.binlog_every) * 60),
         },
     }
+}
+
+fn timer_probe(component: &str, unit: &str) -> Probe {
+    let unit = format!("{unit}.timer");
+    Probe { component: component.to_owned(), name: unit.clone(), kind: ProbeKind::Unit { unit } }
+}
+
+/// Agents start before the timers are deployed, and would raise false alerts. They detect a stopped timer by the age of
+/// its last result instead.
+fn without_timers(probes: Vec<Probe>) -> Vec<(Option<VerdictName>, Probe)> {
+    probes
+        .into_iter()
+        .filter(|probe| !matches!(probe.kind, ProbeKind::Unit { .. }))
+        .map(|probe| (None, probe))
+        .collect()
 }
 
 const TAKE: &str = "quorate-backup";

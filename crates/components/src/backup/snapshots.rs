@@ -3,8 +3,8 @@
 use model::{BackupTo, Cluster, Host};
 use wire::{FactQuery, Probe, ProbeKind, Resource};
 
-use super::{Backup, Work, every, folder, kept_in, told};
-use crate::component::{At, Component};
+use super::{Backup, Work, every, folder, kept_in, timer_probe, told, without_timers};
+use crate::component::{At, Component, VerdictName};
 use crate::kubernetes;
 
 pub struct Snapshots;
@@ -58,7 +58,11 @@ impl Component for Snapshots {
 
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let kind = ProbeKind::Snapshots { directory: folder(cluster) };
-        vec![Probe { component: ID.to_owned(), name: "fresh".to_owned(), kind }]
+        vec![Probe { component: ID.to_owned(), name: "fresh".to_owned(), kind }, timer_probe(ID, WORK.unit)]
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+        without_timers(self.probes(cluster, host))
     }
 
     fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {

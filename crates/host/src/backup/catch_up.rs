@@ -105,6 +105,11 @@ fn position_of(source: &Source) -> Option<Position> {
     position(&mut Session::open_reserved(&way, ANSWER).ok()?, "gtid_binlog_pos")
 }
 
+/// Whether this replica refuses backups because its data differs from the primary's.
+pub(crate) fn is_diverged() -> bool {
+    divergence::is_known(DATA.as_ref()) && another_leads()
+}
+
 fn another_leads() -> bool {
     agent::status().is_ok_and(|seen| seen.coordinated && seen.leader.is_some_and(|leader| leader != seen.host))
 }

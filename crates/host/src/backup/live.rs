@@ -78,7 +78,8 @@ pub(super) fn maker(host: &str) -> Maker {
 fn read_standing(host: &str) -> Result<Maker, Trouble> {
     let mut session = Session::open(Duration::from_secs(2))?;
     if session.first::<u8>("SELECT @@GLOBAL.wsrep_on")? != Some(1) {
-        return Ok(Maker { serves: true, writes: session.writable()?, behind: !is_current(&mut session)? });
+        let behind = !is_current(&mut session)? || super::is_diverged();
+        return Ok(Maker { serves: true, writes: session.writable()?, behind });
     }
     let status = Status::read(&mut session)?;
     let serves = status.primary && status.ready && status.membership == Membership::Synced;

@@ -41,6 +41,7 @@ use wire::snapshot::Of;
 
 use crate::error::Error;
 
+pub(crate) use catch_up::is_diverged;
 pub(crate) use live::is_current;
 pub(crate) use ship::closed;
 pub use snapshots::{open as open_snapshot, open_authorities};

@@ -21,7 +21,13 @@ pub(super) fn fresh(
     directory: Option<&Path>,
     binlogs_every_s: Option<u64>,
 ) -> ProbeResult {
-    by_status(path, directory, |status, now_s| judge(status, interval_s, binlogs_every_s, now_s))
+    let seen = by_status(path, directory, |status, now_s| judge(status, interval_s, binlogs_every_s, now_s));
+    fail_if_diverged(seen, crate::backup::is_diverged())
+}
+
+/// However recent the last backup is, a diverged replica cannot take the next one.
+fn fail_if_diverged(seen: ProbeResult, diverged: bool) -> ProbeResult {
+    if diverged { ProbeResult { ok: false, note: Some(Note::new("backup-replica-diverged")), ..seen } } else { seen }
 }
 
 pub(super) fn snapshots(directory: Option<&Path>) -> ProbeResult {
@@ -215,5 +221,13 @@ mod tests {
         assert!(judge(&once, 100, Some(3600), 1000).note.is_some(), "the next transfer is an hour away");
         let seen = judge(&troubled, 100, Some(60), 1000);
         assert!(seen.ok && seen.note.is_some(), "one failed attempt is worth a word, not an alarm");
+    }
+
+    #[test]
+    fn a_diverged_replica_fails_the_probe_despite_a_recent_backup() {
+        let recent = ProbeResult::good().reading("latest", stamp(990));
+        assert_eq!(fail_if_diverged(recent.clone(), false), recent);
+        let expected = ProbeResult::bad(Note::new("backup-replica-diverged")).reading("latest", stamp(990));
+        assert_eq!(fail_if_diverged(recent, true), expected);
     }
 }

@@ -93,8 +93,14 @@ fn a_dropped_table_comes_back_as_of_the_moment_before() {
     // A transfer of binary logs that meets a restart leaves the cluster healthy.
     demo.sh("node1", "systemctl stop quorate-binlogs.timer; systemctl start quorate-binlogs; systemctl stop mariadb");
     demo.sh("node1", "! systemctl start quorate-binlogs && systemctl start mariadb");
-    demo.wait_for_recovery("the server is back");
+    eventually("only the stopped timer is reported", Duration::from_secs(120), || {
+        let health = demo.run(&["status", "--json"]).json();
+        let backup = health["components"].as_array().unwrap().iter().find(|c| c["component"] == "backup").unwrap();
+        let notes = backup["notes"].as_array().unwrap();
+        backup["healthy"] == 0 && notes.len() == 1 && notes[0].to_string().contains("quorate-binlogs.timer")
+    });
     demo.sh("node1", "systemctl start quorate-binlogs.timer");
+    demo.wait_for_recovery("the server is back");
 
     let watch = Watch::start();
     let made = demo.run(&["db", "backup", "--json"]).expect(0).json();

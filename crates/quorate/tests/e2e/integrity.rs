@@ -118,7 +118,8 @@ fn diverged_replicas_are_excluded_until_they_are_repaired() {
     wait_for_note(&demo, "replication-rows-differ");
     wait_for_gauge(&demo, &replica, "quorate_replication_diverged");
     eventually("the intact replica is synchronous", LIMIT, || demo.db_status()["record"]["sync"] == json!([third]));
-    demo.run(&["db", "switchover", "--to", &replica]).expect(1);
+    let refused = demo.run(&["db", "switchover", "--to", &replica]).expect(1);
+    assert!(refused.stderr.contains("platform.keyless"), "{}", refused.stderr);
     let reads =
         |host| writer::connect(&demo.lab.host(host).unwrap().address.to_string(), &demo.password("platform")).is_ok();
     assert!(reads(&third) && !reads(&replica));
