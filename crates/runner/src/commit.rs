@@ -155,7 +155,9 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
             state.lost.clear();
         }
         if !options.renew.is_of_authorities() {
-            notes.extend(owed(&state));
+            // A pending rotation replaces the root key anyway.
+            let outdated = || keyring::outdated_root(&options.directory, &state.secrets.root_certificate);
+            notes.extend(owed(&state).or_else(outdated));
         }
     }
     secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);

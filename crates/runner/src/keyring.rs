@@ -95,6 +95,13 @@ pub fn root(directory: &Path, certificate: &str) -> Option<pki::Root> {
     Some(pki::Root { certificate: certificate.to_owned(), key })
 }
 
+/// Warns if this machine has a root key, but none for the `trusted` roots: another machine has rotated the CAs.
+pub(crate) fn outdated_root(directory: &Path, trusted: &str) -> Option<Note> {
+    let path = directory.join(ROOT_KEY);
+    let outdated = path.exists() && pki::each(trusted).all(|certificate| root(directory, certificate).is_none());
+    outdated.then(|| Note::new("key-root-outdated").with("path", path.display()))
+}
+
 /// Where the key of this root is, or belongs: beside the certificate's file that was made with it.
 pub fn root_key_file(directory: &Path, certificate: &str) -> PathBuf {
     let is_its = |path: &PathBuf| {
@@ -239,5 +246,18 @@ mod tests {
             assert_eq!(notes.iter().map(|note| &note.code).collect::<Vec<_>>(), [expected]);
             crate::renew::renew(&cluster(), &mut secrets, &crate::renew::Renew::BackupKey, |_| None, NOW).unwrap();
         }
+    }
+
+    #[test]
+    fn a_root_key_is_outdated_once_the_cluster_stops_trusting_it() {
+        let directory = tempfile::tempdir().unwrap();
+        let [old, new] = [(); 2].map(|()| pki::new_root("demo", OffsetDateTime::now_utc()).unwrap());
+        let warns = |trusted: &str| outdated_root(directory.path(), trusted).is_some();
+        assert!(!warns(&new.certificate), "this machine never had a key");
+        keep_root(directory.path(), &old, None, NOW).unwrap();
+        assert!(!warns(&old.certificate) && !warns(&(new.certificate.clone() + &old.certificate)));
+        assert!(warns(&new.certificate));
+        keep_root(directory.path(), &new, None, NOW).unwrap();
+        assert!(!warns(&new.certificate));
     }
 }

@@ -45,6 +45,7 @@ note-plan-tolerance-replaced = { $capability }: the failure tolerance is { $befo
 note-plan-backup-missing = the backup directory { $path } does not exist on { $host }, so backups will fail. Create it, or mount its disk
 note-plan-backups-elsewhere = backups move from { $from } to { $to }. Existing backups stay in { $path } on { $from }, where restores will not find them. { $stays ->
         [yes] To keep the current location, set `host: { $from }` under `backup.to.directory`
+        [lost] They are lost with the host, unless that directory is on remote storage: in that case, mount it on { $to } first
        *[no] To keep them, copy the contents of that directory to { $to }
     }
 note-plan-schemas-empty = { $new } will be created empty: schemas are not renamed, and the data stays in { $old }. To keep using that data, keep the old name in the cluster file
@@ -63,7 +64,10 @@ node-remove-lost = { $hosts } will be treated as permanently lost. Wipe it befor
 node-successor = Then { $host } ({ $address }) will join.
 node-successor-first = { $host } ({ $address }) will join first, then { $former } will be removed.
 node-backup = Backups have moved to another host. Creating the first backup there.
-note-node-no-backup = the hosts were removed, but { $to } has no backup yet. Fix the error above, then run `quorate db backup` (without a database: `quorate snapshot take` or `quorate storage backup`). Earlier backups are still in { $path } on { $from }
+note-node-no-backup = the hosts were removed, but { $to } has no backup yet. Fix the error above, then take each configured kind of backup: `quorate db backup` (database), `quorate storage backup` (shared storage), `quorate snapshot take` (etcd). { $stays ->
+        [lost] Earlier backups were lost with { $from }, unless { $path } was on remote storage
+       *[other] Earlier backups are still in { $path } on { $from }
+    }
 note-remove-hands-over = switching the database primary from { $host } to { $to }: clients must reconnect
 node-after-that = After that:
 node-leaves = { $host } will be removed from: { $groups }.

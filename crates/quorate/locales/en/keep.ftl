@@ -3,6 +3,7 @@
 note-key-kept-backup = the backup key on this machine was updated to the cluster's current key. The previous key is kept as { $paths }, and `quorate db restore` uses it automatically for older backups
 note-key-made-backup = backups are encrypted with the key { $path }. Store a copy elsewhere: if the hosts and this machine are lost, backups cannot be decrypted without it
 note-key-made-root = created the root CA key { $path }. Back it up: the hosts have no copy, and it is needed to renew the intermediate CA
+note-key-root-outdated = { $path } does not match the cluster's current root CA, so this machine cannot renew the intermediate CA. Copy all `root-ca*` files from the machine that last created or rotated the CAs. Keep the old key as `root-ca-old.key`: external clients may still trust its CA
 note-key-rotated-backup = updated { $path } with the rotated backup key; the file also opens earlier backups
 note-key-kept-root = the cluster has a new root CA; the previous one is kept as { $paths }
 note-key-no-room = cannot archive the key { $path }: all archive names are in use. Move the similarly named files out of its directory

@@ -42,6 +42,7 @@ note-plan-tolerance-replaced = { $capability }：可容忍故障数当前为 { $
 note-plan-backup-missing = 备份写入 { $host } 上的 { $path }，但该目录不存在：请创建它，或挂载应在那里的磁盘，否则无法创建备份
 note-plan-backups-elsewhere = 备份将改在 { $to } 上进行，不再在 { $from } 上；{ $from } 上 { $path } 中已有的备份留在原处，恢复时找不到它们。{ $stays ->
     [yes] 要继续使用原处：在 `backup.to.directory` 下设置 `host: { $from }`
+    [lost] 它们已随主机丢失，除非该目录位于远程存储上：此时请先将其挂载到 { $to }
    *[no] 要保留它们，请把该目录的内容复制到 { $to }
 }
 note-plan-schemas-empty = { $new } 将是空的：不会重命名库，数据仍在 { $old } 中。如需继续使用这些数据，请在文件中保留原名
@@ -60,7 +61,10 @@ node-remove-lost = { $hosts } 将被视为永久丢失。再次开机前请先�
 node-successor = 随后 { $host }（{ $address }）加入。
 node-successor-first = { $host }（{ $address }）先加入，然后移除 { $former }。
 node-backup = 备份现在改在另一台主机上进行，因此先在那里做第一次备份。
-note-node-no-backup = 主机已移除，但 { $to } 上还没有备份。请处理上面的问题，然后运行 `quorate db backup`（没有数据库时用 `quorate snapshot take` 或 `quorate storage backup`）。以前的备份仍在 { $from } 的 { $path } 中
+note-node-no-backup = 主机已移除，但 { $to } 上还没有备份。请处理上面的问题，然后创建已配置的每一类备份：`quorate db backup`（数据库）、`quorate storage backup`（共享存储）、`quorate snapshot take`（etcd）。{ $stays ->
+        [lost] 以前的备份已随 { $from } 丢失，除非 { $path } 位于远程存储上
+       *[other] 以前的备份仍在 { $from } 的 { $path } 中
+    }
 note-remove-hands-over = { $host } 将主库切换到 { $to }：客户端需要重新连接
 node-after-that = 之后：
 node-leaves = { $host } 将退出以下各组：{ $groups }。

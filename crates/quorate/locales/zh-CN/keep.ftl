@@ -3,6 +3,7 @@
 note-key-kept-backup = 本集群的备份密钥与这台机器上原有的不同；原密钥已保留为 { $paths }，仍可解密原有的备份，`quorate db restore` 会自动尝试它
 note-key-made-backup = 备份使用 { $path } 加密。请在别处保存它的副本：主机和这台机器都丢失后，没有此密钥将无法解密备份
 note-key-made-root = 已创建根 CA 私钥 { $path }。请备份：主机上没有副本，续期中间 CA 时需要它
+note-key-root-outdated = { $path } 与集群当前的根 CA 不匹配，本机无法续期中间 CA。请从最近创建或轮换 CA 的机器复制所有 `root-ca*` 文件。请将旧私钥保留为 `root-ca-old.key`：外部客户端可能仍信任它的 CA
 note-key-rotated-backup = 已将轮换后的备份密钥写入 { $path }；该文件也能解密以前的备份
 note-key-kept-root = 集群有了新的根 CA；之前的保存为 { $paths }
 note-key-no-room = 无法归档密钥 { $path }：归档文件名已用尽。请将名称相似的文件移出该目录

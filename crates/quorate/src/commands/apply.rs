@@ -40,6 +40,8 @@ pub struct Aim {
     pub first_part: bool,
     /// The command pushes a bundle if this run completes.
     pub push_follows: bool,
+    /// The command rotates the CAs after this run, or explains why it cannot.
+    pub rotation_follows: bool,
     /// Those of a snapshot, in the place of Kubernetes' own.
     pub authorities: Option<Authorities>,
 }
@@ -149,7 +151,7 @@ pub fn bring_to(context: &Context, args: ApplyArgs, aim: Aim, texts: &Texts) -> 
     };
     let report = runtime.block_on(async {
         let ctrl_c = tokio::spawn(Arc::clone(&interrupt).listen(progress.clone(), texts.clone()));
-        let shown = tokio::spawn(progress.clone().follow(receiver, texts.clone()));
+        let shown = tokio::spawn(progress.clone().follow(receiver, aim.rotation_follows, texts.clone()));
         let report = runner::apply(options, fleet, confirm).await;
         ctrl_c.abort();
         // What happened last may not have been shown yet.

@@ -80,7 +80,7 @@ impl Progress {
     }
 
     /// Shows events until the run ends.
-    pub async fn follow(self, mut events: UnboundedReceiver<Event>, texts: Texts) {
+    pub async fn follow(self, mut events: UnboundedReceiver<Event>, rotation_follows: bool, texts: Texts) {
         // A further pass may find a step where the last one left it.
         let (mut said, mut counted) = (BTreeSet::new(), BTreeSet::new());
         while let Some(event) = events.recv().await {
@@ -90,6 +90,7 @@ impl Progress {
                     let at = super::clock(entry.at_ms);
                     self.say(&texts.get("apply-resumed", &[("step", entry.step), ("at", at)]));
                 }
+                Event::Noted { note } if rotation_follows && note.code == "authority-owed" => {}
                 Event::Noted { note } => self.say(&texts.note(&note)),
                 Event::Waiting { step, note } => {
                     let arguments = [("step", step.clone()), ("what", texts.briefly(&note))];

@@ -222,6 +222,12 @@ impl Leaving {
         self.hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ")
     }
 
+    /// Backups cannot be copied from a lost host, so the advice differs.
+    fn mark_lost_backups(&self, moved: Note) -> Note {
+        let mut lost = self.hosts.iter().filter(|host| self.running.fleet.absent.contains_key(*host));
+        if lost.any(|host| moved.args.get("from") == Some(&host.0)) { moved.with("stays", "lost") } else { moved }
+    }
+
     fn carry_out(mut self, texts: &Texts) -> Result<ExitCode, Failure> {
         self.show(texts)?;
         let Wish { saved, run, .. } = &self.wish;
@@ -231,7 +237,8 @@ impl Leaving {
         }
         // Without a forecast, other edits of the file have not been shown and need their own confirmation.
         let all_shown = self.can_forecast() || saved.cluster == self.running.context.cluster;
-        let backups_move = planner::backups_move(&self.running.context.cluster, &self.wish.after);
+        let backups_move = planner::backups_move(&self.running.context.cluster, &self.wish.after)
+            .map(|note| self.mark_lost_backups(note));
         self.equip(texts)?;
         if let Some(both) = self.both.take() {
             self.join(both, texts)?;
@@ -324,7 +331,11 @@ impl Leaving {
 fn tell_the_others(wish: &Wish, names: &str, shown: bool, texts: &Texts) -> Result<Report, Failure> {
     println!("{}", texts.plain("node-removed"));
     let untold = |code| Failure::note(code, Note::new("remove-then-apply").with("hosts", names));
-    match apply::carry_out(wish.run.clone(), Aim { shown, ..Aim::default() }, texts) {
+    match apply::carry_out(
+        wish.run.clone(),
+        Aim { shown, rotation_follows: !wish.keep_authorities, ..Aim::default() },
+        texts,
+    ) {
         Ok(Some(report)) => Ok(report),
         Ok(None) => Err(untold(exit::INTERRUPTED)),
         Err(Failure { code, message: Message::Note(note) }) if note.code == "apply-declined" => Err(untold(code)),

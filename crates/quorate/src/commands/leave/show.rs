@@ -48,7 +48,7 @@ impl Leaving {
         }
         let resolvers = components::bootstrap::name_servers_change(before, &wish.after);
         for note in planner::backups_move(both.unwrap_or(before), &wish.after).into_iter().chain(resolvers) {
-            println!("{WARN}!{WARN:#} {}", texts.note(&note));
+            println!("{WARN}!{WARN:#} {}", texts.note(&self.mark_lost_backups(note.clone())));
             shown.push(note);
         }
         if let Some(mut planned) = last_run {
