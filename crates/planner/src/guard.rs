@@ -25,6 +25,15 @@ fn data_unit(component: &str) -> Option<&'static str> {
     components::by_id(component).and_then(|c| c.data_unit())
 }
 
+/// Refuses to drain, stop or remove a host while it restores data into the live database.
+pub fn no_restore(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note> {
+    let refusal = hosts.iter().find_map(|host| {
+        let what = seen.reports.get(host)?.iter().find_map(|report| report.readings.get(RESTORE_UNDER_WAY))?;
+        Some(Note::new("host-restoring").with("host", host).with("what", what))
+    });
+    refusal.map_or(Ok(()), Err)
+}
+
 /// Refuses a step that would take away a capability that works now: the component on this host would be down for a
 /// while, and everything that is already down stays down.
 ///

@@ -667,6 +667,8 @@ fn nothing_restarts_under_a_restore() {
     let galera = reports.iter_mut().find(|r| r.component == "galera").unwrap();
     galera.readings.insert(wire::backup::RESTORE_UNDER_WAY.to_owned(), "shop".to_owned());
     assert_eq!(probed.guard("galera", "node2"), "guard-restoring component=galera host=node2 what=shop");
+    let seen = probed.seen();
+    assert_eq!(["node1", "node2"].map(|host| planner::guard::no_restore(seen, &[host.into()]).is_ok()), [true, false]);
     for (component, host) in [("galera", "node1"), ("etcd", "node2"), ("gateway", "node2")] {
         assert_eq!(probed.guard(component, host), "go on");
     }

@@ -72,6 +72,7 @@ pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeM
         return Err(note.into());
     }
     keeps_its_group(before, after.database_members().len())?;
+    drainable(before, hosts, fleet).await?;
     Ok(facts)
 }
 
@@ -120,7 +121,16 @@ async fn gone_for_the_others(cluster: &Cluster, lost: &Host, fleet: &mut Fleet) 
 
 /// Refuses where something that works now would not, if these hosts were switched off.
 pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
-    Ok(allowed(cluster, fleet, |seen| guard::without(seen, hosts)).await?)
+    Ok(allowed(cluster, fleet, |seen| guard::no_restore(seen, hosts).and_then(|()| guard::without(seen, hosts)))
+        .await?)
+}
+
+/// Refuses if moving the active roles off these hosts would interrupt a restore.
+pub async fn drainable(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
+    if cluster.backups_to().is_none() {
+        return Ok(());
+    }
+    Ok(allowed(cluster, fleet, |seen| guard::no_restore(seen, hosts)).await?)
 }
 
 /// What speaks against it must be seen twice: a probe fails, too, when it meets the election of a leader.

@@ -19,6 +19,7 @@ note-restore-left-loading = The restore of { $what } was interrupted before it c
 note-restore-left-empty = An interrupted restore left empty staging schemas: { $what }. The next `quorate db restore` that loads data drops them.
 note-restore-under-way = { $what } is being restored. Wait for it to finish; another `quorate db restore` would start over.
 note-restore-failed = The last restore of { $what } failed: { $error }
+note-host-restoring = cannot drain, stop or remove { $host }: it is restoring { $what }. Retry when the restore has finished
 note-restore-cannot-promote = the backup host must be the primary to load data, but { $why }
 note-restore-left-replaced = { $what } holds the data that a restore replaced. The next `quorate db restore` that loads data drops it, after verifying that it is backed up.
 restore-ended = { $schema } is in the live database: completed an earlier restore that was interrupted after loading it

@@ -19,6 +19,7 @@ note-restore-left-loading = 恢复 { $what } 时被中断，线上数据库尚�
 note-restore-left-empty = 被中断的恢复遗留了空的暂存库：{ $what }。下一次导入数据的 `quorate db restore` 会将其删除。
 note-restore-under-way = 正在恢复 { $what }。请等待完成；再次执行 `quorate db restore` 会重新开始。
 note-restore-failed = 上次恢复 { $what } 失败：{ $error }
+note-host-restoring = 无法排空、停止或移除 { $host }：它正在恢复 { $what }。请在恢复结束后重试
 note-restore-cannot-promote = 导入数据时备份主机必须担任主库，但目前无法切换：{ $why }
 note-restore-left-replaced = { $what } 中是被恢复内容取代的旧数据。下一次导入数据的 `quorate db restore` 会在证实备份中有这些数据后将其删除。
 restore-ended = { $schema } 已在线上数据库中：此命令上次已导入它但被中断，这次只完成了收尾

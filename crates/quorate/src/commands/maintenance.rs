@@ -68,6 +68,8 @@ pub fn free(hosts: &[String], file: &FileArgs, quiet: bool, texts: &Texts) -> Re
         let mut maintained: Vec<_> = former.iter().filter(|m| !hosts.contains(&m.host)).cloned().collect();
         if quiet {
             spare(&context.cluster, &names, &mut fleet).await?;
+        } else {
+            runner::remove::drainable(&context.cluster, &names, &mut fleet).await?;
         }
         let since_ms = runner::observe::now_ms();
         let new = |host: &String| Maintained { host: host.clone(), since_ms, by: context::operator(), quiet };
