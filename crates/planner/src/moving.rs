@@ -31,7 +31,8 @@ pub fn between(before: &Cluster, after: &Cluster) -> Option<Cluster> {
         // The pair has one name and one port: nobody would be served at the old address.
         let renamed = endpoint.pair && components::bootstrap::service(before) != components::bootstrap::service(after);
         let serves_both = ours && !renamed && now.through.is_none_or(Through::serves_several_addresses);
-        if !moves || !serves_both || wanted(after, vip.address) {
+        if !moves || !serves_both || wanted(after, vip.address) || !keeps_health_check((before, endpoint), (after, now))
+        {
             continue;
         }
         // Also those that are none of the new one's: with another set of peers keepalived starts over, and lets go first.
@@ -48,6 +49,20 @@ pub fn between(before: &Cluster, after: &Cluster) -> Option<Cluster> {
         cluster.endpoints.extend(former);
         cluster
     })
+}
+
+/// Whether an agent that still has the old configuration can approve the new address. Agents may be updated only after
+/// that address answers, so the run would otherwise wait for it in vain.
+fn keeps_health_check((before, was): (&Cluster, &Endpoint), (after, now): (&Cluster, &Endpoint)) -> bool {
+    let (EndpointKind::Vip(old), EndpointKind::Vip(new)) = (&was.kind, &now.kind) else { return false };
+    let has_proxy = |cluster: &Cluster| cluster.endpoints.iter().any(|e| e.proxied);
+    let has_tls = |e: &Endpoint, port: &u16| e.tls.as_ref().is_some_and(|tls| tls.ports.contains(port));
+    let on_gateway = now.proxied || now.name == model::PLATFORM;
+    let same_gateway = has_proxy(before) == has_proxy(after)
+        && was.ports.iter().all(|port| now.ports.contains(port) && has_tls(was, port) == has_tls(now, port));
+    was.through == now.through
+        && old.candidates.iter().any(|host| new.candidates.contains(host))
+        && (!on_gateway || same_gateway)
 }
 
 /// Whether something else is to have the address.

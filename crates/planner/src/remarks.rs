@@ -7,9 +7,10 @@ use model::{BackupTo, Cluster, Host, HostName, Owner};
 use wire::{Facts, Note};
 
 use crate::leave::added;
-use crate::moving::not_left;
+use crate::moving::{between, not_left};
 
 const ADDRESS_MOVES: &str = "plan-address-moves";
+const ADDRESS_REPLACED: &str = "plan-address-replaced";
 
 /// From the file that was applied last to this one.
 pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
@@ -25,7 +26,10 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
     for (endpoint, vip) in before.vips() {
         let now = after.vips().find(|(e, _)| e.name == endpoint.name).map(|(_, vip)| vip.address);
         if let Some(to) = now.filter(|now| *now != vip.address) {
-            let note = Note::new(ADDRESS_MOVES).with("endpoint", &endpoint.name);
+            let overlaps = between(before, after)
+                .is_some_and(|both| both.endpoints.iter().any(|e| e.former && e.name == endpoint.name));
+            let code = if overlaps || endpoint.ports_by == Owner::Platform { ADDRESS_MOVES } else { ADDRESS_REPLACED };
+            let note = Note::new(code).with("endpoint", &endpoint.name);
             remarks.push(note.with("from", vip.address).with("to", to));
             remarks.extend(
                 before.platform.and(after.platform).map(|_| Note::new("plan-address-known").with("from", vip.address)),
@@ -108,7 +112,10 @@ pub fn still_served(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec
     let progress = facts.values().map(|f| &f.progress);
     let former = newest.and_then(|state| not_left(state.previous.as_deref(), state.generation, progress));
     let Some(former) = former else { return vec![] };
-    remarks(&former, cluster).into_iter().filter(|note| note.code == ADDRESS_MOVES).collect()
+    remarks(&former, cluster)
+        .into_iter()
+        .filter(|note| note.code == ADDRESS_MOVES || note.code == ADDRESS_REPLACED)
+        .collect()
 }
 
 /// Hosts of the cluster that get data which they had not: the file alone cannot take those away again.
@@ -296,5 +303,11 @@ mod tests {
             .map(ToString::to_string)
             .collect();
         assert_eq!(said, ["plan-backups-elsewhere from=node3 path=/mnt/backup stays=yes to=node1"]);
+    }
+
+    #[test]
+    fn an_address_change_without_overlap_is_announced() {
+        let replaced = "plan-address-replaced endpoint=platform from=10.88.0.100 to=10.88.0.110";
+        assert_eq!(said("10.88.0.100", "10.88.0.110, ports: [8080]")[0], replaced);
     }
 }

@@ -135,7 +135,31 @@ pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan
     announce(options, &mut plan, &fleet_facts);
     review(options, fleet, &mut plan, &fleet_facts.facts).await?;
     crate::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
+    validate_transition(options, fleet, &mut plan, &fleet_facts.facts, &state).await?;
     Ok(Planned { plan, generation: state.generation, facts: fleet_facts.facts })
+}
+
+/// Validates the temporary files with which changing virtual IPs are served at both addresses, and announces the steps
+/// that this adds to the plan.
+async fn validate_transition(
+    options: &ApplyOptions,
+    fleet: &mut Fleet,
+    plan: &mut Plan,
+    facts: &BTreeMap<HostName, Facts>,
+    state: &ClusterState,
+) -> Result<(), Error> {
+    if plan.is_empty() || options.selection != Selection::default() {
+        return Ok(());
+    }
+    let Some(between) = under_way(&options.cluster, state, facts.values().map(|f| &f.progress)) else { return Ok(()) };
+    let (full, _) = observe::compare(&between, fleet, facts, state, options.wanted(state), None).await;
+    let mut transition = select(full, &planner::moving::first(&between));
+    crate::validate::plan(&between, &fleet.links, &mut transition, &state.secrets).await?;
+    let additional = transition.steps.iter().filter(|step| plan.step(&step.id).is_none()).count();
+    if additional > 0 {
+        plan.remarks.push(Note::new("plan-address-steps").with("steps", additional));
+    }
+    Ok(())
 }
 
 /// Checks the selected steps against the hosts and adds warnings. Returns the image copy that must precede the steps.
@@ -308,6 +332,7 @@ async fn locked(
     }
     let image_copy = review(options, fleet, &mut plan, &fleet_facts.facts).await?;
     crate::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
+    validate_transition(options, fleet, &mut plan, &fleet_facts.facts, &state).await?;
     let noted = Noted {
         token,
         run: journal.run.clone(),

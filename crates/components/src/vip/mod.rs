@@ -154,8 +154,9 @@ impl Component for Vip {
                 }
             })
             .collect();
-        // Of a former address the same is asked as of the one that takes its place.
-        let scripts: Vec<_> = mine.iter().filter(|(e, _)| !e.former).map(|(endpoint, _)| choice(endpoint)).collect();
+        // An endpoint's old and new address share one script, and a host may be a candidate for only one of them.
+        let mut defined = BTreeSet::new();
+        let scripts: Vec<_> = mine.iter().map(|(e, _)| choice(e)).filter(|name| defined.insert(name.clone())).collect();
         let addresses: Vec<_> = mine.iter().map(|(_, v)| alone(v.address)).collect();
         let (program, directed) = (wire::PROGRAM, lvs::virtual_servers(at.cluster, at.host));
         vec![
