@@ -24,6 +24,8 @@ const LOOKS: usize = 3;
 const EAGER: Duration = Duration::from_secs(5);
 /// So long a host may be too busy with what the run has started.
 const BUSY: Duration = Duration::from_secs(15);
+/// How long this machine may take to learn that a virtual IP has moved. It may also have no route to it at all.
+const ARP_GRACE: Duration = Duration::from_secs(3);
 
 /// What is waited for before a run ends.
 pub struct Settle {
@@ -109,6 +111,8 @@ pub async fn settle(
         // A probe that the run itself has kept from answering says nothing, also of what is not waited for.
         let late = seen.components.iter().flat_map(|c| &c.notes).any(|(_, note)| note.code == "probe-hangs");
         let works = works && !(late && begun.elapsed() < BUSY);
+        let unreachable = !unchanged && seen.remarks.iter().any(|note| note.code == "endpoint-not-from-here");
+        let works = works && !(unreachable && begun.elapsed() < ARP_GRACE);
         // A new replica follows for a moment before it turns out to need a copy: no step waits for that.
         let heals =
             healing(&seen).filter(|(_, left)| !unchanged && healed.replace(left.clone()).as_ref() != Some(left));

@@ -21,6 +21,9 @@ const AGAIN: [Duration; 5] = [
     Duration::from_secs(2),
     Duration::from_secs(4),
 ];
+/// Interval of later announcements. While keepalived hands the address over to the agents, another host may announce it
+/// long after the primary has taken it.
+const REFRESH: Duration = Duration::from_secs(2);
 /// Before what failed is tried again.
 const RETRY: Duration = Duration::from_millis(200);
 
@@ -48,6 +51,8 @@ pub struct Door {
 struct State {
     /// When the address was taken, and how often it was announced since.
     held: Option<(Duration, usize)>,
+    /// When the address was last announced.
+    announced: Duration,
     /// The interface that the address was last put on.
     interface: Option<String>,
     /// Who is to be admitted and is not yet.
@@ -129,6 +134,10 @@ impl Door {
                 Err(error) => tracing::error!(%error, "cannot acquire the virtual IP"),
             }
         }
+        // Tied to a lease renewal rather than a timer, so that a deposed primary attracts no clients.
+        if state.needs_refresh(clock::now()) {
+            self.send_announcement(state);
+        }
     }
 
     /// Somebody may have loaded other rules into the packet filter, and thrown everything away before. Whoever could copy the
@@ -170,14 +179,23 @@ impl Door {
         let due = times.checked_sub(1).map_or(Some(Duration::ZERO), |t| AGAIN.get(t).copied());
         if due.is_some_and(|due| clock::now().saturating_sub(*since) >= due) {
             *times += 1;
-            for error in self.placed_vips().filter_map(|vip| announce(&vip).err()) {
-                tracing::warn!(%error, "cannot announce the virtual IP");
-            }
+            self.send_announcement(state);
+        }
+    }
+
+    fn send_announcement(&self, state: &mut State) {
+        state.announced = clock::now();
+        for error in self.placed_vips().filter_map(|vip| announce(&vip).err()) {
+            tracing::warn!(%error, "cannot announce the virtual IP");
         }
     }
 }
 
 impl State {
+    fn needs_refresh(&self, now: Duration) -> bool {
+        self.held.is_some_and(|(_, times)| times > AGAIN.len()) && now >= self.announced + REFRESH
+    }
+
     /// How long there is nothing to do.
     fn next(&self, now: Duration) -> Duration {
         if self.owed.is_some() || self.ajar {
@@ -193,12 +211,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_is_announced_for_some_seconds_and_then_no_more() {
+    fn timed_announcements_end_after_a_few_seconds() {
         let state = |times| State { held: Some((Duration::from_secs(10), times)), ..State::default() };
         let next = |times, ms| state(times).next(Duration::from_millis(ms)).as_millis();
         assert_eq!(next(1, 10_050), 150);
         assert_eq!(next(5, 12_500), 1500);
         assert_eq!(next(6, 15_000), 60_000);
         assert_eq!(State { ajar: true, ..state(6) }.next(Duration::ZERO), RETRY);
+    }
+
+    #[test]
+    fn only_a_held_address_is_announced_again() {
+        let announced = Duration::from_secs(14);
+        let state = State { held: Some((Duration::from_secs(10), 6)), announced, ..State::default() };
+        assert!(!state.needs_refresh(announced + REFRESH / 2));
+        assert!(state.needs_refresh(announced + REFRESH));
+        assert!(!State { held: None, ..state }.needs_refresh(announced + REFRESH));
     }
 }
