@@ -46,3 +46,18 @@ pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<FactQuery> {
     cluster.database_members().iter().find(|h| h.name == host.name)?;
     Some(FactQuery::ServerSettings { path: Path::new(OPTIONS).join(FILE), content: content(database) })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_setting_may_be_empty() {
+        let text = model::preset(model::Preset::ThreeNode).replacen(
+            "  database:\n",
+            "  database:\n    settings: { sql_mode: '' }\n",
+            1,
+        );
+        assert!(content(&model::parse(&text).unwrap().database.unwrap()).ends_with("\nsql_mode = \n"));
+    }
+}

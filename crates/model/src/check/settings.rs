@@ -99,7 +99,7 @@ fn setting(name: &str, value: &At<String>, keys: &[(&str, &str)], found: &mut Fi
     let text = value.value.trim();
     let named = !written.is_empty() && written.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_');
     // A comment, a quote or another line would end the value before its end.
-    if !named || text.is_empty() || text.contains(|c: char| c.is_control() || "#\"'\\".contains(c)) {
+    if !named || text.contains(|c: char| c.is_control() || "#\"'\\".contains(c)) {
         found.add(codes::BAD_SETTING.at(value.span).arg("name", name));
     } else if let Some(why) = reserved(meant(&written)) {
         found.add(codes::SETTING_RESERVED.at(value.span).arg("name", name).arg("why", why));

@@ -65,6 +65,29 @@ fn bytes(size: &str) -> Option<u64> {
 /// # Errors
 /// With the server's own words when it would not take one as it stands.
 pub fn understood(content: &str) -> Result<(), Error> {
+    check_with(content, try_settings)
+}
+
+/// The server also reads the file that is being replaced, whose character set or collation may not match the new one.
+fn check_with(content: &str, server: impl Fn(&str) -> Result<(), Error>) -> Result<(), Error> {
+    const DEFAULTS: &str = "[mariadbd]\ncharacter_set_server = utf8mb4\ncollation_server = utf8mb4_general_ci\n";
+    let mismatch = |result: &Result<(), Error>| match result {
+        Err(Error::Noted(note)) => {
+            note.args.get("error").filter(|e| e.contains("not valid for CHARACTER SET")).cloned()
+        }
+        _ => None,
+    };
+    let mut result = server(content);
+    if mismatch(&result).is_some() {
+        result = server(&format!("{DEFAULTS}{content}"));
+    }
+    match mismatch(&result) {
+        Some(error) => Err(Error::Noted(Note::new("settings-collation").with("error", error))),
+        None => result,
+    }
+}
+
+fn try_settings(content: &str) -> Result<(), Error> {
     static TRIALS: AtomicU32 = AtomicU32::new(0);
     let trial = format!("{TRIAL}-{}-{}.cnf", std::process::id(), TRIALS.fetch_add(1, Ordering::Relaxed));
     crate::resources::file::write_flag(Path::new(&trial), content)?;
@@ -122,5 +145,22 @@ mod tests {
                         wasn't recognized. Set to OFF.";
         assert_eq!(complaints(said).join("; "), expected);
         assert!(complaints(said.lines().next().unwrap()).is_empty());
+    }
+
+    #[test]
+    fn a_collation_is_not_compared_with_the_replaced_character_set() {
+        let latin1_server = |content: &str| {
+            let last = |key: &str| content.lines().rev().find_map(|line| line.strip_prefix(key)).unwrap_or("latin1");
+            if last("collation_server = ").starts_with(last("character_set_server = ")) {
+                return Ok(());
+            }
+            Err(Error::Noted(
+                Note::new("settings-refused").with("error", "COLLATION 'a' is not valid for CHARACTER SET 'b'"),
+            ))
+        };
+        assert!(check_with("collation_server = utf8mb4_bin\n", latin1_server).is_ok());
+        assert!(check_with("character_set_server = utf8mb4\n", latin1_server).is_ok());
+        let refused = check_with("character_set_server = gbk\n", latin1_server);
+        assert!(matches!(refused, Err(Error::Noted(note)) if note.code == "settings-collation"));
     }
 }
