@@ -93,7 +93,29 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
         );
     }
     remarks.extend(backups_move(before, after));
+    remarks.extend(safeguards_removed(before, after));
     remarks
+}
+
+/// Backups and notification channels that stop. Their absence would otherwise show only in the next incident.
+fn safeguards_removed(before: &Cluster, after: &Cluster) -> Vec<Note> {
+    let backups = |cluster: &Cluster| {
+        [
+            ("database", cluster.database.as_ref().is_some_and(|d| d.backup.is_some())),
+            ("cluster", cluster.kubernetes.as_ref().is_some_and(|k| k.backup.is_some())),
+            ("files", cluster.files_backup.is_some()),
+        ]
+    };
+    let stopped = backups(before).into_iter().zip(backups(after)).filter(|((_, was), (_, is))| *was && !*is);
+    let mut notes: Vec<_> = stopped.map(|((kind, _), _)| Note::new("plan-backups-stop").with("kind", kind)).collect();
+    let channels = |cluster: &Cluster| -> BTreeSet<&'static str> {
+        cluster.notify.iter().flat_map(|notify| &notify.channels).map(model::Channel::word).collect()
+    };
+    let removed: Vec<_> = channels(before).difference(&channels(after)).copied().collect();
+    if !removed.is_empty() {
+        notes.push(Note::new("plan-notifications-stop").with("channels", removed.join(", ")));
+    }
+    notes
 }
 
 /// Backups are made on another host from now on, and those that exist stay behind.
@@ -309,5 +331,16 @@ mod tests {
     fn an_address_change_without_overlap_is_announced() {
         let replaced = "plan-address-replaced endpoint=platform from=10.88.0.100 to=10.88.0.110";
         assert_eq!(said("10.88.0.100", "10.88.0.110, ports: [8080]")[0], replaced);
+    }
+
+    #[test]
+    fn removing_backups_and_notifications_is_announced() {
+        let plain = model::preset(model::Preset::ThreeNode);
+        let sections = "  notify: { webhook: { urlFrom: { env: HOOK } } }\n  database:\n    backup: { to: { directory: { path: /mnt/backup } } }\n";
+        let with = model::parse(&plain.replacen("  database:\n", sections, 1)).unwrap();
+        let without = model::parse(plain).unwrap();
+        let warnings: Vec<_> = remarks(&with, &without).iter().map(ToString::to_string).collect();
+        assert_eq!(warnings, ["plan-backups-stop kind=database", "plan-notifications-stop channels=webhook"]);
+        assert!(remarks(&without, &with).is_empty() && remarks(&with, &with).is_empty());
     }
 }

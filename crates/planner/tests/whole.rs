@@ -157,7 +157,10 @@ fn a_role_whose_data_would_stay_behind() {
     );
     assert_eq!(
         all(&after(FIVE, &control)),
-        ["node2 preflight-data-unwanted unit=etcd.service", "node3 preflight-data-unwanted unit=etcd.service"]
+        [
+            "node2 preflight-data-unwanted kind=etcd unit=etcd.service",
+            "node3 preflight-data-unwanted kind=etcd unit=etcd.service"
+        ]
     );
 }
 

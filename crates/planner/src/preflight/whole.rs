@@ -229,7 +229,7 @@ fn unwanted_data(
                 let note = if left {
                     Note::new("preflight-data-of-former").with("host", &host.name).with("address", host.address)
                 } else {
-                    Note::new("preflight-data-unwanted")
+                    Note::new("preflight-data-unwanted").with("kind", engine.id())
                 };
                 check.on(Severity::Error, host, note.with("unit", engine.data_unit().unwrap_or_default()));
             }

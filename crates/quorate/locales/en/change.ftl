@@ -10,7 +10,10 @@ note-preflight-engine-exchanged = cannot change the database from { $was ->
         [mariadb] a single server
        *[other] { $now }
     }: its data would not be migrated. Restore the previous mode. To migrate manually, dump the schemas listed in the cluster file, run `quorate destroy --delete-data`, run `mv /var/lib/mysql /var/lib/mysql.old && mariadb-install-db --user=mysql` on each database host, apply the new file, and import the dump on the writable host. Accounts get new passwords
-note-preflight-data-unwanted = { $unit } holds data on this host, but the cluster file no longer places it here: a member can only be removed together with its host. Restore the host's role or the `database` or `storage` section. Alternatively, remove the host with `quorate node remove` or `node replace`, and add it again with its other roles. Once any host has the `etcd` role, control hosts need that role to keep running etcd
+note-preflight-data-unwanted = { $unit } holds data on this host, but the cluster file no longer places it here: a member can only be removed together with its host. Restore the role or section that you removed. Alternatively, remove the host with `quorate node remove` or `node replace`, and add it again with its other { $kind ->
+        [etcd] roles. Once any host has the `etcd` role, control hosts need that role to keep running etcd
+       *[other] roles
+    }
 note-preflight-data-of-former = this host was removed from the cluster but still has its old { $unit }. Clean it first: `quorate node clean { $host }={ $address }`
 file-differs = This file differs from the last applied configuration (revision { $generation }). Health is reported for the applied configuration; run `quorate plan` to see the pending changes.
 note-file-not-applied = this file differs from the last applied configuration (revision { $generation }), so it does not describe the running cluster. Run `quorate apply` first, or use the applied file
@@ -51,7 +54,13 @@ note-plan-backups-elsewhere = backups move from { $from } to { $to }. Existing b
        *[no] To keep them, copy the contents of that directory to { $to }
     }
 note-plan-schemas-empty = { $new } will be created empty: schemas are not renamed, and the data stays in { $old }. To keep using that data, keep the old name in the cluster file
-note-plan-ports-close = { $ports } will no longer be published: clients must switch to the new ports
+note-plan-backups-stop = { $kind ->
+        [database] database
+        [cluster] Kubernetes
+       *[files] file
+    } backups will stop. Existing backups are kept, but later changes cannot be restored
+note-plan-notifications-stop = notifications will no longer be sent through { $channels }
+note-plan-ports-close = { $ports } will no longer be published: update or stop the clients that still connect there
 note-plan-data-stay = removed from the cluster file but kept in the database (schemas: { $schemas }; accounts: { $accounts }). The accounts can still log in. To drop them and their data, run: { $statements }
 note-address-moves = changing the address of { $endpoints }: adding the new address, updating the names, then removing the old address
 note-settling = waiting up to { $seconds } s for the cluster to become healthy{ $host ->

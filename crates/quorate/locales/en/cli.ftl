@@ -5,6 +5,7 @@ label-warning = warning:
 label-info = info:
 label-help = help:
 
+file-not-deployable = { $cluster }: the file is well-formed, but `apply` would refuse it. Fix the problems above first
 file-right = { $cluster }: the file is valid, { counted-hosts }
 file-problems-alike = … and { $count } more of this kind, on these lines: { $lines }
 file-problems = { $path }: found { $count ->

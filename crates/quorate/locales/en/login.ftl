@@ -52,9 +52,9 @@ note-ssh-login-refused = login as { $user } { $with ->
         [key] with the key { $keys }
        *[keys] with the keys { $keys }
     } was refused; the server { $left ->
-        [none] offers no other authentication method
+        [none] offers no other authentication method. Check `ssh.user`, and that the account accepts this key or password
         [second] requires { $methods } as a second factor, which is not supported
-       *[other] accepts { $methods }
+       *[other] accepts { $methods }. Check `ssh.user`, and that the account accepts this key or password
     }
 note-ssh-login-cut = the server disconnected while authenticating { $user }: too many attempts, or the account is locked. If ssh-agent holds many keys, select one with keyFile
 note-ssh-no-command = the SSH server refuses to run a command for { $user }: { $error }

@@ -10,7 +10,10 @@ note-preflight-engine-exchanged = 数据库目前为{ $was ->
     [mariadb] 单台服务器
    *[other] {" "}{ $now }
 }：数据不会随之迁移。请恢复原数据库模式；如需更换，请先导出文件中列出的库，运行 `quorate destroy --delete-data`，再在每台数据库主机上执行 `mv /var/lib/mysql /var/lib/mysql.old && mariadb-install-db --user=mysql`，部署新文件后在负责写入的主机上重新导入；账号此时使用新密码
-note-preflight-data-unwanted = { $unit } 在此主机上存有数据，但集群文件不再将其部署于此：成员只能随主机一起移除。请恢复原配置（主机的角色，或 `database`、`storage` 部分）；或者用 `quorate node remove` 或 `node replace` 移出该主机，再以其余角色重新加入。一旦有主机带有 `etcd` 角色，控制主机也需要该角色才能保留 etcd
+note-preflight-data-unwanted = { $unit } 在此主机上存有数据，但集群文件不再将其部署于此：成员只能随主机一起移除。请恢复被删除的角色或配置；或者用 `quorate node remove` 或 `node replace` 移出该主机，再以其余角色{ $kind ->
+        [etcd] 重新加入。一旦有主机带有 `etcd` 角色，控制主机也需要该角色才能保留 etcd
+       *[other] 重新加入
+    }
 note-preflight-data-of-former = 此主机已从集群移除，但仍残留旧的 { $unit }。请先清理：`quorate node clean { $host }={ $address }`
 file-differs = 该文件不是最近部署的文件（配置版本 { $generation }）。以下按已部署的文件判断；`quorate plan` 可查看该文件会带来的改动。
 note-file-not-applied = 该文件不是最近部署的文件（配置版本 { $generation }），与运行中的集群不符：请先运行 `quorate apply`，或改用已部署的文件
@@ -48,7 +51,13 @@ note-plan-backups-elsewhere = 备份将改在 { $to } 上进行，不再在 { $f
    *[no] 要保留它们，请把该目录的内容复制到 { $to }
 }
 note-plan-schemas-empty = { $new } 将是空的：不会重命名库，数据仍在 { $old } 中。如需继续使用这些数据，请在文件中保留原名
-note-plan-ports-close = { $ports } 将不再发布：此后客户端必须使用新端口
+note-plan-backups-stop = { $kind ->
+        [database] 数据库备份
+        [cluster] Kubernetes 备份
+       *[files] 文件备份
+    }将停止。已有备份会保留，但此后的变更无法恢复
+note-plan-notifications-stop = 将不再通过 { $channels } 发送通知
+note-plan-ports-close = { $ports } 将不再发布：请更新或停止仍在使用这些端口的客户端
 note-plan-data-stay = 文件不再列出这些库：{ $schemas }；以及这些账号：{ $accounts }。它们会留在数据库服务器上，账号仍可登录。如需连同数据一起删除：{ $statements }
 note-address-moves = { $endpoints } 的地址将改变：先添加新地址，再更新域名，最后移除旧地址
 note-settling = 最多等待 { $seconds } 秒，直到集群健康{ $host ->

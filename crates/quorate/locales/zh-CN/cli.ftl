@@ -5,6 +5,7 @@ label-warning = 警告：
 label-info = 提示：
 label-help = 建议：
 
+file-not-deployable = { $cluster }：文件格式正确，但 `apply` 会拒绝它。请先解决上述问题
 file-right = { $cluster }：文件校验通过，共 { $hosts } 台主机
 file-problems-alike = … 同类问题还有 { $count } 处，位于第 { $lines } 行
 file-problems = { $path }：发现 { $count } 个错误

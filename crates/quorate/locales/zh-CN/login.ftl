@@ -52,9 +52,9 @@ note-ssh-login-refused = { $user } { $with ->
         [key] 用密钥 { $keys }
        *[keys] 用密钥 { $keys }
     } 登录被拒绝；服务器{ $left ->
-        [none] 没有给出其他登录方式
+        [none] 没有给出其他登录方式。请检查 `ssh.user`，并确认该账号接受此密钥或密码
         [second] 还要求第二重验证 { $methods }，目前不支持
-       *[other] 接受 { $methods }
+       *[other] 接受 { $methods }。请检查 `ssh.user`，并确认该账号接受此密钥或密码
     }
 note-ssh-login-cut = { $user } 登录时服务器断开了连接；可能是尝试次数过多（ssh-agent 中密钥很多时，请用 keyFile 指定一个），或账号已锁定
 note-ssh-no-command = SSH 服务器拒绝为 { $user } 运行命令：{ $error }

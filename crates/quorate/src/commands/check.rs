@@ -47,7 +47,7 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     }
     let image = if let Some(Source::Image(carried)) = &source { Some(&carried.image) } else { None };
     if !args.hosts {
-        let mut foreseen = foreseen(&context, texts);
+        let (refused, mut foreseen) = foreseen(&context, texts);
         let left_out = image
             .map(|image| components::installed::left_out(&context.cluster, image))
             .filter(|names| !names.is_empty());
@@ -60,6 +60,9 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
                 right["warnings"] = warnings.into();
             }
             println!("{right}");
+        } else if refused {
+            render::file::show_warnings(&foreseen, texts);
+            println!("{}", texts.get("file-not-deployable", &[("cluster", context.cluster.name.clone())]));
         } else {
             render::file::show_warnings(&foreseen, texts);
             render::file_is_right(&context.cluster, texts);
@@ -104,8 +107,8 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     Ok(ExitCode::from(if worst == Some(Severity::Error) { exit::FAILED } else { exit::DONE }))
 }
 
-/// What `apply` would refuse here or warn of, as far as that is known without the hosts.
-fn foreseen(context: &Context, texts: &Texts) -> Vec<String> {
+/// Whether `apply` would refuse the file, and its refusals and warnings, as far as they are known without the hosts.
+fn foreseen(context: &Context, texts: &Texts) -> (bool, Vec<String>) {
     let clash = components::service_clash(&context.cluster);
     let clash = clash.map(|(host, note)| format!("{}: {}", host.name, texts.note(&note)));
     let certificates = read_local(&context.cluster, model::Endpoint::SECRETS);
@@ -115,10 +118,11 @@ fn foreseen(context: &Context, texts: &Texts) -> Vec<String> {
         Message::Note(note) => Some(texts.note(&note)),
         _ => None,
     });
+    let refused = clash.is_some() || certificate.is_some();
     let refusals = clash.into_iter().chain(certificate).map(|why| texts.get("apply-would-refuse", &[("why", why)]));
     let found = components::all().iter().flat_map(|component| component.findings_in_file(&context.cluster));
     let warnings = found.filter(|(severity, _)| *severity != Severity::Info).map(|(_, note)| texts.note(&note));
-    refusals.chain(warnings).chain(of_clients.iter().map(|note| texts.note(note))).collect()
+    (refused, refusals.chain(warnings).chain(of_clients.iter().map(|note| texts.note(note))).collect())
 }
 
 /// The hosts' answers to preflight's questions and to some more, and by how many milliseconds each one's clock is ahead.

@@ -165,3 +165,12 @@ fn what_cannot_be_deployed_yet_is_refused_before_anything_is_touched() {
     let chinese = run(directory.path(), &["--lang", "zh-CN", "apply", "--yes"]).expect(1);
     assert!(chinese.stderr.contains("尚不能部署"), "{}", chinese.stderr);
 }
+
+#[test]
+fn check_does_not_approve_a_file_that_apply_would_refuse() {
+    let directory = tempfile::tempdir().unwrap();
+    let service = "  services: [{ name: site, role: control, run: { unit: nginx }, ports: [8080] }]\n";
+    std::fs::write(directory.path().join("cluster.yaml"), format!("{EXAMPLE}{service}")).unwrap();
+    let output = run(directory.path(), &["check"]).expect(0).stdout;
+    assert!(output.says(msg!("file-not-deployable")) && !output.says(msg!("file-right")), "{output}");
+}
