@@ -48,6 +48,16 @@ impl Cluster {
         of_database.or_else(of_kubernetes).or(self.files_backup.as_ref().map(|files| &files.to))
     }
 
+    /// The kinds of data that are backed up.
+    pub fn backup_kinds(&self) -> Vec<&'static str> {
+        let kinds = [
+            ("database", self.database.as_ref().is_some_and(|d| d.backup.is_some())),
+            ("kubernetes", self.kubernetes.as_ref().is_some_and(|k| k.backup.is_some())),
+            ("files", self.files_backup.is_some()),
+        ];
+        kinds.into_iter().filter_map(|(kind, enabled)| enabled.then_some(kind)).collect()
+    }
+
     /// The hosts that back the shared files up, in the order in which they come forward.
     pub fn files_makers(&self) -> &[HostName] {
         let with_database = self.database.as_ref().and_then(|database| Some(&database.backup.as_ref()?.files));

@@ -99,15 +99,8 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
 
 /// Backups and notification channels that stop. Their absence would otherwise show only in the next incident.
 fn safeguards_removed(before: &Cluster, after: &Cluster) -> Vec<Note> {
-    let backups = |cluster: &Cluster| {
-        [
-            ("database", cluster.database.as_ref().is_some_and(|d| d.backup.is_some())),
-            ("cluster", cluster.kubernetes.as_ref().is_some_and(|k| k.backup.is_some())),
-            ("files", cluster.files_backup.is_some()),
-        ]
-    };
-    let stopped = backups(before).into_iter().zip(backups(after)).filter(|((_, was), (_, is))| *was && !*is);
-    let mut notes: Vec<_> = stopped.map(|((kind, _), _)| Note::new("plan-backups-stop").with("kind", kind)).collect();
+    let stopped = before.backup_kinds().into_iter().filter(|kind| !after.backup_kinds().contains(kind));
+    let mut notes: Vec<_> = stopped.map(|kind| Note::new("plan-backups-stop").with("kind", kind)).collect();
     let channels = |cluster: &Cluster| -> BTreeSet<&'static str> {
         cluster.notify.iter().flat_map(|notify| &notify.channels).map(model::Channel::word).collect()
     };

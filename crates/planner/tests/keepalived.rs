@@ -17,7 +17,11 @@ fn variants(platform: u8, database: u8) -> Vec<Cluster> {
         };
         let hosts = [1, 2, 3].map(host).join(", ");
         for front in ["", ", vrid: 7", ", tls: {}"] {
-            for back in ["", ", through: haproxy", ", through: haproxy, candidates: [node2, node3]"] {
+            for back in [
+                "",
+                ", through: haproxy, ports: [3309]",
+                ", through: haproxy, ports: [3309], candidates: [node2, node3]",
+            ] {
                 let text = format!(
                     "apiVersion: quorate.dev/v1alpha1
 kind: Cluster

@@ -56,7 +56,7 @@ note-plan-backups-elsewhere = backups move from { $from } to { $to }. Existing b
 note-plan-schemas-empty = { $new } will be created empty: schemas are not renamed, and the data stays in { $old }. To keep using that data, keep the old name in the cluster file
 note-plan-backups-stop = { $kind ->
         [database] database
-        [cluster] Kubernetes
+        [kubernetes] Kubernetes
        *[files] file
     } backups will stop. Existing backups are kept, but later changes cannot be restored
 note-plan-notifications-stop = notifications will no longer be sent through { $channels }

@@ -53,7 +53,7 @@ note-plan-backups-elsewhere = 备份将改在 { $to } 上进行，不再在 { $f
 note-plan-schemas-empty = { $new } 将是空的：不会重命名库，数据仍在 { $old } 中。如需继续使用这些数据，请在文件中保留原名
 note-plan-backups-stop = { $kind ->
         [database] 数据库备份
-        [cluster] Kubernetes 备份
+        [kubernetes] Kubernetes 备份
        *[files] 文件备份
     }将停止。已有备份会保留，但此后的变更无法恢复
 note-plan-notifications-stop = 将不再通过 { $channels } 发送通知
