@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use components::{AFFECTED, Losses, Requirement, Rule, is_part, requirements};
+use components::{AFFECTED, Losses, Requirement, Rule, Subject, is_part, requirements, scopes};
 use model::{Cluster, HostName};
 use wire::backup::RESTORE_UNDER_WAY;
 use wire::{BY_WAY_OF, Note, Probe, ProbeReport};
@@ -71,14 +71,31 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
                 continue;
             }
             let down: Vec<&str> = down.into_iter().map(HostName::as_str).collect();
-            return Err(subject
-                .describe(Note::new(REFUSED))
-                .with("component", component)
-                .with("host", host)
-                .with("down", if down.is_empty() { "-".to_owned() } else { down.join(", ") }));
+            return Err(describe(Note::new(REFUSED), seen.cluster, subject, &|rule| {
+                would_lose(seen, rule, component, host)
+            })
+            .with("component", component)
+            .with("host", host)
+            .with("down", if down.is_empty() { "-".to_owned() } else { down.join(", ") }));
         }
     }
     Ok(())
+}
+
+/// The subjects that would go down: the `causes`, and those that depend on them and whose whole rule `is_lost`.
+fn with_dependents(cluster: &Cluster, causes: &[&Subject], is_lost: &dyn Fn(&Rule) -> bool) -> BTreeSet<Subject> {
+    let dependents = scopes(cluster).into_iter().filter(|scope| {
+        causes.iter().any(|cause| cause.service.is_none() && scope.foundation.contains(&cause.capability))
+            && is_lost(&scope.rule)
+    });
+    dependents.map(|scope| scope.subject).chain(causes.iter().copied().cloned()).collect()
+}
+
+/// Adds the subject of a refusal to its note, with everything that would go down with it.
+fn describe(note: Note, cluster: &Cluster, cause: &Subject, is_lost: &dyn Fn(&Rule) -> bool) -> Note {
+    let affected: Vec<_> = with_dependents(cluster, &[cause], is_lost).iter().map(Subject::id).collect();
+    let note = cause.describe(note);
+    if affected.len() > 1 { note.with(AFFECTED, affected.join(", ")) } else { note }
 }
 
 /// Whether the data behind a requirement is available. A load balancer in front of a database that is down serves no
@@ -145,20 +162,22 @@ pub fn beside_maintenance(
 ) -> Result<(), Note> {
     let stays = |_: &str, h: &HostName| !resting.contains(h);
     let undisturbed = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
-    let relies = |Requirement { rule, .. }: &Requirement| {
+    let relies = |rule: &Rule| {
         let holds = |up: &dyn Fn(&str, &HostName) -> bool| rule.holds(Losses::AtOnce, up);
         holds(&stays) && holds(&undisturbed) && !holds(&|c, h| stays(c, h) && undisturbed(c, h))
     };
-    let Some(Requirement { subject, .. }) = requirements(cluster).into_iter().find(relies) else { return Ok(()) };
+    let Some(Requirement { subject, .. }) = requirements(cluster).into_iter().find(|r| relies(&r.rule)) else {
+        return Ok(());
+    };
     let resting: Vec<_> = resting.iter().map(HostName::as_str).collect();
     let note = Note::new("guard-maintenance").with("component", component).with("host", host);
-    Err(subject.describe(note).with("resting", resting.join(",")))
+    Err(describe(note, cluster, &subject, &relies).with("resting", resting.join(",")))
 }
 
 /// Refuses to do without these hosts where something works now, and would not without them.
 pub fn without(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note> {
     crate::leases::guard(seen, &|_, host| hosts.contains(host))?;
-    let lost = |Requirement { rule, .. }: &Requirement| {
+    let is_lost = |rule: &Rule| {
         let settled = seen.effective(rule);
         // Copies that are behind each other still serve together, until one of them goes.
         let leaves = rule.leaves();
@@ -168,14 +187,14 @@ pub fn without(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note>
         };
         settled.holds(Losses::AtOnce, &|c, h| seen.runs(c, h)) && !settled.holds(Losses::AtOnce, &then)
     };
-    let lost: Vec<_> = requirements(seen.cluster).into_iter().filter(lost).collect();
+    let lost: Vec<_> = requirements(seen.cluster).into_iter().filter(|r| is_lost(&r.rule)).collect();
     if lost.is_empty() {
         return Ok(());
     }
-    let (mut what, mut affected): (Vec<_>, Vec<_>) =
-        lost.iter().map(|r| (r.subject.capability.id(), r.subject.id())).unzip();
+    let causes: Vec<_> = lost.iter().map(|r| &r.subject).collect();
+    let subjects = with_dependents(seen.cluster, &causes, &is_lost);
+    let (mut what, affected): (Vec<_>, Vec<_>) = subjects.iter().map(|s| (s.capability.id(), s.id())).unzip();
     what.dedup();
-    affected.dedup();
     let leaves: Vec<_> = lost.iter().flat_map(|r| r.rule.leaves()).collect();
     let down =
         |h: &&model::Host| !hosts.contains(&h.name) && leaves.iter().any(|(c, l)| **l == h.name && !seen.up(c, l));
@@ -206,7 +225,8 @@ pub fn shrinks(seen: ClusterReports<'_>, after: &Cluster) -> Result<(), Note> {
     down.sort_unstable();
     down.dedup();
     let down = if down.is_empty() { "none".to_owned() } else { down.join(", ") };
-    Err(subject.describe(Note::new("remove-loses")).with("down", down))
+    Err(describe(Note::new("remove-loses"), after, &subject, &|rule| !rule.holds(Losses::AtOnce, &up))
+        .with("down", down))
 }
 
 /// What must all hold for a rule to hold.

@@ -174,6 +174,9 @@ pub struct ComponentHealth {
     /// Members on unreachable hosts.
     #[serde(skip)]
     pub unreachable: usize,
+    /// The hosts of the members that do not work, reachable or not.
+    #[serde(skip)]
+    pub failed: Vec<HostName>,
     pub notes: Vec<(HostName, Note)>,
 }
 
@@ -295,6 +298,7 @@ pub fn health_from(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
             (!probed.is_empty()).then(|| ComponentHealth {
                 healthy: probed.iter().filter(|h| seen.up(&leaf, &h.name)).count(),
                 total: probed.len(),
+                failed: probed.iter().filter(|h| !seen.up(&leaf, &h.name)).map(|h| h.name.clone()).collect(),
                 unreachable: probed.iter().filter(|h| !seen.reports.contains_key(&h.name)).count(),
                 notes: notes.chain(together.into_iter().filter(of_part)).collect(),
                 component: leaf.clone(),

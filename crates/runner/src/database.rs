@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use components::Capability;
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
-use planner::health::CapabilityHealth;
+use planner::health::{CapabilityHealth, ComponentHealth};
 use wire::replication::{Ask, MemberState, NEEDED, RELIEF, Status, Told};
 use wire::{Note, Reply, Request};
 
@@ -45,15 +45,15 @@ pub async fn statuses(cluster: &Cluster, fleet: &Fleet) -> (BTreeMap<HostName, S
     (told, silent)
 }
 
-/// The database's health as `status` reports it, and the problems of the components that it depends on.
-pub async fn health(cluster: &Cluster, fleet: &mut Fleet) -> (Option<CapabilityHealth>, Vec<(HostName, Note)>) {
+/// The database's health as `status` reports it, and that of the components that it depends on.
+pub async fn health(cluster: &Cluster, fleet: &mut Fleet) -> (Option<CapabilityHealth>, Vec<ComponentHealth>) {
     let health = status::status(cluster, fleet, 2 * ANSWER).await;
     let rules = components::capabilities(cluster);
     let leaves: Vec<_> =
         rules.iter().filter(|(c, _)| *c == Capability::Database).flat_map(|(_, r)| r.leaves()).collect();
     let needed = health.components.into_iter().filter(|c| leaves.iter().any(|(leaf, _)| *leaf == c.component));
-    let problems = needed.flat_map(|component| component.notes).collect();
-    (health.capabilities.into_iter().find(|c| c.capability == Capability::Database), problems)
+    let needed = needed.collect();
+    (health.capabilities.into_iter().find(|c| c.capability == Capability::Database), needed)
 }
 
 /// The primary and the host that it can hand over to, also right after another switchover.

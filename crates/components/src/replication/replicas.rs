@@ -84,12 +84,12 @@ impl<'a> Replicas<'a> {
         heir.map(Some).ok_or_else(|| Note::new("remove-no-heir").with("host", host))
     }
 
-    /// What would happen if this host died now, while those are `absent`. No primary goes on without etcd.
-    pub fn if_lost(&self, host: &HostName, cluster: &Cluster, absent: &BTreeMap<HostName, Note>) -> Note {
+    /// What would happen if this host died now, given which components work on which hosts. No primary goes on without etcd.
+    pub fn if_lost(&self, host: &HostName, cluster: &Cluster, works: &dyn Fn(&str, &HostName) -> bool) -> Note {
         if self.record().is_some() && !self.told.values().any(|status| status.coordinated) {
             return Note::new("db-fate-no-etcd");
         }
-        let left = |_: &str, other: &HostName| other != host && !absent.contains_key(other);
+        let left = |component: &str, other: &HostName| other != host && works(component, other);
         let rules = crate::capabilities(cluster);
         let loses = rules.iter().any(|(c, rule)| *c == Capability::Coordination && !rule.holds(Losses::AtOnce, &left));
         if loses { Note::new("db-fate-loses-etcd") } else { self.fate(host) }

@@ -141,12 +141,12 @@ fn a_replica_that_had_a_filter_is_the_last_choice() {
 #[test]
 fn nobody_takes_over_without_etcds_quorum() {
     let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
-    let if_lost = |coordinated, absent: &[&str]| {
+    let if_lost = |coordinated, failed: &[&str]| {
         let record = RecordSummary { epoch: 1, primary: "node1".into(), sync: vec!["node2".into()] };
         let status = Status { state: MemberState::Primary, coordinated, record: Some(record), ..Status::default() };
         let told = [("node1".into(), status)].into();
-        let absent = absent.iter().map(|host| ((*host).into(), Note::new("ssh-timeout"))).collect();
-        Replicas::new(&cluster, &told).if_lost(&"node2".into(), &cluster, &absent).code
+        let works = |component: &str, host: &HostName| component != "etcd" || !failed.contains(&host.as_str());
+        Replicas::new(&cluster, &told).if_lost(&"node2".into(), &cluster, &works).code
     };
     assert_eq!(if_lost(true, &[]), "db-fate-alone");
     assert_eq!(if_lost(true, &["node3"]), "db-fate-loses-etcd");

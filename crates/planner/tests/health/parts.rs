@@ -84,3 +84,25 @@ fn an_external_database_has_no_known_tolerance() {
     let database = health.capabilities.iter().find(|c| c.capability.id() == "database").unwrap();
     assert_eq!((database.state, database.margin, database.full_margin), (State::Healthy, None, None));
 }
+
+#[test]
+fn a_refusal_lists_everything_that_depends_on_the_lost_quorum() {
+    let services = "  services:
+    - { name: web, role: control, run: { command: [/bin/web], env: { DB: '{{ database.platform.url }}' } } }
+    - { name: plain, role: control, run: { unit: plain } }
+";
+    let file = include_str!("../../../../examples/replication.yaml").to_owned() + services;
+    let (host, expected) = (HostName::from("node1"), "service/web, coordination, database");
+    for broken in [probed(&file).without("node3"), probed(&file).failing("etcd", "node3")] {
+        let refusals = [
+            planner::guard::without(broken.seen(), std::slice::from_ref(&host)),
+            guard(broken.seen(), "etcd", &host),
+            beside_maintenance(&broken.cluster, &["node3".into()], "etcd", &host),
+        ];
+        for refusal in refusals {
+            assert_eq!(refusal.unwrap_err().args["affected"], expected);
+        }
+        let etcd = broken.health().components.into_iter().find(|c| c.component == "etcd").unwrap();
+        assert_eq!(etcd.failed, [HostName::from("node3")]);
+    }
+}

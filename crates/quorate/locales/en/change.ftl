@@ -104,7 +104,7 @@ note-remove-to-single = only one database host would remain, and Galera or repli
 note-remove-last = cannot remove these hosts: no remaining host would provide { $capability }
 note-remove-loses = cannot remove these hosts: { $capability } would go down{ $down ->
         [none] {""}
-       *[other] {" "}(already down: { $down })
+       *[other] {" "}(hosts with unavailable members: { $down })
     }. Repair or add other hosts first
 note-remove-no-heir = cannot remove { $host }: it is the database primary, and no other host can take over. Check `quorate db status`
 note-node-unknown = { $host } is not in the cluster. Hosts: { $hosts }
@@ -141,7 +141,7 @@ note-replace-same-machine = cannot replace { $former } with the same machine: it
 note-remove-then-apply = { $hosts } was removed, but the remaining hosts are not reconfigured yet. Run `quorate apply`
 note-stop-loses = cannot stop these hosts: { $capabilities } would go down{ $down ->
         [none] {""}
-       *[other] {" "}(already down: { $down })
+       *[other] {" "}(hosts with unavailable members: { $down })
     }
 
 ## Maintenance

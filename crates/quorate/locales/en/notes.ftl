@@ -149,9 +149,9 @@ note-guard-restoring = { $what } is being restored on { $host }: { $component } 
 note-guard-doubts = { $component } seems to be down: checking again before it restarts on { $host }
 note-guard-waits = { $down ->
         [none] { $capability } would be down during the restart
-       *[other] { $capability } needs { $down } during the restart
+       *[other] { $capability } would need { $down } during the restart
     }
-note-guard-refused = cannot restart { $component } on { $host }: { $capability } would go down (already down: { $down }). The component was not updated. Repair the failed members, then run `quorate apply` again
+note-guard-refused = cannot restart { $component } on { $host }: { $capability } would go down (hosts with unavailable members: { $down }). The component was not updated. Repair the failed members, then run `quorate apply` again
 
 ## How groups come and go
 

@@ -101,7 +101,7 @@ note-remove-to-single = 将只剩一台数据库主机，而 Galera 和主从复
 note-remove-last = 无法移除这些主机，否则没有主机提供以下功能：{ $capability }
 note-remove-loses = 无法移除这些主机，否则以下功能将不可用：{ $capability }{ $down ->
     [none] {""}
-   *[other] （已失效：{ $down }）
+   *[other] （有成员不可用的主机：{ $down }）
 }；请先修复或添加其他主机
 note-remove-no-heir = 无法移除 { $host }：它是主库，且没有其他主机可以接管。请查看 `quorate db status`
 note-node-unknown = { $host } 不是集群的主机；集群的主机有 { $hosts }
@@ -138,7 +138,7 @@ note-replace-same-machine = 不能用同一台机器替换 { $former }：它的 
 note-remove-then-apply = { $hosts } 已移除，其余主机的配置尚未更新：请运行 `quorate apply`
 note-stop-loses = 无法停止这些主机，否则以下功能将不可用：{ $capabilities }{ $down ->
     [none] {""}
-   *[other] （已故障：{ $down }）
+   *[other] （有成员不可用的主机：{ $down }）
 }
 
 ## 维护

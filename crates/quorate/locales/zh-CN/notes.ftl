@@ -151,7 +151,7 @@ note-guard-waits = { $down ->
         [none] 重启期间{ $capability }会不可用
        *[other] 重启期间{ $capability }需要 { $down }
     }
-note-guard-refused = 没有改动 { $host } 上的 { $component }：它重启期间，{ $capability }会不可用（已故障：{ $down }）。请先恢复，再运行 apply
+note-guard-refused = 没有改动 { $host } 上的 { $component }：它重启期间，{ $capability }会不可用（有成员不可用的主机：{ $down }）。请先恢复，再运行 apply
 
 ## 成员的加入与恢复
 

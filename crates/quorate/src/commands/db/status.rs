@@ -25,8 +25,9 @@ pub struct DbStatusArgs {
 
 pub fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let mut connected = Connected::to(&args.file, texts)?;
-    let (health, problems) =
+    let (health, needed) =
         connected.runtime.block_on(runner::database::health(&connected.context.cluster, &mut connected.fleet));
+    let problems: Vec<_> = needed.iter().flat_map(|component| component.notes.clone()).collect();
     let (state, margin, notes) = health.map_or((State::Lost, None, vec![]), |h| (h.state, h.margin, h.notes));
     let unserved = if state == State::Lost { notes.as_slice() } else { &[] };
     let no_failover = notes.iter().any(|note| note.code == wire::NO_FAILOVER);
@@ -35,11 +36,16 @@ pub fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let state = if problems.is_empty() && silent.is_empty() { state } else { state.max(State::Degraded) };
     let replicas = Replicas::new(&connected.context.cluster, &told);
     let record = replicas.record();
+    let works = |component: &str, host: &model::HostName| {
+        // The members of a read-only etcd fail their probes, but still vote.
+        let failed = !no_failover && needed.iter().any(|c| c.component == component && c.failed.contains(host));
+        !failed && !connected.fleet.absent.contains_key(host)
+    };
     let if_lost = |host: &model::HostName| {
         if no_failover && record.is_some_and(|r| r.primary == host.0 || r.sync.contains(&host.0)) {
             return wire::Note::new("db-fate-no-failover");
         }
-        replicas.if_lost(host, &connected.context.cluster, &connected.fleet.absent)
+        replicas.if_lost(host, &connected.context.cluster, &works)
     };
     if args.json {
         let hosts: serde_json::Map<_, _> = replicas
