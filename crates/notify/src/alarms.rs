@@ -16,6 +16,7 @@ const OUTAGE_S: u64 = 15;
 const REBOOT_S: u64 = 60;
 /// The most hosts that one line names.
 const NAMED: usize = 20;
+const IN_MAINTENANCE: &str = "QuorateHostInMaintenance";
 const PROBE_OK: &str = "quorate_probe_ok";
 
 /// Watches that mean that clients are not served.
@@ -46,6 +47,13 @@ pub struct Alarm {
     note: Option<Note>,
     /// Alarms with the same note share a line, which lists their values of this argument.
     listed: Option<(&'static str, String)>,
+}
+
+impl Alarm {
+    /// Whether it has a line in a message, which becomes stale when the alarm clears.
+    pub fn has_line(&self) -> bool {
+        self.note.is_some()
+    }
 }
 
 /// By their names.
@@ -137,6 +145,13 @@ impl Round<'_> {
         }
     }
 
+    /// Records that maintenance of this host degrades the cluster, which causes no message by itself.
+    fn raise_maintenance(&mut self, host: &str) {
+        let (note, listed) = (Some(Note::new("event-maintenance")), Some(("hosts", host.to_owned())));
+        let alarm = Alarm { severity: Severity::Degraded, hold_s: None, note, listed };
+        self.alarms.insert(format!("{IN_MAINTENANCE}:{host}"), alarm);
+    }
+
     fn count_members(&mut self, members: &[(Alert, Expr)]) {
         // They come mildest first, so the gravest stays.
         let mut gravest = BTreeMap::new();
@@ -147,19 +162,28 @@ impl Round<'_> {
         }
         for &(alert, deploying) in gravest.values() {
             self.down.extend((alert.level == Level::Lost).then(|| alert.component.clone()));
-            self.raise(alert.name(), self.member_alarm(alert), deploying);
+            let failed = alert.hosts.iter().filter(|host| !self.works(&alert.component, host));
+            let (planned, unplanned): (Vec<&HostName>, Vec<&HostName>) =
+                failed.partition(|host| self.in_maintenance(host.as_str()));
+            for host in planned {
+                self.raise_maintenance(host.as_str());
+            }
+            if alert.level != Level::Reduced || !unplanned.is_empty() {
+                self.raise(alert.name(), self.member_alarm(alert), deploying);
+            }
         }
         let (cluster, metrics) = (self.cluster, self.metrics);
         for host in cluster.hosts.iter().map(|host| &host.name).filter(|host| !metrics.responds(host)) {
+            if self.in_maintenance(host.as_str()) {
+                self.raise_maintenance(host.as_str());
+                continue;
+            }
             let holds = gravest.values().filter(|(alert, _)| alert.hosts.contains(host)).map(|(alert, _)| alert.hold_s);
-            let hold_s = holds.min().unwrap_or_default().max(REBOOT_S);
-            let (name, hold_s, note) = match self.in_maintenance(host.as_str()) {
-                true => ("QuorateHostInMaintenance", None, Note::new("event-maintenance")),
-                false => ("QuorateHostUnreachable", Some(hold_s), Note::new("event-silent")),
-            };
+            let hold_s = Some(holds.min().unwrap_or_default().max(REBOOT_S));
+            let note = Note::new("event-silent");
             let listed = Some(("hosts", host.to_string()));
             self.raise(
-                format!("{name}:{host}"),
+                format!("QuorateHostUnreachable:{host}"),
                 Alarm { severity: Severity::Degraded, hold_s, note: Some(note), listed },
                 false,
             );
@@ -229,6 +253,9 @@ impl Round<'_> {
                 (labels.get(INSTANCE), labels.get("component").map_or(alert.component, String::as_str));
             let expected =
                 !watch.critical && severity == Severity::Degraded && host.is_some_and(|host| self.in_maintenance(host));
+            if expected && let Some(host) = host {
+                self.raise_maintenance(host);
+            }
             // `check_ports` reports each unreachable port.
             if expected || id == "vip-unreached" || self.is_symptom(watch.name, component, host.map(String::as_str)) {
                 continue;
@@ -272,6 +299,14 @@ pub fn lines(alarms: &Alarms) -> Vec<Note> {
         let values = listed.iter().take(NAMED).map(|(_, value)| value.as_str());
         let values: Vec<_> = values.chain((listed.len() > NAMED).then_some("…")).collect();
         lines.push(listed.first().map_or_else(|| note.clone(), |(name, _)| note.clone().with(name, values.join(", "))));
+    }
+    if lines.is_empty() && !alarms.is_empty() {
+        // Symptoms can outlast the alarm that reported their cause.
+        let names: Vec<_> = alarms.keys().map(String::as_str).collect();
+        lines.push(Note::new("event-alerts").with("alerts", names.join(", ")));
+    }
+    if alarms.keys().any(|name| name.starts_with(IN_MAINTENANCE)) && alarms.values().all(|a| a.hold_s.is_none()) {
+        lines.push(Note::new("event-only-maintenance"));
     }
     lines.extend((!alarms.is_empty()).then(|| Note::new("event-advice")));
     lines

@@ -185,3 +185,58 @@ fn a_port_of_the_platform_is_missed_once_it_has_listened() {
     assert!(missed(&[]) && missed(&[443]));
     assert!(!missed(&[80]) && !missed(&[443, 6443]), "not yet; a stranger");
 }
+
+#[test]
+fn a_recovery_during_maintenance_names_the_host() {
+    let maintenance = probe("vip", false) + "quorate_maintenance{host=\"node3\"} 1\n";
+    let during = |first: &str| evaluate(&cluster(""), &[first, "", &maintenance]);
+    let (broken, repaired) = (during(&probe("etcd", false)), during(""));
+    assert_eq!(repaired.keys().map(String::as_str).collect::<Vec<_>>(), ["QuorateHostInMaintenance:node3"]);
+    let text: Vec<_> = lines(&repaired).iter().map(Note::to_string).collect();
+    assert_eq!(text, ["event-maintenance hosts=node3", "event-only-maintenance", "event-advice"]);
+    assert!(lines(&broken).iter().all(|note| note.code != "event-only-maintenance"));
+    assert_eq!(news(&[(0, &repaired)]), [0; 0]);
+    assert_eq!(news(&[(0, &broken), (100, &repaired), (200, &with(3, ""))]), [60, 130, 230]);
+    let ended = evaluate(&cluster(""), &[&probe("etcd", false), "", ""]);
+    assert_eq!(news(&[(0, &broken), (100, &ended)]), [60, 130], "the reported maintenance is over");
+}
+
+#[test]
+fn a_symptom_without_a_cause_is_named() {
+    let symptom = Alarm { severity: Severity::Degraded, hold_s: None, note: None, listed: None };
+    let alarms = Alarms::from([("QuorateVipUnreached".to_owned(), symptom)]);
+    assert_eq!(lines(&alarms)[0].to_string(), "event-alerts alerts=QuorateVipUnreached");
+}
+
+#[test]
+fn a_rolling_restart_does_not_postpone_a_recovery() {
+    let gateway = probe("gateway", false);
+    let [dead, replaced, restarting] = [
+        vec![gateway.as_str(), ""],
+        vec![gateway.as_str(), "", ""],
+        vec![gateway.as_str(), "quorate_galera_ready 0\n", ""],
+    ]
+    .map(|hosts| evaluate(&cluster(""), &hosts));
+    let mut course = vec![(0, &dead)];
+    for second in (100..500).step_by(25) {
+        course.extend([(second, &restarting), (second + 14, &replaced)]);
+    }
+    assert_eq!(news(&course), [60, 164]);
+}
+
+#[test]
+fn a_service_has_no_more_redundancy_than_its_database() {
+    let services = "  services:
+    - { name: web, role: control, run: { command: [/bin/web], env: { DB: '{{ database.platform.url }}' } } }
+    - { name: plain, role: control, run: { unit: plain } }
+";
+    let full = cluster(services);
+    let redacted = components::notify::redacted(&full);
+    assert_eq!(alerts(&redacted), alerts(&full));
+    let names = |hosts: &[&str]| {
+        evaluate(&redacted, hosts).into_keys().filter(|name| name.starts_with("QuorateService_")).collect::<Vec<_>>()
+    };
+    assert_eq!(names(&["", ""]), ["QuorateService_plain_Reduced", "QuorateService_web_NoMargin"]);
+    assert_eq!(names(&["", "", &probe("service/web", false)]), ["QuorateService_web_Reduced"]);
+    assert_eq!(names(&["", "", &probe("galera", false)]), [""; 0]);
+}

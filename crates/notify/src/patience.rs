@@ -6,6 +6,8 @@ use crate::alarms::Alarms;
 
 /// Seconds without any change before a recovery is reported: things come back piece by piece.
 const STEADY_S: u64 = 30;
+/// Seconds after which a recovery is reported between short-lived alarms, such as those of a rolling restart.
+const ROLLING_S: u64 = 60;
 /// Seconds after which a recovery is reported even though another alarm keeps flapping.
 const CLEARED_S: u64 = 300;
 
@@ -13,9 +15,11 @@ const CLEARED_S: u64 = 300;
 pub struct Patience {
     /// Since when each alarm has been due for a message of its own.
     since: BTreeMap<String, u64>,
+    /// Since when each alarm has been firing.
+    firing: BTreeMap<String, u64>,
     /// Since when each reported alarm has been clear.
     cleared: BTreeMap<String, u64>,
-    /// Alarms that last fired without being due for a message. Their end is no news either, unless it is the all-clear.
+    /// Alarms that last fired without a line in a message. Their end is no news, unless it is the all-clear.
     quiet: BTreeSet<String>,
     /// The current alarms, and since when none has come or gone.
     steady: (BTreeSet<String>, u64),
@@ -31,10 +35,12 @@ impl Patience {
         if !alarms.keys().eq(&self.steady.0) {
             self.steady = (alarms.keys().cloned().collect(), now_s);
         }
-        let mut news = false;
+        self.firing.retain(|name, _| alarms.contains_key(name));
+        let (mut news, mut transient) = (false, false);
         for (name, alarm) in alarms {
+            transient |= now_s - *self.firing.entry(name.clone()).or_insert(now_s) < STEADY_S;
             let Some(hold_s) = alarm.hold_s else {
-                self.quiet.insert(name.clone());
+                self.quiet.extend((!alarm.has_line()).then(|| name.clone()));
                 continue;
             };
             let lasted = now_s - *self.since.entry(name.clone()).or_insert(now_s);
@@ -42,7 +48,7 @@ impl Patience {
         }
         for name in told.difference(&self.steady.0).filter(|name| alarms.is_empty() || !self.quiet.contains(*name)) {
             let clear_s = now_s - *self.cleared.entry(name.clone()).or_insert(now_s);
-            news |= now_s - self.steady.1 >= STEADY_S || clear_s >= CLEARED_S;
+            news |= now_s - self.steady.1 >= STEADY_S || (clear_s >= ROLLING_S && !transient) || clear_s >= CLEARED_S;
         }
         news
     }

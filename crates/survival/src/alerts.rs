@@ -5,7 +5,7 @@
 //! `quorate_probe_ok`, which every agent exports; an agent that vanished counts as members that do not work, so silence
 //! never looks like health.
 
-use components::{Component, Losses, Rule, Watch};
+use components::{Component, Losses, Rule, Scope, Watch};
 use model::{Capability, Cluster, HostName};
 use serde::Serialize;
 use wire::{Note, ProbeKind};
@@ -51,6 +51,9 @@ pub struct Alert {
     /// A PromQL expression that proves that the group serves with fewer members, as it does while it grows or shrinks.
     #[serde(skip)]
     serving: Option<String>,
+    /// PromQL conditions under which a dependency has no redundancy. Any missing member then fires the alert.
+    #[serde(skip)]
+    dependencies: Vec<String>,
 }
 
 /// An alert on a reading, with the component that defines it.
@@ -86,8 +89,13 @@ fn prometheus_name(id: &str) -> String {
     name
 }
 
+/// The PromQL condition that fewer than `below` members of a component work.
+fn fewer_than(component: &str, below: usize) -> String {
+    format!("(sum(min by (instance) (quorate_probe_ok{{component=\"{component}\"}})) or vector(0)) < {below}")
+}
+
 impl Alert {
-    /// Whether it fires with so many members working.
+    /// Whether it fires with so many members working, while its dependencies are healthy.
     pub fn fires(&self, working: usize) -> bool {
         working < self.below
     }
@@ -113,8 +121,11 @@ impl Alert {
 
     /// The condition in PromQL, regardless of maintenance; without any series the sum is zero, not nothing.
     pub fn condition(&self) -> String {
-        let working = format!("min by (instance) (quorate_probe_ok{{component=\"{}\"}})", self.component);
-        let fewer = format!("(sum({working}) or vector(0)) < {}", self.below);
+        let mut fewer = fewer_than(&self.component, self.below);
+        if !self.dependencies.is_empty() {
+            let reduced = fewer_than(&self.component, self.total);
+            fewer = format!("({fewer} or ({reduced} and ({})))", self.dependencies.join(" or "));
+        }
         match &self.serving {
             Some(serving) => format!("{fewer} unless on () {serving}"),
             None => fewer,
@@ -163,11 +174,30 @@ pub fn of_cluster(expression: &str, cluster: &str) -> String {
 
 /// Every alert of a cluster, in the order of its components, mildest first.
 pub fn alerts(cluster: &Cluster) -> Vec<Alert> {
-    components::all()
+    let mut alerts: Vec<Alert> = components::all()
         .iter()
         .filter(|c| c.counted())
         .flat_map(|c| c.parts(cluster).into_iter().flat_map(|part| of_part(cluster, *c, part)))
-        .collect()
+        .collect();
+    for scope in components::scopes(cluster).iter().filter(|scope| scope.subject.service.is_some()) {
+        add_dependencies(&mut alerts, scope);
+    }
+    alerts
+}
+
+/// As in `status`, a service tolerates no more failures than the components that it depends on.
+fn add_dependencies(alerts: &mut [Alert], scope: &Scope) {
+    let service = scope.subject.id();
+    let without_margin = |alert: &Alert| {
+        let needed = needed([&scope.rule], &alert.component, &alert.hosts)?;
+        Some(fewer_than(&alert.component, needed + 1))
+    };
+    let others = alerts.iter().filter(|alert| alert.level == Level::NoMargin && alert.component != service);
+    let dependencies: Vec<String> = others.filter_map(without_margin).collect();
+    let own = alerts.iter_mut().find(|a| a.component == service && a.level == Level::NoMargin && a.below < a.total);
+    if let Some(alert) = own {
+        alert.dependencies = dependencies;
+    }
 }
 
 fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String, Vec<&model::Host>)) -> Vec<Alert> {
@@ -181,12 +211,22 @@ fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String,
     if total == 0 {
         return vec![];
     }
-    let for_clients = needed(cluster, &leaf, &hosts);
+    let for_clients = needed(components::capabilities(cluster).iter().map(|(_, rule)| rule), &leaf, &hosts);
     let needed = for_clients.unwrap_or(1);
     let alert = |level, below: usize, hold_s| {
         let outage = level == Level::Lost && for_clients.is_some();
         let serving = (outage && below > 1).then(|| serving(cluster, component)).flatten();
-        Alert { component: leaf.clone(), level, below, total, hold_s, outage, hosts: hosts.clone(), serving }
+        Alert {
+            component: leaf.clone(),
+            level,
+            below,
+            total,
+            hold_s,
+            outage,
+            hosts: hosts.clone(),
+            serving,
+            dependencies: vec![],
+        }
     };
     let mut alerts = Vec::new();
     // An arbitrator that is lost takes nothing away by itself.
@@ -222,12 +262,12 @@ fn serving(cluster: &Cluster, component: &dyn Component) -> Option<String> {
     of_database.then(|| format!("quorate_verdict{{name=\"{}\"}} == 1", model::DATABASE))
 }
 
-/// How many members of a component must work, whichever they are, for every capability that rests on it, if any does.
-fn needed(cluster: &Cluster, id: &str, hosts: &[HostName]) -> Option<usize> {
-    components::capabilities(cluster)
-        .iter()
-        .filter(|(_, rule)| rule.leaves().iter().any(|(c, _)| *c == id))
-        .map(|(_, rule)| {
+/// How many members of a component must work, whichever they are, for every rule that depends on it, if any does.
+fn needed<'r>(rules: impl IntoIterator<Item = &'r Rule>, id: &str, hosts: &[HostName]) -> Option<usize> {
+    rules
+        .into_iter()
+        .filter(|rule| rule.leaves().iter().any(|(c, _)| *c == id))
+        .map(|rule| {
             let alone = only(rule, id);
             // Where any one will do, as of a hundred workers, every smaller loss would be tried first.
             let enough = |one: &HostName| alone.holds(Losses::AtOnce, &|_, host| host == one || !hosts.contains(host));

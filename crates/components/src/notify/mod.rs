@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use minijinja::context;
-use model::{Cluster, Host, HostName, Role, Ssh, SshAuth};
+use model::{Cluster, Host, HostName, Part, Role, Ssh, SshAuth, Template, Variable};
 use serde::{Deserialize, Serialize};
 use wire::{Probe, ProbeKind, Resource, Touch, UnitEffect};
 
@@ -67,9 +67,11 @@ pub fn redacted(cluster: &Cluster) -> Cluster {
     }
     for service in &mut cluster.services {
         service.account = None;
-        service.run.take_if(|run| !run.once && !run.storage);
+        // A placeholder preserves the dependency on the database.
+        let database = service.uses_database().then(|| Template(vec![Part::Variable(Variable::DatabaseHost)]));
+        service.run.take_if(|run| !run.once && !run.storage && database.is_none());
         if let Some(run) = &mut service.run {
-            run.program = model::Program::Command(vec![]);
+            run.program = model::Program::Command(database.into_iter().collect());
             (run.packages, run.env, run.files, run.secrets) = Default::default();
             (run.uid, run.entrypoint) = (None, None);
             (run.memory_mib, run.user, run.time_zone, run.start_s, run.drain_s) = Default::default();
