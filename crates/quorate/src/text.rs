@@ -304,6 +304,23 @@ mod tests {
     }
 
     #[test]
+    fn sections_that_messages_cite_exist_in_the_manual() {
+        let docs = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs");
+        let mut cited = 0;
+        for language in [Language::English, Language::Chinese] {
+            for line in language.sources().into_iter().flat_map(str::lines) {
+                let page = line.split_once(" docs/").and_then(|(_, rest)| rest.split_once(".md"));
+                let title = line.rsplit_once('“').and_then(|(_, rest)| rest.split_once('”'));
+                let Some(((page, _), (title, _))) = page.zip(title) else { continue };
+                let text = std::fs::read_to_string(docs.join(format!("{page}.md"))).unwrap();
+                assert!(text.contains(&format!("# {title}")), "{line}");
+                cited += 1;
+            }
+        }
+        assert!(cited > 0);
+    }
+
+    #[test]
     fn a_service_is_called_by_its_name() {
         let services = "  services: [{ name: wiki, role: control, run: { unit: wiki } }]\n";
         let cluster = model::parse(&(model::preset(model::Preset::ThreeNode).to_owned() + services)).unwrap();

@@ -21,7 +21,7 @@ note-kubernetes-etcd-old = Kubernetes { $version } requires etcd { $oldest } or 
 note-kubernetes-containerd-newer = the engine image would downgrade containerd from { $has } to { $comes }, which may be unable to read the existing data. Build the image without `--for` to keep the host's containerd, or with `--release trixie` for containerd 1.7
 note-kubernetes-containerd = Kubernetes { $version } requires containerd { $needs }, but this host has or would install { $has }: the kubelet would not start. Install a compatible containerd, or choose another Kubernetes version
 note-kubernetes-skew = cannot change Kubernetes to { $version }: { $why ->
-        [back] all control plane nodes run 1.{ $runs } or later, and minor versions cannot be downgraded. Set 1.{ $runs } again, or see “To go back” in docs/kubernetes.md
+        [back] all control plane nodes run 1.{ $runs } or later, and minor versions cannot be downgraded. Set 1.{ $runs } again, or see “Roll back an upgrade” in docs/kubernetes.md
         [jump] a control plane node runs 1.{ $runs }, and minor versions cannot be skipped. Upgrade to 1.{ $next } first
         [absent] { $hosts } would return with an API server older than the kubelets. Bring it online, or replace it before you change the version
         [new] { $hosts } would join the control plane while other nodes still run 1.{ $runs }. Add it with the current version, then upgrade
