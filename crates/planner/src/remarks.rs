@@ -10,7 +10,6 @@ use crate::leave::added;
 use crate::moving::{between, not_left};
 
 const ADDRESS_MOVES: &str = "plan-address-moves";
-const ADDRESS_REPLACED: &str = "plan-address-replaced";
 
 /// From the file that was applied last to this one.
 pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
@@ -28,8 +27,8 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
         if let Some(to) = now.filter(|now| *now != vip.address) {
             let overlaps = between(before, after)
                 .is_some_and(|both| both.endpoints.iter().any(|e| e.former && e.name == endpoint.name));
-            let code = if overlaps || endpoint.ports_by == Owner::Platform { ADDRESS_MOVES } else { ADDRESS_REPLACED };
-            let note = Note::new(code).with("endpoint", &endpoint.name);
+            let overlap = if overlaps || endpoint.ports_by == Owner::Platform { "yes" } else { "no" };
+            let note = Note::new(ADDRESS_MOVES).with("endpoint", &endpoint.name).with("overlap", overlap);
             remarks.push(note.with("from", vip.address).with("to", to));
             remarks.extend(
                 before.platform.and(after.platform).map(|_| Note::new("plan-address-known").with("from", vip.address)),
@@ -127,10 +126,7 @@ pub fn still_served(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec
     let progress = facts.values().map(|f| &f.progress);
     let former = newest.and_then(|state| not_left(state.previous.as_deref(), state.generation, progress));
     let Some(former) = former else { return vec![] };
-    remarks(&former, cluster)
-        .into_iter()
-        .filter(|note| note.code == ADDRESS_MOVES || note.code == ADDRESS_REPLACED)
-        .collect()
+    remarks(&former, cluster).into_iter().filter(|note| note.code == ADDRESS_MOVES).collect()
 }
 
 /// Hosts of the cluster that get data which they had not: the file alone cannot take those away again.
@@ -275,7 +271,7 @@ mod tests {
 
     #[test]
     fn an_address_that_goes_is_named() {
-        let moves = "plan-address-moves endpoint=database from=10.88.0.101 to=10.88.0.111";
+        let moves = "plan-address-moves endpoint=database from=10.88.0.101 overlap=yes to=10.88.0.111";
         assert_eq!(said("10.88.0.101", "10.88.0.111"), [moves]);
     }
 
@@ -322,7 +318,7 @@ mod tests {
 
     #[test]
     fn an_address_change_without_overlap_is_announced() {
-        let replaced = "plan-address-replaced endpoint=platform from=10.88.0.100 to=10.88.0.110";
+        let replaced = "plan-address-moves endpoint=platform from=10.88.0.100 overlap=no to=10.88.0.110";
         assert_eq!(said("10.88.0.100", "10.88.0.110, ports: [8080]")[0], replaced);
     }
 

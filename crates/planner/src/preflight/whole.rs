@@ -118,7 +118,7 @@ fn settings(check: &mut Check<'_>, selection: &Selection) {
         for query in chosen.flat_map(|component| component.queries(cluster, host)) {
             let Some(Fact::ServerSettings(Some(note))) = facts.answers.get(&query.key()) else { continue };
             // What the server makes of a setting is the same everywhere; directories and room are each host's own.
-            if matches!(note.code.as_str(), "settings-refused" | "settings-collation") {
+            if note.code == "settings-refused" {
                 check.once(Severity::Error, note.clone());
             } else {
                 check.on(Severity::Error, host, note.clone());

@@ -38,9 +38,11 @@ note-reach-outdated = this host missed configuration revision { $generation } an
 
 note-plan-hosts-added = { $hosts } will be added
 note-plan-members-stay = { $hosts } will store cluster data. Reverting the cluster file does not undo this: a member can only be removed together with its host, by `quorate node remove`
-note-plan-address-replaced = the virtual IP of { $endpoint } changes from { $from } to { $to }. Both addresses cannot be served during this change, so clients are interrupted until they use the new one
 note-plan-address-steps = serving both the old and the new address takes { counted-steps } in addition to this plan
-note-plan-address-moves = the virtual IP of { $endpoint } changes from { $from } to { $to }. The old address is removed last, which closes its connections: update clients that connect by IP address before then
+note-plan-address-moves = { $overlap ->
+    [no] the virtual IP of { $endpoint } changes from { $from } to { $to }. Both addresses cannot be served during this change, so clients are interrupted until they use the new one
+   *[yes] the virtual IP of { $endpoint } changes from { $from } to { $to }. The old address is removed last, which closes its connections: update clients that connect by IP address before then
+}
 note-plan-connections-end = { $host } is serving database clients and restarts last: open connections will be closed, and applications must reconnect
 note-plan-connections-cut = database connections through { $host } will be closed when its load balancer is reconfigured: applications must reconnect
 note-plan-tolerance = { $capability }: the failure tolerance is { $before } now, down to { $during } during each restart on { $hosts }, and { $after } afterwards

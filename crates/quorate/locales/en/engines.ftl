@@ -5,8 +5,10 @@ note-preflight-data-newer = cannot downgrade { $package } from { $was } to { $no
 note-preflight-engine-behind = this host would install { $package } { $version } and could not read the data of { $member }, which runs { $running }. Use a package source or distribution with that version, or upgrade this host first
 note-preflight-engine-unrun = this host would install { $package } { $version }, which is untested with Quorate (tested: { $run }). Try it on spare hosts first
 note-preflight-packages-unknown = the host's package lists do not contain { $packages }: versions cannot be checked, and installation may fail. Run `apt-get update` on the host and check again. For hosts without a package source, build an engine image with `quorate engines build`
-note-settings-collation = the database server's character set and collation do not match: { $error }. Set both `character_set_server` and `collation_server` in `database.settings`, for example to latin1 and latin1_swedish_ci
-note-settings-refused = the database server rejects the configured settings: { $error }. Fix `database.settings`
+note-settings-refused = { $cause ->
+    [collation] the database server's character set and collation do not match: { $error }. Set both `character_set_server` and `collation_server` in `database.settings`, for example to latin1 and latin1_swedish_ci
+   *[other] the database server rejects the configured settings: { $error }. Fix `database.settings`
+}
 note-database-not-started = the database server failed to start: { $error }. Fix the cause, such as a full disk or an invalid setting, then run `quorate apply`
 note-step-stuck = { $why } (gave up after { $seconds } s without progress)
 note-disk-full = filesystem { $mount } is full: cannot write to { $directory }{ $logs ->

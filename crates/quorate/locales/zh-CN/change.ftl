@@ -35,9 +35,11 @@ note-reach-outdated = 本机错过了集群文件的一次改动（配置版本 
 
 note-plan-hosts-added = 将加入集群：{ $hosts }
 note-plan-members-stay = { $hosts } 将保存集群的数据。把文件改回去并不能撤销：只有 `quorate node remove` 能让成员连同其主机一起退出
-note-plan-address-replaced = { $endpoint } 的虚拟 IP 从 { $from } 改为 { $to }。本次变更期间无法同时提供新旧两个地址，客户端在改用新地址之前会中断
 note-plan-address-steps = 同时提供新旧两个地址还需在本计划之外执行 { $steps } 个步骤
-note-plan-address-moves = { $endpoint } 的虚拟 IP 从 { $from } 改为 { $to }。旧地址最后会被移除：其连接会断开，请提前更新通过 IP 地址连接的客户端
+note-plan-address-moves = { $overlap ->
+    [no] { $endpoint } 的虚拟 IP 从 { $from } 改为 { $to }。本次变更期间无法同时提供新旧两个地址，客户端在改用新地址之前会中断
+   *[yes] { $endpoint } 的虚拟 IP 从 { $from } 改为 { $to }。旧地址最后会被移除：其连接会断开，请提前更新通过 IP 地址连接的客户端
+}
 note-plan-connections-end = { $host } 正在为数据库的客户端服务，最后重启：届时已打开的连接会中断，应用需要重新连接
 note-plan-connections-cut = { $host } 上的负载均衡器应用更改时，经它到数据库的连接会中断：应用需要重新连接
 note-plan-tolerance = { $capability }：可容忍故障数当前为 { $before }，{ $hosts } 上每次重启期间最低为 { $during }，完成后为 { $after }

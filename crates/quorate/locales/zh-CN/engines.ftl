@@ -5,8 +5,10 @@ note-preflight-data-newer = 无法将 { $package } 从 { $was } 降级到 { $now
 note-preflight-engine-behind = 该主机将安装 { $package } { $version }，比它要加入的 { $member } 上的 { $running } 旧，无法读取那里的数据。请为它提供含有该版本的软件源或发行版，或先升级该主机
 note-preflight-engine-unrun = 该主机将安装 { $package } { $version }，它从未与 Quorate 一起测试过（测试过的是 { $run }）：请先在备用主机上试用
 note-preflight-packages-unknown = 该主机的软件包列表中没有 { $packages }：无法检查其版本，安装可能失败；请在该主机上运行 `apt-get update` 后重新检查。没有软件源的主机从镜像获得引擎：`quorate engines build`
-note-settings-collation = 数据库服务器的字符集与排序规则不匹配：{ $error }。请在 `database.settings` 中同时设置 `character_set_server` 和 `collation_server`，例如 latin1 和 latin1_swedish_ci
-note-settings-refused = 数据库服务器不接受集群文件中的设置：{ $error }；请在 `database.settings` 下更正
+note-settings-refused = { $cause ->
+    [collation] 数据库服务器的字符集与排序规则不匹配：{ $error }。请在 `database.settings` 中同时设置 `character_set_server` 和 `collation_server`，例如 latin1 和 latin1_swedish_ci
+   *[other] 数据库服务器不接受集群文件中的设置：{ $error }；请在 `database.settings` 下更正
+}
 note-database-not-started = 数据库服务器无法启动：{ $error }。请排除原因（例如磁盘已满或设置有误），然后运行 `quorate apply`
 note-step-stuck = { $why }（{ $seconds } 秒内没有变化，因此该步骤不再等待）
 note-disk-full = { $mount } 所在磁盘已满：{ $directory } 无法再写入{ $logs ->

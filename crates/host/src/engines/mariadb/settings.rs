@@ -82,9 +82,13 @@ fn check_with(content: &str, server: impl Fn(&str) -> Result<(), Error>) -> Resu
         result = server(&format!("{DEFAULTS}{content}"));
     }
     match mismatch(&result) {
-        Some(error) => Err(Error::Noted(Note::new("settings-collation").with("error", error))),
+        Some(error) => Err(refusal("collation", &error)),
         None => result,
     }
+}
+
+fn refusal(cause: &str, error: &str) -> Error {
+    Error::Noted(Note::new("settings-refused").with("cause", cause).with("error", error))
 }
 
 fn try_settings(content: &str) -> Result<(), Error> {
@@ -108,9 +112,9 @@ fn try_settings(content: &str) -> Result<(), Error> {
     let known = complaints(&before.stderr);
     let new: Vec<String> = words.into_iter().filter(|line| !known.contains(line)).collect();
     match new.join("; ") {
-        new if !new.is_empty() => Err(Error::Noted(Note::new("settings-refused").with("error", new))),
+        new if !new.is_empty() => Err(refusal("other", &new)),
         _ if read.success || !before.success => Ok(()),
-        _ => Err(Error::Noted(Note::new("settings-refused").with("error", read.stderr.trim()))),
+        _ => Err(refusal("other", read.stderr.trim())),
     }
 }
 
@@ -154,13 +158,11 @@ mod tests {
             if last("collation_server = ").starts_with(last("character_set_server = ")) {
                 return Ok(());
             }
-            Err(Error::Noted(
-                Note::new("settings-refused").with("error", "COLLATION 'a' is not valid for CHARACTER SET 'b'"),
-            ))
+            Err(refusal("other", "COLLATION 'a' is not valid for CHARACTER SET 'b'"))
         };
         assert!(check_with("collation_server = utf8mb4_bin\n", latin1_server).is_ok());
         assert!(check_with("character_set_server = utf8mb4\n", latin1_server).is_ok());
         let refused = check_with("character_set_server = gbk\n", latin1_server);
-        assert!(matches!(refused, Err(Error::Noted(note)) if note.code == "settings-collation"));
+        assert!(matches!(refused, Err(Error::Noted(note)) if note.args["cause"] == "collation"));
     }
 }
