@@ -299,7 +299,7 @@ fn every_address_that_goes_is_named_after_a_move_that_did_not_end() {
     let at = |address: &str| THREE.replace("10.88.0.100", address);
     let mut world = after(&at("10.88.0.102"), &at("10.88.0.103"));
     world.facts.values_mut().filter_map(|f| f.state.as_mut()).for_each(|s| s.previous = Some(THREE.to_owned()));
-    let moves = |from| format!("plan-address-moves endpoint=platform from=10.88.0.{from} to=10.88.0.103");
+    let moves = |from| format!("plan-address-moves endpoint=platform from=10.88.0.{from} overlap=yes to=10.88.0.103");
     assert_eq!(remarked(&world, "plan-address-moves"), [moves(102), moves(100)]);
     world.facts.values_mut().for_each(|f| f.progress.generation = Some(3));
     assert_eq!(remarked(&world, "plan-address-moves"), [moves(102)]);
