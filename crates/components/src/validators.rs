@@ -149,6 +149,11 @@ pub fn of_file(path: &Path) -> Option<&'static Validator> {
     ALL.iter().find(|validator| validator.covers(path))
 }
 
+/// Whether any validator checks this resource.
+pub fn is_validated(resource: &Resource) -> bool {
+    kubeadm_input(resource).is_some() || resource.files().iter().any(|path| of_file(path).is_some())
+}
+
 /// The validator that [reloads](Validator::reloads) names this unit in.
 pub fn of_unit(unit: &str) -> Option<&'static Validator> {
     ALL.iter().find(|validator| validator.reloads == Some(unit))

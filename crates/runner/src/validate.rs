@@ -32,9 +32,7 @@ pub async fn plan(
     let installs =
         |step: &Step| step.resources.iter().any(|r| matches!(r, Resource::Package { .. } | Resource::User { .. }));
     for step in plan.steps.iter().filter(|step| !installs(step)) {
-        let covered = step.resources.iter().filter(|r| {
-            validators::kubeadm_input(r).is_some() || r.files().iter().any(|it| validators::of_file(it).is_some())
-        });
+        let covered = step.resources.iter().filter(|r| validators::is_validated(r));
         let filled: Vec<_> =
             covered.map(|r| secrets::fill_and_issue(r, secrets, &identities, now)).collect::<Result<_, _>>()?;
         if !filled.is_empty() {
