@@ -313,7 +313,7 @@ fn what_is_broken_is_said_with_its_place() {
 fn broken_common_causes_are_refused() {
     let cases = [
         (group("beta-factor", 1, &[(1, 0.2)]), "two members"),
-        (group("beta-factor", 3, &[(2, 0.2)]), "level 3 is what comes"),
+        (group("beta-factor", 3, &[(2, 0.2)]), "expected level 3"),
         (group("beta-factor", 3, &[]), "no factor"),
         (group("gamma", 3, &[(1, 0.2)]), "`beta-factor`"),
         (group("phi-factor", 3, &[(1, 0.2)]), "sum to 1"),
