@@ -153,12 +153,13 @@ impl<'a> Replicas<'a> {
             let ends = if entry.quiet { "maintenance exit" } else { "node undrain" };
             return Err(Note::new("db-successor-rests").with("host", &to).with("ends", ends));
         }
+        let refusal = Note::new("db-does-not-follow").with("host", &to).with("primary", primary);
         let unfit = self.told.get(&to).filter(|status| status.has_bad_data() || !self.follows(&to));
         if let Some(why) = unfit.and_then(|status| status.trouble.as_ref()) {
-            return Err(Note::new("db-successor-unfit").with("host", &to).with_note("why", why));
+            return Err(refusal.with("cause", "fault").with_note("why", why));
         }
         if !self.follows(&to) {
-            return Err(Note::new("db-does-not-follow").with("host", &to).with("primary", primary));
+            return Err(refusal.with("cause", "other"));
         }
         Ok((primary.clone(), to))
     }

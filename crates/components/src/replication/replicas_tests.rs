@@ -218,6 +218,8 @@ fn a_refused_switchover_reports_the_fault_of_the_replica() {
         let mut told = told(&[A, B, C], &["b"]);
         let replica = told.get_mut(&"c".into()).unwrap();
         (replica.trouble, replica.server.sql) = (Some(Note::new(code)), applies);
-        assert_eq!(replicas(&told).switchover(Some("c")).unwrap_err().inner("why"), Some(Note::new(code)));
+        let refusal = replicas(&told).switchover(Some("c")).unwrap_err();
+        assert_eq!(refusal.code, "db-does-not-follow");
+        assert_eq!(refusal.inner("why"), Some(Note::new(code)));
     }
 }

@@ -214,7 +214,10 @@ note-db-fate-unknown = unknown: no host could read the database record from etcd
 note-db-no-primary = the database has no primary. One is promoted automatically as soon as that is possible without data loss. Check `quorate db status`
 note-db-no-synchronous = there is no synchronous replica, so no other host is known to have every write. Check `quorate db status`, and bring a replica online first
 note-db-already-primary = { $host } is already the primary
-note-db-does-not-follow = { $host } is lagging behind { $primary } or is not replicating. Find the cause with `quorate db status`, or reinitialize it with `quorate db reinit { $host }`
+note-db-does-not-follow = { $cause ->
+    [fault] { $host } cannot become the primary: { $why }
+   *[other] { $host } is lagging behind { $primary } or is not replicating. Find the cause with `quorate db status`, or reinitialize it with `quorate db reinit { $host }`
+}
 note-db-has-primary = no failover is needed: the primary { $host } is healthy. To change the primary without data loss, run `quorate db switchover`
 note-db-host-silent = cannot promote { $host }: its agent is not responding. Start the agent, or check `journalctl -u quorate-agent` there
 note-db-force-no-etcd = cannot promote { $host }: its agent cannot read etcd, which every promotion requires. Bring a majority of etcd members online; if they are permanently lost, replace them first

@@ -214,7 +214,10 @@ note-db-fate-unknown = 未知：没有主机读到数据库的记录
 note-db-no-primary = 目前没有主库：请查看 `quorate db status`；一旦确定不会丢失数据，agent 会自动提升一台主机
 note-db-no-synchronous = 目前没有同步从库，因此没有主机确定拥有全部数据：请先恢复一台从库（`quorate db status`）
 note-db-already-primary = { $host } 已经是主库
-note-db-does-not-follow = { $host } 落后于 { $primary } 或没有在复制：请先恢复它（`quorate db status` 会说明它在等待什么），或用 `quorate db reinit { $host }` 重新复制数据
+note-db-does-not-follow = { $cause ->
+    [fault] { $host } 不能成为主库：{ $why }
+   *[other] { $host } 落后于 { $primary } 或没有在复制：请先恢复它（`quorate db status` 会说明它在等待什么），或用 `quorate db reinit { $host }` 重新复制数据
+}
 note-db-has-primary = { $host } 是健康的主库，无需强制切换：`quorate db switchover` 可以不丢数据地完成主从切换
 note-db-host-silent = { $host } 的 agent 无响应，无法将其提升为主库：请启动该主机，或在该主机查看 `journalctl -u quorate-agent`
 note-db-force-no-etcd = { $host } 的 agent 无法读取 etcd，而没有 etcd 就无法提升任何主机为主库。请启动 etcd 所在的主机，直到超过半数在线；若 etcd 已永久丢失，须先更换其成员

@@ -29,7 +29,7 @@ pub(super) struct Lent {
 }
 
 /// The host that must lead for something to be loaded, where it does not yet. Refused, where it could not take the lead now.
-pub(super) fn needed(connected: &mut Connected) -> Result<Option<HostName>, Failure> {
+pub(super) fn needed(connected: &mut Connected, texts: &Texts) -> Result<Option<HostName>, Failure> {
     let chosen = connected.runtime.block_on(host_for(&connected.context.cluster, &mut connected.fleet, For::Writing));
     let host = match chosen {
         Ok(_) => return Ok(None),
@@ -38,11 +38,13 @@ pub(super) fn needed(connected: &mut Connected) -> Result<Option<HostName>, Fail
     };
     let cluster = &connected.context.cluster;
     let able = connected.runtime.block_on(runner::database::successor(cluster, &connected.fleet, host.as_deref()));
-    able.map(|(_, to)| Some(to)).map_err(|why| cannot_promote(&why))
+    able.map(|(_, to)| Some(to)).map_err(|why| cannot_promote(why, texts))
 }
 
-fn cannot_promote(why: &Note) -> Failure {
-    Failure::note(exit::FAILED, Note::new("restore-cannot-promote").with_note("why", why))
+/// Prints the context separately, so that `--json` reports the code of the cause.
+fn cannot_promote(why: Note, texts: &Texts) -> Failure {
+    eprintln!("{}", texts.plain("restore-cannot-promote"));
+    Failure::note(exit::FAILED, why)
 }
 
 /// Has the host restore, and hands it the lead once it asks for that: all that can be refused has been looked at by then.
@@ -90,7 +92,7 @@ pub(super) fn ask(
     match lent {
         Some(Ok(lent)) => give_back(connected, &lent, texts),
         // Why it did not get the lead says more than that it has none.
-        Some(Err(note)) if answer.is_err() => return Err(cannot_promote(&note)),
+        Some(Err(note)) if answer.is_err() => return Err(cannot_promote(note, texts)),
         _ => {}
     }
     Ok((to.clone(), answer?))

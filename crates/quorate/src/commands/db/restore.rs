@@ -74,7 +74,7 @@ pub fn run(args: &RestoreArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     if let Some(made) = backups.iter().map(|b| &b.record).find(|r| r.name == name && r.without_primary) {
         eprintln!("{}", texts.get("restore-may-lack", &[("backup", name.clone()), ("host", made.host.clone())]));
     }
-    let lead = if load.is_some() { lead::needed(&mut connected)? } else { None };
+    let lead = if load.is_some() { lead::needed(&mut connected, texts)? } else { None };
     // The live name of what is loaded.
     let mut loading = None;
     if let Some(load) = &load {
