@@ -62,7 +62,7 @@ impl Collector<'_> {
         let open = |image: &Reference, plain| Repository::new(&client, image, plain, order.logins);
         if let Some(mirror) = self.mirrors.get(&image.registry) {
             let (copy, plain) = (mirror.locate(image), mirror.is_plain_http());
-            match pull(self, &mut open(&copy, plain)) {
+            match pull(self, &mut open(&copy, plain).mirroring(&image.registry)) {
                 Err(why) if !crate::ends_all(&why) => {
                     let note = Note::new("bundle-mirror-failed").with("mirror", copy.registry);
                     (order.warns)(note.with("registry", &image.registry).with_note("why", &why));

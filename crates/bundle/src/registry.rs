@@ -10,6 +10,7 @@ use secret::Secret;
 use serde_json::Value;
 use ureq::Body;
 use ureq::http::{Method, Response};
+use url::form_urlencoded;
 use wire::Note;
 use wire::bootstrap::Digest;
 
@@ -21,6 +22,8 @@ pub struct Repository<'c> {
     url: String,
     registry: String,
     scope: String,
+    /// Appended to each request for a manifest or blob.
+    query: String,
     /// As it follows the word Basic.
     account: Option<Secret>,
     authorization: Option<Secret>,
@@ -66,9 +69,16 @@ impl<'c> Repository<'c> {
             url: format!("{}://{}/v2/{}", if plain { "http" } else { "https" }, of.server(), of.repository),
             registry: of.registry.clone(),
             scope: format!("repository:{}:pull", of.repository),
+            query: String::new(),
             account: account(logins, &of.registry),
             authorization: None,
         }
+    }
+
+    /// Names the upstream registry in each request, as containerd does. A mirror of several registries needs it.
+    pub fn mirroring(self, upstream: &str) -> Self {
+        let query = form_urlencoded::Serializer::new(String::new()).append_pair("ns", upstream).finish();
+        Self { query: format!("?{query}"), ..self }
     }
 
     /// `what`: such as `manifests/1.0`.
@@ -97,7 +107,7 @@ impl<'c> Repository<'c> {
         let mut headers = headers.to_vec();
         headers.push(("accept", format!("{}, */*;q=0.1", host::bootstrap::Client::ACCEPT)));
         headers.extend(self.authorization.as_ref().map(|value| ("authorization", value.expose().to_owned())));
-        self.client.request(method, &format!("{}/{what}", self.url), &headers)
+        self.client.request(method, &format!("{}/{what}{}", self.url, self.query), &headers)
     }
 
     fn denied(&self) -> Note {

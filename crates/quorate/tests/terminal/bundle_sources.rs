@@ -184,9 +184,10 @@ fn a_throttled_token_server_is_retried_after_the_requested_delay() {
 fn a_mirror_is_tried_first_and_images_keep_their_names() {
     let place = Place::new();
     let (upstream, images) = (Server::start(registry(&place)), registry(&place));
+    let query = format!("?ns={}", upstream.address.replace(':', "%3A"));
     let mirror = Server::start(move |request| {
-        if target(request).starts_with("/v2/hub/a/") {
-            images(request)
+        if target(request).starts_with("/v2/hub/a/") && target(request).ends_with(&query) {
+            images(&request.replace(&query, ""))
         } else {
             status("401 No\r\nwww-authenticate: Basic")
         }
