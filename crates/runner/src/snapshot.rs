@@ -62,16 +62,22 @@ pub fn member(which: Which, cluster: &Cluster, fleet: &Fleet) -> Result<Link, Er
     reached.ok_or_else(|| fleet.explain(Note::new("snapshot-no-member").with("hosts", names())).into())
 }
 
-/// Has a host take or open a snapshot, and writes it to `to`; its size.
-pub async fn save(link: &Link, request: SnapshotRequest, to: &mut File, path: &Path) -> Result<u64, Error> {
+/// A snapshot that was copied to this machine.
+pub struct Download {
+    pub bytes: u64,
+    pub warning: Option<Note>,
+}
+
+/// Has a host take or open a snapshot, and writes it to `to`.
+pub async fn save(link: &Link, request: SnapshotRequest, to: &mut File, path: &Path) -> Result<Download, Error> {
     let saved = pass_on(link, request, to, path).await;
     // What a lost connection leaves there goes with a later snapshot.
     let _ = ask(link, SnapshotRequest::Drop, PASS).await;
     saved
 }
 
-async fn pass_on(link: &Link, request: SnapshotRequest, to: &mut File, path: &Path) -> Result<u64, Error> {
-    let SnapshotReply::Kept { bytes, .. } = ask(link, request, TAKE).await? else { return Err(odd(link)) };
+async fn pass_on(link: &Link, request: SnapshotRequest, to: &mut File, path: &Path) -> Result<Download, Error> {
+    let SnapshotReply::Kept { bytes, warning, .. } = ask(link, request, TAKE).await? else { return Err(odd(link)) };
     let mut at = 0;
     while at < bytes {
         let SnapshotReply::Piece { data } = ask(link, SnapshotRequest::Read { at }, PASS).await? else {
@@ -81,7 +87,7 @@ async fn pass_on(link: &Link, request: SnapshotRequest, to: &mut File, path: &Pa
         to.write_all(&piece).map_err(|source| Error::File { what: "cannot write", path: path.into(), source })?;
         at += piece.len() as u64;
     }
-    Ok(bytes)
+    Ok(Download { bytes, warning })
 }
 
 /// Has a host open the authorities that lie beside a snapshot of Kubernetes.
@@ -195,7 +201,7 @@ async fn bring(link: &Link, from: &Path) -> Result<PathBuf, Error> {
         (&mut file).take(PIECE).read_to_end(&mut piece).map_err(unreadable)?;
         let last = (piece.len() as u64) < PIECE;
         let request = SnapshotRequest::Write { at, data: STANDARD.encode(&piece) };
-        let SnapshotReply::Kept { path, bytes } = ask(link, request, PASS).await? else { return Err(odd(link)) };
+        let SnapshotReply::Kept { path, bytes, .. } = ask(link, request, PASS).await? else { return Err(odd(link)) };
         at = bytes;
         if last {
             return Ok(path);

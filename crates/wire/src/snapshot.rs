@@ -5,6 +5,8 @@ use std::path::PathBuf;
 use secret::Secret;
 use serde::{Deserialize, Serialize};
 
+use crate::note::Note;
+
 /// Whose etcd a snapshot is of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -41,6 +43,8 @@ pub enum SnapshotReply {
     Kept {
         path: PathBuf,
         bytes: u64,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        warning: Option<Note>,
     },
     /// In Base64; empty at its end.
     Piece {

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::io::Write;
-use std::time::{Duration, Instant};
 
 use backup::snapshot::{Snapshot, folder, is_due, outdated};
 use secret::Secret;
@@ -16,8 +15,6 @@ use super::take::{self, now_s};
 use super::{status, whose};
 use crate::error::Error;
 use crate::{etcd, kubernetes};
-
-const STATUS_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Every snapshot at the target, oldest first.
 fn all(context: &Context, of: Of) -> Result<Vec<Snapshot>, Error> {
@@ -78,8 +75,8 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     let failed = |error: &dyn std::fmt::Display| Error::Noted(Note::new(code).with("error", error));
     let client = etcd::Client::new(&access).map_err(|t| failed(&t))?;
     // A snapshot of damaged data would become `latest`, and push intact snapshots out of retention.
-    if client.status(Instant::now() + STATUS_TIMEOUT).map_err(|t| failed(&t))?.has_corrupt_alarm() {
-        return Err(failed(&"the CORRUPT alarm is active, so the data may be damaged; run `quorate status`"));
+    if etcd::snapshot::is_suspect(&client).map_err(|t| failed(&t))? {
+        return Err(Error::Noted(Note::new(code).with_note("error", &etcd::snapshot::corrupt_alarm())));
     }
     let mut stream = client.snapshot().map_err(|t| failed(&t))?;
     let new = Snapshot { taken_s: now_s, host: config.host.clone(), cluster: cluster.clone() };

@@ -78,6 +78,7 @@ snapshot-list = etcd snapshots: { $count }; the latest, { $name }, is { $age } o
 snapshot-list-of-another = etcd snapshots from another cluster with the same name: { $count }; the latest, { $name }, is { $age } old
 snapshot-restore = All etcd members will be restored from { $path }, discarding later writes. Their current data is kept next to the data directory as quorate.former-1 and so on. Database contents are not affected, but a replicated database rejects writes until etcd is healthy again.
 snapshot-absent = { $hosts } is unreachable and may still have etcd data. Continue only if it is permanently lost: if a majority of members later returned with their old data, they would cause split-brain.
+note-snapshot-corrupt-alarm = etcd's CORRUPT alarm is active, so its data may be damaged. Prefer an earlier snapshot for a restore, and run `quorate status`
 note-snapshot-failed = the etcd snapshot failed: { $error }
 note-snapshots-late = the latest etcd snapshot is { $hours } h old ({ $at }): later writes cannot be recovered if all members are lost. Last error: { $error }. Check `journalctl -u quorate-binlogs -u quorate-snapshots`
 note-snapshot-unknown = etcd snapshot { $snapshot } not found in { $target }. List the snapshots with `quorate snapshot list` (add `--kubernetes` for Kubernetes)

@@ -78,6 +78,7 @@ snapshot-list = { $count } 个 etcd 快照；最新的 { $name } 距今 { $age }
 snapshot-list-of-another = { $count } 个同名的另一个集群的 etcd 快照；最新的 { $name } 距今 { $age }
 snapshot-restore = etcd 的所有成员将从 { $path } 恢复；此后写入的内容将被放弃。它们现有的数据保留在主机上，位于数据目录旁的 quorate.former-1 等目录。数据库保留全部数据。复制模式的数据库在 etcd 恢复工作之前不接受写入。
 snapshot-absent = 无法连接 { $hosts }，它们可能仍有 etcd 的数据：只有确定永久丢失时才继续。如果多数成员之后带着旧数据重新上线，将造成脑裂。
+note-snapshot-corrupt-alarm = etcd 的 CORRUPT 告警已触发，其数据可能已损坏。恢复时请优先使用更早的快照，并运行 `quorate status`
 note-snapshot-failed = 未能取得 etcd 快照：{ $error }
 note-snapshots-late = 最新的 etcd 快照距今 { $hours } 小时（{ $at }）：若所有成员丢失，此后写入的内容也会丢失。最近的错误：{ $error }。请查看 `journalctl -u quorate-binlogs -u quorate-snapshots`
 note-snapshot-unknown = { $target } 中没有名为 { $snapshot } 的 etcd 快照。`quorate snapshot list` 会列出现有的快照，加上 `--kubernetes` 则列出 Kubernetes 的快照

@@ -21,7 +21,7 @@ fn an_old_snapshot_of_etcd_costs_no_write_of_the_database() {
     demo.etcdctl("node1", "put colour old");
     // The alarm is stored in the snapshot, and must not block any of the restores.
     raise_alarm(&demo, "CORRUPT");
-    demo.run(&["snapshot", "save", path]).expect(0);
+    assert!(demo.run(&["snapshot", "save", path]).expect(0).stderr.says(msg!("note-snapshot-corrupt-alarm")));
     demo.etcdctl("node1", "alarm disarm");
     demo.wait_for_recovery("etcd accepts writes");
     assert!(demo.run(&["snapshot", "save", path]).expect(2).stderr.says(msg!("note-snapshot-exists")));

@@ -6,7 +6,7 @@ use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
 use backup::snapshot::Proof;
 use base64::Engine as _;
@@ -25,6 +25,7 @@ use crate::error::Error;
 const PIECE: u64 = 4 << 20;
 /// What was left here by a program that was cut off goes after so long.
 const LEFT_BEHIND: Duration = Duration::from_secs(24 * 3600);
+const STATUS_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A snapshot as a member gives it: read to its end without an error, it is whole.
 pub struct Stream {
@@ -106,7 +107,21 @@ pub fn keep(write: impl FnOnce(&mut fs::File) -> Result<(), Error>) -> Result<Sn
 pub fn take(client: &Client) -> Result<SnapshotReply, Error> {
     let failed = |trouble: &dyn std::fmt::Display| Error::Noted(Note::new("snapshot-failed").with("error", trouble));
     let mut stream = client.snapshot().map_err(|trouble| failed(&trouble))?;
-    keep(|file| io::copy(&mut stream, file).map(drop).map_err(|error| failed(&error)))
+    let mut reply = keep(|file| io::copy(&mut stream, file).map(drop).map_err(|error| failed(&error)))?;
+    // Only a warning: this may be the last copy.
+    if let SnapshotReply::Kept { warning, .. } = &mut reply {
+        *warning = is_suspect(client).unwrap_or(false).then(corrupt_alarm);
+    }
+    Ok(reply)
+}
+
+/// Whether a snapshot could contain damaged data.
+pub(crate) fn is_suspect(client: &Client) -> Result<bool, Trouble> {
+    Ok(client.status(Instant::now() + STATUS_TIMEOUT)?.has_corrupt_alarm())
+}
+
+pub(crate) fn corrupt_alarm() -> Note {
+    Note::new("snapshot-corrupt-alarm")
 }
 
 /// The next piece of what is kept here.
@@ -152,7 +167,7 @@ fn open(path: &Path, empty: bool) -> Result<fs::File, Error> {
 
 fn kept(path: &Path) -> Result<SnapshotReply, Error> {
     let bytes = fs::metadata(path).map_err(Error::file("cannot inspect", path))?.len();
-    Ok(SnapshotReply::Kept { path: path.to_owned(), bytes })
+    Ok(SnapshotReply::Kept { path: path.to_owned(), bytes, warning: None })
 }
 
 /// Removes what others left here when they were cut off.

@@ -12,7 +12,7 @@ use backup::snapshot::Proof;
 use model::{Cluster, HostName};
 use planner::Plan;
 use runner::backup::{For, host_for};
-use runner::snapshot::{self, Which};
+use runner::snapshot::{self, Download, Which};
 use secret::Secret;
 use ssh::Limits;
 use wire::Note;
@@ -141,11 +141,11 @@ impl<'p> Saved<'p> {
     /// Keeps what came whole, and nothing else.
     fn end(
         self,
-        saved: Result<u64, runner::Error>,
+        saved: Result<Download, runner::Error>,
         authorities: Option<Secret>,
         texts: &Texts,
     ) -> Result<ExitCode, Failure> {
-        let bytes = saved?;
+        let Download { bytes, warning } = saved?;
         self.file.sync_all().map_err(|error| unwritable(self.to, &error))?;
         if !is_whole(&self.part)? {
             return Err(Failure::note(exit::FAILED, Note::new("snapshot-not-whole")));
@@ -156,6 +156,9 @@ impl<'p> Saved<'p> {
         println!("{}", texts.get("snapshot-saved", &arguments));
         if let Some(path) = beside {
             println!("{}", texts.get("snapshot-authorities-saved", &[("path", path.display().to_string())]));
+        }
+        if let Some(warning) = warning {
+            eprintln!("{WARN}{}{WARN:#}", texts.note(&warning));
         }
         Ok(ExitCode::SUCCESS)
     }
@@ -180,8 +183,8 @@ fn save(to: &Path, file: &FileArgs, flag: bool, texts: &Texts) -> Result<ExitCod
     let authorities = meant.kubernetes.then(|| runtime.block_on(kubernetes::present(&mut fleet))).transpose()?;
     let link = snapshot::member(meant.which(), &context.cluster, &fleet);
     let take = SnapshotRequest::Take(meant.of);
-    let bytes = runtime.block_on(async { snapshot::save(&link?, take, &mut saved.file, to).await });
-    saved.end(bytes, authorities.map(|(own, _)| own.text()), texts)
+    let download = runtime.block_on(async { snapshot::save(&link?, take, &mut saved.file, to).await });
+    saved.end(download, authorities.map(|(own, _)| own.text()), texts)
 }
 
 /// One that lies beside the backups.
@@ -216,8 +219,8 @@ fn fetch(
         eprintln!("{WARN}{}{WARN:#}", texts.plain("snapshot-without-authorities"));
     }
     let open = SnapshotRequest::Open { of: meant.of, name, identity };
-    let bytes = runtime.block_on(snapshot::save(&link, open, &mut saved.file, to));
-    saved.end(bytes, authorities, texts)
+    let download = runtime.block_on(snapshot::save(&link, open, &mut saved.file, to));
+    saved.end(download, authorities, texts)
 }
 
 fn is_whole(path: &Path) -> Result<bool, Failure> {
