@@ -166,7 +166,8 @@ impl Client {
     ) -> Result<A, Trouble> {
         let first = self.good.0.load(Ordering::Relaxed);
         let count = self.endpoints.len();
-        let mut last = Trouble::Unsent("no endpoint is known".to_owned());
+        let reason = if count == 0 { "no endpoint is known" } else { "timed out before the request was sent" };
+        let mut last = Trouble::Unsent(reason.to_owned());
         for place in (0..count).map(|turn| (first + turn) % count) {
             let left = deadline.saturating_duration_since(Instant::now());
             if left.is_zero() {
