@@ -71,6 +71,14 @@ struct Entry {
     at: Duration,
 }
 
+/// Reasons not to hand the writer role to this host's Galera member, although it is synced.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct GaleraState {
+    /// Its rows may differ from the majority's.
+    pub doubtful: bool,
+    pub read_only: bool,
+}
+
 /// All answers of this host.
 pub struct Board {
     started: Duration,
@@ -87,6 +95,7 @@ pub struct Board {
     maintained: RwLock<Maintenance>,
     /// Verdicts that were last answered with "yes".
     affirmed: RwLock<BTreeSet<String>>,
+    galera: RwLock<GaleraState>,
 }
 
 impl Board {
@@ -105,6 +114,7 @@ impl Board {
             judged: RwLock::default(),
             maintained: RwLock::default(),
             affirmed: RwLock::default(),
+            galera: RwLock::default(),
         }
     }
 
@@ -229,6 +239,14 @@ impl Board {
         self.maintained.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
+    pub fn set_galera(&self, state: GaleraState) {
+        *self.galera.write().unwrap_or_else(PoisonError::into_inner) = state;
+    }
+
+    pub fn galera(&self) -> GaleraState {
+        *self.galera.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
     /// Puts up for which choices this host stands.
     pub fn judge(&self, judged: BTreeMap<String, Judged>) {
         *self.judged.write().unwrap_or_else(PoisonError::into_inner) = judged;
@@ -240,7 +258,9 @@ impl Board {
         let judged = judged.get(choice)?;
         match &judged.opinion {
             Opinion::Yields(host) => Some(wire::reach::yields(choice, host, judged.maintenance)),
-            Opinion::Unknown | Opinion::Stands => None,
+            Opinion::Unknown | Opinion::Stands => {
+                judged.successor.as_ref().map(|host| Note::new("galera-writer-hands-over").with("host", host))
+            }
         }
     }
 
@@ -341,6 +361,7 @@ mod tests {
                 opinion,
                 outdated: None,
                 maintenance: false,
+                successor: None,
             };
             board.judge([("vip-platform".to_owned(), judged)].into());
             let verdict = board.chosen("vip-platform").unwrap();
@@ -356,7 +377,14 @@ mod tests {
         assert_eq!(chosen(Opinion::Unknown, "192.0.2.1"), starting());
         assert_eq!(chosen(Opinion::Unknown, "127.0.0.1"), (true, String::new()));
         let (verdict, address) = ("gateway".to_owned(), "127.0.0.1".parse().ok());
-        let judged = Judged { verdict, address, opinion: Opinion::Stands, outdated: Some(4), maintenance: false };
+        let judged = Judged {
+            verdict,
+            address,
+            opinion: Opinion::Stands,
+            outdated: Some(4),
+            maintenance: false,
+            successor: None,
+        };
         board.judge([("vip-platform".to_owned(), judged)].into());
         let verdict = board.chosen("vip-platform").unwrap();
         assert!(!verdict.ok && verdict.note.unwrap().code == "reach-outdated", "even if it holds the address");

@@ -16,7 +16,7 @@ use host::mariadb::{Session, Trouble};
 use host::probes::ProbeResult;
 use wire::{Note, Probe, ProbeKind, ProbeReport};
 
-use crate::board::{Answer, Board};
+use crate::board::{Answer, Board, GaleraState};
 use crate::election::{Action, Decision, Election, Fitness, Group, MemberState, Outcome, Reason, Row};
 use crate::grants::Others;
 use crate::{Error, checks, clock, reach, replication, worker};
@@ -90,7 +90,8 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
             let now = clock::now();
             let reading = line.with(look);
             let mut member = member(now, &reading, &config.writers);
-            if member.fitness != Fitness::Unfit && host::galera::is_doubtful() {
+            let doubtful = host::galera::is_doubtful();
+            if member.fitness != Fitness::Unfit && doubtful {
                 member.fitness = Fitness::Doubtful;
             }
             member.granted = others.granted();
@@ -126,9 +127,12 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
             answer.gauges.insert("quorate_galera_inconsistent", u64::from(now < evicted_until));
             let diverged = host::galera::was_switched_off() || !Divergence::read().is_empty();
             answer.gauges.insert("quorate_galera_diverged", u64::from(diverged));
+            answer.gauges.insert("quorate_galera_avoided", u64::from(doubtful));
             answer.note = yields.or(answer.note);
             answer.reports = vec![report(&probe, seen, since.elapsed())];
             board.publish_at(NAME, answer, now);
+            let read_only = reading.is_ok() && line.with(Session::writable) == Ok(false);
+            board.set_galera(GaleraState { doubtful, read_only });
             // The end of a write is looked at at once: it may be what the verdict waits for.
             if let Ok(outcome) = ends.recv_timeout(EACH.saturating_sub(since.elapsed())) {
                 election.done(outcome);

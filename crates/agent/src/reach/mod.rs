@@ -5,6 +5,7 @@
 //! their answers come back through a packet filter that lets nothing else in. [`judge`] decides what follows.
 
 mod bar;
+mod handover;
 mod judge;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,8 +19,9 @@ use wire::ProbeReport;
 use wire::maintenance::Maintenance;
 use wire::reach::{Choice, ReachReport};
 
+use handover::Handover;
 pub use judge::Opinion;
-use judge::{Resolve, judge};
+use judge::{Evidence, Resolve, judge};
 
 use crate::board::{Answer, Board};
 use crate::{Error, ask, worker};
@@ -45,6 +47,8 @@ pub struct Judged {
     pub outdated: Option<u64>,
     /// It is left to others because somebody works on this host.
     pub maintenance: bool,
+    /// The member that takes over because the rows of this writer may differ.
+    pub successor: Option<String>,
 }
 
 /// Starts trying and telling, if this host takes part.
@@ -59,6 +63,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
         reach,
         board: Arc::clone(board),
         rested: false,
+        handover: Handover::default(),
     };
     // Before anybody can ask.
     board.judge(work.judged());
@@ -92,6 +97,7 @@ struct Work {
     board: Arc<Board>,
     /// This host was in maintenance when it last looked.
     rested: bool,
+    handover: Handover,
 }
 
 impl Work {
@@ -120,6 +126,7 @@ impl Work {
             let barred = resolve.bar.take(shut, now).then(|| bar::instead(choice, &self.me, &told)).flatten();
             resolve.take(barred.unwrap_or_else(|| judge(choice, &self.me, &told, &resting)), now);
         }
+        self.handover.update(self.intact_successor(&own, &told), now);
         self.board.judge(self.judged());
         let places = self.places(&own, &told);
         let shut = places.iter().filter(|p| p.held && !p.open).map(|p| p.name.clone()).collect();
@@ -127,6 +134,18 @@ impl Work {
         let (yields, maintenance) = (self.yields().collect(), self.board.maintained());
         self.board.tell(ReachReport { shut, yields, maintenance, ..own });
         self.board.publish("reach", self.answer(&places));
+    }
+
+    /// If this host is a diverged writer, an intact member that clients can reach as well. It may be a drained one.
+    fn intact_successor(&self, own: &ReachReport, reports: &[ReachReport]) -> Option<String> {
+        let (_, choice) = self.mine.iter().find(|(_, choice)| choice.name == WRITER)?;
+        if !own.leads.contains(WRITER) || !self.board.galera().doubtful {
+            return None;
+        }
+        match judge(choice, &self.me, reports, &BTreeSet::from([self.me.clone()])) {
+            Evidence::Outdone(host) => Some(host),
+            Evidence::Nothing | Evidence::Reached => None,
+        }
     }
 
     /// What clients find at the published ports, as far as it can be told from here. Through its own address a host reaches
@@ -194,9 +213,10 @@ impl Work {
             mine.peek().is_some() && mine.all(|r| r.ok)
         };
         // A drained member with the right rows is a better writer than one whose rows may differ.
-        let is_doubtful = choice.name == WRITER && host::galera::is_doubtful();
+        let galera = self.board.galera();
+        let is_excluded = choice.name == WRITER && (galera.doubtful || galera.read_only);
         well(&choice.verdict, &|_| true)
-            && !is_doubtful
+            && !is_excluded
             && (choice.address.is_none() || well("others", &|r| r.component == "vip" && r.name == "keepalived"))
     }
 
@@ -225,6 +245,7 @@ impl Work {
                     opinion,
                     outdated,
                     maintenance: self.board.maintained().has(&self.me),
+                    successor: self.handover.successor(clock::now()).filter(|_| choice.name == WRITER),
                 },
             )
         };

@@ -44,6 +44,8 @@ const NOT_COPIED: Tables = Tables { engines: "engine <> 'InnoDB'", note: || Note
 const SETTINGS: &str = "90-quorate-galera.cnf";
 /// Tells one start of the unit something, and what tells it to lead.
 pub(crate) const FLAG: &str = "/run/quorate/galera-bootstrap.env";
+/// The environment file that names the preferred donors for the next start.
+pub const DONORS: &str = "/run/quorate/galera-donors.env";
 pub(crate) const LEAD: &str = "_WSREP_NEW_CLUSTER=--wsrep-new-cluster\n";
 
 pub(crate) fn settings(cluster: &Cluster) -> Option<&model::Galera> {
@@ -127,7 +129,10 @@ impl Component for Galera {
         resources.push(server::reload(true));
         resources.push(plain_file(
             &format!("{}/quorate-start.conf", server::ADDITIONS),
-            render(include_str!("start.conf.j2"), context! { data => DATA }),
+            render(
+                include_str!("start.conf.j2"),
+                context! { data => DATA, program => wire::PROGRAM, donors => DONORS },
+            ),
             vec![],
         ));
         resources.push(Resource::File {

@@ -105,6 +105,12 @@ pub(crate) fn body(address: SocketAddr, path: &str) -> Option<String> {
     }
 }
 
+/// The first value that an agent exports for this metric.
+pub(crate) fn gauge(agent: SocketAddr, name: &str) -> Option<u64> {
+    let metrics = body(agent, "/metrics")?;
+    metrics.lines().find(|line| line.split(['{', ' ']).next() == Some(name))?.rsplit(' ').next()?.parse().ok()
+}
+
 pub(crate) fn get(url: &str) -> Result<(u16, String), ureq::Error> {
     get_by(&client(straight(LIMIT).build()), url)
 }

@@ -38,6 +38,8 @@ pub enum Hook {
     EtcdStopped { unit: String },
     #[command(hide = true)]
     EtcdMonitor { unit: String },
+    #[command(hide = true)]
+    GaleraStarting,
 }
 
 pub fn run(hook: &Hook) -> Result<ExitCode, Failure> {
@@ -54,6 +56,7 @@ pub fn run(hook: &Hook) -> Result<ExitCode, Failure> {
         Hook::EtcdStarting { unit } => integrity::starting(unit),
         Hook::EtcdStopped { unit } => integrity::stopped(unit),
         Hook::EtcdMonitor { unit } => integrity::monitor(unit),
+        Hook::GaleraStarting => host::galera::choose_donors(),
     };
     done.map(|()| ExitCode::SUCCESS).map_err(|error| Failure::note(exit::FAILED, error.note()))
 }

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use mysql::prelude::Queryable;
 use serde_json::{Value, json};
 
 use crate::messages::{Says, msg};
@@ -349,6 +350,10 @@ fn galera_members_with_different_rows_are_outvoted() {
     wait_for_note(&demo, "galera-rows-disputed");
     eventually("the database is degraded, not down", LIMIT, || demo.status().code == 3);
 
+    // No intact member can write, so the diverged writer keeps its role.
+    let set_read_only =
+        |value: &str| others.iter().for_each(|host| drop(sql(&demo, host, &format!("SET GLOBAL read_only = {value}"))));
+    set_read_only("ON");
     unreplicated(odd, "UPDATE t SET v = 0 WHERE id = 4999");
     let found = verify().expect(3).json();
     assert_eq!(found["members"][writer]["different"], json!(["platform.t"]), "{found}");
@@ -358,6 +363,7 @@ fn galera_members_with_different_rows_are_outvoted() {
     assert!(backup.says(msg!("backup-diverged")), "{backup}");
     unreplicated(writer, "UPDATE t SET v = 0 WHERE id = 4999");
     verify().expect(0);
+    set_read_only("OFF");
     demo.wait_for_recovery("corrected rows need no copy");
 
     unreplicated(odd, "DELETE FROM t WHERE id = 1; DROP TABLE dropped; CREATE TABLE extra (id INT PRIMARY KEY)");
@@ -382,7 +388,11 @@ fn galera_members_with_different_rows_are_outvoted() {
     let elected = || sql(&demo, odd, "SELECT host FROM quorate.writer").trim().to_owned();
     eventually("another member is the writer", LIMIT, || ![writer.as_str(), ""].contains(&elected().as_str()));
     assert_ne!(elected(), odd);
-    demo.sh(writer, "systemctl start mariadb");
+    // The intact member now disputes the tables too, and must still be the donor.
+    verify();
+    wait_for_gauge(&demo, intact, "quorate_galera_diverged");
+    demo.sh(writer, "rm /var/lib/mysql/grastate.dat && systemctl start mariadb");
+    wait_for_rows(&demo, &[writer], "SELECT @@wsrep_sst_donor, MIN(id) FROM t", &format!("{intact},\t1\n"));
     wait_for_rows(
         &demo,
         &[writer],
@@ -391,8 +401,17 @@ fn galera_members_with_different_rows_are_outvoted() {
     );
 
     demo.sh(odd, "systemctl stop mariadb && rm /var/lib/mysql/grastate.dat && systemctl start mariadb");
+    wait_for_rows(&demo, &[odd], "SELECT MIN(id) FROM t", "1\n");
+    eventually("all members agree", LIMIT, || verify().code == 0);
     demo.wait_for_recovery("the member has a new copy");
-    verify().expect(0);
+
+    assert_eq!(demo.galera_writer(), intact);
+    unreplicated(intact, "DELETE FROM t WHERE id = 1");
+    verify().expect(3);
+    eventually("clients read the majority's rows", LIMIT, || {
+        let session = writer::connect(&demo.database_vip(), &demo.password("platform"));
+        session.is_ok_and(|mut session| session.query_first("SELECT MIN(id) FROM t").is_ok_and(|id| id == Some(1)))
+    });
 }
 
 /// The lagging member gives no grant, like one that is catching up after a disk stall.

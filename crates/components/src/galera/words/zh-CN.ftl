@@ -48,7 +48,8 @@ note-galera-refuses-writes = 该成员的服务器设置了 { $variable }，因�
 note-galera-switched-off = 该服务器以 wsrep_on = OFF 运行：其写入不会被复制。如果不是手工关闭的，请运行 `quorate apply`
 note-galera-was-switched-off = 该服务器的 wsrep_on 曾被关闭：即使重新打开，它也可能有其他成员没有的数据行。请先保存需要的行，再在其他成员运行时替换它的数据：停止 mariadb，删除 /var/lib/mysql/grastate.dat，再启动。如果期间没有任何写入，重新打开它并删除 { $path } 即可
 watch-galera-diverged = 有 Galera 成员的表与其他成员不一致，或曾在关闭 wsrep_on 的状态下运行：查询结果会因成员而异。请查看 `quorate status`
-note-galera-rows-differ = 以下表与多数成员不一致：{ $tables }。如果此成员是写节点，客户端读到的就是它的数据，请用 `quorate node drain HOST` 转移该角色；否则它不会创建备份。请先导出需要的行，再重新同步此成员：参见 docs/zh-CN/database.md 的“修复不一致的 Galera 成员”
+note-galera-rows-differ = 以下表与多数成员不一致：{ $tables }。如果此成员仍是写节点，客户端读到的就是它的数据，请用 `quorate node drain HOST` 转移该角色；否则它不会创建备份。请先导出需要的行，再重新同步此成员：参见 docs/zh-CN/database.md 的“修复不一致的 Galera 成员”
+note-galera-writer-hands-over = 此成员的数据可能不一致，正在把写节点角色交给数据完好的成员（如 { $host }）
 note-galera-rows-disputed = 以下表在成员之间不一致，且没有任何版本占多数：{ $tables }。请让所有成员上线，再运行 `quorate db verify`。若仍然如此，请决定保留哪份数据：参见 docs/zh-CN/database.md 的“修复不一致的 Galera 成员”
 note-galera-verify-identical = 与多数成员一致的表：{ $count }
 note-galera-verify-no-member = 此主机尚未配置为 Galera 成员。请运行 `quorate apply`

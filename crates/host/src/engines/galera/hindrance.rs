@@ -70,6 +70,5 @@ pub(super) fn holds_all_up(status: &Status, session: &mut Session) -> Option<Not
 
 /// As the alerts have it: only the agent looks all the time.
 fn canary_age_ms() -> Option<u64> {
-    let metrics = http::body(SocketAddr::from((Ipv4Addr::LOCALHOST, AGENT_PORT)), "/metrics")?;
-    metrics.lines().find(|line| line.starts_with("quorate_canary_age_milliseconds"))?.rsplit(' ').next()?.parse().ok()
+    http::gauge(SocketAddr::from((Ipv4Addr::LOCALHOST, AGENT_PORT)), "quorate_canary_age_milliseconds")
 }

@@ -4,6 +4,7 @@
 mod arbitrator;
 mod bootstrap;
 mod divergence;
+mod donors;
 mod hindrance;
 mod recovery;
 mod status;
@@ -11,6 +12,7 @@ mod verify;
 pub mod writer;
 
 pub use divergence::Divergence;
+pub use donors::choose_donors;
 pub use hindrance::{is_doubtful, note_switched_off, was_switched_off};
 pub use recovery::{Doing, doing, group, has_come_up, hold, join, lead, position, rejoin, say};
 pub use status::{Membership, Status, silent};
