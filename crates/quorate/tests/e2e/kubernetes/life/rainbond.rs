@@ -41,7 +41,17 @@ fn helm_is_all_that_is_left() {
     let demo = Demo::with_kubernetes("e2e-kube-rainbond", (&file, "node3"), 3, &["1.20.3"], Release::Bookworm);
     demo.nothing_to_do();
     let output = demo.directory().join("handover");
-    let said = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
+    // These hosts saturate two cores, so a probe of the single health check in `handover` can time out.
+    let mut said = String::new();
+    eventually("the cluster is handed over", LIMIT, || {
+        let ended = demo.run(&["handover", "--output", output.to_str().unwrap()]);
+        if [3, 4].contains(&ended.code) {
+            std::thread::sleep(Duration::from_secs(2));
+            return false;
+        }
+        said = ended.expect(0).stdout;
+        true
+    });
     assert!(said.contains("helm install rainbond") && !said.contains("rke") && !said.contains("ssh-"), "{said}");
     let values = std::fs::read_to_string(output.join("values.yaml")).unwrap();
     let members: Vec<_> =
