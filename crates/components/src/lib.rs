@@ -58,6 +58,7 @@ pub use component::{
     Addresses, At, COPY_LIMIT, Caller, ClusterFacts, Component, Deployable, Engine, Finding, Gauge, Membership, Metric,
     Once, Port, Rollout, Severity, Snapshots, Start, Steps, VerdictName, Watch, Words, unit_failures,
 };
+pub use etcd::alarms::{CORRUPT as ETCD_CORRUPT, FULL as ETCD_FULL};
 pub use etcd::integrity::{DAMAGE_MARKER as ETCD_DAMAGE_MARKER, LocalMember as LocalEtcdMember};
 pub use etcd::{
     LOCAL_ONLY as ETCD_LOCAL_ONLY, SETTINGS as ETCD_SETTINGS, UNITS as ETCD_UNITS, access as etcd_access,

@@ -76,6 +76,17 @@ fn a_stopped_member_is_one_finding() {
 }
 
 #[test]
+fn an_etcd_alarm_is_reported_with_the_outage_that_it_causes() {
+    for alarm in ["full", "corrupt"] {
+        let text = probe("etcd", false) + &format!("quorate_etcd_{alarm}{{component=\"etcd\"}} 1\n");
+        let alarms = evaluate(&cluster(""), &[text.as_str(); 3]);
+        let cause = format!("event-reading component=etcd watch=etcd-{alarm}");
+        assert!(lines(&alarms).iter().any(|line| line.to_string() == cause), "{alarms:?}");
+        assert_eq!(news(&[(100, &alarms)]), [115]);
+    }
+}
+
+#[test]
 fn maintenance_holds_back_all_but_outages_and_is_no_all_clear() {
     let maintenance = "quorate_maintenance{host=\"node3\"} 1\n";
     assert_eq!(news(&[(100, &with(2, maintenance))]), [0; 0]);

@@ -27,8 +27,9 @@ pub enum Evidence {
     Outdone(String),
 }
 
-/// Puts together what every agent tried, this one's own among them. `resting`: the hosts in maintenance.
-pub fn judge(choice: &Choice, me: &str, told: &[ReachReport], resting: &BTreeSet<String>) -> Evidence {
+/// Puts together what every agent tried, this one's own among them. `avoided` are the hosts to use last, such as
+/// those in maintenance.
+pub fn judge(choice: &Choice, me: &str, told: &[ReachReport], avoided: &BTreeSet<String>) -> Evidence {
     let Some(mine) = choice.candidates.iter().find(|c| c.host == me) else { return Evidence::Nothing };
     let reaches =
         |by: &ReachReport, of: &Candidate, door: usize| of.doors.get(door).and_then(|d| by.tried.get(d)) == Some(&true);
@@ -51,9 +52,8 @@ pub fn judge(choice: &Choice, me: &str, told: &[ReachReport], resting: &BTreeSet
     let better = |candidate: &&Candidate| {
         let fit = told.iter().any(|t| t.host == candidate.host && t.fit.contains(&choice.name));
         let there = reached(candidate);
-        // Hosts in maintenance come after those that are reached as well.
-        let rests_less = resting.contains(me) && !resting.contains(&candidate.host);
-        candidate.host != me && fit && there.is_superset(&here) && (there.len() > here.len() || rests_less)
+        let preferred = avoided.contains(me) && !avoided.contains(&candidate.host);
+        candidate.host != me && fit && there.is_superset(&here) && (there.len() > here.len() || preferred)
     };
     choice.candidates.iter().find(better).map_or(Evidence::Reached, |c| Evidence::Outdone(c.host.clone()))
 }

@@ -1,5 +1,6 @@
 //! etcd, with mutual TLS for clients and peers: the cluster's own, for coordination, and a second one for Kubernetes.
 
+pub(crate) mod alarms;
 mod apart;
 mod group;
 mod instance;
@@ -17,8 +18,8 @@ use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Re
 
 use crate::agent_config::Access;
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Engine, Finding, Membership, Port, Rollout, Severity, Snapshots, Start, Steps,
-    VerdictName, Watch, Words, unit_failures,
+    At, Caller, ClusterFacts, Component, Engine, Finding, Membership, Metric, Port, Rollout, Severity, Snapshots,
+    Start, Steps, VerdictName, Watch, Words, unit_failures,
 };
 use crate::files::{directory, plain_file};
 use crate::identity;
@@ -337,8 +338,17 @@ impl Component for Etcd {
         Some(Engine { package: PACKAGE, oldest: (3, 4), run: &[(3, 4), (3, 5)], steps, noted: &[] })
     }
 
+    fn metrics(&self) -> &'static [Metric] {
+        // The agent has no certificate for Kubernetes' etcd, so it cannot read those alarms.
+        if self.is_own() { &[alarms::FULL, alarms::CORRUPT] } else { &[] }
+    }
+
     fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
-        if self.members(cluster).is_empty() { vec![] } else { room::disk_watches(self.id()) }
+        if self.members(cluster).is_empty() {
+            return vec![];
+        }
+        let alarms = alarms::watches().into_iter().filter(|_| self.is_own());
+        room::disk_watches(self.id()).into_iter().chain(alarms).collect()
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {

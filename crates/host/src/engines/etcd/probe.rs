@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use components::{ETCD_CORRUPT, ETCD_FULL};
 use wire::facts::EtcdMember;
 use wire::{NOT_JOINED, Note};
 
@@ -85,8 +86,10 @@ fn look(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResul
         },
         Err(_) if status.leaderless() => ProbeResult::bad(Note::new("etcd-no-leader")),
         Err(Trouble::Late) => ProbeResult::bad(Note::new("etcd-no-quorum")),
-        Err(trouble) if trouble.full() => alarm(Note::new("etcd-full").with("address", address)),
-        Err(trouble) if trouble.corrupt() => alarm(Note::new("etcd-corrupt")),
+        Err(trouble) if trouble.full() => {
+            alarm(Note::new("etcd-full").with("address", address)).reading(ETCD_FULL.reading, 1)
+        }
+        Err(trouble) if trouble.corrupt() => alarm(Note::new("etcd-corrupt")).reading(ETCD_CORRUPT.reading, 1),
         Err(trouble) => ProbeResult::bad(note(&trouble, address)),
     };
     if seen.ok {

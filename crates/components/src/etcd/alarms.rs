@@ -1,0 +1,22 @@
+//! etcd's NOSPACE and CORRUPT alarms as metrics and alerts. During either, every member runs but fails its probe, so the
+//! member count alone would suggest lost hosts.
+
+use crate::component::{Metric, Watch};
+
+pub const FULL: Metric =
+    Metric { name: "quorate_etcd_full", help: "etcd rejects writes because of its NOSPACE alarm.", reading: "full" };
+pub const CORRUPT: Metric = Metric {
+    name: "quorate_etcd_corrupt",
+    help: "etcd rejects writes because of its CORRUPT alarm.",
+    reading: "corrupt",
+};
+
+pub(super) fn watches() -> [Watch; 2] {
+    [("full", FULL), ("corrupt", CORRUPT)].map(|(name, metric)| Watch {
+        name,
+        // An alarm applies to the whole cluster, so it is one alert.
+        expression: format!("max({}) == 1", metric.name),
+        hold_s: 5,
+        critical: true,
+    })
+}
