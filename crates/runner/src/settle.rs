@@ -24,6 +24,8 @@ const LOOKS: usize = 3;
 const EAGER: Duration = Duration::from_secs(5);
 /// So long a host may be too busy with what the run has started.
 const BUSY: Duration = Duration::from_secs(15);
+/// Notes of probes that got no answer in time, which a busy host can cause.
+const TIMEOUTS: [&str; 2] = ["probe-hangs", "unit-unknown"];
 /// How long this machine may take to learn that a virtual IP has moved. It may also have no route to it at all.
 const ARP_GRACE: Duration = Duration::from_secs(3);
 
@@ -109,7 +111,7 @@ pub async fn settle(
         let works =
             seen.settled(&options.cluster) || seen.settled_without(&options.cluster, &fleet.absent) || part_works;
         // A probe that the run itself has kept from answering says nothing, also of what is not waited for.
-        let late = seen.components.iter().flat_map(|c| &c.notes).any(|(_, note)| note.code == "probe-hangs");
+        let late = seen.components.iter().flat_map(|c| &c.notes).any(|(_, note)| TIMEOUTS.contains(&&*note.code));
         let works = works && !(late && begun.elapsed() < BUSY);
         let unreachable = !unchanged && seen.remarks.iter().any(|note| note.code == "endpoint-not-from-here");
         let works = works && !(unreachable && begun.elapsed() < ARP_GRACE);

@@ -23,15 +23,21 @@ pub fn active(unit: &str) -> ProbeResult {
     if known(unit, start.as_deref()) {
         return ProbeResult::good().reading("state", "active");
     }
-    match state(unit) {
-        Ok(state) if state == "active" => {
-            if let Some(start) = start {
-                lock().insert(unit.to_owned(), (start, Instant::now()));
-            }
-            ProbeResult::good().reading("state", state)
-        }
+    let state = state(unit);
+    if let Some(start) = start.clone().filter(|_| state.as_ref().is_ok_and(|state| state == "active")) {
+        lock().insert(unit.to_owned(), (start, Instant::now()));
+    }
+    judge(unit, state, || start.is_some() && self::start(unit) == start)
+}
+
+/// `kept_running`: whether the unit had processes of the same invocation before and after the query.
+fn judge(unit: &str, state: Result<String, crate::Error>, kept_running: impl FnOnce() -> bool) -> ProbeResult {
+    match state {
+        Ok(state) if state == "active" => ProbeResult::good().reading("state", state),
         Ok(state) => ProbeResult::bad(Note::new("unit-not-active").with("unit", unit).with("state", &state))
             .reading("state", state),
+        // On a busy host, `systemctl` can miss the deadline while the daemon serves clients.
+        Err(_) if kept_running() => ProbeResult::good(),
         Err(error) => ProbeResult::bad(Note::new("unit-unknown").with("unit", unit).with("error", error)),
     }
 }
@@ -73,6 +79,14 @@ mod tests {
         let missing = probe("/no/such/configuration");
         assert!(missing.ok && missing.note.is_none() && missing.readings.contains_key(wire::NOT_INSTALLED));
         assert!(!probe("/").ok);
+    }
+
+    #[test]
+    fn running_processes_decide_only_if_systemd_does_not_answer() {
+        let unanswered = || Err(crate::Error::Damaged("timed out".to_owned()));
+        assert!(judge("a.service", unanswered(), || true).ok);
+        assert_eq!(judge("a.service", unanswered(), || false).note.unwrap().code, "unit-unknown");
+        assert!(!judge("a.service", Ok("deactivating".to_owned()), || true).ok);
     }
 
     #[test]
