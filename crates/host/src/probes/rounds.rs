@@ -3,9 +3,9 @@
 use std::sync::mpsc::{Receiver, Sender, TryRecvError, channel};
 use std::time::{Duration, Instant};
 
-use wire::{Note, Probe, ProbeReport};
+use wire::{Note, Probe, ProbeKind, ProbeReport};
 
-use super::{ProbeResult, perform};
+use super::{ProbeResult, perform, unit};
 
 /// When a probe that hangs beyond its own limit (in a call that has none) is given up.
 const GIVEN_UP: Duration = Duration::from_millis(1500);
@@ -80,7 +80,7 @@ impl Lane {
         let left = GIVEN_UP.saturating_sub(since.elapsed());
         let answer = self.worker.as_ref().filter(|_| self.asked).and_then(|worker| worker.seen.recv_timeout(left).ok());
         self.owes &= answer.is_none();
-        let (seen, took) = answer.unwrap_or_else(|| (ProbeResult::bad(Note::new("probe-hangs")), since.elapsed()));
+        let (seen, took) = answer.unwrap_or_else(|| (timed_out(&self.probe.kind), since.elapsed()));
         ProbeReport {
             component: self.probe.component.clone(),
             name: self.probe.name.clone(),
@@ -92,10 +92,20 @@ impl Lane {
     }
 }
 
+/// The result of a probe that missed the deadline. That is a failure, unless only a slow tool was waited for.
+fn timed_out(kind: &ProbeKind) -> ProbeResult {
+    match kind {
+        // Listing a large rule set takes seconds. If it blocks traffic, other probes fail, and preflight names the rule.
+        ProbeKind::Firewall { .. } => ProbeResult::good().reading("inspected", "no"),
+        ProbeKind::Unit { unit } | ProbeKind::UnitIfInstalled { unit, .. } if unit::invocation(unit).is_some() => {
+            ProbeResult::good()
+        }
+        _ => ProbeResult::bad(Note::new("probe-hangs")),
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use wire::ProbeKind;
-
     use super::*;
 
     fn probe(name: &str, address: &str) -> Probe {
@@ -114,6 +124,13 @@ mod tests {
             assert_eq!(reports[1].readings["address"], "192.0.2.1");
             assert!(reports.iter().all(|r| r.ok && r.component == "vip"));
         }
+    }
+
+    #[test]
+    fn a_slow_firewall_listing_is_no_failure() {
+        let firewall = timed_out(&ProbeKind::Firewall { openings: vec![], vips: Default::default() });
+        assert!(firewall.ok && firewall.note.is_none() && firewall.readings["inspected"] == "no");
+        assert!(!timed_out(&ProbeKind::Unit { unit: "quorate-no-such.service".into() }).ok);
     }
 
     #[test]

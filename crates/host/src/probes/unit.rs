@@ -19,7 +19,7 @@ static ACTIVE: Mutex<BTreeMap<String, (String, Instant)>> = Mutex::new(BTreeMap:
 
 pub fn active(unit: &str) -> ProbeResult {
     // Before systemd is asked: what it says is at least of this start.
-    let start = start(unit);
+    let start = invocation(unit);
     if known(unit, start.as_deref()) {
         return ProbeResult::good().reading("state", "active");
     }
@@ -27,7 +27,7 @@ pub fn active(unit: &str) -> ProbeResult {
     if let Some(start) = start.clone().filter(|_| state.as_ref().is_ok_and(|state| state == "active")) {
         lock().insert(unit.to_owned(), (start, Instant::now()));
     }
-    judge(unit, state, || start.is_some() && self::start(unit) == start)
+    judge(unit, state, || start.is_some() && invocation(unit) == start)
 }
 
 /// `kept_running`: whether the unit had processes of the same invocation before and after the query.
@@ -50,7 +50,7 @@ pub(super) fn active_if_installed(unit: &str, configuration: &Path) -> ProbeResu
 }
 
 /// The start of the unit that its processes are of; `None` where it has none, or that is not known.
-fn start(unit: &str) -> Option<String> {
+pub(super) fn invocation(unit: &str) -> Option<String> {
     let invocation = std::fs::read_link(format!("/run/systemd/units/invocation:{unit}")).ok()?;
     processes::runs(unit).then(|| invocation.to_string_lossy().into_owned())
 }
