@@ -14,7 +14,7 @@ use crate::{command, processes};
 /// a program each time. A unit that ends loses its processes and is asked about at once.
 const STANDS: Duration = Duration::from_secs(30);
 
-/// Units that systemd called active: for which start, and when.
+/// Units that passed the probe: for which start, and when.
 static ACTIVE: Mutex<BTreeMap<String, (String, Instant)>> = Mutex::new(BTreeMap::new());
 
 pub fn active(unit: &str) -> ProbeResult {
@@ -23,11 +23,12 @@ pub fn active(unit: &str) -> ProbeResult {
     if known(unit, start.as_deref()) {
         return ProbeResult::good().reading("state", "active");
     }
-    let state = state(unit);
-    if let Some(start) = start.clone().filter(|_| state.as_ref().is_ok_and(|state| state == "active")) {
+    let result = judge(unit, state(unit), || start.is_some() && invocation(unit) == start);
+    // Also after a timeout: starting `systemctl` in every round would keep a busy host busy.
+    if let Some(start) = start.filter(|_| result.ok) {
         lock().insert(unit.to_owned(), (start, Instant::now()));
     }
-    judge(unit, state, || start.is_some() && invocation(unit) == start)
+    result
 }
 
 /// `kept_running`: whether the unit had processes of the same invocation before and after the query.
