@@ -144,7 +144,8 @@ fn conditions(text: &mut String, all: &[(&'static str, Verdict, Answer)]) {
     let metric = "quorate_service_active";
     head(text, metric, "Whether this host sees a running instance of a single-instance service.", "gauge");
     for report in passed.filter(|r| components::is_part(&r.component, components::SERVICE)) {
-        if let Some(holder) = report.readings.get(wire::LEADS).or_else(|| report.readings.get(wire::once::STANDBY)) {
+        if let Some(holder) = report.readings.get(wire::LEADS).or_else(|| report.readings.get(wire::singleton::STANDBY))
+        {
             sample(text, metric, &[("component", &report.component)], u64::from(!holder.is_empty()));
         }
     }

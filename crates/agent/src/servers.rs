@@ -47,7 +47,7 @@ fn serves(report: &ProbeReport) -> bool {
 }
 
 fn is_expected(report: &ProbeReport) -> bool {
-    !report.readings.contains_key(AWAITED) && !report.readings.contains_key(wire::once::STANDBY)
+    !report.readings.contains_key(AWAITED) && !report.readings.contains_key(wire::singleton::STANDBY)
 }
 
 fn answer(board: &Board, name: &str, words: impl Fn(&ProbeReport) -> &'static str) -> Response {

@@ -12,7 +12,7 @@ use axum::extract::Request;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use tokio::runtime::Handle;
-use wire::bootstrap::{RUNTIME, UPLOAD_SOCKET};
+use wire::registry::{RUNTIME, UPLOAD_SOCKET};
 
 /// A request's body as it comes, for a thread that may wait.
 struct Waiting {

@@ -8,7 +8,7 @@
 
 use sha2::{Digest, Sha256};
 use wire::backup::Keep;
-use wire::snapshot::Of;
+use wire::etcd::snapshot::Of;
 
 use crate::keep::{day, week};
 use crate::names::{stamp, unstamp};

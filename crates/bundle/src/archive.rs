@@ -3,7 +3,7 @@
 use std::io::{self, Read};
 
 use tar::{EntryType, Header};
-use wire::bootstrap::Digest;
+use wire::registry::Digest;
 
 use crate::parts::Parts;
 

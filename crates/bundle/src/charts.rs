@@ -9,7 +9,7 @@ use flate2::read::MultiGzDecoder;
 use serde::{Deserialize, Serialize};
 use url::Url;
 use wire::Note;
-use wire::bootstrap::{CHARTS, Digest, is_repository, is_tag};
+use wire::registry::{CHARTS, Digest, is_repository, is_tag};
 
 use crate::archive::at_most;
 use crate::client::{Client, invalid_url};
@@ -137,7 +137,7 @@ fn from_index(into: &mut Collector<'_>, repository: &str, name: &str, version: &
     let (listed, place) = listed.and_then(|listed| Some((listed, listed.urls.first()?))).ok_or_else(|| {
         let there: Vec<_> = versions.iter().map(|listed| listed.version.escape_debug().to_string()).collect();
         Note::new("bundle-chart-unlisted")
-            .with("versions", if there.is_empty() { "none".into() } else { wire::bootstrap::some_of(&there) })
+            .with("versions", if there.is_empty() { "none".into() } else { wire::registry::some_of(&there) })
     })?;
     let url = match place.strip_prefix("oci://") {
         Some(reference) => return from_registry(into, reference),

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use host::bootstrap::hash;
 use wire::Note;
-use wire::bootstrap::{Digest, is_path};
+use wire::registry::{Digest, is_path};
 
 use crate::client::Client;
 use crate::create::Order;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
-use engines::Key;
+use engine_image::Key;
 use wire::Note;
 
 use crate::archive::{INDEX, LAYOUT, SIGNATURE};
@@ -108,7 +108,7 @@ fn collector<'o>(order: &'o Order<'o>, work: &Path, mirrors: BTreeMap<String, Mi
     let mut others = fs::read_dir(work).map_err(unwritable)?.flatten().map(|entry| entry.path()).filter(other);
     others.try_for_each(fs::remove_file).map_err(unwritable)?;
     let writer = Writer::resume(Parts::new(&work.join(&name), order.part_size)).map_err(unwritable)?;
-    let own = format!("linux/{}", engines::architecture());
+    let own = format!("linux/{}", engine_image::architecture());
     let mut into = Collector {
         order,
         client: Client::new(order.warns),
@@ -190,7 +190,7 @@ fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
         );
     }
     if !wanted.names.is_empty() {
-        let what = wire::bootstrap::some_of(&wanted.names);
+        let what = wire::registry::some_of(&wanted.names);
         begin(&what);
         let fetched = of_debian(into, &wanted, failed);
         listed.extend(failed.of(&what, fetched)?.into_iter().flatten());
@@ -241,7 +241,7 @@ fn seal(mut into: Collector<'_>) -> Result<Parts, Note> {
 
 pub(crate) fn sign(
     writer: Writer,
-    carried: &BTreeSet<wire::bootstrap::Digest>,
+    carried: &BTreeSet<wire::registry::Digest>,
     index: &[u8],
     key: &Key,
 ) -> std::io::Result<Parts> {

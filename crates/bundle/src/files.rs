@@ -6,7 +6,7 @@ use std::path::Path;
 
 use percent_encoding::percent_decode_str;
 use wire::Note;
-use wire::bootstrap::{Digest, ENGINES, FILES};
+use wire::registry::{Digest, ENGINES, FILES};
 
 use crate::collector::Collector;
 use crate::download::{is_url, shown};
@@ -79,6 +79,6 @@ fn local(
 
 pub fn engines(into: &mut Collector<'_>, from: &Path) -> Result<(), Note> {
     let path = into.here(from);
-    let digest = Digest::from_hex(&engines::open(&path).map_err(|error| error.note())?.image.digest);
+    let digest = Digest::from_hex(&engine_image::open(&path).map_err(|error| error.note())?.image.digest);
     into.local(&path, digest.as_ref()).and_then(|blob| into.name_file(ENGINES.to_owned(), blob))
 }

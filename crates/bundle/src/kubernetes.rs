@@ -7,8 +7,8 @@ use std::path::Path;
 use std::process::Command;
 
 use wire::Note;
-use wire::bootstrap::{Digest, FILES};
 use wire::kubernetes::{FOLDER, PROGRAMS, images, lists_images, program};
+use wire::registry::{Digest, FILES};
 
 use crate::collector::Collector;
 use crate::download::{self, is_url};
@@ -44,8 +44,12 @@ pub fn add(into: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>,
             into.name_file(format!("{FILES}{FOLDER}/{path}.sha256"), blob)?;
         }
     }
-    let listed =
-        ask(into, &format!("{from}/{}", program(&version, engines::architecture(), "kubeadm")), &version, repository)?;
+    let listed = ask(
+        into,
+        &format!("{from}/{}", program(&version, engine_image::architecture(), "kubeadm")),
+        &version,
+        repository,
+    )?;
     let archives = &into.order.recipe.archives;
     let at_hand =
         |image: &String| archives.iter().any(|archive| Reference::parse(&archive.name) == Reference::parse(image));

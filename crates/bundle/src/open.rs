@@ -8,7 +8,7 @@ use host::bootstrap::hash;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::bootstrap::{CHARTS, Catalogue, Content, Digest, FILES, Image, PACKAGES, some_of};
+use wire::registry::{CHARTS, Catalogue, Content, Digest, FILES, Image, PACKAGES, some_of};
 
 use crate::archive::{self, Entry, INDEX, LAYOUT, SIGNATURE, at_most};
 use crate::oci::{self, Descriptor, Manifest};

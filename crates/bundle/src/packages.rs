@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use wire::Note;
-use wire::bootstrap::{Digest, PACKAGES};
+use wire::registry::{Digest, PACKAGES};
 
 use crate::collector::Collector;
 use crate::recipe::Packages;

@@ -1,7 +1,7 @@
 //! The name of an image, as container runtimes read it.
 
 use wire::Note;
-use wire::bootstrap::{Digest, is_repository, is_tag};
+use wire::registry::{Digest, is_repository, is_tag};
 
 /// The registry of names that have none, and the server that answers for it.
 pub const USUAL: &str = "docker.io";
@@ -37,7 +37,7 @@ impl Reference {
 
     /// Its repository at the pair.
     fn place(&self) -> String {
-        format!("{}/{}", components::bootstrap::folder(&self.registry), self.repository)
+        format!("{}/{}", components::registry::folder(&self.registry), self.repository)
     }
 
     /// Its name at the pair, once its manifest is known.
@@ -81,7 +81,7 @@ mod tests {
         fn what_is_read_is_a_name_that_hosts_take(text in "[a-cA0:/@._-]{0,12}|\\PC{0,8}") {
             let Ok(reference) = Reference::parse(&text) else { return Ok(()) };
             let name = reference.served(&Digest::new([1; 32]));
-            let (repository, tag) = wire::bootstrap::Image::split(&name);
+            let (repository, tag) = wire::registry::Image::split(&name);
             assert!(is_repository(repository) && tag.is_some_and(is_tag), "{name}");
         }
     }

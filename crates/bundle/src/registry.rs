@@ -12,7 +12,7 @@ use ureq::Body;
 use ureq::http::{Method, Response};
 use url::form_urlencoded;
 use wire::Note;
-use wire::bootstrap::Digest;
+use wire::registry::Digest;
 
 use crate::client::Client;
 use crate::reference::{Reference, USUAL};

@@ -5,7 +5,7 @@ use std::fs;
 use std::io::Write;
 use std::path::Path;
 
-use engines::Key;
+use engine_image::Key;
 use serde_json::{Value, json};
 use wire::Note;
 

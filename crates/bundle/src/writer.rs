@@ -6,7 +6,7 @@ use std::io::{self, Read};
 
 use host::bootstrap::hash;
 use wire::Note;
-use wire::bootstrap::Digest;
+use wire::registry::Digest;
 
 use crate::archive::{self, BLOCK, Entry};
 use crate::parts::Parts;

@@ -9,7 +9,6 @@ mod arbitrator;
 pub mod authorities;
 mod backup;
 mod balancer;
-pub mod bootstrap;
 mod cgroups;
 mod component;
 mod etcd;
@@ -32,6 +31,7 @@ pub mod notify;
 mod outside;
 mod platform;
 mod reach;
+pub mod registry;
 mod render;
 mod replication;
 mod requirement;
@@ -135,8 +135,8 @@ const OWN: &[&dyn Component] = &[
     &storage::Mounts,
     &time::Time,
     &fence::Fence,
-    &bootstrap::Pair,
-    &bootstrap::Sources,
+    &registry::Pair,
+    &registry::Sources,
     &kubernetes::Runtime,
     &kubernetes::Balancer,
     &kubernetes::Masters,

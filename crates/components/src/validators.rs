@@ -9,7 +9,7 @@ use wire::Resource;
 use wire::kubernetes::{Master, Work};
 
 use crate::gateway::{page, proxy};
-use crate::{balancer, bootstrap, kubernetes};
+use crate::{balancer, kubernetes, registry};
 
 /// One check of one configuration.
 #[derive(Clone, Copy, Debug)]
@@ -74,7 +74,7 @@ pub const ALL: &[Validator] = &[
     ),
     nginx(page::UNIT, &[page::CONFIGURATION], &["nginx", "-t"]),
     nginx(
-        bootstrap::WEB_UNIT,
+        registry::WEB_UNIT,
         &["/etc/quorate/bootstrap/nginx.conf", "/etc/quorate/bootstrap/tls/"],
         &["nginx", "-t", "-c", "/etc/quorate/bootstrap/nginx.conf"],
     ),

@@ -3,8 +3,8 @@
 #![allow(clippy::unwrap_used, reason = "helpers of tests")]
 
 use components::ClusterFacts;
+use wire::database::time_zone::{SETTING, Zone, ZoneFacts};
 use wire::service::AccountId;
-use wire::time_zone::{SETTING, Zone, ZoneFacts};
 use wire::{Fact, FactQuery, Facts, Resource};
 
 const SHANGHAI: &str = "Asia/Shanghai";

@@ -4,7 +4,7 @@
 
 use components::{At, ClusterFacts, Component, Start};
 use model::Cluster;
-use wire::nfs::{Examined, Found, Locks};
+use wire::storage::nfs::{Examined, Found, Locks};
 use wire::{Disk, Fact, FactQuery, Facts, Note, Resource};
 
 const FILE: &str = "

@@ -8,7 +8,7 @@ use components::ClusterFacts;
 use components::inspection::{self, region};
 use model::{Cluster, HostName};
 use serde_json::json;
-use wire::external::Rows;
+use wire::database::external::Rows;
 use wire::{Fact, FactQuery, Facts};
 
 const CLOUDPODS: &str = include_str!("../../../examples/cloudpods-3.yaml");

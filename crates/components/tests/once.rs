@@ -50,7 +50,7 @@ fn no_server_is_left_running_that_the_bricks_know_nothing_of() {
             services().membership(ClusterFacts { cluster: &cluster, facts: &facts, recover_with: None }).starts;
         matches!(&starts[&HostName::from("b")], Start::Refused(note) if note.code == "once-runs-already")
     };
-    assert_eq!((refused(&[]), refused(&[wire::once::keeper("web")])), (true, false));
+    assert_eq!((refused(&[]), refused(&[wire::singleton::keeper("web")])), (true, false));
 }
 
 #[test]

@@ -170,7 +170,7 @@ fn only_the_witness_of_a_pair_with_uploads_polls_it_and_may_write_its_record() {
     let example = include_str!("../../../examples/offline.yaml");
     let uploads = example.replace("# uploads:", "uploads:");
     let alone = uploads.replacen("[control, bootstrap]", "[control]", 1);
-    let directory = Path::new(wire::bootstrap::WITNESS_RECORD).parent().unwrap().strip_prefix("/var/lib").unwrap();
+    let directory = Path::new(wire::registry::WITNESS_RECORD).parent().unwrap().strip_prefix("/var/lib").unwrap();
     let needles = ["bootstrapWitness".to_owned(), format!("\nStateDirectory={}\n", directory.display())];
     for (text, expected) in [(example, vec![]), (uploads.as_str(), vec!["node3"]), (alone.as_str(), vec![])] {
         let cluster = model::parse(text).unwrap();

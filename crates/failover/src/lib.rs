@@ -17,10 +17,10 @@ pub mod coordination;
 pub mod galera;
 mod local;
 mod node;
-pub mod once;
 mod position;
 mod record;
 mod settings;
+pub mod singleton;
 
 pub use action::{Action, Amendment, Ended, Event, Order, Role, Stored, Task};
 pub use local::{LocalState, Server, Source, Up};

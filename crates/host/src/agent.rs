@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use components::agent_config::{Config, Replication, Writer};
 use serde::Deserialize;
-use wire::replication::{AGENT_SOCKET, Ask, Status, Told};
+use wire::database::replication::{AGENT_SOCKET, Ask, Status, Told};
 
 /// For the agent to answer; it answers from memory.
 const LIMIT: Duration = Duration::from_millis(900);

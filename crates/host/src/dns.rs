@@ -29,7 +29,7 @@ pub fn address(servers: &[SocketAddr], name: &str, limit: Duration) -> Option<(I
 /// An address's name. By UDP, as the C library asks.
 pub(crate) fn name(servers: &[SocketAddr], address: IpAddr, limit: Duration) -> Option<String> {
     let pointer = |data: &RData<'_>| if let RData::PTR(name) = data { Some(name.0.to_string()) } else { None };
-    ask(servers, (&wire::bootstrap::reverse(address), TYPE::PTR), udp, limit, pointer).map(|(name, _)| name)
+    ask(servers, (&wire::registry::reverse(address), TYPE::PTR), udp, limit, pointer).map(|(name, _)| name)
 }
 
 /// Asks all at once, so that a lost one costs no time. The first record that `read` takes counts.

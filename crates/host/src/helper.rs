@@ -15,9 +15,9 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use nix::fcntl::{FcntlArg, fcntl};
+use wire::database::replication::{Ask, Told};
+use wire::etcd::snapshot::{Of, SnapshotReply, SnapshotRequest};
 use wire::message::Hold;
-use wire::replication::{Ask, Told};
-use wire::snapshot::{Of, SnapshotReply, SnapshotRequest};
 use wire::{
     Act, ActResult, Envelope, HostRecord, LockGrant, LockRequest, Note, Outcome, Probe, Reply, Request, Resource,
     STATE_DIR, frame,

@@ -104,7 +104,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
                 crate::kubernetes::reset()?;
             }
             // A fence that is merely stopped goes on refusing.
-            if name == wire::once::FENCE_UNIT {
+            if name == wire::singleton::FENCE_UNIT {
                 crate::once::fence::lift()?;
             }
             // What a timer has started outlives it.
@@ -155,7 +155,8 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
         ("openings", _) => crate::firewall::take_back(store),
         // Without the agent it would stay shut.
         ("gate", Before::Nothing) => {
-            Ok(command::run("nft", &["delete", "table", "inet", wire::replication::GATE], command::SHORT)?.success)
+            Ok(command::run("nft", &["delete", "table", "inet", wire::database::replication::GATE], command::SHORT)?
+                .success)
         }
         ("address", Before::Nothing) => {
             let Ok(vip) = name.parse::<ipnet::IpNet>() else { return Ok(false) };

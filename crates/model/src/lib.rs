@@ -6,7 +6,6 @@
 
 mod availability;
 mod backup;
-mod bootstrap;
 mod capability;
 mod charset;
 mod check;
@@ -24,6 +23,7 @@ mod platform;
 mod preset;
 mod problem;
 mod raw;
+mod registry;
 mod scanner;
 mod schema;
 mod service;
@@ -38,7 +38,6 @@ mod yaml;
 
 pub use availability::{Availabilities, Availability};
 pub use backup::{Backup, BackupTo, FilesBackup, Schedule, Snapshots};
-pub use bootstrap::{Bootstrap, BootstrapDns, DnsServer};
 pub use capability::Capability;
 pub use charset::Charset;
 pub use check::is_database_name;
@@ -52,6 +51,7 @@ pub use notify::{Channel, Email, Hook, MailTls, Notify};
 pub use platform::{Offline, Platform, PlatformKind, bootstrap_ports};
 pub use preset::{Preset, preset, preset_in_chinese};
 pub use problem::{Code, Problem, Problems, Span};
+pub use registry::{Bootstrap, BootstrapDns, DnsServer};
 pub use schema::schema;
 pub use service::{
     ACCOUNT_SECRET, Health, Program, Protocol, Route, Run, Runtime, Service, ServiceAccount, ServicePlace,

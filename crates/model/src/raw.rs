@@ -7,13 +7,13 @@
 //! flattened types, so alternatives are optional keys of which the checks want exactly one.
 
 mod backup;
-mod bootstrap;
 mod database;
 mod engines;
 mod forms;
 mod front;
 mod notify;
 mod platform;
+mod registry;
 mod service;
 mod storage;
 mod time;
@@ -28,13 +28,13 @@ use crate::types::{Firewall, Owner, Role, Through};
 use crate::yaml::{At, Written};
 
 pub(crate) use backup::*;
-pub(crate) use bootstrap::{Bootstrap, BootstrapDns};
 pub(crate) use database::*;
 pub(crate) use engines::Engines;
 pub(crate) use forms::{Entries, OrText, Words};
 pub(crate) use front::{Lvs, Tls};
 pub(crate) use notify::{Email, Notify};
 pub(crate) use platform::*;
+pub(crate) use registry::{Bootstrap, BootstrapDns};
 pub(crate) use service::{Health, Port, Route, Run, Service, Volume};
 pub(crate) use storage::{ExternalStorage, Glusterfs, Mount, OwnExport, Storage};
 pub(crate) use time::Time;

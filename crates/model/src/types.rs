@@ -13,12 +13,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::availability::{Availabilities, Availability};
 use crate::backup::Backup;
-use crate::bootstrap::Bootstrap;
 use crate::charset::Charset;
 use crate::database_tls::DatabaseTls;
 pub use crate::endpoint::{Endpoint, EndpointKind, Owner, Through, Vip};
 use crate::notify::Notify;
 use crate::platform::{Offline, Platform};
+use crate::registry::Bootstrap;
 use crate::service::Service;
 use crate::storage::{Glusterfs, Storage};
 use crate::time::Time;

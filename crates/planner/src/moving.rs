@@ -29,7 +29,7 @@ pub fn between(before: &Cluster, after: &Cluster) -> Option<Cluster> {
         // What the platform makes of a second address is not known.
         let ours = [endpoint, now].iter().all(|e| e.ports_by == Owner::Quorate);
         // The pair has one name and one port: nobody would be served at the old address.
-        let renamed = endpoint.pair && components::bootstrap::service(before) != components::bootstrap::service(after);
+        let renamed = endpoint.pair && components::registry::service(before) != components::registry::service(after);
         let serves_both = ours && !renamed && now.through.is_none_or(Through::serves_several_addresses);
         if !moves || !serves_both || wanted(after, vip.address) || !keeps_health_check((before, endpoint), (after, now))
         {

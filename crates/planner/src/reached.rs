@@ -56,8 +56,7 @@ fn of_mounts(seen: ClusterReports<'_>) -> Option<Finding> {
 
 /// The bootstrap pair is lost where its name leads no host to it. Who waits for a dead resolver may still get there.
 fn of_sources(seen: ClusterReports<'_>) -> Option<Finding> {
-    let mut tried =
-        seen.reports.values().flatten().filter(|r| r.component == components::bootstrap::SOURCES).peekable();
+    let mut tried = seen.reports.values().flatten().filter(|r| r.component == components::registry::SOURCES).peekable();
     let fails = |r: &ProbeReport| !r.ok && r.note.as_ref().is_some_and(|note| note.code != "probe-hangs");
     (tried.peek().is_some() && tried.all(fails)).then(|| Finding::Lost(Note::new("bootstrap-nowhere")))
 }

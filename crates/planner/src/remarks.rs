@@ -58,8 +58,8 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
         remarks
             .extend(after.services.iter().filter(|now| now.name == was.name).filter_map(|now| unpublished(was, now)));
     }
-    remarks.extend(components::bootstrap::changes(before, after));
-    remarks.extend(components::bootstrap::name_servers_change(before, after));
+    remarks.extend(components::registry::changes(before, after));
+    remarks.extend(components::registry::name_servers_change(before, after));
     let closed = closed(before, after);
     if !closed.is_empty() {
         remarks.push(Note::new("plan-ports-close").with("ports", closed.join(", ")));

@@ -294,7 +294,7 @@ fn unit_change(changes: &[wire::Change]) -> ChangeKind {
 fn once_restarts(step: &Step, memberships: &BTreeMap<&str, Membership>) -> Vec<Note> {
     let units = memberships.get(step.component.as_str()).into_iter().flat_map(|m| order::restarted_first(step, m));
     let note = |service| Note::new("plan-once-restarts").with("service", service).with("host", &step.host);
-    units.filter_map(wire::once::of_keeper).map(note).collect()
+    units.filter_map(wire::singleton::of_keeper).map(note).collect()
 }
 
 /// Where clients are connected to a member that restarts.

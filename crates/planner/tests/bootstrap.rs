@@ -41,7 +41,7 @@ fn the_pair_shares_no_port() {
 fn what_clients_of_the_pair_lose_is_announced() {
     let said = |text: &str| {
         let [before, after] = [EXAMPLE, text].map(|text| model::parse(text).unwrap());
-        components::bootstrap::changes(&before, &after).map(|note| note.code).unwrap_or_default()
+        components::registry::changes(&before, &after).map(|note| note.code).unwrap_or_default()
     };
     assert_eq!(said(&EXAMPLE.replace("0.102", "0.103")), "");
     assert_eq!(said(&EXAMPLE.replace("[bootstrap.example", "[store.example")), "plan-bootstrap-renamed");
@@ -58,7 +58,7 @@ fn a_pair_that_answers_for_its_name_needs_nobody_outside() {
         [by_hand.replace("    mirrors:", "    dns: {}\n    mirrors:"), by_hand].map(|it| model::parse(&it).unwrap());
     let needs_others = |cluster| format!("{:?}", components::capabilities(cluster)).contains("Outside");
     assert_eq!([&own, &by_hand].map(needs_others), [false, true]);
-    assert_eq!(components::bootstrap::name_servers_change(&own, &by_hand).unwrap().code, "plan-bootstrap-no-resolvers");
+    assert_eq!(components::registry::name_servers_change(&own, &by_hand).unwrap().code, "plan-bootstrap-no-resolvers");
 }
 
 #[test]

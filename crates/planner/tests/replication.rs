@@ -6,8 +6,8 @@ mod common;
 
 use common::{World, follower, line, owes, stopped};
 use planner::Plan;
+use wire::database::replication::{FOUND_FLAG, Server, Status};
 use wire::facts::ReplicaFacts;
-use wire::replication::{FOUND_FLAG, Server, Status};
 use wire::{Fact, FactQuery, Resource};
 
 const HOSTS: [&str; 3] = ["node1", "node2", "node3"];

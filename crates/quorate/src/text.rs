@@ -339,17 +339,17 @@ mod tests {
     fn an_empty_bootstrap_pair_mentions_apt_only_if_it_is_a_package_source() {
         let mut cluster = model::parse(include_str!("../../../examples/offline.yaml")).unwrap();
         let report = wire::ProbeReport {
-            component: components::bootstrap::ID.to_owned(),
+            component: components::registry::ID.to_owned(),
             name: "whole".to_owned(),
             ok: true,
             note: None,
-            readings: [(wire::bootstrap::SERVED.to_owned(), "0".to_owned())].into(),
+            readings: [(wire::registry::SERVED.to_owned(), "0".to_owned())].into(),
             took_ms: 0,
         };
         let reports = std::collections::BTreeMap::from([(model::HostName::from("node1"), vec![report])]);
         for packages in [true, false] {
             cluster.bootstrap.as_mut().unwrap().packages = packages;
-            let remarks = components::bootstrap::remarks(&cluster, &reports);
+            let remarks = components::registry::remarks(&cluster, &reports);
             for language in ["en", "zh"] {
                 let text = Texts::choose(Some(language)).note(&remarks[0]);
                 assert!(text.contains("quorate bootstrap push"), "{text}");

@@ -6,7 +6,8 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use wire::backup::BackupRequest;
-use wire::{Request, bootstrap, replication};
+use wire::database::replication;
+use wire::{Request, registry};
 
 static CHANGED: AtomicBool = AtomicBool::new(false);
 
@@ -22,7 +23,7 @@ pub fn attempted() -> bool {
 
 /// The run lock, caches, temporary files and routine log shipping do not count as changes.
 pub(crate) fn is_read_only(request: &Request) -> bool {
-    use bootstrap::Ask::{Catalogue, Look, Uploads};
+    use registry::Ask::{Catalogue, Look, Uploads};
     match request {
         Request::Facts { .. }
         | Request::Observe { .. }

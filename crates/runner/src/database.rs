@@ -7,7 +7,7 @@ use components::Capability;
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
 use planner::health::{CapabilityHealth, ComponentHealth};
-use wire::replication::{Ask, MemberState, NEEDED, RELIEF, Status, Told, Verification};
+use wire::database::replication::{Ask, MemberState, NEEDED, RELIEF, Status, Told, Verification};
 use wire::{Note, Reply, Request};
 
 use crate::fleet::{self, Fleet};

@@ -6,7 +6,7 @@ use std::os::unix::fs::FileExt;
 use std::path::Path;
 use std::time::Duration;
 
-use engines::Carried;
+use engine_image::Carried;
 use futures_util::FutureExt;
 use futures_util::future::join_all;
 use model::HostName;

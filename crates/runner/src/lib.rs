@@ -7,7 +7,6 @@
 mod admit;
 pub mod apply;
 pub mod backup;
-pub mod bootstrap;
 pub mod changes;
 mod checks;
 mod commit;
@@ -30,6 +29,7 @@ pub mod outside;
 mod passes;
 pub mod platform;
 mod progress;
+pub mod registry;
 pub mod remove;
 pub mod renew;
 pub mod secrets;

@@ -8,8 +8,8 @@ use model::{Cluster, HostName, Owner};
 use planner::Plan;
 use planner::guard::beside_maintenance;
 use planner::health::{ClusterReports, leads, probes};
+use wire::database::replication::RELIEF;
 use wire::maintenance::{Maintained, Maintenance};
-use wire::replication::RELIEF;
 use wire::{Facts, Note, ProbeKind, RELIEVABLE, Reply, Request};
 
 use crate::fleet::{self, Fleet};

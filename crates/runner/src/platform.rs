@@ -6,7 +6,7 @@ use components::ClusterFacts;
 use components::inspection::region::{self, Tied};
 use components::inspection::{self, Check};
 use model::{Cluster, HostName, Role};
-use wire::external::{ExternalServer, Rows, Statement};
+use wire::database::external::{ExternalServer, Rows, Statement};
 use wire::{Note, Reply, Request};
 
 use crate::fleet::Fleet;

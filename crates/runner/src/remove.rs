@@ -10,7 +10,7 @@ use planner::guard;
 use planner::health::{ClusterReports, probes};
 use planner::leave::{Move, joined, moves};
 use tokio::sync::watch;
-use wire::replication::Ask;
+use wire::database::replication::Ask;
 use wire::{Facts, Note, Probe, ProbeReport, Reply, Request, Resource};
 
 use crate::apply::FACTS_LIMIT;

@@ -11,7 +11,7 @@ use base64::engine::general_purpose::STANDARD;
 use components::{ClusterFacts, Component, Snapshots};
 use model::{Cluster, HostName};
 use secret::Secret;
-use wire::snapshot::{SnapshotReply, SnapshotRequest};
+use wire::etcd::snapshot::{SnapshotReply, SnapshotRequest};
 use wire::{Facts, Note, Reply, Request, Resource};
 
 use crate::apply::FACTS_LIMIT;

@@ -6,13 +6,13 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
+use crate::database::external::{ExternalFacts, ExternalServer, ExternalTrouble};
+use crate::database::replication::Status;
 use crate::disk::Disk;
-use crate::external::{ExternalFacts, ExternalServer, ExternalTrouble};
 use crate::firewall::{Opening, Refusal};
 use crate::lock::LockHolder;
 use crate::maintenance::Maintenance;
 use crate::note::Note;
-use crate::replication::Status;
 use crate::state::{ClusterState, JournalEntry, Progress};
 
 /// A host as observed. Times are the host's own.
@@ -161,7 +161,7 @@ pub enum FactQuery {
     /// Whether the shared storage would hide something there.
     MountPoint(PathBuf),
     /// What somebody else's NFS server does for this host.
-    Export(crate::nfs::Examination),
+    Export(crate::storage::nfs::Examination),
     /// What somebody else's web server answers at this URL, whoever has signed its certificate.
     Page(String),
     /// The same, of a server whose certificate this host trusts.
@@ -232,7 +232,7 @@ pub enum Fact {
     Packages(BTreeMap<String, String>),
     Brick(crate::storage::BrickFacts),
     /// `None`: the host has been told to mount it already, and its probe says how it is.
-    Export(Option<crate::nfs::Examined>),
+    Export(Option<crate::storage::nfs::Examined>),
     Galera(GaleraPosition),
     Kubernetes(Box<crate::kubernetes::NodeFacts>),
     Replication(Box<ReplicaFacts>),
@@ -241,7 +241,7 @@ pub enum Fact {
     /// The hardware address that answered.
     Answers(Option<String>),
     Vrids(Vec<u8>),
-    TimeZone(crate::time_zone::ZoneFacts),
+    TimeZone(crate::database::time_zone::ZoneFacts),
     /// `None`: nothing is refused.
     Firewall(Option<Refusal>),
     /// `None`: there is no such directory yet.

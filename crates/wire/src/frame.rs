@@ -4,7 +4,7 @@
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::bootstrap::Ask;
+use crate::registry::Ask;
 use crate::{Envelope, Request};
 
 /// The largest frame either side accepts, in bytes. A plan of a hundred hosts stays below a megabyte per host.

@@ -5,15 +5,15 @@ use std::net::IpAddr;
 use serde::{Deserialize, Serialize};
 
 use crate::backup::{BackupReply, BackupRequest};
+use crate::database::replication::{Ask, Told, Verification};
+use crate::etcd::snapshot::{SnapshotReply, SnapshotRequest};
 use crate::facts::{FactQuery, Facts};
 use crate::fault::Injection;
 use crate::lock::{LockGrant, LockRequest};
 use crate::maintenance::Maintenance;
 use crate::note::Note;
 use crate::probe::{Probe, ProbeReport};
-use crate::replication::{Ask, Told, Verification};
 use crate::resource::{Comparison, Resource};
-use crate::snapshot::{SnapshotReply, SnapshotRequest};
 use crate::state::{Begun, ClusterState, HostRecord};
 
 /// A message with the number that ties a reply to its request; several may be under way at once.
@@ -130,14 +130,14 @@ pub enum Request {
         data: Vec<u8>,
     },
     /// What the bootstrap pair has, and is to have.
-    Bootstrap(crate::bootstrap::Ask),
+    Bootstrap(crate::registry::Ask),
     /// Who is in maintenance from now on, and which of the hosts this is.
     Maintenance {
         me: String,
         list: Maintenance,
     },
     /// Read or change a platform's own records.
-    Sql(crate::external::Statement),
+    Sql(crate::database::external::Statement),
     /// Start the whole host again, a second from now.
     Reboot,
     /// Kubernetes moves this node's pods to others, and schedules none here until its maintenance ends.
@@ -216,9 +216,9 @@ pub enum Reply {
     },
     /// In Base64; empty at the end of the archive.
     EnginesChunk(String),
-    Bootstrap(crate::bootstrap::Told),
+    Bootstrap(crate::registry::Told),
     /// `None`: there is no such table.
-    Rows(Option<crate::external::Rows>),
+    Rows(Option<crate::database::external::Rows>),
     Pong,
     /// The request was not carried out.
     Refused(Note),

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
-use crate::external::ExternalServer;
+use crate::database::external::ExternalServer;
 use crate::firewall::Opening;
 use crate::note::Note;
 
@@ -207,7 +207,7 @@ pub enum ProbeKind {
         name: String,
         notes: bool,
     },
-    /// The brick's fence follows etcd. It names whom it refuses ([`crate::once::FENCED`]).
+    /// The brick's fence follows etcd. It names whom it refuses ([`crate::singleton::FENCED`]).
     Fence,
     /// The brick is served. It names those that lack what it has ([`BEHIND`]).
     Brick,
@@ -221,7 +221,7 @@ pub enum ProbeKind {
         sources: Vec<SocketAddr>,
     },
     /// Something of the bootstrap pair.
-    Bootstrap(crate::bootstrap::Check),
+    Bootstrap(crate::registry::Check),
     Kubernetes(crate::kubernetes::Check),
     /// This program ends well and prints the text: for engines that bring a client of their own. An argument list, never a
     /// shell. Lines of the form `name=value` are readings.

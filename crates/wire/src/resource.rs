@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use secret::Secret;
 use serde::{Deserialize, Serialize};
 
-use crate::external::ExternalServer;
+use crate::database::external::ExternalServer;
 use crate::firewall::Opening;
 use crate::kubernetes::Work;
 use crate::storage::Growth;

@@ -3,7 +3,7 @@
 //! Every variant and every field is named here, so that whoever adds one is asked by the compiler whether it can carry a
 //! secret.
 
-use crate::external::ExternalServer;
+use crate::database::external::ExternalServer;
 use crate::kubernetes::Work;
 use crate::probe::{Probe, ProbeKind};
 use crate::resource::{Certificate, Resource, SqlAuth};

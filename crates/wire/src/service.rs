@@ -59,7 +59,7 @@ pub struct Spec {
     /// The name of its container, where that is Docker's: it does not end with the unit's processes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub docker: Option<String>,
-    /// It runs only while its [keeper](crate::once::keeper) has the lease.
+    /// It runs only while its [keeper](crate::singleton::keeper) has the lease.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub once: bool,
 }

@@ -11,7 +11,7 @@ use host::etcd::Answering;
 use host::replication::{Gate, Site, Tasks};
 use sd_notify::NotifyState;
 use wire::Note;
-use wire::replication::{AWAITS_RELIEF, Ask, LEADS, MAY_TAKE_OVER, Told};
+use wire::database::replication::{AWAITS_RELIEF, Ask, LEADS, MAY_TAKE_OVER, Told};
 
 use super::canary::{self, Canary};
 use super::coordination::{self, Settled};

@@ -28,7 +28,7 @@ use failover::{Event, Node};
 use host::etcd::Access;
 use host::replication::{Gate, Site, Tasks, Trust};
 use wire::Note;
-use wire::replication::{Ask, Told};
+use wire::database::replication::{Ask, Told};
 
 pub use crate::board::Board;
 use crate::{Error, worker};

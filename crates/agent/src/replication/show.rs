@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use failover::{Ended, EtcdFacts, Node, NodeState, Position, Server, Source, Task};
-use wire::replication as wire_db;
+use wire::database::replication as wire_db;
 use wire::{Note, ProbeReport};
 
 use crate::board::{Answer, Following};

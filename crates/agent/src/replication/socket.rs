@@ -9,7 +9,7 @@ use std::sync::mpsc::sync_channel;
 use std::time::Duration;
 
 use wire::Note;
-use wire::replication::{AGENT_SOCKET, Ask, Told};
+use wire::database::replication::{AGENT_SOCKET, Ask, Told};
 
 use super::{Inbox, Input};
 use crate::{Error, worker};

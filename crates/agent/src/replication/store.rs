@@ -6,7 +6,7 @@ use failover::{Amendment, EtcdFacts, Leader, Report, Stored};
 use host::etcd::{Access, Answering, Change, Client, Compare, Range, Swap, Trouble, Txn};
 use serde::{Deserialize, Serialize};
 
-const PREFIX: &str = wire::replication::KEYS;
+const PREFIX: &str = wire::database::replication::KEYS;
 const LEADER: &str = "quorate/database/leader";
 const RECORD: &str = "quorate/database/record";
 const HOSTS: &str = "quorate/database/hosts/";

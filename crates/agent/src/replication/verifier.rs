@@ -3,7 +3,7 @@
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use wire::replication::{Status, Verification};
+use wire::database::replication::{Status, Verification};
 
 use crate::{Error, worker};
 

@@ -11,7 +11,7 @@ use host::clock;
 use host::mariadb::Session;
 use host::processes::observe;
 use host::replication::{Inspection, Site, end_dead, end_stale, inspect};
-use wire::replication::FOUND_FLAG;
+use wire::database::replication::FOUND_FLAG;
 
 use super::canary::Canary;
 use super::store::Store;

@@ -8,8 +8,8 @@ use std::path::{Path, PathBuf};
 use failover::Settings;
 use serde::{Deserialize, Deserializer, Serialize};
 use wire::Probe;
-use wire::bootstrap::WitnessSettings;
 use wire::reach::Choice;
+use wire::registry::WitnessSettings;
 
 /// The agent's configuration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -25,7 +25,7 @@ use crate::mariadb::server;
 use crate::reach::{self, ENDPOINT, published};
 use crate::render::render;
 use crate::replication::{self as replicated, membership as replication};
-use crate::{bootstrap, lvs, notify, platform, services, watchdog};
+use crate::{lvs, notify, platform, registry, services, watchdog};
 
 use config::Config;
 
@@ -112,7 +112,7 @@ impl Component for Agent {
                     context! {
                         replicated => replicated::of_agent(at).is_some(), data_dir => server::DATA,
                         reset_s => RESET_S, notes,
-                        witness => bootstrap::witness_settings(at).is_some(),
+                        witness => registry::witness_settings(at).is_some(),
                     },
                 ),
             ),
@@ -253,7 +253,7 @@ fn configuration(at: At<'_>) -> String {
         replication: replicated::of_agent(at),
         reach,
         reserve,
-        bootstrap_witness: bootstrap::witness_settings(at),
+        bootstrap_witness: registry::witness_settings(at),
         verdicts: asked
             .into_iter()
             .filter(|verdict| *verdict != model::DATABASE)

@@ -221,7 +221,7 @@ fn alone(etcd: Etcd, cluster: &Cluster, survivor: &Host, first: Option<Resource>
         flag(format!("{told}\n{listens}")),
         etcd.runs(true),
         change(EtcdChange::Disarm),
-        change(EtcdChange::Forget { prefix: wire::replication::KEYS.to_owned() }),
+        change(EtcdChange::Forget { prefix: wire::database::replication::KEYS.to_owned() }),
         etcd.runs(false),
         change(EtcdChange::Open),
     ]);

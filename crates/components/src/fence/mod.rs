@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use minijinja::context;
 use model::{Cluster, Host, HostName};
 use serde::{Deserialize, Serialize};
-use wire::once::{FENCE, FENCE_UNIT, FENCED};
+use wire::singleton::{FENCE, FENCE_UNIT, FENCED};
 use wire::storage::BRICK_UNIT;
 use wire::{Fact, FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
@@ -28,7 +28,7 @@ pub struct Site {
     pub etcd: config::Access,
     /// Those that run once.
     pub services: Vec<String>,
-    pub sets: Vec<wire::once::ReplicaSet>,
+    pub sets: Vec<wire::singleton::ReplicaSet>,
     pub addresses: BTreeMap<String, IpAddr>,
 }
 

@@ -17,7 +17,7 @@ pub(crate) const CONFIGURATION: &str = "/etc/nginx/conf.d/quorate.conf";
 pub(crate) const HEALTH: &str = "/healthz";
 
 pub(crate) const PACKAGE: Package = Package {
-    units: &[UNIT, crate::bootstrap::WEB_UNIT],
+    units: &[UNIT, crate::registry::WEB_UNIT],
     accounts: "u www-data - \"Web server\" /var/www\n",
     directories: "d /var/lib/nginx 0755 root root -\nd /var/log/nginx 0755 www-data root -\n",
     configuration: &["nginx"],

@@ -5,11 +5,11 @@ use std::net::Ipv4Addr;
 
 use minijinja::context;
 use model::{Cluster, Host, HostName};
-use wire::bootstrap::some_of;
 use wire::engines::Image;
 use wire::kubernetes::{
     CLIENT_CA, CURRENT, Check, KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, KUBELET_VERSION, PKI, RELEASES, Work, minor,
 };
+use wire::registry::some_of;
 use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect};
 
 use super::{BALANCER, act, among, balancer, image, joining, pki_file_in, probe, roles, running, runtime, seen, touch};

@@ -4,8 +4,8 @@ use minijinja::context;
 use model::Cluster;
 use wire::{Note, Resource};
 
-use crate::bootstrap::for_containerd;
 use crate::component::Severity;
+use crate::registry::for_containerd;
 use crate::render::render;
 
 /// Each registry with its mirror, of those that the bootstrap pair serves or of the others.

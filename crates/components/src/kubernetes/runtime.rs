@@ -13,7 +13,7 @@ use crate::component::{At, ClusterFacts, Component, Finding, Membership, Rollout
 use crate::files::{directory, kernel_settings, plain_file};
 use crate::installed::{self, Package};
 use crate::render::render;
-use crate::{bootstrap, cgroups, fence, room};
+use crate::{cgroups, fence, registry, room};
 
 pub struct Runtime;
 
@@ -23,7 +23,7 @@ const ADDITIONS: &str = "/etc/systemd/system/containerd.service.d";
 const DATA: &str = model::places::CONTAINERD_DATA;
 
 fn programs(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
-    let of_pair = || Some(format!("https://{}/files/{FOLDER}", bootstrap::service(cluster)?));
+    let of_pair = || Some(format!("https://{}/files/{FOLDER}", registry::service(cluster)?));
     kubernetes.programs.clone().or_else(of_pair).unwrap_or_else(|| Kubernetes::PROGRAMS.to_owned())
 }
 
@@ -248,7 +248,7 @@ impl Component for Runtime {
 
     fn in_use(&self, facts: &Facts) -> Vec<String> {
         let registry = pulled_from(facts).and_then(|repository| repository.split('/').next());
-        registry.map(bootstrap::mirror_keys).unwrap_or_default()
+        registry.map(registry::mirror_keys).unwrap_or_default()
     }
 
     fn rollout(&self) -> Rollout {

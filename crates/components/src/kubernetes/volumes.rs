@@ -3,8 +3,8 @@
 
 use model::Cluster;
 use wire::Note;
-use wire::bootstrap::some_of;
 use wire::kubernetes::{ApiFacts, PROVISIONER, Work};
+use wire::registry::some_of;
 
 /// Where all nodes have the storage class's volumes.
 pub(super) fn mount(cluster: &Cluster) -> Option<&str> {

@@ -181,7 +181,7 @@ pub(crate) fn reserve(cluster: &Cluster, host: &Host) -> Option<(SocketAddr, &'s
     cluster.database_members().iter().find(|h| h.name == host.name)?;
     // A replicated database listens everywhere, and its agent needs every right: it gets them on the host itself alone.
     Some(if crate::replication::chosen(cluster) {
-        (SocketAddr::from((Ipv4Addr::LOCALHOST, model::REPLICATION_PORT)), wire::replication::AGENT_ACCOUNT)
+        (SocketAddr::from((Ipv4Addr::LOCALHOST, model::REPLICATION_PORT)), wire::database::replication::AGENT_ACCOUNT)
     } else {
         (SocketAddr::new(host.address, model::REPLICATION_PORT), AGENT_ACCOUNT)
     })

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use model::HostName;
-use wire::time_zone::{DROP_IN, OFFSETS, SETTING, Zone, ZoneFacts, needs_file};
+use wire::database::time_zone::{DROP_IN, OFFSETS, SETTING, Zone, ZoneFacts, needs_file};
 use wire::{Fact, FactQuery, Note, ProbeReport, Touch, UnitEffect};
 
 use super::server::{ADDITIONS, UNIT};

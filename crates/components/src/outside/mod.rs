@@ -8,8 +8,8 @@ pub(crate) mod export;
 use model::{Cluster, DatabaseMode, Endpoint, EndpointKind, Host, Storage};
 
 use crate::behind;
-use crate::bootstrap;
 use crate::component::{Component, Deployable, Words};
+use crate::registry;
 use crate::rule::{Capability, Rule};
 
 pub struct Outside;
@@ -35,7 +35,7 @@ impl Component for Outside {
         let mut found: Vec<(Capability, String)> = Vec::new();
         found.extend(database(cluster).map(|what| (Capability::Database, what)));
         found.extend(storage(cluster).map(|what| (Capability::Storage, what)));
-        for endpoint in cluster.endpoints.iter().filter(|it| !(it.pair && bootstrap::answers_for_its_name(cluster))) {
+        for endpoint in cluster.endpoints.iter().filter(|it| !(it.pair && registry::answers_for_its_name(cluster))) {
             let further = of_endpoint(endpoint).map(|what| (behind(endpoint), what));
             // The endpoint of an external database may say again what the database says.
             found.extend(further.filter(|f| !found.contains(f)));

@@ -6,7 +6,7 @@ use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, Platform, PlatformKind, Role, Storage};
 use secret::Secret;
 use wire::Note;
-use wire::nfs::Export;
+use wire::storage::nfs::Export;
 
 use super::handover::{Handover, KEY, Login, Site, first, text, unquoted, word};
 use super::needs::is_node;

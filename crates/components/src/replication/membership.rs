@@ -4,8 +4,8 @@
 //! cannot know: that every database host was looked at, and none has a database that a new one would take the place of.
 
 use model::HostName;
+use wire::database::replication::{FOUND_FLAG, MemberState};
 use wire::facts::ReplicaFacts;
-use wire::replication::{FOUND_FLAG, MemberState};
 use wire::{Fact, FactQuery, Note, Resource};
 
 use super::Replication;

@@ -14,8 +14,8 @@ use std::path::Path;
 use failover::Settings;
 use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName, OnReplicaLoss, REPLICATION_PORT, Timing};
+use wire::database::replication::ROLE_FILE;
 use wire::reach::Choice;
-use wire::replication::ROLE_FILE;
 use wire::{AGENT_PORT, Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
 use crate::agent::{config, etcd_access};
@@ -186,7 +186,7 @@ impl Component for Replication {
     }
 
     fn bootstraps_alone(&self, flag: &Resource) -> bool {
-        matches!(flag, Resource::Flag { path, .. } if path == Path::new(wire::replication::FOUND_FLAG))
+        matches!(flag, Resource::Flag { path, .. } if path == Path::new(wire::database::replication::FOUND_FLAG))
     }
 
     fn remembers(&self, view: ClusterFacts<'_>) -> Option<bool> {

@@ -4,9 +4,10 @@
 use std::collections::BTreeMap;
 
 use model::{Cluster, DatabaseMode, HostName, OnReplicaLoss};
+use wire::Note;
+use wire::database::replication::RecordSummary;
+use wire::database::replication::{MemberState, ROLLED_BACK, Status};
 use wire::maintenance::Maintained;
-use wire::replication::{MemberState, ROLLED_BACK, Status};
-use wire::{Note, replication::RecordSummary};
 
 use crate::rule::{Capability, Losses};
 

@@ -1,4 +1,4 @@
-use wire::replication::Server;
+use wire::database::replication::Server;
 
 use super::*;
 
@@ -133,7 +133,7 @@ fn a_replica_that_had_a_filter_is_the_last_choice() {
         status.server.position = position.to_owned();
         (HostName::from(host), status)
     };
-    let filtered = Some(Note::new(wire::replication::WAS_FILTERED));
+    let filtered = Some(Note::new(wire::database::replication::WAS_FILTERED));
     let told = [replica("node2", "0-1-8", None), replica("node3", "0-1-9", filtered)].into();
     assert_eq!(Replicas::new(&cluster, &told).force(None).unwrap().as_str(), "node2");
 }
@@ -212,7 +212,7 @@ fn planned_switchovers_avoid_hosts_in_maintenance() {
 
 #[test]
 fn a_refused_switchover_reports_the_fault_of_the_replica() {
-    use wire::replication::{ERRANT, FILTERED, ROWS_DIFFER};
+    use wire::database::replication::{ERRANT, FILTERED, ROWS_DIFFER};
     for (code, applies) in [(ROWS_DIFFER, false), (ERRANT, true), (FILTERED, false), ("replication-apply-fails", false)]
     {
         let mut told = told(&[A, B, C], &["b"]);

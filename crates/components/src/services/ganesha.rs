@@ -4,8 +4,8 @@
 use ipnet::IpNet;
 use minijinja::context;
 use model::Service;
-use wire::once::export::{FILES, STATE};
 use wire::service::DIRECTORY;
+use wire::singleton::export::{FILES, STATE};
 use wire::{Fact, FactQuery, Resource, Touch, UnitEffect};
 
 use super::values::Values;

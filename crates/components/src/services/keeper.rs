@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use minijinja::context;
 use model::{Cluster, Host, HostName, Program, Run, Service};
-use wire::once::{STANDBY, keeper, lead, permit};
+use wire::singleton::{STANDBY, keeper, lead, permit};
 use wire::{Fact, FactQuery, Note, ProbeReport, Resource, Touch};
 
 use super::leaf;

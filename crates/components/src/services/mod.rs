@@ -14,10 +14,10 @@ mod values;
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, Host, HostName, Route, Run, Runtime, Service, ServicePlace};
+use wire::database::time_zone::{ZONEINFO, needs_file};
 use wire::engines::Image;
-use wire::once::STANDBY;
 use wire::service::{DIRECTORY, Spec, spec_file};
-use wire::time_zone::{ZONEINFO, needs_file};
+use wire::singleton::STANDBY;
 use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 use crate::component::{
@@ -271,7 +271,8 @@ impl Component for Services {
         };
         let hosts = self.hosts(cluster).into_iter().filter(|host| checked(cluster, host).next().is_some());
         let held = |host| checked(cluster, host).filter(move |service| keeper::holds(view, host, service));
-        let first = hosts.clone().flat_map(|host| held(host).map(|s| (host.name.clone(), wire::once::keeper(&s.name))));
+        let first =
+            hosts.clone().flat_map(|host| held(host).map(|s| (host.name.clone(), wire::singleton::keeper(&s.name))));
         let first = first.collect();
         Membership {
             starts: hosts.map(|host| (host.name.clone(), start(host))).collect(),
@@ -396,7 +397,7 @@ impl Component for Services {
             let caller =
                 if service.routes.is_empty() || service.vip.is_some() { Caller::Clients } else { Caller::Peers };
             let kind = if service.run.is_some() { Port::Tcp } else { Port::Theirs };
-            let volfile = service.is_export().then_some(Port::Tcp(wire::once::export::VOLFILE_PORT, Caller::Host));
+            let volfile = service.is_export().then_some(Port::Tcp(wire::singleton::export::VOLFILE_PORT, Caller::Host));
             service.all_ports().map(|port| kind(port, caller)).chain(volfile).collect::<Vec<_>>()
         };
         checked(cluster, host).flat_map(of).collect()

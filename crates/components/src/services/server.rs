@@ -27,7 +27,7 @@ pub(super) fn unit(service: &Service) -> Option<String> {
 
 /// The unit that runs on each of its hosts: the server's own, or its keeper.
 pub(super) fn enabled(service: &Service) -> Option<String> {
-    if service.runs_once() { Some(wire::once::keeper(&service.name)) } else { unit(service) }
+    if service.runs_once() { Some(wire::singleton::keeper(&service.name)) } else { unit(service) }
 }
 
 /// The server's, or that of the server at the spare port.
@@ -217,8 +217,8 @@ fn units(of: Values<'_>, run: &Run, unit: &str, restart: &[Touch]) -> Vec<Resour
         names => of.names(run), owner => run.user.as_deref().filter(|user| user.bytes().all(|b| b.is_ascii_digit() || b == b':')),
         mount => run.storage.then_some(wire::storage::MOUNT_UNIT),
         docker => (run.runtime() == Some(Runtime::Docker)).then_some(container::DOCKER_UNIT),
-        permit => run.once.then(|| wire::once::permit(&name).display().to_string()),
-        pid => service.is_export().then_some(wire::once::export::PID),
+        permit => run.once.then(|| wire::singleton::permit(&name).display().to_string()),
+        pid => service.is_export().then_some(wire::singleton::export::PID),
         beside => of.is_beside().then(|| format!("{RUNTIME}/{name}.json")),
     };
     let mut resources =

@@ -3,7 +3,7 @@
 use model::Cluster;
 use serde_json::json;
 use wire::Note;
-use wire::nfs::Export;
+use wire::storage::nfs::Export;
 
 /// The first version whose clients say when they have taken their locks back, which ends the wait after a failover.
 const VERSION: &str = "4.1";

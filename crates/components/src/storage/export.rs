@@ -2,7 +2,7 @@
 
 use minijinja::context;
 use model::{Cluster, Host, PlatformKind};
-use wire::nfs::{CONFIGURATION, Examination, Export, Locks, STATD};
+use wire::storage::nfs::{CONFIGURATION, Examination, Export, Locks, STATD};
 use wire::storage::{MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT};
 use wire::{Fact, FactQuery, Note, Resource, Touch, UnitEffect};
 

@@ -99,7 +99,7 @@ fn of_volume(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
         watcher(None),
         plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, touch(MOUNT_UNIT, UnitEffect::Restart)),
     ]);
-    resources.extend(fence::needed(at.cluster).then(|| plain_file(wire::once::SITE, fence::site(at), vec![])));
+    resources.extend(fence::needed(at.cluster).then(|| plain_file(wire::singleton::SITE, fence::site(at), vec![])));
     resources
 }
 

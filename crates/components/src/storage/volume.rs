@@ -69,8 +69,8 @@ pub(super) fn quorum(set: &ReplicaSet) -> usize {
 }
 
 /// The replica sets as hosts are told of them.
-pub(crate) fn sets(volume: &Glusterfs) -> Vec<wire::once::ReplicaSet> {
-    let told = |set: &ReplicaSet| wire::once::ReplicaSet {
+pub(crate) fn sets(volume: &Glusterfs) -> Vec<wire::singleton::ReplicaSet> {
+    let told = |set: &ReplicaSet| wire::singleton::ReplicaSet {
         bricks: set.bricks().map(HostName::to_string).collect(),
         quorum: quorum(set),
     };

@@ -17,7 +17,7 @@ use crate::installed::Package;
 use crate::reach::{ENDPOINT, Published, candidates, published};
 use crate::render::render;
 use crate::rule::{Capability, Rule};
-use crate::{balancer, behind, bootstrap, gateway, kubernetes, leftovers, lvs, maxscale, platform, replication};
+use crate::{balancer, behind, gateway, kubernetes, leftovers, lvs, maxscale, platform, registry, replication};
 
 pub struct Vip;
 
@@ -30,7 +30,7 @@ pub const SETTINGS: &str = "/etc/keepalived/keepalived.conf";
 fn service(cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
     match (endpoint.through, behind(endpoint)) {
         _ if endpoint.ports_by == Owner::Platform => platform::listeners::ID,
-        _ if endpoint.pair => bootstrap::ID,
+        _ if endpoint.pair => registry::ID,
         (Some(Through::Lvs), _) => lvs::ID,
         _ if endpoint.proxied => gateway::ID,
         (Some(Through::Maxscale), _) => maxscale::ID,

@@ -13,7 +13,7 @@ use crate::component::{Component, VerdictName, Watch, Words};
 use crate::files::plain_file;
 use crate::gateway::{self, page, proxy};
 use crate::render::render;
-use crate::{balancer, bootstrap, kubernetes, vip};
+use crate::{balancer, kubernetes, registry, vip};
 
 pub struct Watchdog;
 
@@ -37,7 +37,7 @@ pub(crate) fn config(cluster: &Cluster, host: &Host) -> Option<Config> {
         (balancer::UNIT, runs(&balancer::Balancer).then(|| Wakeup::Unix(balancer::SOCKET.into()))),
         (proxy::UNIT, (runs(&gateway::Gateway) && !has_page).then(|| Wakeup::Unix(proxy::SOCKET.into()))),
         (page::UNIT, page::ports(cluster).first().copied().filter(|_| has_page).map(port)),
-        (bootstrap::WEB_UNIT, bootstrap::service(cluster).filter(|_| runs(&bootstrap::Pair)).map(|it| port(it.port))),
+        (registry::WEB_UNIT, registry::service(cluster).filter(|_| runs(&registry::Pair)).map(|it| port(it.port))),
         (kubernetes::BALANCER_UNIT, runs(&kubernetes::Balancer).then_some(Wakeup::Tcp(kubernetes::BALANCER))),
     ];
     let units: BTreeMap<_, _> =
@@ -78,7 +78,7 @@ impl Component for Watchdog {
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         let proxies: [&dyn Component; 4] =
-            [&balancer::Balancer, &gateway::Gateway, &bootstrap::Pair, &kubernetes::Balancer];
+            [&balancer::Balancer, &gateway::Gateway, &registry::Pair, &kubernetes::Balancer];
         let mut names: BTreeSet<HostName> =
             proxies.iter().flat_map(|proxy| proxy.hosts(cluster)).map(|host| host.name.clone()).collect();
         names.extend(endpoint_vips(cluster).flat_map(|vip| vip.candidates.iter().cloned()));

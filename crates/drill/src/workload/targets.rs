@@ -49,7 +49,7 @@ pub struct Kubernetes {
 /// The bootstrap pair, over HTTPS.
 #[derive(Clone, Debug)]
 pub struct Bootstrap {
-    pub service: wire::bootstrap::Service,
+    pub service: wire::registry::Service,
     pub found: Found,
     /// PEM.
     pub ca: String,
@@ -204,12 +204,12 @@ pub(crate) fn storage(cluster: &Cluster) -> Vec<&Host> {
 }
 
 /// Where the pair is fetched from, if its name follows by itself and no service's page stands for it.
-pub(crate) fn bootstrap(cluster: &Cluster) -> Option<(wire::bootstrap::Service, Found)> {
+pub(crate) fn bootstrap(cluster: &Cluster) -> Option<(wire::registry::Service, Found)> {
     let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Artifacts);
-    let named = components::bootstrap::name_servers(cluster).filter(|(_, ttl_s)| *ttl_s <= LONGEST_TTL_S);
+    let named = components::registry::name_servers(cluster).filter(|(_, ttl_s)| *ttl_s <= LONGEST_TTL_S);
     let named = named.map(|(servers, _)| servers.into_iter().map(|at| SocketAddr::new(at, host::dns::PORT)).collect());
     let found = address_of(cluster, model::BOOTSTRAP).map(Found::At).or(named.map(Found::ByName));
-    components::bootstrap::service(cluster).zip(found).filter(|_| !by_page)
+    components::registry::service(cluster).zip(found).filter(|_| !by_page)
 }
 
 /// Where Kubernetes is written to, if its endpoint has an address and no service's page stands for it.

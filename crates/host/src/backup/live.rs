@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use backup::Maker;
 use wire::Note;
-use wire::replication::{self, RELIEF};
+use wire::database::replication::{self, RELIEF};
 
 use super::progress;
 use crate::agent;

@@ -37,7 +37,7 @@ mod timers;
 mod whose;
 
 use wire::backup::{BackupReply, BackupRequest};
-use wire::snapshot::Of;
+use wire::etcd::snapshot::Of;
 
 use crate::error::Error;
 

@@ -7,8 +7,8 @@ use backup::snapshot::{Snapshot, folder, is_due, outdated};
 use secret::Secret;
 use wire::Note;
 use wire::backup::{BackupStatus, ListedSnapshot};
+use wire::etcd::snapshot::{Of, SnapshotReply};
 use wire::kubernetes::{PKI, WITH_SNAPSHOTS};
-use wire::snapshot::{Of, SnapshotReply};
 
 use super::context::{self, Context};
 use super::take::{self, now_s};

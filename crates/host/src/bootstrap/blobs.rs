@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use wire::Note;
-use wire::bootstrap::Digest;
+use wire::registry::Digest;
 
 use super::hash;
 use crate::error::Error;

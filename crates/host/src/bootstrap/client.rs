@@ -11,7 +11,7 @@ use ureq::http::{Response, Uri};
 use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
 use wire::Note;
-use wire::bootstrap::{
+use wire::registry::{
     ANONYMOUS, AUTHORITY, Digest, GENERATION, Generation, KeeperStatus, STATUS, Service, UPLOADS, Uploads,
 };
 

@@ -7,7 +7,7 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
 use wire::Note;
-use wire::bootstrap::{Catalogue, Content, Digest, GENERATION, Generation, Uploads, some_of};
+use wire::registry::{Catalogue, Content, Digest, GENERATION, Generation, Uploads, some_of};
 
 use super::blobs::{Depot, entries};
 use super::{hash, read, tree, write};

@@ -3,7 +3,7 @@
 use std::io::{self, Read};
 
 use ring::digest::{Context, SHA256};
-use wire::bootstrap::Digest;
+use wire::registry::Digest;
 
 /// What is read at once; it stays in the processor's cache until it is passed on.
 const PIECE: usize = 256 << 10;

@@ -11,7 +11,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread::{self, sleep};
 use std::time::{Duration, Instant, SystemTime};
 
-use wire::bootstrap::{
+use wire::registry::{
     Choice, DIRECTORY, Digest, Front, Generation, KeeperStatus, Revision, SERVES, STATUS, Settings, UPLOADS,
 };
 use wire::{Note, PROGRAM};

@@ -22,7 +22,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use serde::de::DeserializeOwned;
-use wire::bootstrap::{Ask, DIRECTORY, KeeperStatus, RUNTIME, SETTINGS, STATUS, Settings, Told};
+use wire::registry::{Ask, DIRECTORY, KeeperStatus, RUNTIME, SETTINGS, STATUS, Settings, Told};
 use wire::{Note, STATE_DIR};
 
 pub use blobs::Depot;

@@ -9,7 +9,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use secret::Secret;
-use wire::bootstrap::{Choice, RECORD};
+use wire::registry::{Choice, RECORD};
 
 use super::runtime;
 use crate::command;

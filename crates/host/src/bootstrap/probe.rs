@@ -3,9 +3,9 @@
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
-use components::bootstrap::asked;
+use components::registry::asked;
 use wire::Note;
-use wire::bootstrap::{
+use wire::registry::{
     ANSWERED_BY, Check, DAMAGED, KeeperStatus, NAMELESS, ON_STANDBY, PUSHED, SERVED, Service, some_of,
 };
 

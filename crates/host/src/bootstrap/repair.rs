@@ -5,7 +5,7 @@ use std::io::BufReader;
 use std::time::Duration;
 
 use wire::Note;
-use wire::bootstrap::{Content, Digest, Generation, Settings};
+use wire::registry::{Content, Digest, Generation, Settings};
 
 use super::blobs::Depot;
 use super::client::{Client, SILENT};

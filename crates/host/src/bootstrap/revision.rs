@@ -4,7 +4,7 @@
 //! held against either of them, so a crash in the middle of an upload does not look like a rollback.
 
 use wire::Note;
-use wire::bootstrap::{KeeperStatus, Revision};
+use wire::registry::{KeeperStatus, Revision};
 
 /// The host lacks uploads, and copies them from its peer.
 pub(super) const UPLOADS_BEHIND: &str = "bootstrap-uploads-behind";

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use wire::bootstrap::{Catalogue, Content, Generation};
+use wire::registry::{Catalogue, Content, Generation};
 
 use super::{Depot, hash, scrub};
 use crate::error::Error;

@@ -6,7 +6,7 @@ use std::io;
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::Path;
 
-use wire::bootstrap::{Catalogue, Digest, Image, Uploads};
+use wire::registry::{Catalogue, Digest, Image, Uploads};
 
 use super::blobs::{self, Depot};
 

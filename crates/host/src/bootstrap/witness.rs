@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 use wire::AGENT_PORT;
-use wire::bootstrap::{DIRECTORY, PUSHED_METRIC, Revision, WITNESS_RECORD, WitnessSettings};
+use wire::registry::{DIRECTORY, PUSHED_METRIC, Revision, WITNESS_RECORD, WitnessSettings};
 
 use super::client::Client;
 use super::{newest, read, write};

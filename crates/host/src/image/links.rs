@@ -28,7 +28,7 @@ const SEARCHED: [&str; 13] = [
 ];
 /// Directories of `/usr` with data that belongs to the host, not to a version of a program.
 const HOST_DATA: [&str; 4] =
-    ["/usr/share/ca-certificates", "/usr/share/crypto-policies", "/usr/share/pki", wire::time_zone::ZONEINFO];
+    ["/usr/share/ca-certificates", "/usr/share/crypto-policies", "/usr/share/pki", wire::database::time_zone::ZONEINFO];
 const CA_BUNDLES: [&str; 3] =
     ["/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/certs/ca-certificates.crt", "/etc/ssl/ca-bundle.pem"];
 const MAX_DEPTH: usize = 8;

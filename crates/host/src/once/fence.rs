@@ -7,9 +7,9 @@ use std::time::Duration;
 use std::{fs, thread};
 
 use components::OnceSite;
-use failover::once::{Key, Records};
+use failover::singleton::{Key, Records};
 use serde::{Deserialize, Serialize};
-use wire::once::{FENCE, FENCE_UNIT, FENCED};
+use wire::singleton::{FENCE, FENCE_UNIT, FENCED};
 use wire::storage::PORT;
 use wire::{Note, STATE_DIR};
 
@@ -47,7 +47,7 @@ fn wanted(site: &OnceSite, all: &[(String, Records)]) -> Refused {
     let of_another =
         |host: &str, address: &IpAddr| site.addresses.iter().any(|(other, own)| own == address && other != host);
     let of = |(service, records): &(String, Records)| {
-        let one = |(host, runs): (&String, &failover::once::Runs)| {
+        let one = |(host, runs): (&String, &failover::singleton::Runs)| {
             let addresses: Vec<_> =
                 runs.addresses.iter().filter(|a| a.is_ipv4() && !of_another(host, a)).copied().collect();
             (format!("{service}/{host}"), addresses)

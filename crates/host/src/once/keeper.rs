@@ -3,10 +3,10 @@
 use std::thread;
 use std::time::Duration;
 
-use failover::once::{Keeper, KeeperFacts, Key, LEASE, Order, Records};
+use failover::singleton::{Keeper, KeeperFacts, Key, LEASE, Order, Records};
 use ipnet::IpNet;
 use sd_notify::NotifyState;
-use wire::once::SITE;
+use wire::singleton::SITE;
 
 use super::release::release;
 use super::server::Unit;
@@ -70,7 +70,7 @@ impl Driver<'_> {
     fn read(&mut self) -> Result<Records, Trouble> {
         self.link.refresh();
         let asked = clock::now();
-        let keep = |term: failover::once::Term| self.link.ask(|etcd, deadline| etcd.keep(term.lease, deadline));
+        let keep = |term: failover::singleton::Term| self.link.ask(|etcd, deadline| etcd.keep(term.lease, deadline));
         let renewed = self.keeper.term().map(keep).transpose()? == Some(true);
         let range = self.link.range()?;
         if renewed {

@@ -1,4 +1,4 @@
-//! Services that run once, on a host: the keeper that carries out what [`failover::once`] decides, and the fence at a brick.
+//! Services that run once, on a host: the keeper that carries out what [`failover::singleton`] decides, and the fence at a brick.
 
 mod address;
 pub mod fence;
@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use components::OnceSite;
-use failover::once::Records;
+use failover::singleton::Records;
 
 use crate::error::Error;
 use crate::etcd::{Answering, Client, Range, Trouble};
@@ -54,7 +54,7 @@ impl Link {
     }
 
     fn range(&mut self) -> Result<Range, Trouble> {
-        self.ask(|etcd, deadline| etcd.range(wire::once::PREFIX, deadline))
+        self.ask(|etcd, deadline| etcd.range(wire::singleton::PREFIX, deadline))
     }
 }
 

@@ -1,8 +1,8 @@
 //! Taking this host's keys back, which lifts its fence. Its keeper does that; and where there is none any more, such as on a host
 //! that was installed again, whoever finds the bricks shut.
 
-use failover::once::{Key, Records};
-use wire::once::{SITE, keeper};
+use failover::singleton::{Key, Records};
+use wire::singleton::{SITE, keeper};
 
 use super::server::Unit;
 use super::{Link, records};

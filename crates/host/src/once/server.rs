@@ -4,8 +4,8 @@ use std::fs;
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
-use failover::once::Server;
-use wire::once::permit;
+use failover::singleton::Server;
+use wire::singleton::permit;
 
 use crate::error::Error;
 use crate::probes::unit::active;

@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use std::{fs, thread};
 
-use failover::once::{Activity, Ending, Term};
+use failover::singleton::{Activity, Ending, Term};
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::once::{STANDBY, keeper, lead};
+use wire::singleton::{STANDBY, keeper, lead};
 
 use super::server::Unit;
 use super::{address, release};

@@ -76,7 +76,7 @@ pub(crate) fn unit_beside(unit: &str) -> Option<String> {
 
 /// The unit of the server that a keeper's unit runs.
 pub(crate) fn kept_by(unit: &str) -> Option<String> {
-    read(&spec_file(wire::once::of_keeper(unit)?))?.unit
+    read(&spec_file(wire::singleton::of_keeper(unit)?))?.unit
 }
 
 /// Whether the server that runs passes its check.

@@ -6,8 +6,8 @@ use std::net::IpAddr;
 use ipnet::IpNet;
 
 use super::hosts::Checked;
-use super::once::Site;
 use super::services::{named, only_with};
+use super::singleton::Site;
 use super::{Findings, run};
 use crate::capability::Capability;
 use crate::places::NFS_PORT;

@@ -6,7 +6,6 @@
 mod accounts;
 mod availability;
 mod backup;
-mod bootstrap;
 mod compose;
 mod database;
 mod domains;
@@ -21,15 +20,16 @@ mod misread;
 mod names;
 mod networks;
 mod notify;
-mod once;
 mod owners;
 mod paths;
 mod platform;
 mod quorum;
+mod registry;
 mod routes;
 mod run;
 mod services;
 mod settings;
+mod singleton;
 mod ssh;
 mod storage;
 mod time;
@@ -147,7 +147,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     let mut services = services::check(around, &mut found);
     if storage.is_some() == spec.storage.is_some() {
         storage::users(&mut services, &spec.services, storage.as_ref(), &mut found);
-        let mut site = once::Site::new(around, &networks, storage.as_ref());
+        let mut site = singleton::Site::new(around, &networks, storage.as_ref());
         site.services(&mut services, &mut found);
         let asked = spec.storage.as_ref().and_then(|at| at.value.export.as_ref());
         services.extend(asked.and_then(|at| export::check(at, &mut site, platform, &mut found)));
@@ -156,7 +156,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     let engines = spec.engines.as_ref().map(|at| engines(at, &mut found));
     let notify = spec.notify.as_ref().map(|at| notify::check(at, &mut found));
     let time = spec.time.as_ref().map(|raw| time::check(raw, file, &mut found));
-    let mut bootstrap = spec.bootstrap.as_ref().map(|at| bootstrap::check(at, spec, (&hosts, &endpoints), &mut found));
+    let mut bootstrap = spec.bootstrap.as_ref().map(|at| registry::check(at, spec, (&hosts, &endpoints), &mut found));
     let written = spec.database.as_ref().map(|at| &at.value);
     let around = kubernetes::Around {
         networks: &networks,

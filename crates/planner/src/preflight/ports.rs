@@ -68,7 +68,7 @@ fn taken(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BTreeMap<u16
         let named = || {
             components::service_runs(check.cluster, host, &listening.unit)
                 || wire::service::of_unit(&listening.unit)
-                    .is_some_and(|name| facts.owned.contains(&format!("unit:{}", wire::once::keeper(name))))
+                    .is_some_and(|name| facts.owned.contains(&format!("unit:{}", wire::singleton::keeper(name))))
         };
         if expected.is_empty() && (facts.owned.contains(&format!("unit:{}", listening.unit)) || named()) {
             continue;

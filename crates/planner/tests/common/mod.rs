@@ -7,8 +7,8 @@ use std::fmt;
 use model::{Cluster, Host, HostName, Preset};
 use planner::steps::{Comparisons, plan};
 use planner::{Plan, check, desired};
+use wire::database::replication::{MemberState, RecordSummary, Status};
 use wire::facts::{GaleraPosition, ReplicaFacts};
-use wire::replication::{MemberState, RecordSummary, Status};
 use wire::{
     Change, Comparison, Difference, Fact, FactQuery, Facts, Interface, Note, ProbeKind, ProbeReport, Resource,
     UnitFacts,
@@ -166,7 +166,7 @@ fn facts(cluster: &Cluster, host: &Host, settled: bool) -> Facts {
             FactQuery::File(_) => Fact::File(None),
             FactQuery::Directory(_) => Fact::Directory { exists: true, own_disk: true },
             FactQuery::ServerSettings { .. } => Fact::ServerSettings(None),
-            FactQuery::TimeZone => Fact::TimeZone(wire::time_zone::ZoneFacts::default()),
+            FactQuery::TimeZone => Fact::TimeZone(wire::database::time_zone::ZoneFacts::default()),
             FactQuery::Brick(_) => {
                 let place = 1 + cluster.hosts.iter().position(|other| other.name == host.name).unwrap();
                 let place = settled.then(|| format!("cluster demo, brick {place} of 3, 3 copies"));

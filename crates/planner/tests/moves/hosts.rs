@@ -34,7 +34,7 @@ impl Site {
             FactQuery::Replication => {
                 Fact::Replication(Box::new(self.database.replica(&host.name, self.coordinated())))
             }
-            FactQuery::TimeZone => Fact::TimeZone(wire::time_zone::ZoneFacts::default()),
+            FactQuery::TimeZone => Fact::TimeZone(wire::database::time_zone::ZoneFacts::default()),
             FactQuery::OtherServer { .. } | FactQuery::Kernel { .. } => Fact::Obstacle(None),
             other => panic!("what does a host answer to {other:?}?"),
         };

@@ -2,8 +2,8 @@
 //! keep it is simulated in `crates/failover`.
 
 use model::HostName;
+use wire::database::replication::{MemberState, RecordSummary, Status};
 use wire::facts::ReplicaFacts;
-use wire::replication::{MemberState, RecordSummary, Status};
 
 use crate::database::{Database, Mode, State};
 

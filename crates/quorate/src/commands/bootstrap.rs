@@ -10,10 +10,10 @@ use bundle::Bundle;
 use clap::{Args, Subcommand};
 use indicatif::{ProgressBar, ProgressStyle};
 use model::Cluster;
-use runner::bootstrap::{self as pair, Member, Step, Survey, Wish};
+use runner::registry::{self as pair, Member, Step, Survey, Wish};
 use ssh::Limits;
 use wire::Note;
-use wire::bootstrap::{ENGINES, some_of};
+use wire::registry::{ENGINES, some_of};
 
 use crate::args::{ApplyArgs, FileArgs};
 use crate::commands::{self, apply};

@@ -5,9 +5,9 @@ use std::process::ExitCode;
 
 use bundle::{Bundle, Difference, Order, Recipe};
 use clap::Subcommand;
-use engines::Key;
+use engine_image::Key;
 use wire::Note;
-use wire::bootstrap::{CHARTS, Catalogue, FILES, PACKAGES};
+use wire::registry::{CHARTS, Catalogue, FILES, PACKAGES};
 
 use crate::failure::Failure;
 use crate::render::backup::size;

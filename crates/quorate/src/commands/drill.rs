@@ -98,7 +98,7 @@ fn finish(report: &Report, args: &DrillArgs, directory: &Path, texts: &Texts) ->
 
 /// Failovers must be over before the time that is judged.
 fn hold_s(cluster: &Cluster, args: &DrillArgs) -> u64 {
-    let slow = cluster.glusterfs().is_some() || components::bootstrap::name_servers(cluster).is_some();
+    let slow = cluster.glusterfs().is_some() || components::registry::name_servers(cluster).is_some();
     args.hold.unwrap_or(if slow { 20 } else { 15 })
 }
 

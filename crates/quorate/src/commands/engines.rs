@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use engines::{Carried, Key, Recipe};
+use engine_image::{Carried, Key, Recipe};
 use model::{Cluster, Engines};
 use planner::preflight::distrusted;
 use runner::engines::Source;
@@ -61,7 +61,7 @@ fn trusted(path: &Path, cluster: &Cluster) -> Result<Source, Failure> {
 
 /// Reads an image that a command names.
 fn open(path: &Path) -> Result<Carried, Failure> {
-    engines::open(path).map_err(|e| Failure::note(exit::USAGE, e.note()))
+    engine_image::open(path).map_err(|e| Failure::note(exit::USAGE, e.note()))
 }
 
 pub fn run(args: &EnginesArgs, texts: &Texts) -> Result<ExitCode, Failure> {
@@ -69,7 +69,7 @@ pub fn run(args: &EnginesArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         EnginesAction::Build { output, clusters, release, sources, key } => {
             let read = |path: &PathBuf| context::read(path, texts).map(|(cluster, _)| cluster);
             let clusters = clusters.iter().map(read).collect::<Result<Vec<_>, _>>()?;
-            let failed = |e: engines::Error| Failure::note(exit::FAILED, e.note());
+            let failed = |e: engine_image::Error| Failure::note(exit::FAILED, e.note());
             let key_file = key.clone().unwrap_or_else(|| context::state_home().join("quorate/engines.key"));
             let is_new = !key_file.exists();
             let key = Key::at(&key_file).map_err(failed)?;
@@ -78,7 +78,7 @@ pub fn run(args: &EnginesArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             }
             eprintln!("{}", texts.plain("engines-building"));
             let recipe = Recipe { release: *release, sources: sources.as_deref(), key: &key, clusters: &clusters };
-            let made = engines::build(output, &recipe).map_err(failed)?;
+            let made = engine_image::build(output, &recipe).map_err(failed)?;
             show(&made, texts);
             render::next::step("next-engines", output, texts);
         }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
 
 use serde::Serialize;
-use wire::bootstrap::{Image, Uploads};
+use wire::registry::{Image, Uploads};
 
 use crate::args::FileArgs;
 use crate::context::{Context, Who};
@@ -47,7 +47,7 @@ fn listed(uploads: &Uploads) -> Vec<Listed<'_>> {
 
 pub fn list(context: Context, file: &FileArgs, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {
     let (context, runtime, fleet) = running::connect_to(Who::Any, context, file, commands::status::LIMITS, texts)?;
-    let uploads = runtime.block_on(runner::bootstrap::uploads(&context.cluster, &fleet))?;
+    let uploads = runtime.block_on(runner::registry::uploads(&context.cluster, &fleet))?;
     let images = listed(&uploads);
     let row = |image: &Listed<'_>| {
         let tags = if image.tags.is_empty() { "-".to_owned() } else { image.tags.join(", ") };
@@ -61,7 +61,7 @@ pub fn list(context: Context, file: &FileArgs, json: bool, texts: &Texts) -> Res
         let head = ["image", "tags", "size", "time"].map(|column| texts.plain(&format!("uploads-column-{column}")));
         let rows: Vec<_> = std::iter::once(head.to_vec()).chain(images.iter().map(row)).collect();
         render::table(&rows).iter().for_each(|line| println!("{line}"));
-        let service = components::bootstrap::service(&context.cluster).map(|it| it.to_string()).unwrap_or_default();
+        let service = components::registry::service(&context.cluster).map(|it| it.to_string()).unwrap_or_default();
         println!("{}", texts.get("uploads-how-to-delete", &[("service", service)]));
     }
     Ok(ExitCode::SUCCESS)

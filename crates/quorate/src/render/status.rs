@@ -329,7 +329,8 @@ mod tests {
     #[test]
     fn only_the_writer_is_said_to_write() {
         let texts = Texts::choose(Some("en"));
-        let said = ["vip-my-api", &wire::once::lead("my-store"), "etcd", "writer"].map(|choice| lead(choice, &texts));
+        let said =
+            ["vip-my-api", &wire::singleton::lead("my-store"), "etcd", "writer"].map(|choice| lead(choice, &texts));
         assert_eq!(said, ["address of my-api", "service my-store", "etcd", "database writes"]);
     }
 }

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use host::bootstrap::hash;
 use lab::{Options, Release};
 use serde_json::json;
-use wire::bootstrap::{DIRECTORY, RUNTIME, STATUS};
+use wire::registry::{DIRECTORY, RUNTIME, STATUS};
 
 use crate::cases::proof;
 use crate::drill::{assert_as_predicted, said};
@@ -300,7 +300,7 @@ fn a_host_misses_a_generation(demo: &mut Demo) {
     demo.fails_over("third", Duration::from_secs(10));
     says(demo.run(&["bootstrap", "push", &fourth]), 1, "--only node2");
     demo.run(&["bootstrap", "push", &fourth, "--only", "node2"]).expect(3);
-    eventually("the third host tells of it", LIMIT, || demo.metric("node3", wire::bootstrap::PUSHED_METRIC) == Some(6));
+    eventually("the third host tells of it", LIMIT, || demo.metric("node3", wire::registry::PUSHED_METRIC) == Some(6));
     demo.lab.kill("node2").unwrap();
     demo.lab.start("node1").unwrap();
     eventually("it says that it is behind", LIMIT, || {
@@ -501,7 +501,7 @@ fn one_bundle_is_all_that_bare_hosts_need() {
     demo.apply().expect(0);
     let _ = rustls::crypto::ring::default_provider().install_default();
     let ca = demo.sh("node3", "cat /etc/quorate/pki/ca.crt");
-    let service = components::bootstrap::service(&demo.cluster()).unwrap();
+    let service = components::registry::service(&demo.cluster()).unwrap();
     let client =
         host::bootstrap::Client::new(&service, format!("{}103", demo.prefix()).parse().unwrap(), ca.as_bytes(), LIMIT);
     let seen = client.fetch().unwrap();

@@ -177,7 +177,7 @@ fn a_backup_on_a_replica_has_what_was_written_before() {
     sql(&demo, primary, "CREATE TABLE t (id INT PRIMARY KEY)");
     sql(&demo, primary, "INSERT INTO t VALUES (1)");
     all_have(&demo, "1\n");
-    let number = wire::replication::last;
+    let number = wire::database::replication::last;
     let write = |id: u8| number(&sql(&demo, primary, &format!("INSERT INTO t VALUES ({id}); SELECT @@last_gtid")));
     let back_up = |demo: &Demo, alone: bool| {
         let made = demo.run(&["db", "backup", "--json"]).expect(0);

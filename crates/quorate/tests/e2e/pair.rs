@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use host::bootstrap::hash;
 use lab::Options;
-use wire::bootstrap::{DIRECTORY, Revision, WITNESS_RECORD};
+use wire::registry::{DIRECTORY, Revision, WITNESS_RECORD};
 
 use crate::bootstrap::{EXAMPLE, LIMIT, NAME, says};
 use crate::cases::{cases, proof};
@@ -476,7 +476,7 @@ fn hosts_leave_and_clients_outside_notice_nothing() {
         "packages: { names: [hello] }",
     );
     let root = || fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
-    let (service, vip) = (components::bootstrap::service(&demo.cluster()).unwrap(), format!("{}102", demo.prefix()));
+    let (service, vip) = (components::registry::service(&demo.cluster()).unwrap(), format!("{}102", demo.prefix()));
     let _ = rustls::crypto::ring::default_provider().install_default();
     let served = |root: &[u8]| {
         host::bootstrap::Client::new(&service, vip.parse().unwrap(), root, Duration::from_secs(5)).fetch().is_ok()
@@ -528,7 +528,7 @@ fn a_host_of_the_pair_leaves_at_a_bad_time() {
     let (key, away) = (demo.state().join("quorate/demo/root-ca.key"), demo.directory().join("away"));
     let first = fs::read_to_string(key.with_extension("crt")).unwrap();
     let _ = rustls::crypto::ring::default_provider().install_default();
-    let (service, at) = (components::bootstrap::service(&demo.cluster()).unwrap(), demo.address("node4"));
+    let (service, at) = (components::registry::service(&demo.cluster()).unwrap(), demo.address("node4"));
     let accepted =
         |by: &str| host::bootstrap::Client::new(&service, at.parse().unwrap(), by.as_bytes(), LIMIT).fetch().is_ok();
     let trusted = |demo: &Demo| demo.sh("node3", "cat /etc/quorate/pki/ca.crt");

@@ -94,7 +94,7 @@ impl Demo {
         let primary = self.primary();
         HOSTS.iter().for_each(|host| drop(self.sh(host, "nft flush ruleset")));
         for host in HOSTS {
-            let gate = format!("nft list table inet {}", wire::replication::GATE);
+            let gate = format!("nft list table inet {}", wire::database::replication::GATE);
             eventually("the gate is built again", Duration::from_secs(5), || self.try_sh(host, &gate).0 == 0);
         }
         // Longer than the address lives without being held on to.

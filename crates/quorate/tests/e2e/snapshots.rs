@@ -132,7 +132,7 @@ fn is_cut_off_before_the_record_goes(demo: &Demo, path: &str) {
     demo.sh("node1", "systemctl daemon-reload");
     demo.run(&["snapshot", "restore", path, "--yes", "--replace"]).expect(1);
     demo.sh("node1", "rm /run/hindered; systemctl restart etcd");
-    assert_ne!(demo.etcdctl("node1", &format!("get --prefix --keys-only {}", wire::replication::KEYS)), "");
+    assert_ne!(demo.etcdctl("node1", &format!("get --prefix --keys-only {}", wire::database::replication::KEYS)), "");
     let listening = demo.sh("node1", "ss -Hltn sport 2379 | awk '{ print $4 }'");
     assert_eq!(listening, "127.0.0.1:2379\n", "no agent can read the old record");
     for said in [demo.status().stdout, demo.run(&["apply", "--yes"]).stderr] {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use model::{Cluster, HostName, PlatformKind};
 use secret::Secret;
 use wire::Note;
-use wire::external::{ExternalServer, Rows, Statement};
+use wire::database::external::{ExternalServer, Rows, Statement};
 
 use super::{Check, endpoints, is, led_to, plain, with_host};
 use crate::platform::handover::Site;

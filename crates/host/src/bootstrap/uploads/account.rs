@@ -3,7 +3,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use wire::bootstrap::{Digest, UPLOADER};
+use wire::registry::{Digest, UPLOADER};
 
 use crate::bootstrap::hash;
 

@@ -6,7 +6,7 @@ use std::io::{ErrorKind, Read};
 use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
 
-use wire::bootstrap::{Digest, Image, Revision, UPLOADS, Uploads, is_repository, is_tag};
+use wire::registry::{Digest, Image, Revision, UPLOADS, Uploads, is_repository, is_tag};
 
 use crate::bootstrap::blobs::{entries, make, named};
 use crate::bootstrap::generations::not_whole;

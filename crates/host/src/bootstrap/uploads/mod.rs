@@ -15,7 +15,7 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
 use ureq::http::{Request, Response};
-use wire::bootstrap::{DIRECTORY, Digest, Settings, UPLOAD_PASSWORD, Uploads};
+use wire::registry::{DIRECTORY, Digest, Settings, UPLOAD_PASSWORD, Uploads};
 
 use self::account::Account;
 pub(super) use self::list::read;

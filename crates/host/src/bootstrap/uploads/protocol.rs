@@ -8,7 +8,7 @@ use serde_json::json;
 use ureq::http::request::Parts;
 use ureq::http::{Request, Response};
 use wire::Note;
-use wire::bootstrap::{Digest, UPLOADER, Uploaded, Uploads, is_repository, is_tag};
+use wire::registry::{Digest, UPLOADER, Uploaded, Uploads, is_repository, is_tag};
 
 use super::account::field;
 use super::refusal::{Refusal, json_answer};

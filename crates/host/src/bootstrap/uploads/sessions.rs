@@ -5,7 +5,7 @@ use std::io::{self, Read, Write};
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use wire::bootstrap::Digest;
+use wire::registry::Digest;
 
 use super::refusal::Refusal;
 use crate::bootstrap::blobs::{SPARE, make};

@@ -6,7 +6,7 @@ use std::time::SystemTime;
 
 use base64::Engine;
 use serde_json::json;
-use wire::bootstrap::{Catalogue, Image, UPLOADS, Upload};
+use wire::registry::{Catalogue, Image, UPLOADS, Upload};
 
 use super::*;
 use crate::bootstrap::hash;

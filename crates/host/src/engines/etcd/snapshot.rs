@@ -13,7 +13,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde::Deserialize;
 use ureq::BodyReader;
-use wire::snapshot::SnapshotReply;
+use wire::etcd::snapshot::SnapshotReply;
 use wire::{Note, STATE_DIR};
 
 use super::membership::set_aside;

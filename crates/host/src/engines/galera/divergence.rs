@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::replication::{GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED};
+use wire::database::replication::{GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED};
 
 use crate::error::Error;
 use crate::mariadb::DATA;

@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 use components::agent_config::{Reserve, Writer};
 use components::server::{CERTIFICATE, CERTIFICATES, CHECKSUM_ACCOUNT, PORT};
 use wire::Note;
-use wire::replication::Verification;
+use wire::database::replication::Verification;
 
 use super::divergence::{Divergence, Outcome, is_majority, vote};
 use super::{Membership, Status, writer};

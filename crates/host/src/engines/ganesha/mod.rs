@@ -10,7 +10,7 @@ use std::process::Stdio;
 use std::{fs, thread};
 
 use wire::Note;
-use wire::once::export::{FILES, PID, STATE, VOLFILE_PORT};
+use wire::singleton::export::{FILES, PID, STATE, VOLFILE_PORT};
 use wire::storage::{CLIENT, MOUNT_DIR};
 
 use crate::command;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 use wire::Note;
-use wire::bootstrap::some_of;
+use wire::registry::some_of;
 
 use super::api::{is_ready, items, name, node_path};
 use super::{Api, patiently, settings};

@@ -67,7 +67,7 @@ pub(super) fn open(from: &str) -> io::Result<Box<dyn Read>> {
     if from.starts_with('/') {
         return Ok(Box::new(File::open(from)?));
     }
-    let ours = fs::read(wire::bootstrap::AUTHORITY).unwrap_or_default();
+    let ours = fs::read(wire::registry::AUTHORITY).unwrap_or_default();
     let proxies = proxy().map(|proxy| web::ProxyRules::fixed(&proxy.url, &proxy.except)).unwrap_or_default();
     let downloader = web::Downloader::new(ANSWER, web::TrustStore::new(&ours), proxies);
     let answer = downloader.request(&ureq::http::Method::GET, from.parse().map_err(io::Error::other)?, &[], None)?;

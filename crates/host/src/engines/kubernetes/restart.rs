@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use wire::Note;
-use wire::bootstrap::some_of;
 use wire::kubernetes::Work;
+use wire::registry::some_of;
 
 use super::api::{name, readiness};
 use super::drain::{ANSWER, controller, evict_pod, has_ended};

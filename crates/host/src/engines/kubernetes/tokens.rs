@@ -10,8 +10,8 @@ use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use wire::Note;
-use wire::bootstrap::some_of;
 use wire::kubernetes::{CA, FORMER, SIGNING};
+use wire::registry::some_of;
 
 use super::api::{file, items, name};
 use super::authorities::{accepted, read};

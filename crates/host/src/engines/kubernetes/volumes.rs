@@ -12,8 +12,8 @@ use serde_json::{Value, json};
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 use wire::Note;
-use wire::bootstrap::some_of;
 use wire::kubernetes::{Node, PROVISIONER, VOLUMES};
+use wire::registry::some_of;
 
 use super::api::name;
 use super::master::Written;

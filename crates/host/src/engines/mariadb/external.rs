@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use mysql::prelude::Queryable;
 use mysql::{Conn, DriverError, OptsBuilder, SslOpts};
 use secret::Secret;
-use wire::external::{Rows, Statement};
+use wire::database::external::{Rows, Statement};
 use wire::{Difference, ExternalFacts, ExternalServer, ExternalTrouble, Grant, SchemaFacts};
 
 use super::{first, found, rows, sql, takes_writes};

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use time::OffsetDateTime;
 use tz::TimeZone;
-use wire::time_zone::{DROP_IN, OFFSETS, SETTING, UTC, ZONEINFO, Zone, ZoneFacts};
+use wire::database::time_zone::{DROP_IN, OFFSETS, SETTING, UTC, ZONEINFO, Zone, ZoneFacts};
 
 use super::{Session, UNIT};
 use crate::command;
@@ -23,7 +23,7 @@ pub(crate) fn pinned() -> Option<String> {
 
 /// Whether two zones have different offsets. Aliases of one zone do not; a zone that is not installed is assumed to.
 pub(crate) fn differ(one: &str, other: &str) -> bool {
-    let unknown = |name: &str| wire::time_zone::needs_file(name) && TimeZone::from_posix_tz(name).is_err();
+    let unknown = |name: &str| wire::database::time_zone::needs_file(name) && TimeZone::from_posix_tz(name).is_err();
     let instants = instants();
     one != other && (unknown(one) || unknown(other) || offsets(one, &instants) != offsets(other, &instants))
 }
@@ -52,7 +52,7 @@ fn configured(host: &str) -> String {
     let own = shown.split_whitespace().find_map(|word| word.trim_start_matches("Environment=").strip_prefix("TZ="));
     // Units from before the drop-in see no zone files in an image.
     let linked = fs::canonicalize(LOCALTIME).is_ok_and(|path| path.starts_with(ZONEINFO));
-    let blind = shown.contains("RootDirectory=/") && own.map_or(linked, wire::time_zone::needs_file);
+    let blind = shown.contains("RootDirectory=/") && own.map_or(linked, wire::database::time_zone::needs_file);
     if blind { UTC } else { own.unwrap_or(host) }.to_owned()
 }
 

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, unshare};
 use wire::Note;
-use wire::nfs::{CONFIGURATION, Examination, Examined, Export, Found, Locks, STATD};
+use wire::storage::nfs::{CONFIGURATION, Examination, Examined, Export, Found, Locks, STATD};
 
 use super::{attach, locks};
 use crate::command::{self, tame};

@@ -10,7 +10,7 @@ use std::os::unix::fs::FileExt;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use wire::nfs::Locks;
+use wire::storage::nfs::Locks;
 
 use crate::command::tame;
 

@@ -14,7 +14,7 @@ use std::time::Duration;
 use nix::errno::Errno;
 use nix::mount::MsFlags;
 use wire::Note;
-use wire::nfs::Export;
+use wire::storage::nfs::Export;
 
 use crate::command::tame;
 

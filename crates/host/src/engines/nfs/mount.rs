@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::nfs::{CONFIGURATION, Export};
+use wire::storage::nfs::{CONFIGURATION, Export};
 
 use crate::error::Error;
 use crate::mounts::Mount;

@@ -8,7 +8,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use components::agent_config::Reserve;
-use wire::replication::AGENT_ACCOUNT;
+use wire::database::replication::AGENT_ACCOUNT;
 
 use super::Site;
 use crate::mariadb::{Session, Trouble, foreign_schemas, literal};

@@ -7,7 +7,7 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use wire::Note;
-use wire::replication::{ERRANT, ROWS_DIFFER};
+use wire::database::replication::{ERRANT, ROWS_DIFFER};
 
 use crate::error::Error;
 use crate::{command, store};

@@ -4,8 +4,8 @@ use std::path::Path;
 use std::{fs, io};
 
 use backup::{Sieve, Window};
+use wire::database::replication::DATA_FILE;
 use wire::facts::ReplicaFacts;
-use wire::replication::DATA_FILE;
 
 use crate::agent;
 use crate::mariadb::{DATA, foreign_schemas};
@@ -33,7 +33,7 @@ fn logged() -> Option<u64> {
         // A crash cuts the last event off: what stands before it counts.
         let _ = io::copy(&mut fs::File::open(log).ok()?, &mut sieve);
         drop(sieve);
-        Some(wire::replication::last(&window.gtid())).filter(|last| *last > 0)
+        Some(wire::database::replication::last(&window.gtid())).filter(|last| *last > 0)
     })
 }
 

@@ -11,7 +11,7 @@
 use std::net::IpAddr;
 use std::time::Duration;
 
-use wire::replication::GATE;
+use wire::database::replication::GATE;
 
 use super::netlink::{self, Change};
 use crate::error::Error;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use failover::{LocalState, Position, Server, Source, Up};
 use wire::Note;
-use wire::replication::{FILTERED, WAS_FILTERED};
+use wire::database::replication::{FILTERED, WAS_FILTERED};
 
 use super::{Site, divergence, filter, instance, place};
 use crate::mariadb::{Session, Trouble, takes_writes};

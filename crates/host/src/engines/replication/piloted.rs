@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use wire::replication::{Ask, DATA_FILE, MemberState, Told};
+use wire::database::replication::{Ask, DATA_FILE, MemberState, Told};
 use wire::{Difference, Note, UnitEffect};
 
 use crate::error::Error;

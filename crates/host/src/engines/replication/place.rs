@@ -4,7 +4,7 @@ use std::fs;
 use std::io::Write;
 use std::path::Path;
 
-use wire::replication::DATA_FILE;
+use wire::database::replication::DATA_FILE;
 
 use super::instance;
 use crate::error::Error;

@@ -1,6 +1,6 @@
 //! The local member of a replicated database, as its agent sees it, which is the only one that knows who the primary is.
 
-use wire::replication::{MemberState, Status};
+use wire::database::replication::{MemberState, Status};
 use wire::{BY_WAY_OF, Note, RELIEVABLE};
 
 use crate::agent;
@@ -104,7 +104,7 @@ fn follower(status: &Status) -> Option<(bool, Note)> {
 
 #[cfg(test)]
 mod tests {
-    use wire::replication::{RecordSummary, Server};
+    use wire::database::replication::{RecordSummary, Server};
 
     use super::*;
 

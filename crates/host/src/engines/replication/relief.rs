@@ -4,7 +4,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use wire::Note;
-use wire::replication::{Ask, LEADS, MAY_TAKE_OVER, MemberState, NEEDED, RELIEF, Told};
+use wire::database::replication::{Ask, LEADS, MAY_TAKE_OVER, MemberState, NEEDED, RELIEF, Told};
 
 use crate::agent;
 use crate::error::Error;

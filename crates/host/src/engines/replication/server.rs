@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use failover::Role;
 use wire::Note;
-use wire::replication::ROLE_FILE;
+use wire::database::replication::ROLE_FILE;
 
 use super::{RUN, events};
 use crate::error::Error;

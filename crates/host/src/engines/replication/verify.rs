@@ -9,7 +9,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use components::agent_config::Reserve;
-use wire::replication::Verification;
+use wire::database::replication::Verification;
 
 use super::{divergence, source_login};
 use crate::error::Error;

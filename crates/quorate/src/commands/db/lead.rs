@@ -10,7 +10,7 @@ use runner::Fleet;
 use runner::backup::{For, host_for};
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest};
-use wire::replication::{Ask, MemberState, Status};
+use wire::database::replication::{Ask, MemberState, Status};
 
 use super::backup::{Connected, odd};
 use crate::exit;

@@ -16,7 +16,7 @@ use model::{DatabaseMode, HostName};
 use runner::Fleet;
 use ssh::Limits;
 use wire::Note;
-use wire::replication::{Ask, Status};
+use wire::database::replication::{Ask, Status};
 
 use crate::args::FileArgs;
 use crate::context::Context;

@@ -10,7 +10,7 @@ use clap_complete::engine::ArgValueCandidates;
 use components::Replicas;
 use model::HostName;
 use wire::Note;
-use wire::replication::{Ask, MemberState};
+use wire::database::replication::{Ask, MemberState};
 
 use super::Connected;
 use crate::args::FileArgs;
@@ -120,7 +120,7 @@ pub fn reinit(args: &ReinitArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     connected.order(&host, Ask::Rebuild {})?;
     let cluster = &connected.context.cluster;
     let follows = |told: &_| {
-        let recopied = |h: &std::collections::BTreeMap<HostName, wire::replication::Status>| {
+        let recopied = |h: &std::collections::BTreeMap<HostName, wire::database::replication::Status>| {
             h.get(&host).map(|s| s.server.instance.clone()) != before
         };
         Replicas::new(cluster, told).follows(&host) && recopied(told)
@@ -135,7 +135,7 @@ fn confirm(yes: bool, texts: &Texts) -> Result<(), Failure> {
 
 impl Connected {
     fn until_primary(&self, to: &HostName, limit: Duration, done: &str, texts: &Texts) -> Result<ExitCode, Failure> {
-        let leads = |told: &std::collections::BTreeMap<HostName, wire::replication::Status>| {
+        let leads = |told: &std::collections::BTreeMap<HostName, wire::database::replication::Status>| {
             told.get(to).is_some_and(|s| s.state == MemberState::Primary)
         };
         self.report(limit, leads, done, to, texts)
@@ -144,7 +144,7 @@ impl Connected {
     fn report(
         &self,
         limit: Duration,
-        satisfied: impl Fn(&std::collections::BTreeMap<HostName, wire::replication::Status>) -> bool,
+        satisfied: impl Fn(&std::collections::BTreeMap<HostName, wire::database::replication::Status>) -> bool,
         done: &str,
         host: &HostName,
         texts: &Texts,

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use clap::Args;
 use components::Replicas;
 use planner::health::State;
-use wire::replication::{MemberState, Status};
+use wire::database::replication::{MemberState, Status};
 
 use super::Connected;
 use crate::args::FileArgs;

@@ -8,7 +8,7 @@ use std::time::Duration;
 use components::Replicas;
 use model::{DatabaseMode, HostName};
 use wire::Note;
-use wire::replication::{Ask, GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED, ROWS_DIFFER, Verification};
+use wire::database::replication::{Ask, GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED, ROWS_DIFFER, Verification};
 
 use super::Connected;
 use super::status::DbStatusArgs;

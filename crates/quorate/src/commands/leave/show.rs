@@ -46,7 +46,7 @@ impl Leaving {
                 println!("{WARN}!{WARN:#} {}", texts.note(&note));
             }
         }
-        let resolvers = components::bootstrap::name_servers_change(before, &wish.after);
+        let resolvers = components::registry::name_servers_change(before, &wish.after);
         for note in planner::backups_move(both.unwrap_or(before), &wish.after).into_iter().chain(resolvers) {
             println!("{WARN}!{WARN:#} {}", texts.note(&self.mark_lost_backups(note.clone())));
             shown.push(note);

@@ -17,7 +17,7 @@ use secret::Secret;
 use ssh::Limits;
 use wire::Note;
 use wire::backup::{BackupRequest, ListedSnapshot};
-use wire::snapshot::{Of, SnapshotRequest};
+use wire::etcd::snapshot::{Of, SnapshotRequest};
 
 use super::apply::{self, Aim};
 use super::db::backup::Connected;

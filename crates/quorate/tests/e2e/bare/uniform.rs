@@ -53,7 +53,8 @@ fn hosts_that_differ_run_the_same_engines_and_accounts() {
     assert!(ids.iter().all(|id| *id == ids[0]), "{ids:?}");
 
     // As an earlier version left it: the server in a zone of its own, and the account with other numbers.
-    let unpin = format!("rm {}; systemctl daemon-reload; systemctl restart mariadb", wire::time_zone::DROP_IN);
+    let unpin =
+        format!("rm {}; systemctl daemon-reload; systemctl restart mariadb", wire::database::time_zone::DROP_IN);
     demo.sh("node1", &format!("set -e; ln -sf /usr/share/zoneinfo/Asia/Tokyo /etc/localtime; {unpin}"));
     demo.sh(
         "node1",

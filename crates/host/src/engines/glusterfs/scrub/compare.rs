@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::{Advice, Mode, OFlags, fadvise, lgetxattr};
 use rustix::io::Errno;
-use wire::bootstrap::Digest;
+use wire::registry::Digest;
 use wire::storage::{DATA, Watch, subvolume};
 
 use super::verdict::{Replica, Replicas, Verdict, judge, unreadable};

@@ -19,7 +19,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::bootstrap::Digest;
+use wire::registry::Digest;
 use wire::storage::{BRICK_DIR, DATA, Watch};
 
 use self::compare::{Comparison, MountedSet, walk};

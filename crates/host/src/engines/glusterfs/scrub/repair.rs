@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, UNIX_EPOCH};
 
 use rustix::fs::{XattrFlags, lgetxattr, lsetxattr};
-use wire::bootstrap::Digest;
+use wire::registry::Digest;
 use wire::storage::{DATA, Watch, subvolume};
 
 use super::compare::{MountedSet, has_pending, own_handle};

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 
-use wire::bootstrap::Digest;
+use wire::registry::Digest;
 
 /// One brick's copy of a path.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -10,7 +10,7 @@ mod records;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use wire::once::ReplicaSet;
+use wire::singleton::ReplicaSet;
 
 pub use records::{Holder, Key, Records, Runs};
 

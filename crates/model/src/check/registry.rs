@@ -2,8 +2,8 @@
 
 use super::hosts::Checked as Host;
 use super::{Findings, names, ssh};
-use crate::bootstrap::{Bootstrap, BootstrapDns, DnsServer};
 use crate::platform::PlatformKind;
+use crate::registry::{Bootstrap, BootstrapDns, DnsServer};
 use crate::types::{BOOTSTRAP, Endpoint, EndpointKind, Owner, Role};
 use crate::yaml::At;
 use crate::{codes, raw};

@@ -1,7 +1,7 @@
 //! Which generation a push makes. Pure.
 
 use wire::Note;
-use wire::bootstrap::{Content, Generation};
+use wire::registry::{Content, Generation};
 
 /// What the operator wants served.
 #[derive(Clone, Copy, Debug)]
@@ -51,7 +51,7 @@ pub(super) fn next(
 
 #[cfg(test)]
 mod tests {
-    use wire::bootstrap::Digest;
+    use wire::registry::Digest;
 
     use super::*;
 

@@ -7,7 +7,7 @@ use bundle::{Bundle, Difference};
 use futures_util::future::try_join_all;
 use futures_util::{TryStreamExt, stream};
 use model::{Cluster, EndpointKind, HostName};
-use wire::bootstrap::{Ask, Catalogue, Content, Digest, Generation, Told, some_of};
+use wire::registry::{Ask, Catalogue, Content, Digest, Generation, Told, some_of};
 use wire::{Note, Reply, Request};
 
 use super::decide::{self, Wish};

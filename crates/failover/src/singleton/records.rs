@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use wire::once::{PREFIX, ReplicaSet};
+use wire::singleton::{PREFIX, ReplicaSet};
 
 /// A key of a service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host};
-use wire::bootstrap::{AUTHORITY, Check, PUSHED, PUSHED_METRIC, Service};
+use wire::registry::{AUTHORITY, Check, PUSHED, PUSHED_METRIC, Service};
 use wire::{Fact, FactQuery, Note, Probe, ProbeKind, Resource};
 
 use super::{dns, folder, service};

@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use model::{Cluster, EndpointKind, Host, HostName};
-use wire::bootstrap::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NAMELESS, ON_STANDBY, SERVED, Service, some_of};
 use wire::engines::Image;
+use wire::registry::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NAMELESS, ON_STANDBY, SERVED, Service, some_of};
 use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 pub(crate) use servers::{WEB_UNIT, witness_settings};

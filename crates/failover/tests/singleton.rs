@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use failover::once::{Activity, Ending, Keeper, KeeperFacts, Key, LEASE, Order, Records, Server};
+use failover::singleton::{Activity, Ending, Keeper, KeeperFacts, Key, LEASE, Order, Records, Server};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use wire::once::ReplicaSet;
+use wire::singleton::ReplicaSet;
 
 const SERVICE: &str = "store";
 const HOSTS: [&str; 3] = ["a", "b", "c"];

@@ -8,7 +8,7 @@ mod switch;
 use std::time::Duration;
 
 use model::{Cluster, Host};
-use wire::bootstrap::{Ask, Told, Uploads};
+use wire::registry::{Ask, Told, Uploads};
 use wire::{Note, Reply, Request};
 
 pub use decide::Wish;

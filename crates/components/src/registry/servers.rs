@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 
 use minijinja::context;
 use model::EndpointKind;
-use wire::bootstrap::{
+use wire::registry::{
     ANONYMOUS, DIRECTORY, Front, GENERATION, Member, RUNTIME, SERVES, SETTINGS, STATUS, Service, Settings,
     UPLOAD_PASSWORD, UPLOAD_SOCKET, UPLOADS, WitnessSettings,
 };

@@ -3,8 +3,8 @@
 
 use minijinja::context;
 use model::{Bootstrap, BootstrapDns, Cluster};
-use wire::bootstrap::{RECORD, RUNTIME, Service, reverse};
 use wire::engines::Image;
+use wire::registry::{RECORD, RUNTIME, Service, reverse};
 use wire::service::{Escape, Piece};
 use wire::{Fact, FactQuery, Note, Resource, UnitEffect};
 

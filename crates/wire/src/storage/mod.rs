@@ -1,13 +1,15 @@
 //! What the operator's program, the hosts and their units must agree on of GlusterFS: names, places, and what a brick tells of
 //! itself.
 
+pub mod nfs;
+
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
-use crate::once::ReplicaSet;
+use crate::singleton::ReplicaSet;
 
 /// Brings the bricks' program too.
 pub const PACKAGE: &str = "glusterfs-client";

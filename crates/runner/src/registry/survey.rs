@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use components::bootstrap::{SOURCES, by_name, fetches, remarks, service, whole};
+use components::registry::{SOURCES, by_name, fetches, remarks, service, whole};
 use model::{Cluster, Host, HostName};
 use serde::Serialize;
-use wire::bootstrap::{ANSWERED_BY, Ask, Generation, ON_STANDBY, Told};
+use wire::registry::{ANSWERED_BY, Ask, Generation, ON_STANDBY, Told};
 use wire::{Note, ProbeReport, Reply, Request};
 
 use super::{LOOK, absent, pair};

@@ -3,7 +3,7 @@
 use futures_util::future::join_all;
 use model::{Cluster, EndpointKind, Host};
 use wire::Note;
-use wire::bootstrap::{Ask, Told, some_of};
+use wire::registry::{Ask, Told, some_of};
 
 use super::survey::{Survey, settled, survey};
 use super::{LONG, LOOK, absent, ask, other_answer, pair};

@@ -1,0 +1,3 @@
+//! Messages about etcd.
+
+pub mod snapshot;
