@@ -6,7 +6,7 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
 use engine_image::Key;
-use wire::Note;
+use wire::{Note, code};
 
 use crate::archive::{INDEX, LAYOUT, SIGNATURE};
 use crate::client::Client;
@@ -76,13 +76,13 @@ fn make(order: &Order<'_>, failed: &mut Failed) -> Result<Bundle, Note> {
     let output = order.output;
     let folder = output.parent().filter(|folder| !folder.as_os_str().is_empty());
     if output.as_os_str().as_encoded_bytes().ends_with(b"/") || folder.is_some_and(|folder| !folder.is_dir()) {
-        return Err(Note::new("bundle-no-place").with("path", output.display()));
+        return Err(Note::new(code::BUNDLE_NO_PLACE).with("path", output.display()));
     }
     if order.former.is_some_and(|former| former.signer != signer::of(order.key.pair())) {
-        return Err(Note::new("bundle-former-signer"));
+        return Err(Note::new(code::BUNDLE_FORMER_SIGNER));
     }
     let name = output.file_name().filter(|_| Parts::find(output).is_err() && !output.exists());
-    let name = name.ok_or_else(|| Note::new("bundle-exists").with("path", output.display()))?;
+    let name = name.ok_or_else(|| Note::new(code::BUNDLE_EXISTS).with("path", output.display()))?;
     let work = output.with_file_name(format!(".{}.quorate-building", name.display()));
     let busy = || Note::new("bundle-busy").with("path", output.display());
     let lock =

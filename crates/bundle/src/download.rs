@@ -9,7 +9,7 @@ use std::time::Duration;
 use host::web::retry::Backoff;
 use ureq::Body;
 use ureq::http::Response;
-use wire::Note;
+use wire::{Note, code};
 
 use crate::unwritable;
 
@@ -36,7 +36,7 @@ pub fn shown(url: &str) -> String {
 }
 
 pub fn failed(error: impl ToString) -> Note {
-    Note::new("bundle-download").with("error", error)
+    Note::new(code::BUNDLE_DOWNLOAD).with("error", error)
 }
 
 /// Into a file. `resume`: what the file has is the beginning of the same thing.
@@ -53,7 +53,7 @@ pub fn to_file(request: Request<'_>, path: &Path, resume: bool, most: u64) -> Re
         }
         furthest = furthest.max(got);
         match backoff.next_pause(if furthest > 0 { PATIENCE } else { FIRST_CONTACT }, None) {
-            Some(pause) if note.code == "bundle-download" => thread::sleep(pause),
+            Some(pause) if note.code == code::BUNDLE_DOWNLOAD => thread::sleep(pause),
             _ => return Err(note),
         }
     }

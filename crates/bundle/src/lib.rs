@@ -32,7 +32,7 @@ pub use recipe::Recipe;
 
 use std::path::Path;
 
-use wire::Note;
+use wire::{Note, code};
 
 /// Something that a recipe names, or a bundle, cannot be read.
 fn unreadable(path: &Path) -> impl FnOnce(std::io::Error) -> Note + use<> {
@@ -42,9 +42,9 @@ fn unreadable(path: &Path) -> impl FnOnce(std::io::Error) -> Note + use<> {
 
 /// The bundle cannot be written: unlike the failure of one thing, that ends the work.
 fn unwritable(error: std::io::Error) -> Note {
-    Note::new("bundle-unwritable").with("error", error)
+    Note::new(code::BUNDLE_UNWRITABLE).with("error", error)
 }
 
 fn ends_all(note: &Note) -> bool {
-    note.code == "bundle-unwritable"
+    note.code == code::BUNDLE_UNWRITABLE
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use url::Url;
-use wire::Note;
+use wire::{Note, code};
 
 use crate::download::shown;
 use crate::reference::{Reference, USUAL, USUAL_SERVER};
@@ -31,7 +31,7 @@ impl Mirror {
                 {
                     Ok((registry, Self(url)))
                 }
-                _ => Err(Note::new("bundle-mirror").with("registry", shown(&registry))),
+                _ => Err(Note::new(code::BUNDLE_MIRROR).with("registry", shown(&registry))),
             }
         };
         written.iter().map(parse).collect()

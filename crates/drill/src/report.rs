@@ -112,7 +112,7 @@ pub struct Gaps {
 }
 
 /// Why a trial that was asked for is among what was not tested, and not among the trials.
-const CUT_SHORT: [&str; 2] = ["drill-stopped", "drill-ended-early"];
+const CUT_SHORT: [&str; 2] = [wire::code::DRILL_STOPPED, wire::code::DRILL_ENDED_EARLY];
 
 impl Report {
     /// Whether every trial was made, and every observation equals its prediction.

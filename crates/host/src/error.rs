@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use wire::Note;
+use wire::{Note, code};
 
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -31,7 +31,7 @@ impl Error {
     pub fn note(&self) -> Note {
         match self {
             Self::Noted(note) => note.clone(),
-            other => Note::new("host-error").with("error", other),
+            other => Note::new(code::HOST_ERROR).with("error", other),
         }
     }
 }

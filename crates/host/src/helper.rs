@@ -20,7 +20,7 @@ use wire::etcd::snapshot::{Of, SnapshotReply, SnapshotRequest};
 use wire::message::Hold;
 use wire::{
     Act, ActResult, Envelope, HostRecord, LockGrant, LockRequest, Note, Outcome, Probe, Reply, Request, Resource,
-    STATE_DIR, frame,
+    STATE_DIR, code, frame,
 };
 
 use crate::error::Error;
@@ -326,7 +326,7 @@ fn act_within_limit(store: &Store, act: Act, connection: &Arc<Connection>) -> Ac
     let (changed, failure) = receiver.recv_timeout(limit).unwrap_or_else(|_| {
         progress.cancelled.store(true, Ordering::SeqCst);
         let doing = progress.doing.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        (vec![], Some(Note::new("step-timeout").with("seconds", limit.as_secs()).with("doing", doing)))
+        (vec![], Some(Note::new(code::STEP_TIMEOUT).with("seconds", limit.as_secs()).with("doing", doing)))
     });
     let warnings = progress.warnings.lock().unwrap_or_else(PoisonError::into_inner).clone();
     ActResult { changed, failure, warnings, took_ms: u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX) }
@@ -350,7 +350,7 @@ fn perform(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<Stri
 fn blame_settings(act: &Act, error: Error) -> Error {
     let why = error.note();
     let new = act.resources.iter().any(|resource| matches!(resource, Resource::ServerSettings { .. }));
-    if new && ["unit-failed", "step-stuck"].contains(&why.code.as_str()) {
+    if new && [code::UNIT_FAILED, code::STEP_STUCK].contains(&why.code.as_str()) {
         return Error::Noted(Note::new("settings-fatal").with_note("why", &why));
     }
     error
@@ -361,7 +361,7 @@ fn apply_all(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<St
     let replacements = std::path::Path::new(under_way::DIRECTORY);
     while under_way::of_another(replacements, act.token) {
         if progress.cancelled.load(Ordering::SeqCst) {
-            return Err(Error::Noted(Note::new("step-cancelled")));
+            return Err(Error::Noted(Note::new(code::STEP_CANCELLED)));
         }
         thread::sleep(PAUSE);
     }
@@ -397,7 +397,7 @@ fn apply_each(
         let warnings = validation.check(resource)?;
         progress.warnings.lock().unwrap_or_else(PoisonError::into_inner).extend(warnings);
         if progress.cancelled.load(Ordering::SeqCst) {
-            return Err(Error::Noted(Note::new("step-cancelled")));
+            return Err(Error::Noted(Note::new(code::STEP_CANCELLED)));
         }
         // Each change asks again: the lock may have passed to another run while the last one took its time.
         lock::admit(store, act.token)?;
@@ -411,8 +411,12 @@ fn apply_each(
 }
 
 /// What does not change by waiting: a server that was started and ended again, or one that cannot be copied again.
-const STUCK: [&str; 4] =
-    ["database-not-started", "replication-start-fails", "replication-start-fails-alone", "replication-copy-fails"];
+const STUCK: [&str; 4] = [
+    code::DATABASE_NOT_STARTED,
+    code::REPLICATION_START_FAILS,
+    code::REPLICATION_START_FAILS_ALONE,
+    code::REPLICATION_COPY_FAILS,
+];
 /// So long it may last all the same: the disk may have been full for a moment, and whoever gives a copy be busy.
 const STUCK_LIMIT: Duration = Duration::from_secs(90);
 
@@ -437,13 +441,13 @@ fn await_all(awaited: &[Probe], progress: &Progress, transaction: &mut revert::T
             && since.elapsed() >= STUCK_LIMIT
         {
             return Err(Error::Noted(
-                Note::new("step-stuck").with("seconds", STUCK_LIMIT.as_secs()).with_note("why", why),
+                Note::new(code::STEP_STUCK).with("seconds", STUCK_LIMIT.as_secs()).with_note("why", why),
             ));
         }
         let note = waiting.note.as_ref().map(ToString::to_string).unwrap_or_default();
         progress.say(format!("{}/{}: {note}", waiting.component, waiting.name));
         if progress.cancelled.load(Ordering::SeqCst) || progress.connection.ended.load(Ordering::SeqCst) {
-            return Err(Error::Noted(Note::new("step-cancelled")));
+            return Err(Error::Noted(Note::new(code::STEP_CANCELLED)));
         }
         thread::sleep(PAUSE);
     }

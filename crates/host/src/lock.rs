@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use wire::lock::LOCK_TTL_MS;
-use wire::{LockGrant, LockHolder, LockRequest, Note};
+use wire::{LockGrant, LockHolder, LockRequest, Note, code};
 
 use crate::error::Error;
 use crate::journal::now_ms;
@@ -99,7 +99,7 @@ pub fn admit(store: &Store, token: u64) -> Result<(), Error> {
     let mut kept: Kept = store.read(NAME)?.unwrap_or_default();
     if kept.token == 0 {
         // Every run leaves its token here before it acts: this host has been taken back since.
-        return Err(Error::Noted(Note::new("lock-lost").with("token", token).with("seen", 0).with("holder", "-")));
+        return Err(Error::Noted(Note::new(code::LOCK_LOST).with("token", token).with("seen", 0).with("holder", "-")));
     }
     if token > kept.token {
         kept.token = token;
@@ -109,7 +109,7 @@ pub fn admit(store: &Store, token: u64) -> Result<(), Error> {
         return Ok(());
     }
     let holder = kept.grant.map_or_else(String::new, |g| g.holder);
-    Err(Error::Noted(Note::new("lock-lost").with("token", token).with("seen", kept.token).with("holder", holder)))
+    Err(Error::Noted(Note::new(code::LOCK_LOST).with("token", token).with("seen", kept.token).with("holder", holder)))
 }
 
 fn decide(kept: &mut Kept, request: &LockRequest, now: &Moment, clock_ms: i64) -> LockGrant {

@@ -25,7 +25,9 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::Unit(name) => Fact::Unit(systemd::unit(name)),
         FactQuery::File(path) => Fact::File(fs::read_to_string(path).ok()),
         FactQuery::Exists(path) => Fact::Exists(fs::exists(path).unwrap_or(false)),
-        FactQuery::Directory(path) => Fact::Directory { exists: path.is_dir(), own_disk: own_disk(path) },
+        FactQuery::Directory(path) => {
+            Fact::Directory(wire::DirectoryFacts { exists: path.is_dir(), own_disk: own_disk(path) })
+        }
         FactQuery::Packages(names) => Fact::Packages(
             resources::package::versions(names).into_iter().chain(crate::image::versions(names)).collect(),
         ),

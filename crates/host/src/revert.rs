@@ -11,7 +11,7 @@ use std::sync::{Mutex, PoisonError};
 
 use components::validators;
 use serde::{Deserialize, Serialize};
-use wire::{Act, Note, Resource, UnitEffect};
+use wire::{Act, Note, Resource, UnitEffect, code};
 
 use crate::error::Error;
 use crate::resources::{self, unit};
@@ -22,7 +22,7 @@ const DIRECTORY: &str = "/run/quorate-previous";
 /// A unit that systemd has started this often within one step is in a crash loop.
 const CRASH_LOOP_STARTS: usize = 4;
 /// Failures that new files can cause. After a timeout the unit may still be copying data, so it is left alone.
-const REVERTED_FAILURES: [&str; 4] = ["unit-failed", "step-stuck", "config-rejected", "reload-ignored"];
+const REVERTED_FAILURES: [&str; 4] = [code::UNIT_FAILED, code::STEP_STUCK, code::CONFIG_REJECTED, code::RELOAD_IGNORED];
 
 /// Files that this run removed as leftovers. A restored configuration may refer to them.
 static REMOVED: Mutex<Vec<SavedFile>> = Mutex::new(Vec::new());

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use wire::{Act, Note, Resource, UnitEffect};
+use wire::{Act, Note, Resource, UnitEffect, code};
 
 use crate::error::Error;
 use crate::resources::unit;
@@ -78,7 +78,7 @@ fn stands_in(name: &str) -> bool {
 
 /// Whoever has the lock now decides what runs.
 fn is_lock_lost(error: &Error) -> bool {
-    error.note().code == "lock-lost"
+    error.note().code == code::LOCK_LOST
 }
 
 /// With the last words of the unit that has failed.
@@ -113,7 +113,9 @@ impl<'a> Former<'a> {
         let why = explained(&error);
         let mut current = self.running.iter().filter(|name| !self.outdated.contains(name));
         match self.put_files_back().and_then(|()| current.try_for_each(|name| store.settle(name))) {
-            Ok(()) if why.code != "step-cancelled" => Error::Noted(Note::new("rollback-beside").with_note("why", &why)),
+            Ok(()) if why.code != code::STEP_CANCELLED => {
+                Error::Noted(Note::new("rollback-beside").with_note("why", &why))
+            }
             _ => error,
         }
     }

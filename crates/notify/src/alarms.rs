@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use components::Published;
 use model::{Cluster, HostName, Owner};
 use survival::alerts::{Alert, Level, ReadingAlert, alerts, reading_alerts};
-use wire::Note;
+use wire::{Note, code};
 
 use crate::Error;
 use crate::promql::{self, Expr, INSTANCE, Metrics};
@@ -199,7 +199,7 @@ impl Round<'_> {
             }
             let holds = gravest.values().filter(|(alert, _)| alert.hosts.contains(host)).map(|(alert, _)| alert.hold_s);
             let hold_s = Some(holds.min().unwrap_or_default().max(REBOOT_S));
-            let note = Note::new("event-silent");
+            let note = Note::new(code::EVENT_SILENT);
             let listed = Some(("hosts", host.to_string()));
             self.raise(
                 format!("QuorateHostUnreachable:{host}"),
@@ -311,7 +311,7 @@ pub fn lines(alarms: &Alarms) -> Vec<Note> {
     for alarm in alarms.values() {
         let Some(note) = &alarm.note else { continue };
         groups
-            .entry((note.code != "event-silent", std::cmp::Reverse(alarm.severity), note))
+            .entry((note.code != code::EVENT_SILENT, std::cmp::Reverse(alarm.severity), note))
             .or_default()
             .extend(&alarm.listed);
     }

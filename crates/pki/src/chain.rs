@@ -1,7 +1,7 @@
 //! Problems of a server's certificate chain that the server ignores and clients reject.
 
 use time::OffsetDateTime;
-use wire::Note;
+use wire::{Note, code};
 use x509_parser::error::X509Error;
 use x509_parser::prelude::X509Certificate;
 use x509_parser::public_key::PublicKey;
@@ -43,12 +43,12 @@ pub fn client_problems(pem: &str, now: OffsetDateTime) -> Vec<Note> {
         if let Some((_, hash)) = WEAK_SIGNATURES.iter().find(|(oid, _)| *oid == algorithm)
             && !is_self_issued(certificate)
         {
-            report(Note::new("tls-weak-signature").with("hash", hash));
+            report(Note::new(code::TLS_WEAK_SIGNATURE).with("hash", hash));
         }
         if let Ok(PublicKey::RSA(key)) = certificate.public_key().parsed() {
             let bits = key.modulus.iter().skip_while(|byte| **byte == 0).count() * 8;
             if bits < MIN_RSA_BITS {
-                report(Note::new("tls-weak-key").with("bits", bits));
+                report(Note::new(code::TLS_WEAK_KEY).with("bits", bits));
             }
         }
     }

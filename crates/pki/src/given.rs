@@ -7,7 +7,7 @@ use rustls::server::ParsedCertificate;
 use rustls::sign::CertifiedKey;
 use secret::Secret;
 use time::OffsetDateTime;
-use wire::Note;
+use wire::{Note, code};
 
 use crate::read;
 
@@ -23,7 +23,7 @@ pub fn given(certificates: &str, key: &Secret, now: OffsetDateTime) -> Result<(S
     let (chain, key) = (certificates.concat(), Secret::new(blocks(key.expose(), "PRIVATE KEY").concat()));
     let (from, until) = validity(&chain).ok_or_else(|| Note::new("tls-no-certificate"))?;
     if now < from || until < now {
-        return Err(Note::new("tls-not-valid").with("from", from.date()).with("until", until.date()));
+        return Err(Note::new(code::TLS_NOT_VALID).with("from", from.date()).with("until", until.date()));
     }
     let private = PrivateKeyDer::from_pem_slice(key.expose().as_bytes()).map_err(|_| Note::new("tls-no-key"))?;
     let public = CertificateDer::pem_slice_iter(chain.as_bytes()).flatten().collect();

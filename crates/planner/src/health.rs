@@ -7,7 +7,7 @@ use components::{Capability, Component, Losses, REDUCED_GROUP, Rule, Scope};
 use model::{Cluster, HostName};
 use serde::Serialize;
 use wire::backup::{RESTORE_CUT_OFF, RESTORE_FAILED, RESTORE_REPLACED, RESTORE_UNDER_WAY};
-use wire::{AWAITED, BEHIND, COPY, HOLDS_UP, NOT_JOINED, Note, ProbeReport};
+use wire::{AWAITED, BEHIND, COPY, HOLDS_UP, NOT_JOINED, Note, ProbeReport, code};
 
 use crate::reached::{Finding, findings};
 
@@ -208,7 +208,7 @@ impl Health {
         if platform.iter().any(|check| !check.notes.is_empty()) {
             self.state = self.state.max(State::Degraded);
             // Its installer has begun, and more is judged than this says.
-            self.remarks.retain(|note| note.code != "platform-awaited");
+            self.remarks.retain(|note| note.code != code::PLATFORM_AWAITED);
         }
         for (capability, why) in platform.iter().filter_map(|check| check.outage.clone()) {
             self.state = State::Lost;

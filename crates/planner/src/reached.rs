@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use components::{FENCE, MOUNT, Published, behind, gateways_of, listener, published, routes_cut_off};
 use model::{Capability, Endpoint, EndpointKind, HostName, Owner, Service};
-use wire::{HOSTS_ONLY, Note, ProbeReport};
+use wire::{HOSTS_ONLY, Note, ProbeReport, code};
 
 use crate::health::ClusterReports;
 
@@ -44,7 +44,7 @@ pub(crate) fn findings(
     let found = found.chain(foundation.contains(&Capability::Storage).then(|| of_mounts(seen)).flatten());
     let found = found.chain(foundation.contains(&Capability::Artifacts).then(|| of_sources(seen)).flatten());
     let remarks = seen.cluster.left_to_platform().filter(|e| awaited(e) && !seen.reports.is_empty());
-    found.chain(remarks.map(|e| Finding::Remark(Note::new("platform-awaited").with("endpoint", &e.name)))).collect()
+    found.chain(remarks.map(|e| Finding::Remark(Note::new(code::PLATFORM_AWAITED).with("endpoint", &e.name)))).collect()
 }
 
 /// The shared storage is lost where no host can write it, whatever its bricks say.
@@ -57,7 +57,7 @@ fn of_mounts(seen: ClusterReports<'_>) -> Option<Finding> {
 /// The bootstrap pair is lost where its name leads no host to it. Who waits for a dead resolver may still get there.
 fn of_sources(seen: ClusterReports<'_>) -> Option<Finding> {
     let mut tried = seen.reports.values().flatten().filter(|r| r.component == components::registry::SOURCES).peekable();
-    let fails = |r: &ProbeReport| !r.ok && r.note.as_ref().is_some_and(|note| note.code != "probe-hangs");
+    let fails = |r: &ProbeReport| !r.ok && r.note.as_ref().is_some_and(|note| note.code != code::PROBE_HANGS);
     (tried.peek().is_some() && tried.all(fails)).then(|| Finding::Lost(Note::new("bootstrap-nowhere")))
 }
 

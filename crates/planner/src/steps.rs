@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use components::{ClusterFacts, Membership, Start};
 use model::{Cluster, HostName};
-use wire::{Comparison, Difference, Facts, Note, Resource, UnitEffect};
+use wire::{Comparison, Difference, Facts, Note, Resource, UnitEffect, code};
 
 use crate::desired::{Part, Supply, parts};
 use crate::plan::{ChangeKind, Plan, PlannedChange, Stage, Step};
@@ -67,7 +67,7 @@ pub fn plan(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     let newest = seen.facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.version());
     if let Some(state) = newest.filter(|state| !state.leaving.is_empty()) {
         let stays = state.leaving.iter().any(|name| cluster.host(&name.as_str().into()).is_some());
-        let note = if stays { Note::new("plan-removal-undone") } else { Note::new("removal-not-ended") };
+        let note = if stays { Note::new("plan-removal-undone") } else { Note::new(code::REMOVAL_NOT_ENDED) };
         remarks.push(note.with("hosts", state.leaving.join(",")));
     }
     Plan {

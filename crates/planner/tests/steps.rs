@@ -285,7 +285,7 @@ fn connections_that_end_with_a_balancer_and_a_missing_place_for_backups_are_anno
     let cluster = model::parse(&text).unwrap();
     let found = |exists| {
         let directory = FactQuery::Directory("/mnt/backup".into());
-        let answer = Fact::Directory { exists, own_disk: true };
+        let answer = Fact::Directory(wire::DirectoryFacts { exists, own_disk: true });
         World::of(cluster.clone(), true).looking("node2", &directory, answer).plan().remarks
     };
     let note = wire::Note::new("plan-backup-missing").with("host", "node2").with("path", "/mnt/backup");

@@ -3,7 +3,7 @@
 use anstyle::{AnsiColor, Style};
 use model::HostName;
 use planner::preflight::Finding;
-use wire::Note;
+use wire::{Note, code};
 
 use crate::exit;
 use crate::render::file::Refused;
@@ -46,7 +46,7 @@ impl Failure {
     /// stays as it is.
     pub fn cut_off(self, code: &str, what: &str) -> Self {
         match &self.message {
-            Message::Note(note) if ["host-lost", "host-silent"].contains(&note.code.as_str()) => {
+            Message::Note(note) if note.is_disconnect() => {
                 let host = note.args.get("host").cloned().unwrap_or_default();
                 Self::note(self.code, Note::new(code).with("host", host).with("what", what))
             }
@@ -111,7 +111,7 @@ impl From<runner::Error> for Failure {
                     note = note.with("since", crate::render::clock(since));
                 }
                 // A file that the cluster has moved past is wrong input.
-                let usage = ["file-stale", "plan-outdated", "host-of-other-cluster", "secret-unknown"]
+                let usage = [code::FILE_STALE, code::PLAN_OUTDATED, code::HOST_OF_OTHER_CLUSTER, code::SECRET_UNKNOWN]
                     .contains(&note.code.as_str());
                 if usage { Self::note(exit::USAGE, note) } else { note.into() }
             }
@@ -165,7 +165,7 @@ impl Failure {
     /// Shows what the cluster's latest file has that the operator's lacks, where that is what is wrong.
     pub fn of_run(error: runner::Error, text: &str, texts: &Texts) -> Self {
         if let runner::Error::Noted(note) = &error
-            && note.code == "file-stale"
+            && note.code == code::FILE_STALE
             && let Some(latest) = note.args.get("diff")
         {
             crate::render::file_difference(text, latest, texts);
@@ -179,12 +179,12 @@ impl From<Note> for Failure {
         // A secret that is not where the file says, an address that is none: the file or its surroundings are wrong.
         let usage = matches!(
             note.code.as_str(),
-            "bastion-address"
-                | "secret-env-missing"
-                | "secret-env-empty"
-                | "secret-file-unreadable"
-                | "secret-file-empty"
-                | "secret-file-encoding"
+            code::BASTION_ADDRESS
+                | code::SECRET_ENV_MISSING
+                | code::SECRET_ENV_EMPTY
+                | code::SECRET_FILE_UNREADABLE
+                | code::SECRET_FILE_EMPTY
+                | code::SECRET_FILE_ENCODING
         );
         Self::note(if usage { exit::USAGE } else { exit::FAILED }, note)
     }

@@ -6,7 +6,7 @@ use model::{Cluster, SecretSource};
 use runner::targets::Operator;
 use secret::Secret;
 use ssh::{Keys, Target};
-use wire::Note;
+use wire::{Note, code};
 
 use crate::failure::Failure;
 use crate::text::Texts;
@@ -52,14 +52,14 @@ impl Operator for AtTerminal<'_> {
 pub fn read_secret(source: &SecretSource, home: &Path) -> Result<Secret, Note> {
     match source {
         SecretSource::Env(name) => match std::env::var(name) {
-            Ok(text) if text.is_empty() => Err(Note::new("secret-env-empty").with("name", name)),
+            Ok(text) if text.is_empty() => Err(Note::new(code::SECRET_ENV_EMPTY).with("name", name)),
             Ok(text) => Ok(Secret::new(text)),
-            Err(_) => Err(Note::new("secret-env-missing").with("name", name)),
+            Err(_) => Err(Note::new(code::SECRET_ENV_MISSING).with("name", name)),
         },
         SecretSource::File(path) => {
             let path = runner::targets::expand(path, home);
             let bytes = std::fs::read(&path)
-                .map_err(|e| Note::new("secret-file-unreadable").with("path", path.display()).with("error", e))?;
+                .map_err(|e| Note::new(code::SECRET_FILE_UNREADABLE).with("path", path.display()).with("error", e))?;
             first_line(&bytes).map_err(|note| note.with("path", path.display()))
         }
         SecretSource::Prompt(question) => rpassword::prompt_password(format!("{question}: "))
@@ -70,11 +70,11 @@ pub fn read_secret(source: &SecretSource, home: &Path) -> Result<Secret, Note> {
 
 /// The secret of a file, without what editors add around it.
 fn first_line(bytes: &[u8]) -> Result<Secret, Note> {
-    let text = textfile::decode(bytes).map(Secret::new).map_err(|_| Note::new("secret-file-encoding"))?;
+    let text = textfile::decode(bytes).map(Secret::new).map_err(|_| Note::new(code::SECRET_FILE_ENCODING))?;
     let line = text.expose().split(['\r', '\n']).next().unwrap_or_default();
     if line.trim().is_empty() {
         let what = if text.expose().trim().is_empty() { "file" } else { "line" };
-        return Err(Note::new("secret-file-empty").with("what", what));
+        return Err(Note::new(code::SECRET_FILE_EMPTY).with("what", what));
     }
     Ok(Secret::new(line.to_owned()))
 }

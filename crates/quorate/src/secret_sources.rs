@@ -11,7 +11,7 @@ use model::{BackupTo, Bootstrap, Channel, Cluster, DatabaseMode, SecretSource};
 use runner::Fleet;
 use runner::secrets::{S3_ACCESS_KEY, S3_SECRET_KEY, deployed};
 use secret::Secret;
-use wire::{ClusterState, Note};
+use wire::{ClusterState, Note, code};
 
 use crate::context::home;
 use crate::failure::{Failure, Message};
@@ -128,12 +128,12 @@ impl Reference<'_> {
         let note = match (&self.source, error) {
             (Source::Secret(SecretSource::Env(name)), _) => kept("env", name),
             (Source::Secret(SecretSource::Prompt(question)), _) => kept("prompt", question),
-            (_, Some(note)) if ["secret-file-unreadable", "tls-unreadable"].contains(&note.code.as_str()) => {
+            (_, Some(note)) if [code::SECRET_FILE_UNREADABLE, code::TLS_UNREADABLE].contains(&note.code.as_str()) => {
                 kept("file", note.args.get("path")?)
             }
             // A certificate that has expired since it was deployed must not block the repair of something else.
             (Source::Tls { certificate, .. }, Some(note)) => {
-                let why = note.inner("why").filter(|why| why.code == "tls-not-valid")?;
+                let why = note.inner("why").filter(|why| why.code == code::TLS_NOT_VALID)?;
                 let (local, chain) = (read_pem(certificate).ok()?, deployed.get(self.names.first()?)?);
                 let unchanged = chain.expose().lines().all(|line| local.contains(line));
                 unchanged.then(|| Note::new("secret-kept-expired").with_note("why", &why))?
@@ -148,8 +148,8 @@ impl Reference<'_> {
 fn is_invalid(failure: &Failure) -> bool {
     let Message::Note(note) = &failure.message else { return false };
     match note.code.as_str() {
-        "secret-file-empty" | "secret-file-encoding" => true,
-        "tls-refused" => note.inner("why").is_some_and(|why| why.code != "tls-not-valid"),
+        code::SECRET_FILE_EMPTY | code::SECRET_FILE_ENCODING => true,
+        code::TLS_REFUSED => note.inner("why").is_some_and(|why| why.code != code::TLS_NOT_VALID),
         _ => false,
     }
 }
@@ -161,7 +161,7 @@ fn read_pem(path: &Path) -> Result<String, Failure> {
 fn read_tls(certificate: &Path, key: &Path) -> Result<Vec<Secret>, Failure> {
     let given = pki::given(&read_pem(certificate)?, &Secret::new(read_pem(key)?), time::OffsetDateTime::now_utc());
     let (chain, key) = given.map_err(|why| {
-        let note = Note::new("tls-refused").with("certificate", certificate.display()).with("key", key.display());
+        let note = Note::new(code::TLS_REFUSED).with("certificate", certificate.display()).with("key", key.display());
         Failure::note(exit::USAGE, note.with_note("why", &why))
     })?;
     Ok(vec![Secret::new(chain), key])

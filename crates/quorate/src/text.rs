@@ -376,7 +376,7 @@ mod tests {
         }
     }
 
-    /// Every code that the source names with `Note::new("…")` has a text in both languages.
+    /// Every code that the source names with `Note::new("…")` or in `wire::code` has a text in both languages.
     #[test]
     fn every_note_has_a_text() {
         let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
@@ -389,7 +389,11 @@ mod tests {
                 } else if path.extension().is_some_and(|e| e == "rs") {
                     let text = std::fs::read_to_string(&path).unwrap();
                     let text = text.split("#[cfg(test)]").next().unwrap();
-                    for code in text.split("Note::new(\"").skip(1).filter_map(|r| r.split('"').next()) {
+                    let before = if path.ends_with("wire/src/code.rs") { " = \"" } else { "Note::new(\"" };
+                    for code in text.split(before).skip(1).filter_map(|r| r.split('"').next()) {
+                        if code.starts_with('-') || code.ends_with('-') {
+                            continue; // a prefix or a suffix
+                        }
                         for language in [Language::English, Language::Chinese] {
                             let start = format!("note-{code} =");
                             if !language.sources().iter().any(|text| text.lines().any(|l| l.starts_with(&start))) {

@@ -121,8 +121,10 @@ pub async fn keeps_out(cluster: &Cluster, fleet: &mut Fleet, hosts: &[HostName])
 /// What is wrong with new hosts themselves, and not with the groups that are to take them in.
 fn about(hosts: &[HostName], view: ClusterFacts<'_>, clocks: &observe::FleetFacts, of: &Selection) -> Vec<Finding> {
     let mut findings = unready(view.cluster, view.facts, clocks);
-    findings
-        .retain(|f| f.host.as_ref().is_some_and(|host| hosts.contains(host)) && f.note.code.starts_with("preflight-"));
+    findings.retain(|f| {
+        f.host.as_ref().is_some_and(|host| hosts.contains(host))
+            && f.note.code.starts_with(wire::code::PREFLIGHT_PREFIX)
+    });
     if findings.is_empty() { preflight::refused_on(view, hosts, of) } else { findings }
 }
 

@@ -16,7 +16,7 @@ use serde::Serialize;
 use time::OffsetDateTime;
 use tokio::sync::{mpsc, watch};
 use wire::state::ClusterSecrets;
-use wire::{ClusterState, Facts, LockRequest, Note};
+use wire::{ClusterState, Facts, LockRequest, Note, code};
 
 use crate::admit::{ask_ahead, possible, reachable, ready, rollout_warnings};
 use crate::commit::{Intended, commit, intended};
@@ -122,7 +122,7 @@ pub struct Planned {
 pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Planned, Error> {
     let mut fleet_facts = observe::facts(&options.cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
     let Intended { state, notes, .. } = intended(options, &fleet_facts.facts).map_err(|error| match error {
-        Error::Noted(note) if note.code == "state-missing" => fleet.explain(note).into(),
+        Error::Noted(note) if note.code == code::STATE_MISSING => fleet.explain(note).into(),
         other => other,
     })?;
     let notes = [notes, possible(options, fleet, &mut fleet_facts).await?].concat();
@@ -344,7 +344,7 @@ async fn locked(
     if let Some(saved) = &options.saved
         && saved.steps != plan.steps
     {
-        return Err(Note::new("plan-outdated").into());
+        return Err(Note::new(code::PLAN_OUTDATED).into());
     }
     journal.keep("plan.json", &plan)?;
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 use ::backup::{Maker, choose};
 use model::{Cluster, HostName};
 use wire::backup::{BackupReply, BackupRequest};
-use wire::{Note, Reply, Request};
+use wire::{Note, Reply, Request, code};
 
 use crate::Error;
 use crate::fleet::Fleet;
@@ -86,7 +86,7 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
                 }
             }
             // Not deployed there yet, or with a damaged file: worth more than silence.
-            Err(note) if note.code != "host-lost" && note.code != "host-silent" => return Err(note.into()),
+            Err(note) if !note.is_disconnect() => return Err(note.into()),
             _ => {}
         }
     }
@@ -100,7 +100,9 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
     match (chosen.and_then(|c| fleet.links.get(&HostName(c))), served) {
         (Some(link), _) => Ok(link.clone()),
         // A copy takes no writes, and the host that does cannot read the backups.
-        (None, Some(host)) if work == For::Writing => Err(Note::new("backup-load-elsewhere").with("host", host).into()),
+        (None, Some(host)) if work == For::Writing => {
+            Err(Note::new(code::BACKUP_LOAD_ELSEWHERE).with("host", host).into())
+        }
         _ => Err(absent(fleet)),
     }
 }

@@ -14,7 +14,7 @@ use tokio::sync::{Mutex, mpsc, watch};
 use tokio::task::JoinSet;
 use wire::message::Hold;
 use wire::state::ClusterSecrets;
-use wire::{Act, JournalEntry, Note, Outcome, ProbeReport, Reply, Request};
+use wire::{Act, JournalEntry, Note, Outcome, ProbeReport, Reply, Request, code};
 
 use crate::fleet::ask;
 use crate::journal::Journal;
@@ -198,10 +198,10 @@ async fn after_needs(
         return StepOutcome::Blocked(note);
     }
     if *run.stop.borrow() {
-        return StepOutcome::Blocked(Note::new("run-stopped"));
+        return StepOutcome::Blocked(Note::new(code::RUN_STOPPED));
     }
     if run.keeper.is_lost() {
-        return StepOutcome::Blocked(Note::new("run-lock-lost"));
+        return StepOutcome::Blocked(Note::new(code::RUN_LOCK_LOST));
     }
     carry_out(run, step, identities).await
 }
@@ -214,7 +214,7 @@ async fn wait_for_guard(run: &Run, step: &Step) -> Result<(), Note> {
     let asked = hosts_to_probe(&run.cluster, &disturbed, &step.host);
     loop {
         if *run.stop.borrow() {
-            return Err(Note::new("run-stopped"));
+            return Err(Note::new(code::RUN_STOPPED));
         }
         let (reports, absent) = probe(run, &asked).await;
         let seen = ClusterReports { cluster: &run.cluster, reports: &reports, absent: &absent, moving: None };

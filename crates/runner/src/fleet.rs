@@ -7,7 +7,7 @@ use std::time::Duration;
 use model::HostName;
 use ssh::{Connector, HELPER_DIR, HostKey, Limits, Program, Target, Trust};
 use tokio::task::JoinSet;
-use wire::{Note, Reply, Request};
+use wire::{Note, Reply, Request, code};
 
 use crate::Error;
 use crate::link::Link;
@@ -59,13 +59,13 @@ pub async fn connect(targets: Vec<Target>, trust: Arc<Trust>, limits: Limits, pr
                 fleet.links.insert(host, link);
             }
             Err(error) if error.is_absent() => {
-                let note = Note::new("host-unreachable").with("host", &host).with_note("error", &error.note());
+                let note = Note::new(code::HOST_UNREACHABLE).with("host", &host).with_note("error", &error.note());
                 fleet.absent.insert(host, note);
             }
             Err(error) => match error.unknown_host_key() {
                 Some(key) => unknown.push(key.clone()),
                 None => {
-                    let note = Note::new("host-refuses").with("host", &host).with_note("error", &error.note());
+                    let note = Note::new(code::HOST_REFUSES).with("host", &host).with_note("error", &error.note());
                     fleet.absent.insert(host, note);
                     refused.push(error);
                 }
@@ -100,7 +100,7 @@ impl Fleet {
     pub fn miss(&mut self, answers: &BTreeMap<HostName, Result<Reply, Note>>) {
         for (host, answer) in answers {
             if let Err(note) = answer
-                && (note.code == "host-lost" || note.code == "host-silent")
+                && note.is_disconnect()
             {
                 self.links.remove(host);
                 self.absent.insert(host.clone(), note.clone());

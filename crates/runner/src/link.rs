@@ -8,7 +8,7 @@ use std::time::Duration;
 use model::{Cluster, HostName};
 use ssh::{HelperPipe, HelperSender, Session};
 use tokio::sync::oneshot;
-use wire::{Act, Envelope, Note, Reply, Request, Resource, frame};
+use wire::{Act, Envelope, Note, Reply, Request, Resource, code, frame};
 
 use crate::{Error, changes};
 
@@ -94,7 +94,7 @@ impl Link {
             changes::record();
         }
         let id = self.inner.next.fetch_add(1, Ordering::Relaxed);
-        let lost = |why: &Note| Note::new("host-lost").with("host", &self.host).with_note("error", why);
+        let lost = |why: &Note| Note::new(code::HOST_LOST).with("host", &self.host).with_note("error", why);
         let (head, tail) = frame::encode_request(Envelope { id, body: request }).map_err(|e| lost(&said(e)))?;
         let (sender, receiver) = oneshot::channel();
         {
@@ -117,7 +117,7 @@ impl Link {
             Ok(outcome) => outcome,
             Err(_) => {
                 self.inner.waiting.lock().unwrap_or_else(PoisonError::into_inner).replies.remove(&id);
-                Err(Note::new("host-silent").with("host", &self.host).with("seconds", limit.as_secs_f32()))
+                Err(Note::new(code::HOST_SILENT).with("host", &self.host).with("seconds", limit.as_secs_f32()))
             }
         }
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use model::HostName;
 use wire::lock::LOCK_TTL_MS;
-use wire::{Facts, LockGrant, LockRequest, Note, Reply, Request};
+use wire::{Facts, LockGrant, LockRequest, Note, Reply, Request, code};
 
 use crate::fleet::ask;
 use crate::link::Link;
@@ -26,7 +26,7 @@ pub fn granted(keepers: &[HostName], grants: &BTreeMap<HostName, LockGrant>) -> 
     // A host may still know a run that died with a step under way there: of several, the latest has the lock.
     let refusal = refusals.max_by_key(|(_, holder)| holder.token);
     Err(match refusal {
-        Some((host, holder)) => Note::new("lock-held")
+        Some((host, holder)) => Note::new(code::LOCK_HELD)
             .with("holder", &holder.holder)
             .with("since_ms", holder.since_ms)
             .with("left", (holder.left_ms + 999) / 1000)
@@ -43,7 +43,7 @@ pub fn granted(keepers: &[HostName], grants: &BTreeMap<HostName, LockGrant>) -> 
 
 /// Adds the root cause to an error of [`granted`].
 pub fn explain(fleet: &crate::Fleet, refusal: Note) -> Note {
-    if refusal.code == "lock-held" { refusal } else { fleet.explain(refusal) }
+    if refusal.code == code::LOCK_HELD { refusal } else { fleet.explain(refusal) }
 }
 
 /// Fails if too few hosts are connected to grant the lock.

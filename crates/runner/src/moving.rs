@@ -8,7 +8,7 @@ use model::Cluster;
 use planner::moving::{between, first, last, not_left};
 use planner::select::select;
 use planner::{Plan, check};
-use wire::{ClusterState, Note, Probe, Progress, Reply, Request};
+use wire::{ClusterState, Note, Probe, Progress, Reply, Request, code};
 
 use crate::execute::{Run, StepOutcome, execute};
 use crate::fleet::ask;
@@ -96,7 +96,7 @@ async fn silent(run: &Run, between: &Cluster) -> Option<Note> {
         let still = open.first()?;
         if Instant::now() >= deadline || *run.stop.borrow() {
             let seen = reports.into_iter().find(|r| r.name == still.name).and_then(|r| r.note);
-            return Some(seen.unwrap_or_else(|| Note::new("run-stopped")));
+            return Some(seen.unwrap_or_else(|| Note::new(code::RUN_STOPPED)));
         }
         tokio::time::sleep(PAUSE).await;
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use model::{Cluster, HostName};
 use planner::select::{Selection, select};
 use planner::{Plan, Step};
-use wire::{ClusterState, Note};
+use wire::{ClusterState, Note, code};
 
 use crate::Error;
 use crate::apply::{ApplyOptions, FACTS_LIMIT, checked, tell};
@@ -53,7 +53,7 @@ impl Passes<'_> {
             let half = self.plan.steps.iter().any(|s| s.is_half() && done.get(&s.id).is_some_and(is_done));
             self.outcomes.extend(done);
             let passes_on = self.failed(&Note::is_elsewhere);
-            let waited = self.failed(&|note| note.code == "step-timeout") || passes_on;
+            let waited = self.failed(&|note| note.code == code::STEP_TIMEOUT) || passes_on;
             let open = open && !self.failed(&Note::is_rollback);
             let last = pass >= PASSES + usize::from(half);
             if last || !(progress || waited) || !open || *self.options.stop.borrow() {

@@ -12,7 +12,7 @@ use model::{Cluster, DatabaseMode};
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::state::{Authority, ClusterSecrets, Outside};
-use wire::{ClusterState, Note};
+use wire::{ClusterState, Note, code};
 
 use crate::{Error, outside};
 
@@ -47,7 +47,7 @@ pub fn owed(state: &ClusterState) -> Option<Note> {
         false => "other",
     };
     let note = match Phase::of(&state.secrets) {
-        Phase::Settled => Note::new("authority-owed").with("hosts", state.lost.join(", ")),
+        Phase::Settled => Note::new(code::AUTHORITY_OWED).with("hosts", state.lost.join(", ")),
         Phase::Announced | Phase::Replaced => Note::new("authority-under-way"),
     };
     Some(note.with("outside", outside))
@@ -75,7 +75,7 @@ pub fn renew(
         Renew::Passwords(accounts) => {
             if let Some(unknown) = accounts.iter().find(|account| !secrets.passwords.contains_key(*account)) {
                 let known = secrets.passwords.keys().cloned().collect::<Vec<_>>().join(", ");
-                return Err(Note::new("secret-unknown").with("name", unknown).with("known", known).into());
+                return Err(Note::new(code::SECRET_UNKNOWN).with("name", unknown).with("known", known).into());
             }
             if let Some(why) =
                 accounts.iter().find_map(|name| authorities::all().find_map(|own| (own.no_password)(name)))

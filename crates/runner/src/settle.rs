@@ -7,7 +7,7 @@ use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use model::{Cluster, HostName};
 use planner::health::{Health, leads};
-use wire::{Note, Reply, Request};
+use wire::{Note, Reply, Request, code};
 
 use crate::apply::{ApplyOptions, tell};
 use crate::fleet::{Fleet, ask};
@@ -25,7 +25,7 @@ const EAGER: Duration = Duration::from_secs(5);
 /// So long a host may be too busy with what the run has started.
 const BUSY: Duration = Duration::from_secs(15);
 /// Notes of probes that got no answer in time, which a busy host can cause.
-const TIMEOUTS: [&str; 2] = ["probe-hangs", "unit-unknown"];
+const TIMEOUTS: [&str; 2] = [code::PROBE_HANGS, code::UNIT_UNKNOWN];
 /// How long this machine may take to learn that a virtual IP has moved. It may also have no route to it at all.
 const ARP_GRACE: Duration = Duration::from_secs(3);
 
@@ -113,7 +113,7 @@ pub async fn settle(
         // A probe that the run itself has kept from answering says nothing, also of what is not waited for.
         let late = seen.components.iter().flat_map(|c| &c.notes).any(|(_, note)| TIMEOUTS.contains(&&*note.code));
         let works = works && !(late && begun.elapsed() < BUSY);
-        let unreachable = !unchanged && seen.remarks.iter().any(|note| note.code == "endpoint-not-from-here");
+        let unreachable = !unchanged && seen.remarks.iter().any(|note| note.code == code::ENDPOINT_NOT_FROM_HERE);
         let works = works && !(unreachable && begun.elapsed() < ARP_GRACE);
         // A new replica follows for a moment before it turns out to need a copy: no step waits for that.
         let heals =

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use model::{Cluster, HostName};
 use serde::{Deserialize, Serialize};
-use wire::{ClusterState, Facts, Note};
+use wire::{ClusterState, Facts, Note, code};
 
 /// What the operator's machine remembers of a cluster.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -40,12 +40,12 @@ pub fn relate(
     if let Some((host, other)) =
         facts.iter().find_map(|(h, f)| f.cluster.as_ref().filter(|c| **c != cluster.name).map(|c| (h, c)))
     {
-        return Err(Note::new("host-of-other-cluster").with("host", host).with("cluster", other));
+        return Err(Note::new(code::HOST_OF_OTHER_CLUSTER).with("host", host).with("cluster", other));
     }
     let Some(state) = latest(facts) else {
         return match facts.iter().find(|(_, f)| f.cluster.is_some()) {
             // A control host that was not reached may hold it; without it the cluster's certificates are lost too.
-            Some((host, _)) => Err(Note::new("state-missing").with("host", host)),
+            Some((host, _)) => Err(Note::new(code::STATE_MISSING).with("host", host)),
             None => Ok(Relation::New),
         };
     };
@@ -56,7 +56,7 @@ pub fn relate(
     if known == Some(state.generation) || is_equivalent(text, &state.file) {
         return Ok(Relation::Next(state));
     }
-    let note = Note::new("file-stale")
+    let note = Note::new(code::FILE_STALE)
         .with("generation", state.generation)
         .with("known", known.map_or_else(|| "-".to_owned(), |k| k.to_string()))
         .with("base", if known.is_some() { "known" } else { "unknown" })

@@ -12,7 +12,7 @@ use planner::owed::{UNDER_WAY, owed};
 use wire::engines::{Condition, Image};
 use wire::maintenance::{Maintained, Maintenance};
 use wire::state::ClusterSecrets;
-use wire::{ClusterState, Note, Probe, ProbeReport, Progress, Reply, Request};
+use wire::{ClusterState, Note, Probe, ProbeReport, Progress, Reply, Request, code};
 
 use crate::apply::FACTS_LIMIT;
 use crate::fleet::Fleet;
@@ -71,7 +71,7 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
     let leaving = state
         .as_ref()
         .filter(|state| !state.leaving.is_empty())
-        .map(|state| Note::new("removal-not-ended").with("hosts", state.leaving.join(",")));
+        .map(|state| Note::new(code::REMOVAL_NOT_ENDED).with("hosts", state.leaving.join(",")));
     let owed = match state {
         Some(state) => {
             let mut lacks = owed(state.generation, &keepers(cluster), &progress);
@@ -82,8 +82,8 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
             lacks.retain(|note| plain || note.code == UNDER_WAY);
             lacks.extend(of_images(Condition::Unusable, Note::new("status-engines-unusable")));
             lacks.extend(of_images(Condition::Replaced, Note::new("status-engines-replaced")));
-            let left =
-                (!state.left.is_empty()).then(|| Note::new("remove-then-apply").with("hosts", state.left.join(", ")));
+            let left = (!state.left.is_empty())
+                .then(|| Note::new(code::REMOVE_THEN_APPLY).with("hosts", state.left.join(", ")));
             lacks.into_iter().chain(replacing).chain(leaving).chain(left).chain(rotating).collect()
         }
         None if fleet.absent.is_empty() => vec![Note::new(NOT_DEPLOYED)],

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use model::{Cluster, Host, SecretSource, SshAuth, USUAL_KEY};
 use secret::Secret;
 use ssh::{Auth, Keys, Sudo, Target};
-use wire::Note;
+use wire::{Note, code};
 
 use crate::Error;
 
@@ -51,7 +51,7 @@ impl Reading<'_> {
             None => None,
             Some(bastion) => {
                 let address: IpAddr = bastion.address.parse().map_err(|_| {
-                    Note::new("bastion-address").with("host", &host.name).with("address", &bastion.address)
+                    Note::new(code::BASTION_ADDRESS).with("host", &host.name).with("address", &bastion.address)
                 })?;
                 Some(Box::new(Target {
                     host: bastion.address.clone(),

@@ -8,7 +8,7 @@ use model::{Cluster, HostName};
 use planner::{Plan, Step};
 use time::OffsetDateTime;
 use wire::state::ClusterSecrets;
-use wire::{Note, Reply, Request, Resource};
+use wire::{Note, Reply, Request, Resource, code};
 
 use crate::Error;
 use crate::execute::{Run, StepOutcome};
@@ -70,10 +70,11 @@ fn explain_certificate(cluster: &Cluster, secrets: &ClusterSecrets, why: Note) -
     };
     let chain = rejected.and_then(|endpoint| secrets.passwords.get(&endpoint.tls_secrets()[0]));
     let problems = chain.map(|pem| pki::client_problems(pem.expose(), OffsetDateTime::now_utc())).unwrap_or_default();
-    let note = match problems.iter().find(|it| matches!(it.code.as_str(), "tls-weak-signature" | "tls-weak-key")) {
-        Some(weakness) => Note::new("tls-refused-weak").with_note("weakness", weakness),
-        None => Note::new("tls-refused"),
-    };
+    let note =
+        match problems.iter().find(|it| matches!(it.code.as_str(), code::TLS_WEAK_SIGNATURE | code::TLS_WEAK_KEY)) {
+            Some(weakness) => Note::new("tls-refused-weak").with_note("weakness", weakness),
+            None => Note::new(code::TLS_REFUSED),
+        };
     note.with("certificate", certificate.display()).with("key", key.display()).with_note("why", &why)
 }
 

@@ -13,7 +13,7 @@ use russh::{Preferred, cipher};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio_util::sync::CancellationToken;
-use wire::Note;
+use wire::{Note, code};
 
 use crate::agent::Waiting;
 use crate::auth::log_in;
@@ -229,7 +229,7 @@ fn timeout(target: &Target, phase: Phase, after: Duration) -> Error {
 fn network(error: &std::io::Error) -> Note {
     use std::io::ErrorKind;
     match error.kind() {
-        ErrorKind::ConnectionRefused => Note::new("ssh-connection-refused"),
+        ErrorKind::ConnectionRefused => Note::new(code::SSH_CONNECTION_REFUSED),
         ErrorKind::HostUnreachable => Note::new("ssh-no-route"),
         ErrorKind::NetworkUnreachable => Note::new("ssh-no-network"),
         _ => foreign(error),

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use wire::Note;
+use wire::{Note, code};
 
 use crate::channel::Exit;
 use crate::trust::HostKey;
@@ -193,12 +193,12 @@ impl Error {
             Self::Unreachable { address, reason, .. } => {
                 Note::new("ssh-unreachable").with("address", address).with_note("error", reason)
             }
-            Self::Timeout { address, phase, after, .. } => Note::new("ssh-timeout")
+            Self::Timeout { address, phase, after, .. } => Note::new(code::SSH_TIMEOUT)
                 .with("address", address)
                 .with("phase", phase.id())
                 .with("seconds", format!("{:.1}", after.as_secs_f64()).trim_end_matches(".0")),
             Self::Handshake { address, reason, .. } => {
-                Note::new("ssh-handshake").with("address", address).with_note("error", reason)
+                Note::new(code::SSH_HANDSHAKE).with("address", address).with_note("error", reason)
             }
             Self::UnknownHostKey(key) => of_key("ssh-host-key-unknown", key),
             Self::HostKeyChanged { offered, pinned, file } => {

@@ -222,12 +222,7 @@ pub enum Fact {
     /// `None`: there is no such file.
     File(Option<String>),
     Exists(bool),
-    /// `own_disk`: it is on the disk of the system or of the database, and lost with it.
-    Directory {
-        exists: bool,
-        #[serde(rename = "ownDisk")]
-        own_disk: bool,
-    },
+    Directory(DirectoryFacts),
     /// Name → version.
     Packages(BTreeMap<String, String>),
     Brick(crate::storage::BrickFacts),
@@ -255,6 +250,14 @@ pub enum Fact {
     ServerSettings(Option<Note>),
     /// What keeps the component that asked from coming to this host.
     Obstacle(Option<Note>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct DirectoryFacts {
+    pub exists: bool,
+    /// It is on the disk of the system or of the database, and would be lost with it.
+    pub own_disk: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -6,6 +6,7 @@
 
 pub mod backup;
 pub mod balancer;
+pub mod code;
 pub mod database;
 pub mod disk;
 pub mod engines;
@@ -20,6 +21,7 @@ pub mod maintenance;
 pub mod message;
 pub mod note;
 pub mod probe;
+pub mod query;
 pub mod reach;
 pub mod registry;
 pub mod resource;
@@ -33,7 +35,7 @@ pub mod watchdog;
 pub use backup::{BackupReply, BackupRequest};
 pub use database::external::{ExternalFacts, ExternalServer, ExternalTrouble, SchemaFacts};
 pub use disk::Disk;
-pub use facts::{Fact, FactQuery, Facts, Interface, UnitFacts};
+pub use facts::{DirectoryFacts, Fact, FactQuery, Facts, Interface, UnitFacts};
 pub use fault::{Fault, Injection};
 pub use firewall::{Opening, Refusal, Traffic};
 pub use lock::{LockGrant, LockHolder, LockRequest};
@@ -43,6 +45,7 @@ pub use probe::{
     AWAITED, BEHIND, BY_WAY_OF, COPY, COPYING, EMPTY, FOREIGN_MEMBER, HEALING, HOLDS_UP, HOSTS_ONLY, LEADS,
     NO_FAILOVER, NOT_INSTALLED, NOT_JOINED, Probe, ProbeKind, ProbeReport, READ_ONLY, RELIEVABLE, STRANGER,
 };
+pub use query::Query;
 pub use resource::{
     Change, Comparison, Difference, EtcdChange, GaleraSeed, Grant, Resource, SqlAuth, Touch, UnitEffect,
 };

@@ -7,6 +7,8 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use crate::code;
+
 /// A code and its arguments; the texts are in the program's message catalogue under `note-<code>`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Note {
@@ -23,17 +25,22 @@ impl Note {
 
     /// Whether the same may be done on another host, which the next pass finds.
     pub fn is_elsewhere(&self) -> bool {
-        self.code == "replication-not-primary-here"
+        self.code == code::REPLICATION_NOT_PRIMARY_HERE
     }
 
     /// Whether a new version was tried and taken back: another try would only disturb again.
     pub fn is_rollback(&self) -> bool {
-        self.code.starts_with("rollback-")
+        self.code.starts_with(code::ROLLBACK_PREFIX)
+    }
+
+    /// Whether the connection to a host ended or timed out before its reply.
+    pub fn is_disconnect(&self) -> bool {
+        self.code == code::HOST_LOST || self.code == code::HOST_SILENT
     }
 
     /// Whether an engine's validator has rejected a file.
     pub fn is_rejected_config(&self) -> bool {
-        self.code == "config-rejected"
+        self.code == code::CONFIG_REJECTED
     }
 
     /// The last line of Quorate's block in this file is missing.

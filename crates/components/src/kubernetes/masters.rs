@@ -8,7 +8,7 @@ use wire::kubernetes::{
     AUTHORITIES, Check, ETCD_CA, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, FORMER, FRONT_PROXY_CA, KUBELET, PAUSE, PKI,
     SIGNING, Work, minor,
 };
-use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
+use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, code};
 
 use super::{ID, act, among, balancer, configuration, joining, kubelet, pki_file, probe, running, runtime, seen, skew};
 use crate::authorities::OwnAuthorities;
@@ -137,7 +137,7 @@ impl Component for Masters {
             (Ok(Some(from)), _) => {
                 // On the way back no kubelet has changed yet.
                 let drains = if minor(&from) < Some(kubernetes.minor) { "yes" } else { "no" };
-                let note = Note::new("plan-kubernetes-version").with("from", from).with("to", kubernetes.version());
+                let note = Note::new(code::PLAN_KUBERNETES_VERSION).with("from", from).with("to", kubernetes.version());
                 membership.remarks.push(note.with("seconds", kubernetes.drain_s).with("drains", drains));
             }
             _ => {}

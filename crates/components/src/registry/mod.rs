@@ -11,7 +11,7 @@ use std::net::IpAddr;
 use model::{Cluster, EndpointKind, Host, HostName};
 use wire::engines::Image;
 use wire::registry::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NAMELESS, ON_STANDBY, SERVED, Service, some_of};
-use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
+use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, code};
 
 pub(crate) use servers::{WEB_UNIT, witness_settings};
 pub use sources::{ID as SOURCES, Sources, asked, by_name};
@@ -73,7 +73,7 @@ pub fn remarks(cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>
     let mut notes = Vec::new();
     if reading(SERVED).next().is_some() && reading(SERVED).all(|number| number == "0") {
         let packages = cluster.bootstrap.as_ref().is_some_and(|pair| pair.packages);
-        notes.push(Note::new("bootstrap-empty").with("packages", packages));
+        notes.push(Note::new(code::BOOTSTRAP_EMPTY).with("packages", packages));
     }
     let by_name = || reports.values().flatten().filter(|report| report.component == SOURCES);
     let spread = cluster.pair_endpoint().is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::External { .. }));
@@ -83,7 +83,7 @@ pub fn remarks(cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>
     {
         let seconds = reading(ON_STANDBY).filter_map(|seconds| seconds.parse::<u64>().ok()).max().filter(|s| *s > 0);
         let minutes = seconds.map_or_else(|| "none".to_owned(), |seconds| (seconds / 60).to_string());
-        let note = Note::new("bootstrap-on-standby").with("standby", &standby.name).with("primary", &primary.name);
+        let note = Note::new(code::BOOTSTRAP_ON_STANDBY).with("standby", &standby.name).with("primary", &primary.name);
         notes.push(note.with("minutes", minutes).with("seconds", seconds.unwrap_or(0)));
     }
     let lacks = |(_, told): &(_, &Vec<ProbeReport>)| told.iter().any(|report| report.readings.contains_key(NAMELESS));

@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 
 use model::{Cluster, DatabaseMode, HostName, OnReplicaLoss};
-use wire::Note;
 use wire::database::replication::RecordSummary;
 use wire::database::replication::{MemberState, ROLLED_BACK, Status};
 use wire::maintenance::Maintained;
+use wire::{Note, code};
 
 use crate::rule::{Capability, Losses};
 
@@ -145,16 +145,18 @@ impl<'a> Replicas<'a> {
         let record = self.record().ok_or_else(|| Note::new("db-no-primary"))?;
         let to = match to {
             Some(name) => self.member(name)?,
-            None => record.sync.first().map(|h| HostName(h.clone())).ok_or_else(|| Note::new("db-no-synchronous"))?,
+            None => {
+                record.sync.first().map(|h| HostName(h.clone())).ok_or_else(|| Note::new(code::DB_NO_SYNCHRONOUS))?
+            }
         };
         if to == *primary {
             return Err(Note::new("db-already-primary").with("host", &to));
         }
         if let Some(entry) = self.maintenance_of(&to) {
             let ends = if entry.quiet { "maintenance exit" } else { "node undrain" };
-            return Err(Note::new("db-successor-rests").with("host", &to).with("ends", ends));
+            return Err(Note::new(code::DB_SUCCESSOR_RESTS).with("host", &to).with("ends", ends));
         }
-        let refusal = Note::new("db-does-not-follow").with("host", &to).with("primary", primary);
+        let refusal = Note::new(code::DB_DOES_NOT_FOLLOW).with("host", &to).with("primary", primary);
         let unfit = self.told.get(&to).filter(|status| status.has_bad_data() || !self.follows(&to));
         if let Some(why) = unfit.and_then(|status| status.trouble.as_ref()) {
             return Err(refusal.with("cause", "fault").with_note("why", why));
@@ -169,7 +171,7 @@ impl<'a> Replicas<'a> {
     pub fn settles(&self, refusal: &Note) -> bool {
         let named = |host: &HostName| refusal.args.get("host").is_none_or(|name| *name == host.0);
         let sound = |status: &Status| status.state == MemberState::Following && status.trouble.is_none();
-        ["db-does-not-follow", "db-no-synchronous"].contains(&refusal.code.as_str())
+        [code::DB_DOES_NOT_FOLLOW, code::DB_NO_SYNCHRONOUS].contains(&refusal.code.as_str())
             && self.told.iter().any(|(host, status)| named(host) && sound(status))
     }
 

@@ -8,7 +8,7 @@ use model::HostName;
 use runner::Fleet;
 use tokio::runtime::Runtime;
 use wire::fault::{Cut, Direction};
-use wire::{Fault, Injection, Note, Request};
+use wire::{Fault, Injection, Note, Request, code};
 
 use super::{Conductor, LIMIT, UNDO_LIMIT, reached};
 use crate::trial::{How, Partition, Strike, Trial};
@@ -111,7 +111,7 @@ impl Conductor<'_> {
             let How::Fault(fault) = &strike.how else { continue };
             if !reached(fleet, &strike.host) {
                 let unknown =
-                    || Note::new("host-unreachable").with("host", &strike.host).with("error", "no connection");
+                    || Note::new(code::HOST_UNREACHABLE).with("host", &strike.host).with("error", "no connection");
                 return Err(fleet.absent.get(&strike.host).cloned().unwrap_or_else(unknown));
             }
             let injection = Injection {
@@ -197,7 +197,7 @@ impl Conductor<'_> {
                 tasks.spawn(async move {
                     let answer = link.request(Request::Undo { id }, UNDO_LIMIT).await;
                     // A host that is gone undoes it by itself; whether it did is looked for at the end.
-                    answer.err().filter(|n| n.code != "host-lost").map(|n| format!("{host}: {n}"))
+                    answer.err().filter(|n| n.code != code::HOST_LOST).map(|n| format!("{host}: {n}"))
                 });
             }
             tasks.join_all().await

@@ -19,7 +19,7 @@ use planner::health::{Health, State};
 use runner::Fleet;
 use time::OffsetDateTime;
 use tokio::runtime::Runtime;
-use wire::{Note, Reply, Request};
+use wire::{Note, Reply, Request, code};
 
 use crate::checker;
 use crate::prediction::{Expected, Prediction};
@@ -301,7 +301,7 @@ impl Conductor<'_> {
                 since = Instant::now();
             }
             if self.stopped() {
-                return Err(Note::new("drill-stopped"));
+                return Err(Note::new(code::DRILL_STOPPED));
             }
             std::thread::sleep(PAUSE);
         }

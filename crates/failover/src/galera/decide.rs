@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use wire::Note;
+use wire::{Note, code};
 
 use super::{Report, State, candidates};
 
@@ -56,7 +56,7 @@ pub fn decide(me: &str, members: &[String], reports: &BTreeMap<String, Report>, 
     let chosen = match candidates(&positions) {
         Ok(chosen) => chosen,
         // A position that is not known yet may be once the member stands still; anything else will not change.
-        Err(note) if all_still || note.code != "galera-position-unknown" => return Act::Say(note),
+        Err(note) if all_still || note.code != code::GALERA_POSITION_UNKNOWN => return Act::Say(note),
         Err(_) => vec![],
     };
     if own.state != State::Held {

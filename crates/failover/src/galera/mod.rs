@@ -16,7 +16,7 @@ mod lasting;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use wire::Note;
+use wire::{Note, code};
 
 pub use decide::{Act, decide};
 pub use lasting::{CatchUp, Since};
@@ -77,7 +77,7 @@ pub fn candidates<'m>(all: &[(&'m str, &Position)]) -> Result<Vec<&'m str>, Note
     let positions: Vec<_> = all.iter().filter(|(_, p)| !p.given_up).collect();
     if positions.is_empty() {
         let names: Vec<_> = all.iter().map(|(name, _)| *name).collect();
-        return Err(Note::new("galera-position-unknown").with("hosts", names.join(", ")));
+        return Err(Note::new(code::GALERA_POSITION_UNKNOWN).with("hosts", names.join(", ")));
     }
     let named = |of: &dyn Fn(&Position) -> bool| {
         let names: Vec<_> = positions.iter().filter(|(_, p)| of(p)).map(|(name, _)| *name).collect();
@@ -97,11 +97,11 @@ pub fn candidates<'m>(all: &[(&'m str, &Position)]) -> Result<Vec<&'m str>, Note
     }
     let unknown = named(&|p| p.formed && (p.uuid.is_none() || p.seqno.is_none()));
     if !unknown.is_empty() {
-        return Err(Note::new("galera-position-unknown").with("hosts", unknown));
+        return Err(Note::new(code::GALERA_POSITION_UNKNOWN).with("hosts", unknown));
     }
     let latest = formed().filter_map(|(_, p)| p.seqno).max();
     let found: Vec<_> = formed().filter(|(_, p)| p.seqno == latest).map(|(name, _)| *name).collect();
-    if found.is_empty() { Err(Note::new("galera-position-unknown").with("hosts", "-")) } else { Ok(found) }
+    if found.is_empty() { Err(Note::new(code::GALERA_POSITION_UNKNOWN).with("hosts", "-")) } else { Ok(found) }
 }
 
 #[cfg(test)]

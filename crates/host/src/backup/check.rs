@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use wire::Note;
 use wire::backup::RestoredSchema;
+use wire::{Note, code};
 
 use crate::error::Error;
 use crate::mariadb::{Session, literal, quote};
@@ -21,7 +21,7 @@ pub(super) fn canary(session: &mut Session, name: &str) -> Result<(), Error> {
     let query = format!("SELECT COUNT(*) FROM quorate.backup_canary WHERE name = {}", literal(name));
     match session.first::<u64>(&query) {
         Ok(Some(1)) => Ok(()),
-        _ => Err(Error::Noted(Note::new("backup-canary-missing").with("backup", name))),
+        _ => Err(Error::Noted(Note::new(code::BACKUP_CANARY_MISSING).with("backup", name))),
     }
 }
 
@@ -37,7 +37,7 @@ pub(super) fn check(session: &mut Session) -> Result<Checked, Error> {
         let answers: Vec<(String, String, String, String)> = session.rows(&format!("CHECK TABLE {quoted}"))?;
         let bad = answers.iter().find(|(_, _, kind, text)| kind == "error" || (kind == "status" && text == "Corrupt"));
         if let Some((.., text)) = bad {
-            let note = Note::new("backup-table-damaged").with("table", format!("{schema}.{table}"));
+            let note = Note::new(code::BACKUP_TABLE_DAMAGED).with("table", format!("{schema}.{table}"));
             return Err(Error::Noted(note.with("error", text)));
         }
         let counted = schemas.entry(schema).or_default();

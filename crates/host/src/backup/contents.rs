@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use backup::{BackupName, seal};
 use secret::Secret;
-use wire::Note;
 use wire::backup::{Load, Piece, Until};
+use wire::{Note, code};
 
 use super::context::Context;
 use super::{live, take, whose};
@@ -74,8 +74,8 @@ pub(super) fn admit(
 /// Says of something that was not there at the moment where it is to be had, as far as that is known.
 pub(super) fn explain(context: &Context, name: &BackupName, load: &Load, keys: &Secret, error: Error) -> Error {
     let what = match &error {
-        Error::Noted(note) if note.code == "backup-load-no-table" => note.args.get("table").cloned(),
-        Error::Noted(note) if note.code == "backup-load-no-schema" => note.args.get("schema").cloned(),
+        Error::Noted(note) if note.code == code::BACKUP_LOAD_NO_TABLE => note.args.get("table").cloned(),
+        Error::Noted(note) if note.code == code::BACKUP_LOAD_NO_SCHEMA => note.args.get("schema").cloned(),
         _ => None,
     };
     let Some(what) = what else { return error };

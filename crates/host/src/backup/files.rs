@@ -13,8 +13,8 @@ use backup::files::{ARCHIVE, BEGUN, PREFIX, Present, VERIFIED, object};
 use backup::seal::{self, Broken, Sealer};
 use backup::snapshot::Snapshot;
 use secret::Secret;
-use wire::Note;
 use wire::backup::{FilesVerified, ListedFiles, MISSED};
+use wire::{Note, code};
 
 use super::context::Context;
 use super::progress::{self, Counted};
@@ -58,12 +58,12 @@ fn one(context: &Context, backup: &Snapshot, verified: Option<FilesVerified>) ->
 /// Not while it is unmounted: the empty directory beneath would pass for a backup.
 fn mount() -> Result<PathBuf, Error> {
     let (begun, mut seen) = (Instant::now(), writing::probe());
-    while seen.note.as_ref().is_some_and(|note| note.code.ends_with("-hangs")) && begun.elapsed() < PATIENCE {
+    while seen.note.as_ref().is_some_and(|note| note.code.ends_with(code::HANGS_SUFFIX)) && begun.elapsed() < PATIENCE {
         std::thread::sleep(ROUND);
         seen = writing::probe();
     }
     // A storage that is full can be read.
-    let readable = seen.ok || seen.note.as_ref().is_some_and(|note| note.code == "disk-full");
+    let readable = seen.ok || seen.note.as_ref().is_some_and(|note| note.code == code::DISK_FULL);
     point::mounted()
         .filter(|_| readable)
         .ok_or_else(|| unreadable(&seen.note.unwrap_or_else(|| Note::new("mount-missing"))))

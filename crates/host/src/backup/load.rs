@@ -290,7 +290,8 @@ fn comment_of(server: &mut Session, schema: &str) -> Result<String, Error> {
 
 /// The character set and the collation of a restored one, which must be there.
 pub(super) fn charset(server: &mut Session, schema: &str) -> Result<(String, String), Error> {
-    charset_of(server, schema)?.ok_or_else(|| Error::Noted(Note::new("backup-load-no-schema").with("schema", schema)))
+    charset_of(server, schema)?
+        .ok_or_else(|| Error::Noted(Note::new(wire::code::BACKUP_LOAD_NO_SCHEMA).with("schema", schema)))
 }
 
 /// Copies tables with their rows from the restored into the live server, where nobody looks for them.

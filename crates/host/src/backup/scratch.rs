@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 
-use wire::Note;
+use wire::{Note, code};
 
 use crate::command::{self, Running};
 use crate::error::Error;
@@ -138,7 +138,7 @@ impl Scratch {
                 Err(trouble) => {
                     let said = fs::read_to_string(&log).unwrap_or_default();
                     let error = said.lines().rfind(|l| l.contains("[ERROR]")).map(str::to_owned);
-                    let note = Note::new("backup-not-started");
+                    let note = Note::new(code::BACKUP_NOT_STARTED);
                     return Err(Error::Noted(note.with("error", error.unwrap_or_else(|| trouble.to_string()))));
                 }
             }

@@ -78,7 +78,7 @@ pub(super) fn ready(
         let note = match kind(server, &one.schema, &one.table)?.as_deref() {
             Some("VIEW") => Note::new("backup-load-view"),
             Some(kind) if is_table(kind) => continue,
-            _ => Note::new("backup-load-no-table"),
+            _ => Note::new(wire::code::BACKUP_LOAD_NO_TABLE),
         };
         return Err(Error::Noted(note.with("table", named(&one.schema, &one.table))));
     }

@@ -88,7 +88,12 @@ pub(super) fn verify(context: &Context, name: &str, identity: &Secret) -> Result
 
 /// Whether a trial failed by the backup itself, and not for want of room or a host that was busy.
 fn is_damage(error: &Error, object: &str) -> bool {
-    let codes = ["backup-tampered", "backup-canary-missing", "backup-table-damaged", "backup-not-started"];
+    let codes = [
+        wire::code::BACKUP_TAMPERED,
+        wire::code::BACKUP_CANARY_MISSING,
+        wire::code::BACKUP_TABLE_DAMAGED,
+        wire::code::BACKUP_NOT_STARTED,
+    ];
     // A damaged binary log is another object.
     let its_own = |note: &wire::Note| note.args.get("object").is_none_or(|o| o == object);
     matches!(error, Error::Noted(note) if codes.contains(&note.code.as_str()) && its_own(note))

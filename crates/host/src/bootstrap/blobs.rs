@@ -7,8 +7,8 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use wire::Note;
 use wire::registry::Digest;
+use wire::{Note, code};
 
 use super::hash;
 use crate::error::Error;
@@ -103,7 +103,7 @@ impl Depot {
     }
 
     pub(super) fn no_room(&self, needed: u64) -> Error {
-        let note = Note::new("bootstrap-no-room").with("directory", self.root.display());
+        let note = Note::new(code::BOOTSTRAP_NO_ROOM).with("directory", self.root.display());
         Error::Noted(note.with("free", self.free() >> 20).with("needed", needed >> 20))
     }
 
@@ -174,7 +174,7 @@ impl Depot {
         let (found, size) = file.rewind().and_then(|()| hash::all(file)).map_err(failed())?;
         if found != *digest {
             fs::remove_file(path).map_err(failed())?;
-            return Err(Error::Noted(Note::new("bootstrap-blob-differs").with("digest", digest)));
+            return Err(Error::Noted(Note::new(code::BOOTSTRAP_BLOB_DIFFERS).with("digest", digest)));
         }
         file.set_permissions(Permissions::from_mode(0o644))
             .and_then(|()| file.sync_all())

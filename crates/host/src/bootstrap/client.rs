@@ -10,10 +10,10 @@ use ureq::config::Config;
 use ureq::http::{Response, Uri};
 use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
-use wire::Note;
 use wire::registry::{
     ANONYMOUS, AUTHORITY, Digest, GENERATION, Generation, KeeperStatus, STATUS, Service, UPLOADS, Uploads,
 };
+use wire::{Note, code};
 
 use super::oci::{LONGEST, LONGEST_LIST};
 use super::uploads;
@@ -84,7 +84,7 @@ impl Client {
     }
 
     fn refused(&self, path: &str, answer: &Response<Body>) -> Note {
-        self.about(Note::new("bootstrap-status"), path).with("status", answer.status().as_u16())
+        self.about(Note::new(code::BOOTSTRAP_STATUS), path).with("status", answer.status().as_u16())
     }
 
     fn get(&self, path: &str, range: Option<(u64, u64)>) -> Result<Response<Body>, Note> {
@@ -127,7 +127,7 @@ impl Client {
     /// Fetches one thing of each kind, after [`Self::look`].
     pub(super) fn serves(&self, seen: &PeerFacts) -> Result<(), Note> {
         if seen.status.behind {
-            let note = Note::new("bootstrap-behind").with("host", &seen.status.host);
+            let note = Note::new(code::BOOTSTRAP_BEHIND).with("host", &seen.status.host);
             return Err(note.with("has", seen.number()).with("newest", seen.status.newest));
         }
         if let Some(why) = &seen.status.withheld {
@@ -137,7 +137,7 @@ impl Client {
         for path in std::iter::once("v2/").chain(samples.map(String::as_str)) {
             // Damage is told by itself; all that is whole is served meanwhile.
             if self.body(path, Some((0, 0)))?.is_none() && seen.status.damaged_count == 0 {
-                return Err(self.about(Note::new("bootstrap-status"), path).with("status", 404));
+                return Err(self.about(Note::new(code::BOOTSTRAP_STATUS), path).with("status", 404));
             }
         }
         Ok(())
@@ -151,7 +151,7 @@ impl Client {
         let seen = self.look()?;
         match self.serves(&seen) {
             // A flip may have come in between.
-            Err(note) if note.code == "bootstrap-status" => {
+            Err(note) if note.code == code::BOOTSTRAP_STATUS => {
                 self.look().and_then(|seen| self.serves(&seen).map(|()| seen))
             }
             served => served.map(|()| seen),

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
-use wire::Note;
 use wire::registry::{Digest, Image};
+use wire::{Note, code};
 
 pub const INDEX: &str = "application/vnd.oci.image.index.v1+json";
 pub const MANIFEST: &str = "application/vnd.oci.image.manifest.v1+json";
@@ -123,7 +123,7 @@ impl Manifest {
         }
         let all = manifest.blobs().chain(manifest.manifests.iter().flatten());
         let foreign = all.filter_map(|descriptor| descriptor.urls.as_ref()?.first()).next().cloned();
-        foreign.map_or(Ok(manifest), |url| Err(Note::new("bundle-foreign").with("url", url.escape_debug())))
+        foreign.map_or(Ok(manifest), |url| Err(Note::new(code::BUNDLE_FOREIGN).with("url", url.escape_debug())))
     }
 
     pub fn bytes(&self) -> Vec<u8> {

@@ -4,10 +4,10 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use components::registry::asked;
-use wire::Note;
 use wire::registry::{
     ANSWERED_BY, Check, DAMAGED, KeeperStatus, NAMELESS, ON_STANDBY, PUSHED, SERVED, Service, some_of,
 };
+use wire::{Note, code};
 
 use super::client::Client;
 use super::revision::{UPLOADS_BEHIND, UPLOADS_MISSING};
@@ -17,7 +17,7 @@ use crate::{dns, now_ms, web};
 
 /// For a reverse record. Where there is none, a lost resolver is waited for so long.
 const REVERSE: Duration = Duration::from_millis(500);
-const CATCHING_UP: [&str; 3] = ["bootstrap-behind", UPLOADS_BEHIND, UPLOADS_MISSING];
+const CATCHING_UP: [&str; 3] = [code::BOOTSTRAP_BEHIND, UPLOADS_BEHIND, UPLOADS_MISSING];
 
 pub(crate) fn probe(check: &Check) -> ProbeResult {
     match check {

@@ -3,7 +3,7 @@
 use std::sync::mpsc::{Receiver, Sender, TryRecvError, channel};
 use std::time::{Duration, Instant};
 
-use wire::{Note, Probe, ProbeKind, ProbeReport};
+use wire::{Note, Probe, ProbeKind, ProbeReport, code};
 
 use super::{ProbeResult, perform, unit};
 
@@ -100,7 +100,7 @@ fn timed_out(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Unit { unit } | ProbeKind::UnitIfInstalled { unit, .. } if unit::invocation(unit).is_some() => {
             ProbeResult::good()
         }
-        _ => ProbeResult::bad(Note::new("probe-hangs")),
+        _ => ProbeResult::bad(Note::new(code::PROBE_HANGS)),
     }
 }
 

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use wire::Note;
+use wire::{Note, code};
 
 use super::{LIMIT, ProbeResult};
 use crate::{command, processes};
@@ -39,7 +39,7 @@ fn judge(unit: &str, state: Result<String, crate::Error>, kept_running: impl FnO
             .reading("state", state),
         // On a busy host, `systemctl` can miss the deadline while the daemon serves clients.
         Err(_) if kept_running() => ProbeResult::good(),
-        Err(error) => ProbeResult::bad(Note::new("unit-unknown").with("unit", unit).with("error", error)),
+        Err(error) => ProbeResult::bad(Note::new(code::UNIT_UNKNOWN).with("unit", unit).with("error", error)),
     }
 }
 

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use wire::{Difference, UnitEffect, UnitFacts};
+use wire::{Difference, UnitEffect, UnitFacts, code};
 
 use super::{change, differs};
 use crate::error::Error;
@@ -145,7 +145,7 @@ fn load_changes(name: &str, effect: UnitEffect) -> Result<(), Error> {
     let begun = Instant::now();
     while !before.is_empty() && processes::ids(name).is_subset(&before) {
         if begun.elapsed() > RELOAD {
-            return Err(Error::Noted(wire::Note::new("reload-ignored").with("unit", name).with("log", log(name))));
+            return Err(Error::Noted(wire::Note::new(code::RELOAD_IGNORED).with("unit", name).with("log", log(name))));
         }
         std::thread::sleep(Duration::from_millis(20));
     }
@@ -207,7 +207,7 @@ fn ordered(order: &[&str], verb: &str, name: &str) -> Result<(), Error> {
 }
 
 pub fn failure(verb: &str, name: &str) -> wire::Note {
-    wire::Note::new("unit-failed").with("unit", name).with("verb", verb).with("log", log(name))
+    wire::Note::new(code::UNIT_FAILED).with("unit", name).with("verb", verb).with("log", log(name))
 }
 
 /// The engine's reason for a failure, or else the end of the unit's journal.

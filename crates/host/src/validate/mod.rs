@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use components::validators::{self, Acceptance, Validator};
 use secret::Secret;
-use wire::{Note, Resource};
+use wire::{Note, Resource, code};
 
 use crate::command::{self, Output};
 use crate::error::Error;
@@ -113,7 +113,7 @@ fn run(validator: &Validator, changed: &Path, files: &[Candidate]) -> Result<Opt
     let Some(errors) = rejection(validator.acceptance, &new, current) else { return Ok(failure.map(skipped)) };
     let file = offending_file(&errors, files).unwrap_or(changed);
     let reason: Vec<_> = errors.iter().take(REPORTED_LINES).map(|line| command::tame(line)).collect();
-    let note = Note::new("config-rejected").with("program", program).with("file", file.display());
+    let note = Note::new(code::CONFIG_REJECTED).with("program", program).with("file", file.display());
     Err(Error::Noted(note.with("reason", reason.join("; "))))
 }
 

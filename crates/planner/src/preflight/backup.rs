@@ -19,10 +19,10 @@ pub(super) fn check(check: &mut Check<'_>) {
             check.on(Severity::Warning, host, warn("preflight-backup-cleared"));
         }
         match facts.answers.get(&FactQuery::Directory(path.to_owned()).key()) {
-            Some(Fact::Directory { exists: false, .. }) => {
+            Some(Fact::Directory(wire::DirectoryFacts { exists: false, .. })) => {
                 check.on(Severity::Warning, host, warn("preflight-backup-missing"));
             }
-            Some(Fact::Directory { own_disk: true, .. }) => {
+            Some(Fact::Directory(wire::DirectoryFacts { own_disk: true, .. })) => {
                 check.on(Severity::Warning, host, warn("preflight-backup-own-disk"));
             }
             _ => {}
@@ -35,7 +35,7 @@ pub fn no_backups(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Optio
     cluster.hosts.iter().find_map(|host| {
         let path = backups_in(cluster, host)?;
         let answer = facts.get(&host.name)?.answers.get(&FactQuery::Directory(path.to_owned()).key());
-        let missing = matches!(answer, Some(Fact::Directory { exists: false, .. }));
+        let missing = matches!(answer, Some(Fact::Directory(wire::DirectoryFacts { exists: false, .. })));
         missing.then(|| Note::new("plan-backup-missing").with("host", &host.name).with("path", path.display()))
     })
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use components::{ClusterFacts, Component, Start};
 use model::{Cluster, HostName};
-use wire::{Fact, Facts, Note};
+use wire::{Fact, Facts, Note, code};
 
 use super::{Check, Finding, Severity};
 use crate::{desired, leave, leftovers, select::Selection};
@@ -118,7 +118,7 @@ fn settings(check: &mut Check<'_>, selection: &Selection) {
         for query in chosen.flat_map(|component| component.queries(cluster, host)) {
             let Some(Fact::ServerSettings(Some(note))) = facts.answers.get(&query.key()) else { continue };
             // What the server makes of a setting is the same everywhere; directories and room are each host's own.
-            if note.code == "settings-refused" {
+            if note.code == code::SETTINGS_REFUSED {
                 check.once(Severity::Error, note.clone());
             } else {
                 check.on(Severity::Error, host, note.clone());
@@ -128,7 +128,7 @@ fn settings(check: &mut Check<'_>, selection: &Selection) {
 }
 
 fn is_foreign(note: &Note) -> bool {
-    note.code.ends_with("-foreign-data")
+    note.code.ends_with(code::FOREIGN_DATA_SUFFIX)
 }
 
 /// What components refuse on these hosts, whoever else is in their groups. Some know it only from preflight's facts.

@@ -164,7 +164,7 @@ fn facts(cluster: &Cluster, host: &Host, settled: bool) -> Facts {
                 Fact::Replication(Box::new(facts))
             }
             FactQuery::File(_) => Fact::File(None),
-            FactQuery::Directory(_) => Fact::Directory { exists: true, own_disk: true },
+            FactQuery::Directory(_) => Fact::Directory(wire::DirectoryFacts { exists: true, own_disk: true }),
             FactQuery::ServerSettings { .. } => Fact::ServerSettings(None),
             FactQuery::TimeZone => Fact::TimeZone(wire::database::time_zone::ZoneFacts::default()),
             FactQuery::Brick(_) => {

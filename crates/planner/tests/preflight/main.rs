@@ -493,7 +493,9 @@ fn backups_that_would_be_lost_with_their_host_are_warned_of() {
         let cluster = model::parse(&example.replacen("    galera: {}", &backup(path), 1)).unwrap();
         let mut facts = sound(&cluster);
         let clocks = facts.keys().map(|h| (h.clone(), 0)).collect();
-        at(&mut facts, "node3").answers.insert(format!("directory:{path}"), Fact::Directory { exists, own_disk });
+        at(&mut facts, "node3")
+            .answers
+            .insert(format!("directory:{path}"), Fact::Directory(wire::DirectoryFacts { exists, own_disk }));
         preflight(&cluster, &facts, &BTreeMap::new(), &clocks).iter().map(line).collect()
     };
     assert!(found("/mnt/backup", true, false).is_empty());

@@ -16,8 +16,8 @@ use runner::Report;
 use runner::execute::{HoldAt, HoldPoint};
 use runner::renew::Renew;
 use ssh::Limits;
-use wire::Note;
 use wire::message::Hold;
+use wire::{Note, code};
 
 use crate::args::{ApplyArgs, FileArgs, SelectArgs};
 use crate::commands::leave;
@@ -66,7 +66,7 @@ pub fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         if first && ours {
             render::next::step("next-kubeconfig", &file, texts);
         }
-        if (first && !ours) || report.health.remarks.iter().any(|note| note.code == "platform-awaited") {
+        if (first && !ours) || report.health.remarks.iter().any(|note| note.code == code::PLATFORM_AWAITED) {
             render::next::step("next-handover", &file, texts);
         }
     }
@@ -172,14 +172,14 @@ pub fn bring_to(context: &Context, args: ApplyArgs, aim: Aim, texts: &Texts) -> 
         return Err(Failure::note(exit::FAILED, Note::new("apply-no-snapshot")));
     }
     if report.declined {
-        return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
+        return Err(Failure::note(exit::USAGE, Note::new(code::APPLY_DECLINED)));
     }
     if aim.first_part && report.complete() {
         return Ok(Some(report));
     }
     commands::bootstrap::after_run(context, &args.file, &mut report, texts);
     if aim.push_follows && report.complete() {
-        report.health.remarks.retain(|note| note.code != "bootstrap-empty");
+        report.health.remarks.retain(|note| note.code != code::BOOTSTRAP_EMPTY);
     }
     if args.json {
         println!("{}", serde_json::to_string_pretty(&report).unwrap_or_default());
@@ -205,7 +205,7 @@ pub fn connect(
 /// Asks the one question of a multi-step command, after its plan.
 pub fn confirm(yes: bool, texts: &Texts) -> Result<(), Failure> {
     let agreed = yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("apply-question")));
-    if agreed { Ok(()) } else { Err(Failure::note(exit::USAGE, Note::new("apply-declined"))) }
+    if agreed { Ok(()) } else { Err(Failure::note(exit::USAGE, Note::new(code::APPLY_DECLINED))) }
 }
 
 /// `apply` for a whole file, as other commands end with it.

@@ -12,8 +12,8 @@ use indicatif::{ProgressBar, ProgressStyle};
 use model::Cluster;
 use runner::registry::{self as pair, Member, Step, Survey, Wish};
 use ssh::Limits;
-use wire::Note;
 use wire::registry::{ENGINES, some_of};
+use wire::{Note, code};
 
 use crate::args::{ApplyArgs, FileArgs};
 use crate::commands::{self, apply};
@@ -214,7 +214,7 @@ fn push(context: Context, wish: Wish<'_, Bundle>, how: &How, texts: &Texts) -> R
 pub fn after_run(context: &Context, file: &FileArgs, report: &mut runner::Report, texts: &Texts) {
     let just_now = |note: &Note| {
         let seconds = note.args.get("seconds").and_then(|seconds| seconds.parse::<u64>().ok());
-        note.code == "bootstrap-on-standby" && seconds.unwrap_or(0) <= report.elapsed_ms.div_ceil(1000)
+        note.code == code::BOOTSTRAP_ON_STANDBY && seconds.unwrap_or(0) <= report.elapsed_ms.div_ceil(1000)
     };
     if report.complete()
         && !report.outcomes.is_empty()
@@ -222,9 +222,9 @@ pub fn after_run(context: &Context, file: &FileArgs, report: &mut runner::Report
         && let Ok((runtime, mut fleet)) = context.connect_to(Who::Any, file, Limits::default(), texts)
         && runtime.block_on(pair::bring_back(&context.cluster, &mut fleet))
     {
-        report.health.remarks.retain(|note| note.code != "bootstrap-on-standby");
+        report.health.remarks.retain(|note| note.code != code::BOOTSTRAP_ON_STANDBY);
         // Before the first push, the move is part of the deployment and affects no client.
-        if !report.health.remarks.iter().any(|note| note.code == "bootstrap-empty") {
+        if !report.health.remarks.iter().any(|note| note.code == code::BOOTSTRAP_EMPTY) {
             eprintln!("{}", texts.plain("bootstrap-brought-back"));
         }
     }

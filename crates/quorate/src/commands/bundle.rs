@@ -6,8 +6,8 @@ use std::process::ExitCode;
 use bundle::{Bundle, Difference, Order, Recipe};
 use clap::Subcommand;
 use engine_image::Key;
-use wire::Note;
 use wire::registry::{CHARTS, Catalogue, FILES, PACKAGES};
+use wire::{Note, code};
 
 use crate::failure::Failure;
 use crate::render::backup::size;
@@ -136,7 +136,7 @@ fn create(
     render::file::show_warnings(&render::file::doubts(&doubts, texts), texts);
     let (home, is_new) = (context::home(), !key_file.exists());
     if is_new && former.is_some() {
-        return Err(Failure::note(exit::USAGE, Note::new("bundle-former-signer")));
+        return Err(Failure::note(exit::USAGE, Note::new(code::BUNDLE_FORMER_SIGNER)));
     }
     let key = Key::at(key_file).map_err(|error| Failure::note(exit::FAILED, error.note()))?;
     if is_new {
@@ -172,7 +172,7 @@ fn create(
         let last = notes.pop().unwrap_or_else(|| Note::new("bundle-none"));
         notes.into_iter().for_each(|note| Failure::note(exit::FAILED, note).print(texts));
         Failure::note(
-            if ["bundle-exists", "bundle-mirror", "bundle-no-place", "bundle-former-signer"]
+            if [code::BUNDLE_EXISTS, code::BUNDLE_MIRROR, code::BUNDLE_NO_PLACE, code::BUNDLE_FORMER_SIGNER]
                 .contains(&last.code.as_str())
             {
                 exit::USAGE

@@ -11,7 +11,7 @@ use model::{Cluster, Host, HostName};
 use runner::destroy::destroy;
 use runner::state::keepers;
 use ssh::Limits;
-use wire::Note;
+use wire::{Note, code};
 
 use crate::args::CleanArgs;
 use crate::commands::destroy::show;
@@ -48,7 +48,7 @@ pub fn run(args: &CleanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     println!("{}", texts.get("node-clean", &[("host", name.to_owned()), ("cluster", cluster.clone())]));
     let agreed = args.yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("apply-question")));
     if !agreed {
-        return Err(Failure::note(exit::USAGE, Note::new("apply-declined")));
+        return Err(Failure::note(exit::USAGE, Note::new(code::APPLY_DECLINED)));
     }
     let run = format!("clean-{}", std::process::id());
     let withdrawn =

@@ -10,7 +10,7 @@ use ssh::{Connector, Exec, Exit, Limits, OnUnknownKey, Sudo, Trust};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
-use wire::Note;
+use wire::{Note, code};
 
 use crate::args::ExecArgs;
 use crate::commands::node::known;
@@ -50,7 +50,7 @@ pub fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         Exit::Signal(_) => Ok(ExitCode::from(exit::INTERRUPTED)),
         Exit::Refused => Err(Failure::note(exit::FAILED, Note::new("ssh-commands-forbidden"))),
         Exit::Lost(note) => {
-            Err(Failure::note(exit::FAILED, Note::new("host-lost").with("host", name).with_note("error", &note)))
+            Err(Failure::note(exit::FAILED, Note::new(code::HOST_LOST).with("host", name).with_note("error", &note)))
         }
     }
 }

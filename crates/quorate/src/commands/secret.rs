@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use runner::Report;
 use runner::renew::Renew;
 use ssh::Limits;
-use wire::Note;
+use wire::{Note, code};
 
 use crate::args::{FileArgs, RotateArgs, SecretAction, SecretArgs};
 use crate::commands::apply::{self, Aim};
@@ -30,7 +30,10 @@ fn show(name: &str, file: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure>
     let secrets = runtime.block_on(runner::status::kept_secrets(&mut fleet))?;
     let Some(password) = secrets.passwords.get(name) else {
         let known = secrets.passwords.keys().cloned().collect::<Vec<_>>().join(", ");
-        return Err(Failure::note(exit::USAGE, Note::new("secret-unknown").with("name", name).with("known", known)));
+        return Err(Failure::note(
+            exit::USAGE,
+            Note::new(code::SECRET_UNKNOWN).with("name", name).with("known", known),
+        ));
     };
     println!("{}", password.expose());
     Ok(ExitCode::SUCCESS)

@@ -90,7 +90,7 @@ impl Progress {
                     let at = super::clock(entry.at_ms);
                     self.say(&texts.get("apply-resumed", &[("step", entry.step), ("at", at)]));
                 }
-                Event::Noted { note } if rotation_follows && note.code == "authority-owed" => {}
+                Event::Noted { note } if rotation_follows && note.code == wire::code::AUTHORITY_OWED => {}
                 Event::Noted { note } => self.say(&texts.note(&note)),
                 Event::Waiting { step, note } => {
                     let arguments = [("step", step.clone()), ("what", texts.briefly(&note))];

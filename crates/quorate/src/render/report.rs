@@ -5,7 +5,7 @@ use std::os::unix::fs::MetadataExt;
 
 use model::HostName;
 use runner::{Report, StepOutcome};
-use wire::Note;
+use wire::{Note, code};
 
 use super::{BAD, DIM, GOOD, WARN, status};
 use crate::text::Texts;
@@ -30,7 +30,7 @@ pub fn read_as_one() -> bool {
 
 /// Whether a note says that the whole run ended, rather than something about its step.
 pub fn follows(note: &Note) -> bool {
-    ["run-stopped", "run-lock-lost"].contains(&note.code.as_str())
+    [code::RUN_STOPPED, code::RUN_LOCK_LOST].contains(&note.code.as_str())
 }
 
 /// What kept a step from being begun: the first one in the chain of those that it needed.
@@ -49,7 +49,7 @@ fn root<'r>(outcomes: &'r BTreeMap<String, StepOutcome>, step: &'r str) -> &'r s
 /// Whether all that is left was merely not begun any more, so that there is nothing to correct.
 fn only_stopped(outcomes: &BTreeMap<String, StepOutcome>) -> bool {
     outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. })).all(|(step, _)| {
-        matches!(outcomes.get(root(outcomes, step)), Some(StepOutcome::Blocked(note)) if note.code == "run-stopped")
+        matches!(outcomes.get(root(outcomes, step)), Some(StepOutcome::Blocked(note)) if note.code == code::RUN_STOPPED)
     })
 }
 
@@ -86,7 +86,7 @@ pub fn undone(outcomes: &BTreeMap<String, StepOutcome>, failures_told: bool, tex
 /// Why a command leaves a host unchanged. The advice is not in the note, because `status` shows that note too.
 pub fn skipped_host(note: &Note, texts: &Texts) -> String {
     let reason = texts.note(note);
-    if note.code == "host-unreachable" { texts.get("host-skipped", &[("reason", reason)]) } else { reason }
+    if note.code == code::HOST_UNREACHABLE { texts.get("host-skipped", &[("reason", reason)]) } else { reason }
 }
 
 pub fn show(report: &Report, told: &Told, texts: &Texts) {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use model::HostName;
 use planner::health::{ComponentHealth, Health, State};
-use wire::Note;
+use wire::{Note, code};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, table};
 use crate::text::Texts;
@@ -220,18 +220,19 @@ pub fn show(health: &Health, texts: &Texts) {
 /// The unreachable host for which `node replace --lost` is suggested.
 fn possibly_lost(health: &Health) -> Option<&HostName> {
     // Where a capability is down, what brings it back comes first, and is said with it. One that somebody works on comes back.
-    let rests = health.remarks.iter().any(|note| ["host-maintenance", "host-drained"].contains(&note.code.as_str()));
+    let rests =
+        health.remarks.iter().any(|note| [code::HOST_MAINTENANCE, code::HOST_DRAINED].contains(&note.code.as_str()));
     let removed =
-        health.owed.iter().any(|note| ["remove-then-apply", "removal-not-ended"].contains(&note.code.as_str()));
+        health.owed.iter().any(|note| [code::REMOVE_THEN_APPLY, code::REMOVAL_NOT_ENDED].contains(&note.code.as_str()));
     let gone = health.hosts.iter().find(|h| !h.reached && !h.notes.iter().any(answers))?;
     (health.state != State::Lost && !rests && !removed).then_some(&gone.host)
 }
 
 /// Whether a host that was not reached is there all the same: it is stalled, or the port, the key or the account is wrong.
 fn answers(why: &wire::Note) -> bool {
-    ["host-refuses", "ssh-connection-refused", "ssh-handshake", "host-silent", "host-error"]
+    [code::HOST_REFUSES, code::SSH_CONNECTION_REFUSED, code::SSH_HANDSHAKE, code::HOST_SILENT, code::HOST_ERROR]
         .contains(&why.code.as_str())
-        || (why.code == "ssh-timeout" && why.args.get("phase").is_some_and(|phase| phase != "connect"))
+        || (why.code == code::SSH_TIMEOUT && why.args.get("phase").is_some_and(|phase| phase != "connect"))
         || why.inner("error").is_some_and(|inner| answers(&inner))
 }
 
@@ -239,11 +240,12 @@ fn answers(why: &wire::Note) -> bool {
 pub fn hosts(health: &Health, texts: &Texts) {
     let heading = ["column-node", "column-address", "column-roles", "column-state", "column-leads"];
     let mut rows = vec![(None, heading.map(|c| texts.plain(c)).to_vec())];
-    let maintained = health.remarks.iter().filter(|n| ["host-maintenance", "host-drained"].contains(&n.code.as_str()));
+    let maintained =
+        health.remarks.iter().filter(|n| [code::HOST_MAINTENANCE, code::HOST_DRAINED].contains(&n.code.as_str()));
     for h in &health.hosts {
         let roles: Vec<_> = h.roles.iter().map(|r| r.word()).collect();
         let state = match maintained.clone().find(|n| h.merely_rests() && n.args.get("host") == Some(&h.host.0)) {
-            Some(note) if note.code == "host-drained" => texts.plain("state-drained"),
+            Some(note) if note.code == code::HOST_DRAINED => texts.plain("state-drained"),
             Some(_) => texts.plain("state-maintenance"),
             None if h.reached => word(h.state, texts),
             None => texts.plain("state-unreachable"),

@@ -8,7 +8,7 @@ use futures_util::future::try_join_all;
 use futures_util::{TryStreamExt, stream};
 use model::{Cluster, EndpointKind, HostName};
 use wire::registry::{Ask, Catalogue, Content, Digest, Generation, Told, some_of};
-use wire::{Note, Reply, Request};
+use wire::{Note, Reply, Request, code};
 
 use super::decide::{self, Wish};
 use super::survey::{Survey, settled, survey};
@@ -256,10 +256,10 @@ impl Source<'_> {
                 }
                 Ok(_) => return Err(other_answer(link)),
                 // What lay there may have been the wrong part. Otherwise it is the bundle's.
-                Err(Error::AtHost { note, .. }) if note.code == "bootstrap-blob-differs" && resumed => {
+                Err(Error::AtHost { note, .. }) if note.code == code::BOOTSTRAP_BLOB_DIFFERS && resumed => {
                     (at, resumed) = (0, false)
                 }
-                Err(Error::AtHost { host, note }) if note.code == "bootstrap-blob-differs" => {
+                Err(Error::AtHost { host, note }) if note.code == code::BOOTSTRAP_BLOB_DIFFERS => {
                     self.bundle.map_or(Ok(()), |bundle| bundle.damaged(&[digest].into()))?;
                     return Err(Error::AtHost { host, note });
                 }

@@ -7,8 +7,8 @@ use std::io::Read;
 use serde_json::json;
 use ureq::http::request::Parts;
 use ureq::http::{Request, Response};
-use wire::Note;
 use wire::registry::{Digest, UPLOADER, Uploaded, Uploads, is_repository, is_tag};
+use wire::{Note, code};
 
 use super::account::field;
 use super::refusal::{Refusal, json_answer};
@@ -209,7 +209,7 @@ impl Registry<'_> {
             let said = note.args.values().cloned().collect::<Vec<_>>().join(" ");
             match note.code.as_str() {
                 ABSENT => Refusal::new(400, "MANIFEST_BLOB_UNKNOWN", said),
-                "bundle-foreign" => {
+                code::BUNDLE_FOREIGN => {
                     Refusal::new(400, "MANIFEST_INVALID", format!("the manifest references a foreign layer: {said}"))
                 }
                 _ => Refusal::new(400, "MANIFEST_INVALID", format!("{NO_IMAGE} ({said})")),

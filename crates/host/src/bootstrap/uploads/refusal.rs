@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 use ureq::http::{Response, StatusCode};
-use wire::Note;
+use wire::{Note, code};
 
 use crate::error::Error;
 
@@ -50,12 +50,12 @@ impl From<Error> for Refusal {
     fn from(error: Error) -> Self {
         let said = |note: &Note, name: &str| note.args.get(name).cloned().unwrap_or_default();
         match &error {
-            Error::Noted(note) if note.code == "bootstrap-blob-differs" => Self::new(
+            Error::Noted(note) if note.code == code::BOOTSTRAP_BLOB_DIFFERS => Self::new(
                 400,
                 "DIGEST_INVALID",
                 format!("the uploaded content does not match digest {}", said(note, "digest")),
             ),
-            Error::Noted(note) if note.code == "bootstrap-no-room" => {
+            Error::Noted(note) if note.code == code::BOOTSTRAP_NO_ROOM => {
                 let [directory, free, needed] = ["directory", "free", "needed"].map(|name| said(note, name));
                 Self::denied(format!(
                     "{directory} has {free} MiB free, and needs {needed}: delete images or free disk space"

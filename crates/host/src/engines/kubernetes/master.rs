@@ -9,8 +9,8 @@ use components::kubernetes::BALANCER;
 use secret::Secret;
 use serde::{Deserialize, Serialize};
 use time::OffsetDateTime;
-use wire::Note;
 use wire::kubernetes::{CURRENT, KUBELET, Master};
+use wire::{Note, code};
 
 use super::api::{kubelet_version, node_path};
 use super::{Api, authorities, credentials, directory, note_file, patiently, put, read, release, write};
@@ -166,7 +166,7 @@ pub(crate) fn validate_configuration(master: &Master) -> Result<(), Error> {
     let Some(output) = output.ok().filter(|output| !output.success) else { return Ok(()) };
     let errors = output.stderr.lines().filter(|line| !line.starts_with("To see the stack trace"));
     let reason: Vec<_> = errors.map(command::tame).collect();
-    let note = Note::new("config-rejected").with("program", "kubeadm").with("file", "kubeadm.yaml");
+    let note = Note::new(code::CONFIG_REJECTED).with("program", "kubeadm").with("file", "kubeadm.yaml");
     Err(Error::Noted(note.with("reason", reason.join("; "))))
 }
 

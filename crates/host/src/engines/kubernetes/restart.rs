@@ -7,9 +7,9 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use wire::Note;
 use wire::kubernetes::Work;
 use wire::registry::some_of;
+use wire::{Note, code};
 
 use super::api::{name, readiness};
 use super::drain::{ANSWER, controller, evict_pod, has_ended};
@@ -206,7 +206,7 @@ pub(super) fn outdated() -> Result<(), Error> {
         match patiently(PROGRESS, || advance(&api, &all))? {
             Came::Further if begun.elapsed() < STEP => {}
             Came::Further => {
-                let late = Note::new("step-timeout").with("seconds", STEP.as_secs());
+                let late = Note::new(code::STEP_TIMEOUT).with("seconds", STEP.as_secs());
                 return Err(Error::Noted(late.with("doing", Work::RestartPods.key())));
             }
             Came::ToTheEnd => break,

@@ -3,7 +3,7 @@
 use std::fs::File;
 use std::io::{Read, Seek, SeekFrom};
 
-use wire::Note;
+use wire::{Note, code};
 
 use super::{Options, UNIT};
 use crate::command;
@@ -40,7 +40,7 @@ pub fn not_started() -> Option<Note> {
     // Only root reads its log.
     let failed = rustix::process::geteuid().is_root() && unit::state(UNIT).is_ok_and(|s| s == "failed");
     let said = failed.then(|| complaint(UNIT)).flatten()?;
-    Some(Note::new("database-not-started").with("error", said))
+    Some(Note::new(code::DATABASE_NOT_STARTED).with("error", said))
 }
 
 /// Whether the complaint is that what nobody acknowledged cannot be taken back.

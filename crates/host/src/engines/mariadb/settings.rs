@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use wire::Note;
+use wire::{Note, code};
 
 use super::{Session, literal};
 use crate::command;
@@ -88,7 +88,7 @@ fn check_with(content: &str, server: impl Fn(&str) -> Result<(), Error>) -> Resu
 }
 
 fn refusal(cause: &str, error: &str) -> Error {
-    Error::Noted(Note::new("settings-refused").with("cause", cause).with("error", error))
+    Error::Noted(Note::new(code::SETTINGS_REFUSED).with("cause", cause).with("error", error))
 }
 
 fn try_settings(content: &str) -> Result<(), Error> {

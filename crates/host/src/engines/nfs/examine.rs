@@ -11,8 +11,8 @@ use std::time::{Duration, Instant};
 
 use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, unshare};
-use wire::Note;
 use wire::storage::nfs::{CONFIGURATION, Examination, Examined, Export, Found, Locks, STATD};
+use wire::{Note, code};
 
 use super::{attach, locks};
 use crate::command::{self, tame};
@@ -92,7 +92,7 @@ fn examined(Examination { export, host, partner }: &Examination) -> Examined {
 fn with_other_version(export: &Export, refusal: Note) -> Note {
     let (version, options): (_, &[&str]) = if export.needs_statd() { ("4", &[]) } else { ("3", &["nolock"]) };
     let other = Export { version: version.to_owned(), ..export.clone() };
-    let worth_it = ["export-version", "export-denied"].contains(&refusal.code.as_str());
+    let worth_it = [code::EXPORT_VERSION, code::EXPORT_DENIED].contains(&refusal.code.as_str());
     if worth_it && attach(&other, Path::new(PLACE), &[&BRIEFLY[..], options].concat()).is_ok() {
         let note = Note::new("export-other-version").with("export", export.source());
         return note.with("version", &export.version).with("other", version);

@@ -13,8 +13,8 @@ use std::time::Duration;
 
 use nix::errno::Errno;
 use nix::mount::MsFlags;
-use wire::Note;
 use wire::storage::nfs::Export;
+use wire::{Note, code};
 
 use crate::command::tame;
 
@@ -75,8 +75,8 @@ fn options(export: &Export, version: &str, (server, own): (IpAddr, IpAddr), furt
 fn refusal(export: &Export, error: Errno) -> Note {
     let note = match error {
         Errno::ENODEV => return Note::new("export-no-client"),
-        Errno::EACCES | Errno::EPERM | Errno::ENOENT | Errno::ENOTDIR => Note::new("export-denied"),
-        Errno::EPROTONOSUPPORT => Note::new("export-version").with("version", &export.version),
+        Errno::EACCES | Errno::EPERM | Errno::ENOENT | Errno::ENOTDIR => Note::new(code::EXPORT_DENIED),
+        Errno::EPROTONOSUPPORT => Note::new(code::EXPORT_VERSION).with("version", &export.version),
         _ => Note::new("export-not-mounted").with("error", error.desc()),
     };
     note.with("export", export.source())

@@ -4,8 +4,8 @@ use std::fs;
 use std::time::{Duration, Instant};
 
 use failover::Role;
-use wire::Note;
 use wire::database::replication::ROLE_FILE;
+use wire::{Note, code};
 
 use super::{RUN, events};
 use crate::error::Error;
@@ -33,7 +33,7 @@ pub fn start(unit: &str, role: Role) -> Result<(), Error> {
     until_stopped(unit);
     // Whoever stops both with one command takes the server for stopped, and may go on to its files.
     if systemd::told_to_stop(components::AGENT_UNIT) {
-        return Err(Error::Noted(Note::new("database-not-started").with("error", "the agent is being stopped")));
+        return Err(Error::Noted(Note::new(code::DATABASE_NOT_STARTED).with("error", "the agent is being stopped")));
     }
     fs::create_dir_all(RUN)
         .and_then(|()| fs::write(ROLE_FILE, format!("MYSQLD_OPTS=--init-rpl-role={word}{events}\n")))
@@ -44,7 +44,7 @@ pub fn start(unit: &str, role: Role) -> Result<(), Error> {
     let _ = fs::remove_file(ROLE_FILE);
     started.map(drop).map_err(|error| match complaint(unit) {
         Some(said) if role == Role::Replica && is_uncut(&said) => Error::Uncut(said),
-        Some(said) => Error::Noted(Note::new("database-not-started").with("error", said)),
+        Some(said) => Error::Noted(Note::new(code::DATABASE_NOT_STARTED).with("error", said)),
         None => error,
     })
 }

@@ -8,9 +8,9 @@ use components::Replicas;
 use model::{Cluster, HostName};
 use runner::Fleet;
 use runner::backup::{For, host_for};
-use wire::Note;
 use wire::backup::{BackupReply, BackupRequest};
 use wire::database::replication::{Ask, MemberState, Status};
+use wire::{Note, code};
 
 use super::backup::{Connected, odd};
 use crate::exit;
@@ -33,7 +33,7 @@ pub(super) fn needed(connected: &mut Connected, texts: &Texts) -> Result<Option<
     let chosen = connected.runtime.block_on(host_for(&connected.context.cluster, &mut connected.fleet, For::Writing));
     let host = match chosen {
         Ok(_) => return Ok(None),
-        Err(runner::Error::Noted(note)) if note.code == "backup-load-elsewhere" => note.args.get("host").cloned(),
+        Err(runner::Error::Noted(note)) if note.code == code::BACKUP_LOAD_ELSEWHERE => note.args.get("host").cloned(),
         Err(error) => return Err(error.into()),
     };
     let cluster = &connected.context.cluster;
@@ -122,7 +122,7 @@ fn give_back(connected: &Connected, lent: &Lent, texts: &Texts) {
         if !told.contains_key(&lent.to) {
             return;
         }
-        if Instant::now() >= deadline || why.code == "db-successor-rests" {
+        if Instant::now() >= deadline || why.code == code::DB_SUCCESSOR_RESTS {
             let arguments = [("host", lent.to.to_string()), ("before", lent.from.to_string())];
             return eprintln!("{}", texts.get("restore-lead-stays", &arguments));
         }

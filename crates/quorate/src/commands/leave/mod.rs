@@ -15,7 +15,7 @@ use runner::{Fleet, Report};
 use ssh::Limits;
 use tokio::runtime::Runtime;
 use tokio::sync::watch;
-use wire::{Facts, Note};
+use wire::{Facts, Note, code};
 
 use crate::args::{ApplyArgs, FileArgs, GoingArgs, PlanArgs};
 use crate::commands::apply::{self, Aim};
@@ -198,7 +198,7 @@ impl Wish {
 impl Leaving {
     fn of(mut wish: Wish, mut running: Running, hosts: Vec<HostName>, texts: &Texts) -> Result<Self, Failure> {
         let Running { context, fleet, runtime } = &mut running;
-        let refuses = |(host, note): &(&HostName, &Note)| note.code == "host-refuses" && !hosts.contains(host);
+        let refuses = |(host, note): &(&HostName, &Note)| note.code == code::HOST_REFUSES && !hosts.contains(host);
         if let Some((_, note)) = fleet.absent.iter().find(refuses) {
             return Err(Failure::note(exit::FAILED, note.clone()));
         }
@@ -255,7 +255,7 @@ impl Leaving {
             rewrite(&wish.run.file.file, &wish.saved.text, &wish.text, "left")?;
         }
         if stopped {
-            return Err(Failure::note(exit::INTERRUPTED, Note::new("remove-then-apply").with("hosts", names)));
+            return Err(Failure::note(exit::INTERRUPTED, Note::new(code::REMOVE_THEN_APPLY).with("hosts", names)));
         }
         let unattended = wish.run.yes;
         wish.run.yes |= all_shown;
@@ -334,7 +334,7 @@ impl Leaving {
 /// Brings those that stay to the file.
 fn tell_the_others(wish: &Wish, names: &str, shown: bool, texts: &Texts) -> Result<Report, Failure> {
     println!("{}", texts.plain("node-removed"));
-    let untold = |code| Failure::note(code, Note::new("remove-then-apply").with("hosts", names));
+    let untold = |code| Failure::note(code, Note::new(code::REMOVE_THEN_APPLY).with("hosts", names));
     match apply::carry_out(
         wish.run.clone(),
         Aim { shown, rotation_follows: !wish.keep_authorities, ..Aim::default() },
@@ -342,7 +342,7 @@ fn tell_the_others(wish: &Wish, names: &str, shown: bool, texts: &Texts) -> Resu
     ) {
         Ok(Some(report)) => Ok(report),
         Ok(None) => Err(untold(exit::INTERRUPTED)),
-        Err(Failure { code, message: Message::Note(note) }) if note.code == "apply-declined" => Err(untold(code)),
+        Err(Failure { code, message: Message::Note(note) }) if note.code == code::APPLY_DECLINED => Err(untold(code)),
         Err(other) => {
             other.print(texts);
             Err(untold(other.code))
@@ -370,7 +370,7 @@ fn shut_out(
     if !wish.lost && !report.absent.is_empty() {
         println!(
             "{WARN}!{WARN:#} {}",
-            texts.note(&Note::new("authority-owed").with("hosts", names).with("outside", "other"))
+            texts.note(&Note::new(code::AUTHORITY_OWED).with("hosts", names).with("outside", "other"))
         );
         return Ok(apply::ended(report));
     }

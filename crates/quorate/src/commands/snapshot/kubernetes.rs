@@ -10,8 +10,8 @@ use components::kubernetes::authorities::{Authorities, former_marks};
 use planner::Plan;
 use runner::Fleet;
 use secret::Secret;
-use wire::Note;
 use wire::kubernetes::minor;
+use wire::{Note, code};
 
 use crate::exit;
 use crate::failure::Failure;
@@ -36,7 +36,7 @@ fn contains(path: &Path, text: &str) -> io::Result<bool> {
 pub(super) fn leaves_minor(plan: &Plan) -> bool {
     let forward = |note: &Note| {
         let [from, to] = ["from", "to"].map(|key| note.args.get(key).and_then(|version| minor(version)));
-        note.code == "plan-kubernetes-version" && from < to
+        note.code == code::PLAN_KUBERNETES_VERSION && from < to
     };
     plan.remarks.iter().any(forward) && plan.steps.iter().any(|step| step.component == components::kubernetes::ID)
 }
