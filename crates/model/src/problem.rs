@@ -1,6 +1,6 @@
 //! What is wrong with a cluster file: codes, facts and positions, but no prose.
 //!
-//! The texts live once per language in `crates/quorate/locales/*/problems.ftl`, so that English and Chinese
+//! The texts live once per language in `crates/messages/locales/*/problems.ftl`, so that English and Chinese
 //! cannot drift apart from the checks. A problem carries only what those texts need.
 
 use std::collections::BTreeMap;

@@ -11,17 +11,17 @@ const LANGUAGES: [(&str, &str); 2] = [
     (
         "en",
         concat!(
-            include_str!("../../quorate/locales/en/problems.ftl"),
+            include_str!("../../messages/locales/en/problems.ftl"),
             "\n",
-            include_str!("../../quorate/locales/en/typed.ftl")
+            include_str!("../../messages/locales/en/typed.ftl")
         ),
     ),
     (
         "zh-CN",
         concat!(
-            include_str!("../../quorate/locales/zh-CN/problems.ftl"),
+            include_str!("../../messages/locales/zh-CN/problems.ftl"),
             "\n",
-            include_str!("../../quorate/locales/zh-CN/typed.ftl")
+            include_str!("../../messages/locales/zh-CN/typed.ftl")
         ),
     ),
 ];

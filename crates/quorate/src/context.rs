@@ -6,6 +6,7 @@ use std::io::{IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
+use messages::Texts;
 use model::{Cluster, HostName};
 use runner::Fleet;
 use runner::fleet::Connected;
@@ -17,7 +18,6 @@ use crate::args::FileArgs;
 use crate::failure::Failure;
 use crate::login::{self, read_secret};
 use crate::render::file::Refused;
-use crate::text::Texts;
 use crate::{exit, files, render};
 
 /// Which hosts a command needs to be let in by.

@@ -1,13 +1,13 @@
 //! How a command fails: what to say, what to advise, and the exit code.
 
 use anstyle::{AnsiColor, Style};
+use messages::Texts;
 use model::HostName;
 use planner::preflight::Finding;
 use wire::{Note, code};
 
 use crate::exit;
 use crate::render::file::Refused;
-use crate::text::Texts;
 
 /// A failed command. Libraries return typed errors; this is where they become words.
 #[derive(Debug)]

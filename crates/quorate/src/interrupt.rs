@@ -5,14 +5,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, mpsc};
 use std::time::{Duration, Instant};
 
+use messages::Texts;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 
-use crate::context;
-use crate::exit;
 use crate::render::pager;
 use crate::render::progress::Progress;
-use crate::text::Texts;
+use crate::{context, exit};
 
 /// A terminal's Ctrl-C may reach the program twice, from the terminal and from whoever started it: what comes within this time
 /// counts as one.

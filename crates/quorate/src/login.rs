@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use messages::Texts;
 use model::{Cluster, SecretSource};
 use runner::targets::Operator;
 use secret::Secret;
@@ -9,7 +10,6 @@ use ssh::{Keys, Target};
 use wire::{Note, code};
 
 use crate::failure::Failure;
-use crate::text::Texts;
 
 /// How often a passphrase may be wrong, as with `ssh`.
 const ATTEMPTS: usize = 3;

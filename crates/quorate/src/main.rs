@@ -10,20 +10,18 @@ mod failure;
 mod files;
 mod interrupt;
 mod login;
-mod page;
 mod render;
 mod running;
 mod secret_sources;
-mod text;
 mod usage;
 
 use std::process::ExitCode;
 
+use messages::Texts;
 use wire::Note;
 
 use crate::args::{BackupWork, Cli, Command};
 use crate::failure::Failure;
-use crate::text::Texts;
 
 /// Exit codes that scripts may rely on.
 pub mod exit {

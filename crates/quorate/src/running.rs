@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use messages::Texts;
 use model::Cluster;
 use runner::Fleet;
 use ssh::Limits;
@@ -12,7 +13,6 @@ use crate::context::{Context, Who};
 use crate::exit;
 use crate::failure::Failure;
 use crate::render::WARN;
-use crate::text::Texts;
 
 /// For a host to say what it keeps.
 const LIMIT: Duration = Duration::from_secs(3);

@@ -7,6 +7,7 @@ use std::sync::{Mutex, PoisonError};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use messages::{FILE_KEY, Texts};
 use model::{BackupTo, Bootstrap, Channel, Cluster, DatabaseMode, SecretSource};
 use runner::Fleet;
 use runner::secrets::{S3_ACCESS_KEY, S3_SECRET_KEY, deployed};
@@ -16,7 +17,6 @@ use wire::{ClusterState, Note, code};
 use crate::context::home;
 use crate::failure::{Failure, Message};
 use crate::login::read_secret;
-use crate::text::{FILE_KEY, Texts};
 use crate::{exit, files, render};
 
 type Values = BTreeMap<String, Secret>;

@@ -2,6 +2,7 @@
 
 use std::process::ExitCode;
 
+use messages::Texts;
 use model::Cluster;
 use serde_json::json;
 use survival::alerts::{Alert, Level, ReadingAlert, alerts, of_cluster, reading_alerts};
@@ -9,7 +10,6 @@ use survival::alerts::{Alert, Level, ReadingAlert, alerts, of_cluster, reading_a
 use crate::args::AlertsArgs;
 use crate::context;
 use crate::failure::Failure;
-use crate::text::Texts;
 
 pub fn run(args: &AlertsArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let (cluster, _) = context::read(&args.file, texts)?;

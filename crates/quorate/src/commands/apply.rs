@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use components::kubernetes::authorities::Authorities;
+use messages::Texts;
 use model::{Cluster, HostName};
 use planner::Plan;
 use planner::health::State;
@@ -26,7 +27,6 @@ use crate::failure::Failure;
 use crate::interrupt::Interrupt;
 use crate::render::report::{Told, read_as_one};
 use crate::secret_sources::LocalSecrets;
-use crate::text::Texts;
 use crate::{commands, exit, files, render};
 
 /// What is brought about beside what the file says.

@@ -5,6 +5,7 @@ use std::process::ExitCode;
 use std::sync::atomic::Ordering;
 
 use components::kubernetes::authorities::replace;
+use messages::Texts;
 use model::Cluster;
 use runner::keyring::{self, ROOT_CERTIFICATE};
 use runner::outside;
@@ -20,7 +21,6 @@ use crate::commands::status;
 use crate::context::{self, Context};
 use crate::failure::Failure;
 use crate::render::WARN;
-use crate::text::Texts;
 use crate::{exit, interrupt};
 
 /// A replacement, from wherever an earlier attempt was cut off.

@@ -9,6 +9,7 @@ use std::process::ExitCode;
 use bundle::Bundle;
 use clap::{Args, Subcommand};
 use indicatif::{ProgressBar, ProgressStyle};
+use messages::{Texts, clock};
 use model::Cluster;
 use runner::registry::{self as pair, Member, Step, Survey, Wish};
 use ssh::Limits;
@@ -21,7 +22,6 @@ use crate::context::{self, Context, Who};
 use crate::failure::Failure;
 use crate::render::backup::size;
 use crate::render::{self, BAD, GOOD, WARN};
-use crate::text::{Texts, clock};
 use crate::{exit, running};
 
 #[derive(Debug, Subcommand)]

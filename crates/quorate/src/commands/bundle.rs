@@ -6,6 +6,7 @@ use std::process::ExitCode;
 use bundle::{Bundle, Difference, Order, Recipe};
 use clap::Subcommand;
 use engine_image::Key;
+use messages::{Texts, clock};
 use wire::registry::{CHARTS, Catalogue, FILES, PACKAGES};
 use wire::{Note, code};
 
@@ -13,7 +14,6 @@ use crate::failure::Failure;
 use crate::render::backup::size;
 use crate::render::file::Refused;
 use crate::render::{self, DIM, GOOD};
-use crate::text::{Texts, clock};
 use crate::{context, exit, files};
 
 #[derive(Debug, Subcommand)]

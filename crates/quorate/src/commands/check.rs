@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use messages::Texts;
 use model::{Cluster, Host, HostName};
 use planner::preflight::{self, Room, Severity};
 use runner::Fleet;
@@ -17,7 +18,6 @@ use crate::commands::engines;
 use crate::context::Context;
 use crate::failure::{Failure, Message};
 use crate::secret_sources::{LocalSecrets, read_local};
-use crate::text::Texts;
 use crate::{exit, render};
 
 /// Looks that listen to the segment take a good second.

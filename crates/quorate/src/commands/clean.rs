@@ -7,6 +7,7 @@ use std::io::IsTerminal;
 use std::net::IpAddr;
 use std::process::ExitCode;
 
+use messages::Texts;
 use model::{Cluster, Host, HostName};
 use runner::destroy::destroy;
 use runner::state::keepers;
@@ -18,7 +19,6 @@ use crate::commands::destroy::show;
 use crate::commands::node::named;
 use crate::context::{self, Context, Who};
 use crate::failure::Failure;
-use crate::text::Texts;
 use crate::{exit, running};
 
 pub fn run(args: &CleanArgs, texts: &Texts) -> Result<ExitCode, Failure> {

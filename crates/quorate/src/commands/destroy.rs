@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::io::IsTerminal;
 use std::process::ExitCode;
 
+use messages::Texts;
 use runner::destroy::Withdrawn;
 use ssh::Limits;
 use wire::Note;
@@ -12,7 +13,6 @@ use crate::args::DestroyArgs;
 use crate::context::{self, Context};
 use crate::exit;
 use crate::failure::Failure;
-use crate::text::Texts;
 
 /// A line for each kind of thing.
 fn what_stays(kept: &[String], texts: &Texts) -> Vec<String> {

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use drill::conduct::{Conductor, Hosts, Moment};
 use drill::workload::Pace;
 use drill::{Means, NotTested, Prediction, Report, Settings, Trial};
+use messages::Texts;
 use model::Cluster;
 use runner::Fleet;
 use ssh::Limits;
@@ -20,8 +21,7 @@ use wire::Note;
 use crate::args::{DrillArgs, FileArgs};
 use crate::context::{self, Context};
 use crate::failure::{Failure, Message};
-use crate::text::Texts;
-use crate::{exit, files, page, render, running};
+use crate::{exit, files, render, running};
 
 /// Milliseconds at the end of a fault in which it is judged whether a capability serves.
 const JUDGED_MS: u64 = 5000;
@@ -86,7 +86,7 @@ fn finish(report: &Report, args: &DrillArgs, directory: &Path, texts: &Texts) ->
     let json = serde_json::to_string_pretty(report).unwrap_or_default();
     runner::journal::write_private(&directory.join("report.json"), json.as_bytes())?;
     let html = args.html.clone().unwrap_or_else(|| directory.join("report.html"));
-    files::page(&html, &page::drill::page(report, texts))?;
+    files::page(&html, &report::drill::page(report, texts))?;
     if args.json {
         println!("{json}");
     } else {

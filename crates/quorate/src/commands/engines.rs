@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use engine_image::{Carried, Key, Recipe};
+use messages::Texts;
 use model::{Cluster, Engines};
 use planner::preflight::distrusted;
 use runner::engines::Source;
@@ -12,7 +13,6 @@ use wire::Note;
 
 use crate::args::{EnginesAction, EnginesArgs};
 use crate::failure::Failure;
-use crate::text::Texts;
 use crate::{context, exit, render};
 
 /// Where hosts are to have their engines from: what `--engines` says, or else the cluster file. The cluster then says it too.

@@ -4,6 +4,7 @@ use std::io::{IsTerminal, Read, Write};
 use std::process::ExitCode;
 use std::sync::Arc;
 
+use messages::Texts;
 use model::HostName;
 use rustix::termios::{OptionalActions, Termios, tcgetattr, tcgetwinsize, tcsetattr};
 use ssh::{Connector, Exec, Exit, Limits, OnUnknownKey, Sudo, Trust};
@@ -17,7 +18,6 @@ use crate::commands::node::known;
 use crate::context::Context;
 use crate::exit;
 use crate::failure::Failure;
-use crate::text::Texts;
 
 pub fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let context = Context::load(&args.file, texts)?;

@@ -5,9 +5,9 @@ use std::process::ExitCode;
 
 use clap::{Subcommand, ValueEnum};
 use components::Balancer;
+use messages::Texts;
 
 use crate::failure::Failure;
-use crate::text::Texts;
 use crate::{context, exit};
 
 #[derive(Debug, Subcommand)]

@@ -4,11 +4,11 @@ use std::io::{IsTerminal, Write};
 use std::path::Path;
 use std::process::ExitCode;
 
+use messages::Texts;
 use wire::Note;
 
 use crate::args::{InitArgs, PresetName};
 use crate::failure::Failure;
-use crate::text::Texts;
 use crate::{exit, render};
 
 pub fn run(args: &InitArgs, texts: &Texts) -> Result<ExitCode, Failure> {

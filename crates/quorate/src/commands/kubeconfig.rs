@@ -5,6 +5,7 @@ use std::process::ExitCode;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use clap::Args;
+use messages::Texts;
 use pki::kubernetes::{DAYS, Holder};
 use ssh::Limits;
 use time::OffsetDateTime;
@@ -15,7 +16,6 @@ use crate::args::FileArgs;
 use crate::context::{self, Context};
 use crate::exit;
 use crate::failure::Failure;
-use crate::text::Texts;
 
 #[derive(Debug, Args)]
 pub struct KubeconfigArgs {

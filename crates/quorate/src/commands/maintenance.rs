@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
+use messages::Texts;
 use model::{BackupTo, Cluster, HostName};
 use runner::Fleet;
 use runner::maintenance::{led, listed, note, spare, until_free};
@@ -15,7 +16,6 @@ use crate::args::{FileArgs, MaintenanceAction, MaintenanceArgs};
 use crate::commands::node::{known, one_word};
 use crate::context::{self, Context};
 use crate::failure::Failure;
-use crate::text::Texts;
 use crate::{exit, render, running};
 
 /// For agents to see that they are to leave, and for others to take over.

@@ -34,8 +34,9 @@ mod uploads;
 
 use std::process::ExitCode;
 
+use messages::Texts;
+
 use crate::failure::Failure;
-use crate::text::Texts;
 use crate::{context, exit};
 
 /// `quorate lab`, with the cluster file read that it may take its hosts from.

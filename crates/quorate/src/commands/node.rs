@@ -6,6 +6,7 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
+use messages::Texts;
 use model::{Cluster, DatabaseMode, HostName, Role};
 use runner::maintenance::spare;
 use runner::remove::keeps_its_group;
@@ -18,7 +19,6 @@ use crate::context::Context;
 use crate::failure::Failure;
 use crate::render::WARN;
 use crate::render::file::Refused;
-use crate::text::Texts;
 use crate::{exit, files, render, running};
 
 /// How a single server is written; with a second one it becomes the first of a group.

@@ -3,12 +3,12 @@
 use std::path::Path;
 use std::process::ExitCode;
 
+use messages::Texts;
 use model::Cluster;
 
 use crate::context::{self, Context};
 use crate::exit;
 use crate::failure::Failure;
-use crate::text::Texts;
 
 fn of_messages(cluster: &Cluster) -> Texts {
     Texts::choose(Some(if cluster.notify.as_ref().is_some_and(|notify| notify.chinese) { "zh-CN" } else { "en" }))

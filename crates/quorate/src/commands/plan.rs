@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 
 use components::kubernetes::authorities::Authorities;
+use messages::Texts;
 use model::Cluster;
 use runner::apply::Planned;
 use runner::{ApplyOptions, Fleet};
@@ -15,7 +16,6 @@ use crate::commands::leave;
 use crate::context::Context;
 use crate::failure::Failure;
 use crate::render::WARN;
-use crate::text::Texts;
 use crate::{commands, exit, render};
 
 /// What the file survives, in short, and what it changes of that.

@@ -2,6 +2,7 @@
 
 use std::process::ExitCode;
 
+use messages::Texts;
 use runner::Report;
 use runner::renew::Renew;
 use ssh::Limits;
@@ -14,7 +15,6 @@ use crate::commands::plan;
 use crate::context::Context;
 use crate::failure::Failure;
 use crate::render::{self, BOLD};
-use crate::text::Texts;
 use crate::{exit, secret_sources};
 
 pub fn run(args: SecretArgs, texts: &Texts) -> Result<ExitCode, Failure> {

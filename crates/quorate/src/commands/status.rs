@@ -3,13 +3,13 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
+use messages::Texts;
 use planner::health::{Health, State};
 use ssh::Limits;
 
 use crate::args::{FileArgs, StatusArgs};
 use crate::context::{Context, Who};
 use crate::failure::Failure;
-use crate::text::Texts;
 use crate::{exit, output, render, running};
 
 /// A dead host must not keep the answer about the others: a host on the same network connects in milliseconds.

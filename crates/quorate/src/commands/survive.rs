@@ -4,6 +4,7 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use components::Losses;
+use messages::Texts;
 use model::{Cluster, HostName};
 use serde::Serialize;
 use survival::diagram::{Analysis, Limits};
@@ -14,8 +15,7 @@ use wire::Note;
 
 use crate::args::SurviveArgs;
 use crate::failure::Failure;
-use crate::text::Texts;
-use crate::{context, exit, files, page, render};
+use crate::{context, exit, files, render};
 
 /// More sets than anybody reads; a program asks for them with `--json`.
 const MOST: usize = 200;
@@ -39,7 +39,7 @@ pub fn run(args: &SurviveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let question = Question { order: order.unwrap_or(LISTED), most: MOST, without: without.clone() };
     let survey = survey(&cluster, &question).map_err(failed)?;
     if let Some(path) = &args.html {
-        let page = page::survive::page(&cluster, &survey, &trees(&cluster, &without)?, texts);
+        let page = report::survive::page(&cluster, &survey, &trees(&cluster, &without)?, texts);
         files::page(path, &page)?;
     }
     if args.json {

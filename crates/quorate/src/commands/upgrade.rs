@@ -6,6 +6,7 @@ use std::process::ExitCode;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use messages::Texts;
 use model::HostName;
 use planner::health::{Health, State};
 use planner::preflight::upgrades;
@@ -21,7 +22,6 @@ use crate::commands::{maintenance, plan, status};
 use crate::context::{self, Context};
 use crate::failure::Failure;
 use crate::render::WARN;
-use crate::text::Texts;
 use crate::{exit, interrupt, render, running};
 
 /// For the package lists of all hosts.

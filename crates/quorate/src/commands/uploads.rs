@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
 
+use messages::{Texts, clock};
 use serde::Serialize;
 use wire::registry::{Image, Uploads};
 
@@ -10,7 +11,6 @@ use crate::args::FileArgs;
 use crate::context::{Context, Who};
 use crate::failure::Failure;
 use crate::render::backup::size;
-use crate::text::{Texts, clock};
 use crate::{commands, render, running};
 
 #[derive(Serialize)]

@@ -5,13 +5,13 @@ use std::convert::Infallible;
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use messages::Texts;
 use model::HostName;
 use tokio::signal::unix::{SignalKind, signal};
 use wire::backup::{BinlogSpan, ListedBackup, ListedFiles, ListedSnapshot, Restored};
 
 use super::{BOLD, DIM, GOOD, WARN, clock, table};
 use crate::exit;
-use crate::text::Texts;
 
 /// A size for people.
 pub fn size(bytes: u64) -> String {

@@ -2,12 +2,12 @@
 
 use components::Held;
 use drill::{Expected, NotTested, Outcome, Prediction, Reads, Report};
+use messages::Texts;
 use model::HostName;
+use report::drill::trial::{observed, of_capability, promised, words_of};
+use report::{numbers, words};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, table};
-use crate::page::drill::trial::{observed, of_capability, promised, words_of};
-use crate::page::{numbers, words};
-use crate::text::Texts;
 
 /// What is going to be tried, with its predictions.
 pub fn planned(predictions: &[Prediction], not_tested: &[NotTested], texts: &Texts) {

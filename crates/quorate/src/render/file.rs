@@ -7,10 +7,10 @@ use std::path::PathBuf;
 
 use annotate_snippets::renderer::DecorStyle;
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
+use messages::Texts;
 use model::{Cluster, Problem, Problems, Span};
 
 use super::WARN;
-use crate::text::Texts;
 
 /// So many of one kind are shown.
 const FEW: usize = 5;

@@ -12,15 +12,12 @@ pub mod status;
 pub mod survive;
 
 use anstyle::{AnsiColor, Style};
+pub use backup::BackupProgress;
+use messages::Texts;
+pub use messages::clock;
 use model::Cluster;
 use planner::preflight::{Finding, Severity};
-
 use wire::Note;
-
-use crate::text::Texts;
-pub use crate::text::clock;
-
-pub use backup::BackupProgress;
 
 pub const GOOD: Style = Style::new().fg_color(Some(anstyle::Color::Ansi(AnsiColor::Green)));
 pub const WARN: Style = Style::new().fg_color(Some(anstyle::Color::Ansi(AnsiColor::Yellow)));

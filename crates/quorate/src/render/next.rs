@@ -3,8 +3,9 @@
 use std::io::IsTerminal;
 use std::path::Path;
 
+use messages::Texts;
+
 use super::DIM;
-use crate::text::Texts;
 
 /// Says what comes after a command that went well; `step` names the text.
 pub fn step(step: &str, file: &Path, texts: &Texts) {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
+use messages::Texts;
 use model::{Cluster, HostName};
 use planner::{ChangeKind, Plan, PlannedChange};
 use similar::{ChangeTag, TextDiff};
@@ -10,7 +11,6 @@ use wire::Resource;
 use wire::service::Piece;
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, pager, table};
-use crate::text::Texts;
 
 /// A plan whose details have no more lines than this is shown whole: a summary would be as long.
 const SHORT: usize = 30;

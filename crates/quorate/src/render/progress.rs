@@ -5,10 +5,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
+use messages::Texts;
 use runner::{Event, StepOutcome};
 use tokio::sync::mpsc::UnboundedReceiver;
-
-use crate::text::Texts;
 
 /// Shown on a terminal; elsewhere each step's end is a line.
 #[derive(Clone)]

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::MetadataExt;
 
+use messages::Texts;
 use model::HostName;
 use runner::{Report, StepOutcome};
 use wire::{Note, code};
 
 use super::{BAD, DIM, GOOD, WARN, status};
-use crate::text::Texts;
 
 /// What the operator has read before the end.
 pub struct Told {

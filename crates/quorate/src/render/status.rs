@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use messages::Texts;
 use model::HostName;
 use planner::health::{ComponentHealth, Health, State};
 use wire::{Note, code};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, table};
-use crate::text::Texts;
 
 fn style(state: State) -> anstyle::Style {
     match state {

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use components::Capability;
+use messages::Texts;
 use model::Cluster;
+use report::{numbers, words};
 use survival::Loss;
 use survival::survey::{CapabilitySurvey, SinglePoint, Survey};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, table};
-use crate::page::{numbers, words};
-use crate::text::Texts;
 
 /// Sets that are shown of one capability; all of them are in the JSON.
 const SHOWN: usize = 4;

@@ -6,12 +6,12 @@ use std::process::ExitCode;
 
 use clap_complete::engine::CompletionCandidate;
 use clap_complete::env::{Bash, CompleteEnv, EnvCompleter, Fish, Zsh};
+use messages::Texts;
 use model::Cluster;
 
 use crate::args::Shell;
 use crate::exit;
 use crate::failure::Failure;
-use crate::text::Texts;
 
 /// With this the shell says that it asks, and which shell it is.
 const ASKED: &str = "QUORATE_COMPLETE";

@@ -5,9 +5,9 @@ use std::error::Error;
 use std::num::ParseIntError;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
+use messages::Texts;
 
 use crate::render::BAD;
-use crate::text::Texts;
 
 /// The text as it is printed.
 pub fn words(error: &clap::Error, texts: &Texts) -> String {

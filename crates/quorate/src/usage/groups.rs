@@ -1,8 +1,7 @@
 //! Groups the commands in the top-level help by task, which clap cannot do itself.
 
 use clap::Command;
-
-use crate::text::Texts;
+use messages::Texts;
 
 /// Catalogue key, English heading and commands. A command that is in no group is listed last.
 const GROUPS: [(&str, &str, &[&str]); 6] = [

@@ -14,10 +14,10 @@ use std::process::ExitCode;
 
 use clap::error::ErrorKind;
 use clap::{ArgMatches, Command, CommandFactory, FromArgMatches};
+use messages::Texts;
 
 use crate::args::Cli;
 use crate::exit;
-use crate::text::Texts;
 
 /// The words as they were meant: programs for texts, and input methods, make dashes of the hyphens before an option.
 pub fn typed(words: impl Iterator<Item = OsString>) -> Vec<OsString> {

@@ -4,10 +4,10 @@
 use std::path::{Path, PathBuf};
 
 use clap::{ArgMatches, CommandFactory};
+use messages::Texts;
 
 use crate::args::Cli;
 use crate::render::next::argument;
-use crate::text::Texts;
 
 const COMMAND: &str = "`quorate ";
 /// Stands where a file is tried; no command has a word like it.

@@ -3,8 +3,7 @@
 
 use clap::builder::{Resettable, StyledStr};
 use clap::{Arg, Command};
-
-use crate::text::Texts;
+use messages::Texts;
 
 pub fn translate(mut command: Command, texts: &Texts) -> Command {
     // From here on also what clap adds by itself is there: `--help`, `--version` and the command `help`.

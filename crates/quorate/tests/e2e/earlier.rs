@@ -38,7 +38,10 @@ fn shows_progress(demo: &Demo) {
     terminal.env("quorate", env!("CARGO_BIN_EXE_quorate")).env("file", demo.file()).env("XDG_STATE_HOME", demo.state());
     let shown = terminal.env("SHELL", "/bin/sh").env("TERM", "xterm").env("LANG", "C").output().unwrap();
     let screen = String::from_utf8_lossy(&shown.stdout);
-    let texts = concat!(include_str!("../../locales/en/backup.ftl"), include_str!("../../locales/en/restore.ftl"));
+    let texts = concat!(
+        include_str!("../../../messages/locales/en/backup.ftl"),
+        include_str!("../../../messages/locales/en/restore.ftl")
+    );
     let stages = texts.lines().filter(|line| line.starts_with("backup-stage-"));
     let mut stages = stages.filter_map(|line| Some(format!("node3: {}", line.split_once(" = ")?.1)));
     assert!(shown.status.success() && stages.any(|stage| screen.contains(&stage)), "{screen}");

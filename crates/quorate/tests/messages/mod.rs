@@ -16,7 +16,7 @@ macro_rules! msg {
 pub(crate) use msg;
 
 macro_rules! sources {
-    ($($name:literal)*) => { [$(include_str!(concat!("../../locales/en/", $name, ".ftl"))),*] };
+    ($($name:literal)*) => { [$(include_str!(concat!("../../../messages/locales/en/", $name, ".ftl"))),*] };
 }
 
 static CATALOGUE: LazyLock<BTreeMap<&str, Pattern<&str>>> = LazyLock::new(|| {

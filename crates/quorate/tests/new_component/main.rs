@@ -4,9 +4,6 @@
 #![allow(clippy::unwrap_used, clippy::panic)]
 
 mod cache;
-#[path = "../../src/text.rs"]
-#[allow(dead_code, reason = "the program's own")]
-mod text;
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -14,11 +11,11 @@ use std::path::PathBuf;
 
 use components::Capability;
 use drill::{Expected, Means, Prediction, Trial};
+use messages::Texts;
 use model::{Cluster, HostName};
 use planner::health::{ClusterReports, State, health, probes};
 use planner::steps::{Comparisons, plan};
 use planner::{ChangeKind, check, desired};
-use text::Texts;
 use wire::{Comparison, Difference, Facts, Interface, Note, ProbeKind, ProbeReport};
 
 fn facts(cluster: &Cluster) -> BTreeMap<HostName, Facts> {

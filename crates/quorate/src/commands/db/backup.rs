@@ -4,6 +4,7 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use clap::Args;
+use messages::Texts;
 use runner::backup::{For, ask, host_for, makers};
 use runner::{Fleet, keyring};
 use secret::Secret;
@@ -15,9 +16,8 @@ use wire::backup::{BackupReply, BackupRequest, BinlogSpan, ListedBackup, ListedS
 use crate::args::FileArgs;
 use crate::context::Context;
 use crate::failure::Failure;
-use crate::render::{self, BackupProgress, WARN};
-use crate::text::Texts;
-use crate::{exit, files, render::backup as shown};
+use crate::render::{self, BackupProgress, WARN, backup as shown};
+use crate::{exit, files};
 
 /// The keys in a file that the operator names.
 fn named_key(path: &Path) -> Result<Secret, Failure> {

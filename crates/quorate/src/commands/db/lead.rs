@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use components::Replicas;
+use messages::Texts;
 use model::{Cluster, HostName};
 use runner::Fleet;
 use runner::backup::{For, host_for};
@@ -16,7 +17,6 @@ use super::backup::{Connected, odd};
 use crate::exit;
 use crate::failure::Failure;
 use crate::render::BackupProgress;
-use crate::text::Texts;
 
 /// A host may first have to become synchronous, after a load that it has yet to apply.
 const SWITCHOVER: Duration = Duration::from_secs(70);

@@ -12,6 +12,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
+use messages::Texts;
 use model::{DatabaseMode, HostName};
 use runner::Fleet;
 use ssh::Limits;
@@ -21,7 +22,6 @@ use wire::database::replication::{Ask, Status};
 use crate::args::FileArgs;
 use crate::context::Context;
 use crate::failure::Failure;
-use crate::text::Texts;
 use crate::{exit, running};
 
 /// A dead host must not keep the others waiting.

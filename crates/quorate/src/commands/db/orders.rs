@@ -8,17 +8,16 @@ use std::time::Duration;
 use clap::Args;
 use clap_complete::engine::ArgValueCandidates;
 use components::Replicas;
+use messages::Texts;
 use model::HostName;
 use wire::Note;
 use wire::database::replication::{Ask, MemberState};
 
 use super::Connected;
 use crate::args::FileArgs;
-use crate::context;
-use crate::exit;
 use crate::failure::Failure;
-use crate::text::Texts;
 use crate::usage::complete;
+use crate::{context, exit};
 
 /// A host may first have to become synchronous.
 const SWITCHOVER: Duration = Duration::from_secs(70);

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{ArgGroup, Args};
+use messages::{Texts, clock};
 use model::HostName;
 use runner::backup::{For, host_for};
 use wire::Note;
@@ -14,11 +15,9 @@ use wire::backup::{BackupReply, BackupRequest, ListedBackup, Load, LoadTable, Pi
 use super::backup::{Connected, odd};
 use super::lead;
 use crate::args::FileArgs;
-use crate::context;
-use crate::exit;
 use crate::failure::Failure;
 use crate::render::backup as shown;
-use crate::text::{Texts, clock};
+use crate::{context, exit};
 
 /// What a table is called that is loaded beside the live one, unless `--as` says.
 const BESIDE: &str = "_restored";

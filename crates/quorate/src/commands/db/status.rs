@@ -4,6 +4,7 @@ use std::process::ExitCode;
 
 use clap::Args;
 use components::Replicas;
+use messages::Texts;
 use planner::health::State;
 use wire::database::replication::{MemberState, Status};
 
@@ -12,7 +13,6 @@ use crate::args::FileArgs;
 use crate::exit;
 use crate::failure::Failure;
 use crate::render::{BOLD, table};
-use crate::text::Texts;
 
 #[derive(Debug, Args)]
 pub struct DbStatusArgs {

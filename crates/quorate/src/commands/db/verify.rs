@@ -6,6 +6,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use components::Replicas;
+use messages::Texts;
 use model::{DatabaseMode, HostName};
 use wire::Note;
 use wire::database::replication::{Ask, GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED, ROWS_DIFFER, Verification};
@@ -14,7 +15,6 @@ use super::Connected;
 use super::status::DbStatusArgs;
 use crate::exit;
 use crate::failure::Failure;
-use crate::text::Texts;
 
 const POLL: Duration = Duration::from_millis(500);
 /// A busy agent may miss a status request without having failed.

@@ -6,6 +6,7 @@ use std::io::IsTerminal;
 use std::process::ExitCode;
 
 use components::Site;
+use messages::Texts;
 use model::Cluster;
 use planner::health::State;
 use planner::preflight::{self, Finding, Severity};
@@ -19,7 +20,6 @@ use crate::commands::{check, status};
 use crate::context::{self, Context};
 use crate::failure::Failure;
 use crate::render::GOOD;
-use crate::text::Texts;
 use crate::{exit, render, running};
 
 pub fn run(args: &HandoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {

@@ -1,5 +1,6 @@
 //! Checks the steps that follow the removal of hosts, while those hosts still serve.
 
+use messages::Texts;
 use model::Host;
 use planner::Plan;
 use planner::leave::not_ended;
@@ -14,7 +15,6 @@ use crate::commands::plan;
 use crate::failure::Failure;
 use crate::files;
 use crate::secret_sources::LocalSecrets;
-use crate::text::Texts;
 
 impl Leaving {
     pub(super) fn plan_args(&self) -> PlanArgs {

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
+use messages::Texts;
 use model::{Cluster, HostName};
 use planner::leave::{NOT_ENDED, NOT_IN_FILE, NOT_JOINED, added, covers, dropped, joining, lacking, with_successors};
 use runner::remove::{Removal, harmless, possible, remove, succeeded};
@@ -26,7 +27,6 @@ use crate::context::{self, Context, Who};
 use crate::failure::{Failure, Message};
 use crate::interrupt::until_ctrl_c;
 use crate::render::WARN;
-use crate::text::Texts;
 use crate::{exit, files, running};
 
 /// What is asked for.

@@ -1,5 +1,6 @@
 //! What a removal will do, before its question and for `plan`.
 
+use messages::Texts;
 use model::HostName;
 use planner::leave::{groups, joining, lacking};
 use planner::tolerance;
@@ -12,7 +13,6 @@ use crate::commands::{authorities, plan};
 use crate::context::Context;
 use crate::failure::Failure;
 use crate::render::{self, WARN};
-use crate::text::Texts;
 
 impl Leaving {
     /// Checks every step, then shows them in their order.

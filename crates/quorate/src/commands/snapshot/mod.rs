@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use backup::snapshot::Proof;
+use messages::Texts;
 use model::{Cluster, HostName};
 use planner::Plan;
 use runner::backup::{For, host_for};
@@ -27,7 +28,6 @@ use crate::context::{self, Context};
 use crate::failure::Failure;
 use crate::interrupt::until_ctrl_c;
 use crate::render::WARN;
-use crate::text::Texts;
 use crate::{exit, render, running};
 
 pub fn run(action: SnapshotAction, texts: &Texts) -> Result<ExitCode, Failure> {

@@ -3,6 +3,7 @@
 use std::path::{Component, Path, PathBuf};
 
 use clap::Args;
+use messages::Texts;
 use model::Storage;
 use runner::backup::{For, makers_of_files};
 use wire::Note;
@@ -14,7 +15,6 @@ use crate::context::Context;
 use crate::exit;
 use crate::failure::Failure;
 use crate::render::{self, GOOD, WARN};
-use crate::text::Texts;
 
 #[derive(Debug, Args)]
 pub struct BackupArgs {

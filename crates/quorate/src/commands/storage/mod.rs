@@ -5,16 +5,15 @@ mod backup;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
+pub use backup::back_up;
 use clap::Subcommand;
 use host::glusterfs::{admission, client, healing, names, program, refill, scrub};
 use host::nfs;
 use host::storage::{point, writing};
+use messages::Texts;
 
 use crate::exit;
 use crate::failure::Failure;
-use crate::text::Texts;
-
-pub use backup::back_up;
 
 #[derive(Debug, Subcommand)]
 pub enum Work {

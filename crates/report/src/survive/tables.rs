@@ -1,11 +1,11 @@
 //! The numbers: margins, sets of losses, cuts, availability and importance.
 
 use maud::{Markup, html};
+use messages::Texts;
 use survival::Loss;
 use survival::survey::{CapabilitySurvey, LossImportance, Survey};
 
-use crate::page::{Column, Tone, badge, columns, numbers, table, words};
-use crate::text::Texts;
+use crate::{Column, Tone, badge, columns, numbers, table, words};
 
 /// Of the sets of losses of one capability, so many are listed.
 const MOST_SETS: usize = 40;

@@ -6,12 +6,12 @@ mod verdict;
 
 use components::Capability;
 use maud::{Markup, html};
+use messages::Texts;
 use model::Cluster;
 use survival::CapabilityTree;
 use survival::survey::Survey;
 
 use super::{architecture, document, section, tree, words};
-use crate::text::Texts;
 
 /// The page of a survey. `trees` are drawn in their order; a capability without one is told in the tables alone.
 pub fn page(cluster: &Cluster, survey: &Survey, trees: &[(Capability, CapabilityTree)], texts: &Texts) -> String {

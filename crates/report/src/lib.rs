@@ -14,8 +14,7 @@ mod tree;
 pub mod words;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
-
-use crate::text::Texts;
+use messages::Texts;
 
 const STYLE: &str = include_str!("page.css");
 

@@ -9,11 +9,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use components::Rule;
 use maud::{Markup, html};
+use messages::Texts;
 use model::{Cluster, Endpoint, EndpointKind, Host, HostName};
 
 use self::drawing::{Card, Group, Layout, card_lines};
 use super::svg;
-use crate::text::Texts;
 
 /// Up to so many hosts are drawn one by one.
 const MOST_HOSTS: usize = 30;

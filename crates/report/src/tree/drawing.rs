@@ -5,7 +5,7 @@ use maud::html;
 use survival::fault_tree::GateKind;
 
 use super::shape::{Node, Shape, Sign, gate_word};
-use crate::page::svg::{at, fit, path, text, width, wrap};
+use crate::svg::{at, fit, path, text, width, wrap};
 
 /// Pixels.
 const BOX: f64 = 196.0;

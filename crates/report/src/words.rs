@@ -1,9 +1,8 @@
 //! Words that both pages share, from the catalogue.
 
 use components::Capability;
+use messages::Texts;
 use survival::Loss;
-
-use crate::text::Texts;
 
 /// A text that the catalogue may lack, such as the name of a component that came later.
 fn known(texts: &Texts, id: &str) -> Option<String> {

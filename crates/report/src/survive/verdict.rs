@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use components::Capability;
 use maud::{Markup, html};
+use messages::Texts;
 use survival::Loss;
 use survival::survey::{CapabilitySurvey, SinglePoint, Survey};
 
-use crate::page::{Tone, words};
-use crate::text::Texts;
+use crate::{Tone, words};
 
 /// No more single points than this are told one by one.
 const MOST: usize = 60;

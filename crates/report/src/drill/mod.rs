@@ -5,9 +5,9 @@ pub mod trial;
 
 use drill::{Outcome, Report};
 use maud::{Markup, html};
+use messages::Texts;
 
 use super::{Tone, badge, columns, document, numbers, section, table, words};
-use crate::text::Texts;
 
 /// The page of a drill.
 pub fn page(report: &Report, texts: &Texts) -> String {

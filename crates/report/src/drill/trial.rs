@@ -3,11 +3,11 @@
 use components::Capability;
 use drill::{CapabilityObservation, Difference, Holders, Observation, Observed, Outcome, Reads, Report, TrialReport};
 use maud::{Markup, html};
+use messages::Texts;
 use wire::Note;
 
 use super::timeline;
-use crate::page::{Column, Tone, badge, columns, numbers, table, words};
-use crate::text::Texts;
+use crate::{Column, Tone, badge, columns, numbers, table, words};
 
 /// Of the values in question, so many are shown.
 const MOST_VALUES: usize = 12;

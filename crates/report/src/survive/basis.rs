@@ -1,12 +1,12 @@
 //! What the numbers rest on, and what they leave out: an availability without these is worth nothing.
 
 use maud::{Markup, html};
+use messages::Texts;
 use model::{Cluster, HostName};
 use survival::Loss;
 use survival::rates::{self, Rate};
 
-use crate::page::{columns, numbers, table};
-use crate::text::Texts;
+use crate::{columns, numbers, table};
 
 /// No more hosts with rates of their own than this are listed.
 const MOST_HOSTS: usize = 40;

@@ -7,10 +7,10 @@ mod shape;
 
 use components::Capability;
 use maud::{Markup, PreEscaped, html};
+use messages::Texts;
 use survival::CapabilityTree;
 
 use super::{svg, words};
-use crate::text::Texts;
 
 /// The tree of one capability.
 pub fn tree(capability: Capability, tree: &CapabilityTree, texts: &Texts) -> Markup {

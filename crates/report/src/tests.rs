@@ -7,13 +7,13 @@ use drill::{
     CapabilityObservation, DataObservation, Expected, HolderObservation, Holders, How, NotTested, Observation,
     Observed, Outcome, Prediction, Promise, Reads, Report, Settings, Span, Strike, Timeline, Trial, TrialReport,
 };
+use messages::Texts;
 use model::{Cluster, HostName};
 use survival::survey::{Question, survey};
 use survival::{Grain, Loss};
 use wire::Note;
 
 use super::{drill as drill_page, survive};
-use crate::text::Texts;
 
 const LANGUAGES: [&str; 2] = ["en", "zh-CN"];
 const HOSTILE: &str = "<script>alert(1)</script>\"'&]]>";
@@ -234,7 +234,10 @@ fn both_languages_have_the_same_texts() {
     let keys = |text: &str| -> BTreeSet<String> {
         text.lines().filter_map(|l| l.split_once(" = ")).map(|(key, _)| key.to_owned()).collect()
     };
-    assert_eq!(keys(include_str!("../../locales/en/page.ftl")), keys(include_str!("../../locales/zh-CN/page.ftl")));
+    assert_eq!(
+        keys(include_str!("../../messages/locales/en/page.ftl")),
+        keys(include_str!("../../messages/locales/zh-CN/page.ftl"))
+    );
 }
 
 #[test]

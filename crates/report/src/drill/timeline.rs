@@ -3,11 +3,11 @@
 use components::Capability;
 use drill::{Span, Timeline, TrialReport};
 use maud::{Markup, PreEscaped, html};
+use messages::Texts;
 
 use super::trial::{observed, of_capability, promised};
-use crate::page::svg::{self, at, fit, path, text, width};
-use crate::page::{numbers, words};
-use crate::text::Texts;
+use crate::svg::{self, at, fit, path, text, width};
+use crate::{numbers, words};
 
 /// Pixels.
 const LEFT: f64 = 190.0;

@@ -3,11 +3,11 @@
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use components::Capability;
+use messages::Texts;
 use survival::fault_tree::{EventId, FaultTree, GateId, GateKind, Input};
 use survival::{CapabilityTree, Loss};
 
-use crate::page::words;
-use crate::text::Texts;
+use crate::words;
 
 /// More than this is not read by anybody.
 const MOST_NODES: usize = 80;

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use maud::{Markup, html};
+use messages::Texts;
 use model::{Cluster, EndpointKind, HostName};
 
 use super::candidates;
-use crate::page::svg::{at, fit, path, text, wrap};
-use crate::text::Texts;
+use crate::svg::{at, fit, path, text, wrap};
 
 /// Lines are told apart by so many colours and patterns.
 const WIRES: usize = 4;
