@@ -1,7 +1,7 @@
-//! A whole run: observe, plan, lock, confirm, commit the file, carry the plan out, and see the cluster work.
+//! A run in two halves: [`prepare`] observes, locks and plans; [`PreparedRun::execute`] commits the file, executes the
+//! plan and verifies the cluster.
 
-use std::cell::Cell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -14,7 +14,8 @@ use planner::{Plan, check, preflight, tolerance};
 use secret::Secret;
 use serde::Serialize;
 use time::OffsetDateTime;
-use tokio::sync::{mpsc, watch};
+use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
 use wire::state::ClusterSecrets;
 use wire::{ClusterState, Facts, LockRequest, Note, code};
 
@@ -69,7 +70,7 @@ pub struct ApplyOptions {
     pub holder: String,
     pub hold: Option<HoldAt>,
     pub events: mpsc::UnboundedSender<Event>,
-    pub stop: watch::Receiver<bool>,
+    pub stop: CancellationToken,
 }
 
 impl ApplyOptions {
@@ -215,17 +216,23 @@ pub fn checked(plan: &Plan) -> Result<(), Error> {
     Err(Error::Flawed(flaws.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")))
 }
 
-/// Brings the cluster to its file. `confirm` sees the plan before anything is changed.
-pub async fn apply(options: ApplyOptions, mut fleet: Fleet, confirm: impl Fn(&Plan) -> bool) -> Result<Report, Error> {
+/// A validated plan under the run lock. No host has been changed yet, so the caller can have the plan confirmed.
+///
+/// Dropping it closes its connections, upon which the hosts release the lock.
+pub struct PreparedRun {
+    options: ApplyOptions,
+    fleet: Fleet,
+    fleet_facts: observe::FleetFacts,
+    journal: Arc<Journal>,
+    locked: Locked,
+    reviewed: Reviewed,
+    /// The duration of [`prepare`]. The time until confirmation does not count towards the run's.
+    took: Duration,
+}
+
+/// Observes the hosts, takes the run lock and validates the plan.
+pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<PreparedRun, Error> {
     let begun = Instant::now();
-    // How long the operator thought about the plan is no part of the run's time.
-    let asked = Cell::new(Duration::ZERO);
-    let confirm = |plan: &Plan| {
-        let since = Instant::now();
-        let agreed = confirm(plan);
-        asked.set(since.elapsed());
-        agreed
-    };
     let journal = Arc::new(Journal::begin(&options.directory, OffsetDateTime::now_utc())?);
     let keepers = keepers(&options.cluster);
     let passwords = &options.passwords;
@@ -278,26 +285,48 @@ pub async fn apply(options: ApplyOptions, mut fleet: Fleet, confirm: impl Fn(&Pl
     }
     fence(&fleet.links, &granted_by, token).await;
     let keeper = Renewer::start(fleet.links.clone(), keepers.clone(), token);
-    let outcome = locked(
-        &options,
-        &mut fleet,
-        &mut fleet_facts,
-        Locked { state, root, token, keepers, keeper },
-        full,
-        &journal,
-        confirm,
-    )
-    .await;
-    match outcome {
-        Ok(mut report) => {
-            report.elapsed_ms =
-                u64::try_from(begun.elapsed().saturating_sub(asked.get()).as_millis()).unwrap_or(u64::MAX);
-            journal.keep("report.json", &report)?;
-            Ok(report)
+    match review_locked(&options, &mut fleet, &fleet_facts, &state, full, &journal).await {
+        Ok(reviewed) => {
+            let locked = Locked { state, root, token, keepers, keeper };
+            Ok(PreparedRun { options, fleet, fleet_facts, journal, locked, reviewed, took: begun.elapsed() })
         }
         Err(error) => {
+            drop(keeper);
             release(&fleet.links, token).await;
             Err(error)
+        }
+    }
+}
+
+impl PreparedRun {
+    /// The steps that [`Self::execute`] starts with.
+    pub fn plan(&self) -> &Plan {
+        &self.reviewed.plan
+    }
+
+    /// Commits the file, executes the plan, verifies the cluster and releases the lock.
+    pub async fn execute(self) -> Result<Report, Error> {
+        self.finish(false).await
+    }
+
+    /// Releases the lock without changing anything, and records that in the journal.
+    pub async fn decline(self) -> Result<Report, Error> {
+        self.finish(true).await
+    }
+
+    async fn finish(self, declined: bool) -> Result<Report, Error> {
+        let Self { options, mut fleet, mut fleet_facts, journal, locked, reviewed, took } = self;
+        let (resumed, token) = (Instant::now(), locked.token);
+        match run_locked(&options, &mut fleet, &mut fleet_facts, locked, reviewed, &journal, declined).await {
+            Ok(mut report) => {
+                report.elapsed_ms = u64::try_from((took + resumed.elapsed()).as_millis()).unwrap_or(u64::MAX);
+                journal.keep("report.json", &report)?;
+                Ok(report)
+            }
+            Err(error) => {
+                release(&fleet.links, token).await;
+                Err(error)
+            }
         }
     }
 }
@@ -311,18 +340,25 @@ struct Locked {
     keeper: Renewer,
 }
 
-async fn locked(
+/// The selected part of a plan, after all checks.
+struct Reviewed {
+    plan: Plan,
+    /// Hosts with steps that the selection left out.
+    partly: BTreeSet<HostName>,
+    leftovers: BTreeMap<HostName, Vec<String>>,
+    image_copy: Option<ImageCopy>,
+}
+
+async fn review_locked(
     options: &ApplyOptions,
     fleet: &mut Fleet,
-    fleet_facts: &mut observe::FleetFacts,
-    locked: Locked,
+    fleet_facts: &observe::FleetFacts,
+    state: &ClusterState,
     full: Plan,
-    journal: &Arc<Journal>,
-    confirm: impl Fn(&Plan) -> bool,
-) -> Result<Report, Error> {
-    let Locked { state, root, token, keepers, keeper } = locked;
+    journal: &Journal,
+) -> Result<Reviewed, Error> {
     checked(&full)?;
-    installable(options, &full, &state, fleet_facts)?;
+    installable(options, &full, state, fleet_facts)?;
     let leftovers = full.leftovers.clone();
     let (mut plan, partly) = selected(full, &options.selection);
     announce(options, &mut plan, fleet_facts);
@@ -332,7 +368,25 @@ async fn locked(
     }
     let image_copy = review(options, fleet, &mut plan, &fleet_facts.facts).await?;
     crate::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
-    validate_transition(options, fleet, &mut plan, &fleet_facts.facts, &state).await?;
+    validate_transition(options, fleet, &mut plan, &fleet_facts.facts, state).await?;
+    if let Some(saved) = &options.saved
+        && saved.steps != plan.steps
+    {
+        return Err(Note::new(code::PLAN_OUTDATED).into());
+    }
+    journal.keep("plan.json", &plan)?;
+    Ok(Reviewed { plan, partly, leftovers, image_copy })
+}
+
+async fn run_locked(
+    options: &ApplyOptions,
+    fleet: &mut Fleet,
+    fleet_facts: &mut observe::FleetFacts,
+    Locked { state, root, token, keepers, keeper }: Locked,
+    Reviewed { plan, partly, leftovers, image_copy }: Reviewed,
+    journal: &Arc<Journal>,
+    declined: bool,
+) -> Result<Report, Error> {
     let noted = Noted {
         token,
         run: journal.run.clone(),
@@ -341,19 +395,11 @@ async fn locked(
         at_ms: observe::now_ms(),
         keepers: keepers.clone(),
     };
-    if let Some(saved) = &options.saved
-        && saved.steps != plan.steps
-    {
-        return Err(Note::new(code::PLAN_OUTDATED).into());
-    }
-    journal.keep("plan.json", &plan)?;
-
     // A part of a file is carried out as it is asked for.
     let whole_file = options.selection == Selection::default();
     let progress = fleet_facts.facts.values().map(|f| &f.progress);
     let between = under_way(&options.cluster, &state, progress).filter(|_| whole_file);
     let unchanged = plan.is_empty();
-    let declined = !unchanged && !confirm(&plan);
     if !declined {
         if let Some(Source::Image(carried)) = options.engines.as_ref().filter(|_| !unchanged) {
             let begins = || tell(options, vec![Note::new("engines-bringing").with("mib", carried.bytes >> 20)]);
@@ -383,7 +429,7 @@ async fn locked(
     }
     let Passes { fleet, fleet_facts, partly, outcomes, .. } = passes;
     let all_done = outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. }));
-    let cut_short = *options.stop.borrow();
+    let cut_short = options.stop.is_cancelled();
     let everywhere = all_done && whole_file && fleet.absent.is_empty() && !declined && !cut_short;
     if state.secrets.forgetting && everywhere {
         let secrets = ClusterSecrets { forgetting: false, ..state.secrets.clone() };
@@ -416,7 +462,7 @@ async fn locked(
     if Phase::of(&state.secrets) != Phase::Settled && !options.renew.is_of_authorities() {
         health.remarks.extend(owed(&state));
     }
-    if health.state == State::Lost && *options.stop.borrow() {
+    if health.state == State::Lost && options.stop.is_cancelled() {
         // Clients may be served as the file before says.
         let seen = status(&options.cluster, fleet, LAST_LOOK).await;
         (health.state, health.capabilities) = (seen.state, seen.capabilities);
@@ -433,7 +479,7 @@ async fn locked(
         settling_retries,
         elapsed_ms: 0,
         declined,
-        stopped: *options.stop.borrow(),
+        stopped: options.stop.is_cancelled(),
         cut_short,
     })
 }

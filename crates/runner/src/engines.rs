@@ -11,8 +11,8 @@ use futures_util::FutureExt;
 use futures_util::future::join_all;
 use model::HostName;
 use planner::Plan;
-use tokio::sync::watch;
 use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
 use wire::{Note, Reply, Request, Resource};
 
 use crate::fleet::Fleet;
@@ -44,7 +44,7 @@ pub(crate) const LOOK: Duration = Duration::from_secs(10);
 pub async fn bring(
     links: &BTreeMap<HostName, Link>,
     carried: &Carried,
-    stop: &watch::Receiver<bool>,
+    stop: &CancellationToken,
     tell: impl FnOnce(),
 ) -> Result<(), Error> {
     let digest = || carried.image.digest.clone();
@@ -60,7 +60,7 @@ pub async fn bring(
         tasks.spawn(async move { (link.host.clone(), send(&link, &carried, &stop).await) });
     }
     while let Some(joined) = tasks.join_next().await {
-        if *stop.borrow() {
+        if stop.is_cancelled() {
             return Err(Error::Noted(Note::new("engines-stopped")));
         }
         if let Ok((host, Err(note))) = joined {
@@ -100,7 +100,7 @@ pub async fn equip(
     signer: Option<&str>,
     directory: &Path,
 ) -> Result<(), Error> {
-    let (_going_on, stop) = watch::channel(false);
+    let stop = CancellationToken::new();
     match source {
         Some(Source::Packages) => Ok(()),
         Some(Source::Image(carried)) => {
@@ -143,7 +143,7 @@ pub async fn ahead_of<T>(
     .0
 }
 
-async fn send(link: &Link, carried: &Carried, stop: &watch::Receiver<bool>) -> Result<(), Note> {
+async fn send(link: &Link, carried: &Carried, stop: &CancellationToken) -> Result<(), Note> {
     match held_by(link, carried).await? {
         (_, true) => Ok(()),
         (at, false) => Upload::of(carried).send_from(link, if at > carried.bytes { 0 } else { at }, stop).await,
@@ -168,9 +168,9 @@ impl<'a> Upload<'a> {
         Self { digest, checksum: digest, path: &carried.path, size: carried.bytes }
     }
 
-    pub async fn send_from(&self, link: &Link, mut at: u64, stop: &watch::Receiver<bool>) -> Result<(), Note> {
+    pub async fn send_from(&self, link: &Link, mut at: u64, stop: &CancellationToken) -> Result<(), Note> {
         let mut whole = false;
-        while !whole && !*stop.borrow() {
+        while !whole && !stop.is_cancelled() {
             (at, whole) = self.send_piece(link, at, false).await?;
         }
         Ok(())

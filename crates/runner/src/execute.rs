@@ -10,8 +10,9 @@ use planner::guard::{doubts, guard, hosts_to_probe, while_waiting, will_end};
 use planner::health::{ClusterReports, probes};
 use planner::{Plan, Step};
 use time::OffsetDateTime;
-use tokio::sync::{Mutex, mpsc, watch};
+use tokio::sync::{Mutex, mpsc};
 use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
 use wire::message::Hold;
 use wire::state::ClusterSecrets;
 use wire::{Act, JournalEntry, Note, Outcome, ProbeReport, Reply, Request, code};
@@ -53,7 +54,8 @@ pub enum StepOutcome {
 }
 
 /// What is going on, for whoever shows it.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, serde::Serialize)]
+#[serde(rename_all = "camelCase")]
 pub enum Event {
     /// An earlier run was cut off in the middle of this step.
     Resumed {
@@ -102,8 +104,8 @@ pub struct Run {
     pub keeper: Renewer,
     pub hold: Option<HoldAt>,
     pub events: mpsc::UnboundedSender<Event>,
-    /// True once the operator wants to stop: steps under way are finished, none is begun.
-    pub stop: watch::Receiver<bool>,
+    /// After cancellation, running steps finish and no new step starts.
+    pub stop: CancellationToken,
 }
 
 impl Run {
@@ -197,7 +199,7 @@ async fn after_needs(
     {
         return StepOutcome::Blocked(note);
     }
-    if *run.stop.borrow() {
+    if run.stop.is_cancelled() {
         return StepOutcome::Blocked(Note::new(code::RUN_STOPPED));
     }
     if run.keeper.is_lost() {
@@ -213,7 +215,7 @@ async fn wait_for_guard(run: &Run, step: &Step) -> Result<(), Note> {
     let disturbed = step.disturbed(&run.cluster);
     let asked = hosts_to_probe(&run.cluster, &disturbed, &step.host);
     loop {
-        if *run.stop.borrow() {
+        if run.stop.is_cancelled() {
             return Err(Note::new(code::RUN_STOPPED));
         }
         let (reports, absent) = probe(run, &asked).await;

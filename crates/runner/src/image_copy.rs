@@ -13,7 +13,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use futures_util::future::try_join_all;
 use model::HostName;
-use tokio::sync::watch;
+use tokio_util::sync::CancellationToken;
 use wire::engines::Condition;
 use wire::{Note, Reply, Request};
 
@@ -64,14 +64,14 @@ impl ImageCopy {
     }
 
     /// Relays the image through a temporary file in `directory`.
-    pub async fn run(&self, directory: &Path, stop: &watch::Receiver<bool>) -> Result<(), Error> {
+    pub async fn run(&self, directory: &Path, stop: &CancellationToken) -> Result<(), Error> {
         let path = directory.join(format!("engines-{}.part", std::process::id()));
         let copied = self.relay(&path, stop).await;
         let _ = fs::remove_file(&path);
-        if *stop.borrow() { Err(Note::new("engines-stopped").into()) } else { copied }
+        if stop.is_cancelled() { Err(Note::new("engines-stopped").into()) } else { copied }
     }
 
-    async fn relay(&self, path: &Path, stop: &watch::Receiver<bool>) -> Result<(), Error> {
+    async fn relay(&self, path: &Path, stop: &CancellationToken) -> Result<(), Error> {
         let (checksum, size) = self.download(path, stop).await?;
         let upload = Upload { digest: &self.digest, checksum: &checksum, path, size };
         // An earlier, interrupted transfer may have been of another archive, so it is not resumed.
@@ -84,11 +84,11 @@ impl ImageCopy {
     }
 
     /// Returns the checksum and the size of the archive.
-    async fn download(&self, path: &Path, stop: &watch::Receiver<bool>) -> Result<(String, u64), Error> {
+    async fn download(&self, path: &Path, stop: &CancellationToken) -> Result<(String, u64), Error> {
         let failed = |source| Error::File { what: "cannot write", path: path.to_owned(), source };
         let mut file = File::options().create(true).truncate(true).read(true).write(true).open(path).map_err(failed)?;
         let mut at = 0;
-        while !*stop.borrow() {
+        while !stop.is_cancelled() {
             let chunk =
                 match self.source.request(Request::EnginesExport { digest: self.digest.clone(), at }, LIMIT).await {
                     Ok(Reply::EnginesChunk(data)) => STANDARD.decode(data).ok(),

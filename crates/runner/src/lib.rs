@@ -41,7 +41,7 @@ pub mod targets;
 pub mod validate;
 
 pub use admit::keeps_out;
-pub use apply::{ApplyOptions, Report, apply};
+pub use apply::{ApplyOptions, Report};
 pub use commit::{based_on, remember_if_current};
 pub use execute::{Event, StepOutcome};
 pub use fleet::Fleet;

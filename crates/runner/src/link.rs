@@ -31,6 +31,14 @@ struct Inner {
     uploaded: Option<u64>,
     // Keeps the connection open.
     _session: Session,
+    reader: tokio::task::JoinHandle<()>,
+}
+
+impl Drop for Inner {
+    /// The reader shares the connection, and would otherwise keep it and the helper alive for the life of the runtime.
+    fn drop(&mut self) {
+        self.reader.abort();
+    }
 }
 
 #[derive(Default)]
@@ -47,7 +55,7 @@ impl Link {
         let (sender, mut receiver) = pipe.split();
         let waiting: Arc<Mutex<Waiting>> = Arc::default();
         let for_reader = Arc::clone(&waiting);
-        tokio::spawn(async move {
+        let reader = tokio::spawn(async move {
             let why = loop {
                 match receiver.recv().await {
                     Ok(Some(bytes)) => match frame::decode::<Envelope<Reply>>(&bytes) {
@@ -73,6 +81,7 @@ impl Link {
             next: AtomicU64::new(1),
             trips: AtomicU64::new(0),
             uploaded,
+            reader,
             _session: session,
         };
         Self { host, inner: Arc::new(inner) }

@@ -94,7 +94,7 @@ async fn silent(run: &Run, between: &Cluster) -> Option<Note> {
             .collect();
         open.retain(|probe| !reports.iter().any(|r| r.name == probe.name && r.ok));
         let still = open.first()?;
-        if Instant::now() >= deadline || *run.stop.borrow() {
+        if Instant::now() >= deadline || run.stop.is_cancelled() {
             let seen = reports.into_iter().find(|r| r.name == still.name).and_then(|r| r.note);
             return Some(seen.unwrap_or_else(|| Note::new(code::RUN_STOPPED)));
         }

@@ -56,7 +56,7 @@ impl Passes<'_> {
             let waited = self.failed(&|note| note.code == code::STEP_TIMEOUT) || passes_on;
             let open = open && !self.failed(&Note::is_rollback);
             let last = pass >= PASSES + usize::from(half);
-            if last || !(progress || waited) || !open || *self.options.stop.borrow() {
+            if last || !(progress || waited) || !open || self.options.stop.is_cancelled() {
                 break;
             }
             if pass < PASSES && self.failed(&|_| true) {

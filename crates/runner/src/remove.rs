@@ -9,7 +9,7 @@ use model::{Cluster, Host, HostName};
 use planner::guard;
 use planner::health::{ClusterReports, probes};
 use planner::leave::{Move, joined, moves};
-use tokio::sync::watch;
+use tokio_util::sync::CancellationToken;
 use wire::database::replication::Ask;
 use wire::{Facts, Note, Probe, ProbeReport, Reply, Request, Resource};
 
@@ -166,7 +166,7 @@ pub async fn remove(
     fleet: &mut Fleet,
     facts: &BTreeMap<HostName, Facts>,
     holder: String,
-    stop: &watch::Receiver<bool>,
+    stop: &CancellationToken,
     tell: impl Fn(Note),
 ) -> Result<(), Error> {
     let run = format!("remove-{}", std::process::id());
@@ -184,7 +184,7 @@ async fn all(
     fleet: &mut Fleet,
     facts: &BTreeMap<HostName, Facts>,
     (token, run): (u64, &str),
-    stop: &watch::Receiver<bool>,
+    stop: &CancellationToken,
     tell: impl Fn(Note),
 ) -> Result<(), Error> {
     let stay = keepers(removal.after);
@@ -194,7 +194,7 @@ async fn all(
     state.leaving = names().collect();
     observe::store(fleet, &stay, token, &state).await?;
     for host in removal.hosts {
-        if *stop.borrow() {
+        if stop.is_cancelled() {
             return Err(Note::new("remove-stopped").with("hosts", names().collect::<Vec<_>>().join(",")).into());
         }
         tell(Note::new("remove-begins").with("host", host));

@@ -128,7 +128,7 @@ pub async fn settle(
                 tell(options, vec![Note::new("settling-copy").with("host", host)]);
             }
         }
-        if works || Instant::now() >= deadline || *options.stop.borrow() {
+        if works || Instant::now() >= deadline || options.stop.is_cancelled() {
             if !released {
                 let mut rest = fleet.links.clone();
                 rest.retain(|host, _| !untouched.contains_key(host));

@@ -37,7 +37,8 @@ pub struct Prepared<'b> {
 }
 
 /// How far it is.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, serde::Serialize)]
+#[serde(rename_all = "camelCase")]
 pub enum Step<'a> {
     Lacks { host: &'a str, bytes: u64 },
     Sent(u64),
@@ -153,7 +154,7 @@ pub async fn carry_out(
     cluster: &Cluster,
     fleet: &Fleet,
     push: &Prepared<'_>,
-    tell: &dyn Fn(Step<'_>),
+    tell: &(dyn Fn(Step<'_>) + Sync),
 ) -> Result<Survey, Error> {
     let Prepared { generation, links, .. } = push;
     wire::frame::reuse_memory();
@@ -241,7 +242,7 @@ impl Source<'_> {
         &self,
         link: &Link,
         (digest, size, mut at): (Digest, u64, u64),
-        tell: &dyn Fn(Step<'_>),
+        tell: &(dyn Fn(Step<'_>) + Sync),
     ) -> Result<(), Error> {
         let mut resumed = at > 0;
         loop {
