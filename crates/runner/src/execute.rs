@@ -10,7 +10,7 @@ use planner::guard::{doubts, guard, hosts_to_probe, while_waiting, will_end};
 use planner::health::{ClusterReports, probes};
 use planner::{Plan, Step};
 use time::OffsetDateTime;
-use tokio::sync::{Mutex, mpsc};
+use tokio::sync::{Mutex, mpsc, watch};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 use wire::message::Hold;
