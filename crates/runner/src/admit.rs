@@ -8,15 +8,16 @@ use futures_util::future::{OptionFuture, join_all};
 use model::{Cluster, HostName};
 use planner::preflight::{self, Finding};
 use planner::select::Selection;
+use planner::{Plan, check};
 use secret::Secret;
 use tokio::task::JoinHandle;
 use wire::{Fact, FactQuery, Facts, Note};
 
-use crate::apply::{ApplyOptions, FACTS_LIMIT};
 use crate::engines::Source;
 use crate::fleet::Fleet;
 use crate::link::Link;
-use crate::observe::Answers;
+use crate::observe::{Answers, FACTS_LIMIT};
+use crate::options::ApplyOptions;
 use crate::{Error, observe, secrets};
 
 /// Until the hosts are looked at again before a file is refused.
@@ -144,7 +145,7 @@ pub fn reachable(options: &ApplyOptions, fleet: &Fleet, facts: &BTreeMap<HostNam
 }
 
 /// Preflight warnings about the operator's own programs, on the hosts where the plan changes one.
-pub async fn rollout_warnings(cluster: &Cluster, fleet: &Fleet, plan: &planner::Plan) -> Vec<Note> {
+pub async fn rollout_warnings(cluster: &Cluster, fleet: &Fleet, plan: &Plan) -> Vec<Note> {
     let of_step = async |step: &planner::Step| {
         let (component, host) = (components::by_id(&step.component)?, cluster.host(&step.host)?);
         let mut queries = component.checks(cluster, host);
@@ -262,4 +263,12 @@ pub fn not_ready(mut findings: Vec<Finding>, fleet: &Fleet) -> Error {
         finding.note = fleet.explain(finding.note.clone());
     }
     Error::NotReady(findings)
+}
+
+pub fn checked(plan: &Plan) -> Result<(), Error> {
+    let flaws = check::check(plan);
+    if flaws.is_empty() {
+        return Ok(());
+    }
+    Err(Error::Flawed(flaws.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")))
 }

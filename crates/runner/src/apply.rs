@@ -6,35 +6,35 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use model::{Cluster, HostName};
-use planner::desired::Supply;
+use model::HostName;
 use planner::health::{Health, State};
 use planner::select::{Selection, select};
-use planner::{Plan, check, preflight, tolerance};
-use secret::Secret;
+use planner::{Plan, preflight, tolerance};
 use serde::Serialize;
 use time::OffsetDateTime;
-use tokio::sync::mpsc;
-use tokio_util::sync::CancellationToken;
 use wire::state::ClusterSecrets;
 use wire::{ClusterState, Facts, LockRequest, Note, code};
 
 use crate::admit::{ask_ahead, possible, reachable, ready, rollout_warnings};
 use crate::commit::{Intended, commit, intended};
 use crate::engines::{Source, ahead_of, at_hand, bring};
-use crate::execute::{Event, HoldAt, Run, StepOutcome};
+use crate::execute::{Event, Run, StepOutcome};
 use crate::fleet::Fleet;
 use crate::image_copy::ImageCopy;
 use crate::journal::Journal;
 use crate::lock::{Renewer, explain, fence, give_back, granted, next_token, release};
 use crate::moving::under_way;
+use crate::observe::FACTS_LIMIT;
 use crate::passes::{Passes, selected};
 use crate::progress::{Noted, addressed, ends, take_untouched};
-use crate::renew::{Phase, Renew, owed};
+use crate::renew::{Phase, owed};
 use crate::settle::{Settle, settle};
 use crate::state::keepers;
 use crate::status::status;
 use crate::{Error, maintenance, observe, secrets};
+
+pub use crate::admit::checked;
+pub use crate::options::{ApplyOptions, tell};
 
 /// How long the cluster may take to settle after the last step.
 const SETTLE: Duration = Duration::from_secs(45);
@@ -42,43 +42,6 @@ const SETTLE: Duration = Duration::from_secs(45);
 const SETTLE_BRIEFLY: Duration = Duration::from_secs(10);
 /// For the probes after a run that was stopped.
 const LAST_LOOK: Duration = Duration::from_secs(2);
-/// For the facts of all hosts.
-pub const FACTS_LIMIT: Duration = Duration::from_secs(30);
-
-/// What a run is asked to do.
-pub struct ApplyOptions {
-    pub cluster: Cluster,
-    /// The file's text, as it is committed to the control hosts.
-    pub text: String,
-    /// This machine's directory for the cluster.
-    pub directory: PathBuf,
-    pub selection: Selection,
-    /// A plan that was saved earlier: carried out only if it is still what the hosts need.
-    pub saved: Option<Plan>,
-    pub from_generation: Option<u64>,
-    /// The database member whose data shall count after a full outage.
-    pub recover_with: Option<HostName>,
-    /// Where the hosts are to have their engines from; `None`: from where they have them.
-    pub engines: Option<Source>,
-    /// Whether engines from packages are to be the newest that the hosts' package sources offer.
-    pub upgrade: bool,
-    /// What of the cluster's secrets is to be recreated.
-    pub renew: Renew,
-    /// Passwords of database accounts that the operator gives.
-    pub passwords: BTreeMap<String, Secret>,
-    /// Who runs, for others who find the lock taken.
-    pub holder: String,
-    pub hold: Option<HoldAt>,
-    pub events: mpsc::UnboundedSender<Event>,
-    pub stop: CancellationToken,
-}
-
-impl ApplyOptions {
-    pub fn wanted<'a>(&'a self, state: &'a ClusterState) -> (Option<&'a HostName>, Supply<'a>) {
-        let supply = if self.upgrade { Supply::Newest } else { Supply::of(state.engines.as_ref()) };
-        (self.recover_with.as_ref(), supply)
-    }
-}
 
 /// What a run did and how it left the cluster.
 #[derive(Debug, Serialize)]
@@ -206,14 +169,6 @@ pub(crate) fn installable(
         none if none.is_empty() => Ok(()),
         refusals => Err(Error::NotReady(refusals)),
     }
-}
-
-pub fn checked(plan: &Plan) -> Result<(), Error> {
-    let flaws = check::check(plan);
-    if flaws.is_empty() {
-        return Ok(());
-    }
-    Err(Error::Flawed(flaws.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")))
 }
 
 /// A validated plan under the run lock. No host has been changed yet, so the caller can have the plan confirmed.
@@ -482,11 +437,4 @@ async fn run_locked(
         stopped: options.stop.is_cancelled(),
         cut_short,
     })
-}
-
-/// For whoever watches the run.
-pub fn tell(options: &ApplyOptions, notes: Vec<Note>) {
-    for note in notes {
-        let _ = options.events.send(Event::Noted { note });
-    }
 }

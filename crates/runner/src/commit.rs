@@ -11,11 +11,11 @@ use time::OffsetDateTime;
 use wire::state::Author;
 use wire::{ClusterState, Facts, Note};
 
-use crate::apply::{ApplyOptions, tell};
 use crate::engines::Source;
 use crate::fleet::Fleet;
 use crate::journal::write_private;
 use crate::moving::names_at_former;
+use crate::options::{ApplyOptions, tell};
 use crate::renew::{Renew, owed, prolong, renew};
 use crate::state::{Memory, Relation, is_equivalent, latest, relate};
 use crate::{Error, keyring, observe, outside, secrets};

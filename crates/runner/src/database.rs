@@ -11,7 +11,7 @@ use wire::database::replication::{Ask, MemberState, NEEDED, RELIEF, Status, Told
 use wire::{Note, Reply, Request};
 
 use crate::fleet::{self, Fleet};
-use crate::{maintenance, status};
+use crate::{maintenance_list, status};
 
 /// An agent answers from memory.
 const ANSWER: Duration = Duration::from_secs(2);
@@ -77,7 +77,7 @@ pub async fn health(cluster: &Cluster, fleet: &mut Fleet) -> (Option<CapabilityH
 
 /// The primary and the host that it can hand over to, also right after another switchover.
 pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Result<(HostName, HostName), Note> {
-    let maintained = maintenance::peek(fleet).await;
+    let maintained = maintenance_list::peek(fleet).await;
     let begun = Instant::now();
     loop {
         let (told, _) = statuses(cluster, fleet).await;

@@ -1,10 +1,7 @@
 //! Brings an image of the engines to the hosts that lack it, before anything is changed on any of them.
 
 use std::collections::BTreeMap;
-use std::fs::File;
-use std::os::unix::fs::FileExt;
 use std::path::Path;
-use std::time::Duration;
 
 use engine_image::Carried;
 use futures_util::FutureExt;
@@ -18,6 +15,7 @@ use wire::{Note, Reply, Request, Resource};
 
 use crate::fleet::Fleet;
 use crate::image_copy::ImageCopy;
+use crate::image_upload::{LIMIT, LOOK, Upload, held};
 use crate::link::Link;
 use crate::{Error, fleet, status};
 
@@ -31,14 +29,8 @@ pub enum Source {
     Elsewhere(Note),
 }
 
-/// What is sent at once.
-const PIECE: u64 = 4 << 20;
 /// What a host keeps in memory at most.
 const AHEAD: u64 = 100 << 20;
-/// For one piece; the last one is answered when the image is unpacked.
-pub(crate) const LIMIT: Duration = Duration::from_secs(600);
-/// For an answer that needs no work.
-pub(crate) const LOOK: Duration = Duration::from_secs(10);
 
 /// Sends it to all hosts that lack it at the same time, each from where it was cut off. Any host that cannot take it ends the
 /// run. `tell` is called if there are any.
@@ -153,43 +145,4 @@ async fn send(link: &Link, carried: &Carried, stop: &CancellationToken) -> Resul
 
 async fn held_by(link: &Link, carried: &Carried) -> Result<(u64, bool), Note> {
     held(link.request(Request::EnginesHeld { digest: carried.image.digest.clone() }, LIMIT).await?)
-}
-
-/// A local file that unpacks to the image with this digest.
-pub(crate) struct Upload<'a> {
-    pub digest: &'a str,
-    pub checksum: &'a str,
-    pub path: &'a Path,
-    pub size: u64,
-}
-
-impl<'a> Upload<'a> {
-    fn of(carried: &'a Carried) -> Self {
-        let digest = &carried.image.digest;
-        Self { digest, checksum: digest, path: &carried.path, size: carried.bytes }
-    }
-
-    pub async fn send_from(&self, link: &Link, mut at: u64, stop: &CancellationToken) -> Result<(), Note> {
-        let mut whole = false;
-        while !whole && !stop.is_cancelled() {
-            (at, whole) = self.send_piece(link, at, false).await?;
-        }
-        Ok(())
-    }
-
-    async fn send_piece(&self, link: &Link, at: u64, ahead: bool) -> Result<(u64, bool), Note> {
-        let mut data = vec![0; self.size.saturating_sub(at).min(PIECE) as usize];
-        File::open(self.path).and_then(|file| file.read_exact_at(&mut data, at)).map_err(|error| {
-            Note::new("engines-failed").with("error", format!("cannot read {}: {error}", self.path.display()))
-        })?;
-        let (digest, checksum) = (self.digest.to_owned(), self.checksum.to_owned());
-        held(link.request(Request::Engines { digest, checksum, size: self.size, at, ahead, data }, LIMIT).await?)
-    }
-}
-
-pub(crate) fn held(reply: Reply) -> Result<(u64, bool), Note> {
-    match reply {
-        Reply::Engines { bytes, whole } => Ok((bytes, whole)),
-        _ => Err(Note::new("engines-failed").with("error", "unexpected response from the helper")),
-    }
 }

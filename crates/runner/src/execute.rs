@@ -15,13 +15,14 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 use wire::message::Hold;
 use wire::state::ClusterSecrets;
-use wire::{Act, JournalEntry, Note, Outcome, ProbeReport, Reply, Request, code};
+use wire::{Act, JournalEntry, Note, Outcome, ProbeReport, Reply, Request, Resource, code};
 
 use crate::fleet::ask;
 use crate::journal::Journal;
 use crate::link::Link;
 use crate::lock::Renewer;
 use crate::secrets::{self, Identities};
+use crate::validate;
 
 /// How long the guard waits for a cluster that is still settling before it refuses.
 const GUARD_PATIENCE: Duration = Duration::from_secs(45);
@@ -167,10 +168,33 @@ pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome
             outcomes.insert(id, outcome);
         }
     }
-    for note in crate::validate::revert_pending(&run, plan, &outcomes).await {
+    for note in revert_pending(&run, plan, &outcomes).await {
         run.tell(Event::Noted { note });
     }
     outcomes
+}
+
+/// After one host has reverted a component's files, reverts them on the hosts whose turn did not come. They would
+/// otherwise load them at their next reboot. Returns the failures.
+async fn revert_pending(run: &Run, plan: &Plan, outcomes: &BTreeMap<String, StepOutcome>) -> Vec<Note> {
+    let reverted =
+        |step: &&Step| matches!(outcomes.get(&step.id), Some(StepOutcome::Failed(note)) if note.is_rollback());
+    let components: BTreeSet<_> = plan.steps.iter().filter(reverted).map(|step| &step.component).collect();
+    let pending = |step: &&Step| {
+        components.contains(&step.component)
+            && matches!(outcomes.get(&step.id), Some(StepOutcome::Skipped { .. } | StepOutcome::Blocked(_)))
+    };
+    let request = |host: &HostName| {
+        let resources = plan.steps.iter().filter(pending).filter(|step| step.host == *host).flat_map(|s| &s.resources);
+        let units: Vec<_> = resources.filter_map(Resource::running_unit).map(str::to_owned).collect();
+        (!units.is_empty()).then(|| Request::Revert { token: run.token, cluster: run.cluster.name.clone(), units })
+    };
+    let answers = ask(&run.links, validate::LIMIT, request).await.into_iter();
+    answers
+        .filter_map(|(host, answer)| {
+            Some(Note::new("config-not-reverted").with("host", host).with_note("error", &answer.err()?))
+        })
+        .collect()
 }
 
 async fn after_needs(
@@ -305,7 +329,7 @@ async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutco
     let answer = telling_what_is_awaited(run, step, link, acted).await;
     if let Ok(Reply::Acted(result)) = &answer {
         for warning in &result.warnings {
-            run.tell(Event::Noted { note: crate::validate::on_host(&step.host, warning) });
+            run.tell(Event::Noted { note: validate::on_host(&step.host, warning) });
         }
     }
     let outcome = match answer {

@@ -10,11 +10,11 @@ use planner::preflight::{self, Finding, Severity};
 use wire::{ClusterState, FactQuery, Facts};
 
 use crate::admit::{not_ready, other_source, reachable};
-use crate::apply::{ApplyOptions, FACTS_LIMIT, installable, plan_only, review};
+use crate::apply::{ApplyOptions, installable, plan_only, review};
 use crate::commit::{Intended, intended};
 use crate::execute::lacks_absent;
 use crate::fleet::Fleet;
-use crate::observe::{self, FleetFacts};
+use crate::observe::{self, FACTS_LIMIT, FleetFacts};
 use crate::state::keepers;
 use crate::{Error, remove, secrets};
 

@@ -17,7 +17,7 @@ use tokio_util::sync::CancellationToken;
 use wire::engines::Condition;
 use wire::{Note, Reply, Request};
 
-use crate::engines::{LIMIT, LOOK, Upload, held};
+use crate::image_upload::{LIMIT, LOOK, Upload, held};
 use crate::link::Link;
 use crate::{Error, fleet};
 

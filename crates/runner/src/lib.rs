@@ -18,13 +18,16 @@ pub mod fleet;
 pub mod forecast;
 mod here;
 mod image_copy;
+mod image_upload;
 pub mod journal;
 pub mod keyring;
 pub mod link;
 pub mod lock;
 pub mod maintenance;
+mod maintenance_list;
 mod moving;
 pub mod observe;
+mod options;
 pub mod outside;
 mod passes;
 pub mod platform;
@@ -45,7 +48,7 @@ pub use apply::{ApplyOptions, Report};
 pub use commit::{based_on, remember_if_current};
 pub use execute::{Event, StepOutcome};
 pub use fleet::Fleet;
-pub use observe::FleetFacts;
+pub use observe::{FACTS_LIMIT, FleetFacts};
 
 /// Why a run could not even begin, or was stopped as a whole. What happens to single steps is in the [`Report`].
 #[derive(Debug, thiserror::Error)]

@@ -16,6 +16,8 @@ use crate::{Error, secrets};
 
 /// A host that has not answered by then is treated as lost.
 const LIMIT: Duration = Duration::from_secs(60);
+/// For the facts of all hosts.
+pub const FACTS_LIMIT: Duration = Duration::from_secs(30);
 
 /// What one pass over all hosts saw.
 pub struct FleetFacts {

@@ -7,12 +7,12 @@
 use std::path::{Path, PathBuf};
 
 use components::At;
+use components::authorities::Phase;
 use model::{Cluster, HostName};
 use time::OffsetDateTime;
 use wire::state::{Authority, ClusterSecrets, Outside};
 use wire::{ClusterState, Facts, Resource};
 
-use crate::renew::Phase;
 use crate::state::keepers;
 use crate::{Error, keyring};
 

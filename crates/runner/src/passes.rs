@@ -10,11 +10,12 @@ use planner::{Plan, Step};
 use wire::{ClusterState, Note, code};
 
 use crate::Error;
-use crate::apply::{ApplyOptions, FACTS_LIMIT, checked, tell};
+use crate::admit::checked;
 use crate::execute::{Run, StepOutcome, execute};
 use crate::fleet::Fleet;
 use crate::moving::{leave, serve_both};
-use crate::observe::{self, FleetFacts};
+use crate::observe::{self, FACTS_LIMIT, FleetFacts};
+use crate::options::{ApplyOptions, tell};
 use crate::progress::Noted;
 
 /// A step that had to wait for another pass's result gets its turn, an endless loop does not.

@@ -13,11 +13,11 @@ use tokio_util::sync::CancellationToken;
 use wire::database::replication::Ask;
 use wire::{Facts, Note, Probe, ProbeReport, Reply, Request, Resource};
 
-use crate::apply::FACTS_LIMIT;
 use crate::fleet::Fleet;
 use crate::lock::Held;
+use crate::observe::FACTS_LIMIT;
 use crate::state::keepers;
-use crate::{Error, database, maintenance, observe, outside};
+use crate::{Error, database, maintenance_list, observe, outside};
 
 /// For the lead of a database to pass on.
 const HAND_OVER: Duration = Duration::from_secs(60);
@@ -224,14 +224,14 @@ async fn all(
 
 /// Or alerts would wait for hosts that never come back.
 async fn end_maintenance(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
-    let listed = maintenance::listed(fleet).await;
+    let listed = maintenance_list::listed(fleet).await;
     let others: Vec<_> = listed.iter().filter(|m| !removal.hosts.contains(&m.host.as_str().into())).cloned().collect();
-    if others.len() == listed.len() { Ok(()) } else { maintenance::note(fleet, &others).await }
+    if others.len() == listed.len() { Ok(()) } else { maintenance_list::note(fleet, &others).await }
 }
 
 /// The primary of a replicated database hands over before its host goes.
 async fn hand_over(removal: &Removal<'_>, fleet: &Fleet, host: &HostName, tell: impl Fn(Note)) -> Result<(), Error> {
-    let maintained = maintenance::peek(fleet).await;
+    let maintained = maintenance_list::peek(fleet).await;
     let (told, _) = database::statuses(removal.before, fleet).await;
     let heir = Replicas::new(removal.before, &told).with_maintenance(&maintained).heir(host, removal.hosts)?;
     let Some(heir) = heir else { return Ok(()) };

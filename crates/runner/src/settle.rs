@@ -9,9 +9,9 @@ use model::{Cluster, HostName};
 use planner::health::{Health, leads};
 use wire::{Note, Reply, Request, code};
 
-use crate::apply::{ApplyOptions, tell};
 use crate::fleet::{Fleet, ask};
 use crate::lock::{grants, release};
+use crate::options::{ApplyOptions, tell};
 use crate::status::Probing;
 
 /// After this it is said what is waited for.

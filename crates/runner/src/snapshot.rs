@@ -14,10 +14,10 @@ use secret::Secret;
 use wire::etcd::snapshot::{SnapshotReply, SnapshotRequest};
 use wire::{Facts, Note, Reply, Request, Resource};
 
-use crate::apply::FACTS_LIMIT;
 use crate::fleet::Fleet;
 use crate::link::Link;
 use crate::lock::Held;
+use crate::observe::FACTS_LIMIT;
 use crate::{Error, observe};
 
 /// For a member to give all that it has, or a host to open one from a store.

@@ -14,10 +14,10 @@ use wire::maintenance::{Maintained, Maintenance};
 use wire::state::ClusterSecrets;
 use wire::{ClusterState, Note, Probe, ProbeReport, Progress, Reply, Request, code};
 
-use crate::apply::FACTS_LIMIT;
 use crate::fleet::Fleet;
-use crate::maintenance::remarks;
+use crate::maintenance_list::remarks;
 use crate::moving::under_way;
+use crate::observe::FACTS_LIMIT;
 use crate::state::keepers;
 use crate::{Error, here, renew};
 

@@ -1,6 +1,6 @@
-//! Keeps a configuration that does not work off the hosts: validation before a run, and reverting after a failure.
+//! Keeps a configuration that does not work off the hosts by validating it before a run.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use components::validators;
@@ -11,12 +11,11 @@ use wire::state::ClusterSecrets;
 use wire::{Note, Reply, Request, Resource, code};
 
 use crate::Error;
-use crate::execute::{Run, StepOutcome};
 use crate::fleet::ask;
 use crate::link::Link;
 use crate::secrets::{self, Identities};
 
-const LIMIT: Duration = Duration::from_secs(120);
+pub(crate) const LIMIT: Duration = Duration::from_secs(120);
 
 /// Has the engines on each host check the files that a plan would write. Changes no host. The plan gets a
 /// warning for each validator that cannot run.
@@ -76,27 +75,4 @@ fn explain_certificate(cluster: &Cluster, secrets: &ClusterSecrets, why: Note) -
             None => Note::new(code::TLS_REFUSED),
         };
     note.with("certificate", certificate.display()).with("key", key.display()).with_note("why", &why)
-}
-
-/// After one host has reverted a component's files, reverts them on the hosts whose turn did not come. They would
-/// otherwise load them at their next reboot. Returns the failures.
-pub(crate) async fn revert_pending(run: &Run, plan: &Plan, outcomes: &BTreeMap<String, StepOutcome>) -> Vec<Note> {
-    let reverted =
-        |step: &&Step| matches!(outcomes.get(&step.id), Some(StepOutcome::Failed(note)) if note.is_rollback());
-    let components: BTreeSet<_> = plan.steps.iter().filter(reverted).map(|step| &step.component).collect();
-    let pending = |step: &&Step| {
-        components.contains(&step.component)
-            && matches!(outcomes.get(&step.id), Some(StepOutcome::Skipped { .. } | StepOutcome::Blocked(_)))
-    };
-    let request = |host: &HostName| {
-        let resources = plan.steps.iter().filter(pending).filter(|step| step.host == *host).flat_map(|s| &s.resources);
-        let units: Vec<_> = resources.filter_map(Resource::running_unit).map(str::to_owned).collect();
-        (!units.is_empty()).then(|| Request::Revert { token: run.token, cluster: run.cluster.name.clone(), units })
-    };
-    let answers = ask(&run.links, LIMIT, request).await.into_iter();
-    answers
-        .filter_map(|(host, answer)| {
-            Some(Note::new("config-not-reverted").with("host", host).with_note("error", &answer.err()?))
-        })
-        .collect()
 }

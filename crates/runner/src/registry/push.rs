@@ -11,8 +11,9 @@ use wire::registry::{Ask, Catalogue, Content, Digest, Generation, Told, some_of}
 use wire::{Note, Reply, Request, code};
 
 use super::decide::{self, Wish};
-use super::survey::{Survey, settled, survey};
-use super::{LONG, LOOK, absent, ask, member, other_answer, pair, switch};
+use super::hosts::{LONG, LOOK, absent, ask, member, other_answer, pair, uploads};
+use super::survey::{Member, Survey, settled, survey};
+use super::switch;
 use crate::link::Link;
 use crate::observe::now_ms;
 use crate::{Error, Fleet, fleet};
@@ -107,7 +108,7 @@ pub async fn prepare<'b>(
         None => None,
     };
     let difference = Difference::between(&before.unwrap_or_default(), &catalogue);
-    let uploads = super::uploads(cluster, fleet).await.unwrap_or_default();
+    let uploads = uploads(cluster, fleet).await.unwrap_or_default();
     let other = |name: &String, digest| catalogue.images.get(name).is_some_and(|image| image.manifest != digest);
     let hidden = uploads.live().filter(|(name, is)| other(name, is.image.manifest.clone()));
     let hides = hidden.map(|(name, _)| name.clone()).collect();
@@ -197,8 +198,8 @@ pub async fn carry_out(
     let (flipped, _) = tokio::join!(try_join_all(second.iter().map(flip)), note(false));
     note(true).await;
     flipped?;
-    let is_pushed = |host: &&super::Member| links.iter().any(|link| link.host == host.host);
-    let serves = |host: &super::Member| host.ready && host.generation.as_ref() == Some(generation);
+    let is_pushed = |host: &&Member| links.iter().any(|link| link.host == host.host);
+    let serves = |host: &Member| host.ready && host.generation.as_ref() == Some(generation);
     let seen =
         settled(cluster, fleet, |seen| seen.hosts.iter().filter(is_pushed).all(serves) && !seen.is_lost()).await?;
     // Which of two new hosts has the name is chance.

@@ -9,7 +9,7 @@ use serde::Serialize;
 use wire::registry::{ANSWERED_BY, Ask, Generation, ON_STANDBY, Told};
 use wire::{Note, ProbeReport, Reply, Request};
 
-use super::{LOOK, absent, pair};
+use super::hosts::{LOOK, absent, pair};
 use crate::{Fleet, fleet};
 
 /// For keepers to notice, and for an address to move.

@@ -5,8 +5,8 @@ use model::{Cluster, EndpointKind, Host};
 use wire::Note;
 use wire::registry::{Ask, Told, some_of};
 
+use super::hosts::{LONG, LOOK, absent, ask, other_answer, pair};
 use super::survey::{Survey, settled, survey};
-use super::{LONG, LOOK, absent, ask, other_answer, pair};
 use crate::{Error, Fleet};
 
 /// Whether Quorate decides where the name leads.

@@ -1,0 +1,64 @@
+//! Reads and writes the list of hosts in maintenance, of which every host stores a copy.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use model::HostName;
+use wire::maintenance::{Maintained, Maintenance};
+use wire::{Note, Reply, Request};
+
+use crate::Error;
+use crate::fleet::{self, Fleet};
+use crate::observe::now_ms;
+
+pub(crate) const ANSWER: Duration = Duration::from_secs(8);
+
+/// Who is in maintenance, by the latest list that any host has.
+pub async fn listed(fleet: &mut Fleet) -> Vec<Maintained> {
+    latest(fleet).await.hosts
+}
+
+pub(crate) async fn latest(fleet: &mut Fleet) -> Maintenance {
+    latest_in(fleet.ask_all(ANSWER, |_| Some(Request::Kept)).await)
+}
+
+/// Like [`listed`], for callers that share the fleet with a running request.
+pub(crate) async fn peek(fleet: &Fleet) -> Vec<Maintained> {
+    latest_in(fleet::ask(&fleet.links, ANSWER, |_| Some(Request::Kept)).await).hosts
+}
+
+fn latest_in(answers: BTreeMap<HostName, Result<Reply, Note>>) -> Maintenance {
+    let kept = answers.into_values().filter_map(|answer| match answer {
+        Ok(Reply::Kept(kept)) => Some(kept.maintenance),
+        _ => None,
+    });
+    Maintenance::latest(kept)
+}
+
+/// Tells all hosts that can be reached; the others hear of it when they are back.
+pub async fn note(fleet: &mut Fleet, hosts: &[Maintained]) -> Result<(), Error> {
+    // The clock of this machine may be behind that of whoever changed it last.
+    let changed_ms = now_ms().max(latest(fleet).await.changed_ms + 1);
+    let list = Maintenance { changed_ms, hosts: hosts.to_vec() };
+    let request = |me: &HostName| Some(Request::Maintenance { me: me.to_string(), list: list.clone() });
+    for (host, answer) in fleet.ask_all(ANSWER, request).await {
+        if let Err(note) = answer {
+            return Err(Error::AtHost { host, note });
+        }
+    }
+    Ok(())
+}
+
+/// What `status` says of them.
+pub(crate) fn remarks(hosts: &[Maintained]) -> impl Iterator<Item = Note> {
+    hosts.iter().map(|m| {
+        let code = if m.quiet { "host-maintenance" } else { "host-drained" };
+        Note::new(code).with("host", &m.host).with("by", &m.by).with("since", stamp(m.since_ms))
+    })
+}
+
+fn stamp(ms: i64) -> String {
+    let at = time::OffsetDateTime::from_unix_timestamp(ms / 1000).unwrap_or(time::OffsetDateTime::UNIX_EPOCH);
+    let two = |n: u8| format!("{n:02}");
+    format!("{} {}:{} UTC", at.date(), two(at.hour()), two(at.minute()))
+}
