@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use russh::client::Handle;
+use russh::client::{Handle, Handler};
 use russh::keys::agent::AgentIdentity;
 use russh::keys::agent::client::AgentClient;
 use russh::keys::{HashAlg, PublicKey};
@@ -14,7 +14,6 @@ use russh::{AgentAuthError, Signer};
 use tokio::net::UnixStream;
 
 use crate::channel::within;
-use crate::connect::Verifier;
 
 /// An agent that works answers at once.
 const LISTING: Duration = Duration::from_secs(5);
@@ -73,7 +72,7 @@ pub(crate) struct Asked {
 impl Asked {
     pub(crate) async fn connect(
         socket: &Path,
-        handle: &Handle<Verifier>,
+        handle: &Handle<impl Handler>,
         waiting: Waiting,
     ) -> Result<Self, russh::keys::Error> {
         let mut client = AgentClient::connect_uds(socket).await?;

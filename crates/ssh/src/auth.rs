@@ -10,10 +10,10 @@ use secret::Secret;
 use wire::Note;
 
 use crate::agent::{Asked, Waiting};
-use crate::connect::Verifier;
 use crate::error::{Error, Tried, foreign};
 use crate::keys::{Identity, Key};
 use crate::target::{Auth, Target};
+use crate::verifier::Verifier;
 
 /// Logs in with what the target names; `waiting` tells whether the operator's agent is being waited for.
 pub(crate) async fn log_in(handle: &mut Handle<Verifier>, target: &Target, waiting: &Waiting) -> Result<(), Error> {

@@ -7,8 +7,8 @@ use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use russh::client::{self, DisconnectReason, Handle};
-use russh::keys::{Algorithm, PublicKeyOrCertificate};
+use russh::client::{self, Handle};
+use russh::keys::Algorithm;
 use russh::{Preferred, cipher};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
@@ -22,7 +22,8 @@ use crate::error::{Error, Phase, foreign};
 use crate::guard::Guarded;
 use crate::session::Session;
 use crate::target::{Limits, Target};
-use crate::trust::{HostKey, Trust};
+use crate::trust::Trust;
+use crate::verifier::{Failure, Verifier, protocol};
 
 /// Connects to the hosts of one cluster. Bastions are connected to once and shared.
 pub struct Connector {
@@ -174,50 +175,6 @@ fn host_key_order(pinned: &[Algorithm]) -> Vec<Algorithm> {
     first.into_iter().chain(rest).collect()
 }
 
-/// Checks the host's key in the middle of the key exchange and remembers why a connection ended.
-pub(crate) struct Verifier {
-    target: Target,
-    trust: Arc<Trust>,
-    lost: Arc<Mutex<Option<Note>>>,
-}
-
-/// What a handshake fails with: an error that is already told to the operator, or the library's.
-#[derive(Debug)]
-pub(crate) enum Failure {
-    Known(Box<Error>),
-    Ssh(russh::Error),
-}
-
-impl From<russh::Error> for Failure {
-    fn from(error: russh::Error) -> Self {
-        Self::Ssh(error)
-    }
-}
-
-impl client::Handler for Verifier {
-    type Error = Failure;
-
-    async fn check_server_key(&mut self, offered: &PublicKeyOrCertificate) -> Result<bool, Failure> {
-        let offered = HostKey::new(&self.target, &offered.public_key());
-        self.trust.check(offered).map(|()| true).map_err(|error| Failure::Known(Box::new(error)))
-    }
-
-    async fn auth_banner(&mut self, banner: &str, _: &mut client::Session) -> Result<(), Failure> {
-        tracing::debug!(host = self.target.host, banner, "received the SSH banner");
-        Ok(())
-    }
-
-    async fn disconnected(&mut self, reason: DisconnectReason<Failure>) -> Result<(), Failure> {
-        let (text, result) = match reason {
-            DisconnectReason::ReceivedDisconnect(info) => (foreign(&info.message), Ok(())),
-            DisconnectReason::Error(Failure::Ssh(error)) => (protocol(&error), Err(Failure::Ssh(error))),
-            DisconnectReason::Error(Failure::Known(error)) => (error.note(), Err(Failure::Known(error))),
-        };
-        *self.lost.lock().unwrap_or_else(PoisonError::into_inner) = Some(text);
-        result
-    }
-}
-
 fn unreachable(target: &Target, reason: Note) -> Error {
     Error::Unreachable { host: target.host.clone(), address: target.socket(), reason }
 }
@@ -233,17 +190,6 @@ fn network(error: &std::io::Error) -> Note {
         ErrorKind::HostUnreachable => Note::new("ssh-no-route"),
         ErrorKind::NetworkUnreachable => Note::new("ssh-no-network"),
         _ => foreign(error),
-    }
-}
-
-fn protocol(error: &russh::Error) -> Note {
-    match error {
-        russh::Error::HUP | russh::Error::Disconnect => Note::new("ssh-closed"),
-        russh::Error::KeepaliveTimeout => Note::new("ssh-silent"),
-        russh::Error::NoCommonAlgo { kind, theirs, .. } => {
-            Note::new("ssh-nothing-common").with("kind", format!("{kind:?}")).with("theirs", theirs.join(", "))
-        }
-        other => foreign(other),
     }
 }
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 use wire::{Note, code};
 
 use crate::channel::Exit;
-use crate::trust::HostKey;
+use crate::host_key::HostKey;
 
 /// A failed connection, login, start or exchange. Reasons are notes of their own.
 #[derive(Debug)]

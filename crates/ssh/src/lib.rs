@@ -14,6 +14,7 @@ mod channel;
 mod connect;
 mod error;
 mod guard;
+mod host_key;
 mod keyfile;
 mod keys;
 mod known_hosts;
@@ -23,17 +24,19 @@ mod session;
 mod target;
 mod trust;
 mod upload;
+mod verifier;
 
 pub use channel::{Exec, Exit, Stdin, Stdout};
 pub use connect::Connector;
 pub use error::{Error, KeyFileReason, Phase, SudoReason, Tried, Without};
+pub use host_key::HostKey;
 pub use keys::{Identity, Keys, Passphrase};
 pub use pipe::{HelperPipe, HelperReceiver, HelperSender, MAX_FRAME, Traffic};
 pub use program::Program;
 pub use secret::Secret;
 pub use session::Session;
 pub use target::{Auth, Limits, Sudo, Target};
-pub use trust::{HostKey, OnUnknownKey, Trust};
+pub use trust::{OnUnknownKey, Trust};
 
 /// Where helpers live on a host: owned by root and writable by nobody else.
 pub const HELPER_DIR: &str = "/var/lib/quorate/bin";

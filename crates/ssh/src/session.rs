@@ -9,12 +9,9 @@ use russh::{Channel, Disconnect};
 use wire::Note;
 
 use crate::channel::{Exec, within};
-use crate::connect::Verifier;
 use crate::error::{Error, Phase, foreign};
-use crate::pipe::HelperPipe;
-use crate::program::Program;
 use crate::target::{Limits, Target};
-use crate::upload;
+use crate::verifier::Verifier;
 
 /// An authenticated connection; cheap to clone, closed when the last clone and the last channel are gone.
 #[derive(Clone)]
@@ -71,12 +68,6 @@ impl Session {
         self.start(command, Some((kind, size))).await
     }
 
-    /// Runs a program with its arguments, quoted for a shell, as root. sudo gets the target's password if it asks, and the
-    /// program never does.
-    pub async fn exec_as_root(&self, command: &str) -> Result<Exec, Error> {
-        upload::start_as_root(self, command).await
-    }
-
     async fn start(&self, command: &str, terminal: Option<(&str, (u32, u32))>) -> Result<Exec, Error> {
         let Inner { target, limits, lost, .. } = self.0.as_ref();
         let opening = async {
@@ -97,12 +88,6 @@ impl Session {
             Some(Err(error)) => Err(Error::Lost { host: target.host.clone(), reason: foreign(error) }),
             None => Err(self.timeout(Phase::Start)),
         }
-    }
-
-    /// Puts `program` into `dir` on the host unless it is there, and starts it as root with the argument `helper`.
-    pub async fn start_helper(&self, program: &Program, dir: &str) -> Result<HelperPipe, Error> {
-        program.hashed().await;
-        upload::start(self, program, dir).await
     }
 
     /// Says goodbye; channels that are still open end.

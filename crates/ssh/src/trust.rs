@@ -6,7 +6,6 @@
 
 use std::fs::{self, File, OpenOptions};
 use std::io::Write;
-use std::net::IpAddr;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -15,6 +14,7 @@ use russh::keys::{Algorithm, HashAlg, PublicKey};
 use wire::Note;
 
 use crate::error::{Error, foreign, not_text};
+use crate::host_key::{HostKey, location};
 use crate::known_hosts::{KeyMatch, KnownHosts};
 use crate::target::Target;
 
@@ -27,22 +27,6 @@ pub enum OnUnknownKey {
     AcceptNew,
 }
 
-/// The key that a host offered.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct HostKey {
-    /// The host's name in the cluster file.
-    pub host: String,
-    /// The address that offered it.
-    pub address: IpAddr,
-    /// The port that offered it.
-    pub port: u16,
-    /// `ssh-ed25519` and the like.
-    pub algorithm: String,
-    /// `SHA256:…`, as `ssh-keygen -lf` prints it.
-    pub fingerprint: String,
-    key: PublicKey,
-}
-
 impl HostKey {
     pub(crate) fn new(target: &Target, key: &PublicKey) -> Self {
         Self {
@@ -53,11 +37,6 @@ impl HostKey {
             fingerprint: fingerprint(key),
             key: PublicKey::new(key.key_data().clone(), ""),
         }
-    }
-
-    /// Address and port as known_hosts writes them.
-    pub fn location(&self) -> String {
-        location(self.address, self.port)
     }
 }
 
@@ -183,10 +162,6 @@ fn read(path: &Path) -> Result<String, Error> {
         Err(e) if e.kind() == std::io::ErrorKind::NotFound => Ok(String::new()),
         Err(e) => Err(failed(foreign(e))),
     }
-}
-
-fn location(address: IpAddr, port: u16) -> String {
-    if port == 22 { address.to_string() } else { format!("[{address}]:{port}") }
 }
 
 fn fingerprint(key: &PublicKey) -> String {

@@ -26,40 +26,45 @@ const NEAR: Duration = Duration::from_millis(20);
 /// How much is sent between two looks at the clock.
 const STRIDE: usize = 1024 * 1024;
 
-pub(crate) async fn start(session: &Session, program: &Program, dir: &str) -> Result<HelperPipe, Error> {
-    let target = session.target();
-    let command = bootstrap::command(program, dir, target.sudo.as_ref())?;
-    let exec = session.exec(&command).await?;
-    let mut starting = Starting { session, target, exec, output: BytesMut::new() };
+impl Session {
+    /// Puts `program` into `dir` on the host unless it is there, and starts it as root with the argument `helper`.
+    pub async fn start_helper(&self, program: &Program, dir: &str) -> Result<HelperPipe, Error> {
+        program.hashed().await;
+        let target = self.target();
+        let command = bootstrap::command(program, dir, target.sudo.as_ref())?;
+        let exec = self.exec(&command).await?;
+        let mut starting = Starting { session: self, target, exec, output: BytesMut::new() };
 
-    let limit = session.limits().start;
-    let ready = within(limit, starting.ready()).await.ok_or_else(|| starting.silence())??;
-    let host = || target.host.clone();
-    if !ready.root {
-        return Err(Error::NotRoot { host: host(), user: target.user.clone() });
+        let limit = self.limits().start;
+        let ready = within(limit, starting.ready()).await.ok_or_else(|| starting.silence())??;
+        let host = || target.host.clone();
+        if !ready.root {
+            return Err(Error::NotRoot { host: host(), user: target.user.clone() });
+        }
+        if let Some(built_for) = program.architecture()
+            && built_for != ready.architecture
+        {
+            return Err(Error::Architecture { host: host(), remote: ready.architecture, program: built_for.into() });
+        }
+        let mut uploaded = None;
+        if !ready.have {
+            uploaded = Some(starting.upload(program, dir).await?);
+        }
+        Ok(HelperPipe::new(self.clone(), starting.exec, starting.output, uploaded))
     }
-    if let Some(built_for) = program.architecture()
-        && built_for != ready.architecture
-    {
-        return Err(Error::Architecture { host: host(), remote: ready.architecture, program: built_for.into() });
-    }
-    let mut uploaded = None;
-    if !ready.have {
-        uploaded = Some(starting.upload(program, dir).await?);
-    }
-    Ok(HelperPipe::new(session.clone(), starting.exec, starting.output, uploaded))
-}
 
-/// The same conversation before any other command.
-pub(crate) async fn start_as_root(session: &Session, command: &str) -> Result<Exec, Error> {
-    let target = session.target();
-    let Some(sudo) = &target.sudo else { return session.exec(command).await };
-    let exec = session.exec(&bootstrap::announced(command, sudo)).await?;
-    let mut starting = Starting { session, target, exec, output: BytesMut::new() };
-    within(session.limits().start, starting.ready()).await.ok_or_else(|| starting.silence())??;
-    starting.exec.stdout.put_back(starting.output.freeze());
-    starting.exec.control.forget_stderr_up_to(bootstrap::PROMPT);
-    Ok(starting.exec)
+    /// Runs a program with its arguments, quoted for a shell, as root. sudo gets the target's password if it asks, and the
+    /// program never does.
+    pub async fn exec_as_root(&self, command: &str) -> Result<Exec, Error> {
+        let target = self.target();
+        let Some(sudo) = &target.sudo else { return self.exec(command).await };
+        let exec = self.exec(&bootstrap::announced(command, sudo)).await?;
+        let mut starting = Starting { session: self, target, exec, output: BytesMut::new() };
+        within(self.limits().start, starting.ready()).await.ok_or_else(|| starting.silence())??;
+        starting.exec.stdout.put_back(starting.output.freeze());
+        starting.exec.control.forget_stderr_up_to(bootstrap::PROMPT);
+        Ok(starting.exec)
+    }
 }
 
 struct Starting<'a> {

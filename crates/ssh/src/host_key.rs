@@ -1,0 +1,32 @@
+//! The public key of a host, as it is shown and pinned.
+
+use std::net::IpAddr;
+
+use russh::keys::PublicKey;
+
+/// The key that a host offered.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct HostKey {
+    /// The host's name in the cluster file.
+    pub host: String,
+    /// The address that offered it.
+    pub address: IpAddr,
+    /// The port that offered it.
+    pub port: u16,
+    /// `ssh-ed25519` and the like.
+    pub algorithm: String,
+    /// `SHA256:…`, as `ssh-keygen -lf` prints it.
+    pub fingerprint: String,
+    pub(crate) key: PublicKey,
+}
+
+impl HostKey {
+    /// Address and port as known_hosts writes them.
+    pub fn location(&self) -> String {
+        location(self.address, self.port)
+    }
+}
+
+pub(crate) fn location(address: IpAddr, port: u16) -> String {
+    if port == 22 { address.to_string() } else { format!("[{address}]:{port}") }
+}

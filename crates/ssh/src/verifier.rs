@@ -1,0 +1,67 @@
+//! The SSH library's callbacks for one connection.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use russh::client::{self, DisconnectReason};
+use russh::keys::PublicKeyOrCertificate;
+use wire::Note;
+
+use crate::error::{Error, foreign};
+use crate::host_key::HostKey;
+use crate::target::Target;
+use crate::trust::Trust;
+
+/// Checks the host's key in the middle of the key exchange and remembers why a connection ended.
+pub(crate) struct Verifier {
+    pub target: Target,
+    pub trust: Arc<Trust>,
+    pub lost: Arc<Mutex<Option<Note>>>,
+}
+
+/// What a handshake fails with: an error that is already told to the operator, or the library's.
+#[derive(Debug)]
+pub(crate) enum Failure {
+    Known(Box<Error>),
+    Ssh(russh::Error),
+}
+
+impl From<russh::Error> for Failure {
+    fn from(error: russh::Error) -> Self {
+        Self::Ssh(error)
+    }
+}
+
+impl client::Handler for Verifier {
+    type Error = Failure;
+
+    async fn check_server_key(&mut self, offered: &PublicKeyOrCertificate) -> Result<bool, Failure> {
+        let offered = HostKey::new(&self.target, &offered.public_key());
+        self.trust.check(offered).map(|()| true).map_err(|error| Failure::Known(Box::new(error)))
+    }
+
+    async fn auth_banner(&mut self, banner: &str, _: &mut client::Session) -> Result<(), Failure> {
+        tracing::debug!(host = self.target.host, banner, "received the SSH banner");
+        Ok(())
+    }
+
+    async fn disconnected(&mut self, reason: DisconnectReason<Failure>) -> Result<(), Failure> {
+        let (text, result) = match reason {
+            DisconnectReason::ReceivedDisconnect(info) => (foreign(&info.message), Ok(())),
+            DisconnectReason::Error(Failure::Ssh(error)) => (protocol(&error), Err(Failure::Ssh(error))),
+            DisconnectReason::Error(Failure::Known(error)) => (error.note(), Err(Failure::Known(error))),
+        };
+        *self.lost.lock().unwrap_or_else(PoisonError::into_inner) = Some(text);
+        result
+    }
+}
+
+pub(crate) fn protocol(error: &russh::Error) -> Note {
+    match error {
+        russh::Error::HUP | russh::Error::Disconnect => Note::new("ssh-closed"),
+        russh::Error::KeepaliveTimeout => Note::new("ssh-silent"),
+        russh::Error::NoCommonAlgo { kind, theirs, .. } => {
+            Note::new("ssh-nothing-common").with("kind", format!("{kind:?}")).with("theirs", theirs.join(", "))
+        }
+        other => foreign(other),
+    }
+}
