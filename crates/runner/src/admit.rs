@@ -11,14 +11,14 @@ use planner::select::Selection;
 use planner::{Plan, check};
 use secret::Secret;
 use tokio::task::JoinHandle;
-use wire::{Fact, FactQuery, Facts, Note};
+use wire::{FactQuery, Facts, Note, query};
 
 use crate::engines::Source;
 use crate::fleet::Fleet;
 use crate::link::Link;
 use crate::observe::{Answers, FACTS_LIMIT};
 use crate::options::ApplyOptions;
-use crate::{Error, observe, secrets};
+use crate::{Error, call, observe, secrets};
 
 /// Until the hosts are looked at again before a file is refused.
 const SECOND_LOOK: Duration = Duration::from_secs(3);
@@ -156,9 +156,7 @@ pub async fn rollout_warnings(cluster: &Cluster, fleet: &Fleet, plan: &Plan) -> 
             queries.retain(|query| !matches!(query, FactQuery::Offered(_)));
         }
         let link = fleet.links.get(&step.host).filter(|_| !queries.is_empty())?;
-        let Ok(wire::Reply::Facts(facts)) = link.request(wire::Request::Facts { queries }, FACTS_LIMIT).await else {
-            return None;
-        };
+        let facts = link.call(call::facts(queries), FACTS_LIMIT).await.ok()?;
         let findings = component.findings(components::At { cluster, host, facts: &facts }).into_iter();
         let notes =
             findings.map(|found| Note::new("plan-on-host").with("host", &host.name).with_note("warning", &found.note));
@@ -181,13 +179,10 @@ async fn gone(
     if left.is_empty() {
         return Ok(());
     }
-    let asks = || left.iter().map(|host| FactQuery::Answers(host.address)).collect();
+    let asks = || left.iter().map(|host| query::answers(host.address).into()).collect();
     let queries = |host: &model::Host| if host.name == *survivor { asks() } else { vec![] };
     let found = observe::facts(cluster, fleet, FACTS_LIMIT, queries).await;
-    let answers = |host: &&model::Host| {
-        let heard = found.facts.get(survivor)?.answers.get(&FactQuery::Answers(host.address).key())?;
-        matches!(heard, Fact::Answers(Some(_))).then_some(())
-    };
+    let answers = |host: &model::Host| found.facts.get(survivor)?.get(&query::answers(host.address))?.as_ref();
     match left.iter().find(|host| answers(host).is_some()) {
         Some(host) => {
             Err(Note::new("recover-host-answers").with("host", &host.name).with("address", host.address).into())

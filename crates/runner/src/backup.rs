@@ -6,11 +6,11 @@ use std::time::Duration;
 use ::backup::{Maker, choose};
 use model::{Cluster, HostName};
 use wire::backup::{BackupReply, BackupRequest};
-use wire::{Note, Reply, Request, code};
+use wire::{Note, code};
 
-use crate::Error;
 use crate::fleet::Fleet;
 use crate::link::Link;
+use crate::{Error, call};
 
 /// For answers that need no more than a look.
 const LOOK: Duration = Duration::from_secs(60);
@@ -76,14 +76,12 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
     if matches!(work, For::Reading | For::Snapshots) {
         return makers.iter().find_map(|m| fleet.links.get(m)).cloned().ok_or_else(|| absent(fleet));
     }
-    let answers = fleet.ask_all(LOOK, |h| makers.contains(h).then_some(Request::Backup(BackupRequest::Maker))).await;
+    let answers = fleet.ask_all(LOOK, |h| makers.contains(h).then(call::backup_maker)).await;
     let mut seen = BTreeMap::new();
     for (host, answer) in answers {
         match answer {
-            Ok(Reply::Backup(reply)) => {
-                if let BackupReply::Maker { serves, writes, behind } = *reply {
-                    seen.insert(host.to_string(), Maker { serves, writes, behind });
-                }
+            Ok(maker) => {
+                seen.insert(host.to_string(), maker);
             }
             // Not deployed there yet, or with a damaged file: worth more than silence.
             Err(note) if !note.is_disconnect() => return Err(note.into()),
@@ -131,26 +129,17 @@ pub async fn ask(
     request: BackupRequest,
     seen: impl Fn(&str, u64, Option<u64>),
 ) -> Result<BackupReply, Error> {
-    let work = link.request(Request::Backup(request), WORK);
+    let work = link.call(call::backup(request), WORK);
     tokio::pin!(work);
     // Soon at first, so that short work too says what it is.
     let mut pause = PAUSE / 8;
     loop {
         tokio::select! {
-            answer = &mut work => {
-                return match answer {
-                    Ok(Reply::Backup(reply)) => Ok(*reply),
-                    Ok(_) => Err(Note::new("host-answer").with("host", &link.host).into()),
-                    Err(note) if note.args.contains_key("host") => Err(note.into()),
-                    Err(note) => Err(Error::AtHost { host: link.host.clone(), note }),
-                };
-            }
+            answer = &mut work => return answer.map_err(|note| link.attribute(note)),
             () = tokio::time::sleep(pause) => {
                 pause = PAUSE.min(pause * 2);
-                let progress = link.request(Request::Backup(BackupRequest::Progress), LOOK).await;
-                if let Ok(Reply::Backup(reply)) = progress
-                    && let BackupReply::Progress { stage, bytes, total } = *reply
-                {
+                let progress = link.call(call::backup(BackupRequest::Progress), LOOK).await;
+                if let Ok(BackupReply::Progress { stage, bytes, total }) = progress {
                     seen(&stage, bytes, total);
                 }
             }

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use components::inspection::Check;
 use model::Cluster;
-use wire::{Probe, Reply, Request};
+use wire::Probe;
 
+use crate::call;
 use crate::fleet::Fleet;
 use crate::link::Link;
 
@@ -30,8 +31,7 @@ pub(crate) async fn of_components(cluster: &Cluster, fleet: &Fleet) -> Vec<Check
 async fn check(links: &[&Link], name: &'static str, probe: Probe) -> Option<Check> {
     let mut seen = None;
     for link in links.iter().cycle().take(TRIES) {
-        let asked = link.request(Request::Probe { probes: vec![probe.clone()] }, ANSWER).await;
-        let Ok(Reply::Probed(mut reports)) = asked else { continue };
+        let Ok(mut reports) = link.call(call::probe(vec![probe.clone()]), ANSWER).await else { continue };
         match reports.pop() {
             Some(report) if report.ok && report.note.is_none() => return Check::of(name, [None]),
             Some(report) if report.ok => seen = report.note.map(|note| (link.host.clone(), note)),

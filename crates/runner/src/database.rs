@@ -7,11 +7,11 @@ use components::Capability;
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
 use planner::health::{CapabilityHealth, ComponentHealth};
-use wire::database::replication::{Ask, MemberState, NEEDED, RELIEF, Status, Told, Verification};
-use wire::{Note, Reply, Request};
+use wire::Note;
+use wire::database::replication::{Ask, MemberState, NEEDED, RELIEF, Status, Verification};
 
 use crate::fleet::{self, Fleet};
-use crate::{maintenance_list, status};
+use crate::{call, maintenance_list, status};
 
 /// An agent answers from memory.
 const ANSWER: Duration = Duration::from_secs(2);
@@ -25,37 +25,20 @@ const SETTLING: Duration = Duration::from_secs(10);
 /// What the agents of the database hosts tell; a host that does not answer is missing, with the reason beside.
 pub async fn statuses(cluster: &Cluster, fleet: &Fleet) -> (BTreeMap<HostName, Status>, BTreeMap<HostName, Note>) {
     let members: Vec<_> = cluster.database_members().iter().map(|h| h.name.clone()).collect();
-    let answers =
-        fleet::ask(&fleet.links, ANSWER, |host| members.contains(host).then(|| Request::Database(Ask::Status {})))
-            .await;
-    let mut told = BTreeMap::new();
+    let answers = fleet::ask(&fleet.links, ANSWER, |host| members.contains(host).then(call::database_status)).await;
     let mut silent: BTreeMap<HostName, Note> =
         fleet.absent.iter().filter(|(h, _)| members.contains(h)).map(|(h, n)| (h.clone(), n.clone())).collect();
-    for (host, answer) in answers {
-        match answer {
-            Ok(Reply::Database(Told::Status(status))) => {
-                told.insert(host, *status);
-            }
-            Ok(_) => {
-                silent.insert(host.clone(), Note::new("host-odd-answer").with("host", host));
-            }
-            Err(note) => {
-                silent.insert(host, note);
-            }
-        }
-    }
-    (told, silent)
+    (fleet::partition(answers, &mut silent), silent)
 }
 
 /// Has every member of a multi-primary database compare its tables with the others'.
 pub async fn verify_members(cluster: &Cluster, fleet: &Fleet) -> BTreeMap<HostName, Verification> {
     let members: Vec<_> = cluster.database_members().iter().map(|h| h.name.clone()).collect();
-    let request = |host: &HostName| members.contains(host).then_some(Request::VerifyTables);
+    let request = |host: &HostName| members.contains(host).then(call::verify_tables);
     let mut answers = fleet::ask(&fleet.links, VERIFY, request).await;
     let verification = |host: HostName| {
         let error = match answers.remove(&host) {
-            Some(Ok(Reply::Verified(verification))) => return (host, verification),
-            Some(Ok(_)) => Note::new("host-odd-answer").with("host", &host),
+            Some(Ok(verification)) => return (host, verification),
             Some(Err(note)) => note,
             None => fleet.absent.get(&host).cloned().unwrap_or_else(|| Note::new("db-host-silent").with("host", &host)),
         };
@@ -109,11 +92,7 @@ pub(crate) async fn writes_alone(cluster: &Cluster, fleet: &Fleet) -> bool {
 /// Gives an order to one host's agent. It is accepted when this returns, not done.
 pub async fn order(fleet: &Fleet, host: &HostName, ask: Ask) -> Result<(), Note> {
     let link = fleet.links.get(host).ok_or_else(|| Note::new("db-host-silent").with("host", host))?;
-    match link.request(Request::Database(ask), ANSWER).await? {
-        Reply::Database(Told::Accepted) => Ok(()),
-        Reply::Database(Told::Refused(note)) => Err(note),
-        _ => Err(Note::new("host-odd-answer").with("host", host)),
-    }
+    link.call(call::database_order(ask), ANSWER).await
 }
 
 /// Has another replica confirm writes in this host's place, where it does and there is one.

@@ -1,20 +1,19 @@
 //! Taking back what Quorate made, on every connected host.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use model::{Cluster, HostName};
-use wire::{LockRequest, Note, Reply, Request};
+use wire::LockRequest;
 
-use crate::fleet::Fleet;
-use crate::lock::{Renewer, fence, give_back, granted, grants, next_token, release};
+use crate::fleet::{Fleet, Replies, successes};
+use crate::lock::{Renewer, fence, give_back, granted, next_token, release};
 use crate::state::keepers;
-use crate::{Error, observe};
+use crate::{Error, call, observe};
 
 const LIMIT: Duration = Duration::from_secs(300);
 
 /// What one host gave back and what it kept, as resource keys.
-pub type Withdrawn = BTreeMap<HostName, Result<(Vec<String>, Vec<String>), Note>>;
+pub type Withdrawn = Replies<(Vec<String>, Vec<String>)>;
 
 /// Withdraws the cluster from every connected host; interrupted, it can be repeated.
 pub async fn destroy(
@@ -38,7 +37,7 @@ pub async fn destroy(
     let keepers = keepers(cluster);
     let answers = fleet
         .ask_all(Duration::from_secs(10), |host| {
-            Some(Request::Lock(LockRequest::Acquire {
+            Some(call::lock(LockRequest::Acquire {
                 token,
                 holder: holder.to_owned(),
                 run: run.to_owned(),
@@ -46,29 +45,16 @@ pub async fn destroy(
             }))
         })
         .await;
-    let granted_by = grants(answers);
+    let granted_by = successes(answers);
     if let Err(note) = granted(&keepers, &granted_by) {
         give_back(&fleet.links, &granted_by, token).await;
         return Err(crate::lock::explain(fleet, note).into());
     }
     fence(&fleet.links, &granted_by, token).await;
     let keeper = Renewer::start(fleet.links.clone(), keepers, token);
-    let answers = fleet
-        .ask_all(LIMIT, |host| {
-            ours.contains(host).then(|| Request::Withdraw { token, cluster: cluster.name.clone(), delete_data })
-        })
-        .await;
-    let withdrawn = answers
-        .into_iter()
-        .map(|(host, answer)| {
-            let outcome = match answer {
-                Ok(Reply::Withdrawn { removed, kept }) => Ok((removed, kept)),
-                Ok(_) => Err(Note::new("host-answer").with("host", &host)),
-                Err(note) => Err(note),
-            };
-            (host, outcome)
-        })
-        .collect();
+    let withdraw =
+        |host: &HostName| ours.contains(host).then(|| call::withdraw(token, cluster.name.clone(), delete_data));
+    let withdrawn = fleet.ask_all(LIMIT, withdraw).await;
     drop(keeper);
     release(&fleet.links, token).await;
     Ok(withdrawn)

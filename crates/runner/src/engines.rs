@@ -11,13 +11,13 @@ use planner::Plan;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
-use wire::{Note, Reply, Request, Resource};
+use wire::{Note, Resource};
 
 use crate::fleet::Fleet;
 use crate::image_copy::ImageCopy;
-use crate::image_upload::{LIMIT, LOOK, Upload, held};
+use crate::image_upload::{LIMIT, LOOK, Upload};
 use crate::link::Link;
-use crate::{Error, fleet, status};
+use crate::{Error, call, fleet, status};
 
 /// Where hosts are to have their engines from.
 #[derive(Clone, Debug)]
@@ -41,9 +41,8 @@ pub async fn bring(
     tell: impl FnOnce(),
 ) -> Result<(), Error> {
     let digest = || carried.image.digest.clone();
-    let answers = fleet::ask(links, LIMIT, |_| Some(Request::EnginesHeld { digest: digest() })).await;
-    let whole = |answer: Result<Reply, Note>| answer.and_then(held).is_ok_and(|(_, whole)| whole);
-    if answers.into_values().all(whole) {
+    let answers = fleet::ask(links, LIMIT, |_| Some(call::image_held(digest()))).await;
+    if answers.values().all(|answer| matches!(answer, Ok((_, true)))) {
         return Ok(());
     }
     tell();
@@ -144,5 +143,5 @@ async fn send(link: &Link, carried: &Carried, stop: &CancellationToken) -> Resul
 }
 
 async fn held_by(link: &Link, carried: &Carried) -> Result<(u64, bool), Note> {
-    held(link.request(Request::EnginesHeld { digest: carried.image.digest.clone() }, LIMIT).await?)
+    link.call(call::image_held(carried.image.digest.clone()), LIMIT).await
 }

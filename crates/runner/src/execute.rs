@@ -15,14 +15,14 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 use wire::message::Hold;
 use wire::state::ClusterSecrets;
-use wire::{Act, JournalEntry, Note, Outcome, ProbeReport, Reply, Request, Resource, code};
+use wire::{Act, JournalEntry, Note, Outcome, ProbeReport, Resource, code};
 
-use crate::fleet::ask;
+use crate::fleet::{ask, partition};
 use crate::journal::Journal;
 use crate::link::Link;
 use crate::lock::Renewer;
 use crate::secrets::{self, Identities};
-use crate::validate;
+use crate::{call, validate};
 
 /// How long the guard waits for a cluster that is still settling before it refuses.
 const GUARD_PATIENCE: Duration = Duration::from_secs(45);
@@ -187,7 +187,7 @@ async fn revert_pending(run: &Run, plan: &Plan, outcomes: &BTreeMap<String, Step
     let request = |host: &HostName| {
         let resources = plan.steps.iter().filter(pending).filter(|step| step.host == *host).flat_map(|s| &s.resources);
         let units: Vec<_> = resources.filter_map(Resource::running_unit).map(str::to_owned).collect();
-        (!units.is_empty()).then(|| Request::Revert { token: run.token, cluster: run.cluster.name.clone(), units })
+        (!units.is_empty()).then(|| call::revert(run.token, run.cluster.name.clone(), units))
     };
     let answers = ask(&run.links, validate::LIMIT, request).await.into_iter();
     answers
@@ -273,22 +273,11 @@ async fn probe(
 ) -> (BTreeMap<HostName, Vec<ProbeReport>>, BTreeMap<HostName, Note>) {
     let answers = ask(&run.links, Duration::from_secs(4), |name| {
         let host = run.cluster.host(name).filter(|_| hosts.contains(name))?;
-        Some(Request::Probe { probes: probes(&run.cluster, host) })
+        Some(call::probe(probes(&run.cluster, host)))
     })
     .await;
-    let (mut reports, mut absent) = (BTreeMap::new(), run.absent.clone());
-    for (host, answer) in answers {
-        match answer {
-            Ok(Reply::Probed(seen)) => {
-                reports.insert(host, seen);
-            }
-            Ok(_) => {}
-            Err(note) => {
-                absent.insert(host, note);
-            }
-        }
-    }
-    (reports, absent)
+    let mut absent = run.absent.clone();
+    (partition(answers, &mut absent), absent)
 }
 
 async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutcome {
@@ -325,22 +314,21 @@ async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutco
             _ => None,
         },
     };
-    let acted = link.request(Request::Act(act), limit + GRACE);
+    let acted = link.call(call::act(act), limit + GRACE);
     let answer = telling_what_is_awaited(run, step, link, acted).await;
-    if let Ok(Reply::Acted(result)) = &answer {
+    if let Ok(result) = &answer {
         for warning in &result.warnings {
             run.tell(Event::Noted { note: validate::on_host(&step.host, warning) });
         }
     }
     let outcome = match answer {
-        Ok(Reply::Acted(result)) => match result.failure {
+        Ok(result) => match result.failure {
             None => StepOutcome::Done { changed: result.changed, took_ms: result.took_ms },
             Some(note) if step.rolls_back() || note.is_rollback() || note.is_rejected_config() => {
                 StepOutcome::Failed(secrets::scrub(note, &run.secrets))
             }
             Some(note) => StepOutcome::Failed(note),
         },
-        Ok(_) => StepOutcome::Failed(Note::new("host-answer").with("host", &step.host)),
         Err(note) => StepOutcome::Failed(note),
     };
     let entry = match &outcome {
@@ -364,10 +352,8 @@ async fn telling_what_is_awaited<T>(run: &Run, step: &Step, link: &Link, acted: 
             if step.awaits.is_empty() {
                 return None;
             }
-            match link.request(Request::Probe { probes: step.awaits.clone() }, WAIT_PAUSE).await {
-                Ok(Reply::Probed(seen)) => seen.into_iter().find(|r| !r.ok).and_then(|r| r.note),
-                _ => None,
-            }
+            let seen = link.call(call::probe(step.awaits.clone()), WAIT_PAUSE).await.ok()?;
+            seen.into_iter().find(|r| !r.ok)?.note
         };
         tokio::select! {
             biased;

@@ -7,10 +7,14 @@ use std::time::Duration;
 use model::HostName;
 use ssh::{Connector, HELPER_DIR, HostKey, Limits, Program, Target, Trust};
 use tokio::task::JoinSet;
-use wire::{Note, Reply, Request, code};
+use wire::{Note, code};
 
 use crate::Error;
+use crate::call::Call;
 use crate::link::Link;
+
+/// The result of a call on each host that was asked.
+pub type Replies<R> = BTreeMap<HostName, Result<R, Note>>;
 
 /// The connected hosts, and why the others are not.
 #[derive(Default)]
@@ -86,18 +90,18 @@ pub async fn connect(targets: Vec<Target>, trust: Arc<Trust>, limits: Limits, pr
 
 impl Fleet {
     /// Asks every connected host at the same time. A host that does not answer becomes absent.
-    pub async fn ask_all(
+    pub async fn ask_all<R: Send + 'static>(
         &mut self,
         limit: Duration,
-        request: impl Fn(&HostName) -> Option<Request>,
-    ) -> BTreeMap<HostName, Result<Reply, Note>> {
-        let answers = ask(&self.links, limit, request).await;
+        call: impl Fn(&HostName) -> Option<Call<R>>,
+    ) -> Replies<R> {
+        let answers = ask(&self.links, limit, call).await;
         self.miss(&answers);
         answers
     }
 
     /// A host that did not answer is absent from now on.
-    pub fn miss(&mut self, answers: &BTreeMap<HostName, Result<Reply, Note>>) {
+    pub fn miss<R>(&mut self, answers: &Replies<R>) {
         for (host, answer) in answers {
             if let Err(note) = answer
                 && note.is_disconnect()
@@ -106,6 +110,16 @@ impl Fleet {
                 self.absent.insert(host.clone(), note.clone());
             }
         }
+    }
+
+    /// Returns the successful results. A host with any error is absent from now on.
+    pub(crate) fn require<R>(&mut self, replies: Replies<R>) -> BTreeMap<HostName, R> {
+        self.miss(&replies);
+        for (host, note) in replies.iter().filter_map(|(host, reply)| Some((host, reply.as_ref().err()?))) {
+            self.links.remove(host);
+            self.absent.entry(host.clone()).or_insert_with(|| note.clone());
+        }
+        successes(replies)
     }
 
     /// Adds the reason why each absent host is absent to an error that follows from their absence.
@@ -127,16 +141,16 @@ impl Fleet {
 }
 
 /// Asks these hosts at the same time.
-pub async fn ask(
+pub async fn ask<R: Send + 'static>(
     links: &BTreeMap<HostName, Link>,
     limit: Duration,
-    request: impl Fn(&HostName) -> Option<Request>,
-) -> BTreeMap<HostName, Result<Reply, Note>> {
+    call: impl Fn(&HostName) -> Option<Call<R>>,
+) -> Replies<R> {
     let mut tasks = JoinSet::new();
     for (host, link) in links {
-        let Some(request) = request(host) else { continue };
+        let Some(call) = call(host) else { continue };
         let link = link.clone();
-        tasks.spawn(async move { (link.host.clone(), link.request(request, limit).await) });
+        tasks.spawn(async move { (link.host.clone(), link.call(call, limit).await) });
     }
     let mut answers = BTreeMap::new();
     while let Some(joined) = tasks.join_next().await {
@@ -145,4 +159,15 @@ pub async fn ask(
         }
     }
     answers
+}
+
+/// The results of the hosts on which a call succeeded.
+pub(crate) fn successes<R>(replies: Replies<R>) -> BTreeMap<HostName, R> {
+    replies.into_iter().filter_map(|(host, reply)| Some((host, reply.ok()?))).collect()
+}
+
+/// Like [`successes`], and adds the other hosts to `failures`.
+pub(crate) fn partition<R>(replies: Replies<R>, failures: &mut BTreeMap<HostName, Note>) -> BTreeMap<HostName, R> {
+    failures.extend(replies.iter().filter_map(|(host, reply)| Some((host.clone(), reply.as_ref().err()?.clone()))));
+    successes(replies)
 }

@@ -14,12 +14,12 @@ use base64::engine::general_purpose::STANDARD;
 use futures_util::future::try_join_all;
 use model::HostName;
 use tokio_util::sync::CancellationToken;
+use wire::Note;
 use wire::engines::Condition;
-use wire::{Note, Reply, Request};
 
-use crate::image_upload::{LIMIT, LOOK, Upload, held};
+use crate::image_upload::{LIMIT, LOOK, Upload};
 use crate::link::Link;
-use crate::{Error, fleet};
+use crate::{Error, call, fleet};
 
 pub(crate) struct ImageCopy {
     digest: String,
@@ -35,20 +35,16 @@ impl ImageCopy {
         digest: &str,
         signer: Option<&str>,
     ) -> Result<Option<Self>, Error> {
-        let answers = fleet::ask(links, LOOK, |_| Some(Request::EnginesHeld { digest: digest.to_owned() })).await;
-        let has_image = |host: &HostName| Some(answers.get(host)?.clone().and_then(held).ok()?.1);
+        let answers = fleet::ask(links, LOOK, |_| Some(call::image_held(digest.to_owned()))).await;
+        let has_image = |host: &HostName| Some(answers.get(host)?.as_ref().ok()?.1);
         let is_target = |link: &&Link| hosts.contains(&link.host) && has_image(&link.host) == Some(false);
         let targets: Vec<_> = links.values().filter(is_target).cloned().collect();
         if targets.is_empty() {
             return Ok(None);
         }
-        let records = fleet::ask(links, LOOK, |host| has_image(host)?.then_some(Request::Kept)).await;
-        let sources = records.into_iter().filter_map(|(host, answer)| match answer {
-            Ok(Reply::Kept(record)) if record.state.is_some() => {
-                Some((record.image != Some(Condition::Verified), host))
-            }
-            _ => None,
-        });
+        let records = fleet::ask(links, LOOK, |host| has_image(host)?.then(call::kept)).await;
+        let keepers = fleet::successes(records).into_iter().filter(|(_, record)| record.state.is_some());
+        let sources = keepers.map(|(host, record)| (record.image != Some(Condition::Verified), host));
         match sources.min().and_then(|(_, host)| links.get(&host)) {
             Some(_) if signer.is_some() => {
                 Err(Note::new("engines-copy-unsigned").with("hosts", names(&targets)).into())
@@ -89,13 +85,10 @@ impl ImageCopy {
         let mut file = File::options().create(true).truncate(true).read(true).write(true).open(path).map_err(failed)?;
         let mut at = 0;
         while !stop.is_cancelled() {
-            let chunk =
-                match self.source.request(Request::EnginesExport { digest: self.digest.clone(), at }, LIMIT).await {
-                    Ok(Reply::EnginesChunk(data)) => STANDARD.decode(data).ok(),
-                    Ok(_) => None,
-                    Err(note) => return Err(Error::AtHost { host: self.source.host.clone(), note }),
-                };
-            let chunk = chunk.ok_or_else(|| Note::new("host-answer").with("host", &self.source.host))?;
+            let host = &self.source.host;
+            let chunk = self.source.call(call::image_export(self.digest.clone(), at), LIMIT).await;
+            let chunk = chunk.map_err(|note| Error::AtHost { host: host.clone(), note })?;
+            let chunk = STANDARD.decode(chunk).map_err(|_| Note::new("host-answer").with("host", host))?;
             if chunk.is_empty() {
                 break;
             }

@@ -7,8 +7,9 @@ use std::time::Duration;
 
 use engine_image::Carried;
 use tokio_util::sync::CancellationToken;
-use wire::{Note, Reply, Request};
+use wire::Note;
 
+use crate::call;
 use crate::link::Link;
 
 /// What is sent at once.
@@ -46,13 +47,6 @@ impl<'a> Upload<'a> {
             Note::new("engines-failed").with("error", format!("cannot read {}: {error}", self.path.display()))
         })?;
         let (digest, checksum) = (self.digest.to_owned(), self.checksum.to_owned());
-        held(link.request(Request::Engines { digest, checksum, size: self.size, at, ahead, data }, LIMIT).await?)
-    }
-}
-
-pub(crate) fn held(reply: Reply) -> Result<(u64, bool), Note> {
-    match reply {
-        Reply::Engines { bytes, whole } => Ok((bytes, whole)),
-        _ => Err(Note::new("engines-failed").with("error", "unexpected response from the helper")),
+        link.call(call::image_put(digest, checksum, self.size, at, ahead, data), LIMIT).await
     }
 }

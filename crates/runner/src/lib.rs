@@ -7,6 +7,7 @@
 mod admit;
 pub mod apply;
 pub mod backup;
+pub mod call;
 pub mod changes;
 mod checks;
 mod commit;

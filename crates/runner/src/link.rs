@@ -10,6 +10,7 @@ use ssh::{HelperPipe, HelperSender, Session};
 use tokio::sync::oneshot;
 use wire::{Act, Envelope, Note, Reply, Request, Resource, code, frame};
 
+use crate::call::{self, Call};
 use crate::{Error, changes};
 
 /// For the answer to come back once the host's own limit is over.
@@ -97,7 +98,12 @@ impl Link {
         self.inner.uploaded
     }
 
-    /// Sends a request and waits for its reply; a refusal, a lost host or silence is the error.
+    /// Sends a call and waits for its result. A refusal, a lost host, a timeout or an unexpected reply is the error.
+    pub async fn call<R>(&self, call: Call<R>, limit: Duration) -> Result<R, Note> {
+        call.reader.read(&self.host, self.request(call.request, limit).await?)
+    }
+
+    /// Like [`Self::call`], but accepts a reply of any type.
     pub async fn request(&self, request: Request, limit: Duration) -> Result<Reply, Note> {
         if !changes::is_read_only(&request) {
             changes::record();
@@ -151,12 +157,13 @@ impl Link {
             timeout_ms: u64::try_from(limit.as_millis()).unwrap_or(u64::MAX),
             hold: None,
         };
-        match self.request(Request::Act(act), limit + ANSWER).await? {
-            Reply::Acted(result) => {
-                result.failure.map_or(Ok(()), |note| Err(Error::AtHost { host: self.host.clone(), note }))
-            }
-            _ => Err(Note::new("host-answer").with("host", &self.host).into()),
-        }
+        let result = self.call(call::act(act), limit + ANSWER).await?;
+        result.failure.map_or(Ok(()), |note| Err(Error::AtHost { host: self.host.clone(), note }))
+    }
+
+    /// Adds this host's name to an error that does not name a host.
+    pub(crate) fn attribute(&self, note: Note) -> Error {
+        if note.args.contains_key("host") { note.into() } else { Error::AtHost { host: self.host.clone(), note } }
     }
 }
 

@@ -7,9 +7,10 @@ use std::time::Duration;
 
 use model::HostName;
 use wire::lock::LOCK_TTL_MS;
-use wire::{Facts, LockGrant, LockRequest, Note, Reply, Request, code};
+use wire::{Facts, LockGrant, LockRequest, Note, code};
 
-use crate::fleet::ask;
+use crate::call;
+use crate::fleet::{ask, successes};
 use crate::link::Link;
 use crate::observe::now_ms;
 
@@ -75,8 +76,8 @@ impl Renewer {
             let pause = Duration::from_millis(LOCK_TTL_MS / 4);
             loop {
                 tokio::time::sleep(pause).await;
-                let answers = ask(&links, pause, |_| Some(Request::Lock(LockRequest::Renew { token }))).await;
-                let grants = grants(answers);
+                let answers = ask(&links, pause, |_| Some(call::lock(LockRequest::Renew { token }))).await;
+                let grants = successes(answers);
                 // A host that does not answer has not refused: the lock is lost when somebody else has it, or when
                 // too few remain to keep it.
                 if granted(&keepers, &grants).is_err() {
@@ -99,31 +100,18 @@ impl Drop for Renewer {
     }
 }
 
-/// The grants among answers.
-pub fn grants(answers: BTreeMap<HostName, Result<Reply, Note>>) -> BTreeMap<HostName, LockGrant> {
-    answers
-        .into_iter()
-        .filter_map(|(host, answer)| match answer {
-            Ok(
-                Reply::Lock(grant) | Reply::Comparison { lock: Some(grant), .. } | Reply::Finished { lock: grant, .. },
-            ) => Some((host, grant)),
-            _ => None,
-        })
-        .collect()
-}
-
 /// Gives back what was granted where it was not enough. Only there: another run may have begun with the same token,
 /// and the hosts that refused this one may have granted it to that one.
 pub async fn give_back(links: &BTreeMap<HostName, Link>, grants: &BTreeMap<HostName, LockGrant>, token: u64) {
     let here = |host: &HostName| matches!(grants.get(host), Some(LockGrant::Granted));
-    ask(links, Duration::from_secs(5), |host| here(host).then(|| Request::Lock(LockRequest::Release { token }))).await;
+    ask(links, Duration::from_secs(5), |host| here(host).then(|| call::lock(LockRequest::Release { token }))).await;
 }
 
 /// Tells the hosts that refused the winner's token, so that they take no more from the run that they still had
 /// granted: one that lost its hold on the others, or died with a step under way.
 pub async fn fence(links: &BTreeMap<HostName, Link>, grants: &BTreeMap<HostName, LockGrant>, token: u64) {
     let here = |host: &HostName| matches!(grants.get(host), Some(LockGrant::Refused(_)));
-    ask(links, Duration::from_secs(5), |host| here(host).then(|| Request::Lock(LockRequest::Renew { token }))).await;
+    ask(links, Duration::from_secs(5), |host| here(host).then(|| call::lock(LockRequest::Renew { token }))).await;
 }
 
 /// The run lock, taken by somebody who changes nothing that a plan would: a drill, while it breaks things.
@@ -149,9 +137,9 @@ impl Held {
         let control = |host: &HostName| keepers.contains(host);
         let acquire = |host: &HostName| {
             let (holder, run, control) = (holder.clone(), run.clone(), control(host));
-            Some(Request::Lock(LockRequest::Acquire { token, holder, run, control }))
+            Some(call::lock(LockRequest::Acquire { token, holder, run, control }))
         };
-        let grants = grants(ask(&links, Duration::from_secs(10), acquire).await);
+        let grants = successes(ask(&links, Duration::from_secs(10), acquire).await);
         if let Err(note) = granted(&keepers, &grants) {
             give_back(&links, &grants, token).await;
             return Err(explain(fleet, note));
@@ -170,7 +158,7 @@ impl Held {
 
 /// Gives the lock up everywhere; a host that does not hear it lets it expire.
 pub async fn release(links: &BTreeMap<HostName, Link>, token: u64) {
-    ask(links, Duration::from_secs(5), |_| Some(Request::Lock(LockRequest::Release { token }))).await;
+    ask(links, Duration::from_secs(5), |_| Some(call::lock(LockRequest::Release { token }))).await;
 }
 
 #[cfg(test)]

@@ -10,11 +10,11 @@ use planner::guard::beside_maintenance;
 use planner::health::{ClusterReports, leads, probes};
 use wire::database::replication::RELIEF;
 use wire::maintenance::{Maintained, Maintenance};
-use wire::{Facts, Note, ProbeKind, RELIEVABLE, Reply, Request};
+use wire::{Facts, Note, ProbeKind, RELIEVABLE};
 
-use crate::fleet::Fleet;
+use crate::fleet::{Fleet, successes};
 use crate::maintenance_list::{ANSWER, latest};
-use crate::{Error, database, remove};
+use crate::{Error, call, database, remove};
 
 pub use crate::maintenance_list::{listed, note};
 
@@ -75,7 +75,7 @@ pub async fn drain(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> 
         let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None };
         let works = component.hosts(cluster).iter().any(|host| seen.up(component.id(), &host.name));
         for link in drained.iter().filter(|_| works).filter_map(|host| fleet.links.get(&host.name)) {
-            let asked = link.request(Request::Drain, remove::DRAIN).await;
+            let asked = link.call(call::drain(), remove::DRAIN).await;
             asked.map_err(|note| Error::AtHost { host: link.host.clone(), note })?;
         }
     }
@@ -117,8 +117,7 @@ async fn remind(fleet: &mut Fleet, left: &Led) {
         return;
     }
     let list = latest(fleet).await;
-    let request =
-        |me: &HostName| left.contains_key(me).then(|| Request::Maintenance { me: me.to_string(), list: list.clone() });
+    let request = |me: &HostName| left.contains_key(me).then(|| call::maintenance(me.to_string(), list.clone()));
     fleet.ask_all(ANSWER, request).await;
 }
 
@@ -130,11 +129,10 @@ async fn relieved(cluster: &Cluster, fleet: &mut Fleet, hosts: &[HostName]) -> b
     }
     let asked = |name: &HostName| {
         let host = cluster.host(name).filter(|_| hosts.contains(name))?;
-        Some(Request::Probe { probes: probes(cluster, host) })
+        Some(call::probe(probes(cluster, host)))
     };
-    !fleet.ask_all(ANSWER, asked).await.into_values().any(|answer| {
-        matches!(answer, Ok(Reply::Probed(reports)) if reports.iter().any(|r| r.readings.contains_key(RELIEVABLE)))
-    })
+    let mut reports = fleet.ask_all(ANSWER, asked).await.into_values().flatten().flatten();
+    !reports.any(|r| r.readings.contains_key(RELIEVABLE))
 }
 
 /// The virtual IPs that the platform moves: no host can be told to give one up.
@@ -149,12 +147,9 @@ pub async fn led(cluster: &Cluster, fleet: &mut Fleet) -> Led {
             ProbeKind::Holds { address } if of_platform(cluster).any(|theirs| theirs == address) => false,
             _ => probe.kind.tells_who_leads(),
         };
-        Some(Request::Probe { probes: probes(cluster, cluster.host(name)?).into_iter().filter(told).collect() })
+        Some(call::probe(probes(cluster, cluster.host(name)?).into_iter().filter(told).collect()))
     };
     let answers = fleet.ask_all(ANSWER, asked).await;
-    let told = answers.into_iter().filter_map(|(host, answer)| match answer {
-        Ok(Reply::Probed(reports)) => Some((host, leads(&reports))),
-        _ => None,
-    });
+    let told = successes(answers).into_iter().map(|(host, reports)| (host, leads(&reports)));
     told.filter(|(_, led)| !led.is_empty()).collect()
 }

@@ -1,15 +1,14 @@
 //! Reads and writes the list of hosts in maintenance, of which every host stores a copy.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use model::HostName;
 use wire::maintenance::{Maintained, Maintenance};
-use wire::{Note, Reply, Request};
+use wire::{HostRecord, Note};
 
-use crate::Error;
-use crate::fleet::{self, Fleet};
+use crate::fleet::{self, Fleet, Replies};
 use crate::observe::now_ms;
+use crate::{Error, call};
 
 pub(crate) const ANSWER: Duration = Duration::from_secs(8);
 
@@ -19,20 +18,16 @@ pub async fn listed(fleet: &mut Fleet) -> Vec<Maintained> {
 }
 
 pub(crate) async fn latest(fleet: &mut Fleet) -> Maintenance {
-    latest_in(fleet.ask_all(ANSWER, |_| Some(Request::Kept)).await)
+    latest_in(fleet.ask_all(ANSWER, |_| Some(call::kept())).await)
 }
 
 /// Like [`listed`], for callers that share the fleet with a running request.
 pub(crate) async fn peek(fleet: &Fleet) -> Vec<Maintained> {
-    latest_in(fleet::ask(&fleet.links, ANSWER, |_| Some(Request::Kept)).await).hosts
+    latest_in(fleet::ask(&fleet.links, ANSWER, |_| Some(call::kept())).await).hosts
 }
 
-fn latest_in(answers: BTreeMap<HostName, Result<Reply, Note>>) -> Maintenance {
-    let kept = answers.into_values().filter_map(|answer| match answer {
-        Ok(Reply::Kept(kept)) => Some(kept.maintenance),
-        _ => None,
-    });
-    Maintenance::latest(kept)
+fn latest_in(answers: Replies<HostRecord>) -> Maintenance {
+    Maintenance::latest(answers.into_values().flatten().map(|kept| kept.maintenance))
 }
 
 /// Tells all hosts that can be reached; the others hear of it when they are back.
@@ -40,7 +35,7 @@ pub async fn note(fleet: &mut Fleet, hosts: &[Maintained]) -> Result<(), Error> 
     // The clock of this machine may be behind that of whoever changed it last.
     let changed_ms = now_ms().max(latest(fleet).await.changed_ms + 1);
     let list = Maintenance { changed_ms, hosts: hosts.to_vec() };
-    let request = |me: &HostName| Some(Request::Maintenance { me: me.to_string(), list: list.clone() });
+    let request = |me: &HostName| Some(call::maintenance(me.to_string(), list.clone()));
     for (host, answer) in fleet.ask_all(ANSWER, request).await {
         if let Err(note) = answer {
             return Err(Error::AtHost { host, note });

@@ -8,8 +8,9 @@ use model::Cluster;
 use planner::moving::{between, first, last, not_left};
 use planner::select::select;
 use planner::{Plan, check};
-use wire::{ClusterState, Note, Probe, Progress, Reply, Request, code};
+use wire::{ClusterState, Note, Probe, Progress, code};
 
+use crate::call;
 use crate::execute::{Run, StepOutcome, execute};
 use crate::fleet::ask;
 
@@ -68,8 +69,7 @@ pub async fn leave(run: &Arc<Run>, between: &Cluster, full: Plan) -> BTreeMap<St
     if outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. })) {
         for (_, vip) in between.vips().filter(|(endpoint, _)| endpoint.former) {
             // A host that cannot do it lets the address go all the same.
-            let hang_up = Request::HangUp { token: run.token, address: vip.address };
-            ask(&run.links, HANG_UP, |_| Some(hang_up.clone())).await;
+            ask(&run.links, HANG_UP, |_| Some(call::hang_up(run.token, vip.address))).await;
         }
     }
     outcomes
@@ -83,15 +83,8 @@ async fn silent(run: &Run, between: &Cluster) -> Option<Note> {
         published.filter(|p| !p.endpoint.former && moves(&p.endpoint.name)).map(|p| p.probe).collect();
     let deadline = Instant::now() + SERVES;
     loop {
-        let answers = ask(&run.links, PAUSE * 20, |_| Some(Request::Probe { probes: open.clone() })).await;
-        let reports: Vec<_> = answers
-            .into_values()
-            .filter_map(|a| match a {
-                Ok(Reply::Probed(reports)) => Some(reports),
-                _ => None,
-            })
-            .flatten()
-            .collect();
+        let answers = ask(&run.links, PAUSE * 20, |_| Some(call::probe(open.clone()))).await;
+        let reports: Vec<_> = answers.into_values().flatten().flatten().collect();
         open.retain(|probe| !reports.iter().any(|r| r.name == probe.name && r.ok));
         let still = open.first()?;
         if Instant::now() >= deadline || run.stop.is_cancelled() {

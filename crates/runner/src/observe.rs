@@ -8,11 +8,11 @@ use planner::Plan;
 use planner::desired::Supply;
 use planner::steps::{Comparisons, plan};
 use time::OffsetDateTime;
-use wire::{ClusterState, Comparison, FactQuery, Facts, LockGrant, LockRequest, Note, Reply, Request};
+use wire::{ClusterState, Comparison, FactQuery, Facts, LockGrant, LockRequest, Note};
 
-use crate::fleet::{Fleet, ask};
+use crate::fleet::{Fleet, Replies, ask};
 use crate::link::Link;
-use crate::{Error, secrets};
+use crate::{Error, call, secrets};
 
 /// A host that has not answered by then is treated as lost.
 const LIMIT: Duration = Duration::from_secs(60);
@@ -39,7 +39,7 @@ pub async fn facts(
 
 /// What hosts answer to one question for facts.
 pub struct Answers {
-    replies: BTreeMap<HostName, Result<Reply, Note>>,
+    replies: Replies<Facts>,
     /// This machine's clock at the middle of the exchange, in milliseconds since 1970. Looks may take a second, so it is only
     /// a bound.
     middle: i64,
@@ -57,7 +57,7 @@ pub async fn ask_facts(
         let host = cluster.host(name)?;
         let mut queries = planner::desired::queries(cluster, host);
         queries.extend(more(host));
-        Some(Request::Facts { queries })
+        Some(call::facts(queries))
     })
     .await;
     Answers { replies, middle: clock + i64::try_from(sent.elapsed().as_millis() / 2).unwrap_or(0) }
@@ -65,22 +65,9 @@ pub async fn ask_facts(
 
 /// Takes the answers in; a host that gave none is absent.
 pub fn told(fleet: &mut Fleet, Answers { replies, middle }: Answers) -> FleetFacts {
-    fleet.miss(&replies);
-    let mut fleet_facts = FleetFacts { facts: BTreeMap::new(), skew_ms: BTreeMap::new() };
-    for (host, answer) in replies {
-        match answer {
-            Ok(Reply::Facts(facts)) => {
-                fleet_facts.skew_ms.insert(host.clone(), facts.clock_ms - middle);
-                fleet_facts.facts.insert(host, *facts);
-            }
-            Ok(_) => {}
-            Err(note) => {
-                fleet.links.remove(&host);
-                fleet.absent.entry(host).or_insert(note);
-            }
-        }
-    }
-    fleet_facts
+    let facts = fleet.require(replies);
+    let skew_ms = facts.iter().map(|(host, facts)| (host.clone(), facts.clock_ms - middle)).collect();
+    FleetFacts { facts, skew_ms }
 }
 
 /// Milliseconds since 1970 by this machine's clock.
@@ -102,26 +89,15 @@ pub async fn compare(
     let answers = fleet
         .ask_all(LIMIT, |host| {
             let resources = wanted.get(host).map(Vec::as_slice).unwrap_or_default();
-            Some(Request::Observe {
-                resources: resources.iter().map(|r| secrets::fill(r, &state.secrets)).collect(),
-                lock: lock.map(|l| l(host)),
-            })
+            let filled = resources.iter().map(|r| secrets::fill(r, &state.secrets)).collect();
+            Some(call::observe(filled, lock.map(|l| l(host))))
         })
         .await;
     let mut observed: BTreeMap<HostName, Vec<Comparison>> = BTreeMap::new();
     let mut grants = BTreeMap::new();
-    for (host, answer) in answers {
-        let failure = match answer {
-            Ok(Reply::Comparison { observed: seen, lock }) => {
-                grants.extend(lock.map(|l| (host.clone(), l)));
-                observed.insert(host, seen);
-                continue;
-            }
-            Ok(_) => Note::new("host-answer").with("host", &host),
-            Err(note) => note,
-        };
-        fleet.links.remove(&host);
-        fleet.absent.entry(host).or_insert(failure);
+    for (host, (seen, lock)) in fleet.require(answers) {
+        grants.extend(lock.map(|l| (host.clone(), l)));
+        observed.insert(host, seen);
     }
     // A host lost between the two round trips is planned for as absent.
     let facts: BTreeMap<_, _> =
@@ -134,10 +110,9 @@ pub async fn compare(
 /// Puts the cluster's state onto its keepers; a majority must have it before anything is built on it.
 pub async fn store(fleet: &mut Fleet, keepers: &[HostName], token: u64, state: &ClusterState) -> Result<(), Error> {
     let state = ClusterState { token: Some(token), ..state.clone() };
-    let answers = fleet
-        .ask_all(LIMIT, |host| keepers.contains(host).then(|| Request::Store { token, state: Box::new(state.clone()) }))
-        .await;
-    let stored = answers.values().filter(|a| matches!(a, Ok(Reply::Stored))).count();
+    let answers =
+        fleet.ask_all(LIMIT, |host| keepers.contains(host).then(|| call::store(token, Box::new(state.clone())))).await;
+    let stored = answers.values().filter(|a| a.is_ok()).count();
     if stored * 2 > keepers.len() {
         return Ok(());
     }

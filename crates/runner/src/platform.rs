@@ -6,12 +6,12 @@ use components::ClusterFacts;
 use components::inspection::region::{self, Tied};
 use components::inspection::{self, Check};
 use model::{Cluster, HostName, Role};
+use wire::Note;
 use wire::database::external::{ExternalServer, Rows, Statement};
-use wire::{Note, Reply, Request};
 
 use crate::fleet::Fleet;
 use crate::status::kept_secrets;
-use crate::{Error, observe};
+use crate::{Error, call, observe};
 
 /// The platform's programs get three seconds, and its database as many for each wait.
 const LIMIT: Duration = Duration::from_secs(8);
@@ -77,11 +77,8 @@ impl Regions {
     }
 
     async fn ask(&self, fleet: &mut Fleet, statement: Statement) -> Result<Option<Rows>, Note> {
-        let request = |host: &HostName| (*host == self.through).then(|| Request::Sql(statement.clone()));
-        match fleet.ask_all(LIMIT, request).await.remove(&self.through) {
-            Some(Ok(Reply::Rows(rows))) => Ok(rows),
-            Some(Err(note) | Ok(Reply::Refused(note))) => Err(note),
-            _ => Err(Note::new("host-absent").with("host", &self.through)),
-        }
+        let request = |host: &HostName| (*host == self.through).then(|| call::sql(statement.clone()));
+        let answer = fleet.ask_all(LIMIT, request).await.remove(&self.through);
+        answer.unwrap_or_else(|| Err(Note::new("host-absent").with("host", &self.through)))
     }
 }

@@ -6,8 +6,9 @@ use std::time::Duration;
 
 use model::{Cluster, HostName};
 use planner::Plan;
-use wire::{Begun, Facts, Progress, Request};
+use wire::{Begun, Facts, Progress};
 
+use crate::call;
 use crate::execute::StepOutcome;
 use crate::fleet::ask;
 use crate::link::Link;
@@ -39,22 +40,20 @@ impl Noted {
         };
         let told = |host: &HostName| {
             let begun = Some(begun(host)).filter(|it| !it.steps.is_empty() || self.keepers.contains(host))?;
-            Some(Request::Begin { token: self.token, begun })
+            Some(call::begin(self.token, begun))
         };
         ask(links, LIMIT, told).await;
     }
 
     /// Tells the hosts that know the addresses, and not yet all else.
     pub async fn addressed(&self, links: &BTreeMap<HostName, Link>, hosts: &BTreeSet<HostName>) {
-        let told = |host: &HostName| {
-            hosts.contains(host).then_some(Request::Addressed { token: self.token, generation: self.generation })
-        };
+        let told = |host: &HostName| hosts.contains(host).then(|| call::addressed(self.token, self.generation));
         ask(links, LIMIT, told).await;
     }
 
     /// Tells the hosts on which nothing is left to do.
     pub async fn end(&self, links: &BTreeMap<HostName, Link>, ends: &BTreeMap<HostName, Option<u64>>) {
-        let end = |host: &HostName| Some(Request::End { token: self.token, generation: *ends.get(host)? });
+        let end = |host: &HostName| Some(call::end(self.token, *ends.get(host)?));
         ask(links, LIMIT, end).await;
     }
 }

@@ -11,13 +11,13 @@ use planner::health::{ClusterReports, probes};
 use planner::leave::{Move, joined, moves};
 use tokio_util::sync::CancellationToken;
 use wire::database::replication::Ask;
-use wire::{Facts, Note, Probe, ProbeReport, Reply, Request, Resource};
+use wire::{Facts, Note, ProbeReport, Resource};
 
-use crate::fleet::Fleet;
+use crate::fleet::{Fleet, successes};
 use crate::lock::Held;
 use crate::observe::FACTS_LIMIT;
 use crate::state::keepers;
-use crate::{Error, database, maintenance_list, observe, outside};
+use crate::{Error, call, database, maintenance_list, observe, outside};
 
 /// For the lead of a database to pass on.
 const HAND_OVER: Duration = Duration::from_secs(60);
@@ -104,16 +104,16 @@ async fn gone_for_the_others(cluster: &Cluster, lost: &Host, fleet: &mut Fleet) 
         return Ok(());
     }
     let (mut silence, mut witnessed) = (None, false);
-    for (witness, answer) in fleet.ask_all(PROBES, |_| Some(Request::Probe { probes: probes.clone() })).await {
+    for (witness, answer) in fleet.ask_all(PROBES, |_| Some(call::probe(probes.clone()))).await {
         match answer {
-            Ok(Reply::Probed(reports)) => {
+            Ok(reports) => {
                 if let Some(ProbeReport { component, .. }) = reports.iter().find(|report| report.ok) {
                     let note = Note::new("remove-host-serves").with("host", &lost.name);
                     return Err(note.with("component", component).with("witness", witness));
                 }
                 witnessed = true;
             }
-            other => silence = other.err(),
+            Err(note) => silence = Some(note),
         }
     }
     silence.filter(|_| !witnessed).map_or(Ok(()), Err)
@@ -150,14 +150,7 @@ async fn allowed(
 }
 
 pub(crate) async fn reports(cluster: &Cluster, fleet: &mut Fleet) -> BTreeMap<HostName, Vec<ProbeReport>> {
-    let looks: BTreeMap<HostName, Vec<Probe>> =
-        cluster.hosts.iter().map(|host| (host.name.clone(), probes(cluster, host))).collect();
-    let answers = fleet.ask_all(PROBES, |host| Some(Request::Probe { probes: looks.get(host)?.clone() })).await;
-    let probed = |(host, answer)| match answer {
-        Ok(Reply::Probed(reports)) => Some((host, reports)),
-        _ => None,
-    };
-    answers.into_iter().filter_map(probed).collect()
+    successes(fleet.ask_all(PROBES, |name| Some(call::probe(probes(cluster, cluster.host(name)?)))).await)
 }
 
 /// Takes them out, one after another. Cut off, it can be begun again.
@@ -210,7 +203,7 @@ async fn all(
                 Move::Withdraw => {
                     let Some(link) = fleet.links.get(host) else { continue };
                     let (cluster, delete_data) = (removal.before.name.clone(), removal.delete_data);
-                    link.request(Request::Withdraw { token, cluster, delete_data }, STOP).await?;
+                    link.call(call::withdraw(token, cluster, delete_data), STOP).await?;
                 }
             }
         }

@@ -7,10 +7,11 @@ use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use model::{Cluster, HostName};
 use planner::health::{Health, leads};
-use wire::{Note, Reply, Request, code};
+use wire::{Note, ProbeReport, code};
 
-use crate::fleet::{Fleet, ask};
-use crate::lock::{grants, release};
+use crate::call;
+use crate::fleet::{Fleet, Replies, ask};
+use crate::lock::release;
 use crate::options::{ApplyOptions, tell};
 use crate::status::Probing;
 
@@ -42,7 +43,9 @@ pub struct Settle {
     pub untouched: BTreeMap<HostName, u64>,
 }
 
-type Answers = BTreeMap<HostName, Result<Reply, Note>>;
+/// A host's reports, and whether it released the lock in the same round trip.
+type Answer = (Vec<ProbeReport>, bool);
+type Answers = Replies<Answer>;
 
 /// Sees the cluster work, and gives up the lock with the last look.
 ///
@@ -65,10 +68,9 @@ pub async fn settle(
             let request = |name: &HostName| {
                 let probes = probing.probes(name).filter(|_| !known.contains_key(name))?;
                 let generation = untouched.get(name).copied().filter(|_| first);
-                Some(match finish || generation.is_some() {
-                    true => Request::Finish { probes, token, generation },
-                    false => Request::Probe { probes },
-                })
+                let releases = finish || generation.is_some();
+                let call = if releases { call::finish(probes, token, generation) } else { call::probe(probes) };
+                Some(call.and_then(move |reports| Some((reports, releases))))
             };
             let (answers, here) = tokio::join!(ask(links, Duration::from_secs(10), request), probing.clients_here());
             known.extend(answers);
@@ -100,7 +102,8 @@ pub async fn settle(
             known.clear();
         }
         fleet.miss(&answers);
-        released |= unchanged && !grants(answers.clone()).is_empty();
+        released |= unchanged && answers.values().flatten().any(|(_, released)| *released);
+        let answers = answers.into_iter().map(|(host, answer)| (host, answer.map(|(reports, _)| reports))).collect();
         let seen = probing.health(fleet, answers, &here);
         let part_works = touched.as_ref().is_some_and(|t| {
             seen.components
@@ -157,8 +160,8 @@ pub async fn settle(
 }
 
 /// Whether all is well on a host, and it leads nothing that may move while the others settle.
-fn is_calm(answer: &Result<Reply, Note>) -> bool {
-    matches!(answer, Ok(Reply::Finished { reports, .. }) if reports.iter().all(|r| r.ok) && leads(reports).is_empty())
+fn is_calm(answer: &Result<Answer, Note>) -> bool {
+    matches!(answer, Ok((reports, true)) if reports.iter().all(|r| r.ok) && leads(reports).is_empty())
 }
 
 /// A host that is getting a copy of the data, which takes as long as they are large.

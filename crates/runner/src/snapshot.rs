@@ -11,9 +11,10 @@ use base64::engine::general_purpose::STANDARD;
 use components::{ClusterFacts, Component, Snapshots};
 use model::{Cluster, HostName};
 use secret::Secret;
-use wire::etcd::snapshot::{SnapshotReply, SnapshotRequest};
-use wire::{Facts, Note, Reply, Request, Resource};
+use wire::etcd::snapshot::SnapshotRequest;
+use wire::{Facts, Note, Resource};
 
+use crate::call::{self, Call};
 use crate::fleet::Fleet;
 use crate::link::Link;
 use crate::lock::Held;
@@ -32,17 +33,8 @@ const PAUSE: Duration = Duration::from_millis(300);
 /// What is sent at once.
 const PIECE: u64 = 4 << 20;
 
-async fn ask(link: &Link, request: SnapshotRequest, limit: Duration) -> Result<SnapshotReply, Error> {
-    match link.request(Request::Snapshot(request), limit).await {
-        Ok(Reply::Snapshot(reply)) => Ok(reply),
-        Ok(_) => Err(odd(link)),
-        Err(note) if note.args.contains_key("host") => Err(note.into()),
-        Err(note) => Err(Error::AtHost { host: link.host.clone(), note }),
-    }
-}
-
-fn odd(link: &Link) -> Error {
-    Note::new("host-answer").with("host", &link.host).into()
+async fn ask<R>(link: &Link, call: Call<R>, limit: Duration) -> Result<R, Error> {
+    link.call(call, limit).await.map_err(|note| link.attribute(note))
 }
 
 /// The component whose snapshots are meant; `None`: the first that has any.
@@ -72,18 +64,17 @@ pub struct Download {
 pub async fn save(link: &Link, request: SnapshotRequest, to: &mut File, path: &Path) -> Result<Download, Error> {
     let saved = pass_on(link, request, to, path).await;
     // What a lost connection leaves there goes with a later snapshot.
-    let _ = ask(link, SnapshotRequest::Drop, PASS).await;
+    let _ = ask(link, call::snapshot_drop(), PASS).await;
     saved
 }
 
 async fn pass_on(link: &Link, request: SnapshotRequest, to: &mut File, path: &Path) -> Result<Download, Error> {
-    let SnapshotReply::Kept { bytes, warning, .. } = ask(link, request, TAKE).await? else { return Err(odd(link)) };
+    let (bytes, warning) = ask(link, call::snapshot_load(request), TAKE).await?;
     let mut at = 0;
     while at < bytes {
-        let SnapshotReply::Piece { data } = ask(link, SnapshotRequest::Read { at }, PASS).await? else {
-            return Err(odd(link));
-        };
-        let piece = STANDARD.decode(data).ok().filter(|piece| !piece.is_empty()).ok_or_else(|| odd(link))?;
+        let data = ask(link, call::snapshot_read(at), PASS).await?;
+        let piece = STANDARD.decode(data).ok().filter(|piece| !piece.is_empty());
+        let piece = piece.ok_or_else(|| Note::new("host-answer").with("host", &link.host))?;
         to.write_all(&piece).map_err(|source| Error::File { what: "cannot write", path: path.into(), source })?;
         at += piece.len() as u64;
     }
@@ -92,10 +83,7 @@ async fn pass_on(link: &Link, request: SnapshotRequest, to: &mut File, path: &Pa
 
 /// Has a host open the authorities that lie beside a snapshot of Kubernetes.
 pub async fn authorities(link: &Link, name: String, identity: Secret) -> Result<Option<Secret>, Error> {
-    match ask(link, SnapshotRequest::OpenAuthorities { name, identity }, PASS).await? {
-        SnapshotReply::Authorities(text) => Ok(text),
-        _ => Err(odd(link)),
-    }
+    ask(link, call::snapshot_authorities(name, identity), PASS).await
 }
 
 /// The group before it goes back.
@@ -140,7 +128,7 @@ pub async fn restore(
     let link = member(which, cluster, fleet)?;
     let held = Held::take(cluster, fleet, facts, holder, run()).await?;
     let outcome = go_back(which, cluster, fleet, &link, (from, then), held.token).await;
-    let _ = ask(&link, SnapshotRequest::Drop, PASS).await;
+    let _ = ask(&link, call::snapshot_drop(), PASS).await;
     held.release().await;
     let view = ClusterFacts { cluster, facts, recover_with: None };
     let all_there = |c: &dyn Component| c.hosts(cluster).iter().all(|host| fleet.links.contains_key(&host.name));
@@ -200,8 +188,7 @@ async fn bring(link: &Link, from: &Path) -> Result<PathBuf, Error> {
         let mut piece = Vec::new();
         (&mut file).take(PIECE).read_to_end(&mut piece).map_err(unreadable)?;
         let last = (piece.len() as u64) < PIECE;
-        let request = SnapshotRequest::Write { at, data: STANDARD.encode(&piece) };
-        let SnapshotReply::Kept { path, bytes, .. } = ask(link, request, PASS).await? else { return Err(odd(link)) };
+        let (path, bytes) = ask(link, call::snapshot_write(at, STANDARD.encode(&piece)), PASS).await?;
         at = bytes;
         if last {
             return Ok(path);

@@ -12,19 +12,21 @@ use planner::owed::{UNDER_WAY, owed};
 use wire::engines::{Condition, Image};
 use wire::maintenance::{Maintained, Maintenance};
 use wire::state::ClusterSecrets;
-use wire::{ClusterState, Note, Probe, ProbeReport, Progress, Reply, Request, code};
+use wire::{ClusterState, Note, Probe, ProbeReport, Progress, code};
 
-use crate::fleet::Fleet;
+use crate::fleet::{Fleet, Replies, partition, successes};
 use crate::maintenance_list::remarks;
 use crate::moving::under_way;
 use crate::observe::FACTS_LIMIT;
 use crate::state::keepers;
-use crate::{Error, here, renew};
+use crate::{Error, call, here, renew};
 
 /// That no host has anything of this cluster.
 pub const NOT_DEPLOYED: &str = "not-deployed";
 /// A probe that took so long ran out of its second.
 const LATE_MS: u64 = 900;
+
+type Probed = Replies<Vec<ProbeReport>>;
 
 /// What the hosts were last told to be: the newest state that any of them keeps; and how far each was brought to it.
 pub async fn kept(fleet: &mut Fleet, limit: Duration) -> (Option<ClusterState>, BTreeMap<HostName, Progress>) {
@@ -41,11 +43,10 @@ struct Kept {
 }
 
 async fn all_kept(fleet: &mut Fleet, limit: Duration) -> Kept {
-    let answers = fleet.ask_all(limit, |_| Some(Request::Kept)).await;
+    let answers = fleet.ask_all(limit, |_| Some(call::kept())).await;
     let (mut maintained, mut images) = (Vec::new(), BTreeMap::new());
     let (mut state, mut progress) = (None::<ClusterState>, BTreeMap::new());
-    for (host, answer) in answers {
-        let Ok(Reply::Kept(kept)) = answer else { continue };
+    for (host, kept) in successes(answers) {
         // A removal is noted on the hosts that stay, and is no new generation.
         state = state.into_iter().chain(kept.state).max_by_key(|s| (s.version(), s.left.len(), s.leaving.len()));
         images.extend(kept.image.map(|condition| (host.clone(), condition)));
@@ -111,26 +112,18 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
 }
 
 /// What hosts that the former file did not have say of virtual IPs: they may hold one already.
-fn new_holders(
-    before: &Cluster,
-    answers: &BTreeMap<HostName, Result<Reply, Note>>,
-) -> Vec<(HostName, Result<Reply, Note>)> {
-    let holds = |(host, answer): (&HostName, &Result<Reply, Note>)| {
-        let Ok(Reply::Probed(reports)) = answer else { return None };
-        let held = reports.iter().filter(|report| report.readings.contains_key("holds")).cloned().collect();
-        Some((host.clone(), Ok(Reply::Probed(held))))
+fn new_holders(before: &Cluster, answers: &Probed) -> Probed {
+    let holds = |(host, answer): (&HostName, &Result<Vec<ProbeReport>, Note>)| {
+        let held = answer.as_ref().ok()?.iter().filter(|report| report.readings.contains_key("holds"));
+        Some((host.clone(), Ok(held.cloned().collect())))
     };
     answers.iter().filter(|(host, _)| before.host(host).is_none()).filter_map(holds).collect()
 }
 
 /// The hosts where something did not answer in time that answers elsewhere. A disk that stalls for a second is no fault of
 /// the cluster, so it is looked at once more.
-fn late(answers: &BTreeMap<HostName, Result<Reply, Note>>) -> BTreeSet<HostName> {
-    let probed = |(host, answer)| match answer {
-        &Ok(Reply::Probed(ref reports)) => Some((host, reports)),
-        _ => None,
-    };
-    let seen: Vec<(&HostName, &Vec<ProbeReport>)> = answers.iter().filter_map(probed).collect();
+fn late(answers: &Probed) -> BTreeSet<HostName> {
+    let seen: Vec<_> = answers.iter().filter_map(|(host, answer)| Some((host, answer.as_ref().ok()?))).collect();
     let well: BTreeSet<&str> =
         seen.iter().flat_map(|(_, reports)| reports.iter()).filter(|r| r.ok).map(|r| r.component.as_str()).collect();
     let late = |r: &ProbeReport| !r.ok && r.took_ms >= LATE_MS && well.contains(r.component.as_str());
@@ -169,35 +162,15 @@ impl Probing<'_> {
     }
 
     /// One round of probes, on the hosts and from this machine at the same time.
-    async fn look(
-        &self,
-        fleet: &mut Fleet,
-        limit: Duration,
-    ) -> (BTreeMap<HostName, Result<Reply, Note>>, Vec<ProbeReport>) {
-        let ask = fleet.ask_all(limit, |name| Some(Request::Probe { probes: self.probes(name)? }));
+    async fn look(&self, fleet: &mut Fleet, limit: Duration) -> (Probed, Vec<ProbeReport>) {
+        let ask = fleet.ask_all(limit, |name| Some(call::probe(self.probes(name)?)));
         tokio::join!(ask, self.clients_here())
     }
 
     /// The health that a round of probes shows; `here`: what this machine saw where clients come.
-    pub fn health(
-        &self,
-        fleet: &Fleet,
-        answers: BTreeMap<HostName, Result<Reply, Note>>,
-        here: &[ProbeReport],
-    ) -> Health {
-        let mut reports: BTreeMap<HostName, Vec<ProbeReport>> = BTreeMap::new();
+    pub fn health(&self, fleet: &Fleet, answers: Probed, here: &[ProbeReport]) -> Health {
         let mut absent = fleet.absent.clone();
-        for (host, answer) in answers {
-            match answer {
-                Ok(Reply::Probed(seen) | Reply::Finished { reports: seen, .. }) => {
-                    reports.insert(host, seen);
-                }
-                Ok(_) => {}
-                Err(note) => {
-                    absent.insert(host, note);
-                }
-            }
-        }
+        let reports = partition(answers, &mut absent);
         let seen = ClusterReports { cluster: self.cluster, reports: &reports, absent: &absent, moving: self.moving };
         health_from(seen, here)
     }
@@ -222,9 +195,9 @@ mod tests {
         let answer = |host: &str, component: &str, ok, took_ms| {
             let (component, name) = (component.to_owned(), "member".to_owned());
             let report = ProbeReport { component, name, ok, note: None, readings: BTreeMap::new(), took_ms };
-            (HostName::from(host), Ok(Reply::Probed(vec![report])))
+            (HostName::from(host), Ok(vec![report]))
         };
-        let again = |answers: &[(HostName, Result<Reply, Note>)]| {
+        let again = |answers: &[(HostName, Result<Vec<ProbeReport>, Note>)]| {
             late(&answers.iter().cloned().collect()).iter().map(ToString::to_string).collect::<Vec<_>>()
         };
         assert_eq!(again(&[answer("a", "etcd", true, 3), answer("b", "etcd", false, 1000)]), ["b"]);

@@ -8,12 +8,12 @@ use model::{Cluster, HostName};
 use planner::{Plan, Step};
 use time::OffsetDateTime;
 use wire::state::ClusterSecrets;
-use wire::{Note, Reply, Request, Resource, code};
+use wire::{Note, Resource, code};
 
-use crate::Error;
 use crate::fleet::ask;
 use crate::link::Link;
 use crate::secrets::{self, Identities};
+use crate::{Error, call};
 
 pub(crate) const LIMIT: Duration = Duration::from_secs(120);
 
@@ -38,7 +38,7 @@ pub async fn plan(
             steps.entry(step.host.clone()).or_default().push(filled);
         }
     }
-    let answers = ask(links, LIMIT, |host| Some(Request::Validate { steps: steps.get(host)?.clone() })).await;
+    let answers = ask(links, LIMIT, |host| Some(call::validate(steps.get(host)?.clone()))).await;
     for (host, answer) in answers {
         match answer {
             Err(note) if note.is_rejected_config() => {
@@ -46,7 +46,7 @@ pub async fn plan(
                 return Err(Error::AtHost { host, note });
             }
             // Another step may install the validator. If it still cannot run then, the step that needs it warns.
-            Ok(Reply::Validated(warnings)) if !plan.steps.iter().any(|step| step.host == host && installs(step)) => {
+            Ok(warnings) if !plan.steps.iter().any(|step| step.host == host && installs(step)) => {
                 plan.remarks.extend(warnings.iter().map(|warning| on_host(&host, warning)));
             }
             // A host that does not answer is reported by its steps.

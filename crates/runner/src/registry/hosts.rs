@@ -3,9 +3,10 @@
 use std::time::Duration;
 
 use model::{Cluster, Host};
-use wire::registry::{Ask, Told, Uploads};
-use wire::{Note, Reply, Request};
+use wire::Note;
+use wire::registry::Uploads;
 
+use crate::call::{self, Call};
 use crate::link::Link;
 use crate::{Error, Fleet};
 
@@ -14,16 +15,8 @@ pub(super) const LOOK: Duration = Duration::from_secs(20);
 /// For what takes as long as the content is large; a host that is lost meanwhile is noticed by its connection.
 pub(super) const LONG: Duration = Duration::from_secs(86_400);
 
-pub(super) async fn ask(link: &Link, ask: Ask, limit: Duration) -> Result<Told, Error> {
-    let at_host = |note| Error::AtHost { host: link.host.clone(), note };
-    match link.request(Request::Bootstrap(ask), limit).await.map_err(at_host)? {
-        Reply::Bootstrap(told) => Ok(told),
-        _ => Err(other_answer(link)),
-    }
-}
-
-pub(super) fn other_answer(link: &Link) -> Error {
-    Note::new("host-answer").with("host", &link.host).into()
+pub(super) async fn ask<R>(link: &Link, call: Call<R>, limit: Duration) -> Result<R, Error> {
+    link.call(call, limit).await.map_err(|note| Error::AtHost { host: link.host.clone(), note })
 }
 
 /// The hosts of the pair, the primary first.
@@ -60,12 +53,12 @@ pub async fn uploads(cluster: &Cluster, fleet: &Fleet) -> Result<Uploads, Error>
     for host in pair(cluster)? {
         let away = || Error::AtHost { host: host.name.clone(), note: absent(fleet, host) };
         match fleet.links.get(&host.name) {
-            Some(link) => match ask(link, Ask::Uploads, LONG).await {
-                Ok(Told::Uploads(theirs)) => {
+            Some(link) => match ask(link, call::registry_uploads(), LONG).await {
+                Ok(theirs) => {
                     let all = all.get_or_insert_default();
                     all.0.extend(all.news(&theirs).0);
                 }
-                other => why = other.err().unwrap_or_else(|| other_answer(link)),
+                Err(error) => why = error,
             },
             None => why = away(),
         }

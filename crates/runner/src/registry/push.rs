@@ -7,13 +7,14 @@ use bundle::{Bundle, Difference};
 use futures_util::future::try_join_all;
 use futures_util::{TryStreamExt, stream};
 use model::{Cluster, EndpointKind, HostName};
-use wire::registry::{Ask, Catalogue, Content, Digest, Generation, Told, some_of};
-use wire::{Note, Reply, Request, code};
+use wire::registry::{Catalogue, Content, Digest, Generation, some_of};
+use wire::{Note, code};
 
 use super::decide::{self, Wish};
-use super::hosts::{LONG, LOOK, absent, ask, member, other_answer, pair, uploads};
+use super::hosts::{LONG, LOOK, absent, ask, member, pair, uploads};
 use super::survey::{Member, Survey, settled, survey};
 use super::switch;
+use crate::call::{self, RegistryState};
 use crate::link::Link;
 use crate::observe::now_ms;
 use crate::{Error, Fleet, fleet};
@@ -73,11 +74,10 @@ pub async fn prepare<'b>(
     let links = hosts.iter().map(link).collect::<Result<Vec<_>, _>>()?;
     let (mut served, mut newest) = (None::<Generation>, 0);
     let mut without_uploads = Vec::new();
-    for (host, answer) in fleet::ask(&fleet.links, LOOK, |_| Some(Request::Bootstrap(Ask::Look))).await {
+    for (host, answer) in fleet::ask(&fleet.links, LOOK, |_| Some(call::registry_state())).await {
         match answer {
-            Ok(Reply::Bootstrap(Told::Holding { generation, newest: known, misses_uploads, .. })) => {
-                let held =
-                    generation.map(|held| *held).filter(|_| cluster.pair().iter().any(|member| member.name == host));
+            Ok(RegistryState { generation, newest: known, misses_uploads, .. }) => {
+                let held = generation.filter(|_| cluster.pair().iter().any(|member| member.name == host));
                 served = served.into_iter().chain(held).max_by_key(Generation::rank);
                 newest = newest.max(known);
                 if misses_uploads && links.iter().any(|link| link.host == host) {
@@ -138,9 +138,7 @@ async fn on_primary(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
 
 async fn catalogue_of(cluster: &Cluster, fleet: &Fleet, generation: &Generation) -> Option<Catalogue> {
     for link in cluster.pair().iter().filter_map(|host| fleet.links.get(&host.name)) {
-        if let Ok(Told::Catalogue(catalogue)) =
-            ask(link, Ask::Catalogue(generation.content.catalogue.clone()), LOOK).await
-        {
+        if let Ok(catalogue) = ask(link, call::registry_catalogue(generation.content.catalogue.clone()), LOOK).await {
             return Some(catalogue);
         }
     }
@@ -161,7 +159,7 @@ pub async fn carry_out(
     wire::frame::reuse_memory();
     let mut blobs = push.catalogue.sizes.clone();
     blobs.insert(generation.content.catalogue.clone(), generation.content.catalogue_size);
-    let lacking = try_join_all(links.iter().map(|link| lacks(link, &blobs))).await?;
+    let lacking = try_join_all(links.iter().map(|link| ask(link, call::registry_lacks(blobs.clone()), LONG))).await?;
     let source = Source { bundle: push.bundle, catalogue: push.bundle.map(|bundle| bundle.content().1), generation };
     // What a bundle leaves out, one of the hosts must have; the other one may be there without being pushed to.
     let nowhere = blobs.keys().filter(|digest| !source.has(digest) && lacking.iter().all(|of| of.contains_key(digest)));
@@ -181,19 +179,17 @@ pub async fn carry_out(
     };
     try_join_all(links.iter().zip(&lacking).map(to_host)).await?;
     let borrowing = links.iter().zip(&lacking).filter(|(_, lacking)| lacking.keys().any(|digest| !source.has(digest)));
-    try_join_all(borrowing.map(|(link, _)| ask(link, Ask::Borrow(blobs.clone()), LONG))).await?;
-    try_join_all(links.iter().map(|link| ask(link, Ask::Stage(generation.clone()), LONG))).await?;
+    try_join_all(borrowing.map(|(link, _)| ask(link, call::registry_borrow(blobs.clone()), LONG))).await?;
+    try_join_all(links.iter().map(|link| ask(link, call::registry_stage(generation.clone()), LONG))).await?;
     // Always in the same order, so that of two pushes at once one is refused before it has flipped anywhere.
-    let flip = |link| ask(link, Ask::Flip(generation.clone()), LONG);
+    let flip = |link| ask(link, call::registry_flip(generation.clone()), LONG);
     let (first, second) = links.split_at(links.len().min(1));
     try_join_all(first.iter().map(flip)).await?;
     tell(Step::Flipped);
     // A host of the pair that hears of it before it has flipped would stop serving. The others hear at once, for the second may be lost.
     let note = |later: bool| {
         let now = move |host: &HostName| second.iter().any(|link| link.host == *host) == later;
-        fleet::ask(&fleet.links, LOOK, move |host| {
-            now(host).then_some(Request::Bootstrap(Ask::Pushed(generation.number)))
-        })
+        fleet::ask(&fleet.links, LOOK, move |host| now(host).then_some(call::registry_pushed(generation.number)))
     };
     let (flipped, _) = tokio::join!(try_join_all(second.iter().map(flip)), note(false));
     note(true).await;
@@ -210,13 +206,6 @@ pub async fn carry_out(
             switch::order(cluster, fleet, primary).await
         }
         _ => Ok(seen),
-    }
-}
-
-async fn lacks(link: &Link, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
-    match ask(link, Ask::Lacks(blobs.clone()), LONG).await? {
-        Told::Lacking(lacking) => Ok(lacking),
-        _ => Err(other_answer(link)),
     }
 }
 
@@ -247,16 +236,15 @@ impl Source<'_> {
     ) -> Result<(), Error> {
         let mut resumed = at > 0;
         loop {
-            let put = Ask::Put { digest: digest.clone(), size, at, data: self.piece(&digest, at)? };
+            let put = call::registry_put(digest.clone(), size, at, self.piece(&digest, at)?);
             match ask(link, put, LONG).await {
-                Ok(Told::Has { bytes, whole }) => {
+                Ok((bytes, whole)) => {
                     tell(Step::Sent(bytes.saturating_sub(at)));
                     if whole {
                         return Ok(());
                     }
                     at = bytes;
                 }
-                Ok(_) => return Err(other_answer(link)),
                 // What lay there may have been the wrong part. Otherwise it is the bundle's.
                 Err(Error::AtHost { note, .. }) if note.code == code::BOOTSTRAP_BLOB_DIFFERS && resumed => {
                     (at, resumed) = (0, false)

@@ -6,10 +6,11 @@ use std::time::{Duration, Instant};
 use components::registry::{SOURCES, by_name, fetches, remarks, service, whole};
 use model::{Cluster, Host, HostName};
 use serde::Serialize;
-use wire::registry::{ANSWERED_BY, Ask, Generation, ON_STANDBY, Told};
-use wire::{Note, ProbeReport, Reply, Request};
+use wire::registry::{ANSWERED_BY, Generation, ON_STANDBY};
+use wire::{Note, ProbeReport};
 
 use super::hosts::{LOOK, absent, pair};
+use crate::call::{self, RegistryState};
 use crate::{Fleet, fleet};
 
 /// For keepers to notice, and for an address to move.
@@ -62,20 +63,20 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
     let probes = |name: &HostName| {
         let direct =
             pair.iter().filter(|host| fleet.links.contains_key(&host.name)).filter_map(|host| fetches(cluster, host));
-        Some(Request::Probe { probes: direct.chain(by_name(cluster)).chain(is_member(name).then(whole)).collect() })
+        Some(call::probe(direct.chain(by_name(cluster)).chain(is_member(name).then(whole)).collect()))
     };
-    let look = |name: &HostName| is_member(name).then_some(Request::Bootstrap(Ask::Look));
+    let look = |name: &HostName| is_member(name).then(call::registry_state);
     let (probed, mut held) = tokio::join!(fleet::ask(&fleet.links, LOOK, probes), fleet::ask(&fleet.links, LOOK, look));
     let mut faults: BTreeMap<Note, Vec<HostName>> = BTreeMap::new();
     let mut reports: BTreeMap<HostName, Vec<ProbeReport>> = BTreeMap::new();
     for host in &cluster.hosts {
         let notes = match probed.get(&host.name) {
-            Some(Ok(Reply::Probed(seen))) => {
+            Some(Ok(seen)) => {
                 reports.insert(host.name.clone(), seen.clone());
                 seen.iter().filter_map(|report| report.note.clone()).collect()
             }
             Some(Err(note)) => vec![note.clone()],
-            _ => vec![Note::new("bootstrap-unseen").with_note("why", &absent(fleet, host))],
+            None => vec![Note::new("bootstrap-unseen").with_note("why", &absent(fleet, host))],
         };
         for note in notes {
             let hosts = faults.entry(note).or_default();
@@ -88,12 +89,8 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
         let names = [fetches(cluster, host), Some(whole())].map(|probe| probe.map(|probe| probe.name));
         let own =
             reports.get(&host.name).map(|all| all.iter().filter(|report| names.contains(&Some(report.name.clone()))));
-        let (generation, (uploaded, uploaded_bytes)) = match held.remove(&host.name) {
-            Some(Ok(Reply::Bootstrap(Told::Holding { generation, uploaded, .. }))) => {
-                (generation.map(|it| *it), uploaded)
-            }
-            _ => (None, (0, 0)),
-        };
+        let RegistryState { generation, uploaded: (uploaded, uploaded_bytes), .. } =
+            held.remove(&host.name).and_then(Result::ok).unwrap_or_default();
         let on_standby = |report: &ProbeReport| report.readings.get(ON_STANDBY).is_some_and(|seconds| seconds != "0");
         Member {
             pointed_at: by_dns && reports.get(&host.name).is_some_and(|all| all.iter().any(on_standby)),

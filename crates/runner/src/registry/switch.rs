@@ -3,11 +3,11 @@
 use futures_util::future::join_all;
 use model::{Cluster, EndpointKind, Host};
 use wire::Note;
-use wire::registry::{Ask, Told, some_of};
+use wire::registry::some_of;
 
-use super::hosts::{LONG, LOOK, absent, ask, other_answer, pair};
+use super::hosts::{LONG, LOOK, absent, ask, pair};
 use super::survey::{Survey, settled, survey};
-use crate::{Error, Fleet};
+use crate::{Error, Fleet, call};
 
 /// Whether Quorate decides where the name leads.
 pub(super) fn is_ours(cluster: &Cluster) -> bool {
@@ -25,10 +25,7 @@ pub async fn verify(fleet: &Fleet, host: &Host) -> Result<Vec<String>, Error> {
         note: Note::new("bootstrap-unseen").with_note("why", &absent(fleet, host)),
     };
     let link = fleet.links.get(&host.name).ok_or_else(away)?;
-    match ask(link, Ask::Verify, LONG).await? {
-        Told::Damaged(names) => Ok(names),
-        _ => Err(other_answer(link)),
-    }
+    ask(link, call::registry_verify(), LONG).await
 }
 
 /// # Errors
@@ -82,7 +79,9 @@ fn leads_to(seen: &Survey, to: &Host) -> bool {
 
 pub(super) async fn order(cluster: &Cluster, fleet: &Fleet, to: &Host) -> Result<Survey, Error> {
     let links: Vec<_> = pair(cluster)?.iter().filter_map(|host| fleet.links.get(&host.name)).collect();
-    let tell = |host: Option<String>| join_all(links.iter().map(move |link| ask(link, Ask::Order(host.clone()), LOOK)));
+    let tell = |host: Option<String>| {
+        join_all(links.iter().map(move |link| ask(link, call::registry_order(host.clone()), LOOK)))
+    };
     let told: Result<Vec<_>, _> = tell(Some(to.name.to_string())).await.into_iter().collect();
     let seen = match told {
         Ok(_) => settled(cluster, fleet, |seen| leads_to(seen, to)).await.map_err(Error::from),
