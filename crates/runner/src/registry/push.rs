@@ -1,11 +1,9 @@
 //! A push: both hosts get what they lack at the same time, each checks every digest and stages the generation, and only then do
 //! they flip. It may end anywhere: what has come is kept, and a host that has not flipped follows the other one by itself.
 
-use std::collections::BTreeMap;
-
 use bundle::{Bundle, Difference};
 use futures_util::future::try_join_all;
-use futures_util::{TryStreamExt, stream};
+use futures_util::{StreamExt, TryStreamExt, stream};
 use model::{Cluster, EndpointKind, HostName};
 use wire::registry::{Catalogue, Content, Digest, Generation, some_of};
 use wire::{Note, code};
@@ -169,15 +167,15 @@ pub async fn carry_out(
     {
         return Err(Note::new("bootstrap-left-out").with("names", some_of(&nowhere)).into());
     }
-    let to_host = |(link, lacking): (_, &BTreeMap<Digest, u64>)| {
-        let link: &Link = link;
+    // A loop, because the compiler cannot prove that the future is `Send` if a closure returns these.
+    let mut transfers = Vec::new();
+    for (link, lacking) in links.iter().zip(&lacking) {
         let wanted: Vec<_> =
             lacking.iter().filter(|(digest, _)| source.has(digest)).map(|(d, at)| (d.clone(), blobs[d], *at)).collect();
         tell(Step::Lacks { host: link.host.as_str(), bytes: wanted.iter().map(|(_, size, at)| size - at).sum() });
-        stream::iter(wanted.into_iter().map(Ok))
-            .try_for_each_concurrent(SIDE_BY_SIDE, |blob| source.send(link, blob, tell))
-    };
-    try_join_all(links.iter().zip(&lacking).map(to_host)).await?;
+        transfers.push(source.send_all(link, wanted, tell));
+    }
+    try_join_all(transfers).await?;
     let borrowing = links.iter().zip(&lacking).filter(|(_, lacking)| lacking.keys().any(|digest| !source.has(digest)));
     try_join_all(borrowing.map(|(link, _)| ask(link, call::registry_borrow(blobs.clone()), LONG))).await?;
     try_join_all(links.iter().map(|link| ask(link, call::registry_stage(generation.clone()), LONG))).await?;
@@ -226,6 +224,15 @@ impl Source<'_> {
             (Some(bundle), _) if bundle.carries(digest) => bundle.piece(digest, at, PIECE),
             (_, bytes) => Ok(bytes.iter().flatten().skip(at as usize).take(PIECE as usize).copied().collect()),
         }
+    }
+
+    async fn send_all(
+        &self,
+        link: &Link,
+        blobs: Vec<(Digest, u64, u64)>,
+        tell: &(dyn Fn(Step<'_>) + Sync),
+    ) -> Result<(), Error> {
+        stream::iter(blobs).map(Ok).try_for_each_concurrent(SIDE_BY_SIDE, |blob| self.send(link, blob, tell)).await
     }
 
     async fn send(
