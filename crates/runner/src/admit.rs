@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use components::ClusterFacts;
-use futures_util::future::{OptionFuture, join_all};
+use futures_util::future::join_all;
 use model::{Cluster, HostName};
 use planner::preflight::{self, Finding};
 use planner::select::Selection;
 use planner::{Plan, check};
 use secret::Secret;
-use tokio::task::JoinHandle;
+use tokio::task::JoinSet;
 use wire::{FactQuery, Facts, Note, query};
 
 use crate::engines::Source;
@@ -30,9 +30,9 @@ pub async fn ready(
     fleet: &mut Fleet,
     clocks: &observe::FleetFacts,
     passwords: &BTreeMap<String, Secret>,
-    ahead: Option<Ahead>,
+    mut ahead: Ahead,
 ) -> Result<(), Error> {
-    let answers = match OptionFuture::from(ahead).await {
+    let answers = match ahead.join_next().await {
         Some(Ok(answers)) => answers,
         _ => ask(cluster, &fleet.links, passwords, &everybody(cluster)).await,
     };
@@ -43,14 +43,15 @@ pub async fn ready(
 }
 
 /// What hosts answer that are asked before anybody knows whether they are to bootstrap a cluster.
-pub type Ahead = JoinHandle<Answers>;
+/// Holds at most one task. Dropping it aborts the task, which would otherwise keep the connections open.
+pub type Ahead = JoinSet<Answers>;
 
 /// Whether somebody has a virtual IP shows only after a second. Hosts that had to be sent this program are most likely new,
 /// so they are asked while everything else is found out.
-pub fn ask_ahead(cluster: &Cluster, fleet: &Fleet, passwords: &BTreeMap<String, Secret>) -> Option<Ahead> {
+pub fn ask_ahead(cluster: &Cluster, fleet: &Fleet, passwords: &BTreeMap<String, Secret>) -> Ahead {
     let new = !fleet.links.is_empty() && fleet.links.values().all(|link| link.uploaded().is_some());
     let (cluster, links, passwords) = (cluster.clone(), fleet.links.clone(), passwords.clone());
-    new.then(|| tokio::spawn(async move { ask(&cluster, &links, &passwords, &everybody(&cluster)).await }))
+    new.then_some(async move { ask(&cluster, &links, &passwords, &everybody(&cluster)).await }).into_iter().collect()
 }
 
 fn everybody(cluster: &Cluster) -> Vec<HostName> {

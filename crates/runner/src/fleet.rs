@@ -17,6 +17,8 @@ use crate::link::Link;
 pub type Replies<R> = BTreeMap<HostName, Result<R, Note>>;
 
 /// The connected hosts, and why the others are not.
+///
+/// A connection closes when the last clone of its [`Link`] is dropped. The helper then releases the run lock and exits.
 #[derive(Default)]
 pub struct Fleet {
     pub links: BTreeMap<HostName, Link>,

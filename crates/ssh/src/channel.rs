@@ -19,6 +19,8 @@ use tokio::sync::{mpsc, watch};
 use tokio_util::sync::{CancellationToken, DropGuard, WaitForCancellationFutureOwned};
 use wire::Note;
 
+use crate::guard::KeepOpen;
+
 /// How much of stderr is kept for messages.
 const STDERR_KEPT: usize = 64 * 1024;
 
@@ -56,7 +58,7 @@ pub struct Exec {
 }
 
 impl Exec {
-    pub(crate) fn start(channel: Channel<Msg>, lost: Arc<Mutex<Option<Note>>>) -> Self {
+    pub(crate) fn start(channel: Channel<Msg>, lost: Arc<Mutex<Option<Note>>>, connection: Arc<KeepOpen>) -> Self {
         let (read, write) = channel.split();
         let write = Arc::new(write);
         let dropped = CancellationToken::new();
@@ -68,7 +70,7 @@ impl Exec {
         });
         let (sender, queue) = mpsc::unbounded_channel();
         tokio::spawn(drain(read, write.clone(), shared.clone(), sender, dropped.clone(), lost));
-        let control = Control { shared, write, _alive: Arc::new(dropped.drop_guard()) };
+        let control = Control { shared, write, _alive: Arc::new(dropped.drop_guard()), _connection: connection };
         Self { stdin: Stdin::new(control.clone()), stdout: Stdout::new(queue, control.clone()), control }
     }
 
@@ -95,6 +97,7 @@ pub(crate) struct Control {
     shared: Arc<Shared>,
     write: Arc<ChannelWriteHalf<Msg>>,
     _alive: Arc<DropGuard>,
+    _connection: Arc<KeepOpen>,
 }
 
 struct Shared {
@@ -159,11 +162,7 @@ async fn drain(
     while !(exit.is_some() && end_of_output) {
         let message = tokio::select! {
             message = read.wait() => message,
-            () = dropped.cancelled() => {
-                let _ = write.close().await;
-                exit.get_or_insert(Exit::Lost(Note::new("ssh-closed")));
-                break;
-            }
+            () = dropped.cancelled() => break,
         };
         match message {
             Some(ChannelMsg::Data { data }) => {
@@ -197,7 +196,8 @@ async fn drain(
     let exit = exit.unwrap_or_else(|| Exit::Lost(Note::new("ssh-closed")));
     shared.exit.send_replace(Some(exit));
     shared.over.cancel();
-    drop(stdout);
+    // Unread messages would block the connection, and with it the closing.
+    drop((stdout, read));
     let _ = write.close().await;
 }
 

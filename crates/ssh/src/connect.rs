@@ -12,7 +12,6 @@ use russh::keys::Algorithm;
 use russh::{Preferred, cipher};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
-use tokio_util::sync::CancellationToken;
 use wire::{Note, code};
 
 use crate::agent::Waiting;
@@ -116,10 +115,8 @@ impl Connector {
     {
         let lost = Arc::new(Mutex::new(None));
         let verifier = Verifier { target: target.clone(), trust: self.trust.clone(), lost: lost.clone() };
-        let token = CancellationToken::new();
-        let stream = Guarded::new(stream, token.clone());
         // Dropped on every early return, and with this future: no half-made connection outlives its limit.
-        let give_up = token.drop_guard();
+        let (stream, keep_open) = Guarded::new(stream, via.as_ref().map(Session::keep_open));
 
         let connecting = client::connect_stream(Arc::new(self.config(target)), stream, verifier);
         let mut handle: Handle<Verifier> = match within(self.limits.exchange, connecting).await {
@@ -142,8 +139,7 @@ impl Connector {
                 }
             }
         }
-        let _ = give_up.disarm();
-        Ok(Session::new(handle, target.clone(), self.limits, lost, round_trip, via))
+        Ok(Session::new(handle, target.clone(), self.limits, lost, round_trip, via, keep_open))
     }
 
     fn config(&self, target: &Target) -> client::Config {

@@ -10,6 +10,7 @@ use wire::Note;
 
 use crate::channel::{Exec, within};
 use crate::error::{Error, Phase, foreign};
+use crate::guard::KeepOpen;
 use crate::target::{Limits, Target};
 use crate::verifier::Verifier;
 
@@ -24,6 +25,7 @@ struct Inner {
     lost: Arc<Mutex<Option<Note>>>,
     round_trip: Option<Duration>,
     _via: Option<Session>,
+    keep_open: Arc<KeepOpen>,
 }
 
 impl Session {
@@ -34,8 +36,9 @@ impl Session {
         lost: Arc<Mutex<Option<Note>>>,
         round_trip: Option<Duration>,
         via: Option<Session>,
+        keep_open: Arc<KeepOpen>,
     ) -> Self {
-        Self(Arc::new(Inner { handle, target, limits, lost, round_trip, _via: via }))
+        Self(Arc::new(Inner { handle, target, limits, lost, round_trip, _via: via, keep_open }))
     }
 
     /// Whom it is connected to.
@@ -79,7 +82,7 @@ impl Session {
             Ok::<_, russh::Error>(channel)
         };
         match within(limits.start, opening).await {
-            Some(Ok(channel)) => Ok(Exec::start(channel, lost.clone())),
+            Some(Ok(channel)) => Ok(Exec::start(channel, lost.clone(), self.keep_open())),
             Some(Err(russh::Error::ChannelOpenFailure(reason))) => Err(Error::Refused {
                 host: target.host.clone(),
                 user: target.user.clone(),
@@ -94,6 +97,10 @@ impl Session {
     pub async fn close(&self) {
         let goodbye = self.0.handle.disconnect(Disconnect::ByApplication, "", "en");
         let _ = within(Duration::from_millis(500), goodbye).await;
+    }
+
+    pub(crate) fn keep_open(&self) -> Arc<KeepOpen> {
+        Arc::clone(&self.0.keep_open)
     }
 
     pub(crate) async fn tunnel(&self, to: SocketAddr) -> Result<Channel<Msg>, russh::Error> {
