@@ -6,12 +6,16 @@ mod output;
 mod args;
 mod commands;
 mod context;
+#[path = "../../ops/src/failure.rs"]
 mod failure;
+#[path = "../../ops/src/files.rs"]
 mod files;
 mod interrupt;
+#[path = "../../ops/src/secrets/source.rs"]
 mod login;
 mod render;
 mod running;
+#[path = "../../ops/src/secrets/mod.rs"]
 mod secret_sources;
 mod usage;
 

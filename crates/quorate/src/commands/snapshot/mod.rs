@@ -1,5 +1,6 @@
 //! `quorate snapshot`: etcd's data in a file, and back.
 
+#[path = "../../../../ops/src/snapshot/kubernetes.rs"]
 mod kubernetes;
 
 use std::fs::{File, OpenOptions};
