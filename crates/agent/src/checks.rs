@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use host::probes::Rounds;
+use host::probes::{PROBER, Rounds};
 use wire::{Note, Probe, ProbeReport};
 
 use crate::board::{Answer, Board};
@@ -23,7 +23,7 @@ pub const METRIC: Pace = Pace { yes: Duration::from_millis(1500), no: Duration::
 
 /// Starts looking; where there is nothing to look at, the verdict is a lasting "no".
 pub fn start(name: &'static str, probes: &[Probe], pace: Pace, board: &Arc<Board>) -> Result<(), Error> {
-    let (mut rounds, board) = (Rounds::new(probes), Arc::clone(board));
+    let (mut rounds, board) = (Rounds::new(PROBER, probes), Arc::clone(board));
     worker::start(name, move || {
         loop {
             let begun = Instant::now();

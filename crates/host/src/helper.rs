@@ -237,7 +237,8 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
         Request::Database(ask) => database(&ask),
         Request::VerifyTables => Reply::Verified(crate::galera::verify(&|| connection.ended.load(Ordering::SeqCst))),
         Request::Backup(request) => {
-            Reply::Backup(Box::new(crate::backup::answer(request, &|| connection.ended.load(Ordering::SeqCst))?))
+            let alone = || connection.ended.load(Ordering::SeqCst);
+            Reply::Backup(Box::new(crate::backup::answer(request, &alone, crate::glusterfs::peers::ensure_current)?))
         }
         Request::Snapshot(request) => Reply::Snapshot(snapshot(request)?),
         Request::EnginesHeld { digest } => {

@@ -7,42 +7,38 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::net::SocketAddr;
-use std::os::fd::{AsFd, OwnedFd};
+use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, Instant};
 
-use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use rustix::io::Errno;
 use rustix::net::{AddressFamily, SocketFlags, SocketType, connect, socket_with, sockopt};
+
+const FIRST_PAUSE: Duration = Duration::from_micros(250);
+/// Far below the delay after which the kernel would send the held-back acknowledgement.
+const LONGEST_PAUSE: Duration = Duration::from_millis(10);
 
 /// Tries all of them at the same time; `true` where the way is free and somebody listens.
 pub fn knock(doors: &BTreeSet<SocketAddr>, limit: Duration) -> BTreeMap<SocketAddr, bool> {
     let deadline = Instant::now() + limit;
     let mut open: BTreeMap<SocketAddr, bool> = doors.iter().map(|door| (*door, false)).collect();
-    let mut waiting: Vec<(SocketAddr, OwnedFd)> =
-        doors.iter().filter_map(|door| Some((*door, begin(*door).ok()?))).collect();
-    while !waiting.is_empty() {
-        let left = deadline.saturating_duration_since(Instant::now());
-        let mut asked: Vec<_> = waiting.iter().map(|(_, s)| PollFd::new(s.as_fd(), PollFlags::POLLOUT)).collect();
-        // Rounded up, so that the last millisecond is not spent in a busy loop.
-        let patience = PollTimeout::try_from(left + Duration::from_millis(1)).unwrap_or(PollTimeout::MAX);
-        if left.is_zero() || !matches!(poll(&mut asked, patience), Ok(1..)) {
-            break;
-        }
-        let ended: Vec<bool> = asked.iter().map(|a| a.any().unwrap_or(true)).collect();
-        let mut ended = ended.into_iter();
+    let mut waiting: Vec<_> = doors.iter().filter_map(|door| Some((*door, begin(*door).ok()?))).collect();
+    let mut pause = FIRST_PAUSE;
+    loop {
         waiting.retain(|(door, socket)| {
-            let ended = ended.next().unwrap_or(true);
-            if ended {
-                open.insert(*door, matches!(sockopt::socket_error(socket), Ok(Ok(()))));
-            }
-            !ended
+            let connected = socket.peer_addr().is_ok();
+            open.insert(*door, connected);
+            !connected && matches!(socket.take_error(), Ok(None))
         });
+        let left = deadline.saturating_duration_since(Instant::now());
+        if waiting.is_empty() || left.is_zero() {
+            return open;
+        }
+        std::thread::sleep(pause.min(left));
+        pause = (pause * 2).min(LONGEST_PAUSE);
     }
-    open
 }
 
-fn begin(door: SocketAddr) -> io::Result<OwnedFd> {
+fn begin(door: SocketAddr) -> io::Result<TcpStream> {
     let family = if door.is_ipv4() { AddressFamily::INET } else { AddressFamily::INET6 };
     let socket = socket_with(family, SocketType::STREAM, SocketFlags::NONBLOCK | SocketFlags::CLOEXEC, None)?;
     // The last part of the handshake waits for data to go with; there will be none.
@@ -50,7 +46,7 @@ fn begin(door: SocketAddr) -> io::Result<OwnedFd> {
     // Closing means a reset, at once.
     sockopt::set_socket_linger(&socket, Some(Duration::ZERO))?;
     match connect(&socket, &door) {
-        Ok(()) | Err(Errno::INPROGRESS) => Ok(socket),
+        Ok(()) | Err(Errno::INPROGRESS) => Ok(socket.into()),
         Err(error) => Err(error.into()),
     }
 }

@@ -224,7 +224,8 @@ impl<'a> Transaction<'a> {
         for activation in self.units.iter_mut().filter(|activation| activation.name != crate::mariadb::UNIT) {
             activation.invocations.extend(systemd::invocation(activation.name));
             if activation.invocations.len() >= CRASH_LOOP_STARTS {
-                return Err(Error::Noted(unit::failure("restart", activation.name)));
+                let log = crate::mariadb::failure_log(activation.name);
+                return Err(Error::Noted(unit::failure("restart", activation.name, &log)));
             }
         }
         Ok(())

@@ -8,7 +8,7 @@ use crate::error::Error;
 use crate::resources::unit;
 use crate::revert::SavedFile;
 use crate::store::Store;
-use crate::{command, service, systemd};
+use crate::{command, mariadb, service, systemd};
 
 /// The files of a step as they were, and those of its units that ran. In memory alone: they hold secrets.
 struct Former<'a> {
@@ -96,7 +96,7 @@ impl<'a> Former<'a> {
         let mut running = Vec::new();
         for name in units(act) {
             match systemd::unit(name).active.as_str() {
-                "activating" | "deactivating" => unit::systemctl("stop", name)?,
+                "activating" | "deactivating" => mariadb::systemctl("stop", name)?,
                 state if unit::runs(state) => running.push(name),
                 _ => {}
             }
@@ -139,7 +139,7 @@ impl<'a> Former<'a> {
         for name in &self.running {
             store.owe(name, UnitEffect::Restart)?;
             if !unit::runs(&systemd::unit(name).active) {
-                unit::systemctl("stop", name)?;
+                mariadb::systemctl("stop", name)?;
             }
         }
         self.put_files_back()?;

@@ -112,7 +112,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
                 && !active
                 && crate::systemd::unit(&service).active != "inactive"
             {
-                unit::systemctl("stop", &service)?;
+                mariadb::systemctl("stop", &service)?;
                 let _ = command::run("systemctl", &["reset-failed", &service], command::SHORT);
             }
             if now.enabled != *enabled {
@@ -120,7 +120,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             }
             if *active && now.active != "active" {
                 // It ran before Quorate came; its own configuration is back by the end, so it may fail now.
-                let _ = unit::systemctl("start", name);
+                let _ = mariadb::systemctl("start", name);
             }
             Ok(true)
         }

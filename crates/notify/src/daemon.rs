@@ -42,8 +42,14 @@ pub fn configuration(path: &Path) -> Result<Config, Error> {
     serde_json::from_str(&read(path)?).map_err(|error| Error::Read { path: path.to_owned(), source: error.into() })
 }
 
-/// Runs until the process is ended. `path` is the file that `config` was read from.
-pub fn run(config: &Config, path: &Path, words: Words<'_>) -> Result<(), Error> {
+/// Runs until the process is ended. `path` is the file that `config` was read from. `unfinished_run_age` returns
+/// the time since a run that has not finished began on this host.
+pub fn run(
+    config: &Config,
+    path: &Path,
+    words: Words<'_>,
+    unfinished_run_age: fn() -> Option<Duration>,
+) -> Result<(), Error> {
     let cluster = &config.cluster;
     let secret = |(name, _): (String, _)| Ok((name.clone(), Secret::new(read(&secret_file(&name))?)));
     let secrets: BTreeMap<_, _> = cluster.notify_secrets().into_iter().map(secret).collect::<Result<_, Error>>()?;
@@ -80,7 +86,7 @@ pub fn run(config: &Config, path: &Path, words: Words<'_>) -> Result<(), Error> 
             notifier.evaluator.prepare_for(&next.cluster);
             last_modified = modified;
         }
-        notifier.round();
+        notifier.round(unfinished_run_age);
         std::thread::sleep(EACH.saturating_sub(begun.elapsed()));
     }
 }
@@ -106,14 +112,14 @@ struct Notifier<'a> {
 }
 
 impl Notifier<'_> {
-    fn round(&mut self) {
+    fn round(&mut self, unfinished_run_age: fn() -> Option<Duration>) {
         let cluster = self.sender.cluster;
         let of =
             |host: &model::Host| Some((host.name.clone(), peers::metrics(SocketAddr::new(host.address, AGENT_PORT))?));
         self.metrics.record(side_by_side(&cluster.hosts, of).into_iter().flatten(), self.started.elapsed().as_secs());
         // Last, so that what another one has just sent is known.
         let (place, of) = self.copy_ledgers();
-        let changing = host::unfinished_run_age().is_some_and(|age| age < LONGEST_RUN);
+        let changing = unfinished_run_age().is_some_and(|age| age < LONGEST_RUN);
         let mut alarms = self.evaluator.alarms(&self.metrics, changing);
         feedback::suppress(&mut alarms, cluster, &self.ledger);
         save(ESTABLISHED, &self.evaluator.established);
@@ -121,11 +127,11 @@ impl Notifier<'_> {
             self.ledger.add(event);
             self.keep();
         }
-        let now_s = u64::try_from(host::now_ms() / 1000).unwrap_or_default();
+        let now_s = u64::try_from(crate::now_s()).unwrap_or_default();
         if has_turn(place, of, now_s) && self.tried != now_s / TURN_S {
             self.tried = now_s / TURN_S;
             // During a backoff, the notifier that was rejected keeps showing the server's full answer.
-            let waiting = self.ledger.mail.backoff(host::now_ms() / 1000).is_some();
+            let waiting = self.ledger.mail.backoff(crate::now_s()).is_some();
             let answer = self.refused.remove_entry("email").filter(|_| waiting);
             self.refused = self.sender.deliver(&mut self.ledger);
             self.refused.extend(answer);
@@ -167,8 +173,7 @@ impl Notifier<'_> {
         let mailed = self.sender.mailed();
         // A new channel or URL gets a message at once, so that a wrong one shows before the first failure.
         let untried = |event: &Event| {
-            self.changed_s
-                .is_some_and(|changed_s| event.at_s < changed_s && changed_s + SPREAD_S < host::now_ms() / 1000)
+            self.changed_s.is_some_and(|changed_s| event.at_s < changed_s && changed_s + SPREAD_S < crate::now_s())
         };
         let first =
             last.is_none_or(|event| !channels.is_subset(&event.channels) || event.mailed != mailed || untried(event));
@@ -222,7 +227,7 @@ impl Event {
         notes: Vec<Note>,
         channels: BTreeSet<String>,
     ) -> Self {
-        let (seen_from, at_s) = (seen_from.to_owned(), host::now_ms() / 1000);
+        let (seen_from, at_s) = (seen_from.to_owned(), crate::now_s());
         Self { number: 0, seen_from, at_s, state, alerts, notes, channels, owed: BTreeSet::new(), mailed: 0 }
     }
 }

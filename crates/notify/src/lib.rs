@@ -18,6 +18,7 @@ mod smtp_tls;
 mod watcher;
 
 use std::path::PathBuf;
+use std::time::UNIX_EPOCH;
 
 pub use daemon::{configuration, run};
 pub use message::Words;
@@ -35,4 +36,13 @@ pub enum Error {
     NotHere,
     #[error("cannot evaluate the alert `{0}`; this is a bug in Quorate")]
     Expression(String),
+}
+
+/// Milliseconds since 1970 by this machine's clock.
+fn now_ms() -> i64 {
+    UNIX_EPOCH.elapsed().map_or(0, |since| i64::try_from(since.as_millis()).unwrap_or(i64::MAX))
+}
+
+fn now_s() -> i64 {
+    now_ms() / 1000
 }

@@ -76,7 +76,7 @@ impl Sender<'_> {
                 self.send(channel, &Message::new(&self.cluster.name, event, self.words), state)
             };
             if let Channel::Email(email) = channel {
-                match (own.mail.backoff(host::now_ms() / 1000), own.owed(channel.word()).is_some()) {
+                match (own.mail.backoff(crate::now_s()), own.owed(channel.word()).is_some()) {
                     (Some(why), true) if own.mail.blocks_channel() => return (own, Some((channel.word(), why))),
                     (None, false) => self.retry_skipped(email, self.secrets.get(&channel.secret_name()), &mut own),
                     _ => {}
@@ -117,8 +117,8 @@ impl Sender<'_> {
         };
         let message = Message::new(&self.cluster.name, event, self.words);
         match mail(email, password, &message, Some(&ledger.mail.skipped)) {
-            Ok(skipped) => ledger.mail.sent(skipped, host::now_ms() / 1000),
-            Err(_) => ledger.mail.failed(String::new(), host::now_ms() / 1000),
+            Ok(skipped) => ledger.mail.sent(skipped, crate::now_s()),
+            Err(_) => ledger.mail.failed(String::new(), crate::now_s()),
         }
     }
 
@@ -147,7 +147,7 @@ impl Sender<'_> {
                 )
             }
             Channel::Email(email) => {
-                let now_s = host::now_ms() / 1000;
+                let now_s = crate::now_s();
                 mail(email, secret, message, None).map(|skipped| state.sent(skipped, now_s)).map_err(|error| {
                     if let Some(code) = smtp::permanent_code(&*error) {
                         state.failed(code, now_s);
@@ -166,7 +166,7 @@ fn post(
     secret: Option<&Secret>,
     message: &Message<'_>,
 ) -> Result<(), NotTaken> {
-    let (query, body) = message.request(kind, secret, host::now_ms());
+    let (query, body) = message.request(kind, secret, crate::now_ms());
     let url = url.expose().trim();
     let joint = if query.is_empty() {
         ""

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use failover::Event;
 use host::clock;
-use host::replication::{Gate, Site, Vip, announce};
+use host::replication::{Gate, Site, Vip, announce, withdraw};
 
 use super::Inbox;
 
@@ -93,7 +93,7 @@ impl Door {
             Ask::Shut => self.shut(state),
             Ask::Withdraw => {
                 state.held = None;
-                for error in self.vips.iter().filter_map(|vip| vip.withdraw(&self.gate).err()) {
+                for error in self.vips.iter().filter_map(|vip| withdraw(vip, &self.gate).err()) {
                     tracing::warn!(%error, "cannot release the virtual IP; it will expire");
                 }
             }

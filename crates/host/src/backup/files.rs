@@ -34,6 +34,9 @@ const ATTEMPTS: u32 = 4;
 /// With a storage that is slow for a moment, or goes on without a host.
 const PATIENCE: Duration = Duration::from_secs(30);
 
+/// Fails if the mount at this path may return stale files. The storage driver provides it.
+pub type StalenessCheck = fn(&Path) -> Result<(), Note>;
+
 pub(super) fn present(context: &Context) -> Result<Present, Error> {
     Ok(Present::of(&context.target.list(PREFIX)?))
 }
@@ -74,15 +77,19 @@ fn unreadable(why: &Note) -> Error {
 }
 
 /// A backup of stale files would count as the newest, and retention would delete good ones for it.
-fn current_mount() -> Result<PathBuf, Error> {
+fn current_mount(ensure_current: StalenessCheck) -> Result<PathBuf, Error> {
     let mount = mount()?;
-    crate::glusterfs::peers::ensure_current(&mount).map_err(|why| unreadable(&why))?;
+    ensure_current(&mount).map_err(|why| unreadable(&why))?;
     Ok(mount)
 }
 
 /// Makes one; with the key, reads it back; then lets go what need not be kept any longer.
-pub(super) fn take(context: &Context, identity: Option<&Secret>) -> Result<ListedFiles, Error> {
-    let (mount, target) = (current_mount()?, &context.target);
+pub(super) fn take(
+    context: &Context,
+    identity: Option<&Secret>,
+    ensure_current: StalenessCheck,
+) -> Result<ListedFiles, Error> {
+    let (mount, target) = (current_mount(ensure_current)?, &context.target);
     // This host makes one at a time: what else it has begun was cut off.
     let present = present(context)?;
     for wreck in present.begun.iter().filter(|it| it.host == context.config.host && it.cluster == own(context)) {
@@ -95,7 +102,7 @@ pub(super) fn take(context: &Context, identity: Option<&Secret>) -> Result<Liste
         present.whole.last().filter(|last| last.taken_s == now_s()).map_or_else(now_s, |last| last.taken_s + 1);
     let new = Snapshot { taken_s, host: context.config.host.clone(), cluster: own(context).to_owned() };
     target.put(&object(&new, BEGUN), b"")?;
-    let made = archive(context, &mount, &object(&new, ARCHIVE));
+    let made = archive(context, &mount, &object(&new, ARCHIVE), ensure_current);
     let unmarked = target.remove(&object(&new, BEGUN));
     let missed = made.and_then(|missed| unmarked.map(|()| missed))?;
 
@@ -113,7 +120,7 @@ pub(super) fn take(context: &Context, identity: Option<&Secret>) -> Result<Liste
 
 /// Archives one behind the other: everything; again what changed under tar's hands, which takes the place of the
 /// first attempt when it is unpacked; and the list of what was gone by then. How long that list is.
-fn archive(context: &Context, top: &Path, name: &str) -> Result<u64, Error> {
+fn archive(context: &Context, top: &Path, name: &str, ensure_current: StalenessCheck) -> Result<u64, Error> {
     progress::stage("copy");
     let (credentials, target) = (&context.credentials, &context.target);
     let mut sealer = Sealer::new(target.write(name)?, name, &credentials.recipient, &credentials.seal)
@@ -141,7 +148,7 @@ fn archive(context: &Context, top: &Path, name: &str) -> Result<u64, Error> {
     }
     tar::only_moved(&missed)?;
     // A storage that has gone as a whole looks like files that were removed.
-    current_mount()?;
+    current_mount(ensure_current)?;
     let runtime = Path::new(wire::RUNTIME_DIR);
     let list: String = missed.iter().flat_map(|line| [line, "\n"]).collect();
     crate::store::replace(&runtime.join(MISSED), list.as_bytes(), 0o600)?;

@@ -42,6 +42,7 @@ use wire::etcd::snapshot::Of;
 use crate::error::Error;
 
 pub(crate) use catch_up::is_diverged;
+pub use files::StalenessCheck;
 pub(crate) use live::is_current;
 pub(crate) use ship::closed;
 pub use snapshots::{open as open_snapshot, open_authorities};
@@ -53,7 +54,11 @@ pub use timers::{files_here, ship_here, snapshots_here, take_here};
 use context::Context;
 
 /// Does what the operator's program asks; `alone` tells whether that has gone meanwhile.
-pub fn answer(request: BackupRequest, alone: &dyn Fn() -> bool) -> Result<BackupReply, Error> {
+pub fn answer(
+    request: BackupRequest,
+    alone: &dyn Fn() -> bool,
+    ensure_current: StalenessCheck,
+) -> Result<BackupReply, Error> {
     if matches!(request, BackupRequest::Progress) {
         return Ok(progress::read());
     }
@@ -104,7 +109,7 @@ pub fn answer(request: BackupRequest, alone: &dyn Fn() -> bool) -> Result<Backup
         }
         BackupRequest::TakeFiles { identity } => {
             let _turn = context::files_turn()?;
-            let backups = vec![files::take(&context, Some(&identity))?];
+            let backups = vec![files::take(&context, Some(&identity), ensure_current)?];
             status::update(&context, |_| ())?;
             BackupReply::Files { backups, own_disk: context.target.own_disk() }
         }

@@ -8,13 +8,13 @@ use secret::Secret;
 use wire::Note;
 use wire::backup::{BackupStatus, ListedSnapshot};
 use wire::etcd::snapshot::{Of, SnapshotReply};
-use wire::kubernetes::{PKI, WITH_SNAPSHOTS};
+use wire::kubernetes::{PKI, WITH_SNAPSHOTS, pki_file};
 
 use super::context::{self, Context};
 use super::take::{self, now_s};
 use super::{status, whose};
 use crate::error::Error;
-use crate::{etcd, kubernetes};
+use crate::etcd;
 
 /// Every snapshot at the target, oldest first.
 fn all(context: &Context, of: Of) -> Result<Vec<Snapshot>, Error> {
@@ -93,15 +93,19 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     status::update(context, |status| *latest(status, of) = Some(now_s))
 }
 
+fn read_pki(name: &str) -> Option<String> {
+    pki_file(name, |name| std::fs::read_to_string(format!("{PKI}/{name}")).ok())
+}
+
 /// An etcd runs before the Kubernetes in it has come.
 fn is_bootstrapped() -> bool {
-    WITH_SNAPSHOTS.into_iter().all(|name| kubernetes::authorities::read(name).is_some())
+    WITH_SNAPSHOTS.into_iter().all(|name| read_pki(name).is_some())
 }
 
 /// As this master has them.
 fn authorities() -> Result<Secret, Error> {
     let read = |name| {
-        let text = kubernetes::authorities::read(name).map(|text| (name, text));
+        let text = read_pki(name).map(|text| (name, text));
         text.ok_or_else(|| Error::Damaged(format!("{PKI}/{name} cannot be read")))
     };
     let files = WITH_SNAPSHOTS.into_iter().map(read).collect::<Result<BTreeMap<_, _>, _>>()?;

@@ -87,7 +87,7 @@ pub fn snapshots_here() -> ExitCode {
 }
 
 /// A scheduled backup of the shared files, likewise.
-pub fn files_here() -> ExitCode {
+pub fn files_here(ensure_current: files::StalenessCheck) -> ExitCode {
     told(|| {
         let context = Context::load()?;
         let before = context.config.files.iter().take_while(|host| **host != context.config.host);
@@ -101,7 +101,7 @@ pub fn files_here() -> ExitCode {
                 return Ok("no backup is due. To take one now, run `quorate storage backup`".to_owned());
             }
             let _turn = context::files_turn()?;
-            let made = files::take(&context, identity()?.as_ref())?;
+            let made = files::take(&context, identity()?.as_ref(), ensure_current)?;
             Ok(format!("{} created, {}", made.name, if made.verified.is_some() { "verified" } else { "not verified" }))
         };
         let taken: Result<_, Error> = take();

@@ -10,18 +10,17 @@ use ureq::config::Config;
 use ureq::http::{Response, Uri};
 use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
-use wire::registry::{
-    ANONYMOUS, AUTHORITY, Digest, GENERATION, Generation, KeeperStatus, STATUS, Service, UPLOADS, Uploads,
-};
+use wire::registry::{ANONYMOUS, Digest, GENERATION, Generation, KeeperStatus, STATUS, Service, UPLOADS, Uploads};
 use wire::{Note, code};
 
 use super::oci::{LONGEST, LONGEST_LIST};
-use super::uploads;
 use crate::probes::http::straight;
 use crate::web;
 
 /// The code of the note that a host does not answer.
 pub(super) const SILENT: &str = "bootstrap-silent";
+/// Where one host offers the other what a client has brought.
+pub(super) const OFFER: &str = "/quorate/offer";
 const MANIFESTS: &str = "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, \
     application/vnd.docker.distribution.manifest.list.v2+json, application/vnd.docker.distribution.manifest.v2+json";
 
@@ -68,11 +67,6 @@ impl Client {
             service: service.clone(),
             address,
         }
-    }
-
-    /// With the authority that this host has.
-    pub(super) fn here(service: &Service, address: IpAddr, limit: Duration) -> Self {
-        Self::new(service, address, &std::fs::read(AUTHORITY).unwrap_or_default(), limit)
     }
 
     fn about(&self, note: Note, path: &str) -> Note {
@@ -158,14 +152,14 @@ impl Client {
         }
     }
 
-    /// `None`: it has none, or its list is damaged.
-    pub(super) fn uploads(&self) -> Result<Option<Uploads>, Note> {
+    /// The file that lists the host's uploads, if it has one.
+    pub(super) fn upload_list(&self) -> Result<Option<Vec<u8>>, Note> {
         let path = format!("quorate/{UPLOADS}");
         let mut answer = self.get(&path, None)?;
         match answer.status().as_u16() {
             200 => {
                 let list = answer.body_mut().with_config().limit(LONGEST_LIST).read_to_vec();
-                Ok(uploads::read(&list.map_err(|error| self.failed(&path, error))?))
+                list.map(Some).map_err(|error| self.failed(&path, error))
             }
             404 => Ok(None),
             _ => Err(self.refused(&path, &answer)),
@@ -174,9 +168,9 @@ impl Client {
 
     /// Has it take uploads over from this host; its status, and what it has said.
     pub(super) fn offer(&self, news: &Uploads, token: &str) -> Result<(u16, String), Note> {
-        let request = self.agent.post(format!("https://{}{}", self.service, uploads::OFFER));
+        let request = self.agent.post(format!("https://{}{}", self.service, OFFER));
         let request = request.header("authorization", format!("Bearer {token}"));
-        let mut answer = request.send_json(news).map_err(|error| self.failed(&uploads::OFFER[1..], error))?;
+        let mut answer = request.send_json(news).map_err(|error| self.failed(&OFFER[1..], error))?;
         Ok((answer.status().as_u16(), answer.body_mut().read_to_string().unwrap_or_default()))
     }
 

@@ -17,11 +17,11 @@ use wire::registry::{
 use wire::{Note, PROGRAM};
 
 use super::blobs::Depot;
-use super::client::{Client, PeerFacts};
+use super::client::PeerFacts;
 use super::name::{self, Round};
 use super::revision::{self, UPLOADS_BEHIND};
 use super::{
-    NEWEST, WITHHELD, newest, order, read, repair, runtime, scrub, settings, status, withhold, witness, write,
+    NEWEST, WITHHELD, connect, newest, order, read, repair, runtime, scrub, settings, status, withhold, witness, write,
 };
 use crate::error::Error;
 use crate::now_ms;
@@ -111,7 +111,7 @@ pub fn keep(take_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
 
 /// What a host says, and whether it serves.
 fn ask(settings: &Settings, address: IpAddr, fetched: &mut Option<(Instant, PeerFacts)>) -> Option<(PeerFacts, bool)> {
-    let client = Client::here(&settings.service, address, LIMIT);
+    let client = connect(&settings.service, address, LIMIT);
     let last = fetched.take();
     let seen = client.look().ok()?;
     *fetched = last.filter(|(when, then)| when.elapsed() < BELIEVED && *then == seen);
@@ -256,7 +256,7 @@ impl Keeper {
             Front::Vip(address) if holds(address) => name::moved(known, me, now_ms()),
             Front::Vip(_) | Front::Outside => known,
             Front::Dns { .. } => {
-                let fetched = Client::here(&settings.service, settings.me.address, LIMIT).fetch();
+                let fetched = connect(&settings.service, settings.me.address, LIMIT).fetch();
                 let (serves, order) = (fetched.is_ok_and(|seen| !seen.status.yields), order());
                 let round =
                     Round { me, peer, serves, peer_serves, peer_lost, order: order.as_deref(), now_ms: now_ms() };

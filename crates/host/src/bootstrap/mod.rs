@@ -18,11 +18,12 @@ pub mod uploads;
 pub mod witness;
 
 use std::fs;
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use serde::de::DeserializeOwned;
-use wire::registry::{Ask, DIRECTORY, KeeperStatus, RUNTIME, SETTINGS, STATUS, Settings, Told};
+use wire::registry::{AUTHORITY, Ask, DIRECTORY, KeeperStatus, RUNTIME, SETTINGS, STATUS, Service, Settings, Told};
 use wire::{Note, STATE_DIR};
 
 pub use blobs::Depot;
@@ -55,6 +56,11 @@ fn runtime(name: &str) -> PathBuf {
 
 fn settings() -> Result<Settings, Error> {
     read(SETTINGS).ok_or_else(|| Error::Noted(Note::new("bootstrap-not-deployed")))
+}
+
+/// A client that trusts this host's CA.
+fn connect(service: &Service, address: IpAddr, limit: Duration) -> Client {
+    Client::new(service, address, &fs::read(AUTHORITY).unwrap_or_default(), limit)
 }
 
 fn status() -> Option<KeeperStatus> {

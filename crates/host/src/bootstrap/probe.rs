@@ -9,9 +9,8 @@ use wire::registry::{
 };
 use wire::{Note, code};
 
-use super::client::Client;
 use super::revision::{UPLOADS_BEHIND, UPLOADS_MISSING};
-use super::{newest, order, status};
+use super::{connect, newest, order, status};
 use crate::probes::{LIMIT, ProbeResult, names};
 use crate::{dns, now_ms, web};
 
@@ -40,7 +39,7 @@ pub(crate) fn probe(check: &Check) -> ProbeResult {
 }
 
 fn serves(service: &Service, address: IpAddr) -> ProbeResult {
-    match Client::here(service, address, LIMIT).fetch() {
+    match connect(service, address, LIMIT).fetch() {
         Ok(seen) => ProbeResult::good().reading(SERVED, seen.number()).reading(ANSWERED_BY, seen.status.host),
         Err(note) => ProbeResult::bad(note),
     }

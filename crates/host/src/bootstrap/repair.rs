@@ -9,6 +9,7 @@ use wire::registry::{Content, Digest, Generation, Settings};
 
 use super::blobs::Depot;
 use super::client::{Client, SILENT};
+use super::connect;
 use crate::error::Error;
 
 /// What is asked for at once, and how long that may take.
@@ -23,7 +24,7 @@ pub(super) fn borrow(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest
 /// The same without making room. One that the other host lacks too does not keep the rest away.
 pub(super) fn fetch(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
     let mut outcome = Ok(());
-    let peer = settings.peer.as_ref().map(|peer| Client::here(&settings.service, peer.address, LIMIT));
+    let peer = settings.peer.as_ref().map(|peer| connect(&settings.service, peer.address, LIMIT));
     for (digest, here) in depot.fitting(blobs)? {
         let peer = peer.as_ref().ok_or_else(|| Error::Noted(Note::new("bootstrap-no-peer")))?;
         match one(depot, peer, &digest, blobs[&digest], here) {
@@ -38,9 +39,8 @@ pub(super) fn fetch(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest,
 /// `on_copy` is called first if blobs must be copied, which can take long.
 pub(super) fn uploads(depot: &Depot, settings: &Settings, on_copy: impl FnOnce()) -> Result<(), Error> {
     let Some(peer) = &settings.peer else { return Ok(()) };
-    let Some(theirs) = Client::here(&settings.service, peer.address, LIMIT).uploads().map_err(Error::Noted)? else {
-        return Ok(());
-    };
+    let list = connect(&settings.service, peer.address, LIMIT).upload_list().map_err(Error::Noted)?;
+    let Some(theirs) = list.and_then(|list| super::uploads::read(&list)) else { return Ok(()) };
     let blobs = depot.uploads().unwrap_or_default().news(&theirs).catalogue().sizes;
     if !depot.lacking(&blobs).is_empty() {
         on_copy();

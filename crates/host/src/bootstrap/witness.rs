@@ -9,8 +9,7 @@ use serde::{Deserialize, Serialize};
 use wire::AGENT_PORT;
 use wire::registry::{DIRECTORY, PUSHED_METRIC, Revision, WITNESS_RECORD, WitnessSettings};
 
-use super::client::Client;
-use super::{newest, read, write};
+use super::{connect, newest, read, write};
 use crate::error::Error;
 use crate::probes::{LIMIT, http};
 use crate::signed::{self, Challenge, SignedReport};
@@ -48,7 +47,7 @@ pub fn local() -> Report {
 /// # Errors
 /// When the record cannot be written.
 pub fn observe(settings: &WitnessSettings) -> Result<(), Error> {
-    let answers = settings.pair.iter().filter_map(|host| Client::here(&settings.service, *host, LIMIT).look().ok());
+    let answers = settings.pair.iter().filter_map(|host| connect(&settings.service, *host, LIMIT).look().ok());
     let higher = answers.map(|seen| seen.status.replicated).max().filter(|seen| *seen > recorded());
     higher.map_or(Ok(()), |revision| write(Path::new(WITNESS_RECORD), &revision))
 }

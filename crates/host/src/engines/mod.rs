@@ -29,17 +29,12 @@ pub(crate) fn stop_without_peers(unit: &str) -> Result<(), crate::Error> {
     if unit == mariadb::UNIT && galera::stop_without_peers()? {
         return Ok(());
     }
-    crate::resources::unit::systemctl("stop", unit)
+    mariadb::systemctl("stop", unit)
 }
 
 /// Creates the data that a unit needs for its first start.
 pub(crate) fn prepare_start(unit: &str) -> Result<(), crate::Error> {
     if unit == mariadb::UNIT { mariadb::initialize_if_empty() } else { Ok(()) }
-}
-
-/// Why a unit did not start, where the last lines of its journal are only what came of that.
-pub(crate) fn complaint(unit: &str) -> Option<String> {
-    (unit == mariadb::UNIT).then(|| mariadb::complaint(unit)).flatten()
 }
 
 /// What ends the command line of a program of the image that is called on the host.

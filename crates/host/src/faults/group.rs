@@ -7,7 +7,7 @@ use super::not_undone;
 use crate::error::Error;
 use crate::galera::known_position;
 use crate::mariadb::UNIT;
-use crate::resources::unit::systemctl;
+use crate::mariadb::systemctl;
 
 /// Whether the database among these units is a working member of a group.
 pub fn member(units: &[String]) -> bool {

@@ -11,7 +11,7 @@ use wire::Note;
 use super::not_undone;
 use crate::command::{self, SHORT};
 use crate::error::Error;
-use crate::resources::unit::systemctl;
+use crate::mariadb::systemctl;
 use crate::systemd;
 
 /// How long processes may take to end or to stand still: one in the middle of a disk write does so after it.

@@ -3,7 +3,7 @@
 mod address;
 pub mod fence;
 pub mod keeper;
-pub(crate) mod release;
+pub mod release;
 mod server;
 pub mod state;
 

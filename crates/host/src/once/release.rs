@@ -43,7 +43,7 @@ pub(super) fn of_abandoned(link: &mut Link, range: &Range) -> Result<(), Trouble
 }
 
 /// The same for a mount that cannot write.
-pub(crate) fn abandoned() {
+pub fn abandoned() {
     if let Ok(mut link) = Link::new(SITE.into()) {
         // It is tried for as long as the mount fails.
         let _ = link.range().and_then(|range| of_abandoned(&mut link, &range));

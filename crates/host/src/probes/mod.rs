@@ -21,13 +21,13 @@ pub(crate) mod unit;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use wire::{Note, Probe, ProbeKind, ProbeReport};
+use wire::{Note, Probe, ProbeKind, ProbeReport, code};
 
 use crate::mariadb::{connections, external_probe, greeting, schemas};
 use crate::{etcd, galera, glusterfs, mariadb, replication};
 
 pub use holds::holds;
-pub use rounds::Rounds;
+pub use rounds::{Prober, Rounds};
 
 /// What a probe may take by itself.
 pub(crate) const LIMIT: Duration = Duration::from_secs(1);
@@ -60,9 +60,29 @@ impl ProbeResult {
     }
 }
 
+/// Runs every kind of probe on this host.
+pub const PROBER: Prober = Prober { perform, timed_out };
+
+/// Runs the probes that need only the network, on any machine. Other kinds fail.
+pub const NETWORK: Prober =
+    Prober { perform: perform_over_network, timed_out: |_| ProbeResult::bad(Note::new(code::PROBE_HANGS)) };
+
+fn perform_over_network(kind: &ProbeKind) -> ProbeResult {
+    match kind {
+        ProbeKind::Http { address, path, contains } => http::answers(*address, path, contains),
+        ProbeKind::Listens { address } => listens(*address),
+        ProbeKind::Balancer { address, sign, seldom: false } => balancer::serves(address, sign),
+        ProbeKind::Balancer { address, sign, seldom: true } => balancer::served_lately(address, sign),
+        ProbeKind::Doors { doors } => balancer::doors(doors),
+        ProbeKind::Agent { address } => http::agent(*address),
+        ProbeKind::SqlGreeting { address } => greeting::greets(*address),
+        _ => ProbeResult::bad(Note::new(code::HOST_ERROR).with("error", "this probe can only run on a cluster host")),
+    }
+}
+
 /// Runs probes side by side, once; the reports come in the probes' order, all within 1.5 s.
 pub fn run_all(probes: &[Probe]) -> Vec<ProbeReport> {
-    Rounds::new(probes).run()
+    Rounds::new(PROBER, probes).run()
 }
 
 /// Whether a connection is accepted.
@@ -90,23 +110,22 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Arbitrator { unit, agents } => galera::counted(unit, agents),
         ProbeKind::Replication => replication::member(),
         ProbeKind::Mariadb => mariadb::writable(),
-        ProbeKind::Http { address, path, contains } => http::answers(*address, path, contains),
-        ProbeKind::Listens { address } => listens(*address),
-        ProbeKind::Balancer { address, sign, seldom: false } => balancer::serves(address, sign),
-        ProbeKind::Balancer { address, sign, seldom: true } => balancer::served_lately(address, sign),
-        ProbeKind::Doors { doors } => balancer::doors(doors),
+        ProbeKind::Http { .. }
+        | ProbeKind::Listens { .. }
+        | ProbeKind::Balancer { .. }
+        | ProbeKind::Doors { .. }
+        | ProbeKind::Agent { .. }
+        | ProbeKind::SqlGreeting { .. } => (NETWORK.perform)(kind),
         ProbeKind::Expected { address, seen, notes, ours } => {
             expected::listens(*address, seen, *notes, || perform(ours).ok || expected::is_gateway(ours))
         }
         ProbeKind::Interface { address, named_in } => holds::interface(*address, named_in),
         ProbeKind::Noted { path } | ProbeKind::Delegated { path, .. } => noted(path),
-        ProbeKind::Agent { address } => http::agent(*address),
         ProbeKind::HaproxyAlive { socket } => haproxy::alive(socket),
         ProbeKind::HaproxyBackends { socket } => haproxy::empty(socket),
         ProbeKind::HaproxyWriter { socket, backend } => haproxy::writer(socket, backend),
         ProbeKind::HaproxyReader { socket, backend } => haproxy::reader(socket, backend),
         ProbeKind::External { server, password_file } => external_probe::writable(server, password_file),
-        ProbeKind::SqlGreeting { address } => greeting::greets(*address),
         ProbeKind::Backup { status, interval_s, directory, binlogs_every_s } => {
             backups::fresh(status, *interval_s, directory.as_deref(), *binlogs_every_s)
         }
@@ -136,5 +155,47 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Clock { own, sources } => clock::agrees(*own, sources),
         ProbeKind::Prints { run, text, input } => prints::expected(run, input.as_deref(), text),
         ProbeKind::Reached { agent, choices, theirs } => reached::here(*agent, choices, theirs),
+    }
+}
+
+/// The result of a probe that missed the deadline. That is a failure, unless only a slow tool was waited for.
+fn timed_out(kind: &ProbeKind) -> ProbeResult {
+    match kind {
+        // Listing a large rule set takes seconds. If it blocks traffic, other probes fail, and preflight names the rule.
+        ProbeKind::Firewall { .. } => ProbeResult::good().reading("inspected", "no"),
+        ProbeKind::Unit { unit } | ProbeKind::UnitIfInstalled { unit, .. } if unit::invocation(unit).is_some() => {
+            ProbeResult::good()
+        }
+        _ => (NETWORK.timed_out)(kind),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn probe(name: &str, address: &str) -> Probe {
+        let kind = ProbeKind::Holds { address: address.parse().unwrap() };
+        Probe { component: "vip".into(), name: name.into(), kind }
+    }
+
+    #[test]
+    fn reports_come_in_the_order_of_the_probes_and_are_named_like_them() {
+        let mut rounds = Rounds::new(PROBER, &[probe("a", "127.0.0.1"), probe("b", "192.0.2.1")]);
+        for _ in 0..2 {
+            let reports = rounds.run();
+            assert_eq!(reports.iter().map(|r| r.name.as_str()).collect::<Vec<_>>(), ["a", "b"]);
+            assert_eq!(reports[0].readings["holds"], "yes");
+            assert_eq!(reports[1].readings["holds"], "no");
+            assert_eq!(reports[1].readings["address"], "192.0.2.1");
+            assert!(reports.iter().all(|r| r.ok && r.component == "vip"));
+        }
+    }
+
+    #[test]
+    fn a_slow_firewall_listing_is_no_failure() {
+        let firewall = timed_out(&ProbeKind::Firewall { openings: vec![], vips: Default::default() });
+        assert!(firewall.ok && firewall.note.is_none() && firewall.readings["inspected"] == "no");
+        assert!(!timed_out(&ProbeKind::Unit { unit: "quorate-no-such.service".into() }).ok);
     }
 }

@@ -3,12 +3,20 @@
 use std::sync::mpsc::{Receiver, Sender, TryRecvError, channel};
 use std::time::{Duration, Instant};
 
-use wire::{Note, Probe, ProbeKind, ProbeReport, code};
+use wire::{Probe, ProbeKind, ProbeReport};
 
-use super::{ProbeResult, perform, unit};
+use super::ProbeResult;
 
 /// When a probe that hangs beyond its own limit (in a call that has none) is given up.
 const GIVEN_UP: Duration = Duration::from_millis(1500);
+
+/// How a machine runs probes.
+#[derive(Clone, Copy)]
+pub struct Prober {
+    pub perform: fn(&ProbeKind) -> ProbeResult,
+    /// The result of a probe that missed the deadline.
+    pub timed_out: fn(&ProbeKind) -> ProbeResult,
+}
 
 /// Probes, each with a thread of its own for as long as this lives. One that hangs is waited for in one round; the next
 /// ones report it without another thread.
@@ -18,8 +26,8 @@ pub struct Rounds {
 
 impl Rounds {
     /// Nothing is started yet.
-    pub fn new(probes: &[Probe]) -> Self {
-        let lane = |probe: &Probe| Lane { probe: probe.clone(), worker: None, owes: false, asked: false };
+    pub fn new(prober: Prober, probes: &[Probe]) -> Self {
+        let lane = |probe: &Probe| Lane { prober, probe: probe.clone(), worker: None, owes: false, asked: false };
         Self { lanes: probes.iter().map(lane).collect() }
     }
 
@@ -34,6 +42,7 @@ impl Rounds {
 }
 
 struct Lane {
+    prober: Prober,
     probe: Probe,
     worker: Option<Worker>,
     /// Whether an answer has yet to come.
@@ -63,7 +72,7 @@ impl Lane {
     fn start(&self) -> Option<Worker> {
         let (ask, asked) = channel::<Instant>();
         let (answer, seen) = channel();
-        let kind = self.probe.kind.clone();
+        let (perform, kind) = (self.prober.perform, self.probe.kind.clone());
         let work = move || {
             while let Ok(since) = asked.recv() {
                 let seen = perform(&kind);
@@ -80,7 +89,7 @@ impl Lane {
         let left = GIVEN_UP.saturating_sub(since.elapsed());
         let answer = self.worker.as_ref().filter(|_| self.asked).and_then(|worker| worker.seen.recv_timeout(left).ok());
         self.owes &= answer.is_none();
-        let (seen, took) = answer.unwrap_or_else(|| (timed_out(&self.probe.kind), since.elapsed()));
+        let (seen, took) = answer.unwrap_or_else(|| ((self.prober.timed_out)(&self.probe.kind), since.elapsed()));
         ProbeReport {
             component: self.probe.component.clone(),
             name: self.probe.name.clone(),
@@ -92,53 +101,17 @@ impl Lane {
     }
 }
 
-/// The result of a probe that missed the deadline. That is a failure, unless only a slow tool was waited for.
-fn timed_out(kind: &ProbeKind) -> ProbeResult {
-    match kind {
-        // Listing a large rule set takes seconds. If it blocks traffic, other probes fail, and preflight names the rule.
-        ProbeKind::Firewall { .. } => ProbeResult::good().reading("inspected", "no"),
-        ProbeKind::Unit { unit } | ProbeKind::UnitIfInstalled { unit, .. } if unit::invocation(unit).is_some() => {
-            ProbeResult::good()
-        }
-        _ => ProbeResult::bad(Note::new(code::PROBE_HANGS)),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn probe(name: &str, address: &str) -> Probe {
-        let kind = ProbeKind::Holds { address: address.parse().unwrap() };
-        Probe { component: "vip".into(), name: name.into(), kind }
-    }
-
-    #[test]
-    fn reports_come_in_the_order_of_the_probes_and_are_named_like_them() {
-        let mut rounds = Rounds::new(&[probe("a", "127.0.0.1"), probe("b", "192.0.2.1")]);
-        for _ in 0..2 {
-            let reports = rounds.run();
-            assert_eq!(reports.iter().map(|r| r.name.as_str()).collect::<Vec<_>>(), ["a", "b"]);
-            assert_eq!(reports[0].readings["holds"], "yes");
-            assert_eq!(reports[1].readings["holds"], "no");
-            assert_eq!(reports[1].readings["address"], "192.0.2.1");
-            assert!(reports.iter().all(|r| r.ok && r.component == "vip"));
-        }
-    }
-
-    #[test]
-    fn a_slow_firewall_listing_is_no_failure() {
-        let firewall = timed_out(&ProbeKind::Firewall { openings: vec![], vips: Default::default() });
-        assert!(firewall.ok && firewall.note.is_none() && firewall.readings["inspected"] == "no");
-        assert!(!timed_out(&ProbeKind::Unit { unit: "quorate-no-such.service".into() }).ok);
-    }
 
     #[test]
     fn one_that_hangs_is_left_alone_until_it_comes_back() {
         let (ask, asked) = channel();
         let (answer, seen) = channel();
-        let lane =
-            Lane { probe: probe("a", "127.0.0.1"), worker: Some(Worker { ask, seen }), owes: false, asked: false };
+        let prober = Prober { perform: |_| ProbeResult::good().reading("thread", "new"), ..super::super::NETWORK };
+        let probe = Probe { component: "vip".into(), name: "a".into(), kind: ProbeKind::Fence };
+        let lane = Lane { prober, probe, worker: Some(Worker { ask, seen }), owes: false, asked: false };
         let mut rounds = Rounds { lanes: vec![lane] };
         let code = |reports: &[ProbeReport]| reports[0].note.as_ref().map(|n| n.code.clone());
         let since = Instant::now();
@@ -156,6 +129,6 @@ mod tests {
         assert_eq!(rounds.run()[0].readings["round"], "3");
         other.join().unwrap();
         // A thread that ended is replaced.
-        assert_eq!(rounds.run()[0].readings["holds"], "yes");
+        assert_eq!(rounds.run()[0].readings["thread"], "new");
     }
 }

@@ -10,8 +10,9 @@ use wire::{Difference, UnitEffect, UnitFacts, code};
 
 use super::{change, differs};
 use crate::error::Error;
+use crate::mariadb::failure_log;
 use crate::store::{Before, Store};
-use crate::{command, processes, systemd, validate};
+use crate::{command, mariadb, processes, systemd, validate};
 
 /// What systemd says of a unit, by property.
 type Shown = BTreeMap<String, String>;
@@ -114,7 +115,7 @@ pub fn apply(
         if unit.active == "activating" && crate::engines::ignores_stop(name) {
             kill(name)?;
         } else if unit.active != "inactive" && unit.exists {
-            systemctl("stop", name)?;
+            mariadb::systemctl("stop", name)?;
         }
         return store.settle(name);
     }
@@ -125,7 +126,7 @@ pub fn apply(
             let _ = command::run("systemctl", &["reset-failed", name], command::SHORT);
         }
         let order: &[&str] = if switch && enabled { &["--no-reload", "--now", "enable"] } else { &["start"] };
-        match ordered(order, "start", name) {
+        match systemctl_with(order, "start", name, failure_log) {
             Err(_) if crate::engines::starts_by_itself(name) => {}
             started => started?,
         }
@@ -137,15 +138,17 @@ pub fn apply(
 
 fn load_changes(name: &str, effect: UnitEffect) -> Result<(), Error> {
     let verb = if effect == UnitEffect::Restart { "restart" } else { "reload-or-restart" };
-    let Some(validator) = components::validators::of_unit(name) else { return systemctl(verb, name) };
+    let Some(validator) = components::validators::of_unit(name) else { return mariadb::systemctl(verb, name) };
     validate::installed(validator)?;
     let before = processes::ids(name);
-    systemctl(verb, name)?;
+    mariadb::systemctl(verb, name)?;
     // A reload only sends a signal. If a port is taken, for example, the proxy keeps its old workers.
     let begun = Instant::now();
     while !before.is_empty() && processes::ids(name).is_subset(&before) {
         if begun.elapsed() > RELOAD {
-            return Err(Error::Noted(wire::Note::new(code::RELOAD_IGNORED).with("unit", name).with("log", log(name))));
+            return Err(Error::Noted(
+                wire::Note::new(code::RELOAD_IGNORED).with("unit", name).with("log", failure_log(name)),
+            ));
         }
         std::thread::sleep(Duration::from_millis(20));
     }
@@ -198,26 +201,25 @@ pub fn enable(name: &str, enabled: bool) -> Result<(), Error> {
 
 /// Runs a verb; its failure carries the last lines of the unit's journal.
 pub fn systemctl(verb: &str, name: &str) -> Result<(), Error> {
-    ordered(&[verb], verb, name)
+    systemctl_with(&[verb], verb, name, journal_tail)
 }
 
-fn ordered(order: &[&str], verb: &str, name: &str) -> Result<(), Error> {
-    let Err(error) = command::succeed("systemctl", &[order, &[name]].concat(), START) else { return Ok(()) };
-    Err(Error::Noted(failure(verb, name).with("error", error)))
+/// Runs `systemctl` with these arguments. A failure is reported as one of `verb`, with the reason that `log` finds.
+pub fn systemctl_with(arguments: &[&str], verb: &str, name: &str, log: fn(&str) -> String) -> Result<(), Error> {
+    let Err(error) = command::succeed("systemctl", &[arguments, &[name]].concat(), START) else { return Ok(()) };
+    Err(Error::Noted(failure(verb, name, &log(name)).with("error", error)))
 }
 
-pub fn failure(verb: &str, name: &str) -> wire::Note {
-    wire::Note::new(code::UNIT_FAILED).with("unit", name).with("verb", verb).with("log", log(name))
+pub fn failure(verb: &str, name: &str, log: &str) -> wire::Note {
+    wire::Note::new(code::UNIT_FAILED).with("unit", name).with("verb", verb).with("log", log)
 }
 
-/// The engine's reason for a failure, or else the end of the unit's journal.
-fn log(name: &str) -> String {
-    crate::engines::complaint(name).unwrap_or_else(|| {
-        let read = command::run("journalctl", &["-u", name, "-n", "8", "--no-pager", "-o", "cat"], command::SHORT);
-        let text = read.map(|output| output.stdout).unwrap_or_default();
-        let alerts: Vec<_> = text.lines().filter(|line| line.contains("[ALERT]") || line.contains("[emerg]")).collect();
-        if alerts.is_empty() { text.trim().replace('\n', "; ") } else { alerts.join("; ") }
-    })
+/// The alerts among the last lines of the unit's journal, or else all of those lines.
+pub fn journal_tail(name: &str) -> String {
+    let read = command::run("journalctl", &["-u", name, "-n", "8", "--no-pager", "-o", "cat"], command::SHORT);
+    let text = read.map(|output| output.stdout).unwrap_or_default();
+    let alerts: Vec<_> = text.lines().filter(|line| line.contains("[ALERT]") || line.contains("[emerg]")).collect();
+    if alerts.is_empty() { text.trim().replace('\n', "; ") } else { alerts.join("; ") }
 }
 
 #[cfg(test)]

@@ -98,8 +98,8 @@ fn of_export(watch: &Watch, due: bool) -> WriteFacts {
     }
 }
 
-/// Runs until the program is replaced.
-pub fn watch() -> Result<(), Error> {
+/// Runs until the program is replaced. Calls `lift_fence` while writes fail, because the bricks may be fencing this host.
+pub fn watch(lift_fence: fn()) -> Result<(), Error> {
     let (mut next, mut asked) = (Duration::ZERO, Duration::ZERO);
     while !superseded() {
         let watch = told(MOUNT_DIR)?;
@@ -110,7 +110,7 @@ pub fn watch() -> Result<(), Error> {
             next = seen.at + Duration::from_millis(watch.every_ms);
         }
         if seen.failure.is_some() && seen.at >= asked + PATIENCE {
-            crate::once::release::abandoned();
+            lift_fence();
             asked = clock::now();
         }
         std::thread::sleep(if seen.failure.is_some() { AGAIN } else { ROUND });

@@ -9,6 +9,7 @@ mod trust;
 use std::collections::BTreeSet;
 use std::io::{self, Read};
 use std::net::{IpAddr, SocketAddr};
+use std::process::{Command, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::time::Duration;
 
@@ -149,10 +150,23 @@ pub(crate) fn look_up(host: &str, limit: Duration) -> Option<Vec<IpAddr>> {
     if let Ok(address) = host.parse() {
         return Some(vec![address]);
     }
-    let printed = command::run("getent", &["ahosts", host], limit).ok()?.stdout;
+    let printed = getent(host, limit)?;
     let addresses = printed.lines().filter_map(|line| line.split_whitespace().next()?.parse().ok());
     let mut seen = BTreeSet::new();
     Some(addresses.filter(|address: &IpAddr| seen.insert(*address)).take(8).collect())
+}
+
+#[allow(clippy::disallowed_methods, reason = "the only way to the system's resolver from a static binary")]
+fn getent(host: &str, limit: Duration) -> Option<String> {
+    let mut command = Command::new("getent");
+    command.args(["ahosts", host]).env("LC_ALL", "C").stdin(Stdio::null()).stderr(Stdio::null());
+    let mut child = command.stdout(Stdio::piped()).spawn().ok()?;
+    let (pipe, (sender, output)) = (child.stdout.take(), sync_channel(1));
+    std::thread::spawn(move || sender.send(pipe.and_then(|pipe| io::read_to_string(pipe).ok())));
+    let printed = output.recv_timeout(limit);
+    let _ = child.kill();
+    let _ = child.wait();
+    printed.ok().flatten()
 }
 
 /// Where a port of a name is.

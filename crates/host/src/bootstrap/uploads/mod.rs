@@ -21,12 +21,10 @@ use self::account::Account;
 pub(super) use self::list::read;
 use self::protocol::Registry;
 use self::refusal::Refusal;
-use super::{Client, Depot, repair, settings, status};
+use super::{Depot, connect, repair, settings, status};
 use crate::error::Error;
 use crate::now_ms;
 
-/// Where one host offers the other what a client has brought.
-pub(super) const OFFER: &str = "/quorate/offer";
 /// For the other host to copy an image.
 const COPIES: Duration = Duration::from_secs(3600);
 /// So long it may seem away meanwhile: the copy keeps it busy.
@@ -50,7 +48,7 @@ impl Peer for Settings {
 
     fn offer(&self, news: &Uploads, account: &Account) -> Result<(), Refusal> {
         let Some(peer) = &self.peer else { return Ok(()) };
-        let (client, (told, answer)) = (Client::here(&self.service, peer.address, COPIES), mpsc::channel());
+        let (client, (told, answer)) = (connect(&self.service, peer.address, COPIES), mpsc::channel());
         let (news, token) = (news.clone(), account.token().to_owned());
         // A host that is frozen or cut off closes no connection.
         std::thread::spawn(move || told.send(client.offer(&news, &token)));

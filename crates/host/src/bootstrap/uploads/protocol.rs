@@ -13,7 +13,8 @@ use wire::{Note, code};
 use super::account::field;
 use super::refusal::{Refusal, json_answer};
 use super::sessions::Session;
-use super::{Account, OFFER, Peer, list};
+use super::{Account, Peer, list};
+use crate::bootstrap::client::OFFER;
 use crate::bootstrap::oci::{self, Descriptor, LONGEST, LONGEST_LIST};
 use crate::bootstrap::{Depot, hash};
 

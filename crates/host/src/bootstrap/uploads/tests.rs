@@ -9,6 +9,7 @@ use serde_json::json;
 use wire::registry::{Catalogue, Image, UPLOADS, Upload};
 
 use super::*;
+use crate::bootstrap::client::OFFER;
 use crate::bootstrap::hash;
 use crate::bootstrap::tests::{flip, next, push, put};
 

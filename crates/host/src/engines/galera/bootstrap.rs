@@ -13,7 +13,7 @@ use wire::{GaleraSeed, Note};
 use crate::error::Error;
 use crate::mariadb::{DATA, UNIT, foreign_schemas};
 use crate::resources::{set_owner, unit};
-use crate::{store, systemd};
+use crate::{mariadb, store, systemd};
 
 /// Whether this data directory has ever been part of a primary component: Galera's own tables are made in the first.
 pub fn formed() -> bool {
@@ -87,7 +87,7 @@ pub fn seed(member: &str, members: &[String], seed: Option<&GaleraSeed>) -> Resu
     if state != "inactive" {
         if state == "active" {
             // The package's own server, started by the distribution: it closes its data cleanly.
-            unit::systemctl("stop", UNIT)?;
+            mariadb::systemctl("stop", UNIT)?;
         } else {
             // Waiting for peers with an older seed: it has no data open and hears no polite request.
             unit::kill(UNIT)?;

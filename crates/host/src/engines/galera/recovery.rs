@@ -16,7 +16,7 @@ use crate::error::Error;
 use crate::mariadb::{DATA, Session, Trouble, UNIT, foreign_schemas};
 use crate::resources::file::write_flag;
 use crate::resources::unit;
-use crate::{command, network, processes, store, systemd};
+use crate::{command, mariadb, network, processes, store, systemd};
 
 /// The member was stopped for a recovery, and where it stood then. Any start of the unit removes it.
 const HELD: &str = "/run/quorate/galera-held.json";
@@ -181,7 +181,7 @@ pub(crate) fn stop_without_peers() -> Result<bool, Error> {
     } else {
         processes::stop(UNIT)
     }
-    unit::systemctl("stop", UNIT)?;
+    mariadb::systemctl("stop", UNIT)?;
     let _ = command::run("systemctl", &["reset-failed", UNIT], command::SHORT);
     Ok(true)
 }

@@ -120,7 +120,7 @@ pub(super) fn query_all(watch: &Watch) -> BTreeMap<usize, Peer> {
 }
 
 /// Fails if this mount reads from a brick that is stale, or that serves alone and cannot know whether it is.
-pub(crate) fn ensure_current(mount: &Path) -> Result<(), Note> {
+pub fn ensure_current(mount: &Path) -> Result<(), Note> {
     let Ok(watch) = told(MOUNT_DIR) else { return Ok(()) };
     let in_use = |place: &usize| connected(mount, &subvolume(*place)) == Some(true);
     let reports = (0..watch.addresses.len()).filter(in_use).filter_map(|place| fetch(&watch, place));

@@ -11,7 +11,7 @@ use wire::kubernetes::{ADMINS, Addons, ApiFacts, Master, Roles};
 
 use super::api::{is_ready, kubelet_version, node_path, readiness};
 use super::master::Written;
-use super::{Api, authorities, credentials, etcd_secret, note_file, patiently, put, release, tokens, volumes};
+use super::{Api, api, authorities, credentials, etcd_secret, note_file, patiently, put, release, tokens, volumes};
 use crate::command;
 use crate::error::Error;
 use crate::probes::{self, ProbeResult};
@@ -101,7 +101,7 @@ fn resolves(api: &Api) -> Result<(), Note> {
 /// Not ok where no API server answers; with a note where CoreDNS wants pods and has no ready one.
 pub(super) fn probe() -> ProbeResult {
     let lacks = |it: &Value| it["spec"]["replicas"] != 0 && it["status"]["readyReplicas"].as_u64().unwrap_or(0) == 0;
-    match Api::admin(BALANCER, probes::LIMIT).and_then(|api| api.get(COREDNS)) {
+    match api::admin(BALANCER, probes::LIMIT).and_then(|api| api.get(COREDNS)) {
         Ok(seen) => {
             ProbeResult { note: seen.filter(lacks).map(|_| Note::new("kubernetes-no-dns")), ..ProbeResult::good() }
         }
@@ -160,7 +160,7 @@ fn network_plugin(version: &str, from: &str) -> Result<(), Error> {
 }
 
 pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: bool) -> Result<(), Error> {
-    let api = Api::any_master().map_err(Error::Noted)?;
+    let api = api::any_master().map_err(Error::Noted)?;
     let marked = || patiently(LIMIT, || nodes.iter().try_for_each(|(name, roles)| mark(&api, name, *roles)));
     let made = serde_json::to_string(addons).unwrap_or_default();
     if patiently(LIMIT, || api.written(RECORD))?.as_ref() == Some(&made) {

@@ -60,31 +60,15 @@ impl Api {
         Ok(Self { agent: http::client(proving(authority, identity, limit)?), address: address.to_string() })
     }
 
-    /// As nobody, who may ask whether it is ready.
-    pub(super) fn anonymous(address: SocketAddr, limit: Duration) -> Self {
-        let agent = http::client(http::straight(limit).tls_config(web::trusting(&authority())).build());
+    /// Like [`Self::new`], for a `HOST:PORT` whose host may be a name.
+    pub(super) fn by_name(endpoint: &str, authority: &[u8], identity: &[u8], limit: Duration) -> Result<Self, Note> {
+        Ok(Self { agent: web::by_name(proving(authority, identity, limit)?), address: endpoint.to_owned() })
+    }
+
+    /// A client without a certificate, which may only check readiness.
+    pub(super) fn anonymous(address: SocketAddr, authority: &[u8], limit: Duration) -> Self {
+        let agent = http::client(http::straight(limit).tls_config(web::trusting(authority)).build());
         Self { agent, address: address.to_string() }
-    }
-
-    /// With all rights, on a master.
-    pub(super) fn admin(address: SocketAddr, limit: Duration) -> Result<Self, Note> {
-        Self::new(address, &authority(), credentials::admin().expose().as_bytes(), limit)
-    }
-
-    /// The same at any master that is ready.
-    pub(super) fn any_master() -> Result<Self, Note> {
-        Self::admin(BALANCER, ANSWER)
-    }
-
-    /// With the rights of this node's kubelet, which cover the node and its pods.
-    pub(super) fn node(limit: Option<Duration>) -> Result<Self, Note> {
-        Self::new(BALANCER, &authority(), &kubelet_identity(), limit.unwrap_or(ANSWER))
-    }
-
-    /// The same at the endpoint, which may have a name.
-    pub(super) fn node_at(endpoint: &str) -> Result<Self, Note> {
-        let agent = web::by_name(proving(&authority(), &kubelet_identity(), ANSWER)?);
-        Ok(Self { agent, address: endpoint.to_owned() })
     }
 
     pub(super) fn send(&self, method: &str, path: &str, body: Option<(&str, &Value)>) -> Result<Answer, ureq::Error> {
@@ -182,6 +166,31 @@ impl Api {
     pub(super) fn written(&self, name: &str) -> Result<Option<String>, Note> {
         Ok(self.get(&format!("{MAPS}/{name}"))?.and_then(|map| Some(map["data"]["value"].as_str()?.to_owned())))
     }
+}
+
+/// As nobody, who may ask whether it is ready.
+pub(super) fn anonymous(address: SocketAddr, limit: Duration) -> Api {
+    Api::anonymous(address, &authority(), limit)
+}
+
+/// With all rights, on a master.
+pub(super) fn admin(address: SocketAddr, limit: Duration) -> Result<Api, Note> {
+    Api::new(address, &authority(), credentials::admin().expose().as_bytes(), limit)
+}
+
+/// The same at any master that is ready.
+pub(super) fn any_master() -> Result<Api, Note> {
+    admin(BALANCER, ANSWER)
+}
+
+/// With the rights of this node's kubelet, which cover the node and its pods.
+pub(super) fn node(limit: Option<Duration>) -> Result<Api, Note> {
+    Api::new(BALANCER, &authority(), &kubelet_identity(), limit.unwrap_or(ANSWER))
+}
+
+/// The same at the endpoint, which may have a name.
+pub(super) fn node_at(endpoint: &str) -> Result<Api, Note> {
+    Api::by_name(endpoint, &authority(), &kubelet_identity(), ANSWER)
 }
 
 pub(super) fn node_path(name: &str) -> String {

@@ -13,7 +13,7 @@ use wire::Note;
 use wire::kubernetes::{AUTHORITIES, CLIENT_CA, FRONT_PROXY_CA, PKI, SIGNING, pki_file};
 
 use super::api::MAPS;
-use super::{Api, patiently};
+use super::{Api, api, patiently};
 use crate::bootstrap::hash;
 use crate::error::Error;
 
@@ -63,7 +63,7 @@ pub(super) fn former_are_published(api: &Api) -> Result<bool, Note> {
 
 /// After all masters have restarted: one that had not would put them back.
 pub(super) fn forget_former() -> Result<(), Error> {
-    let api = Api::any_master().map_err(Error::Noted)?;
+    let api = api::any_master().map_err(Error::Noted)?;
     let data: serde_json::Map<_, _> = KEYS.into_iter().map(|(key, stem)| (key.into(), accepted(stem).into())).collect();
     patiently(LIMIT, || api.merge(&format!("{MAPS}/{PUBLISHED}"), &json!({ "data": data })))
 }

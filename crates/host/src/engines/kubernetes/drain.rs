@@ -7,7 +7,7 @@ use wire::Note;
 use wire::registry::some_of;
 
 use super::api::{is_ready, items, name, node_path};
-use super::{Api, patiently, settings};
+use super::{Api, api, patiently, settings};
 use crate::error::Error;
 
 /// For an API server to answer at all.
@@ -70,7 +70,7 @@ pub(super) fn evict(api: &Api, node: &str, limit: Duration) -> Result<(), Error>
 
 /// On a master: drains a node that goes for good, and deletes it. The pods of one that is lost would never be seen to end.
 pub(super) fn forget(node: &str) -> Result<(), Error> {
-    let (api, limit) = (Api::any_master().map_err(Error::Noted)?, Duration::from_secs(settings()?.drain_s));
+    let (api, limit) = (api::any_master().map_err(Error::Noted)?, Duration::from_secs(settings()?.drain_s));
     let Some(seen) = patiently(ANSWER, || api.get(&node_path(node)))? else { return Ok(()) };
     let answers = |address: &str| {
         let address =

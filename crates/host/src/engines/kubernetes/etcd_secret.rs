@@ -14,7 +14,7 @@ use super::api::{file, items};
 use super::authorities::{accepted, current, issuer};
 use super::credentials::unissued;
 use super::restart::{Outdated, comes_back};
-use super::{Api, patiently};
+use super::{Api, api, patiently};
 use crate::error::Error;
 
 const MANAGER: &str = "app.kubernetes.io/managed-by";
@@ -58,7 +58,7 @@ pub(super) fn restarted(api: &Api) -> Result<(), Note> {
 }
 
 pub(super) fn make() -> Result<(), Error> {
-    let ([space, name], api) = (ETCD_SECRET, Api::any_master().map_err(Error::Noted)?);
+    let ([space, name], api) = (ETCD_SECRET, api::any_master().map_err(Error::Noted)?);
     // The platform's pods read it once, so a renewal would not reach them: it ends with its authority.
     let holder = Holder { days: AUTHORITY_DAYS, ..Holder::client(name, None) };
     let issued = issue(&issuer(ETCD_CA), holder, None, OffsetDateTime::now_utc()).map_err(unissued)?;

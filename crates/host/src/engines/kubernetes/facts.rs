@@ -7,7 +7,7 @@ use wire::kubernetes::{KUBELET, NodeFacts};
 
 use super::master::{self, Written};
 use super::node::{Pause, is_enrolled};
-use super::{Api, addons, authorities, release, tokens};
+use super::{addons, api, authorities, release, tokens};
 use crate::store::Store;
 
 const ANSWER: Duration = Duration::from_secs(3);
@@ -28,7 +28,7 @@ fn foreign() -> Option<String> {
 
 pub(crate) fn facts() -> NodeFacts {
     let written = Written::load();
-    let ask = |written: &Written| Api::admin(written.master.address, ANSWER).and_then(|api| addons::look(&api)).ok();
+    let ask = |written: &Written| api::admin(written.master.address, ANSWER).and_then(|api| addons::look(&api)).ok();
     NodeFacts {
         foreign: foreign(),
         name: release::current().and(super::settings().ok()).map(|node| node.name),

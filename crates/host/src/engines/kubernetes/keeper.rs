@@ -13,7 +13,7 @@ use wire::kubernetes::Node;
 use super::master::{Written, alone};
 use super::node::back_in_use;
 use super::turn::Turn;
-use super::{Api, credentials, settings, stale, volumes};
+use super::{api, credentials, settings, stale, volumes};
 use crate::command;
 use crate::error::Error;
 use crate::store::Store;
@@ -96,7 +96,7 @@ fn network(node: &Node) -> Result<(), Error> {
 }
 
 fn take_turn(node: &Node) -> Result<(), Note> {
-    let other = RENEWAL.take(&Api::any_master()?, &node.name)?;
+    let other = RENEWAL.take(&api::any_master()?, &node.name)?;
     other.map_or(Ok(()), |master| Err(Note::new("kubernetes-turn").with("master", master)))
 }
 
@@ -111,7 +111,7 @@ fn certificates(node: &Node) -> Result<(), Error> {
     // A step may have been at it.
     let _alone = alone()?;
     let Some(written) = Written::load().filter(due) else { return Ok(()) };
-    let others = || node.other_masters.iter().try_for_each(|other| Api::anonymous(*other, ROUND).ready());
+    let others = || node.other_masters.iter().try_for_each(|other| api::anonymous(*other, ROUND).ready());
     let turn = match others().and_then(|()| take_turn(node)) {
         Err(why) if left(&written) >= URGENT => return Err(Error::Noted(why)),
         turn => turn.ok(),
@@ -122,7 +122,7 @@ fn certificates(node: &Node) -> Result<(), Error> {
     tracing::info!("restarting the control plane to load its new certificates");
     written.start()?;
     if turn.is_some() {
-        Api::any_master().and_then(|api| RENEWAL.end(&api)).map_err(Error::Noted)?;
+        api::any_master().and_then(|api| RENEWAL.end(&api)).map_err(Error::Noted)?;
     }
     Ok(())
 }

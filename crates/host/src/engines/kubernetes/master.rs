@@ -13,7 +13,7 @@ use wire::kubernetes::{CURRENT, KUBELET, Master};
 use wire::{Note, code};
 
 use super::api::{kubelet_version, node_path};
-use super::{Api, authorities, credentials, directory, note_file, patiently, put, read, release, write};
+use super::{api, authorities, credentials, directory, note_file, patiently, put, read, release, write};
 use crate::command;
 use crate::error::Error;
 use crate::resources::unit::systemctl;
@@ -143,7 +143,7 @@ impl Written {
                 has_sandbox(pod, &revision)?;
                 awaited.pop();
             }
-            Api::admin(self.master.address, Duration::from_secs(5))?.ready()
+            api::admin(self.master.address, Duration::from_secs(5))?.ready()
         })?;
         self.running = Some(revision);
         write(&record(), &self)
@@ -205,7 +205,7 @@ fn prepare(master: &Master) -> Result<Written, Error> {
 pub(super) fn bring_about(master: &Master) -> Result<(), Error> {
     let _alone = alone()?;
     let written = prepare(master)?;
-    let bootstraps = Written::load().is_none() && Api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
+    let bootstraps = Written::load().is_none() && api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
     written.start()?;
     // A kubelet that has found no API server waits up to a minute before it asks again, and starts no other pod until then.
     if bootstraps { systemctl("restart", KUBELET) } else { Ok(()) }
@@ -215,7 +215,7 @@ pub(super) fn join(master: &Master) -> Result<(), Error> {
     let (_alone, name) = (alone()?, super::settings()?.name);
     prepare(master)?.hand_over()?;
     patiently(START, || {
-        let node = Api::admin(BALANCER, Duration::from_secs(5))?.get(&node_path(&name))?;
+        let node = api::admin(BALANCER, Duration::from_secs(5))?.get(&node_path(&name))?;
         let awaited = || Note::new("kubernetes-unreported").with("node", &name);
         node.as_ref().and_then(kubelet_version).map(drop).ok_or_else(awaited)
     })

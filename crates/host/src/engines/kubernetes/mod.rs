@@ -2,7 +2,7 @@
 
 mod addons;
 mod api;
-pub(crate) mod authorities;
+mod authorities;
 mod credentials;
 mod delegated;
 mod drain;

@@ -15,7 +15,7 @@ use wire::resource::Issued;
 use super::api::{is_ready, kubelet_version, node_path};
 use super::drain::{ANSWER, cordon, evict};
 use super::master::{self, Written};
-use super::{Api, addons, authorities, link, note_file, patiently, put, read, release, reset, settings, write};
+use super::{Api, addons, api, authorities, link, note_file, patiently, put, read, release, reset, settings, write};
 use crate::error::Error;
 use crate::resources::unit::systemctl;
 
@@ -125,14 +125,14 @@ fn object(name: &str, roles: Roles) -> Value {
 
 pub(super) fn register(name: &str, endpoint: &str, roles: Roles) -> Result<(), Error> {
     let node = object(name, roles);
-    let api = Api::node_at(endpoint).map_err(Error::Noted)?;
+    let api = api::node_at(endpoint).map_err(Error::Noted)?;
     let registered = patiently(REGISTER, || api.ask("POST", "/api/v1/nodes", Some(("json", &node)), &[409]));
     let note = |why: Error| Note::new("kubernetes-not-joined").with("endpoint", endpoint).with_note("why", &why.note());
     registered.map(drop).map_err(|why| Error::Noted(note(why)))
 }
 
 pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
-    let (node, api) = (settings()?, Api::node(None).map_err(Error::Noted)?);
+    let (node, api) = (settings()?, api::node(None).map_err(Error::Noted)?);
     let before = Pause::Upgrade.begin(&api, &node.name)?;
     if drain && before.ready {
         Pause::Upgrade.drain(&api, &node)?;
@@ -163,7 +163,7 @@ pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
 /// ends first, in good order, and the step lasts until the new kubelet has brought it back.
 fn restart_on_master(node: &Node, written: &Written) -> Result<(), Error> {
     let _alone = master::alone()?;
-    let ready = |address: &SocketAddr| Api::anonymous(*address, Duration::from_secs(5)).ready();
+    let ready = |address: &SocketAddr| api::anonymous(*address, Duration::from_secs(5)).ready();
     patiently(START, || node.other_masters.iter().map(ready).reduce(Result::or).unwrap_or(Ok(())))?;
     systemctl("stop", KUBELET)?;
     let ended = reset::end_api_server();
@@ -177,7 +177,7 @@ pub(crate) fn drain_for_maintenance() -> Result<(), Error> {
     if release::current().is_none() {
         return Ok(());
     }
-    let (node, api) = (settings()?, Api::node(None).map_err(Error::Noted)?);
+    let (node, api) = (settings()?, api::node(None).map_err(Error::Noted)?);
     if Pause::Maintenance.begin(&api, &node.name)?.ready {
         Pause::Maintenance.drain(&api, &node)
     } else {
@@ -191,7 +191,7 @@ pub(crate) fn end_maintenance(node: &str) -> Result<(), Note> {
 }
 
 pub(super) fn back_in_use(node: &str, patience: Option<Duration>) -> Result<(), Note> {
-    if maintenance_is_over(node) { Pause::Maintenance.end(&Api::node(patience)?, node) } else { Ok(()) }
+    if maintenance_is_over(node) { Pause::Maintenance.end(&api::node(patience)?, node) } else { Ok(()) }
 }
 
 /// Whether that is still to be done.

@@ -7,7 +7,7 @@ use components::kubernetes::BALANCER;
 use serde_json::{Value, json};
 use wire::Note;
 
-use super::Api;
+use super::{Api, api};
 use crate::command::tame;
 use crate::probes::{LIMIT, ProbeResult};
 
@@ -19,7 +19,7 @@ const LIFE_S: i64 = 60;
 
 /// Not ok where no API server is ready; with a note where one is, and this does not work.
 pub(super) fn probe(image: &str) -> ProbeResult {
-    let api = match Api::admin(BALANCER, LIMIT).and_then(|api| api.ready().map(|()| api)) {
+    let api = match api::admin(BALANCER, LIMIT).and_then(|api| api.ready().map(|()| api)) {
         Ok(api) => api,
         Err(why) => return ProbeResult::bad(why),
     };

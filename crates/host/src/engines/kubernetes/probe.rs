@@ -9,7 +9,7 @@ use wire::kubernetes::{Check, KUBELET_VERSION};
 
 use super::api::{is_ready, kubelet_version, node_path};
 use super::node::{Pause, maintenance_is_over};
-use super::{Api, settings};
+use super::{Api, api, settings};
 use crate::command::tame;
 use crate::probes::{LIMIT, ProbeResult, http};
 use crate::web;
@@ -45,7 +45,7 @@ fn only_etcd(page: &str) -> bool {
 
 fn serves(address: SocketAddr) -> Result<(), Note> {
     let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
-    let api = last.as_ref().map_or_else(|| Api::anonymous(address, QUICK), |(api, _)| api.clone());
+    let api = last.as_ref().map_or_else(|| api::anonymous(address, QUICK), |(api, _)| api.clone());
     let (why, waits) = match api.send("GET", "/readyz", None) {
         Ok((200, _)) => {
             *last = Some((api, Instant::now()));
@@ -59,7 +59,7 @@ fn serves(address: SocketAddr) -> Result<(), Note> {
 }
 
 fn writes(address: SocketAddr) -> Result<(), Note> {
-    let api = Api::admin(address, LIMIT)?;
+    let api = api::admin(address, LIMIT)?;
     api.ready()?;
     api.write(&format!("quorate-probe-{}", address.ip()), &crate::now_ms().to_string())
 }
@@ -84,7 +84,7 @@ fn kubelet(address: SocketAddr) -> Result<(), Note> {
 
 fn ready() -> Result<ProbeResult, Note> {
     let name = settings().map_err(|error| error.note())?.name;
-    match Api::node(Some(LIMIT))?.get(&node_path(&name)) {
+    match api::node(Some(LIMIT))?.get(&node_path(&name)) {
         // Its pods run on without a control plane, whose failure the masters tell.
         Err(why) if why.args.get("status").is_none_or(|status| status != "401") => Ok(ProbeResult::good()),
         Ok(_) if maintenance_is_over(&name) => Err(Note::new("kubernetes-still-drained")),

@@ -14,7 +14,7 @@ use wire::{Note, code};
 use super::api::{name, readiness};
 use super::drain::{ANSWER, controller, evict_pod, has_ended};
 use super::tokens::Told;
-use super::{Api, etcd_secret, note_file, patiently};
+use super::{Api, api, etcd_secret, note_file, patiently};
 use crate::error::Error;
 
 /// For the next pod to be allowed to go.
@@ -196,7 +196,7 @@ pub(super) fn outdated() -> Result<(), Error> {
     let path = note_file("restart.lock");
     let _alone =
         File::create(&path).and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot lock", path))?;
-    let (api, begun) = (Api::any_master().map_err(Error::Noted)?, Instant::now());
+    let (api, begun) = (api::any_master().map_err(Error::Noted)?, Instant::now());
     let (secret, mut told) = patiently(ANSWER, || Ok((etcd_secret::read(&api)?, Told::read(&api)?)))?;
     let (of_secret, of_api) =
         (secret.as_ref().and_then(etcd_secret::outdated), told.as_mut().and_then(|told| told.outdated.take()));

@@ -16,7 +16,7 @@ use wire::registry::some_of;
 use super::api::{file, items, name};
 use super::authorities::{accepted, read};
 use super::restart::{Outdated, comes_back, pods};
-use super::{Api, patiently};
+use super::{Api, api, patiently};
 use crate::bootstrap::hash;
 use crate::error::Error;
 
@@ -149,7 +149,7 @@ impl Entitled {
 }
 
 pub(super) fn tell() -> Result<(), Error> {
-    let api = Api::any_master().map_err(Error::Noted)?;
+    let api = api::any_master().map_err(Error::Noted)?;
     // A pod that would not come back is the operator's to end. That is asked once, before it would lose the API.
     let announces = read(FORMER).is_some_and(|former| former.contains(pki::first(&accepted(CA)).trim()));
     patiently(LIMIT, || {

@@ -18,7 +18,7 @@ use wire::registry::some_of;
 use super::api::name;
 use super::master::Written;
 use super::turn::Turn;
-use super::{Api, patiently};
+use super::{Api, api, patiently};
 use crate::error::Error;
 use crate::probes::{self, ProbeResult};
 
@@ -66,7 +66,7 @@ pub(super) fn by_mount(api: &Api) -> Result<BTreeMap<String, Vec<String>>, Note>
 
 /// It is the default where there is none yet.
 pub(super) fn make_class(name: &str) -> Result<(), Error> {
-    let api = Api::any_master().map_err(Error::Noted)?;
+    let api = api::any_master().map_err(Error::Noted)?;
     patiently(LIMIT, || {
         let is_default = |class: &Value| DEFAULT.iter().any(|key| class["metadata"]["annotations"][key] == "true");
         let first = !api.list(CLASSES)?.iter().any(is_default);
@@ -78,7 +78,7 @@ pub(super) fn make_class(name: &str) -> Result<(), Error> {
 }
 
 pub(super) fn remove_class(name: &str) -> Result<(), Error> {
-    let api = Api::any_master().map_err(Error::Noted)?;
+    let api = api::any_master().map_err(Error::Noted)?;
     patiently(LIMIT, || api.ask("DELETE", &format!("{CLASSES}/{name}"), None, &[404]).map(drop))
 }
 
@@ -173,7 +173,7 @@ pub(super) type Served = Option<(String, Instant)>;
 /// One round on a master.
 pub(super) fn serve(node: &Node, served: &mut Served) -> Result<(), Error> {
     let Some(storage) = node.storage.as_ref().filter(|_| Written::load().is_some()) else { return Ok(()) };
-    let api = Api::any_master().map_err(Error::Noted)?;
+    let api = api::any_master().map_err(Error::Noted)?;
     // Versions go back with a snapshot, so all are read now and then.
     *served = served.take().filter(|(version, when)| when.elapsed() < LIMIT && unchanged(&api, version));
     if served.is_some() {
@@ -219,7 +219,7 @@ fn trouble(api: &Api, class: &str) -> Result<Option<Note>, Note> {
 
 /// Not ok where no API server answers.
 pub(super) fn probe(class: &str) -> ProbeResult {
-    let seen = Api::admin(BALANCER, probes::LIMIT).and_then(|api| trouble(&api, class));
+    let seen = api::admin(BALANCER, probes::LIMIT).and_then(|api| trouble(&api, class));
     seen.map_or_else(ProbeResult::bad, |note| ProbeResult { note, ..ProbeResult::good() })
 }
 

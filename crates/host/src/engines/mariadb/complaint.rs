@@ -7,7 +7,9 @@ use wire::{Note, code};
 
 use super::{Options, UNIT};
 use crate::command;
+use crate::error::Error;
 use crate::probes::unit;
+use crate::resources::unit::{journal_tail, systemctl_with};
 
 /// So many lines of its last start are read: a recovery tells of every transaction.
 const LINES: &str = "2000";
@@ -33,6 +35,16 @@ pub fn complaint(unit: &str) -> Option<String> {
         result.map(|r| format!("{unit}: {r}")).or(last)
     });
     said.filter(|s| !s.is_empty())
+}
+
+/// The reason for any unit's failure: the server's own error if the unit is MariaDB's, or else the end of its journal.
+pub fn failure_log(unit: &str) -> String {
+    (unit == UNIT).then(|| complaint(unit)).flatten().unwrap_or_else(|| journal_tail(unit))
+}
+
+/// Runs a verb on a unit that may be MariaDB's. A failure carries the [`failure_log`].
+pub fn systemctl(verb: &str, unit: &str) -> Result<(), Error> {
+    systemctl_with(&[verb], verb, unit, failure_log)
 }
 
 /// Why the server does not run, where its last start failed.

@@ -21,7 +21,7 @@ pub(crate) mod time_zone;
 
 pub use session::{Session, Trouble, keep_reserve, writable_by};
 
-pub(crate) use complaint::{complaint, is_uncut, not_started};
+pub(crate) use complaint::{complaint, failure_log, is_uncut, not_started, systemctl};
 pub(crate) use components::server::{DATA, OF_DATA, SOCKET, SYSTEM_SCHEMAS, UNIT};
 pub(crate) use files::foreign_schemas;
 pub(crate) use initialize::initialize_if_empty;

@@ -43,6 +43,17 @@ pub fn end_move(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
     crate::store::replace(MOVING.as_ref(), &serde_json::to_vec(moving).unwrap_or_default(), 0o644)
 }
 
+/// Gives the address up, if it is held. Who asks for it here afterwards is refused by the gate.
+pub fn withdraw(vip: &Vip, gate: &Gate) -> Result<(), Error> {
+    if !vip.held() {
+        return Ok(());
+    }
+    if let Err(error) = gate.refuse_at(vip.address) {
+        tracing::warn!(%error, "cannot reject connections to the virtual IP; clients will take longer to reconnect");
+    }
+    vip.leave()
+}
+
 impl Vip {
     /// The same on the interface that has the host's own address now. Installers move that address to a bridge.
     #[must_use]
@@ -58,18 +69,7 @@ impl Vip {
         netlink::hold(&self.on_link()?, life).map_err(|e| self.failed(&e))
     }
 
-    /// Gives the address up, if it is held. Who asks for it here afterwards is refused by the gate.
-    pub fn withdraw(&self, gate: &Gate) -> Result<(), Error> {
-        if !self.held() {
-            return Ok(());
-        }
-        if let Err(error) = gate.refuse_at(self.address) {
-            tracing::warn!(%error, "cannot reject connections to the virtual IP; clients will take longer to reconnect");
-        }
-        self.leave()
-    }
-
-    /// The same without a word to its clients. Another program may have copied it to other interfaces.
+    /// Removes the address without notifying its clients. Another program may have copied it to other interfaces.
     pub fn leave(&self) -> Result<(), Error> {
         self.copies().and_then(|copies| copies.iter().try_for_each(Assignment::remove)).map_err(|e| self.failed(&e))
     }

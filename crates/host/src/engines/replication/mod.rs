@@ -28,7 +28,7 @@ use std::path::PathBuf;
 
 pub(crate) use accounts::source_login;
 pub use accounts::{beat, provide};
-pub use address::{Vip, announce, end_move};
+pub use address::{Vip, announce, end_move, withdraw};
 pub use copy::{Donor, Trust, give};
 pub(crate) use copy::{Wanted, fetch_logs};
 pub(crate) use events::restore as restore_events;

@@ -12,7 +12,7 @@ use crate::mariadb::{DATA, UNIT};
 use crate::mounts::unmounted;
 use crate::resources::{change, differs, unit};
 use crate::store::{Before, Store};
-use crate::{agent, systemd};
+use crate::{agent, mariadb, systemd};
 
 pub fn observe(store: &Store, name: &str) -> Result<Difference, Error> {
     let unit = systemd::unit(name);
@@ -92,7 +92,7 @@ pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
             super::relief::wait()?;
             stop(name)?;
         } else if owes == Some(UnitEffect::Reload) {
-            unit::systemctl("reload", name)?;
+            mariadb::systemctl("reload", name)?;
         }
     } else if has_new_disk(store, name)?
         && let Ok(Told::Refused(why)) = agent::ask(&Ask::Rebuild {})
@@ -106,7 +106,7 @@ pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
 /// has noted the end: then systemd calls the stop cancelled, and it was done all the same.
 fn stop(name: &str) -> Result<(), Error> {
     let before = units::processes(name)?;
-    match unit::systemctl("stop", name) {
+    match mariadb::systemctl("stop", name) {
         Err(_) if !before.is_empty() && before.iter().all(Process::gone) => Ok(()),
         done => done,
     }
