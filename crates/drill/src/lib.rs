@@ -1,12 +1,14 @@
 //! Breaks a running cluster on purpose and puts what happened beside what was predicted.
 
 pub mod conduct;
+mod lab;
 mod prediction;
 mod report;
 mod soak;
 mod trial;
 mod verdict;
 
+pub use lab::{CancelUndo, Lab, LabFault};
 pub use prediction::{Expected, Holders, Holding, Prediction, Promise, Reads};
 pub use report::{Gaps, NotTested, Outcome, Report, Settings, Span, Timeline, TrialReport};
 pub use soak::soak;

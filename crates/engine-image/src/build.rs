@@ -134,7 +134,7 @@ fn explained(error: lab::Error, release: Release) -> Error {
     let unknown: Vec<_> =
         said.split("Unable to locate package ").skip(1).filter_map(|rest| rest.split_whitespace().next()).collect();
     if unknown.is_empty() {
-        return error.into();
+        return Error::Tree(said);
     }
     Error::Noted(
         Note::new("engines-unknown-packages").with("release", release.suite()).with("packages", unknown.join(", ")),

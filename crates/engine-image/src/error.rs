@@ -10,8 +10,9 @@ pub enum Error {
     File { what: &'static str, path: PathBuf, source: std::io::Error },
     #[error("{0}")]
     Noted(Note),
-    #[error(transparent)]
-    Tree(#[from] lab::Error),
+    /// The packages could not be fetched or unpacked.
+    #[error("{0}")]
+    Tree(String),
 }
 
 impl Error {

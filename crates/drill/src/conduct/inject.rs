@@ -11,16 +11,16 @@ use wire::fault::{Cut, Direction};
 use wire::{Fault, Injection, Note, Request, code};
 
 use super::{Conductor, LIMIT, UNDO_LIMIT, reached};
+use crate::lab::{CancelUndo, LabFault};
 use crate::trial::{How, Partition, Strike, Trial};
 
 /// What is broken now.
 pub(super) struct Broken {
     /// Test hosts that are off, and those that stand still.
-    killed: Vec<String>,
-    paused: Vec<String>,
+    halted: Vec<LabFault>,
     /// A cut between test hosts, outside them.
-    cut: Option<lab::Cut>,
-    supervisors: Vec<lab::Armed>,
+    cut: Option<LabFault>,
+    supervisors: Vec<CancelUndo>,
     /// Faults that hosts have been told of: host and identifier.
     injected: Vec<(HostName, String)>,
 }
@@ -35,12 +35,13 @@ impl Conductor<'_> {
         token: u64,
         drill: &str,
     ) -> Result<Broken, Note> {
-        let of = |wanted: &How| -> Vec<String> {
-            trial.strikes.iter().filter(|s| s.how == *wanted).map(|s| s.host.to_string()).collect()
+        let of = |wanted: How| -> Vec<String> {
+            trial.strikes.iter().filter(|s| s.how == wanted).map(|s| s.host.to_string()).collect()
         };
-        let (killed, paused) = (of(&How::Kill), of(&How::Pause));
+        let halt = |how, fault: fn(Vec<String>) -> LabFault| Some(of(how)).filter(|hosts| !hosts.is_empty()).map(fault);
+        let halted = halt(How::Kill, LabFault::PowerOff).into_iter().chain(halt(How::Pause, LabFault::Pause));
         let cut = trial.partition.as_ref().filter(|_| self.lab.is_some()).map(outside_cut);
-        let mut broken = Broken { killed, paused, cut, supervisors: vec![], injected: vec![] };
+        let mut broken = Broken { halted: halted.collect(), cut, supervisors: vec![], injected: vec![] };
         // Behind the lab's cut a host takes no order any more.
         let behind = |s: &Strike| trial.partition.as_ref().is_some_and(|partition| partition.near.contains(&s.host));
         let outcome = if broken.cut.is_some() && trial.strikes.iter().any(behind) {
@@ -66,30 +67,17 @@ impl Conductor<'_> {
 
     /// Test hosts are killed and paused from outside.
     fn outside(&mut self, broken: &mut Broken) -> Result<(), Note> {
-        if broken.killed.is_empty() && broken.paused.is_empty() && broken.cut.is_none() {
+        if broken.halted.is_empty() && broken.cut.is_none() {
             return Ok(());
         }
         let after = Duration::from_millis(self.settings.undo_after_ms);
         let lab = self.lab.as_mut().ok_or_else(|| Note::new("drill-no-lab"))?;
-        let failed = |e: lab::Error| Note::new("drill-not-broken").with("error", e);
+        let failed = |e: String| Note::new("drill-not-broken").with("error", e);
         // Every undo is armed before anything is broken.
-        if !broken.killed.is_empty() {
-            broken.supervisors.push(lab.arm_undo(after, lab::Undo::Start(broken.killed.clone())).map_err(failed)?);
+        for fault in broken.halted.iter().chain(&broken.cut) {
+            broken.supervisors.push(lab.schedule_undo(fault, after).map_err(failed)?);
         }
-        if !broken.paused.is_empty() {
-            broken.supervisors.push(lab.arm_undo(after, lab::Undo::Resume(broken.paused.clone())).map_err(failed)?);
-        }
-        if let Some(cut) = &broken.cut {
-            broken.supervisors.push(lab.arm_undo(after, lab::Undo::Heal(cut.clone())).map_err(failed)?);
-            lab.cut(cut.clone()).map_err(failed)?;
-        }
-        if !broken.killed.is_empty() {
-            lab.kill_all(&names(&broken.killed)).map_err(failed)?;
-        }
-        if !broken.paused.is_empty() {
-            lab.pause_all(&names(&broken.paused)).map_err(failed)?;
-        }
-        Ok(())
+        broken.cut.iter().chain(&broken.halted).try_for_each(|fault| lab.inject(fault)).map_err(failed)
     }
 
     /// Everything else is ordered from the hosts' own helpers.
@@ -171,24 +159,10 @@ impl Conductor<'_> {
     pub(super) fn undo(&mut self, runtime: &Runtime, fleet: &Fleet, broken: Broken) -> Vec<String> {
         let mut left = Vec::new();
         if let Some(lab) = self.lab.as_mut() {
-            if !broken.paused.is_empty()
-                && let Err(error) = lab.resume_all(&names(&broken.paused))
-            {
-                left.push(error.to_string());
-            }
-            if !broken.killed.is_empty()
-                && let Err(error) = lab.start_all(&names(&broken.killed))
-            {
-                left.push(error.to_string());
-            }
-            if let Some(cut) = &broken.cut
-                && let Err(error) = lab.heal_cut(cut)
-            {
-                left.push(error.to_string());
-            }
+            left.extend(broken.halted.iter().rev().chain(&broken.cut).filter_map(|fault| lab.undo(fault).err()));
         }
         if left.is_empty() {
-            left.extend(broken.supervisors.into_iter().filter_map(|s| s.disarm().err()).map(|e| e.to_string()));
+            left.extend(broken.supervisors.into_iter().filter_map(|cancel| cancel().err()));
         }
         let answers = runtime.block_on(async {
             let mut tasks = tokio::task::JoinSet::new();
@@ -207,15 +181,9 @@ impl Conductor<'_> {
     }
 }
 
-fn names(hosts: &[String]) -> Vec<&str> {
-    hosts.iter().map(String::as_str).collect()
-}
-
-fn outside_cut(partition: &Partition) -> lab::Cut {
-    let names = |hosts: &[HostName]| hosts.iter().map(ToString::to_string).collect::<Vec<_>>();
-    let mut far = names(&partition.far);
-    far.push(lab::OPERATOR.to_owned());
-    lab::Cut::Between(names(&partition.near), far)
+fn outside_cut(partition: &Partition) -> LabFault {
+    let names = |hosts: &[HostName]| hosts.iter().map(ToString::to_string).collect();
+    LabFault::Partition { near: names(&partition.near), far: names(&partition.far) }
 }
 
 /// This machine's address as a host sees it.

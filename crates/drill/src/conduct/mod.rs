@@ -59,7 +59,7 @@ pub struct Conductor<'a> {
     pub cluster: &'a Cluster,
     pub hosts: &'a dyn Hosts,
     /// The test hosts of this machine, if that is what is broken.
-    pub lab: Option<lab::Lab>,
+    pub lab: Option<Box<dyn crate::Lab>>,
     pub settings: Settings,
     pub pace: Pace,
     /// Where predictions, histories and the report are kept.
@@ -388,7 +388,7 @@ impl Conductor<'_> {
             }
             Err(note) => left.push(note.to_string()),
         }
-        left.extend(self.lab.iter().flat_map(lab::Lab::undo_orders));
+        left.extend(self.lab.iter().flat_map(|lab| lab.scheduled_undos()));
         left
     }
 
