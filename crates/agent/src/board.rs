@@ -281,7 +281,9 @@ impl Board {
         Some(match judged.opinion {
             _ if !verdict.ok => verdict,
             Opinion::Yields(host) => no(wire::reach::yields(choice, &host, judged.maintenance)),
-            Opinion::Unknown if !judged.address.is_some_and(host::probes::holds) => no(Note::new("agent-starting")),
+            Opinion::Unknown if !judged.address.is_some_and(host_system::probes::holds) => {
+                no(Note::new("agent-starting"))
+            }
             Opinion::Unknown | Opinion::Stands => verdict,
         })
     }

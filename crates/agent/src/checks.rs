@@ -3,7 +3,8 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use host::probes::{PROBER, Rounds};
+use host::probes::PROBER;
+use net::probes::Rounds;
 use wire::{Note, Probe, ProbeReport};
 
 use crate::board::{Answer, Board};

@@ -10,10 +10,10 @@ use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant};
 
 use components::agent_config::{Config, Writer as Candidate};
-use host::galera::writer::{self, Writer};
-use host::galera::{Divergence, Membership, Status};
-use host::mariadb::{Session, Trouble};
-use host::probes::ProbeResult;
+use host_database::galera::writer::{self, Writer};
+use host_database::galera::{Divergence, Membership, Status};
+use host_database::mariadb::{Session, Trouble};
+use net::probes::ProbeResult;
 use wire::{Note, Probe, ProbeKind, ProbeReport};
 
 use crate::board::{Answer, Board, GaleraState};
@@ -45,7 +45,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
         ProbeKind::Galera { members } => {
             alone(probe, board, move |session| Status::read(session).map(|status| status.judge(members)))
         }
-        ProbeKind::Mariadb => alone(probe, board, host::mariadb::writable_by),
+        ProbeKind::Mariadb => alone(probe, board, host_database::mariadb::writable_by),
         _ => checks::start(NAME, &config.database, checks::VERDICT, board),
     }
 }
@@ -90,7 +90,7 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
             let now = clock::now();
             let reading = line.with(look);
             let mut member = member(now, &reading, &config.writers);
-            let doubtful = host::galera::is_doubtful();
+            let doubtful = host_database::galera::is_doubtful();
             if member.fitness != Fitness::Unfit && doubtful {
                 member.fitness = Fitness::Doubtful;
             }
@@ -116,7 +116,7 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
             canary.see(now, member.row.as_ref());
             let seen = match &reading {
                 Ok((status, _)) => status.judge(members),
-                Err(trouble) => host::galera::silent(trouble),
+                Err(trouble) => host_database::galera::silent(trouble),
             };
             let mut answer = answer(&decision, &seen, &reading);
             answer.gauges = gauges(&config.host, &reading, changes.count);
@@ -125,7 +125,7 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
                 evicted_until = now + EVICTION_REPORTED;
             }
             answer.gauges.insert("quorate_galera_inconsistent", u64::from(now < evicted_until));
-            let diverged = host::galera::was_switched_off() || !Divergence::read().is_empty();
+            let diverged = host_database::galera::was_switched_off() || !Divergence::read().is_empty();
             answer.gauges.insert("quorate_galera_diverged", u64::from(diverged));
             answer.gauges.insert("quorate_galera_avoided", u64::from(doubtful));
             answer.note = yields.or(answer.note);

@@ -7,8 +7,8 @@ use std::sync::mpsc;
 use std::time::Duration;
 
 use components::agent_config::{Config, Writer};
-use host::clock;
-use host::signed::{self, Challenge, SignedReport};
+use host_system::clock;
+use host_system::signed::{self, Challenge, SignedReport};
 use serde::{Deserialize, Serialize};
 
 use crate::election::{Grant, Group, LEASE, NOTICE};

@@ -27,7 +27,7 @@ mod worker;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use host::clock;
+use host_system::clock;
 
 pub use ask::ask;
 pub use board::{Answer, Board, Verdict};
@@ -55,7 +55,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     let board = Board::new(&config.host).of_cluster(&config.cluster).showing(&config.metrics);
     let board = Arc::new(board.asked(config.verdicts.keys().cloned()));
     if let Some(reserve) = config.reserve.clone() {
-        host::mariadb::keep_reserve(reserve);
+        host_database::mariadb::keep_reserve(reserve);
     }
     database::start(&config, &board)?;
     for (name, probes) in &config.verdicts {

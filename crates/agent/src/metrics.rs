@@ -63,7 +63,7 @@ pub fn render(board: &Board) -> String {
             sample(&mut text, metric, &[("component", "agent"), ("name", "answers")], 1);
         }
     }
-    let waiting = |m: &Maintained| m.quiet && host::now_ms() - m.since_ms < LONGEST_MS;
+    let waiting = |m: &Maintained| m.quiet && host_system::clock::now_ms() - m.since_ms < LONGEST_MS;
     for (place, host) in board.maintained().hosts.into_iter().filter(waiting).map(|m| m.host).enumerate() {
         if place == 0 {
             head(&mut text, "quorate_maintenance", "Hosts in maintenance, each reported for at most one day.", "gauge");

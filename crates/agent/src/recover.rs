@@ -11,9 +11,10 @@ use std::time::{Duration, Instant};
 
 use components::agent_config::Recovery as Config;
 use failover::galera::{Act, Position, Report, Since, State, decide};
-use host::etcd::{Change, Client, Compare, Entry, Swap, Trouble, Txn};
-use host::galera::{self, Doing};
-use host::mariadb::Session;
+use host_database::galera::{self, Doing};
+use host_database::mariadb;
+use host_database::mariadb::Session;
+use host_etcd::{Change, Client, Compare, Entry, Swap, Trouble, Txn};
 use wire::Note;
 use wire::facts::GaleraPosition;
 
@@ -42,7 +43,7 @@ enum Failed {
     #[error("etcd: {0}")]
     Etcd(#[from] Trouble),
     #[error("{0}")]
-    Host(#[from] host::Error),
+    Host(#[from] host_system::Error),
 }
 
 /// Runs for ever.
@@ -59,7 +60,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
         word: None,
     };
     let writes = Leads::default();
-    events::start(Arc::clone(&writes), host::replication::hand_over)?;
+    events::start(Arc::clone(&writes), host_database::replication::hand_over)?;
     // Here and not in the agent, which has no access to application data.
     Verifier::start(|| Some(galera::verify(&|| false)))?;
     let (me, mut session) = (recovery.config.host.clone(), None);
@@ -238,7 +239,7 @@ fn positioned(position: &GaleraPosition) -> Position {
         formed: position.formed,
         given_up: position.given_up,
         // A new member that dies during its first copy takes the quorum along, and has nothing that anybody must wait for.
-        known: position.formed || galera::has_come_up(),
+        known: position.formed || mariadb::has_come_up(),
     }
 }
 

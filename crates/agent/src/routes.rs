@@ -8,8 +8,8 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use axum::{Json, Router};
-use host::bootstrap::witness;
-use host::signed::{self, Challenge};
+use host_registry::witness;
+use host_system::signed::{self, Challenge};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -28,7 +28,7 @@ pub fn router(board: Arc<Board>) -> Router {
         .route("/server/{name}/last-resort", get(crate::servers::last_resort))
         .route("/server/{name}/beside", get(crate::servers::beside))
         .route("/reach", get(reach))
-        .route(host::glusterfs::peers::ROUTE, get(brick))
+        .route(host_storage::glusterfs::peers::ROUTE, get(brick))
         .route(crate::grants::ROUTE, get(grant))
         .route(witness::ROUTE, get(bootstrap))
         .route("/metrics", get(metrics))
@@ -111,7 +111,7 @@ async fn report<T: Serialize + 'static>(
 
 /// The report of this host's GlusterFS brick for its peers; 503 while its state is unknown.
 async fn brick(Query(query): Query<ReportQuery>) -> Response {
-    report(host::glusterfs::peers::ROUTE, query, host::glusterfs::peers::local).await
+    report(host_storage::glusterfs::peers::ROUTE, query, host_storage::glusterfs::peers::local).await
 }
 
 /// This host's report as a witness of the bootstrap pair.

@@ -22,7 +22,7 @@ pub async fn state(State(board): State<Arc<Board>>, Path(name): Path<String>) ->
         report if report.readings.contains_key(DRAINS) => "drain",
         // A gateway that takes a server for down also ends the requests that are about to try another one. So it hears of one
         // that has ended before its own third check fails, and sends nothing there by then.
-        report if is_expected(report) && host::service::has_ended(&name) => "drain",
+        report if is_expected(report) && host_service::has_ended(&name) => "drain",
         report if serves(report) => "up ready",
         _ => "down",
     })

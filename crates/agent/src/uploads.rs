@@ -1,5 +1,5 @@
 //! HTTP for the keeper of a bootstrap host, which takes uploads from nginx at a socket. What they mean is
-//! [`host::bootstrap::uploads`]' to say.
+//! [`host_registry::uploads`]' to say.
 
 use std::fs::{self, Permissions};
 use std::io::{self, Read};
@@ -37,7 +37,7 @@ impl Read for Waiting {
 async fn answer(request: Request) -> Response {
     let (head, body) = request.into_parts();
     let mut body = Waiting { body, rest: Bytes::new(), runtime: Handle::current() };
-    let work = move || host::bootstrap::uploads::answer(Request::from_parts(head, &mut body as &mut dyn Read));
+    let work = move || host_registry::uploads::answer(Request::from_parts(head, &mut body as &mut dyn Read));
     match tokio::task::spawn_blocking(work).await {
         Ok(answer) => answer.map(Body::from),
         Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),

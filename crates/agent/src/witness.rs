@@ -1,4 +1,4 @@
-//! Polls the bootstrap pair on a witness host, so that [`host::bootstrap::witness`] records its uploads.
+//! Polls the bootstrap pair on a witness host, so that [`host_registry::witness`] records its uploads.
 
 use std::thread::sleep;
 use std::time::Duration;
@@ -12,7 +12,7 @@ pub fn start(config: &Config) -> Result<(), Error> {
     worker::start("witness", move || {
         let mut was_failing = false;
         loop {
-            let error = host::bootstrap::witness::observe(&settings).err();
+            let error = host_registry::witness::observe(&settings).err();
             if let Some(error) = error.as_ref().filter(|_| !was_failing) {
                 tracing::warn!(%error, "cannot record the uploads of the bootstrap pair");
             }

@@ -51,7 +51,7 @@ pub fn header(name: &str, size: u64) -> io::Result<Header> {
 }
 
 /// The entry whose header is there; `None` at the archive's end.
-pub fn entry(parts: &Parts, at: u64) -> io::Result<Option<Entry>> {
+pub(crate) fn entry(parts: &Parts, at: u64) -> io::Result<Option<Entry>> {
     let mut header = Header::new_old();
     parts.read(at, BLOCK).read_exact(header.as_mut_bytes())?;
     if header.as_bytes().iter().all(|byte| *byte == 0) {

@@ -4,19 +4,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use host::bootstrap::hash;
+use net::hash;
+use net::oci::{self, Descriptor, Manifest};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::{Deserialize, Serialize};
 use wire::Note;
 use wire::registry::{CHARTS, Catalogue, Content, Digest, FILES, Image, PACKAGES, some_of};
 
 use crate::archive::{self, Entry, INDEX, LAYOUT, SIGNATURE, at_most};
-use crate::oci::{self, Descriptor, Manifest};
 use crate::parts::Parts;
 use crate::unreadable;
 
 /// Images and files; each of them takes an inode or a few on the hosts.
-pub(crate) const MOST_ITEMS: usize = 100_000;
+pub const MOST_ITEMS: usize = 100_000;
 /// Blobs in the archive, and layers of all images together.
 const MOST_BLOBS: usize = 400_000;
 /// Bytes of all manifests that are read, the same one as often as it is named.
@@ -25,7 +25,7 @@ const IN_URL: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'.').remove(b'-
 
 /// The file `signature.json`.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Signature {
+pub struct Signature {
     pub signer: String,
     pub signature: String,
 }
@@ -43,7 +43,7 @@ pub struct Bundle {
 }
 
 /// The annotation of the index that names [`Bundle::left_out`].
-pub(crate) const LEFT_OUT: &str = "dev.quorate.left-out";
+pub const LEFT_OUT: &str = "dev.quorate.left-out";
 
 /// What one catalogue has and another one has not.
 #[derive(Debug, Default, PartialEq, Eq, Serialize)]

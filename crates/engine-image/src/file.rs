@@ -115,7 +115,7 @@ pub fn open(path: &Path) -> Result<Carried, Error> {
 }
 
 /// Writes the frame with the description; the archive follows it.
-pub(crate) fn begin(output: &mut impl Write, image: &Image) -> io::Result<()> {
+pub fn begin(output: &mut impl Write, image: &Image) -> io::Result<()> {
     let description = serde_json::to_vec(image)?;
     let length = u32::try_from(description.len()).unwrap_or(u32::MAX);
     output.write_all(&SKIPPED)?;
@@ -124,7 +124,7 @@ pub(crate) fn begin(output: &mut impl Write, image: &Image) -> io::Result<()> {
 }
 
 /// Signs and closes a file that is written otherwise.
-pub(crate) fn end(path: &Path, key: &Key) -> io::Result<()> {
+pub fn end(path: &Path, key: &Key) -> io::Result<()> {
     let mut hash = Sha256::of(&[]);
     io::copy(&mut File::open(path)?, &mut hash)?;
     let mut file = File::options().append(true).open(path)?;

@@ -1,16 +1,17 @@
 //! Everything about the host in one look: no command is started but for what a component asked for.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 use std::fs;
-use std::net::IpAddr;
 
+use host_database::mariadb::neighbours;
+use host_system::addresses::interfaces;
+use host_system::kernel::memory_mib;
+use host_system::store::Store;
+use host_system::{Error, clock, journal, lock, network, progress};
 use wire::facts::Listening;
-use wire::{FactQuery, Facts, Interface, PROTOCOL};
+use wire::{FactQuery, Facts, PROTOCOL};
 
-use crate::error::Error;
-use crate::mariadb::neighbours;
-use crate::store::Store;
-use crate::{journal, lock, network, progress, queries};
+use crate::queries;
 
 /// Gathers the facts; the queries run at the same time.
 pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
@@ -37,7 +38,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         kernel: text("/proc/sys/kernel/osrelease"),
         memory_mib: memory_mib(),
         disk_free_mib: disk_free_mib("/var/lib"),
-        clock_ms: journal::now_ms(),
+        clock_ms: clock::now_ms(),
         interfaces: interfaces(),
         selinux: selinux(),
         listening: if of_ports { listening() } else { vec![] },
@@ -52,10 +53,10 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         token,
         unfinished: journal::unfinished(store),
         progress: progress::look(store)?,
-        maintenance: crate::maintained(),
-        users: crate::names::users(),
-        groups: crate::names::groups(),
-        links: crate::image::links::gather(),
+        maintenance: host_system::maintenance::maintained(),
+        users: host_system::names::users(),
+        groups: host_system::names::groups(),
+        links: host_system::image::links::gather(),
     })
 }
 
@@ -71,42 +72,8 @@ fn first_process() -> String {
     started.unwrap_or_default().to_owned()
 }
 
-pub(crate) fn memory_mib() -> u64 {
-    text("/proc/meminfo")
-        .lines()
-        .find_map(|l| l.strip_prefix("MemTotal:")?.trim().strip_suffix(" kB")?.trim().parse::<u64>().ok())
-        .map_or(0, |kib| kib / 1024)
-}
-
 fn disk_free_mib(path: &str) -> u64 {
     rustix::fs::statvfs(path).map_or(0, |s| s.f_bavail.saturating_mul(s.f_frsize) >> 20)
-}
-
-pub(crate) fn interfaces() -> Vec<Interface> {
-    let mut found: BTreeMap<String, Vec<(IpAddr, u8)>> = BTreeMap::new();
-    for entry in nix::ifaddrs::getifaddrs().into_iter().flatten() {
-        let Some(address) = entry.address.as_ref() else { continue };
-        let ip: IpAddr = if let Some(v4) = address.as_sockaddr_in() {
-            v4.ip().into()
-        } else if let Some(v6) = address.as_sockaddr_in6() {
-            v6.ip().into()
-        } else {
-            continue;
-        };
-        let prefix = entry.netmask.as_ref().map_or(0, |mask| {
-            if let Some(v4) = mask.as_sockaddr_in() {
-                u8::try_from(u32::from(v4.ip()).count_ones()).unwrap_or(0)
-            } else if let Some(v6) = mask.as_sockaddr_in6() {
-                u8::try_from(u128::from(v6.ip()).count_ones()).unwrap_or(0)
-            } else {
-                0
-            }
-        });
-        found.entry(entry.interface_name).or_default().push((ip, prefix));
-    }
-    let mut all: Vec<_> = found.into_iter().map(|(name, addresses)| Interface { name, addresses }).collect();
-    all.sort_by_cached_key(|interface| crate::addresses::preference(&interface.name));
-    all
 }
 
 fn selinux() -> String {
@@ -148,14 +115,4 @@ fn socket_owners() -> HashMap<String, (String, String)> {
         }
     }
     owners
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn this_machine_has_a_loopback_interface() {
-        assert!(interfaces().iter().any(|i| i.addresses.iter().any(|(a, _)| a.is_loopback())));
-    }
 }

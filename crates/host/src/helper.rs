@@ -14,6 +14,9 @@ use std::sync::{Arc, Mutex, PoisonError, mpsc};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use host_database::agent;
+use host_system::store::Store;
+use host_system::{Error, image, journal, lock, progress, reboot};
 use nix::fcntl::{FcntlArg, fcntl};
 use wire::database::replication::{Ask, Told};
 use wire::etcd::snapshot::{Of, SnapshotReply, SnapshotRequest};
@@ -23,12 +26,7 @@ use wire::{
     STATE_DIR, code, frame,
 };
 
-use crate::error::Error;
-use crate::store::Store;
-use crate::{
-    agent, etcd, facts, faults, image, journal, lock, maintenance, probes, progress, reboot, resources, withdraw,
-};
-use crate::{revert, rollback, under_way, validate};
+use crate::{facts, faults, maintenance, probes, resources, revert, rollback, under_way, validation, withdraw};
 
 /// What actions under way get to end before the lock of a run that lost its operator is given up.
 const GRACE: Duration = Duration::from_secs(3);
@@ -179,10 +177,10 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
         }
         Request::Kept => {
             let (state, progress) = (store.state()?, progress::look(store)?);
-            let (maintenance, image) = (maintenance::maintained(), image::current());
+            let (maintenance, image) = (host_system::maintenance::maintained(), image::current());
             Reply::Kept(Box::new(HostRecord { state, progress, maintenance, image }))
         }
-        Request::Sql(statement) => Reply::Rows(crate::mariadb::external::statement(&statement)?),
+        Request::Sql(statement) => Reply::Rows(host_database::mariadb::external::statement(&statement)?),
         Request::Reboot => {
             reboot::begin()?;
             Reply::Noted
@@ -192,7 +190,7 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             Reply::Noted
         }
         Request::Drain => {
-            crate::kubernetes::drain_for_maintenance()?;
+            host_kubernetes::drain_for_maintenance()?;
             Reply::Noted
         }
         Request::Begin { token, begun } => {
@@ -216,7 +214,8 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             Reply::Withdrawn { removed, kept }
         }
         Request::Validate { steps } => {
-            let warnings: Vec<_> = steps.iter().map(|resources| validate::step(resources)).collect::<Result<_, _>>()?;
+            let warnings: Vec<_> =
+                steps.iter().map(|resources| validation::step(resources)).collect::<Result<_, _>>()?;
             Reply::Validated(warnings.concat())
         }
         Request::Revert { token, cluster, units } => {
@@ -235,10 +234,16 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             Reply::Undone
         }
         Request::Database(ask) => database(&ask),
-        Request::VerifyTables => Reply::Verified(crate::galera::verify(&|| connection.ended.load(Ordering::SeqCst))),
+        Request::VerifyTables => {
+            Reply::Verified(host_database::galera::verify(&|| connection.ended.load(Ordering::SeqCst)))
+        }
         Request::Backup(request) => {
             let alone = || connection.ended.load(Ordering::SeqCst);
-            Reply::Backup(Box::new(crate::backup::answer(request, &alone, crate::glusterfs::peers::ensure_current)?))
+            Reply::Backup(Box::new(host_backup::answer(
+                request,
+                &alone,
+                host_storage::glusterfs::peers::ensure_current,
+            )?))
         }
         Request::Snapshot(request) => Reply::Snapshot(snapshot(request)?),
         Request::EnginesHeld { digest } => {
@@ -254,11 +259,11 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             }?;
             Reply::Engines { bytes, whole }
         }
-        Request::Bootstrap(ask) => Reply::Bootstrap(crate::bootstrap::answer(ask)?),
+        Request::Bootstrap(ask) => Reply::Bootstrap(host_registry::answer(ask)?),
         Request::Residue => Reply::Residue(faults::residue(store)?),
         Request::HangUp { token, address } => {
             lock::admit(store, token)?;
-            crate::network::hang_up(address)?;
+            host_system::network::hang_up(address)?;
             Reply::Noted
         }
     })
@@ -267,14 +272,15 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
 fn snapshot(request: SnapshotRequest) -> Result<SnapshotReply, Error> {
     match request {
         SnapshotRequest::Take(of) => {
-            let client = etcd::Client::new(&if of == Of::Cluster { etcd::own() } else { etcd::of_kubernetes() });
-            etcd::snapshot::take(&client.map_err(|t| Error::Noted(Note::new("snapshot-failed").with("error", t)))?)
+            let client =
+                host_etcd::Client::new(&if of == Of::Cluster { host_etcd::own() } else { host_etcd::of_kubernetes() });
+            host_etcd::snapshot::take(&client.map_err(|t| Error::Noted(Note::new("snapshot-failed").with("error", t)))?)
         }
-        SnapshotRequest::Open { of, name, identity } => crate::backup::open_snapshot(of, &name, &identity),
-        SnapshotRequest::OpenAuthorities { name, identity } => crate::backup::open_authorities(&name, &identity),
-        SnapshotRequest::Read { at } => etcd::snapshot::read(at),
-        SnapshotRequest::Write { at, data } => etcd::snapshot::write(at, &data),
-        SnapshotRequest::Drop => etcd::snapshot::drop_kept(),
+        SnapshotRequest::Open { of, name, identity } => host_backup::open_snapshot(of, &name, &identity),
+        SnapshotRequest::OpenAuthorities { name, identity } => host_backup::open_authorities(&name, &identity),
+        SnapshotRequest::Read { at } => host_etcd::snapshot::read(at),
+        SnapshotRequest::Write { at, data } => host_etcd::snapshot::write(at, &data),
+        SnapshotRequest::Drop => host_etcd::snapshot::drop_kept(),
     }
 }
 
@@ -282,7 +288,7 @@ fn snapshot(request: SnapshotRequest) -> Result<SnapshotReply, Error> {
 fn database(ask: &Ask) -> Reply {
     // Whoever loads would lose the server that it writes to.
     if matches!(ask, Ask::Switchover { .. })
-        && let Some(what) = crate::backup::load_under_way()
+        && let Some(what) = host_backup::load_under_way()
     {
         return Reply::Database(Told::Refused(Note::new("switchover-while-loading").with("what", what)));
     }
@@ -393,7 +399,7 @@ fn apply_each(
     changed: &mut Vec<String>,
     left: &mut BTreeMap<String, String>,
 ) -> Result<(), Error> {
-    let mut validation = validate::Validation::new(&act.resources);
+    let mut validation = validation::Validation::new(&act.resources);
     for resource in &act.resources {
         let warnings = validation.check(resource)?;
         progress.warnings.lock().unwrap_or_else(PoisonError::into_inner).extend(warnings);

@@ -1,40 +1,30 @@
-//! Which hosts are in maintenance: noted on every host, so that each agent knows whom to expect nothing of.
+//! Records which hosts are in maintenance, and moves etcd leadership away from this host if it is one of them.
 
-use std::fs;
-use std::path::Path;
 use std::time::{Duration, Instant};
 
-use wire::STATE_DIR;
+use host_etcd::{Access, Client, Trouble};
+use host_system::Error;
+use host_system::store::{Store, replace};
 use wire::facts::EtcdMember;
 use wire::maintenance::{FILE, Maintenance};
-
-use crate::error::Error;
-use crate::etcd::{Access, Client, Trouble};
-use crate::store::{Store, replace};
 
 /// For etcd to change its leader.
 const HAND_ON: Duration = Duration::from_secs(5);
 /// For another member to say that it is there.
 const ANSWER: Duration = Duration::from_millis(500);
 
-/// The list that was noted here last.
-pub fn maintained() -> Maintenance {
-    let text = fs::read(Path::new(STATE_DIR).join(FILE)).unwrap_or_default();
-    serde_json::from_slice(&text).unwrap_or_default()
-}
-
 /// Notes them. If this host is one of them, its etcd stops leading; what else it leads its agent gives to others.
 pub fn note(store: &Store, me: &str, list: &Maintenance) -> Result<(), Error> {
     let text = serde_json::to_vec(list).unwrap_or_default();
     // The agent has an account of its own.
     replace(&store.root().join(FILE), &text, 0o644)?;
-    for own in [crate::etcd::own(), crate::etcd::of_kubernetes()].iter().filter(|_| list.has(me)) {
+    for own in [host_etcd::own(), host_etcd::of_kubernetes()].iter().filter(|_| list.has(me)) {
         if let Err(trouble) = hand_on_etcd(own, list) {
             // The others elect one by themselves when it stops.
             tracing::warn!(?trouble, "cannot transfer etcd leadership away from this host");
         }
     }
-    if let Err(why) = crate::kubernetes::end_maintenance(me) {
+    if let Err(why) = host_kubernetes::end_maintenance(me) {
         tracing::warn!(%why, "cannot uncordon the node; quorate-kube-keeper will retry");
     }
     Ok(())

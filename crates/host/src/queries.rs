@@ -1,16 +1,15 @@
 //! The queries of components: what they want to know before they can say what the host must look like.
 
 use std::collections::BTreeMap;
-use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::{fs, thread};
 
+use host_database::mariadb::{self, external};
+use host_database::{galera, replication};
+use host_storage::glusterfs;
+use host_system::resources::package;
+use host_system::{command, disk, firewall, kernel, network, reboot, systemd};
 use wire::{Fact, FactQuery};
-
-use crate::mariadb::{self, external};
-use crate::{
-    command, disk, etcd, firewall, galera, glusterfs, kernel, network, reboot, replication, resources, systemd,
-};
 
 /// Answers all queries, at the same time.
 pub fn answer_all(queries: &[FactQuery]) -> BTreeMap<String, Fact> {
@@ -26,20 +25,20 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::File(path) => Fact::File(fs::read_to_string(path).ok()),
         FactQuery::Exists(path) => Fact::Exists(fs::exists(path).unwrap_or(false)),
         FactQuery::Directory(path) => {
-            Fact::Directory(wire::DirectoryFacts { exists: path.is_dir(), own_disk: own_disk(path) })
+            Fact::Directory(wire::DirectoryFacts { exists: path.is_dir(), own_disk: disk::own_disk(path) })
         }
-        FactQuery::Packages(names) => Fact::Packages(
-            resources::package::versions(names).into_iter().chain(crate::image::versions(names)).collect(),
-        ),
-        FactQuery::Offered(names) => Fact::Packages(resources::package::offered(names)),
-        FactQuery::PackageLists => Fact::Printed(resources::package::update()),
+        FactQuery::Packages(names) => {
+            Fact::Packages(package::versions(names).into_iter().chain(host_system::image::versions(names)).collect())
+        }
+        FactQuery::Offered(names) => Fact::Packages(package::offered(names)),
+        FactQuery::PackageLists => Fact::Printed(package::update()),
         FactQuery::TimeZone => Fact::TimeZone(mariadb::time_zone::facts()),
         FactQuery::Reboot => Fact::Printed(Ok(reboot::wanted())),
-        FactQuery::Kubernetes => Fact::Kubernetes(Box::new(crate::kubernetes::facts())),
+        FactQuery::Kubernetes => Fact::Kubernetes(Box::new(host_kubernetes::facts())),
         FactQuery::Galera => Fact::Galera(galera::facts()),
         FactQuery::Replication => Fact::Replication(Box::new(replication::facts())),
         FactQuery::EtcdMembers { address, ca, certificate, key } => Fact::EtcdMembers(if Path::new(key).exists() {
-            etcd::members(*address, ca, certificate, key)
+            host_etcd::members(*address, ca, certificate, key)
         } else {
             Err("no certificate yet".to_owned())
         }),
@@ -51,14 +50,14 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::ServerSettings { path, content } => Fact::ServerSettings(mariadb::settings::refused(path, content)),
         FactQuery::OtherServer { from_image } => Fact::Obstacle(mariadb::neighbours::in_the_way(*from_image)),
         FactQuery::ServiceCheck { name, check, published } => {
-            Fact::Obstacle(crate::service::refuses(name, check, published))
+            Fact::Obstacle(host_service::refuses(name, check, published))
         }
         FactQuery::Kernel { oldest, modules } => Fact::Obstacle(kernel::lacks(*oldest, modules)),
         FactQuery::Brick(directory) => Fact::Brick(glusterfs::brick::facts(directory)),
-        FactQuery::MountPoint(path) => Fact::Obstacle(crate::storage::point::in_the_way(path)),
-        FactQuery::Export(examination) => Fact::Export(crate::nfs::examine::unless_mounted(examination)),
-        FactQuery::TrustedPage(url) => Fact::Page(crate::web::trusted_page(url).map_err(|error| error.to_string())),
-        FactQuery::Page(url) => Fact::Page(crate::web::page(url).map_err(|error| error.to_string())),
+        FactQuery::MountPoint(path) => Fact::Obstacle(host_storage::point::in_the_way(path)),
+        FactQuery::Export(examination) => Fact::Export(host_storage::nfs::examine::unless_mounted(examination)),
+        FactQuery::TrustedPage(url) => Fact::Page(net::web::trusted_page(url).map_err(|error| error.to_string())),
+        FactQuery::Page(url) => Fact::Page(net::web::page(url).map_err(|error| error.to_string())),
         FactQuery::Vrids => Fact::Vrids(network::vrids().unwrap_or_default()),
     }
 }
@@ -66,13 +65,5 @@ fn answer(query: &FactQuery) -> Fact {
 fn printed(run: &[String], input: Option<&Path>) -> Result<String, String> {
     let output = command::reading(run, input, command::SHORT).map_err(|e| e.to_string())?;
     let last_words = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
-    if output.success { Ok(output.stdout) } else { Err(command::tame(last_words)) }
-}
-
-/// Whether what lies in a directory is on the disk of the system or of the database. Of one that is not there yet the
-/// nearest that is counts.
-pub fn own_disk(path: &Path) -> bool {
-    let device = |path: &Path| fs::metadata(path).map(|m| m.dev()).ok();
-    let of = path.ancestors().find_map(device);
-    [Path::new("/"), Path::new(mariadb::DATA)].into_iter().filter_map(device).any(|d| Some(d) == of)
+    if output.success { Ok(output.stdout) } else { Err(net::tame(last_words)) }
 }

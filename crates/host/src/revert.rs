@@ -10,13 +10,13 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use components::validators;
+use host_system::resources::{file, unit};
+use host_system::store::{self, Store};
+use host_system::{Error, resources, systemd};
 use serde::{Deserialize, Serialize};
 use wire::{Act, Note, Resource, UnitEffect, code};
 
-use crate::error::Error;
-use crate::resources::{self, unit};
-use crate::store::{self, Store};
-use crate::systemd;
+use crate::units;
 
 const DIRECTORY: &str = "/run/quorate-previous";
 /// A unit that systemd has started this often within one step is in a crash loop.
@@ -97,7 +97,7 @@ impl Checkpoint {
             if let Some(old) = &removed.version
                 && (is_input || files().any(|file| file.refers_to(&removed.path)))
             {
-                resources::file::apply(store, cluster, &removed.path, &old.content, &old.owner, &old.group, old.mode)?;
+                file::apply(store, cluster, &removed.path, &old.content, &old.owner, &old.group, old.mode)?;
             }
         }
         files().try_for_each(SavedFile::restore)?;
@@ -221,10 +221,10 @@ impl<'a> Transaction<'a> {
     /// Called while the step waits. For most unit types a restart succeeds before the engine has read its files.
     pub fn detect_crash_loop(&mut self) -> Result<(), Error> {
         // Recovery restarts database servers on purpose.
-        for activation in self.units.iter_mut().filter(|activation| activation.name != crate::mariadb::UNIT) {
+        for activation in self.units.iter_mut().filter(|activation| activation.name != host_database::mariadb::UNIT) {
             activation.invocations.extend(systemd::invocation(activation.name));
             if activation.invocations.len() >= CRASH_LOOP_STARTS {
-                let log = crate::mariadb::failure_log(activation.name);
+                let log = host_database::mariadb::failure_log(activation.name);
                 return Err(Error::Noted(unit::failure("restart", activation.name, &log)));
             }
         }
@@ -245,7 +245,7 @@ impl<'a> Transaction<'a> {
 
     fn revert(&self, why: &Note, changed: &[String]) -> Note {
         // The run that has the lock now decides which files the host has.
-        if crate::lock::admit(self.store, self.act.token).is_err() {
+        if host_system::lock::admit(self.store, self.act.token).is_err() {
             return why.clone();
         }
         let errors: Vec<_> = self.units.iter().filter_map(|unit| self.revert_unit(unit, changed).err()).collect();
@@ -275,8 +275,8 @@ impl<'a> Transaction<'a> {
         store.owe(name, effect)?;
         if !running {
             // An automatic restart in progress has read the new files.
-            unit::apply(store, cluster, (name, None), *enabled, false)?;
+            units::apply(store, cluster, (name, None), *enabled, false)?;
         }
-        unit::apply(store, cluster, (name, None), *enabled, true)
+        units::apply(store, cluster, (name, None), *enabled, true)
     }
 }

@@ -2,13 +2,14 @@
 
 use std::path::PathBuf;
 
+use host_database::mariadb;
+use host_system::resources::unit;
+use host_system::store::Store;
+use host_system::{Error, command, systemd};
 use wire::{Act, Note, Resource, UnitEffect, code};
 
-use crate::error::Error;
-use crate::resources::unit;
 use crate::revert::SavedFile;
-use crate::store::Store;
-use crate::{command, mariadb, service, systemd};
+use crate::units;
 
 /// The files of a step as they were, and those of its units that ran. In memory alone: they hold secrets.
 struct Former<'a> {
@@ -50,10 +51,10 @@ pub fn replace(store: &Store, part: &Act, mut apply: impl FnMut(&Act) -> Result<
     apply(&files).map_err(restore)?;
     let debts = store.debts()?;
     let replaced = former.running.iter().find(|unit| debts.contains_key(**unit));
-    let Some((old, beside)) = replaced.and_then(|unit| Some((*unit, service::unit_beside(unit)?))) else {
+    let Some((old, beside)) = replaced.and_then(|unit| Some((*unit, host_service::unit_beside(unit)?))) else {
         return apply(&units).map_err(restore);
     };
-    let set = |active| unit::apply(store, &part.cluster, (&beside, None), false, active);
+    let set = |active| units::apply(store, &part.cluster, (&beside, None), false, active);
     // One that a run has left behind may be of another version.
     let done = store.owe(&beside, UnitEffect::Restart).and_then(|()| set(true)).and_then(|()| apply(&units));
     let done = match done {
@@ -84,7 +85,8 @@ fn is_lock_lost(error: &Error) -> bool {
 /// With the last words of the unit that has failed.
 fn explained(error: &Error) -> Note {
     let why = error.note();
-    match why.args.get("unit").and_then(|unit| last_words(&service::kept_by(unit).unwrap_or_else(|| unit.clone()))) {
+    match why.args.get("unit").and_then(|unit| last_words(&host_service::kept_by(unit).unwrap_or_else(|| unit.clone())))
+    {
         Some(log) => why.with("log", log),
         None => why,
     }
@@ -143,7 +145,7 @@ impl<'a> Former<'a> {
             }
         }
         self.put_files_back()?;
-        self.running.iter().try_for_each(|name| unit::apply(store, cluster, (name, None), true, true))
+        self.running.iter().try_for_each(|name| units::apply(store, cluster, (name, None), true, true))
     }
 
     fn put_files_back(&self) -> Result<(), Error> {
@@ -164,7 +166,7 @@ fn last_words(unit: &str) -> Option<String> {
         .iter()
         .filter(|entry| entry["_SYSTEMD_INVOCATION_ID"] == *start)
         .filter_map(|entry| entry["MESSAGE"].as_str());
-    let mut lines: Vec<_> = said.map(command::tame).collect();
+    let mut lines: Vec<_> = said.map(net::tame).collect();
     lines.dedup();
     let lines = &lines[lines.len().saturating_sub(8)..];
     (!lines.is_empty()).then(|| lines.join("; "))

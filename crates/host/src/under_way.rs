@@ -4,7 +4,7 @@
 use std::fs::{self, File};
 use std::path::Path;
 
-use crate::error::Error;
+use host_system::Error;
 
 pub const DIRECTORY: &str = "/run/quorate/replacing";
 

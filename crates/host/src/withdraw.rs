@@ -3,13 +3,15 @@
 use std::fs;
 use std::path::Path;
 
+use host_database::mariadb;
+use host_database::replication::piloted;
+use host_storage::glusterfs::brick;
+use host_system::resources::unit;
+use host_system::store::{self, Before, Entry, Store};
+use host_system::{Error, command, image, journal};
 use wire::PROGRAM;
 
-use crate::error::Error;
-use crate::replication::piloted;
-use crate::resources::unit;
-use crate::store::{self, Before, Entry, Store};
-use crate::{command, engines, faults, image, journal, mariadb};
+use crate::{faults, units};
 
 /// Takes everything of the cluster back; what was removed and what was left, as resource keys.
 ///
@@ -25,8 +27,8 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
     piloted::adopt_unnoted(store, cluster)?;
     let manifest = store.manifest()?.unwrap_or(manifest);
     let (mut removed, mut kept) = (Vec::new(), Vec::new());
-    kept.extend(engines::glusterfs::brick::data().map(|path| format!("data:{}", path.display())));
-    kept.extend(crate::bootstrap::data().map(|path| format!("data:{path}")));
+    kept.extend(brick::data().map(|path| format!("data:{}", path.display())));
+    kept.extend(host_registry::data().map(|path| format!("data:{path}")));
     if manifest.entries.iter().any(|entry| entry.key.strip_prefix("unit:") == Some(mariadb::UNIT)) {
         kept.push(format!("data:{}", mariadb::DATA));
     }
@@ -92,25 +94,25 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
     match (kind, &entry.before) {
         (_, Before::Present) => Ok(false),
         ("unit", Before::Unit { enabled, active }) => {
-            let now = crate::systemd::unit(name);
+            let now = host_system::systemd::unit(name);
             if !now.exists {
                 return Ok(false);
             }
             if !active && now.active != "inactive" {
-                engines::stop_without_peers(name)?;
+                units::stop_without_peers(name)?;
             }
             // Pods outlive their kubelet.
             if name == wire::kubernetes::KUBELET {
-                crate::kubernetes::reset()?;
+                host_kubernetes::reset()?;
             }
             // A fence that is merely stopped goes on refusing.
             if name == wire::singleton::FENCE_UNIT {
-                crate::once::fence::lift()?;
+                host_service::singleton::fence::lift()?;
             }
             // What a timer has started outlives it.
             if let Some(service) = name.strip_suffix(".timer").map(|stem| format!("{stem}.service"))
                 && !active
-                && crate::systemd::unit(&service).active != "inactive"
+                && host_system::systemd::unit(&service).active != "inactive"
             {
                 mariadb::systemctl("stop", &service)?;
                 let _ = command::run("systemctl", &["reset-failed", &service], command::SHORT);
@@ -133,7 +135,9 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
         }
         ("file", Before::File { sha256, mode, owner, group }) => {
             let content = store.kept(sha256)?;
-            store::replace_with(Path::new(name), &content, *mode, |f| crate::resources::set_owner(f, owner, group))?;
+            store::replace_with(Path::new(name), &content, *mode, |f| {
+                host_system::resources::set_owner(f, owner, group)
+            })?;
             Ok(true)
         }
         ("directory", Before::Nothing) => match fs::remove_dir(name) {
@@ -142,17 +146,17 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             Err(_) => Ok(false),
         },
         ("directory", Before::Directory { mode, owner, group }) => {
-            crate::resources::set_attributes(Path::new(name), owner, group, *mode)?;
+            host_system::resources::set_attributes(Path::new(name), owner, group, *mode)?;
             Ok(true)
         }
         ("block", _) => {
             if let Some((path, marker)) = name.rsplit_once(':') {
-                crate::resources::remove_block(Path::new(path), marker)?;
+                host_system::resources::remove_block(Path::new(path), marker)?;
             }
             Ok(true)
         }
-        ("mountPoint", before) => Ok(crate::storage::point::take_back(Path::new(name), *before == Before::Nothing)),
-        ("openings", _) => crate::firewall::take_back(store),
+        ("mountPoint", before) => Ok(host_storage::point::take_back(Path::new(name), *before == Before::Nothing)),
+        ("openings", _) => host_system::firewall::take_back(store),
         // Without the agent it would stay shut.
         ("gate", Before::Nothing) => {
             Ok(command::run("nft", &["delete", "table", "inet", wire::database::replication::GATE], command::SHORT)?
@@ -160,17 +164,17 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
         }
         ("address", Before::Nothing) => {
             let Ok(vip) = name.parse::<ipnet::IpNet>() else { return Ok(false) };
-            let Some(interface) = crate::addresses::interface_of(vip.addr()) else { return Ok(false) };
-            crate::replication::Vip { address: vip.addr(), prefix: vip.prefix_len(), interface }.leave().map(|()| true)
+            let Some(interface) = host_system::addresses::interface_of(vip.addr()) else { return Ok(false) };
+            host_system::vip::Vip { address: vip.addr(), prefix: vip.prefix_len(), interface }.leave().map(|()| true)
         }
-        ("command", Before::Unset { run }) => crate::resources::command::take_back(run),
-        ("sysctl", Before::Value { text }) => crate::resources::set_kernel(name, text).map(|()| true),
+        ("command", Before::Unset { run }) => host_system::resources::command::take_back(run),
+        ("sysctl", Before::Value { text }) => host_system::resources::set_kernel(name, text).map(|()| true),
         ("user", Before::Nothing) => {
             // An account that still owns processes stays; everything of ours has been stopped by now.
             Ok(command::run("userdel", &[name], command::SHORT)?.success)
         }
         // Its programs go with the image.
-        ("package", _) => crate::image::has(store, name),
+        ("package", _) => host_system::image::has(store, name),
         // Data and packages stay: a package may have become somebody else's in the meantime, data is never ours.
         _ => Ok(false),
     }

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::{Duration, Instant};
 
-use host::web;
 use lettre::message::header::ContentType;
 use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
 use model::{Channel, Cluster, Email, Hook};
+use net::web;
 use secret::Secret;
 
 use crate::ledger::{Event, Ledger};

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use host::web::{self, TlsFailure, TrustStore};
 use lettre::transport::smtp::client::{CertificateStore, SmtpConnection, TlsParameters};
 use lettre::transport::smtp::extension::ClientId;
 use model::{Email, MailTls};
+use net::web::{self, TlsFailure, TrustStore};
 
 pub fn connect(
     email: &Email,

@@ -129,7 +129,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Kubeconfig(args) => commands::kubeconfig::run(&args, texts),
         Command::KubeKeeper => {
             log();
-            host::kubernetes::keep();
+            host_kubernetes::keep(host::delegated::run);
             Ok(ExitCode::SUCCESS)
         }
         Command::Watchdog => {
@@ -160,10 +160,12 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
             agent::run(&config).map_err(|e| Failure::plain(exit::FAILED, e.to_string()))?;
             Ok(ExitCode::SUCCESS)
         }
-        Command::Backup { work: BackupWork::Take } => Ok(host::backup::take_here()),
-        Command::Backup { work: BackupWork::Files } => Ok(host::backup::files_here()),
-        Command::Backup { work: BackupWork::Snapshots } => Ok(host::backup::snapshots_here()),
-        Command::Backup { work: BackupWork::Ship } => Ok(host::backup::ship_here()),
+        Command::Backup { work: BackupWork::Take } => Ok(host_backup::take_here()),
+        Command::Backup { work: BackupWork::Files } => {
+            Ok(host_backup::files_here(host_storage::glusterfs::peers::ensure_current))
+        }
+        Command::Backup { work: BackupWork::Snapshots } => Ok(host_backup::snapshots_here()),
+        Command::Backup { work: BackupWork::Ship } => Ok(host_backup::ship_here()),
         Command::GaleraRecover { config } => {
             log();
             agent::recover::run(&config).map_err(|e| Failure::plain(exit::FAILED, e.to_string()))?;

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use components::agent_config::{Config, Place, Reach, Witness};
-use host::clock;
+use host_system::clock;
 use wire::ProbeReport;
 use wire::maintenance::Maintenance;
 use wire::reach::{Choice, ReachReport};
@@ -102,7 +102,7 @@ struct Work {
 
 impl Work {
     fn round(&mut self) {
-        let tried = host::knock(&self.doors, KNOCK);
+        let tried = net::knock(&self.doors, KNOCK);
         let own = self.tell(tried);
         // Of a single candidate's address, too, others may know that it has moved.
         let contested = self.mine.iter().any(|(_, choice)| choice.candidates.len() > 1 || choice.address.is_some());
@@ -121,7 +121,7 @@ impl Work {
             if returns {
                 resolve.stand();
             }
-            let held = choice.address.or(self.of_primary).filter(|address| host::probes::holds(*address));
+            let held = choice.address.or(self.of_primary).filter(|address| host_system::probes::holds(*address));
             let shut = held.is_some_and(|address| bar::address_shut(choice, address, &self.me, &told));
             let barred = resolve.bar.take(shut, now).then(|| bar::instead(choice, &self.me, &told)).flatten();
             resolve.take(barred.unwrap_or_else(|| judge(choice, &self.me, &told, &resting)), now);
@@ -157,7 +157,7 @@ impl Work {
             mine.doors.iter().find(|d| d.port() == place.address.port()).copied()
         };
         let found = |place: &Place| {
-            let held = host::probes::holds(place.address.ip());
+            let held = host_system::probes::holds(place.address.ip());
             let open = if held {
                 judge::let_in(door(place)?, &self.me, told)?
             } else {
@@ -176,7 +176,7 @@ impl Work {
         let fit = fit.map(|c| c.name.clone()).collect();
         let holders = |c: &Choice| c.candidates.iter().map(|c| c.host.clone()).collect();
         let addresses = self.reach.choices.iter().filter_map(|c| Some((c.address?, holders(c)))).collect();
-        let generation = host::generation().unwrap_or_default();
+        let generation = host_system::progress::generation().unwrap_or_default();
         ReachReport {
             host: self.me.clone(),
             tried,
@@ -185,7 +185,7 @@ impl Work {
             generation,
             addresses,
             outdated,
-            maintenance: Maintenance::latest([host::maintained(), self.board.maintained()]),
+            maintenance: Maintenance::latest([host_system::maintenance::maintained(), self.board.maintained()]),
             leads: self.leads(),
             ..ReachReport::default()
         }
@@ -194,7 +194,7 @@ impl Work {
     /// The choices that have fallen on this host.
     fn leads(&self) -> BTreeSet<String> {
         let writes = || self.board.verdict(crate::database::NAME).is_some_and(|verdict| verdict.ok);
-        let leads = |choice: &&Choice| choice.address.map_or_else(writes, host::probes::holds);
+        let leads = |choice: &&Choice| choice.address.map_or_else(writes, host_system::probes::holds);
         self.mine.iter().map(|(_, choice)| choice).filter(leads).map(|choice| choice.name.clone()).collect()
     }
 

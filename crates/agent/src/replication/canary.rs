@@ -4,9 +4,9 @@
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use host::clock;
-use host::mariadb::{Session, Trouble};
-use host::replication::{Site, beat, provide};
+use host_database::mariadb::{Session, Trouble};
+use host_database::replication::{Site, beat, provide};
+use host_system::clock;
 
 use crate::{Error, worker};
 
@@ -66,7 +66,7 @@ pub fn start(site: Site, canary: Arc<Mutex<Canary>>) -> Result<(), Error> {
                 let mut state = lock(&canary);
                 state.began = None;
                 // Its row needs no new page: on a full disk it is written when nothing else is.
-                state.done = state.active.then_some(wrote.is_ok() && !host::full(&site.data_dir));
+                state.done = state.active.then_some(wrote.is_ok() && !host_system::disk::full(&site.data_dir));
                 if wrote.is_err() {
                     session = None;
                 }

@@ -5,9 +5,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use failover::coordination::{Coordinator, successor};
-use host::clock;
-use host::etcd::{Access, Client, Trouble};
-use host::replication::Site;
+use host_database::replication::Site;
+use host_etcd::{Access, Client, Trouble};
+use host_system::clock;
 use wire::maintenance::Maintenance;
 
 use crate::board::Board;

@@ -7,8 +7,9 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::time::Duration;
 
 use failover::Event;
-use host::clock;
-use host::replication::{Gate, Site, Vip, announce, withdraw};
+use host_database::replication::{Gate, Site, withdraw};
+use host_system::clock;
+use host_system::vip::{Vip, announce};
 
 use super::Inbox;
 
@@ -102,7 +103,7 @@ impl Door {
     }
 
     /// Whether clients are in now.
-    fn let_in(&self, how: impl Fn(&Gate) -> Result<bool, host::Error>, state: &mut State) -> bool {
+    fn let_in(&self, how: impl Fn(&Gate) -> Result<bool, host_system::Error>, state: &mut State) -> bool {
         state.ajar = false;
         let done = how(&self.gate).or_else(|error| {
             self.build_again(&error, state)?;
@@ -142,7 +143,7 @@ impl Door {
 
     /// Somebody may have loaded other rules into the packet filter, and thrown everything away before. Whoever could copy the
     /// log can do so again, and everybody else is shut out.
-    fn build_again(&self, error: &host::Error, state: &mut State) -> Result<(), host::Error> {
+    fn build_again(&self, error: &host_system::Error, state: &mut State) -> Result<(), host_system::Error> {
         tracing::warn!(%error, "rebuilding the database's nftables rules");
         self.gate.prepare()?;
         state.owed = state.owed.take().or_else(|| state.admitted.clone());

@@ -6,9 +6,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use failover::{Action, Amendment, Ended, EtcdFacts, Event, Needed, Node, NodeState, Order, Report, Task};
-use host::clock;
-use host::etcd::Answering;
-use host::replication::{Gate, Site, Tasks};
+use host_database::replication::{Gate, Site, Tasks};
+use host_etcd::Answering;
+use host_system::clock;
 use sd_notify::NotifyState;
 use wire::Note;
 use wire::database::replication::{AWAITS_RELIEF, Ask, LEADS, MAY_TAKE_OVER, Told};
@@ -109,9 +109,9 @@ impl Driver {
         let settled = Settled::default();
         coordination::start(config.etcd.clone(), &site, Arc::clone(&settled), Arc::clone(board))?;
         let leads = Leads::default();
-        events::start(Arc::clone(&leads), host::replication::rest)?;
+        events::start(Arc::clone(&leads), host_database::replication::rest)?;
         let data = site.data_dir.clone();
-        let verifier = Verifier::start(move || host::replication::verify(&data))?;
+        let verifier = Verifier::start(move || host_database::replication::verify(&data))?;
         socket::start(inbox.clone())?;
         let (me, unit) = (site.me.clone(), site.unit.clone());
         give(config, site)?;
@@ -249,18 +249,18 @@ impl Driver {
         tracing::warn!("killing the database server");
         let (unit, inbox, bell) = (self.unit.clone(), self.inbox.clone(), self.look_pace.clone());
         let killing = worker::start("kill", move || {
-            if host::replication::opened() {
-                host::processes::kill(&unit);
+            if host_database::replication::opened() {
+                host_system::processes::kill(&unit);
             } else {
                 // A server that stood alone until now, whose tables may not all survive a crash.
-                host::processes::stop(&unit);
+                host_system::processes::stop(&unit);
             }
             inbox.event(Event::Killed);
             bell.now();
         });
         if let Err(error) = killing {
             tracing::error!(%error, "cannot start a thread to kill the database server");
-            host::processes::kill(&self.unit);
+            host_system::processes::kill(&self.unit);
             self.inbox.event(Event::Killed);
         }
     }
@@ -439,7 +439,7 @@ fn task_lane(work: Tasks, inbox: &Inbox, look: &Pace) -> Result<Sender<Task>, Er
             }
             let ended = match &done {
                 Ok(()) => Ended::Done,
-                Err(host::Error::Uncut(_)) => Ended::Uncut,
+                Err(host_system::Error::Uncut(_)) => Ended::Uncut,
                 Err(_) => Ended::Failed,
             };
             let error = done.err().map(|error| error.note());

@@ -3,8 +3,8 @@
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use host::mariadb::{Session, Trouble};
-use host::replication::{Scheduled, lead};
+use host_database::mariadb::{Session, Trouble};
+use host_database::replication::{Scheduled, lead};
 
 use crate::{Error, worker};
 

@@ -25,14 +25,15 @@ use std::time::Duration;
 
 use components::agent_config::{Replication, Vip};
 use failover::{Event, Node};
-use host::etcd::Access;
-use host::replication::{Gate, Site, Tasks, Trust};
 use wire::Note;
 use wire::database::replication::{Ask, Told};
 
 pub use crate::board::Board;
 use crate::{Error, worker};
 use components::agent_config::Config;
+use host_database::replication::{Gate, Site, Tasks};
+use host_etcd::Access;
+use host_system::tls::Trust;
 
 /// Before what has to be there at the start is tried again.
 const AGAIN: Duration = Duration::from_secs(1);
@@ -94,7 +95,7 @@ fn run(config: &Replication, board: &Arc<Board>) {
         tracing::error!(%error, "cannot set up the database's nftables rules");
         std::thread::sleep(AGAIN);
     }
-    if let Err(error) = host::replication::end_move(&vips(config), &gate) {
+    if let Err(error) = host_database::replication::end_move(&vips(config), &gate) {
         tracing::warn!(%error, "cannot release the previous virtual IP; it will expire");
     }
     let kept = lease::kept();
@@ -133,8 +134,8 @@ fn tasks(config: &Replication, site: Site, gate: Gate) -> Tasks {
     Tasks { site, gate, server_id, certificates, copy_port: config.copy_port, trust: trust(config) }
 }
 
-fn vips(config: &Replication) -> Vec<host::replication::Vip> {
-    let vip = |Vip { address, prefix, interface }| host::replication::Vip { address, prefix, interface };
+fn vips(config: &Replication) -> Vec<host_system::vip::Vip> {
+    let vip = |Vip { address, prefix, interface }| host_system::vip::Vip { address, prefix, interface };
     config.vip.iter().chain(&config.former_vips).cloned().map(vip).collect()
 }
 
@@ -160,7 +161,7 @@ fn give(config: &Replication, site: Site) -> Result<(), Error> {
             };
             let (trust, site) = (trust.clone(), site.clone());
             let giving = std::thread::Builder::new().name("copy".to_owned()).spawn(move || {
-                if let Err(error) = host::replication::give(stream, &trust, &site) {
+                if let Err(error) = host_database::replication::give(stream, &trust, &site) {
                     tracing::warn!(%error, "cannot send a data copy");
                 }
             });

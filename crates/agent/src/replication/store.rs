@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use failover::{Amendment, EtcdFacts, Leader, Report, Stored};
-use host::etcd::{Access, Answering, Change, Client, Compare, Range, Swap, Trouble, Txn};
+use host_etcd::{Access, Answering, Change, Client, Compare, Range, Swap, Trouble, Txn};
 use serde::{Deserialize, Serialize};
 
 const PREFIX: &str = wire::database::replication::KEYS;
@@ -179,7 +179,7 @@ fn parse(range: &Range) -> Result<EtcdFacts, String> {
 #[cfg(test)]
 mod tests {
     use failover::{Place, Position, Record};
-    use host::etcd::Entry;
+    use host_etcd::Entry;
 
     use super::*;
 

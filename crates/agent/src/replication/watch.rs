@@ -7,10 +7,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, SystemTime};
 
 use failover::{Event, Order, Server};
-use host::clock;
-use host::mariadb::Session;
-use host::processes::observe;
-use host::replication::{Inspection, Site, end_dead, end_stale, inspect};
+use host_database::mariadb::Session;
+use host_database::replication::{Inspection, Site, end_dead, end_stale, inspect};
+use host_system::clock;
+use host_system::processes::observe;
 use wire::database::replication::FOUND_FLAG;
 
 use super::canary::Canary;

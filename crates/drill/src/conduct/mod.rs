@@ -197,7 +197,7 @@ impl Conductor<'_> {
             .block_on(runner::status::kept_secrets(&mut fleet))
             .map_err(|e| Note::new("drill-no-clients").with("error", e))?;
         let no_clients = |e: crate::workload::Error| Note::new("drill-no-clients").with("error", e);
-        let resolve = |name: &str| host::web::resolve(name, 0).first().map(|found| found.ip());
+        let resolve = |name: &str| net::web::resolve(name, 0).first().map(|found| found.ip());
         let targets = Targets::of(self.cluster, &secrets, OffsetDateTime::now_utc(), resolve).map_err(no_clients)?;
         let name = format!("d{}-{number}", OffsetDateTime::now_utc().unix_timestamp());
         let traces = Traces::new(&name, &targets).map_err(no_clients)?;

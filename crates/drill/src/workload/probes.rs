@@ -96,10 +96,10 @@ pub(super) fn fetches(recorder: &Arc<Recorder>, target: &Bootstrap, pace: &Pace)
     let fetch = move || {
         let address = match &found {
             Found::At(address) => *address,
-            Found::ByName(servers) => resolve(&remembered, || host::dns::address(servers, &service.name, patience))
+            Found::ByName(servers) => resolve(&remembered, || net::dns::address(servers, &service.name, patience))
                 .ok_or_else(|| wire::Note::new("bootstrap-unresolved").with("name", &service.name))?,
         };
-        host::bootstrap::Client::new(&service, address, ca.as_bytes(), patience).fetch()
+        net::registry::Client::new(&service, address, ca.as_bytes(), patience).fetch()
     };
     blocking(recorder, ("bootstrap-fetch", Capability::Artifacts), pace, move || Ok(Some(fetch()?.status.host)))
 }
@@ -122,7 +122,7 @@ fn resolve(
 pub(super) fn writes(recorder: &Arc<Recorder>, target: &Kubernetes, pace: &Pace) -> Result<Work, Error> {
     let (Kubernetes { address, ca, identity }, patience, clock) = (target.clone(), pace.patience, Arc::clone(recorder));
     blocking(recorder, ("kubernetes-write", Capability::Control), pace, move || {
-        let api = host::kubernetes::Api::new(address, ca.as_bytes(), identity.expose().as_bytes(), patience)?;
+        let api = net::kubernetes::Api::new(address, ca.as_bytes(), identity.expose().as_bytes(), patience)?;
         api.write("quorate-drill", &clock.now().to_string()).map(|()| None)
     })
 }

@@ -207,7 +207,7 @@ pub(crate) fn storage(cluster: &Cluster) -> Vec<&Host> {
 pub(crate) fn bootstrap(cluster: &Cluster) -> Option<(wire::registry::Service, Found)> {
     let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Artifacts);
     let named = components::registry::name_servers(cluster).filter(|(_, ttl_s)| *ttl_s <= LONGEST_TTL_S);
-    let named = named.map(|(servers, _)| servers.into_iter().map(|at| SocketAddr::new(at, host::dns::PORT)).collect());
+    let named = named.map(|(servers, _)| servers.into_iter().map(|at| SocketAddr::new(at, net::dns::PORT)).collect());
     let found = address_of(cluster, model::BOOTSTRAP).map(Found::At).or(named.map(Found::ByName));
     components::registry::service(cluster).zip(found).filter(|_| !by_page)
 }

@@ -12,12 +12,12 @@ use std::net::{IpAddr, Ipv4Addr, UdpSocket};
 use std::time::{Duration, Instant};
 use std::{fs, thread};
 
+use host_system::Error;
+use host_system::command::{self, SHORT};
 use wire::Note;
 use wire::fault::{Cut, Direction};
 
 use super::{PREFIX, name, not_undone};
-use crate::command::{self, SHORT};
-use crate::error::Error;
 
 /// How long a neighbour may take to tell its hardware address.
 const ASK: Duration = Duration::from_millis(300);

@@ -8,13 +8,13 @@ use std::io::{ErrorKind, Write};
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
+use host_system::Error;
+use host_system::store::Store;
 use rustix::fs::{FallocateFlags, fallocate, statvfs, syncfs};
 use rustix::io::Errno;
 use wire::Note;
 
 use super::{PREFIX, name, not_undone};
-use crate::error::Error;
-use crate::store::Store;
 
 /// The most that is filled, in bytes. A drill is for a filesystem that holds an engine's data and little else; more
 /// than this takes long, and is hardly meant.

@@ -3,11 +3,11 @@
 //! A Galera member that cannot write what the others have committed leaves the group; its server runs on, refuses
 //! everybody, and joins again only when it is restarted. Seen with MariaDB 10.11 and Galera 26.4.
 
+use host_database::galera::known_position;
+use host_database::mariadb::{UNIT, systemctl};
+use host_system::Error;
+
 use super::not_undone;
-use crate::error::Error;
-use crate::galera::known_position;
-use crate::mariadb::UNIT;
-use crate::mariadb::systemctl;
 
 /// Whether the database among these units is a working member of a group.
 pub fn member(units: &[String]) -> bool {

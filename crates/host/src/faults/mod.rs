@@ -29,13 +29,13 @@ use std::collections::BTreeSet;
 use std::io::Write;
 use std::process::ExitCode;
 
+use host_system::Error;
+use host_system::lock::Moment;
+use host_system::store::Store;
 use wire::{Fault, Injection, Note, STATE_DIR};
 
 use self::record::{Held, Record};
-pub use self::residue::residue;
-use crate::error::Error;
-use crate::lock::Moment;
-use crate::store::Store;
+pub(crate) use self::residue::residue;
 
 /// What the names of everything that a drill makes on a host begin with.
 const PREFIX: &str = "quorate-drill-";
@@ -52,7 +52,7 @@ pub(crate) fn is_frozen(store: &Store, name: &str) -> bool {
 ///
 /// # Errors
 /// When the fault is refused, or cannot be injected. Then nothing is broken: what was begun has been undone.
-pub fn inject(store: &Store, injection: &Injection) -> Result<(), Error> {
+pub(crate) fn inject(store: &Store, injection: &Injection) -> Result<(), Error> {
     check(store, injection)?;
     let record = prepare(store, injection)?;
     let held = record::create(store, &record)?;
@@ -72,7 +72,7 @@ pub fn inject(store: &Store, injection: &Injection) -> Result<(), Error> {
 ///
 /// # Errors
 /// When something stays broken. Its timer stays too and goes on trying.
-pub fn undo(store: &Store, id: &str) -> Result<(), Error> {
+pub(crate) fn undo(store: &Store, id: &str) -> Result<(), Error> {
     check_id(id)?;
     let held = record::hold(store, id)?;
     match &held {
@@ -94,7 +94,7 @@ pub fn undo(store: &Store, id: &str) -> Result<(), Error> {
 ///
 /// # Errors
 /// As [`undo`].
-pub fn undo_all(store: &Store) -> Result<(), Error> {
+pub(crate) fn undo_all(store: &Store) -> Result<(), Error> {
     let mut ids: BTreeSet<String> = record::all(store).into_iter().map(|(id, _)| id).collect();
     ids.extend(timer::orders());
     ids.iter().map(|id| undo(store, id)).fold(Ok(()), Result::and)

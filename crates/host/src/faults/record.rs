@@ -5,12 +5,11 @@ use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
 
+use host_system::Error;
+use host_system::store::Store;
 use rustix::fs::{FlockOperation, flock};
 use serde::{Deserialize, Serialize};
 use wire::{Fault, Injection, Note};
-
-use crate::error::Error;
-use crate::store::Store;
 
 /// Below the state directory.
 const DIRECTORY: &str = "drill";

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use host_system::store::Store;
+use host_system::{Error, procfs};
 use wire::{Fault, Note};
 
 use super::record::{self, Record};
-use super::{cut, fill, timer, units};
-use crate::error::Error;
-use crate::store::Store;
+use super::{cut, fill, timer};
 
 /// What is left of any drill on this host; empty when nothing is. A fault that is under way counts as left.
 ///
@@ -24,7 +24,7 @@ pub fn residue(store: &Store) -> Result<Vec<Note>, Error> {
     notes.extend(timer::left()?.into_iter().map(|unit| Note::new("residue-unit").with("unit", unit)));
     notes.extend(fill::left().into_iter().map(|path| Note::new("residue-file").with("path", path.display())));
     for unit in known_units(store, &records)? {
-        let stopped = units::processes(&unit)?.into_iter().filter(units::Process::stopped);
+        let stopped = procfs::processes(&unit)?.into_iter().filter(procfs::Process::stopped);
         let pids: Vec<String> = stopped.map(|p| p.pid.to_string()).collect();
         if !pids.is_empty() {
             notes.push(Note::new("residue-frozen").with("unit", unit).with("pids", pids.join(", ")));

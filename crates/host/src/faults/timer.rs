@@ -11,13 +11,12 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use host_system::command::{self, SHORT};
+use host_system::{Error, store};
 use wire::{Note, PROGRAM};
 
 use super::record::Record;
 use super::{PREFIX, name};
-use crate::command::{self, SHORT};
-use crate::error::Error;
-use crate::store;
 
 const UNITS: &str = "/etc/systemd/system";
 /// Units wanted here start before all ordinary ones.
@@ -46,7 +45,7 @@ pub fn arm(record: &Record) -> Result<(), Error> {
     let timer = format!("{}.timer", name(id));
     let deadline = Instant::now() + SHOWN;
     loop {
-        let shown = crate::systemd::show(&timer);
+        let shown = host_system::systemd::show(&timer);
         let state = |key: &str| shown.get(key).cloned().unwrap_or_default();
         match (state("ActiveState").as_str(), state("SubState").as_str()) {
             // Elapsed and running: a very short time is over already, and the service waits for this fault's record.
@@ -122,7 +121,7 @@ fn holding(line: &str) -> Option<String> {
 
 /// This very program: what wrote the record understands it. The program that units run may be of another release.
 fn program() -> Result<PathBuf, Error> {
-    let own = crate::resources::program::running()?;
+    let own = host_system::resources::program::running()?;
     let usable = [own, PathBuf::from(PROGRAM)].into_iter().find(|p| p.is_file());
     usable.ok_or_else(|| Error::Noted(Note::new("fault-no-program").with("path", PROGRAM)))
 }

@@ -6,13 +6,13 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use host_database::mariadb::systemctl;
+use host_system::command::{self, SHORT};
+use host_system::procfs::{Process, groups, pids, processes, property, systemd_path};
+use host_system::{Error, systemd};
 use wire::Note;
 
 use super::not_undone;
-use crate::command::{self, SHORT};
-use crate::error::Error;
-use crate::mariadb::systemctl;
-use crate::systemd;
 
 /// How long processes may take to end or to stand still: one in the middle of a disk write does so after it.
 const SETTLE: Duration = Duration::from_secs(10);
@@ -146,10 +146,6 @@ fn runs(state: &str) -> bool {
     matches!(state, "active" | "reloading" | "refreshing")
 }
 
-fn property(unit: &str, names: &str) -> Result<String, Error> {
-    Ok(command::succeed("systemctl", &["show", "-p", names, "--value", "--", unit], SHORT)?.stdout)
-}
-
 fn wait(unit: &str, mut done: impl FnMut() -> Result<bool, Error>) -> Result<(), Error> {
     let deadline = Instant::now() + SETTLE;
     while !done()? {
@@ -161,97 +157,9 @@ fn wait(unit: &str, mut done: impl FnMut() -> Result<bool, Error>) -> Result<(),
     Ok(())
 }
 
-/// A process as the kernel tells it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Process {
-    pub pid: u32,
-    state: char,
-    /// In ticks since boot: with the pid it names a process for good.
-    began: u64,
-}
-
-impl Process {
-    fn of(pid: u32) -> Option<Self> {
-        parse(pid, &fs::read_to_string(format!("/proc/{pid}/stat")).ok()?)
-    }
-
-    /// Stopped by a signal; one that a debugger holds is not.
-    pub fn stopped(&self) -> bool {
-        self.state == 'T'
-    }
-
-    fn ended(&self) -> bool {
-        matches!(self.state, 'Z' | 'X')
-    }
-
-    /// Whether it has ended since it was looked at.
-    pub fn gone(&self) -> bool {
-        Self::of(self.pid).is_none_or(|now| now.began != self.began || now.ended())
-    }
-}
-
-/// Reads `/proc/PID/stat`; the name in it may hold spaces and parentheses (proc(5)).
-fn parse(pid: u32, stat: &str) -> Option<Process> {
-    let mut fields = stat.rsplit_once(')')?.1.split_whitespace();
-    let state = fields.next()?.chars().next()?;
-    let began = fields.nth(18)?.parse().ok()?;
-    Some(Process { pid, state, began })
-}
-
-/// The processes of a unit, those of its inner groups included.
-pub fn processes(unit: &str) -> Result<Vec<Process>, Error> {
-    let group = property(unit, "ControlGroup")?;
-    let group = group.trim();
-    if group.is_empty() {
-        return Ok(vec![]);
-    }
-    let inside = |pid: &u32| groups(*pid).lines().any(|l| belongs(l, group));
-    Ok(pids()?.filter(inside).filter_map(Process::of).collect())
-}
-
-fn pids() -> Result<impl Iterator<Item = u32>, Error> {
-    let entries = fs::read_dir("/proc").map_err(Error::file("cannot list", "/proc"))?.flatten();
-    Ok(entries.filter_map(|e| e.file_name().to_str()?.parse().ok()))
-}
-
-fn groups(pid: u32) -> String {
-    fs::read_to_string(format!("/proc/{pid}/cgroup")).unwrap_or_default()
-}
-
-/// The path in a line of `/proc/PID/cgroup`, if the line is of the hierarchy that systemd keeps.
-fn systemd_path(line: &str) -> Option<&str> {
-    let mut fields = line.splitn(3, ':');
-    let (_, kind, path) = (fields.next()?, fields.next()?, fields.next()?);
-    matches!(kind, "" | "name=systemd").then_some(path)
-}
-
-/// Whether a line of `/proc/PID/cgroup` names a unit's group or one within.
-fn belongs(line: &str, group: &str) -> bool {
-    let rest = systemd_path(line).and_then(|path| path.strip_prefix(group));
-    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_state_stands_behind_the_last_parenthesis() {
-        let stat = "7 (a) R (b)) T 1 7 7 0 -1 4194560 1 0 0 0 0 0 0 0 20 0 1 0 4711 1 1";
-        assert_eq!(parse(7, stat), Some(Process { pid: 7, state: 'T', began: 4711 }));
-        assert_eq!(parse(7, "7 (a"), None);
-    }
-
-    #[test]
-    fn a_unit_has_its_own_processes_and_those_below() {
-        let group = "/system.slice/a.service";
-        for line in ["0::/system.slice/a.service", "1:name=systemd:/system.slice/a.service/inner"] {
-            assert!(belongs(line, group), "{line}");
-        }
-        for line in ["0::/system.slice/a.service2", "0::/system.slice", "5:cpu:/system.slice/a.service", ""] {
-            assert!(!belongs(line, group), "{line}");
-        }
-    }
 
     #[test]
     fn a_process_tells_its_service() {

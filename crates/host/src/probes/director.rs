@@ -2,9 +2,8 @@
 
 use std::net::{IpAddr, SocketAddr};
 
+use net::probes::ProbeResult;
 use wire::Note;
-
-use super::ProbeResult;
 
 pub(super) fn forwards(services: &[SocketAddr]) -> ProbeResult {
     let table = std::fs::read_to_string("/proc/net/ip_vs").unwrap_or_default();

@@ -3,21 +3,20 @@
 use std::net::SocketAddr;
 use std::path::Path;
 
+use net::probes::{LIMIT, ProbeResult, http};
 use wire::{AWAITED, Note, ProbeKind};
-
-use super::{LIMIT, ProbeResult, http};
 
 /// Whether HAProxy of Quorate's still has the port at which `page` is asked for: it is being taken back, or says who it is.
 pub(super) fn is_gateway(page: &ProbeKind) -> bool {
     let ProbeKind::Http { address, contains, .. } = page else { return false };
-    crate::processes::runs(components::GATEWAY_UNIT)
+    host_system::processes::runs(components::GATEWAY_UNIT)
         && (!Path::new(&components::gateway_configuration()).exists()
             || http::answers(*address, components::GATEWAY_PAGE, contains).ok)
 }
 
 pub(super) fn listens(address: SocketAddr, seen: &Path, notes: bool, is_ours: impl Fn() -> bool) -> ProbeResult {
     // A whole connection would be a line in that server's log each time.
-    let open = || crate::knock(&[address].into(), LIMIT).into_values().any(|open| open);
+    let open = || net::knock(&[address].into(), LIMIT).into_values().any(|open| open);
     let known = seen.exists();
     // Ours may have ended just before it was asked.
     let listens = open() && (known || (!is_ours() && open()));

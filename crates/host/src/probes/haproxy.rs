@@ -5,10 +5,9 @@ use std::os::unix::net::UnixStream;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use net::probes::{LIMIT, ProbeResult};
 use rustix::net::{AddressFamily, SocketAddrUnix, SocketFlags, SocketType};
 use wire::Note;
-
-use super::{LIMIT, ProbeResult};
 
 /// An answer is a few kilobytes; more is not HAProxy's.
 const LONGEST: usize = 4 << 20;

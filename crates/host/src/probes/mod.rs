@@ -1,96 +1,27 @@
 //! The probes: functions performed on this host, by the helper (as root) and by the agent (as its own user) alike.
 //!
-//! Each is one function that returns a [`ProbeResult`]; running, timing and bounding them is done in [`Rounds`], so no probe can
+//! Each is a function in its subject's crate that returns a [`ProbeResult`]; running, timing and bounding them is done in [`Rounds`], so no probe can
 //! keep a report waiting.
 
-mod backups;
-mod balancer;
-mod clock;
 mod director;
 mod expected;
-mod expiry;
 pub(crate) mod haproxy;
-mod holds;
-pub(crate) mod http;
-pub(crate) mod names;
-mod prints;
 mod reached;
-mod rounds;
-pub(crate) mod unit;
 
-use std::collections::BTreeMap;
-use std::time::Duration;
-
-use wire::{Note, Probe, ProbeKind, ProbeReport, code};
-
-use crate::mariadb::{connections, external_probe, greeting, schemas};
-use crate::{etcd, galera, glusterfs, mariadb, replication};
-
-pub use holds::holds;
-pub use rounds::{Prober, Rounds};
-
-/// What a probe may take by itself.
-pub(crate) const LIMIT: Duration = Duration::from_secs(1);
-
-/// What a probe saw, before it is named and timed.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ProbeResult {
-    pub ok: bool,
-    /// Why not, or what is noteworthy.
-    pub note: Option<Note>,
-    pub readings: BTreeMap<String, String>,
-}
-
-impl ProbeResult {
-    /// All is as it should be.
-    pub fn good() -> Self {
-        Self { ok: true, ..Self::default() }
-    }
-
-    /// It does not work, and why.
-    pub fn bad(note: Note) -> Self {
-        Self { note: Some(note), ..Self::default() }
-    }
-
-    /// The same with one more reading.
-    #[must_use]
-    pub fn reading(mut self, name: &str, value: impl ToString) -> Self {
-        self.readings.insert(name.to_owned(), value.to_string());
-        self
-    }
-}
+use host_backup::probe;
+use host_database::mariadb::{connections, external_probe, schemas};
+use host_database::{galera, mariadb, replication};
+use host_storage::glusterfs;
+use host_system::probes::{clock, expiry, holds, names, prints, unit};
+use net::probes::{NETWORK, ProbeResult, Prober, Rounds};
+use wire::{Note, Probe, ProbeKind, ProbeReport};
 
 /// Runs every kind of probe on this host.
 pub const PROBER: Prober = Prober { perform, timed_out };
 
-/// Runs the probes that need only the network, on any machine. Other kinds fail.
-pub const NETWORK: Prober =
-    Prober { perform: perform_over_network, timed_out: |_| ProbeResult::bad(Note::new(code::PROBE_HANGS)) };
-
-fn perform_over_network(kind: &ProbeKind) -> ProbeResult {
-    match kind {
-        ProbeKind::Http { address, path, contains } => http::answers(*address, path, contains),
-        ProbeKind::Listens { address } => listens(*address),
-        ProbeKind::Balancer { address, sign, seldom: false } => balancer::serves(address, sign),
-        ProbeKind::Balancer { address, sign, seldom: true } => balancer::served_lately(address, sign),
-        ProbeKind::Doors { doors } => balancer::doors(doors),
-        ProbeKind::Agent { address } => http::agent(*address),
-        ProbeKind::SqlGreeting { address } => greeting::greets(*address),
-        _ => ProbeResult::bad(Note::new(code::HOST_ERROR).with("error", "this probe can only run on a cluster host")),
-    }
-}
-
 /// Runs probes side by side, once; the reports come in the probes' order, all within 1.5 s.
 pub fn run_all(probes: &[Probe]) -> Vec<ProbeReport> {
     Rounds::new(PROBER, probes).run()
-}
-
-/// Whether a connection is accepted.
-fn listens(address: std::net::SocketAddr) -> ProbeResult {
-    match std::net::TcpStream::connect_timeout(&address, LIMIT) {
-        Ok(_) => ProbeResult::good(),
-        Err(error) => ProbeResult::bad(Note::new("port-silent").with("address", address).with("error", error)),
-    }
 }
 
 fn noted(path: &std::path::Path) -> ProbeResult {
@@ -103,7 +34,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Unit { unit } => unit::active(unit),
         ProbeKind::UnitIfInstalled { unit, configuration } => unit::active_if_installed(unit, configuration),
         ProbeKind::Etcd { address, ca, certificate, key, members } => {
-            etcd::member(*address, &etcd::Access::one(*address, ca, certificate, key), members)
+            host_etcd::member(*address, &host_etcd::Access::one(*address, ca, certificate, key), members)
         }
         ProbeKind::Galera { members } => galera::member(*members),
         ProbeKind::GaleraWritable => galera::could_write(),
@@ -127,31 +58,31 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::HaproxyReader { socket, backend } => haproxy::reader(socket, backend),
         ProbeKind::External { server, password_file } => external_probe::writable(server, password_file),
         ProbeKind::Backup { status, interval_s, directory, binlogs_every_s } => {
-            backups::fresh(status, *interval_s, directory.as_deref(), *binlogs_every_s)
+            probe::fresh(status, *interval_s, directory.as_deref(), *binlogs_every_s)
         }
-        ProbeKind::FilesBackup { interval_s, directory } => backups::files(*interval_s, directory.as_deref()),
-        ProbeKind::Snapshots { directory } => backups::snapshots(directory.as_deref()),
-        ProbeKind::Firewall { openings, vips } => crate::firewall::lets_in(openings, vips),
-        ProbeKind::Disk { directory } => crate::disk::has_room(directory),
+        ProbeKind::FilesBackup { interval_s, directory } => probe::files(*interval_s, directory.as_deref()),
+        ProbeKind::Snapshots { directory } => probe::snapshots(directory.as_deref()),
+        ProbeKind::Firewall { openings, vips } => host_system::firewall::lets_in(openings, vips),
+        ProbeKind::Disk { directory } => host_system::disk::has_room(directory),
         ProbeKind::Connections => connections::taken(),
         ProbeKind::Schemas { names } => schemas::there(names),
         ProbeKind::TimeZone => mariadb::time_zone::probe(),
-        ProbeKind::CutOffLoads => crate::backup::loads_cut_off(),
+        ProbeKind::CutOffLoads => host_backup::loads_cut_off(),
         ProbeKind::Names { addresses } => names::lead_to(addresses),
         ProbeKind::NameListed { name } if names::is_listed(&name.to_ascii_lowercase()) => ProbeResult::good(),
         ProbeKind::NameListed { name } => ProbeResult::bad(Note::new("names-missing").with("names", name)),
         ProbeKind::Holds { address } => holds::address(*address),
-        ProbeKind::Has { address } if holds(*address) => ProbeResult::good(),
+        ProbeKind::Has { address } if holds::holds(*address) => ProbeResult::good(),
         ProbeKind::Has { address } => ProbeResult::bad(Note::new("address-missing").with("address", address)),
         ProbeKind::Director { services } => director::forwards(services),
         ProbeKind::Expiry { certificate } => expiry::left(certificate),
         ProbeKind::Certificates { directories } => expiry::earliest(directories),
-        ProbeKind::Service { name, notes } => crate::service::probe(name, *notes),
-        ProbeKind::Fence => crate::once::fence::probe(),
+        ProbeKind::Service { name, notes } => host_service::probe(name, *notes),
+        ProbeKind::Fence => host_service::singleton::fence::probe(),
         ProbeKind::Brick => glusterfs::healing::probe(),
-        ProbeKind::Mount => crate::storage::writing::probe(),
-        ProbeKind::Bootstrap(check) => crate::bootstrap::probe(check),
-        ProbeKind::Kubernetes(check) => crate::kubernetes::probe(check),
+        ProbeKind::Mount => host_system::shared_mount::probe(),
+        ProbeKind::Bootstrap(check) => host_registry::probe(check),
+        ProbeKind::Kubernetes(check) => host_kubernetes::probe(check),
         ProbeKind::Clock { own, sources } => clock::agrees(*own, sources),
         ProbeKind::Prints { run, text, input } => prints::expected(run, input.as_deref(), text),
         ProbeKind::Reached { agent, choices, theirs } => reached::here(*agent, choices, theirs),

@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
+use net::probes::{LIMIT, ProbeResult, http};
 use wire::reach::ReachReport;
-
-use super::{LIMIT, ProbeResult, http};
 
 /// Well, unless the agent says that the host leaves one of the choices to another one. An agent that does not know, or does
 /// not answer, is no sign of a closed door; it is looked at by itself.
@@ -18,7 +17,7 @@ pub(super) fn here(agent: SocketAddr, choices: &[String], theirs: &BTreeMap<Stri
         outdated.or_else(|| {
             let (other, maintenance) = (told.yields.get(choice)?, told.maintenance.has(&told.host));
             let silent =
-                |ports: &Vec<_>| crate::knock(&ports.iter().copied().collect(), LIMIT).values().any(|open| !open);
+                |ports: &Vec<_>| net::knock(&ports.iter().copied().collect(), LIMIT).values().any(|open| !open);
             (maintenance || !theirs.get(choice).is_some_and(silent))
                 .then(|| wire::reach::yields(choice, other, maintenance))
         })

@@ -6,13 +6,11 @@ use std::os::unix::fs::MetadataExt;
 use std::time::{Duration, Instant};
 
 use components::{VIP_DROP_IN, VIP_SETTINGS, VIP_UNIT};
+use host_system::command::{self, SHORT};
+use host_system::{Error, store, systemd};
 use ipnet::IpNet;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
-
-use crate::command::{self, SHORT};
-use crate::error::Error;
-use crate::{store, systemd};
 
 const DUMP_LIMIT: Duration = Duration::from_secs(1);
 const POLL: Duration = Duration::from_millis(20);

@@ -13,16 +13,16 @@ use std::time::Duration;
 use std::{fs, io, thread};
 
 use components::VIP_UNIT;
+use host_system::addresses::{self, Assignment};
+use host_system::command::{self, SHORT};
+use host_system::resources::unit;
+use host_system::store::Store;
+use host_system::{Error, processes, systemd};
 use sd_notify::NotifyState;
 use wire::watchdog::{CONFIGURATION, Config, Wakeup};
 
 use self::hang::{HangDetector, Thread};
-use crate::addresses::{self, Assignment};
-use crate::command::{self, SHORT};
-use crate::error::Error;
-use crate::resources::unit;
-use crate::store::Store;
-use crate::{faults, probes, processes, systemd};
+use crate::{faults, probes};
 
 const ROUND: Duration = Duration::from_millis(500);
 /// Rounds before a new copy is judged. Meanwhile a lease holder gives its copy a lifetime again.

@@ -92,7 +92,7 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
         Work::Failback(file) => switch(file, 0, texts),
         Work::Keep => {
             crate::log();
-            host::bootstrap::keeper::keep(agent::uploads::serve)
+            host_registry::keeper::keep(agent::uploads::serve)
                 .map(|()| ExitCode::SUCCESS)
                 .map_err(|error| error.note().into())
         }
@@ -141,9 +141,9 @@ fn engines_of(bundle: &Bundle, context: &Context) -> Result<Option<PathBuf>, Fai
     let path = context.directory.join(ENGINES.rsplit('/').next().unwrap_or_default());
     let made = std::os::unix::fs::DirBuilderExt::mode(std::fs::DirBuilder::new().recursive(true), 0o700)
         .create(&context.directory);
-    let copied = made.and_then(|()| File::create(&path)).and_then(|mut file| {
-        host::bootstrap::hash::through(&mut blob, &mut |piece| std::io::Write::write_all(&mut file, piece))
-    });
+    let copied = made
+        .and_then(|()| File::create(&path))
+        .and_then(|mut file| net::hash::through(&mut blob, &mut |piece| std::io::Write::write_all(&mut file, piece)));
     let (found, _) =
         copied.map_err(|error| Note::new("engines-failed").with("error", format!("{}: {error}", path.display())))?;
     if found != *digest {

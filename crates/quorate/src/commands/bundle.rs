@@ -3,7 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use bundle::{Bundle, Difference, Order, Recipe};
+use builder::bundles::{Order, Recipe};
+use bundle::{Bundle, Difference};
 use clap::Subcommand;
 use engine_image::Key;
 use messages::{Texts, clock};
@@ -168,7 +169,7 @@ fn create(
         begins: &|what| eprintln!("{DIM}{what}{DIM:#}"),
         warns: &|note| render::warning(&note, texts),
     };
-    bundle::create(&order).map_err(|mut notes| {
+    builder::bundles::create(&order).map_err(|mut notes| {
         let last = notes.pop().unwrap_or_else(|| Note::new("bundle-none"));
         notes.into_iter().for_each(|note| Failure::note(exit::FAILED, note).print(texts));
         Failure::note(

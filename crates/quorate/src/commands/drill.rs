@@ -59,7 +59,7 @@ pub fn run(args: &DrillArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let conductor = Conductor {
         cluster: &context.cluster,
         hosts: &reach,
-        lab,
+        lab: lab.map(|lab| Box::new(super::lab_faults::LocalLab(lab)) as _),
         settings: Settings {
             rounds: usize::from(args.rounds),
             hold_ms,

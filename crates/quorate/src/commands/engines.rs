@@ -3,7 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use engine_image::{Carried, Key, Recipe};
+use builder::engines::Recipe;
+use engine_image::{Carried, Key};
 use messages::Texts;
 use model::{Cluster, Engines};
 use planner::preflight::distrusted;
@@ -78,7 +79,7 @@ pub fn run(args: &EnginesArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             }
             eprintln!("{}", texts.plain("engines-building"));
             let recipe = Recipe { release: *release, sources: sources.as_deref(), key: &key, clusters: &clusters };
-            let made = engine_image::build(output, &recipe).map_err(failed)?;
+            let made = builder::engines::build(output, &recipe).map_err(failed)?;
             show(&made, texts);
             render::next::step("next-engines", output, texts);
         }

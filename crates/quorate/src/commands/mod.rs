@@ -17,6 +17,7 @@ pub mod handover;
 pub mod init;
 pub mod kubeconfig;
 pub mod lab;
+mod lab_faults;
 pub mod leave;
 pub mod maintenance;
 pub mod node;

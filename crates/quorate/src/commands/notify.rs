@@ -18,7 +18,8 @@ pub fn on_host(configuration: &Path) -> Result<ExitCode, Failure> {
     let failed = |error: notify::Error| Failure::plain(exit::FAILED, error.to_string());
     let config = notify::configuration(configuration).map_err(failed)?;
     let texts = of_messages(&config.cluster);
-    notify::run(&config, configuration, &|note| texts.note(note)).map_err(failed)?;
+    notify::run(&config, configuration, &|note| texts.note(note), host_system::progress::unfinished_run_age)
+        .map_err(failed)?;
     Ok(ExitCode::SUCCESS)
 }
 

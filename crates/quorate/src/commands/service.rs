@@ -4,9 +4,9 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::Subcommand;
-use host::etcd::integrity;
-use host::once::{fence, keeper, state};
-use host::service::hooks;
+use host_etcd::integrity;
+use host_service::hooks;
+use host_service::singleton::{fence, keeper, state};
 use ipnet::IpNet;
 
 use crate::exit;
@@ -56,7 +56,7 @@ pub fn run(hook: &Hook) -> Result<ExitCode, Failure> {
         Hook::EtcdStarting { unit } => integrity::starting(unit),
         Hook::EtcdStopped { unit } => integrity::stopped(unit),
         Hook::EtcdMonitor { unit } => integrity::monitor(unit),
-        Hook::GaleraStarting => host::galera::choose_donors(),
+        Hook::GaleraStarting => host_database::galera::choose_donors(),
     };
     done.map(|()| ExitCode::SUCCESS).map_err(|error| Failure::note(exit::FAILED, error.note()))
 }

@@ -4,8 +4,8 @@ use std::fs;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-use host::bootstrap::hash;
 use lab::{Options, Release};
+use net::hash;
 use serde_json::json;
 use wire::registry::{DIRECTORY, RUNTIME, STATUS};
 
@@ -460,11 +460,11 @@ fn an_hour_on_standby_wakes_somebody(demo: &Demo) {
         let edit = format!(r#"sed -Ei 's/("sinceMs":)[0-9]+/\1{ms}/' {DIRECTORY}/choice.json {RUNTIME}/{STATUS}"#);
         demo.sh("node2", &format!("k=quorate-bootstrap-keeper; systemctl stop $k; {edit}; systemctl start $k"));
     };
-    chosen_at(host::now_ms() - 3_700_000);
+    chosen_at(host_system::clock::now_ms() - 3_700_000);
     eventually("it is exported", LIMIT, || demo.metric("node2", METRIC) > Some(3600));
     assert!(fires());
     // The primary's own choice is of a moment ago, and would be the later one.
-    chosen_at(host::now_ms());
+    chosen_at(host_system::clock::now_ms());
 }
 
 /// Nobody changes the record for the operator.
@@ -503,7 +503,7 @@ fn one_bundle_is_all_that_bare_hosts_need() {
     let ca = demo.sh("node3", "cat /etc/quorate/pki/ca.crt");
     let service = components::registry::service(&demo.cluster()).unwrap();
     let client =
-        host::bootstrap::Client::new(&service, format!("{}103", demo.prefix()).parse().unwrap(), ca.as_bytes(), LIMIT);
+        net::registry::Client::new(&service, format!("{}103", demo.prefix()).parse().unwrap(), ca.as_bytes(), LIMIT);
     let seen = client.fetch().unwrap();
     assert_eq!((seen.status.host.as_str(), seen.generation.unwrap().content.samples.len()), ("node1", 5));
     demo.run(&["node", "drain", "node2"]).expect(0);

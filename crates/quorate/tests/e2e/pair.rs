@@ -4,8 +4,8 @@ use std::fs;
 use std::process::{Child, Command};
 use std::time::Duration;
 
-use host::bootstrap::hash;
 use lab::Options;
+use net::hash;
 use wire::registry::{DIRECTORY, Revision, WITNESS_RECORD};
 
 use crate::bootstrap::{EXAMPLE, LIMIT, NAME, says};
@@ -479,7 +479,7 @@ fn hosts_leave_and_clients_outside_notice_nothing() {
     let (service, vip) = (components::registry::service(&demo.cluster()).unwrap(), format!("{}102", demo.prefix()));
     let _ = rustls::crypto::ring::default_provider().install_default();
     let served = |root: &[u8]| {
-        host::bootstrap::Client::new(&service, vip.parse().unwrap(), root, Duration::from_secs(5)).fetch().is_ok()
+        net::registry::Client::new(&service, vip.parse().unwrap(), root, Duration::from_secs(5)).fetch().is_ok()
     };
     let first = root();
     demo.sh("node4", "cp -r /etc/quorate/pki /root/copy");
@@ -530,7 +530,7 @@ fn a_host_of_the_pair_leaves_at_a_bad_time() {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let (service, at) = (components::registry::service(&demo.cluster()).unwrap(), demo.address("node4"));
     let accepted =
-        |by: &str| host::bootstrap::Client::new(&service, at.parse().unwrap(), by.as_bytes(), LIMIT).fetch().is_ok();
+        |by: &str| net::registry::Client::new(&service, at.parse().unwrap(), by.as_bytes(), LIMIT).fetch().is_ok();
     let trusted = |demo: &Demo| demo.sh("node3", "cat /etc/quorate/pki/ca.crt");
     fs::rename(&key, &away).unwrap();
     says(demo.run(&["secret", "rotate", "--authorities", "--keep-outside", "--yes"]), 2, "root-ca.key");

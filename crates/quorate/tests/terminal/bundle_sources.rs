@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
 use base64::Engine as _;
-use host::bootstrap::hash;
+use net::hash;
 use serde_json::{Value, json};
 
 use crate::run::{Ended, Place};

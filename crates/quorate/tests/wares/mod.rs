@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use host::bootstrap::hash;
+use net::hash;
 use serde_json::{Value, json};
 
 /// Bytes that no compression makes smaller, the same for the same seed.

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use host::etcd::transport;
+use net::mtls;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
@@ -61,9 +61,9 @@ struct Key {
 
 impl Gateway {
     pub fn new(target: &Coordination, members: &[(String, SocketAddr)], patience: Duration) -> Result<Self, Error> {
-        let certificates = |pem: &str| transport::certificates(pem.as_bytes()).map_err(Error::Certificate);
-        let key = transport::private_key(target.key.expose().as_bytes()).map_err(Error::Certificate)?;
-        let agent = transport::connect(&certificates(&target.ca)?, &certificates(&target.certificate)?, key, patience);
+        let certificates = |pem: &str| mtls::certificates(pem.as_bytes()).map_err(Error::Certificate);
+        let key = mtls::private_key(target.key.expose().as_bytes()).map_err(Error::Certificate)?;
+        let agent = mtls::connect(&certificates(&target.ca)?, &certificates(&target.certificate)?, key, patience);
         Ok(Self { agent, members: members.to_vec(), turn: 0, doubts: vec![0; members.len()] })
     }
 

@@ -7,9 +7,8 @@ use std::process::ExitCode;
 
 pub use backup::back_up;
 use clap::Subcommand;
-use host::glusterfs::{admission, client, healing, names, program, refill, scrub};
-use host::nfs;
-use host::storage::{point, writing};
+use host_storage::glusterfs::{admission, client, healing, names, program, refill, scrub};
+use host_storage::{nfs, point, writing};
 use messages::Texts;
 
 use crate::exit;
@@ -63,7 +62,7 @@ pub enum Work {
 }
 
 pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
-    let failed = |error: host::Error| Failure::note(exit::FAILED, error.note());
+    let failed = |error: host_system::Error| Failure::note(exit::FAILED, error.note());
     match work {
         Work::Backup(args) => backup::take(args, texts)?,
         Work::Restore(args) => backup::restore(args, texts)?,
@@ -81,8 +80,10 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
         Work::Examine { examination } => println!("{}", nfs::examine::answer(examination).map_err(failed)?),
         Work::KeepExport { path } => nfs::mount::keep(path).map_err(failed)?,
         Work::ExportTried => nfs::mount::tried(),
-        Work::WatchMount => writing::watch().map_err(failed)?,
-        Work::ServeExport { configuration, mount } => host::ganesha::serve(configuration, mount).map_err(failed)?,
+        Work::WatchMount => writing::watch(host_service::singleton::release::abandoned).map_err(failed)?,
+        Work::ServeExport { configuration, mount } => {
+            host_storage::ganesha::serve(configuration, mount).map_err(failed)?
+        }
         Work::Wait => writing::wait(),
     }
     Ok(ExitCode::SUCCESS)

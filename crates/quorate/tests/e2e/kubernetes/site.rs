@@ -10,8 +10,8 @@ use std::time::{Duration, Instant};
 use std::{fs, thread};
 
 use base64::Engine;
-use host::kubernetes::Api;
 use lab::{Options, Release};
+use net::kubernetes::Api;
 use serde_json::{Value, json};
 
 use crate::messages::{Says, msg};
@@ -176,7 +176,7 @@ impl Demo {
         move || {
             Api::new(address, &ca, &identity, Duration::from_secs(2))
                 .unwrap()
-                .write("written", &host::now_ms().to_string())
+                .write("written", &host_system::clock::now_ms().to_string())
         }
     }
 

@@ -1,0 +1,213 @@
+//! Helm's charts into a bundle. Each is served twice: by `index.yaml`, and as an OCI artifact. The index is recreated, so no
+//! address of the repository that a chart came from is in it.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::Read;
+
+use bundle::archive::at_most;
+use bundle::unreadable;
+use flate2::read::MultiGzDecoder;
+use net::oci::{self, Descriptor, Manifest};
+use serde::{Deserialize, Serialize};
+use url::Url;
+use wire::Note;
+use wire::registry::{CHARTS, Digest, is_repository, is_tag};
+
+use crate::bundles::client::{Client, invalid_url};
+use crate::bundles::collector::Collector;
+use crate::bundles::download::is_url;
+use crate::bundles::recipe::Chart;
+use crate::bundles::reference::Reference;
+use crate::bundles::{helm, images};
+
+const CONFIG: &str = "application/vnd.cncf.helm.config.v1+json";
+const CONTENT: &str = "application/vnd.cncf.helm.chart.content.v1.tar+gzip";
+/// Of a chart, packed or not, as Helm has it; and of a repository's index.
+const LARGEST: u64 = 100 << 20;
+
+/// What a repository's index says of a chart: its Chart.yaml, and where it is.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Listed {
+    name: String,
+    version: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    api_version: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    app_version: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    kube_version: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    description: Option<String>,
+    #[serde(rename = "type", skip_serializing_if = "Option::is_none")]
+    kind: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    deprecated: Option<bool>,
+    #[serde(skip_deserializing, skip_serializing_if = "Vec::is_empty")]
+    keywords: Vec<String>,
+    #[serde(skip_deserializing, skip_serializing_if = "BTreeMap::is_empty")]
+    annotations: BTreeMap<String, String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    urls: Vec<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    digest: Option<String>,
+}
+
+/// What Rancher's and DCE's catalogues go by. It is read by itself, so that one odd chart spoils no index.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Marks {
+    keywords: Vec<String>,
+    annotations: BTreeMap<String, String>,
+}
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+struct Index {
+    api_version: String,
+    entries: BTreeMap<String, Vec<Listed>>,
+}
+
+fn no_chart(error: impl ToString) -> Note {
+    Note::new("bundle-no-chart").with("error", error)
+}
+
+fn yaml<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, Note> {
+    // The largest public repositories have indexes of millions of values.
+    let budget = serde_saphyr::budget! { max_events: 20_000_000, max_nodes: 10_000_000, };
+    let options = serde_saphyr::options! { budget: budget, with_snippet: false, };
+    serde_saphyr::from_str_with_options(&String::from_utf8_lossy(bytes), options).map_err(no_chart)
+}
+
+/// A packed chart's Chart.yaml. All of it is read, so that what would burst on a host does here.
+fn described(packed: &[u8]) -> Result<Listed, Note> {
+    let mut unpacked = MultiGzDecoder::new(packed).take(LARGEST);
+    let mut read = || -> std::io::Result<Option<Vec<u8>>> {
+        let mut found = None;
+        for entry in tar::Archive::new(&mut unpacked).entries()? {
+            let entry = entry?;
+            let path = String::from_utf8_lossy(&entry.path_bytes()).into_owned();
+            if path.starts_with('/') || path.split('/').any(|part| part == "..") {
+                return Err(std::io::Error::other(path.escape_debug().to_string()));
+            }
+            if path.split_once('/').is_some_and(|(_, name)| name == "Chart.yaml") {
+                found = Some(at_most(1 << 20, entry)?);
+            }
+        }
+        std::io::copy(&mut unpacked, &mut std::io::sink()).map(|_| found)
+    };
+    let found = read();
+    if unpacked.limit() == 0 {
+        return Err(Note::new("bundle-chart-bursts").with("mib", LARGEST >> 20));
+    }
+    let text = found.map_err(no_chart)?.ok_or_else(|| no_chart("Chart.yaml"))?;
+    let Marks { keywords, annotations } = yaml(&text).unwrap_or_default();
+    Ok(Listed { keywords, annotations, urls: vec![], digest: None, ..yaml(&text)? })
+}
+
+fn fetch(into: &Collector<'_>, client: &Client<'_>, url: &Url, digest: Option<&Digest>) -> Result<Vec<u8>, Note> {
+    into.fetch(&mut |headers| client.get(url.as_str(), headers), digest, LARGEST).map_err(|note| {
+        match note.args.get("status").map(String::as_str) {
+            Some(status @ ("401" | "403")) => Note::new("bundle-chart-denied")
+                .with("server", url.origin().ascii_serialization())
+                .with("status", status)
+                .with("account", if client.login.is_some() { "yes" } else { "no" }),
+            _ => note,
+        }
+    })
+}
+
+/// Resolves a link as Helm does: relative to the repository's directory, and with its query, which may be a token.
+fn resolve_link(repository: &Url, link: &str) -> Result<Url, Note> {
+    let mut base = repository.clone();
+    base.set_path(&helm::directory(repository));
+    let mut url = base.join(link).map_err(invalid_url)?;
+    if url.query().is_none() && url.origin() == repository.origin() {
+        url.set_query(repository.query());
+    }
+    Ok(url)
+}
+
+fn from_index(into: &mut Collector<'_>, repository: &str, name: &str, version: &str) -> Result<Vec<u8>, Note> {
+    let (client, repository) = helm::client_for(into, repository)?;
+    let index = fetch(into, &client, &resolve_link(&repository, "index.yaml")?, None)?;
+    let versions = yaml::<Index>(&index)?.entries.remove(name).unwrap_or_default();
+    let listed =
+        versions.iter().find(|listed| listed.version.trim_start_matches('v') == version.trim_start_matches('v'));
+    let (listed, place) = listed.and_then(|listed| Some((listed, listed.urls.first()?))).ok_or_else(|| {
+        let there: Vec<_> = versions.iter().map(|listed| listed.version.escape_debug().to_string()).collect();
+        Note::new("bundle-chart-unlisted")
+            .with("versions", if there.is_empty() { "none".into() } else { wire::registry::some_of(&there) })
+    })?;
+    let url = match place.strip_prefix("oci://") {
+        Some(reference) => return from_registry(into, reference),
+        None => resolve_link(&repository, place)?,
+    };
+    let digest = listed.digest.as_deref().and_then(|digest| Digest::from_hex(digest.trim_start_matches("sha256:")));
+    fetch(into, &client, &url, digest.as_ref())
+}
+
+fn from_registry(into: &mut Collector<'_>, name: &str) -> Result<Vec<u8>, Note> {
+    let reference = Reference::parse(&name.replace('+', "_"))?;
+    into.with_repository(&reference, |into, from| {
+        let manifest = Manifest::read(&images::resolve(into, from, &reference)?)?;
+        let digest =
+            &manifest.blobs().find(|layer| layer.media_type == CONTENT).ok_or_else(|| no_chart(CONTENT))?.digest;
+        into.fetch(&mut |headers| from.get(&format!("blobs/{digest}"), headers), Some(digest), LARGEST)
+    })
+}
+
+pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> Result<Listed, Note> {
+    let packed = match (from.strip_prefix("oci://"), name, version) {
+        (Some(place), name, version)
+            if version.is_some() || place.rsplit('/').next().is_some_and(|last| last.contains(':')) =>
+        {
+            let (name, version) =
+                (name.as_ref().map(|name| format!("/{name}")), version.as_ref().map(|version| format!(":{version}")));
+            from_registry(
+                into,
+                &format!("{}{}{}", place.trim_end_matches('/'), name.unwrap_or_default(), version.unwrap_or_default()),
+            )?
+        }
+        (None, None, None) if into.here(from).is_dir() => {
+            return Err(no_chart(format!("{}/", from.trim_end_matches('/'))));
+        }
+        (None, Some(name), Some(version)) if is_url(from) => from_index(into, from, name, version)?,
+        (None, None, None) if is_url(from) => {
+            let (client, url) = helm::client_for(into, from)?;
+            fetch(into, &client, &url, None)?
+        }
+        (None, None, None) => {
+            let path = into.here(from);
+            File::open(&path).and_then(|file| at_most(LARGEST, file)).map_err(unreadable(&path))?
+        }
+        _ => return Err(Note::new("bundle-chart-keys")),
+    };
+    let listed = described(&packed)?;
+    // A tag has no plus sign; Helm writes it so too.
+    let (repository, tag) = (format!("{CHARTS}{}", listed.name), listed.version.replace('+', "_"));
+    if listed.name.contains('/') || !is_repository(&repository) || !is_tag(&tag) {
+        return Err(
+            Note::new("bundle-name-refused").with("name", format!("{} {}", listed.name, listed.version).escape_debug())
+        );
+    }
+    let (blob, file) = (into.bytes(&packed)?, format!("{}-{}.tgz", listed.name, listed.version));
+    let config = Descriptor::new(CONFIG, into.bytes(&serde_json::to_vec(&listed).unwrap_or_default())?);
+    let manifest = into.carry(&Manifest::of(config, vec![Descriptor::new(CONTENT, blob.clone())]).bytes())?;
+    into.name_image(format!("{repository}:{tag}"), Descriptor::new(oci::MANIFEST, manifest))?;
+    into.name_file(format!("{CHARTS}{file}"), blob.clone())?;
+    Ok(Listed { urls: vec![file], digest: Some(blob.0.hex().to_owned()), ..listed })
+}
+
+/// In JSON, which is YAML, and which Helm reads faster.
+pub fn index(into: &mut Collector<'_>, charts: Vec<Listed>) -> Result<(), Note> {
+    let mut index = Index { api_version: "v1".to_owned(), entries: BTreeMap::new() };
+    for chart in charts {
+        let versions = index.entries.entry(chart.name.clone()).or_default();
+        versions.retain(|other| other.version != chart.version);
+        versions.push(chart);
+    }
+    let blob = into.bytes(&serde_json::to_vec_pretty(&index).unwrap_or_default())?;
+    into.name_file(format!("{CHARTS}index.yaml"), blob)
+}

@@ -1,0 +1,84 @@
+//! The HTTP client of `bundle create`. It waits for servers that are overloaded or limit the request rate.
+
+use std::cell::RefCell;
+use std::collections::HashSet;
+use std::rc::Rc;
+use std::time::Duration;
+
+use net::web::retry::{Backoff, is_transient, retry_after};
+use net::web::{BasicLogin, Downloader, ProxyRules, TlsFailure, TrustStore};
+use ureq::Body;
+use ureq::http::{Method, Response};
+use url::{Origin, Url};
+use wire::Note;
+
+use crate::bundles::download::{PATIENCE, failed};
+
+/// How long a request is retried if the server sends `Retry-After`, and if it does not.
+const REQUESTED_RETRY: Duration = Duration::from_secs(300);
+const DEFAULT_RETRY: Duration = Duration::from_secs(30);
+/// Longer pauses are announced.
+const SHORT_PAUSE: Duration = Duration::from_secs(5);
+
+#[derive(Clone)]
+pub struct Client<'o> {
+    downloader: Downloader,
+    authorities: Vec<u8>,
+    pub login: Option<BasicLogin>,
+    /// Servers that did not recover in time. The remaining items do not wait for them again.
+    exhausted: Rc<RefCell<HashSet<Origin>>>,
+    warn: &'o dyn Fn(Note),
+}
+
+fn downloader(authorities: &[u8]) -> Downloader {
+    Downloader::new(PATIENCE, TrustStore::new(authorities), ProxyRules::from_environment())
+}
+
+pub fn invalid_url(error: url::ParseError) -> Note {
+    Note::new("bundle-url").with("error", error)
+}
+
+impl<'o> Client<'o> {
+    pub fn new(warn: &'o dyn Fn(Note)) -> Self {
+        Self { downloader: downloader(&[]), authorities: Vec::new(), login: None, exhausted: Rc::default(), warn }
+    }
+
+    pub fn trust(&mut self, pem: &[u8]) {
+        self.authorities.extend(pem.iter().chain(b"\n"));
+        self.downloader = downloader(&self.authorities);
+    }
+
+    pub fn get(&self, url: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
+        self.request(&Method::GET, url, headers)
+    }
+
+    pub fn request(&self, method: &Method, url: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
+        let url = Url::parse(url).map_err(invalid_url)?;
+        let (server, mut backoff) = (url.origin().ascii_serialization(), Backoff::default());
+        loop {
+            let response = self.downloader.request(method, url.clone(), headers, self.login.clone());
+            let response = response.map_err(|error| match TlsFailure::of(&error) {
+                Some(tls) => Note::new("bundle-download-tls").with("error", &tls.0).with("cause", tls.cause()),
+                None => failed(&error),
+            })?;
+            let (status, requested) = (response.status().as_u16(), retry_after(response.headers()));
+            if !is_transient(status) {
+                return Ok(response);
+            }
+            let pause = backoff.next_pause(requested.map_or(DEFAULT_RETRY, |_| REQUESTED_RETRY), requested);
+            let Some(pause) = pause.filter(|_| !self.exhausted.borrow().contains(&url.origin())) else {
+                self.exhausted.borrow_mut().insert(url.origin());
+                let minutes = requested.map_or("unknown".to_owned(), |delay| delay.as_secs().div_ceil(60).to_string());
+                return Err(match status {
+                    429 => Note::new("bundle-rate-limited").with("server", server).with("minutes", minutes),
+                    _ => Note::new("bundle-download-status").with("status", status),
+                });
+            };
+            if pause > SHORT_PAUSE {
+                let note = Note::new("bundle-retrying").with("server", &server).with("status", status);
+                (self.warn)(note.with("seconds", pause.as_secs()));
+            }
+            std::thread::sleep(pause);
+        }
+    }
+}

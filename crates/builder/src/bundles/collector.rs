@@ -1,0 +1,180 @@
+//! What every kind of source needs while a bundle is made: a way for blobs into it, once each, and the names that they get.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
+use std::io::Read;
+use std::path::{Path, PathBuf};
+
+use bundle::{MOST_ITEMS, unreadable};
+use net::hash;
+use net::oci::Descriptor;
+use wire::Note;
+use wire::registry::{Digest, is_path};
+
+use crate::bundles::client::Client;
+use crate::bundles::create::Order;
+use crate::bundles::download::{self, Request};
+use crate::bundles::mirror::Mirror;
+use crate::bundles::reference::Reference;
+use crate::bundles::registry::Repository;
+use crate::bundles::unwritable;
+use crate::bundles::writer::Writer;
+
+/// A blob's digest and size.
+pub type Blob = (Digest, u64);
+
+pub struct Collector<'o> {
+    pub order: &'o Order<'o>,
+    pub client: Client<'o>,
+    /// By registry.
+    pub mirrors: BTreeMap<String, Mirror>,
+    /// Where downloads lie until they are whole.
+    pub work: PathBuf,
+    pub platforms: Vec<String>,
+    pub writer: Writer,
+    /// Whether a file here may be known already, so that it is hashed before it is copied.
+    pub may_know: bool,
+    pub carried: BTreeSet<Digest>,
+    pub left_out: BTreeSet<Digest>,
+    /// By their names at the pair.
+    pub images: BTreeMap<String, Descriptor>,
+    pub files: BTreeMap<String, Blob>,
+}
+
+fn differs(expected: &Digest, found: &Digest) -> Note {
+    Note::new("bundle-digest").with("expected", expected).with("found", found)
+}
+
+impl Collector<'_> {
+    /// A path of the recipe.
+    pub fn here(&self, path: impl AsRef<Path>) -> PathBuf {
+        let path = path.as_ref();
+        path.strip_prefix("~").map_or_else(|_| self.order.directory.join(path), |rest| self.order.home.join(rest))
+    }
+
+    /// Runs `pull` against the registry's mirror, if it has one, and against the registry if that fails.
+    pub fn with_repository<T>(
+        &mut self,
+        image: &Reference,
+        pull: impl Fn(&mut Self, &mut Repository<'_>) -> Result<T, Note>,
+    ) -> Result<T, Note> {
+        let (order, client) = (self.order, self.client.clone());
+        let open = |image: &Reference, plain| Repository::new(&client, image, plain, order.logins);
+        if let Some(mirror) = self.mirrors.get(&image.registry) {
+            let (copy, plain) = (mirror.locate(image), mirror.is_plain_http());
+            match pull(self, &mut open(&copy, plain).mirroring(&image.registry)) {
+                Err(why) if !crate::bundles::ends_all(&why) => {
+                    let note = Note::new("bundle-mirror-failed").with("mirror", copy.registry);
+                    (order.warns)(note.with("registry", &image.registry).with_note("why", &why));
+                }
+                result => return result,
+            }
+        }
+        pull(self, &mut open(image, order.recipe.plain_http.contains(&image.registry)))
+    }
+
+    /// Takes a blob that need not be fetched: the site has it from the former bundle, or this one has it already.
+    pub fn known(&mut self, digest: &Digest) -> Option<Blob> {
+        let before = self.order.former.and_then(|former| former.catalogue.sizes.get(digest)).copied();
+        let size = before.or_else(|| self.writer.size(digest))?;
+        if before.is_some() { &mut self.left_out } else { &mut self.carried }.insert(digest.clone());
+        Some((digest.clone(), size))
+    }
+
+    /// Carries a blob in any case, as manifests are.
+    pub fn carry(&mut self, bytes: &[u8]) -> Result<Blob, Note> {
+        let blob = (hash::of(bytes), bytes.len() as u64);
+        if self.writer.size(&blob.0).is_none() {
+            self.writer.add(&mut &*bytes)?.map_err(unwritable)?;
+        }
+        self.carried.insert(blob.0.clone());
+        Ok(blob)
+    }
+
+    pub fn bytes(&mut self, bytes: &[u8]) -> Result<Blob, Note> {
+        self.known(&hash::of(bytes)).map_or_else(|| self.carry(bytes), Ok)
+    }
+
+    /// `path`: what a failure names.
+    pub fn stream(&mut self, from: &mut dyn Read, path: &Path, expected: Option<&Digest>) -> Result<Blob, Note> {
+        let blob = self.writer.add(from)?.map_err(unreadable(path))?;
+        match expected {
+            Some(expected) if *expected != blob.0 => Err(differs(expected, &blob.0)),
+            _ => Ok(self.known(&blob.0).unwrap_or(blob)),
+        }
+    }
+
+    pub fn local(&mut self, path: &Path, expected: Option<&Digest>) -> Result<Blob, Note> {
+        let open = || File::open(path).map_err(unreadable(path));
+        if self.may_know {
+            let (found, _) = hash::all(&mut open()?).map_err(unreadable(path))?;
+            if let Some(blob) = expected.is_none_or(|expected| *expected == found).then(|| self.known(&found)).flatten()
+            {
+                return Ok(blob);
+            }
+        }
+        self.stream(&mut open()?, path, expected)
+    }
+
+    pub fn download(&mut self, request: Request<'_>, expected: Option<&Digest>, most: u64) -> Result<Blob, Note> {
+        if let Some(blob) = expected.and_then(|digest| self.known(digest)) {
+            return Ok(blob);
+        }
+        let spool = self.work.join(expected.map_or("download", Digest::hex));
+        download::to_file(request, &spool, expected.is_some(), most)?;
+        let taken =
+            File::open(&spool).map_err(unwritable).and_then(|mut file| self.stream(&mut file, &spool, expected));
+        if !taken.as_ref().is_err_and(crate::bundles::ends_all) {
+            let _ = fs::remove_file(&spool);
+        }
+        taken
+    }
+
+    /// Something small, which is looked into.
+    pub fn fetch(&self, request: Request<'_>, expected: Option<&Digest>, most: u64) -> Result<Vec<u8>, Note> {
+        let spool = self.work.join("download");
+        let _ = fs::remove_file(&spool);
+        // Only a digest tells that two parts are of the same thing.
+        download::to_file(request, &spool, expected.is_some(), most)?;
+        let bytes = fs::read(&spool).and_then(|bytes| fs::remove_file(&spool).map(|()| bytes)).map_err(unwritable)?;
+        checked(bytes, expected)
+    }
+
+    pub fn name_image(&mut self, name: String, manifest: Descriptor) -> Result<(), Note> {
+        if self.images.get(&name).is_some_and(|other| other.digest != manifest.digest) {
+            return Err(Note::new("bundle-twice").with("name", name));
+        }
+        self.images.insert(name, manifest);
+        self.has_room()
+    }
+
+    /// Refuses a path that no file can have, before anything is fetched for it.
+    pub fn may_name(&self, path: &str) -> Result<(), Note> {
+        if !is_path(path) {
+            return Err(Note::new("bundle-name-refused").with("name", path.escape_debug()));
+        }
+        let folder = format!("{path}/");
+        let has_inside = self.files.range(folder.clone()..).next().is_some_and(|(next, _)| next.starts_with(&folder));
+        let lies_in_file = path.match_indices('/').any(|(end, _)| self.files.contains_key(&path[..end]));
+        if has_inside || lies_in_file { Err(Note::new("bundle-twice").with("name", path)) } else { Ok(()) }
+    }
+
+    pub fn name_file(&mut self, path: String, blob: Blob) -> Result<(), Note> {
+        self.may_name(&path)?;
+        if self.files.get(&path).is_some_and(|other| *other != blob) {
+            return Err(Note::new("bundle-twice").with("name", path));
+        }
+        self.files.insert(path, blob);
+        self.has_room()
+    }
+
+    fn has_room(&self) -> Result<(), Note> {
+        let full = self.images.len() + self.files.len() > MOST_ITEMS;
+        if full { Err(Note::new("bundle-too-large").with("most", MOST_ITEMS)) } else { Ok(()) }
+    }
+}
+
+pub fn checked(bytes: Vec<u8>, expected: Option<&Digest>) -> Result<Vec<u8>, Note> {
+    let found = hash::of(&bytes);
+    expected.filter(|expected| **expected != found).map_or(Ok(bytes), |expected| Err(differs(expected, &found)))
+}

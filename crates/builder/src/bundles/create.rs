@@ -1,0 +1,251 @@
+//! Making a bundle of a recipe. What fails does not stop the rest, and what was fetched stays beside the bundle's place until a
+//! run ends well.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+
+use bundle::archive::{INDEX, LAYOUT, SIGNATURE};
+use bundle::parts::Parts;
+use bundle::{Bundle, LEFT_OUT, Signature, unreadable};
+use engine_image::Key;
+use net::oci::{self, Descriptor, Manifest};
+use wire::{Note, code};
+
+use crate::bundles::client::Client;
+use crate::bundles::collector::Collector;
+use crate::bundles::download::shown;
+use crate::bundles::mirror::Mirror;
+use crate::bundles::packages::{self, Apt, Listed};
+use crate::bundles::recipe::{Packages, Recipe};
+use crate::bundles::writer::Writer;
+use crate::bundles::{charts, ends_all, files, images, kubernetes, unwritable};
+
+/// What to make, of what, and where.
+pub struct Order<'o> {
+    pub recipe: &'o Recipe,
+    /// Where the recipe's paths begin, and those with `~`.
+    pub directory: &'o Path,
+    pub home: &'o Path,
+    /// Files in which accounts of registries are saved.
+    pub logins: &'o [PathBuf],
+    /// Helm's `repositories.yaml`.
+    pub helm_repositories: &'o Path,
+    pub output: &'o Path,
+    pub part_size: Option<u64>,
+    /// Blobs of this one are left out.
+    pub former: Option<&'o Bundle>,
+    pub key: &'o Key,
+    pub key_file: &'o Path,
+    pub now_s: i64,
+    /// Is told of each thing before it is fetched.
+    pub begins: &'o dyn Fn(&str),
+    /// And of what is probably not meant.
+    pub warns: &'o dyn Fn(Note),
+}
+
+/// Everything that could not be had.
+#[derive(Default)]
+struct Failed(Vec<Note>);
+
+impl Failed {
+    fn of<T>(&mut self, what: &str, done: Result<T, Note>) -> Result<Option<T>, Note> {
+        match done {
+            Ok(value) => Ok(Some(value)),
+            Err(note) if ends_all(&note) => Err(note),
+            Err(why) => {
+                self.0.push(Note::new("bundle-item").with("item", shown(what)).with_note("why", &why));
+                Ok(None)
+            }
+        }
+    }
+}
+
+/// # Errors
+/// All that went wrong; there is no bundle then.
+pub fn create(order: &Order<'_>) -> Result<Bundle, Vec<Note>> {
+    let mut failed = Failed::default();
+    match make(order, &mut failed) {
+        Ok(bundle) => Ok(bundle),
+        Err(last) => Err(failed.0.into_iter().chain([last]).collect()),
+    }
+}
+
+fn make(order: &Order<'_>, failed: &mut Failed) -> Result<Bundle, Note> {
+    let mirrors = Mirror::parse_all(&order.recipe.registry_mirrors)?;
+    let output = order.output;
+    let folder = output.parent().filter(|folder| !folder.as_os_str().is_empty());
+    if output.as_os_str().as_encoded_bytes().ends_with(b"/") || folder.is_some_and(|folder| !folder.is_dir()) {
+        return Err(Note::new(code::BUNDLE_NO_PLACE).with("path", output.display()));
+    }
+    if order.former.is_some_and(|former| former.signer != signer::of(order.key.pair())) {
+        return Err(Note::new(code::BUNDLE_FORMER_SIGNER));
+    }
+    let name = output.file_name().filter(|_| Parts::find(output).is_err() && !output.exists());
+    let name = name.ok_or_else(|| Note::new(code::BUNDLE_EXISTS).with("path", output.display()))?;
+    let work = output.with_file_name(format!(".{}.quorate-building", name.display()));
+    let busy = || Note::new("bundle-busy").with("path", output.display());
+    let lock =
+        fs::create_dir(&work).or_else(|e| if work.is_dir() { Ok(()) } else { Err(e) }).and_then(|()| File::open(&work));
+    let lock = lock.map_err(unwritable)?;
+    lock.try_lock().map_err(|_| busy())?;
+    let mut into = collector(order, &work, mirrors)?;
+    collect(&mut into, failed)?;
+    if !failed.0.is_empty() {
+        return Err(Note::new("bundle-incomplete").with("count", failed.0.len()).with("work", work.display()));
+    }
+    seal(into)?.rename(output).map_err(unwritable)?;
+    let _ = fs::remove_dir_all(&work);
+    Bundle::open(output, None)
+}
+
+fn collector<'o>(order: &'o Order<'o>, work: &Path, mirrors: BTreeMap<String, Mirror>) -> Result<Collector<'o>, Note> {
+    // Parts of another size are of no use.
+    let name = format!("parts-{}", order.part_size.unwrap_or(0));
+    let other = |path: &PathBuf| {
+        path.file_stem().is_some_and(|stem| *stem != *name && stem.as_encoded_bytes().starts_with(b"parts-"))
+    };
+    let mut others = fs::read_dir(work).map_err(unwritable)?.flatten().map(|entry| entry.path()).filter(other);
+    others.try_for_each(fs::remove_file).map_err(unwritable)?;
+    let writer = Writer::resume(Parts::new(&work.join(&name), order.part_size)).map_err(unwritable)?;
+    let own = format!("linux/{}", engine_image::architecture());
+    let mut into = Collector {
+        order,
+        client: Client::new(order.warns),
+        mirrors,
+        work: work.to_owned(),
+        platforms: if order.recipe.platforms.is_empty() {
+            vec![own]
+        } else {
+            order.recipe.platforms.iter().map(|name| oci::platform(name)).collect()
+        },
+        may_know: order.former.is_some() || !writer.is_empty(),
+        writer,
+        carried: BTreeSet::new(),
+        left_out: BTreeSet::new(),
+        images: BTreeMap::new(),
+        files: BTreeMap::new(),
+    };
+    if let Some(path) = order.recipe.authorities.as_ref().map(|path| into.here(path)) {
+        into.client.trust(&fs::read(&path).map_err(unreadable(&path))?);
+    }
+    Ok(into)
+}
+
+fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
+    let Order { recipe, begins, .. } = into.order;
+    let begin = |what: &str| begins(&shown(what));
+    let lists =
+        [recipe.images.len(), recipe.archives.len(), recipe.charts.len(), recipe.files.len(), recipe.kubernetes.len()];
+    if lists == [0; 5] && recipe.packages.is_none() && recipe.engines.is_none() {
+        (into.order.warns)(Note::new("bundle-of-nothing"));
+    }
+    let mut wanted = recipe.images.clone();
+    for release in &recipe.kubernetes {
+        let what = format!("kubernetes {}", release.version);
+        begin(&what);
+        for image in failed.of(&what, kubernetes::add(into, release))?.into_iter().flatten() {
+            wanted.extend((!wanted.contains(&image)).then_some(image));
+        }
+    }
+    for image in &wanted {
+        begin(image);
+        let other = wire::kubernetes::nested(image).filter(|_| !recipe.images.contains(image));
+        let pulled = images::pull(into, image);
+        failed.of(image, pulled.or_else(|why| other.and_then(|other| images::pull(into, &other).ok()).ok_or(why)))?;
+    }
+    for archive in &recipe.archives {
+        let what = archive.from.display().to_string();
+        begin(&what);
+        failed.of(&what, images::load(into, archive))?;
+    }
+    let mut listed = Vec::new();
+    for chart in &recipe.charts {
+        let what = [Some(shown(&chart.from)), chart.name.clone(), chart.version.clone()]
+            .into_iter()
+            .flatten()
+            .collect::<Vec<_>>()
+            .join(" ");
+        begin(&what);
+        listed.extend(failed.of(&what, charts::add(into, chart))?);
+    }
+    charts::index(into, listed)?;
+    for file in &recipe.files {
+        begin(&file.from);
+        failed.of(&file.from, files::add(into, file))?;
+    }
+    if let Some(image) = &recipe.engines {
+        let what = image.display().to_string();
+        begin(&what);
+        failed.of(&what, files::engines(into, image))?;
+    }
+    let mut listed = Vec::new();
+    let mut wanted = recipe.packages.clone().unwrap_or_default();
+    if !recipe.kubernetes.is_empty() {
+        wanted.names.extend(
+            wire::kubernetes::PACKAGES
+                .iter()
+                .chain(&["etcd-server", "etcd-client", "haproxy"])
+                .map(|name| (*name).to_owned()),
+        );
+    }
+    if !wanted.names.is_empty() {
+        let what = wire::registry::some_of(&wanted.names);
+        begin(&what);
+        let fetched = of_debian(into, &wanted, failed);
+        listed.extend(failed.of(&what, fetched)?.into_iter().flatten());
+    }
+    packages::repository(into, &listed)
+}
+
+fn of_debian(into: &mut Collector<'_>, wanted: &Packages, failed: &mut Failed) -> Result<Vec<Listed>, Note> {
+    let apt = Apt::new(into, wanted)?;
+    let mut exact = BTreeSet::new();
+    match apt.closure(&wanted.names) {
+        Ok(all) => exact.extend(all),
+        // Some are unknown, or are for different hosts and exclude each other.
+        Err(_) => {
+            for name in &wanted.names {
+                exact.extend(failed.of(name, apt.closure(std::slice::from_ref(name)))?.into_iter().flatten());
+            }
+        }
+    }
+    apt.fetch(into, &exact)
+}
+
+fn seal(mut into: Collector<'_>) -> Result<Parts, Note> {
+    let Order { recipe, key, now_s, former, .. } = into.order;
+    let file = |(path, blob): (&String, &_)| {
+        Descriptor::new("application/octet-stream", Clone::clone(blob)).with(oci::TITLE, path)
+    };
+    let layers = into.files.iter().map(file).collect();
+    let files = Manifest::of(Descriptor::new(oci::FILES, into.carry(b"{}")?), layers).bytes();
+    let files = Descriptor::new(oci::MANIFEST, into.carry(&files)?);
+    let images = std::mem::take(&mut into.images).into_iter().map(|(name, image)| image.with(oci::NAME, &name));
+    let said = [
+        (oci::TITLE, recipe.name.clone()),
+        // Later than the one that it follows, whatever the clocks say.
+        (oci::CREATED, former.map_or(*now_s, |former| (former.created_s + 1).max(*now_s)).to_string()),
+        (oci::PLATFORMS, into.platforms.join(" ")),
+        (LEFT_OUT, into.left_out.difference(&into.carried).map(|digest| digest.hex()).collect::<Vec<_>>().join(" ")),
+    ];
+    let index = Manifest {
+        schema_version: 2,
+        media_type: oci::INDEX.to_owned(),
+        manifests: Some(images.chain([files]).collect()),
+        annotations: Some(said.into_iter().map(|(key, value)| (key.to_owned(), value)).collect()),
+        ..Manifest::default()
+    };
+    sign(into.writer, &into.carried, &index.bytes(), key).map_err(unwritable)
+}
+
+pub(crate) fn sign(
+    writer: Writer,
+    carried: &BTreeSet<wire::registry::Digest>,
+    index: &[u8],
+    key: &Key,
+) -> std::io::Result<Parts> {
+    let signature = Signature { signer: signer::of(key.pair()), signature: signer::sign_index(key.pair(), index) };
+    let signature = serde_json::to_vec(&signature)?;
+    writer.finish(carried, &[(LAYOUT, br#"{"imageLayoutVersion":"1.0.0"}"#), (INDEX, index), (SIGNATURE, &signature)])
+}

@@ -1,0 +1,84 @@
+//! Files into a bundle: from this machine, whole directories too, or from an address; and Quorate's engines.
+
+use std::fs;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+
+use bundle::unreadable;
+use percent_encoding::percent_decode_str;
+use wire::Note;
+use wire::registry::{Digest, ENGINES, FILES};
+
+use crate::bundles::collector::Collector;
+use crate::bundles::download::{is_url, shown};
+use crate::bundles::recipe::File;
+
+pub fn add(into: &mut Collector<'_>, File { from, name, sha256 }: &File) -> Result<(), Note> {
+    let written = sha256.as_ref().map(|hex| hex.trim().trim_start_matches("sha256:").to_ascii_lowercase());
+    let expected = written.map(|hex| Digest::from_hex(&hex).ok_or_else(|| Note::new("bundle-sha256"))).transpose()?;
+    let place = shown(from);
+    let own = place.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
+    let own = if is_url(from) { percent_decode_str(own).decode_utf8_lossy() } else { own.into() };
+    let path = match name.as_deref() {
+        Some(folder) if folder.ends_with('/') && (is_url(from) || !into.here(from).is_dir()) => {
+            format!("{FILES}{folder}{own}")
+        }
+        name => format!("{FILES}{}", name.unwrap_or(&own).trim_end_matches('/')),
+    };
+    if !is_url(from) {
+        return local(into, &into.here(from), path, expected.as_ref(), &mut vec![]);
+    }
+    if expected.is_none() && from.starts_with("http://") {
+        return Err(Note::new("bundle-sha256"));
+    }
+    into.may_name(&path)?;
+    let client = into.client.clone();
+    let blob = into.download(&mut |headers| client.get(from, headers), expected.as_ref(), u64::MAX)?;
+    into.name_file(path, blob)
+}
+
+/// Links are followed. `within`: the directories that it lies in, one of which a link may lead back to.
+fn local(
+    into: &mut Collector<'_>,
+    from: &Path,
+    path: String,
+    expected: Option<&Digest>,
+    within: &mut Vec<(u64, u64)>,
+) -> Result<(), Note> {
+    let identity = |path: &Path| fs::metadata(path).map(|file| (file.dev(), file.ino()));
+    let (file, this) = fs::metadata(from).and_then(|file| Ok((file, identity(from)?))).map_err(unreadable(from))?;
+    // The bundle would hold itself.
+    if identity(&into.work).is_ok_and(|work| work == this) {
+        return Ok(());
+    }
+    if identity(into.order.key_file).is_ok_and(|key| key == this) {
+        return Err(Note::new("bundle-own-key").with("path", from.display()));
+    }
+    if file.is_file() {
+        into.may_name(&path)?;
+        return into.local(from, expected).and_then(|blob| into.name_file(path, blob));
+    }
+    if !file.is_dir() || within.contains(&this) || expected.is_some() {
+        return Err(Note::new("bundle-no-file").with("path", from.display()));
+    }
+    let names =
+        fs::read_dir(from).and_then(|all| all.map(|entry| Ok(entry?.file_name())).collect::<Result<Vec<_>, _>>());
+    let mut names = names.map_err(unreadable(from))?;
+    names.sort();
+    if names.is_empty() && within.is_empty() {
+        (into.order.warns)(Note::new("bundle-empty-directory").with("path", from.display()));
+    }
+    within.push(this);
+    for name in names {
+        let refused = || Note::new("bundle-name-refused").with("name", from.join(&name).display());
+        local(into, &from.join(&name), format!("{path}/{}", name.to_str().ok_or_else(refused)?), None, within)?;
+    }
+    within.pop();
+    Ok(())
+}
+
+pub fn engines(into: &mut Collector<'_>, from: &Path) -> Result<(), Note> {
+    let path = into.here(from);
+    let digest = Digest::from_hex(&engine_image::open(&path).map_err(|error| error.note())?.image.digest);
+    into.local(&path, digest.as_ref()).and_then(|blob| into.name_file(ENGINES.to_owned(), blob))
+}

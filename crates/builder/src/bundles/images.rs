@@ -1,0 +1,147 @@
+//! Images into a bundle: from a registry, or from an OCI image layout on this machine. No byte of them changes, so no digest does.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+
+use bundle::archive::{self, Entry, at_most};
+use bundle::parts::Parts;
+use bundle::unreadable;
+use net::hash;
+use net::oci::{self, Descriptor, Manifest, Platform};
+use wire::Note;
+use wire::registry::Digest;
+
+use crate::bundles::collector::{Collector, checked};
+use crate::bundles::recipe::Archive;
+use crate::bundles::reference::Reference;
+use crate::bundles::registry::Repository;
+use crate::bundles::unwritable;
+
+/// Where `docker save` and containerd write an image's whole name.
+const WHOLE_NAME: &str = "io.containerd.image.name";
+
+fn manifest_path(into: &Collector<'_>, digest: &Digest) -> PathBuf {
+    into.work.join(format!("manifest-{}", digest.hex()))
+}
+
+/// A manifest from this run, an interrupted run or the previous bundle.
+fn cached_manifest(into: &Collector<'_>, digest: &Digest) -> Option<Vec<u8>> {
+    let previous = || at_most(oci::LONGEST, into.order.former?.blob(digest)?).ok();
+    let bytes = into.writer.read(digest).or_else(previous).or_else(|| fs::read(manifest_path(into, digest)).ok())?;
+    checked(bytes, Some(digest)).ok()
+}
+
+/// The manifest that a name stands for now. Docker Hub counts each GET of a manifest against its quota, but no HEAD.
+pub fn resolve(into: &Collector<'_>, from: &mut Repository<'_>, reference: &Reference) -> Result<Vec<u8>, Note> {
+    let which = reference.digest.as_ref().map(Digest::to_string).or_else(|| reference.tag.clone()).unwrap_or_default();
+    let digest = reference.digest.clone().or_else(|| into.may_know.then(|| from.digest_of(&which)).flatten());
+    if let Some(bytes) = digest.and_then(|digest| cached_manifest(into, &digest)) {
+        return Ok(bytes);
+    }
+    let path = format!("manifests/{which}");
+    let bytes = into.fetch(&mut |headers| from.get(&path, headers), reference.digest.as_ref(), oci::LONGEST)?;
+    // The archive does not keep the original manifest of a chart.
+    fs::write(manifest_path(into, &hash::of(&bytes)), &bytes).map_err(unwritable)?;
+    Ok(bytes)
+}
+
+pub fn pull(into: &mut Collector<'_>, name: &str) -> Result<(), Note> {
+    let reference = Reference::parse(name)?;
+    let top = into.with_repository(&reference, |into, from| copy(into, from, &reference))?;
+    compare_platforms(into, name, &top);
+    into.name_image(reference.served(&top.digest), top)
+}
+
+fn copy(into: &mut Collector<'_>, from: &mut Repository<'_>, reference: &Reference) -> Result<Descriptor, Note> {
+    let first = resolve(into, from, reference)?;
+    let top = Descriptor::new(Manifest::read(&first)?.kind(), into.carry(&first)?);
+    let (_, blobs) = oci::walk(&top, &into.platforms.clone(), &mut |Descriptor { digest, .. }| {
+        let bytes = resolve(into, from, &Reference { digest: Some(digest.clone()), ..reference.clone() })?;
+        into.carry(&bytes).map(|_| bytes)
+    })?;
+    for Descriptor { digest, size, .. } in blobs {
+        into.download(&mut |headers| from.get(&format!("blobs/{digest}"), headers), Some(&digest), size)?;
+    }
+    Ok(top)
+}
+
+/// Warns where an image is not made for every platform of the recipe. No failure: few sites run every image on every host.
+fn compare_platforms(into: &Collector<'_>, name: &str, top: &Descriptor) {
+    let Some(manifest) = into.writer.read(&top.digest).and_then(|bytes| Manifest::read(&bytes).ok()) else { return };
+    let own =
+        manifest.config.and_then(|config| serde_json::from_slice::<Platform>(&into.writer.read(&config.digest)?).ok());
+    let has: Vec<_> = manifest.manifests.into_iter().flatten().filter_map(|child| child.platform).chain(own).collect();
+    let missing: Vec<_> =
+        into.platforms.iter().filter(|name| !has.iter().any(|platform| platform.is(name))).cloned().collect();
+    if !has.is_empty() && !missing.is_empty() {
+        (into.order.warns)(
+            Note::new("bundle-item").with("item", name).with_note("why", &oci::lacks(&missing, has.iter())),
+        );
+    }
+}
+
+enum Layout {
+    Directory(PathBuf),
+    Archive(Parts, BTreeMap<String, Entry>),
+}
+
+impl Layout {
+    fn at(path: &Path) -> Result<Self, Note> {
+        if path.is_dir() {
+            return Ok(Self::Directory(path.to_owned()));
+        }
+        let parts = Parts::find(path).map_err(unreadable(path))?;
+        let entries = archive::entries(&parts).map_while(Result::ok).filter(|entry| entry.kind.is_file());
+        let entries = entries.map(|entry| (entry.name.clone(), entry)).collect();
+        Ok(Self::Archive(parts, entries))
+    }
+
+    fn open(&self, name: &str) -> io::Result<Box<dyn Read + '_>> {
+        Ok(match self {
+            Self::Directory(path) => Box::new(File::open(path.join(name))?),
+            Self::Archive(parts, entries) => {
+                let entry = entries.get(name).ok_or(io::ErrorKind::NotFound)?;
+                Box::new(parts.read(entry.at, entry.size))
+            }
+        })
+    }
+}
+
+pub fn load(into: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
+    let (reference, path) = (Reference::parse(&archive.name)?, into.here(&archive.from));
+    let layout = Layout::at(&path)?;
+    let index = layout.open(archive::INDEX).and_then(|index| at_most(oci::LONGEST_LIST, index));
+    let all = Manifest::read(&index.map_err(|_| Note::new("bundle-no-layout"))?)?.manifests.unwrap_or_default();
+    let named = |said: &str| Reference::parse(said).as_ref() == Ok(&reference);
+    let by_name = all.iter().find(|image| [WHOLE_NAME, oci::NAME].iter().filter_map(|key| image.says(key)).any(named));
+    let by_tag = || {
+        all.iter().find(|image| image.says(WHOLE_NAME).is_none() && image.says(oci::NAME) == reference.tag.as_deref())
+    };
+    let top = by_name.or_else(by_tag).or(all.first().filter(|_| all.len() == 1));
+    let top =
+        top.filter(|top| reference.digest.as_ref().is_none_or(|digest| *digest == top.digest)).ok_or_else(|| {
+            let names =
+                all.iter().map(|image| image.says(WHOLE_NAME).or(image.says(oci::NAME)).unwrap_or("-").to_owned());
+            Note::new("bundle-which-image").with("names", wire::registry::some_of(&names.collect::<Vec<_>>()))
+        })?;
+    let (_, blobs) = oci::walk(top, &into.platforms.clone(), &mut |Descriptor { digest, .. }| {
+        let name = archive::name_of(digest);
+        let bytes =
+            layout.open(&name).and_then(|blob| at_most(oci::LONGEST, blob)).map_err(unreadable(&path.join(&name)))?;
+        checked(bytes, Some(digest)).and_then(|bytes| into.carry(&bytes).map(|_| bytes))
+    })?;
+    for Descriptor { digest, .. } in blobs {
+        let name = archive::name_of(&digest);
+        if into.known(&digest).is_none() {
+            into.stream(
+                &mut layout.open(&name).map_err(unreadable(&path.join(&name)))?,
+                &path.join(&name),
+                Some(&digest),
+            )?;
+        }
+    }
+    compare_platforms(into, &archive.name, top);
+    into.name_image(reference.served(&top.digest), Descriptor::new(&top.media_type, (top.digest.clone(), top.size)))
+}

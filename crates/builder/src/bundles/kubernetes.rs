@@ -1,0 +1,95 @@
+//! A release of Kubernetes into a bundle: its programs with their sums, and the images that its own kubeadm asks for.
+#![allow(clippy::disallowed_methods, reason = "only kubeadm knows the images of its release")]
+
+use std::fs::{self, File};
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+use std::process::Command;
+
+use bundle::unreadable;
+use wire::Note;
+use wire::kubernetes::{FOLDER, PROGRAMS, images, lists_images, program};
+use wire::registry::{Digest, FILES};
+
+use crate::bundles::collector::Collector;
+use crate::bundles::download::{self, is_url};
+use crate::bundles::recipe::Kubernetes;
+use crate::bundles::reference::Reference;
+use crate::bundles::unwritable;
+
+/// The programs; the images that are still to be fetched for them.
+pub fn add(into: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>, Note> {
+    let version = format!("v{}", wanted.version.trim().trim_start_matches('v'));
+    let numbers: Vec<_> = version[1..].split('.').map(str::parse::<u32>).collect();
+    if !matches!(numbers[..], [Ok(1), Ok(minor), Ok(_)] if model::Kubernetes::MINORS.contains(&minor)) {
+        return Err(Note::new("kubernetes-lacks").with("why", "version"));
+    }
+    let from = wanted.programs.as_deref().unwrap_or(model::Kubernetes::PROGRAMS).trim_end_matches('/');
+    if from.starts_with("http://") {
+        return Err(Note::new("bundle-kubernetes-plain"));
+    }
+    let repository = wanted.image_repository.as_deref().unwrap_or(model::Kubernetes::IMAGES).trim_end_matches('/');
+    Reference::parse(&format!("{repository}/{}", wire::kubernetes::PAUSE))?;
+    for platform in into.platforms.clone() {
+        for name in PROGRAMS {
+            let path = program(&version, platform.split('/').nth(1).unwrap_or_default(), name);
+            let (source, client) = (format!("{from}/{path}"), into.client.clone());
+            let sum = sum(into, &source)?;
+            let blob = if is_url(from) {
+                into.download(&mut |headers| client.get(&source, headers), Some(&sum), u64::MAX)?
+            } else {
+                into.local(&into.here(&source), Some(&sum))?
+            };
+            into.name_file(format!("{FILES}{FOLDER}/{path}"), blob)?;
+            let blob = into.bytes(sum.hex().as_bytes())?;
+            into.name_file(format!("{FILES}{FOLDER}/{path}.sha256"), blob)?;
+        }
+    }
+    let listed = ask(
+        into,
+        &format!("{from}/{}", program(&version, engine_image::architecture(), "kubeadm")),
+        &version,
+        repository,
+    )?;
+    let archives = &into.order.recipe.archives;
+    let at_hand =
+        |image: &String| archives.iter().any(|archive| Reference::parse(&archive.name) == Reference::parse(image));
+    Ok(images(&listed, repository, true).into_iter().filter(|image| !at_hand(image)).collect())
+}
+
+/// What is published beside a program.
+fn sum(into: &Collector<'_>, program: &str) -> Result<Digest, Note> {
+    let source = format!("{program}.sha256");
+    let text = if is_url(program) {
+        into.fetch(&mut |headers| into.client.get(&source, headers), None, 1024)?
+    } else {
+        fs::read(into.here(&source)).map_err(unreadable(&into.here(&source)))?
+    };
+    let hex = String::from_utf8_lossy(&text).split_whitespace().next().unwrap_or_default().to_ascii_lowercase();
+    Digest::from_hex(&hex).ok_or_else(|| Note::new("bundle-sha256"))
+}
+
+/// Runs the kubeadm for this machine, once it has its sum.
+fn ask(into: &Collector<'_>, source: &str, version: &str, repository: &str) -> Result<String, Note> {
+    let (expected, kubeadm) = (sum(into, source)?, into.work.join("kubeadm"));
+    let _ = fs::remove_file(&kubeadm);
+    if is_url(source) {
+        download::to_file(&mut |headers| into.client.get(source, headers), &kubeadm, false, u64::MAX)?;
+    } else {
+        fs::copy(into.here(source), &kubeadm).map_err(unreadable(&into.here(source)))?;
+    }
+    let (found, _) = File::open(&kubeadm).and_then(|mut file| net::hash::all(&mut file)).map_err(unwritable)?;
+    if found != expected {
+        return Err(Note::new("bundle-digest").with("expected", expected).with("found", found));
+    }
+    let failed = |said: &dyn std::fmt::Display| Note::new("bundle-kubeadm").with("said", said.to_string().trim());
+    let run = |path: &Path| {
+        fs::set_permissions(path, fs::Permissions::from_mode(0o700))?;
+        Command::new(path).args(lists_images(version, repository)).output()
+    };
+    let output = run(&kubeadm).map_err(|error| failed(&error))?;
+    if !output.status.success() {
+        return Err(failed(&String::from_utf8_lossy(&output.stderr)));
+    }
+    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+}

@@ -1,0 +1,33 @@
+//! Creates a bundle from a recipe: fetches its images, charts, files and packages, and writes and signs the archive.
+
+mod charts;
+mod client;
+mod collector;
+mod create;
+mod download;
+mod files;
+mod helm;
+mod images;
+mod kubernetes;
+mod mirror;
+mod packages;
+mod recipe;
+mod reference;
+mod registry;
+#[cfg(test)]
+mod tests;
+mod writer;
+
+use wire::{Note, code};
+
+pub use create::{Order, create};
+pub use recipe::Recipe;
+
+/// The bundle cannot be written: unlike the failure of one thing, that ends the work.
+fn unwritable(error: std::io::Error) -> Note {
+    Note::new(code::BUNDLE_UNWRITABLE).with("error", error)
+}
+
+fn ends_all(note: &Note) -> bool {
+    note.code == code::BUNDLE_UNWRITABLE
+}

@@ -1,0 +1,160 @@
+//! Debian's packages into a bundle, with all that they need, as a flat repository that the bundle's key signs. apt chooses,
+//! fetches and checks them, with lists of its own and as if nothing were installed.
+#![allow(clippy::disallowed_methods, reason = "apt is the one that knows what a package needs")]
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use bundle::unreadable;
+use wire::Note;
+use wire::registry::{Digest, PACKAGES};
+
+use crate::bundles::collector::Collector;
+use crate::bundles::recipe::Packages;
+use crate::bundles::unwritable;
+
+/// Small packages are fetched together, up to so many bytes.
+const BATCH: u64 = 32 << 20;
+
+pub struct Apt {
+    directory: PathBuf,
+}
+
+/// A package's paragraph in a list.
+pub struct Listed(String);
+
+impl Listed {
+    fn field(&self, name: &str) -> &str {
+        self.0.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(": ")).unwrap_or_default()
+    }
+
+    /// As apt is asked for it.
+    fn exact(&self) -> String {
+        format!("{}={}", self.field("Package"), self.field("Version"))
+    }
+}
+
+fn failed(said: impl ToString) -> Note {
+    Note::new("bundle-apt").with("said", said)
+}
+
+impl Apt {
+    pub fn new(into: &Collector<'_>, wanted: &Packages) -> Result<Self, Note> {
+        let directory = std::path::absolute(into.work.join("apt")).map_err(unwritable)?;
+        let (name, sources) = match wanted.sources.as_ref().map(|path| into.here(path)) {
+            Some(path) => {
+                let text = fs::read_to_string(&path).map_err(unreadable(&path))?;
+                (if text.lines().any(|line| line.starts_with("Types:")) { "from.sources" } else { "from.list" }, text)
+            }
+            None => {
+                let release = wanted.release.as_deref().map_or(Ok(lab::Release::default()), str::parse);
+                ("from.sources", release.and_then(lab::root::debian_sources).map_err(failed)?)
+            }
+        };
+        let at = directory.display();
+        let settings = format!(
+            "#clear APT::Update;\n#clear APT::Default-Release;\n#clear APT::Architectures;\n#clear Dir::Cache::pkgcache;\n\
+             Dir::State \"{at}\"; Dir::State::lists \"{at}/lists\"; Dir::State::status \"{at}/status\"; Dir::Cache \"{at}\";\n\
+             Dir::Cache::pkgcache \"pkgcache.bin\"; Dir::Etc::sourcelist \"{at}/{name}\"; Dir::Etc::sourceparts \"{at}/none\";\n\
+             Dir::Etc::preferences \"{at}/status\"; Dir::Etc::preferencesparts \"{at}/none\"; Debug::NoLocking \"true\";\n\
+             Acquire::Languages \"none\"; Acquire::GzipIndexes \"false\"; Acquire::Retries \"3\"; APT::Install-Recommends \"false\";\n\
+             APT::Update::Error-Mode \"any\";\n"
+        );
+        let folders =
+            ["lists/partial", "archives/partial", "none"].map(|folder| fs::create_dir_all(directory.join(folder)));
+        let files = [("status", ""), (name, &sources), ("apt.conf", &settings)]
+            .map(|(name, text)| fs::write(directory.join(name), text));
+        folders.into_iter().chain(files).collect::<Result<(), _>>().map_err(unwritable)?;
+        let apt = Self { directory };
+        apt.run("apt-get", &["update"], &[], &apt.directory).map(|_| apt)
+    }
+
+    fn run(&self, program: &str, words: &[&str], names: &[String], within: &Path) -> Result<String, Note> {
+        let mut command = Command::new(program);
+        command.arg("-q").arg("-c").arg(self.directory.join("apt.conf")).args(words).arg("--").args(names);
+        let output = command.current_dir(within).env("LC_ALL", "C").stdin(Stdio::null()).output();
+        let output = output.map_err(|error| failed(format!("{program}: {error}")))?;
+        let (printed, said) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+        if output.status.success() {
+            return Ok(printed.into_owned());
+        }
+        let unmet = printed.lines().filter(|line| line.contains("Depends: ") || line.contains("Conflicts: "));
+        let errors = said.lines().filter_map(|line| line.strip_prefix("E: "));
+        Err(failed(unmet.chain(errors).take(4).map(str::trim).collect::<Vec<_>>().join("; ")))
+    }
+
+    /// These, and all that they need, each with its version.
+    pub fn closure(&self, names: &[String]) -> Result<Vec<String>, Note> {
+        let said = self.run(
+            "apt-get",
+            &["-o", "APT::Cmd::Pattern-Only=true", "--simulate", "install"],
+            names,
+            &self.directory,
+        )?;
+        let exact = |line: &str| {
+            let (name, rest) = line.strip_prefix("Inst ")?.split_once(" (")?;
+            Some(format!("{name}={}", rest.split(' ').next()?))
+        };
+        Ok(said.lines().filter_map(exact).collect())
+    }
+
+    pub fn fetch(&self, into: &mut Collector<'_>, exact: &BTreeSet<String>) -> Result<Vec<Listed>, Note> {
+        if exact.is_empty() {
+            return Ok(vec![]);
+        }
+        let shown = self.run("apt-cache", &["show"], &exact.iter().cloned().collect::<Vec<_>>(), &self.directory)?;
+        let all = shown.split("\n\n").map(|paragraph| Listed(paragraph.trim().to_owned()));
+        let all: BTreeMap<_, _> =
+            all.map(|listed| (listed.exact(), listed)).filter(|(name, _)| exact.contains(name)).collect();
+        let digest = |listed: &Listed| Digest::from_hex(listed.field("SHA256")).ok_or_else(|| failed(listed.exact()));
+        let (mut batch, mut bytes) = (Vec::new(), 0);
+        for listed in all.values() {
+            if into.known(&digest(listed)?).is_none() {
+                batch.push(listed.exact());
+                bytes += listed.field("Size").parse().unwrap_or(BATCH);
+            }
+            if bytes >= BATCH {
+                self.download(into, &std::mem::take(&mut batch))?;
+                bytes = 0;
+            }
+        }
+        self.download(into, &batch)?;
+        let place = |listed: Listed| {
+            let blob = into.known(&digest(&listed)?).ok_or_else(|| failed(listed.exact()))?;
+            let (theirs, version) =
+                (listed.field("Filename"), listed.field("Version").rsplit(':').next().unwrap_or_default());
+            let ours = format!("pool/{}_{version}_{}.deb", listed.field("Package"), listed.field("Architecture"));
+            into.name_file(format!("{PACKAGES}{ours}"), blob)?;
+            Ok(Listed(listed.0.replace(&format!("\nFilename: {theirs}"), &format!("\nFilename: {ours}"))))
+        };
+        all.into_values().map(place).collect()
+    }
+
+    fn download(&self, into: &mut Collector<'_>, exact: &[String]) -> Result<(), Note> {
+        let folder = self.directory.join("fetched");
+        let _ = fs::remove_dir_all(&folder);
+        if exact.is_empty() {
+            return Ok(());
+        }
+        fs::create_dir(&folder).map_err(unwritable)?;
+        self.run("apt-get", &["download"], exact, &folder)?;
+        let mut files: Vec<_> = fs::read_dir(&folder).map_err(unwritable)?.flatten().map(|file| file.path()).collect();
+        files.sort();
+        files.iter().try_for_each(|path| into.local(path, None).and_then(|_| fs::remove_file(path).map_err(unwritable)))
+    }
+}
+
+/// Every bundle has one, also without packages: the hosts' apt asks for it.
+pub fn repository(into: &mut Collector<'_>, packages: &[Listed]) -> Result<(), Note> {
+    let list = packages.iter().fold(String::new(), |list, listed| list + &listed.0 + "\n\n");
+    let (digest, size) = into.bytes(list.as_bytes())?;
+    // apt would refuse an earlier date, and with it the way back to the generation before.
+    let mut release = format!("Origin: Quorate\nLabel: Quorate\nDate: {}\nSHA256:\n", signer::RELEASE_DATE);
+    let _ = writeln!(release, " {} {size} Packages", digest.hex());
+    let signed = into.bytes(signer::in_release(into.order.key.pair(), &release).as_bytes())?;
+    into.name_file(format!("{PACKAGES}Packages"), (digest, size))?;
+    into.name_file(format!("{PACKAGES}InRelease"), signed)
+}

@@ -1,0 +1,152 @@
+//! One repository of a registry, asked as the distribution protocol has it: a 401 says how to log in, and tokens end.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use secret::Secret;
+use serde_json::Value;
+use ureq::Body;
+use ureq::http::{Method, Response};
+use url::form_urlencoded;
+use wire::Note;
+use wire::registry::Digest;
+
+use crate::bundles::client::Client;
+use crate::bundles::reference::{Reference, USUAL};
+
+pub struct Repository<'c> {
+    client: &'c Client<'c>,
+    url: String,
+    registry: String,
+    scope: String,
+    /// Appended to each request for a manifest or blob.
+    query: String,
+    /// As it follows the word Basic.
+    account: Option<Secret>,
+    authorization: Option<Secret>,
+}
+
+/// The account that `docker login` or `podman login` has saved.
+fn account(logins: &[PathBuf], registry: &str) -> Option<Secret> {
+    let is_it = |key: &str| {
+        let server = key.rsplit("://").next().unwrap_or_default().split('/').next().unwrap_or_default();
+        server == registry
+            || (registry == USUAL
+                && ["index.", "registry-1."].iter().any(|alias| server.strip_prefix(alias) == Some(USUAL)))
+    };
+    logins.iter().find_map(|path| {
+        let saved: Value = serde_json::from_slice(&std::fs::read(path).ok()?).ok()?;
+        let mut accounts = saved.get("auths")?.as_object()?.iter().filter(|(key, _)| is_it(key));
+        let auth = accounts.find_map(|(_, entry)| {
+            entry.get("auth")?.as_str().filter(|auth| !auth.is_empty() && STANDARD.decode(auth).is_ok())
+        })?;
+        Some(Secret::new(auth.to_owned()))
+    })
+}
+
+/// `Bearer realm="…",service="…"`: the scheme, and its parameters. Commas in quotes are text.
+fn challenge(header: &str) -> (String, BTreeMap<String, String>) {
+    let (scheme, mut rest) = header.trim().split_once(' ').unwrap_or((header, ""));
+    let mut parameters = BTreeMap::new();
+    while let Some((name, behind)) = rest.split_once('=') {
+        let (value, after) = match behind.strip_prefix('"') {
+            Some(quoted) => quoted.split_once('"').unwrap_or((quoted, "")),
+            None => behind.split_once(',').unwrap_or((behind, "")),
+        };
+        parameters.insert(name.trim_matches([',', ' ']).to_ascii_lowercase(), value.to_owned());
+        rest = after;
+    }
+    (scheme.to_ascii_lowercase(), parameters)
+}
+
+impl<'c> Repository<'c> {
+    pub fn new(client: &'c Client<'c>, of: &Reference, plain: bool, logins: &[PathBuf]) -> Self {
+        Self {
+            client,
+            url: format!("{}://{}/v2/{}", if plain { "http" } else { "https" }, of.server(), of.repository),
+            registry: of.registry.clone(),
+            scope: format!("repository:{}:pull", of.repository),
+            query: String::new(),
+            account: account(logins, &of.registry),
+            authorization: None,
+        }
+    }
+
+    /// Names the upstream registry in each request, as containerd does. A mirror of several registries needs it.
+    pub fn mirroring(self, upstream: &str) -> Self {
+        let query = form_urlencoded::Serializer::new(String::new()).append_pair("ns", upstream).finish();
+        Self { query: format!("?{query}"), ..self }
+    }
+
+    /// `what`: such as `manifests/1.0`.
+    pub fn get(&mut self, what: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
+        self.request(&Method::GET, what, headers)
+    }
+
+    /// The digest that a tag points to, by a HEAD request. `None` if the registry does not report it.
+    pub fn digest_of(&mut self, tag: &str) -> Option<Digest> {
+        let response = self.request(&Method::HEAD, &format!("manifests/{tag}"), &[]).ok()?;
+        let digest = response.headers().get("docker-content-digest").filter(|_| response.status() == 200)?;
+        Digest::try_from(digest.to_str().ok()?.to_owned()).ok()
+    }
+
+    fn request(&mut self, method: &Method, what: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
+        let mut answer = self.ask(method, what, headers)?;
+        if answer.status() == 401 {
+            let header = answer.headers().get("www-authenticate").and_then(|value| value.to_str().ok());
+            self.authorization = Some(self.log_in(header.unwrap_or_default())?);
+            answer = self.ask(method, what, headers)?;
+        }
+        if [401, 403].contains(&answer.status().as_u16()) { Err(self.denied()) } else { Ok(answer) }
+    }
+
+    fn ask(&self, method: &Method, what: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
+        let mut headers = headers.to_vec();
+        headers.push(("accept", format!("{}, */*;q=0.1", net::registry::Client::ACCEPT)));
+        headers.extend(self.authorization.as_ref().map(|value| ("authorization", value.expose().to_owned())));
+        self.client.request(method, &format!("{}/{what}{}", self.url, self.query), &headers)
+    }
+
+    fn denied(&self) -> Note {
+        let account = if self.account.is_some() { "yes" } else { "no" };
+        Note::new("bundle-denied").with("registry", &self.registry).with("account", account)
+    }
+
+    fn log_in(&self, header: &str) -> Result<Secret, Note> {
+        let basic = self.account.as_ref().map(|account| format!("Basic {}", account.expose()));
+        let (scheme, mut parameters) = challenge(header);
+        if scheme != "bearer" {
+            return basic.map(Secret::new).ok_or_else(|| self.denied());
+        }
+        // No password goes out in the clear where the registry itself is not asked so.
+        let realm =
+            parameters.remove("realm").filter(|realm| realm.starts_with("https://") || self.url.starts_with("http://"));
+        let realm = realm.ok_or_else(|| self.denied())?;
+        let escaped = |text: &str| utf8_percent_encode(text, NON_ALPHANUMERIC).to_string();
+        let service =
+            parameters.get("service").map(|service| format!("&service={}", escaped(service))).unwrap_or_default();
+        let url =
+            format!("{realm}{}scope={}{service}", if realm.contains('?') { '&' } else { '?' }, escaped(&self.scope));
+        let headers: Vec<_> = basic.map(|value| ("authorization", value)).into_iter().collect();
+        let told: Value = self.client.get(&url, &headers)?.body_mut().read_json().unwrap_or_default();
+        let token = ["token", "access_token"].into_iter().find_map(|key| told.get(key)?.as_str());
+        token.map(|token| Secret::new(format!("Bearer {token}"))).ok_or_else(|| self.denied())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_challenge_is_read_with_commas_in_its_values() {
+        let (scheme, said) =
+            challenge(r#"Bearer realm="https://a.example/t?x=1", Service=hub,scope="repository:a:pull,push""#);
+        let said: Vec<_> = said.iter().map(|(name, value)| format!("{name} {value}")).collect();
+        assert_eq!(scheme, "bearer");
+        assert_eq!(said, ["realm https://a.example/t?x=1", "scope repository:a:pull,push", "service hub"]);
+    }
+}

@@ -1,0 +1,146 @@
+//! Bundles that their signer has made wrong, and archives that were cut at any place.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::io::Write;
+use std::path::Path;
+
+use bundle::parts::Parts;
+use bundle::{Bundle, archive};
+use engine_image::Key;
+use net::oci;
+use serde_json::{Value, json};
+use wire::Note;
+
+use crate::bundles::create::sign;
+use crate::bundles::writer::Writer;
+use crate::bundles::{Order, Recipe, create, recipe};
+
+/// The code of what lies behind it all.
+fn cause(note: &Note) -> String {
+    note.inner("why").map_or_else(|| note.code.clone(), |why| cause(&why))
+}
+
+/// Opens a bundle with one manifest, whose only layer is changed so.
+fn opened(name: Option<&str>, change: impl Fn(&mut Value)) -> String {
+    let place = tempfile::tempdir().unwrap();
+    let path = place.path().join("b.tar");
+    let (mut writer, mut carried) = (Writer::resume(Parts::new(&path, None)).unwrap(), BTreeSet::new());
+    let mut add = |bytes: &[u8]| {
+        let (digest, size) = writer.add(&mut &*bytes).unwrap().unwrap();
+        carried.insert(digest.clone());
+        json!({ "digest": digest, "size": size, "annotations": { oci::TITLE: "files/a" } })
+    };
+    let (config, mut layer) = (add(b"{}"), add(b"text"));
+    change(&mut layer);
+    let mut top = add(json!({ "schemaVersion": 2, "config": config, "layers": [layer] }).to_string().as_bytes());
+    top["annotations"] = name.map_or(Value::Null, |name| json!({ oci::NAME: name }));
+    let index = json!({ "schemaVersion": 2, "manifests": [top], "annotations": { oci::CREATED: "1" } });
+    sign(writer, &carried, index.to_string().as_bytes(), &Key::at(&place.path().join("key")).unwrap()).unwrap();
+    Bundle::open(&path, None).err().map(|note| cause(&note)).unwrap_or_default()
+}
+
+#[test]
+fn a_signature_excuses_nothing() {
+    assert_eq!([opened(None, |_| ()), opened(Some("a:1"), |_| ())], ["", ""]);
+    assert_eq!(
+        opened(None, |layer| layer["annotations"][oci::TITLE] = "files/../../../etc/passwd".into()),
+        "bundle-name-refused"
+    );
+    assert_eq!(opened(Some("../../a:1"), |_| ()), "bundle-name-refused");
+    assert_eq!(opened(Some("a:1"), |layer| layer["urls"] = json!(["https://example.com/layer"])), "bundle-foreign");
+    assert_eq!(opened(Some("a:1"), |layer| layer["digest"] = "sha256:../../x".into()), "bundle-manifest");
+    assert_eq!(opened(Some("a:1"), |layer| layer["size"] = u64::MAX.into()), "bundle-damaged");
+    assert_eq!(opened(Some("a:1"), |layer| layer["more"] = " ".repeat(5 << 20).into()), "bundle-too-large");
+}
+
+fn made(place: &Path, recipe: &Recipe, part_size: Option<u64>) -> Result<Bundle, Vec<Note>> {
+    let key_file = &place.join("key");
+    let (key, output) = (&Key::at(key_file).unwrap(), &place.join("b.tar"));
+    let (directory, home) = (place, place);
+    create(&Order {
+        recipe,
+        directory,
+        home,
+        logins: &[],
+        helm_repositories: "".as_ref(),
+        output,
+        part_size,
+        former: None,
+        key,
+        key_file,
+        now_s: 1,
+        begins: &|_| (),
+        warns: &drop,
+    })
+}
+
+fn of_files(names: &[&str]) -> Recipe {
+    let file = |name: &&str| recipe::File { from: (*name).to_owned(), name: None, sha256: None };
+    Recipe { files: names.iter().map(file).collect(), ..Recipe::default() }
+}
+
+#[test]
+fn a_run_that_was_cut_anywhere_ends_with_the_same_bytes() {
+    let place = tempfile::tempdir().unwrap();
+    let place = place.path();
+    for (name, size) in [("dropped", 900), ("a", 700), ("b", 0), ("c", 1024)] {
+        fs::write(place.join(name), name.bytes().cycle().take(size).collect::<Vec<_>>()).unwrap();
+    }
+    let joined = |bundle: Bundle| {
+        bundle.verify().unwrap();
+        let bytes: Vec<u8> = bundle.files().iter().flat_map(|path| fs::read(path).unwrap()).collect();
+        bundle.files().iter().for_each(|path| fs::remove_file(path).unwrap());
+        bytes
+    };
+    let recipe = of_files(&["a", "b", "c"]);
+    let whole = joined(made(place, &recipe, None).unwrap());
+    for cut in (0..6000).step_by(333) {
+        let failed = made(place, &of_files(&["dropped", "absent", "a", "b", "c"]), Some(1000)).unwrap_err();
+        assert_eq!(failed.iter().map(cause).collect::<Vec<_>>(), ["bundle-unreadable", "bundle-incomplete"]);
+        Parts::new(&place.join(".b.tar.quorate-building/parts-1000"), Some(1000)).truncate(cut).unwrap();
+        assert!(joined(made(place, &recipe, Some(1000)).unwrap()) == whole, "cut at {cut}");
+    }
+}
+
+#[test]
+fn no_changed_byte_passes_for_content() {
+    let place = tempfile::tempdir().unwrap();
+    fs::write(place.path().join("a"), "some text").unwrap();
+    let sound = made(place.path(), &of_files(&["a"]), None).unwrap();
+    let path = place.path().join("b.tar");
+    let bytes = fs::read(&path).unwrap();
+    let is_taken = |bytes: &[u8]| {
+        fs::write(&path, bytes).unwrap();
+        let opened = Bundle::open(&path, Some(&sound.signer)).and_then(|bundle| bundle.verify().map(|_| bundle));
+        opened.inspect(|bundle| assert_eq!(bundle.content(), sound.content())).is_ok()
+    };
+    let text = bytes.windows(9).position(|found| found == b"some text").unwrap();
+    for at in (0..bytes.len()).step_by(37).chain([text]) {
+        let mut changed = bytes.clone();
+        changed[at] ^= 1;
+        assert!(!is_taken(&changed) || at != text);
+        assert!(!is_taken(&bytes[..at]) || at + 512 >= bytes.len(), "cut at {at}");
+    }
+    let mut stray = archive::header("x", 0).unwrap();
+    stray.as_old_mut().name[..4].copy_from_slice(b"../x");
+    stray.set_cksum();
+    assert!(is_taken(&bytes) && !is_taken(&[&stray.as_bytes()[..], &bytes].concat()));
+}
+
+#[test]
+fn a_chart_that_would_burst_and_the_key_itself_stay_out() {
+    let place = tempfile::tempdir().unwrap();
+    let packed = |bytes: &[u8]| {
+        let mut packed = flate2::write::GzEncoder::new(vec![], flate2::Compression::fast());
+        packed.write_all(bytes).and_then(|()| packed.finish()).unwrap()
+    };
+    let bomb = [packed(archive::header("c/big", 101 << 20).unwrap().as_bytes()), packed(&vec![0; 1 << 20]).repeat(101)];
+    fs::write(place.path().join("c.tgz"), bomb.concat()).unwrap();
+    let charts = vec![recipe::Chart { from: "c.tgz".to_owned(), name: None, version: None }];
+    let failed = made(place.path(), &Recipe { charts, ..of_files(&["key"]) }, None).unwrap_err();
+    assert_eq!(
+        failed.iter().map(cause).collect::<Vec<_>>(),
+        ["bundle-chart-bursts", "bundle-own-key", "bundle-incomplete"]
+    );
+}

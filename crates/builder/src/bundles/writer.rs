@@ -1,0 +1,102 @@
+//! A bundle that is being made. A blob's header is written after its bytes, when its digest is known; so what an interrupted run
+//! has left is read again up to the first blob that is not whole.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, Read};
+
+use bundle::archive::{self, BLOCK, Entry};
+use bundle::parts::Parts;
+use net::hash;
+use wire::Note;
+use wire::registry::Digest;
+
+use crate::bundles::unwritable;
+
+pub struct Writer {
+    parts: Parts,
+    blobs: BTreeMap<Digest, Entry>,
+    end: u64,
+}
+
+impl Writer {
+    pub fn resume(parts: Parts) -> io::Result<Self> {
+        let whole = |entry: Entry| {
+            let found = hash::all(&mut parts.read(entry.at, entry.size)).ok()?.0;
+            (entry.blob()? == found).then_some((found, entry))
+        };
+        let blobs: BTreeMap<_, _> = archive::entries(&parts).map_while(|entry| whole(entry.ok()?)).collect();
+        let end = blobs.values().map(Entry::end).max().unwrap_or(0);
+        parts.truncate(end)?;
+        Ok(Self { parts, blobs, end })
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.blobs.is_empty()
+    }
+
+    pub fn size(&self, digest: &Digest) -> Option<u64> {
+        self.blobs.get(digest).map(|entry| entry.size)
+    }
+
+    /// A small blob that it has.
+    pub fn read(&self, digest: &Digest) -> Option<Vec<u8>> {
+        self.blobs
+            .get(digest)
+            .and_then(|entry| archive::at_most(net::oci::LONGEST, self.parts.read(entry.at, entry.size)).ok())
+    }
+
+    /// Takes all that there is to read as a blob, unless it has that one. The inner error is the reader's.
+    pub fn add(&mut self, from: &mut dyn Read) -> Result<io::Result<(Digest, u64)>, Note> {
+        let (mut at, mut failed) = (self.end + BLOCK, None);
+        self.parts.write(self.end, &[0; BLOCK as usize]).map_err(unwritable)?;
+        let read = hash::through(from, &mut |piece| {
+            self.parts.write(at, piece).inspect_err(|error| failed = Some(error.to_string()))?;
+            at += piece.len() as u64;
+            Ok(())
+        });
+        match (&read, failed) {
+            (_, Some(error)) => return Err(unwritable(io::Error::other(error))),
+            (Ok((digest, size)), None) if !self.blobs.contains_key(digest) => {
+                let entry = self.close(&archive::name_of(digest), *size).map_err(unwritable)?;
+                self.blobs.insert(digest.clone(), entry);
+            }
+            _ => self.parts.truncate(self.end).map_err(unwritable)?,
+        }
+        Ok(read)
+    }
+
+    /// Makes an entry of the bytes behind the end.
+    fn close(&mut self, name: &str, size: u64) -> io::Result<Entry> {
+        let entry = Entry { name: name.to_owned(), kind: tar::EntryType::Regular, at: self.end + BLOCK, size };
+        let padding = usize::try_from(entry.end() - entry.at - size).unwrap_or_default();
+        self.parts.write(entry.at + size, &vec![0; padding])?;
+        self.parts.write(self.end, archive::header(name, size)?.as_bytes())?;
+        self.end = entry.end();
+        Ok(entry)
+    }
+
+    /// Drops the blobs that an earlier recipe asked for and this one does not, and ends the archive with these files.
+    pub fn finish(mut self, carried: &BTreeSet<Digest>, files: &[(&str, &[u8])]) -> io::Result<Parts> {
+        let kept = std::mem::take(&mut self.blobs).into_iter().filter(|(digest, _)| carried.contains(digest));
+        let mut kept: Vec<_> = kept.map(|(_, entry)| entry).collect();
+        kept.sort_by_key(|entry| entry.at);
+        self.end = 0;
+        for entry in kept {
+            let mut at = self.end + BLOCK;
+            if at != entry.at {
+                hash::through(&mut self.parts.read(entry.at, entry.size), &mut |piece| {
+                    at += piece.len() as u64;
+                    self.parts.write(at - piece.len() as u64, piece)
+                })?;
+            }
+            self.close(&entry.name, entry.size)?;
+        }
+        self.parts.truncate(self.end)?;
+        for (name, bytes) in files {
+            self.parts.write(self.end + BLOCK, bytes)?;
+            self.close(name, bytes.len() as u64)?;
+        }
+        self.parts.write(self.end, &[0; 2 * BLOCK as usize])?;
+        Ok(self.parts)
+    }
+}

@@ -1,0 +1,169 @@
+//! Making an image: Debian's packages are fetched and unpacked beside its file, none of their scripts is run, and nothing of
+//! this machine's own packages is touched.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
+use std::io::{self, BufWriter, Write};
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use components::installed;
+use engine_image::{Carried, Error, Key, architecture, begin, end, open};
+use lab::Release;
+use model::Cluster;
+use wire::Note;
+use wire::engines::{CONTENTS, CURRENT, DESCRIPTION, Image, OF_SERVICES, Packaged};
+
+/// What the hooks in a service's unit call.
+const BESIDE_SERVICES: [&str; 2] = ["coreutils", "dash"];
+/// Beyond this it gets slower and hardly smaller.
+const LEVEL: i32 = 12;
+/// An image with more bytes is worth some minutes at a higher level.
+const LARGE: u64 = 100_000_000;
+const LEVEL_OF_LARGE: i32 = 18;
+/// MariaDB's programs have much in common, and lie far apart. A host needs two to this power in bytes of memory to unpack it.
+const WINDOW_LOG: u32 = 26;
+
+/// What an image is made of, and who signs it.
+pub struct Recipe<'a> {
+    pub release: Release,
+    /// An apt source list, in place of this machine's own.
+    pub sources: Option<&'a Path>,
+    pub key: &'a Key,
+    /// It also gets what only these need.
+    pub clusters: &'a [Cluster],
+}
+
+/// Makes an image of Debian's packages at `output`, where nothing may be yet.
+pub fn build(output: &Path, recipe: &Recipe<'_>) -> Result<Carried, Error> {
+    if output.exists() {
+        return Err(Error::Noted(Note::new("engines-exists").with("path", output.display())));
+    }
+    let name = output.file_name().unwrap_or_default().to_string_lossy();
+    let beside = output.with_file_name(format!(".{name}.quorate-building"));
+    // What an interrupted one has left.
+    let _ = fs::remove_dir_all(&beside);
+    fs::create_dir(&beside).map_err(Error::file("cannot create the directory", &beside))?;
+    let made = make(&beside, recipe).and_then(|file| {
+        fs::rename(&file, output).map_err(Error::file("cannot move the image to", output))?;
+        open(output)
+    });
+    let _ = fs::remove_dir_all(&beside);
+    made
+}
+
+fn make(beside: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, Error> {
+    let tree = beside.join("tree");
+    let packages = installed::packages_for(recipe.clusters);
+    let names: Vec<&str> =
+        packages.iter().map(|p| p.name).chain(installed::BESIDE.iter().copied()).chain(["patchelf"]).collect();
+    let script: String = packages.iter().map(|p| p.fit).chain([include_str!("prune.sh")]).collect();
+    let mut versions = extract(recipe, &names, &script, &tree)?;
+    let of_services: BTreeSet<String> = recipe.clusters.iter().flat_map(components::service_packages).collect();
+    if !of_services.is_empty() {
+        versions.extend(add_services(recipe, &of_services, &tree)?);
+    }
+    let contents: String = versions.iter().map(|(name, version)| format!("{name} {version}\n")).collect();
+    fs::write(tree.join(CONTENTS), contents).map_err(Error::file("cannot write", &tree.join(CONTENTS)))?;
+
+    let version = |name: &str| versions.get(name).cloned().unwrap_or_default();
+    let of_service = |name: &String| (name.clone(), Packaged { version: version(name), ..Packaged::default() });
+    let package = |package: &installed::Package| {
+        let units = package.units.iter().map(|unit| {
+            let text = fs::read_to_string(tree.join("usr/lib/systemd/system").join(unit)).ok();
+            ((*unit).to_owned(), text)
+        });
+        let version = version(package.name);
+        (package.name.to_owned(), Packaged { version, units: units.collect(), setup: package.setup() })
+    };
+    let image = Image {
+        architecture: architecture().to_owned(),
+        packages: of_services.iter().map(of_service).chain(packages.iter().map(package)).collect(),
+        of_services,
+        ..Image::default()
+    };
+    let description = tree.join(DESCRIPTION);
+    let text = serde_json::to_vec_pretty(&image).unwrap_or_default();
+    let _ = description.parent().map(fs::create_dir_all);
+    fs::write(&description, text).map_err(Error::file("cannot write", &description))?;
+    // What hosts get of /etc, where they have nothing there.
+    for name in image.packages.values().flat_map(|p| &p.setup.configuration) {
+        let (from, to) = (tree.join("etc").join(name), tree.join("usr/share/quorate/etc").join(name));
+        // Not every release has all of it.
+        if !from.exists() {
+            continue;
+        }
+        let _ = to.parent().map(fs::create_dir_all);
+        fs::rename(from, &to).map_err(Error::file("cannot keep", &to))?;
+    }
+    for (name, text) in packages.iter().flat_map(|p| p.written) {
+        let to = tree.join("usr/share/quorate/etc").join(name);
+        fs::write(&to, text).map_err(Error::file("cannot write", &to))?;
+    }
+    let file = pack(beside, &tree, &image, recipe.key, LEVEL)?;
+    let is_large = fs::metadata(&file).is_ok_and(|file| file.len() > LARGE);
+    if is_large { pack(beside, &tree, &image, recipe.key, LEVEL_OF_LARGE) } else { Ok(file) }
+}
+
+/// In a root of their own, from which nothing is pruned: nobody knows what a service needs.
+fn add_services(recipe: &Recipe<'_>, names: &BTreeSet<String>, tree: &Path) -> Result<BTreeMap<String, String>, Error> {
+    let (own, place) = (tree.with_file_name("services"), tree.join(OF_SERVICES));
+    let names: Vec<&str> = names.iter().map(String::as_str).chain(BESIDE_SERVICES).collect();
+    let versions = extract(recipe, &names, include_str!("services.sh"), &own)?;
+    let moved = fs::create_dir(&place).and_then(|()| fs::rename(own.join("usr"), place.join("usr")));
+    moved.map_err(Error::file("cannot move the services' packages to", &place)).map(|()| versions)
+}
+
+/// Makes a tree of packages and runs a script in it; the version of every package there.
+fn extract(recipe: &Recipe<'_>, names: &[&str], script: &str, tree: &Path) -> Result<BTreeMap<String, String>, Error> {
+    let work = tree.with_extension("work");
+    fs::create_dir(&work).map_err(Error::file("cannot create the directory", &work))?;
+    let script = format!("{}ON_HOSTS={CURRENT}/usr\n{script}", include_str!("tree.sh"));
+    lab::root::extract(&work, (recipe.release, recipe.sources), names, &script, tree)
+        .map_err(|error| explained(error, recipe.release))?;
+    let path = tree.join(CONTENTS);
+    let text = fs::read_to_string(&path).map_err(Error::file("cannot read", &path))?;
+    Ok(text.lines().filter_map(|l| l.split_once(' ')).map(|(n, v)| (n.to_owned(), v.to_owned())).collect())
+}
+
+/// apt names the packages that it does not know among much else.
+fn explained(error: lab::Error, release: Release) -> Error {
+    let said = error.to_string();
+    let unknown: Vec<_> =
+        said.split("Unable to locate package ").skip(1).filter_map(|rest| rest.split_whitespace().next()).collect();
+    if unknown.is_empty() {
+        return Error::Tree(said);
+    }
+    Error::Noted(
+        Note::new("engines-unknown-packages").with("release", release.suite()).with("packages", unknown.join(", ")),
+    )
+}
+
+/// The same tree gives the same file: names in order, one time, one owner.
+fn pack(beside: &Path, tree: &Path, image: &Image, key: &Key, level: i32) -> Result<std::path::PathBuf, Error> {
+    let path = beside.join("image");
+    let failed = || Error::file("cannot write", &path);
+    let mut file = BufWriter::new(File::create(&path).map_err(failed())?);
+    begin(&mut file, image).map_err(failed())?;
+    let mut tar = Command::new("tar")
+        .args(["--create", "--sort=name", "--mtime=@0", "--owner=0", "--group=0", "--numeric-owner"])
+        // Whatever the umask of whoever builds it.
+        .args(["--mode=a+rX,go-w", "--directory"])
+        .arg(tree)
+        .arg("usr")
+        .stdout(Stdio::piped())
+        .spawn()
+        .map_err(failed())?;
+    let mut packed = zstd::Encoder::new(file, level).map_err(failed())?;
+    packed.long_distance_matching(true).and_then(|()| packed.window_log(WINDOW_LOG)).map_err(failed())?;
+    if let Some(mut archive) = tar.stdout.take() {
+        io::copy(&mut archive, &mut packed).map_err(failed())?;
+    }
+    let whole = tar.wait().is_ok_and(|status| status.success());
+    packed.finish().and_then(|mut file| file.flush()).map_err(failed())?;
+    if !whole {
+        return Err(failed()(io::Error::other("tar failed")));
+    }
+    end(&path, key).map_err(failed())?;
+    Ok(path)
+}

@@ -1,0 +1,163 @@
+//! Foreign keys between tables of which only some change places. A key follows the table that it refers to under that
+//! one's new name; so it is written down before, and recreated where it shall lead.
+
+use std::collections::BTreeMap;
+
+use host_database::mariadb::{Session, literal, quote};
+use host_system::Error;
+use serde::{Deserialize, Serialize};
+use wire::backup::Dangling;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Key {
+    pub schema: String,
+    pub table: String,
+    pub name: String,
+    columns: Vec<String>,
+    pub to_schema: String,
+    pub to_table: String,
+    to_columns: Vec<String>,
+    on_update: String,
+    on_delete: String,
+}
+
+/// One column of a key as the server lists it, with what it refers to and what follows a change there.
+type Column = (String, String, String, String, String, String, String, String, String);
+
+impl Key {
+    /// The keys that fulfil a condition on `k`, which is `information_schema.key_column_usage`.
+    pub fn read(session: &mut Session, condition: &str) -> Result<Vec<Self>, Error> {
+        let columns: Vec<Column> = session.rows(&format!(
+            "SELECT k.table_schema, k.table_name, k.constraint_name, k.column_name, k.referenced_table_schema, \
+             k.referenced_table_name, k.referenced_column_name, r.update_rule, r.delete_rule \
+             FROM information_schema.key_column_usage k JOIN information_schema.referential_constraints r \
+             ON r.constraint_schema = k.constraint_schema AND r.table_name = k.table_name \
+             AND r.constraint_name = k.constraint_name \
+             WHERE k.referenced_table_name IS NOT NULL AND ({condition}) ORDER BY k.ordinal_position"
+        ))?;
+        Ok(joined(columns))
+    }
+
+    /// The keys of these tables of a schema.
+    pub fn of(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, Error> {
+        let (schema, tables) = (literal(schema), list(tables));
+        Self::read(session, &format!("k.table_schema = {schema} AND k.table_name IN ({tables})"))
+    }
+
+    /// The keys that refer to these tables of a schema.
+    pub fn into(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, Error> {
+        let (schema, tables) = (literal(schema), list(tables));
+        Self::read(session, &format!("k.referenced_table_schema = {schema} AND k.referenced_table_name IN ({tables})"))
+    }
+
+    /// Sees to it that the key is there and leads where it should. Rows are not looked at.
+    pub fn ensure(&self, session: &mut Session) -> Result<(), Error> {
+        let present = Self::of(session, &self.schema, std::slice::from_ref(&self.table))?;
+        let present = present.into_iter().find(|k| k.name == self.name);
+        if present.as_ref() == Some(self) {
+            return Ok(());
+        }
+        session.change("SET SESSION foreign_key_checks = 0")?;
+        if present.is_some() {
+            self.drop_from(session)?;
+        }
+        let columns = |names: &[String]| names.iter().map(|n| quote(n)).collect::<Vec<_>>().join(", ");
+        session.change(&format!(
+            "ALTER TABLE {}.{} ADD CONSTRAINT {} FOREIGN KEY ({}) REFERENCES {}.{} ({}){}{}",
+            quote(&self.schema),
+            quote(&self.table),
+            quote(&self.name),
+            columns(&self.columns),
+            quote(&self.to_schema),
+            quote(&self.to_table),
+            columns(&self.to_columns),
+            rule("UPDATE", &self.on_update),
+            rule("DELETE", &self.on_delete)
+        ))?;
+        Ok(())
+    }
+
+    pub fn drop_from(&self, session: &mut Session) -> Result<(), Error> {
+        let (table, name) = (format!("{}.{}", quote(&self.schema), quote(&self.table)), quote(&self.name));
+        session.change(&format!("ALTER TABLE {table} DROP FOREIGN KEY {name}"))?;
+        Ok(())
+    }
+
+    /// Rows that refer to what is not there.
+    pub fn dangling(&self, session: &mut Session) -> Result<Option<Dangling>, Error> {
+        let pairs = self.columns.iter().zip(&self.to_columns);
+        let pairs: Vec<_> = pairs.map(|(c, p)| format!("c.{} = p.{}", quote(c), quote(p))).collect();
+        let given: Vec<_> = self.columns.iter().map(|c| format!("c.{} IS NOT NULL", quote(c))).collect();
+        let rows: u64 = session
+            .first(&format!(
+                "SELECT COUNT(*) FROM {}.{} c WHERE {} AND NOT EXISTS (SELECT 1 FROM {}.{} p WHERE {})",
+                quote(&self.schema),
+                quote(&self.table),
+                given.join(" AND "),
+                quote(&self.to_schema),
+                quote(&self.to_table),
+                pairs.join(" AND ")
+            ))?
+            .unwrap_or(0);
+        let name = |schema: &str, table: &str| format!("{schema}.{table}");
+        Ok((rows > 0).then(|| Dangling {
+            table: name(&self.schema, &self.table),
+            refers_to: name(&self.to_schema, &self.to_table),
+            rows,
+        }))
+    }
+}
+
+/// What follows a change. Of a key that says nothing the server tells RESTRICT, and would take that word for NO ACTION.
+fn rule(change: &str, action: &str) -> String {
+    if action == "RESTRICT" { String::new() } else { format!(" ON {change} {action}") }
+}
+
+/// Names as SQL's IN takes them; never none.
+fn list(names: &[String]) -> String {
+    let names: Vec<_> = names.iter().map(|n| literal(n)).collect();
+    if names.is_empty() { "NULL".to_owned() } else { names.join(",") }
+}
+
+fn joined(columns: Vec<Column>) -> Vec<Key> {
+    let mut keys: BTreeMap<(String, String, String), Key> = BTreeMap::new();
+    for (schema, table, name, column, to_schema, to_table, to_column, on_update, on_delete) in columns {
+        let key = keys.entry((schema.clone(), table.clone(), name.clone())).or_insert_with(|| Key {
+            schema,
+            table,
+            name,
+            columns: vec![],
+            to_schema,
+            to_table,
+            to_columns: vec![],
+            on_update,
+            on_delete,
+        });
+        key.columns.push(column);
+        key.to_columns.push(to_column);
+    }
+    keys.into_values().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_key_of_several_columns_is_one_and_says_no_more_than_before() {
+        let column = |column: &str, to: &str| -> Column {
+            let of = |text: &str| text.to_owned();
+            let place = (of("shop"), of("items"), of("fk"));
+            let rules = (of("RESTRICT"), of("CASCADE"));
+            (place.0, place.1, place.2, of(column), of("shop"), of("orders"), of(to), rules.0, rules.1)
+        };
+        let keys = joined(vec![column("a", "x"), column("b", "y")]);
+        let [key] = keys.as_slice() else { panic!("{keys:?}") };
+        assert_eq!((key.columns.join(","), key.to_columns.join(",")), ("a,b".to_owned(), "x,y".to_owned()));
+        assert_eq!(
+            (rule("UPDATE", &key.on_update), rule("DELETE", &key.on_delete)),
+            (String::new(), " ON DELETE CASCADE".to_owned())
+        );
+    }
+}

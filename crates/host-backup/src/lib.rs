@@ -1,0 +1,125 @@
+//! Backups of this host's database: made, shipped, restored for a trial. Run by the host's own timers, and by the helper
+//! when an operator asks.
+//!
+//! What is decided stands in the crate `backup`; here it is done. Nothing rests on a disk in between, and what fails
+//! leaves nothing half done: a backup counts once its record lies beside it, which is written last.
+
+mod catch_up;
+mod change;
+mod check;
+mod code;
+mod contents;
+mod context;
+mod files;
+mod floats;
+mod grants;
+mod history;
+mod keys;
+mod leftovers;
+mod live;
+mod load;
+mod others;
+mod outcome;
+pub mod probe;
+mod progress;
+mod replay;
+mod restore;
+mod safety;
+mod scratch;
+mod ship;
+mod snapshots;
+mod staged;
+mod status;
+mod tables;
+mod take;
+mod tar;
+mod target;
+mod timers;
+mod whose;
+
+use host_system::Error;
+use wire::backup::{BackupReply, BackupRequest};
+use wire::etcd::snapshot::Of;
+
+pub(crate) use catch_up::is_diverged;
+pub use files::StalenessCheck;
+pub use snapshots::{open as open_snapshot, open_authorities};
+pub use staged::{seen as loads_cut_off, under_way as load_under_way};
+pub(crate) use status::inherit as inherit_status;
+pub(crate) use target::absent;
+pub use timers::{files_here, ship_here, snapshots_here, take_here};
+
+use context::Context;
+
+/// Does what the operator's program asks; `alone` tells whether that has gone meanwhile.
+pub fn answer(
+    request: BackupRequest,
+    alone: &dyn Fn() -> bool,
+    ensure_current: StalenessCheck,
+) -> Result<BackupReply, Error> {
+    if matches!(request, BackupRequest::Progress) {
+        return Ok(progress::read());
+    }
+    let context = Context::load()?;
+    Ok(match request {
+        BackupRequest::Maker => {
+            let maker = live::maker(&context.config.host);
+            BackupReply::Maker { serves: maker.serves, writes: maker.writes, behind: maker.behind }
+        }
+        BackupRequest::Take { identity, etcd } => {
+            let has = catch_up::catch_up().or_else(|error| status::noted(&context, || Err(error)))?;
+            let _turn = context::turn()?;
+            if etcd {
+                snapshots::take(&context, Of::Cluster, true)?;
+            }
+            let (backup, removed) = status::noted(&context, || take::take(&context, has, identity.as_ref()))?;
+            BackupReply::Taken { backup, removed, own_disk: context.target.own_disk() }
+        }
+        BackupRequest::TakeSnapshots => {
+            Of::ALL.into_iter().try_for_each(|of| snapshots::take(&context, of, true))?;
+            BackupReply::SnapshotsTaken
+        }
+        BackupRequest::List => {
+            let (mut backups, logs) = (context.backups()?, context.binlogs()?);
+            for backup in &mut backups {
+                backup.reaches_s =
+                    backup::reach(&backup.record, &context.own(false).logs_for(&backup.record, logs.clone()));
+            }
+            let binlogs = context.own(false).spans(&logs);
+            let [snapshots, of_kubernetes] = Of::ALL.map(|of| snapshots::listed(&context, of));
+            let (snapshots, of_kubernetes) = (snapshots?, of_kubernetes?);
+            BackupReply::Listed { backups, binlogs, snapshots, of_kubernetes, own_disk: context.target.own_disk() }
+        }
+        BackupRequest::Restore { backup, until, identity, load, lead } => {
+            let _turn = context::turn()?;
+            let wanted = load.as_ref().map(|l| (l, lead));
+            let work = || restore::restore(&context, &backup, &until, &identity, wanted);
+            // What loads nothing is of no use without whoever asked for it.
+            BackupReply::Restored(match &load {
+                Some(load) => outcome::noted(&load::name(load), alone, work)?,
+                None => work()?,
+            })
+        }
+        BackupRequest::CheckRestore { backup, until, identity, load, lead } => {
+            let _turn = context::turn()?;
+            restore::precheck(&context, &change::Asked { backup, until, load }, &identity, lead)?;
+            BackupReply::RestoreChecked
+        }
+        BackupRequest::TakeFiles { identity } => {
+            let _turn = context::files_turn()?;
+            let backups = vec![files::take(&context, Some(&identity), ensure_current)?];
+            status::update(&context, |_| ())?;
+            BackupReply::Files { backups, own_disk: context.target.own_disk() }
+        }
+        BackupRequest::ListFiles => {
+            BackupReply::Files { backups: files::listed(&context)?, own_disk: context.target.own_disk() }
+        }
+        BackupRequest::RestoreFiles { backup, identity, paths, under } => {
+            let _turn = context::files_turn()?;
+            let (path, missed) = files::restore(&context, &backup, &identity, &paths, &under)?;
+            BackupReply::FilesRestored { path, missed }
+        }
+        // Answered above, before anything is read.
+        BackupRequest::Progress => progress::read(),
+    })
+}

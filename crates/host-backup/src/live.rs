@@ -1,0 +1,99 @@
+//! The server that is backed up: the local one, over the root's socket.
+
+use std::time::{Duration, Instant};
+
+use backup::Maker;
+use host_database::agent;
+use host_database::binlogs::is_current;
+use host_database::galera::{self, Membership, Status, writer};
+use host_database::mariadb::{Session, Trouble, literal};
+use host_system::Error;
+use wire::Note;
+use wire::database::replication::{self, RELIEF};
+
+use super::progress;
+
+/// What a statement here may take.
+const LIMIT: Duration = Duration::from_secs(60);
+const PATIENCE: Duration = Duration::from_secs(3600);
+/// A host may first have to become synchronous before it gets the lead.
+const LEAD: Duration = Duration::from_secs(100);
+const PAUSE: Duration = Duration::from_millis(250);
+
+pub(super) fn session() -> Result<Session, Error> {
+    Ok(Session::open(LIMIT)?)
+}
+
+/// The same for statements that look at whole tables.
+pub(super) fn patient_session() -> Result<Session, Error> {
+    Ok(Session::open(PATIENCE)?)
+}
+
+/// Reads over a new session, and again if that fails: a server that changes its role ends all sessions, root's too.
+pub(super) fn across_role_change<T>(read: impl Fn(&mut Session) -> Result<T, Trouble>) -> Result<T, Error> {
+    let once = || Ok(read(&mut session()?)?);
+    let again = |_: Error| {
+        std::thread::sleep(PAUSE);
+        once()
+    };
+    once().or_else(again).or_else(again)
+}
+
+/// Waits for the lead of a replicated database, where it was promised: whoever asked sees the stage and hands it over.
+pub(super) fn await_lead(promised: bool) -> Result<(), Error> {
+    let begun = Instant::now();
+    while !across_role_change(Session::writable)? {
+        if !promised || begun.elapsed() > LEAD {
+            return Err(Error::Noted(Note::new("backup-load-not-writable")));
+        }
+        progress::stage("lead");
+        std::thread::sleep(PAUSE);
+    }
+    // Behind a load no replica comes near enough to become synchronous, and nobody could take over for as long as it lasts.
+    let led = Instant::now();
+    while promised && led.elapsed() < RELIEF && !agent::status().is_ok_and(|s| has_successor(&s)) {
+        std::thread::sleep(PAUSE);
+    }
+    Ok(())
+}
+
+fn has_successor(status: &replication::Status) -> bool {
+    status.record.as_ref().is_some_and(|record| record.primary == status.host && !record.sync.is_empty())
+}
+
+/// Whether the local server has the data, and whether clients write to it. A server that does not answer has neither.
+pub(super) fn maker(host: &str) -> Maker {
+    read_standing(host).unwrap_or_default()
+}
+
+fn read_standing(host: &str) -> Result<Maker, Trouble> {
+    let mut session = Session::open(Duration::from_secs(2))?;
+    if session.first::<u8>("SELECT @@GLOBAL.wsrep_on")? != Some(1) {
+        let behind = !is_current(&mut session)? || super::is_diverged();
+        return Ok(Maker { serves: true, writes: session.writable()?, behind });
+    }
+    let status = Status::read(&mut session)?;
+    let serves = status.primary && status.ready && status.membership == Membership::Synced;
+    let row = writer::read(&mut session).ok().flatten();
+    Ok(Maker { serves, writes: row.is_some_and(|r| r.host == host), behind: galera::is_doubtful() })
+}
+
+/// The server's version, such as `10.11.19-MariaDB`.
+pub(super) fn version(session: &mut Session) -> Result<String, Error> {
+    Ok(session.first::<String>("SELECT VERSION()")?.unwrap_or_default())
+}
+
+/// Writes the row that must be there after restoring; `false` where the server takes no writes.
+pub(super) fn write_canary(session: &mut Session, name: &str) -> Result<bool, Error> {
+    if !session.writable()? {
+        return Ok(false);
+    }
+    session.change("CREATE DATABASE IF NOT EXISTS quorate")?;
+    session.change(
+        "CREATE TABLE IF NOT EXISTS quorate.backup_canary (name VARCHAR(96) PRIMARY KEY, at TIMESTAMP NOT NULL \
+         DEFAULT CURRENT_TIMESTAMP) ENGINE=InnoDB",
+    )?;
+    session.change("DELETE FROM quorate.backup_canary WHERE at < NOW() - INTERVAL 90 DAY")?;
+    session.change(&format!("INSERT INTO quorate.backup_canary (name) VALUES ({})", literal(name)))?;
+    Ok(true)
+}

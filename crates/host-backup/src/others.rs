@@ -1,0 +1,65 @@
+//! Binary logs of the other database hosts, for the one whose directory has the backups: while its own server is down, or
+//! was copied again, its own logs do not go on from the latest backup, and the moment that can be reached would stand still.
+
+use backup::{Binlog, Gap, replay};
+use host_database::agent;
+use host_database::replication::{Donor, Wanted, fetch_logs};
+use host_etcd::Access;
+use host_system::Error;
+use host_system::tls::Trust;
+use wire::backup::{BackupRecord, Until};
+
+use super::context::Context;
+use super::take::seal_into;
+use super::target::Target;
+
+/// Whether the database has a primary and replicas.
+pub(super) fn is_replicated() -> bool {
+    agent::replication().is_some()
+}
+
+/// Whether this cluster's logs at the target go on from its latest backup up to this second. Without a backup there is
+/// nothing to go on from.
+pub(super) fn reach(context: &Context, until_s: i64) -> Result<bool, Error> {
+    let Some(latest) = latest(context)? else { return Ok(true) };
+    let logs = context.own(false).logs_for(&latest, context.binlogs()?);
+    Ok(matches!(replay(&latest, &Until::Time(until_s), &logs), Ok(_) | Err(Gap::Before)))
+}
+
+fn latest(context: &Context) -> Result<Option<BackupRecord>, Error> {
+    Ok(context.backups()?.into_iter().rfind(|b| !b.of_another).map(|b| b.record))
+}
+
+/// Brings what another host has written since the latest backup; until when. `None`: there is nobody to ask, or the others
+/// bring their logs to the store themselves.
+pub(super) fn bring(context: &Context) -> Result<Option<i64>, Error> {
+    let (Some(agents), Target::Directory(_)) = (agent::replication(), &context.target) else { return Ok(None) };
+    let since_s = latest(context)?.map_or(0, |record| record.begun_s);
+    let there: Vec<Binlog> =
+        context.binlogs()?.into_iter().filter(|l| l.cluster == context.credentials.cluster).collect();
+    let last = |host: &str| there.iter().filter(|l| l.host == host).max_by_key(|l| (l.from_s, l.sequence));
+    let mut hosts: Vec<_> = agents.addresses.iter().filter(|(host, _)| **host != context.config.host).collect();
+    // One whose logs are here already is gone on with.
+    hosts.sort_by_key(|(host, _)| std::cmp::Reverse(last(host).map(|l| l.to_s)));
+    let Access { ca, certificate, key, .. } = agents.etcd;
+    let trust = Trust { ca, certificate, key };
+    let mut failed = None;
+    for (host, address) in hosts {
+        let donor = Donor { host: host.clone(), address: (*address, agents.copy_port).into() };
+        let wanted = Wanted { since_s, after: last(host).map(|l| (l.from_s, l.sequence)) };
+        let mut until_s = last(host).map(|l| l.to_s);
+        let fetched = fetch_logs(&donor, &trust, wanted, |log, mut content| {
+            let cluster = context.credentials.cluster.clone();
+            let binlog =
+                Binlog { host: host.clone(), from_s: log.from_s, sequence: log.sequence, to_s: log.to_s, cluster };
+            seal_into(context, &binlog.object(), &mut content)?;
+            until_s = Some(log.to_s);
+            Ok(())
+        });
+        match fetched {
+            Ok(()) => return Ok(until_s),
+            Err(error) => failed = Some(error),
+        }
+    }
+    failed.map_or(Ok(None), Err)
+}

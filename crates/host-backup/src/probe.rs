@@ -1,0 +1,227 @@
+//! Whether backups are as fresh as the schedule promises, by what the host's timers noted last.
+
+use std::fs;
+use std::io::ErrorKind;
+use std::path::Path;
+
+use backup::{Freshness, binlogs_late, freshness, stamp};
+use net::probes::ProbeResult;
+use wire::Note;
+use wire::backup::{BackupHistory, BackupStatus, STATUS};
+
+/// What the agent's unit hides from it: only the timers' word counts there.
+const HIDDEN: [&str; 5] = ["/home", "/root", "/run/user", "/tmp", "/var/tmp"];
+/// Where binary logs are transferred at least so often, one failure is not reported.
+const SOON_S: u64 = 600;
+
+pub fn fresh(path: &Path, interval_s: u64, directory: Option<&Path>, binlogs_every_s: Option<u64>) -> ProbeResult {
+    let seen = by_status(path, directory, |status, now_s| judge(status, interval_s, binlogs_every_s, now_s));
+    fail_if_diverged(seen, crate::is_diverged())
+}
+
+/// However recent the last backup is, a diverged replica cannot take the next one.
+fn fail_if_diverged(seen: ProbeResult, diverged: bool) -> ProbeResult {
+    if diverged { ProbeResult { ok: false, note: Some(Note::new("backup-replica-diverged")), ..seen } } else { seen }
+}
+
+pub fn snapshots(directory: Option<&Path>) -> ProbeResult {
+    by_status(Path::new(STATUS), directory, judge_snapshots)
+}
+
+pub fn files(interval_s: u64, directory: Option<&Path>) -> ProbeResult {
+    by_status(Path::new(STATUS), directory, |status, now_s| judge_files(status, interval_s, now_s))
+}
+
+fn by_status(path: &Path, directory: Option<&Path>, judge: impl Fn(&BackupStatus, i64) -> ProbeResult) -> ProbeResult {
+    crate::inherit_status();
+    let status: BackupStatus = match fs::read(path) {
+        Ok(bytes) => serde_json::from_slice(&bytes).unwrap_or_default(),
+        // Deployed a moment ago: the timers have not looked yet. They are units that `apply` sees running.
+        Err(e) if e.kind() == ErrorKind::NotFound => {
+            let missing = directory.filter(|d| is_seen(d)).and_then(|d| crate::absent(d, false));
+            return missing.map_or_else(ProbeResult::good, ProbeResult::bad);
+        }
+        Err(e) => return ProbeResult::bad(Note::new("backup-status-unreadable").with("error", e)),
+    };
+    let gone = match directory.filter(|d| is_seen(d)) {
+        Some(directory) => crate::absent(directory, status.place.as_deref() == Some(directory)),
+        None => status.gone.clone(),
+    };
+    let status = BackupStatus { gone, ..status };
+    let seen = judge(&status, time::OffsetDateTime::now_utc().unix_timestamp());
+    let full = directory.filter(|d| is_seen(d) && host_system::disk::full(d));
+    let full = full.map(|directory| Note::new("backup-place-full").with("directory", directory.display()));
+    ProbeResult { note: full.or(seen.note.clone()), ..seen }
+}
+
+fn is_seen(directory: &Path) -> bool {
+    !HIDDEN.iter().any(|hidden| directory.starts_with(hidden))
+}
+
+fn late_snapshots(status: &BackupStatus, binlogs_every_s: u64, now_s: i64) -> Option<Note> {
+    let kinds = [("snapshots-late", status.etcd_s), ("kubernetes-snapshots-late", status.kubernetes_s)];
+    let late =
+        |(code, last_s): (_, Option<i64>)| Some((code, backup::snapshot::late(last_s?, binlogs_every_s, now_s)?));
+    let (code, at_s) = kinds.into_iter().find_map(late)?;
+    let why = status.trouble.as_ref().map_or_else(|| "-".to_owned(), ToString::to_string);
+    Some(Note::new(code).with("at", stamp(at_s)).with("hours", (now_s - at_s) / 3600).with("error", why))
+}
+
+fn late_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> Option<Note> {
+    if status.files_history == BackupHistory::Lost {
+        return Some(Note::new("files-backups-lost"));
+    }
+    let last_s = status.files_s.filter(|last_s| backup::files::late(*last_s, interval_s, now_s))?;
+    let why = status.files_failed.as_ref().map_or_else(|| "-".to_owned(), |failed| failed.why.to_string());
+    Some(Note::new("files-late").with("at", stamp(last_s)).with("error", why))
+}
+
+fn failed_files(status: &BackupStatus) -> Option<Note> {
+    let failed = status.files_failed.as_ref()?;
+    Some(Note::new("files-failed").with("at", stamp(failed.at_s)).with_note("error", &failed.why))
+}
+
+fn judge_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> ProbeResult {
+    // A place that was never reached has no time from which a backup could be late.
+    let unreached = || failed_files(status).filter(|_| status.files_s.is_none());
+    let seen = match status.gone.clone().or_else(|| late_files(status, interval_s, now_s)).or_else(unreached) {
+        Some(note) => ProbeResult::bad(note),
+        None => ProbeResult { note: failed_files(status), ..ProbeResult::good() },
+    };
+    status
+        .files_s
+        .filter(|_| !status.files_awaited)
+        .into_iter()
+        .fold(seen, |seen, at_s| seen.reading("files", stamp(at_s)))
+}
+
+fn judge_snapshots(status: &BackupStatus, now_s: i64) -> ProbeResult {
+    let seen = match status.gone.clone().or_else(|| late_snapshots(status, 0, now_s)) {
+        Some(note) => ProbeResult::bad(note),
+        None => ProbeResult { note: status.trouble.clone().filter(|_| !status.first_trouble), ..ProbeResult::good() },
+    };
+    let readings = [("etcd", status.etcd_s), ("kubernetes", status.kubernetes_s)];
+    readings
+        .into_iter()
+        .filter_map(|(name, at_s)| Some((name, stamp(at_s?))))
+        .fold(seen, |seen, (name, at)| seen.reading(name, at))
+}
+
+fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, now_s: i64) -> ProbeResult {
+    if status.snapshots_alone {
+        return judge_snapshots(status, now_s);
+    }
+    let failed = status.failed.as_ref();
+    let said = |why: Option<&Note>| why.map_or_else(|| "-".to_owned(), ToString::to_string);
+    let (why, why_none) = (said(status.trouble.as_ref()), said(failed.map(|f| &f.why).or(status.trouble.as_ref())));
+    let late = binlogs_every_s.and_then(|every_s| binlogs_late(status, every_s, now_s));
+    let snapshots = late_snapshots(status, binlogs_every_s.unwrap_or_default(), now_s);
+    let files = late_files(status, interval_s, now_s);
+    let mut seen = match freshness(status, interval_s, now_s) {
+        _ if status.gone.is_some() => ProbeResult { note: status.gone.clone(), ..ProbeResult::default() },
+        _ if status.database_history == BackupHistory::Lost => ProbeResult::bad(Note::new("backups-lost")),
+        Freshness::Fresh if late.is_some() => {
+            let at_s = late.unwrap_or_default();
+            let note = Note::new("backup-binlogs-late").with("at", stamp(at_s)).with("minutes", (now_s - at_s) / 60);
+            ProbeResult::bad(note.with("error", why))
+        }
+        Freshness::Fresh if snapshots.is_some() => ProbeResult { note: snapshots, ..ProbeResult::default() },
+        Freshness::Fresh if files.is_some() => ProbeResult { note: files, ..ProbeResult::default() },
+        Freshness::Fresh => {
+            let failed =
+                failed.map(|f| Note::new("backup-failed-last").with("at", stamp(f.at_s)).with_note("error", &f.why));
+            let failed = failed.or_else(|| failed_files(status));
+            // A transfer that met a restart of the server is made up for by the next one.
+            let passing = status.first_trouble && binlogs_every_s.is_some_and(|every_s| every_s <= SOON_S);
+            ProbeResult { note: status.trouble.clone().filter(|_| !passing).or(failed), ..ProbeResult::good() }
+        }
+        Freshness::NeverVerified(since_s) => {
+            let made = status.latest_s.map_or_else(|| "-".to_owned(), stamp);
+            let note = Note::new("backup-never-verified").with("since", stamp(since_s)).with("made", made);
+            ProbeResult::bad(note.with("error", why_none))
+        }
+        Freshness::Stale(at_s) => ProbeResult::bad(
+            Note::new("backup-stale")
+                .with("at", stamp(at_s))
+                .with("hours", (now_s - at_s) / 3600)
+                .with("error", why_none),
+        ),
+    };
+    let readings = [("latest", status.latest_s), ("verified", status.verified_s), ("binlogs", status.binlogs_s)];
+    let beside = [("etcd", status.etcd_s), ("kubernetes", status.kubernetes_s), ("files", status.files_s)];
+    for (name, at_s) in readings.into_iter().chain(beside) {
+        if let Some(at_s) = at_s {
+            seen = seen.reading(name, stamp(at_s));
+        }
+    }
+    seen
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn files_alone_are_late_after_twice_their_schedule_and_at_once_where_their_place_was_never_reached() {
+        const DAY: i64 = 86_400;
+        let said = |files_s: Option<i64>, failed: bool| {
+            let files_failed = failed.then(|| wire::backup::FailedBackup { at_s: 9 * DAY, why: Note::new("x") });
+            let seen = judge_files(&BackupStatus { files_s, files_failed, ..Default::default() }, 86_400, 10 * DAY);
+            (seen.ok, seen.note.map(|note| note.code).unwrap_or_default())
+        };
+        assert_eq!(said(Some(8 * DAY), false), (true, String::new()));
+        assert_eq!(said(Some(8 * DAY), true), (true, "files-failed".to_owned()));
+        assert_eq!(said(Some(8 * DAY - 1), false), (false, "files-late".to_owned()));
+        assert_eq!(said(None, true), (false, "files-failed".to_owned()));
+        let awaited = BackupStatus { files_s: Some(9 * DAY), files_awaited: true, ..Default::default() };
+        assert!(judge_files(&awaited, 86_400, 10 * DAY).readings.is_empty());
+    }
+
+    #[test]
+    fn lost_backups_fail_the_probe_and_a_new_cluster_passes() {
+        let new = BackupStatus { since_s: 990, ..BackupStatus::default() };
+        let database = BackupStatus { database_history: BackupHistory::Lost, ..new.clone() };
+        let files = BackupStatus { files_history: BackupHistory::Lost, ..new.clone() };
+        assert_eq!([&new, &database, &files].map(|status| judge(status, 100, Some(60), 1000).ok), [true, false, false]);
+        assert_eq!([&new, &files].map(|status| judge_files(status, 100, 1000).ok), [true, false]);
+    }
+
+    #[test]
+    fn what_was_never_restored_is_as_good_as_none() {
+        let code = |status: &BackupStatus| judge(status, 100, Some(60), 1000).note.map(|n| n.code).unwrap_or_default();
+        let base = BackupStatus { since_s: 0, latest_s: Some(990), binlogs_s: Some(950), ..BackupStatus::default() };
+        assert_eq!(code(&base), "backup-never-verified");
+        assert_eq!(code(&BackupStatus { verified_s: Some(700), ..base.clone() }), "backup-stale");
+        assert_eq!(code(&BackupStatus { verified_s: Some(900), ..base.clone() }), "");
+        let fresh = BackupStatus { verified_s: Some(900), ..base.clone() };
+        assert_eq!(code(&BackupStatus { binlogs_s: Some(399), ..fresh.clone() }), "backup-binlogs-late");
+        assert_eq!(code(&BackupStatus { binlogs_s: Some(400), ..fresh.clone() }), "");
+        assert_eq!(code(&BackupStatus { gone: Some(Note::new("gone")), ..fresh.clone() }), "gone");
+        assert_eq!(code(&BackupStatus { etcd_s: Some(1000 - 3 * 3600), ..fresh.clone() }), "");
+        assert_eq!(code(&BackupStatus { etcd_s: Some(999 - 3 * 3600), ..fresh.clone() }), "snapshots-late");
+        let late = BackupStatus { etcd_s: Some(1000), kubernetes_s: Some(999 - 3 * 3600), ..fresh.clone() };
+        assert_eq!(code(&late), "kubernetes-snapshots-late");
+        let alone = BackupStatus { kubernetes_s: Some(900), ..BackupStatus::default() };
+        assert_eq!(code(&BackupStatus { snapshots_alone: true, ..alone.clone() }), "", "no backup was owed so far");
+        assert_eq!([&alone, &late].map(|status| judge_snapshots(status, 1000).ok), [true, false]);
+        let failed = Some(wire::backup::FailedBackup { at_s: 950, why: Note::new("x") });
+        assert_eq!(code(&BackupStatus { files_s: Some(1000 - 2 * 86_400), ..fresh.clone() }), "");
+        assert_eq!(code(&BackupStatus { files_s: Some(999 - 2 * 86_400), ..fresh.clone() }), "files-late");
+        assert_eq!(code(&BackupStatus { files_failed: failed.clone(), ..fresh.clone() }), "files-failed");
+        assert_eq!(code(&BackupStatus { failed, ..fresh.clone() }), "backup-failed-last");
+        let troubled = BackupStatus { verified_s: Some(900), trouble: Some(Note::new("x")), ..base };
+        let once = BackupStatus { first_trouble: true, ..troubled.clone() };
+        assert_eq!((code(&once).as_str(), code(&troubled).as_str()), ("", "x"));
+        assert!(judge(&once, 100, Some(3600), 1000).note.is_some(), "the next transfer is an hour away");
+        let seen = judge(&troubled, 100, Some(60), 1000);
+        assert!(seen.ok && seen.note.is_some(), "one failed attempt is worth a word, not an alarm");
+    }
+
+    #[test]
+    fn a_diverged_replica_fails_the_probe_despite_a_recent_backup() {
+        let recent = ProbeResult::good().reading("latest", stamp(990));
+        assert_eq!(fail_if_diverged(recent.clone(), false), recent);
+        let expected = ProbeResult::bad(Note::new("backup-replica-diverged")).reading("latest", stamp(990));
+        assert_eq!(fail_if_diverged(recent, true), expected);
+    }
+}

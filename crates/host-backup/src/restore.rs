@@ -1,0 +1,190 @@
+//! Restoring into a scratch instance: opened, prepared, brought to the moment, looked at, taken away again.
+
+use std::time::Instant;
+
+use backup::{BackupName, Binlog, Gap, seal};
+use host_database::mariadb::time_zone;
+use host_system::Error;
+use secret::Secret;
+use wire::Note;
+use wire::backup::{BackupRecord, Load, Restored, Until};
+
+use super::change::Asked;
+use super::context::Context;
+use super::progress::{self, Counted};
+use super::scratch::Scratch;
+use super::{check, contents, leftovers, live, load, replay, safety, ship, take, whose};
+
+/// A trial applies what was logged since the backup began, but no more than so many logs, of 128 MiB each: it is there
+/// to see that they fit, and a backup that is tried late may have a long tail.
+const LOGS_OF_A_TRIAL: usize = 16;
+
+/// What is restored, and what for.
+struct Order<'a> {
+    backup: &'a str,
+    until: &'a Until,
+    keys: &'a Secret,
+    /// What is loaded, and whether this host gets the lead for that.
+    load: Option<(&'a Load, bool)>,
+    trial: bool,
+}
+
+/// Restores a backup as an operator would, with the binary logs that go on from it, and loads nothing.
+pub(super) fn trial(context: &Context, name: &str, identity: &Secret) -> Result<Restored, Error> {
+    run(context, &Order { backup: name, until: &Until::Latest, keys: identity, load: None, trial: true })
+}
+
+/// Restores a backup; whatever happens, the scratch instance is gone afterwards.
+pub(super) fn restore(
+    context: &Context,
+    name: &str,
+    until: &Until,
+    identity: &Secret,
+    load: Option<(&Load, bool)>,
+) -> Result<Restored, Error> {
+    run(context, &Order { backup: name, until, keys: identity, load, trial: false })
+}
+
+/// Runs every check that does not need the restored data. The restore repeats them, because the operator may take long
+/// to confirm it.
+pub(super) fn precheck(context: &Context, asked: &Asked, keys: &Secret, lead: bool) -> Result<(), Error> {
+    let (parsed, listed) = context.backup(&asked.backup)?;
+    whose::opener(context, &parsed, keys)?;
+    load::precheck(&asked.load, lead)?;
+    if leftovers::can_be_ended(&mut live::session()?, asked)? {
+        return Ok(());
+    }
+    contents::admit(context, &parsed, &asked.until, &asked.load, keys)?;
+    let find_gap = || -> Result<Option<Gap>, Error> {
+        let binlogs = context.own(false).logs_for(&listed.record, context.binlogs()?);
+        Ok(backup::replay(&listed.record, &asked.until, &binlogs).err())
+    };
+    if find_gap()?.is_some() {
+        ship_current_log(context);
+        if let Some(gap) = find_gap()? {
+            return Err(unreachable(&listed.record, gap));
+        }
+    }
+    Scratch::check_space(listed.record.raw_bytes).map(drop)
+}
+
+/// The recovery target may be in the live server's current log. If that server is gone, the shipped logs must suffice.
+fn ship_current_log(context: &Context) {
+    if let Err(error) = ship::ship(context) {
+        tracing::warn!(%error, "cannot ship the current binary log");
+    }
+}
+
+fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
+    let begun = Instant::now();
+    let Order { backup: name, until, keys, load: wanted, trial } = *order;
+    let (parsed, listed) = context.backup(name)?;
+    let identity = &whose::opener(context, &parsed, keys)?;
+    let asked =
+        wanted.map(|(load, lead)| (Asked { backup: name.to_owned(), until: until.clone(), load: load.clone() }, lead));
+    let took = |restored: Restored| Restored {
+        took_ms: u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX),
+        ..restored
+    };
+    if let Some((asked, lead)) = &asked
+        && let Some(ended) = load::admit(context, asked, *lead)?
+    {
+        return Ok(took(ended));
+    }
+    if let Some((asked, _)) = &asked {
+        contents::admit(context, &parsed, until, &asked.load, keys)?;
+    }
+    // Restored for a trial as well, before anything is given up for which it is to stand.
+    let mut saved = match &asked {
+        Some((asked, _)) if asked.load.replace => Some(safety::Safety::take(context, keys)?),
+        _ => None,
+    };
+    if *until != Until::Backup {
+        progress::stage("ship");
+        ship_current_log(context);
+    }
+    let binlogs = context.own(false).logs_for(&listed.record, context.binlogs()?);
+    let logs = match backup::replay(&listed.record, until, &binlogs) {
+        // Where nothing is logged there is nothing to try.
+        Err(_) if trial => vec![],
+        Ok(logs) if trial => logs.into_iter().take(LOGS_OF_A_TRIAL).collect(),
+        logs => logs.map_err(|gap| unreachable(&listed.record, gap))?,
+    };
+
+    let scratch = Scratch::new(listed.record.raw_bytes)?;
+    progress::stage_of("unpack", listed.record.raw_bytes);
+    let mut unpacking = scratch.unpack()?;
+    let mut input = unpacking.stdin().ok_or_else(|| Error::Damaged("cannot open the stdin of mbstream".to_owned()))?;
+    let object = parsed.object("age");
+    let opened = seal::open(context.target.read(&object)?, &object, identity, &mut Counted(&mut input));
+    drop(input);
+    match (opened, unpacking.end()) {
+        // A program that gave up breaks the pipe: its own words are the cause.
+        (Err(seal::Broken::Io(e)), Err(error)) if e.kind() == std::io::ErrorKind::BrokenPipe => return Err(error),
+        (Err(error), _) => return Err(take::broken(context, &object, error)),
+        (Ok(_), ended) => ended?,
+    }
+    progress::stage("prepare");
+    let mut session = scratch.start()?;
+    if listed.record.canary {
+        check::canary(&mut session, name)?;
+    }
+    progress::stage("replay");
+    let (reached, taken) = replay::replay(context, (&scratch, &mut session), (&listed.record, &logs), until, keys)?;
+    progress::stage("check");
+    let checked = check::check(&mut session)?;
+    let mut restored = Restored {
+        backup: name.to_owned(),
+        host: context.config.host.clone(),
+        schemas: checked.schemas,
+        binlogs: taken,
+        binlogs_of: logs.first().map(|b| b.host.clone()),
+        gtid: reached.gtid(),
+        reached_s: reached.reached_s,
+        checked: checked.tables,
+        saved_as: saved.as_ref().map(|s| s.name.to_string()),
+        diverged: listed.record.diverged,
+        other_time_zone: listed
+            .record
+            .time_zone
+            .clone()
+            .filter(|zone| time_zone::pinned().is_some_and(|own| time_zone::differ(zone, &own))),
+        ..Restored::default()
+    };
+    if let Some((asked, lead)) = &asked {
+        let loaded = load::load(context, (&scratch, &mut session), (asked, *lead), restored);
+        safety::settle(saved.as_mut(), &loaded);
+        restored = loaded.map_err(|error| contents::explain(context, &parsed, &asked.load, keys, error))?;
+    }
+    progress::stage("remove");
+    drop((session, scratch));
+    Ok(took(restored))
+}
+
+/// Why the moment cannot be reached, in the operator's catalogue.
+fn unreachable(record: &BackupRecord, gap: Gap) -> Error {
+    let note = Note::new(match gap {
+        Gap::Before => "backup-before",
+        Gap::None => "backup-no-binlogs",
+        Gap::Ends(_) => "backup-gap",
+    });
+    let end = if let Gap::Ends(at_s) = gap { backup::written(at_s) } else { String::new() };
+    let note = note.with("backup", &record.name).with("ended", backup::written(record.ended_s)).with("end", end);
+    Error::Noted(note)
+}
+
+/// Opens and reads the logs between the backup before this one and this one, without a server: what is damaged, missing
+/// or locked up is told while the originals may still be there, and not when a moment between the two is needed.
+pub(super) fn read_logs_before(context: &Context, name: &BackupName, keys: &Secret) -> Result<(), Error> {
+    let backups = context.backups()?;
+    let Some(index) = backups.iter().position(|b| b.record.name == name.to_string()) else { return Ok(()) };
+    let Some(earlier) = index.checked_sub(1).and_then(|i| backups.get(i)) else { return Ok(()) };
+    let begun_s = backups.get(index).map_or(0, |b| b.record.begun_s);
+    // A gap has ordinary reasons, such as another server set up again; `db backup --list` shows from when the logs go on.
+    let binlogs = context.own(false).logs_for(&earlier.record, context.binlogs()?);
+    let mut logs: Vec<Binlog> = backup::replay(&earlier.record, &Until::Time(begun_s), &binlogs).unwrap_or_default();
+    // Those after it are read with the next backup.
+    logs.retain(|log| log.from_s <= begun_s);
+    progress::stage("logs");
+    replay::read(context, &logs, keys)
+}

@@ -1,0 +1,153 @@
+//! Snapshots of etcd, which go to the cluster's place for backups.
+
+use std::collections::BTreeMap;
+use std::io::Write;
+
+use backup::snapshot::{Snapshot, folder, is_due, outdated};
+use host_system::Error;
+use secret::Secret;
+use wire::Note;
+use wire::backup::{BackupStatus, ListedSnapshot};
+use wire::etcd::snapshot::{Of, SnapshotReply};
+use wire::kubernetes::{PKI, WITH_SNAPSHOTS, pki_file};
+
+use super::context::{self, Context};
+use super::take::{self, now_s};
+use super::{status, whose};
+
+/// Every snapshot at the target, oldest first.
+fn all(context: &Context, of: Of) -> Result<Vec<Snapshot>, Error> {
+    let mut all: Vec<_> = context.target.list(folder(of))?.iter().filter_map(|o| Snapshot::of_object(of, o)).collect();
+    all.sort();
+    Ok(all)
+}
+
+pub(super) fn listed(context: &Context, of: Of) -> Result<Vec<ListedSnapshot>, Error> {
+    let own = context.credentials.cluster.as_deref().unwrap_or_default();
+    let one = |s: Snapshot| ListedSnapshot { name: s.name(), taken_s: s.taken_s, of_another: s.cluster != own };
+    Ok(all(context, of)?.into_iter().map(one).collect())
+}
+
+/// Takes one if it is this host's turn, and lets those go that need not be kept any longer.
+pub(super) fn take_if_due(context: &Context) -> Result<(), Error> {
+    let [own, of_kubernetes] = Of::ALL.map(|of| take(context, of, false));
+    own.and(of_kubernetes)
+}
+
+fn latest(status: &mut BackupStatus, of: Of) -> &mut Option<i64> {
+    match of {
+        Of::Cluster => &mut status.etcd_s,
+        Of::Kubernetes => &mut status.kubernetes_s,
+    }
+}
+
+/// The same, or `at_once` whosever turn it is.
+pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error> {
+    let (makers, access) = match of {
+        Of::Cluster => (&context.config.makers, components::etcd_access_of_agent(&context.config.etcd)),
+        Of::Kubernetes => (&context.config.masters, host_etcd::of_kubernetes()),
+    };
+    let has_kubernetes = (of == Of::Cluster) == context.config.shared_etcd;
+    let asked = !makers.is_empty() && !access.endpoints.is_empty() && (of == Of::Cluster || has_kubernetes);
+    let Some(cluster) = context.credentials.cluster.as_ref().filter(|_| asked) else { return Ok(()) };
+    // Two of the same second would be written into one file.
+    let _turn = context::shipping()?;
+    let (config, now_s) = (&context.config, now_s());
+    let present = all(context, of)?;
+    let latest_s = present.iter().filter(|s| s.cluster == *cluster).map(|s| s.taken_s).max();
+    let mut asked_s = now_s;
+    status::update(context, |status| {
+        asked_s = latest(status, of).unwrap_or(now_s);
+        *latest(status, of) = Some(latest_s.unwrap_or(asked_s));
+    })?;
+    host_etcd::snapshot::forget_old();
+    // Kubernetes may be deployed later than the backups. If it never is, its snapshots are late.
+    let deployed = of == Of::Cluster || (access.certificate.exists() && is_bootstrapped());
+    // Only a master has the authorities that go with it.
+    let first = config.masters.iter().filter(|_| has_kubernetes);
+    let mut order = first.clone().chain(makers.iter().filter(|maker| !first.clone().any(|master| master == *maker)));
+    let rank = order.position(|maker| *maker == config.host).filter(|_| deployed);
+    if !at_once && !rank.is_some_and(|rank| is_due(rank, latest_s, asked_s, now_s)) {
+        return Ok(());
+    }
+    let code = if of == Of::Cluster { "snapshot-failed" } else { "kubernetes-snapshot-failed" };
+    let failed = |error: &dyn std::fmt::Display| Error::Noted(Note::new(code).with("error", error));
+    let client = host_etcd::Client::new(&access).map_err(|t| failed(&t))?;
+    // A snapshot of damaged data would become `latest`, and push intact snapshots out of retention.
+    if host_etcd::snapshot::is_suspect(&client).map_err(|t| failed(&t))? {
+        return Err(Error::Noted(Note::new(code).with_note("error", &host_etcd::snapshot::corrupt_alarm())));
+    }
+    let mut stream = client.snapshot().map_err(|t| failed(&t))?;
+    let new = Snapshot { taken_s: now_s, host: config.host.clone(), cluster: cluster.clone() };
+    take::seal_into(context, &new.object(of), &mut stream)?;
+    if has_kubernetes && config.masters.contains(&config.host) && (of == Of::Kubernetes || is_bootstrapped()) {
+        take::seal_into(context, &new.authorities(), &mut authorities()?.expose().as_bytes())?;
+    }
+    for old in outdated(config.keep, &present, cluster, now_s) {
+        if has_kubernetes && has_authorities(context, old)? {
+            context.target.remove(&old.authorities())?;
+        }
+        context.target.remove(&old.object(of))?;
+    }
+    status::update(context, |status| *latest(status, of) = Some(now_s))
+}
+
+fn read_pki(name: &str) -> Option<String> {
+    pki_file(name, |name| std::fs::read_to_string(format!("{PKI}/{name}")).ok())
+}
+
+/// An etcd runs before the Kubernetes in it has come.
+fn is_bootstrapped() -> bool {
+    WITH_SNAPSHOTS.into_iter().all(|name| read_pki(name).is_some())
+}
+
+/// As this master has them.
+fn authorities() -> Result<Secret, Error> {
+    let read = |name| {
+        let text = read_pki(name).map(|text| (name, text));
+        text.ok_or_else(|| Error::Damaged(format!("{PKI}/{name} cannot be read")))
+    };
+    let files = WITH_SNAPSHOTS.into_iter().map(read).collect::<Result<BTreeMap<_, _>, _>>()?;
+    Ok(Secret::new(serde_json::to_string_pretty(&files).unwrap_or_default()))
+}
+
+fn has_authorities(context: &Context, snapshot: &Snapshot) -> Result<bool, Error> {
+    Ok(context.target.list(folder(Of::Kubernetes))?.contains(&snapshot.authorities()))
+}
+
+fn named(context: &Context, of: Of, name: &str) -> Result<Snapshot, Error> {
+    all(context, of)?.into_iter().find(|s| s.name() == name).ok_or_else(|| {
+        Error::Noted(Note::new("snapshot-unknown").with("snapshot", name).with("target", context.target.to_string()))
+    })
+}
+
+fn unseal(
+    context: &Context,
+    (name, object): (&str, &str),
+    identity: &Secret,
+    into: &mut impl Write,
+) -> Result<(), Error> {
+    let identity = whose::opener_of(context, object, identity)?.ok_or_else(|| {
+        Error::Noted(Note::new("backup-other-key").with("backup", name).with("target", context.target.to_string()))
+    })?;
+    let opened = backup::seal::open(context.target.read(object)?, object, &identity, into);
+    opened.map(drop).map_err(|error| take::broken(context, object, error))
+}
+
+/// Opens one, and keeps it on this host until it was passed on.
+pub fn open(of: Of, name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
+    let context = Context::load()?;
+    let object = named(&context, of, name)?.object(of);
+    host_etcd::snapshot::keep(|file| unseal(&context, (name, &object), identity, file))
+}
+
+/// Opens the authorities beside one of Kubernetes.
+pub fn open_authorities(name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
+    let (context, mut text) = (Context::load()?, Vec::new());
+    let snapshot = named(&context, if context.config.shared_etcd { Of::Cluster } else { Of::Kubernetes }, name)?;
+    if !has_authorities(&context, &snapshot)? {
+        return Ok(SnapshotReply::Authorities(None));
+    }
+    unseal(&context, (name, &snapshot.authorities()), identity, &mut text)?;
+    Ok(SnapshotReply::Authorities(String::from_utf8(text).ok().map(Secret::new)))
+}

@@ -1,0 +1,378 @@
+//! The place where what is loaded grows until it is whole, out of clients' sight, and the one for what it replaces: two
+//! schemas of the live database, which every copy of it has, and two more for each further schema that is loaded. Whoever
+//! loads may be lost at any moment, and another host can see from them what was under way.
+//!
+//! Both can have the mark, a table that says so. It moves from the one to the other in the very statement that puts the
+//! loaded tables in the place of the live ones: where it lies tells whether that has happened. What bears no mark is not
+//! ours, and stays.
+
+use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
+use std::thread::JoinHandle;
+use std::time::Duration;
+
+use host_database::mariadb::{Session, Trouble, literal, quote};
+use host_system::Error;
+use net::probes::ProbeResult;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use wire::Note;
+
+use super::take::now_s;
+use super::{live, outcome};
+
+const LOADING: &str = "quorate_loading_";
+const REPLACED: &str = "quorate_replaced_";
+const MARK: &str = "quorate_restore";
+/// The schemas that are named like ours.
+const NAMED: &str = "(LEFT(schema_name, 16) = 'quorate_loading_' OR LEFT(schema_name, 17) = 'quorate_replaced_')";
+/// Between two signs of life.
+const BEAT: Duration = Duration::from_secs(5);
+/// Without a new one for so long, whoever loads is lost.
+const SILENCE: Duration = Duration::from_secs(16);
+/// The same by the clocks of two hosts, for a look that cannot wait.
+const SILENCE_BY_CLOCK_S: i64 = 60;
+/// A piece of what the mark says, in characters: a statement takes a megabyte.
+const PIECE: usize = 100_000;
+
+/// How far it has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Phase {
+    /// Nothing live has changed.
+    Loading,
+    /// Tables change places, and clients may miss what comes after them, such as triggers.
+    Changing,
+    /// What was loaded serves, and all that belongs to it. Only what was replaced is still to go.
+    Done,
+    /// The same, and whoever asked for it knows: what was replaced stays until a backup is proved to have it.
+    Kept,
+}
+
+impl Phase {
+    const ALL: [Self; 4] = [Self::Loading, Self::Changing, Self::Done, Self::Kept];
+
+    fn word(self) -> &'static str {
+        match self {
+            Self::Loading => "loading",
+            Self::Changing => "changing",
+            Self::Done => "done",
+            Self::Kept => "kept",
+        }
+    }
+}
+
+/// The two schemas of one load.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Staged {
+    id: String,
+}
+
+impl Staged {
+    /// IDs are UTC timestamps, so they sort by age.
+    fn at(time_s: i64) -> Self {
+        Self { id: backup::stamp(time_s).chars().filter(char::is_ascii_digit).collect() }
+    }
+
+    /// The load that a schema belongs to, judging by its name.
+    fn of(schema: &str) -> Option<Self> {
+        let id = schema.strip_prefix(LOADING).or_else(|| schema.strip_prefix(REPLACED))?.split('_').next()?;
+        (!id.is_empty() && id.bytes().all(|b| b.is_ascii_digit())).then(|| Self { id: id.to_owned() })
+    }
+
+    /// Makes the place; `what` is loaded, in words.
+    pub fn begin(session: &mut Session, host: &str, what: &str) -> Result<Self, Error> {
+        let staged = Self::at(now_s());
+        session.change(&format!("CREATE DATABASE {}", quote(&staged.loading(0))))?;
+        let mark = staged.mark(false);
+        session.change(&format!(
+            "CREATE TABLE {mark} (part INT UNSIGNED NOT NULL PRIMARY KEY, text LONGTEXT NOT NULL, \
+             host VARCHAR(255) NOT NULL DEFAULT '', phase VARCHAR(16) NOT NULL DEFAULT '', \
+             beat BIGINT NOT NULL DEFAULT 0) ENGINE=InnoDB CHARACTER SET utf8mb4"
+        ))?;
+        session.change(&format!(
+            "INSERT INTO {mark} VALUES (0, {}, {}, {}, UNIX_TIMESTAMP())",
+            literal(what),
+            literal(host),
+            literal(Phase::Loading.word())
+        ))?;
+        Ok(staged)
+    }
+
+    /// Where what is loaded waits. The first place has the mark.
+    pub fn loading(&self, place: usize) -> String {
+        self.named(LOADING, place)
+    }
+
+    /// Where what is replaced goes.
+    pub fn replaced(&self, place: usize) -> String {
+        self.named(REPLACED, place)
+    }
+
+    fn named(&self, kind: &str, place: usize) -> String {
+        let further = if place == 0 { String::new() } else { format!("_{place}") };
+        format!("{kind}{}{further}", self.id)
+    }
+
+    /// Whether a schema is one of its places.
+    fn has(&self, schema: &str) -> bool {
+        let rest = [LOADING, REPLACED].iter().find_map(|kind| schema.strip_prefix(kind)?.strip_prefix(&self.id));
+        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('_'))
+    }
+
+    /// The mark's full name, before and after the tables have changed places.
+    pub fn mark(&self, changed: bool) -> String {
+        let schema = if changed { self.replaced(0) } else { self.loading(0) };
+        format!("{}.{}", quote(&schema), quote(MARK))
+    }
+
+    /// Writes down what another host must know to go on with it.
+    pub fn note(&self, session: &mut Session, what: &impl Serialize) -> Result<(), Error> {
+        let text = serde_json::to_string(what).map_err(|e| Error::Damaged(e.to_string()))?;
+        let characters: Vec<char> = text.chars().collect();
+        let mark = self.mark(false);
+        session.change(&format!("DELETE FROM {mark} WHERE part > 0"))?;
+        for (index, piece) in characters.chunks(PIECE).enumerate() {
+            let piece = literal(&piece.iter().collect::<String>());
+            session.change(&format!("INSERT INTO {mark} (part, text) VALUES ({}, {piece})", index + 1))?;
+        }
+        Ok(())
+    }
+
+    pub fn enter(&self, session: &mut Session, changed: bool, phase: Phase) -> Result<(), Error> {
+        let word = literal(phase.word());
+        session.change(&format!("UPDATE {} SET phase = {word} WHERE part = 0", self.mark(changed)))?;
+        Ok(())
+    }
+
+    /// Takes all its schemas away, with all that is in them.
+    pub fn remove(&self, session: &mut Session) -> Result<(), Error> {
+        session.change("SET SESSION foreign_key_checks = 0")?;
+        let schemas: Vec<String> =
+            session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {NAMED}"))?;
+        let (first, further): (Vec<_>, Vec<_>) =
+            schemas.into_iter().filter(|s| self.has(s)).partition(|s| [self.loading(0), self.replaced(0)].contains(s));
+        for schema in further.into_iter().chain(first) {
+            // The mark goes last: cut off in between, what is left is still known as ours.
+            let tables: Vec<String> = session.column(&format!(
+                "SELECT table_name FROM information_schema.tables WHERE table_schema = {} AND table_name <> '{MARK}'",
+                literal(&schema)
+            ))?;
+            for table in tables {
+                session.change(&format!("DROP TABLE IF EXISTS {}.{}", quote(&schema), quote(&table)))?;
+            }
+            session.change(&format!("DROP DATABASE IF EXISTS {}", quote(&schema)))?;
+        }
+        Ok(())
+    }
+}
+
+/// Says for as long as it lives that somebody is at work.
+pub(super) struct Alive {
+    end: Option<Sender<()>>,
+    thread: Option<JoinHandle<()>>,
+}
+
+impl Alive {
+    pub fn new(staged: &Staged) -> Self {
+        let (end, ended) = channel();
+        let marks = [staged.mark(false), staged.mark(true)];
+        let beats = move || {
+            while ended.recv_timeout(BEAT) == Err(RecvTimeoutError::Timeout) {
+                let Ok(mut session) = live::session() else { continue };
+                // It is in one of the two, or just moving.
+                for mark in &marks {
+                    let _ = session.change(&format!("UPDATE {mark} SET beat = UNIX_TIMESTAMP() WHERE part = 0"));
+                }
+            }
+        };
+        Self { end: Some(end), thread: Some(std::thread::spawn(beats)) }
+    }
+}
+
+impl Drop for Alive {
+    fn drop(&mut self) {
+        drop(self.end.take());
+        let _ = self.thread.take().map(JoinHandle::join);
+    }
+}
+
+/// What a load has left, or one that is under way.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Left {
+    pub staged: Staged,
+    /// What is loaded, in words.
+    pub what: String,
+    pub host: String,
+    pub phase: Phase,
+    /// Whether the tables have changed places.
+    pub changed: bool,
+    beat: i64,
+    /// Seconds since the last heartbeat, by this host's clock.
+    silent_s: i64,
+}
+
+impl Left {
+    /// Whether nobody is at work on it any more. `own`: this host, where one load at a time runs, and it is the asker's.
+    pub fn is_abandoned(&self, session: &mut Session, own: &str) -> Result<bool, Error> {
+        if self.host == own {
+            return Ok(true);
+        }
+        let begun = std::time::Instant::now();
+        while begun.elapsed() < SILENCE {
+            std::thread::sleep(Duration::from_secs(1));
+            let now = left(session)?.into_iter().find(|l| l.staged == self.staged);
+            if now.is_none_or(|now| now.beat != self.beat) {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// What was written down with [`Staged::note`].
+    pub fn noted<T: DeserializeOwned>(&self, session: &mut Session) -> Result<T, Error> {
+        let mark = self.staged.mark(self.changed);
+        let parts: Vec<String> = session.column(&format!("SELECT text FROM {mark} WHERE part > 0 ORDER BY part"))?;
+        serde_json::from_str(&parts.concat())
+            .map_err(|e| Error::Damaged(format!("the record of an interrupted load in {mark} is damaged: {e}")))
+    }
+}
+
+/// Every load that is under way or was cut off, oldest first.
+pub(super) fn left(session: &mut Session) -> Result<Vec<Left>, Trouble> {
+    let schemas: Vec<String> =
+        session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {NAMED}"))?;
+    let mut all: Vec<Staged> = schemas.iter().filter_map(|schema| Staged::of(schema)).collect();
+    all.sort();
+    all.dedup();
+    let mut found = Vec::new();
+    for staged in all {
+        for changed in [false, true] {
+            let query = format!(
+                "SELECT text, host, phase, beat, UNIX_TIMESTAMP() - beat FROM {} WHERE part = 0",
+                staged.mark(changed)
+            );
+            match session.first::<(String, String, String, i64, i64)>(&query) {
+                Ok(Some((what, host, phase, beat, silent_s))) => {
+                    let phase = Phase::ALL.into_iter().find(|p| p.word() == phase).unwrap_or(Phase::Loading);
+                    found.push(Left { staged: staged.clone(), what, host, phase, changed, beat, silent_s });
+                }
+                Ok(None) | Err(Trouble::Missing(_)) => {}
+                Err(trouble) => return Err(trouble),
+            }
+        }
+    }
+    Ok(found)
+}
+
+/// Staging schemas without data that no mark accounts for. Creating the schema, the mark and its row takes three
+/// statements, and a load can be interrupted after each.
+fn orphans(session: &mut Session) -> Result<Vec<String>, Trouble> {
+    let schemas: Vec<String> =
+        session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {NAMED}"))?;
+    let marked = left(session)?;
+    let mut found = Vec::new();
+    for schema in schemas.into_iter().filter(|s| !marked.iter().any(|l| l.staged.has(s))) {
+        let tables: Vec<String> = session.column(&format!(
+            "SELECT table_name FROM information_schema.tables WHERE table_schema = {}",
+            literal(&schema)
+        ))?;
+        if is_empty_staging(&schema, &tables) {
+            found.push(schema);
+        }
+    }
+    Ok(found)
+}
+
+fn is_empty_staging(schema: &str, tables: &[String]) -> bool {
+    Staged::of(schema).is_some() && tables.iter().all(|table| table == MARK)
+}
+
+/// Whether the schema is too old to belong to a load that is just starting.
+fn is_stale(schema: &str, time_s: i64) -> bool {
+    Staged::of(schema).is_some_and(|staged| staged < Staged::at(time_s - SILENCE_BY_CLOCK_S))
+}
+
+/// Drops the orphaned staging schemas.
+pub(super) fn sweep(session: &mut Session) -> Result<(), Error> {
+    for schema in orphans(session)? {
+        session.change(&format!("DROP DATABASE IF EXISTS {}", quote(&schema)))?;
+    }
+    Ok(())
+}
+
+/// What is being loaded into the live database right now.
+pub fn under_way() -> Option<String> {
+    let loads = Session::open(net::probes::LIMIT).and_then(|mut session| left(&mut session)).unwrap_or_default();
+    let active = |l: &Left| l.phase != Phase::Kept && l.silent_s < SILENCE.as_secs().cast_signed();
+    loads.into_iter().find(active).map(|l| l.what)
+}
+
+/// What the live database shows of loads that were cut off. Never a failure: the server works.
+pub fn seen() -> ProbeResult {
+    let found =
+        Session::open(net::probes::LIMIT).and_then(|mut session| Ok((left(&mut session)?, orphans(&mut session)?)));
+    // What is wrong with a server that does not answer is said by those who look at the server.
+    let (loads, mut orphaned) = found.unwrap_or_default();
+    orphaned.retain(|schema| is_stale(schema, now_s()));
+    orphaned.sort();
+    let seen = outcome::told(judge(&loads));
+    if orphaned.is_empty() { seen } else { seen.reading(components::RESTORE_ORPHANS, orphaned.join(", ")) }
+}
+
+fn judge(found: &[Left]) -> ProbeResult {
+    let cut_off: Vec<&Left> = found.iter().filter(|l| l.silent_s > SILENCE_BY_CLOCK_S).collect();
+    let mut seen = ProbeResult::good();
+    if let Some(left) = cut_off.iter().find(|l| l.phase == Phase::Changing) {
+        seen.note = Some(Note::new("restore-half-changed").with("what", &left.what));
+    }
+    let of = |done: bool| {
+        let these = cut_off.iter().filter(|l| l.phase != Phase::Changing && l.changed == done);
+        these.map(|l| if done { l.staged.replaced(0) } else { l.what.clone() }).collect::<Vec<_>>().join(", ")
+    };
+    for (name, what) in [(wire::backup::RESTORE_CUT_OFF, of(false)), (wire::backup::RESTORE_REPLACED, of(true))] {
+        if !what.is_empty() {
+            seen = seen.reading(name, what);
+        }
+    }
+    seen
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_load_that_was_cut_off_is_told_and_only_one_half_changed_is_a_fault() {
+        let left = |phase, silent_s| Left {
+            staged: Staged { id: "7".into() },
+            what: "shop".into(),
+            host: "a".into(),
+            phase,
+            changed: matches!(phase, Phase::Done | Phase::Kept),
+            beat: 0,
+            silent_s,
+        };
+        let told = |phase, silent_s| {
+            let seen = judge(&[left(phase, silent_s)]);
+            assert!(seen.ok, "the server works");
+            (seen.note.map(|n| n.code), seen.readings.into_iter().next())
+        };
+        for phase in Phase::ALL {
+            assert_eq!(told(phase, 7), (None, None), "under way");
+        }
+        let reading = |name: &str, value: &str| Some((name.to_owned(), value.to_owned()));
+        assert_eq!(told(Phase::Loading, 99), (None, reading(wire::backup::RESTORE_CUT_OFF, "shop")));
+        assert_eq!(told(Phase::Changing, 99), (Some("restore-half-changed".into()), None));
+        assert_eq!(told(Phase::Done, 99), (None, reading(wire::backup::RESTORE_REPLACED, "quorate_replaced_7")));
+    }
+
+    #[test]
+    fn a_schema_with_only_the_mark_is_disposable_and_is_reported_after_a_minute() {
+        let staged = Staged::at(1_800_000_000);
+        for schema in [staged.loading(0), staged.replaced(2)] {
+            assert!(is_empty_staging(&schema, &[]) && is_empty_staging(&schema, &[MARK.into()]));
+            assert!(!is_empty_staging(&schema, &[MARK.into(), "orders".into()]));
+            assert!(!is_stale(&schema, 1_800_000_060) && is_stale(&schema, 1_800_000_061));
+        }
+        assert!(!is_empty_staging("quorate_loading_dock", &[]));
+    }
+}

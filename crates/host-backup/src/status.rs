@@ -1,0 +1,111 @@
+//! What is remembered of the last look at the target, for the probe.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+
+use host_system::{Error, store};
+use wire::backup::{BackupHistory, BackupRecord, BackupStatus, FailedBackup, STATUS};
+
+use super::context::{self, Context};
+use super::files;
+use super::history::Marker;
+use super::take::now_s;
+
+fn read() -> Option<BackupStatus> {
+    serde_json::from_slice(&fs::read(STATUS).ok()?).ok()
+}
+
+/// The directory in which this host's backups were last seen.
+pub(super) fn place() -> Option<PathBuf> {
+    read()?.place
+}
+
+/// Writes the first status of a host that takes over the backups of a cluster, so that their loss is reported before
+/// its first timer fires. Does nothing without root privileges.
+pub(crate) fn inherit() {
+    if !Path::new(STATUS).exists()
+        && let Ok(context) = Context::load()
+        && (Marker::database(&context).exists() || Marker::files(&context).exists())
+        && let Err(error) = update(&context, |_| ())
+    {
+        tracing::warn!(%error, "cannot write the backup status");
+    }
+}
+
+/// Notes what a piece of work came to, with a fresh look at the target.
+pub(super) fn noted<T>(context: &Context, work: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
+    let outcome = work();
+    let trouble = outcome.as_ref().err().map(Error::note);
+    // What could not be noted is told by the probe's age; the work's own outcome is what counts here.
+    let _ = update(context, |status| {
+        status.first_trouble = status.trouble.is_none();
+        status.trouble = trouble;
+    });
+    outcome
+}
+
+/// The same for a scheduled backup. Nobody sees it fail, so that outlasts the binary logs that arrive a minute later.
+pub(super) fn noted_backup<T>(context: &Context, work: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
+    let outcome = work();
+    let _ = update(context, |status| {
+        if let Err(error) = &outcome {
+            status.failed = Some(FailedBackup { at_s: now_s(), why: error.note() });
+        }
+    });
+    outcome
+}
+
+/// Looks at the target and writes down what is there.
+pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) -> Result<(), Error> {
+    let _turn = context::noting()?;
+    let mut status = read().unwrap_or_else(|| BackupStatus { since_s: now_s(), ..BackupStatus::default() });
+    if std::mem::replace(&mut status.snapshots_alone, context.config.interval_s == 0) {
+        status.since_s = now_s();
+    }
+    change(&mut status);
+    let (database, shared_files) = (Marker::database(context), Marker::files(context));
+    status.database_history = database.recall(status.database_history);
+    status.files_history = if context.config.files.is_empty() {
+        BackupHistory::NoneYet
+    } else {
+        shared_files.recall(status.files_history)
+    };
+    match context.backups() {
+        Ok(mut backups) => {
+            // Of before backups were asked for here, another cluster's: they say nothing of this one's.
+            let ours = |r: &BackupRecord| r.cluster.is_some() || r.ended_s >= status.since_s;
+            backups.retain(|b| !b.of_another && b.failed.is_none() && !b.record.without_primary && ours(&b.record));
+            status.latest_s = backups.iter().map(|b| b.record.ended_s).max();
+            status.database_history = database.advance(status.database_history, status.latest_s.is_some());
+            let verified_s = backups.iter().filter_map(|b| Some(b.verified.as_ref()?.at_s)).max();
+            let begun_s = backups.iter().map(|b| b.record.begun_s).max();
+            status.failed.take_if(|failed| begun_s.max(verified_s) > Some(failed.at_s));
+            status.verified_s = backups.iter().filter(|b| b.verified.is_some()).map(|b| b.record.ended_s).max();
+        }
+        Err(error) => status.trouble = status.trouble.or_else(|| Some(error.note())),
+    }
+    if let Ok(logs) = context.binlogs() {
+        let spans = context.own(false).spans(&logs);
+        status.binlogs_s = spans.iter().filter(|s| !s.of_another).map(|s| s.to_s).max().or(status.binlogs_s);
+    }
+    status.kubernetes_s.take_if(|_| context.config.masters.is_empty() || context.config.shared_etcd);
+    if context.config.files.is_empty() {
+        (status.files_s, status.files_failed) = (None, None);
+    } else if let Ok(present) = files::present(context) {
+        let latest_s = present.latest_verified(files::own(context)).map(|backup| backup.taken_s);
+        status.files_history = shared_files.advance(status.files_history, latest_s.is_some());
+        status.files_awaited = latest_s.is_none() && (status.files_awaited || status.files_s.is_none());
+        status.files_s = latest_s.or(status.files_s).or(Some(now_s()));
+        status.files_failed.take_if(|failed| latest_s >= Some(failed.at_s));
+    }
+    status.gone = context.target.absent();
+    status.place = context.target.place().or(status.place);
+    let path = Path::new(STATUS);
+    let directory = path.parent().unwrap_or(Path::new(wire::STATE_DIR));
+    fs::create_dir_all(directory).map_err(Error::file("cannot create the directory", directory))?;
+    fs::set_permissions(directory, fs::Permissions::from_mode(0o755))
+        .map_err(Error::file("cannot set the permissions of", directory))?;
+    let bytes = serde_json::to_vec_pretty(&status).map_err(|e| Error::Damaged(e.to_string()))?;
+    store::replace(path, &bytes, 0o644)
+}

@@ -1,0 +1,151 @@
+//! Single tables of a restored backup.
+//!
+//! Beside the live one a table comes with its rows, keys and defaults, for looking and for copying rows back. Names of
+//! foreign keys and triggers belong to the schema, where the live table has them, and a second trigger would fire: so
+//! those stay behind. In the live one's place a table comes whole, and what then refers to missing rows is told.
+
+use std::collections::BTreeMap;
+
+use host_database::mariadb::{Session, literal, quote};
+use host_system::Error;
+use wire::Note;
+use wire::backup::LoadTable;
+
+use super::change::{Home, Move};
+use super::code::{Code, Place};
+use super::keys::Key;
+use super::load::{Part, Ready, charset, numbered};
+use super::scratch::Scratch;
+
+/// Where the restored server gathers them; the backup may have one of a load that was under way.
+const GATHERED: &str = "quorate_gathered";
+
+fn named(schema: &str, table: &str) -> String {
+    format!("{schema}.{table}")
+}
+
+fn kind(session: &mut Session, schema: &str, table: &str) -> Result<Option<String>, Error> {
+    Ok(session.first(&format!(
+        "SELECT table_type FROM information_schema.tables WHERE table_schema = {} AND table_name = {}",
+        literal(schema),
+        literal(table)
+    ))?)
+}
+
+/// What holds rows; a sequence holds one.
+fn is_table(kind: &str) -> bool {
+    ["BASE TABLE", "SYSTEM VERSIONED", "SEQUENCE"].contains(&kind)
+}
+
+/// Every table of a schema, without views.
+pub(super) fn names(session: &mut Session, schema: &str) -> Result<Vec<String>, Error> {
+    Ok(session.column(&format!(
+        "SELECT table_name FROM information_schema.tables WHERE table_schema = {} AND table_type <> 'VIEW'",
+        literal(schema)
+    ))?)
+}
+
+/// Nothing of those names is there yet, or only tables that may be replaced: nothing else is given up.
+pub(super) fn vacant(session: &mut Session, wanted: &[LoadTable], replace: bool) -> Result<(), Error> {
+    for one in wanted {
+        let code = match kind(session, &one.schema, &one.under)? {
+            None => continue,
+            Some(kind) if replace && is_table(&kind) => continue,
+            Some(_) if replace => "backup-load-no-place",
+            Some(_) => "backup-load-table-occupied",
+        };
+        return Err(Error::Noted(Note::new(code).with("table", named(&one.schema, &one.under))));
+    }
+    Ok(())
+}
+
+/// A name under which a table can stand among others of several schemas: its own, where that is free.
+pub(super) fn free_name(table: &str, taken: &[Move]) -> String {
+    let is_free = |name: &str| !taken.iter().any(|m| m.aside.to_lowercase() == name.to_lowercase());
+    let numbered = (1..).map(|n| format!("{n}_{}", table.chars().take(50).collect::<String>()));
+    std::iter::once(table.to_owned()).chain(numbered).find(|n| is_free(n)).unwrap_or_default()
+}
+
+/// Gathers the tables in a schema of the restored server, each without what cannot come along.
+pub(super) fn ready(
+    scratch: &Scratch,
+    server: &mut Session,
+    wanted: &[LoadTable],
+    replace: bool,
+) -> Result<Ready, Error> {
+    // All are looked at before the first is touched.
+    for one in wanted {
+        let note = match kind(server, &one.schema, &one.table)?.as_deref() {
+            Some("VIEW") => Note::new("backup-load-view"),
+            Some(kind) if is_table(kind) => continue,
+            _ => Note::new(wire::code::BACKUP_LOAD_NO_TABLE),
+        };
+        return Err(Error::Noted(note.with("table", named(&one.schema, &one.table))));
+    }
+    let parts = vec![Part { from: GATHERED.to_owned(), without: vec![] }];
+    let mut ready = Ready { parts, ..Ready::default() };
+    let mut schemas: BTreeMap<&str, Vec<&LoadTable>> = BTreeMap::new();
+    for one in wanted {
+        schemas.entry(&one.schema).or_default().push(one);
+    }
+    let socket = scratch.socket();
+    for (schema, tables) in &schemas {
+        // In its own place alone a table has its triggers and foreign keys.
+        let whole: Vec<String> =
+            tables.iter().filter(|t| replace && t.table == t.under).map(|t| t.table.clone()).collect();
+        let after = match whole.as_slice() {
+            [] => Code::default(),
+            whole => Code::read(server, &Place { socket: &socket, schema, tables: Some(whole) })?.0,
+        };
+        ready.own_keys.extend(Key::of(server, schema, &whole)?);
+        ready.homes.push(Home {
+            schema: (*schema).to_owned(),
+            made: false,
+            charset: Some(charset(server, schema)?),
+            comment: None,
+            tables: Some(tables.iter().map(|t| t.under.clone()).collect()),
+            before: Code::default(),
+            after,
+        });
+    }
+    server.change("SET SESSION foreign_key_checks = 0")?;
+    server.change(&format!("DROP DATABASE IF EXISTS {GATHERED}"))?;
+    server.change(&format!("CREATE DATABASE {GATHERED}"))?;
+    for (schema, tables) in &schemas {
+        let names: Vec<String> = tables.iter().map(|t| t.table.clone()).collect();
+        for key in Key::of(server, schema, &names)? {
+            key.drop_from(server)?;
+        }
+        let (all, _) = Code::read(server, &Place { socket: &socket, schema, tables: Some(&names) })?;
+        for statement in all.in_the_way(schema, &[]) {
+            server.change(&statement)?;
+        }
+        for one in tables {
+            let aside = free_name(&one.under, &ready.come);
+            let (from, to) = (quote(&one.table), quote(&aside));
+            server.change(&format!("RENAME TABLE {}.{from} TO {GATHERED}.{to}", quote(schema)))?;
+            ready.come.push(Move { schema: one.schema.clone(), table: one.under.clone(), aside, place: 0 });
+        }
+    }
+    ready.numbered = numbered(server, GATHERED, &ready.come, ("", ""))?;
+    Ok(ready)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn tables_of_several_schemas_find_room_beside_each_other() {
+        let mut taken = Vec::new();
+        for name in ["orders", "Orders", "orders", "1_orders"] {
+            let aside = free_name(name, &taken);
+            taken.push(Move { schema: "a".into(), table: name.into(), aside, place: 0 });
+        }
+        let asides: Vec<_> = taken.into_iter().map(|m| m.aside).collect();
+        assert_eq!(asides, ["orders", "1_Orders", "2_orders", "1_1_orders"]);
+        let long = "表".repeat(64);
+        let first = Move { schema: "a".into(), table: long.clone(), aside: long.clone(), place: 0 };
+        assert!(free_name(&long, &[first]).chars().count() <= 64);
+    }
+}

@@ -1,0 +1,143 @@
+//! GNU tar on a storage that is in use: which of its complaints only mean that a file was replaced, moved or removed meanwhile.
+
+use std::io::{BufRead, BufReader};
+use std::process::Stdio;
+
+use host_system::Error;
+use host_system::command::Running;
+use net::tame;
+use wire::Note;
+
+/// Owners by their numbers, and no attribute that is the storage's own.
+const EXACT: [&str; 6] = [
+    "--file=-",
+    "--numeric-owner",
+    "--acls",
+    "--xattrs",
+    "--xattrs-include=user.*",
+    "--xattrs-include=security.capability",
+];
+/// Then it lacks the file, or has zeros in the place of its content.
+const MOVED: [&str; 4] =
+    ["File removed before we read it", "No such file or directory", "Stale file handle", "padding with zeros"];
+const HARMLESS: [&str; 4] =
+    ["file changed as we read it", "socket ignored", "Operation not supported", "Exiting with failure status"];
+/// With more complaints than these something else is wrong.
+const MOST: usize = 100_000;
+
+pub(super) fn start(arguments: &[&str], stdin: Stdio, stdout: Stdio) -> Result<Running, Error> {
+    let hear = |pipe| {
+        let lines = BufReader::new(pipe).split(b'\n').map_while(Result::ok);
+        let mut lines =
+            lines.map(|line| String::from_utf8_lossy(&line).into_owned()).filter(|line| !has(line, &HARMLESS));
+        let kept = lines.by_ref().take(MOST).collect();
+        lines.for_each(drop);
+        kept
+    };
+    Running::heard_by(hear, "tar", &[&EXACT[..], arguments].concat(), &[], stdin, stdout)
+}
+
+fn has(complaint: &str, words: &[&str]) -> bool {
+    let why = complaint.strip_prefix("tar: ").unwrap_or(complaint);
+    words.iter().any(|word| why[path_ends(why).unwrap_or(0)..].contains(word))
+}
+
+/// At the first colon that has no backslash before it.
+fn path_ends(text: &str) -> Option<usize> {
+    let mut escaped = false;
+    text.bytes().position(|byte| {
+        let ends = byte == b':' && !escaped;
+        escaped = byte == b'\\' && !escaped;
+        ends
+    })
+}
+
+/// The file that a complaint is about, which tar writes as C does.
+pub(super) fn path(complaint: &str) -> Option<Vec<u8>> {
+    let text = complaint.strip_prefix("tar: ")?;
+    let (mut rest, mut path) = (&text.as_bytes()[..path_ends(text)?], Vec::new());
+    while let Some((byte, after)) = match rest {
+        [b'\\', a @ b'0'..=b'3', b @ b'0'..=b'7', c @ b'0'..=b'7', after @ ..] => {
+            Some(((a - b'0') << 6 | (b - b'0') << 3 | (c - b'0'), after))
+        }
+        [b'\\', letter, after @ ..] => {
+            Some(((7..).zip(b"abtnvfr").find(|(_, known)| *known == letter).map_or(*letter, |(byte, _)| byte), after))
+        }
+        _ => rest.split_first().map(|(byte, after)| (*byte, after)),
+    } {
+        path.push(byte);
+        rest = after;
+    }
+    Some(path).filter(|path| path.starts_with(b"./"))
+}
+
+fn failed(outcome: String, complaints: &[&String]) -> Error {
+    let first: Vec<_> = complaints.iter().take(3).map(|complaint| tame(complaint)).collect();
+    Error::Command { program: "tar".to_owned(), outcome, message: first.join("; ") }
+}
+
+/// Waits for one that makes an archive; its complaints of single files. GlusterFS answers with all sorts of errors for a file
+/// that is being replaced, so only a further attempt tells what they mean.
+pub(super) fn created(tar: Running) -> Result<Vec<String>, Error> {
+    let (status, complaints) = tar.outcome();
+    let status = status.map_err(|error| failed(error.to_string(), &[]))?;
+    let of_a_file = |c: &&String| path(c).is_some() || c.contains(": Warning: ");
+    let (of_files, others): (Vec<_>, Vec<_>) = complaints.iter().partition(of_a_file);
+    match status.code() {
+        _ if complaints.len() == MOST => Err(failed(format!("reported {MOST} errors"), &of_files)),
+        Some(0 | 1) => Ok(of_files.into_iter().cloned().collect()),
+        Some(2) if others.is_empty() && !of_files.is_empty() => Ok(complaints),
+        _ => Err(failed(format!("failed ({status})"), &others)),
+    }
+}
+
+/// Of the complaints that are left in the end: a file that is there and cannot be read is a failure.
+pub(super) fn only_moved(complaints: &[String]) -> Result<(), Error> {
+    let unreadable: Vec<_> = complaints.iter().filter(|c| path(c).is_some() && !has(c, &MOVED)).collect();
+    if unreadable.is_empty() { Ok(()) } else { Err(failed("cannot read all files".to_owned(), &unreadable)) }
+}
+
+/// Waits for one that reads an archive.
+pub(super) fn read(tar: Running) -> Result<(), Error> {
+    let (status, complaints) = tar.outcome();
+    let status = status.map_err(|error| failed(error.to_string(), &[]))?;
+    if status.success() {
+        return Ok(());
+    }
+    let about = |words: &str, code: &str| {
+        let path = path(complaints.iter().find(|complaint| has(complaint, &[words]))?)?;
+        Some(Error::Noted(Note::new(code).with("path", tame(&String::from_utf8_lossy(&path[2..])))))
+    };
+    let known = about("Not found in archive", "files-no-such").or_else(|| about("Cannot hard link", "files-hard-link"));
+    Err(known.unwrap_or_else(|| failed(format!("failed ({status})"), &complaints.iter().collect::<Vec<_>>())))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Write;
+    use std::os::unix::ffi::OsStrExt;
+
+    use super::*;
+
+    #[test]
+    fn a_file_that_is_gone_is_named_as_it_was_called_and_other_failures_count() {
+        let directory = tempfile::tempdir().unwrap();
+        let of = |top: &std::path::Path, name: &[u8]| {
+            let top = format!("--directory={}", top.display());
+            let arguments = ["--create", &top, "--null", "--no-unquote", "--files-from=-"];
+            let mut tar = start(&arguments, Stdio::piped(), Stdio::piped()).unwrap();
+            // Without its directory it may have ended already.
+            let _ = tar.stdin().unwrap().write_all(name);
+            std::io::copy(&mut tar.stdout().unwrap(), &mut std::io::sink()).unwrap();
+            created(tar)
+        };
+        let odd = b"./a\\: socket ignored\n\xc9\xcf\\";
+        let complaints = of(directory.path(), odd).unwrap();
+        assert_eq!(complaints.iter().map(|complaint| path(complaint)).collect::<Vec<_>>(), [Some(odd.to_vec())]);
+        std::fs::write(directory.path().join(std::ffi::OsStr::from_bytes(odd)), "").unwrap();
+        assert_eq!(of(directory.path(), odd).unwrap(), [""; 0]);
+        let unreadable = of(directory.path(), &[&odd[..], b"/below-a-file"].concat()).unwrap();
+        assert!(only_moved(&complaints).is_ok() && only_moved(&unreadable).is_err());
+        assert!(of(&directory.path().join("none"), b".").is_err());
+    }
+}

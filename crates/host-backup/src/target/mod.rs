@@ -1,0 +1,161 @@
+//! Where backups are kept: objects with names, written whole or not at all.
+
+mod absent;
+mod directory;
+mod s3;
+
+use std::fmt;
+use std::io::{Read, Write};
+use std::path::{Path, PathBuf};
+
+use backup::{BackupName, Binlog};
+use host_system::Error;
+use wire::Note;
+use wire::backup::{BackupConfig, BackupTarget, Credentials};
+
+pub(crate) use absent::absent;
+
+/// An object that is being written. Dropped before [`Object::finish`], it leaves nothing behind.
+pub(super) trait Object: Write {
+    /// Makes it appear under its name.
+    fn finish(self: Box<Self>) -> std::io::Result<()>;
+}
+
+pub(super) enum Target {
+    Directory(directory::Directory),
+    S3(Box<s3::Store>),
+}
+
+impl Target {
+    /// `place`: the directory that this host used last.
+    pub fn open(config: &BackupConfig, credentials: &Credentials, place: Option<&Path>) -> Result<Self, Error> {
+        Ok(match &config.target {
+            BackupTarget::Directory { path } => {
+                let root = path.join(&config.cluster);
+                let known = place == Some(&root);
+                Self::Directory(directory::Directory::new(root, known))
+            }
+            BackupTarget::S3 { endpoint, bucket, prefix, region, proxy } => {
+                let prefix = if prefix.is_empty() { String::new() } else { format!("{prefix}/") };
+                let prefix = format!("{prefix}{}/", config.cluster);
+                Self::S3(Box::new(s3::Store::new(endpoint, bucket, prefix, region, proxy.as_deref(), credentials)?))
+            }
+        })
+    }
+
+    /// Names of the objects that begin like this.
+    pub fn list(&self, prefix: &str) -> Result<Vec<String>, Error> {
+        match self {
+            Self::Directory(d) => d.list(prefix),
+            Self::S3(s) => s.list(prefix),
+        }
+        .map_err(|e| self.failed(&e))
+    }
+
+    pub fn read(&self, name: &str) -> Result<Box<dyn Read + '_>, Error> {
+        match self {
+            Self::Directory(d) => d.read(name),
+            Self::S3(s) => s.read(name),
+        }
+        .map_err(|e| self.failed(&e))
+    }
+
+    pub fn write(&self, name: &str) -> Result<Box<dyn Object + '_>, Error> {
+        match self {
+            Self::Directory(d) => d.write(name),
+            Self::S3(s) => s.write(name),
+        }
+        .map_err(|e| self.failed(&e))
+    }
+
+    /// A small object's content.
+    pub fn get(&self, name: &str, longest: u64) -> Result<Vec<u8>, Error> {
+        let mut bytes = Vec::new();
+        self.read(name)?.take(longest).read_to_end(&mut bytes).map_err(|e| self.failed(&e))?;
+        Ok(bytes)
+    }
+
+    /// Writes a small object.
+    pub fn put(&self, name: &str, bytes: &[u8]) -> Result<(), Error> {
+        let mut object = self.write(name)?;
+        object.write_all(bytes).and_then(|()| object.finish()).map_err(|e| self.failed(&e))
+    }
+
+    /// Fine when there is no such object.
+    pub fn remove(&self, name: &str) -> Result<(), Error> {
+        match self {
+            Self::Directory(d) => d.remove(name),
+            Self::S3(s) => s.remove(name),
+        }
+        .map_err(|e| self.failed(&e))
+    }
+
+    /// Takes back what was written of an object that will never be finished. A store's are [forgotten](Self::forget_lost).
+    pub fn abandon(&self, name: &str) {
+        if let Self::Directory(d) = self {
+            d.abandon(name);
+        }
+    }
+
+    /// Takes back what this host began to write long ago and never ended.
+    pub fn forget_lost(&self, host: &str, now_s: i64) {
+        let own = |name: &str| {
+            BackupName::of_object(name).is_some_and(|(backup, _)| backup.host == host)
+                || Binlog::of_object(name).is_some_and(|log| log.host == host)
+                || backup::files::of_object(name).is_some_and(|(files, _)| files.host == host)
+        };
+        let outcome = match self {
+            Self::Directory(_) => Ok(()),
+            Self::S3(s) => s.forget_lost(&own, now_s),
+        };
+        // It costs money, not data, and not every key may look for them.
+        if let Err(error) = outcome {
+            tracing::warn!(%error, "cannot check for interrupted uploads");
+        }
+    }
+
+    /// Whether it is lost together with this host's system or database.
+    pub fn own_disk(&self) -> bool {
+        match self {
+            Self::Directory(d) => host_system::disk::own_disk(d.root()),
+            Self::S3(_) => false,
+        }
+    }
+
+    /// Why a directory is not to be used now.
+    pub fn absent(&self) -> Option<Note> {
+        match self {
+            Self::Directory(d) => d.absent(),
+            Self::S3(_) => None,
+        }
+    }
+
+    /// The directory, once there is one.
+    pub fn place(&self) -> Option<PathBuf> {
+        match self {
+            Self::Directory(d) => Some(d.root().to_owned()).filter(|root| root.is_dir() && d.absent().is_none()),
+            Self::S3(_) => None,
+        }
+    }
+
+    /// The target's failure in the operator's catalogue.
+    pub fn failed(&self, error: &std::io::Error) -> Error {
+        let note = Note::new("backup-target-failed").with("target", self.to_string());
+        Error::Noted(match self.absent() {
+            Some(absent) => note.with_note("error", &absent),
+            None if error.kind() == std::io::ErrorKind::StorageFull => {
+                Note::new("backup-place-full").with("directory", self.to_string())
+            }
+            None => note.with("error", error),
+        })
+    }
+}
+
+impl fmt::Display for Target {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Directory(d) => d.fmt(f),
+            Self::S3(s) => s.fmt(f),
+        }
+    }
+}

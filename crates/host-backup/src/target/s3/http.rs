@@ -1,0 +1,142 @@
+//! Requests to a store: each tried again where that can help, and what the store said where it cannot.
+
+use std::fmt;
+use std::io;
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use net::tame;
+use net::web::retry::{Backoff, is_transient, retry_after};
+use net::web::{TlsFailure, explain, plain};
+
+use super::Store;
+
+pub(super) const ANSWER: Duration = Duration::from_secs(120);
+/// How long the first request is retried. The endpoint may simply be wrong.
+const FIRST_CONTACT: Duration = Duration::from_secs(15);
+/// How long later requests are retried: enough for a restart of the store, which must not discard a long upload.
+const OUTAGE: Duration = Duration::from_secs(120);
+/// Answers that are not objects.
+const LONGEST_ANSWER: u64 = 16 << 20;
+const NAMESPACE: &str = "http://s3.amazonaws.com/doc/2006-03-01/";
+
+pub(super) type Response = ureq::http::Response<ureq::Body>;
+
+pub(super) struct RetryPolicy {
+    pub outage: Duration,
+    /// The limit for the next request. It is zero after an outage, so that each cleanup step does not wait again.
+    limit: Mutex<Duration>,
+}
+
+impl Default for RetryPolicy {
+    fn default() -> Self {
+        Self { outage: OUTAGE, limit: Mutex::new(FIRST_CONTACT) }
+    }
+}
+
+impl Store {
+    /// Repeats an operation until another attempt would not change its result, or the time is up.
+    pub(super) fn retry<T>(&self, mut operation: impl FnMut() -> io::Result<T>) -> io::Result<T> {
+        let limit = || self.retries.limit.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut backoff = Backoff::default();
+        loop {
+            let error = match operation() {
+                Err(error) if may_recover(&error) => error,
+                result => {
+                    *limit() = self.retries.outage;
+                    return result;
+                }
+            };
+            let requested = Refused::of(&error).and_then(|refused| refused.retry_after);
+            let allowed = if requested.is_some() && !limit().is_zero() { self.retries.outage } else { *limit() };
+            let Some(pause) = backoff.next_pause(allowed, requested) else {
+                *limit() = Duration::ZERO;
+                return Err(error);
+            };
+            tracing::debug!(%error, ?pause, "retrying an S3 request");
+            std::thread::sleep(pause);
+        }
+    }
+
+    pub(super) fn attempt(&self, request: impl Fn() -> Result<Response, ureq::Error>) -> io::Result<Response> {
+        self.retry(|| self.check(request()))
+    }
+
+    /// Turns an unsuccessful status into an error.
+    pub(super) fn check(&self, result: Result<Response, ureq::Error>) -> io::Result<Response> {
+        let response = result.map_err(|error| explain(error, self.agent.config().proxy()))?;
+        if response.status().is_success() {
+            return Ok(response);
+        }
+        let (status, retry_after) = (response.status().as_u16(), retry_after(response.headers()));
+        Err(Refused { retry_after, ..Refused::read(status, &text(response).unwrap_or_default()) }.into())
+    }
+}
+
+fn may_recover(error: &io::Error) -> bool {
+    match Refused::of(error) {
+        // Amazon reports a failed completion with 200, a stalled upload with 400 and a conflicting one with 409.
+        Some(Refused { status, code, .. }) => {
+            is_transient(*status) || *status == 200 || ["RequestTimeout", "OperationAborted"].contains(&code.as_str())
+        }
+        None => TlsFailure::of(error).is_none(),
+    }
+}
+
+pub(super) fn text(mut response: Response) -> io::Result<String> {
+    response.body_mut().with_config().limit(LONGEST_ANSWER).read_to_string().map_err(plain)
+}
+
+/// What the store answered instead: the code and the message, without resources and signatures.
+#[derive(Clone, Debug)]
+pub(super) struct Refused {
+    pub status: u16,
+    pub code: String,
+    pub message: String,
+    retry_after: Option<Duration>,
+}
+
+impl Refused {
+    pub fn read(status: u16, body: &str) -> Self {
+        let part = |tag| tame(element(body, tag).unwrap_or_default());
+        Self { status, code: part("Code"), message: part("Message"), retry_after: None }
+    }
+
+    /// The refusal behind an error, if it is one.
+    pub fn of(error: &io::Error) -> Option<&Self> {
+        error.get_ref()?.downcast_ref()
+    }
+}
+
+impl std::error::Error for Refused {}
+
+impl fmt::Display for Refused {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "it answered {}", self.status)?;
+        let said = [&self.code, &self.message].into_iter().filter(|t| !t.is_empty());
+        said.enumerate().try_for_each(|(i, text)| write!(f, "{}{text}", if i == 0 { " " } else { ": " }))
+    }
+}
+
+impl From<Refused> for io::Error {
+    fn from(refused: Refused) -> Self {
+        let kind = if refused.status == 404 { io::ErrorKind::NotFound } else { io::ErrorKind::Other };
+        Self::new(kind, refused)
+    }
+}
+
+/// The text of the first element of that name which holds nothing else.
+pub(super) fn element<'a>(body: &'a str, name: &str) -> Option<&'a str> {
+    let (_, rest) = body.split_once(&format!("<{name}>"))?;
+    rest.split_once("</").map(|(text, _)| text)
+}
+
+/// An answer in the namespace of Amazon's: others have their own, or none.
+pub(super) fn in_one_namespace(body: &str) -> String {
+    let root = body.match_indices('<').map(|(at, _)| at).find(|at| body[at + 1..].starts_with(char::is_alphabetic));
+    let Some((before, rest)) = root.map(|at| body.split_at(at)) else { return body.to_owned() };
+    let Some((tag, rest)) = rest.split_once('>') else { return body.to_owned() };
+    let (tag, end) = tag.strip_suffix('/').map_or((tag, ""), |tag| (tag, "/"));
+    let kept = tag.split_whitespace().filter(|part| !part.starts_with("xmlns=")).collect::<Vec<_>>().join(" ");
+    format!("{before}<{} xmlns=\"{NAMESPACE}\"{end}>{rest}", kept.trim_start_matches('<'))
+}

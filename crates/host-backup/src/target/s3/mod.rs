@@ -1,0 +1,144 @@
+//! An S3-compatible store, by signed requests over HTTP (Signature Version 4).
+//!
+//! Objects go up in parts and come down in ranges, so that no request lasts long and each can be tried again. Memory
+//! holds one part at a time. Where stores differ from Amazon's, the difference and its name stand beside the code.
+
+mod download;
+mod http;
+#[cfg(test)]
+mod tests;
+mod upload;
+
+use std::fmt;
+use std::io::{self, Read};
+use std::sync::OnceLock;
+use std::time::Duration;
+
+use host_system::Error;
+use rusty_s3::actions::ListObjectsV2;
+use rusty_s3::{Bucket, S3Action, UrlStyle};
+use wire::Note;
+use wire::backup::Credentials;
+
+use super::Object;
+use download::Download;
+use http::{ANSWER, Refused, Response, RetryPolicy, in_one_namespace, text};
+use upload::Writing;
+
+/// How long a signed request may be used; longer than any one takes.
+const SIGNED_FOR: Duration = Duration::from_secs(900);
+/// What stores answer that want the bucket's name in the host's: Alibaba's OSS; Tencent's COS for buckets since 2024.
+const WANTS_HOST: [&str; 2] = ["SecondLevelDomainForbidden", "PathStyleDomainForbidden"];
+
+pub struct Store {
+    /// The bucket in the address's path, and as a name of its own, where that is possible.
+    path: Bucket,
+    hosted: Option<Bucket>,
+    /// Which of them the store takes, once it was asked.
+    takes: OnceLock<UrlStyle>,
+    credentials: rusty_s3::Credentials,
+    /// With a slash at its end.
+    prefix: String,
+    agent: ureq::Agent,
+    retries: RetryPolicy,
+}
+
+impl Store {
+    pub fn new(
+        endpoint: &str,
+        bucket: &str,
+        prefix: String,
+        region: &str,
+        proxy: Option<&str>,
+        credentials: &Credentials,
+    ) -> Result<Self, Error> {
+        let (Some(access), Some(secret)) = (&credentials.access_key, &credentials.secret_key) else {
+            return Err(Error::Noted(Note::new("backup-no-credentials")));
+        };
+        let bad = |e: &dyn fmt::Display| Error::Damaged(format!("{endpoint} is not a valid S3 endpoint: {e}"));
+        let of = |style| {
+            let url = endpoint.parse().map_err(|e| bad(&e))?;
+            Bucket::new(url, style, bucket.to_owned(), region.to_owned()).map_err(|e| bad(&e))
+        };
+        Ok(Self {
+            path: of(UrlStyle::Path)?,
+            hosted: of(UrlStyle::VirtualHost).ok(),
+            takes: OnceLock::new(),
+            credentials: rusty_s3::Credentials::new(access.expose(), secret.expose()),
+            prefix,
+            agent: net::web::client(ANSWER, ANSWER * 4, proxy).map_err(|e| bad(&e))?,
+            retries: RetryPolicy::default(),
+        })
+    }
+
+    /// The bucket as the store wants it addressed. Most take its name in the path, which needs no name of its own in DNS
+    /// and in certificates; some take nothing else than such a name, and say so.
+    fn bucket(&self) -> &Bucket {
+        let style = self.takes.get_or_init(|| {
+            let mut action = ListObjectsV2::new(&self.path, Some(&self.credentials));
+            action.with_max_keys(1);
+            let url = action.sign(SIGNED_FOR);
+            // Whatever else is wrong is told by the request that is wanted.
+            let refused = self.attempt(|| self.agent.get(url.as_str()).call()).err();
+            let code = refused.as_ref().and_then(Refused::of).map(|r| r.code.as_str());
+            if code.is_some_and(|c| WANTS_HOST.contains(&c)) { UrlStyle::VirtualHost } else { UrlStyle::Path }
+        });
+        match (style, &self.hosted) {
+            (UrlStyle::VirtualHost, Some(hosted)) => hosted,
+            _ => &self.path,
+        }
+    }
+
+    fn key(&self, name: &str) -> String {
+        format!("{}{name}", self.prefix)
+    }
+
+    pub fn list(&self, prefix: &str) -> io::Result<Vec<String>> {
+        let (mut names, mut token) = (Vec::new(), None::<String>);
+        loop {
+            let mut action = ListObjectsV2::new(self.bucket(), Some(&self.credentials));
+            action.with_prefix(self.key(prefix));
+            if let Some(token) = token.take() {
+                action.with_continuation_token(token);
+            }
+            let url = action.sign(SIGNED_FOR);
+            let body = self.answer(|| self.agent.get(url.as_str()).call())?;
+            let page = ListObjectsV2::parse_response(&in_one_namespace(&body))
+                .map_err(|e| io::Error::other(format!("cannot parse the bucket listing: {e}")))?;
+            names.extend(page.contents.iter().filter_map(|o| o.key.strip_prefix(&self.prefix)).map(str::to_owned));
+            token = page.next_continuation_token;
+            if token.is_none() {
+                return Ok(names);
+            }
+        }
+    }
+
+    pub fn read(&self, name: &str) -> io::Result<Box<dyn Read + '_>> {
+        Ok(Box::new(Download::start(self, self.key(name))?))
+    }
+
+    pub fn write(&self, name: &str) -> io::Result<Box<dyn Object + '_>> {
+        Ok(Box::new(Writing::new(self, self.key(name))))
+    }
+
+    pub fn remove(&self, name: &str) -> io::Result<()> {
+        let key = self.key(name);
+        let url = self.bucket().delete_object(Some(&self.credentials), &key).sign(SIGNED_FOR);
+        match self.answer(|| self.agent.delete(url.as_str()).call()) {
+            // Amazon is content when there is nothing to delete; Google says that there is not.
+            Err(e) if Refused::of(&e).is_some_and(|r| r.status == 404 && r.code != "NoSuchBucket") => Ok(()),
+            outcome => outcome.map(|_| ()),
+        }
+    }
+
+    /// The body of a request's answer.
+    fn answer(&self, request: impl Fn() -> Result<Response, ureq::Error>) -> io::Result<String> {
+        self.retry(|| text(self.check(request())?))
+    }
+}
+
+impl fmt::Display for Store {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.path.base_url().as_str().trim_end_matches('/'), self.prefix.trim_end_matches('/'))
+    }
+}

@@ -1,0 +1,131 @@
+//! What the host's timers start: `quorate backup take`, `ship`, `files` and `snapshots`.
+
+use std::io::{self, Write};
+use std::process::ExitCode;
+use std::time::{Duration, Instant};
+
+use host_system::Error;
+use host_system::store::Store;
+use secret::Secret;
+use wire::STATE_DIR;
+use wire::backup::FailedBackup;
+
+use super::catch_up::catch_up;
+use super::context::{self, Context};
+use super::take::{self, now_s};
+use super::{files, live, ship, snapshots, status};
+
+/// A backup that nobody has restored for so long is restored by any host that has the key.
+const UNVERIFIED_S: i64 = 30 * 60;
+/// For the host before this one to begin, and for a mount after a boot.
+const FILES_WAIT: Duration = Duration::from_secs(120);
+const NOT_DUE: &str =
+    "no backup is due: the latest started less than half an interval ago. To take one now, run `quorate db backup`";
+
+/// A scheduled backup: made by the first host whose turn it is.
+pub fn take_here() -> ExitCode {
+    told(|| {
+        let context = Context::load()?;
+        let maker = live::maker(&context.config.host);
+        let Some(patience) = backup::patience(&context.config.makers, &context.config.host, maker) else {
+            return Ok("the database on this host is not serving; leaving the backup to the other hosts".to_owned());
+        };
+        std::thread::sleep(patience);
+        status::noted_backup(&context, || {
+            let due = || context.begun().map(|begun| backup::is_due(now_s(), context.config.interval_s, begun));
+            if !due()? {
+                return Ok(NOT_DUE.to_owned());
+            }
+            let has = catch_up()?;
+            let _turn = context::awaited_turn()?;
+            if !due()? {
+                return Ok(NOT_DUE.to_owned());
+            }
+            let (made, gone) = take::take(&context, has, identity()?.as_ref())?;
+            let lacks = if made.record.without_primary {
+                "; the primary was unreachable, so recent writes may be missing"
+            } else {
+                ""
+            };
+            let verified = if made.verified.is_some() { "verified by a test restore" } else { "not verified yet" };
+            Ok(format!(
+                "{} created, {} bytes, {verified}; {} removed{lacks}",
+                made.record.name,
+                made.record.stored_bytes,
+                gone.len()
+            ))
+        })
+    })
+}
+
+/// Brings over the binary logs, and sees to backups that nobody has restored.
+pub fn ship_here() -> ExitCode {
+    told(|| {
+        let context = Context::load()?;
+        // One that fails does not keep the other from its work.
+        let taken = snapshots::take_if_due(&context);
+        let shipped = status::noted(&context, || ship::ship(&context).and_then(|until| taken.map(|()| until)))?;
+        let last = context.backups()?.into_iter().rfind(|b| !b.of_another);
+        let late =
+            last.filter(|b| b.verified.is_none() && b.failed.is_none() && now_s() - b.record.ended_s > UNVERIFIED_S);
+        if let (Some(late), Some(identity), Ok(_turn)) = (late, identity()?, context::turn()) {
+            status::noted_backup(&context, || take::verify(&context, &late.record.name, &identity))?;
+        }
+        Ok(shipped.map_or_else(
+            || "binary logging is disabled".to_owned(),
+            |at_s| format!("binary logs are archived up to {}", backup::stamp(at_s)),
+        ))
+    })
+}
+
+/// Snapshots of etcd, where no binary logs are brought over.
+pub fn snapshots_here() -> ExitCode {
+    told(|| {
+        let context = Context::load()?;
+        status::noted(&context, || snapshots::take_if_due(&context)).map(|()| "no snapshot is due".to_owned())
+    })
+}
+
+/// A scheduled backup of the shared files, likewise.
+pub fn files_here(ensure_current: files::StalenessCheck) -> ExitCode {
+    told(|| {
+        let context = Context::load()?;
+        let before = context.config.files.iter().take_while(|host| **host != context.config.host);
+        before.for_each(|_| std::thread::sleep(FILES_WAIT));
+        let begun = Instant::now();
+        while !host_system::shared_mount::probe().ok && begun.elapsed() < FILES_WAIT {
+            std::thread::sleep(Duration::from_secs(1));
+        }
+        let take = || {
+            if !files::present(&context)?.is_due(files::own(&context), context.config.interval_s, now_s()) {
+                return Ok("no backup is due. To take one now, run `quorate storage backup`".to_owned());
+            }
+            let _turn = context::files_turn()?;
+            let made = files::take(&context, identity()?.as_ref(), ensure_current)?;
+            Ok(format!("{} created, {}", made.name, if made.verified.is_some() { "verified" } else { "not verified" }))
+        };
+        let taken: Result<_, Error> = take();
+        let failed = taken.as_ref().err().map(|error| FailedBackup { at_s: now_s(), why: error.note() });
+        let _ = status::update(&context, |status| status.files_failed = failed.or(status.files_failed.take()));
+        taken
+    })
+}
+
+/// The key, where this host keeps the cluster's secrets anyway.
+fn identity() -> Result<Option<Secret>, Error> {
+    Ok(Store::new(STATE_DIR).state()?.and_then(|s| s.secrets.backup).map(|b| b.identity))
+}
+
+/// Tells systemd's journal how it went.
+fn told(work: impl FnOnce() -> Result<String, Error>) -> ExitCode {
+    match work() {
+        Ok(said) => {
+            let _ = writeln!(io::stdout(), "{said}");
+            ExitCode::SUCCESS
+        }
+        Err(error) => {
+            let _ = writeln!(io::stderr(), "{}", error.note());
+            ExitCode::FAILURE
+        }
+    }
+}

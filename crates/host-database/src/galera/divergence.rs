@@ -1,0 +1,147 @@
+//! Decides by majority whether this member's rows differ, and records the affected tables. The record is in the data
+//! directory, so it survives restarts and disappears with a full state transfer.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use host_system::{Error, store};
+use serde::{Deserialize, Serialize};
+use wire::Note;
+use wire::database::replication::{GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED};
+
+use crate::mariadb::DATA;
+
+/// The result of a comparison for this member, in order of severity.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) enum Outcome {
+    /// A majority of the members has this member's rows.
+    Identical,
+    Skipped,
+    /// The members differ, and no version has a majority.
+    Disputed,
+    /// A majority of the members agrees on other rows.
+    Outvoted,
+}
+
+/// `members` includes those that were not compared: the reachable members alone could outvote the true majority.
+pub(super) fn is_majority(count: usize, members: usize) -> bool {
+    2 * count > members
+}
+
+/// Judges the first checksum, which is this member's.
+pub(super) fn vote<T: PartialEq>(checksums: &[T], members: usize) -> Outcome {
+    let wins = |checksum: &T| is_majority(checksums.iter().filter(|other| *other == checksum).count(), members);
+    match checksums.iter().position(wins) {
+        Some(0) => Outcome::Identical,
+        Some(_) => Outcome::Outvoted,
+        None => Outcome::Disputed,
+    }
+}
+
+/// The tables that are known to differ.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Divergence {
+    tables: BTreeMap<String, Outcome>,
+}
+
+impl Divergence {
+    pub fn read() -> Self {
+        serde_json::from_slice(&fs::read(path()).unwrap_or_default()).unwrap_or_default()
+    }
+
+    /// Reads the record anew for each change: a state transfer or a concurrent comparison may have replaced it.
+    pub(super) fn update(change: impl FnOnce(&mut Self)) -> Result<(), Error> {
+        let before = Self::read();
+        let mut after = before.clone();
+        change(&mut after);
+        if after == before {
+            return Ok(());
+        }
+        store::replace(&path(), &serde_json::to_vec(&after).unwrap_or_default(), 0o644)
+    }
+
+    /// Only agreement with a majority lifts a verdict. A peer that stops voting does not.
+    pub(super) fn record(&mut self, table: &str, outcome: Outcome) {
+        let known = self.tables.remove(table);
+        let kept = match outcome {
+            Outcome::Identical => None,
+            Outcome::Skipped => known,
+            Outcome::Disputed | Outcome::Outvoted => known.max(Some(outcome)),
+        };
+        self.tables.extend(kept.map(|outcome| (table.to_owned(), outcome)));
+    }
+
+    pub(super) fn retain(&mut self, exists: impl Fn(&str) -> bool) {
+        self.tables.retain(|table, _| exists(table));
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.tables.is_empty()
+    }
+
+    pub fn is_outvoted(&self) -> bool {
+        self.tables.values().any(|outcome| *outcome == Outcome::Outvoted)
+    }
+
+    /// Reports the tables with the most severe outcome.
+    pub(super) fn note(&self) -> Option<Note> {
+        let worst = self.tables.values().max()?;
+        let tables: Vec<_> = self.tables.iter().filter(|(_, o)| *o == worst).map(|(name, _)| name.as_str()).collect();
+        let code = if *worst == Outcome::Outvoted { GALERA_ROWS_DIFFER } else { GALERA_ROWS_DISPUTED };
+        Some(Note::new(code).with("tables", net::tame(&tables.join(", "))))
+    }
+}
+
+fn path() -> PathBuf {
+    Path::new(DATA).join("quorate-galera-divergence")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Outcome::{Disputed, Identical, Outvoted, Skipped};
+    use super::*;
+
+    #[test]
+    fn only_a_majority_of_all_members_outvotes_a_member() {
+        for (checksums, members, expected) in [
+            ("aa", 3, Identical),
+            ("aba", 3, Identical),
+            ("abb", 3, Outvoted),
+            ("abc", 3, Disputed),
+            ("ab", 3, Disputed),
+            ("aa", 2, Identical),
+            ("ab", 2, Disputed),
+            ("aabb", 4, Disputed),
+            ("abbb", 4, Outvoted),
+            ("abb", 5, Disputed),
+            ("aabbb", 5, Outvoted),
+            ("abbaa", 5, Identical),
+        ] {
+            assert_eq!(vote(checksums.as_bytes(), members), expected, "{checksums} of {members}");
+        }
+    }
+
+    #[test]
+    fn a_verdict_lasts_until_a_majority_agrees() {
+        for (outcomes, expected) in [
+            (&[Skipped][..], None),
+            (&[Outvoted], Some(GALERA_ROWS_DIFFER)),
+            (&[Outvoted, Skipped], Some(GALERA_ROWS_DIFFER)),
+            (&[Outvoted, Disputed], Some(GALERA_ROWS_DIFFER)),
+            (&[Outvoted, Identical], None),
+            (&[Disputed, Skipped], Some(GALERA_ROWS_DISPUTED)),
+            (&[Disputed, Outvoted], Some(GALERA_ROWS_DIFFER)),
+            (&[Disputed, Identical], None),
+        ] {
+            let mut divergence = Divergence::default();
+            outcomes.iter().for_each(|outcome| divergence.record("app.t", *outcome));
+            divergence.record("app.other", Identical);
+            assert_eq!(divergence.note(), expected.map(|code| Note::new(code).with("tables", "app.t")), "{outcomes:?}");
+            assert_eq!(divergence.is_outvoted(), expected == Some(GALERA_ROWS_DIFFER), "{outcomes:?}");
+            divergence.retain(|table| table != "app.t");
+            assert!(divergence.is_empty());
+        }
+    }
+}

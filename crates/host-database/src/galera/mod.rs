@@ -1,0 +1,26 @@
+//! A member of a Galera cluster on this host: what it says of itself, how a new cluster begins, how an old one comes back
+//! after a full outage, who writes, and whether the arbitrator's vote is counted.
+
+mod arbitrator;
+mod bootstrap;
+mod divergence;
+mod donors;
+mod hindrance;
+mod recovery;
+mod status;
+mod verify;
+pub mod writer;
+
+pub use divergence::Divergence;
+pub use donors::choose_donors;
+pub use hindrance::{is_doubtful, note_switched_off, was_switched_off};
+pub use recovery::{Doing, doing, group, hold, join, lead, position, rejoin, say};
+pub use status::{Membership, Status, silent};
+pub use verify::verify;
+
+pub use arbitrator::counted;
+pub use bootstrap::{lead as mark_leader, lead_again, seed};
+pub(crate) use components::GALERA_PORT as GROUP_PORT;
+pub use hindrance::could_write;
+pub use recovery::{comes_back, facts, is_held, stop_without_peers, waits_for_peers};
+pub use status::{member, position as known_position};

@@ -1,0 +1,338 @@
+//! The local Galera member: whether it works, and where it stands when it does not run.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+use std::time::Duration;
+
+use host_system::probes::unit;
+use host_system::{command, disk};
+use net::probes::{LIMIT, ProbeResult};
+use wire::facts::GaleraPosition;
+use wire::{HOLDS_UP, Note};
+
+use super::bootstrap::formed;
+use super::{hindrance, recovery, writer};
+use crate::mariadb::{DATA, Session, Trouble, UNIT, neighbours, not_started};
+
+/// What Galera writes for a member that never was one, or whose data it no longer trusts.
+const NO_UUID: &str = "00000000-0000-0000-0000-000000000000";
+/// A recovery run replays the redo log; it is given as long as a large one may take.
+const RECOVERY: Duration = Duration::from_secs(120);
+
+/// What the member has to do with the group's data (`wsrep_local_state`).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Membership {
+    Synced,
+    /// Gives its state to another member, and serves meanwhile.
+    Donor,
+    /// Joining, or not in a group.
+    Other,
+}
+
+/// What the member says of itself and its group.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Status {
+    /// The server takes statements.
+    pub ready: bool,
+    /// The group waits for a member that is too far behind, and takes no writes meanwhile.
+    pub paused: bool,
+    pub primary: bool,
+    pub membership: Membership,
+    /// Members in the present view.
+    pub size: usize,
+    /// Where the view's members are reached, separated by commas.
+    pub incoming: String,
+    /// There is no room where its data are: it stays a member, and refuses what clients write.
+    pub full: bool,
+    values: BTreeMap<String, String>,
+}
+
+impl Status {
+    /// Asks the server.
+    pub fn read(session: &mut Session) -> Result<Self, Trouble> {
+        let values = session.status("wsrep\\_%")?;
+        Ok(Self { full: disk::full(Path::new(DATA)), ..Self::new(values) })
+    }
+
+    fn new(values: BTreeMap<String, String>) -> Self {
+        let value = |name: &str| values.get(name).map_or("", String::as_str);
+        Self {
+            ready: value("wsrep_ready") == "ON",
+            paused: value("wsrep_flow_control_active") == "true",
+            primary: value("wsrep_cluster_status") == "Primary",
+            membership: match value("wsrep_local_state") {
+                "4" => Membership::Synced,
+                "2" => Membership::Donor,
+                _ => Membership::Other,
+            },
+            size: value("wsrep_cluster_size").parse().unwrap_or(0),
+            incoming: value("wsrep_incoming_addresses").to_owned(),
+            full: false,
+            values,
+        }
+    }
+
+    /// The probe's answer, when the group should have this many members.
+    pub fn judge(&self, members: usize) -> ProbeResult {
+        let comment = self.value("wsrep_local_state_comment");
+        let mut seen = if self.is_inconsistent() {
+            ProbeResult::bad(Note::new("galera-inconsistent"))
+        } else if !self.primary && !self.catching_up() {
+            ProbeResult::bad(recovery::word().unwrap_or_else(|| Note::new("galera-not-primary")))
+        } else if self.membership == Membership::Other && !comment.is_empty() {
+            ProbeResult::bad(Note::new("galera-joining").with("state", comment))
+        } else if !self.ready || self.membership == Membership::Other {
+            ProbeResult::bad(Note::new("galera-not-ready"))
+        } else if self.full {
+            ProbeResult::bad(Note::new("galera-disk-full").with("path", DATA))
+        } else {
+            // From here it works; a member that is missing reports itself failing.
+            let note = if self.size < members {
+                Some(Note::new("galera-cluster-small").with("size", self.size).with("members", members))
+            } else if self.size > members {
+                let note = Note::new(wire::FOREIGN_MEMBER).with("size", self.size).with("members", members);
+                Some(note.with("addresses", self.incoming.replace(',', ", ")))
+            } else if self.membership == Membership::Donor {
+                Some(Note::new("galera-donor"))
+            } else {
+                None
+            };
+            ProbeResult { note, ..ProbeResult::good() }
+        };
+        for (reading, name) in [
+            ("clusterSize", "wsrep_cluster_size"),
+            ("clusterStatus", "wsrep_cluster_status"),
+            ("stateComment", "wsrep_local_state_comment"),
+            ("uuid", "wsrep_cluster_state_uuid"),
+            ("confId", "wsrep_cluster_conf_id"),
+            ("incoming", "wsrep_incoming_addresses"),
+            ("flowControlPaused", "wsrep_flow_control_paused"),
+            ("receiveQueue", "wsrep_local_recv_queue"),
+            ("localState", "wsrep_local_state"),
+            ("lastCommitted", "wsrep_last_committed"),
+        ] {
+            if let Some(value) = self.values.get(name) {
+                seen.readings.insert(reading.to_owned(), value.clone());
+            }
+        }
+        seen
+    }
+
+    /// Whether the member left the cluster because it lost an inconsistency vote.
+    pub fn is_inconsistent(&self) -> bool {
+        self.value("wsrep_local_state_comment") == "Inconsistent"
+    }
+
+    /// Whether it takes in what it has missed. All that while it calls its component non-primary, whatever its group is.
+    pub(super) fn catching_up(&self) -> bool {
+        self.value("wsrep_local_state") == "1" && self.value("wsrep_local_state_comment").ends_with("State Transfer")
+    }
+
+    /// A status variable that is a whole number, such as `wsrep_cluster_conf_id`.
+    pub fn number(&self, name: &str) -> Option<u64> {
+        self.values.get(name)?.parse().ok()
+    }
+
+    pub(crate) fn value(&self, name: &str) -> &str {
+        self.values.get(name).map_or("", String::as_str)
+    }
+}
+
+/// The server did not answer; what the recovery after a full outage has to say of that is worth more.
+pub fn silent(trouble: &Trouble) -> ProbeResult {
+    ProbeResult::bad(recovery::word().unwrap_or_else(|| trouble.note()))
+}
+
+pub fn member(members: usize) -> ProbeResult {
+    let mut session = match Session::open(LIMIT) {
+        Ok(session) => session,
+        Err(trouble) => {
+            return recovery::word().or_else(not_started).map_or_else(|| silent(&trouble), ProbeResult::bad);
+        }
+    };
+    match Status::read(&mut session) {
+        Err(trouble) => silent(&trouble),
+        Ok(status) => {
+            let mut seen = status.judge(members);
+            if status.full {
+                // The probe of the disk says more.
+                seen.note = None;
+            }
+            if let Some(note) = hindrance::holds_all_up(&status, &mut session) {
+                seen = ProbeResult { note: Some(note), ..seen.reading(HOLDS_UP, "yes") };
+            }
+            // Only a reading: before the table exists, the member is none the worse.
+            if let Ok(Some(row)) = writer::read(&mut session) {
+                seen =
+                    seen.reading("writer", row.host).reading("writerEpoch", row.epoch).reading("writerBeat", row.beat);
+            }
+            seen
+        }
+    }
+}
+
+/// Where the local member stands: by its own word, or by its files when it is stopped. Root only.
+///
+/// A member that ended without writing its position is asked by a recovery run, which writes nothing but what its
+/// next start would write too; it is made only when the unit is stopped and no server uses its data.
+pub fn position() -> GaleraPosition {
+    if let Ok(status) = Session::open(LIMIT).and_then(|mut session| Status::read(&mut session)) {
+        return GaleraPosition {
+            running: true,
+            unit_active: true,
+            primary: status.primary,
+            cluster_size: status.size,
+            uuid: Some(status.value("wsrep_cluster_state_uuid").to_owned()).filter(|u| is_uuid(u)),
+            seqno: status.value("wsrep_last_committed").parse().ok().filter(|s| *s >= 0),
+            initialised: true,
+            ..GaleraPosition::default()
+        };
+    }
+    let state = unit::state(UNIT).unwrap_or_default();
+    let unit_active = !matches!(state.as_str(), "inactive" | "failed" | "unknown" | "");
+    let data = Path::new(DATA);
+    let Saved { mut uuid, mut seqno, given_up } = saved();
+    let initialised = data.join("mysql").is_dir();
+    // Cut off while it wrote its position down, it may have lost the name of its group with it.
+    let asked = !given_up && seqno.is_none() && (uuid.is_some() || formed());
+    if asked && initialised && !unit_active && !neighbours::data_in_use() {
+        let recovered = recover();
+        seqno = recovered.as_ref().map(|(_, seqno)| *seqno);
+        uuid = recovered.map(|(uuid, _)| uuid).or(uuid);
+    }
+    GaleraPosition {
+        running: false,
+        unit_active,
+        primary: false,
+        cluster_size: 0,
+        uuid,
+        seqno,
+        given_up,
+        initialised,
+        ..GaleraPosition::default()
+    }
+}
+
+/// What the member last wrote down of its data (`grastate.dat`).
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct Saved {
+    pub uuid: Option<String>,
+    /// `None` while the member runs, or when it crashed.
+    pub seqno: Option<i64>,
+    /// Galera has struck the group out: it does so before it asks for another member's data, and when its own turn out to
+    /// differ from the others'.
+    pub given_up: bool,
+}
+
+pub(crate) fn saved() -> Saved {
+    read_saved(&fs::read_to_string(Path::new(DATA).join("grastate.dat")).unwrap_or_default())
+}
+
+pub(crate) fn is_uuid(text: &str) -> bool {
+    text.len() == NO_UUID.len() && text != NO_UUID
+}
+
+fn read_saved(grastate: &str) -> Saved {
+    let value = |name: &str| grastate.lines().filter_map(|l| l.split_once(':')).find(|(n, _)| n.trim() == name);
+    let uuid = value("uuid").map(|(_, v)| v.trim().to_owned());
+    let given_up = uuid.as_deref() == Some(NO_UUID);
+    let uuid = uuid.filter(|u| is_uuid(u));
+    // A position without a group means nothing.
+    let seqno = value("seqno").filter(|_| uuid.is_some());
+    Saved { uuid, seqno: seqno.and_then(|(_, v)| v.trim().parse().ok()).filter(|s| *s >= 0), given_up }
+}
+
+fn recover() -> Option<(String, i64)> {
+    let arguments = ["--user=mysql", "--wsrep-recover", "--disable-log-error"];
+    let output = command::run("/usr/sbin/mariadbd", &arguments, RECOVERY).ok()?;
+    recovered(&output.stderr).or_else(|| recovered(&output.stdout))
+}
+
+/// The position that a recovery run prints as its last word: `WSREP: Recovered position: <uuid>:<seqno>`.
+fn recovered(log: &str) -> Option<(String, i64)> {
+    let (_, position) = log.rsplit_once("Recovered position:")?;
+    // With replication's own position too, that follows after a comma.
+    let (uuid, seqno) = position.split_whitespace().next()?.split(',').next()?.split_once(':')?;
+    let seqno = seqno.parse().ok().filter(|s: &i64| *s >= 0)?;
+    is_uuid(uuid).then(|| (uuid.to_owned(), seqno))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const UUID: &str = "e7a0a1f0-0000-11ef-8000-000000000001";
+
+    fn status(pairs: &[(&str, &str)]) -> Status {
+        let mut values: BTreeMap<String, String> = [
+            ("wsrep_ready", "ON"),
+            ("wsrep_cluster_status", "Primary"),
+            ("wsrep_local_state", "4"),
+            ("wsrep_local_state_comment", "Synced"),
+            ("wsrep_cluster_size", "3"),
+        ]
+        .map(|(n, v)| (n.to_owned(), v.to_owned()))
+        .into();
+        values.extend(pairs.iter().map(|(n, v)| ((*n).to_owned(), (*v).to_owned())));
+        Status::new(values)
+    }
+
+    #[test]
+    fn a_member_works_when_it_is_ready_primary_and_has_the_data() {
+        let judge = |pairs: &[(&str, &str)]| {
+            let seen = status(pairs).judge(3);
+            (seen.ok, seen.note.map(|n| n.to_string()).unwrap_or_default())
+        };
+        assert_eq!(judge(&[]), (true, String::new()));
+        assert_eq!(judge(&[("wsrep_cluster_status", "non-Primary")]), (false, "galera-not-primary".into()));
+        assert_eq!(
+            judge(&[("wsrep_local_state", "1"), ("wsrep_local_state_comment", "Joining")]),
+            (false, "galera-joining state=Joining".into())
+        );
+        let evicted = [("wsrep_cluster_status", "Disconnected"), ("wsrep_local_state_comment", "Inconsistent")];
+        assert_eq!(judge(&evicted), (false, "galera-inconsistent".into()));
+        let transfer = ("wsrep_local_state_comment", "Joining: receiving State Transfer");
+        assert_eq!(
+            judge(&[("wsrep_cluster_status", "non-Primary"), ("wsrep_local_state", "1"), transfer]),
+            (false, format!("galera-joining state={}", transfer.1))
+        );
+        assert_eq!(judge(&[("wsrep_ready", "OFF")]), (false, "galera-not-ready".into()));
+        assert_eq!(judge(&[("wsrep_local_state", "2")]), (true, "galera-donor".into()));
+        assert_eq!(judge(&[("wsrep_cluster_size", "2")]), (true, "galera-cluster-small members=3 size=2".into()));
+        let four = [("wsrep_cluster_size", "4"), ("wsrep_incoming_addresses", "a,b,c,d")];
+        assert_eq!(judge(&four), (true, "galera-cluster-large addresses=a, b, c, d members=3 size=4".into()));
+        assert!(!Status::new(BTreeMap::new()).judge(3).ok);
+        let full = Status { full: true, ..status(&[]) }.judge(3);
+        assert_eq!((full.ok, full.note.unwrap().to_string()), (false, "galera-disk-full path=/var/lib/mysql".into()));
+    }
+
+    #[test]
+    fn the_saved_position_is_read_as_galera_writes_it() {
+        let file = |uuid: &str, seqno: &str| {
+            read_saved(&format!(
+                "# GALERA saved state\nversion: 2.1\nuuid:    {uuid}\nseqno:   {seqno}\nsafe_to_bootstrap: 0\n"
+            ))
+        };
+        let member = |seqno| Saved { uuid: Some(UUID.to_owned()), seqno, given_up: false };
+        assert_eq!(file(UUID, "42"), member(Some(42)));
+        assert_eq!(file(UUID, "-1"), member(None));
+        // Written before the data of another member are asked for; a file that was cut off says nothing.
+        let given_up = || Saved { given_up: true, ..Saved::default() };
+        assert_eq!([file(NO_UUID, "-1"), file(NO_UUID, "7")], [given_up(), given_up()]);
+        assert_eq!(
+            [read_saved(""), read_saved("# GALERA saved state\nuuid:  e7a0")],
+            [Saved::default(), Saved::default()]
+        );
+    }
+
+    #[test]
+    fn the_last_recovered_position_counts() {
+        let log = format!(
+            "x [Note] WSREP: Recovered position: {UUID}:7\ny [Note] WSREP: Recovered position: {UUID}:9,0-1-2\nend\n"
+        );
+        assert_eq!(recovered(&log), Some((UUID.to_owned(), 9)));
+        assert_eq!(recovered(&format!("WSREP: Recovered position: {NO_UUID}:-1\n")), None);
+        assert_eq!(recovered("[ERROR] cannot lock"), None);
+    }
+}

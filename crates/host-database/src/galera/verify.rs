@@ -1,0 +1,269 @@
+//! Compares this member's tables with the other members'. Nothing is written to any server, and each member judges only
+//! itself. Root only.
+//!
+//! Each chunk is first compared without locks, until a majority has this member's checksum. A mismatch may come from
+//! concurrent writes, so it is confirmed while the chunk is share-locked on one member, the anchor:
+//!
+//! * Every read waits for all earlier writes (`wsrep_sync_wait`), so no member is behind the locked state.
+//! * Writes on the anchor wait for the lock. Writes from other members and DDL do not: they abort the locking transaction.
+//!   If that transaction is still open after the anchor has caught up once more, no member was ahead either.
+
+use std::collections::BTreeMap;
+use std::net::{IpAddr, SocketAddr};
+use std::path::Path;
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use components::agent_config::{Reserve, Writer};
+use components::server::{CERTIFICATE, CERTIFICATES, CHECKSUM_ACCOUNT, PORT};
+use host_system::Error;
+use wire::Note;
+use wire::database::replication::Verification;
+
+use super::divergence::{Divergence, Outcome, is_majority, vote};
+use super::{Membership, Status, writer};
+use crate::agent;
+use crate::mariadb::checksum::{self, ATTEMPTS, Checksum, MAX_LOCKED_ROWS, TIMEOUT, Table};
+use crate::mariadb::{Session, Trouble};
+
+/// Clients would wait for the lock about as long as the comparison without locks took.
+const MAX_LOCK_TIME: Duration = Duration::from_millis(500);
+const RETRY: Duration = Duration::from_millis(300);
+
+/// Compares all InnoDB application tables and records those that differ.
+pub fn verify(is_cancelled: &dyn Fn() -> bool) -> Verification {
+    let mut result = Verification::default();
+    let finished = Comparison::connect(is_cancelled).and_then(|mut comparison| comparison.run(&mut result));
+    result.error = finished.err().map(|error| error.note());
+    result
+}
+
+struct Member {
+    name: String,
+    address: IpAddr,
+    session: Session,
+}
+
+impl Member {
+    fn connect(host: &Writer) -> Result<Self, Error> {
+        let session = open(host.address).map_err(|error| {
+            Error::Noted(Note::new("galera-verify-no-login").with("host", &host.name).with("error", error))
+        })?;
+        Ok(Self { name: host.name.clone(), address: host.address, session })
+    }
+
+    /// Fails unless the member is synced and keeps up. Otherwise it may lag, or be in a rolling schema upgrade.
+    fn synced_status(&mut self) -> Result<Status, Error> {
+        let replicates = self.session.first::<bool>("SELECT @@GLOBAL.wsrep_on AND @@SESSION.wsrep_on");
+        match replicates.and_then(|replicates| Ok((replicates, Status::read(&mut self.session)?))) {
+            Ok((Some(true), status)) if status.primary && status.membership == Membership::Synced => Ok(status),
+            _ => Err(Error::Noted(Note::new("galera-verify-not-synced").with("host", &self.name))),
+        }
+    }
+}
+
+fn open(address: IpAddr) -> Result<Session, Trouble> {
+    let directory = Path::new(CERTIFICATES);
+    let mut session = Session::open_reserved(
+        &Reserve {
+            address: SocketAddr::new(address, PORT),
+            account: CHECKSUM_ACCOUNT.to_owned(),
+            ca: directory.join("ca.crt"),
+            certificate: directory.join(format!("{CERTIFICATE}.crt")),
+            key: directory.join(format!("{CERTIFICATE}.key")),
+        },
+        TIMEOUT,
+    )?;
+    checksum::prepare(&mut session)?;
+    // Fails without the SELECT privilege. The table list would merely be empty.
+    writer::keep_up(&mut session)?;
+    Ok(session)
+}
+
+/// Whether `wsrep_incoming_addresses` lists this address.
+fn is_in_view(incoming: &str, address: IpAddr) -> bool {
+    let mut hosts = incoming.split(',').filter_map(|entry| Some(entry.rsplit_once(':')?.0));
+    hosts.any(|host| host.trim_matches(['[', ']']).parse() == Ok(address))
+}
+
+/// A table's schema and name.
+type TableName = (String, String);
+
+struct Comparison<'c> {
+    /// The synced members, starting with this one. The order is a ring, which spreads the reads evenly.
+    members: Vec<Member>,
+    /// The number of members in the cluster file.
+    total: usize,
+    is_cancelled: &'c dyn Fn() -> bool,
+}
+
+impl<'c> Comparison<'c> {
+    fn connect(is_cancelled: &'c dyn Fn() -> bool) -> Result<Self, Error> {
+        let hosts = agent::galera_members();
+        let (me, peers) = hosts.split_first().ok_or_else(|| Error::Noted(Note::new("galera-verify-no-member")))?;
+        let mut me = Member::connect(me)?;
+        let own = me.synced_status()?;
+        let mut members = vec![me];
+        for peer in peers.iter().filter(|peer| is_in_view(&own.incoming, peer.address)) {
+            match Member::connect(peer).and_then(|mut member| member.synced_status().map(|_| member)) {
+                Ok(member) => members.push(member),
+                Err(error) => tracing::warn!(%error, "comparing the tables without a member"),
+            }
+        }
+        if !is_majority(members.len(), hosts.len()) {
+            let note = Note::new("galera-verify-too-few").with("size", members.len()).with("members", hosts.len());
+            return Err(Error::Noted(note));
+        }
+        Ok(Self { members, total: hosts.len(), is_cancelled })
+    }
+
+    fn run(&mut self, result: &mut Verification) -> Result<(), Error> {
+        let tables = self.tables()?;
+        let qualified = |(schema, table): &TableName| format!("{schema}.{table}");
+        for (table, holders) in &tables {
+            let name = qualified(table);
+            let outcome = match self.compare_table(table, holders) {
+                Ok(outcome) => outcome,
+                Err(error @ (Trouble::Refused(_) | Trouble::Missing(_))) => {
+                    tracing::warn!(table = name, %error, "cannot compare the table");
+                    Outcome::Skipped
+                }
+                Err(error) => return Err(error.into()),
+            };
+            if outcome != Outcome::Identical {
+                // A mismatch proves nothing if a member has stopped replicating, and the next table would fail too.
+                self.members.iter_mut().rev().try_for_each(|member| member.synced_status().map(drop))?;
+            }
+            Divergence::update(|known| known.record(&name, outcome))?;
+            match outcome {
+                Outcome::Identical => result.identical += 1,
+                Outcome::Skipped => result.skipped.push(name),
+                Outcome::Disputed => result.disputed.push(name),
+                Outcome::Outvoted => result.different.push(name),
+            }
+        }
+        Divergence::update(|known| known.retain(|name| tables.keys().any(|table| qualified(table) == name)))
+    }
+
+    /// The tables of all members, each with the members that have it and their estimated row counts. Galera replicates
+    /// only InnoDB.
+    fn tables(&mut self) -> Result<BTreeMap<TableName, BTreeMap<usize, u64>>, Trouble> {
+        let query = checksum::list_tables("IFNULL(TABLE_ROWS, 0)", "'InnoDB'");
+        let mut tables = BTreeMap::<_, BTreeMap<_, _>>::new();
+        for (index, member) in self.members.iter_mut().enumerate() {
+            for (schema, table, rows) in member.session.rows::<(String, String, u64)>(&query)? {
+                tables.entry((schema, table)).or_default().insert(index, rows);
+            }
+        }
+        Ok(tables)
+    }
+
+    fn compare_table(&mut self, name: &TableName, holders: &BTreeMap<usize, u64>) -> Result<Outcome, Trouble> {
+        let mut copies = Vec::new();
+        for (&index, &rows) in holders {
+            copies.push((Table::describe(&mut self.members[index].session, &name.0, &name.1)?, rows, index));
+        }
+        // The fullest copy defines the chunks. Another would overlook a lost column, or make one chunk of all lost rows.
+        let fullest = copies.into_iter().max_by_key(|(table, rows, _)| (table.width(), *rows));
+        let Some((table, _, reference)) = fullest else { return Ok(Outcome::Skipped) };
+        let (mut after, mut outcome) = (None, Outcome::Identical);
+        loop {
+            if (self.is_cancelled)() {
+                return Err(Trouble::Silent("the comparison was cancelled".to_owned()));
+            }
+            let started = Instant::now();
+            let through = table.chunk_end(&mut self.members[reference].session, after.as_ref())?;
+            let query = table.checksum_query(after.as_ref(), through.as_ref());
+            outcome = outcome.max(self.compare_chunk(&table, &query)?);
+            if through.is_none() || outcome > Outcome::Skipped {
+                return Ok(outcome);
+            }
+            after = through;
+            // Leaves the servers at least half of the time for clients.
+            sleep(started.elapsed());
+        }
+    }
+
+    fn compare_chunk(&mut self, table: &Table, query: &str) -> Result<Outcome, Trouble> {
+        for attempt in 0..ATTEMPTS {
+            let started = Instant::now();
+            let checksums = self.checksums(query)?;
+            if vote(&checksums, self.total) == Outcome::Identical {
+                return Ok(Outcome::Identical);
+            }
+            if attempt == 0 || started.elapsed() > MAX_LOCK_TIME {
+                continue;
+            }
+            let Some(anchor) = self.anchor(&checksums)? else { continue };
+            // A separate session, because reads inside a transaction ignore `wsrep_sync_wait`.
+            let mut lock = open(self.members[anchor].address)?;
+            let outcome = self.compare_locked(&mut lock, anchor, table, query);
+            // Fails if the transaction was aborted or has timed out. Its locks are released either way.
+            let _ = lock.change("ROLLBACK");
+            match outcome {
+                // A client holds a lock, or another member wrote to the chunk.
+                Ok(Outcome::Skipped) | Err(Trouble::Refused(_)) => sleep(RETRY),
+                decided => return decided,
+            }
+        }
+        Ok(Outcome::Skipped)
+    }
+
+    /// Reads the members in order, until a majority agrees with this one.
+    fn checksums(&mut self, query: &str) -> Result<Vec<Checksum>, Trouble> {
+        let mut checksums = Vec::new();
+        for member in &mut self.members {
+            checksums.push(checksum::read(&mut member.session, query)?);
+            if vote(&checksums, self.total) == Outcome::Identical {
+                break;
+            }
+        }
+        Ok(checksums)
+    }
+
+    /// Any member that has the chunk is correct, but only a lock on the writer survives application writes.
+    fn anchor(&mut self, checksums: &[Checksum]) -> Result<Option<usize>, Trouble> {
+        let writer = writer::read(&mut self.members[0].session)?.unwrap_or_default().host;
+        let is_lockable = |index: &usize| checksums[*index].as_ref().is_some_and(|(rows, _)| *rows <= MAX_LOCKED_ROWS);
+        Ok((0..checksums.len()).filter(is_lockable).min_by_key(|index| self.members[*index].name != writer))
+    }
+
+    fn compare_locked(
+        &mut self,
+        lock: &mut Session,
+        anchor: usize,
+        table: &Table,
+        query: &str,
+    ) -> Result<Outcome, Trouble> {
+        let query = checksum::with_time_limit(query);
+        lock.change("BEGIN")?;
+        let locked: Checksum = lock.first(&format!("{query} LOCK IN SHARE MODE"))?;
+        let outcome = vote(&self.checksums(&query)?, self.total);
+        if outcome == Outcome::Identical {
+            return Ok(outcome);
+        }
+        // This read makes the anchor apply every write that another member's checksum may include.
+        let is_unchanged = checksum::read(&mut self.members[anchor].session, &query)? == locked;
+        // After an engine change since the listing, there are no row locks and no replication.
+        let is_held = format!("SELECT @@in_transaction AND {}", table.is_innodb_condition());
+        Ok(if is_unchanged && lock.first::<bool>(&is_held) == Ok(Some(true)) { outcome } else { Outcome::Skipped })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_members_in_the_view_are_contacted() {
+        for (incoming, address, expected) in [
+            (",10.0.0.1:3306,10.0.0.2:3306", "10.0.0.2", true),
+            ("10.0.0.11:3306,AUTO", "10.0.0.1", false),
+            ("[fd00::3]:3306", "fd00::3", true),
+            ("fd00::3:3306", "fd00::3", true),
+            ("", "10.0.0.1", false),
+        ] {
+            assert_eq!(is_in_view(incoming, address.parse().unwrap()), expected, "{incoming}");
+        }
+    }
+}

@@ -1,0 +1,7 @@
+//! MariaDB on a host: a single server, a Galera member, or a member of a replicated database.
+
+pub mod agent;
+pub mod binlogs;
+pub mod galera;
+pub mod mariadb;
+pub mod replication;

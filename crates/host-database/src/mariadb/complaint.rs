@@ -1,0 +1,98 @@
+//! Why a server's last start failed, in its own words.
+
+use std::fs::File;
+use std::io::{Read, Seek, SeekFrom};
+
+use host_system::probes::unit;
+use host_system::resources::unit::{journal_tail, systemctl_with};
+use host_system::{Error, command};
+use wire::{Note, code};
+
+use super::{Options, UNIT};
+
+/// So many lines of its last start are read: a recovery tells of every transaction.
+const LINES: &str = "2000";
+/// The same of a log that the server keeps in a file.
+const BYTES: u64 = 256 << 10;
+/// MariaDB 10.11 to 11.8, started as a replica after a crash: the first transaction that nobody acknowledged is to be cut
+/// off, and behind it the log holds the change of a table, which is done already and cannot be taken back.
+const UNCUT: &str = "Cannot truncate the binary log";
+/// In the first line of every start.
+const BEGINS: &str = " as process ";
+
+/// What the unit's server complained of when it was last started; `None`: nothing is known.
+pub fn complaint(unit: &str) -> Option<String> {
+    let shown = command::run("systemctl", &["show", "-p", "InvocationID,Result", "--", unit], command::SHORT).ok()?;
+    let property = |name: &str| shown.stdout.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix('='));
+    let start = format!("_SYSTEMD_INVOCATION_ID={}", property("InvocationID").filter(|id| !id.is_empty())?);
+    let journal = ["--no-pager", "-q", "-o", "cat", "-n", LINES, &start];
+    let journal = command::run("journalctl", &journal, command::SHORT).map(|o| o.stdout).unwrap_or_default();
+    let said = error_in(&journal).or_else(|| error_in(&own_log()?)).or_else(|| {
+        let last = journal.lines().rfind(|l| !l.trim().is_empty()).map(net::tame);
+        // Ended by somebody else, such as the kernel for want of memory.
+        let result = property("Result").filter(|r| !matches!(*r, "" | "success" | "exit-code"));
+        result.map(|r| format!("{unit}: {r}")).or(last)
+    });
+    said.filter(|s| !s.is_empty())
+}
+
+/// The reason for any unit's failure: the server's own error if the unit is MariaDB's, or else the end of its journal.
+pub fn failure_log(unit: &str) -> String {
+    (unit == UNIT).then(|| complaint(unit)).flatten().unwrap_or_else(|| journal_tail(unit))
+}
+
+/// Runs a verb on a unit that may be MariaDB's. A failure carries the [`failure_log`].
+pub fn systemctl(verb: &str, unit: &str) -> Result<(), Error> {
+    systemctl_with(&[verb], verb, unit, failure_log)
+}
+
+/// Why the server does not run, where its last start failed.
+pub fn not_started() -> Option<Note> {
+    // Only root reads its log.
+    let failed = rustix::process::geteuid().is_root() && unit::state(UNIT).is_ok_and(|s| s == "failed");
+    let said = failed.then(|| complaint(UNIT)).flatten()?;
+    Some(Note::new(code::DATABASE_NOT_STARTED).with("error", said))
+}
+
+/// Whether the complaint is that what nobody acknowledged cannot be taken back.
+pub fn is_uncut(complaint: &str) -> bool {
+    complaint.contains(UNCUT)
+}
+
+/// The first error of the last start: those after it are what came of it.
+fn error_in(log: &str) -> Option<String> {
+    let last = log.rfind(BEGINS).map_or(log, |at| &log[at..]);
+    let (_, error) = last.lines().find_map(|line| line.split_once("[ERROR]"))?;
+    Some(net::tame(error))
+}
+
+/// The end of the log that the operator's settings may have the server keep in a file.
+fn own_log() -> Option<String> {
+    let mut file = File::open(Options::read().last("log_error")?).ok()?;
+    let length = file.metadata().ok()?.len();
+    file.seek(SeekFrom::Start(length.saturating_sub(BYTES))).ok()?;
+    let mut bytes = Vec::new();
+    file.take(BYTES).read_to_end(&mut bytes).ok()?;
+    Some(String::from_utf8_lossy(&bytes).into_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_cause_is_the_first_error_of_the_last_start() {
+        let log = "2026-12-18 18:53:45 0 [Note] Starting MariaDB 10.11.19 source revision 5843 as process 12\n\
+            2026-12-18 18:53:45 0 [ERROR] mariadbd: unknown variable 'x=1'\n\
+            2026-12-18 18:53:46 0 [Note] Starting MariaDB 10.11.19 source revision 5843 as process 13\n\
+            2026-12-18 18:53:46 0 [ERROR] Cannot truncate the binary log to file:./mariadb-bin.000001 pos:6168 as unsafe \
+            statement is found at file:./mariadb-bin.000001 pos:6374 which is beyond the truncation position;all \
+            transactions in doubt are left intact. \n\
+            2026-12-18 18:53:46 0 [ERROR] Crash recovery failed. Either correct the problem\n\
+            2026-12-18 18:53:46 0 [ERROR] Aborting\n";
+        let said = error_in(log).unwrap();
+        assert!(said.starts_with("Cannot truncate the binary log to file:") && is_uncut(&said), "{said}");
+        assert_eq!(error_in("[Note] ready for connections\n"), None);
+        assert!(!is_uncut("InnoDB: Database page corruption on disk"));
+    }
+}

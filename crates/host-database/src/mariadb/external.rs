@@ -1,0 +1,280 @@
+//! A database that somebody else keeps, over TCP: logging in, looking at it, and making a schema that is missing.
+//!
+//! The cluster file chooses whether the session uses TLS. A failed handshake never leads to a plain-text session. The
+//! server's certificate is not verified, because no CA is known.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use host_system::{Error, command};
+use mysql::prelude::Queryable;
+use mysql::{Conn, DriverError, OptsBuilder, SslOpts};
+use secret::Secret;
+use wire::database::external::{Rows, Statement};
+use wire::{Difference, ExternalFacts, ExternalServer, ExternalTrouble, Grant, SchemaFacts};
+
+use super::{first, found, rows, sql, takes_writes};
+
+/// For each wait of a look.
+pub(crate) const LIMIT: Duration = Duration::from_secs(3);
+/// Statements of which the quickest counts as the round trip: one that met a busy moment says nothing of the distance.
+const SAMPLES: usize = 5;
+/// What servers say to a wrong name or password (1044, 1045, 1698, and 3118 where the account is locked).
+const DENIED: [u16; 4] = [1044, 1045, 1698, 3118];
+/// "Host is not allowed to connect", and the same after too many errors from it.
+const NOT_FROM_HERE: [u16; 2] = [1129, 1130];
+/// No such schema, no such table.
+const NO_TABLE: [u16; 2] = [1049, 1146];
+
+/// Servers that this process has found without encryption. Asking costs each of them a login that is broken off, which
+/// it would write into its log at every look of the agent.
+static PLAIN: Mutex<BTreeMap<SocketAddr, Instant>> = Mutex::new(BTreeMap::new());
+/// After this time TLS is tried again, in case it was enabled.
+const PLAIN_FOR: Duration = Duration::from_secs(600);
+
+/// Servers whose last TLS handshake failed. MySQL blocks a client host after 100 aborted handshakes in a row
+/// (`max_connect_errors`), and with it the platform on that host, so the agent must not try at every probe.
+static FAILED_HANDSHAKES: Mutex<BTreeMap<SocketAddr, FailedHandshake>> = Mutex::new(BTreeMap::new());
+const MAX_HANDSHAKE_PAUSE: Duration = Duration::from_secs(4 * 3600);
+
+struct FailedHandshake {
+    first: Instant,
+    retry_at: Instant,
+    trouble: ExternalTrouble,
+}
+
+/// Grows with the duration of the failure, so a quick repair is still noticed quickly.
+fn handshake_pause(failing_for: Duration) -> Duration {
+    (failing_for / 2).min(MAX_HANDSHAKE_PAUSE)
+}
+
+/// Logs in; every wait for the server is bounded. Also says whether the session is encrypted.
+pub(crate) fn connect(server: &ExternalServer, limit: Duration) -> Result<(Conn, bool), ExternalTrouble> {
+    let mut failure = ExternalTrouble::Unreachable(format!("{} has no address", server.host));
+    // A name may lead to several addresses, of which the first that answers is taken.
+    for address in net::web::look_up(&server.host, command::SHORT).unwrap_or_default() {
+        let address = SocketAddr::new(address, server.port);
+        match with_handshake_backoff(address, Instant::now(), || log_in(server, address, limit)) {
+            Err(ExternalTrouble::Unreachable(why)) => failure = ExternalTrouble::Unreachable(why),
+            decided => return decided,
+        }
+    }
+    Err(failure)
+}
+
+fn with_handshake_backoff<T>(
+    address: SocketAddr,
+    now: Instant,
+    attempt: impl FnOnce() -> Result<T, ExternalTrouble>,
+) -> Result<T, ExternalTrouble> {
+    let failures = || FAILED_HANDSHAKES.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(failure) = failures().get(&address).filter(|failure| now < failure.retry_at) {
+        return Err(failure.trouble.clone());
+    }
+    let result = attempt();
+    let first = failures().remove(&address).map_or(now, |failure| failure.first);
+    if let Err(trouble @ (ExternalTrouble::TlsNotOffered | ExternalTrouble::TlsHandshake(_))) = &result {
+        let retry_at = now + handshake_pause(now.saturating_duration_since(first));
+        failures().insert(address, FailedHandshake { first, retry_at, trouble: trouble.clone() });
+    }
+    result
+}
+
+fn log_in(server: &ExternalServer, address: SocketAddr, limit: Duration) -> Result<(Conn, bool), ExternalTrouble> {
+    let options = || {
+        OptsBuilder::new()
+            .ip_or_hostname(Some(address.ip().to_string()))
+            .tcp_port(address.port())
+            .user(Some(&server.user))
+            .pass(server.password.as_ref().map(Secret::expose))
+            .prefer_socket(false)
+            .tcp_connect_timeout(Some(limit))
+            .read_timeout(Some(limit))
+            .write_timeout(Some(limit))
+            .max_allowed_packet(Some(1 << 20))
+    };
+    let plain = || PLAIN.lock().unwrap_or_else(PoisonError::into_inner);
+    let known_plain = plain().get(&address).is_some_and(|since| since.elapsed() < PLAIN_FOR);
+    if server.tls.unwrap_or(!known_plain) {
+        let tls = SslOpts::default().with_danger_accept_invalid_certs(true).with_danger_skip_domain_validation(true);
+        match Conn::new(options().ssl_opts(Some(tls))) {
+            Ok(connection) => return Ok((connection, true)),
+            Err(mysql::Error::DriverError(DriverError::TlsNotSupported)) if server.tls.is_none() => {
+                plain().insert(address, Instant::now());
+            }
+            Err(error) => return Err(trouble(error)),
+        }
+    }
+    Conn::new(options()).map(|connection| (connection, false)).map_err(|error| {
+        // The server may require TLS by now.
+        plain().remove(&address);
+        trouble(error)
+    })
+}
+
+fn io_trouble(error: &std::io::Error) -> ExternalTrouble {
+    match error.get_ref().and_then(|inner| inner.downcast_ref::<rustls::Error>()) {
+        Some(tls) => ExternalTrouble::TlsHandshake(tls.to_string()),
+        None if error.kind() == std::io::ErrorKind::WouldBlock => ExternalTrouble::Unreachable("timed out".to_owned()),
+        None => ExternalTrouble::Unreachable(error.to_string()),
+    }
+}
+
+fn trouble(error: mysql::Error) -> ExternalTrouble {
+    match error {
+        mysql::Error::MySqlError(e) if DENIED.contains(&e.code) => ExternalTrouble::Denied(e.message),
+        mysql::Error::MySqlError(e) if NOT_FROM_HERE.contains(&e.code) => ExternalTrouble::NotFromHere(e.message),
+        mysql::Error::MySqlError(e) => ExternalTrouble::Refused(format!("{} {}", e.code, e.message)),
+        mysql::Error::IoError(e) => io_trouble(&e),
+        mysql::Error::CodecError(e) => match std::error::Error::source(&e).and_then(|source| source.downcast_ref()) {
+            Some(source) => io_trouble(source),
+            None => ExternalTrouble::Refused(e.to_string()),
+        },
+        mysql::Error::DriverError(DriverError::TlsNotSupported) => ExternalTrouble::TlsNotOffered,
+        mysql::Error::DriverError(DriverError::UnknownAuthPlugin(name)) => {
+            ExternalTrouble::AuthPlugin(net::tame(&name))
+        }
+        mysql::Error::DriverError(DriverError::CleartextPluginDisabled) => {
+            ExternalTrouble::AuthPlugin("mysql_clear_password".to_owned())
+        }
+        mysql::Error::DriverError(DriverError::OldMysqlPasswordDisabled) => {
+            ExternalTrouble::AuthPlugin("mysql_old_password".to_owned())
+        }
+        mysql::Error::DriverError(DriverError::ConnectTimeout | DriverError::Timeout) => {
+            ExternalTrouble::Unreachable("no answer in time".to_owned())
+        }
+        mysql::Error::DriverError(DriverError::CouldNotConnect(Some((_, why, _)))) => ExternalTrouble::Unreachable(why),
+        mysql::Error::DriverError(e) => ExternalTrouble::Refused(e.to_string()),
+        other => ExternalTrouble::Refused(other.to_string()),
+    }
+}
+
+/// Everything that the preflight wants to know; nothing is changed.
+pub fn look(server: &ExternalServer, schemas: &[String]) -> Result<Box<ExternalFacts>, ExternalTrouble> {
+    let (mut connection, encrypted) = connect(server, LIMIT)?;
+    gather(&mut connection, schemas).map(|facts| Box::new(ExternalFacts { encrypted, ..facts })).map_err(trouble)
+}
+
+fn gather(connection: &mut Conn, schemas: &[String]) -> mysql::Result<ExternalFacts> {
+    let row = first(connection, "SELECT @@version, @@version_comment, @@GLOBAL.read_only")?;
+    let (version, comment, read_only): (String, String, String) = row.unwrap_or_default();
+    let read_only = !takes_writes(&read_only);
+    let mut facts = ExternalFacts { version, comment, read_only, round_trip_us: u64::MAX, ..Default::default() };
+    let begun = Instant::now();
+    for sample in 0.. {
+        // A busy host is slow for moments, a far one all the time.
+        if sample >= SAMPLES && (facts.round_trip_us < 2000 || begun.elapsed().as_millis() > 500) {
+            break;
+        }
+        let since = Instant::now();
+        connection.query_drop("DO 1")?;
+        let took = u64::try_from(since.elapsed().as_micros()).unwrap_or(u64::MAX);
+        facts.round_trip_us = facts.round_trip_us.min(took);
+    }
+    for name in schemas {
+        if let Some(schema) = schema(connection, name)? {
+            facts.schemas.insert(name.clone(), schema);
+        }
+    }
+    let lines: Vec<String> = rows(connection, "SHOW GRANTS")?;
+    facts.roles = lines.iter().any(|l| l.starts_with("GRANT ") && !l.contains(" ON "));
+    // Older servers show the password's hash in these lines; only what is granted goes on from here.
+    let grant = |line: &str| {
+        let (privileges, on) = sql::parse_grant(line)?;
+        Some(Grant { privileges: privileges.into_iter().collect::<Vec<_>>().join(", "), on })
+    };
+    facts.grants = lines.iter().filter_map(|line| grant(line)).collect();
+    let revokes = lines.iter().filter_map(|line| line.strip_prefix("REVOKE "));
+    facts.revokes =
+        revokes.filter_map(|rest| grant(&format!("GRANT {}", rest.replacen(" FROM ", " TO ", 1)))).collect();
+    Ok(facts)
+}
+
+fn schema(connection: &mut Conn, name: &str) -> mysql::Result<Option<SchemaFacts>> {
+    let query = "SELECT default_character_set_name, default_collation_name FROM information_schema.schemata \
+                 WHERE schema_name = ?";
+    let row: Option<(String, String)> = found(connection.exec_first_opt(query, (name,)))?;
+    Ok(row.map(|(charset, collation)| SchemaFacts { charset, collation }))
+}
+
+/// Whether the schema is there; how it was made is the preflight's business.
+pub fn observe_schema(server: &ExternalServer, name: &str) -> Result<Difference, Error> {
+    let (mut connection, _) = connect(server, LIMIT).map_err(|t| refused(server, &t))?;
+    let found = schema(&mut connection, name).map_err(|e| refused(server, &trouble(e)))?;
+    Ok(if found.is_some() { Difference::None } else { Difference::Missing })
+}
+
+/// Makes the schema; it is not noted as Quorate's, for it is not on this host and never taken back.
+pub fn apply_schema(server: &ExternalServer, name: &str, charset: &str, collation: Option<&str>) -> Result<(), Error> {
+    let (mut connection, _) = connect(server, LIMIT).map_err(|t| refused(server, &t))?;
+    connection.query_drop(sql::create_schema(name, charset, collation)).map_err(|e| refused(server, &trouble(e)))
+}
+
+/// Carries one statement out; `None`: its table is not there.
+pub fn statement(Statement { server, text, values }: &Statement) -> Result<Option<Rows>, Error> {
+    let (mut connection, _) = connect(server, LIMIT).map_err(|t| refused(server, &t))?;
+    let text_of = |value| mysql::from_value_opt::<String>(value).unwrap_or_default();
+    match connection.exec_opt::<mysql::Row, _, _>(text, values.clone()) {
+        Ok(rows) => {
+            let rows =
+                rows.into_iter().flatten().map(|row| row.unwrap_raw().into_iter().flatten().map(text_of).collect());
+            Ok(Some(Rows { rows: rows.collect(), changed: connection.affected_rows() }))
+        }
+        Err(mysql::Error::MySqlError(e)) if NO_TABLE.contains(&e.code) => Ok(None),
+        Err(error) => Err(refused(server, &trouble(error))),
+    }
+}
+
+fn refused(server: &ExternalServer, trouble: &ExternalTrouble) -> Error {
+    Error::Noted(trouble.note(&server.place(), &server.user))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_servers_refusals_are_told_apart() {
+        let error = |code| {
+            trouble(mysql::Error::MySqlError(mysql::MySqlError { state: "HY000".into(), message: "no".into(), code }))
+        };
+        assert_eq!(error(1045), ExternalTrouble::Denied("no".into()));
+        assert_eq!(error(1130), ExternalTrouble::NotFromHere("no".into()));
+        assert_eq!(error(1040), ExternalTrouble::Refused("1040 no".into()));
+        let timed_out = mysql::Error::IoError(std::io::ErrorKind::WouldBlock.into());
+        assert!(matches!(trouble(timed_out), ExternalTrouble::Unreachable(_)));
+    }
+
+    #[test]
+    fn nobody_there_is_unreachable() {
+        let closed = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+        let server = ExternalServer {
+            host: "127.0.0.1".into(),
+            port: closed.port(),
+            user: "app".into(),
+            tls: None,
+            password: None,
+        };
+        assert!(matches!(look(&server, &[]), Err(ExternalTrouble::Unreachable(_))));
+    }
+
+    #[test]
+    fn a_week_of_failed_handshakes_stays_below_the_limit_of_mysql() {
+        let (address, start) = (SocketAddr::from(([192, 0, 2, 1], 3306)), Instant::now());
+        let at = |second| start + Duration::from_secs(second);
+        let mut attempts = 0;
+        let week = 7 * 86_400;
+        for second in (0..week).step_by(2) {
+            let result: Result<(), _> = with_handshake_backoff(address, at(second), || {
+                attempts += 1;
+                Err(ExternalTrouble::TlsNotOffered)
+            });
+            assert_eq!(result, Err(ExternalTrouble::TlsNotOffered));
+        }
+        assert!((2..100).contains(&attempts), "{attempts}");
+        let repaired = at(week) + MAX_HANDSHAKE_PAUSE;
+        assert_eq!(with_handshake_backoff(address, repaired, || Ok(())), Ok(()));
+    }
+}

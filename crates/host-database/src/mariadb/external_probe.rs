@@ -1,0 +1,34 @@
+//! A database that somebody else keeps: it lets the account in and takes writes.
+
+use std::fs;
+use std::path::Path;
+
+use net::probes::{LIMIT, ProbeResult};
+use secret::Secret;
+use wire::{ExternalServer, Note};
+
+use super::{external, first, takes_writes};
+
+pub fn writable(server: &ExternalServer, password_file: &Path) -> ProbeResult {
+    let note = |code: &str| Note::new(code).with("database", server.place());
+    let password = match fs::read_to_string(password_file) {
+        Ok(password) => Secret::new(password),
+        Err(error) => {
+            let note = note("external-no-password").with("path", password_file.display()).with("error", error);
+            return ProbeResult::bad(note);
+        }
+    };
+    let server = ExternalServer { password: Some(password), ..server.clone() };
+    let (mut connection, encrypted) = match external::connect(&server, LIMIT) {
+        Ok(session) => session,
+        Err(trouble) => return ProbeResult::bad(trouble.note(&server.place(), &server.user)),
+    };
+    match first::<(String, String)>(&mut connection, "SELECT @@version, @@GLOBAL.read_only") {
+        Ok(Some((version, read_only))) if takes_writes(&read_only) => {
+            ProbeResult::good().reading("version", version).reading("encrypted", if encrypted { "yes" } else { "no" })
+        }
+        Ok(Some(_)) => ProbeResult::bad(note("external-read-only")),
+        Ok(None) => ProbeResult::bad(note("external-refuses").with("error", "no answer")),
+        Err(error) => ProbeResult::bad(note("external-refuses").with("error", error)),
+    }
+}

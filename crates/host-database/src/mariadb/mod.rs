@@ -1,0 +1,32 @@
+//! A MariaDB server on this host, whether alone, in Galera or replicated: questions over its socket, its schemas and
+//! accounts, its settings, what its files tell. And databases elsewhere that somebody else keeps.
+
+pub(crate) mod checksum;
+mod complaint;
+pub mod connections;
+pub mod external;
+pub mod external_probe;
+mod files;
+mod initialize;
+mod login;
+pub mod neighbours;
+mod option_files;
+mod options;
+pub mod schemas;
+mod session;
+pub mod settings;
+pub mod sql;
+pub mod time_zone;
+
+pub use session::{Session, Trouble, keep_reserve, writable_by};
+
+pub(crate) use complaint::{complaint, is_uncut, not_started};
+pub use complaint::{failure_log, systemctl};
+pub use components::server::{DATA, OF_DATA, SOCKET, SYSTEM_SCHEMAS, UNIT};
+pub(crate) use files::foreign_schemas;
+pub use files::has_come_up;
+pub use initialize::initialize_if_empty;
+pub use login::wait_for_login;
+pub use options::Options;
+pub(crate) use session::{first, found, rows, takes_writes};
+pub use session::{literal, quote, writable};

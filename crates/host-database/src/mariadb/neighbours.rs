@@ -1,0 +1,208 @@
+//! Other database servers on the host. One with an option file and data of its own can stay. One that shares the option files
+//! with ours would start with our settings, or ours on its data, which a member replaces by the cluster's.
+
+use std::fs;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+use components::server::{ENGINE, OPTION_FILES, OPTIONS};
+use host_system::resources::package;
+use wire::Note;
+
+use super::option_files::{OptionFiles, Set};
+use super::{DATA, OF_DATA, SOCKET, UNIT};
+
+/// A server that was told this reads none of the host's option files.
+const OWN_FILES: [&str; 2] = ["--defaults-file", "--no-defaults"];
+/// One that was told this ends by itself.
+const PASSING: [&str; 4] = ["--bootstrap", "--help", "--version", "--wsrep-recover"];
+/// Directories that a member empties before it gets the cluster's data.
+const EMPTIED: [&str; 5] =
+    ["datadir", "aria_log_dir_path", "innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory"];
+/// With the first anybody gets in, with the second nobody.
+const SKIPPED: [&str; 2] = ["skip_grant_tables", "skip_networking"];
+
+/// A process of MariaDB or MySQL.
+struct Server {
+    pid: String,
+    arguments: Vec<String>,
+    in_our_unit: bool,
+    /// Not in a container.
+    has_our_etc: bool,
+    in_our_data: bool,
+}
+
+impl Server {
+    fn all() -> Vec<Self> {
+        fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(|entry| Self::at(&entry.path())).collect()
+    }
+
+    fn at(process: &Path) -> Option<Self> {
+        let text = |name: &str| fs::read(process.join(name)).ok().map(|b| String::from_utf8_lossy(&b).into_owned());
+        let name = text("comm").filter(|name| is_server(name.trim()) || name.starts_with("ld-linux"))?;
+        // One that is just being loaded, or has ended, has no arguments by which to tell what it is.
+        let line = text("cmdline").filter(|line| !line.is_empty())?;
+        let arguments: Vec<_> = line.split('\0').map(str::to_owned).collect();
+        // A program of an image that is called on the host runs under its loader's name.
+        let loaded =
+            arguments.windows(2).any(|pair| matches!(pair, [option, name] if option == "--argv0" && is_server(name)));
+        if !is_server(name.trim()) && !loaded {
+            return None;
+        }
+        // The recovery daemon may not follow the links of another user's process; its namespaces are told to everybody.
+        let nested = |line: &str| line.starts_with("NSpid:") && line.split_whitespace().count() > 2;
+        let etc = process.join("root/etc");
+        let has_our_etc =
+            if etc.exists() { same(&etc, Path::new("/etc")) } else { !text("status")?.lines().any(nested) };
+        Some(Self {
+            pid: process.file_name()?.to_string_lossy().into_owned(),
+            arguments,
+            in_our_unit: text("cgroup")?.contains(&format!("/{UNIT}")),
+            has_our_etc,
+            in_our_data: same(&process.join("cwd"), Path::new(DATA)),
+        })
+    }
+
+    fn was_told(&self, options: &[&str]) -> bool {
+        let is = |argument: &String| match argument.split_once('=') {
+            Some((option, _)) => option != "--version" && options.contains(&option.replace('_', "-").as_str()),
+            None => options.contains(&argument.replace('_', "-").as_str()),
+        };
+        self.arguments.iter().any(is)
+    }
+
+    fn reads_our_files(&self) -> bool {
+        self.has_our_etc && !self.was_told(&OWN_FILES)
+    }
+
+    fn is_in_the_way(&self) -> bool {
+        // In our unit and on our data it is the host's own server, whose schemas tell whether it may be taken over.
+        let shares = if self.in_our_unit { !self.in_our_data } else { self.reads_our_files() || self.in_our_data };
+        shares && !self.was_told(&PASSING)
+    }
+}
+
+fn is_server(name: &str) -> bool {
+    matches!(name, "mariadbd" | "mysqld")
+}
+
+/// Whatever links lead there.
+fn same(one: &Path, other: &Path) -> bool {
+    let identity = |path: &Path| fs::metadata(path).ok().map(|m| (m.dev(), m.ino()));
+    one == other || identity(one).is_some_and(|one| Some(one) == identity(other))
+}
+
+/// Whether any server has our data open, or may be about to.
+pub(crate) fn data_in_use() -> bool {
+    Server::all().iter().any(|server| server.in_our_data || server.reads_our_files())
+}
+
+/// Whether a process, by its directory in /proc, is a server that will never be ours.
+pub fn is_another(process: &Path) -> bool {
+    Server::at(process).is_some_and(|server| !server.in_our_unit)
+}
+
+/// Why this host cannot have our server. `from_image`: no package will come and have its option files read.
+pub fn in_the_way(from_image: bool) -> Option<Note> {
+    let running = || {
+        let server = Server::all().into_iter().find(Server::is_in_the_way)?;
+        Some(Note::new("preflight-server-shares-files").with("pid", server.pid))
+    };
+    of_files(&OPTION_FILES.map(PathBuf::from), from_image)
+        .or_else(running)
+        .or_else(|| if from_image { None } else { of_packages() })
+}
+
+/// MariaDB's packages and MySQL's exclude each other. apt takes a second to say so, and is asked only where there is a MySQL.
+fn of_packages() -> Option<Note> {
+    let has = |programs: [&str; 2]| programs.iter().any(|program| Path::new(program).exists());
+    let mysql = has(["/usr/sbin/mysqld", "/usr/bin/mysql"]) && !has(["/usr/sbin/mariadbd", "/usr/bin/mariadb"]);
+    let displaced = if mysql { package::displaced_by(ENGINE.package) } else { vec![] };
+    (!displaced.is_empty()).then(|| Note::new("preflight-packages-displaced").with("packages", displaced.join(", ")))
+}
+
+/// `files`: the one that all distributions read, and Debian's, which is read after it.
+fn of_files(files: &[PathBuf; 2], from_image: bool) -> Option<Note> {
+    let (read, [everybodys, debians]) = (OptionFiles::read(files), files);
+    // A relative path begins at the data directory.
+    let elsewhere = |name: &str, ours: &str| {
+        read.last(name).filter(|set| !same(&Path::new(DATA).join(&set.value), Path::new(ours)))
+    };
+    let on = |set: &&Set| !matches!(set.value.to_ascii_lowercase().as_str(), "0" | "off" | "false");
+    // Ours does not start with an option of MySQL's, and stores its data otherwise than the other members with some.
+    let left_over = |set: &&Set| {
+        set.name.starts_with("mysqlx") || (OF_DATA.contains(&set.name.as_str()) && set.file == *everybodys)
+    };
+    let has_ours = read.includes(Path::new(OPTIONS));
+    let foreign = (EMPTIED.iter().filter_map(|name| elsewhere(name, DATA)))
+        .chain(SKIPPED.iter().filter_map(|name| read.last(name).filter(on)))
+        .chain(read.all().iter().filter(left_over))
+        // Debian's file names the socket again, once it is there.
+        .chain(elsewhere("socket", SOCKET).filter(|_| has_ours));
+    let line = |set: &Set| format!("{}: {} {}", set.file.display(), set.name, set.value).trim_end().to_owned();
+    let groups = read.others.iter().map(|(file, group)| format!("{}: [{group}]", file.display()));
+    let lines: Vec<_> = foreign.map(line).chain(groups).collect();
+    if !lines.is_empty() {
+        return Some(Note::new("preflight-options-foreign").with("options", lines.join("; ")));
+    }
+    let note = || Note::new("preflight-options-unread").with("file", debians.display()).with("directory", OPTIONS);
+    (from_image && debians.exists() && !has_ours).then(note)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_server_with_files_and_data_of_its_own_can_stay() {
+        let server = |arguments: &str| Server {
+            pid: "7".to_owned(),
+            arguments: arguments.split(' ').map(str::to_owned).collect(),
+            in_our_unit: false,
+            has_our_etc: true,
+            in_our_data: false,
+        };
+        assert!(server("mariadbd --defaults-group-suffix=.shop").is_in_the_way());
+        assert!(server("mysqld --defaults-extra-file=/srv/my.cnf").is_in_the_way());
+        assert!(Server { in_our_data: true, ..server("mysqld --no-defaults") }.is_in_the_way());
+        assert!(!server("mysqld --defaults-file=/srv/my.cnf").is_in_the_way());
+        assert!(server("mysqld --version-comment=ours --version=5.7").is_in_the_way());
+        assert!(!server("mariadbd --wsrep_recover").is_in_the_way());
+        assert!(!server("mariadbd --verbose --help").is_in_the_way());
+        assert!(!Server { has_our_etc: false, ..server("mysqld") }.is_in_the_way());
+        assert!(Server { in_our_unit: true, ..server("mariadbd --defaults-file=/srv/my.cnf") }.is_in_the_way());
+        assert!(!Server { in_our_unit: true, in_our_data: true, ..server("mariadbd") }.is_in_the_way());
+    }
+
+    #[test]
+    fn option_files_that_lead_elsewhere_are_named() {
+        let made = tempfile::tempdir().unwrap();
+        let files = ["my.cnf", "debian.cnf"].map(|name| made.path().join(name));
+        let found = |first: &str, debians: Option<&str>, from_image| {
+            fs::write(&files[0], first).unwrap();
+            let _ = fs::remove_file(&files[1]);
+            debians.into_iter().for_each(|text| fs::write(&files[1], text).unwrap());
+            let note = of_files(&files, from_image);
+            note.map(|note| format!("{} {}", note.code, note.args.get("options").map_or("-", String::as_str)))
+                .map(|said| said.replace(&format!("{}/", made.path().display()), ""))
+        };
+        let of_centos = "[mysqld]\ndatadir=/var/lib/mysql/\nsocket=/var/lib/mysql/mysql.sock\n";
+        assert_eq!(found(of_centos, None, true), None);
+        let moved = "[mysqld]\ndatadir = /data/mysql\ninnodb_undo_directory = ./\ninnodb_data_home_dir = /data\nskip-grant-tables\nskip-networking = 0\n[mysqld2]\n";
+        let all = "preflight-options-foreign my.cnf: datadir /data/mysql; my.cnf: innodb_data_home_dir /data; \
+                   my.cnf: skip_grant_tables; my.cnf: [mysqld2]";
+        assert_eq!(found(moved, None, false).as_deref(), Some(all));
+        let of_mysql = "[mysqld]\nmysqlx=0\nlower_case_table_names=1\nmax_connections=9\n";
+        let both = "preflight-options-foreign my.cnf: mysqlx 0; my.cnf: lower_case_table_names 1";
+        assert_eq!(found(of_mysql, None, false).as_deref(), Some(both));
+        // What `mysql-common` brings without MariaDB.
+        let fallback = "!includedir /etc/mysql/conf.d/\n";
+        assert_eq!(found("", Some(fallback), true).as_deref(), Some("preflight-options-unread -"));
+        assert_eq!(found(of_centos, Some(fallback), false), None);
+        let socket = format!("!includedir {OPTIONS}/\n[mysqld]\nsocket = /tmp/mysql.sock\n");
+        assert_eq!(
+            found("", Some(&socket), false).as_deref(),
+            Some("preflight-options-foreign debian.cnf: socket /tmp/mysql.sock")
+        );
+    }
+}

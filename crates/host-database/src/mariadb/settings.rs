@@ -1,0 +1,167 @@
+//! The operator's own settings of the database server. A server that does not understand one would not start again, so it is
+//! asked before anything is written.
+
+use std::fs;
+use std::path::Path;
+use std::sync::atomic::{AtomicU32, Ordering};
+
+use host_system::{Error, command};
+use wire::{Note, code};
+
+use super::{Session, literal};
+
+/// Where the server reads them for a trial; every trial has a file of its own.
+const TRIAL: &str = "/run/quorate/settings-trial";
+const SERVER: &str = "mariadbd";
+
+/// Why the installed server would not take settings that it is to have in a file. What the file has already, it took.
+pub fn refused(path: &Path, content: &str) -> Option<Note> {
+    if fs::read_to_string(path).is_ok_and(|present| present == content) {
+        return None;
+    }
+    match understood(content) {
+        Err(Error::Noted(note)) => Some(note),
+        // Nobody is there who could say.
+        _ => lacks(content, Path::new(super::DATA)),
+    }
+}
+
+/// What the host lacks for settings that the server understands: it would find that out only when it starts.
+fn lacks(content: &str, data: &Path) -> Option<Note> {
+    let of = |(name, value): (&str, &str)| match name {
+        "tmpdir" | "slave_load_tmpdir" | "secure_file_priv" => {
+            let missing = value.split(':').find(|path| path.starts_with('/') && !Path::new(path).is_dir())?;
+            Some(Note::new("settings-no-directory").with("setting", name).with("path", missing))
+        }
+        // The new log is written beside the old one.
+        "innodb_log_file_size" => {
+            let (wanted, free) = (bytes(value)?, host_system::disk::under(data)?.free);
+            let same = fs::metadata(data.join("ib_logfile0")).is_ok_and(|log| log.len() == wanted);
+            let note = Note::new("settings-no-room").with("setting", name).with("directory", data.display());
+            (wanted > free && !same).then(|| note.with("needed", wanted >> 20).with("free", free >> 20))
+        }
+        // A server that does not run may get the zones with its copy of the data.
+        "default_time_zone" => {
+            let zone = value.trim_matches(['"', '\'']);
+            let query = format!("SELECT CONVERT_TZ(NOW(), '+00:00', {}) IS NULL", literal(zone));
+            let unknown = Session::open(command::SHORT).and_then(|mut session| session.first::<u8>(&query)).ok()?;
+            (unknown == Some(1)).then(|| Note::new("settings-no-zone").with("zone", zone))
+        }
+        _ => None,
+    };
+    content.lines().filter_map(|line| line.split_once(" = ")).find_map(of)
+}
+
+/// A size as option files have it, such as `2G`.
+fn bytes(size: &str) -> Option<u64> {
+    let digits = size.trim_end_matches(char::is_alphabetic);
+    let power = ["", "K", "M", "G", "T"].iter().position(|unit| unit.eq_ignore_ascii_case(&size[digits.len()..]))?;
+    digits.parse::<u64>().ok()?.checked_mul(1 << (10 * power))
+}
+
+/// Has the installed server read the settings, without starting it.
+///
+/// # Errors
+/// With the server's own words when it would not take one as it stands.
+pub fn understood(content: &str) -> Result<(), Error> {
+    check_with(content, try_settings)
+}
+
+/// The server also reads the file that is being replaced, whose character set or collation may not match the new one.
+fn check_with(content: &str, server: impl Fn(&str) -> Result<(), Error>) -> Result<(), Error> {
+    const DEFAULTS: &str = "[mariadbd]\ncharacter_set_server = utf8mb4\ncollation_server = utf8mb4_general_ci\n";
+    let mismatch = |result: &Result<(), Error>| match result {
+        Err(Error::Noted(note)) => {
+            note.args.get("error").filter(|e| e.contains("not valid for CHARACTER SET")).cloned()
+        }
+        _ => None,
+    };
+    let mut result = server(content);
+    if mismatch(&result).is_some() {
+        result = server(&format!("{DEFAULTS}{content}"));
+    }
+    match mismatch(&result) {
+        Some(error) => Err(refusal("collation", &error)),
+        None => result,
+    }
+}
+
+fn refusal(cause: &str, error: &str) -> Error {
+    Error::Noted(Note::new(code::SETTINGS_REFUSED).with("cause", cause).with("error", error))
+}
+
+fn try_settings(content: &str) -> Result<(), Error> {
+    static TRIALS: AtomicU32 = AtomicU32::new(0);
+    let trial = format!("{TRIAL}-{}-{}.cnf", std::process::id(), TRIALS.fetch_add(1, Ordering::Relaxed));
+    host_system::resources::file::write_flag(Path::new(&trial), content)?;
+    // Beside what is configured already: a plugin that another file loads brings settings of its own.
+    let read = command::run(
+        SERVER,
+        &[&format!("--defaults-extra-file={trial}"), "--user=mysql", "--verbose", "--help"],
+        command::SHORT,
+    );
+    let _ = fs::remove_file(&trial);
+    let read = read?;
+    let words = complaints(&read.stderr);
+    if words.is_empty() && read.success {
+        return Ok(());
+    }
+    // What it says without them is not their fault.
+    let before = command::run(SERVER, &["--user=mysql", "--verbose", "--help"], command::SHORT)?;
+    let known = complaints(&before.stderr);
+    let new: Vec<String> = words.into_iter().filter(|line| !known.contains(line)).collect();
+    match new.join("; ") {
+        new if !new.is_empty() => Err(refusal("other", &new)),
+        _ if read.success || !before.success => Ok(()),
+        _ => Err(refusal("other", read.stderr.trim())),
+    }
+}
+
+/// What it says of settings that it does not take as they stand; some of it are warnings to the server.
+fn complaints(stderr: &str) -> Vec<String> {
+    const WARNINGS: [&str; 3] = ["wasn't recognized", "unique option prefix", "adjusted to"];
+    let about = |line: &&str| line.contains("[ERROR]") || WARNINGS.iter().any(|w| line.contains(w));
+    let words = |line: &str| line.split_once("] ").map_or(line, |(_, words)| words).trim().to_owned();
+    stderr.lines().filter(about).map(words).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_only_a_start_would_show_is_said_before() {
+        let said = |content: &str| lacks(content, &std::env::temp_dir()).map(|note| note.code);
+        assert_eq!(said("[mariadbd]\ntmpdir = /:/nowhere\n").as_deref(), Some("settings-no-directory"));
+        assert_eq!(said("innodb_log_file_size = 9000t\n").as_deref(), Some("settings-no-room"));
+        assert_eq!(said("tmpdir = /\nsecure_file_priv = NULL\ninnodb_log_file_size = 1K\n"), None);
+    }
+
+    #[test]
+    fn only_what_is_about_settings_counts() {
+        let said = "\
+2026-12-18 15:28:36 0 [Warning] Could not increase number of max_open_files to more than 20000 (request: 32533)
+2026-12-18 15:28:36 0 [ERROR] mariadbd: unknown variable 'slow_qery_log=ON'
+2026-12-18 15:28:37 0 [Warning] option 'slow_query_log': boolean value 'perhaps' wasn't recognized. Set to OFF.
+";
+        let expected = "mariadbd: unknown variable 'slow_qery_log=ON'; option 'slow_query_log': boolean value 'perhaps' \
+                        wasn't recognized. Set to OFF.";
+        assert_eq!(complaints(said).join("; "), expected);
+        assert!(complaints(said.lines().next().unwrap()).is_empty());
+    }
+
+    #[test]
+    fn a_collation_is_not_compared_with_the_replaced_character_set() {
+        let latin1_server = |content: &str| {
+            let last = |key: &str| content.lines().rev().find_map(|line| line.strip_prefix(key)).unwrap_or("latin1");
+            if last("collation_server = ").starts_with(last("character_set_server = ")) {
+                return Ok(());
+            }
+            Err(refusal("other", "COLLATION 'a' is not valid for CHARACTER SET 'b'"))
+        };
+        assert!(check_with("collation_server = utf8mb4_bin\n", latin1_server).is_ok());
+        assert!(check_with("character_set_server = utf8mb4\n", latin1_server).is_ok());
+        let refused = check_with("character_set_server = gbk\n", latin1_server);
+        assert!(matches!(refused, Err(Error::Noted(note)) if note.args["cause"] == "collation"));
+    }
+}

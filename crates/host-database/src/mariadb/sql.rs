@@ -1,0 +1,391 @@
+//! Schemas, accounts and privileges inside the local database, over its socket as root: no password is involved.
+
+use std::collections::BTreeSet;
+
+use host_system::Error;
+use host_system::resources::{change, differs};
+use host_system::store::{Before, Store, hex};
+use mysql::prelude::Queryable;
+use mysql::{Conn, OptsBuilder};
+use sha1::{Digest, Sha1};
+use wire::{Difference, Grant, SqlAuth};
+
+use super::{SOCKET, SYSTEM_SCHEMAS, first, found, quote, rows};
+
+fn connect() -> Result<Option<Conn>, Error> {
+    if !std::path::Path::new(SOCKET).exists() {
+        return Ok(None);
+    }
+    let options = OptsBuilder::new()
+        .socket(Some(SOCKET))
+        .user(Some("root"))
+        .prefer_socket(true)
+        .read_timeout(Some(std::time::Duration::from_secs(10)))
+        .write_timeout(Some(std::time::Duration::from_secs(10)));
+    match Conn::new(options) {
+        Ok(mut connection) => {
+            // Texts are written for a server that knows backslashes. One that refuses this refuses the rest as well.
+            let _ = connection.query_drop("SET SESSION sql_mode = 'STRICT_TRANS_TABLES,NO_ENGINE_SUBSTITUTION'");
+            Ok(Some(connection))
+        }
+        Err(mysql::Error::IoError(_) | mysql::Error::DriverError(_)) => Ok(None),
+        Err(e) => Err(Error::Sql(e.to_string())),
+    }
+}
+
+fn connected() -> Result<Conn, Error> {
+    connect()?.ok_or_else(|| Error::Sql(format!("the database is not responding at {SOCKET}")))
+}
+
+fn sql(e: mysql::Error) -> Error {
+    Error::Sql(match e {
+        mysql::Error::CodecError(e) => e.to_string(),
+        other => other.to_string(),
+    })
+}
+
+/// Quotes a text.
+fn literal(text: &str) -> String {
+    format!("'{}'", text.replace('\\', "\\\\").replace('\'', "''"))
+}
+
+/// A character set, or what a collation begins with, by its one name: servers call Unicode's first plane by two.
+fn one_name(charset: &str) -> String {
+    charset.strip_prefix("utf8mb3").map_or_else(|| charset.to_owned(), |rest| format!("utf8{rest}"))
+}
+
+pub fn observe_schema(name: &str, charset: &str, collation: Option<&str>, held: bool) -> Result<Difference, Error> {
+    let Some(mut connection) = connect()? else { return Ok(Difference::Missing) };
+    let query = "SELECT default_character_set_name, default_collation_name FROM information_schema.schemata \
+                 WHERE schema_name = ?";
+    let row: Option<(String, String)> = found(connection.exec_first_opt(query, (name,))).map_err(sql)?;
+    let Some((present, collated)) = row else { return Ok(Difference::Missing) };
+    let mut changes = Vec::new();
+    if one_name(&present) != one_name(charset) {
+        changes.push(change("charset", present, charset));
+    }
+    if let Some(collation) = collation
+        && one_name(&collated) != one_name(collation)
+    {
+        changes.push(change("collation", collated, collation));
+    }
+    Ok(if held || changes.is_empty() { differs(changes) } else { Difference::Left(changes) })
+}
+
+/// The statement that makes a schema.
+pub(crate) fn create_schema(name: &str, charset: &str, collation: Option<&str>) -> String {
+    format!("CREATE DATABASE IF NOT EXISTS {} {}", quote(name), character_set(charset, collation))
+}
+
+fn character_set(charset: &str, collation: Option<&str>) -> String {
+    let collate = collation.map(|c| format!(" COLLATE {}", one_name(c))).unwrap_or_default();
+    format!("CHARACTER SET {charset}{collate}")
+}
+
+pub fn apply_schema(
+    store: &Store,
+    cluster: &str,
+    name: &str,
+    charset: &str,
+    collation: Option<&str>,
+) -> Result<(), Error> {
+    store.own(cluster, &format!("schema:{name}"), || Ok(Before::Nothing))?;
+    let mut connection = connected()?;
+    connection.query_drop(create_schema(name, charset, collation)).map_err(sql)?;
+    // For a schema that was there: tables made from now on get it, those that exist stay as they are.
+    let alter = format!("ALTER DATABASE {} {}", quote(name), character_set(charset, collation));
+    connection.query_drop(alter).map_err(sql)
+}
+
+pub fn observe_writer_table() -> Result<Difference, Error> {
+    let Some(mut connection) = connect()? else { return Ok(Difference::Missing) };
+    match first::<u8>(&mut connection, "SELECT id FROM quorate.writer WHERE id = 1") {
+        Ok(Some(_)) => Ok(Difference::None),
+        Ok(None) | Err(mysql::Error::MySqlError(_)) => Ok(Difference::Missing),
+        Err(e) => Err(sql(e)),
+    }
+}
+
+pub fn apply_writer_table(store: &Store, cluster: &str) -> Result<(), Error> {
+    store.own(cluster, "table:quorate.writer", || Ok(Before::Nothing))?;
+    let mut connection = connected()?;
+    connection
+        .query_drop(
+            "CREATE TABLE IF NOT EXISTS quorate.writer (\
+             id TINYINT UNSIGNED NOT NULL PRIMARY KEY CHECK (id = 1), host VARCHAR(64) NOT NULL, \
+             epoch BIGINT UNSIGNED NOT NULL, beat BIGINT UNSIGNED NOT NULL) ENGINE=InnoDB",
+        )
+        .map_err(sql)?;
+    connection.query_drop("INSERT IGNORE INTO quorate.writer VALUES (1, '', 0, 0)").map_err(sql)
+}
+
+/// How MariaDB stores that an account asks for a certificate of its authority.
+const X509: &str = "2";
+/// The same for a certificate with a given subject.
+const SPECIFIED: &str = "3";
+
+/// The stored form of a password for `mysql_native_password`: `*` and SHA1(SHA1(password)).
+fn native_hash(password: &str) -> String {
+    format!("*{}", hex(&Sha1::digest(Sha1::digest(password.as_bytes()))).to_uppercase())
+}
+
+fn identified(auth: &SqlAuth) -> Result<(String, String), Error> {
+    match auth {
+        SqlAuth::Socket => Ok(("unix_socket".to_owned(), String::new())),
+        SqlAuth::Certificate | SqlAuth::Subject(_) => Ok(("mysql_native_password".to_owned(), String::new())),
+        SqlAuth::Password { value: Some(password), .. } => {
+            Ok(("mysql_native_password".to_owned(), native_hash(password.expose())))
+        }
+        SqlAuth::Password { name, value: None } => {
+            Err(Error::Damaged(format!("the step is missing the password of the account {name}")))
+        }
+    }
+}
+
+/// A grant's object, quoted. In `schema.*` the schema is a pattern: `_` and `%` stand for themselves only when escaped.
+/// A schema's name may have dots.
+fn object(on: &str) -> String {
+    match on.rsplit_once('.') {
+        Some(("*", "*")) => "*.*".to_owned(),
+        Some((schema, "*")) => {
+            let literally = schema.replace('\\', "\\\\").replace('_', "\\_").replace('%', "\\%");
+            format!("{}.*", quote(&literally))
+        }
+        Some((schema, table)) => format!("{}.{}", quote(schema), quote(table)),
+        None => quote(on),
+    }
+}
+
+/// `(privileges, object)` in one canonical spelling.
+fn canonical(privileges: &str, on: &str) -> (BTreeSet<String>, String) {
+    let on = on.replace(['`', '\\'], "").to_lowercase();
+    (privileges.split(',').map(|p| one_privilege(&p.trim().to_uppercase())).collect(), on)
+}
+
+/// A privilege by the name under which MariaDB shows it.
+fn one_privilege(privilege: &str) -> String {
+    match privilege {
+        "ALL" => "ALL PRIVILEGES",
+        "REPLICATION CLIENT" => "BINLOG MONITOR",
+        other => other,
+    }
+    .to_owned()
+}
+
+/// What an account may do, with the object as the server writes it. Privileges on schemas that are neither the file's
+/// nor the server's own are somebody else's, and left out.
+fn present_grants(connection: &mut Conn, account: &str, within: Option<&[String]>) -> Result<Vec<Present>, Error> {
+    let lines: Vec<String> = rows(connection, &format!("SHOW GRANTS FOR {account}")).map_err(sql)?;
+    let present = |line: &String| {
+        let on = line.split_once(" ON ")?.1.split_once(" TO ")?.0.to_owned();
+        let ours = within.is_none_or(|schemas| concerns(&on, schemas));
+        ours.then_some(Present { grant: parse_grant(line)?, on })
+    };
+    Ok(lines.iter().filter_map(present).collect())
+}
+
+struct Present {
+    grant: (BTreeSet<String>, String),
+    on: String,
+}
+
+/// Whether a grant reaches the server as a whole, its own schemas or one of these. `on` is the server's writing:
+/// `*.*`, `` `pattern`.* ``, `` `schema`.`table` `` or `` PROCEDURE `schema`.`name` ``.
+fn concerns(on: &str, schemas: &[String]) -> bool {
+    let Some((_, quoted)) = on.split_once('`') else { return true };
+    let Some((schema, rest)) = quoted.replace("``", "\u{0}").split_once('`').map(|(s, r)| (s.to_owned(), r.to_owned()))
+    else {
+        return true;
+    };
+    let schema = schema.replace('\u{0}', "`");
+    let reaches = |name: &str| if rest == ".*" { like(&schema, name) } else { schema == name };
+    SYSTEM_SCHEMAS
+        .into_iter()
+        .chain([components::server::OWN_SCHEMA])
+        .chain(schemas.iter().map(String::as_str))
+        .any(reaches)
+}
+
+/// Whether a name fits a pattern of SQL's LIKE.
+fn like(pattern: &str, name: &str) -> bool {
+    let mut pieces = pattern.chars();
+    match pieces.next() {
+        None => name.is_empty(),
+        Some('%') => name.char_indices().map(|(i, _)| i).chain([name.len()]).any(|i| like(pieces.as_str(), &name[i..])),
+        Some(piece) => {
+            let mut characters = name.chars();
+            let Some(character) = characters.next() else { return false };
+            let fits = match piece {
+                '_' => true,
+                '\\' => pieces.next() == Some(character),
+                piece => piece == character,
+            };
+            fits && like(pieces.as_str(), characters.as_str())
+        }
+    }
+}
+
+/// What one line of SHOW GRANTS gives; `None` for the line that only says how the account logs in.
+pub(crate) fn parse_grant(line: &str) -> Option<(BTreeSet<String>, String)> {
+    let (privileges, rest) = line.strip_prefix("GRANT ")?.split_once(" ON ")?;
+    let (on, to) = rest.split_once(" TO ")?;
+    let option = if to.ends_with(" WITH GRANT OPTION") { ", GRANT OPTION" } else { "" };
+    (privileges != "USAGE").then(|| canonical(&format!("{privileges}{option}"), on))
+}
+
+pub fn observe_account(
+    user: &str,
+    host: &str,
+    auth: &SqlAuth,
+    grants: &[Grant],
+    within: Option<&[String]>,
+) -> Result<Difference, Error> {
+    let Some(mut connection) = connect()? else { return Ok(Difference::Missing) };
+    let query = "SELECT COALESCE(JSON_VALUE(Priv, '$.plugin'), ''), \
+                 COALESCE(JSON_VALUE(Priv, '$.authentication_string'), ''), COALESCE(JSON_VALUE(Priv, '$.ssl_type'), ''), \
+                 COALESCE(JSON_VALUE(Priv, '$.x509_subject'), '') FROM mysql.global_priv WHERE User = ? AND Host = ?";
+    let row: Option<(String, String, String, String)> =
+        found(connection.exec_first_opt(query, (user, host))).map_err(sql)?;
+    let Some((plugin, hash, tls, subject)) = row else { return Ok(Difference::Missing) };
+    let mut changes = Vec::new();
+    let has_requirement = match auth {
+        SqlAuth::Certificate => tls == X509,
+        SqlAuth::Subject(wanted) => tls == SPECIFIED && subject == *wanted,
+        SqlAuth::Socket | SqlAuth::Password { .. } => true,
+    };
+    if (plugin, hash) != identified(auth)? || !has_requirement {
+        // Neither hash is shown: it is as good as the password to whoever wants to guess it.
+        changes.push(change("authentication", "another", "the cluster's"));
+    }
+    let account = format!("{}@{}", literal(user), literal(host));
+    let wanted: BTreeSet<_> = grants.iter().map(|g| canonical(&g.privileges, &g.on)).collect();
+    let present = present_grants(&mut connection, &account, within)?;
+    let present: BTreeSet<_> = present.into_iter().map(|p| p.grant).collect();
+    if present != wanted {
+        let shown = |grants: &BTreeSet<(BTreeSet<String>, String)>| {
+            let lines: Vec<_> = grants
+                .iter()
+                .map(|(p, on)| format!("{} ON {on}", p.iter().cloned().collect::<Vec<_>>().join(", ")))
+                .collect();
+            lines.join("; ")
+        };
+        changes.push(change("privileges", shown(&present), shown(&wanted)));
+    }
+    Ok(differs(changes))
+}
+
+pub fn apply_account(
+    store: &Store,
+    cluster: &str,
+    user: &str,
+    host: &str,
+    auth: &SqlAuth,
+    (grants, within): (&[Grant], Option<&[String]>),
+) -> Result<(), Error> {
+    store.own(cluster, &format!("account:{user}@{host}"), || Ok(Before::Nothing))?;
+    let (plugin, hash) = identified(auth)?;
+    let account = format!("{}@{}", literal(user), literal(host));
+    let using = if hash.is_empty() { String::new() } else { format!(" USING {}", literal(&hash)) };
+    // In the same statement: an account without its requirement never exists.
+    let requires = match auth {
+        SqlAuth::Certificate => " REQUIRE X509".to_owned(),
+        SqlAuth::Subject(subject) => format!(" REQUIRE SUBJECT {}", literal(subject)),
+        SqlAuth::Socket | SqlAuth::Password { .. } => String::new(),
+    };
+    let mut connection = connected()?;
+    // Only the hash ever reaches the server: neither its logs nor the replication stream see the password.
+    for verb in ["CREATE USER IF NOT EXISTS", "ALTER USER"] {
+        connection.query_drop(format!("{verb} {account} IDENTIFIED VIA {plugin}{using}{requires}")).map_err(sql)?;
+    }
+    let wanted: BTreeSet<_> = grants.iter().map(|g| canonical(&g.privileges, &g.on)).collect();
+    let present = present_grants(&mut connection, &account, within)?;
+    for Present { on, .. } in present.iter().filter(|p| !wanted.contains(&p.grant)) {
+        connection.query_drop(format!("REVOKE ALL PRIVILEGES ON {on} FROM {account}")).map_err(sql)?;
+        // Refused where the account may not hand on what it has.
+        let _ = connection.query_drop(format!("REVOKE GRANT OPTION ON {on} FROM {account}"));
+    }
+    let there: BTreeSet<_> = present.into_iter().map(|p| p.grant).collect();
+    for grant in grants.iter().filter(|g| !there.contains(&canonical(&g.privileges, &g.on))) {
+        give(&mut connection, grant, &account).map_err(sql)?;
+    }
+    Ok(())
+}
+
+/// On a table that an application or a restore has yet to make, the server grants nothing but together with CREATE.
+fn give(connection: &mut Conn, grant: &Grant, account: &str) -> Result<(), mysql::Error> {
+    if let Some(pattern) = grant.on.strip_suffix(".*").filter(|_| grant.privileges == Grant::HANDS_ON) {
+        return connection
+            .query_drop(format!("GRANT ALL PRIVILEGES ON {}.* TO {account} WITH GRANT OPTION", quote(pattern)));
+    }
+    let (on, privileges) = (object(&grant.on), &grant.privileges);
+    let creates = canonical(privileges, "").0.iter().any(|p| p == "CREATE" || p == "ALL PRIVILEGES");
+    if let Some(table) = grant.on.rsplit_once('.').filter(|(_, table)| *table != "*" && !creates) {
+        let query = "SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?";
+        if found::<u8>(connection.exec_first_opt(query, table))?.is_none() {
+            connection.query_drop(format!("GRANT {privileges}, CREATE ON {on} TO {account}"))?;
+            return connection.query_drop(format!("REVOKE CREATE ON {on} FROM {account}"));
+        }
+    }
+    connection.query_drop(format!("GRANT {privileges} ON {on} TO {account}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_hash_is_the_servers() {
+        // As MariaDB's PASSWORD('secret') gives it.
+        assert_eq!(native_hash("secret"), "*14E65567ABDB5135D0CFD9A70B3032C179A49EE7");
+    }
+
+    #[test]
+    fn grants_compare_whatever_their_spelling() {
+        let line = "GRANT SELECT, UPDATE ON `quorate`.`writer` TO `quorate`@`localhost`";
+        assert_eq!(parse_grant(line), Some(canonical("update,select", "quorate.writer")));
+        let line = "GRANT PROCESS, BINLOG MONITOR ON *.* TO `monitor`@`%` IDENTIFIED BY PASSWORD '*x'";
+        assert_eq!(parse_grant(line), Some(canonical("Replication Client, PROCESS", "*.*")));
+        assert_eq!(canonical("ALL", "a.*"), canonical("ALL PRIVILEGES", "a.*"));
+        assert_eq!(parse_grant("GRANT USAGE ON *.* TO `a`@`%` IDENTIFIED BY PASSWORD '*x'"), None);
+    }
+
+    #[test]
+    fn a_schema_in_a_grant_is_no_pattern() {
+        assert_eq!(object("my_app.*"), "`my\\_app`.*");
+        assert_eq!(object("quorate.writer"), "`quorate`.`writer`");
+        assert_eq!(canonical("select", "`my\\_app`.*").1, "my_app.*");
+    }
+
+    #[test]
+    fn names_that_need_quotes_are_schemas_like_any_other() {
+        assert_eq!([object("web-shop.*"), object("a.b.*")], ["`web-shop`.*", "`a.b`.*"]);
+        let line = "GRANT ALL PRIVILEGES ON `商店`.* TO `shop`@`%`";
+        assert_eq!(parse_grant(line), Some(canonical("ALL PRIVILEGES", "商店.*")));
+    }
+
+    #[test]
+    fn privileges_on_schemas_of_others_are_theirs() {
+        let file = ["web_shop".to_owned(), "a`b".to_owned()];
+        for ours in
+            ["*.*", r"`web\_shop`.*", "`web%`.*", "`%`.*", "`mysql`.`db`", "`a``b`.*", "PROCEDURE `web_shop`.`p`"]
+        {
+            assert!(concerns(ours, &file), "{ours}");
+        }
+        for theirs in ["`商店`.*", "`web-shop2`.*", r"`web\_`.*", "`webXshop`.`t`", "FUNCTION `other`.`f`"] {
+            assert!(!concerns(theirs, &file), "{theirs}");
+        }
+    }
+
+    #[test]
+    fn a_character_set_has_one_name() {
+        assert_eq!([one_name("utf8mb3_bin"), one_name("utf8mb4"), one_name("utf8")], ["utf8_bin", "utf8mb4", "utf8"]);
+        let made = create_schema("a", "utf8", Some("utf8mb3_general_ci"));
+        assert_eq!(made, "CREATE DATABASE IF NOT EXISTS `a` CHARACTER SET utf8 COLLATE utf8_general_ci");
+    }
+
+    #[test]
+    fn quoting_leaves_no_way_out() {
+        assert_eq!(quote("a`b"), "`a``b`");
+        assert_eq!(literal(r"a'b\"), r"'a''b\\'");
+    }
+}

@@ -1,0 +1,116 @@
+//! What the agents keep inside the database: the account that replicas connect with, and a row that shows that writes
+//! come through.
+//!
+//! The account has no password: a replica proves itself by its host's certificate, and comes from its host's address.
+
+use std::collections::BTreeMap;
+use std::net::{IpAddr, SocketAddr};
+use std::time::Duration;
+
+use components::agent_config::Reserve;
+use wire::database::replication::AGENT_ACCOUNT;
+
+use super::Site;
+use crate::mariadb::{Session, Trouble, foreign_schemas, literal};
+
+/// The account's name; one for each host's address.
+pub(super) const REPLICA: &str = "quorate_replica";
+const LIMIT: Duration = Duration::from_secs(5);
+
+/// The account by which an agent reaches its server when clients have taken all other connections. It may do what root may,
+/// on the host itself alone, with a key of the cluster that only the host's own services can read.
+const AGENT: [&str; 2] = [
+    "CREATE USER IF NOT EXISTS 'quorate_agent'@'127.0.0.1' REQUIRE X509",
+    "GRANT ALL PRIVILEGES ON *.* TO 'quorate_agent'@'127.0.0.1' WITH GRANT OPTION",
+];
+
+/// Whether this was ever the data of a primary. The schema alone says nothing: backups have a table there too.
+const CANARY: &str =
+    "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'quorate' AND TABLE_NAME = 'canary'";
+
+/// Makes what is missing. On the primary: it is written to its log.
+pub fn provide(site: &Site) -> Result<(), Trouble> {
+    let mut session = Session::open(LIMIT)?;
+    begin_log(&mut session)?;
+    let known: Vec<String> = session
+        .column(&format!("SELECT Host FROM mysql.user WHERE User = {} AND Select_priv = 'Y'", literal(REPLICA)))?;
+    for address in site.addresses.values().filter(|a| !known.contains(&a.to_string())) {
+        for statement in account(*address) {
+            session.change(&statement)?;
+        }
+    }
+    let agent = format!("SELECT COUNT(*) FROM mysql.user WHERE User = {}", literal(AGENT_ACCOUNT));
+    if session.first::<u64>(&agent)? == Some(0) {
+        for statement in AGENT {
+            session.change(statement)?;
+        }
+    }
+    if session.first::<u64>(CANARY)? != Some(1) {
+        session.change("CREATE DATABASE IF NOT EXISTS quorate")?;
+        session.change(
+            "CREATE TABLE IF NOT EXISTS quorate.canary (id TINYINT PRIMARY KEY, host VARCHAR(255) NOT NULL, \
+             beat BIGINT UNSIGNED NOT NULL, at TIMESTAMP(6) NOT NULL) ENGINE=InnoDB",
+        )?;
+    }
+    Ok(())
+}
+
+/// The first primary may have served alone before, with data that its log does not tell of. So that log begins behind a first
+/// transaction that no replica finds in it: each copies all data instead.
+fn begin_log(session: &mut Session) -> Result<(), Trouble> {
+    if session.first::<u64>(CANARY)? != Some(0) || foreign_schemas().is_empty() {
+        return Ok(());
+    }
+    let last: Option<u64> = session.first("SELECT MAX(seq_no) FROM mysql.gtid_slave_pos")?.flatten();
+    let log: String = session.first("SELECT @@GLOBAL.gtid_binlog_pos")?.unwrap_or_default();
+    let numbers = log.split(',').filter_map(|gtid| gtid.rsplit('-').next()?.parse::<u64>().ok());
+    let next = numbers.chain(last).max().unwrap_or(0) + 1;
+    let me: u64 = session.first("SELECT @@GLOBAL.server_id")?.unwrap_or(1);
+    session.change("RESET MASTER")?;
+    session.change(&format!("SET GLOBAL gtid_binlog_state = '0-{me}-{next}'")).map(drop)
+}
+
+fn account(address: IpAddr) -> [String; 2] {
+    let name = format!("{}@{}", literal(REPLICA), literal(&address.to_string()));
+    // One transaction each: an account without its requirement never exists. SELECT is for table checksums.
+    [
+        format!("CREATE USER IF NOT EXISTS {name} REQUIRE X509"),
+        format!("GRANT REPLICATION SLAVE, SELECT ON *.* TO {name}"),
+    ]
+}
+
+/// The login that a replica uses at its source, from a row of `SHOW SLAVE STATUS`.
+pub fn source_login(source: &BTreeMap<String, String>) -> Option<Reserve> {
+    Some(Reserve {
+        address: SocketAddr::new(source.get("master_host")?.parse().ok()?, source.get("master_port")?.parse().ok()?),
+        account: source.get("master_user")?.clone(),
+        ca: source.get("master_ssl_ca_file")?.into(),
+        certificate: source.get("master_ssl_cert")?.into(),
+        key: source.get("master_ssl_key")?.into(),
+    })
+}
+
+/// Writes a heartbeat, and returns when it was acknowledged.
+pub fn beat(session: &mut Session, host: &str) -> Result<(), Trouble> {
+    // Another primary may have left a lock that its end has not taken away yet.
+    session.change("SET SESSION innodb_lock_wait_timeout = 1")?;
+    let host = literal(host);
+    session
+        .change(&format!(
+            "INSERT INTO quorate.canary (id, host, beat, at) VALUES (1, {host}, 1, NOW(6)) \
+             ON DUPLICATE KEY UPDATE host = {host}, beat = beat + 1, at = NOW(6)"
+        ))
+        .map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_replica_proves_itself_by_its_certificate_and_comes_from_its_address() {
+        let [user, grant] = account("10.0.0.2".parse().unwrap());
+        assert_eq!(user, "CREATE USER IF NOT EXISTS 'quorate_replica'@'10.0.0.2' REQUIRE X509");
+        assert_eq!(grant, "GRANT REPLICATION SLAVE, SELECT ON *.* TO 'quorate_replica'@'10.0.0.2'");
+    }
+}

@@ -1,0 +1,64 @@
+//! Marker files that record that a replica's data differs from the primary's. They are in the data directory, so they
+//! survive restarts and disappear when the data is replaced.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::io::ErrorKind;
+use std::path::Path;
+
+use host_system::{Error, store};
+use wire::Note;
+use wire::database::replication::{ERRANT, ROWS_DIFFER};
+
+const ERRANT_MARKER: &str = "quorate-errant";
+const TABLES_MARKER: &str = "quorate-rows-differ";
+
+pub fn is_known(data: &Path) -> bool {
+    has_errant(data) || rows_differ(data) || super::filter::marked(data)
+}
+
+pub(super) fn has_errant(data: &Path) -> bool {
+    data.join(ERRANT_MARKER).exists()
+}
+
+pub(super) fn rows_differ(data: &Path) -> bool {
+    data.join(TABLES_MARKER).exists()
+}
+
+pub(super) fn record_errant(data: &Path, gtid: &str) -> Result<(), Error> {
+    if has_errant(data) { Ok(()) } else { store::replace(&data.join(ERRANT_MARKER), gtid.as_bytes(), 0o644) }
+}
+
+/// The tables that are known to differ.
+pub(super) fn tables(data: &Path) -> BTreeSet<String> {
+    serde_json::from_slice(&fs::read(data.join(TABLES_MARKER)).unwrap_or_default()).unwrap_or_default()
+}
+
+pub(super) fn record_tables(data: &Path, tables: &BTreeSet<String>) -> Result<(), Error> {
+    let path = data.join(TABLES_MARKER);
+    if tables.is_empty() {
+        remove(&path)
+    } else {
+        store::replace(&path, &serde_json::to_vec(tables).unwrap_or_default(), 0o644)
+    }
+}
+
+/// A promoted replica's data is the new reference.
+pub(super) fn clear(data: &Path) -> Result<(), Error> {
+    [ERRANT_MARKER, TABLES_MARKER].iter().try_for_each(|marker| remove(&data.join(marker)))
+}
+
+pub(super) fn note(data: &Path, host: &str) -> Option<Note> {
+    if let Ok(gtid) = fs::read_to_string(data.join(ERRANT_MARKER)) {
+        return Some(Note::new(ERRANT).with("gtid", gtid));
+    }
+    let names = || net::tame(&Vec::from_iter(tables(data)).join(", "));
+    rows_differ(data).then(|| Note::new(ROWS_DIFFER).with("host", host).with("tables", names()))
+}
+
+fn remove(path: &Path) -> Result<(), Error> {
+    match fs::remove_file(path) {
+        Err(error) if error.kind() != ErrorKind::NotFound => Err(Error::file("cannot remove", path)(error)),
+        _ => Ok(()),
+    }
+}

@@ -1,0 +1,73 @@
+//! What the failover protocol's actions do to a host: the gate in front of the server's ports, the virtual IP, the
+//! server's process, its replication, and copies of its data. As root.
+
+mod accounts;
+mod address;
+mod copy;
+pub mod divergence;
+mod events;
+mod facts;
+mod filter;
+mod gate;
+mod inspect;
+mod instance;
+pub mod piloted;
+mod place;
+mod probe;
+mod relief;
+mod server;
+mod stale;
+mod tasks;
+mod upgrade;
+mod verify;
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+use std::path::PathBuf;
+
+pub use accounts::source_login;
+pub use accounts::{beat, provide};
+pub use address::{end_move, withdraw};
+pub use copy::{Donor, give};
+pub use copy::{Wanted, fetch_logs};
+pub use events::restore as restore_events;
+pub use events::{Scheduled, hand_over, lead, rest};
+pub use facts::facts;
+pub use facts::opened;
+pub use gate::Gate;
+pub use inspect::{Inspection, inspect};
+pub use probe::member;
+pub use stale::{end_dead, end_stale};
+pub use tasks::Tasks;
+pub use verify::verify;
+
+/// Directory of everything that must not outlive a boot.
+const RUN: &str = "/run/quorate";
+
+/// A database host's own part in the replication.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Site {
+    /// This host.
+    pub me: String,
+    /// Where each database host is reached by the others.
+    pub addresses: BTreeMap<String, IpAddr>,
+    /// Where clients reach the server.
+    pub port: u16,
+    /// Where replicas reach it.
+    pub replication_port: u16,
+    /// The server's unit.
+    pub unit: String,
+    pub data_dir: PathBuf,
+}
+
+impl Site {
+    /// The host with this address.
+    pub fn host_at(&self, address: IpAddr) -> Option<&str> {
+        self.addresses.iter().find(|(_, a)| **a == address).map(|(host, _)| host.as_str())
+    }
+
+    /// The other database hosts' addresses.
+    pub fn others(&self) -> impl Iterator<Item = IpAddr> {
+        self.addresses.iter().filter(|(host, _)| **host != self.me).map(|(_, address)| *address)
+    }
+}

@@ -1,0 +1,37 @@
+//! The data directory's identity: a directory that was recreated is another one.
+
+use std::fs;
+use std::io::Write;
+use std::path::Path;
+
+use host_system::Error;
+use wire::database::replication::DATA_FILE;
+
+use super::instance;
+
+/// What every data directory of MariaDB holds.
+const SYSTEM: &str = "mysql";
+
+/// The identity of the data, given now if they have none; `None` where there are no data.
+pub fn identity(data: &Path) -> Option<String> {
+    match fs::read_to_string(data.join(DATA_FILE)) {
+        Ok(identity) if !identity.trim().is_empty() => Some(identity.trim().to_owned()),
+        Ok(_) | Err(_) if data.join(SYSTEM).is_dir() => mark(data).ok(),
+        Ok(_) | Err(_) => None,
+    }
+}
+
+/// Gives the directory a new identity, on disk when this returns.
+pub fn mark(data: &Path) -> Result<String, Error> {
+    let identity = instance::random()?;
+    let (path, aside) = (data.join(DATA_FILE), data.join(format!("{DATA_FILE}.new")));
+    let write = || {
+        let mut file = fs::File::create(&aside)?;
+        file.write_all(identity.as_bytes())?;
+        file.sync_all()?;
+        fs::rename(&aside, &path)?;
+        fs::File::open(data)?.sync_all()
+    };
+    write().map_err(Error::file("writing", path.clone()))?;
+    Ok(identity)
+}

@@ -1,0 +1,70 @@
+//! Before a server is restarted, other hosts take over what it does: the lead, and confirming writes.
+
+use std::thread;
+use std::time::{Duration, Instant};
+
+use host_system::Error;
+use wire::Note;
+use wire::database::replication::{Ask, LEADS, MAY_TAKE_OVER, MemberState, NEEDED, RELIEF, Told};
+
+use crate::agent;
+
+/// For the lead to pass to another host.
+const HANDOVER: Duration = Duration::from_secs(60);
+const PAUSE: Duration = Duration::from_millis(100);
+
+/// Returns when the server here may be stopped.
+pub(super) fn wait() -> Result<(), Error> {
+    let mut begun = Instant::now();
+    let mut handed_over = false;
+    let mut last: Option<Note> = None;
+    loop {
+        match agent::ask(&Ask::Rest {}) {
+            Ok(Told::Accepted) => return Ok(()),
+            Ok(Told::Refused(why)) if NEEDED.contains(&why.code.as_str()) => last = Some(why),
+            // An answer that is missed takes nothing back.
+            _ => {}
+        }
+        // No agent, or one of a version that does not know the question.
+        let Some(why) = &last else { return hand_over() };
+        // It may have been promoted while this waited.
+        if !handed_over && agent::status().is_ok_and(|status| status.state == MemberState::Primary) {
+            hand_over()?;
+            (handed_over, begun) = (true, Instant::now());
+            continue;
+        }
+        if begun.elapsed() >= RELIEF {
+            return match why.code.as_str() {
+                LEADS => hand_over(),
+                MAY_TAKE_OVER => Err(Error::Noted(why.clone())),
+                _ => Ok(()),
+            };
+        }
+        thread::sleep(PAUSE);
+    }
+}
+
+/// Gives the lead to another host, if it is here. Without an agent nobody has it here for long.
+fn hand_over() -> Result<(), Error> {
+    let leads = |state| matches!(state, MemberState::Primary | MemberState::Promoting | MemberState::HandingOver);
+    let Ok(status) = agent::status() else { return Ok(()) };
+    if !leads(status.state) {
+        return Ok(());
+    }
+    let refused = |note: Note| Error::Noted(note.with("host", &status.host));
+    match agent::ask(&Ask::Switchover { to: None }) {
+        Ok(Told::Refused(why)) => {
+            return Err(refused(Note::new("replication-handover-refused").with_note("why", &why)));
+        }
+        Ok(_) => {}
+        Err(silent) => return Err(refused(Note::new("replication-handover-refused").with("why", silent))),
+    }
+    let deadline = Instant::now() + HANDOVER;
+    while Instant::now() < deadline {
+        if agent::status().is_ok_and(|s| !leads(s.state) && s.leader.is_some_and(|l| l != s.host)) {
+            return Ok(());
+        }
+        thread::sleep(PAUSE);
+    }
+    Err(refused(Note::new("replication-handover-late").with("seconds", HANDOVER.as_secs())))
+}

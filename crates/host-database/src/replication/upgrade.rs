@@ -1,0 +1,29 @@
+//! After its first start in a new version, Debian's unit upgrades the server's own tables in the background.
+//!
+//! A promotion ends all sessions, that one too, and nobody would begin it again. So a replica follows only afterwards.
+
+use std::fs;
+
+use components::server::ENGINE;
+use host_system::procfs;
+
+/// Whether the tables are not of this version yet, and more than the server runs in its unit.
+pub(super) fn under_way(unit: &str, version: &str) -> bool {
+    let done = |path: &&str| fs::read_to_string(path).is_ok_and(|noted| same_series(&noted, version));
+    !ENGINE.noted.iter().any(done) && procfs::processes(unit).is_ok_and(|all| all.len() > 1)
+}
+
+fn same_series(one: &str, other: &str) -> bool {
+    one.split('.').take(2).eq(other.split('.').take(2))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_patch_release_needs_no_upgrade() {
+        let noted = ["11.8.2-MariaDB\0", "10.11.19-MariaDB", "11.4.9-MariaDB", ""];
+        assert_eq!(noted.map(|noted| same_series(noted, "11.8.9-MariaDB-0+deb13u1")), [true, false, false, false]);
+    }
+}

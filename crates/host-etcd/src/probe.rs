@@ -1,0 +1,188 @@
+//! The local etcd member, over its client port with the member's own certificate.
+
+use std::net::SocketAddr;
+use std::path::Path;
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use components::{ETCD_CORRUPT, ETCD_FULL};
+use net::probes::{LIMIT, ProbeResult};
+use wire::facts::EtcdMember;
+use wire::{NOT_JOINED, Note};
+
+use super::{Access, Change, Client, Compare, Trouble, Txn};
+
+/// What would be written, and never is.
+const KEY: &str = "quorate/probe";
+/// A key that was last changed at this revision does not exist: etcd counts its first change as the second one.
+const NEVER: u64 = 1;
+/// For the question who the members are, which a member that waits for its peers leaves open.
+const LOOK: Duration = Duration::from_millis(800);
+/// The argument of a note that names whose journal to read.
+const UNIT: &str = "unit";
+
+/// A connection that did well, for the next probe of this process: a daemon that looks again and again does not have to
+/// prove itself each time.
+static KEPT: Mutex<Option<(Access, Client)>> = Mutex::new(None);
+
+/// The connection that was kept, if it is of this kind, or a new one.
+fn client(access: &Access) -> Result<Client, Trouble> {
+    match KEPT.lock().unwrap_or_else(PoisonError::into_inner).take() {
+        Some((kept, client)) if kept == *access => Ok(client),
+        _ => Client::new(access),
+    }
+}
+
+/// The members that the etcd at `address` knows, within 0.8 s; the error is words for the operator.
+pub fn members(address: SocketAddr, ca: &Path, certificate: &Path, key: &Path) -> Result<Vec<EtcdMember>, String> {
+    let deadline = Instant::now() + LOOK;
+    client(&Access::one(address, ca, certificate, key))
+        .and_then(|client| client.members(deadline))
+        .map_err(|trouble| format!("etcd at {address}: {trouble}"))
+}
+
+pub fn member(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResult {
+    let mut seen = look(address, access, expected);
+    let of_kubernetes = access.ca.starts_with(wire::kubernetes::ETCD_CERTIFICATES);
+    if !seen.ok {
+        seen.note = super::integrity::damage(components::ETCD_UNITS[usize::from(of_kubernetes)]).or(seen.note);
+    }
+    if of_kubernetes {
+        let named = |note: Note| if note.args.contains_key(UNIT) { note.with(UNIT, "quorate-kube-etcd") } else { note };
+        seen.note = seen.note.map(named).as_ref().map(Note::of_kube_etcd);
+        seen.readings.entry(wire::LEADS.to_owned()).and_modify(|what| what.insert_str(0, "kube-"));
+    } else if !seen.ok && Path::new(components::ETCD_LOCAL_ONLY).exists() {
+        seen.note = Some(components::etcd_own_local_only(&super::settings()));
+    }
+    seen
+}
+
+fn look(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResult {
+    let deadline = Instant::now() + LIMIT;
+    let client = match client(access) {
+        Ok(client) => client,
+        Err(trouble) => return ProbeResult::bad(note(&trouble, address)),
+    };
+    // The member's own view comes first: it is answered without a quorum and says why the read may fail.
+    let status = match client.status(deadline) {
+        Ok(status) => status,
+        Err(trouble) => return ProbeResult::bad(note(&trouble, address)),
+    };
+    // A write on a condition that never holds: a quorum puts it into its logs like any other, and refuses it where it
+    // would refuse others, and no key comes of it.
+    let write = Txn {
+        compares: vec![Compare::Modified { key: KEY.to_owned(), revision: NEVER }],
+        changes: vec![Change::Put { key: KEY.to_owned(), value: vec![], lease: None }],
+    };
+    // A member can reject a write without asking the others. A linearizable read proves the quorum that leases need.
+    let alarm = |note| match client.range(KEY, deadline) {
+        Ok(_) => ProbeResult::bad(note).reading(wire::READ_ONLY, "yes"),
+        Err(_) => ProbeResult::bad(note),
+    };
+    let seen = match client.txn(&write, deadline) {
+        Ok(_) => match client.members(deadline) {
+            Ok(members) => compare(expected, &members),
+            Err(trouble) => ProbeResult::bad(note(&trouble, address)),
+        },
+        Err(_) if status.leaderless() => ProbeResult::bad(Note::new("etcd-no-leader")),
+        Err(Trouble::Late) => ProbeResult::bad(Note::new("etcd-no-quorum")),
+        Err(trouble) if trouble.full() => {
+            alarm(Note::new("etcd-full").with("address", address)).reading(ETCD_FULL.reading, 1)
+        }
+        Err(trouble) if trouble.corrupt() => alarm(Note::new("etcd-corrupt")).reading(ETCD_CORRUPT.reading, 1),
+        Err(trouble) => ProbeResult::bad(note(&trouble, address)),
+    };
+    if seen.ok {
+        *KEPT.lock().unwrap_or_else(PoisonError::into_inner) = Some((access.clone(), client));
+    }
+    let seen = if status.leader == status.member() { seen.reading(wire::LEADS, "etcd") } else { seen };
+    seen.reading("version", &status.version)
+        .reading("member", status.member())
+        .reading("leader", &status.leader)
+        .reading("raftTerm", status.raft_term())
+        .reading("raftIndex", &status.raft_index)
+}
+
+/// Who else belongs to the cluster is said, and no fault of this member's, which serves. Nobody expected: nothing is compared.
+fn compare(expected: &[String], members: &[EtcdMember]) -> ProbeResult {
+    let votes = |name: &&String| members.iter().any(|m| m.name == **name && !m.learner);
+    let missing: Vec<_> = expected.iter().filter(|name| !votes(name)).cloned().collect();
+    let extra: Vec<_> = members
+        .iter()
+        .filter(|m| !expected.contains(&m.name))
+        // One that never started has no name yet.
+        .map(|m| if m.name.is_empty() { m.peer_urls.join(" ") } else { m.name.clone() })
+        .collect();
+    let list = |names: &[String]| if names.is_empty() { "-".to_owned() } else { names.join(", ") };
+    let same = expected.is_empty() || (missing.is_empty() && extra.is_empty());
+    let note = || {
+        let note = Note::new("etcd-members-differ").with("missing", list(&missing)).with("extra", list(&extra));
+        let note = note.with("unlisted", extra.len());
+        let state = if missing.is_empty() { "complete" } else { "incomplete" };
+        note.with("state", state).with("joined", expected.len() - missing.len()).with("of", expected.len())
+    };
+    let seen = ProbeResult { note: (!same).then(note), ..ProbeResult::good() };
+    let seen = if missing.is_empty() { seen } else { seen.reading(NOT_JOINED, missing.join(" ")) };
+    let names: Vec<_> = members.iter().map(|m| m.name.as_str()).collect();
+    seen.reading("members", names.join(" "))
+}
+
+fn note(trouble: &Trouble, address: SocketAddr) -> Note {
+    match trouble {
+        Trouble::File { .. } => Note::new("etcd-certificate").with("error", trouble),
+        Trouble::Unsent(_) | Trouble::Late | Trouble::Silent(_) => {
+            Note::new("etcd-silent").with("address", address).with("error", trouble).with(UNIT, "etcd")
+        }
+        Trouble::Refused { words, .. } => {
+            Note::new("etcd-refuses").with("address", address).with("error", words).with(UNIT, "etcd")
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn members(names: &[&str]) -> Vec<EtcdMember> {
+        names
+            .iter()
+            .map(|n| EtcdMember {
+                id: "1".into(),
+                name: (*n).into(),
+                peer_urls: vec!["https://10.0.0.9:2380".into()],
+                client_urls: vec![],
+                learner: false,
+            })
+            .collect()
+    }
+
+    #[test]
+    fn members_must_be_exactly_the_expected_ones() {
+        let expected = ["a".to_owned(), "b".to_owned()];
+        let note = |names: &[&str]| compare(&expected, &members(names)).note.map(|n| n.to_string()).unwrap_or_default();
+        assert!(compare(&expected, &members(&["a"])).ok, "it serves all the same");
+        assert_eq!(compare(&[], &members(&["a"])).note, None);
+        assert_eq!(note(&["b", "a"]), "");
+        assert_eq!(note(&["a"]), "etcd-members-differ extra=- joined=1 missing=b of=2 state=incomplete unlisted=0");
+        let mut learning = members(&["a", "b"]);
+        learning[1].learner = true;
+        assert_eq!(compare(&expected, &learning).note.unwrap().to_string(), note(&["a"]), "it has no vote yet");
+        assert_eq!(
+            note(&["a", "b", ""]),
+            "etcd-members-differ extra=https://10.0.0.9:2380 joined=2 missing=- of=2 state=complete unlisted=1"
+        );
+        assert_eq!(
+            note(&["a", "c"]),
+            "etcd-members-differ extra=c joined=1 missing=b of=2 state=incomplete unlisted=1"
+        );
+    }
+
+    #[test]
+    fn a_certificate_that_cannot_be_read_is_named() {
+        let path = Path::new("/nonexistent/ca.crt");
+        let address = "127.0.0.1:1".parse().unwrap();
+        let note = member(address, &Access::one(address, path, path, path), &[]).note.unwrap();
+        assert_eq!(note.code, "etcd-certificate");
+        assert!(note.args["error"].starts_with("/nonexistent/ca.crt: "));
+    }
+}

@@ -1,0 +1,225 @@
+//! Snapshots of etcd: the stream in which a member gives one, the place where one waits to be passed on, and the data that a
+//! member begins with.
+
+use std::fs::{self, OpenOptions};
+use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+use std::time::{Duration, Instant, SystemTime};
+
+use backup::snapshot::Proof;
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use host_system::Error;
+use host_system::command::{Running, SHORT, succeed};
+use serde::Deserialize;
+use ureq::BodyReader;
+use wire::etcd::snapshot::SnapshotReply;
+use wire::{Note, STATE_DIR};
+
+use super::membership::set_aside;
+use super::{Client, Trouble};
+
+/// What is passed on at once.
+const PIECE: u64 = 4 << 20;
+/// What was left here by a program that was cut off goes after so long.
+const LEFT_BEHIND: Duration = Duration::from_secs(24 * 3600);
+const STATUS_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// A snapshot as a member gives it: read to its end without an error, it is whole.
+pub struct Stream {
+    lines: BufReader<BodyReader<'static>>,
+    piece: io::Cursor<Vec<u8>>,
+    proof: Proof,
+}
+
+/// What etcd's gateway makes of a message of the stream.
+#[derive(Deserialize)]
+struct Line {
+    result: Option<Piece>,
+    error: Option<serde_json::Value>,
+}
+
+#[derive(Deserialize)]
+struct Piece {
+    #[serde(default)]
+    blob: String,
+}
+
+impl Stream {
+    pub(super) fn new(body: BodyReader<'static>) -> Self {
+        Self { lines: BufReader::new(body), piece: io::Cursor::default(), proof: Proof::default() }
+    }
+
+    fn next(&mut self) -> io::Result<Option<Vec<u8>>> {
+        let mut line = Vec::new();
+        if self.lines.read_until(b'\n', &mut line)? == 0 {
+            return Ok(None);
+        }
+        let Line { result, error } = serde_json::from_slice(&line)?;
+        let Some(piece) = result else {
+            return Err(io::Error::other(format!("etcd aborted the snapshot: {}", error.unwrap_or_default())));
+        };
+        STANDARD.decode(piece.blob).map(Some).map_err(io::Error::other)
+    }
+}
+
+impl Read for Stream {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        loop {
+            let read = self.piece.read(buffer)?;
+            if read > 0 || buffer.is_empty() {
+                return Ok(read);
+            }
+            match self.next()? {
+                Some(piece) => {
+                    self.proof.update(&piece);
+                    self.piece = io::Cursor::new(piece);
+                }
+                None if self.proof.clone().is_whole() => return Ok(0),
+                None => {
+                    return Err(io::Error::new(
+                        io::ErrorKind::UnexpectedEof,
+                        "the etcd snapshot is incomplete or corrupt",
+                    ));
+                }
+            }
+        }
+    }
+}
+
+/// The place of this process's own.
+fn place() -> PathBuf {
+    Path::new(STATE_DIR).join(format!("snapshot-{}.db", std::process::id()))
+}
+
+/// Keeps one here until it is dropped.
+pub fn keep(write: impl FnOnce(&mut fs::File) -> Result<(), Error>) -> Result<SnapshotReply, Error> {
+    forget_old();
+    let path = place();
+    let mut file = open(&path, true)?;
+    write(&mut file)?;
+    kept(&path)
+}
+
+/// Takes one of etcd as it runs.
+pub fn take(client: &Client) -> Result<SnapshotReply, Error> {
+    let failed = |trouble: &dyn std::fmt::Display| Error::Noted(Note::new("snapshot-failed").with("error", trouble));
+    let mut stream = client.snapshot().map_err(|trouble| failed(&trouble))?;
+    let mut reply = keep(|file| io::copy(&mut stream, file).map(drop).map_err(|error| failed(&error)))?;
+    // Only a warning: this may be the last copy.
+    if let SnapshotReply::Kept { warning, .. } = &mut reply {
+        *warning = is_suspect(client).unwrap_or(false).then(corrupt_alarm);
+    }
+    Ok(reply)
+}
+
+/// Whether a snapshot could contain damaged data.
+pub fn is_suspect(client: &Client) -> Result<bool, Trouble> {
+    Ok(client.status(Instant::now() + STATUS_TIMEOUT)?.has_corrupt_alarm())
+}
+
+pub fn corrupt_alarm() -> Note {
+    Note::new("snapshot-corrupt-alarm")
+}
+
+/// The next piece of what is kept here.
+pub fn read(at: u64) -> Result<SnapshotReply, Error> {
+    let path = place();
+    let mut piece = Vec::new();
+    let mut file = fs::File::open(&path).map_err(Error::file("cannot open", &path))?;
+    file.seek(SeekFrom::Start(at))
+        .and_then(|_| file.take(PIECE).read_to_end(&mut piece))
+        .map_err(Error::file("cannot read", &path))?;
+    Ok(SnapshotReply::Piece { data: STANDARD.encode(piece) })
+}
+
+/// Takes in the next piece of one.
+pub fn write(at: u64, data: &str) -> Result<SnapshotReply, Error> {
+    if at == 0 {
+        forget_old();
+    }
+    let path = place();
+    let data = STANDARD.decode(data).map_err(|e| Error::Damaged(e.to_string()))?;
+    let mut file = open(&path, at == 0)?;
+    file.seek(SeekFrom::Start(at)).and_then(|_| file.write_all(&data)).map_err(Error::file("cannot write", &path))?;
+    kept(&path)
+}
+
+pub fn drop_kept() -> Result<SnapshotReply, Error> {
+    match fs::remove_file(place()) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(Error::file("cannot remove", place())(error)),
+        _ => Ok(SnapshotReply::Dropped),
+    }
+}
+
+/// etcd may hold the secrets of whole platforms.
+fn open(path: &Path, empty: bool) -> Result<fs::File, Error> {
+    OpenOptions::new()
+        .create(true)
+        .truncate(empty)
+        .write(true)
+        .mode(0o600)
+        .open(path)
+        .map_err(Error::file("cannot open", path))
+}
+
+fn kept(path: &Path) -> Result<SnapshotReply, Error> {
+    let bytes = fs::metadata(path).map_err(Error::file("cannot inspect", path))?.len();
+    Ok(SnapshotReply::Kept { path: path.to_owned(), bytes, warning: None })
+}
+
+/// Removes what others left here when they were cut off.
+pub fn forget_old() {
+    let now = SystemTime::now();
+    for entry in fs::read_dir(STATE_DIR).into_iter().flatten().flatten() {
+        let name = entry.file_name().to_string_lossy().into_owned();
+        let written = entry.metadata().and_then(|m| m.modified());
+        let old = written.is_ok_and(|at| now.duration_since(at).is_ok_and(|age| age > LEFT_BEHIND));
+        if old && name.starts_with("snapshot-") && name.ends_with(".db") {
+            let _ = fs::remove_file(entry.path());
+        }
+    }
+}
+
+/// Where what a snapshot has waits until it counts.
+fn restored(data: &Path) -> PathBuf {
+    data.with_extension("restored")
+}
+
+/// Makes data for a member of this name that has what the snapshot has, and nobody beside it. Nothing else changes: whatever
+/// could go wrong does so while etcd still works.
+pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) -> Result<(), Error> {
+    let new = restored(data);
+    match fs::remove_dir_all(&new) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(Error::file("cannot remove", &new)(error)),
+        _ => {}
+    }
+    let (from, to) = (snapshot.display().to_string(), new.display().to_string());
+    let alone = format!("{name}={peer_url}");
+    // Members of two clusters that begin alike would take each other for their own.
+    let token = format!("restored-{}", SystemTime::UNIX_EPOCH.elapsed().map_or(0, |t| t.as_secs()));
+    let arguments = [
+        ["snapshot", "restore"].as_slice(),
+        &[&from, "--data-dir", &to, "--name", name, "--initial-cluster", &alone],
+        &["--initial-advertise-peer-urls", peer_url, "--initial-cluster-token", &token],
+    ];
+    // 3.4 has the one alone, and from 3.6 on the other alone can do it.
+    let program = if succeed("etcdutl", &["version"], SHORT).is_ok() { "etcdutl" } else { "etcdctl" };
+    Running::start(program, &arguments.concat(), &[("ETCDCTL_API", "3")], Stdio::null(), Stdio::null())?.end()?;
+    succeed("chown", &["--recursive", "etcd:etcd", &to], SHORT).map(drop)
+}
+
+/// This member, which has ended, goes on with what was restored. What it had is kept beside its place.
+pub(crate) fn take_up(data: &Path) -> Result<(), Error> {
+    set_aside(data)?;
+    fs::rename(restored(data), data).map_err(Error::file("cannot move etcd's data to", data))
+}
+
+impl Client {
+    /// A snapshot of all that etcd has, from the first member that gives one.
+    pub fn snapshot(&self) -> Result<Stream, Trouble> {
+        self.stream("/v3/maintenance/snapshot").map(Stream::new)
+    }
+}

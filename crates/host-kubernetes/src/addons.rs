@@ -1,0 +1,203 @@
+//! What exists once in Kubernetes, made through this master.
+
+use std::collections::BTreeMap;
+use std::io::Read;
+use std::time::Duration;
+
+use components::kubernetes::BALANCER;
+use host_system::{Error, command};
+use net::kubernetes::Api;
+use net::probes;
+use net::probes::ProbeResult;
+use serde_json::{Value, json};
+use wire::Note;
+use wire::kubernetes::{ADMINS, Addons, ApiFacts, Master, Roles};
+
+use super::api::{is_ready, kubelet_version, node_path, readiness};
+use super::master::Written;
+use super::{api, authorities, credentials, etcd_secret, note_file, patiently, put, release, tokens, volumes};
+
+/// The ConfigMap that says what they were made of.
+const RECORD: &str = "quorate-addons";
+const MASTER: &str = "node-role.kubernetes.io/control-plane";
+const WORKER: &str = "node-role.kubernetes.io/worker";
+const COREDNS: &str = "/apis/apps/v1/namespaces/kube-system/deployments/coredns";
+const LIMIT: Duration = Duration::from_secs(240);
+/// Calico's, with its resource definitions, has 3 MiB.
+const LONGEST_MANIFEST: u64 = 64 << 20;
+
+fn taints(node: &Value) -> impl Iterator<Item = &Value> {
+    node["spec"]["taints"].as_array().into_iter().flatten()
+}
+
+/// What keeps pods from a node that is no worker.
+pub(super) fn taint(roles: Roles) -> Option<Value> {
+    (!roles.worker).then(|| json!({ "key": MASTER, "effect": "NoSchedule" }))
+}
+
+/// `None`: its taint does not fit its labels.
+fn roles(node: &Value) -> Option<Roles> {
+    let [master, worker] = [MASTER, WORKER].map(|label| node["metadata"]["labels"][label].is_string());
+    (taints(node).any(|taint| taint["key"] == MASTER) != worker).then_some(Roles { master, worker })
+}
+
+pub(super) fn look(api: &Api) -> Result<ApiFacts, Note> {
+    let addons = api.written(RECORD)?.and_then(|text| serde_json::from_str(&text).ok());
+    let (secret, told) = (etcd_secret::read(api)?, tokens::Told::read(api)?);
+    let (storage_classes, own_classes) = volumes::classes(api)?;
+    let mut facts = ApiFacts {
+        addons,
+        etcd_secret: secret.as_ref().is_some_and(etcd_secret::works),
+        storage_classes,
+        own_classes,
+        volumes: volumes::by_mount(api)?,
+        former_authorities: authorities::former_are_published(api)?,
+        untold_pods: tokens::is_due(told.as_ref()),
+        outdated_pods: secret.as_ref().and_then(etcd_secret::outdated).or(told.and_then(|it| it.outdated)).is_some(),
+        ..ApiFacts::default()
+    };
+    for node in api.list("/api/v1/nodes")? {
+        let name = node["metadata"]["name"].as_str().unwrap_or_default().to_owned();
+        facts.roles.extend(roles(&node).map(|roles| (name.clone(), roles)));
+        if let Some(version) = kubelet_version(&node) {
+            facts.kubelets.entry(version.to_owned()).or_default().insert(name);
+        }
+    }
+    Ok(facts)
+}
+
+fn mark(api: &Api, name: &str, wanted: Roles) -> Result<(), Note> {
+    let node = api.get(&node_path(name))?.ok_or_else(|| Note::new("kubernetes-unregistered").with("node", name))?;
+    if roles(&node) == Some(wanted) {
+        return Ok(());
+    }
+    let taints: Vec<_> = taints(&node).filter(|taint| taint["key"] != MASTER).cloned().chain(taint(wanted)).collect();
+    let labels = json!({ MASTER: wanted.master.then_some(""), WORKER: wanted.worker.then_some("") });
+    // With the version that was read: the list replaces one that controllers change too.
+    let metadata = json!({ "labels": labels, "resourceVersion": node["metadata"]["resourceVersion"] });
+    api.merge(&node_path(name), &json!({ "metadata": metadata, "spec": { "taints": taints } }))
+}
+
+fn admins(api: &Api) -> Result<(), Note> {
+    let group = "rbac.authorization.k8s.io";
+    let binding = json!({
+        "apiVersion": format!("{group}/v1"), "kind": "ClusterRoleBinding", "metadata": { "name": ADMINS },
+        "roleRef": { "apiGroup": group, "kind": "ClusterRole", "name": "cluster-admin" },
+        "subjects": [{ "apiGroup": group, "kind": "Group", "name": ADMINS }],
+    });
+    api.apply(&format!("/apis/{group}/v1/clusterrolebindings/{ADMINS}"), &binding)
+}
+
+/// Whether a pod of the present CoreDNS is ready, which takes the scheduler, the pods' network and kube-proxy.
+fn resolves(api: &Api) -> Result<(), Note> {
+    let coredns = api.get(COREDNS)?.unwrap_or_default();
+    let (status, wanted) = (&coredns["status"], &coredns["spec"]["replicas"]);
+    let count = |key: &str| status[key].as_u64().unwrap_or(0);
+    let present = status["observedGeneration"] == coredns["metadata"]["generation"];
+    // Ready ones beyond those of the version before.
+    let ready = count("readyReplicas") + count("updatedReplicas") > count("replicas");
+    if *wanted == 0 || (present && ready) { Ok(()) } else { Err(Note::new("kubernetes-no-dns")) }
+}
+
+/// Not ok where no API server answers; with a note where CoreDNS wants pods and has no ready one.
+pub(super) fn probe() -> ProbeResult {
+    let lacks = |it: &Value| it["spec"]["replicas"] != 0 && it["status"]["readyReplicas"].as_u64().unwrap_or(0) == 0;
+    match api::admin(BALANCER, probes::LIMIT).and_then(|api| api.get(COREDNS)) {
+        Ok(seen) => {
+            ProbeResult { note: seen.filter(lacks).map(|_| Note::new("kubernetes-no-dns")), ..ProbeResult::good() }
+        }
+        Err(why) => ProbeResult::bad(why),
+    }
+}
+
+/// Pods stay where they are, so a cluster that has grown from one node would lose its DNS with that one for minutes. The nodes
+/// have joined whatever comes of this.
+fn spread_dns(api: &Api, awaited: bool) {
+    let attempt = || {
+        let pods = api.list("/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns")?;
+        let Some(pod) = crowded(&pods) else { return Ok(()) };
+        let others: Vec<_> = api
+            .list("/api/v1/nodes")?
+            .into_iter()
+            .filter(|node| node["metadata"]["name"] != pod["spec"]["nodeName"])
+            .collect();
+        // A new node is tainted until some seconds after it is ready.
+        if others.iter().any(|node| taints(node).all(|taint| taint["key"] == MASTER)) {
+            return super::drain::evict_pod(api, pod).map(drop);
+        }
+        if others.is_empty() { Ok(()) } else { Err(Note::new("kubernetes-no-dns")) }
+    };
+    if let Err(error) = patiently(if awaited { LIMIT / 8 } else { Duration::ZERO }, attempt) {
+        tracing::warn!("cannot spread CoreDNS across nodes: {error}");
+    }
+}
+
+/// One of several pods that are all ready, and all on one node.
+fn crowded(pods: &[Value]) -> Option<&Value> {
+    let [first, .., last] = pods else { return None };
+    let serves = |pod: &Value| {
+        readiness(pod).is_some_and(|it| it["status"] == "True") && pod["metadata"]["deletionTimestamp"].is_null()
+    };
+    pods.iter().all(|pod| serves(pod) && pod["spec"]["nodeName"] == first["spec"]["nodeName"]).then_some(last)
+}
+
+/// Runs a program that speaks to the endpoint, which may be moving just then.
+fn run(program: &str, words: &[&str]) -> Result<(), Error> {
+    let words = [words, &["--kubeconfig", credentials::ADMIN]].concat();
+    patiently(LIMIT / 4, || command::succeed(program, &words, LIMIT).map(drop).map_err(|error| error.note()))
+}
+
+fn network_plugin(version: &str, from: &str) -> Result<(), Error> {
+    let (mut text, file) = (Vec::new(), note_file("network.yaml"));
+    release::open(from)
+        .and_then(|it| it.take(LONGEST_MANIFEST).read_to_end(&mut text))
+        .map_err(release::unfetched(from))?;
+    put(&file, &text, 0o600)?;
+    let kubectl = release::place(version).join("kubectl");
+    run(
+        &kubectl.to_string_lossy(),
+        &["apply", "--server-side", "--force-conflicts", "--filename", &file.to_string_lossy()],
+    )
+}
+
+pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: bool) -> Result<(), Error> {
+    let api = api::any_master().map_err(Error::Noted)?;
+    let marked = || patiently(LIMIT, || nodes.iter().try_for_each(|(name, roles)| mark(&api, name, *roles)));
+    let made = serde_json::to_string(addons).unwrap_or_default();
+    if patiently(LIMIT, || api.written(RECORD))?.as_ref() == Some(&made) {
+        return marked().map(|()| spread_dns(&api, ready));
+    }
+    // An older kubeadm would put older add-ons in the place of newer ones.
+    let has_all = |master: &Master| addons.kubeadm.lines().all(|line| master.kubeadm.lines().any(|it| it == line));
+    let master = Written::load().map(|written| written.master).filter(has_all);
+    let master = master.ok_or_else(|| Error::Noted(Note::new("kubernetes-master-first")))?;
+    let file = note_file("kubeadm.yaml");
+    put(&file, master.kubeadm.as_bytes(), 0o644)?;
+    let phase = |words: &[&str]| {
+        run(
+            &release::kubeadm(&master.version),
+            &[&["init", "phase"], words, &["--config", &file.to_string_lossy()]].concat(),
+        )
+    };
+    patiently(LIMIT, || admins(&api))?;
+    phase(&["addon", "kube-proxy"])?;
+    marked()?;
+    let pods = || {
+        if let Some(from) = &addons.manifest {
+            network_plugin(&master.version, from)?;
+        }
+        if ready {
+            patiently(LIMIT, || nodes.keys().try_for_each(|name| is_ready(name, api.get(&node_path(name))?.as_ref())))?;
+        }
+        phase(&["addon", "coredns"])?;
+        if ready { patiently(LIMIT, || resolves(&api)) } else { Ok(()) }
+    };
+    std::thread::scope(|scope| {
+        // No pod needs these. With the token comes the right of kubelets to renew their certificates.
+        let rest = scope.spawn(|| {
+            phase(&["upload-config", "all"]).and_then(|()| phase(&["bootstrap-token", "--skip-token-print"]))
+        });
+        pods().and(rest.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+    })?;
+    patiently(LIMIT, || api.write(RECORD, &made))
+}

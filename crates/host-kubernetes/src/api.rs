@@ -1,0 +1,93 @@
+//! API clients with this node's credentials, and accessors for Kubernetes objects.
+
+use std::fs;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use components::kubernetes::BALANCER;
+use net::kubernetes::Api;
+use net::tame;
+use serde_json::Value;
+use wire::Note;
+use wire::kubernetes::{KUBELET_IDENTITY, PKI};
+
+use super::credentials;
+
+/// For one question of a step.
+const ANSWER: Duration = Duration::from_secs(10);
+
+fn authority() -> Vec<u8> {
+    fs::read(format!("{PKI}/ca.crt")).unwrap_or_default()
+}
+
+fn kubelet_identity() -> Vec<u8> {
+    fs::read(KUBELET_IDENTITY).unwrap_or_default()
+}
+
+/// As nobody, who may ask whether it is ready.
+pub(super) fn anonymous(address: SocketAddr, limit: Duration) -> Api {
+    Api::anonymous(address, &authority(), limit)
+}
+
+/// With all rights, on a master.
+pub(super) fn admin(address: SocketAddr, limit: Duration) -> Result<Api, Note> {
+    Api::new(address, &authority(), credentials::admin().expose().as_bytes(), limit)
+}
+
+/// The same at any master that is ready.
+pub(super) fn any_master() -> Result<Api, Note> {
+    admin(BALANCER, ANSWER)
+}
+
+/// With the rights of this node's kubelet, which cover the node and its pods.
+pub(super) fn node(limit: Option<Duration>) -> Result<Api, Note> {
+    Api::new(BALANCER, &authority(), &kubelet_identity(), limit.unwrap_or(ANSWER))
+}
+
+/// The same at the endpoint, which may have a name.
+pub(super) fn node_at(endpoint: &str) -> Result<Api, Note> {
+    Api::by_name(endpoint, &authority(), &kubelet_identity(), ANSWER)
+}
+
+pub(super) fn node_path(name: &str) -> String {
+    format!("/api/v1/nodes/{name}")
+}
+
+/// `None`: the node is registered, and its kubelet has not reported yet.
+pub(super) fn kubelet_version(node: &Value) -> Option<&str> {
+    node["status"]["nodeInfo"]["kubeletVersion"].as_str().filter(|version| !version.is_empty())
+}
+
+/// That condition of a node or of a pod.
+pub(super) fn readiness(object: &Value) -> Option<&Value> {
+    items(&object["status"]["conditions"]).find(|it| it["type"] == "Ready")
+}
+
+/// Of a list that may be missing.
+pub(super) fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+/// Namespace and name.
+pub(super) fn name(object: &Value) -> [&str; 2] {
+    ["namespace", "name"].map(|key| object["metadata"][key].as_str().unwrap_or_default())
+}
+
+/// A file in a Secret.
+pub(super) fn file(secret: &Value, name: &str) -> String {
+    let bytes = STANDARD.decode(secret["data"][name].as_str().unwrap_or_default()).unwrap_or_default();
+    String::from_utf8(bytes).unwrap_or_default()
+}
+
+/// A node that is ready; or why it is not.
+pub(super) fn is_ready(name: &str, node: Option<&Value>) -> Result<(), Note> {
+    let Some(node) = node else { return Err(Note::new("kubernetes-unregistered").with("node", name)) };
+    let ready = readiness(node);
+    if ready.is_some_and(|it| it["status"] == "True") {
+        return Ok(());
+    }
+    let said = ready.and_then(|it| it["message"].as_str()).unwrap_or("-");
+    Err(Note::new("kubernetes-not-ready").with("node", name).with("said", tame(said)))
+}

@@ -1,0 +1,153 @@
+//! A master's certificates and kubeconfigs, where kubeadm would put them. It issues them itself, so none needs an operator.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use host_system::Error;
+use net::hash;
+use pki::kubernetes::{Holder, issue, issue_member, valid_until};
+use secret::Secret;
+use time::{Duration, OffsetDateTime};
+use wire::Note;
+use wire::kubernetes::{CA, CLIENT_CA, CLIENT_SIGNER, ETCD_CA, ETCD_CERTIFICATES, FRONT_PROXY_CA, Master, PKI};
+
+use super::authorities::{accepted, current, issuer};
+use super::put;
+
+pub(super) const ADMIN: &str = wire::kubernetes::ADMIN_CONFIG;
+const ALL_RIGHTS: Option<&str> = Some("system:masters");
+/// Certificates beside their keys: the stem of the files, the authority, user and group.
+const PAIRS: [(&str, &str, &str, Option<&str>); 3] = [
+    ("apiserver", CA, "kube-apiserver", None),
+    ("apiserver-kubelet-client", CLIENT_CA, "kube-apiserver-kubelet-client", ALL_RIGHTS),
+    ("front-proxy-client", FRONT_PROXY_CA, "front-proxy-client", None),
+];
+/// Kubeconfigs, with user and group.
+const CONFIGS: [(&str, &str, Option<&str>); 3] = [
+    ("/etc/kubernetes/controller-manager.conf", "system:kube-controller-manager", None),
+    ("/etc/kubernetes/scheduler.conf", "system:kube-scheduler", None),
+    (ADMIN, "kubernetes-admin", ALL_RIGHTS),
+];
+
+fn text(path: impl AsRef<Path>) -> String {
+    fs::read_to_string(path).unwrap_or_default()
+}
+
+fn file(stem: &str, kind: &str) -> PathBuf {
+    format!("{PKI}/{stem}.{kind}").into()
+}
+
+fn member(kind: &str) -> PathBuf {
+    format!("{ETCD_CERTIFICATES}/member.{kind}").into()
+}
+
+fn signer() -> PathBuf {
+    Path::new(PKI).join(CLIENT_SIGNER)
+}
+
+/// The certificate and the key in a kubeconfig, as PEM.
+fn identity(kubeconfig: &str) -> Secret {
+    let whole = text(kubeconfig);
+    let data = whole.lines().filter_map(|line| line.trim().strip_prefix("client-")?.split_once("-data: "));
+    Secret::new(data.filter_map(|(_, data)| String::from_utf8(STANDARD.decode(data).ok()?).ok()).collect())
+}
+
+pub(super) fn admin() -> Secret {
+    identity(ADMIN)
+}
+
+/// All files that are made here.
+pub(super) fn files() -> Vec<PathBuf> {
+    let pairs = PAIRS.iter().flat_map(|(stem, ..)| ["crt", "key"].map(|kind| file(stem, kind)));
+    pairs.chain(CONFIGS.map(|(path, ..)| path.into())).chain([signer()]).collect()
+}
+
+/// Changes with any of them.
+pub(super) fn stamp() -> String {
+    hash::of(files().iter().map(text).collect::<String>().as_bytes()).hex().chars().take(16).collect()
+}
+
+/// The certificates, each with its authority. One without its key is none.
+fn leaves(master: &Master) -> Vec<(String, &'static str)> {
+    let pairs = PAIRS
+        .iter()
+        .map(|(stem, by, ..)| (if file(stem, "key").exists() { text(file(stem, "crt")) } else { String::new() }, *by));
+    let configs = CONFIGS.iter().map(|(path, ..)| (identity(path).expose().to_owned(), CLIENT_CA));
+    let member = (!master.shares_etcd()).then(|| (text(member("crt")), ETCD_CA));
+    pairs.chain(configs).chain(member).collect()
+}
+
+/// How long the first to end is valid yet; nothing where one is missing or not accepted. One that ends with its authority
+/// does not count, for no new one would last longer.
+pub(super) fn left(master: &Master, now: OffsetDateTime) -> Duration {
+    let left = |(leaf, stem): (String, &str)| {
+        let under = |by: &str| {
+            let until = valid_until(&leaf, by)?;
+            Some(if Some(until) == valid_until(by, by) { Duration::MAX } else { until - now })
+        };
+        pki::each(&accepted(stem)).find_map(under).unwrap_or_default()
+    };
+    leaves(master).into_iter().map(left).min().unwrap_or_default()
+}
+
+/// Whether none is of an authority that is about to go, and the kubeconfigs know API servers by all that count now.
+pub(super) fn are_current(master: &Master) -> bool {
+    let servers = format!(" {}\n", STANDARD.encode(accepted(CA)));
+    signer().exists()
+        && CONFIGS.iter().all(|(path, ..)| text(path).contains(&servers))
+        && leaves(master).iter().all(|(leaf, stem)| current(leaf, stem).is_some())
+}
+
+pub(super) fn unissued(error: pki::Error) -> Error {
+    Error::Noted(Note::new("certificate-not-issued").with("error", error))
+}
+
+/// The authorities that a shared etcd is known by. An API server reads them once.
+pub(super) fn roots(master: &Master) -> BTreeSet<String> {
+    let file = if master.shares_etcd() { text(components::etcd_access(&[]).ca) } else { String::new() };
+    let each = file.split("-----END").filter_map(|piece| piece.split_once("-----BEGIN"));
+    each.map(|(_, one)| hash::of(one.as_bytes()).hex().to_owned()).collect()
+}
+
+fn renew_member(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
+    let key = Secret::new(text(member("key")));
+    let names = (master.etcd_subjects.first().map_or("", String::as_str), &master.etcd_subjects[..]);
+    let issued = issue_member(&issuer(ETCD_CA), names, Some(&key), now).map_err(unissued)?;
+    // That key is `apply`'s to repair. Until then nothing is renewed, for it would be due again at once.
+    if !pki::fits(&issued.chain, &key) {
+        return Err(Error::Noted(Note::new("kubernetes-certificate").with("error", member("key").display())));
+    }
+    // etcd reads it for each connection.
+    put(&member("crt"), issued.chain.as_bytes(), 0o644)
+}
+
+/// Issues all of them again.
+pub(super) fn renew(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
+    if !master.shares_etcd() {
+        renew_member(master, now)?;
+    }
+    for (stem, by, user, group) in PAIRS {
+        let subjects = if stem == "apiserver" { &master.subjects[..] } else { &[] };
+        let (holder, key) = (Holder { subjects, ..Holder::client(user, group) }, Secret::new(text(file(stem, "key"))));
+        let issued = issue(&issuer(by), holder, Some(&key), now).map_err(unissued)?;
+        put(&file(stem, "key"), issued.key.expose().as_bytes(), 0o600)?;
+        put(&file(stem, "crt"), issued.chain.as_bytes(), 0o644)?;
+    }
+    let (ca, clients) = (accepted(CA), issuer(CLIENT_CA));
+    put(&signer(), format!("{}{}", clients.certificate, clients.key.expose()).as_bytes(), 0o600)?;
+    for (path, user, group) in CONFIGS {
+        let issued = issue(&clients, Holder::client(user, group), None, now).map_err(unissued)?;
+        // Controllers must not be newer than the API server that they speak to, so they know their own alone.
+        let server = if path == ADMIN { master.endpoint.clone() } else { master.address.to_string() };
+        let data = [ca.as_str(), &issued.chain, issued.key.expose()].map(|pem: &str| STANDARD.encode(pem));
+        put(
+            Path::new(path),
+            components::kubernetes::kubeconfig(&master.cluster, &server, user, data).as_bytes(),
+            0o600,
+        )?;
+    }
+    Ok(())
+}

@@ -1,0 +1,150 @@
+//! The daemon on every node: it keeps the routes to other nodes' pods, ends a drain, looks after volumes, and renews a
+//! master's certificates.
+
+use std::os::unix::fs::MetadataExt;
+use std::thread;
+use std::time::Duration;
+
+use host_system::store::Store;
+use host_system::{Error, command};
+use secret::Secret;
+use time::OffsetDateTime;
+use wire::Note;
+use wire::kubernetes::Node;
+
+use super::master::{Written, alone};
+use super::node::back_in_use;
+use super::turn::Turn;
+use super::{api, credentials, settings, stale, volumes};
+
+const ROUND: Duration = Duration::from_secs(5);
+/// A month later than `apply` would.
+const DUE: time::Duration = time::Duration::days(90);
+/// From then on it waits for nobody.
+const URGENT: time::Duration = time::Duration::days(1);
+/// Masters restart one at a time.
+const RENEWAL: Turn = Turn { name: "quorate-renewal", lasts_ms: 600_000 };
+/// The number by which the kernel tells our routes from others.
+pub(super) const PROTOCOL: &str = "113";
+pub(super) const TABLE: &str = "quorate_pods";
+
+/// Ends when the host has another program, which systemd then starts. `run_delegated_probes` gets its own thread.
+pub fn keep(run_delegated_probes: fn()) {
+    // A master that waits for its pods must not leave the routes alone meanwhile.
+    thread::spawn(|| repeat(|node| network(node).and(back_in_use(&node.name, None).map_err(Error::Noted)), || true));
+    // The shared storage may keep them waiting for long.
+    let (mut served, mut mounted) = (None, None);
+    thread::spawn(move || repeat(|node| volumes::serve(node, &mut served), || true));
+    thread::spawn(move || repeat(|_| stale::restart_containers(&mut mounted), || true));
+    thread::spawn(run_delegated_probes);
+    let file = |path: &str| std::fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
+    repeat(certificates, || file(wire::PROGRAM).zip(file("/proc/self/exe")).is_none_or(|(there, own)| there == own));
+}
+
+/// What goes wrong is logged once.
+fn repeat(mut work: impl FnMut(&Node) -> Result<(), Error>, goes_on: impl Fn() -> bool) {
+    let mut said = None;
+    while goes_on() {
+        let trouble = settings().and_then(|node| work(&node)).err().map(|error| error.to_string());
+        if let Some(trouble) = trouble.as_ref().filter(|_| trouble != said) {
+            tracing::warn!("{trouble}");
+        }
+        said = trouble;
+        thread::sleep(ROUND);
+    }
+}
+
+/// What `ip` is to do about the routes that it has listed.
+fn corrections(node: &Node, listed: &str) -> String {
+    let has: Vec<Vec<&str>> = listed.lines().map(|line| line.split(' ').take(3).collect()).collect();
+    let stale = has.iter().filter_map(|route| route.first()).filter(|pods| !node.routes.contains_key(**pods));
+    let lacks = node
+        .routes
+        .iter()
+        .filter(|(pods, via)| !has.iter().any(|route| *route == [pods.as_str(), "via", &via.to_string()]));
+    let stale = stale.map(|pods| format!("route delete {pods} proto {PROTOCOL}\n"));
+    stale.chain(lacks.map(|(pods, via)| format!("route replace {pods} via {via} proto {PROTOCOL}\n"))).collect()
+}
+
+fn fed(words: [&str; 3], input: String) -> Result<(), Error> {
+    let output = command::of_list(&words.map(str::to_owned), Some(&Secret::new(input)), command::SHORT)?;
+    let failed = || Error::Command {
+        program: words.join(" "),
+        outcome: "failed".to_owned(),
+        message: net::tame(&output.stderr),
+    };
+    if output.success { Ok(()) } else { Err(failed()) }
+}
+
+/// Routes go with their interface, and rules with a firewall's reload.
+fn network(node: &Node) -> Result<(), Error> {
+    // Without Kubernetes there is nothing to keep: it is being taken away.
+    let Some(pods) = node.pods.as_ref().filter(|_| super::release::current().is_some()) else { return Ok(()) };
+    if !command::run("nft", &["list", "table", "ip", TABLE], command::SHORT)?.success {
+        let rule = format!("ip saddr {pods} ip daddr != {pods} masquerade");
+        fed(
+            ["nft", "--file", "-"],
+            format!("table ip {TABLE} {{\nchain out {{\ntype nat hook postrouting priority 101\n{rule}\n}}\n}}\n"),
+        )?;
+    }
+    let listed = command::succeed("ip", &["route", "show", "proto", PROTOCOL], command::SHORT)?.stdout;
+    match corrections(node, &listed) {
+        none if none.is_empty() => Ok(()),
+        some => fed(["ip", "-batch", "-"], some),
+    }
+}
+
+fn take_turn(node: &Node) -> Result<(), Note> {
+    let other = RENEWAL.take(&api::any_master()?, &node.name)?;
+    other.map_or(Ok(()), |master| Err(Note::new("kubernetes-turn").with("master", master)))
+}
+
+fn certificates(node: &Node) -> Result<(), Error> {
+    let left = |written: &Written| credentials::left(&written.master, OffsetDateTime::now_utc());
+    // A run that brings a new root restarts members of etcd, and then the masters under its own guard.
+    let idle = || host_system::lock::look(&Store::new(wire::STATE_DIR)).is_ok_and(|(_, holder)| holder.is_none());
+    let due = |written: &Written| left(written) < DUE || !written.runs() || (!written.knows_roots() && idle());
+    if !Written::load().as_ref().is_some_and(due) {
+        return Ok(());
+    }
+    // A step may have been at it.
+    let _alone = alone()?;
+    let Some(written) = Written::load().filter(due) else { return Ok(()) };
+    let others = || node.other_masters.iter().try_for_each(|other| api::anonymous(*other, ROUND).ready());
+    let turn = match others().and_then(|()| take_turn(node)) {
+        Err(why) if left(&written) >= URGENT => return Err(Error::Noted(why)),
+        turn => turn.ok(),
+    };
+    if left(&written) < DUE {
+        credentials::renew(&written.master, OffsetDateTime::now_utc())?;
+    }
+    tracing::info!("restarting the control plane to load its new certificates");
+    written.start()?;
+    if turn.is_some() {
+        api::any_master().and_then(|api| RENEWAL.end(&api)).map_err(Error::Noted)?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_routes_that_differ_are_touched() {
+        let routes = [12, 13, 14].map(|n| (format!("10.244.{n}.0/24"), [10, 0, 0, n].into())).into();
+        let node = Node {
+            name: "a".to_owned(),
+            drain_s: 1,
+            pods: None,
+            routes,
+            other_masters: vec![],
+            proxy: None,
+            storage: None,
+        };
+        let listed = "10.244.12.0/24 via 10.0.0.12 dev eth0 \n10.244.13.0/24 via 10.0.0.9 dev eth0 \n10.244.15.0/24 via 10.0.0.15 dev eth0 \n";
+        let expected = "route delete 10.244.15.0/24 proto 113\nroute replace 10.244.13.0/24 via 10.0.0.13 proto 113\n\
+                        route replace 10.244.14.0/24 via 10.0.0.14 proto 113\n";
+        assert_eq!(corrections(&node, listed), expected);
+    }
+}

@@ -1,0 +1,119 @@
+//! Kubernetes on this host: its release, its certificates, the control plane of a master, and the node.
+
+mod addons;
+mod api;
+mod authorities;
+mod credentials;
+mod drain;
+mod etcd_secret;
+mod facts;
+mod keeper;
+mod master;
+mod node;
+mod pod;
+mod probe;
+mod quota;
+mod release;
+mod reset;
+mod restart;
+mod stale;
+mod tokens;
+mod turn;
+mod volumes;
+
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+use std::{fs, thread};
+
+use host_system::Error;
+use host_system::store::replace;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use wire::Note;
+use wire::kubernetes::{Node, SETTINGS, Work};
+
+pub use facts::facts;
+pub use keeper::keep;
+pub use master::validate_configuration;
+pub use node::{drain_for_maintenance, end_maintenance};
+pub use probe::probe;
+pub use reset::reset;
+
+/// What is remembered between runs.
+const NOTES: &str = "/var/lib/quorate/kubernetes";
+const PAUSE: Duration = Duration::from_millis(250);
+
+pub fn perform(work: &Work) -> Result<(), Error> {
+    match work {
+        Work::Fetch { release, from } => release::fetch(release, from),
+        Work::Enrol { issued, .. } => node::enrol(issued.as_ref()),
+        Work::Register { node, endpoint, roles } => node::register(node, endpoint, *roles),
+        Work::Master { master, .. } => master::bring_about(master),
+        Work::Join { master } => master::join(master),
+        Work::Joined => master::joined(),
+        Work::Kubelet { version, drain } => node::switch(version, *drain),
+        Work::Addons { addons, nodes, ready } => addons::apply(addons, nodes, *ready),
+        Work::EtcdSecret => etcd_secret::make(),
+        Work::StorageClass { name } => volumes::make_class(name),
+        Work::NoStorageClass { name } => volumes::remove_class(name),
+        Work::ForgetAuthorities => authorities::forget_former(),
+        Work::TellPods => tokens::tell(),
+        Work::RestartPods => restart::outdated(),
+        Work::Unenrol { .. } => node::unenrol(),
+        Work::Halt { .. } => reset::halt(),
+        Work::Leave { node } => drain::forget(node),
+    }
+}
+
+fn settings() -> Result<Node, Error> {
+    read(Path::new(SETTINGS)).ok_or_else(|| Error::Damaged(format!("{SETTINGS} cannot be read")))
+}
+
+fn note_file(name: &str) -> PathBuf {
+    Path::new(NOTES).join(name)
+}
+
+fn read<T: DeserializeOwned>(path: &Path) -> Option<T> {
+    serde_json::from_slice(&fs::read(path).ok()?).ok()
+}
+
+fn write<T: Serialize>(path: &Path, value: &T) -> Result<(), Error> {
+    put(path, &serde_json::to_vec_pretty(value).unwrap_or_default(), 0o644)
+}
+
+/// Writes a whole file, and its directory where that is missing. One that is so already is not touched.
+fn put(path: &Path, bytes: &[u8], mode: u32) -> Result<(), Error> {
+    if fs::read(path).is_ok_and(|present| present == bytes) {
+        return Ok(());
+    }
+    directory(path.parent().unwrap_or(path))?;
+    replace(path, bytes, mode)
+}
+
+fn directory(path: &Path) -> Result<(), Error> {
+    fs::create_dir_all(path).map_err(Error::file("cannot create", path))
+}
+
+/// Points a link elsewhere in one step.
+fn link(path: &Path, to: &Path) -> Result<(), Error> {
+    let fresh = path.with_extension("new");
+    let _ = fs::remove_file(&fresh);
+    let linked = std::os::unix::fs::symlink(to, &fresh).and_then(|()| fs::rename(&fresh, path));
+    linked.map_err(Error::file("cannot link", path))
+}
+
+/// Tries until it works; when the time is over, the last reason why it did not.
+fn patiently<T>(limit: Duration, mut attempt: impl FnMut() -> Result<T, Note>) -> Result<T, Error> {
+    let begun = Instant::now();
+    loop {
+        match attempt() {
+            Ok(done) => return Ok(done),
+            Err(why) if begun.elapsed() >= limit => {
+                return Err(Error::Noted(
+                    Note::new("kubernetes-waited").with("seconds", limit.as_secs()).with_note("why", &why),
+                ));
+            }
+            Err(_) => thread::sleep(PAUSE),
+        }
+    }
+}

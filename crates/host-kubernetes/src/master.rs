@@ -1,0 +1,226 @@
+//! A master's static pods: kubeadm writes them aside, and they take the place of those that run.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use components::kubernetes::BALANCER;
+use host_system::resources::unit::systemctl;
+use host_system::{Error, command};
+use secret::Secret;
+use serde::{Deserialize, Serialize};
+use time::OffsetDateTime;
+use wire::kubernetes::{CURRENT, KUBELET, Master};
+use wire::{Note, code};
+
+use super::api::{kubelet_version, node_path};
+use super::{api, authorities, credentials, directory, note_file, patiently, put, read, release, write};
+
+pub(super) const MANIFESTS: &str = "/etc/kubernetes/manifests";
+pub(super) const PODS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
+/// Links that make kubectl work for root, where nothing else has these names.
+pub(super) const KUBECTL: &str = "/usr/local/bin/kubectl";
+pub(super) const ROOTS_CONFIG: &str = "/root/.kube/config";
+/// `apply` renews certificates with a third of their year left, as it does the cluster's own.
+const DUE: time::Duration = time::Duration::days(120);
+/// A pod with another value here is another pod: so it restarts for new certificates, and is told from the one before.
+const REVISION: &str = "quorate.dev/revision";
+/// kubeadm gives the pods those of them that it finds.
+const AUTHORITIES: [&str; 5] = [
+    "/etc/pki",
+    "/etc/pki/ca-trust",
+    "/etc/ca-certificates",
+    "/usr/share/ca-certificates",
+    "/usr/local/share/ca-certificates",
+];
+const START: Duration = Duration::from_secs(300);
+/// A kubelet whose pods change in its first moments waits two minutes for the volumes of the former ones.
+const SETTLED: Duration = Duration::from_secs(6);
+
+/// What was written last.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Written {
+    pub master: Master,
+    /// By pod, as kubeadm made them.
+    manifests: BTreeMap<String, String>,
+    /// The revision that was seen to run.
+    running: Option<String>,
+    /// [`credentials::roots`] at the start. One that has gone since is no reason to restart.
+    #[serde(default)]
+    roots: BTreeSet<String>,
+    /// [`authorities::stamp`] at the start.
+    #[serde(default)]
+    authorities: Option<String>,
+}
+
+fn record() -> PathBuf {
+    note_file("master.json")
+}
+
+pub(super) fn manifest(pod: &str) -> PathBuf {
+    format!("{MANIFESTS}/{pod}.yaml").into()
+}
+
+fn labelled(manifest: &str, revision: &str) -> String {
+    manifest.replacen("\n  labels:\n", &format!("\n  labels:\n    {REVISION}: {revision}\n"), 1)
+}
+
+fn is_due(master: &Master, now: OffsetDateTime) -> bool {
+    credentials::left(master, now) < DUE || !credentials::are_current(master)
+}
+
+fn has_sandbox(pod: &str, revision: &str) -> Result<(), Note> {
+    let filter = format!("labels.\"{REVISION}\"=={revision},labels.component=={pod}");
+    let listed =
+        command::run("ctr", &["--namespace", "k8s.io", "containers", "list", "--quiet", &filter], command::SHORT);
+    let has = listed.is_ok_and(|listed| !listed.stdout.trim().is_empty());
+    if has { Ok(()) } else { Err(Note::new("kubernetes-pod-awaited").with("pod", pod)) }
+}
+
+impl Written {
+    pub fn load() -> Option<Self> {
+        read(&record())
+    }
+
+    fn revision(&self) -> String {
+        let all = self.manifests.values().chain(&self.roots).chain(&self.authorities);
+        let all = all.cloned().collect::<String>() + &credentials::stamp();
+        format!("r{:.16}", net::hash::of(all.as_bytes()).hex())
+    }
+
+    /// Whether the pods were started with the certificates that are there now.
+    pub fn runs(&self) -> bool {
+        self.running == Some(self.revision())
+    }
+
+    /// Whether they know Kubernetes' authorities as they are now, and every one that a shared etcd may show.
+    pub fn knows_roots(&self) -> bool {
+        self.authorities.as_ref().is_none_or(|stamp| *stamp == authorities::stamp())
+            && credentials::roots(&self.master).is_subset(&self.roots)
+    }
+
+    pub fn is_whole(&self) -> bool {
+        let revision = self.revision();
+        let there = |(pod, text): (&String, &String)| {
+            fs::read_to_string(manifest(pod)).is_ok_and(|has| has == labelled(text, &revision))
+        };
+        self.runs()
+            && self.knows_roots()
+            && self.manifests.iter().all(there)
+            && !is_due(&self.master, OffsetDateTime::now_utc())
+    }
+
+    /// Notes that they are to be started again.
+    pub fn stopped(self) -> Result<(), Error> {
+        write(&record(), &Self { running: None, ..self })
+    }
+
+    /// Hands the pods to the kubelet; their revision.
+    fn hand_over(&mut self) -> Result<String, Error> {
+        self.roots = credentials::roots(&self.master);
+        self.authorities = Some(authorities::stamp());
+        let revision = self.revision();
+        self.running = None;
+        write(&record(), &*self)?;
+        if manifest(PODS[0]).exists() {
+            std::thread::sleep(SETTLED.saturating_sub(host_system::systemd::starting_for(KUBELET)));
+        }
+        for (pod, text) in &self.manifests {
+            put(&manifest(pod), labelled(text, &revision).as_bytes(), 0o600)?;
+        }
+        Ok(revision)
+    }
+
+    /// The same, and waits until they run.
+    pub fn start(mut self) -> Result<(), Error> {
+        let revision = self.hand_over()?;
+        // The kubelet makes a pod's sandbox when the one before it has ended. The API hears of it up to a minute later.
+        let mut awaited = PODS.to_vec();
+        patiently(START, || {
+            while let Some(pod) = awaited.last() {
+                has_sandbox(pod, &revision)?;
+                awaited.pop();
+            }
+            api::admin(self.master.address, Duration::from_secs(5))?.ready()
+        })?;
+        self.running = Some(revision);
+        write(&record(), &self)
+    }
+}
+
+/// Held by whoever changes the control plane here: a step, or the keeper.
+pub(super) fn alone() -> Result<File, Error> {
+    let path = note_file("");
+    directory(&path)?;
+    File::open(&path).and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot lock", path))
+}
+
+/// Runs `kubeadm config validate`. A release that the run has yet to install is checked by the step that uses it.
+pub fn validate_configuration(master: &Master) -> Result<(), Error> {
+    let program = release::kubeadm(&master.version);
+    let words = [program.as_str(), "config", "validate", "--config", "/dev/stdin"].map(str::to_owned);
+    // Without a kubeadm that runs, the step fails when it renders the manifests.
+    let output = command::of_list(&words, Some(&Secret::new(master.kubeadm.clone())), command::SHORT);
+    let Some(output) = output.ok().filter(|output| !output.success) else { return Ok(()) };
+    let errors = output.stderr.lines().filter(|line| !line.starts_with("To see the stack trace"));
+    let reason: Vec<_> = errors.map(net::tame).collect();
+    let note = Note::new(code::CONFIG_REJECTED).with("program", "kubeadm").with("file", "kubeadm.yaml");
+    Err(Error::Noted(note.with("reason", reason.join("; "))))
+}
+
+/// In a root of its own, for kubeadm would write straight into the directory that the kubelet watches.
+fn manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> {
+    let root = note_file("kubeadm");
+    let inside = |path: &Path| root.join(path.strip_prefix("/").unwrap_or(path));
+    let _ = fs::remove_dir_all(&root);
+    for path in AUTHORITIES.map(Path::new).into_iter().filter(|path| path.exists()) {
+        directory(&inside(path))?;
+    }
+    put(&root.join("kubeadm.yaml"), master.kubeadm.as_bytes(), 0o644)?;
+    let words =
+        ["init", "phase", "control-plane", "all", "--config", "/kubeadm.yaml", "--rootfs", &root.to_string_lossy()];
+    command::succeed(&release::kubeadm(&master.version), &words, command::SHORT)?;
+    let made = |pod: &str| {
+        let path = inside(&manifest(pod));
+        Ok((pod.to_owned(), fs::read_to_string(&path).map_err(Error::file("cannot read", path))?))
+    };
+    PODS.into_iter().map(made).collect()
+}
+
+/// All but the start.
+fn prepare(master: &Master) -> Result<Written, Error> {
+    let (manifests, now) = (manifests(master)?, OffsetDateTime::now_utc());
+    if Written::load().is_none_or(|before| before.master != *master) || is_due(master, now) {
+        credentials::renew(master, now)?;
+    }
+    for (path, to) in [(KUBECTL, release::place(CURRENT).join("kubectl")), (ROOTS_CONFIG, credentials::ADMIN.into())] {
+        let _ = Path::new(path).parent().map(fs::create_dir_all);
+        let _ = std::os::unix::fs::symlink(to, path);
+    }
+    Ok(Written { master: master.clone(), manifests, running: None, roots: BTreeSet::new(), authorities: None })
+}
+
+pub(super) fn bring_about(master: &Master) -> Result<(), Error> {
+    let _alone = alone()?;
+    let written = prepare(master)?;
+    let bootstraps = Written::load().is_none() && api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
+    written.start()?;
+    // A kubelet that has found no API server waits up to a minute before it asks again, and starts no other pod until then.
+    if bootstraps { systemctl("restart", KUBELET) } else { Ok(()) }
+}
+
+pub(super) fn join(master: &Master) -> Result<(), Error> {
+    let (_alone, name) = (alone()?, super::settings()?.name);
+    prepare(master)?.hand_over()?;
+    patiently(START, || {
+        let node = api::admin(BALANCER, Duration::from_secs(5))?.get(&node_path(&name))?;
+        let awaited = || Note::new("kubernetes-unreported").with("node", &name);
+        node.as_ref().and_then(kubelet_version).map(drop).ok_or_else(awaited)
+    })
+}
+
+pub(super) fn joined() -> Result<(), Error> {
+    let _alone = alone()?;
+    Written::load().ok_or_else(|| Error::Noted(Note::new("kubernetes-master-missing")))?.start()
+}

@@ -1,0 +1,61 @@
+//! Whether the scheduler works: a pod is made, and deleted as soon as it has a node.
+
+use std::thread;
+use std::time::{Duration, Instant};
+
+use components::kubernetes::BALANCER;
+use net::kubernetes::Api;
+use net::probes::{LIMIT, ProbeResult};
+use net::tame;
+use serde_json::{Value, json};
+use wire::Note;
+
+use super::api;
+
+const PODS: &str = "/api/v1/namespaces/kube-system/pods";
+/// Its value is the second in which the pod was made.
+const LABEL: &str = "quorate.dev/probe";
+/// After which one whose maker was killed ends, and the next probe deletes it.
+const LIFE_S: i64 = 60;
+
+/// Not ok where no API server is ready; with a note where one is, and this does not work.
+pub(super) fn probe(image: &str) -> ProbeResult {
+    let api = match api::admin(BALANCER, LIMIT).and_then(|api| api.ready().map(|()| api)) {
+        Ok(api) => api,
+        Err(why) => return ProbeResult::bad(why),
+    };
+    // A webhook that refuses or hangs keeps pods out while all other writes go through.
+    let unmade = |why| Some(Note::new("kubernetes-no-pod").with_note("why", &why));
+    ProbeResult { note: schedule(&api, image).unwrap_or_else(unmade), ..ProbeResult::good() }
+}
+
+fn pod(image: &str, now_s: i64) -> Value {
+    let confined = json!({
+        "runAsNonRoot": true, "runAsUser": 65535, "allowPrivilegeEscalation": false,
+        "capabilities": { "drop": ["ALL"] }, "seccompProfile": { "type": "RuntimeDefault" },
+    });
+    json!({
+        "metadata": { "generateName": "quorate-probe-", "labels": { LABEL: now_s.to_string() } },
+        "spec": {
+            "containers": [{ "name": "pause", "image": image, "imagePullPolicy": "Never", "securityContext": confined }],
+            // Which nodes take whose pods is the operator's business.
+            "tolerations": [{ "operator": "Exists" }],
+            "automountServiceAccountToken": false, "restartPolicy": "Never",
+            "activeDeadlineSeconds": LIFE_S, "terminationGracePeriodSeconds": 0,
+        },
+    })
+}
+
+fn schedule(api: &Api, image: &str) -> Result<Option<Note>, Note> {
+    let (begun, now_s) = (Instant::now(), host_system::clock::now_ms() / 1000);
+    let mut pod = api.ask("POST", PODS, Some(("json", &pod(image, now_s))), &[])?.unwrap_or_default();
+    let path = format!("{PODS}/{}", pod["metadata"]["name"].as_str().unwrap_or("-"));
+    while pod["spec"]["nodeName"].is_null() && begun.elapsed() < LIMIT * 3 / 4 {
+        thread::sleep(Duration::from_millis(20));
+        pod = api.get(&path).ok().flatten().unwrap_or(pod);
+    }
+    api.ask("DELETE", &path, None, &[404])?;
+    let _ = api.send("DELETE", &format!("{PODS}?labelSelector={LABEL}%3C{}", now_s - LIFE_S), None);
+    let said = pod["status"]["conditions"][0]["message"].as_str().map_or_else(|| "Pending".to_owned(), tame);
+    Ok(pod["spec"]["nodeName"].is_null().then(|| Note::new("kubernetes-unscheduled").with("said", said)))
+}

@@ -1,0 +1,123 @@
+//! How one sees that Kubernetes works here.
+
+use std::net::SocketAddr;
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use net::kubernetes::Api;
+use net::probes::{LIMIT, ProbeResult, http};
+use net::{tame, web};
+use wire::Note;
+use wire::kubernetes::{Check, KUBELET_VERSION};
+
+use super::api::{is_ready, kubelet_version, node_path};
+use super::node::{Pause, maintenance_is_over};
+use super::{api, settings};
+
+/// An election in etcd holds up all API servers at once. The address gains nothing by leaving one of them for that.
+const ELECTION: Duration = Duration::from_secs(3);
+const QUICK: Duration = Duration::from_millis(700);
+
+/// The agent's connection, and when it was last told "ready".
+static LAST: Mutex<Option<(Api, Instant)>> = Mutex::new(None);
+
+pub fn probe(check: &Check) -> ProbeResult {
+    let seen = match check {
+        Check::Serves { address } => serves(*address),
+        Check::Writes { address } => writes(*address),
+        Check::Healthy { program, port } => healthy(program, *port),
+        Check::Kubelet { address } => kubelet(*address),
+        Check::Quota { address } => return super::quota::probe(*address),
+        Check::Schedules { image } => return super::pod::probe(image),
+        Check::Resolves => return super::addons::probe(),
+        Check::Binds { class } => return super::volumes::probe(class),
+        Check::Ready => return ready().unwrap_or_else(ProbeResult::bad),
+        Check::Service { address } => service(*address),
+    };
+    seen.map_or_else(ProbeResult::bad, |()| ProbeResult::good())
+}
+
+/// Whether all checks that an API server lists as failed are those of etcd.
+fn only_etcd(page: &str) -> bool {
+    let mut failed = page.lines().filter_map(|line| line.strip_prefix("[-]")).peekable();
+    failed.peek().is_some() && failed.all(|check| check.starts_with("etcd"))
+}
+
+fn serves(address: SocketAddr) -> Result<(), Note> {
+    let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
+    let api = last.as_ref().map_or_else(|| api::anonymous(address, QUICK), |(api, _)| api.clone());
+    let (why, waits) = match api.send("GET", "/readyz", None) {
+        Ok((200, _)) => {
+            *last = Some((api, Instant::now()));
+            return Ok(());
+        }
+        Ok(answer) => (api.refused("/readyz", &answer), only_etcd(&answer.1)),
+        Err(error) => (api.silent(&error), matches!(error, ureq::Error::Timeout(_))),
+    };
+    *last = last.take().filter(|(_, when)| waits && when.elapsed() < ELECTION);
+    if last.is_some() { Ok(()) } else { Err(why) }
+}
+
+fn writes(address: SocketAddr) -> Result<(), Note> {
+    let api = api::admin(address, LIMIT)?;
+    api.ready()?;
+    api.write(&format!("quorate-probe-{}", address.ip()), &host_system::clock::now_ms().to_string())
+}
+
+fn healthy(program: &str, port: u16) -> Result<(), Note> {
+    let said = match web::page(&format!("https://127.0.0.1:{port}/healthz")) {
+        Ok((200, _)) => return Ok(()),
+        Ok((_, page)) => page,
+        Err(error) => error.to_string(),
+    };
+    Err(Note::new("kubernetes-unhealthy").with("program", program).with("said", said))
+}
+
+fn kubelet(address: SocketAddr) -> Result<(), Note> {
+    let said = match http::get(&format!("http://{address}/healthz")) {
+        Ok((200, _)) => return Ok(()),
+        Ok((_, page)) => tame(&page),
+        Err(error) => error.to_string(),
+    };
+    Err(Note::new("kubernetes-kubelet-silent").with("said", said))
+}
+
+fn ready() -> Result<ProbeResult, Note> {
+    let name = settings().map_err(|error| error.note())?.name;
+    match api::node(Some(LIMIT))?.get(&node_path(&name)) {
+        // Its pods run on without a control plane, whose failure the masters tell.
+        Err(why) if why.args.get("status").is_none_or(|status| status != "401") => Ok(ProbeResult::good()),
+        Ok(_) if maintenance_is_over(&name) => Err(Note::new("kubernetes-still-drained")),
+        Ok(Some(node)) if node["spec"]["unschedulable"] == true && Pause::Upgrade.lasts() => {
+            Err(Note::new("kubernetes-left-drained"))
+        }
+        seen => {
+            let node = seen?;
+            is_ready(&name, node.as_ref())?;
+            let version = node.as_ref().and_then(kubelet_version);
+            Ok(version.into_iter().fold(ProbeResult::good(), |result, it| result.reading(KUBELET_VERSION, tame(it))))
+        }
+    }
+}
+
+/// A master that is lost stays among the service's servers for some seconds, so it is tried several times.
+fn service(address: SocketAddr) -> Result<(), Note> {
+    let mut attempts = (0..4).map(|_| std::net::TcpStream::connect_timeout(&address, LIMIT / 4));
+    if attempts.any(|attempt| attempt.is_ok()) {
+        Ok(())
+    } else {
+        Err(Note::new("kubernetes-no-service").with("address", address))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_server_that_shuts_down_is_not_waited_for_like_one_whose_etcd_elects() {
+        let elects = "[+]ping ok\n[-]etcd failed: reason withheld\n[-]etcd-readiness failed: reason withheld\n";
+        assert!(only_etcd(elects));
+        assert!(!only_etcd(&format!("{elects}[-]shutdown failed: reason withheld\n")) && !only_etcd("Unauthorized"));
+    }
+}

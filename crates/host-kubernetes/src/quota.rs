@@ -1,0 +1,57 @@
+//! How full the etcd with Kubernetes' data is, by the metrics that it shows to its own host.
+
+use std::net::SocketAddr;
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use net::http;
+use net::probes::{LIMIT, ProbeResult};
+use wire::Note;
+use wire::kubernetes::{ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT};
+
+/// The page has more than a thousand lines, so the agent does not ask for it in every round.
+const KEPT: Duration = Duration::from_secs(20);
+
+static LAST: Mutex<Option<(Instant, ProbeResult)>> = Mutex::new(None);
+
+/// A member that does not answer is another probe's to tell.
+pub(super) fn probe(address: SocketAddr) -> ProbeResult {
+    let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
+    if last.as_ref().is_none_or(|(when, _)| when.elapsed() >= KEPT) {
+        let asked = http::client(http::straight(LIMIT / 2).build()).get(format!("http://{address}/metrics")).call();
+        let page = asked.and_then(|mut answer| answer.body_mut().read_to_string()).unwrap_or_default();
+        *last = Some((Instant::now(), judge(&page).unwrap_or_else(ProbeResult::good)));
+    }
+    last.as_ref().map_or_else(ProbeResult::good, |(_, seen)| seen.clone())
+}
+
+fn judge(page: &str) -> Option<ProbeResult> {
+    // Large numbers come with an exponent.
+    let metric = |name: &str| {
+        let value: f64 = page.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '))?.parse().ok()?;
+        format!("{value:.0}").parse::<u64>().ok()
+    };
+    let (size, quota) = (metric("etcd_mvcc_db_total_size_in_bytes")?, metric("etcd_server_quota_backend_bytes")?);
+    let note = || Note::new("kubernetes-quota").with("size", size >> 20).with("quota", quota >> 20);
+    let seen = ProbeResult { note: (size >= quota / 100 * ETCD_TIGHT).then(note), ..ProbeResult::good() };
+    Some(seen.reading(ETCD_SIZE, size).reading(ETCD_QUOTA, quota))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn it_is_told_before_it_is_full() {
+        let told = |size: &str| {
+            let page = format!(
+                "# HELP etcd_server_quota_backend_bytes Current\netcd_mvcc_db_total_size_in_bytes {size}\n\
+                 etcd_mvcc_db_total_size_in_use_in_bytes 1\netcd_server_quota_backend_bytes 4.294967296e+09\n"
+            );
+            judge(&page).map(|seen| (seen.ok, seen.readings[ETCD_SIZE].clone(), seen.note.map(|note| note.to_string())))
+        };
+        assert_eq!(told("20480"), Some((true, "20480".to_owned(), None)));
+        let note = Some("kubernetes-quota quota=4096 size=3337".to_owned());
+        assert_eq!((told("3.5e+09"), told("NaN")), (Some((true, "3500000000".to_owned(), note)), None));
+    }
+}

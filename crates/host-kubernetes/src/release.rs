@@ -1,0 +1,187 @@
+//! A release's programs and images, beside those of the one that runs.
+
+use std::fs::{self, File};
+use std::io::{self, Read, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use host_system::{Error, command};
+use net::{hash, web};
+use wire::Note;
+use wire::kubernetes::{
+    CURRENT, PAUSE, PROGRAMS, Proxy, RELEASES, Release, images, lists_images, minor, nested, program,
+};
+
+use super::{directory, link, put, read, write};
+
+/// Written last: what is there of it.
+const COMPLETE: &str = "release.json";
+const ANSWER: Duration = Duration::from_secs(15);
+const PULL: Duration = Duration::from_secs(900);
+/// The pair's name may be moving just then.
+const ATTEMPTS: usize = 5;
+
+pub(super) fn place(version: &str) -> PathBuf {
+    Path::new(RELEASES).join(version)
+}
+
+pub(super) fn kubeadm(version: &str) -> String {
+    place(version).join("kubeadm").display().to_string()
+}
+
+/// The version that the kubelet's unit runs.
+pub(super) fn current() -> Option<String> {
+    Some(fs::read_link(place(CURRENT)).ok()?.to_str()?.to_owned())
+}
+
+pub(super) fn make_current(version: &str) -> Result<(), Error> {
+    link(&place(CURRENT), Path::new(version))
+}
+
+fn versions() -> Vec<String> {
+    let names =
+        fs::read_dir(RELEASES).into_iter().flatten().flatten().filter_map(|entry| entry.file_name().into_string().ok());
+    names.filter(|name| name.starts_with('v')).collect()
+}
+
+pub(super) fn complete() -> Vec<Release> {
+    let whole = |version: &String| PROGRAMS.iter().all(|name| place(version).join(name).exists());
+    versions().into_iter().filter(whole).filter_map(|version| read(&place(&version).join(COMPLETE))).collect()
+}
+
+/// Removes the programs of all others. Images are the kubelet's to collect.
+pub(super) fn keep_only(kept: &[&str]) {
+    for version in versions().into_iter().filter(|version| !kept.contains(&version.as_str())) {
+        let _ = fs::remove_dir_all(place(&version));
+    }
+}
+
+fn proxy() -> Option<Proxy> {
+    super::settings().ok()?.proxy
+}
+
+/// A file on this host, or at an address.
+pub(super) fn open(from: &str) -> io::Result<Box<dyn Read>> {
+    if from.starts_with('/') {
+        return Ok(Box::new(File::open(from)?));
+    }
+    let ours = fs::read(wire::registry::AUTHORITY).unwrap_or_default();
+    let proxies = proxy().map(|proxy| web::ProxyRules::fixed(&proxy.url, &proxy.except)).unwrap_or_default();
+    let downloader = web::Downloader::new(ANSWER, web::TrustStore::new(&ours), proxies);
+    let answer = downloader.request(&ureq::http::Method::GET, from.parse().map_err(io::Error::other)?, &[], None)?;
+    if answer.status() != 200 {
+        return Err(io::Error::other(format!("HTTP {}", answer.status())));
+    }
+    Ok(Box::new(web::Flowing::new(answer.into_body().into_reader(), ANSWER)))
+}
+
+pub(super) fn unfetched(from: &str) -> impl FnOnce(io::Error) -> Error + use<> {
+    let note = Note::new("kubernetes-unfetched").with("from", from);
+    move |error| Error::Noted(note.with("error", error))
+}
+
+fn again<T, E>(mut attempt: impl FnMut() -> Result<T, E>) -> Result<T, E> {
+    let begun = Instant::now();
+    for _ in 1..ATTEMPTS {
+        match attempt() {
+            // The step's own limit would come first, and name no cause.
+            Err(_) if begun.elapsed() < PULL / 4 => std::thread::sleep(Duration::from_secs(2)),
+            ended => return ended,
+        }
+    }
+    attempt()
+}
+
+/// It gets its name only with the sum that is published beside it.
+fn download(from: &str, to: &Path) -> io::Result<()> {
+    let mut sum = String::new();
+    let sum_file = format!("{from}.sha256");
+    open(&sum_file)
+        .map_err(|error| io::Error::other(format!("its .sha256: {error}")))?
+        .take(1024)
+        .read_to_string(&mut sum)?;
+    let fresh = to.with_extension("part");
+    let mut file = File::options().write(true).create(true).truncate(true).mode(0o755).open(&fresh)?;
+    let (digest, _) = hash::through(&mut open(from)?, &mut |piece| file.write_all(piece))?;
+    if !sum.split_whitespace().next().is_some_and(|sum| sum.eq_ignore_ascii_case(digest.hex())) {
+        return Err(io::Error::other(format!(
+            "checksum mismatch: SHA-256 {} differs from the .sha256 file",
+            digest.hex()
+        )));
+    }
+    file.sync_all()?;
+    fs::rename(fresh, to)
+}
+
+/// The kubelet's flags that only some releases know.
+fn flags(release: &Release) -> String {
+    let minor = minor(&release.version).unwrap_or(u32::MAX);
+    let remote = (minor < 24).then(|| "--container-runtime=remote".to_owned());
+    let pause = (minor < 35).then(|| format!("--pod-infra-container-image={}/{PAUSE}", release.repository));
+    // Those before 1.27 ask a cloud's metadata service at their start, and wait for it.
+    format!(
+        "AWS_EC2_METADATA_DISABLED=true\nOF_RELEASE={}\n",
+        remote.into_iter().chain(pause).collect::<Vec<_>>().join(" ")
+    )
+}
+
+pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
+    let Release { version, repository, master } = release;
+    let (here, architecture) = (place(version), if cfg!(target_arch = "aarch64") { "arm64" } else { "amd64" });
+    directory(&here)?;
+    for name in PROGRAMS.into_iter().filter(|name| !here.join(name).exists()) {
+        let from = format!("{from}/{}", program(version, architecture, name));
+        again(|| download(&from, &here.join(name))).map_err(unfetched(&from))?;
+    }
+    let listed = command::succeed(&kubeadm(version), &lists_images(version, repository), command::SHORT)?.stdout;
+    let program = host_system::command::program("ctr").display().to_string();
+    // Without --debug it asks for the progress ten times a second, and prints it.
+    let ctr = |words: &[&str]| {
+        let words = [&[program.as_str(), "--debug", "--namespace", "k8s.io", "images"], words].concat();
+        // It pulls by itself, not through containerd.
+        match proxy().map(|proxy| proxy.environment()) {
+            Some(set) => command::succeed("env", &[&set.each_ref().map(String::as_str)[..], &words].concat(), PULL),
+            None => command::succeed("ctr", words.get(1..).unwrap_or_default(), PULL),
+        }
+    };
+    let present = ctr(&["check", "--quiet"])?.stdout;
+    for image in images(&listed, repository, *master).iter().filter(|image| !present.lines().any(|has| has == *image)) {
+        let pull = |name: &str| ctr(&["pull", "--hosts-dir", "/etc/containerd/certs.d", name]);
+        let otherwise =
+            || nested(image).and_then(|other| pull(&other).and_then(|_| ctr(&["tag", "--force", &other, image])).ok());
+        let pulled = again(|| pull(image).or_else(|error| otherwise().ok_or(error)));
+        pulled.map_err(|error| {
+            let error = error.to_string();
+            // Its last word follows the log of all requests.
+            let cause = error.rsplit_once("ctr: ").map_or(error.as_str(), |(_, cause)| cause);
+            Error::Noted(Note::new("kubernetes-unpulled").with("image", image).with("error", cause))
+        })?;
+    }
+    if *master {
+        // A kubelet that starts without it cannot watch it for the static pods.
+        directory(Path::new(super::master::MANIFESTS))?;
+    }
+    put(&here.join("kubelet.env"), flags(release).as_bytes(), 0o644)?;
+    write(&here.join(COMPLETE), release)?;
+    if current().is_none() { make_current(version) } else { Ok(()) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_program_gets_its_name_only_with_its_sum() {
+        let directory = tempfile::tempdir().unwrap();
+        let (from, to) = (directory.path().join("published"), directory.path().join("kubelet"));
+        let fetch = || download(from.to_str().unwrap(), &to).map_err(|error| error.to_string());
+        fs::write(&from, "program").unwrap();
+        assert!(fetch().unwrap_err().contains(".sha256"));
+        fs::write(from.with_extension("sha256"), hash::of(b"another").hex()).unwrap();
+        assert!(fetch().unwrap_err().contains(hash::of(b"program").hex()) && !to.exists());
+        fs::write(from.with_extension("sha256"), format!("{}  kubelet\r\n", hash::of(b"program").hex().to_uppercase()))
+            .unwrap();
+        assert_eq!((fetch(), fs::read_to_string(&to).unwrap().as_str()), (Ok(()), "program"));
+    }
+}

@@ -1,0 +1,110 @@
+//! Ending Kubernetes on a node: for a while, or for good. What pods have written into volumes stays.
+
+use std::fs;
+use std::path::Path;
+use std::time::Duration;
+
+use host_system::resources::unit::systemctl;
+use host_system::{Error, command, mounts};
+use wire::Note;
+use wire::kubernetes::{BRIDGE, KEEPER, KUBELET, KUBELET_IDENTITY, RELEASES};
+
+use super::keeper::{PROTOCOL, TABLE};
+use super::{NOTES, credentials, master, patiently, release};
+
+/// Releases before 1.27 would wait a minute for their watches.
+const GRACE: Duration = Duration::from_secs(12);
+
+/// Whatever of it is there.
+fn try_to(program: &str, words: &[&str]) -> String {
+    command::run(program, words, command::SHORT).map(|output| output.stdout).unwrap_or_default()
+}
+
+fn ctr(words: &[&str]) -> String {
+    try_to("ctr", &[&["--namespace", "k8s.io"], words].concat())
+}
+
+/// Once the kubelet has stopped. It has the time to call itself not ready, so its clients have left when it goes.
+pub(super) fn end_api_server() -> Result<(), Error> {
+    let named =
+        r#"labels."io.kubernetes.pod.namespace"==kube-system,labels."io.kubernetes.container.name"==kube-apiserver"#;
+    let servers = ctr(&["containers", "list", "--quiet", named]);
+    let end = |signal: &str| {
+        for id in servers.split_whitespace() {
+            ctr(&["tasks", "kill", "--signal", signal, id]);
+        }
+        patiently(GRACE, || {
+            let runs = ctr(&["tasks", "list", "--quiet"]).split_whitespace().any(|id| servers.contains(id));
+            if runs { Err(Note::new("kubernetes-pods-stay")) } else { Ok(()) }
+        })
+    };
+    end("SIGTERM").or_else(|_| end("SIGKILL"))
+}
+
+/// The users' pods go on.
+pub(super) fn halt() -> Result<(), Error> {
+    if release::current().is_none() {
+        return Ok(());
+    }
+    let _alone = master::alone()?;
+    master::Written::load().map(master::Written::stopped).transpose()?;
+    systemctl("stop", KUBELET)?;
+    let own = r#"labels."io.kubernetes.pod.namespace"==kube-system,labels."io.cri-containerd.kind"==container"#;
+    for id in ctr(&["containers", "list", "--quiet", own]).split_whitespace() {
+        ctr(&["tasks", "kill", "--signal", "SIGKILL", id]);
+    }
+    Ok(())
+}
+
+/// Once the kubelet has stopped.
+pub fn reset() -> Result<(), Error> {
+    // It would take the certificates that go for ones that have ended, and make the control plane again.
+    if host_system::systemd::unit(KEEPER).exists {
+        systemctl("stop", KEEPER)?;
+    }
+    // Not `delete --force`, nor `--all`: they look into the devices cgroup, out of which systemd may have moved the process.
+    // containerd deletes the tasks that end.
+    patiently(command::SHORT, || {
+        let tasks = ctr(&["tasks", "list", "--quiet"]);
+        for id in tasks.split_whitespace() {
+            ctr(&["tasks", "kill", "--signal", "SIGKILL", id]);
+        }
+        if tasks.trim().is_empty() { Ok(()) } else { Err(Note::new("kubernetes-pods-stay")) }
+    })?;
+    for id in ctr(&["containers", "list", "--quiet"]).split_whitespace() {
+        ctr(&["containers", "delete", id]);
+    }
+    let of_pods = |point: &Path| {
+        let text = point.to_string_lossy();
+        [
+            "/var/lib/kubelet/pods/",
+            "/var/lib/kubelet/plugins/",
+            "/run/netns/cni-",
+            "/run/containerd/io.containerd.grpc.v1.cri/",
+        ]
+        .iter()
+        .any(|it| text.starts_with(it))
+    };
+    for mount in mounts::all().iter().rev().filter(|mount| of_pods(&mount.point)) {
+        try_to("umount", &["--lazy", &mount.point.to_string_lossy()]);
+    }
+    for link in [master::KUBECTL, master::ROOTS_CONFIG] {
+        if fs::read_link(link).is_ok_and(|to| to.starts_with(RELEASES) || to == Path::new(credentials::ADMIN)) {
+            let _ = fs::remove_file(link);
+        }
+    }
+    for file in credentials::files().into_iter().chain(master::PODS.map(master::manifest)) {
+        let _ = fs::remove_file(file);
+    }
+    let _ = fs::remove_dir(master::MANIFESTS);
+    let identity = Path::new(KUBELET_IDENTITY).parent();
+    for directory in
+        [NOTES, RELEASES, "/run/quorate-pods"].map(Path::new).into_iter().chain(identity).filter(|it| it.exists())
+    {
+        fs::remove_dir_all(directory).map_err(Error::file("cannot remove", directory))?;
+    }
+    try_to("ip", &["link", "delete", BRIDGE]);
+    try_to("ip", &["route", "flush", "proto", PROTOCOL]);
+    try_to("nft", &["delete", "table", "ip", TABLE]);
+    Ok(())
+}

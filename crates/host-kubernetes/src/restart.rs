@@ -1,0 +1,261 @@
+//! Pods that have read an authority or a token before it was replaced are recreated: a few of each controller at a time, as
+//! far as their disruption budgets allow. Who they are is noted in Kubernetes, so any master goes on after a kill.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::time::{Duration, Instant};
+
+use host_system::Error;
+use net::kubernetes::Api;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use wire::kubernetes::Work;
+use wire::registry::some_of;
+use wire::{Note, code};
+
+use super::api::{name, readiness};
+use super::drain::{ANSWER, controller, evict_pod, has_ended};
+use super::tokens::Told;
+use super::{api, etcd_secret, note_file, patiently};
+
+/// For the next pod to be allowed to go.
+const PROGRESS: Duration = Duration::from_secs(300);
+/// One step evicts for so long, which leaves time for the last pod within its limit. The next pass goes on.
+const STEP: Duration = Duration::from_secs(600);
+/// Between two lists of all pods.
+const PAUSE: Duration = Duration::from_secs(2);
+/// Of a large controller, one in so many goes at a time.
+const SHARE: usize = 10;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Outdated {
+    pods: BTreeSet<String>,
+    /// Their controllers, with how many ready pods each had.
+    controllers: BTreeMap<String, Controller>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Controller {
+    kind: String,
+    namespace: String,
+    name: String,
+    ready: usize,
+}
+
+fn uid(object: &Value) -> &str {
+    object["uid"].as_str().unwrap_or_default()
+}
+
+fn stays(pod: &&Value) -> bool {
+    !has_ended(pod) && pod["metadata"]["deletionTimestamp"].is_null()
+}
+
+fn is_ready(object: &&Value) -> bool {
+    readiness(object).is_some_and(|it| it["status"] == "True")
+}
+
+/// Whether an eviction costs a restart and no more. A Job's pod, for one, would count as failed.
+pub(super) fn comes_back(pod: &Value) -> bool {
+    controller(pod).is_some() && !runs_to_an_end(pod)
+}
+
+fn runs_to_an_end(pod: &Value) -> bool {
+    ["Never", "OnFailure"].iter().any(|policy| pod["spec"]["restartPolicy"] == *policy)
+}
+
+/// All that have not ended, with as much of each as is read here.
+pub(super) fn pods(api: &Api) -> Result<Vec<Value>, Note> {
+    api.list_as("/api/v1/pods?fieldSelector=status.phase!%3DSucceeded,status.phase!%3DFailed", |pod| {
+        let some = |part: &str, keys: &[&str]| Value::from_iter(keys.iter().map(|key| (*key, pod[part][key].clone())));
+        json!({
+            "metadata": some("metadata", &["uid", "namespace", "name", "ownerReferences", "deletionTimestamp"]),
+            "spec": some("spec", &["nodeName", "restartPolicy", "serviceAccountName", "volumes"]),
+            "status": { "conditions": [readiness(&pod)] },
+        })
+    })
+}
+
+/// Those that must not be evicted stand under the empty text.
+fn by_controller(pods: &[Value]) -> BTreeMap<&str, Vec<&Value>> {
+    let mut all: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for pod in pods {
+        all.entry(controller(pod).filter(|_| comes_back(pod)).map_or("", uid)).or_default().push(pod);
+    }
+    all
+}
+
+impl Controller {
+    /// How many pods it wants now: it may have been scaled down, or deleted. `None`: only those that it has can tell.
+    fn wants(&self, api: &Api) -> Result<Option<usize>, Note> {
+        let count = match self.kind.as_str() {
+            "DaemonSet" => "/status/desiredNumberScheduled",
+            "ReplicaSet" | "StatefulSet" => "/spec/replicas",
+            _ => return Ok(None),
+        };
+        let path = format!("/apis/apps/v1/namespaces/{}/{}s/{}", self.namespace, self.kind.to_lowercase(), self.name);
+        let wanted = api.get(&path)?.and_then(|it| usize::try_from(it.pointer(count)?.as_u64()?).ok()).unwrap_or(0);
+        // It counts nodes that are lost, or that only a snapshot remembers.
+        let nodes = if self.kind == "DaemonSet" { api.list("/api/v1/nodes")? } else { vec![] };
+        Ok(Some(wanted.saturating_sub(nodes.iter().filter(|node| !is_ready(node)).count())))
+    }
+}
+
+/// What is to be done about them now.
+#[derive(Default)]
+struct Round<'p> {
+    evict: Vec<&'p Value>,
+    /// Controllers with fewer ready pods than before.
+    awaited: Vec<String>,
+    /// These are the operator's to end.
+    kept: Vec<&'p Value>,
+}
+
+impl Outdated {
+    /// Those that `reads` tells, and that a kubelet may have started.
+    pub fn among(pods: &[Value], reads: impl Fn(&Value) -> bool) -> Option<Self> {
+        let (mut outdated, siblings) = (Self::default(), by_controller(pods));
+        for pod in pods.iter().filter(stays).filter(|pod| pod["spec"]["nodeName"].is_string() && reads(pod)) {
+            outdated.pods.insert(uid(&pod["metadata"]).to_owned());
+            let Some(owner) = controller(pod).filter(|_| comes_back(pod)) else { continue };
+            outdated.controllers.entry(uid(owner).to_owned()).or_insert_with(|| {
+                let [kind, owner_name] = ["kind", "name"].map(|key| owner[key].as_str().unwrap_or_default().to_owned());
+                let ready =
+                    siblings.get(uid(owner)).into_iter().flatten().copied().filter(stays).filter(is_ready).count();
+                Controller { kind, namespace: name(pod)[0].to_owned(), name: owner_name, ready }
+            });
+        }
+        (!outdated.pods.is_empty()).then_some(outdated)
+    }
+
+    fn and(mut self, other: Self) -> Self {
+        self.pods.extend(other.pods);
+        self.controllers.extend(other.controllers);
+        self
+    }
+
+    fn round<'p>(
+        &self,
+        pods: &'p [Value],
+        wants: impl Fn(&Controller) -> Result<Option<usize>, Note>,
+    ) -> Result<Round<'p>, Note> {
+        let mut all = by_controller(pods);
+        let is_outdated = |pod: &&Value| self.pods.contains(uid(&pod["metadata"]));
+        let kept = all.remove("").into_iter().flatten().filter(stays).filter(is_outdated).collect();
+        let mut round = Round { kept, ..Round::default() };
+        for (id, controller) in &self.controllers {
+            let has = all.remove(id.as_str()).unwrap_or_default();
+            let (ready, unready): (Vec<_>, Vec<_>) = has.iter().copied().filter(stays).partition(is_ready);
+            // These serve nobody, and may be waiting for just this.
+            round.evict.extend(unready.into_iter().filter(is_outdated));
+            if ready.len() < controller.ready && ready.len() < wants(controller)?.unwrap_or(has.len()) {
+                round.awaited.push(format!("{} {}/{}", controller.kind, controller.namespace, controller.name));
+            } else {
+                round.evict.extend(ready.into_iter().filter(is_outdated).take((controller.ready / SHARE).max(1)));
+            }
+        }
+        Ok(round)
+    }
+}
+
+fn named(pods: &[&Value]) -> String {
+    some_of(&pods.iter().map(|pod| name(pod).join("/")).collect::<Vec<_>>())
+}
+
+enum Came {
+    Further,
+    ToTheEnd,
+    /// Waiting would not help.
+    Stuck(Note),
+}
+
+fn advance(api: &Api, outdated: &Outdated) -> Result<Came, Note> {
+    std::thread::sleep(PAUSE);
+    let pods = pods(api)?;
+    let round = outdated.round(&pods, |controller| controller.wants(api))?;
+    // One that is refused, as under two budgets, holds up no other.
+    let gone: Vec<_> = round.evict.iter().map(|pod| evict_pod(api, pod)).collect();
+    if gone.contains(&Ok(true)) {
+        return Ok(Came::Further);
+    }
+    if !round.awaited.is_empty() {
+        return Err(Note::new("kubernetes-restart-unready").with("controllers", some_of(&round.awaited)));
+    }
+    if !round.evict.is_empty() {
+        gone.into_iter().try_for_each(|gone| gone.map(drop))?;
+        return Err(Note::new("kubernetes-restart-budget").with("pods", named(&round.evict)));
+    }
+    let kept = || Note::new("kubernetes-restart-kept").with("pods", named(&round.kept));
+    match &round.kept[..] {
+        [] => Ok(Came::ToTheEnd),
+        all if all.iter().all(|pod| runs_to_an_end(pod)) => Err(kept()),
+        _ => Ok(Came::Stuck(kept())),
+    }
+}
+
+pub(super) fn outdated() -> Result<(), Error> {
+    // The step of a run that was killed may still be at it.
+    let path = note_file("restart.lock");
+    let _alone =
+        File::create(&path).and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot lock", path))?;
+    let (api, begun) = (api::any_master().map_err(Error::Noted)?, Instant::now());
+    let (secret, mut told) = patiently(ANSWER, || Ok((etcd_secret::read(&api)?, Told::read(&api)?)))?;
+    let (of_secret, of_api) =
+        (secret.as_ref().and_then(etcd_secret::outdated), told.as_mut().and_then(|told| told.outdated.take()));
+    // Together, so that a pod on both lists restarts once.
+    let Some(all) = of_secret.iter().chain(&of_api).cloned().reduce(Outdated::and) else { return Ok(()) };
+    loop {
+        match patiently(PROGRESS, || advance(&api, &all))? {
+            Came::Further if begun.elapsed() < STEP => {}
+            Came::Further => {
+                let late = Note::new(code::STEP_TIMEOUT).with("seconds", STEP.as_secs());
+                return Err(Error::Noted(late.with("doing", Work::RestartPods.key())));
+            }
+            Came::ToTheEnd => break,
+            Came::Stuck(why) => return Err(Error::Noted(why)),
+        }
+    }
+    patiently(ANSWER, || {
+        of_secret.iter().try_for_each(|_| etcd_secret::restarted(&api))?;
+        told.iter().try_for_each(|told| told.write(&api))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// `OWNER-N`, and `!` where it is not ready.
+    fn pods(listed: &str) -> Vec<Value> {
+        let pod = |word: &str| {
+            let (name, owner) = (word.trim_end_matches('!'), word.split('-').next().unwrap());
+            let owners = [json!({ "controller": owner != "bare", "uid": owner, "kind": "ReplicaSet", "name": owner })];
+            json!({
+                "metadata": { "uid": name, "name": name, "namespace": "n", "ownerReferences": owners },
+                "spec": { "nodeName": "a", "restartPolicy": if owner == "job" { "Never" } else { "Always" } },
+                "status": { "conditions": [{ "type": "Ready", "status": if word == name { "True" } else { "False" } }] },
+            })
+        };
+        listed.split(' ').map(pod).collect()
+    }
+
+    #[test]
+    fn the_next_pod_of_a_controller_goes_when_as_many_are_ready_as_before() {
+        let outdated =
+            Outdated::among(&pods("a-1 a-2 b-1 b-2! bare-1 job-1 other-1"), |pod| name(pod)[1] != "other-1").unwrap();
+        for (now, wanted, evicted, awaited, kept) in [
+            ("a-1 a-2 b-1 b-2! bare-1 job-1 other-1", Some(2), "a-1 b-2 b-1", 0, 2),
+            ("a-2 b-3 b-4!", Some(2), "", 1, 0),
+            ("a-2 a-3! b-3", None, "", 1, 0),
+            ("a-2 a-3 b-3", Some(2), "a-2", 0, 0),
+            // Scaled down meanwhile.
+            ("a-2 b-3", Some(1), "a-2", 0, 0),
+            ("a-2 b-3", None, "a-2", 0, 0),
+            ("bare-2 other-1", Some(0), "", 0, 0),
+        ] {
+            let now = pods(now);
+            let round = outdated.round(&now, |_| Ok(wanted)).unwrap();
+            let names: Vec<_> = round.evict.iter().map(|pod| name(pod)[1]).collect();
+            assert_eq!((names.join(" ").as_str(), round.awaited.len(), round.kept.len()), (evicted, awaited, kept));
+        }
+    }
+}

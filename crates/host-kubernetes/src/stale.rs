@@ -1,0 +1,32 @@
+//! A container keeps the mount that it was started with, also when GlusterFS's client has ended and every use of it fails.
+//! Restarted, it gets the present one.
+
+use std::path::Path;
+
+use host_system::mounts::{self, Mount};
+use host_system::shared_mount::{has_made, is_shared};
+use host_system::{Error, command};
+use wire::kubernetes::VOLUMES;
+
+/// `done`: the mount for which that has happened. A former one that is still held keeps its number.
+pub(super) fn restart_containers(done: &mut Option<String>) -> Result<(), Error> {
+    let whole = mounts::all().into_iter().rfind(has_made);
+    let present = whole.map(|mount| mount.device).filter(|device| Some(device) != done.as_ref());
+    let Some(present) = present.filter(|_| host_system::shared_mount::probe().ok) else { return Ok(()) };
+    let volumes = Path::new("/").join(VOLUMES);
+    let stale = |mount: &Mount| is_shared(mount) && mount.device != present && mount.root.starts_with(&volumes);
+    let tasks = |words: &[&str]| {
+        command::succeed("ctr", &[&["--namespace", "k8s.io", "tasks"], words].concat(), command::SHORT)
+    };
+    for line in tasks(&["list"])?.stdout.lines() {
+        let mut words = line.split_whitespace();
+        let Some((id, process)) = words.next().zip(words.next()) else { continue };
+        if mounts::of(process).iter().any(stale) {
+            tracing::info!("the shared storage was remounted; restarting container {id}");
+            // It can save nothing any more.
+            tasks(&["kill", "--signal", "SIGKILL", id])?;
+        }
+    }
+    *done = Some(present);
+    Ok(())
+}

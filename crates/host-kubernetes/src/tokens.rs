@@ -1,0 +1,203 @@
+//! What pods are given to speak to the API: its authority, and tokens. Kubernetes' controllers and kubelets hand out new ones by
+//! themselves, but for tokens in Secrets; and a pod reads them once.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+use std::time::Duration;
+
+use base64::Engine;
+use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
+use host_system::Error;
+use net::hash;
+use net::kubernetes::Api;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use wire::Note;
+use wire::kubernetes::{CA, FORMER, SIGNING};
+use wire::registry::some_of;
+
+use super::api::{file, items, name};
+use super::authorities::{accepted, read};
+use super::restart::{Outdated, comes_back, pods};
+use super::{api, patiently};
+
+/// The ConfigMap with a [`Told`].
+const RECORD: &str = "quorate-tokens";
+const SECRETS: &str = "/api/v1/secrets?fieldSelector=type%3Dkubernetes.io%2Fservice-account-token";
+const PUBLISHED: &str = "/api/v1/configmaps?fieldSelector=metadata.name%3Dkube-root-ca.crt";
+/// By which `kubeadm join` finds the API servers.
+const CLUSTER_INFO: &str = "/api/v1/namespaces/kube-public/configmaps/cluster-info";
+const LIMIT: Duration = Duration::from_secs(300);
+
+/// How far pods have come. It lies in Kubernetes, so a snapshot takes it back together with the tokens.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Told {
+    stamp: String,
+    pub outdated: Option<Outdated>,
+}
+
+impl Told {
+    pub fn read(api: &Api) -> Result<Option<Self>, Note> {
+        Ok(api.written(RECORD)?.and_then(|text| serde_json::from_str(&text).ok()))
+    }
+
+    pub fn write(&self, api: &Api) -> Result<(), Note> {
+        api.write(RECORD, &json!(self).to_string())
+    }
+}
+
+fn stamp() -> String {
+    hash::of((accepted(CA) + &read(SIGNING[1]).unwrap_or_default()).as_bytes()).hex().to_owned()
+}
+
+pub(super) fn is_due(told: Option<&Told>) -> bool {
+    told.map_or_else(was_replaced, |told| told.stamp != stamp())
+}
+
+/// Whether the API servers' authority has ever been, or is being.
+pub(super) fn was_replaced() -> bool {
+    read(FORMER).is_some_and(|former| former.contains("-----BEGIN"))
+}
+
+/// Whether a token names the first of these public keys as its own.
+fn is_signed_by(token: &str, keys: &str) -> bool {
+    let named = || {
+        let head: Value = serde_json::from_slice(&URL_SAFE_NO_PAD.decode(token.split('.').next()?).ok()?).ok()?;
+        let id = URL_SAFE_NO_PAD.decode(head["kid"].as_str()?).ok()?;
+        Some(id.iter().fold(String::new(), |mut hex, byte| {
+            let _ = write!(hex, "{byte:02x}");
+            hex
+        }))
+    };
+    let key = STANDARD.decode(keys.lines().skip(1).take_while(|line| !line.starts_with('-')).collect::<String>());
+    key.is_ok_and(|key| named().as_deref() == Some(hash::of(&key).hex()))
+}
+
+/// The Secrets with tokens, once they and all namespaces have what counts now.
+fn handed_out(api: &Api) -> Result<Vec<Value>, Note> {
+    let (authority, keys) = (accepted(CA), read(SIGNING[1]).unwrap_or_default());
+    let (secrets, mut behind) = (api.list(SECRETS)?, Vec::new());
+    for secret in &secrets {
+        let ([namespace, name], token) = (name(secret), file(secret, "token"));
+        let signed = is_signed_by(&token, &keys);
+        if !signed && !token.is_empty() {
+            // The controller signs one where none is.
+            let metadata = json!({ "resourceVersion": secret["metadata"]["resourceVersion"] });
+            let (path, patch) = (
+                format!("/api/v1/namespaces/{namespace}/secrets/{name}"),
+                json!({ "metadata": metadata, "data": { "token": null } }),
+            );
+            api.ask("PATCH", &path, Some(("merge-patch+json", &patch)), &[404, 409])?;
+        }
+        behind.extend((!signed || file(secret, "ca.crt") != authority).then(|| format!("{namespace}/{name}")));
+    }
+    let maps = api.list(PUBLISHED)?;
+    behind.extend(maps.iter().filter(|map| map["data"]["ca.crt"] != *authority).map(|map| name(map).join("/")));
+    if behind.is_empty() {
+        Ok(secrets)
+    } else {
+        Err(Note::new("kubernetes-tokens-awaited").with("names", some_of(&behind)))
+    }
+}
+
+fn publish_for_kubeadm(api: &Api) -> Result<(), Note> {
+    const KEY: &str = "certificate-authority-data: ";
+    let Some(map) = api.get(CLUSTER_INFO)? else { return Ok(()) };
+    let renewed = |line: &str| match line.split_once(KEY) {
+        Some((indent, _)) => format!("{indent}{KEY}{}\n", STANDARD.encode(accepted(CA))),
+        None => format!("{line}\n"),
+    };
+    let kubeconfig: String = map["data"]["kubeconfig"].as_str().unwrap_or_default().lines().map(renewed).collect();
+    api.merge(CLUSTER_INFO, &json!({ "data": { "kubeconfig": kubeconfig } }))
+}
+
+/// Users and groups that were given a role, beyond what Kubernetes gives everybody.
+struct Entitled(BTreeSet<String>);
+
+impl Entitled {
+    fn by(bindings: &[Value]) -> Self {
+        let is_given = |binding: &&Value| binding["metadata"]["labels"]["kubernetes.io/bootstrapping"].is_null();
+        let user = |binding: &Value, subject: &Value| {
+            let (namespace, name) =
+                (subject["namespace"].as_str().unwrap_or(name(binding)[0]), subject["name"].as_str()?);
+            let is_account = subject["kind"] == "ServiceAccount";
+            Some(if is_account { format!("system:serviceaccount:{namespace}:{name}") } else { name.to_owned() })
+        };
+        let all = bindings.iter().filter(is_given);
+        Self(all.flat_map(|binding| items(&binding["subjects"]).filter_map(move |it| user(binding, it))).collect())
+    }
+
+    fn has(&self, namespace: &str, account: &Value) -> bool {
+        let account = format!("system:serviceaccount:{namespace}:{}", account.as_str().unwrap_or("default"));
+        // Network plugins and others give `system:authenticated` a role, which says nothing of any pod.
+        let groups = ["system:serviceaccounts", &format!("system:serviceaccounts:{namespace}")];
+        self.0.contains(&account) || groups.iter().any(|group| self.0.contains(*group))
+    }
+
+    /// Whether a pod has a token that is good for something. Most have one that is not, and need not restart.
+    fn uses_api(&self, pod: &Value, secrets: &[Value]) -> bool {
+        let namespace = name(pod)[0];
+        let account = |volume: &Value| {
+            if items(&volume["projected"]["sources"]).any(|source| source["serviceAccountToken"].is_object()) {
+                return Some(&pod["spec"]["serviceAccountName"]);
+            }
+            let mounted = [namespace, volume["secret"]["secretName"].as_str()?];
+            let secret = secrets.iter().find(|secret| name(secret) == mounted)?;
+            Some(&secret["metadata"]["annotations"]["kubernetes.io/service-account.name"])
+        };
+        items(&pod["spec"]["volumes"]).filter_map(account).any(|account| self.has(namespace, account))
+    }
+}
+
+pub(super) fn tell() -> Result<(), Error> {
+    let api = api::any_master().map_err(Error::Noted)?;
+    // A pod that would not come back is the operator's to end. That is asked once, before it would lose the API.
+    let announces = read(FORMER).is_some_and(|former| former.contains(pki::first(&accepted(CA)).trim()));
+    patiently(LIMIT, || {
+        if !is_due(Told::read(&api)?.as_ref()) {
+            return Ok(());
+        }
+        let secrets = handed_out(&api)?;
+        publish_for_kubeadm(&api)?;
+        let bindings = |kind: &str| api.list(&format!("/apis/rbac.authorization.k8s.io/v1/{kind}bindings"));
+        let entitled = Entitled::by(&[bindings("clusterrole")?, bindings("role")?].concat());
+        let reads = |pod: &Value| (announces || comes_back(pod)) && entitled.uses_api(pod, &secrets);
+        Told { stamp: stamp(), outdated: Outdated::among(&pods(&api)?, reads) }.write(&api)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_pods_whose_token_has_rights_restart() {
+        let binding = |subject: Value| json!({ "metadata": { "namespace": "a" }, "subjects": [subject] });
+        let mut default = binding(json!({ "kind": "Group", "name": "system:serviceaccounts" }));
+        default["metadata"]["labels"] = json!({ "kubernetes.io/bootstrapping": "rbac-defaults" });
+        let entitled = Entitled::by(&[
+            default,
+            binding(json!({ "kind": "Group", "name": "system:authenticated" })),
+            binding(json!({ "kind": "ServiceAccount", "name": "operator" })),
+            binding(json!({ "kind": "Group", "name": "system:serviceaccounts:b" })),
+            binding(json!({ "kind": "User", "name": "system:serviceaccount:c:named" })),
+        ]);
+        let annotations = json!({ "kubernetes.io/service-account.name": "operator" });
+        let secrets = [json!({ "metadata": { "namespace": "a", "name": "token", "annotations": annotations } })];
+        let projected = json!({ "projected": { "sources": [{ "serviceAccountToken": {} }] } });
+        let secret = |name: &str| json!({ "secret": { "secretName": name } });
+        for (namespace, account, volume, restarts) in [
+            ("a", "operator", &projected, true),
+            ("a", "default", &projected, false),
+            ("c", "operator", &projected, false),
+            ("b", "default", &projected, true),
+            ("c", "named", &projected, true),
+            ("a", "default", &secret("token"), true),
+            ("a", "operator", &secret("password"), false),
+        ] {
+            let spec = json!({ "serviceAccountName": account, "volumes": [volume] });
+            let pod = json!({ "metadata": { "namespace": namespace }, "spec": spec });
+            assert_eq!(entitled.uses_api(&pod, &secrets), restarts, "{pod}");
+        }
+    }
+}

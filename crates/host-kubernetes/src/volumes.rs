@@ -1,0 +1,262 @@
+//! The storage class: each claim gets a directory of the shared storage, which all nodes have mounted. So pods need no driver
+//! and no image for it. No directory is ever removed.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+use std::time::{Duration, Instant};
+use std::{fs, io};
+
+use components::kubernetes::BALANCER;
+use host_system::Error;
+use net::kubernetes::Api;
+use net::probes;
+use net::probes::ProbeResult;
+use serde_json::{Value, json};
+use time::OffsetDateTime;
+use time::format_description::well_known::Rfc3339;
+use wire::Note;
+use wire::kubernetes::{Node, PROVISIONER, VOLUMES};
+use wire::registry::some_of;
+
+use super::api::name;
+use super::master::Written;
+use super::turn::Turn;
+use super::{api, patiently};
+
+const CLASSES: &str = "/apis/storage.k8s.io/v1/storageclasses";
+const CLAIMS: &str = "/api/v1/persistentvolumeclaims";
+const ALL_VOLUMES: &str = "/api/v1/persistentvolumes";
+const MADE_BY: &str = "pv.kubernetes.io/provisioned-by";
+const DEFAULT: [&str; 2] =
+    ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
+/// The label of the classes that were made here, and its value. People may make others with the same provisioner.
+const OURS: [&str; 2] = ["app.kubernetes.io/managed-by", "quorate"];
+/// Kubernetes writes them when no volume fits a claim; the first one since 1.23.
+const ASKED: [&str; 2] = ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"];
+/// GlusterFS can spoil a directory that two hosts make at once. It lasts longer than the storage's failover.
+const TURN: Turn = Turn { name: "quorate-volumes", lasts_ms: 20_000 };
+const LIMIT: Duration = Duration::from_secs(60);
+
+/// All with their provisioners, and those that were made here.
+pub(super) fn classes(api: &Api) -> Result<(BTreeMap<String, String>, BTreeSet<String>), Note> {
+    let all = api.list(CLASSES)?;
+    let named = |class: &Value| Some((name(class)[1].to_owned(), class["provisioner"].as_str()?.to_owned()));
+    let own = all
+        .iter()
+        .filter(|class| class["metadata"]["labels"][OURS[0]] == OURS[1] && class["provisioner"] == PROVISIONER);
+    Ok((all.iter().filter_map(named).collect(), own.map(|class| name(class)[1].to_owned()).collect()))
+}
+
+/// Where a volume that was made here expects the shared storage.
+fn mount_of(volume: &Value) -> Option<&str> {
+    let path = volume["spec"]["hostPath"]["path"]
+        .as_str()
+        .filter(|_| volume["metadata"]["annotations"][MADE_BY] == PROVISIONER)?;
+    Path::new(path).parent().filter(|all| all.ends_with(VOLUMES))?.parent()?.to_str()
+}
+
+pub(super) fn by_mount(api: &Api) -> Result<BTreeMap<String, Vec<String>>, Note> {
+    let mut all = BTreeMap::<String, Vec<String>>::new();
+    for pair in api.list_as(ALL_VOLUMES, |volume| json!([mount_of(&volume), name(&volume)[1]]))? {
+        if let Some((mount, name)) = pair[0].as_str().zip(pair[1].as_str()) {
+            all.entry(mount.to_owned()).or_default().push(name.to_owned());
+        }
+    }
+    Ok(all)
+}
+
+/// It is the default where there is none yet.
+pub(super) fn make_class(name: &str) -> Result<(), Error> {
+    let api = api::any_master().map_err(Error::Noted)?;
+    patiently(LIMIT, || {
+        let is_default = |class: &Value| DEFAULT.iter().any(|key| class["metadata"]["annotations"][key] == "true");
+        let first = !api.list(CLASSES)?.iter().any(is_default);
+        let metadata =
+            json!({ "name": name, "labels": { OURS[0]: OURS[1] }, "annotations": { DEFAULT[0]: first.to_string() } });
+        let class = json!({ "metadata": metadata, "provisioner": PROVISIONER, "reclaimPolicy": "Retain" });
+        api.ask("POST", CLASSES, Some(("json", &class)), &[409]).map(drop)
+    })
+}
+
+pub(super) fn remove_class(name: &str) -> Result<(), Error> {
+    let api = api::any_master().map_err(Error::Noted)?;
+    patiently(LIMIT, || api.ask("DELETE", &format!("{CLASSES}/{name}"), None, &[404]).map(drop))
+}
+
+fn waits(claim: &Value) -> bool {
+    let asked = ASKED.iter().any(|key| claim["metadata"]["annotations"][key] == PROVISIONER);
+    asked && claim["spec"]["volumeName"].is_null() && claim["metadata"]["deletionTimestamp"].is_null()
+}
+
+fn waiting(api: &Api) -> Result<Vec<Value>, Note> {
+    let kept = api.list_as(CLAIMS, |claim| if waits(&claim) { claim } else { Value::Null })?;
+    Ok(kept.into_iter().filter(Value::is_object).collect())
+}
+
+/// What a claim asks that an empty directory is not.
+fn unsupported(claim: &Value) -> Option<&'static str> {
+    let block = (claim["spec"]["volumeMode"] == "Block").then_some("volumeMode: Block");
+    block.or_else(|| ["dataSource", "dataSourceRef", "selector"].into_iter().find(|key| !claim["spec"][key].is_null()))
+}
+
+fn uid(claim: &Value) -> &str {
+    claim["metadata"]["uid"].as_str().unwrap_or_default()
+}
+
+/// A later claim of the same name gets another one.
+fn directory(claim: &Value) -> String {
+    let [space, name] = name(claim);
+    format!("{space}_{name:.120}_{}", uid(claim))
+}
+
+fn reference(claim: &Value) -> Value {
+    let [space, name] = name(claim);
+    json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "namespace": space, "name": name, "uid": uid(claim) })
+}
+
+fn volume(claim: &Value, path: &Path) -> Value {
+    let older = claim["metadata"]["annotations"].get("volume.beta.kubernetes.io/storage-class");
+    let spec = json!({
+        "claimRef": reference(claim), "storageClassName": older.unwrap_or(&claim["spec"]["storageClassName"]),
+        "accessModes": claim["spec"]["accessModes"], "capacity": { "storage": claim["spec"]["resources"]["requests"]["storage"] },
+        // With this type no pod starts where the storage is not mounted.
+        "hostPath": { "path": path, "type": "Directory" }, "persistentVolumeReclaimPolicy": "Retain",
+    });
+    let annotations = json!({ MADE_BY: PROVISIONER });
+    json!({ "metadata": { "name": format!("pvc-{}", uid(claim)), "annotations": annotations }, "spec": spec })
+}
+
+/// Where `kubectl describe` shows it. It has one name, so it is told once.
+fn tell(api: &Api, claim: &Value, what: &str, message: &str) -> Result<(), Note> {
+    let now = OffsetDateTime::now_utc().format(&Rfc3339).ok();
+    let event = json!({
+        "metadata": { "name": format!("{}.{what}", uid(claim)) }, "involvedObject": reference(claim), "type": "Warning",
+        "reason": "ProvisioningFailed", "message": message, "source": { "component": PROVISIONER },
+        "firstTimestamp": now, "lastTimestamp": now,
+    });
+    // A namespace that is being deleted takes none.
+    api.ask("POST", &format!("/api/v1/namespaces/{}/events", name(claim)[0]), Some(("json", &event)), &[403, 409])
+        .map(drop)
+}
+
+fn make_directory(path: &Path, mode: u32) -> Result<(), Error> {
+    let made = match fs::create_dir(path) {
+        Err(error)
+            if error.kind() == io::ErrorKind::AlreadyExists && path.symlink_metadata().is_ok_and(|it| it.is_dir()) =>
+        {
+            Ok(())
+        }
+        made => made,
+    };
+    made.and_then(|()| fs::set_permissions(path, fs::Permissions::from_mode(mode)))
+        .and_then(|()| fs::File::open(path)?.sync_all())
+        .map_err(Error::file("cannot create", path))
+}
+
+fn provide(api: &Api, claim: &Value, storage: &Path) -> Result<(), Error> {
+    let all = storage.join(VOLUMES);
+    let path = all.join(directory(claim));
+    // Any account of a pod may write, and none of a host gets there.
+    make_directory(&all, 0o700).and_then(|()| make_directory(&path, 0o777))?;
+    let volume = volume(claim, &path);
+    api.ask("POST", ALL_VOLUMES, Some(("json", &volume)), &[409]).map(drop).map_err(Error::Noted)
+}
+
+/// Whether no claim has changed since this version of their list.
+fn unchanged(api: &Api, since: &str) -> bool {
+    let events = api.send("GET", &format!("{CLAIMS}?watch=1&timeoutSeconds=1&resourceVersion={since}"), None);
+    events.is_ok_and(|(status, events)| status == 200 && events.is_empty())
+}
+
+/// The version of the claims at which none waited, and when that was.
+pub(super) type Served = Option<(String, Instant)>;
+
+/// One round on a master.
+pub(super) fn serve(node: &Node, served: &mut Served) -> Result<(), Error> {
+    let Some(storage) = node.storage.as_ref().filter(|_| Written::load().is_some()) else { return Ok(()) };
+    let api = api::any_master().map_err(Error::Noted)?;
+    // Versions go back with a snapshot, so all are read now and then.
+    *served = served.take().filter(|(version, when)| when.elapsed() < LIMIT && unchanged(&api, version));
+    if served.is_some() {
+        return Ok(());
+    }
+    let list = api.get(&format!("{CLAIMS}?limit=1")).map_err(Error::Noted)?.unwrap_or_default();
+    let now = list["metadata"]["resourceVersion"].as_str().map(|version| (version.to_owned(), Instant::now()));
+    let (mut outcome, mut idle) = (Ok(()), true);
+    for claim in waiting(&api).map_err(Error::Noted)? {
+        if let Some(key) = unsupported(&claim) {
+            let message =
+                format!("shared storage volumes start as empty directories: create the claim without `{key}`");
+            tell(&api, &claim, "unsupported", &message).map_err(Error::Noted)?;
+            continue;
+        }
+        idle = false;
+        if !host_system::shared_mount::probe().ok {
+            let message = format!("{} cannot write to the shared storage: see `quorate status`", node.name);
+            tell(&api, &claim, &format!("storage-{}", node.name), &message).map_err(Error::Noted)?;
+            continue;
+        }
+        if TURN.take(&api, &node.name).map_err(Error::Noted)?.is_some() {
+            break;
+        }
+        let provided = provide(&api, &claim, Path::new(storage));
+        outcome = outcome.and(provided.inspect_err(|error| drop(tell(&api, &claim, "failed", &error.to_string()))));
+    }
+    *served = now.filter(|_| idle);
+    outcome
+}
+
+fn trouble(api: &Api, class: &str) -> Result<Option<Note>, Note> {
+    if !classes(api)?.0.contains_key(class) {
+        return Ok(Some(Note::new("kubernetes-no-class").with("class", class)));
+    }
+    let made = |claim: &Value| OffsetDateTime::parse(claim["metadata"]["creationTimestamp"].as_str()?, &Rfc3339).ok();
+    let late = |claim: &Value| {
+        unsupported(claim).is_none() && made(claim).is_some_and(|at| at + LIMIT < OffsetDateTime::now_utc())
+    };
+    let claims: Vec<_> = waiting(api)?.into_iter().filter(late).map(|claim| name(&claim).join("/")).collect();
+    Ok((!claims.is_empty()).then(|| Note::new("kubernetes-unbound").with("claims", some_of(&claims))))
+}
+
+/// Not ok where no API server answers.
+pub(super) fn probe(class: &str) -> ProbeResult {
+    let seen = api::admin(BALANCER, probes::LIMIT).and_then(|api| trouble(&api, class));
+    seen.map_or_else(ProbeResult::bad, |note| ProbeResult { note, ..ProbeResult::good() })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn claim(spec: &Value) -> Value {
+        let (space, name, uid) = ("s".repeat(63), "n".repeat(253), "u".repeat(36));
+        json!({ "metadata": { "namespace": space, "name": name, "uid": uid, "annotations": { ASKED[1]: PROVISIONER } }, "spec": spec })
+    }
+
+    #[test]
+    fn only_a_claim_that_asks_for_an_empty_directory_gets_one() {
+        assert!(waits(&claim(&json!({}))) && !waits(&claim(&json!({ "volumeName": "a" }))) && !waits(&json!({})));
+        let specs =
+            [json!({ "volumeMode": "Filesystem" }), json!({ "volumeMode": "Block" }), json!({ "dataSource": {} })];
+        assert_eq!(specs.map(|spec| unsupported(&claim(&spec))), [None, Some("volumeMode: Block"), Some("dataSource")]);
+    }
+
+    #[test]
+    fn a_volume_tells_its_mount_unless_it_is_somebody_elses() {
+        let mut volume = volume(&claim(&json!({})), Path::new("/srv/shared/kube-volumes/a"));
+        assert_eq!(mount_of(&volume), Some("/srv/shared"));
+        volume["metadata"]["annotations"] = json!({});
+        assert_eq!(mount_of(&volume), None);
+    }
+
+    #[test]
+    fn the_longest_names_fit_and_no_link_is_followed() {
+        let storage = tempfile::tempdir().unwrap();
+        let (path, link) = (storage.path().join(directory(&claim(&json!({})))), storage.path().join("link"));
+        make_directory(&path, 0o777).and_then(|()| make_directory(&path, 0o777)).unwrap();
+        std::os::unix::fs::symlink(&path, &link).unwrap();
+        assert!(make_directory(&link, 0o700).is_err());
+        assert_eq!(path.metadata().unwrap().permissions().mode() & 0o777, 0o777);
+    }
+}

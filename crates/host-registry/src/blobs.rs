@@ -1,0 +1,213 @@
+//! The blobs of a bootstrap host. One gets its place only when it is whole, on the disk, and has its digest.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File, Permissions};
+use std::io::{self, BufRead, Read, Seek, Write};
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use host_system::Error;
+use net::hash;
+use wire::registry::Digest;
+use wire::{Note, code};
+
+/// Left free beside what comes: for a generation's links, and for whatever else writes to that disk.
+pub(super) const SPARE: u64 = 64 << 20;
+/// What a blob takes beside its bytes: its directory, and its names in two generations.
+const EACH: u64 = 32 << 10;
+
+/// The directory with all that a bootstrap host keeps.
+#[derive(Clone, Debug)]
+pub struct Depot {
+    pub(super) root: PathBuf,
+}
+
+/// Makes directories that nginx and the registry can enter, whatever the caller's umask.
+pub(super) fn make(directory: &Path) -> io::Result<()> {
+    let missing: Vec<_> = directory.ancestors().take_while(|path| !path.is_dir()).collect();
+    fs::create_dir_all(directory)?;
+    missing.into_iter().try_for_each(|path| fs::set_permissions(path, Permissions::from_mode(0o755)))
+}
+
+/// In pieces as they come: `io::copy` would make 128 writes of each megabyte.
+fn append(from: &mut impl BufRead, to: &mut File) -> io::Result<u64> {
+    let mut written = 0;
+    loop {
+        let length = from.fill_buf().and_then(|piece| to.write_all(piece).map(|()| piece.len()))?;
+        if length == 0 {
+            return Ok(written);
+        }
+        from.consume(length);
+        written += length as u64;
+    }
+}
+
+pub(super) fn entries(directory: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+    fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path())
+}
+
+pub(super) fn named(path: &Path) -> Option<Digest> {
+    Digest::from_hex(path.file_name()?.to_str()?)
+}
+
+impl Depot {
+    pub fn at(root: impl Into<PathBuf>) -> Self {
+        Self { root: root.into() }
+    }
+
+    pub(super) fn blobs(&self) -> PathBuf {
+        self.root.join("blobs")
+    }
+
+    pub(super) fn blob(&self, digest: &Digest) -> PathBuf {
+        self.blobs().join(digest.place())
+    }
+
+    fn incoming(&self) -> PathBuf {
+        self.root.join("incoming")
+    }
+
+    /// Whether a blob has begun to come, or got its place, so short a time ago.
+    pub(super) fn received_within(&self, time: Duration) -> bool {
+        let changed = fs::metadata(self.incoming()).and_then(|directory| directory.modified());
+        changed.is_ok_and(|at| at.elapsed().is_ok_and(|age| age < time))
+    }
+
+    /// Every blob that is here.
+    pub(super) fn held(&self) -> impl Iterator<Item = Digest> + use<> {
+        entries(&self.blobs().join("sha256")).flat_map(|some| entries(&some)).filter_map(|path| named(&path))
+    }
+
+    fn has(&self, digest: &Digest, size: u64) -> bool {
+        fs::metadata(self.blob(digest)).is_ok_and(|file| file.len() == size)
+    }
+
+    /// Those of these blobs that are not here, each with the bytes that have come of it.
+    pub(super) fn lacking(&self, blobs: &BTreeMap<Digest, u64>) -> BTreeMap<Digest, u64> {
+        let begun = |digest: &Digest| fs::metadata(self.incoming().join(digest.hex())).map_or(0, |file| file.len());
+        let lacking = blobs.iter().filter(|(digest, size)| !self.has(digest, **size));
+        lacking.map(|(digest, size)| (digest.clone(), begun(digest).min(*size))).collect()
+    }
+
+    pub(super) fn free(&self) -> u64 {
+        host_system::disk::room(&self.root).map_or(u64::MAX, |disk| disk.free)
+    }
+
+    /// The room that it takes to get them.
+    fn needed(&self, blobs: &BTreeMap<Digest, u64>) -> u64 {
+        let to_come =
+            self.lacking(blobs).into_iter().map(|(digest, here)| (blobs[&digest] - here).saturating_add(EACH));
+        to_come.fold(SPARE, u64::saturating_add)
+    }
+
+    pub(super) fn no_room(&self, needed: u64) -> Error {
+        let note = Note::new(code::BOOTSTRAP_NO_ROOM).with("directory", self.root.display());
+        Error::Noted(note.with("free", self.free() >> 20).with("needed", needed >> 20))
+    }
+
+    /// Those that are lacking, where they fit.
+    pub(super) fn fitting(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
+        let (lacking, needed) = (self.lacking(blobs), self.needed(blobs));
+        if lacking.is_empty() || self.free() >= needed { Ok(lacking) } else { Err(self.no_room(needed)) }
+    }
+
+    /// The same for a generation. If they do not fit, what other pushes have left unfinished goes; and the generation
+    /// before, if that is enough, for the next flip would drop it anyway.
+    pub(super) fn make_room(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
+        if let Ok(lacking) = self.fitting(blobs) {
+            return Ok(lacking);
+        }
+        let _turn = self.turn()?;
+        self.collect(blobs.keys().cloned().collect());
+        let (before, needed, free) = (self.of_previous_alone(blobs), self.needed(blobs), self.free());
+        if free < needed && before.values().fold(free, |sum, size| sum.saturating_add(*size)) >= needed {
+            before.keys().for_each(|digest| drop(self.remove(digest)));
+        }
+        self.fitting(blobs)
+    }
+
+    /// The blobs here that the generation before needs, and neither what is served nor these.
+    pub(super) fn of_previous_alone(&self, wanted: &BTreeMap<Digest, u64>) -> BTreeMap<Digest, u64> {
+        let both = self.current().and_then(|now| self.needs(&now.previous?).ok().zip(self.needs(&now.content).ok()));
+        let ((mut before, served), uploaded) = both.zip(self.of_uploads()).unwrap_or_default();
+        before.retain(|digest, size| {
+            let needed = served.contains_key(digest) || wanted.contains_key(digest) || uploaded.contains(digest);
+            !needed && self.has(digest, *size)
+        });
+        before
+    }
+
+    /// Takes bytes of a blob from `at` on; how many are here then, and whether it is whole. Bytes for another place than its
+    /// end are left: the sender goes on from there.
+    pub(super) fn receive(
+        &self,
+        digest: &Digest,
+        size: u64,
+        at: u64,
+        from: &mut dyn BufRead,
+    ) -> Result<(u64, bool), Error> {
+        let path = self.incoming().join(digest.hex());
+        let failed = || Error::file("cannot write", &path);
+        make(&self.incoming()).map_err(failed())?;
+        let mut file = File::options().create(true).read(true).append(true).open(&path).map_err(failed())?;
+        // The keeper may be fetching the same.
+        file.lock().map_err(failed())?;
+        if self.has(digest, size) {
+            let _ = fs::remove_file(&path);
+            return Ok((size, true));
+        }
+        let mut here = file.metadata().map_err(failed())?.len();
+        if here == at {
+            here += append(&mut from.take(size.saturating_sub(at)), &mut file).map_err(failed())?;
+        }
+        if here < size {
+            return Ok((here, false));
+        }
+        self.place(&mut file, &path, digest).map(|size| (size, true))
+    }
+
+    /// Makes a blob of a file that has this digest, and removes one that has another. Its size.
+    pub(super) fn place(&self, file: &mut File, path: &Path, digest: &Digest) -> Result<u64, Error> {
+        let (failed, place) = (|| Error::file("cannot write", path), self.blob(digest));
+        let (found, size) = file.rewind().and_then(|()| hash::all(file)).map_err(failed())?;
+        if found != *digest {
+            fs::remove_file(path).map_err(failed())?;
+            return Err(Error::Noted(Note::new(code::BOOTSTRAP_BLOB_DIFFERS).with("digest", digest)));
+        }
+        file.set_permissions(Permissions::from_mode(0o644))
+            .and_then(|()| file.sync_all())
+            .and_then(|()| place.parent().map_or(Ok(()), make))
+            .and_then(|()| fs::rename(path, &place))
+            .map_err(failed())?;
+        // The next blob takes its pages, and not those of what else runs here.
+        let _ = rustix::fs::fadvise(&*file, 0, None, rustix::fs::Advice::DontNeed);
+        Ok(size)
+    }
+
+    pub(super) fn remove(&self, digest: &Digest) -> io::Result<()> {
+        let path = self.blob(digest);
+        let removed = fs::remove_file(&path);
+        let _ = path.parent().map(fs::remove_dir);
+        removed.or_else(|error| if path.exists() { Err(error) } else { Ok(()) })
+    }
+
+    /// The blobs of the two generations that are kept, and of the uploads. `None`: a list is damaged, so nobody knows.
+    pub(super) fn in_use(&self) -> Option<BTreeSet<Digest>> {
+        let mut blobs = self.of_uploads()?;
+        let Some(current) = self.current() else { return (!self.is_flipped()).then_some(blobs) };
+        blobs.extend(self.needs(&current.content).ok()?.into_keys());
+        blobs.extend(current.previous.and_then(|content| self.needs(&content).ok()).unwrap_or_default().into_keys());
+        Some(blobs)
+    }
+
+    /// Removes all blobs, whole or begun, but these and those in use.
+    pub(super) fn collect(&self, mut kept: BTreeSet<Digest>) {
+        let Some(in_use) = self.in_use() else { return };
+        kept.extend(in_use);
+        self.held().filter(|digest| !kept.contains(digest)).for_each(|digest| drop(self.remove(&digest)));
+        for path in entries(&self.incoming()).filter(|path| named(path).is_some_and(|digest| !kept.contains(&digest))) {
+            let _ = fs::remove_file(path);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+//! The generations of a bootstrap host. Each is a directory of links to blobs, made ready beside the one that is served; one
+//! rename of the link `current` puts it in that one's place.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
+use std::os::unix::fs::symlink;
+use std::path::{Path, PathBuf};
+
+use host_system::Error;
+use net::hash;
+use wire::Note;
+use wire::registry::{Catalogue, Content, Digest, GENERATION, Generation, Uploads, some_of};
+
+use super::blobs::{Depot, entries};
+use super::{read, tree, write};
+
+const CURRENT: &str = "current";
+/// What a generation's own catalogue is called among the things that are damaged.
+const CATALOGUE: &str = "catalogue";
+
+pub(super) fn not_whole(names: &[String]) -> Error {
+    Error::Noted(Note::new("bootstrap-not-whole").with("names", some_of(names)))
+}
+
+impl Depot {
+    /// The generation that is served.
+    pub fn current(&self) -> Option<Generation> {
+        read(self.root.join(CURRENT).join(GENERATION))
+    }
+
+    /// Whether there is one, even if it cannot be read.
+    pub(super) fn is_flipped(&self) -> bool {
+        self.root.join(CURRENT).is_symlink()
+    }
+
+    fn generations(&self) -> PathBuf {
+        self.root.join("generations")
+    }
+
+    fn directory(&self, generation: &Generation) -> PathBuf {
+        self.generations().join(format!("{}-{}", generation.number, generation.pushed_ms))
+    }
+
+    /// Helper and keeper change generations one at a time.
+    pub(super) fn turn(&self) -> Result<File, Error> {
+        File::open(&self.root)
+            .and_then(|root| root.lock().map(|()| root))
+            .map_err(Error::file("cannot open", &self.root))
+    }
+
+    pub(super) fn catalogue(&self, digest: &Digest) -> Result<Catalogue, Error> {
+        let bytes = fs::read(self.blob(digest)).ok().filter(|bytes| hash::of(bytes) == *digest);
+        let catalogue = bytes.and_then(|bytes| serde_json::from_slice::<Catalogue>(&bytes).ok());
+        let catalogue = catalogue.ok_or_else(|| not_whole(&[CATALOGUE.to_owned()]))?;
+        catalogue.check().map_err(Error::Noted)?;
+        Ok(catalogue)
+    }
+
+    /// Every blob of a content, with its size.
+    pub(super) fn needs(&self, content: &Content) -> Result<BTreeMap<Digest, u64>, Error> {
+        let mut blobs = self.catalogue(&content.catalogue)?.sizes;
+        blobs.insert(content.catalogue.clone(), content.catalogue_size);
+        Ok(blobs)
+    }
+
+    /// The images and files of a content of which something is not here.
+    fn missing(&self, content: &Content) -> Vec<String> {
+        let Ok(catalogue) = self.catalogue(&content.catalogue) else { return vec![CATALOGUE.to_owned()] };
+        catalogue.needing(&self.lacking(&catalogue.sizes).into_keys().collect())
+    }
+
+    /// The same of all that is served.
+    pub(super) fn damaged(&self) -> Vec<String> {
+        [self.current().map(|current| self.missing(&current.content)).unwrap_or_default(), self.damaged_uploads()]
+            .concat()
+    }
+
+    fn whole(&self, content: &Content) -> Result<(), Error> {
+        let missing = self.missing(content);
+        if missing.is_empty() { Ok(()) } else { Err(not_whole(&missing)) }
+    }
+
+    pub(super) fn is_staged(&self, generation: &Generation) -> bool {
+        read::<Generation>(self.directory(generation).join(GENERATION)).as_ref() == Some(generation)
+    }
+
+    fn link(&self, generation: &Generation, directory: &Path) -> Result<(), Error> {
+        let catalogue = self.catalogue(&generation.content.catalogue)?;
+        let before = generation.previous.as_ref().and_then(|content| self.catalogue(&content.catalogue).ok());
+        tree::make(self, directory, &catalogue, before.as_ref()).map_err(Error::file("cannot write", directory))
+    }
+
+    /// Uploads come and go in a generation that is served already.
+    pub(super) fn link_uploads(&self, generation: &Generation, uploads: &Uploads, news: &Uploads) -> Result<(), Error> {
+        if news.0.is_empty() {
+            return Ok(());
+        }
+        let (catalogue, directory) = (self.catalogue(&generation.content.catalogue)?, self.directory(generation));
+        tree::uploads(&directory, &catalogue, uploads, news).map_err(Error::file("cannot write", &directory))
+    }
+
+    fn link_all_uploads(&self, generation: &Generation) -> Result<(), Error> {
+        let uploads = self.uploads().unwrap_or_default();
+        self.link_uploads(generation, &uploads, &uploads)
+    }
+
+    /// Makes those links of the served generation again that are missing or wrong.
+    pub(super) fn relink(&self) -> Result<(), Error> {
+        let _turn = self.turn()?;
+        let Some(current) = self.current() else { return Ok(()) };
+        self.link(&current, &self.directory(&current)).and_then(|()| self.link_all_uploads(&current))
+    }
+
+    pub(super) fn stage(&self, generation: &Generation) -> Result<(), Error> {
+        let turn = self.turn()?;
+        self.whole(&generation.content)?;
+        if self.is_staged(generation) {
+            return self.link(generation, &self.directory(generation));
+        }
+        let (new, place) = (self.generations().join("new"), self.directory(generation));
+        let _ = fs::remove_dir_all(&new);
+        let made = self.link(generation, &new).and_then(|()| write(&new.join(GENERATION), generation)).and_then(|()| {
+            let _ = fs::remove_dir_all(&place);
+            // All links are on the disk before the directory counts.
+            let synced = rustix::fs::syncfs(&turn).map_err(std::io::Error::from);
+            synced.and_then(|()| fs::rename(&new, &place)).map_err(Error::file("cannot write", &place))
+        });
+        if made.is_err() {
+            let _ = fs::remove_dir_all(&new);
+        }
+        made
+    }
+
+    /// Serves a generation that was staged, if it `follows` the one that is served.
+    pub(super) fn flip(&self, generation: &Generation, follows: impl Fn(&Generation) -> bool) -> Result<(), Error> {
+        let turn = self.turn()?;
+        if let Some(current) = self.current().filter(|current| current != generation && !follows(current)) {
+            return Err(Error::Noted(Note::new("bootstrap-overtaken").with("number", current.number)));
+        }
+        self.whole(&generation.content)?;
+        if !self.is_staged(generation) {
+            return Err(not_whole(&[GENERATION.to_owned()]));
+        }
+        self.link_all_uploads(generation)?;
+        let (place, next, current) = (self.directory(generation), self.root.join("next"), self.root.join(CURRENT));
+        let _ = fs::remove_file(&next);
+        File::open(self.generations())
+            .and_then(|generations| generations.sync_all())
+            .and_then(|()| symlink(&place, &next))
+            .and_then(|()| fs::rename(&next, &current))
+            .and_then(|()| turn.sync_all())
+            .map_err(Error::file("cannot replace", current))?;
+        for other in entries(&self.generations()).filter(|other| *other != place && other.join(GENERATION).exists()) {
+            let _ = fs::remove_dir_all(other);
+        }
+        self.collect(BTreeSet::new());
+        Ok(())
+    }
+}

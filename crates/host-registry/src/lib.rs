@@ -1,0 +1,121 @@
+//! A host of the bootstrap pair: its blobs and generations, the keeper that holds it equal to the other host, and the probes.
+
+mod blobs;
+mod generations;
+pub mod keeper;
+mod name;
+mod probe;
+mod repair;
+mod revision;
+mod scrub;
+#[cfg(test)]
+mod tests;
+mod tree;
+pub mod uploads;
+pub mod witness;
+
+use std::fs;
+use std::net::IpAddr;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use host_system::Error;
+use host_system::store::replace;
+use net::registry::Client;
+use serde::de::DeserializeOwned;
+use wire::registry::{AUTHORITY, Ask, DIRECTORY, KeeperStatus, RUNTIME, SETTINGS, STATUS, Service, Settings, Told};
+use wire::{Note, STATE_DIR};
+
+pub use blobs::Depot;
+pub use probe::probe;
+
+/// In [`STATE_DIR`] of any host, and in the depot: the newest generation that was heard of.
+const NEWEST: &str = "bootstrap-generation";
+/// In [`RUNTIME`]: the host that the operator wants the name to lead to.
+const ORDER: &str = "order";
+/// In [`RUNTIME`]: why nothing is served until the next boot.
+const WITHHELD: &str = "withheld";
+/// An operator who has gone away leaves no order standing.
+const ORDER_LASTS: Duration = Duration::from_secs(20);
+
+fn read<T: DeserializeOwned>(path: impl AsRef<Path>) -> Option<T> {
+    serde_json::from_slice(&fs::read(path).ok()?).ok()
+}
+
+fn write(path: &Path, value: &impl serde::Serialize) -> Result<(), Error> {
+    replace(path, &serde_json::to_vec(value).unwrap_or_default(), 0o644)
+}
+
+fn runtime(name: &str) -> PathBuf {
+    Path::new(RUNTIME).join(name)
+}
+
+fn settings() -> Result<Settings, Error> {
+    read(SETTINGS).ok_or_else(|| Error::Noted(Note::new("bootstrap-not-deployed")))
+}
+
+/// A client that trusts this host's CA.
+fn connect(service: &Service, address: IpAddr, limit: Duration) -> Client {
+    Client::new(service, address, &fs::read(AUTHORITY).unwrap_or_default(), limit)
+}
+
+fn status() -> Option<KeeperStatus> {
+    read(runtime(STATUS))
+}
+
+/// The newest generation that this host has heard of, from an operator, by its keeper or as a witness.
+fn newest() -> u64 {
+    let noted = [STATE_DIR, DIRECTORY].into_iter().filter_map(|place| read(Path::new(place).join(NEWEST)));
+    noted.fold(witness::recorded().generation, u64::max)
+}
+
+/// Has the keeper take this host out of service.
+fn withhold(why: Note) -> Note {
+    let _ = write(&runtime(WITHHELD), &why);
+    why
+}
+
+fn order() -> Option<String> {
+    let age = fs::metadata(runtime(ORDER)).ok()?.modified().ok()?.elapsed().unwrap_or_default();
+    read::<Option<String>>(runtime(ORDER))?.filter(|_| age < ORDER_LASTS)
+}
+
+/// Where blobs lie on this host, if any do: they stay when the cluster goes.
+pub fn data() -> Option<&'static str> {
+    Depot::at(DIRECTORY).held().next().map(|_| DIRECTORY)
+}
+
+pub fn answer(ask: Ask) -> Result<Told, Error> {
+    let depot = Depot::at(DIRECTORY);
+    if !matches!(ask, Ask::Look | Ask::Pushed(_)) {
+        settings()?;
+    }
+    match ask {
+        Ask::Look => {
+            let uploads = depot.uploads().unwrap_or_default().catalogue();
+            let manifests = uploads.images.keys().filter(|name| name.contains('@')).count();
+            let uploaded = (manifests, uploads.sizes.values().sum());
+            let withheld = status().and_then(|status| status.withheld);
+            let misses_uploads = withheld.is_some_and(|why| why.code == revision::UPLOADS_MISSING);
+            let generation = depot.current().map(Box::new);
+            return Ok(Told::Holding { generation, newest: newest(), uploaded, misses_uploads });
+        }
+        Ask::Catalogue(digest) => return depot.catalogue(&digest).map(Told::Catalogue),
+        Ask::Uploads => return depot.whole_uploads().map(Told::Uploads),
+        Ask::Lacks(blobs) => return depot.make_room(&blobs).map(Told::Lacking),
+        Ask::Put { digest, size, at, data } => {
+            let (bytes, whole) = depot.receive(&digest, size, at, &mut data.as_slice())?;
+            return Ok(Told::Has { bytes, whole });
+        }
+        Ask::Verify => {
+            scrub::pass(&depot, None, |_| ()).map_err(|why| Error::Noted(withhold(why)))?;
+            return Ok(Told::Damaged(depot.damaged()));
+        }
+        Ask::Borrow(blobs) => repair::borrow(&depot, &settings()?, &blobs)?,
+        Ask::Stage(generation) => depot.stage(&generation)?,
+        Ask::Flip(generation) => depot.flip(&generation, |current| generation.number > current.number)?,
+        Ask::Pushed(number) => write(&Path::new(STATE_DIR).join(NEWEST), &number.max(newest()))?,
+        Ask::Order(host) => write(&runtime(ORDER), &host)?,
+    }
+    Ok(Told::Done)
+}

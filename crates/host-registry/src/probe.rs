@@ -1,0 +1,93 @@
+//! The probes of the bootstrap pair, on its hosts and on its clients.
+
+use std::net::{IpAddr, SocketAddr};
+use std::time::Duration;
+
+use components::registry::asked;
+use host_system::clock::now_ms;
+use host_system::probes::names;
+use net::probes::{LIMIT, ProbeResult};
+use net::{dns, web};
+use wire::registry::{
+    ANSWERED_BY, Check, DAMAGED, KeeperStatus, NAMELESS, ON_STANDBY, PUSHED, SERVED, Service, some_of,
+};
+use wire::{Note, code};
+
+use super::revision::{UPLOADS_BEHIND, UPLOADS_MISSING};
+use super::{connect, newest, order, status};
+
+/// For a reverse record. Where there is none, a lost resolver is waited for so long.
+const REVERSE: Duration = Duration::from_millis(500);
+const CATCHING_UP: [&str; 3] = [code::BOOTSTRAP_BEHIND, UPLOADS_BEHIND, UPLOADS_MISSING];
+
+pub fn probe(check: &Check) -> ProbeResult {
+    match check {
+        Check::Serves { service, address } => serves(service, *address),
+        Check::Started { service, address } => match serves(service, *address) {
+            seen if seen.note.as_ref().is_some_and(|note| CATCHING_UP.contains(&note.code.as_str())) => {
+                ProbeResult::good()
+            }
+            seen => seen,
+        },
+        Check::ByName { service, by_dns, resolvers } => by_name(service, *by_dns, resolvers),
+        Check::Whole => status().map_or_else(|| ProbeResult::bad(Note::new("bootstrap-no-keeper")), |s| whole(&s)),
+        Check::Stands => {
+            let told = |here: &KeeperStatus| here.peer_serves && order().is_some_and(|host| host != here.host);
+            let yields = status().is_some_and(|here| here.yields || told(&here));
+            if yields { ProbeResult::bad(Note::new("bootstrap-yields")) } else { ProbeResult::good() }
+        }
+        Check::Pushed => ProbeResult::good().reading(PUSHED, newest()),
+    }
+}
+
+fn serves(service: &Service, address: IpAddr) -> ProbeResult {
+    match connect(service, address, LIMIT).fetch() {
+        Ok(seen) => ProbeResult::good().reading(SERVED, seen.number()).reading(ANSWERED_BY, seen.status.host),
+        Err(note) => ProbeResult::bad(note),
+    }
+}
+
+fn by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult {
+    let listed = |addresses: &[IpAddr]| addresses.iter().map(IpAddr::to_string).collect::<Vec<_>>().join(", ");
+    let Some(found) = web::resolve(&service.name, service.port).first().copied() else {
+        let note =
+            if resolvers.is_empty() { Note::new("bootstrap-unresolved") } else { Note::new("bootstrap-unasked") };
+        return ProbeResult::bad(note.with("name", &service.name).with("resolvers", listed(resolvers)));
+    };
+    let mut seen = serves(service, found.ip());
+    let asked = asked(&std::fs::read_to_string("/etc/resolv.conf").unwrap_or_default());
+    let missing: Vec<_> = resolvers.iter().filter(|resolver| !asked.contains(resolver)).copied().collect();
+    if by_dns && names::is_listed(&service.name) {
+        seen.note = Some(Note::new("platform-name-pinned").with("name", &service.name));
+    } else if seen.ok && !missing.is_empty() && missing.len() < resolvers.len() {
+        seen.note = Some(Note::new("bootstrap-one-resolver").with("missing", listed(&missing)));
+    } else if let [only] = asked[..]
+        && seen.ok
+        && by_dns
+        // One on the host itself passes questions on, and a single bootstrap host is no pair.
+        && !only.is_loopback()
+        && !resolvers.contains(&only)
+    {
+        seen.note = Some(Note::new("bootstrap-only-resolver").with("resolver", only));
+    }
+    let servers: Vec<_> = asked.iter().map(|resolver| SocketAddr::new(*resolver, dns::PORT)).collect();
+    let nameless = seen.ok && by_dns && !servers.is_empty() && dns::name(&servers, found.ip(), REVERSE).is_none();
+    if nameless { seen.reading(NAMELESS, found.ip()) } else { seen }
+}
+
+fn whole(status: &KeeperStatus) -> ProbeResult {
+    let damaged =
+        Note::new("bootstrap-damaged").with("count", status.damaged_count).with("names", some_of(&status.damaged));
+    let seen = match (status.damaged_count > 0, &status.unmended, &status.unpointed) {
+        (true, Some(why), _) => {
+            ProbeResult::bad(Note::new("bootstrap-unmended").with_note("what", &damaged).with_note("why", why))
+        }
+        (true, None, _) => ProbeResult::bad(damaged),
+        (false, Some(why), _) if status.behind => ProbeResult::bad(why.clone()),
+        (false, _, Some(why)) => ProbeResult::bad(why.clone()),
+        (false, _, None) => ProbeResult::good(),
+    };
+    let since = status.choice.as_ref().filter(|_| status.on_standby).map(|choice| choice.since_ms);
+    let seconds = since.map_or(0, |since| ((now_ms() - since) / 1000).max(1));
+    seen.reading(DAMAGED, status.damaged_count).reading(ON_STANDBY, seconds)
+}

@@ -1,0 +1,86 @@
+//! Getting from the other host what this one lacks: blobs that were damaged, or a whole generation that it has missed.
+
+use std::collections::BTreeMap;
+use std::io::BufReader;
+use std::time::Duration;
+
+use host_system::Error;
+use net::registry::{Client, SILENT};
+use wire::Note;
+use wire::registry::{Content, Digest, Generation, Settings};
+
+use super::blobs::Depot;
+use super::connect;
+
+/// What is asked for at once, and how long that may take.
+const PIECE: u64 = 16 << 20;
+const LIMIT: Duration = Duration::from_secs(30);
+
+/// Fetches those of these blobs of a generation that are not here.
+pub(super) fn borrow(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
+    depot.make_room(blobs).and_then(|_| fetch(depot, settings, blobs))
+}
+
+/// The same without making room. One that the other host lacks too does not keep the rest away.
+pub(super) fn fetch(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
+    let mut outcome = Ok(());
+    let peer = settings.peer.as_ref().map(|peer| connect(&settings.service, peer.address, LIMIT));
+    for (digest, here) in depot.fitting(blobs)? {
+        let peer = peer.as_ref().ok_or_else(|| Error::Noted(Note::new("bootstrap-no-peer")))?;
+        match one(depot, peer, &digest, blobs[&digest], here) {
+            Err(Error::Noted(note)) if note.code != SILENT => outcome = Err(Error::Noted(note)),
+            other => other?,
+        }
+    }
+    outcome
+}
+
+/// Takes over what the other host knows of uploads. Those whose blobs cannot be had count as damaged from then on.
+/// `on_copy` is called first if blobs must be copied, which can take long.
+pub(super) fn uploads(depot: &Depot, settings: &Settings, on_copy: impl FnOnce()) -> Result<(), Error> {
+    let Some(peer) = &settings.peer else { return Ok(()) };
+    let list = connect(&settings.service, peer.address, LIMIT).upload_list().map_err(Error::Noted)?;
+    let Some(theirs) = list.and_then(|list| super::uploads::read(&list)) else { return Ok(()) };
+    let blobs = depot.uploads().unwrap_or_default().news(&theirs).catalogue().sizes;
+    if !depot.lacking(&blobs).is_empty() {
+        on_copy();
+    }
+    match depot.hold(blobs.keys()).and_then(|()| fetch(depot, settings, &blobs)) {
+        Err(Error::Noted(note)) if note.code == SILENT => Err(Error::Noted(note)),
+        _ => depot.restore_uploads(&theirs),
+    }
+}
+
+fn one(depot: &Depot, peer: &Client, digest: &Digest, size: u64, mut at: u64) -> Result<(), Error> {
+    loop {
+        let (here, whole) = if at < size {
+            let piece = peer.blob(digest, (at, size.min(at + PIECE) - 1)).map_err(Error::Noted)?;
+            depot.receive(digest, size, at, &mut BufReader::with_capacity(1 << 20, piece))?
+        } else {
+            depot.receive(digest, size, at, &mut std::io::empty())?
+        };
+        if whole {
+            return Ok(());
+        }
+        at = here;
+    }
+}
+
+/// Fetches all that is missing of a content.
+pub(super) fn complete(depot: &Depot, settings: &Settings, content: &Content) -> Result<(), Error> {
+    borrow(depot, settings, &[(content.catalogue.clone(), content.catalogue_size)].into())?;
+    borrow(depot, settings, &depot.needs(content)?)
+}
+
+/// Comes to serve a generation that the other host serves.
+pub(super) fn catch_up(depot: &Depot, settings: &Settings, generation: &Generation) -> Result<(), Error> {
+    complete(depot, settings, &generation.content)?;
+    uploads(depot, settings, || ())?;
+    depot.stage(generation)?;
+    follow(depot, generation)
+}
+
+/// The same where it is staged already.
+pub(super) fn follow(depot: &Depot, generation: &Generation) -> Result<(), Error> {
+    depot.flip(generation, |current| generation.rank() > current.rank())
+}

@@ -1,0 +1,151 @@
+//! The list of uploads on a host, and the blobs that it keeps from being removed.
+
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+use std::io::{ErrorKind, Read};
+use std::path::PathBuf;
+use std::time::{Duration, SystemTime};
+
+use host_system::Error;
+use host_system::store::replace;
+use net::hash;
+use wire::registry::{Digest, Image, Revision, UPLOADS, Uploads, is_repository, is_tag};
+
+use crate::blobs::{entries, make, named};
+use crate::generations::not_whole;
+use crate::{Depot, write};
+
+/// So long a blob stays that no image names: its manifest is still to come, or a pull is under way.
+const HELD: Duration = Duration::from_secs(3600);
+const DIGITS: usize = 64;
+/// In the depot: [`Revision::uploads`]. It is written after the list, so it never counts an upload that the list lacks.
+const COUNT: &str = "uploads-count";
+
+/// `None`: it is damaged.
+pub(crate) fn read(file: &[u8]) -> Option<Uploads> {
+    let (digest, list) = (file.get(..DIGITS)?, file.get(DIGITS + 1..)?);
+    serde_json::from_slice(list).ok().filter(|uploads| hash::of(list).hex().as_bytes() == digest && is_sound(uploads))
+}
+
+/// Whether every name may become a path.
+pub(super) fn is_sound(uploads: &Uploads) -> bool {
+    let is_pinned = |name: &str| name.split_once('@').is_some_and(|(_, it)| Digest::try_from(it.to_owned()).is_ok());
+    uploads.0.keys().all(|name| {
+        let (repository, tag) = Image::split(name);
+        is_repository(repository) && tag.map_or_else(|| is_pinned(name), is_tag)
+    })
+}
+
+impl Depot {
+    fn holds(&self) -> PathBuf {
+        self.root.join("held")
+    }
+
+    /// `None`: the list is damaged.
+    pub(crate) fn uploads(&self) -> Option<Uploads> {
+        match fs::read(self.root.join(UPLOADS)) {
+            Ok(file) => read(&file),
+            Err(error) => (error.kind() == ErrorKind::NotFound).then(Uploads::default),
+        }
+    }
+
+    pub(crate) fn whole_uploads(&self) -> Result<Uploads, Error> {
+        self.uploads().ok_or_else(|| not_whole(&[UPLOADS.to_owned()]))
+    }
+
+    /// Without reading them.
+    pub(crate) fn uploads_digest(&self) -> Option<Digest> {
+        let mut digits = [0; DIGITS];
+        File::open(self.root.join(UPLOADS)).ok()?.read_exact(&mut digits).ok()?;
+        Digest::from_hex(std::str::from_utf8(&digits).ok()?)
+    }
+
+    pub(crate) fn uploads_size(&self) -> u64 {
+        fs::metadata(self.root.join(UPLOADS)).map_or(0, |file| file.len())
+    }
+
+    fn uploads_count(&self) -> u64 {
+        crate::read(self.root.join(COUNT)).unwrap_or(0)
+    }
+
+    pub(crate) fn revision(&self) -> Revision {
+        Revision { generation: self.current().map_or(0, |current| current.number), uploads: self.uploads_count() }
+    }
+
+    /// Raises the count to one that the other host reported before its list was merged.
+    pub(crate) fn adopt_uploads_count(&self, theirs: u64) -> Result<(), Error> {
+        let _turn = self.turn()?;
+        if theirs > self.uploads_count() { write(&self.root.join(COUNT), &theirs) } else { Ok(()) }
+    }
+
+    pub(crate) fn damaged_uploads(&self) -> Vec<String> {
+        let Some(uploads) = self.uploads().map(|uploads| uploads.catalogue()) else { return vec![UPLOADS.to_owned()] };
+        uploads.needing(&self.lacking(&uploads.sizes).into_keys().collect())
+    }
+
+    /// The blobs that uploads need or hold.
+    pub(crate) fn of_uploads(&self) -> Option<BTreeSet<Digest>> {
+        let held = entries(&self.holds()).filter_map(|path| named(&path));
+        Some(self.uploads()?.catalogue().sizes.into_keys().chain(held).collect())
+    }
+
+    /// Keeps these blobs for a while, though no image may name them.
+    pub(crate) fn hold<'d>(&self, blobs: impl IntoIterator<Item = &'d Digest>) -> Result<(), Error> {
+        let hold = |digest: &Digest| File::create(self.holds().join(digest.hex()))?.set_modified(SystemTime::now());
+        let held = make(&self.holds()).and_then(|()| blobs.into_iter().try_for_each(hold));
+        held.map_err(Error::file("cannot write", self.holds()))
+    }
+
+    /// Removes what uploads have left behind. Other blobs without a name are a push's, which may go on.
+    pub(crate) fn forget_unused(&self, now: SystemTime) {
+        let is_old = |path: &PathBuf| {
+            let age = path.metadata().and_then(|file| file.modified()).ok().and_then(|at| now.duration_since(at).ok());
+            age.is_some_and(|age| age > HELD)
+        };
+        let old =
+            |directory: PathBuf| entries(&directory).filter(is_old).filter_map(|path| Some((named(&path)?, path)));
+        old(self.sessions()).for_each(|(_, path)| drop(fs::remove_file(path)));
+        if old(self.holds()).next().is_none() || self.in_use().is_none() {
+            return;
+        }
+        let Ok(_turn) = self.turn() else { return };
+        let freed: Vec<_> = old(self.holds()).filter(|(_, path)| fs::remove_file(path).is_ok()).collect();
+        let Some(in_use) = self.in_use() else { return };
+        freed.iter().filter(|(digest, _)| !in_use.contains(digest)).for_each(|(digest, _)| drop(self.remove(digest)));
+    }
+
+    /// Serves these from now on, if all of them is here.
+    pub(super) fn take_uploads(&self, news: &Uploads) -> Result<(), Error> {
+        let turn = self.turn()?;
+        let (own, wanted) = (self.whole_uploads()?, news.catalogue());
+        match wanted.needing(&self.lacking(&wanted.sizes).into_keys().collect())[..] {
+            [] => self.merge(&turn, Some(own), news)?,
+            ref missing => return Err(not_whole(missing)),
+        }
+        // Also if the keeper has merged them already: an earlier snapshot must have a lower count.
+        write(&self.root.join(COUNT), &self.uploads_count().saturating_add(1))
+    }
+
+    /// The same of the other host's whole list, which also takes the place of a damaged one.
+    pub(crate) fn restore_uploads(&self, theirs: &Uploads) -> Result<(), Error> {
+        let turn = self.turn()?;
+        self.merge(&turn, self.uploads(), theirs)
+    }
+
+    fn merge(&self, turn: &File, own: Option<Uploads>, other: &Uploads) -> Result<(), Error> {
+        let (is_whole, mut uploads) = (own.is_some(), own.unwrap_or_default());
+        let (news, path) = (uploads.news(other), self.root.join(UPLOADS));
+        if !is_whole || !news.0.is_empty() {
+            let former = news.0.iter().filter_map(|(name, upload)| uploads.0.insert(name.clone(), upload.clone())?.is);
+            let former: Vec<_> = former.flat_map(|is| is.sizes.into_keys()).collect();
+            self.hold(&former)?;
+            // The blobs' names are on the disk before a list counts on them.
+            rustix::fs::syncfs(turn).map_err(|errno| Error::file("cannot write", &path)(errno.into()))?;
+            let list = serde_json::to_vec(&uploads.worth_keeping()).unwrap_or_default();
+            replace(&path, &[hash::of(&list).hex().as_bytes(), b"\n", &list].concat(), 0o644)?;
+        }
+        // Also those that were known: an earlier try may have ended before their links.
+        let named = other.0.keys().filter_map(|name| Some((name.clone(), uploads.0.get(name)?.clone())));
+        self.current().map_or(Ok(()), |current| self.link_uploads(&current, &uploads, &Uploads(named.collect())))
+    }
+}

@@ -1,0 +1,80 @@
+//! Uploads to the pair, by the distribution protocol. The registry itself only reads: what it took, the other host would
+//! lack. So nginx leads whatever writes to the keeper, which acknowledges an image when both hosts have all of it.
+
+mod account;
+mod list;
+mod protocol;
+mod refusal;
+mod sessions;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::io::Read;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
+
+use host_system::Error;
+use host_system::clock::now_ms;
+use ureq::http::{Request, Response};
+use wire::registry::{DIRECTORY, Digest, Settings, UPLOAD_PASSWORD, Uploads};
+
+use self::account::Account;
+pub(super) use self::list::read;
+use self::protocol::Registry;
+use self::refusal::Refusal;
+use super::{Depot, connect, repair, settings, status};
+
+/// For the other host to copy an image.
+const COPIES: Duration = Duration::from_secs(3600);
+/// So long it may seem away meanwhile: the copy keeps it busy.
+const PATIENCE_S: u32 = 10;
+
+/// The other host.
+trait Peer {
+    /// Refuses while it is known to be away.
+    fn is_there(&self) -> Result<(), Refusal>;
+    /// Has it take these over, with their blobs.
+    fn offer(&self, news: &Uploads, account: &Account) -> Result<(), Refusal>;
+    /// Gets from it those of these blobs that the depot lacks.
+    fn lend(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error>;
+}
+
+impl Peer for Settings {
+    fn is_there(&self) -> Result<(), Refusal> {
+        let away = self.peer.as_ref().filter(|_| !status().is_some_and(|here| here.peer_serves));
+        away.map_or(Ok(()), |peer| Err(Refusal::without(&peer.host)))
+    }
+
+    fn offer(&self, news: &Uploads, account: &Account) -> Result<(), Refusal> {
+        let Some(peer) = &self.peer else { return Ok(()) };
+        let (client, (told, answer)) = (connect(&self.service, peer.address, COPIES), mpsc::channel());
+        let (news, token) = (news.clone(), account.token().to_owned());
+        // A host that is frozen or cut off closes no connection.
+        std::thread::spawn(move || told.send(client.offer(&news, &token)));
+        let mut away = 0;
+        while away < PATIENCE_S {
+            match answer.recv_timeout(Duration::from_secs(1)) {
+                Ok(Ok((204, _))) => return Ok(()),
+                Ok(Ok((status, said))) => return Err(Refusal::of_peer(&peer.host, status, &said)),
+                Ok(Err(_)) | Err(RecvTimeoutError::Disconnected) => break,
+                Err(RecvTimeoutError::Timeout) => away = if self.is_there().is_ok() { 0 } else { away + 1 },
+            }
+        }
+        Err(Refusal::without(&peer.host))
+    }
+
+    fn lend(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
+        repair::fetch(to, self, blobs)
+    }
+}
+
+/// Answers a request that nginx has passed on. Blocks until it is done.
+pub fn answer(request: Request<&mut dyn Read>) -> Response<Vec<u8>> {
+    let password = std::fs::read_to_string(UPLOAD_PASSWORD).ok().filter(|password| !password.is_empty());
+    let (Ok(settings), Some(password)) = (settings(), password) else {
+        return Refusal::unsupported("uploads are disabled on this registry: see `bootstrap.uploads`").into();
+    };
+    let (depot, account) = (Depot::at(DIRECTORY), Account::new(&password));
+    Registry { depot: &depot, account: &account, peer: &settings, now_ms: now_ms() }.answer(request)
+}

@@ -1,0 +1,284 @@
+//! The requests of the OCI's distribution protocol that write, and the token for them.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::io::Read;
+
+use net::hash;
+use net::oci::{self, Descriptor, LONGEST, LONGEST_LIST};
+use net::registry::OFFER;
+use serde_json::json;
+use ureq::http::request::Parts;
+use ureq::http::{Request, Response};
+use wire::registry::{Digest, UPLOADER, Uploaded, Uploads, is_repository, is_tag};
+use wire::{Note, code};
+
+use super::account::field;
+use super::refusal::{Refusal, json_answer};
+use super::sessions::Session;
+use super::{Account, Peer, list};
+use crate::Depot;
+
+/// Of tags and digests. The whole list is written for each that comes.
+pub(super) const MOST_NAMES: usize = 10_000;
+/// Where nginx sends clients for a token.
+const TOKEN: &str = "/quorate/token";
+const NO_IMAGE: &str =
+    "the manifest is neither an image nor an index of 1 to 64 images; BuildKit's cache needs `image-manifest=true`";
+const LONGEST_FORM: u64 = 16 << 10;
+
+type Answer = Result<Response<Vec<u8>>, Refusal>;
+
+pub(super) struct Registry<'r> {
+    pub(super) depot: &'r Depot,
+    pub(super) account: &'r Account,
+    pub(super) peer: &'r dyn Peer,
+    pub(super) now_ms: i64,
+}
+
+fn respond(status: u16, headers: &[(&str, String)]) -> Answer {
+    let response = headers.iter().fold(Response::builder().status(status), |it, (name, value)| it.header(*name, value));
+    response.body(vec![]).map_err(Refusal::denied)
+}
+
+fn created(repository: &str, kind: &str, digest: &Digest) -> Answer {
+    let location = format!("/v2/{repository}/{kind}/{digest}");
+    respond(201, &[("location", location), ("docker-content-digest", digest.to_string())])
+}
+
+fn progress(status: u16, repository: &str, session: &Session<'_>) -> Answer {
+    let (id, last) = (session.id.hex(), session.size().saturating_sub(1));
+    let location = format!("/v2/{repository}/blobs/uploads/{id}");
+    respond(status, &[("location", location), ("range", format!("0-{last}")), ("docker-upload-uuid", id.to_owned())])
+}
+
+fn digest(text: &str) -> Result<Digest, Refusal> {
+    let text = text.replace("%3A", ":").replace("%3a", ":");
+    Digest::try_from(text).map_err(|why| Refusal::new(400, "DIGEST_INVALID", why))
+}
+
+fn header<'h>(head: &'h Parts, name: &str) -> Option<&'h str> {
+    head.headers.get(name)?.to_str().ok()
+}
+
+fn parameter<'h>(head: &'h Parts, name: &str) -> Option<&'h str> {
+    field(head.uri.query()?, name)
+}
+
+fn all_of(body: &mut dyn Read, longest: u64) -> Result<Vec<u8>, Refusal> {
+    let mut bytes = Vec::new();
+    body.take(longest + 1).read_to_end(&mut bytes).map_err(|error| Refusal::new(400, "MANIFEST_INVALID", error))?;
+    if bytes.len() as u64 > longest {
+        return Err(Refusal::new(
+            413,
+            "SIZE_INVALID",
+            format!("the request body exceeds the limit of {} KiB", longest >> 10),
+        ));
+    }
+    Ok(bytes)
+}
+
+/// The repository, the kind of thing in it, and which.
+fn route(path: &str) -> Option<(&str, &'static str, &str)> {
+    let (before, last) = path.strip_prefix("/v2/")?.rsplit_once('/')?;
+    let of = |kind| Some((before.strip_suffix(kind)?.strip_suffix('/')?, kind, last));
+    ["blobs/uploads", "blobs", "manifests"].into_iter().find_map(of)
+}
+
+impl Registry<'_> {
+    pub(super) fn answer(&self, request: Request<&mut dyn Read>) -> Response<Vec<u8>> {
+        let (head, body) = request.into_parts();
+        self.serve(&head, body).unwrap_or_else(Response::from)
+    }
+
+    fn serve(&self, head: &Parts, body: &mut dyn Read) -> Answer {
+        let (method, path) = (head.method.as_str(), head.uri.path());
+        let admitted = match (method, path) {
+            ("POST", TOKEN) => self.account.admits_form(&String::from_utf8_lossy(&all_of(body, LONGEST_FORM)?)),
+            _ => header(head, "authorization").is_some_and(|shown| self.account.admits(shown)),
+        };
+        if !admitted {
+            let how = format!("log in as `{UPLOADER}`; `quorate secret show bootstrap/{UPLOADER}` prints the password");
+            return Err(Refusal::new(401, "UNAUTHORIZED", how));
+        }
+        let token = self.account.token();
+        match (method, path, route(path)) {
+            (_, TOKEN, _) => Ok(json_answer(&json!({ "token": token, "access_token": token }))),
+            ("POST", OFFER, _) => self.offered(body),
+            (.., Some((repository, ..))) if !is_repository(repository) => {
+                Err(Refusal::new(400, "NAME_INVALID", "a name may contain only lower-case letters, digits and `._-/`"))
+            }
+            ("HEAD", _, Some((_, "blobs", which))) => self.has(&digest(which)?),
+            ("POST", _, Some((repository, "blobs/uploads", ""))) => self.begin(repository, head, body),
+            (_, _, Some((repository, "blobs/uploads", id))) => go_on(repository, self.depot.session(id)?, head, body),
+            ("PUT", _, Some((repository, "manifests", which))) => self.put(repository, which, &all_of(body, LONGEST)?),
+            ("DELETE", _, Some((repository, "manifests", which))) => self.delete(repository, which),
+            _ => Err(Refusal::unsupported("blobs are removed automatically when their manifests are deleted")),
+        }
+    }
+
+    /// Of any repository, for whoever uploads may pull all. The client counts on it from then on.
+    fn has(&self, digest: &Digest) -> Answer {
+        let size = || fs::metadata(self.depot.blob(digest)).map(|file| file.len());
+        let unknown = |_| Refusal::new(404, "BLOB_UNKNOWN", digest);
+        size().map_err(unknown)?;
+        self.depot.hold([digest])?;
+        let size = size().map_err(unknown)?;
+        respond(200, &[("content-length", size.to_string()), ("docker-content-digest", digest.to_string())])
+    }
+
+    /// Before gigabytes are sent in vain.
+    fn is_open(&self) -> Result<(), Refusal> {
+        if self.depot.current().is_none() {
+            return Err(Refusal::denied("no bundle has been pushed yet: run `quorate bootstrap push`"));
+        }
+        self.peer.is_there()
+    }
+
+    fn begin(&self, repository: &str, head: &Parts, body: &mut dyn Read) -> Answer {
+        self.is_open()?;
+        if let Some(known) = parameter(head, "mount").and_then(|it| digest(it).ok()).filter(|it| self.has(it).is_ok()) {
+            return created(repository, "blobs", &known);
+        }
+        let session = self.depot.begin(self.now_ms)?;
+        match parameter(head, "digest") {
+            Some(_) => go_on(repository, session, head, body),
+            None => progress(202, repository, &session),
+        }
+    }
+
+    /// The name of a manifest, and its tag if that is what it is known by.
+    fn name<'n>(repository: &str, which: &'n str) -> Result<(String, Option<&'n str>), Refusal> {
+        match is_tag(which) {
+            true => Ok((format!("{repository}:{which}"), Some(which))),
+            false => Ok((format!("{repository}@{}", digest(which)?), None)),
+        }
+    }
+
+    /// What the bundle has under a name.
+    fn bundled(&self, name: &str) -> Result<Option<Digest>, Refusal> {
+        let Some(current) = self.depot.current() else { return Ok(None) };
+        Ok(self.depot.catalogue(&current.content.catalogue)?.images.remove(name).map(|image| image.manifest))
+    }
+
+    fn listed(&self) -> Result<Uploads, Refusal> {
+        self.depot
+            .uploads()
+            .ok_or_else(|| Refusal::denied("the list of uploads is damaged: run `quorate bootstrap status`"))
+    }
+
+    fn put(&self, repository: &str, which: &str, bytes: &[u8]) -> Answer {
+        self.is_open()?;
+        let ((name, tag), top) = (Self::name(repository, which)?, hash::of(bytes));
+        if tag.is_none() && digest(which)? != top {
+            return Err(Refusal::new(
+                400,
+                "DIGEST_INVALID",
+                format!("digest mismatch: the manifest's digest is {top}"),
+            ));
+        }
+        if self.bundled(&name)?.is_some_and(|signed| signed != top) {
+            return Err(Refusal::denied(format!("{name} comes from the signed bundle: use another tag")));
+        }
+        let (is, listed) = (self.whole(&top, bytes)?, self.listed()?);
+        let news = listed.with(repository, tag, &is, self.now_ms);
+        let names = listed.live().filter(|(name, _)| !news.0.contains_key(*name)).count() + news.0.len();
+        // The other host must be able to read the whole list, also after one more.
+        if names > MOST_NAMES || self.depot.uploads_size() > LONGEST_LIST / 2 {
+            return Err(Refusal::denied(format!("the list of uploads is full, with {} names: delete some", names - 1)));
+        }
+        self.depot.hold(is.sizes.keys())?;
+        self.depot.receive(&top, bytes.len() as u64, 0, &mut &*bytes)?;
+        self.publish(&news)?;
+        created(repository, "manifests", &top)
+    }
+
+    /// The image of a manifest, if all that it names has come.
+    fn whole(&self, top: &Digest, bytes: &[u8]) -> Result<Uploaded, Refusal> {
+        const ABSENT: &str = "absent";
+        let mut sizes = BTreeMap::new();
+        let mut read = |manifest: &Descriptor| {
+            sizes.insert(manifest.digest.clone(), manifest.size);
+            if manifest.digest == *top {
+                return Ok(bytes.to_vec());
+            }
+            let file = fs::File::open(self.depot.blob(&manifest.digest)).ok();
+            let bytes = file.and_then(|mut file| all_of(&mut file, LONGEST).ok());
+            bytes.ok_or_else(|| Note::new(ABSENT).with("digest", &manifest.digest))
+        };
+        let walked = oci::walk_for(&Descriptor::new("", (top.clone(), bytes.len() as u64)), None, &mut read);
+        let (image, blobs) = walked.map_err(|note| {
+            let said = note.args.values().cloned().collect::<Vec<_>>().join(" ");
+            match note.code.as_str() {
+                ABSENT => Refusal::new(400, "MANIFEST_BLOB_UNKNOWN", said),
+                code::BUNDLE_FOREIGN => {
+                    Refusal::new(400, "MANIFEST_INVALID", format!("the manifest references a foreign layer: {said}"))
+                }
+                _ => Refusal::new(400, "MANIFEST_INVALID", format!("{NO_IMAGE} ({said})")),
+            }
+        })?;
+        sizes.extend(blobs.into_iter().map(|blob| (blob.digest, blob.size)));
+        match self.depot.lacking(&sizes).into_keys().find(|digest| digest != top) {
+            Some(digest) => Err(Refusal::new(
+                400,
+                "MANIFEST_BLOB_UNKNOWN",
+                format!("blob {digest} is missing or differs from its declared size"),
+            )),
+            None => Ok(Uploaded { image, sizes, tagged: false }),
+        }
+    }
+
+    fn delete(&self, repository: &str, which: &str) -> Answer {
+        self.is_open()?;
+        let (name, _) = Self::name(repository, which)?;
+        let news = self.listed()?.without(&name, self.now_ms);
+        if news.0.is_empty() {
+            return Err(Refusal::new(
+                404,
+                "MANIFEST_UNKNOWN",
+                "no such upload; a manifest that belongs to an index or a bundle cannot be deleted separately",
+            ));
+        }
+        self.publish(&news).and_then(|()| respond(202, &[]))
+    }
+
+    /// The other host first: what it refuses is served nowhere, and what it has taken this one would take over anyway.
+    fn publish(&self, news: &Uploads) -> Result<(), Refusal> {
+        self.peer.offer(news, self.account)?;
+        Ok(self.depot.take_uploads(news)?)
+    }
+
+    fn offered(&self, body: &mut dyn Read) -> Answer {
+        let news = serde_json::from_slice(&all_of(body, LONGEST_LIST)?).ok().filter(list::is_sound);
+        let news = news.ok_or_else(|| Refusal::new(400, "MANIFEST_INVALID", "invalid list of uploads"))?;
+        let blobs = news.catalogue().sizes;
+        self.depot.hold(blobs.keys())?;
+        self.depot
+            .has_room(self.depot.lacking(&blobs).keys().map(|digest| blobs[digest]).fold(0, u64::saturating_add))?;
+        self.peer.lend(self.depot, &blobs)?;
+        self.depot.take_uploads(&news)?;
+        respond(204, &[])
+    }
+}
+
+/// A request of an upload that was begun.
+fn go_on(repository: &str, mut session: Session<'_>, head: &Parts, body: &mut dyn Read) -> Answer {
+    let first = |range: &str| range.trim_start_matches("bytes ").split('-').next()?.parse::<u64>().ok();
+    match head.method.as_str() {
+        "GET" | "HEAD" => progress(204, repository, &session),
+        "DELETE" => {
+            session.cancel();
+            respond(204, &[])
+        }
+        _ if header(head, "content-range").is_some_and(|range| first(range) != Some(session.size())) => {
+            progress(416, repository, &session)
+        }
+        "PATCH" => session.append(body).and_then(|()| progress(202, repository, &session)),
+        _ => {
+            let digest = digest(parameter(head, "digest").unwrap_or_default())?;
+            session.append(body)?;
+            session.finish(&digest)?;
+            created(repository, "blobs", &digest)
+        }
+    }
+}

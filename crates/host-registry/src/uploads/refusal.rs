@@ -1,0 +1,78 @@
+//! Errors as clients of a registry read them, and show them to whoever uploads.
+
+use host_system::Error;
+use serde_json::{Value, json};
+use ureq::http::{Response, StatusCode};
+use wire::{Note, code};
+
+#[derive(Debug)]
+pub(super) struct Refusal {
+    status: u16,
+    /// One of the protocol's.
+    code: &'static str,
+    message: String,
+}
+
+impl Refusal {
+    pub(super) fn new(status: u16, code: &'static str, message: impl ToString) -> Self {
+        Self { status, code, message: message.to_string() }
+    }
+
+    pub(super) fn unsupported(message: &str) -> Self {
+        Self::new(405, "UNSUPPORTED", message)
+    }
+
+    /// What only an operator can repair. Clients print no message with a status from 500 on, and try again for minutes.
+    pub(super) fn denied(message: impl ToString) -> Self {
+        Self::new(403, "DENIED", message)
+    }
+
+    pub(super) fn without(peer: &str) -> Self {
+        Self::denied(format!(
+            "{peer} is unavailable, and uploads need both bootstrap hosts. Pulls still work. See `quorate \
+             bootstrap status`"
+        ))
+    }
+
+    pub(super) fn of_peer(peer: &str, status: u16, answer: &str) -> Self {
+        let said = serde_json::from_str::<Value>(answer).unwrap_or_default();
+        match said["errors"][0]["message"].as_str() {
+            Some(said) => {
+                Self::denied(format!("the other bootstrap host, {peer}, rejected the upload ({status}): {said}"))
+            }
+            None => Self::without(peer),
+        }
+    }
+}
+
+impl From<Error> for Refusal {
+    fn from(error: Error) -> Self {
+        let said = |note: &Note, name: &str| note.args.get(name).cloned().unwrap_or_default();
+        match &error {
+            Error::Noted(note) if note.code == code::BOOTSTRAP_BLOB_DIFFERS => Self::new(
+                400,
+                "DIGEST_INVALID",
+                format!("the uploaded content does not match digest {}", said(note, "digest")),
+            ),
+            Error::Noted(note) if note.code == code::BOOTSTRAP_NO_ROOM => {
+                let [directory, free, needed] = ["directory", "free", "needed"].map(|name| said(note, name));
+                Self::denied(format!(
+                    "{directory} has {free} MiB free, and needs {needed}: delete images or free disk space"
+                ))
+            }
+            _ => Self::denied(format!("{error}. See `quorate bootstrap status`")),
+        }
+    }
+}
+
+impl From<Refusal> for Response<Vec<u8>> {
+    fn from(Refusal { status, code, message }: Refusal) -> Self {
+        let mut response = json_answer(&json!({ "errors": [{ "code": code, "message": message }] }));
+        *response.status_mut() = StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
+        response
+    }
+}
+
+pub(super) fn json_answer(value: &Value) -> Response<Vec<u8>> {
+    Response::builder().header("content-type", "application/json").body(value.to_string().into()).unwrap_or_default()
+}

@@ -1,0 +1,103 @@
+//! A blob on its way from a client, which says its digest last. What has come stays, so the client can go on from there.
+
+use std::fs::{self, File};
+use std::io::{self, Read, Write};
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use host_system::Error;
+use net::hash;
+use wire::registry::Digest;
+
+use super::refusal::Refusal;
+use crate::Depot;
+use crate::blobs::{SPARE, make};
+
+/// The disk is looked at after so many bytes.
+const PIECE: u64 = 4 << 20;
+
+/// Locked: of two requests for it, one waits.
+pub(super) struct Session<'d> {
+    pub(super) id: Digest,
+    depot: &'d Depot,
+    file: File,
+}
+
+impl Depot {
+    pub(super) fn sessions(&self) -> PathBuf {
+        self.root.join("sessions")
+    }
+
+    /// Uploads leave a tenth of the disk, which may be the system's or etcd's: nobody watches a build pipeline.
+    pub(super) fn has_room(&self, bytes: u64) -> Result<(), Error> {
+        let needed =
+            host_system::disk::room(&self.root).map_or(0, |disk| disk.size / 10).max(SPARE).saturating_add(bytes);
+        if bytes == 0 || self.free() >= needed { Ok(()) } else { Err(self.no_room(needed)) }
+    }
+
+    pub(super) fn begin(&self, now_ms: i64) -> Result<Session<'_>, Refusal> {
+        static BEGUN: AtomicU64 = AtomicU64::new(0);
+        let number = BEGUN.fetch_add(1, Ordering::Relaxed);
+        let id = hash::of(format!("{now_ms} {} {number}", std::process::id()).as_bytes());
+        let path = self.sessions().join(id.hex());
+        make(&self.sessions()).and_then(|()| File::create_new(&path)).map_err(Error::file("cannot write", &path))?;
+        self.session(id.hex())
+    }
+
+    pub(super) fn session(&self, id: &str) -> Result<Session<'_>, Refusal> {
+        let unknown = || {
+            Refusal::new(
+                404,
+                "BLOB_UPLOAD_UNKNOWN",
+                "this upload session has ended, or belongs to the other bootstrap host",
+            )
+        };
+        let id = Digest::from_hex(id).ok_or_else(unknown)?;
+        let path = self.sessions().join(id.hex());
+        let file = File::options().read(true).append(true).open(&path).and_then(|file| file.lock().map(|()| file));
+        // The request before may have made a blob of it.
+        Ok(Session { id, depot: self, file: file.ok().filter(|_| path.exists()).ok_or_else(unknown)? })
+    }
+}
+
+impl Session<'_> {
+    fn path(&self) -> PathBuf {
+        self.depot.sessions().join(self.id.hex())
+    }
+
+    pub(super) fn size(&self) -> u64 {
+        self.file.metadata().map_or(0, |file| file.len())
+    }
+
+    /// One that does not fit is given up, so that it leaves the disk no fuller.
+    pub(super) fn append(&mut self, from: &mut dyn Read) -> Result<(), Refusal> {
+        let mut piece = Vec::new();
+        loop {
+            piece.clear();
+            let read = from.take(PIECE).read_to_end(&mut piece);
+            let written = self
+                .depot
+                .has_room(piece.len() as u64)
+                .and_then(|()| self.file.write_all(&piece).map_err(Error::file("cannot write", self.path())));
+            if let Err(error) = written {
+                self.cancel();
+                // A client that is still sending would see a broken connection, and not why.
+                let _ = self.file.set_len(0).and_then(|()| io::copy(from, &mut io::sink()));
+                return Err(error.into());
+            }
+            if read.map_err(|error| Refusal::new(400, "BLOB_UPLOAD_INVALID", error))? == 0 {
+                return Ok(());
+            }
+        }
+    }
+
+    pub(super) fn finish(mut self, digest: &Digest) -> Result<(), Error> {
+        let path = self.path();
+        self.depot.hold([digest])?;
+        self.depot.place(&mut self.file, &path, digest).map(drop)
+    }
+
+    pub(super) fn cancel(&self) {
+        let _ = fs::remove_file(self.path());
+    }
+}

@@ -1,0 +1,282 @@
+//! Two depots in directories of their own, and a client that writes to the first.
+
+use std::cell::Cell;
+use std::fs;
+use std::time::SystemTime;
+
+use base64::Engine;
+use net::hash;
+use net::registry::OFFER;
+use serde_json::json;
+use wire::registry::{Catalogue, Image, UPLOADS, Upload};
+
+use super::*;
+use crate::tests::{flip, next, push, put};
+
+struct Pair {
+    _directories: [tempfile::TempDir; 2],
+    depots: [Depot; 2],
+    /// The second host goes while it is offered an image.
+    breaks: Cell<bool>,
+}
+
+impl Peer for Pair {
+    fn is_there(&self) -> Result<(), Refusal> {
+        Ok(())
+    }
+
+    fn offer(&self, news: &Uploads, _account: &Account) -> Result<(), Refusal> {
+        let taken =
+            !self.breaks.get() && self.at(1, "POST", OFFER, &[], &serde_json::to_vec(news).unwrap()).status() == 204;
+        if taken { Ok(()) } else { Err(Refusal::without("second")) }
+    }
+
+    fn lend(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
+        blobs.keys().for_each(|digest| put(to, &fs::read(self.depots[0].blob(digest)).unwrap()));
+        Ok(())
+    }
+}
+
+fn manifest(layer: &[u8]) -> Vec<u8> {
+    let blob = |bytes: &[u8]| json!({ "digest": hash::of(bytes), "size": bytes.len() });
+    json!({ "schemaVersion": 2, "config": blob(b"{}"), "layers": [blob(layer)] }).to_string().into()
+}
+
+fn header(answer: &Response<Vec<u8>>, name: &str) -> String {
+    answer.headers()[name].to_str().unwrap().to_owned()
+}
+
+impl Pair {
+    fn new() -> Self {
+        let directories = [(); 2].map(|()| tempfile::tempdir().unwrap());
+        let depots = directories.each_ref().map(|directory| Depot::at(directory.path()));
+        for depot in &depots {
+            push(depot, "first");
+        }
+        Self { _directories: directories, depots, breaks: Cell::new(false) }
+    }
+
+    fn send(&self, host: usize, request: ureq::http::request::Builder, body: &mut dyn Read) -> Response<Vec<u8>> {
+        let registry = Registry { depot: &self.depots[host], account: &Account::new("right"), peer: self, now_ms: 1 };
+        registry.answer(request.body(body).unwrap())
+    }
+
+    fn request(method: &str, path: &str) -> ureq::http::request::Builder {
+        let token = format!("Bearer {}", Account::new("right").token());
+        Request::builder().method(method).uri(path).header("authorization", token)
+    }
+
+    fn at(&self, host: usize, method: &str, path: &str, headers: &[(&str, &str)], body: &[u8]) -> Response<Vec<u8>> {
+        let request = headers.iter().fold(Self::request(method, path), |it, (name, value)| it.header(*name, *value));
+        self.send(host, request, &mut &*body)
+    }
+
+    fn status(&self, method: &str, path: &str, body: &[u8]) -> u16 {
+        self.at(0, method, path, &[], body).status().as_u16()
+    }
+
+    fn upload(&self, which: &str, layer: &[u8]) -> u16 {
+        for blob in [b"{}", layer] {
+            assert_eq!(self.status("POST", &format!("/v2/a/b/blobs/uploads/?digest={}", hash::of(blob)), blob), 201);
+        }
+        self.status("PUT", &format!("/v2/a/b/manifests/{which}"), &manifest(layer))
+    }
+
+    /// What each host's registry finds there.
+    fn linked(&self, path: &str) -> [Option<String>; 2] {
+        let path = format!("current/registry/docker/registry/v2/repositories/a/b/_manifests/{path}/link");
+        self.depots.each_ref().map(|depot| fs::read_to_string(depot.root.join(&path)).ok())
+    }
+
+    #[track_caller]
+    fn assert_tag(&self, tag: &str, layer: Option<&[u8]>) {
+        let digest = layer.map(|layer| hash::of(&manifest(layer)).to_string());
+        assert_eq!(self.linked(&format!("tags/{tag}/current")), [digest.clone(), digest]);
+    }
+
+    fn have(&self, blob: &[u8]) -> [bool; 2] {
+        self.depots.each_ref().map(|depot| depot.blob(&hash::of(blob)).exists())
+    }
+
+    fn a_day_later(&self) {
+        self.depots.iter().for_each(|depot| depot.forget_unused(SystemTime::now() + Duration::from_secs(86_400)));
+    }
+}
+
+/// A connection that breaks.
+struct Broken;
+
+impl Read for Broken {
+    fn read(&mut self, _: &mut [u8]) -> std::io::Result<usize> {
+        Err(std::io::ErrorKind::ConnectionReset.into())
+    }
+}
+
+#[test]
+fn a_blob_comes_in_chunks_and_goes_on_where_it_broke() {
+    let pair = Pair::new();
+    let place = header(&pair.at(0, "POST", "/v2/a/blobs/uploads/", &[], b""), "location");
+    assert_eq!(header(&pair.at(0, "PATCH", &place, &[("content-range", "0-2")], b"one"), "range"), "0-2");
+    assert_eq!(pair.send(0, Pair::request("PATCH", &place), &mut b"tw".chain(Broken)).status(), 400);
+    assert_eq!(header(&pair.at(0, "GET", &place, &[], b""), "range"), "0-4");
+    let twice = pair.at(0, "PATCH", &place, &[("content-range", "3-5")], b"two");
+    assert_eq!((twice.status().as_u16(), header(&twice, "range").as_str()), (416, "0-4"));
+    let digest = hash::of(b"onetwo");
+    assert_eq!(pair.status("HEAD", &format!("/v2/a/blobs/{digest}"), b""), 404);
+    assert_eq!(pair.status("PUT", &format!("{place}?x=1&digest=sha256%3A{}", digest.hex()), b"o"), 201);
+    assert_eq!(header(&pair.at(0, "HEAD", &format!("/v2/a/blobs/{digest}"), &[], b""), "content-length"), "6");
+    assert_eq!(pair.status("PATCH", &place, b"more"), 404);
+    assert_eq!(pair.status("POST", &format!("/v2/b/blobs/uploads/?mount={digest}&from=a"), b""), 201);
+    assert_eq!(pair.status("POST", &format!("/v2/a/blobs/uploads/?digest={digest}"), b"other"), 400);
+    assert_eq!(fs::read(pair.depots[0].blob(&digest)).unwrap(), b"onetwo");
+}
+
+#[test]
+fn an_image_is_on_both_hosts_or_on_neither_and_outlives_generations() {
+    let pair = Pair::new();
+    pair.breaks.set(true);
+    assert_eq!(pair.upload("1", b"one"), 403);
+    pair.assert_tag("1", None);
+    pair.breaks.set(false);
+    let staged = pair.depots.each_ref().map(|depot| {
+        let generation = next(depot, "files/a", "first");
+        depot.stage(&generation).map(|()| generation).unwrap()
+    });
+    assert_eq!(pair.upload("1", b"one"), 201);
+    pair.assert_tag("1", Some(b"one"));
+    pair.a_day_later();
+    for (depot, generation) in pair.depots.iter().zip(&staged) {
+        flip(depot, generation).unwrap();
+    }
+    pair.assert_tag("1", Some(b"one"));
+    for (depot, text) in pair.depots.iter().flat_map(|depot| [(depot, "second"), (depot, "third")]) {
+        push(depot, text);
+    }
+    pair.assert_tag("1", Some(b"one"));
+    assert_eq!((pair.have(b"one"), pair.depots[0].uploads_digest()), ([true; 2], pair.depots[1].uploads_digest()));
+}
+
+#[test]
+fn what_is_deleted_or_never_named_makes_room_and_nothing_else() {
+    let pair = Pair::new();
+    assert_eq!([pair.upload("1", b"one"), pair.upload("1", b"two"), pair.upload("2", b"first")], [201; 3]);
+    assert_eq!(pair.status("POST", &format!("/v2/a/blobs/uploads/?digest={}", hash::of(b"lone")), b"lone"), 201);
+    let begun = header(&pair.at(0, "POST", "/v2/a/blobs/uploads/", &[], b""), "location");
+    pair.depots[0].collect([].into());
+    assert!(pair.have(b"lone")[0], "its manifest may still come");
+    put(&pair.depots[0], b"of a push");
+    for layer in [&b"two"[..], b"first"] {
+        let digest = hash::of(&manifest(layer));
+        assert_eq!([(); 2].map(|()| pair.status("DELETE", &format!("/v2/a/b/manifests/{digest}"), b"")), [202, 404]);
+        assert_eq!(pair.linked(&format!("revisions/sha256/{}", digest.hex())), [None, None]);
+    }
+    pair.assert_tag("1", None);
+    assert_eq!(pair.have(b"two"), [true; 2], "a pull may be under way");
+    pair.a_day_later();
+    let blobs: [&[u8]; 6] = [b"one", b"{}", b"first", b"of a push", b"two", b"lone"];
+    assert_eq!(blobs.map(|blob| pair.have(blob)[0]), [true, true, true, true, false, false]);
+    assert_eq!((pair.have(b"two"), pair.status("GET", &begun, b"")), ([false; 2], 404));
+}
+
+#[test]
+fn a_tag_of_the_bundle_is_not_moved() {
+    let pair = Pair::new();
+    assert_eq!(pair.upload("1", b"uploaded"), 201);
+    let image = Image { manifest: hash::of(&manifest(b"signed")), platforms: vec![], layers: vec![] };
+    let catalogue = Catalogue { images: [("a/b:1".to_owned(), image)].into(), ..Catalogue::default() };
+    let bytes = serde_json::to_vec(&catalogue).unwrap();
+    for depot in &pair.depots {
+        let mut generation = next(depot, "files/a", "first");
+        put(depot, &bytes);
+        (generation.content.catalogue, generation.content.catalogue_size) = (hash::of(&bytes), bytes.len() as u64);
+        depot.stage(&generation).and_then(|()| flip(depot, &generation)).unwrap();
+    }
+    assert_eq!([pair.upload("1", b"again"), pair.status("DELETE", "/v2/a/b/manifests/1", b"")], [403, 202]);
+    pair.assert_tag("1", Some(b"signed"));
+}
+
+#[test]
+fn a_damaged_list_costs_no_blob_and_comes_back_from_the_other_host() {
+    let pair = Pair::new();
+    assert_eq!(pair.upload("1", b"one"), 201);
+    let [first, second] = &pair.depots;
+    let list = fs::read_to_string(first.root.join(UPLOADS)).unwrap();
+    fs::write(first.root.join(UPLOADS), list.replace("a/b:1", "a/b:3")).unwrap();
+    pair.a_day_later();
+    push(first, "second");
+    assert_eq!((first.damaged(), pair.upload("2", b"two")), (vec![UPLOADS.to_owned()], 403));
+    first.restore_uploads(&second.uploads().unwrap()).unwrap();
+    pair.assert_tag("1", Some(b"one"));
+    assert!(first.damaged().is_empty());
+    first.remove(&hash::of(b"one")).unwrap();
+    assert_eq!(first.damaged()[0], "a/b:1");
+}
+
+#[test]
+fn strangers_and_wrong_input_are_refused() {
+    let pair = Pair::new();
+    let basic = |login: &str| format!("Basic {}", base64::engine::general_purpose::STANDARD.encode(login));
+    let token = |shown: &str| {
+        pair.send(0, Request::get("/quorate/token").header("authorization", shown), &mut std::io::empty()).status()
+    };
+    for shown in ["", "Bearer anonymous", "Bearer ", "Basic %", &basic("upload:wrong"), &basic("root:right")] {
+        assert_eq!(token(shown), 401, "{shown}");
+    }
+    assert_eq!(token(&basic("upload:right")), 200);
+    let forms = ["username=upload&password=right", "username=upload&password=wrong", "password=right"];
+    let by_form = |form: &str| pair.send(0, Request::post("/quorate/token"), &mut form.as_bytes()).status().as_u16();
+    assert_eq!(forms.map(by_form), [200, 401, 401]);
+    assert_eq!(pair.upload("1", b"one"), 201);
+    let whole = String::from_utf8(manifest(b"one")).unwrap();
+    let index = json!({ "schemaVersion": 2, "manifests": [{ "digest": hash::of(b"none"), "size": 4 }] }).to_string();
+    let climbs = Uploads([("a/b:../../x".to_owned(), Upload { at_ms: 9, is: None })].into());
+    let wrong = [
+        ("PUT", "/v2/a/../../b/manifests/1", whole.clone(), 400),
+        ("PUT", "/v2/a/manifests/..", whole.clone(), 400),
+        ("PUT", &format!("/v2/a/manifests/{}", hash::of(b"other")), whole.clone(), 400),
+        ("PUT", "/v2/a/manifests/1", String::from_utf8(manifest(b"never sent")).unwrap(), 400),
+        ("PUT", "/v2/a/manifests/1", whole.replace(":3}", ":4}"), 400),
+        ("PUT", "/v2/a/manifests/1", whole.replace(":3}", r#":3,"urls":["https://example.com"]}"#), 400),
+        ("PUT", "/v2/a/manifests/1", index, 400),
+        ("PUT", "/v2/a/manifests/1", " ".repeat(5 << 20), 413),
+        ("PATCH", "/v2/a/blobs/uploads/..", String::new(), 404),
+        ("DELETE", &format!("/v2/a/blobs/{}", hash::of(b"one")), String::new(), 405),
+        ("POST", OFFER, serde_json::to_string(&climbs).unwrap(), 400),
+    ];
+    let before = pair.depots[0].uploads();
+    for (method, path, body, status) in wrong {
+        assert_eq!(pair.status(method, path, body.as_bytes()), status, "{method} {path} {body:.200}");
+    }
+    assert_eq!(pair.depots[0].uploads(), before);
+}
+
+#[test]
+fn every_acknowledged_change_raises_the_revision_of_both_hosts() {
+    let pair = Pair::new();
+    let counts = || pair.depots.each_ref().map(|depot| depot.revision().uploads);
+    assert_eq!((pair.upload("1", b"one"), counts()), (201, [1, 1]));
+    assert_eq!((pair.status("DELETE", "/v2/a/b/manifests/1", b""), counts()), (202, [2, 2]));
+    pair.breaks.set(true);
+    assert_eq!((pair.upload("2", b"two"), counts()), (403, [2, 2]));
+
+    // A merge proves nothing by itself, because the other host may be stale too.
+    fs::remove_file(pair.depots[0].root.join(UPLOADS)).unwrap();
+    pair.depots[0].restore_uploads(&pair.depots[1].uploads().unwrap()).unwrap();
+    assert_eq!(counts(), [2, 2]);
+    pair.depots[0].adopt_uploads_count(5).unwrap();
+    pair.depots[1].adopt_uploads_count(1).unwrap();
+    assert_eq!(counts(), [5, 2]);
+}
+
+#[test]
+fn past_the_limit_tags_may_only_move() {
+    let pair = Pair::new();
+    assert_eq!(pair.upload("1", b"one"), 201);
+    let one = pair.depots[0].uploads().unwrap().0.remove("a/b:1").unwrap();
+    let many = (2..protocol::MOST_NAMES).map(|n| (format!("a/b:{n}"), one.clone()));
+    fs::remove_file(pair.depots[0].root.join("current")).unwrap();
+    pair.depots[0].take_uploads(&Uploads(many.collect())).unwrap();
+    let generation = crate::blobs::entries(&pair.depots[0].root.join("generations")).next().unwrap();
+    std::os::unix::fs::symlink(generation, pair.depots[0].root.join("current")).unwrap();
+    assert_eq!([pair.upload("new", b"one"), pair.upload("1", b"one")], [403, 201]);
+}

@@ -1,0 +1,119 @@
+//! What a service's unit runs before its start, after it, and before its stop.
+
+use std::net::ToSocketAddrs;
+use std::path::Path;
+use std::time::{Duration, Instant};
+use std::{fs, thread};
+
+use host_system::resources::file::write_flag;
+use host_system::{Error, command};
+use net::probes::greeting::greets;
+use wire::Note;
+use wire::service::{Check, spec_file};
+
+use super::instance::{passes, read, ready, runtime, spec};
+
+/// Until every gateway has heard of a change: the agent looks twice a second, and is asked more often.
+const HEARD: Duration = Duration::from_millis(1200);
+/// For the database after a boot, or a first deployment. Then the server tries by itself.
+const DATABASE: Duration = Duration::from_secs(30);
+/// So long a server without a check must stay.
+const STAYS: Duration = Duration::from_secs(2);
+const PAUSE: Duration = Duration::from_millis(100);
+
+fn until(limit: Duration, mut done: impl FnMut() -> bool) {
+    let begun = Instant::now();
+    while !done() && begun.elapsed() < limit {
+        thread::sleep(PAUSE);
+    }
+}
+
+fn missing(name: &str) -> Error {
+    Error::Noted(Note::new("service-missing").with("service", name))
+}
+
+/// From now on the server is judged as the version that is written.
+///
+/// # Errors
+/// When that cannot be read or noted.
+pub fn starting(name: &str) -> Result<(), Error> {
+    host_system::chroot::leave();
+    let spec = read(&spec_file(name)).ok_or_else(|| missing(name))?;
+    write_flag(&runtime(name, "out"), "")?;
+    // The former version was stopped by this one's unit, which may know nothing of Docker; and Docker may keep a container
+    // through its own restart.
+    for container in read(&runtime(name, "json")).and_then(|former| former.docker).iter().chain(&spec.docker) {
+        let _ = command::run("docker", &["rm", "--force", container], command::SHORT);
+    }
+    write_flag(&runtime(name, "json"), &serde_json::to_string(&spec).unwrap_or_default())?;
+    // A load balancer accepts connections before it has a server to pass them to.
+    let answers = |database: &String| database.to_socket_addrs().into_iter().flatten().any(|at| greets(at).ok);
+    until(DATABASE, || spec.database.as_ref().is_none_or(answers));
+    Ok(())
+}
+
+/// Waits until the check passes, and the gateways know.
+///
+/// # Errors
+/// When the server ends, or its time to start is over.
+pub fn started(name: &str) -> Result<(), Error> {
+    host_system::chroot::leave();
+    let spec = spec(name).ok_or_else(|| missing(name))?;
+    let main = std::env::var("MAINPID").ok();
+    let ended = || main.as_ref().is_some_and(|pid| !Path::new("/proc").join(pid).exists());
+    let mut passed = Ok(());
+    if spec.check == Check::Runs {
+        until(STAYS, ended);
+    } else {
+        until(Duration::from_secs(spec.start_s.into()), || {
+            passed = ready(&spec.check, &spec.published);
+            passed.is_ok() || ended()
+        });
+    }
+    if ended() {
+        return Err(Error::Noted(Note::new("service-ended")));
+    }
+    passed
+        .map_err(|why| Error::Noted(Note::new("service-late").with("seconds", spec.start_s).with_note("why", &why)))?;
+    let out = runtime(name, "out");
+    fs::remove_file(&out).map_err(Error::file("cannot remove", out))?;
+    thread::sleep(HEARD);
+    Ok(())
+}
+
+/// Has the gateways send no more, and waits for the connections at these ports to end.
+///
+/// # Errors
+/// When that cannot be noted.
+pub fn stopping(name: &str, ports: &[u16], limit: Duration) -> Result<(), Error> {
+    let serves = spec(name).is_some_and(|spec| passes(&spec.check, None).is_ok());
+    if serves && !ports.is_empty() {
+        write_flag(&runtime(name, "out"), "")?;
+        thread::sleep(HEARD);
+        let tables =
+            || ["tcp", "tcp6"].map(|table| fs::read_to_string(format!("/proc/net/{table}")).unwrap_or_default());
+        until(limit, || !tables().iter().any(|table| connected(table, ports)));
+    }
+    Ok(())
+}
+
+/// Whether a table of the kernel has an established connection to one of these local ports.
+fn connected(table: &str, ports: &[u16]) -> bool {
+    let port = |line: &str| match line.split_whitespace().take(4).collect::<Vec<_>>()[..] {
+        [_, local, _, "01"] => u16::from_str_radix(local.rsplit(':').next()?, 16).ok(),
+        _ => None,
+    };
+    table.lines().filter_map(port).any(|port| ports.contains(&port))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_established_connections_to_the_server_are_waited_for() {
+        let table = "  sl  local_address rem_address   st\n 0: 0B00580A:1F90 00000000:0000 0A 0\n \
+                     1: 0B00580A:A000 0C00580A:1F90 01 0\n 2: 0B00580A:1F91 0C00580A:A001 01 0\n";
+        assert!(!connected(table, &[8080]) && connected(table, &[8080, 8081]));
+    }
+}

@@ -1,0 +1,152 @@
+//! A service's server on this host: whether it works, and whether the gateways may send it anything.
+//!
+//! A server is out from before its start until its check has passed, and again from before its stop: its unit says so
+//! ([`crate::hooks`]), whoever starts and stops it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::net::{SocketAddr, TcpStream};
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use host_system::command;
+use host_system::probes::unit;
+use net::probes::{LIMIT, ProbeResult, http};
+use net::rpc;
+use wire::service::{Check, DRAINS, RUNTIME, SLOW, Spec, beside, of_unit, spec_file};
+use wire::{AWAITED, Note, SEEN_DIR};
+
+/// So long the agent overlooks that a server is too slow for its check.
+const OVERLOOKED: Duration = Duration::from_secs(2);
+/// After so long it is taken to hang, and its clients are sent away.
+const HANGS: Duration = Duration::from_secs(30);
+/// A port of this host at which nobody listens says so sooner.
+const REFUSAL: Duration = Duration::from_millis(20);
+/// NFS, its version, and the call that does nothing.
+const NFS_NULL: [u32; 3] = [100_003, 4, 0];
+
+/// Since when each has been too slow.
+static SLOW_SINCE: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
+
+pub(crate) fn runtime(name: &str, ending: &str) -> PathBuf {
+    Path::new(RUNTIME).join(format!("{name}.{ending}"))
+}
+
+pub(crate) fn read(path: &Path) -> Option<Spec> {
+    serde_json::from_slice(&fs::read(path).ok()?).ok()
+}
+
+/// Of the version that runs, although the next one may have been written.
+pub(crate) fn spec(name: &str) -> Option<Spec> {
+    let written = read(&spec_file(name))?;
+    written.unit.as_ref().and_then(|_| read(&runtime(name, "json"))).or(Some(written))
+}
+
+/// Why not, if it does not pass.
+pub(crate) fn passes(check: &Check, of: Option<&str>) -> Result<(), Note> {
+    let seen = match check {
+        Check::Http { address, path, host } => return http::healthy(*address, path, host.as_deref()),
+        // A whole connection would be a line in the server's log each time.
+        Check::Tcp(address) if net::knock(&[*address].into(), LIMIT).into_values().any(|open| open) => return Ok(()),
+        Check::Tcp(address) => return Err(Note::new("service-port-silent").with("address", address)),
+        Check::Nfs(address) => return nfs_answers(*address),
+        Check::Command(run) => {
+            let said = match command::unprivileged(run, LIMIT) {
+                Ok(output) if output.success => return Ok(()),
+                Ok(output) => net::tame(&(output.stderr + &output.stdout)),
+                Err(error) => error.to_string(),
+            };
+            return Err(Note::new("service-command-fails").with("command", run.join(" ")).with("said", said));
+        }
+        Check::Runs => of.map(unit::active),
+    };
+    seen.and_then(|seen| seen.note).map_or(Ok(()), Err)
+}
+
+/// Why not, if it does not.
+fn nfs_answers(address: SocketAddr) -> Result<(), Note> {
+    let call = || {
+        let mut stream = TcpStream::connect_timeout(&address, LIMIT)?;
+        stream.set_read_timeout(Some(LIMIT))?;
+        rpc::call(&mut stream, NFS_NULL)
+    };
+    call().map_err(|error| Note::new("service-nfs-silent").with("address", address).with("error", error))
+}
+
+/// The same, and it listens where the gateways come.
+pub(crate) fn ready(check: &Check, published: &[SocketAddr]) -> Result<(), Note> {
+    passes(check, None)?;
+    published.iter().try_for_each(|address| passes(&Check::Tcp(*address), None))
+}
+
+/// The unit in which a new version runs beside this one, where its service has a spare port.
+pub fn unit_beside(unit: &str) -> Option<String> {
+    read(&spec_file(&beside(of_unit(unit)?)))?.unit
+}
+
+/// The unit of the server that a keeper's unit runs.
+pub fn kept_by(unit: &str) -> Option<String> {
+    read(&spec_file(wire::singleton::of_keeper(unit)?))?.unit
+}
+
+/// Whether the server that runs passes its check.
+pub(crate) fn works(name: &str) -> bool {
+    spec(name).is_some_and(|spec| passes(&spec.check, spec.unit.as_deref()).is_ok())
+}
+
+/// Whether all its published ports refuse connections at this moment. Those of a server that is merely busy stay silent.
+pub fn has_ended(name: &str) -> bool {
+    let ports: BTreeSet<_> = spec(name).into_iter().flat_map(|spec| spec.published).collect();
+    let begun = Instant::now();
+    !ports.is_empty() && !net::knock(&ports, REFUSAL).into_values().any(|open| open) && begun.elapsed() < REFUSAL
+}
+
+pub(crate) fn judged(name: &str, notes: bool) -> ProbeResult {
+    let Some(spec) = spec(name) else { return ProbeResult::bad(Note::new("service-missing").with("service", name)) };
+    let begun = Instant::now();
+    let passed = passes(&spec.check, spec.unit.as_deref());
+    let unwell = |why: &Note| {
+        let log = spec.unit.as_deref().unwrap_or("none");
+        ProbeResult::bad(Note::new("service-unwell").with("service", name).with("unit", log).with_note("why", why))
+    };
+    if spec.unit.is_some() && runtime(name, "out").exists() {
+        return unwell(&passed.err().unwrap_or_else(|| Note::new("service-out"))).reading(DRAINS, "yes");
+    }
+    let seen = Path::new(SEEN_DIR).join(format!("service-{name}"));
+    let awaited = spec.unit.is_none() && !seen.exists();
+    let slow = slow_for(name, passed.is_err() && begun.elapsed() > LIMIT * 9 / 10);
+    match passed {
+        Ok(()) => {
+            if awaited
+                && notes
+                && let Err(error) = fs::File::create(&seen)
+            {
+                tracing::warn!(%error, path = %seen.display(), "cannot record the service's first successful health check");
+            }
+            ProbeResult::good()
+        }
+        Err(_) if awaited => ProbeResult::good().reading(AWAITED, "yes"),
+        Err(why) => match slow {
+            Some(since) if notes && since < OVERLOOKED => ProbeResult::good(),
+            Some(since) if since < HANGS => unwell(&why).reading(SLOW, "yes").reading(DRAINS, "yes"),
+            Some(_) => unwell(&why).reading(SLOW, "yes"),
+            None => unwell(&why),
+        },
+    }
+}
+
+fn slow_for(name: &str, slow: bool) -> Option<Duration> {
+    let mut since = SLOW_SINCE.lock().unwrap_or_else(PoisonError::into_inner);
+    if !slow {
+        since.remove(name);
+    }
+    slow.then(|| since.entry(name.to_owned()).or_insert_with(Instant::now).elapsed())
+}
+
+/// Why a server that somebody else starts must not get this check: it would be taken out, and all others with it.
+pub fn refuses(name: &str, check: &Check, published: &[SocketAddr]) -> Option<Note> {
+    let present = spec(name).filter(|present| present.check != *check || present.published != published)?;
+    passes(&present.check, present.unit.as_deref()).ok()?;
+    Some(Note::new("service-check-refused").with("service", name).with_note("why", &ready(check, published).err()?))
+}

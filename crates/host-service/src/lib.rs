@@ -1,0 +1,31 @@
+//! User services on a host: health checks, unit hooks, and services that run on one host at a time.
+
+pub mod hooks;
+mod instance;
+pub mod singleton;
+
+use net::probes::ProbeResult;
+use wire::service::{BESIDE, beside, spec_file};
+
+pub use instance::{has_ended, kept_by, refuses, unit_beside};
+use instance::{judged, read, runtime};
+
+pub fn probe(name: &str, notes: bool) -> ProbeResult {
+    let result = probe_server(name, notes);
+    // Only `status` compares accounts; the agent would read them twice a second.
+    match (!notes).then(|| host_system::names::users().remove(&wire::service::account(name))).flatten() {
+        Some(id) => result.reading(wire::service::ACCOUNT, id),
+        None => result,
+    }
+}
+
+fn probe_server(name: &str, notes: bool) -> ProbeResult {
+    if let Some(spec) = read(&spec_file(name)).filter(|spec| spec.once) {
+        return crate::singleton::state::probe(name, &spec.unit.unwrap_or_default(), || judged(name, notes));
+    }
+    let (seen, beside) = (judged(name, notes), beside(name));
+    match ["json", "out"].map(|ending| runtime(&beside, ending).exists()) {
+        [false, _] => seen,
+        [true, out] => seen.reading(BESIDE, if out { "drain" } else { "ready" }),
+    }
+}

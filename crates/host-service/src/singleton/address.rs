@@ -1,0 +1,54 @@
+//! The addresses of a host that runs a service: the one that moves with it, and those by which bricks know the host.
+
+use std::collections::BTreeSet;
+use std::net::{IpAddr, Ipv4Addr, UdpSocket};
+use std::time::Duration;
+
+use components::OnceSite;
+use host_system::addresses::interface_of;
+use host_system::vip::{Vip, announce};
+use host_system::{Error, clock};
+use ipnet::IpNet;
+
+/// A former host that thaws answers for the address until its keeper has looked.
+const ANNOUNCE: Duration = Duration::from_secs(2);
+
+/// Its own, and where the kernel would send to a brick from another one, that too.
+pub(super) fn towards_bricks(site: &OnceSite) -> BTreeSet<IpAddr> {
+    let source = |brick: &String| {
+        let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).ok()?;
+        socket.connect((*site.addresses.get(brick)?, wire::storage::PORT)).ok()?;
+        socket.local_addr().ok().map(|address| address.ip())
+    };
+    site.sets
+        .iter()
+        .flat_map(|set| &set.bricks)
+        .filter_map(source)
+        .chain(site.addresses.get(&site.host).copied())
+        .collect()
+}
+
+/// Holds it until that moment, when the kernel takes it away. `announced`: when that was done last.
+pub(super) fn hold(
+    vip: IpNet,
+    site: &OnceSite,
+    until: Duration,
+    announced: &mut Option<Duration>,
+) -> Result<(), Error> {
+    let interface = site.addresses.get(&site.host).and_then(|own| interface_of(*own));
+    let vip = on(vip, interface.ok_or_else(|| Error::Damaged("no interface has the host's address".to_owned()))?);
+    vip.hold(until)?;
+    if announced.is_none_or(|at| clock::now() >= at + ANNOUNCE) {
+        *announced = Some(clock::now());
+        announce(&vip)?;
+    }
+    Ok(())
+}
+
+pub(super) fn leave(vip: IpNet) -> Result<(), Error> {
+    interface_of(vip.addr()).map_or(Ok(()), |interface| on(vip, interface).leave())
+}
+
+fn on(vip: IpNet, interface: String) -> Vip {
+    Vip { address: vip.addr(), prefix: vip.prefix_len(), interface }
+}

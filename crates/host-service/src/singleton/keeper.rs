@@ -1,0 +1,144 @@
+//! The keeper of one service: it looks, asks [`Keeper`] what to do, and does that.
+
+use std::thread;
+use std::time::Duration;
+
+use failover::singleton::{Keeper, KeeperFacts, Key, LEASE, Order, Records};
+use host_etcd::{Change, Compare, Swap, Trouble, Txn};
+use host_system::maintenance::maintained;
+use host_system::{Error, clock, shared_mount};
+use ipnet::IpNet;
+use sd_notify::NotifyState;
+use wire::singleton::SITE;
+
+use super::release::release;
+use super::server::Unit;
+use super::state::{self, State};
+use super::{Link, ROUND, address, records};
+
+/// After an order: the next one may follow.
+const SOON: Duration = Duration::from_millis(100);
+
+struct Driver<'a> {
+    service: &'a str,
+    link: Link,
+    keeper: Keeper,
+    unit: Unit<'a>,
+}
+
+/// Runs until its unit is told to end. `stop`: how long the server may take for that.
+///
+/// # Errors
+/// When its files cannot be read or written.
+pub fn keep(service: &str, server: &str, stop: Duration, vip: Option<IpNet>) -> Result<(), Error> {
+    let link = Link::new(SITE.into())?;
+    let before = State::read(service).and_then(|state| state.term);
+    let keeper = Keeper::new(&link.site.host, stop, before, clock::now());
+    let mut driver = Driver { service, link, keeper, unit: Unit::new(service, server) };
+    let (mut announced, mut said) = (None, None);
+    loop {
+        let _ = sd_notify::notify(&[NotifyState::Watchdog]);
+        let seen = driver.read();
+        let order = driver.decide(seen.as_ref().ok());
+        // The address is there before the server, which may listen at it.
+        let held = match (vip, driver.keeper.may_run()) {
+            (Some(vip), Some(until)) => address::hold(vip, &driver.link.site, until, &mut announced),
+            (Some(vip), None) => address::leave(vip).map(|()| announced = None),
+            (None, _) => Ok(()),
+        };
+        if let Some(order) = order {
+            driver.carry_out(order, seen.as_ref().ok())?;
+        }
+        let activity = driver.keeper.activity().clone();
+        if said.replace((activity.clone(), order)) != Some((activity.clone(), order)) {
+            tracing::info!(?activity, ?order, "changed");
+        }
+        let (etcd, address) =
+            (seen.err().map(|e| e.to_string()).unwrap_or_default(), held.err().map(|e| e.to_string()));
+        let (process, at, term) = (std::process::id(), clock::now(), driver.keeper.term());
+        State { process, at, term, activity, etcd, address }.write(service)?;
+        match order {
+            Some(Order::End) => return Ok(()),
+            Some(_) => thread::sleep(SOON),
+            None => thread::sleep(ROUND),
+        }
+    }
+}
+
+impl Driver<'_> {
+    /// Renews the lease, too.
+    fn read(&mut self) -> Result<Records, Trouble> {
+        self.link.refresh();
+        let asked = clock::now();
+        let keep = |term: failover::singleton::Term| self.link.ask(|etcd, deadline| etcd.keep(term.lease, deadline));
+        let renewed = self.keeper.term().map(keep).transpose()? == Some(true);
+        let range = self.link.range()?;
+        if renewed {
+            self.keeper.renewed(asked);
+        }
+        Ok(records(self.service, &range))
+    }
+
+    fn decide(&mut self, records: Option<&Records>) -> Option<Order> {
+        // No time is spent on a check while the lease runs out.
+        let server = self.unit.look(records.is_some() && self.keeper.may_run().is_some());
+        let (storage, maintenance) = (shared_mount::probe().ok, maintained().has(&self.link.site.host));
+        let (sets, ending) = (&self.link.site.sets, state::ending(self.service));
+        self.keeper.step(KeeperFacts { now: clock::now(), records, sets, server, storage, maintenance, ending })
+    }
+
+    fn carry_out(&mut self, order: Order, seen: Option<&Records>) -> Result<(), Error> {
+        let done = match order {
+            Order::Start => return self.unit.start(),
+            Order::Stop => {
+                self.unit.stop();
+                Ok(())
+            }
+            Order::Kill => {
+                self.unit.kill();
+                Ok(())
+            }
+            Order::End => Ok(()),
+            Order::Claim => self.claim(),
+            Order::Tell => self.tell(),
+            Order::Release => seen.map_or(Ok(()), |seen| self.release(seen)),
+        };
+        // The next look tells whether it was done.
+        if let Err(trouble) = done {
+            tracing::warn!(%trouble, ?order, "etcd did not answer");
+        }
+        Ok(())
+    }
+
+    fn claim(&mut self) -> Result<(), Trouble> {
+        let (asked, site) = (clock::now(), &self.link.site);
+        let addresses: Vec<_> = address::towards_bricks(site).iter().map(ToString::to_string).collect();
+        let value = format!("{} {}", self.unit.name, addresses.join(" ")).into();
+        let runs = Change::Put { key: Key::Runs(&site.host).of(self.service), value, lease: None };
+        let (key, value) = (Key::Lease.of(self.service), site.host.clone().into());
+        let lease = self.link.ask(|etcd, deadline| etcd.grant(LEASE.as_secs(), deadline))?;
+        let txn = Txn {
+            compares: vec![Compare::Created { key: key.clone(), revision: 0 }],
+            changes: vec![Change::Put { key, value, lease: Some(lease) }, runs],
+        };
+        if let Swap::Done(revision) = self.link.ask(|etcd, deadline| etcd.txn(&txn, deadline))? {
+            self.keeper.claimed(lease, revision, asked);
+        }
+        Ok(())
+    }
+
+    fn tell(&mut self) -> Result<(), Trouble> {
+        let Some(term) = self.keeper.term() else { return Ok(()) };
+        let txn = Txn {
+            compares: vec![Compare::Modified { key: Key::Lease.of(self.service), revision: term.revision }],
+            changes: vec![Change::Put { key: Key::Serves.of(self.service), value: vec![], lease: Some(term.lease) }],
+        };
+        self.link.ask(|etcd, deadline| etcd.txn(&txn, deadline)).map(drop)
+    }
+
+    fn release(&mut self, seen: &Records) -> Result<(), Trouble> {
+        // Nothing may start it again once the others take it for ended.
+        self.unit.stop();
+        if self.unit.is_gone() { release(&mut self.link, self.service, seen) } else { Ok(()) }
+    }
+}

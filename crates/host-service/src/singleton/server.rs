@@ -1,0 +1,86 @@
+//! The server's unit as its keeper drives it. Nothing here waits for it: the lease must be renewed meanwhile.
+
+use std::fs;
+use std::thread::{self, JoinHandle};
+use std::time::Duration;
+
+use failover::singleton::Server;
+use host_system::probes::unit::active;
+use host_system::resources::file::write_flag;
+use host_system::resources::unit::{at_rest, systemctl};
+use host_system::{Error, command, processes};
+use wire::singleton::permit;
+
+use crate::instance;
+
+const SYSTEMCTL: Duration = Duration::from_secs(3);
+
+pub(super) struct Unit<'a> {
+    service: &'a str,
+    pub name: &'a str,
+    start: Option<JoinHandle<()>>,
+}
+
+impl<'a> Unit<'a> {
+    pub fn new(service: &'a str, name: &'a str) -> Self {
+        Self { service, name, start: None }
+    }
+
+    pub fn is_gone(&self) -> bool {
+        !self.starts() && !processes::runs(self.name) && at_rest(self.name)
+    }
+
+    fn starts(&self) -> bool {
+        self.start.as_ref().is_some_and(|start| !start.is_finished())
+    }
+
+    /// `check`: whether there is time for its health check.
+    pub fn look(&self, check: bool) -> Server {
+        if self.starts() {
+            return Server::Starts;
+        }
+        if processes::runs(self.name) && active(self.name).ok {
+            return if check && instance::works(self.service) { Server::Works } else { Server::Unwell };
+        }
+        if self.is_gone() {
+            return Server::Gone;
+        }
+        // A package's unit may leave processes behind.
+        if at_rest(self.name) {
+            self.order(&["kill", "--signal=KILL"]);
+        }
+        Server::Unwell
+    }
+
+    pub fn start(&mut self) -> Result<(), Error> {
+        write_flag(&permit(self.service), "")?;
+        let name = self.name.to_owned();
+        self.start = Some(thread::spawn(move || {
+            if systemctl("start", &name).is_err() {
+                tracing::warn!("{name} did not start");
+            }
+        }));
+        Ok(())
+    }
+
+    /// From now on nobody can start it, also where that was ordered before.
+    pub fn forbid(&self) {
+        let _ = fs::remove_file(permit(self.service));
+    }
+
+    pub fn stop(&self) {
+        self.forbid();
+        self.order(&["stop", "--no-block"]);
+    }
+
+    pub fn kill(&self) {
+        self.forbid();
+        self.order(&["kill", "--signal=KILL"]);
+        self.order(&["stop", "--no-block"]);
+    }
+
+    /// The next look tells what has come of it.
+    fn order(&self, words: &[&str]) {
+        let _ = command::run("systemctl", &[words, &[self.name]].concat(), SYSTEMCTL);
+    }
+}

@@ -1,0 +1,73 @@
+//! nfs-ganesha in front of the shared storage.
+
+mod volfile;
+
+use std::io::{BufRead, BufReader};
+use std::net::{Ipv4Addr, TcpListener};
+use std::path::Path;
+use std::process::Stdio;
+use std::{fs, thread};
+
+use host_system::{Error, command};
+use wire::Note;
+use wire::singleton::export::{FILES, PID, STATE, VOLFILE_PORT};
+use wire::storage::{CLIENT, MOUNT_DIR};
+
+const PROGRAM: &str = "/usr/bin/ganesha.nfsd";
+/// It would go on after this, and show clients an empty directory.
+const NO_EXPORT: &str = "No export entries found";
+
+/// Runs it, and gives it its volume file. Its unit ends it with this process.
+///
+/// # Errors
+/// Always, in the end.
+pub fn serve(configuration: &Path, mount: &Path) -> Result<(), Error> {
+    for directory in [FILES, STATE].map(|name| mount.join(name)) {
+        fs::create_dir_all(&directory).map_err(Error::file("cannot create", &directory))?;
+    }
+    let path = Path::new(MOUNT_DIR).join(CLIENT);
+    let text = without_strict_locks(&fs::read_to_string(&path).map_err(Error::file("cannot read", &path))?);
+    // Before it starts: it would load whatever somebody else there told it to.
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, VOLFILE_PORT));
+    let listener =
+        listener.map_err(|error| Error::Damaged(format!("cannot listen at port {VOLFILE_PORT}: {error}")))?;
+    thread::spawn(move || volfile::serve(&listener, text.as_bytes()));
+    let mut command = command::engine(PROGRAM);
+    command.args(["-F", "-L", "STDERR", "-p", PID, "-f"]).arg(configuration).stderr(Stdio::piped());
+    let mut server = command.spawn().map_err(Error::file("cannot start", PROGRAM))?;
+    let mut graph = false;
+    for line in
+        server.stderr.take().into_iter().flat_map(|said| BufReader::new(said).split(b'\n')).map_while(Result::ok)
+    {
+        let line = String::from_utf8_lossy(&line);
+        // GlusterFS prints the whole volume file between two such lines.
+        let border = line.starts_with("+---");
+        graph ^= border;
+        if !graph && !border && line != "Final graph:" {
+            // Behind the time, the host and the thread.
+            tracing::info!("{}", line.split_once("] ").map_or(&*line, |(_, words)| words));
+        }
+        if line.contains(NO_EXPORT) {
+            return Err(Error::Noted(Note::new("export-not-served")));
+        }
+    }
+    let ended = server.wait().map_err(Error::file("cannot wait for", PROGRAM))?;
+    Err(Error::Damaged(format!("{PROGRAM} exited: {ended}")))
+}
+
+/// nfs-ganesha is the only server and tracks its clients' locks itself, so they stay valid when bricks restart. With
+/// `strict-locks`, a rolling restart would make their locked files unusable.
+fn without_strict_locks(volfile: &str) -> String {
+    volfile.split_inclusive('\n').filter(|line| !line.trim_start().starts_with("option strict-locks ")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_export_uses_the_volume_file_of_the_mount_without_strict_locks() {
+        let brick = |extra: &str| format!("volume a\n    option ping-timeout 5\n{extra}end-volume\n");
+        assert_eq!(without_strict_locks(&brick("    option strict-locks on\n").repeat(3)), brick("").repeat(3));
+    }
+}

@@ -1,0 +1,40 @@
+//! The two answers that GlusterFS's library wants of a glusterd, which there is not: the volume file, and the volume's
+//! identifier. nfs-ganesha has no way to be given a file.
+
+use std::net::TcpListener;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::thread;
+
+use net::rpc::{answer, length, opaque, words};
+use wire::storage::VOLUME_ID;
+
+const HANDSHAKE: u32 = 14_398_633;
+const GET_SPEC: u32 = 2;
+const GET_VOLUME_INFO: u32 = 6;
+/// It needs one, and everybody on the host can connect.
+const CONNECTIONS: usize = 8;
+
+fn result(text: &[u8], program: u32, procedure: u32) -> Vec<u8> {
+    let (key, value) = (b"volume_id", format!("{VOLUME_ID}\0").into_bytes());
+    let dictionary = [&words(&[1, length(key), length(&value)]), &key[..], b"\0", &value].concat();
+    match (program, procedure) {
+        (HANDSHAKE, GET_SPEC) => [words(&[length(text), 0]), opaque(text), opaque(b"")].concat(),
+        (HANDSHAKE, GET_VOLUME_INFO) => [words(&[0, 0]), opaque(b""), opaque(&dictionary)].concat(),
+        // Its pings.
+        _ => [words(&[0, 0]), opaque(b"")].concat(),
+    }
+}
+
+/// For ever.
+pub(super) fn serve(listener: &TcpListener, text: &[u8]) {
+    let open = &AtomicUsize::new(0);
+    thread::scope(|scope| {
+        for mut stream in listener.incoming().flatten().filter(|_| open.load(Ordering::SeqCst) < CONNECTIONS) {
+            open.fetch_add(1, Ordering::SeqCst);
+            scope.spawn(move || {
+                while answer(&mut stream, |program, procedure| result(text, program, procedure)).is_ok() {}
+                open.fetch_sub(1, Ordering::SeqCst);
+            });
+        }
+    });
+}

@@ -1,0 +1,162 @@
+//! Keeps a stale brick out of service, before each start and while it runs. [`failover::bricks`] makes the decisions.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::Path;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::thread;
+use std::time::Duration;
+
+use failover::bricks::{Admission, Brick, Contact, Peer, SetView};
+use host_system::json_file::{publish, read};
+use host_system::probes::unit;
+use host_system::{Error, clock, mounts, processes};
+use wire::Note;
+use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, Watch};
+
+use super::ledger::LedgerFile;
+use super::peers::{self, Report};
+use super::{brick, healing, refill};
+use crate::told;
+
+/// Exists while a start is being checked or was refused. Contains the time at which the grace period began.
+const PENDING: &str = "/run/quorate-brick/start-pending";
+/// A snapshot is recognized once it is about two intervals old.
+const INTERVAL: Duration = Duration::from_millis(300);
+/// How long a quorum waits for the remaining hosts after a full outage.
+const GRACE: Duration = Duration::from_secs(30);
+/// The mount and the container runtimes wait for the first attempt at boot. systemd retries after that.
+const ATTEMPT: Duration = Duration::from_secs(3);
+/// Failed queries in a row after which a peer counts as lost. Not a duration, because a resumed host's clock can jump.
+const LOST_AFTER: u32 = 20;
+
+pub fn is_pending() -> bool {
+    Path::new(PENDING).exists()
+}
+
+fn has_process() -> bool {
+    !is_pending() && processes::runs(BRICK_UNIT)
+}
+
+/// Reads the ledger after the peers' reports, so that they cannot refer to a later count than it has.
+pub(super) fn load(watch: &Watch, peers: BTreeMap<usize, Peer>) -> Result<(LedgerFile, SetView), Error> {
+    brick::starting(&watch.directory)?;
+    let place = watch.place().ok_or_else(|| Error::Noted(Note::new("brick-not-configured")))?;
+    let serving = has_process() && unit::active(BRICK_UNIT).ok;
+    // The operator may be deleting a stopped brick.
+    let mut file = LedgerFile::open(&watch.directory.join(DATA), serving || is_pending())?;
+    let ledger = file.load(brick::generation(&watch.directory))?;
+    let own =
+        Brick { place, arbiter: watch.arbiters.contains(&place), serving, blames: healing::blamed(watch), ledger };
+    Ok((file, SetView { own, peers }))
+}
+
+fn obstacle(watch: &Watch, view: &SetView) -> Option<Note> {
+    if let Some(recovery) = view.recovery() {
+        return Some(refill::describe(watch, &recovery));
+    }
+    (view.admission() != Admission::Start).then(|| match watch.hosts(&view.unreachable()).join(", ") {
+        hosts if hosts.is_empty() => refill::note("brick-no-source"),
+        hosts => Note::new("brick-unconfirmed").with("hosts", hosts).with("port", wire::AGENT_PORT),
+    })
+}
+
+/// Runs before each start of the brick.
+pub fn check_start(directory: &Path) -> Result<(), Error> {
+    let clear = || drop(fs::remove_file(PENDING));
+    let watch = brick::starting(directory).and_then(|()| told(BRICK_DIR)).inspect_err(|_| clear())?;
+    let _ = Path::new(PENDING).parent().map(fs::create_dir_all);
+    let mut grace_since = read::<Duration>(Path::new(PENDING));
+    publish(PENDING, &grace_since)?;
+    let deadline = clock::now() + ATTEMPT;
+    loop {
+        let (file, mut view) = load(&watch, peers::query_all(&watch)).inspect_err(|_| clear())?;
+        let (before, admission) = (view.own.ledger.clone(), view.admission());
+        view.own.ledger.excluded = view.exclusion();
+        grace_since = (admission == Admission::StartAfterGrace).then(|| grace_since.unwrap_or_else(clock::now));
+        let refusal = obstacle(&watch, &view).filter(|_| grace_since.is_none_or(|since| clock::now() < since + GRACE));
+        for place in view.unreachable().into_iter().filter(|_| refusal.is_none()) {
+            view.own.record_absence(place, Contact::Unconfirmed);
+        }
+        if view.own.ledger != before {
+            file.store(&view.own.ledger)?;
+        }
+        drop(file);
+        match refusal {
+            None => return fs::remove_file(PENDING).map_err(Error::file("cannot remove", PENDING)),
+            Some(note) if clock::now() >= deadline => {
+                return publish(PENDING, &grace_since).and(Err(Error::Noted(note)));
+            }
+            Some(_) => thread::sleep(INTERVAL),
+        }
+    }
+}
+
+/// The latest results of the queries, by place.
+struct PeerStates {
+    peers: BTreeMap<usize, Peer>,
+    lost: BTreeSet<usize>,
+}
+
+/// Starts one thread per peer, so that an unreachable host does not delay the others.
+pub(super) fn monitor(watch: &Watch) {
+    let peers = watch.peers().into_iter().map(|place| (place, Peer::Unreachable)).collect();
+    let latest = Arc::new(Mutex::new(PeerStates { peers, lost: BTreeSet::new() }));
+    for place in watch.peers() {
+        let latest = Arc::clone(&latest);
+        thread::spawn(move || follow(place, &latest));
+    }
+}
+
+fn follow(place: usize, latest: &Mutex<PeerStates>) {
+    let (mut failures, mut logged) = (0_u32, None);
+    loop {
+        // During an upgrade the binary arrives before the addresses.
+        if let Some(watch) = told(BRICK_DIR).ok().filter(|watch| !watch.addresses.is_empty()) {
+            let peer = peers::query(&watch, place);
+            failures = if peer.is_unknown() { failures.saturating_add(1) } else { 0 };
+            let mut latest = latest.lock().unwrap_or_else(PoisonError::into_inner);
+            latest.peers.insert(place, peer);
+            latest.lost.remove(&place);
+            latest.lost.extend((failures >= LOST_AFTER).then_some(place));
+            let error = update(&watch, &latest, place).err().map(|e| e.to_string());
+            if error.is_some() && error != logged {
+                tracing::warn!(error, "cannot update the brick's ledger");
+            }
+            logged = error;
+        }
+        thread::sleep(INTERVAL);
+    }
+}
+
+fn update(watch: &Watch, latest: &PeerStates, place: usize) -> Result<(), Error> {
+    // A disk that is not mounted yet may have the newest data, so it is not reported as empty.
+    if brick::starting(&watch.directory).is_err() && mounts::unmounted(&watch.directory.join(DATA)).is_none() {
+        return Report::default().publish();
+    }
+    let (file, mut view) = load(watch, latest.peers.clone())?;
+    let before = view.own.ledger.clone();
+    view.own.ledger.excluded = view.exclusion();
+    if view.own.ledger.excluded.is_some() && has_process() {
+        processes::kill(BRICK_UNIT);
+        view.own.serving = false;
+        tracing::warn!(reason = ?view.own.ledger.excluded, "stopped the brick");
+    }
+    match view.peers.get(&place) {
+        Some(Peer::Tracked(peer)) => view.own.exchange(peer),
+        _ if latest.lost.contains(&place) && view.own.serving => view.own.record_absence(place, Contact::Lost),
+        _ => {}
+    }
+    if view.own.ledger != before {
+        file.store(&view.own.ledger)?;
+    }
+    Report {
+        obstacle: obstacle(watch, &view).filter(|_| is_pending() || view.own.ledger.excluded.is_some()),
+        rolled_back: view.rolled_back(),
+        unreachable: latest.lost.iter().copied().collect(),
+        in_sync: view.is_in_sync(),
+        brick: Some(view.own),
+        ..Report::default()
+    }
+    .publish()
+}

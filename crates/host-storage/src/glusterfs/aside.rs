@@ -1,0 +1,77 @@
+//! A client beside the host's mount, for a short time: to look at one brick alone, or to tell the bricks what one of them lacks.
+
+use std::fs::{self, DirBuilder};
+use std::io;
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+use std::time::{Duration, Instant};
+
+use host_system::command::Running;
+use nix::mount::{MntFlags, umount2};
+use rustix::fs::{XattrFlags, lsetxattr};
+use wire::storage::{BRICK_DIR, CLIENT_PROGRAM, JOIN, alone};
+
+use super::{connected, program};
+
+/// Only a client that says it is this one may blame a brick, as glusterd's does in `replace-brick`.
+const REPLACING: &str = "--client-pid=-12";
+/// Each look goes to the brick.
+const LOOKING: [&str; 4] = ["--read-only", "--entry-timeout=0", "--attribute-timeout=0", "--use-readdirp=no"];
+const LIMIT: Duration = Duration::from_secs(30);
+
+/// Unmounted when it is dropped.
+pub(super) struct Aside {
+    pub point: PathBuf,
+    client: Option<Running>,
+}
+
+impl Aside {
+    /// This host's replica set, without a quorum.
+    pub fn of_set(point: &Path) -> Result<Self, String> {
+        Self::mount(JOIN, &[REPLACING], point)
+    }
+
+    /// Another brick of it, as it is.
+    pub fn of_brick(place: usize, point: &Path) -> Result<Self, String> {
+        Self::mount(&alone(place), &LOOKING, point)
+    }
+
+    fn mount(volfile: &str, options: &[&str], point: &Path) -> Result<Self, String> {
+        // A program that was killed has left it mounted.
+        let _ = umount2(point, MntFlags::MNT_DETACH);
+        DirBuilder::new().recursive(true).mode(0o700).create(point).map_err(|e| e.to_string())?;
+        let (volfile, at) = (format!("--volfile={BRICK_DIR}/{volfile}"), point.to_string_lossy());
+        let always = ["--no-daemon", "--log-file=-", "--log-level=ERROR", &volfile];
+        let words = [&program::words(&[CLIENT_PROGRAM])[..], &always, options, &[&at]].concat();
+        let client =
+            Running::start(words[0], &words[1..], &[], Stdio::null(), Stdio::null()).map_err(|e| e.to_string())?;
+        Ok(Self { point: point.to_owned(), client: Some(client) })
+    }
+
+    pub fn reaches(&self, subvolumes: &[String]) -> Result<(), String> {
+        let missing = subvolumes.iter().find(|subvolume| connected(&self.point, subvolume) != Some(true));
+        missing.map_or(Ok(()), |subvolume| Err(format!("no connection to {subvolume}")))
+    }
+
+    pub fn wait_for(&self, subvolumes: &[String]) -> Result<(), String> {
+        let deadline = Instant::now() + LIMIT;
+        while self.reaches(subvolumes).is_err() && Instant::now() < deadline {
+            std::thread::sleep(Duration::from_millis(200));
+        }
+        self.reaches(subvolumes)
+    }
+
+    /// Has the bricks that are connected, however few, note that this one's entries of a directory must all be healed.
+    pub fn blame(&self, subvolume: &str, directory: &Path) -> io::Result<()> {
+        Ok(lsetxattr(self.point.join(directory), "trusted.replace-brick", subvolume.as_bytes(), XattrFlags::empty())?)
+    }
+}
+
+impl Drop for Aside {
+    fn drop(&mut self) {
+        let _ = umount2(&self.point, MntFlags::MNT_DETACH);
+        drop(self.client.take());
+        let _ = fs::remove_dir(&self.point);
+    }
+}

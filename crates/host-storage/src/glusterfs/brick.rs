@@ -1,0 +1,180 @@
+//! A brick's directory: what is in it, and making an empty one part of the volume.
+
+use std::collections::BTreeMap;
+use std::fs::{self, DirBuilder};
+use std::os::unix::fs::DirBuilderExt;
+use std::path::Path;
+
+use failover::bricks::Ledger;
+use host_system::{Error, disk, mounts, store};
+use rustix::fs::{XattrFlags, getxattr, listxattr, setxattr};
+use wire::Note;
+use wire::storage::{BRICK_DIR, BrickFacts, DATA, NewBrick, PLACE, VOLUME_ID, Watch};
+
+use super::aside::Aside;
+use super::ledger::{self, LedgerFile};
+
+const ID: &str = "trusted.glusterfs.volume-id";
+/// With a subvolume behind it, at the top of the volume: the generation of the latest brick at that place.
+const LATEST: &str = "trusted.quorate.";
+/// Beside a brick its own generation, and on the system's disk that of the last one that was made on this host.
+const GENERATION: &str = "generation";
+const LAST_MADE: &str = "/var/lib/quorate/brick-generation";
+/// What GlusterFS keeps in a brick for itself begins so.
+pub(super) const OWN: &str = ".glusterfs";
+const JOIN_POINT: &str = "/run/quorate/brick-join";
+
+fn volume_id() -> [u8; 16] {
+    u128::from_str_radix(&VOLUME_ID.replace('-', ""), 16).unwrap_or_default().to_be_bytes()
+}
+
+fn prepared(data: &Path) -> bool {
+    let mut id = [0; 16];
+    getxattr(data, ID, &mut id).is_ok() && id == volume_id()
+}
+
+/// A directory that cannot be read is not taken for empty.
+pub(super) fn filled(data: &Path) -> bool {
+    let own = |name: &str| name.starts_with(OWN) || name == "lost+found";
+    match fs::read_dir(data) {
+        Ok(mut entries) => entries.any(|entry| !entry.is_ok_and(|entry| own(&entry.file_name().to_string_lossy()))),
+        Err(error) => error.kind() != std::io::ErrorKind::NotFound,
+    }
+}
+
+fn number(path: &Path) -> u64 {
+    fs::read_to_string(path).ok().and_then(|text| text.trim().parse().ok()).unwrap_or(0)
+}
+
+pub(super) fn generation(directory: &Path) -> u64 {
+    number(&directory.join(GENERATION))
+}
+
+pub(super) fn configuration() -> Result<Watch, Error> {
+    crate::told(BRICK_DIR).map_err(|_| Error::Noted(Note::new("brick-not-configured")))
+}
+
+pub(super) fn generations(data: &Path) -> BTreeMap<String, u64> {
+    let mut names = vec![0; 64 << 10];
+    let length = listxattr(data, &mut names[..]).unwrap_or(0);
+    let of = |name: &str| {
+        let (subvolume, mut value) = (name.strip_prefix(LATEST)?, [0; 8]);
+        getxattr(data, name, &mut value).ok().map(|_| (subvolume.to_owned(), u64::from_be_bytes(value)))
+    };
+    String::from_utf8_lossy(&names[..length]).split('\0').filter_map(of).collect()
+}
+
+pub fn facts(directory: &Path) -> BrickFacts {
+    let data = directory.join(DATA);
+    BrickFacts {
+        place: fs::read_to_string(directory.join(PLACE)).ok().map(|place| net::tame(&place)),
+        prepared: prepared(&data),
+        filled: filled(&data),
+        generation: generation(directory),
+        generations: generations(&data),
+        system_disk: disk::own_disk(&data),
+        unmounted: mounts::unmounted(&data),
+    }
+}
+
+/// Where this host has shared files.
+pub fn data() -> Option<std::path::PathBuf> {
+    crate::told(BRICK_DIR).ok().map(|told| told.directory.join(DATA)).filter(|data| filled(data))
+}
+
+/// Before each start of its unit.
+pub(crate) fn starting(directory: &Path) -> Result<(), Error> {
+    if !prepared(&directory.join(DATA)) {
+        return Err(Error::Noted(Note::new("brick-not-prepared").with("directory", directory.display())));
+    }
+    // A disk that was replaced, and has been put back.
+    if generation(directory) < number(Path::new(LAST_MADE)) {
+        return Err(Error::Noted(Note::new("brick-outdated").with("path", directory.join(DATA).display())));
+    }
+    Ok(())
+}
+
+/// What lets it start comes last: cut off before that, nothing was done.
+pub fn prepare(brick: &NewBrick) -> Result<(), Error> {
+    let data = brick.directory.join(DATA);
+    if filled(&data) {
+        let note = Note::new("brick-of-another").with("path", data.display());
+        return Err(Error::Noted(note.with("wanted", &brick.place).with("found", "none")));
+    }
+    if !brick.sources.is_empty() {
+        let counter = (brick.subvolume.clone(), brick.generation);
+        call_empty(Path::new(JOIN_POINT), &brick.subvolume, &brick.sources, counter)
+            .map_err(|why| Error::Noted(Note::new("brick-not-noted").with("why", why)))?;
+    }
+    create_directory(&data, 0o755)?;
+    store::replace(&brick.directory.join(PLACE), format!("{}\n", brick.place).as_bytes(), 0o644)?;
+    let generation = format!("{}\n", brick.generation);
+    store::replace(&brick.directory.join(GENERATION), generation.as_bytes(), 0o644)?;
+    if brick.generation != number(Path::new(LAST_MADE)) {
+        store::replace(Path::new(LAST_MADE), generation.as_bytes(), 0o644)?;
+    }
+    initialize(&data, &ledger::initial(brick.generation))
+}
+
+fn create_directory(path: &Path, mode: u32) -> Result<(), Error> {
+    DirBuilder::new().recursive(true).mode(mode).create(path).map_err(Error::file("cannot create", path))
+}
+
+/// Turns an empty directory into one that GlusterFS serves.
+pub(super) fn initialize(data: &Path, ledger: &Ledger) -> Result<(), Error> {
+    create_directory(&data.join(OWN).join("indices"), 0o700)?;
+    LedgerFile::open(data, true)?.store(ledger)?;
+    setxattr(data, ID, &volume_id(), XattrFlags::empty())
+        .map_err(|e| Error::file("cannot set an attribute of", data)(e.into()))?;
+    fs::File::open(data).and_then(|data| data.sync_all()).map_err(Error::file("cannot write", data))
+}
+
+/// Has every brick with the files note that this one lacks them all.
+/// `counter` is stored at the top of the volume, where a change restarts the self-heal daemons.
+pub(super) fn call_empty(
+    point: &Path,
+    subvolume: &str,
+    sources: &[String],
+    counter: (String, u64),
+) -> Result<(), String> {
+    let set = Aside::of_set(point)?;
+    set.wait_for(sources)?;
+    let (latest, generation) = (format!("{LATEST}{}", counter.0), counter.1.to_be_bytes());
+    setxattr(&set.point, latest, &generation, XattrFlags::empty()).map_err(|e| e.to_string())?;
+    set.blame(subvolume, Path::new(".")).map_err(|e| e.to_string())?;
+    set.reaches(sources)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_directory_without_anybodys_files_becomes_a_brick() {
+        if !without_lab::is_privileged() {
+            return;
+        }
+        let directory = tempfile::tempdir().unwrap();
+        let (place, subvolume) = ("cluster demo, brick 1 of 3, 3 copies".to_owned(), wire::storage::subvolume(0));
+        let brick = NewBrick {
+            directory: directory.path().to_owned(),
+            place: place.clone(),
+            subvolume,
+            generation: 0,
+            sources: vec![],
+        };
+        let seen = || {
+            let facts = facts(directory.path());
+            (facts.place, facts.prepared, facts.filled)
+        };
+        assert_eq!(seen(), (None, false, false));
+        assert!(starting(directory.path()).is_err());
+        fs::create_dir_all(directory.path().join(DATA).join("theirs")).unwrap();
+        assert_eq!(prepare(&brick).unwrap_err().note().code, "brick-of-another");
+        assert_eq!(seen(), (None, false, true));
+        fs::remove_dir(directory.path().join(DATA).join("theirs")).unwrap();
+        prepare(&brick).unwrap();
+        assert_eq!(seen(), (Some(place), true, false));
+        starting(directory.path()).unwrap();
+    }
+}

@@ -1,0 +1,76 @@
+//! GlusterFS's client: what the mount's unit runs around it, and what it says of itself.
+
+use std::path::Path;
+
+use host_system::mounts::{self, Mount};
+use host_system::shared_mount::is_shared;
+use host_system::{Error, shared_mount};
+use nix::mount::{MntFlags, umount2};
+use wire::storage::subvolume;
+
+use super::{client_state, connected, names};
+use crate::point::{self, PAUSE};
+
+/// Before each start of the client.
+pub fn starting(path: &Path) -> Result<(), Error> {
+    point::unmount();
+    release_subpaths();
+    point::make(path)?;
+    if let Some(note) = shared_mount::held() {
+        return Err(Error::Noted(note));
+    }
+    // The watcher says what fails, and tries again.
+    let _ = names::keep();
+    Ok(())
+}
+
+/// A kubelet binds a volume's `subPath` once for the life of its pod, and starts no container on one whose client has ended.
+/// Where there is none, it binds it again.
+fn release_subpaths() {
+    let of_kubelet = |mount: &Mount| mount.point.iter().any(|part| part == "volume-subpaths");
+    for mount in mounts::all().into_iter().filter(|mount| is_shared(mount) && of_kubelet(mount)) {
+        let _ = umount2(&mount.point, MntFlags::MNT_DETACH);
+    }
+}
+
+/// What comes after the unit finds it mounted.
+pub fn started() {
+    while shared_mount::mounted().is_none() {
+        std::thread::sleep(PAUSE);
+    }
+}
+
+/// Of the hosts with a brick, by their places, those that it is not connected to.
+pub(crate) fn unreached(mount: &Path, bricks: &[String]) -> Vec<String> {
+    let lacks = |(place, _): &(usize, &String)| connected(mount, &subvolume(*place)) != Some(true);
+    bricks.iter().enumerate().filter(lacks).map(|(_, host)| host.clone()).collect()
+}
+
+/// The hosts whose bricks are connected again, but have lost a file lock that a process on this host holds.
+pub(crate) fn lost_locks(mount: &Path, bricks: &[String]) -> Vec<String> {
+    let is_affected = |place: usize| client_state(mount, &subvolume(place)).is_some_and(|state| has_lost_lock(&state));
+    bricks.iter().enumerate().filter(|(place, _)| is_affected(*place)).map(|(_, host)| host.clone()).collect()
+}
+
+/// With `strict-locks`, the client does not reopen a locked file after a reconnect, so its remote descriptor stays -1.
+fn has_lost_lock(state: &str) -> bool {
+    let mut descriptors = state.split(".remote_fd = ").skip(1);
+    state.lines().any(|line| line == "connected = 1")
+        && descriptors.any(|descriptor| descriptor.starts_with("-1") && descriptor.contains("granted-posix-lock"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lock_is_lost_if_its_file_is_not_open_on_a_connected_brick() {
+        for (unlocked, locked, link, expected) in [(0, -1, 1, true), (-1, 0, 1, false), (-1, -1, 0, false)] {
+            let state = format!(
+                "fd.0.remote_fd = {unlocked}\nfd.1.remote_fd = {locked}\n\
+                 granted-posix-lock[0] = owner = 1\nconnected = {link}\n"
+            );
+            assert_eq!(has_lost_lock(&state), expected, "{state}");
+        }
+    }
+}

@@ -1,0 +1,67 @@
+//! This host's part when the volume gets further replica sets.
+
+use std::fs;
+use std::io::ErrorKind;
+use std::path::Path;
+
+use host_system::Error;
+use host_system::resources::unit::systemctl;
+use host_system::store::replace;
+use rustix::fs::{XattrFlags, lsetxattr, syncfs};
+use rustix::io::Errno;
+use wire::storage::{DATA, Growth, HELD, MOUNT_UNIT, PLACE, STOPPED};
+
+use super::brick::OWN;
+
+/// At the top: all names belong to this set.
+const LAYOUT: (&str, &[u8]) = ("trusted.glusterfs.dht", &[0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 255, 255]);
+/// Below it: this set knows the directory's owner and mode.
+const SOURCE: (&str, &[u8]) = ("trusted.glusterfs.dht.mds", &[0; 4]);
+
+/// Clients of a single set write neither attribute. Those of several then find no source for a directory's owner and mode, and
+/// GlusterFS 10.3 sets them to zero on all bricks.
+fn mark(top: &Path) -> Result<(), Error> {
+    let mut open = vec![top.to_owned()];
+    while let Some(directory) = open.pop() {
+        let (name, value) = if directory == top { LAYOUT } else { SOURCE };
+        let mut one = || {
+            match lsetxattr(&directory, name, value, XattrFlags::CREATE) {
+                Ok(()) | Err(Errno::EXIST) => {}
+                Err(error) => return Err(error.into()),
+            }
+            for entry in fs::read_dir(&directory)? {
+                let entry = entry?;
+                let own = directory == top && entry.file_name().to_string_lossy().starts_with(OWN);
+                if !own && entry.file_type().is_ok_and(|kind| kind.is_dir()) {
+                    open.push(entry.path());
+                }
+            }
+            std::io::Result::Ok(())
+        };
+        match one() {
+            // Clients may still be at work.
+            Err(error)
+                if directory != top && [ErrorKind::NotFound, ErrorKind::NotADirectory].contains(&error.kind()) => {}
+            ended => ended.map_err(Error::file("cannot set an attribute of", &directory))?,
+        }
+    }
+    fs::File::open(top).and_then(|top| Ok(syncfs(top)?)).map_err(Error::file("cannot write", top))
+}
+
+pub fn perform(growth: &Growth) -> Result<(), Error> {
+    let held = Path::new(HELD);
+    match growth {
+        Growth::Mark { directory } => mark(&directory.join(DATA)),
+        Growth::Place { directory, place } => replace(&directory.join(PLACE), format!("{place}\n").as_bytes(), 0o644),
+        Growth::Hold => {
+            replace(held, b"", 0o644)?;
+            // The services that use it end first.
+            systemctl("stop", MOUNT_UNIT)?;
+            replace(held, STOPPED.as_bytes(), 0o644)
+        }
+        Growth::Release => match fs::remove_file(held) {
+            Err(error) if error.kind() != ErrorKind::NotFound => Err(Error::file("cannot remove", held)(error)),
+            _ => Ok(()),
+        },
+    }
+}

@@ -1,0 +1,269 @@
+//! What a brick has noted of the others: which of them lack changes, of how many files, and where nobody can say which copy is
+//! right.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::Path;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use host_system::json_file::{publish, read};
+use host_system::probes::unit;
+use host_system::processes::superseded;
+use host_system::shared_mount::ROUND;
+use host_system::{Error, clock, command};
+use net::probes::ProbeResult;
+use rustix::fs::lgetxattr;
+use serde::{Deserialize, Serialize};
+use wire::storage::{
+    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT, DATA, DIVERGENT, HEAL_UNIT, ROLLED_BACK, SAVED, UNCHECKED, VOLUME,
+    Watch, subvolume,
+};
+use wire::{BEHIND, COPY, Note};
+
+use super::{admission, brick, handles, peers, program, refill, removals, scrub};
+use crate::told;
+
+pub(super) const INDEX: &str = ".glusterfs/indices/xattrop";
+const SEEN: &str = "/run/quorate-brick/seen.json";
+/// Files are counted up to here each second, and of so many it is read who lacks them.
+const COUNTED: usize = 20_000;
+const SAMPLE: usize = 200;
+/// Clients try a brick every three seconds; their watchers tell a second later.
+const CONNECTING: Duration = Duration::from_secs(5);
+/// After so long the watcher's word is no longer of now.
+const FRESH: Duration = Duration::from_secs(5);
+/// So long healing must have got no further before GlusterFS is asked about the files, which locks each one.
+const SPLIT_EVERY: Duration = Duration::from_secs(10);
+const SPLIT_LIMIT: Duration = Duration::from_secs(120);
+/// Where distributions have GlusterFS's own judge of copies.
+const JUDGES: [&str; 2] = ["/usr/libexec/glusterfs/glfsheal", "/usr/lib/x86_64-linux-gnu/glusterfs/glfsheal"];
+const REPAIR_EVERY: Duration = Duration::from_secs(3);
+const NAMED: usize = 5;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct HealingFacts {
+    at: Duration,
+    unhealed: usize,
+    behind: BTreeSet<String>,
+    split: usize,
+}
+
+/// The identifiers of the files that wait for healing.
+pub(super) fn waiting(data: &Path) -> impl Iterator<Item = String> + use<> {
+    let entries = fs::read_dir(data.join(INDEX)).into_iter().flatten().flatten();
+    // The others are links to this one.
+    entries.filter_map(|entry| entry.file_name().into_string().ok()).filter(|name| !name.starts_with("xattrop-"))
+}
+
+fn look(watch: &Watch) -> HealingFacts {
+    let own = watch.directory.join(DATA).join(brick::OWN);
+    let files: Vec<_> = waiting(&watch.directory.join(DATA)).take(COUNTED).collect();
+    let mut behind = BTreeSet::new();
+    for id in files.iter().take(SAMPLE) {
+        let (Some(first), Some(second)) = (id.get(..2), id.get(2..4)) else { continue };
+        let file = own.join(first).join(second).join(id);
+        // A directory is a link there, and a link is itself.
+        let link =
+            fs::symlink_metadata(&file).is_ok_and(|m| std::os::unix::fs::MetadataExt::nlink(&m) == 1 && m.is_symlink());
+        let file = if link { file.join(".") } else { file };
+        let lacks = |place: &usize| {
+            let mut changes = [0; 12];
+            lgetxattr(&file, format!("trusted.afr.{}", subvolume(*place)), &mut changes).is_ok() && changes != [0; 12]
+        };
+        behind.extend((0..watch.bricks.len()).filter(lacks).map(|place| watch.bricks[place].clone()));
+    }
+    HealingFacts { at: clock::now(), unhealed: if behind.is_empty() { 0 } else { files.len() }, behind, split: 0 }
+}
+
+/// The places of the bricks that lack changes which this brick has.
+pub(super) fn blamed(watch: &Watch) -> BTreeSet<usize> {
+    watched().unwrap_or_else(|| look(watch)).behind.iter().filter_map(|host| watch.place_of(host)).collect()
+}
+
+fn watched() -> Option<HealingFacts> {
+    read::<HealingFacts>(Path::new(SEEN)).filter(|seen| clock::now().saturating_sub(seen.at) < FRESH)
+}
+
+/// The files in what `glfsheal … split-brain-info` prints, brick by brick.
+fn split_files(printed: &str) -> BTreeSet<String> {
+    printed.lines().filter(|line| line.starts_with(['/', '<'])).map(net::tame).collect()
+}
+
+/// Their names are for root alone.
+fn split_list() -> std::path::PathBuf {
+    Path::new(SEEN).with_file_name("split-brain")
+}
+
+fn find_split(seen: &Mutex<HealingFacts>) {
+    let lock = || seen.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut before = 0;
+    loop {
+        std::thread::sleep(SPLIT_EVERY);
+        let waiting = lock().unhealed;
+        if (1..=waiting).contains(&std::mem::replace(&mut before, waiting)) {
+            let begun = clock::now();
+            let volfile = format!("{BRICK_DIR}/{CLIENT}");
+            let question = [VOLUME, "split-brain-info", "--nolog", "volfile-path", &volfile];
+            let words = [&program::words(&JUDGES)[..], &question].concat();
+            let Ok(output) = command::run(words[0], &words[1..], SPLIT_LIMIT) else { continue };
+            let files = split_files(&output.stdout);
+            let named = files.iter().take(NAMED).cloned().collect::<Vec<_>>().join(", ");
+            let _ = host_system::store::replace(&split_list(), named.as_bytes(), 0o600);
+            lock().split = files.len();
+            // A tenth of the time at most: while a host is away, nothing gets further.
+            std::thread::sleep(clock::now().saturating_sub(begun) * 9);
+        }
+    }
+}
+
+/// The self-heal daemon makes a directory of its own in each brick, once. Without it, it heals no renamed file there.
+fn restart_for_a_new_brick(known: &mut BTreeMap<String, u64>, now: BTreeMap<String, u64>) {
+    if *known != now {
+        match command::succeed("systemctl", &["try-restart", "--no-block", HEAL_UNIT], command::SHORT) {
+            Ok(_) => *known = now,
+            Err(error) => tracing::warn!(%error, "the self-heal daemon has not detected the new brick"),
+        }
+    }
+}
+
+/// Runs until the program is replaced.
+pub fn watch() -> Result<(), Error> {
+    let seen = Arc::new(Mutex::new(HealingFacts::default()));
+    let shared = Arc::clone(&seen);
+    std::thread::spawn(move || find_split(&shared));
+    let data = told(BRICK_DIR)?.directory.join(DATA);
+    admission::monitor(&told(BRICK_DIR)?);
+    std::thread::spawn(refill::watch);
+    scrub::start();
+    let (repaired, compared) = (data.clone(), data.clone());
+    std::thread::spawn(move || removals::watch(&compared));
+    std::thread::spawn(move || {
+        let mut start = None;
+        loop {
+            handles::repair_if_due(&repaired, &mut start);
+            std::thread::sleep(REPAIR_EVERY);
+        }
+    });
+    let mut generations = brick::generations(&data);
+    while !superseded() {
+        handles::note_if_full(&data);
+        restart_for_a_new_brick(&mut generations, brick::generations(&data));
+        let now = look(&told(BRICK_DIR)?);
+        {
+            let mut seen = seen.lock().unwrap_or_else(PoisonError::into_inner);
+            *seen = HealingFacts { split: seen.split.min(now.unhealed), ..now };
+            publish(SEEN, &*seen)?;
+        }
+        std::thread::sleep(ROUND);
+    }
+    Ok(())
+}
+
+fn has_just_started() -> bool {
+    let noted = fs::symlink_metadata(format!("/run/systemd/units/invocation:{BRICK_UNIT}")).and_then(|m| m.modified());
+    noted.is_ok_and(|since| since.elapsed().is_ok_and(|age| age < CONNECTING))
+}
+
+pub fn probe() -> ProbeResult {
+    let told = match brick::configuration() {
+        Ok(told) => told,
+        Err(error) => return ProbeResult::bad(error.note()),
+    };
+    let (watched, report, scrub) = (watched(), peers::local().unwrap_or_default(), scrub::summary());
+    let split = watched.as_ref().map_or(0, |seen| seen.split);
+    // The guard is told what is, and not what was a second ago.
+    let seen = rustix::process::geteuid().is_root().then(|| look(&told)).or(watched).unwrap_or_default();
+    let directory = &told.directory;
+    let runs = unit::active(BRICK_UNIT);
+    let mut helpers = [(HEAL_UNIT, "heal"), (BRICK_WATCH_UNIT, "watch")].into_iter();
+    let remark = |note| ProbeResult { note: Some(note), ..ProbeResult::good() };
+    let result = if !runs.ok {
+        let lost = rustix::process::geteuid().is_root().then(|| brick::starting(directory).err()).flatten();
+        lost.map(|error| error.note()).or(report.obstacle).map_or(runs, ProbeResult::bad)
+    } else if has_just_started() {
+        ProbeResult::bad(Note::new("brick-starting"))
+    } else if split > 0 && seen.unhealed > 0 {
+        let judge = program::words(&JUDGES).join(" ");
+        let keep = format!("{judge} {VOLUME} source-brick ADDRESS:brick FILE volfile-path {BRICK_DIR}/{CLIENT}");
+        let note = Note::new("brick-split-brain").with("count", split).with("path", directory.join(DATA).display());
+        remark(note.with("files", fs::read_to_string(split_list()).unwrap_or_default()).with("command", keep))
+    } else if let Some((unit, task)) = helpers.find(|(unit, _)| !unit::active(unit).ok) {
+        remark(Note::new("brick-unaided").with("unit", unit).with("task", task))
+    } else {
+        scrub.note(&told).map_or_else(ProbeResult::good, remark)
+    };
+    let rolled_back = told.hosts(&report.rolled_back);
+    // The pending heals of an excluded brick are as outdated as its files.
+    let is_excluded = report.brick.is_some_and(|brick| brick.ledger.excluded.is_some());
+    let behind: BTreeSet<_> = seen.behind.into_iter().filter(|_| !is_excluded).chain(rolled_back.clone()).collect();
+    let behind = Vec::from_iter(behind).join(" ");
+    let saved: Vec<_> = refill::set_aside(directory, refill::KEPT).iter().map(|it| it.display().to_string()).collect();
+    result
+        .reading(COPY, "yes")
+        .reading(BEHIND, behind)
+        .reading("unhealed", seen.unhealed)
+        .reading("splitBrain", split)
+        .reading(ROLLED_BACK, rolled_back.join(" "))
+        .reading("staleBricks", rolled_back.len())
+        .reading(UNCHECKED, told.hosts(&report.unreachable).join(" "))
+        .reading(DIVERGENT, scrub.divergent.len())
+        .reading(SAVED, saved.join(", "))
+}
+
+#[cfg(test)]
+mod tests {
+    use rustix::fs::{XattrFlags, setxattr};
+
+    use super::*;
+
+    #[test]
+    fn who_lacks_changes_is_read_from_files_and_directories() {
+        if !without_lab::is_privileged() {
+            return;
+        }
+        let directory = tempfile::tempdir().unwrap();
+        let (data, bricks) = (directory.path().join(DATA), ["a", "b", "c"].map(str::to_owned).to_vec());
+        let watch = Watch {
+            host: "a".to_owned(),
+            bricks,
+            sets: vec![],
+            directory: directory.path().to_owned(),
+            every_ms: 1000,
+            addresses: vec![],
+            arbiters: vec![],
+        };
+        let index = data.join(INDEX);
+        for made in [&index, &data.join(".glusterfs/ab/cd"), &data.join("folder")] {
+            fs::create_dir_all(made).unwrap();
+        }
+        fs::write(data.join("file"), "").unwrap();
+        fs::hard_link(data.join("file"), data.join(".glusterfs/ab/cd/abcd1")).unwrap();
+        std::os::unix::fs::symlink("../../../folder", data.join(".glusterfs/ab/cd/abcd2")).unwrap();
+        for name in ["xattrop-0", "abcd1", "abcd2"] {
+            fs::write(index.join(name), "").unwrap();
+        }
+        let note = |name: &str, place: usize, changes: u8| {
+            let counters = [0, 0, 0, changes, 0, 0, 0, 0, 0, 0, 0, 0];
+            setxattr(data.join(name), format!("trusted.afr.{}", subvolume(place)), &counters, XattrFlags::empty())
+                .unwrap();
+            let seen = look(&watch);
+            (seen.unhealed, seen.behind.into_iter().collect::<String>())
+        };
+        assert_eq!(note("file", 1, 0), (0, String::new()), "healed, and not struck out yet");
+        assert_eq!(note("file", 1, 3), (2, "b".to_owned()));
+        assert_eq!(note("folder", 2, 1), (2, "bc".to_owned()));
+    }
+
+    #[test]
+    fn a_host_without_a_brick_configuration_reports_that() {
+        assert_eq!(probe().note.unwrap().code, "brick-not-configured");
+    }
+
+    #[test]
+    fn a_file_that_both_bricks_name_is_one() {
+        let brick =
+            "Brick 10.0.0.1:brick\n/a\u{1b}[2J\n<gfid:1>\nStatus: Connected\nNumber of entries in split-brain: 2\n\n";
+        assert_eq!(split_files(&brick.repeat(2)), ["/a [2J".to_owned(), "<gfid:1>".to_owned()].into());
+    }
+}

@@ -1,0 +1,30 @@
+//! GlusterFS on a host: its brick and its client.
+
+pub mod admission;
+mod aside;
+pub mod brick;
+pub mod client;
+pub mod growth;
+mod handles;
+pub mod healing;
+mod ledger;
+pub mod names;
+pub mod peers;
+pub mod program;
+pub mod refill;
+mod removals;
+pub mod scrub;
+
+use std::fs;
+use std::path::Path;
+
+/// The client's state dump for one brick.
+fn client_state(mount: &Path, subvolume: &str) -> Option<String> {
+    fs::read_to_string(mount.join(".meta/graphs/active").join(subvolume).join("private")).ok()
+}
+
+/// Whether the client at this mount point is connected to a brick, by its own word.
+fn connected(mount: &Path, subvolume: &str) -> Option<bool> {
+    let state = client_state(mount, subvolume)?;
+    state.lines().find_map(|line| line.strip_prefix("connected = ")).map(|connected| connected == "1")
+}

@@ -1,0 +1,88 @@
+//! The names by which a mount finds its bricks. It looks them up for each connection, so another host can take a brick's place
+//! while the client goes on as it is.
+
+use std::fs;
+use std::io;
+use std::net::IpAddr;
+use std::path::Path;
+use std::time::Duration;
+
+use host_system::resources::{holds_block, put_block};
+use host_system::{Error, network};
+use rustix::net::{Shutdown, shutdown};
+use rustix::process::{Pid, PidfdFlags, PidfdGetfdFlags, Signal, kill_process, pidfd_getfd, pidfd_open};
+use wire::Note;
+use wire::storage::{MOUNT_DIR, NAMES, NAMES_MARKER, PORT};
+
+const AT_REST: Duration = Duration::from_secs(1);
+
+fn configured() -> Result<String, Error> {
+    let path = Path::new(MOUNT_DIR).join(NAMES);
+    fs::read_to_string(&path).map_err(Error::file("cannot read", &path))
+}
+
+/// Puts them back where something has rewritten the hosts file, as cloud-init does at a boot: no brick would be reached again.
+/// Why it cannot.
+pub(crate) fn keep() -> Option<Note> {
+    let file = Path::new(components::HOSTS_FILE);
+    let names = configured().ok().filter(|names| !holds_block(file, NAMES_MARKER, names))?;
+    // One that somebody is just writing may be empty for a moment, and would stay so.
+    let age = fs::metadata(file).and_then(|file| file.modified()).ok().and_then(|at| at.elapsed().ok());
+    if age.is_some_and(|age| age < AT_REST) {
+        return None;
+    }
+    let put = put_block(file, NAMES_MARKER, &names);
+    put.inspect(|()| tracing::warn!("the brick entries in /etc/hosts were modified; restoring them"))
+        .err()
+        .map(|error| Note::new("mount-names").with_note("why", &error.note()))
+}
+
+/// After they have changed. A replaced brick that still runs would go on taking writes, and nobody would note that its successor
+/// lacks them.
+pub fn changed(client: i32) -> Result<(), Error> {
+    let Some(client) = Pid::from_raw(client) else { return Ok(()) };
+    let bricks: Vec<IpAddr> = configured()?.lines().filter_map(|line| line.split(' ').next()?.parse().ok()).collect();
+    if let Err(error) = hang_up_on_all_but(client, &bricks, PORT) {
+        // Before Linux 5.6.
+        tracing::warn!("cannot close the connection to a replaced brick ({error}); remounting the storage");
+        let _ = kill_process(client, Signal::TERM);
+    }
+    Ok(())
+}
+
+fn hang_up_on_all_but(process: Pid, servers: &[IpAddr], port: u16) -> io::Result<()> {
+    let others = network::sockets(network::ESTABLISHED).into_iter();
+    let others = others.filter(|socket| socket.peer.port() == port && !servers.contains(&socket.peer.ip()));
+    let others: Vec<_> = others.map(|socket| format!("socket:[{}]", socket.inode)).collect();
+    for entry in fs::read_dir(format!("/proc/{}/fd", process.as_raw_nonzero()))?.flatten() {
+        let is_one = fs::read_link(entry.path()).is_ok_and(|file| others.iter().any(|other| file == Path::new(other)));
+        let Some(number) = entry.file_name().to_string_lossy().parse().ok().filter(|_| is_one) else { continue };
+        let taken = pidfd_getfd(pidfd_open(process, PidfdFlags::empty())?, number, PidfdGetfdFlags::empty());
+        match taken.and_then(|socket| shutdown(socket, Shutdown::Both)) {
+            // It has ended by itself meanwhile.
+            Err(rustix::io::Errno::BADF | rustix::io::Errno::NOTCONN) => {}
+            ended => ended?,
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Write;
+    use std::net::{TcpListener, TcpStream};
+
+    use super::*;
+
+    #[test]
+    fn only_the_connection_to_a_replaced_brick_is_ended() {
+        let brick = TcpListener::bind("127.0.0.1:0").unwrap();
+        let port = brick.local_addr().unwrap().port();
+        let replaced = TcpListener::bind(("127.0.0.2", port)).unwrap();
+        let another = TcpListener::bind("127.0.0.2:0").unwrap();
+        let mut connections =
+            [&brick, &replaced, &another].map(|to| TcpStream::connect(to.local_addr().unwrap()).unwrap());
+        hang_up_on_all_but(rustix::process::getpid(), &["127.0.0.1".parse().unwrap()], port).unwrap();
+        assert_eq!(connections.each_mut().map(|connection| connection.write(b"x").is_ok()), [true, false, true]);
+    }
+}

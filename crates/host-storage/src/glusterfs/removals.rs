@@ -1,0 +1,325 @@
+//! Directories that were removed from some bricks only. GlusterFS notes every change that a brick has refused, but for one:
+//! "Directory not empty". A brick that is being healed may so keep a directory that the others have removed, or remove one that
+//! they keep. Healing never learns of that, and what was moved out of such a directory is never healed.
+//!
+//! So the bricks are compared while something is healed. Nothing is removed here: the odd one is blamed, and GlusterFS heals it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+use std::{fs, io};
+
+use host_system::clock;
+use rustix::fs::lgetxattr;
+use rustix::io::Errno;
+use wire::storage::{BRICK_DIR, DATA, subvolume};
+
+use super::aside::Aside;
+use super::brick::OWN;
+use super::healing::{INDEX, waiting};
+use crate::told;
+
+const POINTS: &str = "/run/quorate-brick/compared";
+/// A change that is under way differs for a moment; what differs twice in a row is blamed.
+const EVERY: Duration = Duration::from_secs(2);
+/// Seconds: a watcher may restart in the middle of healing.
+const BEFORE_THE_START: i64 = 600;
+
+/// A brick, and a directory that it should have and has not, or the other way round.
+type Odd = (usize, PathBuf);
+
+/// The subdirectories of one directory, by the place of the brick.
+type Listed = BTreeMap<usize, BTreeSet<OsString>>;
+
+/// The bricks of a replica set by their places, each as a directory of this host.
+struct Set {
+    own: usize,
+    tops: BTreeMap<usize, PathBuf>,
+}
+
+impl Set {
+    /// How many changes of a directory the brick at `place` lacks, as `noted_by` has it: of content, attributes and entries.
+    fn lacks(&self, noted_by: usize, directory: &Path, place: usize) -> io::Result<[u8; 12]> {
+        let (mut changes, name) = ([0; 12], format!("trusted.afr.{}", subvolume(place)));
+        match lgetxattr(self.tops[&noted_by].join(directory), name, &mut changes) {
+            Ok(_) | Err(Errno::NODATA) => Ok(changes),
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    fn blamed(&self, by: usize, directory: &Path) -> io::Result<BTreeSet<usize>> {
+        let mut blamed = BTreeSet::new();
+        for place in self.tops.keys().filter(|place| **place != by) {
+            blamed.extend((self.lacks(by, directory, *place)? != [0; 12]).then_some(*place));
+        }
+        Ok(blamed)
+    }
+
+    /// The same of a directory and all that is in it.
+    fn blamed_within(&self, by: usize, directory: PathBuf) -> io::Result<BTreeSet<usize>> {
+        let (mut blamed, mut open) = (self.blamed(by, &directory)?, vec![directory]);
+        while let Some(directory) = open.pop() {
+            for entry in fs::read_dir(self.tops[&by].join(&directory))? {
+                let entry = entry?;
+                let path = directory.join(entry.file_name());
+                blamed.extend(self.blamed(by, &path)?);
+                open.extend(entry.file_type()?.is_dir().then_some(path));
+            }
+        }
+        Ok(blamed)
+    }
+
+    fn subdirectories(&self, place: usize, directory: &Path) -> io::Result<BTreeSet<OsString>> {
+        let mut names = BTreeSet::new();
+        for entry in fs::read_dir(self.tops[&place].join(directory))? {
+            let entry = entry?;
+            let is_own = directory == Path::new(".") && entry.file_name().to_string_lossy().starts_with(OWN);
+            names.extend((entry.file_type()?.is_dir() && !is_own).then(|| entry.file_name()));
+        }
+        Ok(names)
+    }
+
+    /// Where a removal may have parted the bricks: what has changed here, and above a directory that waits for healing.
+    fn worth_a_look(&self, since: i64) -> BTreeSet<PathBuf> {
+        let (mut open, mut found) = (vec![(PathBuf::from("."), BTreeSet::new())], BTreeSet::new());
+        // Clients go on removing what is being looked at.
+        while let Some((directory, above)) = open.pop() {
+            let Ok(metadata) = fs::symlink_metadata(self.tops[&self.own].join(&directory)) else { continue };
+            let blamed = self.blamed(self.own, &directory).unwrap_or_default();
+            found.extend(parent(&directory).filter(|_| !blamed.is_subset(&above)));
+            // With two links it has no subdirectory, however many files.
+            if metadata.nlink() != 2 {
+                let names = self.subdirectories(self.own, &directory).unwrap_or_default();
+                open.extend(names.into_iter().map(|name| (directory.join(name), blamed.clone())));
+            }
+            found.extend((metadata.ctime() >= since).then_some(directory));
+        }
+        found
+    }
+
+    /// Whether nothing would be lost if the brick at `place` were made equal to any other one in this directory. GlusterFS
+    /// removes what it has more without a look at what is noted there.
+    fn may_be_blamed(&self, place: usize, directory: &Path, listed: &Listed) -> io::Result<bool> {
+        let more = listed[&place].iter().filter(|name| listed.values().any(|names| !names.contains(*name)));
+        for name in more {
+            // One of two takes writes alone, so it may get an only copy there before it is healed.
+            if listed.len() == 2 || !self.blamed_within(place, directory.join(name))?.is_empty() {
+                return Ok(false);
+            }
+        }
+        Ok(self.blamed(place, directory)?.is_empty())
+    }
+
+    fn odd_in(&self, directory: &Path, listed: &Listed, place: usize) -> io::Result<Vec<Odd>> {
+        let (here, there, mut odd) = (&listed[&self.own], &listed[&place], Vec::new());
+        let noted = self.lacks(self.own, directory, place)?;
+        // Healing goes through all entries already where it finds a change of content noted.
+        for name in here.symmetric_difference(there).filter(|_| noted[..4] == [0; 4]) {
+            let as_here = listed.values().filter(|names| names.contains(name) == here.contains(name)).count();
+            let path = directory.join(name);
+            // What it lacks is this brick's to give if something in it waits for that, and healing has no way to it.
+            if (listed.len() == 2 || as_here * 2 > listed.len())
+                && (there.contains(name)
+                    || (noted == [0; 12] && self.blamed_within(self.own, path.clone())?.contains(&place)))
+            {
+                odd.push((place, path));
+            }
+        }
+        Ok(if odd.is_empty() || self.may_be_blamed(place, directory, listed)? { odd } else { vec![] })
+    }
+
+    fn odd(&self, mut directories: BTreeSet<PathBuf>) -> BTreeSet<Odd> {
+        let mut odd = BTreeSet::new();
+        while let Some(directory) = directories.pop_last() {
+            let listed = self.tops.keys().map(|place| Ok((*place, self.subdirectories(*place, &directory)?)));
+            match listed.collect::<io::Result<Listed>>() {
+                // What cannot be read is not blamed.
+                Ok(listed) => {
+                    odd.extend(listed.keys().flat_map(|place| self.odd_in(&directory, &listed, *place)).flatten());
+                }
+                // A brick lacks it.
+                Err(_) => directories.extend(parent(&directory)),
+            }
+        }
+        odd
+    }
+}
+
+fn parent(path: &Path) -> Option<PathBuf> {
+    path.parent().filter(|parent| !parent.as_os_str().is_empty()).map(Path::to_owned)
+}
+
+fn now() -> i64 {
+    // The time of a file is coarser than the clock.
+    host_system::clock::now_ms() / 1000 - 1
+}
+
+/// Whether something waits for healing, or did since then.
+fn is_due(data: &Path, since: i64) -> bool {
+    waiting(data).next().is_some() || fs::metadata(data.join(INDEX)).is_ok_and(|index| index.mtime() >= since)
+}
+
+pub(super) fn watch(data: &Path) {
+    let mut since = now() - BEFORE_THE_START;
+    loop {
+        std::thread::sleep(EVERY);
+        let begun = now();
+        if !is_due(data, since) {
+            since = begun;
+        } else if let Err(why) = compare_while_due(&mut since) {
+            tracing::debug!(why, "the bricks cannot be compared now");
+        }
+    }
+}
+
+/// `since`: what has not changed from then on was compared.
+fn compare_while_due(since: &mut i64) -> Result<(), String> {
+    let told = told(BRICK_DIR).map_err(|e| e.to_string())?;
+    let places: Vec<_> = told.peers().into_iter().chain(told.place()).collect();
+    let (own, data) = (told.place().ok_or("this host has no brick")?, told.directory.join(DATA));
+
+    let point = |name: &str| Path::new(POINTS).join(name);
+    let mount = |place: &usize| Ok((*place, Aside::of_brick(*place, &point(&subvolume(*place)))?));
+    let others = places.iter().filter(|place| **place != own).map(mount).collect::<Result<Vec<_>, String>>()?;
+    others.iter().try_for_each(|(place, brick)| brick.wait_for(&[subvolume(*place)]))?;
+    let tops = others.iter().map(|(place, brick)| (*place, brick.point.clone())).chain([(own, data.clone())]);
+    let set = Set { own, tops: tops.collect() };
+
+    let (mut from, mut before) = (*since, BTreeSet::<Odd>::new());
+    while is_due(&data, from) || !before.is_empty() {
+        let (begun, started) = (now(), clock::now());
+        let mut directories = set.worth_a_look(from);
+        directories.extend(before.iter().filter_map(|(_, path)| parent(path)));
+        let odd = set.odd(directories);
+        others.iter().try_for_each(|(place, brick)| brick.reaches(&[subvolume(*place)]))?;
+        // A tenth of the time at most.
+        let pause = EVERY.max(clock::now().saturating_sub(started) * 9);
+        let lasting = odd.intersection(&before).filter_map(|(place, path)| Some((*place, parent(path)?)));
+        blame(&lasting.collect(), &places, &point("set"))?;
+        (from, before) = (begun, odd.difference(&before).cloned().collect());
+        if before.is_empty() {
+            *since = from;
+        }
+        std::thread::sleep(if before.is_empty() { pause } else { EVERY });
+    }
+    Ok(())
+}
+
+/// `odd`: bricks, each with a directory that is to be healed whole.
+fn blame(odd: &BTreeSet<(usize, PathBuf)>, places: &[usize], point: &Path) -> Result<(), String> {
+    if odd.is_empty() {
+        return Ok(());
+    }
+    let set = Aside::of_set(point)?;
+    set.wait_for(&places.iter().copied().map(subvolume).collect::<Vec<_>>())?;
+    for (place, directory) in odd {
+        let brick = subvolume(*place);
+        match set.blame(&brick, directory) {
+            Ok(()) => tracing::info!(brick, ?directory, "subdirectories differ between the bricks; healing them"),
+            Err(error) => {
+                tracing::warn!(%error, brick, ?directory, "subdirectories differ between the bricks, and healing cannot be started")
+            }
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use rustix::fs::{XattrFlags, setxattr};
+
+    use super::*;
+
+    /// Which bricks have `p/d/e/file`; who blames whom for what; which bricks the first one finds odd.
+    type Case = (&'static str, &'static [bool], &'static [(usize, &'static str, usize)], &'static [usize]);
+
+    const CASES: &[Case] = &[
+        ("all have it", &[true, true, true], &[(0, "p/d", 1)], &[]),
+        ("one has kept it", &[false, true, false], &[], &[1]),
+        ("one of two has kept it, or has got it by a rename that was cut off", &[false, true], &[], &[]),
+        ("one has kept it, and is healed name by name", &[false, true, false], &[(0, "p", 1)], &[1]),
+        ("one has removed what it took for empty", &[true, false, true], &[(0, "p/d", 1)], &[1]),
+        ("one of two has", &[true, false], &[(0, "p/d", 1)], &[1]),
+        ("it is new, and healing knows", &[true, false, true], &[(0, "p", 1), (0, "p/d", 1)], &[]),
+        ("this one has kept it", &[true, false, false], &[(0, "p/d", 1)], &[]),
+        ("this one of two has kept it", &[true, false], &[], &[]),
+        ("this one has removed it", &[false, true, true], &[], &[]),
+        ("this one of two has, and the other has the only copy of a file in it", &[false, true], &[(1, "p/d", 0)], &[]),
+        ("two have, and the third has the only copy", &[false, true, false], &[(1, "p/d", 0), (1, "p/d", 2)], &[]),
+        ("the only copy lies deeper", &[false, true], &[(1, "p/d/e/file", 0)], &[]),
+        ("one has removed all of a path", &[true, false, true], &[(0, "p/d/e", 1)], &[1]),
+        ("it is new, and two are behind", &[false, true, false], &[(1, "p", 0), (1, "p", 2)], &[]),
+    ];
+
+    fn set(root: &Path, has: &[bool]) -> Set {
+        let tops: BTreeMap<_, _> = (0..has.len()).map(|place| (place, root.join(place.to_string()))).collect();
+        for (top, has) in tops.values().zip(has) {
+            fs::create_dir_all(top.join(if *has { "p/d/e" } else { "p" })).unwrap();
+            if *has {
+                fs::write(top.join("p/d/e/file"), "").unwrap();
+            }
+        }
+        fs::create_dir(tops[&1].join(".glusterfs-anonymous-inode")).unwrap();
+        Set { own: 0, tops }
+    }
+
+    fn note(set: &Set, (by, directory, place): (usize, &str, usize), changes: [u8; 12]) {
+        let name = format!("trusted.afr.{}", subvolume(place));
+        setxattr(set.tops[&by].join(directory), name, &changes, XattrFlags::empty()).unwrap();
+    }
+
+    const ENTRY: [u8; 12] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1];
+
+    #[test]
+    fn a_brick_is_blamed_only_where_it_has_nothing_that_the_others_lack() {
+        if !without_lab::is_privileged() {
+            return;
+        }
+        for (name, has, blames, expected) in CASES {
+            let root = tempfile::tempdir().unwrap();
+            let set = set(root.path(), has);
+            blames.iter().for_each(|blame| note(&set, *blame, ENTRY));
+            let expected = expected.iter().map(|place| (*place, PathBuf::from("./p/d"))).collect();
+            assert_eq!(set.odd(set.worth_a_look(0)), expected, "{name}");
+        }
+    }
+
+    #[test]
+    fn one_only_copy_protects_its_whole_directory() {
+        if !without_lab::is_privileged() {
+            return;
+        }
+        let root = tempfile::tempdir().unwrap();
+        let set = set(root.path(), &[true, false, true]);
+        note(&set, (0, "p/d", 1), ENTRY);
+        ["p/stale", "p/theirs"].iter().for_each(|name| fs::create_dir(set.tops[&1].join(name)).unwrap());
+        assert_eq!(set.odd(set.worth_a_look(0)).len(), 3);
+        note(&set, (1, "p/theirs", 0), ENTRY);
+        assert_eq!(set.odd(set.worth_a_look(0)), BTreeSet::new());
+    }
+
+    #[test]
+    fn what_is_healed_whole_already_is_not_blamed_again() {
+        if !without_lab::is_privileged() {
+            return;
+        }
+        let root = tempfile::tempdir().unwrap();
+        let set = set(root.path(), &[false, true, false]);
+        note(&set, (0, "p", 1), [0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1]);
+        assert_eq!(set.odd(set.worth_a_look(0)), BTreeSet::new());
+    }
+
+    #[test]
+    fn what_has_not_changed_here_is_compared_only_above_a_directory_that_waits() {
+        if !without_lab::is_privileged() {
+            return;
+        }
+        let root = tempfile::tempdir().unwrap();
+        let set = set(root.path(), &[true, false, true]);
+        assert_eq!(set.worth_a_look(i64::MAX), BTreeSet::new());
+        note(&set, (0, "p/d", 1), ENTRY);
+        assert_eq!(set.worth_a_look(i64::MAX), [PathBuf::from("./p")].into());
+    }
+}

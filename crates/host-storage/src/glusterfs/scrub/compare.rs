@@ -1,0 +1,159 @@
+//! Reads the same path from each brick of the replica set.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsStr;
+use std::fs::{self, File, Metadata};
+use std::io::{self, ErrorKind};
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+use net::hash;
+use rustix::fs::{Advice, Mode, OFlags, fadvise, lgetxattr};
+use rustix::io::Errno;
+use wire::registry::Digest;
+use wire::storage::{DATA, Watch, subvolume};
+
+use super::verdict::{Replica, Replicas, Verdict, judge, unreadable};
+use crate::glusterfs::aside::Aside;
+use crate::glusterfs::brick::OWN;
+use crate::glusterfs::handles;
+
+#[derive(PartialEq)]
+pub(super) enum Comparison {
+    /// Also if a brick lacks the path, which shows in the parent directory.
+    Equal,
+    /// It is being written or healed.
+    Busy,
+    Different(Replicas),
+}
+
+pub(super) struct MountedSet {
+    pub watch: Watch,
+    pub own: usize,
+    pub data: PathBuf,
+    pub points: PathBuf,
+    peers: BTreeMap<usize, Aside>,
+}
+
+fn is_internal(directory: &Path, name: &OsStr) -> bool {
+    directory.as_os_str().is_empty() && (name.to_string_lossy().starts_with(OWN) || name == "lost+found")
+}
+
+/// Visits every path of a brick, relative to its root.
+pub(super) fn walk(data: &Path, mut visit: impl FnMut(&Path, &Metadata) -> io::Result<()>) -> io::Result<()> {
+    let mut open = vec![PathBuf::new()];
+    while let Some(path) = open.pop() {
+        // Clients keep deleting files.
+        let Ok(metadata) = fs::symlink_metadata(data.join(&path)) else { continue };
+        visit(&path, &metadata)?;
+        if metadata.is_dir() {
+            let names = fs::read_dir(data.join(&path)).into_iter().flatten().flatten().map(|entry| entry.file_name());
+            open.extend(names.filter(|name| !is_internal(&path, name)).map(|name| path.join(name)));
+        }
+    }
+    Ok(())
+}
+
+/// Whether GlusterFS has recorded an unfinished write or a pending heal on this copy.
+pub(super) fn has_pending(watch: &Watch, file: &Path) -> io::Result<bool> {
+    for name in watch.peers().into_iter().chain(watch.place()).map(subvolume).chain(["dirty".to_owned()]) {
+        let mut counters = [0; 12];
+        match lgetxattr(file, format!("trusted.afr.{name}"), &mut counters) {
+            Ok(_) if counters != [0; 12] => return Ok(true),
+            Ok(_) | Err(Errno::NODATA) => {}
+            Err(errno) => return Err(errno.into()),
+        }
+    }
+    Ok(false)
+}
+
+/// The file's hard link under its GlusterFS identifier, if that is intact.
+pub(super) fn own_handle(data: &Path, file: &Path) -> Option<PathBuf> {
+    let handle = data.join(OWN).join(handles::handle(file)?);
+    (fs::symlink_metadata(&handle).ok()?.ino() == fs::symlink_metadata(file).ok()?.ino()).then_some(handle)
+}
+
+fn digest(file: &Path) -> io::Result<Digest> {
+    // A client may have replaced it with a link or a FIFO.
+    let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
+    let mut file = File::from(rustix::fs::open(file, flags, Mode::empty())?);
+    let hashed = hash::all(&mut file);
+    let _ = fadvise(&file, 0, None, Advice::DontNeed);
+    match hashed {
+        // A bad sector is damage to this copy, not a reason to stop.
+        Err(error) if Errno::from_io_error(&error) == Some(Errno::IO) => Ok(unreadable()),
+        hashed => hashed.map(|(digest, _)| digest),
+    }
+}
+
+impl MountedSet {
+    /// `user` keeps the mount points of concurrent users apart.
+    pub fn mount(watch: &Watch, user: &str) -> io::Result<Self> {
+        let points = Path::new("/run/quorate-brick/scrub").join(user);
+        let mount = |place| Ok((place, Aside::of_brick(place, &points.join(subvolume(place)))?));
+        let peers: Result<BTreeMap<_, _>, String> = watch.peers().into_iter().map(mount).collect();
+        let peers = peers.map_err(io::Error::other)?;
+        peers.iter().try_for_each(|(place, peer)| peer.wait_for(&[subvolume(*place)])).map_err(io::Error::other)?;
+        let (own, data) = (watch.place().ok_or(ErrorKind::NotFound)?, fs::canonicalize(watch.directory.join(DATA))?);
+        Ok(Self { watch: watch.clone(), own, data, points, peers })
+    }
+
+    /// Fails if a brick is disconnected.
+    pub fn compare(&self, path: &Path) -> io::Result<Comparison> {
+        self.compare_copies(path).or_else(|error| {
+            let reached = self.peers.iter().try_for_each(|(place, peer)| peer.reaches(&[subvolume(*place)]));
+            reached.map_err(io::Error::other)?;
+            if [ErrorKind::NotFound, ErrorKind::NotADirectory].contains(&error.kind()) {
+                return Ok(Comparison::Equal);
+            }
+            tracing::warn!(%error, ?path, "cannot compare the copies");
+            Ok(Comparison::Busy)
+        })
+    }
+
+    fn compare_copies(&self, path: &Path) -> io::Result<Comparison> {
+        let local = self.data.join(path);
+        // Clients control the symbolic links in a brick, and repairs run as root.
+        if let Some(parent) = local.parent()
+            && fs::canonicalize(parent)? != parent
+        {
+            return Ok(Comparison::Equal);
+        }
+        let changed = || fs::symlink_metadata(&local).map(|it| (it.ino(), it.ctime(), it.ctime_nsec()));
+        let roots = || self.peers.iter().map(|(place, peer)| (*place, &peer.point)).chain([(self.own, &self.data)]);
+        let before = changed()?;
+        let replicas = roots().map(|(place, root)| Ok((place, self.read(place, root, path)?)));
+        let replicas = replicas.collect::<io::Result<Replicas>>()?;
+        if judge(&replicas[&self.own], &replicas, false) == Verdict::Equal {
+            return Ok(Comparison::Equal);
+        }
+        for file in roots().flat_map(|(_, root)| path.ancestors().take(2).map(move |path| root.join(path))) {
+            if has_pending(&self.watch, &file)? {
+                return Ok(Comparison::Busy);
+            }
+        }
+        Ok(if changed()? == before { Comparison::Different(replicas) } else { Comparison::Busy })
+    }
+
+    fn read(&self, place: usize, root: &Path, path: &Path) -> io::Result<Replica> {
+        let file = root.join(path);
+        let metadata = fs::symlink_metadata(&file)?;
+        if metadata.is_dir() {
+            let names = fs::read_dir(&file)?.map(|entry| Ok(entry?.file_name()));
+            let mut names = names.collect::<io::Result<BTreeSet<_>>>()?;
+            names.retain(|name| !is_internal(path, name));
+            return Ok(Replica { names: Some(names), ..Replica::default() });
+        }
+        let inode = if place == self.own { self.local_inode(&file) } else { Some(metadata.ino()) };
+        let has_content = metadata.is_file() && !self.watch.arbiters.contains(&place);
+        Ok(Replica { names: None, inode, digest: has_content.then(|| digest(&file)).transpose()? })
+    }
+
+    /// A mount shows the second half of the identifier as the inode number.
+    fn local_inode(&self, file: &Path) -> Option<u64> {
+        let mut id = [0; 16];
+        own_handle(&self.data, file)?;
+        lgetxattr(file, "trusted.gfid", &mut id).ok()?;
+        id.last_chunk().copied().map(u64::from_be_bytes)
+    }
+}

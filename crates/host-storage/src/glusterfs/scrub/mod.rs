@@ -1,0 +1,274 @@
+//! Finds and repairs copies that differ without GlusterFS knowing: files changed directly on a brick, and bit rot.
+//!
+//! Scans add suspects to a list on the system disk. A suspect that shows the same difference twice is reported, and the
+//! other bricks then examine it too. Content is overwritten only after its own brick has saved it and agreed.
+
+mod compare;
+mod repair;
+mod verdict;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
+use std::fs::{self, DirBuilder, Metadata};
+use std::io;
+use std::os::unix::ffi::{OsStrExt, OsStringExt};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt};
+use std::path::{Component, Path, PathBuf};
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use host_system::clock::now_ms;
+use host_system::json_file::{publish, read};
+use host_system::{Error, store};
+use net::hash;
+use serde::{Deserialize, Serialize};
+use wire::Note;
+use wire::registry::Digest;
+use wire::storage::{BRICK_DIR, DATA, Watch};
+
+use self::compare::{Comparison, MountedSet, walk};
+use self::verdict::{Replicas, Verdict, judge, places};
+use super::{brick, peers, refill};
+use crate::told;
+
+const SUSPECTS: &str = "/var/lib/quorate/brick-suspects";
+const CHANGES_SCANNED: &str = "/var/lib/quorate/brick-changes-scanned";
+const ALL_SCANNED: &str = "/var/lib/quorate/brick-all-scanned";
+const SUMMARY: &str = "/run/quorate-brick/scrub.json";
+const ROUND: Duration = Duration::from_secs(2);
+const CHANGES_EVERY: Duration = Duration::from_secs(30);
+const ALL_EVERY_S: i64 = 7 * 86_400;
+/// A file that changed more recently is left to the next scan.
+const SETTLED_S: i64 = 3;
+/// Work beyond this burst takes a tenth of the time.
+const BURST: Duration = Duration::from_secs(3);
+/// Suspects per round, which bounds the size of a report.
+const BATCH: usize = 300;
+const NAMED: usize = 5;
+
+/// Paths are hashed, because agents serve this without authentication.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(super) struct Summary {
+    pub divergent: BTreeSet<String>,
+    /// The versions of files that this brick has saved, and that may be overwritten.
+    conceded: BTreeSet<String>,
+}
+
+pub(super) fn summary() -> Summary {
+    read(Path::new(SUMMARY)).unwrap_or_default()
+}
+
+fn key(path: &Path) -> String {
+    hash::of(path.as_os_str().as_bytes()).hex()[..32].to_owned()
+}
+
+fn version(path: &Path, digest: &Digest) -> String {
+    key(&path.join(digest.hex()))
+}
+
+fn suspect(key: &str) -> Option<PathBuf> {
+    fs::read(Path::new(SUSPECTS).join(key)).ok().map(|bytes| OsString::from_vec(bytes).into())
+}
+
+fn add_suspect(path: &Path) -> io::Result<()> {
+    DirBuilder::new().recursive(true).mode(0o700).create(SUSPECTS)?;
+    store::replace(&Path::new(SUSPECTS).join(key(path)), path.as_os_str().as_bytes(), 0o600).map_err(io::Error::other)
+}
+
+fn divergence_note(watch: &Watch, count: usize, paths: impl Iterator<Item = PathBuf>) -> Note {
+    let names: Vec<_> = paths.take(NAMED).map(|path| net::tame(&format!("/{}", path.display()))).collect();
+    let note = refill::note("brick-divergent").with("count", count).with("files", names.join(", "));
+    note.with("path", watch.directory.join(DATA).display())
+}
+
+impl Summary {
+    /// Only root sees the names.
+    pub fn note(&self, watch: &Watch) -> Option<Note> {
+        let paths = self.divergent.iter().filter_map(|key| suspect(key));
+        (!self.divergent.is_empty()).then(|| divergence_note(watch, self.divergent.len(), paths))
+    }
+}
+
+/// Differences are expected while a brick is offline or healing.
+fn when_in_sync() -> Option<Watch> {
+    peers::local().filter(|report| report.in_sync).and_then(|_| told(BRICK_DIR).ok())
+}
+
+/// Compares the selected paths, and adds those that differ to the suspects.
+fn scan(watch: &Watch, user: &str, select: impl Fn(&Path, &Metadata) -> bool) -> io::Result<()> {
+    let (mut mounted, mut since) = (None, Instant::now());
+    walk(&watch.directory.join(DATA), |path, metadata| {
+        if select(path, metadata) {
+            if mounted.is_none() {
+                mounted = Some(MountedSet::mount(watch, user)?);
+                since = Instant::now();
+            }
+            if let Some(Comparison::Different(_)) = mounted.as_ref().map(|set| set.compare(path)).transpose()? {
+                add_suspect(path)?;
+            }
+        }
+        if since.elapsed() > BURST {
+            sleep(since.elapsed() * 9);
+            since = Instant::now();
+        }
+        Ok(())
+    })
+}
+
+fn repeat(pause: Duration, mut work: impl FnMut(&Watch) -> io::Result<()> + Send + 'static) {
+    std::thread::spawn(move || {
+        loop {
+            sleep(pause);
+            if let Some(Err(error)) = when_in_sync().map(|watch| work(&watch)) {
+                tracing::warn!(%error, "the comparison of the bricks was interrupted and will be repeated");
+                sleep(CHANGES_EVERY);
+            }
+        }
+    });
+}
+
+/// Separate threads, because a full scan can take days.
+pub(super) fn start() {
+    repeat(2 * CHANGES_EVERY, |watch| {
+        let now = now_ms() / 1000;
+        let is_recent = read::<i64>(Path::new(ALL_SCANNED)).is_some_and(|at| (0..ALL_EVERY_S).contains(&(now - at)));
+        // The data bricks compare the arbiter's entries too.
+        if is_recent || watch.place().is_some_and(|place| watch.arbiters.contains(&place)) {
+            return Ok(());
+        }
+        scan(watch, "all", |_, _| true).and_then(|()| publish(ALL_SCANNED, &now).map_err(io::Error::other))
+    });
+    let mut since = read(Path::new(CHANGES_SCANNED)).unwrap_or(now_ms() / 1000);
+    let (mut scanned, mut examined) = (Instant::now(), BTreeSet::new());
+    repeat(ROUND, move |watch| {
+        let reported: BTreeSet<_> = peer_summaries(watch).into_values().flat_map(|peer| peer.divergent).collect();
+        if scanned.elapsed() < CHANGES_EVERY && reported.is_subset(&examined) {
+            return Ok(());
+        }
+        let until = now_ms() / 1000 - SETTLED_S;
+        let is_reported = |path: &Path| !reported.is_empty() && reported.contains(&key(path));
+        scan(watch, "changes", |path, metadata| (since..until).contains(&metadata.ctime()) || is_reported(path))?;
+        (since, scanned, examined) = (until, Instant::now(), reported);
+        publish(CHANGES_SCANNED, &since).map_err(io::Error::other)
+    });
+    repeat(ROUND, resolve_suspects);
+}
+
+fn peer_summaries(watch: &Watch) -> BTreeMap<usize, Summary> {
+    watch.peers().into_iter().filter_map(|place| Some((place, peers::fetch(watch, place)?.scrub))).collect()
+}
+
+/// Runs until no suspect is left or healing begins.
+fn resolve_suspects(watch: &Watch) -> io::Result<()> {
+    let batch = || {
+        let entries = fs::read_dir(SUSPECTS).into_iter().flatten().flatten();
+        let keys: BTreeSet<_> = entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
+        keys.iter().filter(|key| !key.starts_with('.')).filter_map(|key| suspect(key)).take(BATCH).collect::<Vec<_>>()
+    };
+    repair::clean_index(watch)?;
+    if batch().is_empty() {
+        let _ = fs::remove_file(SUMMARY);
+        return Ok(());
+    }
+    let (set, mut previous) = (MountedSet::mount(watch, "suspects")?, BTreeMap::new());
+    while !batch().is_empty() && when_in_sync().as_ref() == Some(watch) {
+        let (begun, peers, before, mut now) = (Instant::now(), peer_summaries(watch), summary(), Summary::default());
+        for path in batch() {
+            let (comparison, key) = (set.compare(&path)?, key(&path));
+            let is_stable = previous.remove(&path).as_ref() == Some(&comparison);
+            match &comparison {
+                Comparison::Equal => {
+                    fs::remove_file(Path::new(SUSPECTS).join(key))?;
+                    continue;
+                }
+                Comparison::Different(replicas) if is_stable => {
+                    now.divergent.insert(key);
+                    match resolve(&set, &path, replicas, &peers) {
+                        Ok(conceded) => now.conceded.extend(conceded),
+                        Err(error) => tracing::warn!(%error, ?path, "cannot repair the copies"),
+                    }
+                }
+                _ => now.divergent.extend(before.divergent.get(&key).cloned()),
+            }
+            previous.insert(path, comparison);
+        }
+        publish(SUMMARY, &now).map_err(io::Error::other)?;
+        sleep(ROUND + begun.elapsed().saturating_sub(BURST) * 9);
+    }
+    Ok(())
+}
+
+/// Does this brick's part of a repair. Returns the version that it concedes.
+fn resolve(
+    set: &MountedSet,
+    path: &Path,
+    replicas: &Replicas,
+    peers: &BTreeMap<usize, Summary>,
+) -> io::Result<Option<String>> {
+    let own = &replicas[&set.own];
+    match (judge(own, replicas, repair::was_edited_directly(&set.data.join(path))), &own.digest) {
+        (Verdict::Damaged, Some(digest)) => return set.save(path, digest).map(|()| Some(version(path, digest))),
+        (Verdict::EntriesMissing(places), _) => set.heal_entries(path, &places)?,
+        (Verdict::Foreign, _) => set.move_out(path).and_then(|()| path.parent().map_or(Ok(()), add_suspect))?,
+        (Verdict::ContentDiffers(places), _) => {
+            let has_conceded = |place: &usize| {
+                let copy = peers.get(place).zip(replicas[place].digest.as_ref());
+                copy.is_some_and(|(peer, digest)| peer.conceded.contains(&version(path, digest)))
+            };
+            // Any copy that is not marked can become the source.
+            if places.iter().all(has_conceded) {
+                places.into_iter().try_for_each(|place| set.heal_content(path, place))?;
+            }
+        }
+        _ => {}
+    }
+    Ok(None)
+}
+
+fn mount_for_operator() -> Result<MountedSet, Error> {
+    let watch = brick::configuration()?;
+    when_in_sync().ok_or_else(|| Error::Noted(Note::new("brick-not-in-sync")))?;
+    MountedSet::mount(&watch, &std::process::id().to_string()).map_err(Error::file("cannot compare", &watch.directory))
+}
+
+/// Compares every file now, at full speed. Fails if copies differ.
+pub fn verify() -> Result<(), Error> {
+    let (set, mut found) = (mount_for_operator()?, Vec::new());
+    let compared = walk(&set.data, |path, _| {
+        let comparison = set.compare(path)?;
+        if matches!(comparison, Comparison::Different(_)) && set.compare(path)? == comparison {
+            found.push(path.to_owned());
+            add_suspect(path)?;
+        }
+        Ok(())
+    });
+    compared.map_err(Error::file("cannot compare", &set.data))?;
+    if found.is_empty() {
+        Ok(())
+    } else {
+        Err(Error::Noted(divergence_note(&set.watch, found.len(), found.into_iter())))
+    }
+}
+
+/// Overwrites the other copies of a file, or of a directory's list of entries, with the local one.
+pub fn keep_copy(typed: &Path) -> Result<(), Error> {
+    let set = mount_for_operator()?;
+    let path = typed.strip_prefix(&set.data).or_else(|_| typed.strip_prefix("/")).unwrap_or(typed);
+    let is_inside = path.components().all(|part| matches!(part, Component::Normal(_)));
+    let comparison = is_inside.then(|| set.compare(path)).transpose().map_err(Error::file("cannot compare", typed))?;
+    let Some(Comparison::Different(replicas)) = comparison else {
+        return Err(Error::Noted(Note::new("brick-not-divergent").with("path", typed.display())));
+    };
+    let own = &replicas[&set.own];
+    let healed = if set.watch.arbiters.contains(&set.own) {
+        return Err(Error::Noted(Note::new("brick-has-no-data")));
+    } else if replicas.values().all(|other| other.names.is_some()) {
+        set.heal_entries(path, &places(&replicas, |other| other != own))
+    } else if replicas.values().all(|other| other.inode == own.inode) {
+        let others = places(&replicas, |other| other.digest.is_some() && other != own);
+        others.into_iter().try_for_each(|place| set.heal_content(path, place))
+    } else {
+        return Err(Error::Noted(refill::note("brick-file-replaced").with("path", typed.display())));
+    };
+    healed.map_err(Error::file("cannot repair", typed))
+}

@@ -1,0 +1,117 @@
+//! Marks damaged copies for GlusterFS's self-heal daemon, which copies the data under its own locks.
+
+use std::fs::{self, DirBuilder, File};
+use std::io::{self, ErrorKind};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt};
+use std::path::{Path, PathBuf};
+use std::time::{Duration, UNIX_EPOCH};
+
+use rustix::fs::{XattrFlags, lgetxattr, lsetxattr};
+use wire::registry::Digest;
+use wire::storage::{DATA, Watch, subvolume};
+
+use super::compare::{MountedSet, has_pending, own_handle};
+use crate::glusterfs::aside::Aside;
+use crate::glusterfs::brick::OWN;
+use crate::glusterfs::healing::{INDEX, waiting};
+use crate::glusterfs::refill::KEPT;
+
+/// GlusterFS's own index entries are empty.
+const INDEX_MARK: &str = "quorate";
+/// The delay between a client's timestamp and the write on the brick, including clock skew.
+const WRITE_DELAY: Duration = Duration::from_secs(1);
+/// An older modification does not explain a new difference.
+const RECENT: Duration = Duration::from_secs(3600);
+
+/// Whether the file was recently modified after the last change that GlusterFS recorded for it.
+pub(super) fn was_edited_directly(file: &Path) -> bool {
+    let edited = || {
+        // A version byte and flags, then ctime, mtime and atime as seconds and nanoseconds.
+        let mut times = [0; 57];
+        lgetxattr(file, "trusted.glusterfs.mdata", &mut times).ok()?;
+        let field = |at: usize| times[at..].first_chunk().copied().map(u64::from_be_bytes);
+        let time = |at| Duration::from_secs(field(at)?).checked_add(Duration::from_nanos(field(at + 8)?));
+        let modified = fs::symlink_metadata(file).ok()?.modified().ok()?;
+        let delay = modified.duration_since(UNIX_EPOCH).ok()?.checked_sub(time(9)?.max(time(25)?))?;
+        Some(delay > WRITE_DELAY && modified.elapsed().ok()? < RECENT)
+    };
+    edited().unwrap_or(false)
+}
+
+impl MountedSet {
+    fn kept_path(&self, version: &str, path: &Path) -> io::Result<PathBuf> {
+        let kept = self.watch.directory.join(format!("{KEPT}files")).join(version).join(path);
+        kept.parent().map_or(Ok(()), |parent| DirBuilder::new().recursive(true).mode(0o700).create(parent))?;
+        Ok(kept)
+    }
+
+    /// Saves the local content before it is overwritten: even a majority can be wrong.
+    pub fn save(&self, path: &Path, digest: &Digest) -> io::Result<()> {
+        let (file, kept) = (self.data.join(path), self.kept_path(&digest.hex()[..12], path)?);
+        let size = fs::metadata(&file)?.len();
+        if fs::metadata(&kept).is_ok_and(|kept| kept.len() == size) {
+            return Ok(());
+        }
+        if host_system::disk::room(&self.data).is_some_and(|disk| disk.free.saturating_sub(size) < disk.size / 50) {
+            return Err(ErrorKind::StorageFull.into());
+        }
+        fs::copy(&file, &kept).and_then(|_| File::open(&kept)?.sync_all())?;
+        tracing::warn!(?path, ?kept, "saved a damaged copy before its repair");
+        Ok(())
+    }
+
+    /// Moves a file out of the brick. The directory then lacks an entry, which is healed.
+    pub fn move_out(&self, path: &Path) -> io::Result<()> {
+        let (file, kept) = (self.data.join(path), self.kept_path(&host_system::clock::now_ms().to_string(), path)?);
+        let has_other_names = fs::symlink_metadata(&file)?.nlink() > 2;
+        let handle = own_handle(&self.data, &file).filter(|_| !has_other_names);
+        fs::rename(&file, &kept)?;
+        tracing::warn!(?path, ?kept, "moved a foreign file out of the brick");
+        handle.map_or(Ok(()), fs::remove_file)
+    }
+
+    pub fn heal_entries(&self, directory: &Path, places: &[usize]) -> io::Result<()> {
+        let set = Aside::of_set(&self.points.join("set")).map_err(io::Error::other)?;
+        let all: Vec<_> = self.watch.peers().into_iter().chain([self.own]).map(subvolume).collect();
+        set.wait_for(&all).map_err(io::Error::other)?;
+        tracing::warn!(?directory, ?places, "healing the entries of a directory");
+        places.iter().try_for_each(|place| set.blame(&subvolume(*place), directory))
+    }
+
+    /// Records on the local copy that the brick at `place` has missed a write.
+    pub fn heal_content(&self, path: &Path, place: usize) -> io::Result<()> {
+        let (file, name) = (self.data.join(path), format!("trusted.afr.{}", subvolume(place)));
+        let handle = own_handle(&self.data, &file).ok_or(ErrorKind::NotFound)?;
+        let mut counters = [0; 12];
+        let _ = lgetxattr(&handle, &name, &mut counters);
+        counters[3] |= 1;
+        lsetxattr(&handle, &name, &counters, XattrFlags::empty())?;
+        tracing::warn!(?path, place, "healing the content of a file");
+        add_to_index(&self.data.join(INDEX).join(handle.file_name().unwrap_or_default()))
+    }
+}
+
+fn add_to_index(entry: &Path) -> io::Result<()> {
+    match File::create_new(entry) {
+        Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(()),
+        created => io::Write::write_all(&mut created?, INDEX_MARK.as_bytes()),
+    }
+}
+
+/// The brick caches which files are in its index, so it may leave behind entries that it did not add.
+pub(super) fn clean_index(watch: &Watch) -> io::Result<()> {
+    let data = watch.directory.join(DATA);
+    for id in waiting(&data) {
+        let (entry, Some(first), Some(second)) = (data.join(INDEX).join(&id), id.get(..2), id.get(2..4)) else {
+            continue;
+        };
+        let is_pending = || has_pending(watch, &data.join(OWN).join(first).join(second).join(&id)).unwrap_or(true);
+        if fs::metadata(&entry).is_ok_and(|entry| entry.len() > 0) && !is_pending() {
+            fs::remove_file(&entry)?;
+            if is_pending() {
+                add_to_index(&entry)?;
+            }
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,117 @@
+//! Checks an export before a host is told to mount it (R517-7).
+//!
+//! A process of its own does that, in a mount namespace of its own: it can be killed where the server hangs, and however it
+//! ends nothing stays mounted.
+
+use std::fs::{self, File};
+use std::io;
+use std::os::unix::fs::{FileExt, MetadataExt, OpenOptionsExt, fchown};
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use host_system::{Error, command, disk, json_file, systemd};
+use net::tame;
+use nix::mount::{MsFlags, mount};
+use nix::sched::{CloneFlags, unshare};
+use wire::storage::nfs::{CONFIGURATION, Examination, Examined, Export, Found, Locks, STATD};
+use wire::{Note, code};
+
+use super::{attach, locks};
+use crate::writing::OWN;
+
+/// Less than a host has for all its facts.
+const LIMIT: Duration = Duration::from_secs(25);
+/// Is on every host, and nobody else sees that it is covered.
+const PLACE: &str = "/tmp";
+/// Gives up after seconds, and sees at once what the partner writes.
+const BRIEFLY: [&str; 5] = ["soft", "timeo=50", "retrans=1", "noac", "lookupcache=none"];
+/// With the host's name behind it.
+const FILE: &str = ".quorate.check-";
+/// For a partner that was asked in the same moment.
+const PARTNER: Duration = Duration::from_secs(10);
+
+/// A server that fails later is a matter for `status`, and keeps no other work from being done.
+pub fn unless_mounted(examination: &Examination) -> Option<Examined> {
+    if json_file::read::<Export>(Path::new(CONFIGURATION)).as_ref() == Some(&examination.export) {
+        return None;
+    }
+    let program = format!("/proc/{}/exe", std::process::id());
+    let asked = serde_json::to_string(examination).unwrap_or_default();
+    let note = |code: &str| Note::new(code).with("export", examination.export.source());
+    let begun = Instant::now();
+    Some(match command::run(&program, &["storage", "examine", &asked], LIMIT) {
+        Ok(output) => serde_json::from_str(&output.stdout)
+            .unwrap_or_else(|_| Err(note("export-not-mounted").with("error", tame(&output.stderr)))),
+        Err(_) if begun.elapsed() >= LIMIT => Err(note("export-late").with("seconds", LIMIT.as_secs())),
+        Err(error) => Err(error.note()),
+    })
+}
+
+/// The work of that process: from an [`Examination`] to what was [`Examined`], both as JSON.
+pub fn answer(asked: &str) -> Result<String, Error> {
+    let examination = serde_json::from_str(asked).map_err(|error| Error::Damaged(error.to_string()))?;
+    Ok(serde_json::to_string(&examined(&examination)).unwrap_or_default())
+}
+
+fn examined(Examination { export, host, partner }: &Examination) -> Examined {
+    let none = None::<&str>;
+    unshare(CloneFlags::CLONE_NEWNS)
+        .and_then(|()| mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_PRIVATE, none))
+        .map_err(|error| Note::new("export-not-mounted").with("export", export.source()).with("error", error.desc()))?;
+    let place = Path::new(PLACE);
+    let locking = !export.needs_statd() || systemd::unit(STATD).active == "active";
+    let options = [&BRIEFLY[..], if locking { &[] } else { &["nolock"] }].concat();
+    let version = attach(export, place, &options).map_err(|refusal| with_other_version(export, refusal))?;
+
+    let own = place.join(format!("{FILE}{host}"));
+    let unwritable = |error: io::Error| {
+        Note::new("export-unwritable").with("export", export.source()).with("error", tame(&error.to_string()))
+    };
+    // Of a check that was cut off.
+    let _ = fs::remove_file(&own);
+    let file = File::options().write(true).create_new(true).mode(0o600).open(&own).map_err(unwritable)?;
+    // One that has it mounted was checked then, and does not come.
+    let partner = partner.as_ref().filter(|partner| !place.join(format!("{OWN}{partner}")).exists());
+    let found = file.write_all_at(b"\n", 0).and_then(|()| file.sync_data()).map(|()| Found {
+        version,
+        root_stays: root_stays(&file),
+        round_trip_us: round_trip_us(place),
+        disk: disk::room(place).unwrap_or_default(),
+        locks: match locking {
+            true => locks::tried(&file, partner.map(|it| place.join(format!("{FILE}{it}"))).as_deref(), PARTNER),
+            false => Locks::Untried,
+        },
+    });
+    drop(file);
+    let _ = fs::remove_file(&own);
+    found.map_err(unwritable)
+}
+
+/// Many servers have one version only, or another path for each.
+fn with_other_version(export: &Export, refusal: Note) -> Note {
+    let (version, options): (_, &[&str]) = if export.needs_statd() { ("4", &[]) } else { ("3", &["nolock"]) };
+    let other = Export { version: version.to_owned(), ..export.clone() };
+    let worth_it = [code::EXPORT_VERSION, code::EXPORT_DENIED].contains(&refusal.code.as_str());
+    if worth_it && attach(&other, Path::new(PLACE), &[&BRIEFLY[..], options].concat()).is_ok() {
+        let note = Note::new("export-other-version").with("export", export.source());
+        return note.with("version", &export.version).with("other", version);
+    }
+    refusal
+}
+
+fn root_stays(file: &File) -> bool {
+    let owner = || file.metadata().ok().map(|metadata| metadata.uid());
+    let stays = owner() == Some(0) && fchown(file, Some(1), None).is_ok() && owner() == Some(1);
+    let _ = fchown(file, Some(0), None);
+    stays
+}
+
+/// No client answers this question from its cache.
+fn round_trip_us(place: &Path) -> u64 {
+    let once = |_| {
+        let begun = Instant::now();
+        disk::room(place);
+        u64::try_from(begun.elapsed().as_micros()).unwrap_or(u64::MAX)
+    };
+    (0..5).map(once).min().unwrap_or_default()
+}

@@ -1,0 +1,114 @@
+//! Somebody else's NFS server, through the kernel's own client.
+//!
+//! The kernel is asked directly and not through `mount.nfs`: so a server can be checked before anything is installed, and version
+//! 4 needs no package at all.
+
+pub mod examine;
+mod locks;
+pub mod mount;
+
+use std::net::{IpAddr, TcpStream, ToSocketAddrs};
+use std::path::Path;
+use std::time::Duration;
+
+use net::tame;
+use nix::errno::Errno;
+use nix::mount::MsFlags;
+use wire::storage::nfs::Export;
+use wire::{Note, code};
+
+/// The kernel would try for minutes.
+const CONNECT: Duration = Duration::from_secs(3);
+
+/// The address at which the server answers, and this host's own on the way there.
+fn reach(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
+    let port = export
+        .options
+        .iter()
+        .find_map(|option| option.strip_prefix("port=")?.parse().ok())
+        .unwrap_or(components::places::NFS_PORT);
+    let connect = || {
+        let mut last = std::io::Error::from(std::io::ErrorKind::NotFound);
+        for address in (export.server.as_str(), port).to_socket_addrs()? {
+            match TcpStream::connect_timeout(&address, CONNECT) {
+                Ok(stream) => return Ok((address.ip(), stream.local_addr()?.ip())),
+                Err(error) => last = error,
+            }
+        }
+        Err(last)
+    };
+    connect().map_err(|error| {
+        let note = Note::new("export-unreachable").with("server", &export.server).with("port", port);
+        note.with("error", tame(&error.to_string()))
+    })
+}
+
+/// Mounts it, with these options behind its own; the version that was agreed on.
+fn attach(export: &Export, at: &Path, further: &[&str]) -> Result<String, Note> {
+    let addresses = reach(export)?;
+    let versions = if export.version == "4" { &["4.2", "4.1", "4.0"][..] } else { &[export.version.as_str()] };
+    let (source, flags) = (export.source(), MsFlags::MS_NODEV | MsFlags::MS_NOSUID);
+    let mut refused = Errno::EPROTONOSUPPORT;
+    for version in versions {
+        let options = options(export, version, addresses, further);
+        match nix::mount::mount(Some(source.as_str()), at, Some("nfs"), flags, Some(options.as_str())) {
+            Ok(()) => return Ok((*version).to_owned()),
+            Err(error) => refused = error,
+        }
+        // The second is an older kernel's word for a minor version that it does not know.
+        if ![Errno::EPROTONOSUPPORT, Errno::EINVAL].contains(&refused) {
+            break;
+        }
+    }
+    Err(refusal(export, refused))
+}
+
+fn options(export: &Export, version: &str, (server, own): (IpAddr, IpAddr), further: &[&str]) -> String {
+    let tcp = if server.is_ipv6() { "tcp6" } else { "tcp" };
+    let of_version = if version == "3" { format!("mountproto={tcp}") } else { format!("clientaddr={own}") };
+    let basic = format!("vers={version},addr={server},proto={tcp},{of_version},hard");
+    let all = export.options.iter().map(String::as_str).chain(further.iter().copied());
+    all.fold(basic, |all, option| all + "," + option)
+}
+
+fn refusal(export: &Export, error: Errno) -> Note {
+    let note = match error {
+        Errno::ENODEV => return Note::new("export-no-client"),
+        Errno::EACCES | Errno::EPERM | Errno::ENOENT | Errno::ENOTDIR => Note::new(code::EXPORT_DENIED),
+        Errno::EPROTONOSUPPORT => Note::new(code::EXPORT_VERSION).with("version", &export.version),
+        _ => Note::new("export-not-mounted").with("error", error.desc()),
+    };
+    note.with("export", export.source())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn export(server: &str, options: &[&str]) -> Export {
+        let options = options.iter().map(|option| (*option).to_owned()).collect();
+        Export { server: server.to_owned(), path: "/data".to_owned(), version: "4".to_owned(), options }
+    }
+
+    #[test]
+    fn the_kernel_is_told_what_mount_nfs_would_tell_it() {
+        let of = |server: &str, version, own: &str| {
+            options(&export(server, &["noac"]), version, (server.parse().unwrap(), own.parse().unwrap()), &["soft"])
+        };
+        assert_eq!(
+            of("10.0.0.1", "4.1", "10.0.0.2"),
+            "vers=4.1,addr=10.0.0.1,proto=tcp,clientaddr=10.0.0.2,hard,noac,soft"
+        );
+        assert_eq!(of("fd00::1", "3", "fd00::2"), "vers=3,addr=fd00::1,proto=tcp6,mountproto=tcp6,hard,noac,soft");
+        assert_eq!(export("fd00::1", &[]).source(), "[fd00::1]:/data");
+    }
+
+    #[test]
+    fn a_server_is_reached_at_the_port_of_the_options() {
+        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let export = export("127.0.0.1", &[&format!("port={}", listener.local_addr().unwrap().port())]);
+        assert_eq!(reach(&export).unwrap().0.to_string(), "127.0.0.1");
+        drop(listener);
+        assert_eq!(reach(&export).unwrap_err().code, "export-unreachable");
+    }
+}

@@ -1,0 +1,48 @@
+//! What the mount's unit runs: it mounts the export as soon as the server lets it, and again if somebody unmounts it.
+//!
+//! The mount is hard, so what programs write waits for a server that is away, and is not lost. Nothing here touches it.
+
+use std::fs;
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use host_system::json_file::{configured, publish};
+use host_system::shared_mount::{ATTEMPT, Attempt, ROUND, attempt};
+use host_system::{Error, shared_mount};
+use wire::storage::nfs::{CONFIGURATION, Export};
+
+use crate::point::{self, PAUSE};
+
+const DIRECTORY: &str = "/run/quorate-mount";
+/// What starts after the mount waits so long for a server that accepts connections and says nothing.
+const BOOT: Duration = Duration::from_secs(10);
+
+/// Runs until it is stopped.
+pub fn keep(path: &Path) -> Result<(), Error> {
+    let export: Export = configured(Path::new(CONFIGURATION))?;
+    fs::create_dir_all(DIRECTORY).map_err(Error::file("cannot create", Path::new(DIRECTORY)))?;
+    let mut last = Attempt { source: export.source(), point: None, failure: None };
+    loop {
+        if shared_mount::mounted().is_none() {
+            let made = point::make(path).map_err(|error| error.note());
+            last.point = made.is_ok().then(|| point::resolved(path));
+            publish(ATTEMPT, &last)?;
+            let failure = made.and_then(|()| super::attach(&export, path, &[])).err();
+            if let Some(failure) = failure.as_ref().filter(|_| failure != last.failure) {
+                tracing::warn!("mount failed, retrying every second: {failure}");
+            }
+            last.failure = failure;
+            publish(ATTEMPT, &last)?;
+        }
+        std::thread::sleep(ROUND);
+    }
+}
+
+/// What comes after the unit finds it mounted, where the server allows that. No boot waits for one that does not.
+pub fn tried() {
+    let begun = Instant::now();
+    while shared_mount::mounted().is_none() && attempt().is_none_or(|it| it.failure.is_none()) && begun.elapsed() < BOOT
+    {
+        std::thread::sleep(PAUSE);
+    }
+}

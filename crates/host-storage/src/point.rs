@@ -1,0 +1,107 @@
+//! The mount point: empty and immutable, so that nothing is hidden there and nothing written while it is not mounted.
+//!
+//! Nothing here touches a path at which the storage is mounted: that could wait for ever.
+
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use host_system::shared_mount::mounted;
+use host_system::store::{Before, Store};
+use host_system::{Error, mounts};
+use nix::mount::{MntFlags, umount2};
+use rustix::fs::{IFlags, ioctl_getflags, ioctl_setflags};
+use wire::{Difference, Note};
+
+pub(crate) const PAUSE: Duration = Duration::from_millis(20);
+
+/// A path as the kernel names it among its mounts.
+pub(crate) fn resolved(path: &Path) -> PathBuf {
+    let parent = path.parent().and_then(|parent| fs::canonicalize(parent).ok());
+    parent.zip(path.file_name()).map_or_else(|| path.to_owned(), |(parent, name)| parent.join(name))
+}
+
+fn is_ours(path: &Path) -> bool {
+    mounted().is_some_and(|point| point == path || point == resolved(path))
+}
+
+/// What keeps the storage from being mounted there.
+pub fn in_the_way(path: &Path) -> Option<Note> {
+    let taken =
+        |other: &Path| Some(Note::new("mount-taken").with("path", path.display()).with("other", other.display()));
+    match mounted() {
+        Some(point) if point != path && (path.starts_with(&point) || point.starts_with(path)) => return taken(&point),
+        _ if is_ours(path) => return None,
+        _ => {}
+    }
+    let point = resolved(path);
+    if mounts::all().iter().any(|mount| mount.point == point) || fs::symlink_metadata(path).is_ok_and(|m| !m.is_dir()) {
+        return taken(path);
+    }
+    fs::read_dir(path).ok()?.next().map(|_| Note::new("mount-hides").with("path", path.display()))
+}
+
+fn sealed(path: &Path) -> bool {
+    File::open(path)
+        .is_ok_and(|directory| ioctl_getflags(directory).is_ok_and(|flags| flags.contains(IFlags::IMMUTABLE)))
+}
+
+fn seal(path: &Path, sealed: bool) -> std::io::Result<()> {
+    let directory = File::open(path)?;
+    let mut flags = ioctl_getflags(&directory)?;
+    flags.set(IFlags::IMMUTABLE, sealed);
+    Ok(ioctl_setflags(&directory, flags)?)
+}
+
+pub fn observe(path: &Path) -> Difference {
+    if is_ours(path) || sealed(path) { Difference::None } else { Difference::Missing }
+}
+
+pub fn apply(store: &Store, cluster: &str, path: &Path) -> Result<(), Error> {
+    let before = || match fs::metadata(path) {
+        Ok(metadata) => {
+            let (owner, group) = host_system::resources::owner_of(&metadata);
+            Ok(Before::Directory { mode: std::os::unix::fs::MetadataExt::mode(&metadata) & 0o7777, owner, group })
+        }
+        Err(_) => Ok(Before::Nothing),
+    };
+    store.own(cluster, &format!("mountPoint:{}", path.display()), before)?;
+    make(path)
+}
+
+pub(crate) fn make(path: &Path) -> Result<(), Error> {
+    if let Some(note) = in_the_way(path) {
+        return Err(Error::Noted(note));
+    }
+    fs::create_dir_all(path).map_err(Error::file("cannot create", path))?;
+    seal(path, true)
+        .map_err(|e| Error::Noted(Note::new("mount-not-sealed").with("path", path.display()).with("error", e)))
+}
+
+/// After its unit has stopped; whether anything went.
+pub fn take_back(path: &Path, made: bool) -> bool {
+    !is_ours(path) && seal(path, false).is_ok() && (!made || fs::remove_dir(path).is_ok())
+}
+
+/// Whoever has files open there keeps them. A client that was killed leaves a mount in which nothing works.
+pub fn unmount() {
+    while mounted().is_some_and(|point| umount2(&point, MntFlags::MNT_DETACH).is_ok()) {}
+    let _ = fs::remove_file(host_system::shared_mount::ATTEMPT);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mount_hides_nothing() {
+        let directory = tempfile::tempdir().unwrap();
+        let said = |name: &str| in_the_way(&directory.path().join(name)).map(|note| note.code);
+        fs::create_dir_all(directory.path().join("full/empty")).unwrap();
+        std::os::unix::fs::symlink("full/empty", directory.path().join("link")).unwrap();
+        assert_eq!((said("none/yet"), said("full/empty")), (None, None));
+        assert_eq!(said("full").as_deref(), Some("mount-hides"));
+        assert_eq!(said("link").as_deref(), Some("mount-taken"));
+        assert_eq!(in_the_way(Path::new("/proc")).unwrap().code, "mount-taken");
+    }
+}

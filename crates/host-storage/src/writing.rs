@@ -1,0 +1,112 @@
+//! Whether a shared file can be written on this host: its watcher writes one, again and again, and says how that ended.
+
+use std::fs::{File, TryLockError};
+use std::io;
+use std::os::unix::fs::{FileExt, OpenOptionsExt};
+use std::path::Path;
+use std::time::Duration;
+
+use host_system::json_file::publish;
+use host_system::processes::superseded;
+use host_system::shared_mount::{PATIENCE, ROUND, SEEN, WriteFacts, mounted, probe};
+use host_system::{Error, clock, disk, shared_mount};
+use wire::Note;
+use wire::storage::{MOUNT_DIR, Watch};
+
+use super::told;
+use crate::glusterfs::{client, names};
+
+/// At the top of the volume, with the host's name behind it. In no directory of their own: hosts that make the same one in the
+/// same moment can leave it with a split-brain.
+pub(crate) const OWN: &str = ".quorate-";
+/// After a failure: what waits for the storage goes on as soon as it is there.
+const AGAIN: Duration = Duration::from_millis(200);
+
+fn write(mount: &Path, host: &str) -> io::Result<File> {
+    let file = File::options()
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .mode(0o600)
+        .open(mount.join(format!("{OWN}{host}")))?;
+    file.write_all_at(format!("{:20}\n", host_system::clock::now_ms()).as_bytes(), 0)?;
+    file.sync_data().map(|()| file)
+}
+
+fn failed(note: Note) -> WriteFacts {
+    WriteFacts { at: clock::now(), failure: Some(note), ..WriteFacts::default() }
+}
+
+fn fails(code: &str, error: &io::Error) -> WriteFacts {
+    failed(Note::new(code).with("error", net::tame(&error.to_string())))
+}
+
+/// `due`: whether it is time for a write.
+fn of_volume(watch: &Watch, due: bool) -> WriteFacts {
+    let names = names::keep();
+    let Some(mount) = mounted() else { return failed(Note::new("mount-missing")) };
+    if let Some(Err(error)) = due.then(|| write(&mount, &watch.host)) {
+        return names.map_or_else(|| fails("mount-fails", &error), failed);
+    }
+    let unreached = client::unreached(&mount, &watch.bricks);
+    let lost_locks = client::lost_locks(&mount, &watch.bricks);
+    WriteFacts { at: clock::now(), failure: lost_set(watch, &unreached), unreached, lost_locks, names, disk: None }
+}
+
+fn lost_set(watch: &Watch, unreached: &[String]) -> Option<Note> {
+    watch.sets.iter().find_map(|set| {
+        let lacks: Vec<_> = set.bricks.iter().filter(|host| unreached.contains(host)).map(String::as_str).collect();
+        (set.bricks.len() - lacks.len() < set.quorum)
+            .then(|| Note::new("mount-set-lost").with("hosts", lacks.join(", ")))
+    })
+}
+
+fn of_export(watch: &Watch, due: bool) -> WriteFacts {
+    let Some(mount) = mounted() else {
+        let failure = shared_mount::attempt().and_then(|attempt| attempt.failure);
+        return failed(failure.unwrap_or_else(|| Note::new("mount-missing")));
+    };
+    match due.then(|| write(&mount, &watch.host).map(|file| file.try_lock())) {
+        Some(Err(error)) => fails("export-fails", &error),
+        Some(Ok(Err(TryLockError::Error(error)))) => fails("export-no-locks", &error),
+        // One that is taken is this host's own from before a crash.
+        _ => {
+            // Some servers do not tell their size.
+            let disk = disk::room(&mount).filter(|disk| disk.size > 0);
+            WriteFacts { disk, at: clock::now(), ..WriteFacts::default() }
+        }
+    }
+}
+
+/// Runs until the program is replaced. Calls `lift_fence` while writes fail, because the bricks may be fencing this host.
+pub fn watch(lift_fence: fn()) -> Result<(), Error> {
+    let (mut next, mut asked) = (Duration::ZERO, Duration::ZERO);
+    while !superseded() {
+        let watch = told(MOUNT_DIR)?;
+        let due = clock::now() >= next;
+        let seen = if watch.bricks.is_empty() { of_export(&watch, due) } else { of_volume(&watch, due) };
+        publish(SEEN, &seen)?;
+        if due && seen.failure.is_none() {
+            next = seen.at + Duration::from_millis(watch.every_ms);
+        }
+        if seen.failure.is_some() && seen.at >= asked + PATIENCE {
+            lift_fence();
+            asked = clock::now();
+        }
+        std::thread::sleep(if seen.failure.is_some() { AGAIN } else { ROUND });
+    }
+    Ok(())
+}
+
+/// Before a service that needs the storage. Its unit's limit ends the wait.
+pub fn wait() {
+    host_system::chroot::leave();
+    if !probe().ok {
+        tracing::warn!(
+            "waiting for the shared storage to become writable on this host; run `quorate status` for the cause"
+        );
+    }
+    while !probe().ok {
+        std::thread::sleep(AGAIN);
+    }
+}

@@ -1,0 +1,311 @@
+//! Running a program on the host: bounded in time, output captured, nothing secret on its command line.
+#![allow(clippy::disallowed_methods, reason = "host crates may start processes")]
+
+use std::collections::BTreeSet;
+use std::io::{Read, Write};
+use std::os::unix::process::CommandExt;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::sync::{LazyLock, mpsc};
+use std::time::{Duration, Instant};
+
+use net::{LONGEST_LINE, tame};
+use secret::Secret;
+use wire::engines::PROGRAMS;
+
+use crate::{Error, names};
+
+const NOBODY: u32 = 65_534;
+const LONGEST_PAUSE: Duration = Duration::from_millis(20);
+
+/// How long an ordinary command may take.
+pub const SHORT: Duration = Duration::from_secs(30);
+
+/// What a program printed and how it ended.
+#[derive(Debug)]
+pub struct Output {
+    pub success: bool,
+    pub stdout: String,
+    pub stderr: String,
+}
+
+/// A program, which may be one of an engine.
+pub fn engine(program: &str) -> Command {
+    Command::new(self::program(program))
+}
+
+/// Becomes a program.
+pub fn exec(program: &str, arguments: &[String]) -> Result<std::convert::Infallible, Error> {
+    Err(Error::file("cannot start", program)(engine(program).args(arguments).exec()))
+}
+
+/// Runs a program to its end, or kills it at the deadline.
+pub fn run(program: &str, args: &[&str], limit: Duration) -> Result<Output, Error> {
+    fed(program, args, None, None, limit)
+}
+
+/// The same for a list that begins with the program; `input` is what it reads.
+pub fn of_list(list: &[String], input: Option<&Secret>, limit: Duration) -> Result<Output, Error> {
+    listed(list, input, None, limit)
+}
+
+/// The same, and it reads this file.
+pub fn reading(list: &[String], input: Option<&Path>, limit: Duration) -> Result<Output, Error> {
+    let read = |path| std::fs::read_to_string(path).map(Secret::new).map_err(Error::file("cannot read", path));
+    of_list(list, input.map(read).transpose()?.as_ref(), limit)
+}
+
+/// The same as the agent's account, also where root asks: for programs that others may be able to change.
+pub fn unprivileged(list: &[String], limit: Duration) -> Result<Output, Error> {
+    let number = |list| names::number(list, components::server::AGENT_ACCOUNT).unwrap_or(NOBODY);
+    listed(
+        list,
+        None,
+        rustix::process::geteuid().is_root().then(|| (number(names::ACCOUNTS), number(names::GROUPS))),
+        limit,
+    )
+}
+
+fn listed(list: &[String], input: Option<&Secret>, ids: Option<(u32, u32)>, limit: Duration) -> Result<Output, Error> {
+    let Some((program, args)) = list.split_first() else {
+        return Err(Error::Damaged("the command is empty".to_owned()));
+    };
+    fed(program, &args.iter().map(String::as_str).collect::<Vec<_>>(), input, ids, limit)
+}
+
+fn fed(
+    program: &str,
+    args: &[&str],
+    input: Option<&Secret>,
+    ids: Option<(u32, u32)>,
+    limit: Duration,
+) -> Result<Output, Error> {
+    let failed = |outcome: String, message: String| Error::Command {
+        program: std::iter::once(program).chain(args.iter().copied()).collect::<Vec<_>>().join(" "),
+        outcome,
+        message,
+    };
+    let mut command = engine(program);
+    if let Some((user, group)) = ids {
+        // A unit's hooks have the service's environment.
+        command.uid(user).gid(group).env_clear().env("PATH", "/usr/local/bin:/usr/bin:/bin").current_dir("/");
+    }
+    let mut child = command
+        .args(args)
+        .env("LC_ALL", "C")
+        .env("DEBIAN_FRONTEND", "noninteractive")
+        // Ubuntu's restarts whatever uses a library that a package has replaced, on all hosts at once and past the guard.
+        .env("NEEDRESTART_SUSPEND", "1")
+        // Every unit of ours is a native one: `systemctl enable` need not look for init scripts.
+        .env("SYSTEMCTL_SKIP_SYSV", "1")
+        // systemctl would tell systemd that it is the agent, and is refused with a line in the journal.
+        .env_remove("NOTIFY_SOCKET")
+        .stdin(if input.is_some() { Stdio::piped() } else { Stdio::null() })
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .map_err(|e| failed("could not be started".to_owned(), e.to_string()))?;
+    if let (Some(input), Some(mut pipe)) = (input.cloned(), child.stdin.take()) {
+        // On a thread of its own: a program that does not read must not keep this one. What it leaves unread is its business.
+        std::thread::spawn(move || pipe.write_all(input.expose().as_bytes()));
+    }
+    let (open, closed) = mpsc::channel();
+    let stdout = collect(child.stdout.take(), open.clone());
+    let stderr = collect(child.stderr.take(), open);
+    let deadline = Instant::now() + limit;
+    let mut pause = Duration::from_micros(200);
+    let status = loop {
+        match child.try_wait() {
+            Ok(Some(status)) => break status,
+            Ok(None) if Instant::now() >= deadline => {
+                let _ = child.kill();
+                let _ = child.wait();
+                return Err(failed(format!("timed out after {} s", limit.as_secs()), String::new()));
+            }
+            // Its pipes close a moment before it has ended, unless it has handed them on.
+            Ok(None) if closed.recv_timeout(LONGEST_PAUSE) == Err(mpsc::RecvTimeoutError::Timeout) => {}
+            Ok(None) => {
+                std::thread::sleep(pause);
+                pause = (pause * 2).min(LONGEST_PAUSE);
+            }
+            Err(e) => return Err(failed("could not be waited for".to_owned(), e.to_string())),
+        }
+    };
+    Ok(Output { success: status.success(), stdout: stdout(), stderr: stderr() })
+}
+
+/// Like [`run`], for programs whose failure is an error.
+pub fn succeed(program: &str, args: &[&str], limit: Duration) -> Result<Output, Error> {
+    let output = run(program, args, limit)?;
+    if output.success {
+        return Ok(output);
+    }
+    let said = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
+    let tail: Vec<_> = said.trim().lines().rev().take(6).collect();
+    Err(Error::Command {
+        program: std::iter::once(program).chain(args.iter().copied()).collect::<Vec<_>>().join(" "),
+        outcome: "failed".to_owned(),
+        message: tail.into_iter().rev().collect::<Vec<_>>().join("; "),
+    })
+}
+
+/// Reads a pipe on a thread of its own, so that a full pipe cannot block the program. `open` is dropped at its end.
+fn collect<R: Read + Send + 'static>(pipe: Option<R>, open: mpsc::Sender<()>) -> impl FnOnce() -> String {
+    let reader = pipe.map(|mut pipe| {
+        std::thread::spawn(move || {
+            let mut bytes = Vec::new();
+            let _ = pipe.read_to_end(&mut bytes);
+            drop(open);
+            String::from_utf8_lossy(&bytes).into_owned()
+        })
+    });
+    move || reader.and_then(|r| r.join().ok()).unwrap_or_default()
+}
+
+/// A program under way whose streams are the caller's; killed when dropped before its end.
+pub struct Running {
+    name: String,
+    child: std::process::Child,
+    errors: Option<std::thread::JoinHandle<Vec<String>>>,
+}
+
+/// How many of a program's last words are kept.
+const LAST_WORDS: usize = 8;
+
+impl Running {
+    /// Starts a program; what it complains of is kept for [`Running::end`].
+    pub fn start(
+        program: &str,
+        args: &[&str],
+        environment: &[(&str, &str)],
+        stdin: Stdio,
+        stdout: Stdio,
+    ) -> Result<Self, Error> {
+        Self::heard_by(last_words, program, args, environment, stdin, stdout)
+    }
+
+    /// The same, and `hear` says what of its complaints is kept.
+    pub fn heard_by(
+        hear: fn(std::process::ChildStderr) -> Vec<String>,
+        program: &str,
+        args: &[&str],
+        environment: &[(&str, &str)],
+        stdin: Stdio,
+        stdout: Stdio,
+    ) -> Result<Self, Error> {
+        let mut child = engine(program)
+            .args(args)
+            .env("LC_ALL", "C")
+            .envs(environment.iter().copied())
+            .stdin(stdin)
+            .stdout(stdout)
+            .stderr(Stdio::piped())
+            .spawn()
+            .map_err(|e| Error::Command {
+                program: program.to_owned(),
+                outcome: "could not be started".to_owned(),
+                message: e.to_string(),
+            })?;
+        let errors = child.stderr.take().map(|pipe| std::thread::spawn(move || hear(pipe)));
+        Ok(Self { name: program.to_owned(), child, errors })
+    }
+
+    pub fn stdin(&mut self) -> Option<std::process::ChildStdin> {
+        self.child.stdin.take()
+    }
+
+    pub fn stdout(&mut self) -> Option<std::process::ChildStdout> {
+        self.child.stdout.take()
+    }
+
+    /// Waits for the end; a failure carries the last words.
+    pub fn end(self) -> Result<(), Error> {
+        let program = self.name.clone();
+        match self.outcome() {
+            (Ok(status), _) if status.success() => Ok(()),
+            (outcome, words) => Err(Error::Command {
+                program,
+                outcome: outcome.map_or_else(|e| e.to_string(), |s| format!("failed ({s})")),
+                message: told(&words),
+            }),
+        }
+    }
+
+    /// Waits for the end; with what it has complained of.
+    pub fn outcome(mut self) -> (std::io::Result<std::process::ExitStatus>, Vec<String>) {
+        drop(self.child.stdin.take());
+        let status = self.child.wait();
+        (status, self.errors.take().and_then(|e| e.join().ok()).unwrap_or_default())
+    }
+}
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        if self.errors.is_some() {
+            let _ = self.child.kill();
+            let _ = self.child.wait();
+        }
+    }
+}
+
+/// The lines that name an error, or else all of them.
+fn told(words: &[String]) -> String {
+    let names_error = |line: &&String| line.contains("ERROR") || line.contains("rror:");
+    let errors: Vec<&str> = words.iter().filter(names_error).map(String::as_str).collect();
+    if errors.is_empty() { words.join("; ") } else { errors.join("; ") }
+}
+
+fn last_words(mut pipe: impl Read) -> Vec<String> {
+    let mut words = std::collections::VecDeque::new();
+    let mut keep = |line: &[u8]| {
+        words.push_back(tame(&String::from_utf8_lossy(line)));
+        if words.len() > LAST_WORDS {
+            words.pop_front();
+        }
+    };
+    // A line may be as long as a table: what is behind its beginning is not kept.
+    let (mut line, mut buffer) = (Vec::new(), vec![0; 16 << 10]);
+    while let Ok(read @ 1..) = pipe.read(&mut buffer) {
+        for byte in &buffer[..read] {
+            if *byte == b'\n' {
+                keep(&line);
+                line.clear();
+            } else if line.len() < 4 * (LONGEST_LINE + 1) {
+                line.push(*byte);
+            }
+        }
+    }
+    if !line.is_empty() {
+        keep(&line);
+    }
+    words.into()
+}
+
+/// The programs of an image that can be called on the host.
+pub(crate) static TOOLS: LazyLock<Vec<&str>> = LazyLock::new(|| {
+    let packages = components::all().iter().flat_map(|component| component.packages());
+    packages.flat_map(|package| package.programs).copied().collect::<BTreeSet<_>>().into_iter().collect()
+});
+
+/// A program of an engine as this host has it: from the image, or from its own packages.
+pub fn program(name: &str) -> PathBuf {
+    let file = Path::new(name).file_name().and_then(|file| file.to_str()).filter(|file| TOOLS.contains(file));
+    let of_image = file.map(|file| Path::new(PROGRAMS).join(file)).filter(|path| path.exists());
+    of_image.unwrap_or_else(|| name.into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_a_client_says_of_a_failed_statement_is_its_error_and_no_data() {
+        let data = "QUJD".repeat(1 << 20);
+        let said =
+            format!("--------------\nBINLOG '\n{data}\n'/*!*/;\n--------------\n\nERROR 2006 (HY000): gone\x1b[2J\n");
+        let words = last_words(said.as_bytes());
+        assert_eq!(told(&words), "ERROR 2006 (HY000): gone [2J");
+        assert!(words.iter().all(|w| w.chars().count() <= LONGEST_LINE + 1), "nothing long is kept");
+        assert_eq!(told(&last_words(&b"no such file\nreally"[..])), "no such file; really");
+    }
+}

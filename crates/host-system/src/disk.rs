@@ -1,0 +1,108 @@
+//! The disks that engines fill: how much room is left, and what takes it.
+
+use std::fs;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+use net::probes::ProbeResult;
+use rustix::io::Errno;
+use wire::{Disk, Note};
+
+const MIB: u64 = 1 << 20;
+
+/// The filesystem under a directory; `None` where there is no such directory, or it cannot be told.
+pub fn under(directory: &Path) -> Option<Disk> {
+    // Inside a directory that is its engine's alone others see what that lies on.
+    let seen = directory.ancestors().map(rustix::fs::statvfs).find(|seen| !matches!(seen, Err(Errno::ACCESS)))?.ok()?;
+    let mount = mount(&fs::canonicalize(directory).unwrap_or_else(|_| directory.to_owned()));
+    Some(Disk { logs: logs(directory), ..sizes(mount, &seen) })
+}
+
+/// The filesystem that is mounted there, with one question to it.
+pub fn room(mount: &Path) -> Option<Disk> {
+    Some(sizes(mount.to_owned(), &rustix::fs::statvfs(mount).ok()?))
+}
+
+fn sizes(mount: PathBuf, seen: &rustix::fs::StatVfs) -> Disk {
+    Disk {
+        mount,
+        // What is kept back for root is not there for engines; df calculates so too.
+        size: (seen.f_blocks.saturating_sub(seen.f_bfree) + seen.f_bavail).saturating_mul(seen.f_frsize),
+        free: seen.f_bavail.saturating_mul(seen.f_frsize),
+        logs: 0,
+    }
+}
+
+/// Whether an engine can go on writing there. Before it has a directory that is no question.
+pub fn has_room(directory: &Path) -> ProbeResult {
+    under(directory).map_or_else(ProbeResult::good, |disk| judge(directory, &disk))
+}
+
+/// Whether nothing more can be written in a directory. Where that cannot be told it is not taken for so.
+pub fn full(directory: &Path) -> bool {
+    rustix::fs::statvfs(directory).is_ok_and(|disk| disk.f_bavail.saturating_mul(disk.f_frsize) < wire::disk::ROOM)
+}
+
+pub(crate) fn judge(directory: &Path, disk: &Disk) -> ProbeResult {
+    let note = |code: &str| {
+        let note = Note::new(code).with("directory", directory.display()).with("mount", disk.mount.display());
+        let logs = if disk.logs < MIB { "none".to_owned() } else { (disk.logs / MIB).to_string() };
+        note.with("used", disk.used_percent()).with("free", disk.free / MIB).with("logs", logs)
+    };
+    let seen = if disk.full() {
+        ProbeResult::bad(note("disk-full"))
+    } else if disk.tight() {
+        ProbeResult { note: Some(note("disk-filling")), ..ProbeResult::good() }
+    } else {
+        ProbeResult::good()
+    };
+    seen.reading("directory", directory.display()).reading("diskSize", disk.size).reading("diskFree", disk.free)
+}
+
+/// Where the filesystem of a path is mounted.
+fn mount(path: &Path) -> PathBuf {
+    let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
+    let points = mounts.lines().filter_map(|l| l.split(' ').nth(4)).map(|m| PathBuf::from(m.replace("\\040", " ")));
+    points.filter(|m| path.starts_with(m)).max_by_key(|m| m.components().count()).unwrap_or_else(|| "/".into())
+}
+
+/// What a database's binary and relay logs take; only its own account and root may look.
+fn logs(directory: &Path) -> u64 {
+    let log = |name: &str| name.starts_with("mariadb-bin.") || name.starts_with("mariadb-relay");
+    let files = fs::read_dir(directory).into_iter().flatten().flatten();
+    files.filter(|f| log(&f.file_name().to_string_lossy())).filter_map(|f| f.metadata().ok()).map(|m| m.len()).sum()
+}
+
+/// Whether what lies in a directory is on the disk of the system or of the database. Of one that is not there yet the
+/// nearest that is counts.
+pub fn own_disk(path: &Path) -> bool {
+    let device = |path: &Path| fs::metadata(path).map(|m| m.dev()).ok();
+    let of = path.ancestors().find_map(device);
+    [Path::new("/"), Path::new(components::server::DATA)].into_iter().filter_map(device).any(|d| Some(d) == of)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_disk_is_named_before_it_is_full_and_when_it_is() {
+        let data = Path::new("/var/lib/mysql");
+        let judged = |free: u64, logs: u64| {
+            let disk = Disk { mount: "/var".into(), size: 10_000 * MIB, free, logs };
+            let seen = judge(data, &disk);
+            (seen.ok, seen.note.map(|n| n.to_string()).unwrap_or_default())
+        };
+        assert_eq!(judged(5000 * MIB, 0), (true, String::new()));
+        let filling = "disk-filling directory=/var/lib/mysql free=1100 logs=919 mount=/var used=89";
+        assert_eq!(judged(1100 * MIB, 919 * MIB), (true, filling.to_owned()));
+        let full = "disk-full directory=/var/lib/mysql free=0 logs=none mount=/var used=100";
+        assert_eq!(judged(4096, 0), (false, full.to_owned()));
+    }
+
+    #[test]
+    fn the_filesystem_of_a_directory_is_found() {
+        assert_eq!(under(Path::new("/proc/self")).unwrap().mount, Path::new("/proc"));
+        assert_eq!(under(Path::new("/nonexistent/quorate")), None);
+    }
+}

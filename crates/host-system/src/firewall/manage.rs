@@ -1,0 +1,211 @@
+//! Opening a host's firewall so that it lasts, where the cluster file asks for it, and shutting it again.
+//!
+//! The operator's own rules stay as they are. ufw and firewalld keep what they are told. nftables loads
+//! `/etc/nftables.conf` as one transaction, so the openings stand at that file's end: whoever loads it again, by the unit or by
+//! hand, loads them too, and there is no moment without them.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+use wire::{Difference, Note, Opening};
+
+use super::frontends::{self, Frontend, MARK, Place};
+use super::{Shut, look};
+use crate::Error;
+use crate::command::{self, SHORT};
+use crate::resources::{holds_block, put_block, remove_block, with_block};
+use crate::store::{Before, Store};
+
+const RULES: &str = "/etc/nftables.conf";
+const MARKER: &str = "openings";
+const KEY: &str = "openings:firewall";
+const RECORD: &str = "openings.json";
+
+/// What was opened, to be shut again by the same words.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Opened {
+    #[serde(rename = "keeper")]
+    frontend: Frontend,
+    openings: Vec<Opening>,
+    place: Place,
+}
+
+/// Whether it can be opened so that it lasts: not where nobody knows what loads the rules.
+pub(super) fn possible(shut: &Shut) -> bool {
+    match shut.frontend {
+        Frontend::Ufw | Frontend::Firewalld => true,
+        Frontend::Iptables => false,
+        Frontend::Nftables => fs::read_to_string(RULES).is_ok_and(|rules| {
+            let mut lines = rules.lines().map(str::trim_start).filter(|l| !l.starts_with('#'));
+            lines.any(|l| l.contains("hook input") || l.starts_with("include"))
+        }),
+    }
+}
+
+pub fn observe(store: &Store, openings: &[Opening]) -> Result<Difference, Error> {
+    let opened: Option<Opened> = store.read(RECORD)?;
+    let shut = look(openings);
+    let lasts = |o: &Opened| o.frontend != Frontend::Nftables || holds_block(Path::new(RULES), MARKER, &block(o));
+    Ok(match (opened, shut) {
+        (None, None) => Difference::None,
+        (Some(opened), None) if opened.openings == openings && lasts(&opened) => Difference::None,
+        (None, Some(_)) => Difference::Missing,
+        (Some(_), shut) => Difference::Differs(vec![wire::Change {
+            aspect: "refused".to_owned(),
+            before: shut.map(|s| super::named(&s)).unwrap_or_default(),
+            after: String::new(),
+        }]),
+    })
+}
+
+/// Opens all of them: which of them the operator has opened himself, and may shut again, is not known.
+pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), Error> {
+    let shut = look(openings);
+    if let Some(shut) = shut.as_ref().filter(|s| !possible(s)) {
+        return Err(refused("firewall-unmanaged", shut));
+    }
+    store.own(cluster, KEY, || Ok(Before::Nothing))?;
+    let before: Option<Opened> = store.read(RECORD)?;
+    let (frontend, mut place) = match (&shut, &before) {
+        (Some(shut), _) => (shut.frontend, shut.place.clone()),
+        (None, Some(before)) => (before.frontend, before.place.clone()),
+        (None, None) => return Ok(()),
+    };
+    let same = before.as_ref().filter(|b| b.frontend == frontend);
+    place.chains.extend(same.into_iter().flat_map(|b| b.place.chains.clone()));
+    let opened = Opened { frontend, openings: openings.to_vec(), place };
+    // Before the first change: what is on record and not there is taken back without harm.
+    store.write(RECORD, &opened)?;
+    match frontend {
+        Frontend::Nftables => open_nftables(&opened)?,
+        Frontend::Ufw => {
+            for rule in frontends::ufw(openings) {
+                ufw(&[], &rule, &["comment", MARK])?;
+            }
+        }
+        Frontend::Firewalld => each_rich_rule(&opened, &frontends::rich_rules(openings), "add")?,
+        Frontend::Iptables => {}
+    }
+    if let Some(before) = &before {
+        shut_again(before, Some(&opened))?;
+    }
+    look(openings).map_or(Ok(()), |still| Err(refused("firewall-still-refuses", &still)))
+}
+
+/// Shuts what was opened; whether there was anything.
+pub fn take_back(store: &Store) -> Result<bool, Error> {
+    let Some(opened) = store.read::<Opened>(RECORD)? else { return Ok(false) };
+    shut_again(&opened, None)?;
+    // What is not on record was never opened, should the file ask for it again.
+    let record = store.root().join(RECORD);
+    fs::remove_file(&record).map_err(Error::file("cannot remove", record))?;
+    Ok(true)
+}
+
+fn refused(code: &str, shut: &Shut) -> Error {
+    let lines = shut.frontend.lines(&shut.refused, &shut.place).join("\n");
+    let note = Note::new(code).with("by", shut.frontend.name()).with("what", super::named(shut));
+    Error::Noted(note.with("lines", lines))
+}
+
+/// Takes back what was opened before and is not wanted now.
+fn shut_again(before: &Opened, now: Option<&Opened>) -> Result<(), Error> {
+    let now = now.filter(|now| now.frontend == before.frontend);
+    match before.frontend {
+        // The rules of a frontend that goes on were replaced as a whole.
+        Frontend::Nftables if now.is_none() => {
+            remove_block(Path::new(RULES), MARKER)?;
+            let deletions = marked(&before.place.chains);
+            if deletions.is_empty() { Ok(()) } else { nft(&deletions) }
+        }
+        Frontend::Ufw => {
+            let wanted = now.map(|n| frontends::ufw(&n.openings)).unwrap_or_default();
+            for rule in frontends::ufw(&before.openings).iter().filter(|r| !wanted.contains(r)) {
+                // One that the operator has deleted is gone, and that is all.
+                if let Err(error) = ufw(&["delete"], rule, &[]) {
+                    tracing::warn!(%error, "cannot delete a ufw rule; it may already be gone");
+                }
+            }
+            Ok(())
+        }
+        Frontend::Firewalld => {
+            let wanted = now.filter(|n| n.place.zone == before.place.zone);
+            let wanted = wanted.map(|n| frontends::rich_rules(&n.openings)).unwrap_or_default();
+            let mut rules = frontends::rich_rules(&before.openings);
+            rules.retain(|r| !wanted.contains(r));
+            each_rich_rule(before, &rules, "remove")
+        }
+        Frontend::Nftables | Frontend::Iptables => Ok(()),
+    }
+}
+
+/// The end of nftables' file. What is added first is there already, or the whole file could not be loaded.
+fn block(opened: &Opened) -> String {
+    let mut lines = Vec::new();
+    for (table, chain) in &opened.place.chains {
+        lines.push(format!("add table {table}"));
+        lines.push(format!("add chain {table} {chain}"));
+    }
+    lines.extend(frontends::insertions(&opened.openings, &opened.place.chains));
+    lines.join("\n") + "\n"
+}
+
+fn open_nftables(opened: &Opened) -> Result<(), Error> {
+    let rules = Path::new(RULES);
+    crate::validate::file(rules, with_block(rules, MARKER, &block(opened))?)?;
+    put_block(rules, MARKER, &block(opened))?;
+    // A file that does not load would leave the host without a firewall after its next start. So it is checked
+    // in place too, for hosts on which the candidate could not be staged.
+    if let Err(error) = command::succeed("nft", &["--check", "--file", RULES], SHORT) {
+        remove_block(rules, MARKER)?;
+        return Err(error);
+    }
+    let mut changes = marked(&opened.place.chains);
+    changes.extend(frontends::insertions(&opened.openings, &opened.place.chains));
+    nft(&changes)
+}
+
+/// Deletes the live rules that bear Quorate's mark.
+fn marked(chains: &BTreeSet<(String, String)>) -> Vec<String> {
+    let mark = format!("comment \"{MARK}\"");
+    let mut deletions = Vec::new();
+    for (table, chain) in chains {
+        let words: Vec<&str> =
+            ["--handle", "list", "chain"].into_iter().chain(table.split(' ')).chain([&**chain]).collect();
+        // No such chain: somebody has taken all of it away.
+        let listed = command::succeed("nft", &words, SHORT).map(|o| o.stdout).unwrap_or_default();
+        for handle in listed.lines().filter(|l| l.contains(&mark)).filter_map(|l| l.rsplit_once("# handle ")) {
+            deletions.push(format!("delete rule {table} {chain} handle {}", handle.1.trim()));
+        }
+    }
+    deletions
+}
+
+/// All of them, as one transaction.
+fn nft(changes: &[String]) -> Result<(), Error> {
+    command::succeed("nft", &[&changes.join("\n")], SHORT).map(drop)
+}
+
+fn ufw(before: &[&str], rule: &[String], after: &[&str]) -> Result<(), Error> {
+    let words: Vec<&str> =
+        before.iter().copied().chain(rule.iter().map(String::as_str)).chain(after.iter().copied()).collect();
+    command::succeed("ufw", &words, SHORT).map(drop)
+}
+
+/// Now and for good, without loading firewalld again: that would throw away what the operator has opened for now.
+fn each_rich_rule(opened: &Opened, rules: &[String], verb: &str) -> Result<(), Error> {
+    if rules.is_empty() {
+        return Ok(());
+    }
+    let zone = opened.place.zone.as_ref().map(|z| format!("--zone={z}"));
+    let rules: Vec<String> = rules.iter().map(|r| format!("--{verb}-rich-rule={r}")).collect();
+    for permanent in [Some("--permanent"), None] {
+        let words: Vec<&str> =
+            permanent.into_iter().chain(zone.as_deref()).chain(rules.iter().map(String::as_str)).collect();
+        command::succeed("firewall-cmd", &words, SHORT)?;
+    }
+    Ok(())
+}

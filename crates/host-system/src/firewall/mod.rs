@@ -1,0 +1,171 @@
+//! The host's own firewall: what it refuses of what must get through, and how it is opened.
+//!
+//! The rules are asked, not the units that load them: ufw's and nftables' end as soon as they have, and rules may have been
+//! loaded by hand. In nftables an accept ends its own chain only, and a drop anywhere is final, so nothing is opened by a
+//! table beside the operator's: the opening stands among his rules, put there in the way of whoever keeps them.
+
+mod frontends;
+mod iptables;
+mod manage;
+mod nft;
+mod outsiders;
+mod rules;
+
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
+use net::probes::ProbeResult;
+use wire::facts::Interface;
+use wire::{HOSTS_ONLY, Note, Opening, Refusal, Traffic};
+
+pub use manage::{apply, observe, take_back};
+
+use crate::command::{self, SHORT};
+use frontends::{Frontend, Place};
+use rules::{Packet, TCP, Table, UDP, VRRP};
+
+/// What a firewall refuses, and where.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Shut {
+    frontend: Frontend,
+    refused: Vec<Opening>,
+    place: Place,
+}
+
+/// Asks the kernel what it refuses of these; `None`: nothing.
+pub fn refusal(openings: &[Opening]) -> Option<Refusal> {
+    look(openings).map(told)
+}
+
+fn told(shut: Shut) -> Refusal {
+    Refusal {
+        by: shut.frontend.name().to_owned(),
+        lines: shut.frontend.lines(&shut.refused, &shut.place),
+        manageable: manage::possible(&shut),
+        refused: shut.refused,
+    }
+}
+
+/// The same as a probe, which also tells where the hosts are let in and no client.
+pub fn lets_in(openings: &[Opening], vips: &[IpAddr]) -> ProbeResult {
+    let (tables, interfaces) = (tables(), crate::addresses::interfaces());
+    let own = addresses(&interfaces);
+    let in_zone = |shut| with_zone(shut, &interfaces, openings);
+    let mut seen = shut(&tables, &own, openings).map(in_zone).map(told).map_or_else(ProbeResult::good, |refusal| {
+        let note = Note::new("firewall-refuses").with("by", &refusal.by).with("what", refusal.what());
+        ProbeResult::bad(note.with("lines", refusal.lines.join("\n")))
+    });
+    let inside = openings.iter().flat_map(|o| &o.from).chain(vips).chain(&own).copied().collect();
+    for (port, shut) in outsiders::shut_out(&tables, &inside, openings) {
+        let shut = in_zone(shut);
+        let lines = shut.frontend.lines(&shut.refused, &shut.place);
+        seen = seen.reading(&format!("{HOSTS_ONLY}{port}"), lines.join("\n"));
+    }
+    seen
+}
+
+/// What is refused, for a message.
+fn named(shut: &Shut) -> String {
+    wire::firewall::what(&shut.refused)
+}
+
+fn look(openings: &[Opening]) -> Option<Shut> {
+    let interfaces = crate::addresses::interfaces();
+    Some(with_zone(shut(&tables(), &addresses(&interfaces), openings)?, &interfaces, openings))
+}
+
+fn addresses(interfaces: &[Interface]) -> BTreeSet<IpAddr> {
+    interfaces.iter().flat_map(|i| &i.addresses).map(|(address, _)| *address).collect()
+}
+
+/// firewalld is opened in the zone of the interface by which the other hosts come.
+fn with_zone(mut shut: Shut, interfaces: &[Interface], openings: &[Opening]) -> Shut {
+    if shut.frontend == Frontend::Firewalld {
+        let peers = |a: &IpAddr| openings.iter().any(|o| o.from.contains(a));
+        let of_peers = interfaces.iter().find(|i| i.addresses.iter().any(|(a, _)| peers(a)));
+        shut.place.zone = of_peers.and_then(|i| {
+            let asked = command::succeed("firewall-cmd", &[&format!("--get-zone-of-interface={}", i.name)], SHORT);
+            asked.ok().map(|o| o.stdout.trim().to_owned()).filter(|zone| !zone.is_empty())
+        });
+    }
+    shut
+}
+
+/// Rules that decide what arrives. Those that iptables keeps are asked of it: nft does not understand all of them.
+fn tables() -> Vec<Table> {
+    let listed =
+        |program: &str, args: &[&str]| command::run(program, args, SHORT).map(|o| o.stdout).unwrap_or_default();
+    let ruleset = listed("nft", &["-j", "list", "ruleset"]);
+    // iptables keeps its tables in nftables, or else where the kernel lists them.
+    let none_in_nft = ruleset.contains("\"nftables\"") && !ruleset.contains("\"table\"");
+    let has_own = |list: &str| match std::fs::read(list) {
+        Ok(names) => !names.is_empty(),
+        Err(error) => error.kind() != std::io::ErrorKind::NotFound,
+    };
+    if none_in_nft && !["/proc/net/ip_tables_names", "/proc/net/ip6_tables_names"].into_iter().any(has_own) {
+        return vec![];
+    }
+    let legacy: Vec<Table> = [("iptables-save", false), ("ip6tables-save", true)]
+        .into_iter()
+        .filter_map(|(program, v6)| iptables::table(&listed(program, &[]), v6))
+        .collect();
+    let mut tables = nft::tables(&ruleset);
+    tables.retain(|t| legacy.iter().all(|l| l.name != t.name));
+    tables.extend(legacy);
+    tables
+}
+
+/// Clients come by the kind of address that the hosts have.
+fn comes_by_v6(openings: &[Opening]) -> bool {
+    openings.iter().flat_map(|o| &o.from).any(IpAddr::is_ipv6)
+}
+
+fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Option<Shut> {
+    let v6 = comes_by_v6(openings);
+    let mut place = Place::default();
+    let mut frontend = None;
+    // Of several firewalls the first is named; once it is open, the next.
+    let mut refuses = |source: Option<IpAddr>, protocol: u8, port: Option<u16>| {
+        let packet = Packet { source, local: source.is_some_and(|s| own.contains(&s)), v6, protocol, port };
+        let mut refused = false;
+        for table in tables {
+            if let Some(chain) = table.refuses(&packet)
+                && *frontend.get_or_insert(Frontend::of(table)) == Frontend::of(table)
+            {
+                place.chains.insert((table.name.clone(), chain.to_owned()));
+                refused = true;
+            }
+        }
+        refused
+    };
+    let mut refused = Vec::new();
+    for opening in openings {
+        // Those who are let in need no line.
+        let mut from = BTreeSet::new();
+        let mut refuses_any = |protocol: u8, port: Option<u16>| {
+            let mut refused = opening.from.is_empty() && refuses(None, protocol, port);
+            for source in &opening.from {
+                if refuses(Some(*source), protocol, port) {
+                    from.insert(*source);
+                    refused = true;
+                }
+            }
+            refused
+        };
+        let mut of_ports = |protocol: u8, ports: &BTreeSet<u16>| {
+            let ports: BTreeSet<u16> =
+                ports.iter().copied().filter(|port| refuses_any(protocol, Some(*port))).collect();
+            (!ports.is_empty()).then_some(ports)
+        };
+        let what = match &opening.what {
+            Traffic::Tcp(ports) => of_ports(TCP, ports).map(Traffic::Tcp),
+            Traffic::Udp(ports) => of_ports(UDP, ports).map(Traffic::Udp),
+            Traffic::Vrrp => refuses_any(VRRP, None).then_some(Traffic::Vrrp),
+        };
+        refused.extend(what.map(|what| Opening { what, from }));
+    }
+    Some(Shut { frontend: frontend?, refused, place })
+}
+
+#[cfg(test)]
+mod tests;

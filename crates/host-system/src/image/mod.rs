@@ -1,0 +1,329 @@
+//! Engines from Quorate's own image, on hosts that install nothing.
+//!
+//! An image is unpacked beside others, under a name that its content gives. What a package's scripts would do is done from
+//! what the image says of the package: accounts, directories, first data. Its units run in the image; programs that this
+//! crate starts itself are loaded out of it.
+
+pub mod batch;
+mod export;
+pub mod links;
+mod programs;
+mod receive;
+mod verity;
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::os::unix::fs::{PermissionsExt, symlink};
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use md5::{Digest, Md5};
+use wire::engines::{
+    CURRENT, Condition, DECLARED, DESCRIPTION, ENGINES, Image, PROGRAMS, Packaged, SETTINGS, Setup, directory, settings,
+};
+use wire::{Difference, Note};
+
+use crate::resources::{change, differs, unit};
+use crate::store::{Before, Store, hex};
+use crate::{Error, command};
+
+use programs::{call, uncall};
+
+pub use export::export;
+pub use receive::{held, receive, receive_ahead};
+
+/// Which package comes from which image.
+const TAKEN: &str = "engines.json";
+/// At the top of a root, these are links into `/usr`.
+pub(crate) const INTO_USR: [&str; 4] = ["bin", "lib", "lib64", "sbin"];
+/// Starts a program of an image in a transient unit. Before version 247, systemd-run wants to find it on the host too.
+pub const BY_NAME: &str = "/usr/bin/env";
+/// Accounts are looked up without systemd, which answers nobody while it reads its units for another step.
+const WITHOUT_DYNAMIC_USERS: &str = "SYSTEMD_NSS_DYNAMIC_BYPASS=1";
+/// First data may be written to a slow disk.
+const FIRST: Duration = Duration::from_secs(300);
+
+fn flush(directory: &Path) -> std::io::Result<()> {
+    Ok(rustix::fs::syncfs(fs::File::open(directory)?)?)
+}
+
+/// Makes a directory that everybody may look into, whatever this process keeps from others.
+fn open(path: &Path) -> Result<(), Error> {
+    fs::create_dir_all(path).map_err(Error::file("cannot create the directory", path))?;
+    for path in path.parent().into_iter().chain([path]) {
+        fs::set_permissions(path, fs::Permissions::from_mode(0o755)).map_err(Error::file("cannot open", path))?;
+    }
+    Ok(())
+}
+
+fn condition(root: &Path) -> Condition {
+    if root.join(DESCRIPTION).exists() { verity::condition(root) } else { Condition::Unusable }
+}
+
+/// How this host has the image that it uses, if it uses one.
+pub fn current() -> Option<Condition> {
+    fs::read_link(CURRENT).ok().map(|root| match condition(&root) {
+        Condition::Unpacked | Condition::Verified if verity::former_is_open(&root) => Condition::Replaced,
+        other => other,
+    })
+}
+
+/// The versions of those of these packages that come from an image.
+pub fn versions(names: &[String]) -> BTreeMap<String, String> {
+    let taken: BTreeMap<String, String> = Store::new(wire::STATE_DIR).read(TAKEN).ok().flatten().unwrap_or_default();
+    names.iter().filter_map(|name| Some((name.clone(), packaged(name, taken.get(name)?).version))).collect()
+}
+
+/// Lets go of a package that nothing needs any more, so that it keeps no image here.
+pub fn forget(store: &Store, package: &str) -> Result<(), Error> {
+    store.disown(&format!("package:{package}"))?;
+    let _turn = store.turn();
+    let mut taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
+    taken.remove(package).map_or(Ok(()), |_| store.write(TAKEN, &taken))
+}
+
+/// Whether a package's programs are those of this image.
+pub fn observe(store: &Store, package: &str, digest: &str) -> Result<Difference, Error> {
+    let taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
+    let short = |digest: &str| digest.get(..12).unwrap_or(digest).to_owned();
+    let missing = missing(package, digest);
+    Ok(match taken.get(package) {
+        Some(here) if here == digest && !missing.is_empty() => {
+            differs(vec![change("directories", "", missing.join(" "))])
+        }
+        Some(here) if here == digest && condition(&directory(digest)) != Condition::Unusable => Difference::None,
+        Some(here) if here == digest => differs(vec![change("image", "missing or damaged", short(digest))]),
+        Some(here) => differs(vec![change("image", short(here), short(digest))]),
+        None => Difference::Missing,
+    })
+}
+
+/// What an image says of a package; nothing, where the image is not here.
+fn packaged(package: &str, digest: &str) -> Packaged {
+    let description = fs::read(directory(digest).join(DESCRIPTION)).unwrap_or_default();
+    let image: Option<Image> = serde_json::from_slice(&description).ok();
+    image.and_then(|mut image| image.packages.remove(package)).unwrap_or_default()
+}
+
+/// Directories of a package that are not there any more.
+fn missing(package: &str, digest: &str) -> Vec<String> {
+    let declared = packaged(package, digest).setup.directories;
+    let paths = declared.lines().filter_map(|line| line.strip_prefix("d ")?.split(' ').next());
+    paths.filter(|path| !Path::new(path).exists()).map(str::to_owned).collect()
+}
+
+/// Makes on the host what the package's scripts would make, so that its units can start from the image.
+pub fn apply(store: &Store, cluster: &str, package: &str, digest: &str) -> Result<(), Error> {
+    // Accounts and links are made once, whatever steps run side by side.
+    static ONE: Mutex<()> = Mutex::new(());
+    let one = || ONE.lock().unwrap_or_else(PoisonError::into_inner);
+    let root = directory(digest);
+    let path = root.join(DESCRIPTION);
+    let Ok(text) = fs::read(&path) else { return Err(Error::Noted(Note::new("engines-not-here"))) };
+    let image: Image =
+        serde_json::from_slice(&text).map_err(|e| Error::Damaged(format!("{} is damaged: {e}", path.display())))?;
+    let Some(packaged) = image.packages.get(package) else {
+        return Err(Error::Noted(Note::new("engines-lack").with("package", package)));
+    };
+    let turn = one();
+    store.own(cluster, &format!("package:{package}"), || Ok(Before::Nothing))?;
+    let before = store.read::<BTreeMap<String, String>>(TAKEN)?.and_then(|taken| taken.get(package).cloned());
+    set_up(&root, &packaged.setup, before.map(|digest| directory(&digest)).as_deref())?;
+    drop(turn);
+    first_data(&packaged.setup, digest)?;
+    let _one = one();
+    let beside = Path::new(ENGINES).join(".current");
+    let _ = fs::remove_file(&beside);
+    symlink(&root, &beside).and_then(|()| fs::rename(&beside, CURRENT)).map_err(Error::file("cannot link", CURRENT))?;
+    call()?;
+    let _turn = store.turn();
+    let mut taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
+    taken.insert(package.to_owned(), digest.to_owned());
+    store.write(TAKEN, &taken)
+}
+
+/// Whether a package's programs are out of an image.
+pub fn has(store: &Store, package: &str) -> Result<bool, Error> {
+    Ok(store.read::<BTreeMap<String, String>>(TAKEN)?.is_some_and(|taken| taken.contains_key(package)))
+}
+
+/// The image that they are out of.
+pub fn of(package: &str) -> Option<PathBuf> {
+    let taken: BTreeMap<String, String> = Store::new(wire::STATE_DIR).read(TAKEN).ok()??;
+    taken.get(package).map(|digest| directory(digest))
+}
+
+/// Leaves a package's units to the distribution, whose programs are installed by now. Those that run go on in the image
+/// until they are restarted.
+pub(crate) fn leave(store: &Store, package: &str) -> Result<(), Error> {
+    let mut taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
+    let Some(digest) = taken.remove(package) else { return Ok(()) };
+    unit::note_change()?;
+    for (name, text) in packaged(package, &digest).units {
+        let own = text.map(|_| format!("{}/{name}", unit::DIRECTORY));
+        let settings = format!("{}/{name}.d/{SETTINGS}", unit::DIRECTORY);
+        for path in own.into_iter().chain([settings]) {
+            let _ = fs::remove_file(&path);
+            store.disown(&format!("file:{path}"))?;
+        }
+    }
+    let declared = format!("{DECLARED}{package}.conf");
+    let _ = fs::remove_file(&declared);
+    store.disown(&format!("file:{declared}"))?;
+    if taken.is_empty() {
+        uncall(Path::new(PROGRAMS));
+        let _ = fs::remove_file(CURRENT);
+    }
+    let _turn = store.turn();
+    store.write(TAKEN, &taken)
+}
+
+fn set_up(root: &Path, setup: &Setup, before: Option<&Path>) -> Result<(), Error> {
+    let declared = |program: &str, flag: &[&str], text: &str| -> Result<(), Error> {
+        if text.is_empty() {
+            return Ok(());
+        }
+        let file = Path::new(wire::RUNTIME_DIR).join("engines.conf");
+        fs::create_dir_all(wire::RUNTIME_DIR).map_err(Error::file("cannot create the directory", wire::RUNTIME_DIR))?;
+        fs::write(&file, text).map_err(Error::file("cannot write", &file))?;
+        let name = file.display().to_string();
+        let arguments: Vec<&str> = [&[WITHOUT_DYNAMIC_USERS, program], flag, &[&name]].concat();
+        let done = command::succeed("env", &arguments, command::SHORT);
+        let _ = fs::remove_file(&file);
+        done.map(|_| ())
+    };
+    declared("systemd-sysusers", &[], &setup.accounts)?;
+    for name in &setup.configuration {
+        let original = |root: &Path| root.join("usr/share/quorate/etc").join(name);
+        if !original(root).exists() {
+            continue;
+        }
+        copy(&original(root), &Path::new("/etc").join(name), before.map(original).as_deref())?;
+    }
+    declared("systemd-tmpfiles", &["--create"], &setup.directories)
+}
+
+/// It takes seconds, for which other engines do not wait.
+fn first_data(setup: &Setup, digest: &str) -> Result<(), Error> {
+    static ONE: Mutex<()> = Mutex::new(());
+    let _one = setup.first.as_ref().map(|_| ONE.lock().unwrap_or_else(PoisonError::into_inner));
+    if let Some(first) = setup.first.as_ref().filter(|f| !f.unless.exists()) {
+        run_in(digest, &first.run)?;
+        flush(&first.unless).map_err(Error::file("cannot sync", &first.unless))?;
+    }
+    Ok(())
+}
+
+/// Runs a program as units do in an image.
+fn run_in(digest: &str, program: &[String]) -> Result<(), Error> {
+    let settings: Vec<String> = settings(digest).into_iter().map(|s| format!("--property={s}")).collect();
+    // The start of a oneshot is waited for without D-Bus, which `--wait` needs.
+    let mut run = vec!["--collect", "--service-type=oneshot", "--property=BindPaths=-/tmp"];
+    run.extend(settings.iter().map(String::as_str));
+    run.extend(["--", BY_NAME].into_iter().chain(program.iter().map(String::as_str)));
+    command::succeed("systemd-run", &run, FIRST).map(drop)
+}
+
+/// Copies what is not there yet, and what is there as the image `before` brought it, or a package its script;
+/// everything else is the operator's.
+fn copy(from: &Path, to: &Path, before: Option<&Path>) -> Result<(), Error> {
+    let unreadable = || Error::file("cannot read", from);
+    let kind = fs::symlink_metadata(from).map_err(unreadable())?.file_type();
+    if kind.is_dir() {
+        fs::create_dir_all(to).map_err(Error::file("cannot create the directory", to))?;
+        for entry in fs::read_dir(from).map_err(unreadable())?.flatten() {
+            let name = entry.file_name();
+            copy(&entry.path(), &to.join(&name), before.map(|b| b.join(&name)).as_deref())?;
+        }
+        return Ok(());
+    }
+    if let Ok(there) = fs::symlink_metadata(to) {
+        let untouched = before.is_some_and(|before| fs::read(before).ok() == fs::read(to).ok());
+        // A package's script looks for its own version's files, such as the one that upgrades a server's tables.
+        let untouched = untouched || (there.permissions().mode() & 0o100 != 0 && as_installed(to));
+        if !(there.is_file() && kind.is_file() && untouched) {
+            return Ok(());
+        }
+    }
+    let made = if kind.is_symlink() {
+        fs::read_link(from).and_then(|target| symlink(target, to))
+    } else {
+        fs::copy(from, to).map(|_| ())
+    };
+    made.map_err(Error::file("cannot write", to))
+}
+
+/// Whether a file under `/etc` is still as its package brought it.
+fn as_installed(path: &Path) -> bool {
+    let Ok(content) = fs::read(path) else { return false };
+    let sum = hex(&Md5::digest(content));
+    let noted = format!(" {} {sum}", path.display());
+    fs::read_to_string("/var/lib/dpkg/status").is_ok_and(|status| status.lines().any(|line| line == noted))
+}
+
+/// Takes all images away, when nothing runs in them any more.
+pub fn remove() -> Result<(), Error> {
+    uncall(Path::new(PROGRAMS));
+    clear(Path::new(ENGINES))?;
+    let _ = Path::new(ENGINES).parent().map(fs::remove_dir);
+    Ok(())
+}
+
+/// The roots of the images in a directory, whole or in part. What else is there is somebody else's.
+fn images(engines: &Path) -> Vec<PathBuf> {
+    let ours = |path: &PathBuf| {
+        let beside = path.extension().is_some_and(|end| ["part", "new", verity::FILES].iter().any(|own| end == *own));
+        !path.is_symlink() && (beside || path.join(DESCRIPTION).exists())
+    };
+    let paths = fs::read_dir(engines).into_iter().flatten().flatten().map(|entry| entry.path());
+    paths.filter(ours).map(|path| path.with_extension("")).collect()
+}
+
+/// Removes whatever is there of an image.
+fn discard(root: &Path) -> Result<(), Error> {
+    verity::remove(root)?;
+    let _ = fs::remove_file(root.with_extension("part"));
+    let trees = [root.with_extension("new"), root.to_owned()];
+    trees
+        .iter()
+        .filter(|tree| tree.exists())
+        .try_for_each(|tree| fs::remove_dir_all(tree).map_err(Error::file("cannot remove", tree)))
+}
+
+fn clear(engines: &Path) -> Result<(), Error> {
+    images(engines).iter().try_for_each(|root| discard(root))?;
+    let paths = fs::read_dir(engines).into_iter().flatten().flatten().map(|entry| entry.path());
+    for link in paths.filter(|path| path.is_symlink()) {
+        fs::remove_file(&link).map_err(Error::file("cannot remove", link))?;
+    }
+    let _ = fs::remove_dir(engines);
+    Ok(())
+}
+
+/// What a transient unit needs to run a program of an engine; nothing on a host with packages.
+pub fn properties() -> Vec<String> {
+    let digest = fs::read_link(CURRENT).ok().and_then(|root| Some(root.file_name()?.to_str()?.to_owned()));
+    digest.iter().flat_map(|digest| settings(digest)).map(|s| format!("--property={s}")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_what_is_of_an_image_is_removed() {
+        let directory = std::env::temp_dir().join(format!("quorate-image-{}", std::process::id()));
+        let (programs, engines) = (directory.join("bin"), directory.join("engines"));
+        fs::create_dir_all(engines.join("0123").join(DESCRIPTION)).unwrap();
+        fs::create_dir_all(&programs).unwrap();
+        for path in [programs.join("mariadb"), programs.join("quorate"), engines.join("4567.part")] {
+            fs::write(path, "").unwrap();
+        }
+        uncall(&programs);
+        clear(&engines).unwrap();
+        assert!(!engines.exists() && !programs.join("mariadb").exists());
+        assert!(programs.join("quorate").exists(), "the operator's own");
+        fs::remove_dir_all(directory).unwrap();
+    }
+}

@@ -1,0 +1,279 @@
+//! An image on its way in: taken piece by piece, proved, unpacked, and tried before any engine is stopped for it.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::{self, Read, Seek};
+use std::os::unix::fs::{FileExt, PermissionsExt, symlink};
+use std::path::{Component, Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError, mpsc};
+
+use net::hash;
+use wire::Note;
+use wire::engines::{BOUND, Condition, ENGINES, directory, no_room};
+
+use super::{FIRST, INTO_USR, TAKEN, condition, discard, flush, images, open, run_in, verity};
+use crate::store::Store;
+use crate::{Error, command};
+
+/// How much is unpacked between two flushes: a database on the same disk flushes every commit behind it.
+const STRIDE: u64 = 8 << 20;
+/// What is written at once.
+const PIECE: usize = 256 << 10;
+
+/// What has come of images before this host may be changed, by their digests. It ends with this process.
+fn ahead() -> MutexGuard<'static, BTreeMap<String, Vec<u8>>> {
+    static AHEAD: Mutex<BTreeMap<String, Vec<u8>>> = Mutex::new(BTreeMap::new());
+    AHEAD.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Keeps the next piece of an image in memory.
+pub fn receive_ahead(digest: &str, data: &[u8]) -> Result<(u64, bool), Error> {
+    ahead().entry(digest.to_owned()).or_default().extend_from_slice(data);
+    held(digest)
+}
+
+/// How much of an image is here, and whether it is ready.
+pub fn held(digest: &str) -> Result<(u64, bool), Error> {
+    let in_memory = ahead().get(digest).map(|bytes| bytes.len() as u64);
+    let bytes = in_memory.unwrap_or_else(|| fs::metadata(part(digest)).map_or(0, |m| m.len()));
+    // While that is there, no program has been seen to start in it.
+    let tried = !directory(digest).with_extension("new").exists();
+    Ok((bytes, tried && condition(&directory(digest)) != Condition::Unusable))
+}
+
+/// Takes in the next piece of an image of `size` bytes, and unpacks it when it is whole.
+pub fn receive(
+    store: &Store,
+    digest: &str,
+    checksum: &str,
+    size: u64,
+    at: u64,
+    data: &[u8],
+) -> Result<(u64, bool), Error> {
+    if digest.len() != 64 || !digest.bytes().all(|b| b.is_ascii_hexdigit()) {
+        return Err(Error::Damaged("the image has no digest".to_owned()));
+    }
+    let (path, bytes) = (part(digest), at + data.len() as u64);
+    open(Path::new(ENGINES))?;
+    // The helper of a run that was cut off may still be unpacking.
+    let turn = File::open(ENGINES).and_then(|directory| directory.lock().map(|()| directory));
+    let _turn = turn.map_err(Error::file("cannot lock", ENGINES))?;
+    let (here, whole) = held(digest)?;
+    if whole || here < at {
+        return Ok((here, whole));
+    }
+    let mut begun = ahead().remove(digest).filter(|begun| begun.len() as u64 == at);
+    begun.iter_mut().for_each(|begun| begun.extend_from_slice(data));
+    let (at, data) = begun.as_deref().map_or((at, data), |all| (0, all));
+    if at == 0
+        && let Some(note) = no_room(size, free()?)
+    {
+        return Err(Error::Noted(note));
+    }
+    if at == 0 && bytes == size {
+        return take(store, digest, checksum, io::Cursor::new(data)).map(|()| (bytes, true));
+    }
+    let write = || -> io::Result<File> {
+        let file = File::options().create(true).truncate(false).read(true).write(true).open(&path)?;
+        // ext4 writes a file out at once that was cut to nothing.
+        if file.metadata()?.len() != at {
+            file.set_len(at)?;
+        }
+        file.write_all_at(data, at).map(|()| file)
+    };
+    let written = write().map_err(Error::file("cannot write", &path));
+    if written.is_ok() && bytes < size {
+        return Ok((bytes, false));
+    }
+    let taken = written.and_then(|file| take(store, digest, checksum, file));
+    // Whole, damaged, or in the way on a full disk: what is sent again starts over.
+    let _ = fs::remove_file(&path);
+    taken.map(|()| (bytes, true))
+}
+
+fn part(digest: &str) -> PathBuf {
+    directory(digest).with_extension("part")
+}
+
+fn free() -> Result<u64, Error> {
+    let space = rustix::fs::statvfs(ENGINES).map_err(|e| Error::file("cannot inspect", ENGINES)(e.into()))?;
+    Ok(space.f_bavail.saturating_mul(space.f_frsize))
+}
+
+/// Proves a file to be the image that was meant, and unpacks it beside its place before it gets it.
+fn take(store: &Store, digest: &str, checksum: &str, mut file: impl Read + Seek) -> Result<(), Error> {
+    let read = hash::all(&mut file).and_then(|(found, _)| file.rewind().map(|()| found));
+    if read.map_err(Error::file("cannot read", part(digest)))?.hex() != checksum {
+        return Err(Error::Noted(Note::new("engines-damaged")));
+    }
+    let (root, beside) = (directory(digest), directory(digest).with_extension("new"));
+    let _ = fs::remove_dir_all(&beside);
+    // Engines may run in the root of a damaged copy.
+    let repairs = in_use(store)?.contains(&root);
+    let make = || -> Result<(), Error> {
+        let gently = store.manifest()?.is_some();
+        open(&beside)?;
+        unpack(file, &beside, gently).map_err(Error::file("cannot unpack to", &beside))?;
+        let _ = fs::remove_file(part(digest));
+        super::links::prepare(&beside).map_err(Error::file("cannot create mount points in", &beside))?;
+        label(&beside);
+        put_in_place(digest, &beside, gently)
+    };
+    let made = make();
+    let _ = fs::remove_dir_all(&beside);
+    if made.is_err() && !repairs {
+        let _ = discard(&root);
+    }
+    // After a repair, the image before this one is still the one to go back to.
+    made.and_then(|()| if repairs { Ok(()) } else { prune(store, digest) })
+}
+
+/// Under dm-verity if a program starts from there, or else as it was unpacked.
+fn put_in_place(digest: &str, unpacked: &Path, gently: bool) -> Result<(), Error> {
+    let root = directory(digest);
+    let (from, to) = (unpacked.join("usr"), root.join("usr"));
+    let starts = || run_in(digest, &["true".to_owned()]);
+    skeleton(&root)?;
+    let mounted = verity::mount(unpacked, &root, free()?, gently);
+    match mounted.and_then(|mounted| mounted.then(starts).transpose()) {
+        Ok(Some(())) if condition(&root) == Condition::Verified => return Ok(()),
+        Ok(_) => {}
+        Err(error) => {
+            let why = format!("the image is kept without dm-verity: {error}");
+            let _ = command::run("systemd-cat", &["--identifier=quorate-engines", "echo", &why], command::SHORT);
+        }
+    }
+    flush(unpacked).map_err(Error::file("cannot sync", unpacked))?;
+    verity::remove(&root)?;
+    let _ = fs::remove_dir_all(&to);
+    fs::rename(&from, &to).map_err(Error::file("cannot move the image to", &root))?;
+    starts().map_err(|error| {
+        let said = if let Error::Command { outcome, message, .. } = error {
+            format!("{outcome}: {message}")
+        } else {
+            error.to_string()
+        };
+        Error::Noted(Note::new("engines-do-not-run").with("directory", ENGINES).with("error", said))
+    })
+}
+
+/// `gently`: beside a cluster that runs, no more is written than the disk has taken.
+fn unpack(packed: impl Read, to: &Path, gently: bool) -> io::Result<()> {
+    let mut archive = tar::Archive::new(zstd::Decoder::new(packed)?);
+    archive.set_preserve_mtime(false);
+    std::thread::scope(|scope| {
+        // The disk works on large files while the next ones are unpacked.
+        let (written, large) = mpsc::channel::<File>();
+        let flushing = scope.spawn(move || large.into_iter().try_for_each(|file| file.sync_data()));
+        let (mut flushed, mut piece, zeros) = (0, vec![0; PIECE], vec![0; PIECE]);
+        for entry in archive.entries()? {
+            let mut entry = entry?;
+            if gently && entry.raw_file_position() > flushed + STRIDE {
+                flush(to)?;
+                flushed = entry.raw_file_position();
+            }
+            if !entry.header().entry_type().is_file() || entry.size() < PIECE as u64 {
+                entry.unpack_in(to).map_err(cause)?;
+                continue;
+            }
+            // The library writes a few kilobytes at a time, and leaves no holes.
+            let file = File::create_new(within(to, &entry.path()?)?)?;
+            for at in (0..entry.size()).step_by(PIECE) {
+                let piece = &mut piece[..(entry.size() - at).min(PIECE as u64) as usize];
+                entry.read_exact(piece)?;
+                if *piece != *zeros {
+                    file.write_all_at(piece, at)?;
+                }
+                if gently && at > 0 && at.is_multiple_of(STRIDE) {
+                    file.sync_data()?;
+                }
+            }
+            file.set_len(entry.size())?;
+            file.set_permissions(fs::Permissions::from_mode(entry.header().mode()? & 0o755))?;
+            let _ = written.send(file);
+        }
+        drop(written);
+        flushing.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+    })
+}
+
+/// The library's own words name the file, and not what went wrong.
+fn cause(error: io::Error) -> io::Error {
+    let causes = std::iter::successors(Some(&error as &dyn std::error::Error), |error| error.source());
+    io::Error::new(error.kind(), causes.last().map(ToString::to_string).unwrap_or_default())
+}
+
+/// Where a file of the archive belongs, unless its name or a link leads out of `root`.
+fn within(root: &Path, name: &Path) -> io::Result<PathBuf> {
+    let path = root.join(name);
+    let plain = name.components().all(|part| matches!(part, Component::Normal(_)));
+    if plain && path.parent().unwrap_or(root).canonicalize()?.starts_with(root.canonicalize()?) {
+        return Ok(path);
+    }
+    Err(io::Error::other(format!("{} lies outside the image", name.display())))
+}
+
+/// Where SELinux decides, programs get the labels that the host's own policy has for those of /opt.
+fn label(root: &Path) {
+    if Path::new("/sys/fs/selinux/enforce").exists() {
+        // Without the tool there is no policy that would ask for labels.
+        let _ = command::run("restorecon", &["-R", &root.display().to_string()], FIRST);
+    }
+}
+
+fn in_use(store: &Store) -> Result<Vec<PathBuf>, Error> {
+    let taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
+    Ok(taken.values().map(|digest| directory(digest)).collect())
+}
+
+/// Removes images that nobody uses: what stays beside a new one is what the host's engines run in, to which they can go back.
+fn prune(store: &Store, new: &str) -> Result<(), Error> {
+    let stays = [in_use(store)?, vec![directory(new)]].concat();
+    images(Path::new(ENGINES)).iter().filter(|root| !stays.contains(root)).try_for_each(|root| discard(root))
+}
+
+/// The places where the host's own directories come, and those that lead into `/usr`.
+fn skeleton(root: &Path) -> Result<(), Error> {
+    open(root)?;
+    for path in BOUND.iter().chain(&["/dev", "/proc", "/sys", "/tmp"]) {
+        let place = root.join(path.trim_start_matches('/'));
+        fs::create_dir_all(&place).map_err(Error::file("cannot create the directory", &place))?;
+    }
+    for name in INTO_USR {
+        let link = root.join(name);
+        if !link.is_symlink() {
+            symlink(Path::new("usr").join(name), &link).map_err(Error::file("cannot link", &link))?;
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn files_of_any_size_are_unpacked_and_none_through_a_link() {
+        for (size, byte, gently) in
+            [(1, 7, false), (PIECE, 7, false), (2 * PIECE, 0, false), (STRIDE as usize + 1, 7, true)]
+        {
+            let (root, outside) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+            let (mut archive, mut header, content) =
+                (tar::Builder::new(vec![]), tar::Header::new_gnu(), vec![byte; size]);
+            header.set_mode(0o4755);
+            header.set_size(0);
+            header.set_entry_type(tar::EntryType::Symlink);
+            archive.append_link(&mut header, "link", outside.path()).unwrap();
+            header.set_size(size as u64);
+            header.set_entry_type(tar::EntryType::Regular);
+            for name in ["file", "link/file"] {
+                archive.append_data(&mut header, name, &content[..]).unwrap();
+            }
+            let packed = zstd::encode_all(&archive.into_inner().unwrap()[..], 1).unwrap();
+            assert!(unpack(&packed[..], root.path(), gently).is_err());
+            let file = root.path().join("file");
+            assert!(fs::read(&file).unwrap() == content && !outside.path().join("file").exists());
+            assert_eq!(file.metadata().unwrap().permissions().mode() & 0o7777, 0o755);
+        }
+    }
+}

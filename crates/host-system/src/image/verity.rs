@@ -1,0 +1,160 @@
+//! An image under dm-verity, on hosts that can have that: nobody can write to it, and a block that has changed on the disk is
+//! never read.
+//!
+//! The host makes the filesystem itself, of the files whose digest it has just checked, so they carry its SELinux labels. It is
+//! mounted once, where other hosts have those files: `RootImage=` would cover neither the clients nor the engines that run in
+//! the host's root. It is ext4 because hardening guides switch squashfs off, also on hosts that are in use.
+
+use std::fs::{self, File};
+use std::io;
+use std::path::{Path, PathBuf};
+
+use wire::engines::{Condition, ENGINES};
+
+use super::programs::loaded;
+use super::{FIRST, flush, open};
+use crate::command::{self, SHORT};
+use crate::resources::unit;
+use crate::{Error, mounts, store};
+
+/// The extension of the directory beside an image's root, which has the filesystem and its hashes.
+pub(super) const FILES: &str = "verity";
+/// An operator who wants ordinary files masks this unit.
+const TEMPLATE: &str = "quorate-engines@.service";
+/// The image's own program cannot open it.
+const OPENERS: [&str; 2] = ["/usr/lib/systemd/systemd-veritysetup", "/lib/systemd/systemd-veritysetup"];
+const BLOCK: u64 = 4096;
+
+fn unit_of(root: &Path) -> String {
+    TEMPLATE.replace('@', &format!("@{}", root.file_name().unwrap_or_default().display()))
+}
+
+fn unit_file(name: &str) -> PathBuf {
+    Path::new(unit::DIRECTORY).join(name)
+}
+
+/// The device that is mounted in this root.
+fn device(root: &Path) -> Option<String> {
+    let usr = root.join("usr").canonicalize().ok()?;
+    mounts::all().into_iter().rfind(|mount| mount.point == usr).map(|mount| mount.source)
+}
+
+/// Of an image that is there. The kernel remembers a block that has failed its check.
+pub(super) fn condition(root: &Path) -> Condition {
+    let Some(device) = root.with_extension(FILES).exists().then(|| device(root)).flatten() else {
+        return Condition::Unpacked;
+    };
+    // The program is in the image itself, so one that fails again and again is damaged.
+    let said = (0..3).find_map(|_| run(root, "veritysetup", &["status", &device]).ok());
+    if said.is_some_and(|said| !said.contains("corrupted")) { Condition::Verified } else { Condition::Unusable }
+}
+
+/// Whether a copy of this image that was removed is still in use.
+pub(super) fn former_is_open(root: &Path) -> bool {
+    let [data, _] = paths(&Path::new(root.file_name().unwrap_or_default()).with_extension(FILES));
+    let devices = fs::read_dir("/sys/block").into_iter().flatten().flatten();
+    let mut files = devices.filter_map(|device| fs::read_to_string(device.path().join("loop/backing_file")).ok());
+    files.any(|file| file.trim_end().ends_with(&format!("{data} (deleted)")))
+}
+
+/// The program with which this host could open an image early in every boot.
+fn opener() -> Option<&'static str> {
+    let opener = OPENERS.into_iter().find(|path| Path::new(path).exists())?;
+    let succeeds = |program, words: &[&str]| command::succeed(program, words, SHORT).ok();
+    if unit_file(TEMPLATE).is_symlink() || succeeds("systemd-detect-virt", &["--container"]).is_some() {
+        return None;
+    }
+    let disk = succeeds("findmnt", &["--mtab", "--noheadings", "--output=FSTYPE,OPTIONS", "--target", ENGINES])?.stdout;
+    let local = ["ext", "xfs", "btrfs"].iter().any(|kind| disk.starts_with(kind)) && !disk.contains("_netdev");
+    (local && succeeds("modprobe", &["--all", "loop", "dm-verity", "ext4"]).is_some()).then_some(opener)
+}
+
+fn run(root: &Path, program: &str, arguments: &[&str]) -> Result<String, Error> {
+    let words = loaded(root, program).ok_or_else(|| Error::Damaged(format!("the image has no {program}")))?;
+    // The host's settings may name features that this mke2fs does not know.
+    let words = std::iter::once("MKE2FS_CONFIG=/dev/null").chain(words.iter().map(String::as_str));
+    command::succeed("env", &words.chain(arguments.iter().copied()).collect::<Vec<_>>(), FIRST)
+        .map(|output| output.stdout)
+}
+
+/// The inodes and blocks that a tree needs.
+fn measure(path: &Path) -> io::Result<(u64, u64)> {
+    let own = fs::symlink_metadata(path)?;
+    let (mut inodes, mut blocks) = (1, own.len().div_ceil(BLOCK) + 1);
+    if own.is_dir() {
+        for entry in fs::read_dir(path)? {
+            let below = measure(&entry?.path())?;
+            (inodes, blocks) = (inodes + below.0, blocks + below.1);
+        }
+    }
+    Ok((inodes, blocks))
+}
+
+/// Writes a filesystem with the `/usr` of `unpacked` into `files`, and its hashes; the root hash. `None` without room for it.
+fn seal(unpacked: &Path, files: &Path, free: u64, gently: bool) -> Result<Option<String>, Error> {
+    let tree = unpacked.join("usr");
+    let (inodes, blocks) = measure(&tree).map_err(Error::file("cannot read", &tree))?;
+    // A database may be on the same disk.
+    if free < 2 * blocks * BLOCK {
+        return Ok(None);
+    }
+    open(files)?;
+    let ([data, hashes], tree) = (paths(files), tree.display().to_string());
+    File::create(&data).and_then(|file| file.set_len(blocks * BLOCK)).map_err(Error::file("cannot write", &data))?;
+    let layout =
+        format!("-q -F -b {BLOCK} -I 256 -m 0 -N {} -O none,extent,ext_attr,filetype,sparse_super", inodes + 64);
+    let words: Vec<_> = layout.split(' ').chain(gently.then_some("-D")).chain(["-d", &tree, &data]).collect();
+    run(unpacked, "mke2fs", &words)?;
+    let said = run(unpacked, "veritysetup", &["format", &data, &hashes])?;
+    Ok(said.lines().find_map(|line| line.strip_prefix("Root hash:")).map(|hash| hash.trim().to_owned()))
+}
+
+fn paths(files: &Path) -> [String; 2] {
+    ["data", "hashes"].map(|name| files.join(name).display().to_string())
+}
+
+/// Mounts a copy of the `/usr` of `unpacked` in `root`, now and at every boot; `false` where this host cannot have that.
+/// `gently`: past the page cache, so that no database's flush waits behind it.
+pub(super) fn mount(unpacked: &Path, root: &Path, free: u64, gently: bool) -> Result<bool, Error> {
+    let Some((closer, opener)) = loaded(unpacked, "veritysetup").zip(opener()) else { return Ok(false) };
+    let (fresh, files) = (unpacked.join(FILES), root.with_extension(FILES));
+    let Some(hash) = seal(unpacked, &fresh, free, gently)? else { return Ok(false) };
+    flush(&fresh).map_err(Error::file("cannot sync", &fresh))?;
+    // A damaged copy serves until here: most of its programs still work.
+    remove(root)?;
+    fs::rename(&fresh, &files).map_err(Error::file("cannot move the image to", &files))?;
+    let [data, hashes] = paths(&files);
+    let [tree, usr] = [unpacked, root].map(|path| path.join("usr").display().to_string());
+    open(Path::new(&usr))?;
+    flush(&files).map_err(Error::file("cannot sync", &files))?;
+    let text = format!(
+        include_str!("verity.service"),
+        opener = opener,
+        closer = closer.join(" ").replace(&tree, &usr),
+        // Not by the image: engines may still hold the device of a damaged copy.
+        name = format!("quorate_{hash:.16}"),
+        data = data,
+        hashes = hashes,
+        hash = hash,
+        usr = usr,
+    );
+    let name = unit_of(root);
+    store::replace(&unit_file(&name), text.as_bytes(), 0o644)?;
+    command::succeed("systemctl", &["enable", "--now", &name], FIRST)?;
+    flush(Path::new(unit::DIRECTORY)).map_err(Error::file("cannot sync", unit::DIRECTORY)).map(|()| true)
+}
+
+/// Takes back whatever [`mount`] has done. What runs from it goes on, and the device goes with its last user.
+pub(super) fn remove(root: &Path) -> Result<(), Error> {
+    let (name, files) = (unit_of(root), root.with_extension(FILES));
+    let file = unit_file(&name);
+    if file.exists() {
+        command::succeed("systemctl", &["disable", "--now", &name], FIRST)?;
+        let _ = command::run("systemctl", &["reset-failed", &name], SHORT);
+        fs::remove_file(&file).map_err(Error::file("cannot remove", &file))?;
+    }
+    if files.exists() {
+        fs::remove_dir_all(&files).map_err(Error::file("cannot remove", &files))?;
+    }
+    Ok(())
+}

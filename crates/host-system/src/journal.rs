@@ -1,0 +1,99 @@
+//! The host's own journal: every step's intent before its first change, its result after the last.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::io::Write;
+use std::os::unix::fs::OpenOptionsExt;
+
+use wire::{JournalEntry, Outcome};
+
+use crate::Error;
+use crate::clock::now_ms;
+use crate::store::Store;
+
+pub const NAME: &str = "journal.jsonl";
+const PREVIOUS: &str = "journal.previous.jsonl";
+/// At this size the journal restarts; the last one is kept beside it.
+const ROTATE_AT: u64 = 4 << 20;
+
+/// Appends one entry and syncs it to the disk.
+pub fn append(store: &Store, run: &str, step: &str, outcome: Outcome) -> Result<(), Error> {
+    let _turn = store.turn();
+    let entry = JournalEntry { run: run.to_owned(), step: step.to_owned(), at_ms: now_ms(), outcome };
+    let mut line = serde_json::to_vec(&entry).map_err(|e| Error::Damaged(e.to_string()))?;
+    line.push(b'\n');
+    let path = store.root().join(NAME);
+    fs::create_dir_all(store.root()).map_err(Error::file("cannot create the directory", store.root()))?;
+    if fs::metadata(&path).is_ok_and(|m| m.len() > ROTATE_AT) {
+        let _ = fs::rename(&path, store.root().join(PREVIOUS));
+    }
+    let mut file = fs::OpenOptions::new()
+        .create(true)
+        .append(true)
+        .mode(0o600)
+        .open(&path)
+        .map_err(Error::file("cannot open", &path))?;
+    file.write_all(&line).map_err(Error::file("cannot write", &path))?;
+    file.sync_data().map_err(Error::file("cannot sync", &path))
+}
+
+/// Closes what a crash cut off and a later run brought to its end.
+pub fn supersede(store: &Store) -> Result<(), Error> {
+    unfinished(store).iter().try_for_each(|entry| append(store, &entry.run, &entry.step, Outcome::Superseded))
+}
+
+/// Steps of a run that got done since a moment.
+pub(crate) fn done(store: &Store, run: &str, since_ms: i64) -> BTreeSet<String> {
+    let text = |name| fs::read_to_string(store.root().join(name)).unwrap_or_default();
+    let mut done = BTreeSet::new();
+    // The journal may have been restarted in the middle of the run.
+    let texts = [text(PREVIOUS), text(NAME)];
+    let entries = texts.iter().flat_map(|t| t.lines()).filter_map(read);
+    for entry in entries.filter(|e| e.run == run && e.at_ms >= since_ms) {
+        match entry.outcome {
+            Outcome::Done => done.insert(entry.step),
+            _ => done.remove(&entry.step),
+        };
+    }
+    done
+}
+
+fn read(line: &str) -> Option<JournalEntry> {
+    serde_json::from_str(line).ok()
+}
+
+/// Intents without a result: steps that a crash cut off. A damaged last line is such a crash's trace and is skipped.
+pub fn unfinished(store: &Store) -> Vec<JournalEntry> {
+    let text = fs::read_to_string(store.root().join(NAME)).unwrap_or_default();
+    let mut open: Vec<JournalEntry> = Vec::new();
+    for entry in text.lines().filter_map(read) {
+        // A step of an older run may end after a newer run began the same one: its result closes its own intent only.
+        let intent = entry.outcome == Outcome::Intent;
+        open.retain(|e| e.step != entry.step || (!intent && e.run != entry.run));
+        if intent {
+            open.push(entry);
+        }
+    }
+    open
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_result_closes_the_intent_of_its_own_run() {
+        let dir = std::env::temp_dir().join(format!("quorate-journal-{}", std::process::id()));
+        let _ = fs::remove_dir_all(&dir);
+        let store = Store::new(&dir);
+        let open = || unfinished(&store).into_iter().map(|e| e.run).collect::<Vec<_>>();
+        append(&store, "one", "etcd/node1/run", Outcome::Intent).unwrap();
+        append(&store, "two", "etcd/node1/run", Outcome::Intent).unwrap();
+        assert_eq!(open(), ["two"], "begun again");
+        append(&store, "one", "etcd/node1/run", Outcome::Done).unwrap();
+        assert_eq!(open(), ["two"], "an older run's helper ended late");
+        append(&store, "two", "etcd/node1/run", Outcome::Done).unwrap();
+        assert!(open().is_empty());
+        fs::remove_dir_all(dir).unwrap();
+    }
+}

@@ -1,0 +1,22 @@
+//! Small JSON files through which processes on a host share settings and status.
+
+use std::fs;
+use std::path::Path;
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::Error;
+
+pub fn read<T: DeserializeOwned>(path: &Path) -> Option<T> {
+    serde_json::from_slice(&fs::read(path).ok()?).ok()
+}
+
+pub fn configured<T: DeserializeOwned>(path: &Path) -> Result<T, Error> {
+    read(path).ok_or_else(|| Error::Damaged(format!("{} cannot be read", path.display())))
+}
+
+/// For the agent too, which has an account of its own.
+pub fn publish(path: &str, seen: &impl Serialize) -> Result<(), Error> {
+    crate::store::replace(Path::new(path), &serde_json::to_vec(seen).unwrap_or_default(), 0o644)
+}

@@ -1,0 +1,58 @@
+//! Whether the running kernel has what a component needs, whatever the distribution is called. Nothing is loaded for that.
+
+use std::fs;
+use std::path::Path;
+
+use wire::Note;
+
+/// What the kernel lacks: a version as major and minor, or modules.
+pub fn lacks(oldest: (u32, u32), modules: &[String]) -> Option<Note> {
+    let release = fs::read_to_string("/proc/sys/kernel/osrelease").unwrap_or_default();
+    let absent: Vec<_> = modules.iter().filter(|name| !Path::new("/sys/module").join(name).exists()).collect();
+    let list = |name: &str| fs::read_to_string(Path::new("/lib/modules").join(release.trim()).join(name)).ok();
+    let lists = || Some(list("modules.builtin")? + &list("modules.dep")?);
+    judge(release.trim(), oldest, &absent, lists)
+}
+
+/// `lists`: of the modules that are built in or can be loaded. A container has none, and nobody can say.
+fn judge(release: &str, oldest: (u32, u32), absent: &[&String], lists: impl Fn() -> Option<String>) -> Option<Note> {
+    let mut numbers = release.split(|c: char| !c.is_ascii_digit()).map_while(|number| number.parse().ok());
+    if numbers.next().zip(numbers.next()).is_some_and(|version| version < oldest) {
+        let note = Note::new("preflight-kernel-old").with("release", release);
+        return Some(note.with("oldest", format!("{}.{}", oldest.0, oldest.1)));
+    }
+    absent.first()?;
+    let lists = lists()?.replace('-', "_");
+    let missing = absent.iter().filter(|name| !lists.contains(&format!("/{name}.ko")));
+    let missing: Vec<_> = missing.map(|name| name.as_str()).collect();
+    let note = || Note::new("preflight-kernel-modules").with("release", release).with("modules", missing.join(", "));
+    (!missing.is_empty()).then(note)
+}
+
+pub fn memory_mib() -> u64 {
+    fs::read_to_string("/proc/meminfo")
+        .unwrap_or_default()
+        .lines()
+        .find_map(|l| l.strip_prefix("MemTotal:")?.trim().strip_suffix(" kB")?.trim().parse::<u64>().ok())
+        .map_or(0, |kib| kib / 1024)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_kernel_is_judged_by_its_version_and_its_lists() {
+        let (tables, reject) = ("nf_tables".to_owned(), "nft_reject_inet".to_owned());
+        let said = |release, lists: Option<&str>| {
+            judge(release, (4, 10), &[&tables, &reject], || lists.map(str::to_owned)).map(|note| note.to_string())
+        };
+        let old = "preflight-kernel-old oldest=4.10 release=3.10.0-1160.el7.x86_64";
+        assert_eq!(said("3.10.0-1160.el7.x86_64", None).as_deref(), Some(old));
+        assert_eq!(said("4.19.90-52.ky10", None), None);
+        let one = "kernel/net/netfilter/nf_tables.ko.xz: kernel/lib/libcrc32c.ko.xz\n";
+        let lacks = "preflight-kernel-modules modules=nft_reject_inet release=6.1.0";
+        assert_eq!(said("6.1.0", Some(one)).as_deref(), Some(lacks));
+        assert_eq!(said("6.1.0", Some(&format!("{one}kernel/net/netfilter/nft_reject_inet.ko\n"))), None);
+    }
+}

@@ -1,0 +1,35 @@
+//! Linux primitives that all subjects on a host share: commands, systemd, the state directory, the engine image, the
+//! firewall, and generic resources and probes. Nothing here calls a subject.
+
+pub mod addresses;
+pub mod chroot;
+pub mod clock;
+pub mod command;
+pub mod disk;
+mod error;
+pub mod firewall;
+pub mod image;
+pub mod journal;
+pub mod json_file;
+pub mod kernel;
+pub mod lock;
+pub mod maintenance;
+pub mod mounts;
+pub mod names;
+pub mod netlink;
+pub mod network;
+pub mod probes;
+pub mod processes;
+pub mod procfs;
+pub mod progress;
+pub mod reboot;
+pub mod resources;
+pub mod shared_mount;
+pub mod signed;
+pub mod store;
+pub mod systemd;
+pub mod tls;
+pub mod validate;
+pub mod vip;
+
+pub use error::Error;

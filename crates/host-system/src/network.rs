@@ -1,0 +1,124 @@
+//! What this host's network shows: who listens here, who answers for an address, and which routers speak VRRP.
+
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::time::{Duration, Instant};
+use std::{fs, thread};
+
+use crate::{Error, command};
+
+/// How long VRRP advertisements are listened for: a little more than the usual interval of one second.
+const VRRP_LISTEN: Duration = Duration::from_millis(1100);
+
+/// States of a TCP socket, as the kernel's table has them.
+pub const ESTABLISHED: &str = "01";
+pub const LISTEN: &str = "0A";
+
+pub struct Socket {
+    pub local: SocketAddr,
+    pub peer: SocketAddr,
+    pub inode: String,
+}
+
+/// This host's TCP sockets in a state.
+pub fn sockets(state: &str) -> Vec<Socket> {
+    let of_table = |(path, v6)| {
+        let socket = |line: &str| {
+            let fields: Vec<_> = line.split_whitespace().collect();
+            let [_, local, peer, its_state, _, _, _, _, _, inode, ..] = fields[..] else { return None };
+            (its_state == state).then_some(())?;
+            Some(Socket { local: socket_address(local, v6)?, peer: socket_address(peer, v6)?, inode: inode.to_owned() })
+        };
+        fs::read_to_string(path).unwrap_or_default().lines().filter_map(socket).collect::<Vec<_>>()
+    };
+    [("/proc/net/tcp", false), ("/proc/net/tcp6", true)].into_iter().flat_map(of_table).collect()
+}
+
+fn socket_address(text: &str, v6: bool) -> Option<SocketAddr> {
+    let (address, port) = text.split_once(':')?;
+    let port = u16::from_str_radix(port, 16).ok()?;
+    if !v6 {
+        return Some(SocketAddr::new(Ipv4Addr::from(u32::from_str_radix(address, 16).ok()?.swap_bytes()).into(), port));
+    }
+    let mut bytes = [0u8; 16];
+    for (word, chunk) in bytes.chunks_mut(4).enumerate() {
+        let value = u32::from_str_radix(address.get(word * 8..word * 8 + 8)?, 16).ok()?;
+        chunk.copy_from_slice(&value.to_le_bytes());
+    }
+    let v6 = Ipv6Addr::from(bytes);
+    Some(SocketAddr::new(v6.to_ipv4_mapped().map_or(v6.into(), IpAddr::from), port))
+}
+
+/// Whether anything on this host accepts connections to a TCP port.
+pub fn listens(port: u16) -> bool {
+    sockets(LISTEN).iter().any(|socket| socket.local.port() == port)
+}
+
+/// The hardware address that answers for an address on this host's segment, if any does.
+///
+/// A datagram to the discard port makes the kernel ask by ARP; its answer stands in the neighbour table.
+pub fn answers(address: IpAddr) -> Option<String> {
+    // What the table remembers of an address that somebody had a while ago is no answer.
+    let _ = command::run("ip", &["neighbour", "flush", "to", &address.to_string()], command::SHORT);
+    let socket = UdpSocket::bind(("0.0.0.0", 0)).ok()?;
+    let deadline = Instant::now() + Duration::from_millis(1200);
+    while Instant::now() < deadline {
+        let _ = socket.send_to(&[], SocketAddr::new(address, 9));
+        thread::sleep(Duration::from_millis(100));
+        let table = fs::read_to_string("/proc/net/arp").unwrap_or_default();
+        let row = table.lines().find(|l| l.split_whitespace().next() == Some(&address.to_string()));
+        if let Some(fields) = row.map(|r| r.split_whitespace().collect::<Vec<_>>())
+            && let [_, _, flags, hardware, ..] = fields.as_slice()
+            && *flags != "0x0"
+        {
+            return Some((*hardware).to_owned());
+        }
+    }
+    None
+}
+
+/// Ends the connections at an address of this host: whoever is at their other end hears of it.
+pub fn hang_up(address: IpAddr) -> Result<(), Error> {
+    command::succeed("ss", &["--kill", "--tcp", "state", "connected", "src", &address.to_string()], command::SHORT)?;
+    Ok(())
+}
+
+/// VRRP router identifiers heard, by multicast or addressed to this host.
+pub fn vrids() -> Option<Vec<u8>> {
+    use rustix::net::{AddressFamily, Protocol, SocketType, ipproto, recv, socket, sockopt};
+    const VRRP: u32 = 112;
+    let _ = ipproto::ICMP;
+    let protocol = Protocol::from_raw(std::num::NonZeroU32::new(VRRP)?);
+    let raw = socket(AddressFamily::INET, SocketType::RAW, Some(protocol)).ok()?;
+    let group = Ipv4Addr::new(224, 0, 0, 18);
+    let _ = sockopt::set_ip_add_membership(&raw, &group, &Ipv4Addr::UNSPECIFIED);
+    sockopt::set_socket_timeout(&raw, sockopt::Timeout::Recv, Some(Duration::from_millis(100))).ok()?;
+    let deadline = Instant::now() + VRRP_LISTEN;
+    let mut heard = Vec::new();
+    let mut packet = [0u8; 256];
+    while Instant::now() < deadline {
+        let Ok((length, _)) = recv(&raw, &mut packet[..], rustix::net::RecvFlags::empty()) else { continue };
+        // The IP header's length is in words of four bytes; VRRP's second byte is the router identifier.
+        let header = usize::from(packet[0] & 0x0f) * 4;
+        if let Some(vrid) = packet.get(..length).and_then(|p| p.get(header + 1)) {
+            heard.push(*vrid);
+        }
+    }
+    heard.sort_unstable();
+    heard.dedup();
+    Some(heard)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn proc_net_addresses_are_read() {
+        assert_eq!(socket_address("0100007F:0CEA", false), Some(SocketAddr::new(Ipv4Addr::LOCALHOST.into(), 3306)));
+        assert_eq!(
+            socket_address("00000000000000000000000001000000:0050", true),
+            Some(SocketAddr::new(Ipv6Addr::LOCALHOST.into(), 80))
+        );
+        assert_eq!(socket_address("rubbish", false), None);
+    }
+}

@@ -1,0 +1,50 @@
+//! Whether this host holds an address: asked of the kernel.
+
+use std::net::IpAddr;
+use std::path::Path;
+
+use net::probes::ProbeResult;
+use wire::Note;
+
+use crate::addresses::interface_of;
+
+/// Whether it does, as far as the kernel tells.
+pub fn holds(held: IpAddr) -> bool {
+    address(held).readings.get("holds").is_some_and(|holds| holds == "yes")
+}
+
+/// Never a failure in itself: how many hosts hold the address is counted by whoever asks all of them.
+pub fn address(address: IpAddr) -> ProbeResult {
+    match nix::ifaddrs::getifaddrs() {
+        Ok(mut interfaces) => {
+            let here = interfaces.find(|i| {
+                let Some(found) = i.address.as_ref() else { return false };
+                let v4 = found.as_sockaddr_in().map(|a| IpAddr::V4(a.ip()));
+                let v6 = found.as_sockaddr_in6().map(|a| IpAddr::V6(a.ip()));
+                v4.or(v6) == Some(address)
+            });
+            let seen = ProbeResult::good().reading("holds", if here.is_some() { "yes" } else { "no" });
+            let seen = seen.reading("address", address);
+            match here {
+                Some(interface) => seen.reading("interface", interface.interface_name),
+                None => seen,
+            }
+        }
+        Err(error) => ProbeResult {
+            ok: true,
+            note: Some(Note::new("addresses-unknown").with("error", error)),
+            ..ProbeResult::default()
+        },
+    }
+}
+
+/// Virtual IPs are put on the interface that had the host's own address when they were configured. Installers move that
+/// address to a bridge (CP-3).
+pub fn interface(own: IpAddr, named_in: &Path) -> ProbeResult {
+    let Some((interface, text)) = interface_of(own).zip(std::fs::read_to_string(named_in).ok()) else {
+        return ProbeResult::good();
+    };
+    let named = text.split(|c: char| c.is_whitespace() || c == '"').any(|word| word == interface);
+    let moved = || Note::new("interface-moved").with("address", own).with("interface", &interface);
+    ProbeResult { note: (!named).then(moved), ..ProbeResult::good() }
+}

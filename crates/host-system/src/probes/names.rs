@@ -1,0 +1,77 @@
+//! Where the cluster's names lead on this host: an address that answers is no use to clients that are sent elsewhere.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::net::IpAddr;
+
+use net::probes::ProbeResult;
+use wire::Note;
+
+/// So many missing names are named: without the block it is every host's.
+const NAMED: usize = 3;
+
+pub fn lead_to(addresses: &BTreeMap<String, IpAddr>) -> ProbeResult {
+    // A file that cannot be read resolves nothing.
+    let bytes = fs::read(components::HOSTS_FILE).unwrap_or_default();
+    astray(&String::from_utf8_lossy(&bytes), addresses).map_or_else(ProbeResult::good, ProbeResult::bad)
+}
+
+/// Whether the file has this name at all.
+pub fn is_listed(name: &str) -> bool {
+    entries(&String::from_utf8_lossy(&fs::read(components::HOSTS_FILE).unwrap_or_default())).contains_key(name)
+}
+
+/// Every line counts, not only the first with a name: resolvers hand out all of its addresses.
+fn astray(text: &str, addresses: &BTreeMap<String, IpAddr>) -> Option<Note> {
+    let (known, mut missing) = (entries(text), Vec::new());
+    for (name, wanted) in addresses {
+        let lines = known.get(&name.to_ascii_lowercase()).into_iter().flatten();
+        let lines: Vec<_> = lines.filter(|(found, _)| found.is_ipv4() == wanted.is_ipv4()).collect();
+        if let Some((found, line)) = lines.iter().find(|(found, _)| found != wanted) {
+            // Beside the right one it is somebody else's line, which `apply` leaves alone.
+            let code = if lines.iter().any(|(found, _)| found == wanted) { "name-twice" } else { "name-astray" };
+            return Some(
+                Note::new(code).with("name", name).with("found", found).with("address", wanted).with("line", line),
+            );
+        }
+        if lines.is_empty() {
+            missing.push(name.as_str());
+        }
+    }
+    if missing.len() > NAMED {
+        missing.truncate(NAMED);
+        missing.push("…");
+    }
+    (!missing.is_empty()).then(|| Note::new("names-missing").with("names", missing.join(", ")))
+}
+
+/// The addresses that hosts(5) gives to each name, with the numbers of their lines.
+fn entries(text: &str) -> BTreeMap<String, Vec<(IpAddr, usize)>> {
+    let mut known = BTreeMap::<_, Vec<_>>::new();
+    for (line, number) in text.lines().zip(1..) {
+        let mut words = line.split('#').next().unwrap_or_default().split_whitespace();
+        let Some(Ok(address)) = words.next().map(str::parse) else { continue };
+        for name in words {
+            known.entry(name.to_ascii_lowercase()).or_default().push((address, number));
+        }
+    }
+    known
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_leads_to_its_address_alone() {
+        let addresses = [("db.demo".to_owned(), "10.0.0.101".parse().unwrap())].into();
+        let said = |text: &str| astray(text, &addresses).map(|note| note.to_string()).unwrap_or_default();
+        assert_eq!(said("# 10.0.0.9 db.demo\n10.0.0.8 a # db.demo\nfd00::1 db.demo\n10.0.0.101\tx db.demo\r\n"), "");
+        assert_eq!(said("10.0.0.101 old.db.demo\n"), "names-missing names=db.demo");
+        assert_eq!(said("\n10.0.0.9 db.demo\n"), "name-astray address=10.0.0.101 found=10.0.0.9 line=2 name=db.demo");
+        assert_eq!(
+            said("10.0.0.9 DB.demo\n10.0.0.101 db.demo\n"),
+            "name-twice address=10.0.0.101 found=10.0.0.9 line=1 name=db.demo"
+        );
+    }
+}

@@ -1,0 +1,50 @@
+//! Whether a program that an engine brings says that all is well.
+
+use std::path::Path;
+
+use net::probes::{LIMIT, ProbeResult};
+use wire::Note;
+
+use crate::command;
+
+pub fn expected(run: &[String], input: Option<&Path>, prints: &str) -> ProbeResult {
+    let name = run.join(" ");
+    match command::reading(run, input, LIMIT) {
+        Ok(output) if output.success && output.stdout.contains(prints) => {
+            let numbers = output.stdout.lines().filter_map(|line| line.split_once('='));
+            numbers.fold(ProbeResult::good(), |seen, (name, value)| seen.reading(name.trim(), value.trim()))
+        }
+        Ok(output) => {
+            let said = if output.success { &output.stdout } else { &output.stderr };
+            ProbeResult::bad(Note::new("command-says").with("command", name).with("said", net::tame(said)))
+        }
+        Err(error) => ProbeResult::bad(Note::new("command-unanswered").with("command", name).with("error", error)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn list(words: &[&str]) -> Vec<String> {
+        words.iter().map(|w| (*w).to_owned()).collect()
+    }
+
+    #[test]
+    fn what_is_printed_decides_and_its_pairs_are_readings() {
+        let seen = expected(&list(&["printf", "state = ready\nentries=7\n"]), None, "ready");
+        assert!(seen.ok && seen.readings["entries"] == "7" && seen.readings["state"] == "ready", "{seen:?}");
+        let seen = expected(&list(&["echo", "starting"]), None, "ready");
+        assert_eq!(seen.note.map(|n| n.code), Some("command-says".to_owned()));
+        let seen = expected(&list(&["sleep", "7"]), None, "");
+        assert_eq!(seen.note.map(|n| n.code), Some("command-unanswered".to_owned()));
+    }
+
+    #[test]
+    fn a_secret_comes_by_standard_input() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, "seven").unwrap();
+        assert!(expected(&list(&["wc", "--bytes"]), Some(file.path()), "5").ok);
+        assert!(!expected(&list(&["true"]), Some(Path::new("/nowhere")), "").ok);
+    }
+}

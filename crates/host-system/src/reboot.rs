@@ -1,0 +1,51 @@
+//! Whether a host runs an older system than it has on its disk, and starting it again.
+
+use std::fs;
+use std::path::Path;
+
+use crate::{Error, command};
+
+/// What runs in an older version than is installed, or what the distribution says of it; empty where nothing does.
+pub fn wanted() -> String {
+    if Path::new("/run/reboot-required").exists() {
+        let packages = fs::read_to_string("/run/reboot-required.pkgs").unwrap_or_default();
+        let mut packages: Vec<_> = packages.lines().collect();
+        packages.dedup();
+        return if packages.is_empty() { "reboot-required".to_owned() } else { packages.join(", ") };
+    }
+    let running = fs::read_to_string("/proc/sys/kernel/osrelease").unwrap_or_default();
+    let installed = ["/vmlinuz", "/boot/vmlinuz"].iter().find_map(|link| fs::read_link(link).ok());
+    if let Some(newer) = installed.and_then(|path| newer(&path, running.trim())) {
+        return format!("linux {newer}");
+    }
+    let mapped = fs::read_to_string("/proc/1/maps").unwrap_or_default();
+    if mapped.lines().any(|line| line.contains("/libc.so") && line.ends_with("(deleted)")) {
+        return "libc".to_owned();
+    }
+    String::new()
+}
+
+/// The version of an installed kernel that is not the running one, by its file.
+fn newer(path: &Path, running: &str) -> Option<String> {
+    let version = path.file_name()?.to_str()?.strip_prefix("vmlinuz-")?;
+    (version != running).then(|| version.to_owned())
+}
+
+/// Orders the reboot; whoever asked hears of it before the connection ends.
+pub fn begin() -> Result<(), Error> {
+    let order = ["--quiet", "--collect", "--on-active=1s", "systemctl", "reboot"];
+    command::succeed("systemd-run", &order, command::SHORT).map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_kernel_that_waits_for_a_reboot_is_known_by_its_file() {
+        let newer = |link: &str| newer(Path::new(link), "6.1.0-30-amd64");
+        assert_eq!(newer("boot/vmlinuz-6.1.0-31-amd64").as_deref(), Some("6.1.0-31-amd64"));
+        assert_eq!(newer("boot/vmlinuz-6.1.0-30-amd64"), None);
+        assert_eq!(newer("boot/other"), None);
+    }
+}

@@ -1,0 +1,88 @@
+//! System accounts without login.
+
+use std::os::unix::fs::{MetadataExt, lchown};
+use std::sync::{Mutex, PoisonError};
+
+use wire::service::AccountId;
+use wire::{Difference, Touch};
+
+use super::{change, unit};
+use crate::store::{Before, Store};
+use crate::{Error, command, names};
+
+/// Two steps may need one account. Two `useradd` at once both succeed, and the second gives it other numbers than the first
+/// step has already given files to; and while one runs, the account is there before its group.
+static ADDING: Mutex<()> = Mutex::new(());
+
+pub fn observe(name: &str) -> Difference {
+    let _one = ADDING.lock().unwrap_or_else(PoisonError::into_inner);
+    if known(name) { Difference::None } else { Difference::Missing }
+}
+
+fn known(name: &str) -> bool {
+    std::fs::read_to_string("/etc/passwd").unwrap_or_default().lines().any(|l| l.split(':').next() == Some(name))
+}
+
+pub fn apply(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
+    let _one = ADDING.lock().unwrap_or_else(PoisonError::into_inner);
+    if known(name) {
+        return Ok(());
+    }
+    store.own(cluster, &format!("user:{name}"), || Ok(Before::Nothing))?;
+    add(name, &["--user-group"])
+}
+
+fn add(name: &str, options: &[&str]) -> Result<(), Error> {
+    let common = ["--system", "--no-create-home", "--home-dir", "/nonexistent", "--shell", "/usr/sbin/nologin", name];
+    run("useradd", &[options, &common].concat())
+}
+
+fn run(program: &str, arguments: &[&str]) -> Result<(), Error> {
+    command::succeed(program, arguments, command::SHORT).map(drop)
+}
+
+pub fn observe_numbered(name: &str, id: AccountId) -> Difference {
+    let _one = ADDING.lock().unwrap_or_else(PoisonError::into_inner);
+    match names::users().get(name) {
+        None => Difference::Missing,
+        Some(current) if *current == id => Difference::None,
+        Some(current) => Difference::Differs(vec![change("id", current, id)]),
+    }
+}
+
+/// Creates or renumbers an account. The account itself changes last, so an interrupted run is repeated in full.
+pub fn apply_numbered(store: &Store, cluster: &str, name: &str, id: AccountId, units: &[Touch]) -> Result<(), Error> {
+    // usermod refuses an account that has processes.
+    for touch in units.iter().filter(|touch| !unit::at_rest(&touch.unit)) {
+        unit::systemctl("stop", &touch.unit)?;
+    }
+    let _one = ADDING.lock().unwrap_or_else(PoisonError::into_inner);
+    let (uid, gid) = (id.uid.to_string(), id.gid.to_string());
+    let exists = known(name);
+    store.own(cluster, &format!("user:{name}"), || Ok(if exists { Before::Present } else { Before::Nothing }))?;
+    match names::number(names::GROUPS, name) {
+        None => run("groupadd", &["--gid", &gid, name])?,
+        Some(former) if former != id.gid => {
+            regroup(store, former, id.gid)?;
+            run("groupmod", &["--gid", &gid, name])?;
+        }
+        Some(_) => {}
+    }
+    // systemd changes the owner of the state directory at the next start.
+    if exists {
+        run("usermod", &["--uid", &uid, "--gid", &gid, name])
+    } else {
+        add(name, &["--uid", &uid, "--gid", &gid])
+    }
+}
+
+/// Keeps the service's secret files readable for it.
+fn regroup(store: &Store, from: u32, to: u32) -> Result<(), Error> {
+    let entries = store.manifest()?.map(|manifest| manifest.entries).unwrap_or_default();
+    for path in entries.iter().filter_map(|entry| entry.key.strip_prefix("file:")) {
+        if std::fs::symlink_metadata(path).is_ok_and(|file| file.gid() == from) {
+            lchown(path, None, Some(to)).map_err(Error::file("cannot change the group of", path))?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,155 @@
+//! A marked block in a file that others write too.
+
+use std::fs;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use wire::{Change, Difference, Note};
+
+use super::{change, differs};
+use crate::Error;
+use crate::store::{self, Before, Store};
+
+const TURN: Duration = Duration::from_secs(10);
+
+fn begin(marker: &str) -> String {
+    format!("# quorate {marker}: begin. Changes between these two lines are put back.")
+}
+
+fn end(marker: &str) -> String {
+    format!("# quorate {marker}: end.")
+}
+
+/// The file without the block, and the block's content if there is one. `None` for a block without an end, where
+/// nobody can tell whose the following lines are.
+fn split(text: &str, marker: &str) -> Option<(String, Option<String>)> {
+    let (mut rest, mut block, mut inside) = (String::new(), None::<String>, false);
+    for line in text.split_inclusive('\n') {
+        match line.trim_end() {
+            l if inside && l == begin(marker) => return None,
+            l if l == begin(marker) => {
+                inside = true;
+                block.get_or_insert_default();
+            }
+            l if inside && l == end(marker) => inside = false,
+            _ if inside => block.get_or_insert_default().push_str(line),
+            _ => rest.push_str(line),
+        }
+    }
+    (!inside).then_some((rest, block))
+}
+
+fn joined(rest: &str, marker: &str, content: &str) -> String {
+    let gap = if rest.is_empty() || rest.ends_with('\n') { "" } else { "\n" };
+    format!("{rest}{gap}{}\n{content}{}\n", begin(marker), end(marker))
+}
+
+fn text_of(path: &Path) -> Result<String, Error> {
+    match fs::read_to_string(path) {
+        Err(e) if e.kind() == std::io::ErrorKind::NotFound => Ok(String::new()),
+        read => read.map_err(Error::file("cannot read", path)),
+    }
+}
+
+fn read(path: &Path, marker: &str) -> Result<(String, Option<String>), Error> {
+    split(&text_of(path)?, marker).ok_or_else(|| Error::Noted(Note::block_without_end(path, &end(marker))))
+}
+
+pub fn observe(path: &Path, marker: &str, content: &str) -> Result<Difference, Error> {
+    let Some((_, block)) = split(&text_of(path)?, marker) else {
+        return Ok(differs(vec![change(Change::BLOCK_END, "", end(marker))]));
+    };
+    Ok(match block {
+        None => Difference::Missing,
+        Some(block) if block == content => Difference::None,
+        Some(block) => differs(vec![change("content", block, content)]),
+    })
+}
+
+/// Whether the file has the block just so.
+pub fn holds(path: &Path, marker: &str, content: &str) -> bool {
+    observe(path, marker, content).is_ok_and(|difference| difference == Difference::None)
+}
+
+pub fn apply(store: &Store, cluster: &str, path: &Path, marker: &str, content: &str) -> Result<(), Error> {
+    store.own(cluster, &format!("block:{}:{marker}", path.display()), || Ok(Before::Nothing))?;
+    put(path, marker, content)
+}
+
+/// Writes the block, for whoever keeps its own record of it.
+pub fn put(path: &Path, marker: &str, content: &str) -> Result<(), Error> {
+    let _turn = turn(path);
+    write(path, &rendered(path, marker, content)?)
+}
+
+/// The file's text with this block.
+pub(crate) fn rendered(path: &Path, marker: &str, content: &str) -> Result<String, Error> {
+    Ok(joined(&read(path, marker)?.0, marker, content))
+}
+
+/// Blocks of one file are written side by side, and each write replaces the file: so its directory is locked. Any account could
+/// keep that lock, so the wait for it ends.
+fn turn(path: &Path) -> Option<fs::File> {
+    let (directory, begun) = (fs::File::open(path.parent()?).ok()?, Instant::now());
+    while matches!(directory.try_lock(), Err(fs::TryLockError::WouldBlock)) && begun.elapsed() < TURN {
+        std::thread::sleep(Duration::from_millis(2));
+    }
+    Some(directory)
+}
+
+/// Takes the block out and leaves the rest as it is.
+pub fn remove(path: &Path, marker: &str) -> Result<(), Error> {
+    let _turn = turn(path);
+    let (rest, block) = read(path, marker)?;
+    if block.is_some() { write(path, &rest) } else { Ok(()) }
+}
+
+fn write(path: &Path, text: &str) -> Result<(), Error> {
+    let (owner, group, mode) = fs::metadata(path).map_or(("root".to_owned(), "root".to_owned(), 0o644), |m| {
+        let (owner, group) = super::owner_of(&m);
+        (owner, group, m.mode() & 0o7777)
+    });
+    store::replace_with(path, text.as_bytes(), mode, |file| super::set_owner(file, &owner, &group))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_others_wrote_stays() {
+        let theirs = "127.0.0.1 localhost\n";
+        let with = joined(theirs, "demo", "10.0.0.1 a\n");
+        assert_eq!(split(&with, "demo").unwrap(), (theirs.to_owned(), Some("10.0.0.1 a\n".to_owned())));
+        let again = joined(&split(&with, "demo").unwrap().0, "demo", "10.0.0.2 b\n");
+        assert_eq!(split(&again, "demo").unwrap().1.unwrap(), "10.0.0.2 b\n");
+        assert_eq!(split(&again, "other").unwrap(), (again.clone(), None));
+    }
+
+    #[test]
+    fn lines_behind_a_block_without_an_end_are_not_taken_for_ours() {
+        let open = format!("{}\n10.0.0.1 a\n192.0.2.1 theirs\n", begin("demo"));
+        assert_eq!(split(&open, "demo"), None);
+        assert_eq!(split(&joined(&open, "demo", "10.0.0.1 a\n"), "demo"), None);
+    }
+
+    #[test]
+    fn blocks_that_are_written_side_by_side_all_stay() {
+        let directory = tempfile::tempdir().unwrap();
+        let (path, markers) = (directory.path().join("hosts"), ["a", "b", "c", "d", "e", "f"]);
+        fs::write(&path, "").unwrap();
+        std::thread::scope(|scope| {
+            for marker in markers {
+                let path = &path;
+                scope.spawn(move || put(path, marker, "first\n").unwrap());
+            }
+        });
+        assert!(markers.iter().all(|marker| holds(&path, marker, "first\n")));
+    }
+
+    #[test]
+    fn a_file_without_a_last_newline_is_not_glued_to_the_block() {
+        assert!(joined("a", "m", "b\n").starts_with("a\n# quorate m: begin"));
+    }
+}

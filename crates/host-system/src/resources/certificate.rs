@@ -1,0 +1,106 @@
+//! A private key with its certificate chain, and the root that its peers must chain to.
+
+use std::fs;
+
+use secret::Secret;
+use time::OffsetDateTime;
+use wire::Difference;
+use wire::resource::{Certificate, FORMER_ROOT};
+
+use super::{change, differs, file};
+use crate::Error;
+use crate::store::Store;
+
+pub fn observe(wanted: &Certificate) -> Result<Difference, Error> {
+    let [chain, key, root] = wanted.paths();
+    let (Ok(text), Ok(secret)) = (fs::read_to_string(&chain), fs::read_to_string(&key).map(Secret::new)) else {
+        return Ok(Difference::Missing);
+    };
+    // Those that were issued before it was handed out along go on without it until they are renewed.
+    let root_of = pki::first(&wanted.root);
+    let text = text.strip_suffix(root_of).filter(|_| wanted.with_root && !root_of.is_empty()).unwrap_or(&text);
+    let mut changes = Vec::new();
+    if !pki::fits(text, &secret) {
+        changes.push(change("certificate", "of another key", "renewed"));
+    }
+    let reason =
+        pki::needs_renewal(text, true, &wanted.root, &wanted.common_name, &wanted.subjects, OffsetDateTime::now_utc());
+    if let Some(reason) = reason {
+        changes.push(change("certificate", format!("{reason:?}"), "renewed"));
+    }
+    let present = fs::read_to_string(&root).unwrap_or_default();
+    if present != wanted.root {
+        let former = pki::each(&present).any(|root| !wanted.root.contains(root));
+        let new = pki::each(&wanted.root).any(|root| !present.contains(root));
+        // In another order they are the same.
+        let aspect = if former {
+            FORMER_ROOT
+        } else if new {
+            "root"
+        } else {
+            "certificate"
+        };
+        changes.push(change(aspect, "another", "the cluster's"));
+    }
+    if !is_pem(text, 2) || !is_pem(secret.expose(), 1) {
+        changes.push(change("certificate", "edited", "renewed"));
+    }
+    for (path, owner, mode) in [(&chain, "root", 0o644), (&key, wanted.owner.as_str(), 0o400), (&root, "root", 0o644)] {
+        if let Difference::Differs(attributes) = file::observe_attributes(path, owner, mode)? {
+            changes.extend(attributes);
+        }
+    }
+    Ok(differs(changes))
+}
+
+/// Whether a text is this many PEM blocks and nothing else: what readers of PEM skip is a hand edit all the same.
+fn is_pem(text: &str, blocks: usize) -> bool {
+    let (mut inside, mut found) = (false, 0);
+    for line in text.lines() {
+        match (inside, line.starts_with("-----BEGIN "), line.starts_with("-----END ")) {
+            (false, true, _) => inside = true,
+            (true, _, true) => (inside, found) = (false, found + 1),
+            (true, false, false) => {}
+            _ => return false,
+        }
+    }
+    !inside && found == blocks
+}
+
+pub fn apply(store: &Store, cluster: &str, wanted: &Certificate) -> Result<(), Error> {
+    let Some(issued) = &wanted.issued else {
+        return Err(Error::Damaged("the step is missing the certificate to install".to_owned()));
+    };
+    let [chain, key, root] = wanted.paths();
+    let group = "root";
+    for path in [&chain, &key, &root] {
+        file::note_before(store, cluster, &format!("file:{}", path.display()), path)?;
+    }
+    // The key last: a crash before it leaves a pair that does not match and is recreated.
+    file::apply(store, cluster, &root, wanted.root.as_bytes(), "root", group, 0o644)?;
+    let handed_out = issued.chain.clone() + if wanted.with_root { pki::first(&wanted.root) } else { "" };
+    file::apply(store, cluster, &chain, handed_out.as_bytes(), "root", group, 0o644)?;
+    file::apply(store, cluster, &key, issued.key.expose().as_bytes(), &wanted.owner, group, 0o400)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_readers_of_pem_skip_is_a_hand_edit_all_the_same() {
+        let block = "-----BEGIN X-----\nabc=\n-----END X-----\n";
+        assert!(is_pem(block, 1));
+        assert!(is_pem(&block.repeat(2), 2));
+        let wrong = [
+            String::new(),
+            block.repeat(2),
+            format!("{block}# a\n"),
+            format!("\n{block}"),
+            block.replace("-----END", ""),
+        ];
+        for text in wrong {
+            assert!(!is_pem(&text, 1), "{text}");
+        }
+    }
+}

@@ -1,0 +1,98 @@
+//! What only an engine's own program can tell and change: one command shows it, another one sets it.
+
+use net::tame;
+use secret::Secret;
+use wire::Difference;
+
+use super::{change, differs};
+use crate::Error;
+use crate::command::{self, SHORT};
+use crate::store::{Before, Store};
+
+/// A command that shows and sets something, as [`wire::Resource::Command`] has it.
+pub struct Wanted<'r> {
+    pub name: &'r str,
+    pub shows: &'r [String],
+    pub wanted: &'r str,
+    pub sets: &'r [String],
+    pub unsets: &'r [String],
+    pub input: Option<&'r Secret>,
+}
+
+pub fn observe(shows: &[String], wanted: &str) -> Result<Difference, Error> {
+    let output = command::of_list(shows, None, SHORT)?;
+    if !output.success {
+        return Ok(Difference::Missing);
+    }
+    let now = output.stdout.trim();
+    Ok(if now == wanted { Difference::None } else { differs(vec![change("prints", tame(now), tame(wanted))]) })
+}
+
+pub fn apply(store: &Store, cluster: &str, resource: &Wanted<'_>) -> Result<(), Error> {
+    let undo = || Ok(Before::Unset { run: resource.unsets.to_vec() });
+    store.own(cluster, &format!("command:{}", resource.name), undo)?;
+    let output = command::of_list(resource.sets, resource.input, SHORT)?;
+    let failed = |outcome: &str, said: &str| Error::Command {
+        program: resource.sets.join(" "),
+        outcome: outcome.to_owned(),
+        message: tame(said),
+    };
+    if !output.success {
+        let said = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
+        return Err(failed("failed", said));
+    }
+    match observe(resource.shows, resource.wanted)? {
+        Difference::None => Ok(()),
+        // It would be set again and again, with every run.
+        _ => Err(failed("changed nothing", &format!("{} does not print the expected value", resource.shows.join(" ")))),
+    }
+}
+
+/// Takes it back; whether anything was run.
+pub fn take_back(unsets: &[String]) -> Result<bool, Error> {
+    if unsets.is_empty() {
+        return Ok(false);
+    }
+    // The engine may be gone already, and what was set with it.
+    Ok(command::of_list(unsets, None, SHORT).is_ok_and(|output| output.success))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn list(words: &[&str]) -> Vec<String> {
+        words.iter().map(|w| (*w).to_owned()).collect()
+    }
+
+    #[test]
+    fn what_is_shown_is_compared_set_and_taken_back() {
+        let directory = std::env::temp_dir().join(format!("quorate-command-{}", std::process::id()));
+        std::fs::create_dir_all(&directory).unwrap();
+        let file = directory.join("it's a $(setting)");
+        let path = file.to_str().unwrap();
+        let store = Store::new(directory.join("state"));
+        let (shows, sets, unsets) = (list(&["cat", path]), list(&["tee", path]), list(&["rm", "--", path]));
+        let secret = Secret::new("seven; $HOME\n".to_owned());
+        let wanted =
+            |wanted| Wanted { name: "x", shows: &shows, wanted, sets: &sets, unsets: &unsets, input: Some(&secret) };
+        assert_eq!(observe(&shows, "seven; $HOME").unwrap(), Difference::Missing);
+        apply(&store, "demo", &wanted("seven; $HOME")).unwrap();
+        assert_eq!(observe(&shows, "seven; $HOME").unwrap(), Difference::None);
+        assert!(matches!(observe(&shows, "eight").unwrap(), Difference::Differs(_)));
+        // What its own program does not take up is an error, and not set again with every run.
+        assert!(apply(&store, "demo", &wanted("eight")).is_err());
+        let entry = store.manifest().unwrap().unwrap().entries.remove(0);
+        assert_eq!(entry.before, Before::Unset { run: unsets.clone() });
+        assert!(take_back(&unsets).unwrap() && !file.exists());
+        assert!(!take_back(&unsets).unwrap() && !take_back(&[]).unwrap());
+        std::fs::remove_dir_all(directory).unwrap();
+    }
+
+    #[test]
+    fn a_program_that_is_not_there_is_named() {
+        let error = observe(&list(&["no-such-program", "x"]), "").unwrap_err().to_string();
+        assert!(error.contains("no-such-program"), "{error}");
+        assert!(observe(&[], "").is_err());
+    }
+}

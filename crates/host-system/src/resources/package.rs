@@ -1,0 +1,245 @@
+//! Distribution packages.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use wire::{Difference, Note};
+
+use super::{change, differs};
+use crate::store::{Before, Store};
+use crate::{Error, command, image, store};
+
+/// A download over a slow line takes its time.
+const INSTALL: Duration = Duration::from_secs(900);
+
+/// `newest`: one that could be newer differs.
+pub fn observe(store: &Store, name: &str, newest: bool) -> Result<Difference, Error> {
+    if image::has(store, name)? {
+        return Ok(differs(vec![change("from", "image", "package")]));
+    }
+    // The database itself, not `dpkg-query`: a dozen packages per host in one look.
+    let status =
+        fs::read_to_string("/var/lib/dpkg/status").map_err(Error::file("cannot read", "/var/lib/dpkg/status"))?;
+    if !installed(&status, name) {
+        return Ok(Difference::Missing);
+    }
+    let newer = if newest { version(&status, name).zip(newer(name)) } else { None };
+    Ok(newer.map_or(Difference::None, |(here, newer)| differs(vec![change("version", here, newer)])))
+}
+
+/// Fetches the lists again of what the package sources offer.
+pub fn update() -> Result<String, String> {
+    // Without this option, sources that cannot be reached are no failure.
+    let arguments = ["-q", "-o", "APT::Update::Error-Mode=any", "-o", "DPkg::Lock::Timeout=120", "update"];
+    let done = command::succeed("apt-get", &arguments, INSTALL).map_err(|e| e.to_string())?;
+    let lists = command::succeed("apt-get", &["indextargets"], command::SHORT).map_err(|e| e.to_string())?;
+    if lists.stdout.trim().is_empty() {
+        return Err("no package source is configured in /etc/apt".to_owned());
+    }
+    Ok(done.stdout)
+}
+
+/// The version to which apt would bring an installed package, if that is another one.
+fn newer(name: &str) -> Option<String> {
+    let arguments = ["-q", "--simulate", "--no-install-recommends", "install", "--", name];
+    let said = command::run("apt-get", &arguments, command::SHORT).ok().filter(|done| done.success)?.stdout;
+    comes(&said, name)
+}
+
+/// What a simulated run says of a package: `Inst etcd-server [3.4.23-4+b4] (3.4.23-4+b5 Debian:12/stable [amd64])`.
+fn comes(said: &str, name: &str) -> Option<String> {
+    let line = said.lines().find_map(|l| l.strip_prefix("Inst ")?.strip_prefix(name)?.strip_prefix(" ["))?;
+    let (_, new) = line.split_once("] (")?;
+    new.split([' ', ')']).next().map(str::to_owned)
+}
+
+/// The versions of those of these packages that are installed.
+pub fn versions(names: &[String]) -> BTreeMap<String, String> {
+    let status = fs::read_to_string("/var/lib/dpkg/status").unwrap_or_default();
+    let installed = names.iter().filter(|n| installed(&status, n));
+    installed.filter_map(|name| Some((name.clone(), version(&status, name)?))).collect()
+}
+
+/// The versions of these packages that are installed, or else would be.
+pub fn offered(names: &[String]) -> BTreeMap<String, String> {
+    // Calculated in memory: the caches that it would write are the host's own business.
+    let in_memory = ["-o", "Dir::Cache::pkgcache=", "-o", "Dir::Cache::srcpkgcache=", "policy"];
+    let args: Vec<&str> = in_memory.into_iter().chain(names.iter().map(String::as_str)).collect();
+    command::run("apt-cache", &args, command::SHORT).map(|o| policy(&o.stdout)).unwrap_or_default()
+}
+
+/// What `apt-cache policy` says: a package's name, and below it what is installed and what would be.
+fn policy(text: &str) -> BTreeMap<String, String> {
+    let mut versions = BTreeMap::new();
+    let mut package = "";
+    for line in text.lines() {
+        if let Some(name) = line.strip_suffix(':').filter(|name| !name.starts_with(' ')) {
+            package = name;
+        } else if let Some((_, version)) = line.split_once("Installed: ").or_else(|| line.split_once("Candidate: "))
+            && version != "(none)"
+        {
+            versions.entry(package.to_owned()).or_insert_with(|| version.to_owned());
+        }
+    }
+    versions
+}
+
+fn version(status: &str, name: &str) -> Option<String> {
+    let first = format!("Package: {name}");
+    let paragraph = status.split("\n\n").find(|p| p.lines().next() == Some(&first))?;
+    paragraph.lines().find_map(|l| l.strip_prefix("Version: ")).map(str::to_owned)
+}
+
+fn installed(status: &str, name: &str) -> bool {
+    status.split("\n\n").any(|paragraph| {
+        paragraph.lines().next() == Some(&format!("Package: {name}"))
+            && paragraph.lines().any(|l| l == "Status: install ok installed" || l == "Status: hold ok installed")
+    })
+}
+
+/// Installs a package, without letting it start anything.
+///
+/// # Errors
+/// When apt cannot find, fetch or configure it, with apt's own last words.
+pub fn apply(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
+    // Steps of one host run side by side; apt and the policy file are there once.
+    static ONE: Mutex<()> = Mutex::new(());
+    let _one = ONE.lock().unwrap_or_else(PoisonError::into_inner);
+    store.own(cluster, &format!("package:{name}"), || Ok(Before::Nothing))?;
+    let _quiet = Quiet::new(Path::new("/usr/sbin/policy-rc.d"))?;
+    let failed = |error: Error| Error::Noted(Note::new("package-failed").with("package", name).with("error", error));
+    // What a power cut left half configured keeps apt from doing anything else.
+    if fs::read_dir("/var/lib/dpkg/updates").is_ok_and(|mut entries| entries.next().is_some()) {
+        command::succeed("dpkg", &["--configure", "-a", "--force-confdef", "--force-confold"], INSTALL)
+            .map_err(failed)?;
+    }
+    if install(name).is_err() {
+        // A host's lists are as old as its last update: they name versions that the archive no longer has, or nothing.
+        let update = command::succeed("apt-get", &["-q", "update"], INSTALL);
+        install(name).map_err(|error| failed(update.err().unwrap_or(error)))?;
+    }
+    image::leave(store, name)
+}
+
+fn install(name: &str) -> Result<(), Error> {
+    const OPTIONS: [&str; 9] = [
+        "-y",
+        "-q",
+        "--no-install-recommends",
+        "-o",
+        "DPkg::Lock::Timeout=120",
+        "-o",
+        "DPkg::Options::=--force-confdef",
+        "-o",
+        "DPkg::Options::=--force-confold",
+    ];
+    // A new package never takes the place of one that the host has.
+    let keep = versions(&[name.to_owned()]).is_empty().then_some("--no-remove");
+    // A hold keeps the host's own upgrades from restarting an engine; apt forgets it with this one.
+    let held = command::run("apt-mark", &["showhold", name], command::SHORT).is_ok_and(|o| !o.stdout.trim().is_empty());
+    let through = held.then_some("--allow-change-held-packages");
+    let args: Vec<&str> = OPTIONS.into_iter().chain(keep).chain(through).chain(["install", "--", name]).collect();
+    let installed = command::succeed("apt-get", &args, INSTALL).map(drop);
+    let held_again =
+        if held { command::succeed("apt-mark", &["hold", name], command::SHORT).map(drop) } else { Ok(()) };
+    installed.and(held_again)
+}
+
+/// The packages that apt would remove in order to install this one.
+pub fn displaced_by(name: &str) -> Vec<String> {
+    let args = ["--simulate", "--no-install-recommends", "install", "--", name];
+    let said = command::run("apt-get", &args, command::SHORT).map(|output| output.stdout).unwrap_or_default();
+    said.lines().filter_map(|line| Some(line.strip_prefix("Remv ")?.split(' ').next()?.to_owned())).collect()
+}
+
+/// While it lives, no package starts a service: Debian starts what it installs, and an etcd or MariaDB that ran with
+/// the distribution's defaults would leave data that are not the cluster's.
+struct Quiet<'a> {
+    /// `None` where the host has a policy of its own, which stays.
+    ours: Option<&'a Path>,
+}
+
+const POLICY: &str = "#!/bin/sh\n# quorate: nothing starts while its packages are being installed\nexit 101\n";
+
+impl<'a> Quiet<'a> {
+    fn new(path: &'a Path) -> Result<Self, Error> {
+        // One that a helper left when it was killed is ours too.
+        if fs::read_to_string(path).is_ok_and(|text| text != POLICY) {
+            return Ok(Self { ours: None });
+        }
+        store::replace(path, POLICY.as_bytes(), 0o755)?;
+        Ok(Self { ours: Some(path) })
+    }
+}
+
+impl Drop for Quiet<'_> {
+    fn drop(&mut self) {
+        if let Some(path) = self.ours {
+            let _ = fs::remove_file(path);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_apt_would_do_is_read() {
+        let said = "Inst libx [1] (2 Debian [amd64])\nInst etcd-server [3.4.23-4+b4] (3.4.23-4+b5 Debian:12/stable [amd64])\n\
+                    Conf etcd-server (3.4.23-4+b5 Debian:12/stable [amd64])\n";
+        assert_eq!(comes(said, "etcd-server").as_deref(), Some("3.4.23-4+b5"));
+        assert_eq!(comes(said, "etcd"), None);
+        assert_eq!(comes("0 upgraded, 0 newly installed, 0 to remove and 0 not upgraded.\n", "etcd-server"), None);
+    }
+
+    #[test]
+    fn only_an_installed_package_counts() {
+        let status = "Package: etcd-server\nStatus: deinstall ok config-files\n\nPackage: haproxy\nStatus: install ok installed\n";
+        assert!(!installed(status, "etcd-server"));
+        assert!(installed(status, "haproxy"));
+        assert!(!installed(status, "hap"));
+        let status = "Package: a\nStatus: install ok installed\nVersion: 1:2.2.7-1+b2\n\nPackage: ab\nVersion: 3\n";
+        assert_eq!(version(status, "a").as_deref(), Some("1:2.2.7-1+b2"));
+    }
+
+    #[test]
+    fn what_is_installed_comes_before_what_would_be() {
+        let text = "\
+etcd-server:
+  Installed: (none)
+  Candidate: 3.3.25+dfsg-7
+  Version table:
+     3.3.25+dfsg-7 500
+haproxy:
+  Installed: 2.6.12-1
+  Candidate: 2.6.12-1+deb12u4
+  Version table:
+keepalived:
+  Installed: (none)
+  Candidate: (none)
+  Version table:
+";
+        let expected = [("etcd-server", "3.3.25+dfsg-7"), ("haproxy", "2.6.12-1")];
+        assert_eq!(policy(text), expected.map(|(n, v)| (n.to_owned(), v.to_owned())).into());
+    }
+
+    #[test]
+    fn a_policy_of_the_host_s_own_stays_and_one_left_by_us_goes() {
+        let dir = std::env::temp_dir().join(format!("quorate-policy-{}", std::process::id()));
+        fs::create_dir_all(&dir).unwrap();
+        let path = dir.join("policy-rc.d");
+        drop(Quiet::new(&path).unwrap());
+        assert!(!path.exists());
+        std::mem::forget(Quiet::new(&path).unwrap());
+        drop(Quiet::new(&path).unwrap());
+        assert!(!path.exists(), "left by a helper that was killed");
+        fs::write(&path, "#!/bin/sh\nexit 0\n").unwrap();
+        drop(Quiet::new(&path).unwrap());
+        assert_eq!(fs::read_to_string(&path).unwrap(), "#!/bin/sh\nexit 0\n");
+        fs::remove_dir_all(dir).unwrap();
+    }
+}

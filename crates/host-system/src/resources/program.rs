@@ -1,0 +1,43 @@
+//! The program itself, at a fixed path for units to run: a link to the helper that is running now.
+
+use std::fs;
+use std::os::unix::fs::symlink;
+use std::path::{Path, PathBuf};
+
+use wire::{Difference, PROGRAM};
+
+use super::{change, differs};
+use crate::Error;
+use crate::store::{Before, Store};
+
+/// Where this helper lies. Another run may have uploaded it again meanwhile: its name is its hash, so that is the same
+/// program, though the kernel calls the running one deleted.
+pub fn running() -> Result<PathBuf, Error> {
+    let link = fs::read_link("/proc/self/exe").map_err(Error::file("cannot read", "/proc/self/exe"))?;
+    let replaced = link.to_str().and_then(|path| path.strip_suffix(" (deleted)")).map(PathBuf::from);
+    Ok(replaced.unwrap_or(link))
+}
+
+pub fn observe() -> Result<Difference, Error> {
+    let running = running()?;
+    Ok(match fs::read_link(PROGRAM) {
+        Ok(target) if target == running => Difference::None,
+        Ok(target) => differs(vec![change("program", target.display(), running.display())]),
+        Err(_) if Path::new(PROGRAM).exists() => differs(vec![change("program", "a file", running.display())]),
+        Err(_) => Difference::Missing,
+    })
+}
+
+pub fn apply(store: &Store, cluster: &str) -> Result<(), Error> {
+    store.own(cluster, &format!("program:{PROGRAM}"), || Ok(Before::Nothing))?;
+    let path = Path::new(PROGRAM);
+    if let Some(parent) = path.parent() {
+        fs::create_dir_all(parent).map_err(Error::file("cannot create the directory", parent))?;
+    }
+    let temporary = path.with_extension("new");
+    let _ = fs::remove_file(&temporary);
+    let running = running()?;
+    fs::metadata(&running).map_err(Error::file("cannot find", &running))?;
+    symlink(running, &temporary).map_err(Error::file("cannot link", &temporary))?;
+    fs::rename(&temporary, path).map_err(Error::file("cannot replace", path))
+}

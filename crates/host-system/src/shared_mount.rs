@@ -1,0 +1,162 @@
+//! The status of the shared storage's mount, for every subject that uses it.
+//!
+//! The storage driver publishes this status in files. Nothing here accesses the mount, which may hang.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use net::probes::ProbeResult;
+use serde::{Deserialize, Serialize};
+use wire::storage::{HELD, LOST_LOCKS, MOUNT_UNIT, MOUNT_WATCH_UNIT, SOURCE};
+use wire::{BEHIND, Disk, Note};
+
+use crate::json_file::read;
+use crate::mounts::{self, Mount};
+use crate::probes::unit;
+use crate::{clock, disk};
+
+/// From one look of a watcher to the next.
+pub const ROUND: Duration = Duration::from_secs(1);
+/// So long a look may take, beside the time between two, before the mount counts as one that hangs.
+pub const PATIENCE: Duration = Duration::from_secs(2);
+pub const SEEN: &str = "/run/quorate-mount/seen.json";
+pub const ATTEMPT: &str = "/run/quorate-mount/attempt.json";
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WriteFacts {
+    /// When the look ended.
+    pub at: Duration,
+    /// Why nothing can be written.
+    pub failure: Option<Note>,
+    pub unreached: Vec<String>,
+    #[serde(default)]
+    pub lost_locks: Vec<String>,
+    /// Why a brick would not be found again.
+    pub names: Option<Note>,
+    /// Of somebody else's server: bricks look at their own.
+    #[serde(default)]
+    pub disk: Option<Disk>,
+}
+
+/// Noted before the kernel is asked. Others, a kubelet among them, mount the same export elsewhere, and the file may name
+/// another one by the time that this is to go.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Attempt {
+    pub source: String,
+    /// `None` while something else is in the way there.
+    pub point: Option<PathBuf>,
+    /// Why the last one failed.
+    pub failure: Option<Note>,
+}
+
+impl Attempt {
+    /// Not by its source: the kernel shows that of whoever has mounted the export first, by whatever name.
+    pub fn has_made(&self, mount: &Mount) -> bool {
+        self.point.as_ref() == Some(&mount.point) && ["nfs", "nfs4"].contains(&mount.kind.as_str())
+    }
+}
+
+pub fn attempt() -> Option<Attempt> {
+    read(Path::new(ATTEMPT))
+}
+
+/// Whether it shows the shared storage, or a directory of it.
+pub fn is_shared(mount: &Mount) -> bool {
+    mount.source.strip_prefix("glusterfs:") == Some(SOURCE)
+}
+
+pub fn has_made(mount: &Mount) -> bool {
+    is_shared(mount) && mount.root == Path::new("/")
+}
+
+/// Where the storage is mounted.
+pub fn mounted() -> Option<PathBuf> {
+    let attempt = attempt();
+    let ours = |mount: &Mount| has_made(mount) || attempt.as_ref().is_some_and(|attempt| attempt.has_made(mount));
+    mounts::all().into_iter().find(ours).map(|mount| mount.point)
+}
+
+/// Why it is not mounted, if that is so on purpose.
+pub fn held() -> Option<Note> {
+    Path::new(HELD).exists().then(|| Note::new("mount-held"))
+}
+
+pub fn probe() -> ProbeResult {
+    if let Some(note) = held() {
+        return ProbeResult::bad(note);
+    }
+    if let Some(stopped) = [MOUNT_UNIT, MOUNT_WATCH_UNIT].into_iter().map(unit::active).find(|runs| !runs.ok) {
+        return stopped;
+    }
+    judge(read(Path::new(SEEN)), clock::now(), attempt().map(|attempt| attempt.source))
+}
+
+/// `export`: of somebody else's server.
+fn judge(seen: Option<WriteFacts>, now: Duration, export: Option<String>) -> ProbeResult {
+    let Some(seen) = seen else { return ProbeResult::bad(Note::new("mount-missing")) };
+    let silent = now.saturating_sub(seen.at);
+    if silent > ROUND + PATIENCE {
+        let hangs = export.map_or(Note::new("mount-hangs"), |export| Note::new("export-hangs").with("export", export));
+        ProbeResult::bad(hangs.with("seconds", silent.as_secs()))
+    } else if let Some(failure) = seen.failure {
+        ProbeResult::bad(failure)
+    } else if let Some(disk) = seen.disk {
+        disk::judge(&disk.mount, &disk)
+    } else {
+        let works = ProbeResult { note: seen.names, ..ProbeResult::good() };
+        works
+            .reading("unreached", seen.unreached.len())
+            .reading(BEHIND, seen.unreached.join(" "))
+            .reading(LOST_LOCKS, seen.lost_locks.join(", "))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_recent_write_counts() {
+        let well =
+            WriteFacts { at: Duration::from_secs(100), unreached: vec!["b".to_owned()], ..WriteFacts::default() };
+        let judged = |seen: &WriteFacts, now: u64| {
+            let result = judge(Some(seen.clone()), Duration::from_secs(now), None);
+            result.note.map_or_else(|| result.readings[BEHIND].clone(), |note| note.to_string())
+        };
+        assert_eq!(judged(&well, 102), "b");
+        assert_eq!(judged(&well, 104), "mount-hangs seconds=4");
+        assert_eq!(judged(&WriteFacts { failure: Some(Note::new("mount-fails")), ..well }, 100), "mount-fails");
+    }
+
+    #[test]
+    fn an_export_is_named_when_it_hangs_and_when_it_fills_up() {
+        let said = |free: u64, now: u64| {
+            let disk = Some(Disk { size: 100 << 30, free, ..Disk::default() });
+            let seen = WriteFacts { at: Duration::from_secs(100), disk, ..WriteFacts::default() };
+            let result = judge(Some(seen), Duration::from_secs(now), Some("nas:/data".to_owned()));
+            (result.ok, result.note.map(|note| note.code).unwrap_or_default())
+        };
+        assert_eq!(said(50 << 30, 101), (true, String::new()));
+        assert_eq!(said(5 << 30, 101), (true, "disk-filling".to_owned()));
+        assert_eq!(said(0, 101), (false, "disk-full".to_owned()));
+        assert_eq!(said(50 << 30, 104), (false, "export-hangs".to_owned()));
+    }
+
+    #[test]
+    fn only_an_nfs_mount_at_its_own_place_is_ours() {
+        let attempt = Attempt { source: "nas:/a".to_owned(), point: Some("/grdata".into()), failure: None };
+        let mount = |kind: &str, point: &str| Mount {
+            device: String::new(),
+            root: "/".into(),
+            point: point.into(),
+            kind: kind.to_owned(),
+            source: "10.0.0.5:/a".to_owned(),
+        };
+        assert!(attempt.has_made(&mount("nfs4", "/grdata")));
+        assert!(
+            !attempt.has_made(&mount("nfs4", "/var/lib/kubelet/pods/1"))
+                && !attempt.has_made(&mount("ext4", "/grdata"))
+        );
+        assert!(!Attempt { point: None, ..attempt }.has_made(&mount("nfs4", "/grdata")));
+    }
+}

@@ -1,0 +1,178 @@
+//! Runs the [engines' validators](components::validators) on files before they are written.
+
+mod staging;
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use components::validators::{self, Acceptance, Validator};
+use secret::Secret;
+use wire::{Note, code};
+
+use crate::command::{self, Output};
+use crate::{Error, image};
+
+const LIMIT: Duration = Duration::from_secs(60);
+const PROGRAM_DIRECTORIES: [&str; 6] = ["/usr/sbin", "/usr/bin", "/sbin", "/bin", "/usr/local/sbin", "/usr/local/bin"];
+const REPORTED_LINES: usize = 4;
+
+/// A file that is about to be written.
+pub struct Candidate {
+    pub path: PathBuf,
+    pub content: Secret,
+    pub mode: u32,
+}
+
+/// Checks a file that is not written as a resource. The caller checks it again in place.
+pub(crate) fn file(path: &Path, content: String) -> Result<(), Error> {
+    let candidate = Candidate { path: path.to_owned(), content: Secret::new(content), mode: 0o644 };
+    validators::of_file(path).map_or(Ok(()), |validator| run(validator, path, &[candidate]).map(drop))
+}
+
+/// Checks the files on disk before a running proxy loads them. The engine or an included file may have changed.
+pub fn installed(validator: &Validator) -> Result<(), Error> {
+    validator.inputs.first().map_or(Ok(()), |input| run(validator, Path::new(input), &[]).map(drop))
+}
+
+/// A validator that cannot run yields a warning and rejects nothing: the engine still checks the files when it loads
+/// them, and they are restored if it fails.
+pub fn run(validator: &Validator, changed: &Path, files: &[Candidate]) -> Result<Option<Note>, Error> {
+    let words = validator.command_for(changed);
+    let Some((program, arguments)) = words.split_first() else { return Ok(None) };
+    let skipped = |why: Note| {
+        Note::new("config-not-validated")
+            .with("program", program)
+            .with("file", changed.display())
+            .with_note("why", &why)
+    };
+    let missing = |name: &str| Note::new("validator-missing").with("name", name);
+    if let Some(path) = validator.requires.filter(|path| !Path::new(path).exists()) {
+        return Ok(Some(skipped(missing(path))));
+    }
+    let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();
+    let image = validator.package.and_then(image::of);
+    let linked = image.as_ref().zip(validator.linked_program).map(|(image, path)| image.join(path));
+    let root = image.filter(|_| linked.is_none());
+    let execute = || -> Result<Output, Note> {
+        let mut installed = PROGRAM_DIRECTORIES.iter().map(|directory| Path::new(directory).join(program));
+        let path = linked.clone().or_else(|| installed.find(|path| path.exists())).ok_or_else(|| missing(program))?;
+        command::run(&path.to_string_lossy(), &arguments, LIMIT).map_err(|error| error.note())
+    };
+    let output = |files: &[Candidate]| {
+        staging::with_files(files, root.as_deref(), execute)
+            .unwrap_or_else(|error| Err(Error::file("cannot stage", changed)(error).note()))
+    };
+    let new = match output(files) {
+        Ok(new) => new,
+        // The first configuration of an engine may precede its installation.
+        Err(why) if why == missing(program) && !changed.exists() => return Ok(None),
+        Err(why) => return Ok(Some(skipped(why))),
+    };
+    let mut failure = None;
+    let current = || output(&[]).inspect_err(|why| failure = Some(why.clone())).ok();
+    let Some(errors) = rejection(validator.acceptance, &new, current) else { return Ok(failure.map(skipped)) };
+    let file = offending_file(&errors, files).unwrap_or(changed);
+    let reason: Vec<_> = errors.iter().take(REPORTED_LINES).map(|line| net::tame(line)).collect();
+    let note = Note::new(code::CONFIG_REJECTED).with("program", program).with("file", file.display());
+    Err(Error::Noted(note.with("reason", reason.join("; "))))
+}
+
+/// The validator's error lines, if it rejects the files. `current` runs it on the files that are on disk.
+fn rejection(acceptance: Acceptance, new: &Output, current: impl FnOnce() -> Option<Output>) -> Option<Vec<String>> {
+    let mut errors = error_lines(new);
+    errors.dedup();
+    match acceptance {
+        Acceptance::ExitStatus | Acceptance::Prints(_) | Acceptance::NoNewErrors([]) if new.success => None,
+        Acceptance::ExitStatus => Some(errors),
+        Acceptance::Prints(text) => (!new.stderr.contains(text)).then_some(errors),
+        // After a syntax error in an included file, MariaDB skips the rest of that file and exits with success.
+        Acceptance::NoNewErrors(fatal) => {
+            let is_fatal = |line: &String| fatal.is_empty() || fatal.iter().any(|text| line.contains(text));
+            if !errors.iter().any(is_fatal) {
+                return None;
+            }
+            // Timestamps and line numbers differ between the two runs.
+            let stable = |line: &String| line.replace(|c: char| c.is_ascii_digit(), "");
+            let known: Vec<_> = error_lines(&current()?).iter().map(stable).collect();
+            errors.retain(|line| !known.contains(&stable(line)));
+            errors.iter().any(is_fatal).then_some(errors)
+        }
+    }
+}
+
+fn error_lines(output: &Output) -> Vec<String> {
+    const NOISE: &[&str] = &[
+        "[NOTICE]",
+        "[WARNING]",
+        "[warn]",
+        "Error(s) found in",
+        "Fatal errors found in",
+        // The `loose` prefix tells MariaDB to ignore an option that only other versions have.
+        "unknown variable 'loose",
+        "unknown option '--loose",
+    ];
+    let text = if output.stderr.trim().is_empty() && !output.success { &output.stdout } else { &output.stderr };
+    let lines = text.lines().filter(|line| !line.trim().is_empty() && !NOISE.iter().any(|noise| line.contains(noise)));
+    // HAProxy's lines begin with its process ID, which would make the reason differ between hosts.
+    lines
+        .map(|line| line.strip_prefix("[ALERT]").and_then(|rest| rest.split_once(" : ")).map_or(line, |(_, text)| text))
+        .map(str::to_owned)
+        .collect()
+}
+
+/// Engines name the configuration first, and then the certificate or included file that it failed at.
+fn offending_file<'f>(errors: &[String], files: &'f [Candidate]) -> Option<&'f Path> {
+    errors.iter().find_map(|line| {
+        let named = files.iter().filter_map(|file| Some((line.rfind(file.path.to_str()?)?, file.path.as_path())));
+        named.max().map(|(_, path)| path)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn failed(stderr: &str) -> Output {
+        Output { success: false, stdout: String::new(), stderr: stderr.to_owned() }
+    }
+
+    #[test]
+    fn a_validator_that_cannot_run_yields_a_warning() {
+        let absent = Validator { package: None, command: &["quorate-no-such-validator"], ..validators::ALL[0] };
+        let warning = run(&absent, &std::env::current_exe().unwrap(), &[]).unwrap().unwrap();
+        assert_eq!(warning.code, "config-not-validated");
+        assert_eq!(warning.inner("why").unwrap().code, "validator-missing");
+        assert_eq!(run(&absent, Path::new("/nonexistent/first.conf"), &[]).unwrap(), None);
+    }
+
+    #[test]
+    fn the_certificate_is_blamed_rather_than_the_configuration_that_names_it() {
+        let output = failed(
+            "[NOTICE]   (7) : haproxy version is 2.6\n\
+             [ALERT]    (7) : parsing [/g/haproxy.cfg:4] : cannot load '/g/a.pem'\n\
+             [ALERT]    (7) : config : Error(s) found in configuration file : /g/haproxy.cfg\n",
+        );
+        let errors = rejection(Acceptance::ExitStatus, &output, || None).unwrap();
+        assert_eq!(errors, ["parsing [/g/haproxy.cfg:4] : cannot load '/g/a.pem'"]);
+        let file = |path: &str| Candidate { path: path.into(), content: Secret::new(String::new()), mode: 0 };
+        assert_eq!(offending_file(&errors, &["/g/a.pem", "/g/haproxy.cfg"].map(file)), Some(Path::new("/g/a.pem")));
+    }
+
+    #[test]
+    fn mariadb_may_ignore_a_new_loose_option() {
+        let validator = validators::of_file(Path::new("/etc/mysql/mariadb.conf.d/90-quorate.cnf")).unwrap();
+        let judge = |new| rejection(validator.acceptance, &failed(new), || Some(failed("")));
+        assert_eq!(judge("[Warning] mariadbd: unknown variable 'loose_slave_connections_needed_for_purge=0'"), None);
+        assert!(judge("[ERROR] mariadbd: unknown variable 'slave_connections_needed_for_purge=0'").is_some());
+    }
+
+    #[test]
+    fn problems_that_the_engine_already_runs_with_reject_nothing() {
+        let judge =
+            |fatal, new| rejection(Acceptance::NoNewErrors(fatal), &failed(new), || Some(failed("line 9: old")));
+        assert_eq!(judge(&[], "line 12: old"), None);
+        assert_eq!(judge(&[], "line 12: old\nline 13: new").unwrap(), ["line 13: new"]);
+        assert_eq!(judge(&["Refusing"], "Unknown key"), None);
+        assert_eq!(rejection(Acceptance::Prints("is ok"), &failed("syntax is ok\nbind() failed"), || None), None);
+    }
+}

@@ -1,0 +1,64 @@
+//! Runs the probes that the agent delegates to the node daemon, so that alerts use the same checks as `status`.
+
+use std::fs;
+use std::path::Path;
+use std::time::Duration;
+
+use components::agent_config::Config;
+use host_system::Error;
+use host_system::store::replace;
+use wire::kubernetes::{Check, KUBELET_CONFIG};
+use wire::{Probe, ProbeKind};
+
+use crate::probes;
+
+/// Each round opens a connection from every node to an API server.
+const INTERVAL: Duration = Duration::from_secs(30);
+
+/// Runs until the process exits.
+pub fn run() {
+    loop {
+        // A node that has not joined yet has no add-ons.
+        let text = fs::read(components::AGENT_CONFIGURATION).ok().filter(|_| Path::new(KUBELET_CONFIG).exists());
+        let config = text.and_then(|text| serde_json::from_slice::<Config>(&text).ok());
+        for probe in config.iter().flat_map(|config| &config.others) {
+            if let Err(error) = publish(probe) {
+                tracing::warn!("cannot publish a probe result: {error}");
+            }
+        }
+        std::thread::sleep(INTERVAL);
+    }
+}
+
+fn publish(probe: &Probe) -> Result<(), Error> {
+    let ProbeKind::Delegated { path, kind } = &probe.kind else { return Ok(()) };
+    let report = probes::run_all(&[Probe { kind: (**kind).clone(), ..probe.clone() }]).pop();
+    // The state of CoreDNS is unknown without an API server, which has its own alerts.
+    let conclusive = report.filter(|report| report.ok || **kind != ProbeKind::Kubernetes(Check::Resolves));
+    match conclusive.and_then(|report| serde_json::to_vec(&report.note?).ok()) {
+        Some(note) => replace(path, &note, 0o644),
+        None if path.exists() => fs::remove_file(path).map_err(Error::file("cannot remove", path)),
+        None => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_agent_sees_the_last_published_result() {
+        let directory = tempfile::tempdir().unwrap();
+        let holding = |address: &str| {
+            let kind = Box::new(ProbeKind::Has { address: address.parse().unwrap() });
+            let kind = ProbeKind::Delegated { path: directory.path().join("note.json"), kind };
+            Probe { component: "vip".to_owned(), name: "has".to_owned(), kind }
+        };
+        let passes = || probes::run_all(&[holding("127.0.0.1")])[0].ok;
+        assert!(passes());
+        publish(&holding("192.0.2.1")).unwrap();
+        assert!(!passes());
+        publish(&holding("127.0.0.1")).unwrap();
+        assert!(passes());
+    }
+}

@@ -1,0 +1,305 @@
+//! Observing, comparing and changing each kind of resource.
+//!
+//! Every change goes through [`apply`]: what units will owe is noted first, then what was there before, then the
+//! change is made, and last what does not run owes nothing. A crash in between leaves a debt too many, never one too few.
+
+use std::collections::BTreeMap;
+use std::sync::OnceLock;
+
+use host_database::galera;
+use host_database::mariadb::{external, settings, sql};
+use host_database::replication::piloted;
+use host_storage::glusterfs;
+use host_system::resources::{
+    account, backup_credentials, block, certificate, command, container_image, file, kernel, package, program, unit,
+};
+use host_system::store::{Before, Store, hex};
+use host_system::validate::Candidate;
+use host_system::{Error, firewall, image, systemd};
+use secret::Secret;
+use sha2::{Digest, Sha256};
+use wire::{Comparison, Difference, Resource};
+
+use crate::{units, withdraw};
+
+/// Compares a resource with what the host has.
+pub fn observe(resource: &Resource, store: &Store) -> Difference {
+    let difference = match resource {
+        Resource::Package { name, image: None, newest, .. } => package::observe(store, name, *newest),
+        Resource::Package { name, image: Some(digest), .. } => image::observe(store, name, digest),
+        Resource::ContainerImage { reference, docker, .. } => Ok(container_image::observe(reference, *docker)),
+        Resource::ServiceUser { name, id, .. } => Ok(account::observe_numbered(name, *id)),
+        Resource::User { name } => Ok(account::observe(name)),
+        Resource::Directory { path, owner, group, mode } => file::observe_directory(path, owner, group, *mode),
+        Resource::File { path, content, owner, group, mode, .. } => file::observe(path, content, owner, group, *mode),
+        Resource::ServerSettings { path, content, .. } => file::observe(path, content, "root", "root", 0o644),
+        Resource::BackupCredentials { path, credentials } => backup_credentials::observe(path, credentials.as_ref()),
+        Resource::Block { path, marker, content } => block::observe(path, marker, content),
+        Resource::Openings { openings } => firewall::observe(store, openings),
+        Resource::Sysctl { key, value } => kernel::observe(key, value),
+        Resource::Certificate(certificate) => certificate::observe(certificate),
+        Resource::Program { .. } => program::observe(),
+        Resource::MountPoint { path } => Ok(host_storage::point::observe(path)),
+        Resource::Unit { name, enabled, active } => unit::compare(store, name, &systemd::unit(name), *enabled, *active),
+        Resource::Piloted { unit, .. } => piloted::observe(store, unit),
+        Resource::Flag { .. }
+        | Resource::Kill { .. }
+        | Resource::GaleraSeed { .. }
+        | Resource::GaleraLead { .. }
+        | Resource::SqlLogin { .. }
+        | Resource::NewBrick(_)
+        | Resource::Growth(_)
+        | Resource::EtcdMember { .. }
+        | Resource::Kubernetes(_)
+        | Resource::TakeBack { .. } => Ok(Difference::Missing),
+        Resource::SecretFile { path, owner, group, mode, around, pieces, value, .. } => {
+            let content = value.as_ref().map(|secret| with_secret(around.as_deref(), secret));
+            file::observe_secret(path, (content.as_ref(), pieces), owner, group, *mode)
+        }
+        Resource::SqlSchema { name, charset, collation, held } => {
+            sql::observe_schema(name, charset, collation.as_deref(), *held)
+        }
+        Resource::ExternalSchema { server, name, .. } => external::observe_schema(server, name),
+        Resource::SqlAccount { user, host, auth, grants, within } => {
+            sql::observe_account(user, host, auth, grants, within.as_deref())
+        }
+        Resource::SqlWriterTable => sql::observe_writer_table(),
+        Resource::Command { shows, wanted, .. } => command::observe(shows, wanted),
+    };
+    difference.unwrap_or_else(unknown)
+}
+
+fn unknown(error: Error) -> Difference {
+    Difference::Unknown(error.to_string())
+}
+
+/// Tells what a resource is wanted to be from anything else that it could be wanted to be.
+pub fn fingerprint(resource: &Resource) -> String {
+    // Structures of this program's own always have a form.
+    hex(&Sha256::digest(serde_json::to_vec(resource).unwrap_or_default()))
+}
+
+/// Compares many, and says which of them somebody else has changed.
+pub fn observe_all(resources: &[Resource], store: &Store) -> Result<Vec<Comparison>, Error> {
+    let left: BTreeMap<String, String> = store
+        .manifest()?
+        .map(|m| m.entries.into_iter().filter_map(|e| Some((e.key, e.left?))).collect())
+        .unwrap_or_default();
+    let names =
+        resources.iter().filter_map(|r| if let Resource::Unit { name, .. } = r { Some(name.as_str()) } else { None });
+    let names: Vec<&str> = names.collect();
+    // One question to systemd for all of them, while everything else is looked at.
+    let units = OnceLock::new();
+    let looked_at = |resource: &Resource| match resource {
+        Resource::Unit { name, enabled, active } => match units.get_or_init(|| systemd::units(&names)).get(name) {
+            Some(unit) => unit::compare(store, name, unit, *enabled, *active).unwrap_or_else(unknown),
+            None => observe(resource, store),
+        },
+        other => observe(other, store),
+    };
+    Ok(std::thread::scope(|scope| {
+        let looked_at = &looked_at;
+        // To read a file is less work than to start a thread for it.
+        let quick =
+            |r: &Resource| matches!(r, Resource::File { .. } | Resource::Directory { .. } | Resource::Sysctl { .. });
+        let running: Vec<_> =
+            resources.iter().map(|r| (r, (!quick(r)).then(|| scope.spawn(move || looked_at(r))))).collect();
+        let seen = |(resource, thread): (&Resource, Option<std::thread::ScopedJoinHandle<'_, Difference>>)| {
+            let key = resource.key();
+            let crashed = |_| Difference::Unknown("the comparison crashed".to_owned());
+            let difference = thread.map_or_else(|| looked_at(resource), |thread| thread.join().unwrap_or_else(crashed));
+            // A program that differs is an earlier or a later version of this one.
+            let versions = matches!(resource, Resource::Program { .. });
+            let untouched = left.get(&key).is_some_and(|l| *l == fingerprint(resource));
+            let drift = difference.is_change() && untouched && !versions;
+            Comparison { key, difference, drift }
+        };
+        running.into_iter().map(seen).collect()
+    }))
+}
+
+/// Makes the host have the resource; whether anything was changed.
+pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, Error> {
+    if let Resource::TakeBack { key } = resource {
+        return withdraw::leftover(store, key);
+    }
+    if resource.is_act() {
+        act(resource)?;
+        return Ok(true);
+    }
+    // systemd is asked once, for the comparison and for the change.
+    let (mut shown, difference) = match resource {
+        Resource::Unit { name, enabled, active } => {
+            let shown = systemd::show(name);
+            let unit = systemd::understood(name, &shown);
+            (Some(shown), unit::compare(store, name, &unit, *enabled, *active).unwrap_or_else(unknown))
+        }
+        other => (None, observe(other, store)),
+    };
+    if let Difference::Unknown(why) = &difference
+        && !matches!(
+            resource,
+            Resource::SqlSchema { .. }
+                | Resource::ExternalSchema { .. }
+                | Resource::SqlAccount { .. }
+                | Resource::SqlWriterTable
+        )
+    {
+        return Err(Error::Damaged(why.clone()));
+    }
+    if !difference.is_change() {
+        match resource {
+            Resource::ExternalSchema { .. } => {}
+            Resource::Piloted { unit, address } => piloted::adopt(store, cluster, unit, address.as_deref())?,
+            // It was already as it must be: noted, so that taking back leaves it.
+            _ => store.own(cluster, &resource.key(), || Ok(Before::Present))?,
+        }
+        return Ok(false);
+    }
+    // Before the server owes a restart, which it would not come back from.
+    if let Resource::ServerSettings { content, .. } = resource {
+        settings::understood(content)?;
+    }
+    let changes = if let Difference::Differs(changes) = &difference { changes.as_slice() } else { &[] };
+    let touched = resource.touched_by(changes);
+    for touch in touched {
+        store.owe(&touch.unit, touch.effect)?;
+    }
+    if let Resource::File { path, .. } = resource
+        && path.starts_with(unit::DIRECTORY)
+    {
+        unit::note_change()?;
+    }
+    if matches!(resource, Resource::SqlSchema { .. } | Resource::SqlAccount { .. } | Resource::SqlWriterTable) {
+        piloted::only_primary()?;
+    }
+    match resource {
+        Resource::Package { name, image: None, .. } => package::apply(store, cluster, name),
+        Resource::Package { name, image: Some(digest), .. } => image::apply(store, cluster, name, digest),
+        Resource::ContainerImage { reference, archive, docker } => {
+            container_image::apply(reference, archive.as_deref(), *docker)
+        }
+        Resource::ServiceUser { name, id, touches } => account::apply_numbered(store, cluster, name, *id, touches),
+        Resource::User { name } => account::apply(store, cluster, name),
+        Resource::Directory { path, owner, group, mode } => {
+            file::apply_directory(store, cluster, path, owner, group, *mode)
+        }
+        Resource::File { path, content, owner, group, mode, .. } => {
+            file::apply(store, cluster, path, content.as_bytes(), owner, group, *mode)?;
+            // Another step may have had systemd read its units since the note above.
+            if path.starts_with(unit::DIRECTORY) { unit::note_change() } else { Ok(()) }
+        }
+        Resource::ServerSettings { path, content, .. } => {
+            file::apply(store, cluster, path, content.as_bytes(), "root", "root", 0o644)
+        }
+        Resource::BackupCredentials { path, credentials } => {
+            backup_credentials::apply(store, cluster, path, credentials.as_ref())
+        }
+        Resource::Block { path, marker, content } => block::apply(store, cluster, path, marker, content),
+        Resource::Openings { openings } => firewall::apply(store, cluster, openings),
+        Resource::Sysctl { key, value } => kernel::apply(store, cluster, key, value),
+        Resource::Certificate(certificate) => certificate::apply(store, cluster, certificate),
+        Resource::Program { .. } => program::apply(store, cluster),
+        Resource::MountPoint { path } => host_storage::point::apply(store, cluster, path),
+        Resource::Unit { name, enabled, active } => {
+            units::apply(store, cluster, (name, shown.take()), *enabled, *active)
+        }
+        Resource::Piloted { unit, address } => piloted::apply(store, cluster, unit, address.as_deref()),
+        Resource::Flag { .. }
+        | Resource::Kill { .. }
+        | Resource::GaleraSeed { .. }
+        | Resource::GaleraLead { .. }
+        | Resource::SqlLogin { .. }
+        | Resource::NewBrick(_)
+        | Resource::Growth(_)
+        | Resource::EtcdMember { .. }
+        | Resource::Kubernetes(_)
+        | Resource::TakeBack { .. } => act(resource),
+        Resource::SecretFile { path, owner, group, mode, secret, around, value, .. } => {
+            let value =
+                value.as_ref().ok_or_else(|| Error::Damaged(format!("the step is missing the secret {secret}")))?;
+            let content = with_secret(around.as_deref(), value);
+            file::apply(store, cluster, path, content.expose().as_bytes(), owner, group, *mode)
+        }
+        Resource::SqlSchema { name, charset, collation, .. } => {
+            sql::apply_schema(store, cluster, name, charset, collation.as_deref())
+        }
+        Resource::ExternalSchema { server, name, charset, collation } => {
+            external::apply_schema(server, name, charset, collation.as_deref())
+        }
+        Resource::SqlAccount { user, host, auth, grants, within } => {
+            sql::apply_account(store, cluster, user, host, auth, (grants, within.as_deref()))
+        }
+        Resource::SqlWriterTable => sql::apply_writer_table(store, cluster),
+        Resource::Command { name, shows, wanted, sets, unsets, secret, value } => {
+            if let (Some(secret), None) = (secret, value) {
+                return Err(Error::Damaged(format!("the step is missing the secret {secret}")));
+            }
+            command::apply(
+                store,
+                cluster,
+                &command::Wanted { name, shows, wanted, sets, unsets, input: value.as_ref() },
+            )
+        }
+    }?;
+    if let (Resource::File { path, .. }, []) = (resource, touched) {
+        unit::read_drop_in(store, cluster, path)?;
+    }
+    for touch in touched {
+        // Whoever starts it from now on starts it with this.
+        if unit::at_rest(&touch.unit) {
+            store.settle(&touch.unit)?;
+        }
+    }
+    Ok(true)
+}
+
+/// The files that applying a resource would write.
+pub fn candidates(resource: &Resource) -> Vec<Candidate> {
+    let public = |text: &String, mode| (Secret::new(text.clone()), mode);
+    let contents = match resource {
+        Resource::File { content, mode, .. } => vec![public(content, *mode)],
+        Resource::SecretFile { around, value: Some(value), mode, .. } => {
+            vec![(with_secret(around.as_deref(), value), *mode)]
+        }
+        Resource::Certificate(wire::resource::Certificate { issued: Some(issued), root, .. }) => {
+            vec![public(&issued.chain, 0o644), (issued.key.clone(), 0o400), public(root, 0o644)]
+        }
+        _ => vec![],
+    };
+    resource
+        .files()
+        .into_iter()
+        .zip(contents)
+        .map(|(path, (content, mode))| Candidate { path, content, mode })
+        .collect()
+}
+
+/// The content of a file that holds a secret.
+fn with_secret(around: Option<&str>, secret: &Secret) -> Secret {
+    around.map_or_else(|| secret.clone(), |text| Secret::new(text.replace(wire::resource::SECRET, secret.expose())))
+}
+
+/// Does what leaves nothing to compare and nothing to take back.
+fn act(resource: &Resource) -> Result<(), Error> {
+    match resource {
+        Resource::Flag { path, content } => file::write_flag(path, content),
+        Resource::Kill { unit } => unit::kill(unit),
+        Resource::GaleraSeed { member, members, seed } => galera::seed(member, members, seed.as_ref()),
+        Resource::SqlLogin { host, port, user, password } => {
+            host_database::mariadb::wait_for_login((host, *port), user, password.as_ref())
+        }
+        Resource::GaleraLead { anew: false, .. } => galera::mark_leader(),
+        Resource::GaleraLead { anew: true, .. } => galera::lead_again(),
+        Resource::Growth(growth) => glusterfs::growth::perform(growth),
+        Resource::NewBrick(brick) => glusterfs::brick::prepare(brick),
+        Resource::EtcdMember { member, through, change, of_kubernetes: false } => {
+            host_etcd::change(member, through, change)
+        }
+        Resource::EtcdMember { member, through, change, .. } => {
+            host_etcd::change_of_kubernetes(member, through, change)
+        }
+        Resource::Kubernetes(work) => host_kubernetes::perform(work),
+        _ => Ok(()),
+    }
+}

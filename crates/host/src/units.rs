@@ -1,0 +1,98 @@
+//! Starts, stops and reloads units, with the special handling that the database and the storage need.
+
+use std::time::{Duration, Instant};
+
+use host_database::mariadb::failure_log;
+use host_database::{galera, mariadb};
+use host_storage::glusterfs;
+use host_system::resources::unit::{Shown, enable, kill, prepare, runs, systemctl_with};
+use host_system::store::Store;
+use host_system::{Error, command, processes, validate};
+use wire::{UnitEffect, code};
+
+/// For a proxy to start new workers after a reload, on a busy host.
+const RELOAD: Duration = Duration::from_secs(30);
+
+/// `shown`: what systemd has just said of it.
+pub fn apply(
+    store: &Store,
+    cluster: &str,
+    (name, shown): (&str, Option<Shown>),
+    enabled: bool,
+    active: bool,
+) -> Result<(), Error> {
+    let (shown, unit) = prepare(store, cluster, name, shown)?;
+    let switch = unit.enabled != enabled && unit.exists;
+    let start = active && !runs(&unit.active);
+    // One that is to be started is enabled with the same command.
+    if switch && !(start && enabled) {
+        enable(name, enabled)?;
+    }
+    if !active {
+        if unit.active == "activating" && ignores_stop(name) {
+            kill(name)?;
+        } else if unit.active != "inactive" && unit.exists {
+            mariadb::systemctl("stop", name)?;
+        }
+        return store.settle(name);
+    }
+    if start {
+        prepare_start(name)?;
+        // A unit that failed too often lately must still be startable by hand.
+        if shown.get("InactiveEnterTimestampMonotonic").is_none_or(|ended| ended != "0") {
+            let _ = command::run("systemctl", &["reset-failed", name], command::SHORT);
+        }
+        let order: &[&str] = if switch && enabled { &["--no-reload", "--now", "enable"] } else { &["start"] };
+        match systemctl_with(order, "start", name, failure_log) {
+            Err(_) if starts_by_itself(name) => {}
+            started => started?,
+        }
+    } else if let Some(effect) = store.debts()?.get(name) {
+        load_changes(name, *effect)?;
+    }
+    store.came_up(name)
+}
+
+fn load_changes(name: &str, effect: UnitEffect) -> Result<(), Error> {
+    let verb = if effect == UnitEffect::Restart { "restart" } else { "reload-or-restart" };
+    let Some(validator) = components::validators::of_unit(name) else { return mariadb::systemctl(verb, name) };
+    validate::installed(validator)?;
+    let before = processes::ids(name);
+    mariadb::systemctl(verb, name)?;
+    // A reload only sends a signal. If a port is taken, for example, the proxy keeps its old workers.
+    let begun = Instant::now();
+    while !before.is_empty() && processes::ids(name).is_subset(&before) {
+        if begun.elapsed() > RELOAD {
+            return Err(Error::Noted(
+                wire::Note::new(code::RELOAD_IGNORED).with("unit", name).with("log", failure_log(name)),
+            ));
+        }
+        std::thread::sleep(Duration::from_millis(20));
+    }
+    Ok(())
+}
+
+/// Whether a unit that did not start was stopped by its hosts' own recovery, and has been started by that since.
+fn starts_by_itself(unit: &str) -> bool {
+    // A brick that waits for its peers or for a refill needs the units that are started after it.
+    let is_waiting_brick = unit == wire::storage::BRICK_UNIT && glusterfs::admission::is_pending();
+    is_waiting_brick || (galera::is_held(unit) && galera::comes_back())
+}
+
+/// Whether a unit waits for something that may never come, and heeds no request to stop meanwhile.
+fn ignores_stop(unit: &str) -> bool {
+    galera::waits_for_peers(unit)
+}
+
+/// Stops a unit whose peers may be stopping at the same time.
+pub fn stop_without_peers(unit: &str) -> Result<(), Error> {
+    if unit == mariadb::UNIT && galera::stop_without_peers()? {
+        return Ok(());
+    }
+    mariadb::systemctl("stop", unit)
+}
+
+/// Creates the data that a unit needs for its first start.
+fn prepare_start(unit: &str) -> Result<(), Error> {
+    if unit == mariadb::UNIT { mariadb::initialize_if_empty() } else { Ok(()) }
+}

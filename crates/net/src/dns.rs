@@ -1,0 +1,118 @@
+//! Questions to DNS servers themselves, past `/etc/hosts` and whatever this machine's resolver is.
+
+use std::io::{self, Read, Write};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpStream, UdpSocket};
+use std::sync::mpsc;
+use std::time::Duration;
+
+use simple_dns::rdata::RData;
+use simple_dns::{CLASS, Name, Packet, PacketFlag, Question, TYPE};
+
+pub const PORT: u16 = 53;
+/// Without EDNS no datagram is longer.
+const DATAGRAM: usize = 512;
+
+/// Sends a question and returns the answer.
+type Exchange = fn(SocketAddr, &[u8], Duration) -> io::Result<Vec<u8>>;
+
+/// A name's address of the servers' own family, and for how long it may be remembered. By TCP, for a managed firewall opens UDP
+/// to the cluster's hosts alone.
+pub fn address(servers: &[SocketAddr], name: &str, limit: Duration) -> Option<(IpAddr, Duration)> {
+    let kind = if servers.first()?.is_ipv4() { TYPE::A } else { TYPE::AAAA };
+    ask(servers, (name, kind), tcp, limit, |data| match data {
+        RData::A(a) => Some(Ipv4Addr::from(a.address).into()),
+        RData::AAAA(aaaa) => Some(Ipv6Addr::from(aaaa.address).into()),
+        _ => None,
+    })
+}
+
+/// An address's name. By UDP, as the C library asks.
+pub fn name(servers: &[SocketAddr], address: IpAddr, limit: Duration) -> Option<String> {
+    let pointer = |data: &RData<'_>| if let RData::PTR(name) = data { Some(name.0.to_string()) } else { None };
+    ask(servers, (&wire::registry::reverse(address), TYPE::PTR), udp, limit, pointer).map(|(name, _)| name)
+}
+
+/// Asks all at once, so that a lost one costs no time. The first record that `read` takes counts.
+fn ask<T: Send + 'static>(
+    servers: &[SocketAddr],
+    (name, kind): (&str, TYPE),
+    exchange: Exchange,
+    limit: Duration,
+    read: fn(&RData<'_>) -> Option<T>,
+) -> Option<(T, Duration)> {
+    let mut question = Packet::new_query(rand::random());
+    question.set_flags(PacketFlag::RECURSION_DESIRED);
+    question.questions.push(Question::new(Name::new(name).ok()?, kind.into(), CLASS::IN.into(), false));
+    let (id, question) = (question.id(), question.build_bytes_vec().ok()?);
+    let (tell, answers) = mpsc::channel();
+    for server in servers.iter().copied() {
+        let (tell, question) = (tell.clone(), question.clone());
+        std::thread::spawn(move || {
+            let answer = exchange(server, &question, limit).ok()?;
+            let records = Packet::parse(&answer).ok().filter(|answer| answer.id() == id)?.answers;
+            let found = records.iter().find_map(|it| Some((read(&it.rdata)?, Duration::from_secs(it.ttl.into()))))?;
+            tell.send(found).ok()
+        });
+    }
+    drop(tell);
+    answers.recv_timeout(limit).ok()
+}
+
+fn udp(server: SocketAddr, question: &[u8], limit: Duration) -> io::Result<Vec<u8>> {
+    let any: IpAddr = if server.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
+    let (socket, mut answer) = (UdpSocket::bind((any, 0))?, vec![0; DATAGRAM]);
+    socket.set_read_timeout(Some(limit))?;
+    socket.connect(server)?;
+    socket.send(question)?;
+    let length = socket.recv(&mut answer)?;
+    answer.truncate(length);
+    Ok(answer)
+}
+
+fn tcp(server: SocketAddr, question: &[u8], limit: Duration) -> io::Result<Vec<u8>> {
+    let mut stream = TcpStream::connect_timeout(&server, limit)?;
+    stream.set_read_timeout(Some(limit))?;
+    let mut length = u16::try_from(question.len()).map_err(io::Error::other)?.to_be_bytes();
+    stream.write_all(&[&length, question].concat())?;
+    stream.read_exact(&mut length)?;
+    let mut answer = vec![0; u16::from_be_bytes(length).into()];
+    stream.read_exact(&mut answer)?;
+    Ok(answer)
+}
+
+#[cfg(test)]
+mod tests {
+    use simple_dns::ResourceRecord;
+    use simple_dns::rdata::PTR;
+
+    use super::*;
+
+    const LIMIT: Duration = Duration::from_secs(20);
+
+    /// Answers one question: with a name, or with no record.
+    fn server(name: Option<&'static str>, id: fn(u16) -> u16) -> SocketAddr {
+        let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
+        let address = socket.local_addr().unwrap();
+        std::thread::spawn(move || {
+            let mut bytes = [0; DATAGRAM];
+            let (length, from) = socket.recv_from(&mut bytes).unwrap();
+            let question = Packet::parse(&bytes[..length]).unwrap();
+            let (asked, mut answer) = (question.questions[0].qname.clone(), Packet::new_reply(id(question.id())));
+            assert_eq!(asked.to_string(), "11.0.88.10.in-addr.arpa");
+            let pointer = name.map(|name| RData::PTR(PTR(Name::new(name).unwrap())));
+            answer.answers.extend(pointer.map(|data| ResourceRecord::new(asked, CLASS::IN, 5, data)));
+            socket.send_to(&answer.build_bytes_vec().unwrap(), from).unwrap();
+        });
+        address
+    }
+
+    #[test]
+    fn the_first_server_that_knows_counts() {
+        let ask = |servers: &[SocketAddr]| name(servers, [10, 88, 0, 11].into(), LIMIT);
+        let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
+        let servers = [silent.local_addr().unwrap(), server(None, |id| id), server(Some("pair.example"), |id| id)];
+        assert_eq!(ask(&servers).as_deref(), Some("pair.example"));
+        assert_eq!(ask(&[server(None, |id| id), server(Some("of.another.question"), |id| !id)]), None);
+        assert_eq!(ask(&[]), None);
+    }
+}

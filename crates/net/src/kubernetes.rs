@@ -1,0 +1,150 @@
+//! A minimal client of the Kubernetes API: JSON over HTTPS.
+
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+use ureq::http::Request;
+use wire::Note;
+
+use crate::{http, mtls, tame, web};
+
+const PAGE: usize = 500;
+/// A page of nodes, with the images that each lists.
+const LONGEST: u64 = 64 << 20;
+pub const MAPS: &str = "/api/v1/namespaces/kube-system/configmaps";
+
+#[derive(Clone)]
+pub struct Api {
+    agent: ureq::Agent,
+    /// As `HOST:PORT`.
+    address: String,
+}
+
+/// A status, and the text that came with it.
+pub type Answer = (u16, String);
+
+fn proving(authority: &[u8], identity: &[u8], limit: Duration) -> Result<ureq::config::Config, Note> {
+    let read = || {
+        let (roots, chain) = (mtls::certificates(authority)?, mtls::certificates(identity)?);
+        Ok(mtls::settings(&roots, &chain, mtls::private_key(identity)?, limit))
+    };
+    read().map_err(|error: String| Note::new("kubernetes-certificate").with("error", error))
+}
+
+impl Api {
+    /// `identity`: a certificate and its key, as PEM. `limit`: for each question.
+    ///
+    /// # Errors
+    /// When they cannot be read.
+    pub fn new(address: SocketAddr, authority: &[u8], identity: &[u8], limit: Duration) -> Result<Self, Note> {
+        Ok(Self { agent: http::client(proving(authority, identity, limit)?), address: address.to_string() })
+    }
+
+    /// Like [`Self::new`], for a `HOST:PORT` whose host may be a name.
+    pub fn by_name(endpoint: &str, authority: &[u8], identity: &[u8], limit: Duration) -> Result<Self, Note> {
+        Ok(Self { agent: web::by_name(proving(authority, identity, limit)?), address: endpoint.to_owned() })
+    }
+
+    /// A client without a certificate, which may only check readiness.
+    pub fn anonymous(address: SocketAddr, authority: &[u8], limit: Duration) -> Self {
+        let agent = http::client(http::straight(limit).tls_config(web::trusting(authority)).build());
+        Self { agent, address: address.to_string() }
+    }
+
+    pub fn send(&self, method: &str, path: &str, body: Option<(&str, &Value)>) -> Result<Answer, ureq::Error> {
+        let request = Request::builder().method(method).uri(format!("https://{}{path}", self.address));
+        let mut answer = match body {
+            Some((kind, value)) => {
+                self.agent.run(request.header("content-type", format!("application/{kind}")).body(value.to_string())?)
+            }
+            None => self.agent.run(request.body(())?),
+        }?;
+        Ok((answer.status().as_u16(), answer.body_mut().with_config().limit(LONGEST).read_to_string()?))
+    }
+
+    pub fn silent(&self, error: &ureq::Error) -> Note {
+        Note::new("kubernetes-silent").with("address", &self.address).with("error", error)
+    }
+
+    pub fn refused(&self, path: &str, (status, text): &Answer) -> Note {
+        let value: Value = serde_json::from_str(text).unwrap_or_default();
+        let failed: Vec<_> = text.lines().filter_map(|line| line.strip_prefix("[-]")?.split(' ').next()).collect();
+        let said = value["message"]
+            .as_str()
+            .map_or_else(|| if failed.is_empty() { text.clone() } else { failed.join(", ") }, str::to_owned);
+        let note = Note::new("kubernetes-refuses")
+            .with("address", &self.address)
+            .with("path", path.split('?').next().unwrap_or(path));
+        note.with("status", status).with("said", tame(&said))
+    }
+
+    /// `None`: it has answered with one of the statuses that are `expected` beside success.
+    pub fn ask(
+        &self,
+        method: &str,
+        path: &str,
+        body: Option<(&str, &Value)>,
+        expected: &[u16],
+    ) -> Result<Option<Value>, Note> {
+        match self.send(method, path, body).map_err(|error| self.silent(&error))? {
+            (200..300, text) => Ok(Some(serde_json::from_str(&text).unwrap_or_default())),
+            (status, _) if expected.contains(&status) => Ok(None),
+            other => Err(self.refused(path, &other)),
+        }
+    }
+
+    pub fn get(&self, path: &str) -> Result<Option<Value>, Note> {
+        self.ask("GET", path, None, &[404])
+    }
+
+    pub fn list(&self, path: &str) -> Result<Vec<Value>, Note> {
+        self.list_as(path, |item| item)
+    }
+
+    /// Page by page, with no more of each than `keep` leaves.
+    pub fn list_as(&self, path: &str, keep: fn(Value) -> Value) -> Result<Vec<Value>, Note> {
+        let (mut all, mut from) = (Vec::new(), String::new());
+        loop {
+            let sign = if path.contains('?') { '&' } else { '?' };
+            let Some(mut page) = self.get(&format!("{path}{sign}limit={PAGE}&continue={from}"))? else {
+                return Ok(all);
+            };
+            if let Some(Value::Array(items)) = page.get_mut("items").map(Value::take) {
+                all.extend(items.into_iter().map(keep));
+            }
+            match page["metadata"]["continue"].as_str().filter(|token| !token.is_empty()) {
+                Some(token) => token.clone_into(&mut from),
+                None => return Ok(all),
+            }
+        }
+    }
+
+    pub fn ready(&self) -> Result<(), Note> {
+        self.ask("GET", "/readyz", None, &[]).map(drop)
+    }
+
+    pub fn merge(&self, path: &str, patch: &Value) -> Result<(), Note> {
+        self.ask("PATCH", path, Some(("merge-patch+json", patch)), &[]).map(drop)
+    }
+
+    /// Makes an object, or makes it so.
+    pub fn apply(&self, path: &str, object: &Value) -> Result<(), Note> {
+        let path = format!("{path}?fieldManager=quorate&force=true");
+        self.ask("PATCH", &path, Some(("apply-patch+yaml", object)), &[]).map(drop)
+    }
+
+    /// Writes a text into a ConfigMap of Quorate's in `kube-system`.
+    ///
+    /// # Errors
+    /// When that is not acknowledged.
+    pub fn write(&self, name: &str, text: &str) -> Result<(), Note> {
+        let map =
+            json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": name }, "data": { "value": text } });
+        self.apply(&format!("{MAPS}/{name}"), &map)
+    }
+
+    pub fn written(&self, name: &str) -> Result<Option<String>, Note> {
+        Ok(self.get(&format!("{MAPS}/{name}"))?.and_then(|map| Some(map["data"]["value"].as_str()?.to_owned())))
+    }
+}

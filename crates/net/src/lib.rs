@@ -1,0 +1,17 @@
+//! Network clients and probes, for hosts and for the operator's machine. Nothing here reads or changes a host's state.
+
+pub mod dns;
+pub mod hash;
+pub mod http;
+mod knock;
+pub mod kubernetes;
+pub mod mtls;
+pub mod oci;
+pub mod probes;
+pub mod registry;
+pub mod rpc;
+mod text;
+pub mod web;
+
+pub use knock::knock;
+pub use text::{LONGEST_LINE, tame};

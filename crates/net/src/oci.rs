@@ -1,0 +1,183 @@
+//! Manifests and indexes of the OCI image specification, as far as they say what belongs to an image. Docker's have the same form.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+use wire::registry::{Digest, Image};
+use wire::{Note, code};
+
+pub const INDEX: &str = "application/vnd.oci.image.index.v1+json";
+pub const MANIFEST: &str = "application/vnd.oci.image.manifest.v1+json";
+/// The configuration of the manifest whose layers are a bundle's files.
+pub const FILES: &str = "application/vnd.quorate.files.v1+json";
+/// Annotations: an image's name in a layout, and a file's path.
+pub const NAME: &str = "org.opencontainers.image.ref.name";
+pub const TITLE: &str = "org.opencontainers.image.title";
+/// Those of a bundle's index.
+pub const CREATED: &str = "dev.quorate.created";
+pub const PLATFORMS: &str = "dev.quorate.platforms";
+/// Of an image's manifest, as registries have it; and of an index or a manifest of all files.
+pub const LONGEST: u64 = 4 << 20;
+pub const LONGEST_LIST: u64 = 64 << 20;
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Descriptor {
+    #[serde(default)]
+    pub media_type: String,
+    pub digest: Digest,
+    pub size: u64,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub urls: Option<Vec<String>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub platform: Option<Platform>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub annotations: Option<BTreeMap<String, String>>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Platform {
+    pub os: String,
+    pub architecture: String,
+    #[serde(default)]
+    pub variant: String,
+}
+
+/// A manifest, or an index.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Manifest {
+    pub schema_version: u32,
+    pub media_type: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub config: Option<Descriptor>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub layers: Option<Vec<Descriptor>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub manifests: Option<Vec<Descriptor>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub annotations: Option<BTreeMap<String, String>>,
+}
+
+impl Descriptor {
+    pub fn new(media_type: &str, (digest, size): (Digest, u64)) -> Self {
+        Self { media_type: media_type.to_owned(), digest, size, urls: None, platform: None, annotations: None }
+    }
+
+    #[must_use]
+    pub fn with(mut self, annotation: &str, value: &str) -> Self {
+        self.annotations.get_or_insert_default().insert(annotation.to_owned(), value.to_owned());
+        self
+    }
+
+    pub fn says(&self, annotation: &str) -> Option<&str> {
+        self.annotations.as_ref()?.get(annotation).map(String::as_str)
+    }
+
+    fn is_for(&self, platforms: &[String]) -> bool {
+        self.platform.as_ref().is_none_or(|platform| platforms.iter().any(|name| platform.is(name)))
+    }
+}
+
+impl Platform {
+    pub fn is(&self, name: &str) -> bool {
+        name == self.to_string() || name == format!("{self}/{}", self.variant)
+    }
+}
+
+impl std::fmt::Display for Platform {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{}/{}", self.os.escape_debug(), self.architecture.escape_debug())
+    }
+}
+
+/// A platform as images name it, also where it is written as `uname` does.
+pub fn platform(written: &str) -> String {
+    let name = written.trim().to_ascii_lowercase().replace("x86_64", "amd64").replace("aarch64", "arm64");
+    if name.contains('/') { name } else { format!("linux/{name}") }
+}
+
+/// That an image is made for these platforms, and not for those.
+pub fn lacks<'p>(wanted: &[String], has: impl Iterator<Item = &'p Platform>) -> Note {
+    let has: BTreeSet<_> = has.map(Platform::to_string).filter(|name| name != "unknown/unknown").collect();
+    Note::new("bundle-no-platform").with("platforms", wanted.join(", ")).with("has", Vec::from_iter(has).join(", "))
+}
+
+impl Manifest {
+    pub fn of(config: Descriptor, layers: Vec<Descriptor>) -> Self {
+        Self {
+            schema_version: 2,
+            media_type: MANIFEST.to_owned(),
+            config: Some(config),
+            layers: Some(layers),
+            ..Self::default()
+        }
+    }
+
+    /// Refuses what would send a client to another address.
+    pub fn read(bytes: &[u8]) -> Result<Self, Note> {
+        let unknown = |error: String| Note::new("bundle-manifest").with("error", error);
+        let manifest: Self = serde_json::from_slice(bytes).map_err(|error| unknown(error.to_string()))?;
+        if manifest.schema_version != 2 || manifest.config.is_some() == manifest.manifests.is_some() {
+            return Err(unknown(format!("schemaVersion {}", manifest.schema_version)));
+        }
+        let all = manifest.blobs().chain(manifest.manifests.iter().flatten());
+        let foreign = all.filter_map(|descriptor| descriptor.urls.as_ref()?.first()).next().cloned();
+        foreign.map_or(Ok(manifest), |url| Err(Note::new(code::BUNDLE_FOREIGN).with("url", url.escape_debug())))
+    }
+
+    pub fn bytes(&self) -> Vec<u8> {
+        serde_json::to_vec(self).unwrap_or_default()
+    }
+
+    /// What it is, where it does not say so.
+    pub fn kind(&self) -> &str {
+        match (self.media_type.as_str(), &self.manifests) {
+            ("", Some(_)) => INDEX,
+            ("", None) => MANIFEST,
+            (said, _) => said,
+        }
+    }
+
+    pub fn blobs(&self) -> impl Iterator<Item = &Descriptor> {
+        self.config.iter().chain(self.layers.iter().flatten())
+    }
+}
+
+/// What an image consists of for these platforms, and its layers and configurations. An index stays as it is, so that its
+/// digest does. `read` gives the bytes of a manifest.
+pub fn walk(
+    top: &Descriptor,
+    platforms: &[String],
+    read: &mut dyn FnMut(&Descriptor) -> Result<Vec<u8>, Note>,
+) -> Result<(Image, Vec<Descriptor>), Note> {
+    walk_for(top, Some(platforms), read)
+}
+
+/// `None`: for all that it has.
+pub fn walk_for(
+    top: &Descriptor,
+    platforms: Option<&[String]>,
+    read: &mut dyn FnMut(&Descriptor) -> Result<Vec<u8>, Note>,
+) -> Result<(Image, Vec<Descriptor>), Note> {
+    let manifest = Manifest::read(&read(top)?)?;
+    let mut blobs: Vec<_> = manifest.blobs().cloned().collect();
+    let is_chosen = |child: &&Descriptor| platforms.is_none_or(|platforms| child.is_for(platforms));
+    let chosen: Vec<_> = manifest.manifests.iter().flatten().filter(is_chosen).collect();
+    if manifest.manifests.is_some() && !(1..=64).contains(&chosen.len()) {
+        return Err(lacks(
+            platforms.unwrap_or_default(),
+            manifest.manifests.iter().flatten().filter_map(|child| child.platform.as_ref()),
+        ));
+    }
+    for child in &chosen {
+        let child = Manifest::read(&read(child)?)?;
+        if child.config.is_none() {
+            return Err(Note::new("bundle-manifest").with("error", "nested image indexes are not supported"));
+        }
+        blobs.extend(child.blobs().cloned());
+    }
+    let platforms = chosen.into_iter().map(|child| child.digest.clone()).collect();
+    let layers = blobs.iter().map(|blob| blob.digest.clone()).collect();
+    Ok((Image { manifest: top.digest.clone(), platforms, layers }, blobs))
+}

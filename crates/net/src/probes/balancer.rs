@@ -1,0 +1,238 @@
+//! Somebody else's load balancer, tried as its clients use it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, Read};
+use std::net::{IpAddr, SocketAddr, TcpStream};
+use std::sync::{Condvar, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use ureq::config::Config;
+use ureq::http::Uri;
+use ureq::tls::{TlsConfig, TlsProvider};
+use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
+use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
+use wire::Note;
+use wire::balancer::{ANSWERED, Address, OPEN, Sign, UNRESOLVED};
+
+use super::{LIMIT, ProbeResult, http, listens};
+use crate::probes::greeting;
+
+/// For how long a name's addresses, and an agent's success, stand.
+const FRESH: Duration = Duration::from_secs(10);
+/// For a knock, and for asking who else answers.
+const BRIEF: Duration = Duration::from_millis(400);
+/// Requests for each gateway. Other clients take turns between ours.
+const TURNS: usize = 6;
+
+pub(super) fn serves(address: &Address, sign: &Sign) -> ProbeResult {
+    let found = address.literal().map_or_else(|| looked_up(&address.host), |at| vec![at.ip()]);
+    let found: BTreeSet<_> = found.into_iter().map(|ip| SocketAddr::new(ip, address.port)).collect();
+    let Some(first) = found.first().copied() else {
+        return ProbeResult::bad(Note::new(UNRESOLVED).with("name", &address.host));
+    };
+    // Clients go on to a name's next address.
+    let tried = (found.len() > 1).then(|| crate::knock(&found, BRIEF));
+    let at = tried.into_iter().flatten().find_map(|(at, open)| open.then_some(at)).unwrap_or(first);
+    match sign {
+        Sign::Connection => listens(at),
+        Sign::KeptConnection => keeps(at),
+        Sign::SqlGreeting => greeting::greets(at),
+        Sign::Page { site, path, tls, cluster, gateways } => {
+            let address = &Address { host: site.clone(), port: address.port };
+            Page { address, at, path, cluster }.asked(*tls, *gateways)
+        }
+    }
+}
+
+pub(super) fn served_lately(address: &Address, sign: &Sign) -> ProbeResult {
+    static SERVED: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
+    let served = || SERVED.lock().unwrap_or_else(PoisonError::into_inner);
+    if served().get(&address.to_string()).is_some_and(|at| at.elapsed() < FRESH) {
+        return ProbeResult::good();
+    }
+    let seen = serves(address, sign);
+    served().extend(seen.ok.then(|| (address.to_string(), Instant::now())));
+    seen
+}
+
+fn keeps(at: SocketAddr) -> ProbeResult {
+    let kept = TcpStream::connect_timeout(&at, LIMIT).and_then(|mut stream| {
+        stream.set_read_timeout(Some(BRIEF / 2))?;
+        stream.read_exact(&mut [0])
+    });
+    match kept {
+        Err(error) if error.kind() != io::ErrorKind::WouldBlock => {
+            ProbeResult::bad(Note::new("port-silent").with("address", at).with("error", error))
+        }
+        _ => ProbeResult::good(),
+    }
+}
+
+pub(super) fn doors(doors: &[SocketAddr]) -> ProbeResult {
+    let tried = crate::knock(&doors.iter().copied().collect(), BRIEF);
+    let open: Vec<_> = tried.into_iter().filter(|(_, open)| *open).map(|(door, _)| door.to_string()).collect();
+    ProbeResult::good().reading(OPEN, open.join(" "))
+}
+
+/// A name's addresses as last known. Only the first lookup is waited for: a resolver that is slow or down is no outage
+/// of the balancer.
+fn looked_up(name: &str) -> Vec<IpAddr> {
+    #[derive(Default)]
+    struct Known {
+        asked: Option<Instant>,
+        addresses: Option<Vec<IpAddr>>,
+    }
+    static KNOWN: Mutex<BTreeMap<String, Known>> = Mutex::new(BTreeMap::new());
+    static NEWS: Condvar = Condvar::new();
+    let lock = || KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut all = lock();
+    let known = all.entry(name.to_owned()).or_default();
+    if known.asked.is_none_or(|asked| asked.elapsed() > FRESH) {
+        known.asked = Some(Instant::now());
+        let name = name.to_owned();
+        std::thread::spawn(move || {
+            if let Some(addresses) = crate::web::look_up(&name, FRESH) {
+                let mut all = lock();
+                let known = &mut all.entry(name).or_default().addresses;
+                *known = known.take().filter(|_| addresses.is_empty()).or(Some(addresses));
+                NEWS.notify_all();
+            }
+        });
+    }
+    let addresses = |all: &BTreeMap<String, Known>| all.get(name)?.addresses.clone();
+    let waited = NEWS.wait_timeout_while(all, LIMIT, |all| addresses(all).is_none());
+    addresses(&waited.unwrap_or_else(PoisonError::into_inner).0).unwrap_or_default()
+}
+
+struct Page<'a> {
+    address: &'a Address,
+    at: SocketAddr,
+    path: &'a str,
+    cluster: &'a str,
+}
+
+impl Page<'_> {
+    fn asked(&self, tls: bool, gateways: usize) -> ProbeResult {
+        let begun = Instant::now();
+        let left = || LIMIT.saturating_sub(begun.elapsed());
+        let first = match self.gateway(tls, left()) {
+            // The balancer may end TLS itself.
+            Err(note) if !tls => self.gateway(true, left()).map(|gateway| (true, gateway)).map_err(|_| note),
+            answer => answer.map(|gateway| (tls, gateway)),
+        };
+        match first {
+            Ok((tls, Some(gateway))) => {
+                let mut answered = BTreeSet::from([gateway]);
+                for _ in 1..gateways * TURNS {
+                    if answered.len() < gateways && begun.elapsed() < BRIEF {
+                        answered.extend(self.gateway(tls, BRIEF).ok().flatten());
+                    }
+                }
+                ProbeResult::good().reading(ANSWERED, answered.into_iter().collect::<Vec<_>>().join(" "))
+            }
+            Ok((_, None)) => ProbeResult::good(),
+            Err(note) => ProbeResult::bad(note),
+        }
+    }
+
+    /// Who answers a new connection; `None` where the balancer itself sends clients on, or asks who they are.
+    fn gateway(&self, tls: bool, limit: Duration) -> Result<Option<String>, Note> {
+        let url = format!("{}://{}{}", if tls { "https" } else { "http" }, self.address, self.path);
+        // Nothing is sent but the URL, so any certificate will do.
+        let any = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
+        let config = crate::http::straight(limit).tls_config(any).build();
+        let client = ureq::Agent::with_parts(config, DefaultConnector::default(), At(self.at));
+        let note = |code: &str| Note::new(code).with("url", &url);
+        let answer = http::get_by(&client, &url);
+        // It may want a client's certificate, or a name that the file does not have.
+        let excused = |alert| alert != rustls::AlertDescription::UnrecognisedName || self.address.literal().is_some();
+        if answer.as_ref().err().and_then(alert).is_some_and(excused) {
+            return Ok(None);
+        }
+        match answer.map_err(|error| note("http-silent").with("error", error))? {
+            (200, body) => match body.trim().split_once(' ') {
+                Some((cluster, host)) if cluster == self.cluster => Ok(Some(crate::tame(host))),
+                _ => Err(note("http-stranger").with("expected", self.cluster)),
+            },
+            (300..=399 | 401 | 403, _) => Ok(None),
+            (status, _) => Err(note("http-status").with("status", status)),
+        }
+    }
+}
+
+/// Why the other side, which speaks TLS, has refused this client.
+fn alert(error: &ureq::Error) -> Option<rustls::AlertDescription> {
+    let ureq::Error::Io(error) = error else { return None };
+    let rustls::Error::AlertReceived(alert) = error.get_ref()?.downcast_ref()? else { return None };
+    Some(*alert)
+}
+
+/// Leads every name to one address.
+#[derive(Debug)]
+struct At(SocketAddr);
+
+impl Resolver for At {
+    fn resolve(&self, _uri: &Uri, _config: &Config, _limit: NextTimeout) -> Result<ResolvedSocketAddrs, ureq::Error> {
+        let mut found = self.empty();
+        found.push(self.0);
+        Ok(found)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Write;
+    use std::net::TcpListener;
+
+    use super::*;
+
+    /// What the probe makes of a server that gives these answers in turn.
+    fn seen(answers: &'static [(u16, &'static str)]) -> String {
+        seen_by(false, answers)
+    }
+
+    fn seen_by(tls: bool, answers: &'static [(u16, &'static str)]) -> String {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let address = Address { host: "lb.localhost".to_owned(), port: listener.local_addr().unwrap().port() };
+        std::thread::spawn(move || {
+            for (mut stream, (status, body)) in listener.incoming().flatten().zip(answers.iter().cycle()) {
+                let _ = stream.read(&mut [0; 4096]);
+                let answer =
+                    format!("HTTP/1.1 {status} X\r\nlocation: /\r\ncontent-length: {}\r\n\r\n{body}", body.len());
+                let _ = stream.write_all(answer.as_bytes());
+            }
+        });
+        let _ = rustls::crypto::ring::default_provider().install_default();
+        let page =
+            Sign::Page { site: "a".to_owned(), path: "/".to_owned(), tls, cluster: "demo".to_owned(), gateways: 2 };
+        let mut seen = serves(&address, &page);
+        seen.note.map(|note| note.code).or(seen.readings.remove(ANSWERED)).unwrap_or_default()
+    }
+
+    #[test]
+    fn a_balancer_may_refuse_the_client_but_not_the_name() {
+        let _ = rustls::crypto::ring::default_provider().install_default();
+        // "Handshake failure" and "unrecognized name".
+        for (alert, ok) in [(40, true), (112, false)] {
+            let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+            let at = listener.local_addr().unwrap();
+            std::thread::spawn(move || {
+                let mut stream = listener.accept().unwrap().0;
+                stream.write_all(&[21, 3, 3, 0, 2, 2, alert]).unwrap();
+                io::copy(&mut stream, &mut io::sink())
+            });
+            let address = &Address { host: "a".to_owned(), port: at.port() };
+            assert_eq!(Page { address, at, path: "/", cluster: "demo" }.asked(true, 1).ok, ok);
+        }
+    }
+
+    #[test]
+    fn it_is_asked_by_its_name_until_all_gateways_have_answered() {
+        assert_eq!(seen(&[(200, "demo a\n"), (200, "demo a\n"), (200, "demo b\n")]), "a b");
+        assert_eq!(seen(&[(200, "demo a\n")]), "a");
+        assert_eq!(seen(&[(200, "demo2 a\n")]), "http-stranger");
+        assert_eq!(seen(&[(503, "")]), "http-status");
+        assert_eq!(seen(&[(301, "")]), "", "it redirects to TLS itself");
+        assert_eq!(seen_by(true, &[(200, "demo a\n")]), "http-silent", "443 is passed on to 80");
+    }
+}

@@ -1,0 +1,131 @@
+//! What answers over HTTP: the gateway and the agent.
+
+use std::net::SocketAddr;
+
+use wire::Note;
+
+use super::{LIMIT, ProbeResult};
+use crate::http::{client, straight};
+
+/// Nothing that a probe reads is longer.
+const LONGEST: u64 = 64 * 1024;
+
+pub fn answers(address: SocketAddr, path: &str, contains: &str) -> ProbeResult {
+    let url = format!("http://{address}{path}");
+    match get(&url) {
+        Err(error) => ProbeResult::bad(Note::new("http-silent").with("url", url).with("error", error)),
+        Ok((200, body)) if body.contains(contains) => ProbeResult::good(),
+        Ok((200, _)) => ProbeResult::bad(Note::new("http-stranger").with("url", url).with("expected", contains)),
+        Ok((status, _)) => ProbeResult::bad(Note::new("http-status").with("url", url).with("status", status)),
+    }
+}
+
+/// Whether a page is there, whatever it says.
+pub fn healthy(address: SocketAddr, path: &str, host: Option<&str>) -> Result<(), Note> {
+    let url = format!("http://{address}{path}");
+    let mut request = client(straight(LIMIT).build()).get(&url).header("connection", "close");
+    if let Some(host) = host {
+        request = request.header("host", host);
+    }
+    let mut answer =
+        request.call().map_err(|error| Note::new("service-page-silent").with("url", &url).with("error", error))?;
+    // A server that is hung up on in the middle writes that into its log.
+    let _ = answer.body_mut().with_config().limit(LONGEST).read_to_vec();
+    match answer.status().as_u16() {
+        ..400 => Ok(()),
+        status => Err(Note::new("service-page-status").with("url", url).with("status", status)),
+    }
+}
+
+pub(super) fn agent(address: SocketAddr) -> ProbeResult {
+    match get(&format!("http://{address}/healthz")) {
+        Err(error) => ProbeResult::bad(Note::new("agent-silent").with("address", address).with("error", error)),
+        Ok((200, body)) => {
+            let answer: serde_json::Value = serde_json::from_str(&body).unwrap_or_default();
+            let mut seen = ProbeResult::good();
+            for name in ["version", "host"] {
+                if let Some(value) = answer.get(name).and_then(|v| v.as_str()) {
+                    seen = seen.reading(name, value);
+                }
+            }
+            seen
+        }
+        Ok((status, _)) => ProbeResult::bad(Note::new("agent-status").with("address", address).with("status", status)),
+    }
+}
+
+/// What an agent tells of its member, in Prometheus' text format.
+pub fn metrics(address: SocketAddr) -> Option<String> {
+    body(address, "/metrics")
+}
+
+/// What an agent answers to a question that it knows.
+pub fn body(address: SocketAddr, path: &str) -> Option<String> {
+    match get(&format!("http://{address}{path}")) {
+        Ok((200, body)) => Some(body),
+        _ => None,
+    }
+}
+
+/// The first value that an agent exports for this metric.
+pub fn gauge(agent: SocketAddr, name: &str) -> Option<u64> {
+    let metrics = body(agent, "/metrics")?;
+    metrics.lines().find(|line| line.split(['{', ' ']).next() == Some(name))?.rsplit(' ').next()?.parse().ok()
+}
+
+pub fn get(url: &str) -> Result<(u16, String), ureq::Error> {
+    get_by(&client(straight(LIMIT).build()), url)
+}
+
+pub(super) fn get_by(client: &ureq::Agent, url: &str) -> Result<(u16, String), ureq::Error> {
+    let mut response = client.get(url).call()?;
+    let status = response.status().as_u16();
+    Ok((status, response.body_mut().with_config().limit(LONGEST).read_to_string()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{Read, Write};
+    use std::net::TcpListener;
+    use std::time::Duration;
+
+    use super::*;
+
+    fn server(answer: &'static str) -> SocketAddr {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let address = listener.local_addr().unwrap();
+        std::thread::spawn(move || {
+            for stream in listener.incoming() {
+                let mut stream = stream.unwrap();
+                let mut buffer = [0; 1024];
+                let _ = stream.read(&mut buffer);
+                let _ = stream.write_all(answer.as_bytes());
+            }
+        });
+        address
+    }
+
+    fn code(seen: &ProbeResult) -> &str {
+        seen.note.as_ref().map_or("", |n| n.code.as_str())
+    }
+
+    #[test]
+    fn the_answer_must_be_200_and_name_who_answers() {
+        let good = server("HTTP/1.1 200 OK\r\ncontent-length: 10\r\nconnection: close\r\n\r\ndemo node1");
+        assert_eq!(answers(good, "/healthz", "demo node1"), ProbeResult::good());
+        assert_eq!(code(&answers(good, "/healthz", "demo node2")), "http-stranger");
+        let moved = server("HTTP/1.1 302 Found\r\nlocation: /x\r\ncontent-length: 0\r\nconnection: close\r\n\r\n");
+        assert_eq!(code(&answers(moved, "/healthz", "")), "http-status");
+    }
+
+    #[test]
+    fn a_closed_port_is_reported_at_once_and_a_silent_one_within_the_limit() {
+        let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+        let since = std::time::Instant::now();
+        assert_eq!(code(&answers(closed, "/", "")), "http-silent");
+        assert!(since.elapsed() < Duration::from_millis(200));
+        let mute = TcpListener::bind("127.0.0.1:0").unwrap();
+        assert_eq!(code(&agent(mute.local_addr().unwrap())), "agent-silent");
+        assert!(since.elapsed() < Duration::from_millis(1400));
+    }
+}

@@ -1,0 +1,69 @@
+//! Probe results, the scheduler of probes, and the probes that need only the network.
+
+mod balancer;
+pub mod greeting;
+pub mod http;
+mod rounds;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use wire::{Note, ProbeKind, code};
+
+pub use rounds::{Prober, Rounds};
+
+/// What a probe may take by itself.
+pub const LIMIT: Duration = Duration::from_secs(1);
+
+/// What a probe saw, before it is named and timed.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ProbeResult {
+    pub ok: bool,
+    /// Why not, or what is noteworthy.
+    pub note: Option<Note>,
+    pub readings: BTreeMap<String, String>,
+}
+
+impl ProbeResult {
+    /// All is as it should be.
+    pub fn good() -> Self {
+        Self { ok: true, ..Self::default() }
+    }
+
+    /// It does not work, and why.
+    pub fn bad(note: Note) -> Self {
+        Self { note: Some(note), ..Self::default() }
+    }
+
+    /// The same with one more reading.
+    #[must_use]
+    pub fn reading(mut self, name: &str, value: impl ToString) -> Self {
+        self.readings.insert(name.to_owned(), value.to_string());
+        self
+    }
+}
+
+/// Runs the probes that need only the network, on any machine. Other kinds fail.
+pub const NETWORK: Prober =
+    Prober { perform: perform_over_network, timed_out: |_| ProbeResult::bad(Note::new(code::PROBE_HANGS)) };
+
+fn perform_over_network(kind: &ProbeKind) -> ProbeResult {
+    match kind {
+        ProbeKind::Http { address, path, contains } => http::answers(*address, path, contains),
+        ProbeKind::Listens { address } => listens(*address),
+        ProbeKind::Balancer { address, sign, seldom: false } => balancer::serves(address, sign),
+        ProbeKind::Balancer { address, sign, seldom: true } => balancer::served_lately(address, sign),
+        ProbeKind::Doors { doors } => balancer::doors(doors),
+        ProbeKind::Agent { address } => http::agent(*address),
+        ProbeKind::SqlGreeting { address } => greeting::greets(*address),
+        _ => ProbeResult::bad(Note::new(code::HOST_ERROR).with("error", "this probe can only run on a cluster host")),
+    }
+}
+
+/// Whether a connection is accepted.
+fn listens(address: std::net::SocketAddr) -> ProbeResult {
+    match std::net::TcpStream::connect_timeout(&address, LIMIT) {
+        Ok(_) => ProbeResult::good(),
+        Err(error) => ProbeResult::bad(Note::new("port-silent").with("address", address).with("error", error)),
+    }
+}

@@ -1,0 +1,186 @@
+//! Asking one bootstrap host over HTTPS, under the pair's name and by the cluster's authority.
+
+use std::io::Read;
+use std::net::{IpAddr, SocketAddr};
+use std::time::Duration;
+
+use serde::de::DeserializeOwned;
+use ureq::Body;
+use ureq::config::Config;
+use ureq::http::{Response, Uri};
+use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
+use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
+use wire::registry::{ANONYMOUS, Digest, GENERATION, Generation, KeeperStatus, STATUS, Service, UPLOADS, Uploads};
+use wire::{Note, code};
+
+use super::oci::{LONGEST, LONGEST_LIST};
+use crate::http::straight;
+use crate::web;
+
+/// The code of the note that a host does not answer.
+pub const SILENT: &str = "bootstrap-silent";
+/// Where one host offers the other what a client has brought.
+pub const OFFER: &str = "/quorate/offer";
+const MANIFESTS: &str = "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, \
+    application/vnd.docker.distribution.manifest.list.v2+json, application/vnd.docker.distribution.manifest.v2+json";
+
+pub struct Client {
+    agent: ureq::Agent,
+    service: Service,
+    address: IpAddr,
+}
+
+/// What a host says of itself.
+#[derive(Clone, Debug, PartialEq)]
+pub struct PeerFacts {
+    pub status: KeeperStatus,
+    pub generation: Option<Generation>,
+}
+
+impl PeerFacts {
+    pub fn number(&self) -> u64 {
+        self.generation.as_ref().map_or(0, |generation| generation.number)
+    }
+}
+
+#[derive(Debug)]
+struct Fixed(SocketAddr);
+
+impl Resolver for Fixed {
+    fn resolve(&self, _uri: &Uri, _config: &Config, _limit: NextTimeout) -> Result<ResolvedSocketAddrs, ureq::Error> {
+        let mut found = self.empty();
+        found.push(self.0);
+        Ok(found)
+    }
+}
+
+impl Client {
+    /// What clients of a registry say that they take.
+    pub const ACCEPT: &str = MANIFESTS;
+
+    /// `limit`: for each request, with all of its answer.
+    pub fn new(service: &Service, address: IpAddr, authority: &[u8], limit: Duration) -> Self {
+        let config = straight(limit).tls_config(web::trusting(authority)).build();
+        let resolver = Fixed(SocketAddr::new(address, service.port));
+        Self {
+            agent: ureq::Agent::with_parts(config, DefaultConnector::default(), resolver),
+            service: service.clone(),
+            address,
+        }
+    }
+
+    fn about(&self, note: Note, path: &str) -> Note {
+        note.with("url", format!("https://{}/{path}", self.service)).with("address", self.address)
+    }
+
+    fn silent(&self, path: &str, error: impl ToString) -> Note {
+        self.about(Note::new(SILENT), path).with("error", error)
+    }
+
+    fn refused(&self, path: &str, answer: &Response<Body>) -> Note {
+        self.about(Note::new(code::BOOTSTRAP_STATUS), path).with("status", answer.status().as_u16())
+    }
+
+    fn get(&self, path: &str, range: Option<(u64, u64)>) -> Result<Response<Body>, Note> {
+        let mut request = self.agent.get(format!("https://{}/{path}", self.service)).header("accept", MANIFESTS);
+        request = request.header("authorization", format!("Bearer {ANONYMOUS}"));
+        if let Some((first, last)) = range {
+            request = request.header("range", format!("bytes={first}-{last}"));
+        }
+        request.call().map_err(|error| self.failed(path, error))
+    }
+
+    fn failed(&self, path: &str, error: ureq::Error) -> Note {
+        match error {
+            ureq::Error::Io(error) => self.silent(path, error),
+            other => self.silent(path, web::plain(other)),
+        }
+    }
+
+    /// `None`: there is no such thing.
+    fn body(&self, path: &str, range: Option<(u64, u64)>) -> Result<Option<Vec<u8>>, Note> {
+        let mut answer = self.get(path, range)?;
+        let body = answer.body_mut().with_config().limit(LONGEST).read_to_vec();
+        match answer.status().as_u16() {
+            200 | 206 => body.map(Some).map_err(|error| self.silent(path, web::plain(error))),
+            404 => Ok(None),
+            _ => Err(self.refused(path, &answer)),
+        }
+    }
+
+    fn json<T: DeserializeOwned>(&self, name: &str) -> Result<Option<T>, Note> {
+        Ok(self.body(&format!("quorate/{name}"), None)?.and_then(|bytes| serde_json::from_slice(&bytes).ok()))
+    }
+
+    pub fn look(&self) -> Result<PeerFacts, Note> {
+        // In this order: what its keeper knows is then never newer than what it has just flipped to.
+        let status = self.json(STATUS)?.ok_or_else(|| Note::new("bootstrap-no-keeper"))?;
+        Ok(PeerFacts { status, generation: self.json(GENERATION)? })
+    }
+
+    /// Fetches one thing of each kind, after [`Self::look`].
+    pub fn serves(&self, seen: &PeerFacts) -> Result<(), Note> {
+        if seen.status.behind {
+            let note = Note::new(code::BOOTSTRAP_BEHIND).with("host", &seen.status.host);
+            return Err(note.with("has", seen.number()).with("newest", seen.status.newest));
+        }
+        if let Some(why) = &seen.status.withheld {
+            return Err(why.clone().with("host", &seen.status.host));
+        }
+        let samples = seen.generation.iter().flat_map(|generation| &generation.content.samples);
+        for path in std::iter::once("v2/").chain(samples.map(String::as_str)) {
+            // Damage is told by itself; all that is whole is served meanwhile.
+            if self.body(path, Some((0, 0)))?.is_none() && seen.status.damaged_count == 0 {
+                return Err(self.about(Note::new(code::BOOTSTRAP_STATUS), path).with("status", 404));
+            }
+        }
+        Ok(())
+    }
+
+    /// Both; who has served, and which generation.
+    ///
+    /// # Errors
+    /// What was not served.
+    pub fn fetch(&self) -> Result<PeerFacts, Note> {
+        let seen = self.look()?;
+        match self.serves(&seen) {
+            // A flip may have come in between.
+            Err(note) if note.code == code::BOOTSTRAP_STATUS => {
+                self.look().and_then(|seen| self.serves(&seen).map(|()| seen))
+            }
+            served => served.map(|()| seen),
+        }
+    }
+
+    /// The file that lists the host's uploads, if it has one.
+    pub fn upload_list(&self) -> Result<Option<Vec<u8>>, Note> {
+        let path = format!("quorate/{UPLOADS}");
+        let mut answer = self.get(&path, None)?;
+        match answer.status().as_u16() {
+            200 => {
+                let list = answer.body_mut().with_config().limit(LONGEST_LIST).read_to_vec();
+                list.map(Some).map_err(|error| self.failed(&path, error))
+            }
+            404 => Ok(None),
+            _ => Err(self.refused(&path, &answer)),
+        }
+    }
+
+    /// Has it take uploads over from this host; its status, and what it has said.
+    pub fn offer(&self, news: &Uploads, token: &str) -> Result<(u16, String), Note> {
+        let request = self.agent.post(format!("https://{}{}", self.service, OFFER));
+        let request = request.header("authorization", format!("Bearer {token}"));
+        let mut answer = request.send_json(news).map_err(|error| self.failed(&OFFER[1..], error))?;
+        Ok((answer.status().as_u16(), answer.body_mut().read_to_string().unwrap_or_default()))
+    }
+
+    /// Bytes of a blob, from the first to the last.
+    pub fn blob(&self, digest: &Digest, range: (u64, u64)) -> Result<impl Read + use<>, Note> {
+        let path = format!("quorate/blobs/{}", digest.place());
+        let answer = self.get(&path, Some(range))?;
+        if answer.status() != 206 {
+            return Err(self.refused(&path, &answer));
+        }
+        Ok(answer.into_body().into_reader())
+    }
+}

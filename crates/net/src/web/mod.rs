@@ -1,0 +1,195 @@
+//! The way to servers outside the cluster: the host's own resolver and authorities, and errors without secrets.
+
+mod download;
+mod proxy;
+pub mod retry;
+mod transport;
+mod trust;
+
+use std::collections::BTreeSet;
+use std::io::{self, Read};
+use std::net::{IpAddr, SocketAddr};
+use std::process::{Command, Stdio};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
+use std::time::Duration;
+
+use ureq::http::Uri;
+use ureq::tls::{Certificate, PemItem, RootCerts, TlsConfig, TlsProvider, parse_pem};
+use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
+use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
+
+pub use download::{BasicLogin, Downloader};
+pub use proxy::ProxyRules;
+pub use trust::{TlsFailure, TrustStore};
+
+const CONNECT: Duration = Duration::from_secs(5);
+/// For a platform's health page.
+const PAGE: Duration = Duration::from_secs(2);
+
+/// Follows no redirect and ignores the proxy variables. `answer` limits the wait for a response, `whole` the request.
+pub fn client(answer: Duration, whole: Duration, proxy: Option<&str>) -> io::Result<ureq::Agent> {
+    let config = ureq::Agent::config_builder()
+        .proxy(proxy.map(ureq::Proxy::new).transpose().map_err(plain)?)
+        .max_redirects(0)
+        .http_status_as_error(false)
+        .timeout_connect(Some(CONNECT))
+        .timeout_global(Some(whole))
+        .timeout_recv_response(Some(answer))
+        .user_agent("quorate");
+    Ok(ureq::Agent::with_parts(config.build(), transport::connector(TrustStore::new(&[])), HostsResolver))
+}
+
+/// A client that looks names up as the host does.
+pub(crate) fn by_name(config: ureq::config::Config) -> ureq::Agent {
+    ureq::Agent::with_parts(config, DefaultConnector::default(), HostsResolver)
+}
+
+/// A body whose reading fails when nothing comes for a while: a server that is gone says nothing, and the client has a limit for
+/// a whole answer only, which no download should have.
+pub struct Flowing {
+    pieces: Receiver<io::Result<Vec<u8>>>,
+    piece: io::Cursor<Vec<u8>>,
+    patience: Duration,
+}
+
+impl Flowing {
+    pub fn new(mut body: impl Read + Send + 'static, patience: Duration) -> Self {
+        let (sender, pieces) = sync_channel(16);
+        std::thread::spawn(move || {
+            loop {
+                let mut piece = vec![0; 128 << 10];
+                let read = body.read(&mut piece).map(|count| piece.truncate(count));
+                let ended = read.is_err() || piece.is_empty();
+                if sender.send(read.map(|()| piece)).is_err() || ended {
+                    return;
+                }
+            }
+        });
+        Self { pieces, piece: io::Cursor::default(), patience }
+    }
+}
+
+impl Read for Flowing {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        if self.piece.position() == self.piece.get_ref().len() as u64 {
+            self.piece = io::Cursor::new(match self.pieces.recv_timeout(self.patience) {
+                Ok(piece) => piece?,
+                Err(RecvTimeoutError::Disconnected) => vec![],
+                Err(RecvTimeoutError::Timeout) => {
+                    return Err(io::Error::new(io::ErrorKind::TimedOut, "no answer in time"));
+                }
+            });
+        }
+        self.piece.read(buffer)
+    }
+}
+
+/// These authorities, and no others.
+pub(crate) fn trusting(pem: &[u8]) -> TlsConfig {
+    let of = |item| match item {
+        Ok(PemItem::Certificate(certificate)) => Some(certificate),
+        _ => None,
+    };
+    let roots: Vec<Certificate<'static>> = parse_pem(pem).filter_map(of).collect();
+    TlsConfig::builder().provider(TlsProvider::Rustls).root_certs(RootCerts::new_with_certs(&roots)).build()
+}
+
+/// The status of a page, and how it begins. Platforms sign their own certificates, and nothing is sent but the URL, so any
+/// certificate will do.
+pub fn page(url: &str) -> io::Result<(u16, String)> {
+    let tls = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
+    let config = crate::http::straight(PAGE).tls_config(tls).build();
+    let answer = by_name(config).get(url).call().map_err(|error| match error {
+        ureq::Error::Io(error) => error,
+        ureq::Error::Rustls(error) => io::Error::other(error),
+        other => plain(other),
+    });
+    answer.map(beginning)
+}
+
+/// The same of a server that one of the host's authorities vouches for.
+pub fn trusted_page(url: &str) -> io::Result<(u16, String)> {
+    client(CONNECT, 2 * CONNECT, None)?.get(url).call().map(beginning).map_err(plain)
+}
+
+fn beginning(mut answer: ureq::http::Response<ureq::Body>) -> (u16, String) {
+    let mut body = Vec::new();
+    // A server that is hung up on in the middle writes that into its log.
+    let _ = answer.body_mut().as_reader().take(1 << 16).read_to_end(&mut body);
+    (answer.status().as_u16(), crate::tame(&String::from_utf8_lossy(&body)))
+}
+
+/// Like [`plain`], and names the proxy, which may be the cause.
+pub fn explain(error: ureq::Error, proxy: Option<&ureq::Proxy>) -> io::Error {
+    let error = plain(error);
+    match proxy.filter(|_| TlsFailure::of(&error).is_none()) {
+        Some(proxy) => io::Error::new(error.kind(), format!("proxy {}:{}: {error}", proxy.host(), proxy.port())),
+        None => error,
+    }
+}
+
+/// An error without the address that was asked: signatures and tokens stand in it.
+pub fn plain(error: ureq::Error) -> io::Error {
+    match error {
+        ureq::Error::Io(error) => error,
+        ureq::Error::Timeout(_) => io::Error::new(io::ErrorKind::TimedOut, "no answer in time"),
+        ureq::Error::HostNotFound => io::Error::other("cannot resolve the host name"),
+        ureq::Error::ConnectionFailed => io::Error::other("no connection"),
+        ureq::Error::Rustls(error) => io::Error::other(TlsFailure(error)),
+        other => io::Error::other(other.to_string().split("://").next().unwrap_or_default().to_owned()),
+    }
+}
+
+/// Looks a name up as the host does; `None` without an answer in time. The C library's own look-up loads code at run time,
+/// which a static program should not.
+pub fn look_up(host: &str, limit: Duration) -> Option<Vec<IpAddr>> {
+    // Such names are this host's, whatever its resolver knows (RFC 6761).
+    let host = if host.ends_with(".localhost") { "127.0.0.1" } else { host };
+    if let Ok(address) = host.parse() {
+        return Some(vec![address]);
+    }
+    let printed = getent(host, limit)?;
+    let addresses = printed.lines().filter_map(|line| line.split_whitespace().next()?.parse().ok());
+    let mut seen = BTreeSet::new();
+    Some(addresses.filter(|address: &IpAddr| seen.insert(*address)).take(8).collect())
+}
+
+#[allow(clippy::disallowed_methods, reason = "the only way to the system's resolver from a static binary")]
+fn getent(host: &str, limit: Duration) -> Option<String> {
+    let mut command = Command::new("getent");
+    command.args(["ahosts", host]).env("LC_ALL", "C").stdin(Stdio::null()).stderr(Stdio::null());
+    let mut child = command.stdout(Stdio::piped()).spawn().ok()?;
+    let (pipe, (sender, output)) = (child.stdout.take(), sync_channel(1));
+    std::thread::spawn(move || sender.send(pipe.and_then(|pipe| io::read_to_string(pipe).ok())));
+    let printed = output.recv_timeout(limit);
+    let _ = child.kill();
+    let _ = child.wait();
+    printed.ok().flatten()
+}
+
+/// Where a port of a name is.
+pub fn resolve(host: &str, port: u16) -> Vec<SocketAddr> {
+    look_up(host, CONNECT).into_iter().flatten().map(|address| SocketAddr::new(address, port)).collect()
+}
+
+#[derive(Debug)]
+struct HostsResolver;
+
+impl Resolver for HostsResolver {
+    fn resolve(
+        &self,
+        uri: &Uri,
+        _config: &ureq::config::Config,
+        _timeout: NextTimeout,
+    ) -> Result<ResolvedSocketAddrs, ureq::Error> {
+        let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
+        let port = uri.port_u16().unwrap_or(match uri.scheme_str() {
+            Some("http") => 80,
+            Some(scheme) if scheme.starts_with("socks") => 1080,
+            _ => 443,
+        });
+        let mut found = self.empty();
+        resolve(host, port).into_iter().for_each(|address| found.push(address));
+        if found.is_empty() { Err(ureq::Error::HostNotFound) } else { Ok(found) }
+    }
+}
