@@ -3,8 +3,8 @@
 //! When no agent answers, the verdict's own probes are run instead: an agent that is being restarted, or is dead on
 //! all hosts, must not by itself take the virtual IPs away.
 
-use std::io::{self, Read, Write};
-use std::net::{Ipv4Addr, SocketAddr, TcpStream};
+use std::io::{self, Write};
+use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
@@ -13,17 +13,13 @@ use components::agent_config::Config;
 use wire::{AGENT_PORT, CONFIG_DIR, Note};
 
 use crate::board::Verdict;
-use crate::checks;
+use crate::{checks, client};
 
-/// For the agent's answer; with the probes' own limit it stays below the two seconds that keepalived waits.
-const LIMIT: Duration = Duration::from_millis(500);
 /// How long a "no" that is no news waits to become a "yes": keepalived asks again a second after it last did.
 const PATIENCE: Duration = Duration::from_millis(700);
 const PAUSE: Duration = Duration::from_millis(50);
 /// For an agent that is being restarted.
 const RESTART: Duration = Duration::from_millis(600);
-/// A verdict is a few hundred bytes.
-const LONGEST: u64 = 64 * 1024;
 
 /// Prints the verdict as JSON; success means "yes".
 pub fn ask(verdict: &str) -> ExitCode {
@@ -37,17 +33,17 @@ pub fn ask(verdict: &str) -> ExitCode {
 fn decide(agent: SocketAddr, config: &Path, verdict: &str) -> (bool, String) {
     let path = format!("/verdict/{verdict}");
     let begun = Instant::now();
-    let mut answer = question(agent, &path);
+    let mut answer = client::get(agent, &path);
     // One that is restarted is back in a moment, and knows whether others reach this host; the probes do not.
     while answer.as_ref().is_err_and(|e| e.kind() == io::ErrorKind::ConnectionRefused) && begun.elapsed() < RESTART {
         std::thread::sleep(RESTART / 6);
-        answer = question(agent, &path);
+        answer = client::get(agent, &path);
     }
     // Who is told "no" again waits for a "yes" instead, so an address is taken as soon as there is one to serve.
     while answer.as_ref().is_ok_and(|(status, body)| *status == 503 && is_still_no(body)) && begun.elapsed() < PATIENCE
     {
         std::thread::sleep(PAUSE);
-        answer = question(agent, &path);
+        answer = client::get(agent, &path);
     }
     match answer {
         Ok((200, body)) => (true, body),
@@ -63,32 +59,6 @@ fn decide(agent: SocketAddr, config: &Path, verdict: &str) -> (bool, String) {
 
 fn is_still_no(body: &str) -> bool {
     serde_json::from_str::<serde_json::Value>(body).is_ok_and(|verdict| verdict["still"] == true)
-}
-
-/// An agent's status code and body.
-pub fn question(agent: SocketAddr, path: &str) -> io::Result<(u16, String)> {
-    let deadline = Instant::now() + LIMIT;
-    let mut stream = TcpStream::connect_timeout(&agent, LIMIT)?;
-    stream.set_write_timeout(Some(LIMIT))?;
-    let request = format!("GET {path} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n");
-    stream.write_all(request.as_bytes())?;
-    let mut answer = Vec::new();
-    let mut buffer = [0; 4096];
-    loop {
-        let left = deadline.saturating_duration_since(Instant::now());
-        if left.is_zero() || answer.len() as u64 > LONGEST {
-            return Err(io::ErrorKind::TimedOut.into());
-        }
-        stream.set_read_timeout(Some(left))?;
-        match stream.read(&mut buffer)? {
-            0 => break,
-            read => answer.extend_from_slice(&buffer[..read]),
-        }
-    }
-    let text = String::from_utf8_lossy(&answer);
-    let (head, body) = text.split_once("\r\n\r\n").ok_or(io::ErrorKind::InvalidData)?;
-    let status = head.strip_prefix("HTTP/1.").and_then(|h| h.split(' ').nth(1)).and_then(|s| s.parse().ok());
-    Ok((status.ok_or(io::ErrorKind::InvalidData)?, body.to_owned()))
 }
 
 /// The verdict without an agent. The database's cannot be had so: who writes is agreed on between agents.
@@ -109,6 +79,7 @@ fn probe(config: &Path, name: &str) -> Verdict {
 
 #[cfg(test)]
 mod tests {
+    use std::io::Read;
     use std::net::TcpListener;
 
     use super::*;

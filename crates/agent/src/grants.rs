@@ -12,7 +12,7 @@ use host_system::signed::{self, Challenge, SignedReport};
 use serde::{Deserialize, Serialize};
 
 use crate::election::{Grant, Group, LEASE, NOTICE};
-use crate::{Error, ask, worker};
+use crate::{Error, client, worker};
 
 pub const ROUTE: &str = "/grant";
 
@@ -95,7 +95,7 @@ fn asker(me: String) -> Result<(mpsc::Sender<Question>, mpsc::Receiver<Option<Gr
 /// A grant extends the writer's lease, so only a signed one counts.
 fn fetch(agent: SocketAddr) -> Option<Told> {
     let challenge = Challenge::random(ROUTE);
-    let (_, body) = ask::question(agent, &challenge.path()).ok()?;
+    let (_, body) = client::get(agent, &challenge.path()).ok()?;
     let report: SignedReport = serde_json::from_str(&body).ok()?;
     challenge.verify(&signed::credentials(), agent.ip(), &report)
 }

@@ -1,15 +1,65 @@
 //! HTTP to a known address, without proxies, redirects or name lookups.
 
+use std::io::{self, Read};
+use std::net::SocketAddr;
 use std::time::Duration;
 
-use ureq::config::{Config, ConfigBuilder};
+use ureq::config::{AutoHeaderValue, Config, ConfigBuilder};
 use ureq::http::Uri;
 use ureq::typestate::AgentScope;
 use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
-use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
+use ureq::unversioned::transport::{DefaultConnector, NextTimeout, TcpConnector};
 
 /// For what goes out and for what comes in, on each connection: all of it is resident. The headers of an answer must fit.
 const BUFFER: usize = 16 * 1024;
+
+/// A plain HTTP `GET` request on a connection of its own.
+#[derive(Clone, Copy, Debug)]
+pub struct Get<'a> {
+    pub address: SocketAddr,
+    /// The `Host` header.
+    pub host: &'a str,
+    pub path: &'a str,
+    /// For the whole request, from connecting to the end of the body.
+    pub timeout: Duration,
+    /// The body is truncated after this many bytes.
+    pub max_body: usize,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub struct Response {
+    pub status: u16,
+    /// Invalid UTF-8 is replaced.
+    pub body: String,
+    pub truncated: bool,
+}
+
+impl Get<'_> {
+    /// Needs no TLS provider, thread or runtime, so it is cheap in a process that sends one request.
+    ///
+    /// # Errors
+    /// `TimedOut` at the deadline, `InvalidData` if the server does not send an HTTP response, or the socket's error.
+    pub fn send(self) -> io::Result<Response> {
+        let config = straight(self.timeout).accept(AutoHeaderValue::None).build();
+        let client = ureq::Agent::with_parts(config, TcpConnector::default(), Fixed(self.address));
+        let request = client.get(format!("http://{}{}", self.address, self.path));
+        let response = request.header("host", self.host).header("connection", "close").call().map_err(classify)?;
+        let (status, mut body) = (response.status().as_u16(), Vec::new());
+        let mut reader = response.into_body().into_reader().take(self.max_body as u64 + 1);
+        reader.read_to_end(&mut body).map_err(|error| classify(error.into()))?;
+        let truncated = body.len() > self.max_body;
+        body.truncate(self.max_body);
+        Ok(Response { status, body: String::from_utf8_lossy(&body).into_owned(), truncated })
+    }
+}
+
+fn classify(error: ureq::Error) -> io::Error {
+    match error {
+        ureq::Error::Timeout(_) => io::ErrorKind::TimedOut.into(),
+        ureq::Error::Io(error) if error.kind() != io::ErrorKind::UnexpectedEof => error,
+        other => io::Error::new(io::ErrorKind::InvalidData, other),
+    }
+}
 
 /// How to go to exactly the address that is given: no proxy of the environment, no redirects.
 pub fn straight(limit: Duration) -> ConfigBuilder<AgentScope> {
@@ -28,6 +78,22 @@ pub fn client(config: Config) -> ureq::Agent {
     ureq::Agent::with_parts(config, DefaultConnector::default(), Literal)
 }
 
+/// A client that connects to one address, whatever the URL names.
+pub(crate) fn client_at(address: SocketAddr, config: Config) -> ureq::Agent {
+    ureq::Agent::with_parts(config, DefaultConnector::default(), Fixed(address))
+}
+
+#[derive(Debug)]
+struct Fixed(SocketAddr);
+
+impl Resolver for Fixed {
+    fn resolve(&self, _uri: &Uri, _config: &Config, _limit: NextTimeout) -> Result<ResolvedSocketAddrs, ureq::Error> {
+        let mut found = self.empty();
+        found.push(self.0);
+        Ok(found)
+    }
+}
+
 /// Reads the address that stands in the place of a name. ureq's own resolver starts a thread for each question, also
 /// where there is nothing to look up: fourteen a second on an idle host of a replicated database.
 #[derive(Debug)]
@@ -44,6 +110,9 @@ impl Resolver for Literal {
 
 #[cfg(test)]
 mod tests {
+    use std::io::{BufRead, BufReader, Write};
+    use std::net::TcpListener;
+
     use super::*;
 
     #[test]
@@ -54,5 +123,50 @@ mod tests {
             assert_eq!(sought(uri).unwrap()[..], [address.parse().unwrap()]);
         }
         assert!(matches!(sought("http://localhost:80/"), Err(ureq::Error::HostNotFound)));
+    }
+
+    /// The result of a request to a server that sends `answer`, and then one more byte every 20 ms if it `trickles`.
+    fn get(answer: &'static str, trickles: bool) -> Result<Response, io::ErrorKind> {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let address = listener.local_addr().unwrap();
+        let server = std::thread::spawn(move || {
+            let mut stream = listener.accept().unwrap().0;
+            let lines = BufReader::new(&stream).lines().map(Result::unwrap);
+            let head: Vec<_> = lines.take_while(|line| !line.is_empty()).collect();
+            stream.write_all(answer.as_bytes()).unwrap();
+            while trickles && stream.write_all(b".").is_ok() {
+                std::thread::sleep(Duration::from_millis(20));
+            }
+            head
+        });
+        let max_body = if trickles { 1 << 20 } else { 8 };
+        let response = Get { address, host: "demo", path: "/a", timeout: Duration::from_secs(1), max_body }.send();
+        let head = server.join().unwrap();
+        assert!(head[0] == "GET /a HTTP/1.1" && head.iter().any(|line| line == "host: demo"), "{head:?}");
+        response.map_err(|error| error.kind())
+    }
+
+    #[test]
+    fn bodies_are_decoded_and_limited_and_redirects_are_not_followed() {
+        for (answer, status, body, truncated) in [
+            (
+                "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n2\r\nde\r\n2\r\nmo\r\n0\r\n\r\n",
+                200,
+                "demo",
+                false,
+            ),
+            ("HTTP/1.0 503 No\r\n\r\n12345678", 503, "12345678", false),
+            ("HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\n123456789", 200, "12345678", true),
+            ("HTTP/1.1 302 Found\r\nlocation: /b\r\ncontent-length: 0\r\n\r\n", 302, "", false),
+        ] {
+            assert_eq!(get(answer, false), Ok(Response { status, body: body.to_owned(), truncated }));
+        }
+    }
+
+    #[test]
+    fn a_timeout_differs_from_an_invalid_response() {
+        assert_eq!(get("HTTP/1.1 200 OK\r\n\r\n", true), Err(io::ErrorKind::TimedOut));
+        assert_eq!(get("", false), Err(io::ErrorKind::InvalidData));
+        assert_eq!(get("SSH-2.0-OpenSSH\r\n", false), Err(io::ErrorKind::InvalidData));
     }
 }

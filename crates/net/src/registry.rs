@@ -6,15 +6,12 @@ use std::time::Duration;
 
 use serde::de::DeserializeOwned;
 use ureq::Body;
-use ureq::config::Config;
-use ureq::http::{Response, Uri};
-use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
-use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
+use ureq::http::Response;
 use wire::registry::{ANONYMOUS, Digest, GENERATION, Generation, KeeperStatus, STATUS, Service, UPLOADS, Uploads};
 use wire::{Note, code};
 
 use super::oci::{LONGEST, LONGEST_LIST};
-use crate::http::straight;
+use crate::http::{client_at, straight};
 use crate::web;
 
 /// The code of the note that a host does not answer.
@@ -43,17 +40,6 @@ impl PeerFacts {
     }
 }
 
-#[derive(Debug)]
-struct Fixed(SocketAddr);
-
-impl Resolver for Fixed {
-    fn resolve(&self, _uri: &Uri, _config: &Config, _limit: NextTimeout) -> Result<ResolvedSocketAddrs, ureq::Error> {
-        let mut found = self.empty();
-        found.push(self.0);
-        Ok(found)
-    }
-}
-
 impl Client {
     /// What clients of a registry say that they take.
     pub const ACCEPT: &str = MANIFESTS;
@@ -61,12 +47,7 @@ impl Client {
     /// `limit`: for each request, with all of its answer.
     pub fn new(service: &Service, address: IpAddr, authority: &[u8], limit: Duration) -> Self {
         let config = straight(limit).tls_config(web::trusting(authority)).build();
-        let resolver = Fixed(SocketAddr::new(address, service.port));
-        Self {
-            agent: ureq::Agent::with_parts(config, DefaultConnector::default(), resolver),
-            service: service.clone(),
-            address,
-        }
+        Self { agent: client_at(SocketAddr::new(address, service.port), config), service: service.clone(), address }
     }
 
     fn about(&self, note: Note, path: &str) -> Note {

@@ -5,6 +5,8 @@ use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use net::http::Get;
+
 use crate::ledger::Ledger;
 
 const LIMIT: Duration = Duration::from_millis(1000);
@@ -23,11 +25,10 @@ pub fn side_by_side<I: Sync, R: Send>(items: &[I], work: impl Fn(&I) -> Option<R
     })
 }
 
-/// All that is said there, after this was.
-fn exchange(address: SocketAddr, request: &str) -> Option<String> {
+/// Everything that a server sends before it closes the connection.
+fn read_all(address: SocketAddr) -> Option<String> {
     let mut stream = TcpStream::connect_timeout(&address, LIMIT).ok()?;
     let (deadline, mut answer, mut piece) = (Instant::now() + LIMIT, Vec::new(), [0; 8192]);
-    stream.write_all(request.as_bytes()).ok()?;
     while answer.len() < LONGEST {
         // No time left is an error here.
         stream.set_read_timeout(Some(deadline.saturating_duration_since(Instant::now()))).ok()?;
@@ -41,12 +42,14 @@ fn exchange(address: SocketAddr, request: &str) -> Option<String> {
 
 /// What an agent exports.
 pub fn metrics(agent: SocketAddr) -> Option<String> {
-    exchange(agent, "GET /metrics HTTP/1.0\r\n\r\n").filter(|answer| answer.contains("quorate_agent_info"))
+    let request = Get { address: agent, host: "localhost", path: "/metrics", timeout: LIMIT, max_body: LONGEST };
+    let response = request.send().ok().filter(|response| !response.truncated)?;
+    Some(response.body).filter(|body| body.contains("quorate_agent_info"))
 }
 
 /// Another notifier's ledger.
 pub fn ledger(notifier: SocketAddr) -> Option<Ledger> {
-    serde_json::from_str(&exchange(notifier, "")?).ok()
+    serde_json::from_str(&read_all(notifier)?).ok()
 }
 
 /// Gives the ledger to whoever connects. Nothing is read, so nobody can add to it from outside.

@@ -24,7 +24,7 @@ pub use judge::Opinion;
 use judge::{Evidence, Resolve, judge};
 
 use crate::board::{Answer, Board};
-use crate::{Error, ask, worker};
+use crate::{Error, client, worker};
 
 /// The choice of the database host that may be written.
 pub const WRITER: &str = "writer";
@@ -223,7 +223,7 @@ impl Work {
     /// What the others tell. Whose agent could not be reached a moment ago is not waited for.
     fn ask(&self, own: &ReachReport) -> Vec<ReachReport> {
         let there = |w: &&Witness| w.host != self.me && own.tried.get(&w.agent) == Some(&true);
-        let told = |witness: &Witness| match ask::question(witness.agent, "/reach") {
+        let told = |witness: &Witness| match client::get(witness.agent, "/reach") {
             Ok((200, body)) => serde_json::from_str(&body).ok(),
             _ => None,
         };

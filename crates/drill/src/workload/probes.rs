@@ -1,15 +1,15 @@
 //! Probes through the platform's endpoint: a page and a bare connection, each again and each at its time, whatever
-//! became of those before. One thread for all of them, for many may hang at once.
+//! became of those before. Many may hang at once, so each request has a thread from a pool.
 
-use std::net::IpAddr;
-use std::net::SocketAddr;
+use std::io::ErrorKind;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use components::Capability;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use net::http::{Get, Response};
 use tokio::net::TcpStream;
-use tokio::task::JoinSet;
+use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::{Instant, sleep_until, timeout};
 
 use super::pace::{bound, micros};
@@ -18,7 +18,7 @@ use super::{Bootstrap, Error, Found, Ingress, Kubernetes, Pace, Work};
 use crate::history::{Act, Client, Kind, Operation, Outcome};
 
 /// No page that a probe reads is longer.
-const LONGEST: u64 = 64 * 1024;
+const LONGEST: usize = 64 * 1024;
 
 pub(super) fn clients(
     recorder: &Arc<Recorder>,
@@ -48,7 +48,7 @@ pub(super) fn clients(
             async move {
                 each(&recorder, page, interval, patience, || {
                     let target = Arc::clone(&target);
-                    async move { ask(&target).await }
+                    async move { ask(&target, patience).await }
                 })
                 .await;
             }
@@ -75,8 +75,9 @@ pub(super) fn any(
         interval: micros(interval),
         patience: micros(patience),
     });
-    let first = |targets: Vec<Ingress>| async move {
-        let mut asked: JoinSet<_> = targets.into_iter().map(|target| async move { ask(&target).await }).collect();
+    let first = move |targets: Vec<Ingress>| async move {
+        let mut asked: JoinSet<_> =
+            targets.into_iter().map(|target| async move { ask(&target, patience).await }).collect();
         let mut answer = Err(String::new());
         while answer.is_err()
             && let Some(Ok(next)) = asked.join_next().await
@@ -148,7 +149,7 @@ fn blocking(
     let probe = move || {
         let call = Arc::clone(&call);
         async move {
-            let seen = tokio::task::spawn_blocking(move || call()).await.map_err(|error| error.to_string())?;
+            let seen = spawn_blocking(move || call()).await.map_err(|error| error.to_string())?;
             seen.map_err(|note| note.to_string())
         }
     };
@@ -192,28 +193,23 @@ async fn connect(address: SocketAddr) -> Result<Option<String>, String> {
 }
 
 /// Asks for the page; the host that answered, if the page says.
-async fn ask(target: &Ingress) -> Result<Option<String>, String> {
-    let page = page(target).await.map_err(|e| e.to_string())?;
-    let page = String::from_utf8_lossy(&page);
-    let status = page.strip_prefix("HTTP/1.").and_then(|p| p.split(' ').nth(1)).unwrap_or("no status");
-    let body = page.split_once("\r\n\r\n").map_or("", |(_, body)| body);
-    if target.expected.is_empty() && status.starts_with(['2', '3']) {
+async fn ask(target: &Ingress, patience: Duration) -> Result<Option<String>, String> {
+    let Ingress { address, host, path, .. } = target.clone();
+    let send = move || Get { address, host: &host, path: &path, timeout: patience, max_body: LONGEST }.send();
+    let Response { status, body, .. } = match spawn_blocking(send).await.map_err(|error| error.to_string())? {
+        Ok(response) => response,
+        // That is no refusal: `each` reaches the same deadline, and records the outcome as unknown.
+        Err(error) if error.kind() == ErrorKind::TimedOut => return std::future::pending().await,
+        Err(error) if error.kind() == ErrorKind::InvalidData => return Err("answered with no status".to_owned()),
+        Err(error) => return Err(error.to_string()),
+    };
+    if target.expected.is_empty() && (200..400).contains(&status) {
         return Ok(None);
     }
-    if status != "200" {
+    if status != 200 {
         return Err(format!("answered with {status}"));
     }
     let rest = body.split_once(&target.expected).map(|(_, rest)| rest);
     let rest = rest.ok_or_else(|| format!("answered with a page without {:?}", target.expected))?;
     Ok(rest.strip_prefix(' ').and_then(|r| r.split_whitespace().next()).map(str::to_owned))
-}
-
-async fn page(target: &Ingress) -> std::io::Result<Vec<u8>> {
-    let mut stream = TcpStream::connect(target.address).await?;
-    let Ingress { host, path, .. } = target;
-    let request = format!("GET {path} HTTP/1.1\r\nhost: {host}\r\nuser-agent: quorate\r\nconnection: close\r\n\r\n");
-    stream.write_all(request.as_bytes()).await?;
-    let mut page = Vec::new();
-    stream.take(LONGEST).read_to_end(&mut page).await?;
-    Ok(page)
 }

@@ -6,11 +6,7 @@ use std::net::{IpAddr, SocketAddr, TcpStream};
 use std::sync::{Condvar, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use ureq::config::Config;
-use ureq::http::Uri;
 use ureq::tls::{TlsConfig, TlsProvider};
-use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
-use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
 use wire::Note;
 use wire::balancer::{ANSWERED, Address, OPEN, Sign, UNRESOLVED};
 
@@ -141,7 +137,7 @@ impl Page<'_> {
         // Nothing is sent but the URL, so any certificate will do.
         let any = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
         let config = crate::http::straight(limit).tls_config(any).build();
-        let client = ureq::Agent::with_parts(config, DefaultConnector::default(), At(self.at));
+        let client = crate::http::client_at(self.at, config);
         let note = |code: &str| Note::new(code).with("url", &url);
         let answer = http::get_by(&client, &url);
         // It may want a client's certificate, or a name that the file does not have.
@@ -165,18 +161,6 @@ fn alert(error: &ureq::Error) -> Option<rustls::AlertDescription> {
     let ureq::Error::Io(error) = error else { return None };
     let rustls::Error::AlertReceived(alert) = error.get_ref()?.downcast_ref()? else { return None };
     Some(*alert)
-}
-
-/// Leads every name to one address.
-#[derive(Debug)]
-struct At(SocketAddr);
-
-impl Resolver for At {
-    fn resolve(&self, _uri: &Uri, _config: &Config, _limit: NextTimeout) -> Result<ResolvedSocketAddrs, ureq::Error> {
-        let mut found = self.empty();
-        found.push(self.0);
-        Ok(found)
-    }
 }
 
 #[cfg(test)]

@@ -1,4 +1,7 @@
 //! etcd's key-value calls over its JSON gateway (version 3 of the interface, as of etcd 3.4) with mutual TLS.
+//!
+//! The drill does not use the hosts' etcd client, because it is an independent checker: a bug in that client's retries or
+//! error classification must not also hide its own effects from the history. Only the TLS setup is shared.
 
 use std::net::SocketAddr;
 use std::time::Duration;
