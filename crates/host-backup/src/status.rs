@@ -13,7 +13,7 @@ use super::history::Marker;
 use super::take::now_s;
 
 fn read() -> Option<BackupStatus> {
-    serde_json::from_slice(&fs::read(STATUS).ok()?).ok()
+    host_system::json_file::read(STATUS)
 }
 
 /// The directory in which this host's backups were last seen.

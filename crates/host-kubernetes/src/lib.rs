@@ -26,9 +26,9 @@ use std::time::{Duration, Instant};
 use std::{fs, thread};
 
 use host_system::Error;
+use host_system::json_file::{configured, read};
 use host_system::store::replace;
 use serde::Serialize;
-use serde::de::DeserializeOwned;
 use wire::Note;
 use wire::kubernetes::{Node, SETTINGS, Work};
 
@@ -66,15 +66,11 @@ pub fn perform(work: &Work) -> Result<(), Error> {
 }
 
 fn settings() -> Result<Node, Error> {
-    read(Path::new(SETTINGS)).ok_or_else(|| Error::Damaged(format!("{SETTINGS} cannot be read")))
+    configured(Path::new(SETTINGS))
 }
 
 fn note_file(name: &str) -> PathBuf {
     Path::new(NOTES).join(name)
-}
-
-fn read<T: DeserializeOwned>(path: &Path) -> Option<T> {
-    serde_json::from_slice(&fs::read(path).ok()?).ok()
 }
 
 fn write<T: Serialize>(path: &Path, value: &T) -> Result<(), Error> {

@@ -80,7 +80,7 @@ fn has_sandbox(pod: &str, revision: &str) -> Result<(), Note> {
 
 impl Written {
     pub fn load() -> Option<Self> {
-        read(&record())
+        read(record())
     }
 
     fn revision(&self) -> String {

@@ -63,7 +63,7 @@ impl Pause {
     }
 
     fn begin(self, api: &Api, node: &str) -> Result<Before, Error> {
-        let before = match read(&self.file()).or_else(|| read(&self.other().file())) {
+        let before = match read(self.file()).or_else(|| read(self.other().file())) {
             Some(before) => before,
             None => {
                 let seen = patiently(ANSWER, || api.get(&node_path(node)))?;
@@ -76,7 +76,7 @@ impl Pause {
 
     /// A node that the operator had cordoned stays so.
     pub fn end(self, api: &Api, node: &str) -> Result<(), Note> {
-        if read(&self.file()).is_some_and(|before: Before| !before.cordoned) && !self.other().lasts() {
+        if read(self.file()).is_some_and(|before: Before| !before.cordoned) && !self.other().lasts() {
             cordon(api, node, false)?;
         }
         let _ = fs::remove_file(self.file());

@@ -47,7 +47,7 @@ fn versions() -> Vec<String> {
 
 pub(super) fn complete() -> Vec<Release> {
     let whole = |version: &String| PROGRAMS.iter().all(|name| place(version).join(name).exists());
-    versions().into_iter().filter(whole).filter_map(|version| read(&place(&version).join(COMPLETE))).collect()
+    versions().into_iter().filter(whole).filter_map(|version| read(place(&version).join(COMPLETE))).collect()
 }
 
 /// Removes the programs of all others. Images are the kubelet's to collect.

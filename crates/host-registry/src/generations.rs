@@ -12,7 +12,7 @@ use wire::Note;
 use wire::registry::{Catalogue, Content, Digest, GENERATION, Generation, Uploads, some_of};
 
 use super::blobs::{Depot, entries};
-use super::{read, tree, write};
+use super::{publish, read, tree};
 
 const CURRENT: &str = "current";
 /// What a generation's own catalogue is called among the things that are damaged.
@@ -119,12 +119,13 @@ impl Depot {
         }
         let (new, place) = (self.generations().join("new"), self.directory(generation));
         let _ = fs::remove_dir_all(&new);
-        let made = self.link(generation, &new).and_then(|()| write(&new.join(GENERATION), generation)).and_then(|()| {
-            let _ = fs::remove_dir_all(&place);
-            // All links are on the disk before the directory counts.
-            let synced = rustix::fs::syncfs(&turn).map_err(std::io::Error::from);
-            synced.and_then(|()| fs::rename(&new, &place)).map_err(Error::file("cannot write", &place))
-        });
+        let made =
+            self.link(generation, &new).and_then(|()| publish(new.join(GENERATION), generation)).and_then(|()| {
+                let _ = fs::remove_dir_all(&place);
+                // All links are on the disk before the directory counts.
+                let synced = rustix::fs::syncfs(&turn).map_err(std::io::Error::from);
+                synced.and_then(|()| fs::rename(&new, &place)).map_err(Error::file("cannot write", &place))
+            });
         if made.is_err() {
             let _ = fs::remove_dir_all(&new);
         }

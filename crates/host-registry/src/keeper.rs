@@ -25,7 +25,8 @@ use super::blobs::Depot;
 use super::name::{self, Round};
 use super::revision::{self, UPLOADS_BEHIND};
 use super::{
-    NEWEST, WITHHELD, connect, newest, order, read, repair, runtime, scrub, settings, status, withhold, witness, write,
+    NEWEST, WITHHELD, connect, newest, order, publish, read, repair, runtime, scrub, settings, status, withhold,
+    witness,
 };
 
 const ROUND: Duration = Duration::from_millis(400);
@@ -171,7 +172,7 @@ impl Keeper {
         let yields = since.worse.is_some_and(|since| since.elapsed() > REPAIRS_WITHIN);
         match (behind || withheld.is_some(), flag.exists()) {
             (true, true) => fs::remove_file(&flag).map_err(Error::file("cannot remove", &flag))?,
-            (false, false) => write(&flag, &true)?,
+            (false, false) => publish(&flag, &true)?,
             _ => {}
         }
         let overdue = in_doubt && since.peer_served.unwrap_or(since.begun).elapsed() > PATIENCE;
@@ -209,7 +210,7 @@ impl Keeper {
         };
         if status().as_ref() != Some(&now) {
             tracing::info!(newest, behind, peer_serves, on_standby, damaged = now.damaged_count);
-            write(&runtime(STATUS), &now)?;
+            publish(runtime(STATUS), &now)?;
         }
         Ok(())
     }
@@ -226,7 +227,7 @@ impl Keeper {
         // A full disk must not make it forget.
         let (known, heard) = (newest(), heard.max(self.board().status.newest));
         if heard > known {
-            let _ = write(&self.depot.root.join(NEWEST), &heard);
+            let _ = publish(self.depot.root.join(NEWEST), &heard);
         }
         (heard.max(known), wanted)
     }
@@ -241,7 +242,7 @@ impl Keeper {
         let replicated = revision::replicated(own, peer, recorded);
         // The host must stay out of service after a reboot, when the hosts with the evidence may be offline.
         if replicated > own.max(required) {
-            let _ = write(&path, &replicated);
+            let _ = publish(&path, &replicated);
         }
         (own, replicated)
     }
@@ -265,7 +266,7 @@ impl Keeper {
             }
         };
         if kept.as_ref() != Some(&choice) {
-            let _ = write(&path, &choice);
+            let _ = publish(&path, &choice);
         }
         choice
     }
@@ -293,7 +294,7 @@ impl Keeper {
             self.depot.forget_unused(SystemTime::now());
             if passed.map_err(withhold).is_ok() && due {
                 whole_s = now_s;
-                let _ = write(&path, &whole_s);
+                let _ = publish(&path, &whole_s);
             }
             sleep((20 * begun.elapsed()).clamp(PAUSE, 10 * PAUSE));
         }

@@ -20,9 +20,8 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use host_system::Error;
-use host_system::store::replace;
+use host_system::json_file::{publish, read};
 use net::registry::Client;
-use serde::de::DeserializeOwned;
 use wire::registry::{AUTHORITY, Ask, DIRECTORY, KeeperStatus, RUNTIME, SETTINGS, STATUS, Service, Settings, Told};
 use wire::{Note, STATE_DIR};
 
@@ -37,14 +36,6 @@ const ORDER: &str = "order";
 const WITHHELD: &str = "withheld";
 /// An operator who has gone away leaves no order standing.
 const ORDER_LASTS: Duration = Duration::from_secs(20);
-
-fn read<T: DeserializeOwned>(path: impl AsRef<Path>) -> Option<T> {
-    serde_json::from_slice(&fs::read(path).ok()?).ok()
-}
-
-fn write(path: &Path, value: &impl serde::Serialize) -> Result<(), Error> {
-    replace(path, &serde_json::to_vec(value).unwrap_or_default(), 0o644)
-}
 
 fn runtime(name: &str) -> PathBuf {
     Path::new(RUNTIME).join(name)
@@ -71,7 +62,7 @@ fn newest() -> u64 {
 
 /// Has the keeper take this host out of service.
 fn withhold(why: Note) -> Note {
-    let _ = write(&runtime(WITHHELD), &why);
+    let _ = publish(runtime(WITHHELD), &why);
     why
 }
 
@@ -114,8 +105,8 @@ pub fn answer(ask: Ask) -> Result<Told, Error> {
         Ask::Borrow(blobs) => repair::borrow(&depot, &settings()?, &blobs)?,
         Ask::Stage(generation) => depot.stage(&generation)?,
         Ask::Flip(generation) => depot.flip(&generation, |current| generation.number > current.number)?,
-        Ask::Pushed(number) => write(&Path::new(STATE_DIR).join(NEWEST), &number.max(newest()))?,
-        Ask::Order(host) => write(&runtime(ORDER), &host)?,
+        Ask::Pushed(number) => publish(Path::new(STATE_DIR).join(NEWEST), &number.max(newest()))?,
+        Ask::Order(host) => publish(runtime(ORDER), &host)?,
     }
     Ok(Told::Done)
 }

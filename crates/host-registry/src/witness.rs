@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use wire::AGENT_PORT;
 use wire::registry::{DIRECTORY, PUSHED_METRIC, Revision, WITNESS_RECORD, WitnessSettings};
 
-use super::{connect, newest, read, write};
+use super::{connect, newest, publish, read};
 
 pub const ROUTE: &str = "/bootstrap";
 /// In the depot, followed by an address. Exists once that witness has signed a report.
@@ -49,7 +49,7 @@ pub fn local() -> Report {
 pub fn observe(settings: &WitnessSettings) -> Result<(), Error> {
     let answers = settings.pair.iter().filter_map(|host| connect(&settings.service, *host, LIMIT).look().ok());
     let higher = answers.map(|seen| seen.status.replicated).max().filter(|seen| *seen > recorded());
-    higher.map_or(Ok(()), |revision| write(Path::new(WITNESS_RECORD), &revision))
+    higher.map_or(Ok(()), |revision| publish(Path::new(WITNESS_RECORD), &revision))
 }
 
 /// The report of the witness at `address`.
@@ -75,7 +75,7 @@ fn accept(
             let report = verify(&signed).ok_or(NoReport::Untrusted)?;
             if !has_signed {
                 // The report counts also when the disk is full. The next one retries.
-                let _ = write(marker, &true);
+                let _ = publish(marker, &true);
             }
             Ok(report)
         }

@@ -34,7 +34,7 @@ pub(crate) fn runtime(name: &str, ending: &str) -> PathBuf {
 }
 
 pub(crate) fn read(path: &Path) -> Option<Spec> {
-    serde_json::from_slice(&fs::read(path).ok()?).ok()
+    host_system::json_file::read(path)
 }
 
 /// Of the version that runs, although the next one may have been written.

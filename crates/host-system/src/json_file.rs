@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 
 use crate::Error;
 
-pub fn read<T: DeserializeOwned>(path: &Path) -> Option<T> {
+pub fn read<T: DeserializeOwned>(path: impl AsRef<Path>) -> Option<T> {
     serde_json::from_slice(&fs::read(path).ok()?).ok()
 }
 
@@ -17,6 +17,6 @@ pub fn configured<T: DeserializeOwned>(path: &Path) -> Result<T, Error> {
 }
 
 /// For the agent too, which has an account of its own.
-pub fn publish(path: &str, seen: &impl Serialize) -> Result<(), Error> {
-    crate::store::replace(Path::new(path), &serde_json::to_vec(seen).unwrap_or_default(), 0o644)
+pub fn publish(path: impl AsRef<Path>, seen: &impl Serialize) -> Result<(), Error> {
+    crate::store::replace(path.as_ref(), &serde_json::to_vec(seen).unwrap_or_default(), 0o644)
 }

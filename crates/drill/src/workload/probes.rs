@@ -26,17 +26,8 @@ pub(super) fn clients(
     target: &Ingress,
     pace: &Pace,
 ) -> Result<Work, Error> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Error::Thread)?;
-    let client = |what: &str, kind| {
-        recorder.client(Client {
-            name: format!("{name}-{what}"),
-            capability,
-            kind,
-            member: None,
-            interval: micros(pace.probe),
-            patience: micros(pace.patience),
-        })
-    };
+    let runtime = runtime()?;
+    let client = |what: &str, kind| register(recorder, format!("{name}-{what}"), capability, kind, pace);
     let page = client("page", Kind::Http);
     let connection = client("connection", Kind::Connect);
     let (recorder, target, interval, patience) =
@@ -65,16 +56,9 @@ pub(super) fn any(
     targets: &[Ingress],
     pace: &Pace,
 ) -> Result<Work, Error> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Error::Thread)?;
+    let runtime = runtime()?;
     let (interval, patience) = (pace.probe, pace.patience);
-    let client = recorder.client(Client {
-        name: name.to_owned(),
-        capability,
-        kind: Kind::Http,
-        member: None,
-        interval: micros(interval),
-        patience: micros(patience),
-    });
+    let client = register(recorder, name.to_owned(), capability, Kind::Http, pace);
     let first = move |targets: Vec<Ingress>| async move {
         let mut asked: JoinSet<_> =
             targets.into_iter().map(|target| async move { ask(&target, patience).await }).collect();
@@ -135,16 +119,9 @@ fn blocking(
     pace: &Pace,
     call: impl Fn() -> Result<Option<String>, wire::Note> + Send + Sync + 'static,
 ) -> Result<Work, Error> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Error::Thread)?;
+    let runtime = runtime()?;
     let (interval, patience) = (pace.probe, pace.patience);
-    let client = recorder.client(Client {
-        name: name.to_owned(),
-        capability,
-        kind: Kind::Http,
-        member: None,
-        interval: micros(interval),
-        patience: micros(patience),
-    });
+    let client = register(recorder, name.to_owned(), capability, Kind::Http, pace);
     let (recorder, call) = (Arc::clone(recorder), Arc::new(call));
     let probe = move || {
         let call = Arc::clone(&call);
@@ -154,6 +131,15 @@ fn blocking(
         }
     };
     Ok(Box::new(move || runtime.block_on(each(&recorder, client, interval, patience, probe))))
+}
+
+fn runtime() -> Result<tokio::runtime::Runtime, Error> {
+    tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Error::Thread)
+}
+
+fn register(recorder: &Recorder, name: String, capability: Capability, kind: Kind, pace: &Pace) -> u16 {
+    let (interval, patience) = (micros(pace.probe), micros(pace.patience));
+    recorder.client(Client { name, capability, kind, member: None, interval, patience })
 }
 
 /// Sends one probe after the other until the workload stops, and waits for the last ones.

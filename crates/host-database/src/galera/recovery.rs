@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use failover::galera::CatchUp;
 use host_system::resources::file::write_flag;
 use host_system::resources::unit;
-use host_system::{Error, command, network, processes, store, systemd};
+use host_system::{Error, command, json_file, network, processes, systemd};
 use wire::Note;
 use wire::facts::GaleraPosition;
 
@@ -194,13 +194,13 @@ pub fn comes_back() -> bool {
 }
 
 fn held() -> Option<GaleraPosition> {
-    serde_json::from_slice(&fs::read(HELD).ok()?).ok()
+    json_file::read(HELD)
 }
 
 /// Leaves word why the recovery does not go on; to be repeated as long as it holds.
 pub fn say(word: Option<&Note>) -> Result<(), Error> {
     match word {
-        Some(note) => store::replace(Path::new(WORD), &serde_json::to_vec(note).unwrap_or_default(), 0o644),
+        Some(note) => json_file::publish(WORD, note),
         None => {
             let _ = fs::remove_file(WORD);
             Ok(())
@@ -211,5 +211,5 @@ pub fn say(word: Option<&Note>) -> Result<(), Error> {
 /// The recovery's word, if it left one lately.
 pub(crate) fn word() -> Option<Note> {
     let age = fs::metadata(WORD).and_then(|m| m.modified()).ok()?.elapsed().unwrap_or_default();
-    if age > WORD_LASTS { None } else { serde_json::from_slice(&fs::read(WORD).ok()?).ok() }
+    if age > WORD_LASTS { None } else { json_file::read(WORD) }
 }

@@ -1,7 +1,7 @@
 //! Releases the primary's virtual IP, so that its clients are refused instead of left waiting.
 
-use host_system::Error;
 use host_system::vip::Vip;
+use host_system::{Error, json_file};
 
 use super::Gate;
 
@@ -11,8 +11,7 @@ const MOVING: &str = "/run/quorate/moving-addresses.json";
 /// Ends the move of an address, for an agent that starts with these. Left to expire, the one that is no longer wanted would take
 /// connections along whose clients never hear of it.
 pub fn end_move(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
-    let before: Vec<Vip> =
-        std::fs::read(MOVING).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default();
+    let before: Vec<Vip> = json_file::read(MOVING).unwrap_or_default();
     for vip in before.iter().filter(|vip| wanted.iter().all(|w| w.address != vip.address) && vip.held()) {
         gate.refuse_at(vip.address)?;
         host_system::network::hang_up(vip.address)?;
@@ -22,7 +21,7 @@ pub fn end_move(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
     if moving == before {
         return Ok(());
     }
-    host_system::store::replace(MOVING.as_ref(), &serde_json::to_vec(moving).unwrap_or_default(), 0o644)
+    json_file::publish(MOVING, &moving)
 }
 
 /// Gives the address up, if it is held. Who asks for it here afterwards is refused by the gate.

@@ -14,7 +14,7 @@ const FILE: &str = "mariadb-instance";
 
 /// The instance now; `None` while no process of the unit is known.
 pub fn now(unit: &str) -> Option<String> {
-    let invocation = fs::read_link(format!("/run/systemd/units/invocation:{unit}")).ok()?;
+    let invocation = host_system::systemd::invocation(unit)?;
     let part = fs::read_to_string(Path::new(RUN).join(FILE)).unwrap_or_default();
     Some(named(&invocation.to_string_lossy(), part.trim()))
 }

@@ -13,7 +13,7 @@ use wire::registry::{Digest, Image, Revision, UPLOADS, Uploads, is_repository, i
 
 use crate::blobs::{entries, make, named};
 use crate::generations::not_whole;
-use crate::{Depot, write};
+use crate::{Depot, publish};
 
 /// So long a blob stays that no image names: its manifest is still to come, or a pull is under way.
 const HELD: Duration = Duration::from_secs(3600);
@@ -75,7 +75,7 @@ impl Depot {
     /// Raises the count to one that the other host reported before its list was merged.
     pub(crate) fn adopt_uploads_count(&self, theirs: u64) -> Result<(), Error> {
         let _turn = self.turn()?;
-        if theirs > self.uploads_count() { write(&self.root.join(COUNT), &theirs) } else { Ok(()) }
+        if theirs > self.uploads_count() { publish(self.root.join(COUNT), &theirs) } else { Ok(()) }
     }
 
     pub(crate) fn damaged_uploads(&self) -> Vec<String> {
@@ -123,7 +123,7 @@ impl Depot {
             ref missing => return Err(not_whole(missing)),
         }
         // Also if the keeper has merged them already: an earlier snapshot must have a lower count.
-        write(&self.root.join(COUNT), &self.uploads_count().saturating_add(1))
+        publish(self.root.join(COUNT), &self.uploads_count().saturating_add(1))
     }
 
     /// The same of the other host's whole list, which also takes the place of a damaged one.

@@ -75,7 +75,7 @@ fn load(refused: &Refused) -> Result<(), Error> {
 /// # Errors
 /// When the kernel does not take the rules.
 pub fn starting() -> Result<(), Error> {
-    load(&read(&kept()).unwrap_or_default())
+    load(&read(kept()).unwrap_or_default())
 }
 
 /// When its unit is taken back.
@@ -91,7 +91,7 @@ pub fn lift() -> Result<(), Error> {
 /// When its files cannot be read or written.
 pub fn watch() -> Result<(), Error> {
     let mut link = Link::new(FENCE.into())?;
-    let mut seen = FenceFacts { at: clock::now(), error: None, refused: read(&kept()).unwrap_or_default() };
+    let mut seen = FenceFacts { at: clock::now(), error: None, refused: read(kept()).unwrap_or_default() };
     let mut loaded = clock::now();
     while !superseded() {
         link.refresh();

@@ -39,7 +39,7 @@ pub(super) struct State {
 
 impl State {
     pub fn read(service: &str) -> Option<Self> {
-        json_file::read(&runtime(service, "keeper"))
+        json_file::read(runtime(service, "keeper"))
     }
 
     pub fn write(&self, service: &str) -> Result<(), Error> {

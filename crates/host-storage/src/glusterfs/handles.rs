@@ -29,7 +29,7 @@ pub(super) fn note_if_full(data: &Path) {
 /// After each start of the brick, and once there is room again. It reads the whole brick's directories. `repaired`: the start
 /// after which that was done last.
 pub(super) fn repair_if_due(data: &Path, repaired: &mut Option<PathBuf>) {
-    let start = fs::read_link(format!("/run/systemd/units/invocation:{BRICK_UNIT}")).ok();
+    let start = host_system::systemd::invocation(BRICK_UNIT);
     let started = start.is_some() && start != *repaired;
     if (started || Path::new(WAS_FULL).exists()) && !full(data) {
         match repair(data, host_system::clock::now_ms() / 1000 - SETTLED) {

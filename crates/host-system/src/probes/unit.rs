@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use net::probes::{LIMIT, ProbeResult};
 use wire::{Note, code};
 
-use crate::{command, processes};
+use crate::{command, processes, systemd};
 
 /// So long systemd's "active" stands for processes that go on running: a daemon that looks again and again need not start
 /// a program each time. A unit that ends loses its processes and is asked about at once.
@@ -37,10 +37,18 @@ fn judge(unit: &str, state: Result<String, crate::Error>, kept_running: impl FnO
         Ok(state) if state == "active" => ProbeResult::good().reading("state", state),
         Ok(state) => ProbeResult::bad(Note::new("unit-not-active").with("unit", unit).with("state", &state))
             .reading("state", state),
-        // On a busy host, `systemctl` can miss the deadline while the daemon serves clients.
-        Err(_) if kept_running() => ProbeResult::good(),
-        Err(error) => ProbeResult::bad(Note::new(code::UNIT_UNKNOWN).with("unit", unit).with("error", error)),
+        Err(error) => unanswered(kept_running(), Note::new(code::UNIT_UNKNOWN).with("unit", unit).with("error", error)),
     }
+}
+
+/// The result of a unit probe that has not returned at all.
+pub fn timed_out(unit: &str) -> ProbeResult {
+    unanswered(invocation(unit).is_some(), Note::new(code::PROBE_HANGS))
+}
+
+/// On a busy host, `systemctl` can miss the deadline while the daemon serves clients.
+fn unanswered(has_processes: bool, why: Note) -> ProbeResult {
+    if has_processes { ProbeResult::good() } else { ProbeResult::bad(why) }
 }
 
 pub fn active_if_installed(unit: &str, configuration: &Path) -> ProbeResult {
@@ -51,8 +59,8 @@ pub fn active_if_installed(unit: &str, configuration: &Path) -> ProbeResult {
 }
 
 /// The start of the unit that its processes are of; `None` where it has none, or that is not known.
-pub fn invocation(unit: &str) -> Option<String> {
-    let invocation = std::fs::read_link(format!("/run/systemd/units/invocation:{unit}")).ok()?;
+fn invocation(unit: &str) -> Option<String> {
+    let invocation = systemd::invocation(unit)?;
     processes::runs(unit).then(|| invocation.to_string_lossy().into_owned())
 }
 

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use host_database::mariadb::systemctl;
 use host_system::command::{self, SHORT};
 use host_system::procfs::{Process, groups, pids, processes, property, systemd_path};
+use host_system::resources::unit::runs;
 use host_system::{Error, systemd};
 use wire::Note;
 
@@ -140,10 +141,6 @@ fn start(unit: &str) -> Result<(), Error> {
 
 fn active_state(unit: &str) -> String {
     systemd::show(unit).remove("ActiveState").unwrap_or_default()
-}
-
-fn runs(state: &str) -> bool {
-    matches!(state, "active" | "reloading" | "refreshing")
 }
 
 fn wait(unit: &str, mut done: impl FnMut() -> Result<bool, Error>) -> Result<(), Error> {

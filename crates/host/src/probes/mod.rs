@@ -24,11 +24,6 @@ pub fn run_all(probes: &[Probe]) -> Vec<ProbeReport> {
     Rounds::new(PROBER, probes).run()
 }
 
-fn noted(path: &std::path::Path) -> ProbeResult {
-    let note = std::fs::read(path).ok().and_then(|text| serde_json::from_slice(&text).ok());
-    note.map_or_else(ProbeResult::good, ProbeResult::bad)
-}
-
 fn perform(kind: &ProbeKind) -> ProbeResult {
     match kind {
         ProbeKind::Unit { unit } => unit::active(unit),
@@ -51,7 +46,9 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
             expected::listens(*address, seen, *notes, || perform(ours).ok || expected::is_gateway(ours))
         }
         ProbeKind::Interface { address, named_in } => holds::interface(*address, named_in),
-        ProbeKind::Noted { path } | ProbeKind::Delegated { path, .. } => noted(path),
+        ProbeKind::Noted { path } | ProbeKind::Delegated { path, .. } => {
+            host_system::json_file::read(path).map_or_else(ProbeResult::good, ProbeResult::bad)
+        }
         ProbeKind::HaproxyAlive { socket } => haproxy::alive(socket),
         ProbeKind::HaproxyBackends { socket } => haproxy::empty(socket),
         ProbeKind::HaproxyWriter { socket, backend } => haproxy::writer(socket, backend),
@@ -94,9 +91,7 @@ fn timed_out(kind: &ProbeKind) -> ProbeResult {
     match kind {
         // Listing a large rule set takes seconds. If it blocks traffic, other probes fail, and preflight names the rule.
         ProbeKind::Firewall { .. } => ProbeResult::good().reading("inspected", "no"),
-        ProbeKind::Unit { unit } | ProbeKind::UnitIfInstalled { unit, .. } if unit::invocation(unit).is_some() => {
-            ProbeResult::good()
-        }
+        ProbeKind::Unit { unit } | ProbeKind::UnitIfInstalled { unit, .. } => unit::timed_out(unit),
         _ => (NETWORK.timed_out)(kind),
     }
 }
