@@ -1,4 +1,8 @@
 //! User services on a host: health checks, unit hooks, and services that run on one host at a time.
+//!
+//! An instance is checked on its own host. The health check is deployed with the instance, so a faulty new check cannot
+//! disable old instances during a rollout. Gateways get the result from the agent and probe only the port. Draining and
+//! readiness waits are unit hooks, so they also apply to manual restarts.
 
 pub mod hooks;
 mod instance;

@@ -1,4 +1,6 @@
 //! Runs the probes that the agent delegates to the node daemon, so that alerts use the same checks as `status`.
+//!
+//! The agent runs probes as an unprivileged user. On Kubernetes nodes, this loop runs `ProbeKind::Delegated` ones as root.
 
 use std::fs;
 use std::path::Path;

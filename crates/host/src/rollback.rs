@@ -1,4 +1,7 @@
 //! A step that leaves the former version running when the new one does not work.
+//!
+//! A zero-downtime update uses a temporary instance, not blue-green slots. It serves on the spare port while the main
+//! instance restarts. This costs a second start, but leaves one unit on one port and no slot state.
 
 use std::path::PathBuf;
 

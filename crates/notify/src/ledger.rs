@@ -1,6 +1,9 @@
 //! The events so far, and which channels have still to get each. No I/O.
 //!
 //! Events are only added and debts only struck out, so two ledgers can be merged in any order, also after a partition.
+//!
+//! Notifiers coordinate without a quorum, because they matter most when quorum is lost. The first responding notifier
+//! records events, and all send in clock-based slots.
 
 use std::collections::BTreeSet;
 

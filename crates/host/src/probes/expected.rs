@@ -1,4 +1,7 @@
 //! A port at which another installer's server is to listen: silence is a failure only after it has been heard once.
+//!
+//! The cluster file does not record whether the installer has run. The agent remembers each port that has responded, so
+//! that a total outage is not mistaken for a pending installation.
 
 use std::net::SocketAddr;
 use std::path::Path;
