@@ -10,10 +10,15 @@ use wire::maintenance::Maintenance;
 use wire::reach::ReachReport;
 use wire::{Note, ProbeReport};
 
+use crate::choice::{Judged, Opinion};
 use crate::clock;
 use crate::election::Grant;
 use crate::grants::Told;
-use crate::reach::{Judged, Opinion};
+
+/// The name of the database's verdict.
+pub const DATABASE: &str = "database";
+/// The "no" of a writer whose beat is not acknowledged yet.
+pub const UNCONFIRMED: &str = "agent-unconfirmed";
 
 /// An answer older than this is a "no": whoever should have renewed it hangs.
 const STALE: Duration = Duration::from_secs(2);
@@ -138,7 +143,7 @@ impl Board {
 
     /// Whether there will be such a verdict, once somebody has looked.
     pub fn will_answer(&self, verdict: &str) -> bool {
-        verdict == crate::database::NAME || self.asked.iter().any(|name| name == verdict)
+        verdict == DATABASE || self.asked.iter().any(|name| name == verdict)
     }
 
     pub fn metrics(&self) -> &[Metric] {
@@ -182,7 +187,7 @@ impl Board {
 
     /// Whether the agent has just started, and has not looked yet or waits for its first beat as the writer.
     pub fn still_finds_out(&self, name: &str) -> bool {
-        let unconfirmed = |verdict: Verdict| verdict.note.is_some_and(|note| note.code == crate::database::UNCONFIRMED);
+        let unconfirmed = |verdict: Verdict| verdict.note.is_some_and(|note| note.code == UNCONFIRMED);
         clock::now() < self.started + FIRST && self.verdict(name).is_none_or(unconfirmed)
     }
 

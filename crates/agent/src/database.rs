@@ -16,14 +16,11 @@ use host_database::mariadb::{Session, Trouble};
 use net::probes::ProbeResult;
 use wire::{Note, Probe, ProbeKind, ProbeReport};
 
-use crate::board::{Answer, Board, GaleraState};
+use crate::board::{Answer, Board, DATABASE, GaleraState, UNCONFIRMED};
 use crate::election::{Action, Decision, Election, Fitness, Group, MemberState, Outcome, Reason, Row};
 use crate::grants::Others;
 use crate::{Error, checks, clock, reach, replication, worker};
 
-pub const NAME: &str = "database";
-/// The "no" of a writer whose beat is not acknowledged yet.
-pub const UNCONFIRMED: &str = "agent-unconfirmed";
 const EACH: Duration = Duration::from_millis(150);
 /// For an answer of the server to a look.
 const LOOK: Duration = Duration::from_millis(500);
@@ -39,14 +36,16 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     if config.replication.is_some() {
         return replication::start(config, board);
     }
-    let Some(probe) = config.database.first().cloned() else { return checks::start(NAME, &[], checks::VERDICT, board) };
+    let Some(probe) = config.database.first().cloned() else {
+        return checks::start(DATABASE, &[], checks::VERDICT, board);
+    };
     match probe.kind {
         ProbeKind::Galera { members } if !config.writers.is_empty() => group(probe, members, config, board),
         ProbeKind::Galera { members } => {
             alone(probe, board, move |session| Status::read(session).map(|status| status.judge(members)))
         }
         ProbeKind::Mariadb => alone(probe, board, host_database::mariadb::writable_by),
-        _ => checks::start(NAME, &config.database, checks::VERDICT, board),
+        _ => checks::start(DATABASE, &config.database, checks::VERDICT, board),
     }
 }
 
@@ -57,12 +56,12 @@ fn alone(
     look: impl Fn(&mut Session) -> Result<ProbeResult, Trouble> + Send + 'static,
 ) -> Result<(), Error> {
     let board = Arc::clone(board);
-    worker::start(NAME, move || {
+    worker::start(DATABASE, move || {
         let mut line = Line::new(LOOK);
         loop {
             let since = Instant::now();
             let seen = line.with(&look).unwrap_or_else(|trouble| ProbeResult::bad(trouble.note()));
-            board.publish(NAME, checks::judge(NAME, vec![report(&probe, seen, since.elapsed())]));
+            board.publish(DATABASE, checks::judge(DATABASE, vec![report(&probe, seen, since.elapsed())]));
             std::thread::sleep(EACH.saturating_sub(since.elapsed()));
         }
     })
@@ -77,7 +76,7 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
     let (keep_up, kept_up) = keeper()?;
     let mut others = Others::start(config)?;
     let (config, board) = (Arc::clone(config), Arc::clone(board));
-    worker::start(NAME, move || {
+    worker::start(DATABASE, move || {
         let order = config.writers.iter().map(|w| w.name.clone()).collect();
         let mut election = Election::new(config.host.clone(), order);
         let mut line = Line::new(LOOK);
@@ -130,7 +129,7 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
             answer.gauges.insert("quorate_galera_avoided", u64::from(doubtful));
             answer.note = yields.or(answer.note);
             answer.reports = vec![report(&probe, seen, since.elapsed())];
-            board.publish_at(NAME, answer, now);
+            board.publish_at(DATABASE, answer, now);
             let read_only = reading.is_ok() && line.with(Session::writable) == Ok(false);
             board.set_galera(GaleraState { doubtful, read_only });
             // The end of a write is looked at at once: it may be what the verdict waits for.

@@ -8,6 +8,7 @@
 mod ask;
 mod board;
 mod checks;
+mod choice;
 mod client;
 mod config;
 mod database;

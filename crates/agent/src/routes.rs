@@ -13,7 +13,7 @@ use host_system::signed::{self, Challenge};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::board::Board;
+use crate::board::{Board, DATABASE};
 use crate::metrics;
 
 /// `/healthz`, `/verdict/{name}`, `/primary`, `/replica?max_lag=SECONDS`, `/server/{name}`, `/reach`, `/grant`,
@@ -42,7 +42,7 @@ async fn healthz(State(board): State<Arc<Board>>) -> Response {
 /// 200 for "yes", 503 for "no", with the reason; 503 too before the first look, 404 for an unknown verdict.
 async fn verdict(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
     // Two quick "no" would make HAProxy end the sessions of a writer whose agent was merely restarted. It waits for an answer.
-    while name == crate::database::NAME && board.still_finds_out(&name) {
+    while name == DATABASE && board.still_finds_out(&name) {
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
     match board.answer(&name) {

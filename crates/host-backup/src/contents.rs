@@ -11,7 +11,7 @@ use wire::backup::{Load, Piece, Until};
 use wire::{Note, code};
 
 use super::context::Context;
-use super::{live, take, whose};
+use super::{live, sealing, whose};
 
 /// The kind of the object.
 pub(super) const KIND: &str = "tables";
@@ -22,7 +22,7 @@ const ASKED: usize = 60;
 pub(super) fn write(context: &Context, name: &BackupName) -> Result<(), Error> {
     let tables = read_live(&mut live::session()?)?;
     let bytes = serde_json::to_vec(&tables).map_err(|e| Error::Damaged(e.to_string()))?;
-    take::seal_into(context, &name.object(KIND), &mut bytes.as_slice())
+    sealing::seal_into(context, &name.object(KIND), &mut bytes.as_slice())
 }
 
 fn read_live(session: &mut Session) -> Result<BTreeSet<(String, String)>, Error> {

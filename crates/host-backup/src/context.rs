@@ -11,10 +11,10 @@ use rustix::fs::{FlockOperation, flock};
 use serde::de::DeserializeOwned;
 use wire::Note;
 use wire::backup::{
-    BackupConfig, BackupRecord, CONFIG, CREDENTIALS, Credentials, FailedTrial, ListedBackup, Verification,
+    BackupConfig, BackupRecord, BackupStatus, CONFIG, CREDENTIALS, Credentials, FailedTrial, ListedBackup, STATUS,
+    Verification,
 };
 
-use super::status;
 use super::target::Target;
 
 /// Records are a few hundred bytes.
@@ -31,7 +31,9 @@ impl Context {
     pub fn load() -> Result<Self, Error> {
         let config: BackupConfig = read(Path::new(CONFIG))?;
         let credentials: Credentials = read(Path::new(CREDENTIALS))?;
-        let target = Target::open(&config, &credentials, status::place().as_deref())?;
+        // The directory in which this host's backups were last seen.
+        let last_place = host_system::json_file::read(STATUS).and_then(|status: BackupStatus| status.place);
+        let target = Target::open(&config, &credentials, last_place.as_deref())?;
         Ok(Self { config, credentials, target })
     }
 

@@ -21,8 +21,8 @@ use wire::{Note, code};
 
 use super::context::Context;
 use super::progress::{self, Counted};
-use super::take::{broken, now_s};
-use super::{tar, whose};
+use super::sealing::broken;
+use super::{now_s, tar, whose};
 
 /// With this host's name behind it, at the top of the storage.
 const UNPACKING: &str = ".quorate.restoring-";

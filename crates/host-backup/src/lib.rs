@@ -26,6 +26,7 @@ mod replay;
 mod restore;
 mod safety;
 mod scratch;
+mod sealing;
 mod ship;
 mod snapshots;
 mod staged;
@@ -122,4 +123,8 @@ pub fn answer(
         // Answered above, before anything is read.
         BackupRequest::Progress => progress::read(),
     })
+}
+
+fn now_s() -> i64 {
+    time::OffsetDateTime::now_utc().unix_timestamp()
 }

@@ -10,7 +10,7 @@ use host_system::tls::Trust;
 use wire::backup::{BackupRecord, Until};
 
 use super::context::Context;
-use super::take::seal_into;
+use super::sealing::seal_into;
 use super::target::Target;
 
 /// Whether the database has a primary and replicas.

@@ -19,7 +19,7 @@ use wire::backup::{BackupRecord, Until};
 use super::context::Context;
 use super::progress::{self, Counted};
 use super::scratch::{RELAY, Scratch, spare_room};
-use super::{take, whose};
+use super::{sealing, whose};
 
 const PAUSE: Duration = Duration::from_millis(50);
 /// For a log whose last event changed nothing that the server tells of.
@@ -54,7 +54,7 @@ pub(super) fn replay(
         let identity = whose::opener_of(context, &object, keys)?.unwrap_or_else(|| keys.clone());
         let opened = seal::open(context.target.read(&object)?, &object, &identity, &mut sieve);
         // The mark at the object's end is looked at before anything is applied.
-        opened.map_err(|e| spare_room().err().unwrap_or_else(|| take::broken(context, &object, e)))?;
+        opened.map_err(|e| spare_room().err().unwrap_or_else(|| sealing::broken(context, &object, e)))?;
         sieve.finish().map_err(Error::file("cannot use", &path))?;
         if let Some(earlier) = applying.take() {
             earlier.end(session)?;
@@ -84,7 +84,7 @@ pub(super) fn read(context: &Context, logs: &[Binlog], keys: &Secret) -> Result<
         let opened = context.target.read(&object).map(|from| seal::open(from, &object, &identity, &mut sieve));
         let read = match opened? {
             Ok(_) => sieve.finish().map(|_| ()).map_err(|e| Error::Damaged(e.to_string())),
-            Err(error) => Err(take::broken(context, &object, error)),
+            Err(error) => Err(sealing::broken(context, &object, error)),
         };
         read.map_err(|e| Error::Noted(Note::new("backup-log-unreadable").with("object", &object).with("error", e)))?;
     }

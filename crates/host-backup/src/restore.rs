@@ -13,7 +13,7 @@ use super::change::Asked;
 use super::context::Context;
 use super::progress::{self, Counted};
 use super::scratch::Scratch;
-use super::{check, contents, leftovers, live, load, replay, safety, ship, take, whose};
+use super::{check, contents, leftovers, live, load, replay, safety, sealing, ship, whose};
 
 /// A trial applies what was logged since the backup began, but no more than so many logs, of 128 MiB each: it is there
 /// to see that they fit, and a backup that is tried late may have a long tail.
@@ -121,7 +121,7 @@ fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
     match (opened, unpacking.end()) {
         // A program that gave up breaks the pipe: its own words are the cause.
         (Err(seal::Broken::Io(e)), Err(error)) if e.kind() == std::io::ErrorKind::BrokenPipe => return Err(error),
-        (Err(error), _) => return Err(take::broken(context, &object, error)),
+        (Err(error), _) => return Err(sealing::broken(context, &object, error)),
         (Ok(_), ended) => ended?,
     }
     progress::stage("prepare");

@@ -9,8 +9,7 @@ use wire::backup::Restored;
 
 use super::catch_up::{Has, catch_up};
 use super::context::Context;
-use super::take::{self, now_s};
-use super::{live, staged};
+use super::{live, now_s, staged, take};
 
 /// What was given up on purpose is missed within a month, or never.
 const HELD_S: i64 = 30 * 86_400;

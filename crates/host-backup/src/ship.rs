@@ -11,7 +11,7 @@ use host_system::Error;
 use wire::Note;
 
 use super::context::{self, Context};
-use super::{live, others, take};
+use super::{live, others, sealing};
 
 /// For a server that was just restarted.
 const CATCHES_UP: Duration = Duration::from_secs(20);
@@ -48,7 +48,7 @@ fn own(context: &Context) -> Result<Option<i64>, Error> {
         // Retention let it go, or would.
         if !there.contains(&binlog) && !there.contains(&unnamed) && !binlog.is_useless(oldest) {
             let mut file = fs::File::open(&log).map_err(Error::file("cannot open", &log))?;
-            take::seal_into(context, &binlog.object(), &mut file)?;
+            sealing::seal_into(context, &binlog.object(), &mut file)?;
         }
         until = Some(to_s);
     }

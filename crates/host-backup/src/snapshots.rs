@@ -12,8 +12,7 @@ use wire::etcd::snapshot::{Of, SnapshotReply};
 use wire::kubernetes::{PKI, WITH_SNAPSHOTS, pki_file};
 
 use super::context::{self, Context};
-use super::take::{self, now_s};
-use super::{status, whose};
+use super::{now_s, sealing, status, whose};
 
 /// Every snapshot at the target, oldest first.
 fn all(context: &Context, of: Of) -> Result<Vec<Snapshot>, Error> {
@@ -79,9 +78,9 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     }
     let mut stream = client.snapshot().map_err(|t| failed(&t))?;
     let new = Snapshot { taken_s: now_s, host: config.host.clone(), cluster: cluster.clone() };
-    take::seal_into(context, &new.object(of), &mut stream)?;
+    sealing::seal_into(context, &new.object(of), &mut stream)?;
     if has_kubernetes && config.masters.contains(&config.host) && (of == Of::Kubernetes || is_bootstrapped()) {
-        take::seal_into(context, &new.authorities(), &mut authorities()?.expose().as_bytes())?;
+        sealing::seal_into(context, &new.authorities(), &mut authorities()?.expose().as_bytes())?;
     }
     for old in outdated(config.keep, &present, cluster, now_s) {
         if has_kubernetes && has_authorities(context, old)? {
@@ -131,7 +130,7 @@ fn unseal(
         Error::Noted(Note::new("backup-other-key").with("backup", name).with("target", context.target.to_string()))
     })?;
     let opened = backup::seal::open(context.target.read(object)?, object, &identity, into);
-    opened.map(drop).map_err(|error| take::broken(context, object, error))
+    opened.map(drop).map_err(|error| sealing::broken(context, object, error))
 }
 
 /// Opens one, and keeps it on this host until it was passed on.

@@ -17,8 +17,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use wire::Note;
 
-use super::take::now_s;
-use super::{live, outcome};
+use super::{live, now_s, outcome};
 
 const LOADING: &str = "quorate_loading_";
 const REPLACED: &str = "quorate_replaced_";

@@ -2,23 +2,17 @@
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use host_system::{Error, store};
 use wire::backup::{BackupHistory, BackupRecord, BackupStatus, FailedBackup, STATUS};
 
 use super::context::{self, Context};
-use super::files;
 use super::history::Marker;
-use super::take::now_s;
+use super::{files, now_s};
 
 fn read() -> Option<BackupStatus> {
     host_system::json_file::read(STATUS)
-}
-
-/// The directory in which this host's backups were last seen.
-pub(super) fn place() -> Option<PathBuf> {
-    read()?.place
 }
 
 /// Writes the first status of a host that takes over the backups of a cluster, so that their loss is reported before

@@ -1,29 +1,25 @@
 //! Making a backup: mariabackup's stream, compressed and encrypted on its way, straight to the target.
 
 use std::fs;
-use std::io::{self, Write};
+use std::io;
 use std::path::Path;
 use std::process::Stdio;
 
 use backup::BackupName;
-use backup::seal::{Broken, Sealer};
+use backup::seal::Sealer;
 use host_system::Error;
 use host_system::command::Running;
 use secret::Secret;
-use time::OffsetDateTime;
 use wire::backup::{BackupRecord, FailedTrial, ListedBackup, Verification};
 
 use super::catch_up::Has;
 use super::context::Context;
 use super::progress::{self, Counted};
-use super::{contents, live, restore, whose};
+use super::sealing::broken;
+use super::{contents, live, now_s, restore, whose};
 
 /// The copy's own description lies here for a moment; nothing of the data does.
 const DESCRIPTION: &str = "/run/quorate/backup";
-
-pub(super) fn now_s() -> i64 {
-    OffsetDateTime::now_utc().unix_timestamp()
-}
 
 /// Makes a backup; with the key, restores it for a trial; then lets go what need not be kept any longer. What it is, and
 /// the names of those that went.
@@ -155,29 +151,6 @@ fn make(context: &Context, name: &BackupName, has: Has, held_until_s: Option<i64
         return Err(error);
     }
     Ok(record)
-}
-
-/// Writes one sealed object from something that is read.
-pub(super) fn seal_into(context: &Context, object_name: &str, source: &mut impl io::Read) -> Result<(), Error> {
-    let credentials = &context.credentials;
-    let object = context.target.write(object_name)?;
-    let mut sealer = Sealer::new(object, object_name, &credentials.recipient, &credentials.seal)
-        .map_err(|e| broken(context, object_name, e))?;
-    io::copy(source, &mut sealer).and_then(|_| sealer.flush()).map_err(|e| context.target.failed(&e))?;
-    let (object, _, _) = sealer.finish().map_err(|e| broken(context, object_name, e))?;
-    object.finish().map_err(|e| context.target.failed(&e))
-}
-
-pub(super) fn broken(context: &Context, object: &str, error: Broken) -> Error {
-    let note = |code: &str| {
-        Error::Noted(wire::Note::new(code).with("object", object).with("target", context.target.to_string()))
-    };
-    match error {
-        Broken::Io(error) => context.target.failed(&error),
-        Broken::Tampered => note("backup-tampered"),
-        Broken::Identity => note("backup-identity"),
-        Broken::Recipient => note("backup-recipient"),
-    }
 }
 
 /// The position in the binary logs, from mariabackup's description:

@@ -12,8 +12,7 @@ use wire::backup::FailedBackup;
 
 use super::catch_up::catch_up;
 use super::context::{self, Context};
-use super::take::{self, now_s};
-use super::{files, live, ship, snapshots, status};
+use super::{files, live, now_s, ship, snapshots, status, take};
 
 /// A backup that nobody has restored for so long is restored by any host that has the key.
 const UNVERIFIED_S: i64 = 30 * 60;

@@ -15,7 +15,7 @@ use host_system::resources::{file, unit};
 use wire::facts::EtcdMember;
 use wire::{EtcdChange, Note};
 
-use super::snapshot::{restore, take_up};
+use super::snapshot::{restore, set_aside, take_up};
 use super::{Access, Client, Trouble};
 
 /// For one question: a change of members waits for a quorum.
@@ -106,15 +106,6 @@ fn join(client: &Client, peer_url: &str, me: impl Fn(&&EtcdMember) -> bool + Cop
         client.add_learner(peer_url, soon())?;
     }
     client.members(soon())
-}
-
-/// What a member was in another cluster, or before it was removed from this one, is kept beside its new place.
-pub(super) fn set_aside(data: &Path) -> Result<(), Error> {
-    if !data.join("member").exists() {
-        return Ok(());
-    }
-    let free = (1..).map(|n| data.with_extension(format!("former-{n}"))).find(|path| !path.exists());
-    free.map_or(Ok(()), |beside| fs::rename(data, &beside).map_err(Error::file("cannot move away", data)))
 }
 
 /// Its addresses under its name; one that has never started has none, and any that is nobody else's will do.

@@ -18,7 +18,6 @@ use ureq::BodyReader;
 use wire::etcd::snapshot::SnapshotReply;
 use wire::{Note, STATE_DIR};
 
-use super::membership::set_aside;
 use super::{Client, Trouble};
 
 /// What is passed on at once.
@@ -222,4 +221,13 @@ impl Client {
     pub fn snapshot(&self) -> Result<Stream, Trouble> {
         self.stream("/v3/maintenance/snapshot").map(Stream::new)
     }
+}
+
+/// What a member was in another cluster, or before it was removed from this one, is kept beside its new place.
+pub(super) fn set_aside(data: &Path) -> Result<(), Error> {
+    if !data.join("member").exists() {
+        return Ok(());
+    }
+    let free = (1..).map(|n| data.with_extension(format!("former-{n}"))).find(|path| !path.exists());
+    free.map_or(Ok(()), |beside| fs::rename(data, &beside).map_err(Error::file("cannot move away", data)))
 }

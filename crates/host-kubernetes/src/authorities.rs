@@ -15,7 +15,7 @@ use time::OffsetDateTime;
 use wire::Note;
 use wire::kubernetes::{AUTHORITIES, CLIENT_CA, FRONT_PROXY_CA, PKI, SIGNING, pki_file};
 
-use super::{api, patiently};
+use super::patiently;
 
 /// The ConfigMap from which servers in pods, and the scheduler, learn whom to accept; its keys, each with its authority.
 const PUBLISHED: &str = "extension-apiserver-authentication";
@@ -62,8 +62,7 @@ pub(super) fn former_are_published(api: &Api) -> Result<bool, Note> {
 }
 
 /// After all masters have restarted: one that had not would put them back.
-pub(super) fn forget_former() -> Result<(), Error> {
-    let api = api::any_master().map_err(Error::Noted)?;
+pub(super) fn forget_former(api: &Api) -> Result<(), Error> {
     let data: serde_json::Map<_, _> = KEYS.into_iter().map(|(key, stem)| (key.into(), accepted(stem).into())).collect();
     patiently(LIMIT, || api.merge(&format!("{MAPS}/{PUBLISHED}"), &json!({ "data": data })))
 }

@@ -15,7 +15,7 @@ use wire::kubernetes::Node;
 use super::master::{Written, alone};
 use super::node::back_in_use;
 use super::turn::Turn;
-use super::{api, credentials, settings, stale, volumes};
+use super::{PROTOCOL, TABLE, api, credentials, settings, stale, volumes};
 
 const ROUND: Duration = Duration::from_secs(5);
 /// A month later than `apply` would.
@@ -24,9 +24,6 @@ const DUE: time::Duration = time::Duration::days(90);
 const URGENT: time::Duration = time::Duration::days(1);
 /// Masters restart one at a time.
 const RENEWAL: Turn = Turn { name: "quorate-renewal", lasts_ms: 600_000 };
-/// The number by which the kernel tells our routes from others.
-pub(super) const PROTOCOL: &str = "113";
-pub(super) const TABLE: &str = "quorate_pods";
 
 /// Ends when the host has another program, which systemd then starts. `run_delegated_probes` gets its own thread.
 pub fn keep(run_delegated_probes: fn()) {

@@ -41,6 +41,10 @@ pub use reset::reset;
 
 /// What is remembered between runs.
 const NOTES: &str = "/var/lib/quorate/kubernetes";
+const MANIFESTS: &str = "/etc/kubernetes/manifests";
+/// The number by which the kernel tells our routes from others.
+const PROTOCOL: &str = "113";
+const TABLE: &str = "quorate_pods";
 const PAUSE: Duration = Duration::from_millis(250);
 
 pub fn perform(work: &Work) -> Result<(), Error> {
@@ -56,7 +60,7 @@ pub fn perform(work: &Work) -> Result<(), Error> {
         Work::EtcdSecret => etcd_secret::make(),
         Work::StorageClass { name } => volumes::make_class(name),
         Work::NoStorageClass { name } => volumes::remove_class(name),
-        Work::ForgetAuthorities => authorities::forget_former(),
+        Work::ForgetAuthorities => authorities::forget_former(&api::any_master().map_err(Error::Noted)?),
         Work::TellPods => tokens::tell(),
         Work::RestartPods => restart::outdated(),
         Work::Unenrol { .. } => node::unenrol(),

@@ -15,9 +15,8 @@ use wire::kubernetes::{CURRENT, KUBELET, Master};
 use wire::{Note, code};
 
 use super::api::{kubelet_version, node_path};
-use super::{api, authorities, credentials, directory, note_file, patiently, put, read, release, write};
+use super::{MANIFESTS, api, authorities, credentials, directory, note_file, patiently, put, read, release, write};
 
-pub(super) const MANIFESTS: &str = "/etc/kubernetes/manifests";
 pub(super) const PODS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 /// Links that make kubectl work for root, where nothing else has these names.
 pub(super) const KUBECTL: &str = "/usr/local/bin/kubectl";

@@ -160,7 +160,7 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
     }
     if *master {
         // A kubelet that starts without it cannot watch it for the static pods.
-        directory(Path::new(super::master::MANIFESTS))?;
+        directory(Path::new(crate::MANIFESTS))?;
     }
     put(&here.join("kubelet.env"), flags(release).as_bytes(), 0o644)?;
     write(&here.join(COMPLETE), release)?;

@@ -9,8 +9,7 @@ use host_system::{Error, command, mounts};
 use wire::Note;
 use wire::kubernetes::{BRIDGE, KEEPER, KUBELET, KUBELET_IDENTITY, RELEASES};
 
-use super::keeper::{PROTOCOL, TABLE};
-use super::{NOTES, credentials, master, patiently, release};
+use super::{NOTES, PROTOCOL, TABLE, credentials, master, patiently, release};
 
 /// Releases before 1.27 would wait a minute for their watches.
 const GRACE: Duration = Duration::from_secs(12);
@@ -96,7 +95,7 @@ pub fn reset() -> Result<(), Error> {
     for file in credentials::files().into_iter().chain(master::PODS.map(master::manifest)) {
         let _ = fs::remove_file(file);
     }
-    let _ = fs::remove_dir(master::MANIFESTS);
+    let _ = fs::remove_dir(crate::MANIFESTS);
     let identity = Path::new(KUBELET_IDENTITY).parent();
     for directory in
         [NOTES, RELEASES, "/run/quorate-pods"].map(Path::new).into_iter().chain(identity).filter(|it| it.exists())

@@ -5,6 +5,7 @@ pub mod addresses;
 pub mod chroot;
 pub mod clock;
 pub mod command;
+mod difference;
 pub mod disk;
 mod error;
 pub mod firewall;

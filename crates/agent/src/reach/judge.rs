@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use wire::reach::{Candidate, Choice, ReachReport};
 
-use super::bar::Bar;
+use crate::choice::Opinion;
 
 /// How long the others must be of one mind before a candidate that is known changes its own.
 const PATIENCE: Duration = Duration::from_secs(3);
@@ -76,16 +76,29 @@ pub fn let_in(door: SocketAddr, me: &str, told: &[ReachReport]) -> Option<bool> 
     (listens && !others.is_empty()).then(|| others.into_iter().any(|open| *open))
 }
 
-/// What this host makes of it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Opinion {
-    /// Since the agent's start nobody has told anything. Who has the address keeps it; who has it not waits a moment, for a
-    /// host behind a filter does not hear that another one has it.
-    Unknown,
-    /// It answers if it is chosen.
-    Stands,
-    /// It leaves that to this host.
-    Yields(String),
+/// For how long a host leaves an address to others at which nobody reached it. Only its holder can be tried there, so the
+/// end of that cannot be seen; where it is so on all hosts, the address moves ever more rarely.
+#[derive(Clone, Debug, Default)]
+pub struct Bar {
+    shut_since: Option<Duration>,
+    until: Duration,
+    times: u32,
+}
+
+impl Bar {
+    /// Longer than a neighbour keeps sending to the former holder.
+    const AFTER: Duration = Duration::from_secs(10);
+    const FIRST: Duration = Duration::from_secs(120);
+
+    /// Whether it is barred now.
+    pub fn take(&mut self, shut: bool, now: Duration) -> bool {
+        self.shut_since = shut.then(|| self.shut_since.unwrap_or(now));
+        if now >= self.until && self.shut_since.is_some_and(|since| now.saturating_sub(since) >= Self::AFTER) {
+            self.until = now + Self::FIRST * 4_u32.pow(self.times.min(5));
+            self.times += 1;
+        }
+        now < self.until
+    }
 }
 
 /// An opinion, and since when the evidence has been against it.

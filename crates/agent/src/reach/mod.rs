@@ -20,10 +20,10 @@ use wire::maintenance::Maintenance;
 use wire::reach::{Choice, ReachReport};
 
 use handover::Handover;
-pub use judge::Opinion;
 use judge::{Evidence, Resolve, judge};
 
-use crate::board::{Answer, Board};
+use crate::board::{Answer, Board, DATABASE};
+use crate::choice::{Judged, Opinion};
 use crate::{Error, client, worker};
 
 /// The choice of the database host that may be written.
@@ -36,20 +36,6 @@ const AT_FIRST: Duration = Duration::from_millis(250);
 const KNOCK: Duration = Duration::from_millis(500);
 /// Of what runs beside, a look comes every one and a half seconds.
 const RECENT: Duration = Duration::from_secs(5);
-
-/// What of a choice the board answers by.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Judged {
-    pub verdict: String,
-    pub address: Option<IpAddr>,
-    pub opinion: Opinion,
-    /// The generation of a newer file that gives the address to others, or to nobody.
-    pub outdated: Option<u64>,
-    /// It is left to others because somebody works on this host.
-    pub maintenance: bool,
-    /// The member that takes over because the rows of this writer may differ.
-    pub successor: Option<String>,
-}
 
 /// Starts trying and telling, if this host takes part.
 pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
@@ -193,7 +179,7 @@ impl Work {
 
     /// The choices that have fallen on this host.
     fn leads(&self) -> BTreeSet<String> {
-        let writes = || self.board.verdict(crate::database::NAME).is_some_and(|verdict| verdict.ok);
+        let writes = || self.board.verdict(DATABASE).is_some_and(|verdict| verdict.ok);
         let leads = |choice: &&Choice| choice.address.map_or_else(writes, host_system::probes::holds);
         self.mine.iter().map(|(_, choice)| choice).filter(leads).map(|choice| choice.name.clone()).collect()
     }

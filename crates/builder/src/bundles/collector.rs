@@ -12,9 +12,9 @@ use wire::Note;
 use wire::registry::{Digest, is_path};
 
 use crate::bundles::client::Client;
-use crate::bundles::create::Order;
 use crate::bundles::download::{self, Request};
 use crate::bundles::mirror::Mirror;
+use crate::bundles::order::Order;
 use crate::bundles::reference::Reference;
 use crate::bundles::registry::Repository;
 use crate::bundles::unwritable;

@@ -16,33 +16,11 @@ use crate::bundles::client::Client;
 use crate::bundles::collector::Collector;
 use crate::bundles::download::shown;
 use crate::bundles::mirror::Mirror;
+use crate::bundles::order::Order;
 use crate::bundles::packages::{self, Apt, Listed};
-use crate::bundles::recipe::{Packages, Recipe};
+use crate::bundles::recipe::Packages;
 use crate::bundles::writer::Writer;
 use crate::bundles::{charts, ends_all, files, images, kubernetes, unwritable};
-
-/// What to make, of what, and where.
-pub struct Order<'o> {
-    pub recipe: &'o Recipe,
-    /// Where the recipe's paths begin, and those with `~`.
-    pub directory: &'o Path,
-    pub home: &'o Path,
-    /// Files in which accounts of registries are saved.
-    pub logins: &'o [PathBuf],
-    /// Helm's `repositories.yaml`.
-    pub helm_repositories: &'o Path,
-    pub output: &'o Path,
-    pub part_size: Option<u64>,
-    /// Blobs of this one are left out.
-    pub former: Option<&'o Bundle>,
-    pub key: &'o Key,
-    pub key_file: &'o Path,
-    pub now_s: i64,
-    /// Is told of each thing before it is fetched.
-    pub begins: &'o dyn Fn(&str),
-    /// And of what is probably not meant.
-    pub warns: &'o dyn Fn(Note),
-}
 
 /// Everything that could not be had.
 #[derive(Default)]

@@ -10,6 +10,7 @@ mod helm;
 mod images;
 mod kubernetes;
 mod mirror;
+mod order;
 mod packages;
 mod recipe;
 mod reference;
@@ -20,7 +21,8 @@ mod writer;
 
 use wire::{Note, code};
 
-pub use create::{Order, create};
+pub use create::create;
+pub use order::Order;
 pub use recipe::Recipe;
 
 /// The bundle cannot be written: unlike the failure of one thing, that ends the work.

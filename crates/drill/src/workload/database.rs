@@ -13,8 +13,8 @@ use components::Capability;
 use mysql::prelude::{FromRow, Queryable};
 use mysql::{Conn, OptsBuilder};
 
-use super::pace::{Beat, bound, micros};
-use super::recorder::{Recorder, Values};
+use super::pace::{Beat, bound};
+use super::recorder::{Recorder, Values, micros};
 use super::{Database, Pace, Work};
 use crate::history::{Act, Client, Kind, Operation, Outcome, Value};
 

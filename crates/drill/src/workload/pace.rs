@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use super::recorder::Recorder;
+use super::recorder::{Recorder, micros};
 
 /// How often each client asks and how long it waits for the answer. Intervals of a second and less.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -84,10 +84,6 @@ impl Beat {
         std::thread::sleep(self.due.saturating_duration_since(Instant::now()));
         (!recorder.stopped()).then(|| micros(self.due.elapsed()))
     }
-}
-
-pub(super) fn micros(duration: Duration) -> u64 {
-    u64::try_from(duration.as_micros()).unwrap_or(u64::MAX)
 }
 
 /// How many operations of one kind may be on their way: as many as become due while one waits to the end of its

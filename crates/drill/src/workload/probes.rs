@@ -12,8 +12,8 @@ use tokio::net::TcpStream;
 use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::{Instant, sleep_until, timeout};
 
-use super::pace::{bound, micros};
-use super::recorder::Recorder;
+use super::pace::bound;
+use super::recorder::{Recorder, micros};
 use super::{Bootstrap, Error, Found, Ingress, Kubernetes, Pace, Work};
 use crate::history::{Act, Client, Kind, Operation, Outcome};
 

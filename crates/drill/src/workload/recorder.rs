@@ -3,11 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use components::Capability;
 
-use super::pace::micros;
 use crate::history::{Act, Client, History, Kind, Mark, Operation, Outcome, Value};
 
 pub(super) struct Recorder {
@@ -122,4 +121,8 @@ impl Values {
         let sequence = self.acknowledged.load(Ordering::Relaxed);
         (sequence > 0).then_some(Value { writer: self.writer, sequence })
     }
+}
+
+pub(super) fn micros(duration: Duration) -> u64 {
+    u64::try_from(duration.as_micros()).unwrap_or(u64::MAX)
 }

@@ -11,6 +11,7 @@ use rustix::fs::{XattrFlags, getxattr, listxattr, setxattr};
 use wire::Note;
 use wire::storage::{BRICK_DIR, BrickFacts, DATA, NewBrick, PLACE, VOLUME_ID, Watch};
 
+use super::OWN;
 use super::aside::Aside;
 use super::ledger::{self, LedgerFile};
 
@@ -20,8 +21,6 @@ const LATEST: &str = "trusted.quorate.";
 /// Beside a brick its own generation, and on the system's disk that of the last one that was made on this host.
 const GENERATION: &str = "generation";
 const LAST_MADE: &str = "/var/lib/quorate/brick-generation";
-/// What GlusterFS keeps in a brick for itself begins so.
-pub(super) const OWN: &str = ".glusterfs";
 const JOIN_POINT: &str = "/run/quorate/brick-join";
 
 fn volume_id() -> [u8; 16] {

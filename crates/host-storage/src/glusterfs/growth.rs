@@ -11,7 +11,7 @@ use rustix::fs::{XattrFlags, lsetxattr, syncfs};
 use rustix::io::Errno;
 use wire::storage::{DATA, Growth, HELD, MOUNT_UNIT, PLACE, STOPPED};
 
-use super::brick::OWN;
+use super::OWN;
 
 /// At the top: all names belong to this set.
 const LAYOUT: (&str, &[u8]) = ("trusted.glusterfs.dht", &[0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 255, 255]);

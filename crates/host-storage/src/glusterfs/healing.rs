@@ -57,7 +57,7 @@ pub(super) fn waiting(data: &Path) -> impl Iterator<Item = String> + use<> {
 }
 
 fn look(watch: &Watch) -> HealingFacts {
-    let own = watch.directory.join(DATA).join(brick::OWN);
+    let own = watch.directory.join(DATA).join(super::OWN);
     let files: Vec<_> = waiting(&watch.directory.join(DATA)).take(COUNTED).collect();
     let mut behind = BTreeSet::new();
     for id in files.iter().take(SAMPLE) {

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use failover::bricks::{Incarnation, Ledger};
 use host_system::Error;
 
-use super::brick::OWN;
+use super::OWN;
 
 /// The file is overwritten in place at this size, which needs no free space and no journal commit.
 const SIZE: usize = 4096;

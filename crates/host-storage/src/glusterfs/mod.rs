@@ -18,6 +18,9 @@ pub mod scrub;
 use std::fs;
 use std::path::Path;
 
+/// What GlusterFS keeps in a brick for itself begins so.
+const OWN: &str = ".glusterfs";
+
 /// The client's state dump for one brick.
 fn client_state(mount: &Path, subvolume: &str) -> Option<String> {
     fs::read_to_string(mount.join(".meta/graphs/active").join(subvolume).join("private")).ok()

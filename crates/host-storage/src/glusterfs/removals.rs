@@ -16,8 +16,8 @@ use rustix::fs::lgetxattr;
 use rustix::io::Errno;
 use wire::storage::{BRICK_DIR, DATA, subvolume};
 
+use super::OWN;
 use super::aside::Aside;
-use super::brick::OWN;
 use super::healing::{INDEX, waiting};
 use crate::told;
 

@@ -3,6 +3,11 @@
 //! An image is unpacked beside others, under a name that its content gives. What a package's scripts would do is done from
 //! what the image says of the package: accounts, directories, first data. Its units run in the image; programs that this
 //! crate starts itself are loaded out of it.
+//!
+//! An image contains only `/usr`. Units use it as their root, with the host's `/etc`, `/var` and parts of `/run`
+//! bind-mounted. Paths and accounts therefore match those of packages, most components are unaware of images, and a
+//! running cluster can switch in either direction. The container runtime keeps the host's root and links to the image's
+//! libraries. Services keep the host's root with the image's `/usr`. Where possible, dm-verity protects the mount.
 
 pub mod batch;
 mod export;
@@ -24,7 +29,8 @@ use wire::engines::{
 };
 use wire::{Difference, Note};
 
-use crate::resources::{change, differs, unit};
+use crate::difference::{change, differs};
+use crate::resources::unit;
 use crate::store::{Before, Store, hex};
 use crate::{Error, command};
 

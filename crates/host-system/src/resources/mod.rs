@@ -12,18 +12,9 @@ pub mod package;
 pub mod program;
 pub mod unit;
 
-use wire::{Change, Difference};
-
+pub use crate::difference::{change, differs};
 pub use block::remove as remove_block;
 pub(crate) use block::rendered as with_block;
 pub use block::{holds as holds_block, put as put_block};
 pub use file::{owner_of, set_attributes, set_owner};
 pub use kernel::set as set_kernel;
-
-pub fn change(aspect: &str, before: impl ToString, after: impl ToString) -> Change {
-    Change { aspect: aspect.to_owned(), before: before.to_string(), after: after.to_string() }
-}
-
-pub fn differs(changes: Vec<Change>) -> Difference {
-    if changes.is_empty() { Difference::None } else { Difference::Differs(changes) }
-}

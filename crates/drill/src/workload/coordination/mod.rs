@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use components::Capability;
 
-use super::pace::{Beat, micros};
-use super::recorder::{Recorder, Values};
+use super::pace::Beat;
+use super::recorder::{Recorder, Values, micros};
 use super::{Coordination, Error, Pace, Work};
 use crate::history::{Act, Client, Kind, Outcome};
 use gateway::{Gateway, Trouble};

@@ -2,9 +2,12 @@
 //! breaks off is so never taken for a whole one.
 
 use std::io::{self, Read, Write};
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+/// For the other end to take a piece.
+pub(super) const PATIENCE: Duration = Duration::from_secs(30);
 /// Pieces are as long as one read of the source, at most.
 pub const PIECE: usize = 256 * 1024;
 /// A header or an end, as JSON.
@@ -65,6 +68,16 @@ pub fn hear<W: for<'de> Deserialize<'de>>(from: &mut impl Read) -> io::Result<W>
         return Err(io::ErrorKind::InvalidData.into());
     }
     Ok(serde_json::from_slice(piece)?)
+}
+
+pub(super) fn pump(from: &mut impl Read, to: &mut impl Write) -> io::Result<()> {
+    let mut buffer = vec![0; PIECE];
+    loop {
+        match from.read(&mut buffer)? {
+            0 => return Ok(()),
+            read => put(to, buffer.get(..read).unwrap_or_default())?,
+        }
+    }
 }
 
 #[cfg(test)]

@@ -15,13 +15,11 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use rustls::StreamOwned;
 
-use super::frames::{End, Head, PIECE, put, say};
+use super::frames::{End, Head, PATIENCE, pump, put, say};
 use super::{NEW, OLD, logs};
 use crate::mariadb::{Session, Trouble};
 use crate::replication::Site;
 
-/// For the other end to take a piece.
-pub(super) const PATIENCE: Duration = Duration::from_secs(30);
 /// Between two looks at what holds a backup up.
 const LOOK: Duration = Duration::from_secs(1);
 
@@ -160,16 +158,6 @@ fn let_on() -> Result<(), Trouble> {
         }
     }
     Ok(())
-}
-
-pub(super) fn pump(from: &mut impl Read, to: &mut impl Write) -> io::Result<()> {
-    let mut buffer = vec![0; PIECE];
-    loop {
-        match from.read(&mut buffer)? {
-            0 => return Ok(()),
-            read => put(to, buffer.get(..read).unwrap_or_default())?,
-        }
-    }
 }
 
 fn end(child: &mut Child) {

@@ -12,8 +12,7 @@ use rustls::StreamOwned;
 use serde::{Deserialize, Serialize};
 
 use super::Donor;
-use super::frames::{Head, hear, put, say, take};
-use super::give::pump;
+use super::frames::{Head, PATIENCE, hear, pump, put, say, take};
 use super::receive::{connect, failed};
 use crate::binlogs::{closed, is_current};
 use crate::mariadb::Session;
@@ -66,7 +65,7 @@ pub(super) fn give(to: &mut (impl Read + Write)) -> io::Result<()> {
 
 /// Every log up to now, closed.
 fn present() -> Result<Vec<(Log, PathBuf)>, Error> {
-    let mut session = Session::open(super::give::PATIENCE)?;
+    let mut session = Session::open(PATIENCE)?;
     if !is_current(&mut session)? {
         return Err(Error::Damaged("this server is not up to date either".to_owned()));
     }

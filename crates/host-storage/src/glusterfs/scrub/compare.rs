@@ -14,8 +14,8 @@ use wire::registry::Digest;
 use wire::storage::{DATA, Watch, subvolume};
 
 use super::verdict::{Replica, Replicas, Verdict, judge, unreadable};
+use crate::glusterfs::OWN;
 use crate::glusterfs::aside::Aside;
-use crate::glusterfs::brick::OWN;
 use crate::glusterfs::handles;
 
 #[derive(PartialEq)]

@@ -11,8 +11,8 @@ use wire::registry::Digest;
 use wire::storage::{DATA, Watch, subvolume};
 
 use super::compare::{MountedSet, has_pending, own_handle};
+use crate::glusterfs::OWN;
 use crate::glusterfs::aside::Aside;
-use crate::glusterfs::brick::OWN;
 use crate::glusterfs::healing::{INDEX, waiting};
 use crate::glusterfs::refill::KEPT;
 

@@ -1,0 +1,31 @@
+//! Writes encrypted objects to the target, and reports why one cannot be encrypted or decrypted.
+
+use std::io::{self, Write};
+
+use backup::seal::{Broken, Sealer};
+use host_system::Error;
+
+use super::context::Context;
+
+pub(super) fn broken(context: &Context, object: &str, error: Broken) -> Error {
+    let note = |code: &str| {
+        Error::Noted(wire::Note::new(code).with("object", object).with("target", context.target.to_string()))
+    };
+    match error {
+        Broken::Io(error) => context.target.failed(&error),
+        Broken::Tampered => note("backup-tampered"),
+        Broken::Identity => note("backup-identity"),
+        Broken::Recipient => note("backup-recipient"),
+    }
+}
+
+/// Writes one sealed object from something that is read.
+pub(super) fn seal_into(context: &Context, object_name: &str, source: &mut impl io::Read) -> Result<(), Error> {
+    let credentials = &context.credentials;
+    let object = context.target.write(object_name)?;
+    let mut sealer = Sealer::new(object, object_name, &credentials.recipient, &credentials.seal)
+        .map_err(|e| broken(context, object_name, e))?;
+    io::copy(source, &mut sealer).and_then(|_| sealer.flush()).map_err(|e| context.target.failed(&e))?;
+    let (object, _, _) = sealer.finish().map_err(|e| broken(context, object_name, e))?;
+    object.finish().map_err(|e| context.target.failed(&e))
+}
