@@ -7,7 +7,8 @@ use model::Cluster;
 use wire::engines::{DECLARED, ENGINES, First, HostLinks, Image, SETTINGS, Setup};
 use wire::{Resource, Touch, UnitEffect};
 
-use crate::files;
+use crate::service::image;
+use crate::shared::files;
 
 pub(crate) const WRITTEN: &str = "# Written by Quorate; changes made here are shown as drift and put back.";
 
@@ -124,7 +125,7 @@ pub fn packages_for(clusters: &[Cluster]) -> Vec<Package> {
 pub fn left_out(cluster: &Cluster, image: &Image) -> Vec<String> {
     let engines =
         packages().into_iter().filter(|p| p.only_for.is_some_and(|needs| needs(cluster)) && !image.has(p.name));
-    engines.map(|p| p.name.to_owned()).chain(&crate::service_packages(cluster) - &image.of_services).collect()
+    engines.map(|p| p.name.to_owned()).chain(&image::own_packages(cluster) - &image.of_services).collect()
 }
 
 /// Every package that a component names, once.

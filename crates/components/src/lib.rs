@@ -4,19 +4,12 @@
 //! observed; plan, status, guard, alerts and drills are derived from these answers and state nothing themselves.
 
 mod agent;
-mod agreement;
-mod arbitrator;
 pub mod authorities;
 mod backup;
-mod balancer;
-mod cgroups;
 mod component;
+mod database;
 mod etcd;
-mod external;
-mod fence;
-mod files;
 mod firewall;
-mod galera;
 mod gateway;
 mod identity;
 pub mod installed;
@@ -24,40 +17,48 @@ mod kernel;
 pub mod kubernetes;
 mod leftovers;
 mod lvs;
-mod mariadb;
-mod maxscale;
 mod names;
 pub mod notify;
 mod outside;
 mod platform;
 mod reach;
 pub mod registry;
-mod render;
-mod replication;
 mod requirement;
-mod room;
-mod rule;
-mod services;
-mod settings;
+mod service;
+mod shared;
+mod singleton;
 mod storage;
 mod time;
 pub mod validators;
 mod vip;
 mod watchdog;
 
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
+
+use model::{Cluster, Endpoint, Host};
+
+use database::{arbitrator, balancer, external, galera, mariadb, maxscale, replication};
+use platform::listeners;
+use shared::room;
+use singleton::fence;
+
 pub use agent::recovery::UNIT as GALERA_RECOVERY_UNIT;
-pub use agent::{
-    CONFIGURATION as AGENT_CONFIGURATION, UNIT as AGENT_UNIT, certificate as agent_certificate, config as agent_config,
-};
-pub use agreement::Agreement;
+pub use agent::{CONFIGURATION as AGENT_CONFIGURATION, UNIT as AGENT_UNIT, certificate as agent_certificate};
 pub use backup::{
     RESTORE_ORPHANS, keepers as backup_keepers, keepers_down as backup_keepers_down, kept_in as backups_in,
     masters as backup_masters, unsaved as kubernetes_unsaved, without_keepers as without_backups,
 };
 pub use component::{
-    Addresses, At, COPY_LIMIT, Caller, ClusterFacts, Component, Deployable, Engine, Finding, Gauge, Membership, Metric,
-    Once, Port, Rollout, Severity, Snapshots, Start, Steps, VerdictName, Watch, Words, unit_failures,
+    Addresses, Agreement, At, COPY_LIMIT, Caller, Capability, ClusterFacts, Component, Deployable, Engine, Finding,
+    Gauge, Losses, Membership, Metric, Once, Port, Rollout, Rule, Severity, Snapshots, Start, Steps, VerdictName,
+    Watch, Words, quorum, succession, unit_failures,
 };
+pub use database::external::version as external_version;
+pub use database::galera::group::{GROUP_PORT as GALERA_PORT, REDUCED_GROUP};
+pub use database::galera::{DONORS as GALERA_DONORS, answers_late};
+pub use database::replication::replicas::Replicas;
+pub use database::server;
 pub use etcd::alarms::{CORRUPT as ETCD_CORRUPT, FULL as ETCD_FULL};
 pub use etcd::integrity::{DAMAGE_MARKER as ETCD_DAMAGE_MARKER, LocalMember as LocalEtcdMember};
 pub use etcd::{
@@ -66,43 +67,31 @@ pub use etcd::{
     environment as etcdctl_environment, own_address as etcd_own_address, own_data as etcd_own_data,
     own_local_only as etcd_own_local_only,
 };
-pub use external::version as external_version;
-pub use fence::{ID as FENCE, Site as OnceSite};
-pub use files::{directory, plain_file};
 pub use firewall::openings;
-pub use galera::group::{GROUP_PORT as GALERA_PORT, REDUCED_GROUP};
-pub use galera::{DONORS as GALERA_DONORS, answers_late};
 pub use gateway::certificates::file as gateway_certificate;
 pub use gateway::proxy::{HEALTH as GATEWAY_PAGE, UNIT as GATEWAY_UNIT, configuration as gateway_configuration};
 pub use leftovers::ID as LEFTOVERS;
-pub use mariadb::server;
 pub use model::places;
 pub use names::HOSTS_FILE;
-pub use outside::balancer as external_balancer;
-pub use outside::export::{Balancer, export};
 pub use platform::handover::{Handover, Site, prepare as handover, queries as handover_queries};
 pub use platform::listeners::listener;
-pub use platform::wants_etcd_secret;
-pub use platform::{inspection, installers_login};
-pub use reach::{Published, gateways_of, published, used_by_hosts};
-pub use render::render;
-pub use replication::replicas::Replicas;
+pub use platform::{inspection, installers_login, wants_etcd_secret};
+pub use reach::export::{Balancer, export};
+pub use reach::{Published, external_balancer, gateways_of, published, used_by_hosts};
 pub use requirement::{AFFECTED, Requirement, Scope, Subject, named_services, requirements, scopes};
-pub use rule::{Capability, Losses, Rule, quorum, succession};
-pub use services::{
+pub use service::{
     ID as SERVICE, clash as service_clash, leaf as service_leaf, own_packages as service_packages, routes_cut_off,
     runs as service_runs, served_by, unit as service_unit,
 };
+pub use shared::agent_config;
+pub use shared::files::{directory, plain_file};
+pub use shared::render::render;
+pub use singleton::fence::{ID as FENCE, Site as OnceSite};
 pub use storage::{MOUNT, VERDICT as STORAGE_VERDICT, storage_class};
 pub use time::ID as TIME;
 pub use vip::{
     DROP_IN as VIP_DROP_IN, Held, ID as VIP, SETTINGS as VIP_SETTINGS, UNIT as VIP_UNIT, held_with_inbound_blocked,
 };
-
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::OnceLock;
-
-use model::{Cluster, Endpoint, Host};
 
 /// Numbered for `-j`, so new ones come at the end. Whoever writes a component adds its folder, above, and its line here.
 const OWN: &[&dyn Component] = &[
@@ -125,12 +114,12 @@ const OWN: &[&dyn Component] = &[
     &storage::Nfs,
     &platform::Platform,
     &platform::Compute,
-    &services::Services,
+    &service::Services,
     &outside::Outside,
     &external::External,
     &leftovers::Leftovers,
     &firewall::Firewall,
-    &platform::listeners::Listeners,
+    &listeners::Listeners,
     &notify::Notify,
     &storage::Mounts,
     &time::Time,

@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 use model::{Cluster, Service};
 use wire::Note;
 
-use crate::rule::{Capability, Rule};
-use crate::{Component, all, behind, services};
+use crate::component::{Capability, Component, Rule};
+use crate::{all, behind, service};
 
 /// The note argument that replaces `capability` or `capabilities` in human output: a list of [`Subject::id`].
 pub const AFFECTED: &str = "affected";
@@ -24,7 +24,7 @@ pub struct Subject {
 impl Subject {
     /// `service/NAME`, or the identifier of the capability.
     pub fn id(&self) -> String {
-        self.service.as_deref().map_or_else(|| self.capability.id().to_owned(), services::leaf)
+        self.service.as_deref().map_or_else(|| self.capability.id().to_owned(), service::leaf)
     }
 
     /// Adds the arguments that identify this subject.
@@ -64,7 +64,7 @@ pub fn requirements(cluster: &Cluster) -> Vec<Requirement> {
     for component in all() {
         for (capability, rule) in component.rules(cluster) {
             let first_leaf = rule.leaves().first().map(|(leaf, _)| (*leaf).to_owned());
-            let service = named_services(cluster).find(|service| Some(services::leaf(&service.name)) == first_leaf);
+            let service = named_services(cluster).find(|service| Some(service::leaf(&service.name)) == first_leaf);
             let subject = Subject { capability, service: service.map(|service| service.name.clone()) };
             let index = found.iter().filter(|r| r.component == component.id() && r.subject == subject).count();
             let stateful = component.data_unit().is_some();
@@ -102,7 +102,7 @@ pub fn scopes(cluster: &Cluster) -> Vec<Scope> {
                     behind(endpoint) != Capability::Ingress
                         || service.routes.iter().any(|route| route.endpoint == endpoint.name)
                 });
-                let used = services::Services.rests_on(&narrowed).into_iter();
+                let used = service::Services.rests_on(&narrowed).into_iter();
                 (used.flat_map(|(_, lower)| crate::foundation(&shared, lower)).collect(), requirements(&narrowed))
             }
         };

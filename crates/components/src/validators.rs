@@ -8,8 +8,9 @@ use std::path::Path;
 use wire::Resource;
 use wire::kubernetes::{Master, Work};
 
+use crate::database::balancer;
 use crate::gateway::{page, proxy};
-use crate::{balancer, kubernetes, registry};
+use crate::{kubernetes, registry};
 
 /// One check of one configuration.
 #[derive(Clone, Copy, Debug)]

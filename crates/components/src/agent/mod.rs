@@ -1,7 +1,6 @@
 //! Quorate's agent: a small daemon on every host that answers what only the host itself can say — may this host's
 //! database be written, is its gateway serving — for HAProxy and keepalived.
 
-pub mod config;
 pub(crate) mod recovery;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,18 +15,15 @@ use crate::component::{
     Addresses, At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Start, VerdictName, Watch,
     Words, unit_failures,
 };
-use crate::etcd;
-use crate::external_balancer;
-use crate::files::{directory, plain_file};
-use crate::galera;
-use crate::identity;
-use crate::mariadb::server;
-use crate::reach::{self, ENDPOINT, published};
-use crate::render::render;
-use crate::replication::{self as replicated, membership as replication};
-use crate::{lvs, notify, platform, registry, services, watchdog};
-
-use config::Config;
+use crate::database::galera::{self, group};
+use crate::database::replication::{self, membership};
+use crate::database::{external, server};
+use crate::platform::listeners;
+use crate::reach::{self, ENDPOINT, external_balancer, published};
+use crate::shared::agent_config::{self, Config};
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
+use crate::{etcd, identity, lvs, notify, registry, service, watchdog};
 
 pub struct Agent;
 
@@ -61,14 +57,13 @@ impl Component for Agent {
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         // Where a server holds data of somebody else, no agent may begin to care for it.
-        if !replicated::chosen(view.cluster) {
+        if !replication::chosen(view.cluster) {
             return Membership::default();
         }
-        let foreign =
-            |host: &HostName| replication::facts(view, host).is_some_and(|f| replication::foreign(f).is_some());
-        let mut starts = replication::decide(view).starts;
+        let foreign = |host: &HostName| membership::facts(view, host).is_some_and(|f| membership::foreign(f).is_some());
+        let mut starts = membership::decide(view).starts;
         // An agent stops a server that serves alone, which must then become the primary at once.
-        let alone = replication::serves_alone(view);
+        let alone = membership::serves_alone(view);
         starts.retain(|host, start| match start {
             Start::Refused(_) => foreign(host),
             Start::Waits(_) => alone.as_ref() == Some(host),
@@ -86,8 +81,7 @@ impl Component for Agent {
         let restart = || vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
         let file = |path: &str, content: String| plain_file(path, content, restart());
         let recovers = recovery::runs(at.cluster, at.host);
-        let notes =
-            platform::listeners::on(at.cluster, at.host).next().is_some() || services::theirs(at.cluster, at.host);
+        let notes = listeners::on(at.cluster, at.host).next().is_some() || service::theirs(at.cluster, at.host);
         let mut program = restart();
         program.extend(recovers.then(recovery::touch));
         program.extend(notify::touch(at.cluster, at.host));
@@ -110,7 +104,7 @@ impl Component for Agent {
                 render(
                     include_str!("quorate-agent.service.j2"),
                     context! {
-                        replicated => replicated::of_agent(at).is_some(), data_dir => server::DATA,
+                        replicated => replication::of_agent(at).is_some(), data_dir => server::DATA,
                         reset_s => RESET_S, notes,
                         witness => registry::witness_settings(at).is_some(),
                     },
@@ -118,7 +112,7 @@ impl Component for Agent {
             ),
         ];
         // The file is given to the agent's account, so it follows that account in this list.
-        resources.extend(crate::external::password_file(at.cluster, at.host));
+        resources.extend(external::password_file(at.cluster, at.host));
         resources.push(Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true });
         if recovers {
             resources.extend(recovery::desired(at));
@@ -134,7 +128,7 @@ impl Component for Agent {
 
     fn after_configuring(&self) -> &'static [&'static str] {
         // It drives the server of a replicated database, which must be there, and not be started by its package.
-        &[replicated::ID]
+        &[replication::ID]
     }
 
     fn rollout(&self) -> Rollout {
@@ -170,7 +164,7 @@ impl Component for Agent {
 
     fn watches(&self, _cluster: &Cluster) -> Vec<Watch> {
         // `status` is degraded by any such note. A missing Galera member has alerts of its own.
-        let expression = format!("quorate_probe_warning{{code!=\"{}\"}} == 1", crate::REDUCED_GROUP);
+        let expression = format!("quorate_probe_warning{{code!=\"{}\"}} == 1", group::REDUCED_GROUP);
         vec![Watch { name: "warning", expression, hold_s: 300, critical: false }]
     }
 
@@ -184,7 +178,7 @@ impl Component for Agent {
 
     fn addresses(&self, cluster: &Cluster) -> Addresses {
         // The primary of a replicated database holds its address itself; of others the agents need not know yet.
-        let moves = replicated::held(cluster).any(|(endpoint, _)| endpoint.former);
+        let moves = replication::held(cluster).any(|(endpoint, _)| endpoint.former);
         Addresses { places: true, serves: moves, leads: false }
     }
 
@@ -233,24 +227,24 @@ fn configuration(at: At<'_>) -> String {
     let elsewhere: Vec<_> = crate::all().iter().filter_map(watched).flatten().map(|(verdict, _)| verdict).collect();
     let asked: BTreeSet<VerdictName> = elsewhere.into_iter().chain(probes.keys().copied()).flatten().collect();
     let mut of = |verdict| probes.remove(&verdict).unwrap_or_default();
-    let metric = |id: &str, m: &Metric| config::Metric {
+    let metric = |id: &str, m: &Metric| agent_config::Metric {
         component: id.to_owned(),
         name: m.name.to_owned(),
         help: m.help.to_owned(),
         reading: m.reading.to_owned(),
     };
-    let writer = |h: &&Host| config::Writer { name: h.name.to_string(), address: h.address };
+    let writer = |h: &&Host| agent_config::Writer { name: h.name.to_string(), address: h.address };
     let reserve = server::reserve(at.cluster, at.host).map(|(address, account)| {
         let (ca, certificate, key) = certificate();
-        config::Reserve { address, account: account.to_owned(), ca, certificate, key }
+        agent_config::Reserve { address, account: account.to_owned(), ca, certificate, key }
     });
-    config::text(&Config {
+    agent_config::text(&Config {
         host: at.host.name.to_string(),
         cluster: at.cluster.name.to_string(),
         listen: SocketAddr::new(at.host.address, AGENT_PORT),
         database: of(Some(model::DATABASE)),
         writers: galera::Galera.hosts(at.cluster).iter().map(writer).collect(),
-        replication: replicated::of_agent(at),
+        replication: replication::of_agent(at),
         reach,
         reserve,
         bootstrap_witness: registry::witness_settings(at),
@@ -265,8 +259,8 @@ fn configuration(at: At<'_>) -> String {
 }
 
 /// The way to etcd with the agent's certificate.
-pub(crate) fn etcd_access(cluster: &Cluster) -> config::Access {
+pub(crate) fn etcd_access(cluster: &Cluster) -> agent_config::Access {
     let (ca, certificate, key) = certificate();
     let endpoints = cluster.etcd_members().iter().map(|h| etcd::client(cluster, h)).collect();
-    config::Access { endpoints, ca, certificate, key }
+    agent_config::Access { endpoints, ca, certificate, key }
 }

@@ -5,11 +5,12 @@ use minijinja::context;
 use model::{Cluster, Host};
 use wire::{Resource, Touch, UnitEffect};
 
-use super::{config, etcd_access};
+use super::etcd_access;
 use crate::component::{At, Component};
-use crate::files::plain_file;
-use crate::galera;
-use crate::render::render;
+use crate::database::galera;
+use crate::shared::agent_config;
+use crate::shared::files::plain_file;
+use crate::shared::render::render;
 
 pub const UNIT: &str = "quorate-galera-recover.service";
 
@@ -38,7 +39,7 @@ pub fn desired(at: At<'_>) -> Vec<Resource> {
 }
 
 fn configuration(at: At<'_>) -> String {
-    config::text(&config::Recovery {
+    agent_config::text(&agent_config::Recovery {
         host: at.host.name.to_string(),
         members: galera::Galera.hosts(at.cluster).iter().map(|h| h.name.to_string()).collect(),
         etcd: etcd_access(at.cluster),

@@ -6,7 +6,8 @@ use std::path::Path;
 use model::{Cluster, Host, HostName};
 use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
 
-use super::{Backup, FILES, Snapshots, folder, kept_in, none_yet, timer_probe, told, without_timers};
+use super::snapshots::Snapshots;
+use super::{Backup, FILES, folder, kept_in, none_yet, timer_probe, told, without_timers};
 use crate::component::{At, Component, VerdictName};
 
 pub struct Files;

@@ -16,9 +16,9 @@ use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, Unit
 
 use crate::component::{At, Component, VerdictName, Words};
 use crate::etcd;
-use crate::files::{directory, plain_file};
 use crate::installed::Package;
-use crate::render::render;
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
 
 pub(crate) use files::Files;
 pub(crate) use snapshots::{ID as SNAPSHOTS, Snapshots};

@@ -4,8 +4,8 @@ use model::{Host, HostName};
 use wire::facts::EtcdMember;
 use wire::{EtcdChange, Fact, Note, Resource};
 
-use super::Etcd;
 use super::apart::{self, Word};
+use super::instance::Etcd;
 use crate::component::ClusterFacts;
 
 pub(super) struct Group<'a> {

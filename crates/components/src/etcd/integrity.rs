@@ -7,11 +7,12 @@ use minijinja::context;
 use model::{Cluster, HostName};
 use wire::{Fact, FactQuery, Note, Resource};
 
-use super::{ETCD_MEMBERS, Etcd};
+use super::ETCD_MEMBERS;
+use super::instance::Etcd;
 use crate::agent_config::Access;
 use crate::component::{ClusterFacts, Component};
-use crate::files::plain_file;
-use crate::render::render;
+use crate::shared::files::plain_file;
+use crate::shared::render::render;
 
 /// Keeps a member from starting, and contains the evidence. It is relative to the data directory and moves with the data.
 pub const DAMAGE_MARKER: &str = "member/quorate-damaged";

@@ -17,7 +17,8 @@ use wire::kubernetes::Work;
 use wire::{EtcdChange, Fact, Note, Resource};
 
 use super::group::{Case, Group};
-use super::{ETCD_ALONE, ETCD_EXISTING, ETCD_NEW, Etcd, LOCAL_ONLY};
+use super::instance::Etcd;
+use super::{ETCD_ALONE, ETCD_EXISTING, ETCD_NEW, LOCAL_ONLY};
 use crate::component::{ClusterFacts, Component, Membership, Start};
 
 /// Decides for every reached member how it starts.

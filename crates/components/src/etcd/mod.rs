@@ -18,15 +18,14 @@ use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Re
 
 use crate::agent_config::Access;
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Engine, Finding, Membership, Metric, Port, Rollout, Severity, Snapshots,
-    Start, Steps, VerdictName, Watch, Words, unit_failures,
+    At, Caller, Capability, ClusterFacts, Component, Engine, Finding, Membership, Metric, Port, Rollout, Rule,
+    Severity, Snapshots, Start, Steps, VerdictName, Watch, Words, unit_failures,
 };
-use crate::files::{directory, plain_file};
-use crate::identity;
 use crate::installed::Package;
-use crate::render::render;
-use crate::rule::{Capability, Rule};
-use crate::{agent, room};
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
+use crate::shared::room;
+use crate::{agent, identity, service};
 
 pub use instance::Etcd;
 
@@ -203,7 +202,7 @@ impl Component for Etcd {
         let ports: Vec<_> = [cluster.etcd.client_port, cluster.etcd.peer_port].into_iter().filter(chosen).collect();
         let clash = |host: &Host| {
             // A service is told itself.
-            let others = crate::on(cluster, host).filter(|c| ![ID, crate::SERVICE].contains(&c.id()));
+            let others = crate::on(cluster, host).filter(|c| ![ID, service::ID].contains(&c.id()));
             let taken = others.flat_map(|c| c.ports(cluster, host).into_iter().map(|port| (c.id(), port)));
             let taken =
                 taken.filter_map(|(by, port)| if let Port::Tcp(port, _) = port { Some((by, port)) } else { None });

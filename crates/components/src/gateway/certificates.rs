@@ -7,8 +7,8 @@ use wire::{Note, ProbeKind, ProbeReport, Resource, Touch};
 
 use super::proxy::{self, DIRECTORY};
 use crate::component::{At, Metric, Watch};
-use crate::files::directory;
 use crate::names;
+use crate::shared::files::directory;
 
 pub(super) const LEFT: Metric = Metric {
     name: "quorate_gateway_certificate_seconds",

@@ -10,11 +10,10 @@ use model::{Cluster, EndpointKind, Host, HostName};
 use wire::{Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 use crate::component::{
-    Addresses, At, Caller, Component, Metric, Port, Rollout, VerdictName, Watch, Words, unit_failures,
+    Addresses, At, Caller, Capability, Component, Metric, Port, Rollout, Rule, VerdictName, Watch, Words, unit_failures,
 };
 use crate::installed::Package;
-use crate::rule::{Capability, Rule};
-use crate::{behind, lvs, services};
+use crate::{behind, lvs, service, vip};
 
 pub struct Gateway;
 
@@ -56,7 +55,7 @@ impl Component for Gateway {
         resources.extend(lvs::real_server(at));
         // It has the ports, and as a leftover it would go only after this one runs.
         let former = Resource::Unit { name: other.to_owned(), enabled: false, active: false };
-        let ours = at.facts.owned.contains(&former.key()) && !services::runs(at.cluster, at.host, other);
+        let ours = at.facts.owned.contains(&former.key()) && !service::runs(at.cluster, at.host, other);
         resources.extend(ours.then_some(former));
         resources.push(Resource::Unit { name: serving.to_owned(), enabled: true, active: true });
         resources
@@ -71,12 +70,12 @@ impl Component for Gateway {
     }
 
     fn before(&self) -> &'static [&'static str] {
-        &[crate::VIP]
+        &[vip::ID]
     }
 
     fn after_replacing(&self) -> &'static [&'static str] {
         // A version that is rolled back keeps its routes.
-        &[services::ID]
+        &[service::ID]
     }
 
     fn rollout(&self) -> Rollout {

@@ -7,9 +7,9 @@ use model::{Cluster, Host};
 use wire::{ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::At;
-use crate::files::plain_file;
 use crate::installed::Package;
-use crate::render::render;
+use crate::shared::files::plain_file;
+use crate::shared::render::render;
 
 pub(crate) const UNIT: &str = "nginx.service";
 pub(crate) const CONFIGURATION: &str = "/etc/nginx/conf.d/quorate.conf";

@@ -11,9 +11,9 @@ use wire::{AGENT_PORT, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::{certificates, probe};
 use crate::component::At;
-use crate::files::{directory, plain_file};
-use crate::mariadb::server::AGENT_ACCOUNT;
-use crate::render::render;
+use crate::database::server::AGENT_ACCOUNT;
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
 
 /// Not the database's balancer, which ends its sessions with each reload.
 pub const UNIT: &str = "quorate-gateway.service";

@@ -7,7 +7,7 @@ use wire::resource::Certificate;
 use wire::{Note, Probe, ProbeKind, ProbeReport, Resource, Touch};
 
 use crate::component::{At, Component, Metric, VerdictName, Watch, Words};
-use crate::files::directory;
+use crate::shared::files::directory;
 
 pub struct Identity;
 

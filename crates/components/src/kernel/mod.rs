@@ -4,7 +4,7 @@ use model::{Cluster, Host};
 use wire::Resource;
 
 use crate::component::{Addresses, At, Component, Words};
-use crate::files::kernel_settings;
+use crate::shared::files::kernel_settings;
 
 pub struct Kernel;
 

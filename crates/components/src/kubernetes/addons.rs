@@ -9,7 +9,8 @@ use wire::{FactQuery, Probe, ProbeKind};
 
 use super::{act, configuration, delegated, joining, kubelet, probe, roles, seen, volumes};
 use crate::component::{At, ClusterFacts, Component, Finding, Membership, Start, VerdictName, Watch};
-use crate::{platform, vip};
+use crate::platform::{self, registry};
+use crate::vip;
 
 pub struct Addons;
 
@@ -29,7 +30,7 @@ impl Component for Addons {
     }
 
     fn checks(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        platform::registry::query(cluster).into_iter().collect()
+        registry::query(cluster).into_iter().collect()
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {

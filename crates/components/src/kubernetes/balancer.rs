@@ -10,9 +10,10 @@ use wire::{Probe, ProbeKind, Resource, UnitEffect};
 
 use super::{configuration, pki_file_in, probe, roles, running, touch};
 use crate::component::{At, Caller, Component, Port, Rollout};
-use crate::files::{directory, plain_file};
+use crate::database::balancer;
 use crate::installed::Package;
-use crate::render::render;
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
 
 pub struct Balancer;
 
@@ -67,7 +68,7 @@ impl Component for Balancer {
     }
 
     fn packages(&self) -> Vec<Package> {
-        crate::balancer::Balancer.packages()
+        balancer::Balancer.packages()
     }
 
     fn rollout(&self) -> Rollout {

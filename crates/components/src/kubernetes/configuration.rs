@@ -9,7 +9,7 @@ use wire::kubernetes::{CLIENT_CA, CLIENT_SIGNER, Master, PKI};
 use crate::component::At;
 use crate::etcd::Etcd;
 use crate::identity;
-use crate::render::render;
+use crate::shared::render::render;
 
 /// The API servers' port, which is the endpoint's.
 pub(super) fn port(cluster: &Cluster) -> u16 {

@@ -13,9 +13,9 @@ use crate::component::{
     At, Caller, ClusterFacts, Component, HostWork, Membership, Port, Rollout, Start, VerdictName, Watch,
 };
 use crate::etcd;
-use crate::files::{directory, plain_file};
 use crate::installed::Package;
-use crate::render::render;
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
 
 pub struct GrpcProxy;
 

@@ -12,15 +12,15 @@ use wire::kubernetes::{
 use wire::registry::some_of;
 use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect};
 
-use super::{BALANCER, act, among, balancer, image, joining, pki_file_in, probe, roles, running, runtime, seen, touch};
+use super::balancer::{self, BALANCER};
+use super::{act, among, image, joining, pki_file_in, probe, roles, running, runtime, seen, touch};
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Finding, Membership, Port, Rollout, Severity, Start, VerdictName,
-    unit_failures,
+    At, Caller, Capability, ClusterFacts, Component, Finding, Membership, Port, Rollout, Rule, Severity, Start,
+    VerdictName, unit_failures,
 };
-use crate::files::{directory, plain_file};
 use crate::installed;
-use crate::render::render;
-use crate::rule::{Capability, Rule};
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
 
 pub struct Kubelet;
 

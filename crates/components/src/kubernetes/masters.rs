@@ -13,12 +13,11 @@ use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, code};
 use super::{ID, act, among, balancer, configuration, joining, kubelet, pki_file, probe, running, runtime, seen, skew};
 use crate::authorities::OwnAuthorities;
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Finding, Membership, Metric, Port, Rollout, Severity, Start, VerdictName,
-    Watch, Words,
+    At, Caller, Capability, ClusterFacts, Component, Finding, Membership, Metric, Port, Rollout, Rule, Severity, Start,
+    VerdictName, Watch, Words,
 };
 use crate::etcd::{self, Etcd, OF_KUBERNETES};
-use crate::files::directory;
-use crate::rule::{Capability, Rule};
+use crate::shared::files::directory;
 use crate::{backup, vip};
 
 pub struct Masters;

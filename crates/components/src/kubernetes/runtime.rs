@@ -10,10 +10,12 @@ use wire::{Fact, FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect}
 
 use super::{act, configuration, image, mirrors, pki_file, probe, roles, running, seen, skew, touch, volumes};
 use crate::component::{At, ClusterFacts, Component, Finding, Membership, Rollout, Severity, Start};
-use crate::files::{directory, kernel_settings, plain_file};
 use crate::installed::{self, Package};
-use crate::render::render;
-use crate::{cgroups, fence, registry, room};
+use crate::registry;
+use crate::shared::files::{directory, kernel_settings, plain_file};
+use crate::shared::render::render;
+use crate::shared::{cgroups, room};
+use crate::singleton::fence;
 
 pub struct Runtime;
 

@@ -8,13 +8,13 @@ use minijinja::{Value, context};
 use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Role, Vip};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::component::{At, ClusterFacts, Component, Membership, Port, Start, VerdictName, Words};
-use crate::files::{kernel_settings, plain_file};
+use crate::component::{At, Capability, ClusterFacts, Component, Membership, Port, Rule, Start, VerdictName, Words};
 use crate::gateway::proxy::{self, Speaks};
+use crate::gateway::{self};
 use crate::installed::Package;
-use crate::render::render;
-use crate::rule::{Capability, Rule};
-use crate::{behind, gateway};
+use crate::shared::files::{kernel_settings, plain_file};
+use crate::shared::render::render;
+use crate::{behind, vip};
 
 pub struct Lvs;
 
@@ -104,7 +104,7 @@ impl Component for Lvs {
     }
 
     fn before(&self) -> &'static [&'static str] {
-        &[crate::VIP]
+        &[vip::ID]
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {

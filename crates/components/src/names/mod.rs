@@ -7,7 +7,7 @@ use model::{Cluster, Endpoint, EndpointKind, Host};
 use wire::{Probe, ProbeKind, Resource};
 
 use crate::component::{Addresses, At, Component, VerdictName, Watch, Words};
-use crate::render::render;
+use crate::shared::render::render;
 
 pub struct Names;
 

@@ -8,10 +8,10 @@ use model::{Cluster, Host, HostName, Part, Role, Ssh, SshAuth, Template, Variabl
 use serde::{Deserialize, Serialize};
 use wire::{Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::agent::config;
 use crate::component::{At, Caller, Component, Port, VerdictName, Watch, Words};
-use crate::files::{directory, plain_file};
-use crate::render::render;
+use crate::shared::agent_config;
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
 
 pub struct Notify;
 
@@ -102,7 +102,11 @@ pub(crate) fn desired(at: At<'_>) -> Vec<Resource> {
     let mut resources = vec![Resource::User { name: ACCOUNT.to_owned() }, directory(SECRETS, "root", ACCOUNT, 0o750)];
     resources.extend(at.cluster.notify_secrets().into_iter().map(secret));
     resources.extend([
-        plain_file(CONFIGURATION, config::text(&Config { host: at.host.name.clone(), cluster }), vec![touch.clone()]),
+        plain_file(
+            CONFIGURATION,
+            agent_config::text(&Config { host: at.host.name.clone(), cluster }),
+            vec![touch.clone()],
+        ),
         plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, vec![touch.clone()]),
         Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
     ]);

@@ -2,15 +2,10 @@
 //!
 //! It has no hosts; it stands in the rules so that nobody takes a plan for safer than what it leans on.
 
-pub mod balancer;
-pub(crate) mod export;
-
 use model::{Cluster, DatabaseMode, Endpoint, EndpointKind, Host, Storage};
 
-use crate::behind;
-use crate::component::{Component, Deployable, Words};
-use crate::registry;
-use crate::rule::{Capability, Rule};
+use crate::component::{Capability, Component, Deployable, Rule, Words};
+use crate::{behind, registry};
 
 pub struct Outside;
 

@@ -7,7 +7,7 @@ use wire::{Grant, Note, Resource, SqlAuth};
 
 use super::handover::{Handover, Site, first, makes_room, text, unquoted};
 use super::{cloudpods_chart, ranges};
-use crate::render::render;
+use crate::shared::render::render;
 
 /// With which the installer makes a schema and an account for each of the platform's services.
 pub(super) const ACCOUNT: &str = "quorate-installer";

@@ -7,7 +7,7 @@ use wire::Note;
 
 use super::cloudpods::ACCOUNT;
 use super::handover::{Handover, Site, first, text, unquoted};
-use crate::render::render;
+use crate::shared::render::render;
 
 const FILE: &str = "cloudpods-values.yaml";
 const CHART: &str = "charts/cloudpods";

@@ -10,7 +10,7 @@ use wire::Note;
 use super::handover::{Handover, Site, first, text, word};
 use super::needs::is_node;
 use super::ranges;
-use crate::render::render;
+use crate::shared::render::render;
 
 const FILE: &str = "clusterConfig.yaml";
 const STANDBY_FILE: &str = "clusterConfig-standby.yaml";

@@ -7,10 +7,10 @@ use std::path::Path;
 use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner, PlatformKind, Role};
 use wire::{AWAITED, Note, Probe, ProbeKind, ProbeReport};
 
-use crate::component::{Caller, Component, Deployable, Port, VerdictName};
+use crate::behind;
+use crate::component::{Caller, Capability, Component, Deployable, Port, Rule, VerdictName};
+use crate::gateway::page;
 use crate::reach::ENDPOINT;
-use crate::rule::{Capability, Rule};
-use crate::{behind, gateway};
 
 pub struct Listeners;
 
@@ -47,12 +47,7 @@ fn expected(cluster: &Cluster, host: &Host, notes: bool) -> Vec<Probe> {
         Probe {
             component: ID.to_owned(),
             name: listener(endpoint, port),
-            kind: ProbeKind::Expected {
-                address,
-                seen,
-                notes,
-                ours: Box::new(gateway::page::answers(cluster, host, port)),
-            },
+            kind: ProbeKind::Expected { address, seen, notes, ours: Box::new(page::answers(cluster, host, port)) },
         }
     };
     on(cluster, host).flat_map(|endpoint| endpoint.ports.iter().map(move |port| probe(endpoint, *port))).collect()

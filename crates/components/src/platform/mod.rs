@@ -19,8 +19,7 @@ pub(crate) mod registry;
 use model::{Cluster, Host, Owner, PlatformKind, Role};
 use wire::{FactQuery, Note};
 
-use crate::component::{At, Component, Deployable, Finding, Severity, Words};
-use crate::rule::{Capability, Rule};
+use crate::component::{At, Capability, Component, Deployable, Finding, Rule, Severity, Words};
 
 pub(crate) use cloudpods::account as installers_account;
 pub(crate) use needs::findings;

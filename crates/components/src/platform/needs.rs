@@ -8,7 +8,7 @@ use wire::{Fact, FactQuery, Note};
 use super::inspection::platform;
 use super::{cloudpods, demands, listeners, registry};
 use crate::component::{At, Deployable, Finding, Port, Severity};
-use crate::{etcd, gateway};
+use crate::{etcd, gateway, service};
 
 const CONTROL_PLANE: [u16; 3] = [Kubernetes::PORT, Kubernetes::CONTROLLERS_PORT, Kubernetes::SCHEDULER_PORT];
 /// The scheduler and the controller manager of Kubernetes 1.15, which ocboot installed before k3s.
@@ -71,7 +71,7 @@ fn shared(cluster: &Cluster, host: &Host) -> Vec<(&'static str, u16)> {
     let theirs = ports(cluster, host);
     let ours = crate::on(cluster, host).filter(|c| c.deployable(cluster, host) == Deployable::Now);
     // A service may be the platform's own server.
-    let ours = ours.filter(|c| c.id() != crate::SERVICE);
+    let ours = ours.filter(|c| c.id() != service::ID);
     let ours = ours.flat_map(|c| c.ports(cluster, host).into_iter().map(move |port| (c.id(), port)));
     ours.filter_map(|(id, port)| match port {
         Port::Tcp(port, _) if theirs.contains(&port) => Some((id, port)),

@@ -11,7 +11,7 @@ use wire::storage::nfs::Export;
 use super::handover::{Handover, KEY, Login, Site, first, text, unquoted, word};
 use super::needs::is_node;
 use super::ranges;
-use crate::render::render;
+use crate::shared::render::render;
 
 const GRDATA: &str = "/grdata";
 const PASSWORD: &str = "database-password";

@@ -10,9 +10,9 @@ use wire::{Fact, FactQuery, Note, Resource, UnitEffect};
 
 use super::servers::{self, touch};
 use crate::component::At;
-use crate::files::plain_file;
 use crate::installed::{self, Package};
-use crate::render::render;
+use crate::shared::files::plain_file;
+use crate::shared::render::render;
 
 const UNIT: &str = "quorate-bootstrap-dns.service";
 pub(super) const USUAL: &str = "named.service";

@@ -13,17 +13,17 @@ use wire::engines::Image;
 use wire::registry::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NAMELESS, ON_STANDBY, SERVED, Service, some_of};
 use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, code};
 
+use crate::component::{
+    Addresses, At, Caller, Capability, ClusterFacts, Component, Membership, Metric, Port, Rollout, Rule, Start,
+    VerdictName, Watch, Words, unit_failures,
+};
+use crate::gateway::page;
+use crate::installed::Package;
+use crate::{agent, names, vip};
+
 pub(crate) use servers::{WEB_UNIT, witness_settings};
 pub use sources::{ID as SOURCES, Sources, asked, by_name};
 pub(crate) use sources::{for_containerd, mirror_keys};
-
-use crate::component::{
-    Addresses, At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Start, VerdictName, Watch,
-    Words, unit_failures,
-};
-use crate::installed::Package;
-use crate::rule::{Capability, Rule};
-use crate::{agent, gateway, names};
 
 pub struct Pair;
 
@@ -208,7 +208,7 @@ impl Component for Pair {
     }
 
     fn packages(&self) -> Vec<Package> {
-        [[gateway::page::PACKAGE, servers::REGISTRY], dns::PACKAGES].concat()
+        [[page::PACKAGE, servers::REGISTRY], dns::PACKAGES].concat()
     }
 
     fn refuses_image(&self, at: At<'_>, image: &Image) -> Option<Note> {
@@ -220,7 +220,7 @@ impl Component for Pair {
     }
 
     fn before(&self) -> &'static [&'static str] {
-        &[crate::VIP]
+        &[vip::ID]
     }
 
     fn after_everywhere(&self) -> &'static [&'static str] {
@@ -234,8 +234,8 @@ impl Component for Pair {
 
     fn in_use(&self, facts: &Facts) -> Vec<String> {
         // Taken back, they would be stopped under whoever has started them since.
-        let had_page = facts.owned.contains(&format!("file:{}", gateway::page::CONFIGURATION));
-        let units = [servers::USUAL_REGISTRY, dns::USUAL].into_iter().chain((!had_page).then_some(gateway::page::UNIT));
+        let had_page = facts.owned.contains(&format!("file:{}", page::CONFIGURATION));
+        let units = [servers::USUAL_REGISTRY, dns::USUAL].into_iter().chain((!had_page).then_some(page::UNIT));
         units.map(|unit| format!("unit:{unit}")).collect()
     }
 

@@ -14,11 +14,12 @@ use wire::{Fact, FactQuery, Resource, Touch, UnitEffect};
 
 use super::{dns, takes_uploads};
 use crate::component::At;
-use crate::files::{directory, kernel_settings, plain_file};
 use crate::gateway::{self, page};
 use crate::installed::Package;
-use crate::render::render;
-use crate::{agent, identity, names};
+use crate::shared::agent_config;
+use crate::shared::files::{directory, kernel_settings, plain_file};
+use crate::shared::render::render;
+use crate::{identity, names};
 
 pub(crate) const WEB_UNIT: &str = "quorate-bootstrap.service";
 const REGISTRY_UNIT: &str = "quorate-bootstrap-registry.service";
@@ -85,7 +86,7 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
             touch(REGISTRY_UNIT, UnitEffect::Restart),
         ),
         // It is read again and again.
-        plain_file(SETTINGS, agent::config::text(&settings(at, service)), vec![]),
+        plain_file(SETTINGS, agent_config::text(&settings(at, service)), vec![]),
     ];
     resources.extend(takes_uploads(at.cluster).then(|| Resource::SecretFile {
         path: UPLOAD_PASSWORD.into(),

@@ -9,8 +9,8 @@ use wire::{Fact, FactQuery, Note, Probe, ProbeKind, Resource};
 
 use super::{dns, folder, service};
 use crate::component::{At, Component, Finding, Metric, Severity, VerdictName};
-use crate::files::{directory, plain_file};
-use crate::render::render;
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
 
 pub struct Sources;
 

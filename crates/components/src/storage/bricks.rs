@@ -12,16 +12,17 @@ use wire::storage::{
 };
 use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
+use super::membership;
+use super::mounts::ID as MOUNT;
 use super::volume::{self, Client};
-use super::{MOUNT, membership};
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Watch, Words, unit_failures,
+    At, Caller, Capability, ClusterFacts, Component, Membership, Metric, Port, Rollout, Rule, Watch, Words,
+    unit_failures,
 };
-use crate::files::plain_file;
 use crate::installed::Package;
-use crate::render::render;
-use crate::room;
-use crate::rule::{Capability, Rule};
+use crate::shared::files::plain_file;
+use crate::shared::render::render;
+use crate::shared::room;
 
 pub struct Bricks;
 

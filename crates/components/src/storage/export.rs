@@ -7,10 +7,10 @@ use wire::storage::{MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT};
 use wire::{Fact, FactQuery, Note, Resource, Touch, UnitEffect};
 
 use super::mounts;
-use crate::agent::config;
 use crate::component::{At, Finding, Severity};
-use crate::files::{directory, plain_file};
-use crate::render::render;
+use crate::shared::agent_config;
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
 
 /// Brings the locks of version 3.
 const PACKAGE: &str = "nfs-common";
@@ -88,7 +88,7 @@ pub(super) fn desired(at: At<'_>, export: &Export, path: &str) -> Vec<Resource> 
     let own = [
         directory(MOUNT_DIR, "root", "root", 0o755),
         mounts::watch(at, MOUNT_DIR),
-        plain_file(CONFIGURATION, config::text(export), restart()),
+        plain_file(CONFIGURATION, agent_config::text(export), restart()),
         Resource::MountPoint { path: path.into() },
         mounts::watcher(Some(MOUNT_UNIT)),
         plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, restart()),

@@ -7,8 +7,8 @@ use model::{Cluster, Glusterfs, Host, HostName};
 use wire::storage::{CLIENT, Growth, HELD, MOUNT_DIR, MOUNT_UNIT, STOPPED};
 use wire::{Fact, FactQuery, Facts, Note, Resource};
 
-use super::Mounts;
 use super::membership::{self, listed};
+use super::mounts::Mounts;
 use crate::component::{At, ClusterFacts, Component, Membership, Start};
 
 /// Once in a volume file for each replica set.

@@ -6,15 +6,15 @@
 mod bricks;
 mod class;
 mod export;
+pub(crate) mod ganesha;
 mod growth;
 mod membership;
-mod mounts;
+pub(crate) mod mounts;
 mod volume;
 
 use model::{Cluster, Host, Role, Storage};
 
-use crate::component::{Component, Deployable};
-use crate::rule::{Capability, Rule};
+use crate::component::{Capability, Component, Deployable, Rule};
 
 pub use bricks::Bricks;
 pub use class::storage_class;

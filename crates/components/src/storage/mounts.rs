@@ -11,17 +11,15 @@ use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect
 
 use super::volume::{self, Client};
 use super::{bricks, export, growth};
-use crate::agent::config;
 use crate::component::{
-    At, ClusterFacts, Component, Finding, Membership, Metric, Rollout, Severity, Start, VerdictName, Watch,
-    unit_failures,
+    At, Capability, ClusterFacts, Component, Finding, Membership, Metric, Rollout, Rule, Severity, Start, VerdictName,
+    Watch, unit_failures,
 };
-use crate::fence;
-use crate::files::plain_file;
 use crate::names::HOSTS_FILE;
-use crate::render::render;
-use crate::room;
-use crate::rule::{Capability, Rule};
+use crate::shared::files::plain_file;
+use crate::shared::render::render;
+use crate::shared::{agent_config, room};
+use crate::singleton::fence;
 
 pub struct Mounts;
 
@@ -69,7 +67,7 @@ pub(super) fn watch(at: At<'_>, dir: &str) -> Resource {
     };
     // The brick watcher of an earlier release keeps running after an upgrade, and would detect no rollback.
     let touches = if dir == BRICK_DIR { touch(BRICK_WATCH_UNIT, UnitEffect::Reload) } else { vec![] };
-    plain_file(&format!("{dir}/{WATCH}"), config::text(&watch), touches)
+    plain_file(&format!("{dir}/{WATCH}"), agent_config::text(&watch), touches)
 }
 
 /// `part_of`: the unit with which it ends and starts.

@@ -9,10 +9,10 @@ use wire::storage::{CERTIFICATE, CLIENT_PROGRAM, INSIDE, PORT, VOLUME, VOLUME_ID
 use wire::{Fact, FactQuery, Note, Resource, Touch};
 
 use crate::component::At;
-use crate::files::directory;
 use crate::identity;
 use crate::installed::{self, Package};
-use crate::render::render;
+use crate::shared::files::directory;
+use crate::shared::render::render;
 
 pub(super) const PACKAGE: Package =
     Package { directories: "d /var/log/glusterfs 0755 root root\n", ..Package::plain(wire::storage::PACKAGE) };

@@ -11,9 +11,9 @@ use wire::service::{Escape, Piece};
 use wire::{Fact, FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
 use crate::component::{At, ClusterFacts, Component, Finding, Membership, Metric, Port, Severity, Start, Watch, Words};
-use crate::files::{directory, plain_file};
 use crate::installed::{self, Package};
-use crate::render::render;
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
 
 pub struct Time;
 

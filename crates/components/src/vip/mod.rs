@@ -11,13 +11,14 @@ use wire::reach::Choice;
 use wire::{AGENT_PORT, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{
-    Addresses, At, Component, Deployable, Engine, Port, Rollout, Steps, Watch, Words, unit_failures,
+    Addresses, At, Capability, Component, Deployable, Engine, Port, Rollout, Rule, Steps, Watch, Words, unit_failures,
 };
+use crate::database::{balancer, maxscale, replication};
 use crate::installed::Package;
+use crate::platform::{self, listeners};
 use crate::reach::{ENDPOINT, Published, candidates, published};
-use crate::render::render;
-use crate::rule::{Capability, Rule};
-use crate::{balancer, behind, gateway, kubernetes, leftovers, lvs, maxscale, platform, registry, replication};
+use crate::shared::render::render;
+use crate::{behind, gateway, kubernetes, leftovers, lvs, registry};
 
 pub struct Vip;
 
@@ -29,7 +30,7 @@ pub const SETTINGS: &str = "/etc/keepalived/keepalived.conf";
 /// The component that answers at an endpoint's address.
 fn service(cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
     match (endpoint.through, behind(endpoint)) {
-        _ if endpoint.ports_by == Owner::Platform => platform::listeners::ID,
+        _ if endpoint.ports_by == Owner::Platform => listeners::ID,
         _ if endpoint.pair => registry::ID,
         (Some(Through::Lvs), _) => lvs::ID,
         _ if endpoint.proxied => gateway::ID,

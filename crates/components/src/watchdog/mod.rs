@@ -10,10 +10,12 @@ use wire::watchdog::{CONFIGURATION, Config, Wakeup};
 use wire::{NOT_INSTALLED, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
 use crate::component::{Component, VerdictName, Watch, Words};
-use crate::files::plain_file;
+use crate::database::balancer;
 use crate::gateway::{self, page, proxy};
-use crate::render::render;
-use crate::{balancer, kubernetes, registry, vip};
+use crate::shared::agent_config;
+use crate::shared::files::plain_file;
+use crate::shared::render::render;
+use crate::{kubernetes, registry, vip};
 
 pub struct Watchdog;
 
@@ -56,7 +58,7 @@ pub(crate) fn touch() -> Touch {
 pub(crate) fn desired(config: &Config) -> Vec<Resource> {
     let unit = render(include_str!("quorate-watchdog.service.j2"), context! { program => wire::PROGRAM });
     vec![
-        plain_file(CONFIGURATION, crate::agent::config::text(config), vec![]),
+        plain_file(CONFIGURATION, agent_config::text(config), vec![]),
         plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, vec![touch()]),
         Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
     ]

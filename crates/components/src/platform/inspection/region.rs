@@ -8,6 +8,7 @@ use wire::Note;
 use wire::database::external::{ExternalServer, Rows, Statement};
 
 use super::{Check, endpoints, is, led_to, plain, with_host};
+use crate::database::external;
 use crate::platform::handover::Site;
 
 const COLUMNS: [&str; 3] = ["url", "wsurl", "tcpdomain"];
@@ -27,7 +28,7 @@ pub fn listing(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Optio
     let site = Site { cluster, passwords, facts: &facts };
     let login = site.login_to("console").ok().filter(|_| is(cluster, PlatformKind::Rainbond))?;
     let (user, password) = (login.user.to_owned(), Some(login.password.clone()));
-    let tls = crate::external::server(cluster).and_then(|server| server.tls);
+    let tls = external::server(cluster).and_then(|server| server.tls);
     Some(Statement {
         server: ExternalServer { host: login.host, port: login.port, user, tls, password },
         text: format!("SELECT region_name, {} FROM console.region_info ORDER BY region_name", COLUMNS.join(", ")),

@@ -1,0 +1,201 @@
+//! HAProxy in front of the database: one address with one writer, named by the agents; and with replication, where the
+//! file asks for it, another one with the replicas that are near enough.
+
+use std::collections::BTreeSet;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+use minijinja::context;
+use model::{Cluster, Endpoint, Host, Vip};
+use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
+
+use super::{replication, server};
+use crate::component::{
+    Addresses, At, Caller, Capability, Component, Engine, Port, Rollout, Rule, Steps, VerdictName, Words, unit_failures,
+};
+use crate::gateway::proxy;
+use crate::installed::Package;
+use crate::shared::render::render;
+use crate::{kubernetes, service};
+
+pub struct Balancer;
+
+pub(crate) const ID: &str = "balancer";
+pub(crate) const UNIT: &str = "haproxy.service";
+pub(crate) const SOCKET: &str = "/run/haproxy/quorate.sock";
+
+impl Component for Balancer {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn words(&self) -> Words {
+        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        if cluster.database_members().is_empty() { vec![] } else { cluster.balancers() }
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let reads = replication::settings(at.cluster)
+            .filter(|_| !binds(at.cluster, at.host, model::DATABASE_READ).is_empty())
+            .map(|settings| {
+                let binds = binds(at.cluster, at.host, model::DATABASE_READ);
+                context! { backend => model::DATABASE_READ, binds, max_lag => settings.max_lag_s }
+            });
+        let servers: Vec<_> = at
+            .cluster
+            .database_members()
+            .iter()
+            .map(|h| context! { name => h.name.as_str(), address => SocketAddr::new(h.address, server::PORT).to_string() })
+            .collect();
+        let binds = binds(at.cluster, at.host, model::DATABASE);
+        let own = own(at.cluster, at.host);
+        let max_connections = 4096;
+        let of_server = server::max_connections(at.cluster).map(queued_from);
+        vec![
+            Resource::package("haproxy"),
+            // The agent reads HAProxy's own view over its socket.
+            Resource::User { name: server::AGENT_ACCOUNT.to_owned() },
+            Resource::File {
+                path: "/etc/haproxy/haproxy.cfg".into(),
+                content: render(
+                    include_str!("haproxy.cfg.j2"),
+                    context! {
+                        servers, binds, own, reads, max_connections, of_server, agent_port => AGENT_PORT, socket => SOCKET,
+                        backend => model::DATABASE, group => server::AGENT_ACCOUNT,
+                    },
+                ),
+                owner: "root".to_owned(),
+                group: "root".to_owned(),
+                mode: 0o644,
+                touches: vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
+                later: vec![],
+            },
+            Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
+        ]
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        vec![Package {
+            units: &[UNIT, proxy::UNIT, kubernetes::BALANCER_UNIT],
+            accounts: "u haproxy - \"HAProxy\" /var/lib/haproxy\n",
+            directories: "d /var/lib/haproxy 0755 root root -\nd /var/lib/haproxy/dev 0755 root root -\n\
+                          d /run/haproxy 2775 haproxy haproxy -\n",
+            configuration: &["haproxy"],
+            ..Package::plain("haproxy")
+        }]
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        // Binding an address that is not here yet needs the kernel's leave; the checks ask the agents.
+        &["kernel", "agent"]
+    }
+
+    fn before_everywhere(&self) -> &'static [&'static str] {
+        &[service::ID]
+    }
+
+    fn rollout(&self) -> Rollout {
+        Rollout::OneByOne
+    }
+
+    fn cuts_connections(&self) -> bool {
+        true
+    }
+
+    fn rules(&self, _cluster: &Cluster) -> Vec<(Capability, Rule)> {
+        // Contributed by the virtual IP in front of it: what counts is a balancer where the address is.
+        vec![]
+    }
+
+    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+        unit_failures(UNIT, None)
+    }
+
+    fn endpoints(&self) -> &'static [(&'static str, Capability)] {
+        &[(model::DATABASE, Capability::Database), (model::DATABASE_READ, Capability::Reads)]
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+        alive(cluster, host).into_iter().map(|probe| (Some(ID), probe)).collect()
+    }
+
+    fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        if !self.hosts(cluster).iter().any(|h| h.name == host.name) {
+            return vec![];
+        }
+        let probe = |name: &str, kind| Probe { component: ID.to_owned(), name: name.to_owned(), kind };
+        let (socket, backend) = (PathBuf::from(SOCKET), model::DATABASE.to_owned());
+        let mut probes = vec![probe("writer", ProbeKind::HaproxyWriter { socket, backend })];
+        if !binds(cluster, host, model::DATABASE_READ).is_empty() {
+            let (socket, backend) = (PathBuf::from(SOCKET), model::DATABASE_READ.to_owned());
+            probes.push(probe("reader", ProbeKind::HaproxyReader { socket, backend }));
+        }
+        probes
+    }
+
+    fn awaits(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        alive(cluster, host)
+    }
+
+    fn engine(&self) -> Option<Engine> {
+        Some(Engine { package: "haproxy", oldest: (2, 0), run: &[(2, 6), (3, 0)], steps: Steps::Any, noted: &[] })
+    }
+
+    fn addresses(&self, _cluster: &Cluster) -> Addresses {
+        Addresses { serves: true, leads: true, places: false }
+    }
+
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        let ports = of_host(cluster, host).flat_map(|(e, _)| e.ports.iter());
+        ports.map(|port| Port::Tcp(*port, Caller::Clients)).collect()
+    }
+
+    fn processes(&self) -> &'static [&'static str] {
+        &["haproxy"]
+    }
+}
+
+/// How many connections a server is given at most: beyond that clients wait here for one, instead of being refused there. What
+/// is left is for the operator, and for whoever comes by another way.
+fn queued_from(server: u32) -> u32 {
+    server - (server / 20).max(10).min(server / 2)
+}
+
+/// The endpoints for which a host's HAProxy answers while it holds their addresses.
+fn of_host<'c>(cluster: &'c Cluster, host: &Host) -> impl Iterator<Item = (&'c Endpoint, &'c Vip)> {
+    cluster.balanced().filter(|(_, vip)| vip.candidates.contains(&host.name))
+}
+
+/// Where a host's HAProxy listens for an endpoint; nowhere, if the host may not hold it.
+fn binds(cluster: &Cluster, host: &Host, endpoint: &str) -> Vec<String> {
+    of_host(cluster, host)
+        .filter(|(e, _)| e.name == endpoint)
+        .flat_map(|(e, vip)| e.ports.iter().map(|p| SocketAddr::new(vip.address, *p).to_string()))
+        .collect()
+}
+
+/// The published ports at the host's own address, where no database server answers at them.
+fn own(cluster: &Cluster, host: &Host) -> BTreeSet<String> {
+    let server = cluster.database_members().iter().any(|h| h.name == host.name);
+    let ports = of_host(cluster, host).flat_map(|(e, _)| e.ports.iter().copied());
+    ports
+        .filter(|port| !(server && *port == server::PORT))
+        .map(|p| SocketAddr::new(host.address, p).to_string())
+        .collect()
+}
+
+/// Whether HAProxy itself serves, whatever it says of the databases: a virtual IP gains nothing by fleeing from a
+/// balancer because the database fails over.
+pub(crate) fn alive(cluster: &Cluster, host: &Host) -> Vec<Probe> {
+    if !Balancer.hosts(cluster).iter().any(|h| h.name == host.name) {
+        return vec![];
+    }
+    vec![Probe {
+        component: ID.to_owned(),
+        name: "alive".to_owned(),
+        kind: ProbeKind::HaproxyAlive { socket: PathBuf::from(SOCKET) },
+    }]
+}

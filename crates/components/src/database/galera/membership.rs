@@ -1,0 +1,240 @@
+//! Who bootstraps the database cluster, who joins it, how it comes back, and when nobody may start it.
+//!
+//! A running primary component is joined, always. Without one, nothing begins before every member was reached: a
+//! member that is merely unreachable may be the cluster. Where no member has ever been in a cluster, all are seeded
+//! together; where some have, the one with the highest position leads and the others join it.
+
+use failover::galera::{Position, candidates};
+use model::{Host, HostName};
+use wire::facts::GaleraPosition;
+use wire::{Fact, FactQuery, Note, Resource};
+
+use super::{FLAG, LEAD, settings_path};
+use crate::component::{COPY_LIMIT, ClusterFacts, Component, Membership, Start};
+use crate::database::galera;
+use crate::database::server::UNIT;
+
+/// Milliseconds after which a member that waits for its peers, all of them reachable, is stuck: their recorded views
+/// differ and only a new leader helps. A power cut of all members heals by itself within a few seconds.
+const STUCK_MS: u64 = failover::galera::LASTING.as_millis() as u64;
+
+/// Seconds: all members finding each other. It takes one or two; a member lost on the way keeps the others waiting, and the
+/// run's next pass tries again.
+const FORM_LIMIT: u64 = 45;
+
+fn position<'a>(view: ClusterFacts<'a>, host: &HostName) -> Option<&'a GaleraPosition> {
+    match view.fact(host, &FactQuery::Galera) {
+        Some(Fact::Galera(position)) => Some(position),
+        _ => None,
+    }
+}
+
+fn members<'a>(view: ClusterFacts<'a>) -> Vec<&'a Host> {
+    galera::Galera.hosts(view.cluster)
+}
+
+/// Decides for every reached member how it starts.
+pub fn decide(view: ClusterFacts<'_>) -> Membership {
+    let members = members(view);
+    let absent = view.absent(&members);
+    let reached: Vec<_> = members.iter().filter_map(|h| position(view, &h.name).map(|p| (*h, p))).collect();
+    let mut remarks = vec![];
+    let starts = if reached.iter().any(|(_, p)| p.primary) {
+        join(view, &reached)
+    } else if let Some(leader) = view.recover_with {
+        let furthest = furthest(leader, &reached);
+        remarks.push(Note::new("plan-galera-recovers").with("host", furthest));
+        remarks.extend(
+            (furthest != leader).then(|| Note::new("plan-galera-ahead").with("host", furthest).with("named", leader)),
+        );
+        recover_with(furthest, &reached)
+    } else if !absent.is_empty() {
+        let names: Vec<_> = absent.iter().map(|h| h.name.as_str()).collect();
+        all(&reached, &Start::Waits(Note::new("galera-bootstrap-needs-all").with("absent", names.join(", "))))
+    } else if reached.iter().all(|(_, p)| !p.formed) {
+        match single(view, &reached) {
+            Some(host) => {
+                remarks.push(Note::new("plan-galera-grows").with("host", &host));
+                // Its end takes away what a start was told, so it has ended before.
+                let ended = Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false };
+                follow(&host, vec![ended, lead()], &reached)
+            }
+            None => found(&members, &reached),
+        }
+    } else if reached.iter().any(|(_, p)| waits(p)) {
+        come_back(&reached)
+    } else {
+        recover(view, &reached)
+    };
+    // Clients are connected to the writer: restarted last, it is left once.
+    let writer = reached.iter().find_map(|(_, p)| p.writer.as_deref()).map(HostName::from);
+    Membership { starts, last: writer, remarks, ..Membership::default() }
+}
+
+/// Whoever joins others that serve, now or by then, may have to copy all their data. Members that only wait for each other
+/// copy nothing: they have each other soon or are stuck.
+pub fn start_limit(view: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
+    let follows = match start {
+        Start::With { after, .. } => !after.is_empty(),
+        Start::Plain => false,
+        _ => return None,
+    };
+    let serves = |h: &&Host| h.name != *host && position(view, &h.name).is_some_and(|p| p.primary);
+    Some(if follows || members(view).iter().any(serves) { COPY_LIMIT } else { FORM_LIMIT })
+}
+
+type Reached<'a> = [(&'a Host, &'a GaleraPosition)];
+type Starts = std::collections::BTreeMap<HostName, Start>;
+
+fn all(reached: &Reached<'_>, start: &Start) -> Starts {
+    reached.iter().map(|(host, _)| (host.name.clone(), start.clone())).collect()
+}
+
+fn waits(position: &GaleraPosition) -> bool {
+    position.unit_active && !position.running
+}
+
+/// Why a server that has never been a member does not become one: it holds data of somebody else.
+fn foreign((host, position): &(&Host, &GaleraPosition)) -> Option<Note> {
+    let schemas = &position.foreign_schemas;
+    let note = || Note::new("galera-foreign-data").with("hosts", &host.name).with("schemas", schemas.join(", "));
+    (!position.formed && !schemas.is_empty()).then(note)
+}
+
+/// A group is there: whoever is not in it joins it, and gets its data in the place of his own.
+fn join(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Starts {
+    // A copy that was cut off looks like foreign data; it can only be on a host that was made a member.
+    let settings = format!("file:{}", settings_path());
+    let ours = |host: &Host| view.facts.get(&host.name).is_some_and(|f| f.owned.contains(&settings));
+    // New members come one after another: each has a vote before it has any data, and gives up at the first stall of its copy.
+    let mut coming: Vec<HostName> = vec![];
+    let mut start = |member: &(&Host, &GaleraPosition)| match foreign(member) {
+        Some(note) if !ours(member.0) => Start::Refused(note),
+        _ if member.1.formed || member.1.primary => Start::Plain,
+        _ => {
+            let after = coming.clone();
+            coming.push(member.0.name.clone());
+            if after.is_empty() { Start::Plain } else { Start::With { flags: vec![], after } }
+        }
+    };
+    reached.iter().map(|member| (member.0.name.clone(), start(member))).collect()
+}
+
+/// The host whose server has served alone until now, by an earlier file: its data are to be everybody's.
+fn single(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Option<HostName> {
+    let mut with_data = reached.iter().filter(|(_, p)| !p.foreign_schemas.is_empty());
+    let (host, _) = with_data.next()?;
+    (with_data.next().is_none() && view.came_up(&host.name, UNIT)).then(|| host.name.clone())
+}
+
+/// A new cluster: every member is seeded and all start together.
+fn found(members: &[&Host], reached: &Reached<'_>) -> Starts {
+    if let Some(first) = reached.iter().find_map(foreign) {
+        let refusal = |member| Start::Refused(foreign(member).unwrap_or_else(|| first.clone()));
+        return reached.iter().map(|member| (member.0.name.clone(), refusal(member))).collect();
+    }
+    let names: Vec<String> = members.iter().map(|h| h.name.to_string()).collect();
+    let seed = |host: &Host| Resource::GaleraSeed { member: host.name.to_string(), members: names.clone(), seed: None };
+    reached
+        .iter()
+        .map(|(host, _)| (host.name.clone(), Start::With { flags: vec![seed(host)], after: vec![] }))
+        .collect()
+}
+
+/// Members wait for each other, as after a power cut: they are given time, then ended so that one can lead.
+fn come_back(reached: &Reached<'_>) -> Starts {
+    let stuck = reached.iter().filter(|(_, p)| waits(p)).all(|(_, p)| p.waiting_ms > STUCK_MS);
+    reached
+        .iter()
+        .map(|(host, position)| {
+            let start = match (stuck, waits(position)) {
+                (true, true) => Start::Clear(vec![Resource::Kill { unit: UNIT.to_owned() }]),
+                (true, false) => Start::Waits(Note::new("galera-recovery-follows")),
+                (false, _) => Start::Plain,
+            };
+            (host.name.clone(), start)
+        })
+        .collect()
+}
+
+/// The operator's word is about members that are lost: one that answers, and has all that this one has and more, goes first.
+fn furthest<'a>(named: &'a HostName, reached: &Reached<'a>) -> &'a HostName {
+    let fit = || reached.iter().filter(|(_, p)| p.formed && !p.given_up && p.seqno.is_some());
+    let Some((_, own)) = fit().find(|(host, _)| host.name == *named) else { return named };
+    let ahead = fit().filter(|(_, p)| p.uuid == own.uuid && p.seqno > own.seqno);
+    ahead.max_by_key(|(_, p)| p.seqno).map_or(named, |(host, _)| &host.name)
+}
+
+/// The operator's word: this member leads, once those that wait have been ended.
+fn recover_with(leader: &HostName, reached: &Reached<'_>) -> Starts {
+    if !reached.iter().any(|(host, p)| host.name == *leader && p.formed && !p.given_up) {
+        return all(reached, &Start::Refused(Note::new("galera-recover-with-unfit").with("host", leader)));
+    }
+    if reached.iter().any(|(_, p)| p.unit_active) {
+        let start = |p: &GaleraPosition| match (p.unit_active, p.running) {
+            // One that lost the others goes on answering, has its data open, and ends when it is asked to.
+            (true, true) => Start::Clear(vec![Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false }]),
+            (true, false) => Start::Clear(vec![Resource::Kill { unit: UNIT.to_owned() }]),
+            (false, _) => Start::Waits(Note::new("galera-recovery-follows")),
+        };
+        return reached.iter().map(|(host, p)| (host.name.clone(), start(p))).collect();
+    }
+    led_by(leader, true, reached)
+}
+
+/// Nobody runs: the member with the highest position leads, the others join it.
+fn recover(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Starts {
+    match leader(view, reached) {
+        Err(note) => all(reached, &Start::Waits(note)),
+        Ok(leader) => led_by(&leader, false, reached),
+    }
+}
+
+fn led_by(leader: &HostName, anew: bool, reached: &Reached<'_>) -> Starts {
+    follow(leader, vec![Resource::GaleraLead { member: leader.to_string(), anew }, lead()], reached)
+}
+
+fn lead() -> Resource {
+    Resource::Flag { path: FLAG.into(), content: LEAD.to_owned() }
+}
+
+/// The others join one after another: a view that changes while a member catches up can make Galera give that member up.
+fn follow(leader: &HostName, flags: Vec<Resource>, reached: &Reached<'_>) -> Starts {
+    let followers = reached.iter().map(|(host, _)| &host.name).filter(|name| *name != leader);
+    let mut before = vec![leader.clone()];
+    let mut starts = Starts::from([(leader.clone(), Start::With { flags, after: vec![] })]);
+    for follower in followers {
+        starts.insert(follower.clone(), Start::With { flags: vec![], after: before.clone() });
+        before.push(follower.clone());
+    }
+    starts
+}
+
+/// Of several with the latest writes the first in the file leads.
+fn leader(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Result<HostName, Note> {
+    let positions: Vec<_> = reached
+        .iter()
+        .map(|(host, p)| {
+            let known = view.came_up(&host.name, UNIT);
+            let (uuid, seqno) = (p.uuid.clone(), p.seqno);
+            (host.name.clone(), Position { uuid, seqno, formed: p.formed, given_up: p.given_up, known })
+        })
+        .collect();
+    let named: Vec<_> = positions.iter().map(|(name, position)| (name.as_str(), position)).collect();
+    candidates(&named).map(|chosen| HostName::from(chosen.first().copied().unwrap_or_default()))
+}
+
+/// The member through which accounts are made: one in the primary component, or else one that will be.
+pub fn spokesman(view: ClusterFacts<'_>) -> Option<HostName> {
+    let members = members(view);
+    if let Some(host) = members.iter().find(|h| position(view, &h.name).is_some_and(|p| p.primary)) {
+        return Some(host.name.clone());
+    }
+    let starts = decide(view).starts;
+    let leads = |start: &Start| matches!(start, Start::With { flags, .. } if !flags.is_empty());
+    members
+        .iter()
+        .find(|h| starts.get(&h.name).is_some_and(leads))
+        .or_else(|| members.iter().find(|h| starts.get(&h.name) == Some(&Start::Plain)))
+        .map(|h| h.name.clone())
+}

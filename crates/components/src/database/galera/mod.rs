@@ -1,0 +1,319 @@
+//! Galera: the database on three or more hosts, every member holding all data; one of them is written to. Of an even
+//! number of members, an arbitrator has the vote that decides.
+
+mod gauges;
+pub(crate) mod group;
+mod membership;
+mod watching;
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use minijinja::context;
+use model::{Charset, Cluster, DatabaseMode, Host, HostName, OWN_SCHEMA};
+use wire::reach::Choice;
+use wire::{
+    AGENT_PORT, Fact, FactQuery, Fault, Grant, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect,
+};
+
+use super::server::{
+    self, CERTIFICATES, DATA, PORT, UNIT, agent_accounts, application_accounts, certificate, of_server, server_ports,
+    units, writer,
+};
+use super::tables::Tables;
+use super::{arbitrator, maxscale, settings, time_zone};
+use crate::component::{
+    Agreement, At, Caller, Capability, ClusterFacts, Component, Engine, Finding, Gauge, Membership, Once, Port,
+    Rollout, Rule, Start, Steps, VerdictName, Watch, Words, unit_failures,
+};
+use crate::installed::Package;
+use crate::reach::candidates;
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
+use crate::shared::room;
+use crate::{backup, service};
+
+pub struct Galera;
+
+pub(crate) const ID: &str = "galera";
+/// In which the members agree on one writer.
+const WRITER_TABLE: &str = "writer";
+/// The probe in which a member tells of itself and its group.
+const MEMBER: &str = "member";
+const NOT_COPIED: Tables = Tables { engines: "engine <> 'InnoDB'", note: || Note::new("preflight-tables-not-copied") };
+/// The server's settings as a member.
+const SETTINGS: &str = "90-quorate-galera.cnf";
+/// Tells one start of the unit something, and what tells it to lead.
+pub(crate) const FLAG: &str = "/run/quorate/galera-bootstrap.env";
+/// The environment file that names the preferred donors for the next start.
+pub const DONORS: &str = "/run/quorate/galera-donors.env";
+pub(crate) const LEAD: &str = "_WSREP_NEW_CLUSTER=--wsrep-new-cluster\n";
+
+pub(crate) fn settings(cluster: &Cluster) -> Option<&model::Galera> {
+    match cluster.database.as_ref().map(|d| &d.mode) {
+        Some(DatabaseMode::Galera(settings)) => Some(settings),
+        _ => None,
+    }
+}
+
+/// Whether a host's server, once it goes on after it stood still or hears the others again, answers reads for a moment
+/// as it was before; `unit`: what stood still alone, and not the whole host. A Galera member does until it notices that the group went on without it, and nothing shuts it
+/// meanwhile, as the door of a replicated database does; `wsrep_sync_wait` makes a session's reads wait for the group.
+pub fn answers_late(cluster: &Cluster, host: &HostName, unit: Option<&str>) -> bool {
+    unit.is_none_or(|u| u == UNIT) && Galera.hosts(cluster).iter().any(|h| h.name == *host)
+}
+
+impl Component for Galera {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn words(&self) -> Words {
+        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        if settings(cluster).is_some() { cluster.database_members() } else { vec![] }
+    }
+
+    fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+        let own_domain = backup::wants_binlogs(cluster).then(settings_file);
+        [FactQuery::Galera, server::neighbours(cluster)]
+            .into_iter()
+            .chain(own_domain)
+            .chain(settings::query(cluster, host))
+            .chain([FactQuery::TimeZone])
+            .collect()
+    }
+
+    fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![NOT_COPIED.query()]
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        NOT_COPIED.finding(at).into_iter().collect()
+    }
+
+    fn pool_mib(&self, cluster: &Cluster) -> Option<u32> {
+        Some(settings(cluster)?.buffer_pool_mib)
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let Some(settings) = settings(at.cluster) else { return vec![] };
+        let restart = || vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
+        let votes: Vec<_> = group::votes(at.cluster).iter().map(|h| h.address.to_string()).collect();
+        let mut resources = packages();
+        resources.push(directory(CERTIFICATES, "root", "mysql", 0o755));
+        resources.push(certificate(at, true));
+        resources.push(Resource::File {
+            path: settings_path().into(),
+            content: render(
+                include_str!("90-quorate-galera.cnf.j2"),
+                context! {
+                    cluster => at.cluster.name.as_str(), name => at.host.name.as_str(),
+                    address => at.host.address.to_string(), port => PORT, votes => votes.join(","),
+                    certificates => CERTIFICATES, buffer_pool => settings.buffer_pool_mib,
+                    gcache => settings.gcache_mib, max_connections => settings.max_connections,
+                    extra_port => model::REPLICATION_PORT, reserved => server::RESERVED,
+                    binlogs => binlogs(at), times => group::TIMES,
+                    encryption => group::encryption(CERTIFICATES, server::CERTIFICATE),
+                },
+            ),
+            owner: "root".to_owned(),
+            group: "root".to_owned(),
+            mode: 0o644,
+            touches: restart(),
+            // Whom a member looks for when it starts; one that runs learns of others from its group.
+            later: vec!["wsrep_cluster_address =".to_owned()],
+        });
+        resources.push(directory(server::ADDITIONS, "root", "root", 0o755));
+        resources.push(server::reload(true));
+        resources.push(plain_file(
+            &format!("{}/quorate-start.conf", server::ADDITIONS),
+            render(
+                include_str!("start.conf.j2"),
+                context! { data => DATA, program => wire::PROGRAM, donors => DONORS },
+            ),
+            vec![],
+        ));
+        resources.push(Resource::File {
+            path: format!("{}/quorate.conf", server::ADDITIONS).into(),
+            content: render(include_str!("mariadb.service.j2"), context! { flag => FLAG }),
+            owner: "root".to_owned(),
+            group: "root".to_owned(),
+            mode: 0o644,
+            touches: restart(),
+            later: vec![],
+        });
+        resources.extend(settings::files(at));
+        resources.extend(units());
+        resources
+    }
+
+    fn agreement(&self, view: ClusterFacts<'_>) -> Agreement {
+        time_zone::agreement(self, view)
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        server::PACKAGES.to_vec()
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        &["names", "identity"]
+    }
+
+    fn before_everywhere(&self) -> &'static [&'static str] {
+        &[service::ID]
+    }
+
+    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+        membership::decide(view)
+    }
+
+    fn start_limit(&self, view: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
+        membership::start_limit(view, host, start)
+    }
+
+    fn bootstraps_alone(&self, flag: &Resource) -> bool {
+        matches!(flag, Resource::Flag { content, .. } if content == LEAD)
+    }
+
+    fn once(&self, view: ClusterFacts<'_>) -> Option<Once> {
+        let through = membership::spokesman(view)?;
+        let mut resources = vec![
+            Resource::SqlSchema {
+                name: OWN_SCHEMA.to_owned(),
+                charset: Charset::default().word().to_owned(),
+                collation: None,
+                held: false,
+            },
+            Resource::SqlWriterTable,
+        ];
+        let grants =
+            vec![Grant { privileges: "SELECT, UPDATE".to_owned(), on: format!("{OWN_SCHEMA}.{WRITER_TABLE}") }];
+        resources.extend(agent_accounts(&self.hosts(view.cluster), &grants));
+        resources.extend(self.hosts(view.cluster).into_iter().map(|host| server::checksum_account(view.cluster, host)));
+        resources.extend(maxscale::account(view.cluster));
+        resources.extend(application_accounts(view.cluster));
+        Some(Once { through, resources })
+    }
+
+    fn data_unit(&self) -> Option<&'static str> {
+        Some(UNIT)
+    }
+
+    fn joins_afterwards(&self) -> bool {
+        true
+    }
+
+    fn rollout(&self) -> Rollout {
+        Rollout::OneByOne
+    }
+
+    fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
+        let members = self.hosts(cluster);
+        if members.is_empty() {
+            return vec![];
+        }
+        let mut of: Vec<Rule> = members.iter().map(|h| Rule::up(ID, &h.name)).collect();
+        of.extend(cluster.arbitrator().map(|h| Rule::up(arbitrator::ID, &h.name)));
+        let quorum = Rule::Quorum { recounts: true, of };
+        // MaxScale looks at the members itself, and any member of the quorum takes writes.
+        if maxscale::chosen(cluster) {
+            return vec![(Capability::Database, quorum)];
+        }
+        // HAProxy sends writes where an agent says so: a member without its agent counts as a vote, not as a writer.
+        let writer = Rule::Any(
+            members.iter().map(|h| Rule::All(vec![Rule::up(ID, &h.name), Rule::up("agent", &h.name)])).collect(),
+        );
+        vec![(Capability::Database, Rule::All(vec![quorum, writer]))]
+    }
+
+    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+        unit_failures(UNIT, Some(DATA))
+    }
+
+    fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        let _ = host;
+        let member = Probe {
+            component: ID.to_owned(),
+            name: MEMBER.to_owned(),
+            kind: ProbeKind::Galera { members: group::votes(cluster).len() },
+        };
+        let left = [room::disk(ID, DATA), room::connections(ID)];
+        std::iter::once(member).chain(left).chain(server::contents(ID, cluster)).collect()
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+        of_server(self.probes(cluster, host))
+    }
+
+    fn together(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
+        watching::compare(&self.hosts(cluster), reports)
+    }
+
+    fn choices(&self, cluster: &Cluster) -> Vec<Choice> {
+        // MaxScale looks at the members itself. HAProxy on other hosts asks the agent and passes clients on to the server.
+        let members = if maxscale::chosen(cluster) { vec![] } else { self.hosts(cluster) };
+        writer(candidates(members, &[PORT, AGENT_PORT])).into_iter().collect()
+    }
+
+    fn gauges(&self) -> &'static [Gauge] {
+        gauges::ALL
+    }
+
+    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+        let members = self.hosts(cluster).len();
+        if members == 0 { vec![] } else { watching::watches(group::votes(cluster).len(), members) }
+    }
+
+    fn engine(&self) -> Option<Engine> {
+        Some(Engine { steps: Steps::WithoutCopies, ..server::ENGINE })
+    }
+
+    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        // Group traffic, incremental and full state transfer.
+        let group = [group::GROUP_PORT, 4568, 4444].map(|port| Port::Tcp(port, Caller::Peers));
+        server_ports(cluster).into_iter().chain(group).collect()
+    }
+
+    fn processes(&self) -> &'static [&'static str] {
+        // systemd holds the port where the distribution activates the server by socket, and socat takes a copy of the data in.
+        &["mariadbd", "mysqld", "systemd", "socat"]
+    }
+}
+
+/// The domains of transaction numbers, where binary logs are written: the group's, and this member's own for what it does
+/// not replicate. `None`: no logs.
+fn binlogs(at: At<'_>) -> Option<minijinja::Value> {
+    const GROUP: u32 = 100;
+    // It stays what it is, or hosts that come and leave would restart the others.
+    let present = match at.fact(&settings_file()) {
+        Some(Fact::File(Some(text))) => text.lines().find_map(|line| line.strip_prefix("gtid_domain_id = ")),
+        _ => None,
+    };
+    let own = present.and_then(|number| number.parse().ok()).filter(|own| *own > GROUP);
+    let by_address = match at.host.address {
+        IpAddr::V4(address) => address.to_bits(),
+        IpAddr::V6(address) => address.to_bits() as u32,
+    };
+    let own = own.unwrap_or(by_address.saturating_add(2 * GROUP));
+    backup::wants_binlogs(at.cluster).then(|| context! { group_domain => GROUP, own_domain => own })
+}
+
+fn settings_file() -> FactQuery {
+    FactQuery::File(settings_path().into())
+}
+
+fn settings_path() -> String {
+    format!("{}/{SETTINGS}", server::OPTIONS)
+}
+
+pub(crate) fn packages() -> Vec<Resource> {
+    ["mariadb-server", "mariadb-backup", "galera-4", "socat"].map(Resource::package).to_vec()
+}
+
+/// The host through which database-wide state is made, for a database without a group.
+pub(crate) fn only_member(cluster: &Cluster) -> Option<HostName> {
+    cluster.database_members().first().map(|h| h.name.clone())
+}

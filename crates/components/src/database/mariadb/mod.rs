@@ -1,0 +1,187 @@
+//! MariaDB on a single host: for trials and for plans that say openly that the database survives nothing.
+
+use std::collections::BTreeMap;
+
+use minijinja::context;
+use model::{Cluster, DatabaseMode, Host, HostName};
+use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+
+use super::{galera, server, settings, time_zone};
+use crate::component::{
+    Agreement, At, Capability, ClusterFacts, Component, Engine, Membership, Once, Port, Rollout, Rule, Start,
+    VerdictName, Watch, Words, unit_failures,
+};
+use crate::installed::Package;
+use crate::shared::files::directory;
+use crate::shared::render::render;
+use crate::shared::room;
+use crate::{backup, service};
+
+pub struct Mariadb;
+
+pub(crate) const ID: &str = "mariadb";
+/// MariaDB's own limit.
+pub(crate) const MAX_CONNECTIONS: u32 = 151;
+
+impl Component for Mariadb {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn words(&self) -> Words {
+        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        match cluster.database.as_ref().map(|d| &d.mode) {
+            Some(DatabaseMode::Single) => cluster.database_members(),
+            _ => vec![],
+        }
+    }
+
+    fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+        [FactQuery::Galera, FactQuery::Replication, server::neighbours(cluster)]
+            .into_iter()
+            .chain(settings::query(cluster, host))
+            .chain([FactQuery::TimeZone])
+            .collect()
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let mut resources = vec![
+            Resource::package("mariadb-server"),
+            directory(server::CERTIFICATES, "root", "mysql", 0o755),
+            server::certificate(at, false),
+            directory(server::ADDITIONS, "root", "root", 0o755),
+            server::reload(false),
+        ];
+        resources.push(Resource::File {
+            path: format!("{}/90-quorate.cnf", server::OPTIONS).into(),
+            content: render(
+                include_str!("90-quorate.cnf.j2"),
+                context! {
+                    address => at.host.address.to_string(), port => server::PORT,
+                    binlogs => backup::wants_binlogs(at.cluster), max_connections => MAX_CONNECTIONS,
+                    extra_port => model::REPLICATION_PORT, reserved => server::RESERVED,
+                },
+            ),
+            owner: "root".to_owned(),
+            group: "root".to_owned(),
+            mode: 0o644,
+            touches: vec![Touch { unit: server::UNIT.to_owned(), effect: UnitEffect::Restart }],
+            later: vec![],
+        });
+        resources.extend(settings::files(at));
+        resources.extend(server::units());
+        resources
+    }
+
+    fn agreement(&self, view: ClusterFacts<'_>) -> Agreement {
+        time_zone::agreement(self, view)
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        server::PACKAGES.to_vec()
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        &["names", "identity"]
+    }
+
+    fn before_everywhere(&self) -> &'static [&'static str] {
+        &[service::ID]
+    }
+
+    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+        // What a group holds is not one server's: its other members would go on without it.
+        let of_group = |host: &HostName| {
+            matches!(view.fact(host, &FactQuery::Galera), Some(Fact::Galera(position)) if position.formed)
+                || matches!(view.fact(host, &FactQuery::Replication), Some(Fact::Replication(facts)) if facts.data)
+        };
+        let refused = |host: &&Host| {
+            let note = || Note::new("mariadb-data-of-group").with("host", &host.name);
+            of_group(&host.name).then(|| (host.name.clone(), Start::Refused(note())))
+        };
+        let hosts = self.hosts(view.cluster);
+        let starts = hosts.iter().filter_map(refused).collect();
+        Membership { starts, last: hosts.first().map(|h| h.name.clone()), ..Membership::default() }
+    }
+
+    /// For Galera and replication too: their data are this server's.
+    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        let (was, now) = (&before.database.as_ref()?.settings, &after.database.as_ref()?.settings);
+        let changed = server::OF_DATA.into_iter().find(|name| was.get(*name) != now.get(*name))?;
+        Some(Note::new("preflight-setting-fixed").with("setting", changed))
+    }
+
+    fn once(&self, view: ClusterFacts<'_>) -> Option<Once> {
+        self.hosts(view.cluster).first()?;
+        let through = galera::only_member(view.cluster)?;
+        view.facts.contains_key(&through).then(|| {
+            let mut resources = server::agent_accounts(&self.hosts(view.cluster), &[]);
+            resources.extend(server::application_accounts(view.cluster));
+            Once { through, resources }
+        })
+    }
+
+    fn data_unit(&self) -> Option<&'static str> {
+        Some(server::UNIT)
+    }
+
+    fn joins_afterwards(&self) -> bool {
+        true
+    }
+
+    fn rollout(&self) -> Rollout {
+        Rollout::OneByOne
+    }
+
+    fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
+        let hosts = self.hosts(cluster);
+        // HAProxy sends writes where the agent says so; without one, clients come straight to the server.
+        let asked = !cluster.balancers().is_empty();
+        let rule = |h: &&Host| {
+            let up = Rule::up(ID, &h.name);
+            if asked { Rule::All(vec![up, Rule::up("agent", &h.name)]) } else { up }
+        };
+        hosts.first().map(|h| vec![(Capability::Database, rule(h))]).unwrap_or_default()
+    }
+
+    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+        unit_failures(server::UNIT, Some(server::DATA))
+    }
+
+    fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        let server = Probe { component: ID.to_owned(), name: "server".to_owned(), kind: ProbeKind::Mariadb };
+        let left = [room::disk(ID, server::DATA), room::connections(ID)];
+        std::iter::once(server).chain(left).chain(server::contents(ID, cluster)).collect()
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+        server::of_server(self.probes(cluster, host))
+    }
+
+    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+        time_zone::remarks(reports)
+    }
+
+    fn engine(&self) -> Option<Engine> {
+        Some(server::ENGINE)
+    }
+
+    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+        if self.hosts(cluster).is_empty() {
+            return vec![];
+        }
+        [room::disk_watches(ID), room::connection_watches()].concat()
+    }
+
+    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        server::server_ports(cluster)
+    }
+
+    fn processes(&self) -> &'static [&'static str] {
+        // systemd holds the port where the distribution activates the server by socket.
+        &["mariadbd", "mysqld", "systemd"]
+    }
+}

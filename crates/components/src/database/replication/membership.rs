@@ -1,0 +1,153 @@
+//! Who bootstraps the database, and when nobody may.
+//!
+//! Who is the primary of a database that exists is the agents' business, and etcd's record's. Here is only what they
+//! cannot know: that every database host was looked at, and none has a database that a new one would take the place of.
+
+use model::HostName;
+use wire::database::replication::{FOUND_FLAG, MemberState};
+use wire::facts::ReplicaFacts;
+use wire::{Fact, FactQuery, Note, Resource};
+
+use super::Replication;
+use crate::component::{ClusterFacts, Component, Membership, Start};
+use crate::database::server::UNIT;
+
+pub(crate) fn facts<'a>(view: ClusterFacts<'a>, host: &HostName) -> Option<&'a ReplicaFacts> {
+    match view.fact(host, &FactQuery::Replication) {
+        Some(Fact::Replication(facts)) => Some(facts),
+        _ => None,
+    }
+}
+
+/// Whether a server here holds data that are not the replicated database's: an agent must not touch them.
+pub(crate) fn foreign(facts: &ReplicaFacts) -> Option<Vec<String>> {
+    (!facts.data && !facts.foreign_schemas.is_empty()).then(|| facts.foreign_schemas.clone())
+}
+
+/// The refusal of a host whose server holds data of somebody else.
+fn refusal(host: &HostName, schemas: &[String]) -> Start {
+    Start::Refused(Note::new("replication-foreign-data").with("hosts", host).with("schemas", schemas.join(", ")))
+}
+
+/// The host that has the lead, by its own agent's word.
+pub(super) fn primary(view: ClusterFacts<'_>) -> Option<HostName> {
+    let members = Replication.hosts(view.cluster);
+    let leads = |f: &ReplicaFacts| f.agent.as_ref().is_some_and(|a| a.state == MemberState::Primary);
+    members.iter().find(|h| facts(view, &h.name).is_some_and(leads)).map(|h| h.name.clone())
+}
+
+/// Whether some member knows a primary, from which a replica may have to copy everything.
+pub(super) fn led(view: ClusterFacts<'_>) -> bool {
+    let leader = |f: &ReplicaFacts| f.agent.as_ref().is_some_and(|a| a.leader.is_some());
+    view.facts.keys().any(|host| facts(view, host).is_some_and(leader))
+}
+
+fn reached(view: ClusterFacts<'_>) -> Vec<(&HostName, &ReplicaFacts)> {
+    Replication.hosts(view.cluster).into_iter().filter_map(|h| Some((&h.name, facts(view, &h.name)?))).collect()
+}
+
+/// The host whose server has served alone until now, by an earlier file: its data are to be everybody's.
+pub(crate) fn serves_alone(view: ClusterFacts<'_>) -> Option<HostName> {
+    let reached = reached(view);
+    if reached.iter().any(|(_, facts)| facts.agent.as_ref().is_some_and(|agent| agent.record.is_some())) {
+        return None;
+    }
+    let mut with_data = reached.iter().filter(|(_, facts)| foreign(facts).is_some());
+    let (host, _) = with_data.next()?;
+    (with_data.next().is_none() && view.came_up(host, UNIT)).then(|| (*host).clone())
+}
+
+/// Decides for every reached member how it starts.
+pub(crate) fn decide(view: ClusterFacts<'_>) -> Membership {
+    let (members, reached) = (Replication.hosts(view.cluster), reached(view));
+    let agents = || reached.iter().filter_map(|(_, f)| f.agent.as_ref());
+    let recorded = agents().any(|a| a.record.is_some());
+    let unrecorded = !recorded && agents().any(|a| a.coordinated);
+    // What agents remember of a record says nothing then: a later pass of this run knows what etcd has.
+    let etcd_recovers = view.recover_with.is_some() && !agents().any(|a| a.coordinated);
+    let with_data: Vec<&str> = reached.iter().filter(|(_, f)| f.data).map(|(h, _)| h.as_str()).collect();
+    let absent: Vec<&str> = view.absent(&members).iter().map(|h| h.name.as_str()).collect();
+    let single = serves_alone(view);
+    let foreign = |host: &HostName, facts| foreign(facts).filter(|_| single.as_ref() != Some(host));
+    let in_the_way = reached.iter().find_map(|(host, f)| Some(refusal(host, &foreign(host, f)?)));
+
+    let mut membership = Membership { last: primary(view), ..Membership::default() };
+    if let Some(host) = &single {
+        membership.remarks.push(Note::new("plan-single-replicated").with("host", host));
+    }
+    let initial_member = single.clone().or_else(|| reached.first().map(|(host, _)| (*host).clone()));
+    for (host, facts) in &reached {
+        let start = if let Some(schemas) = foreign(host, facts) {
+            refusal(host, &schemas)
+        } else if etcd_recovers && !with_data.is_empty() {
+            Start::Waits(Note::new("replication-after-etcd"))
+        } else if recorded {
+            Start::Plain
+        } else if !with_data.is_empty() {
+            if unrecorded {
+                Start::Waits(Note::new("replication-no-record").with("hosts", with_data.join(", ")))
+            } else {
+                // Nobody could ask etcd yet: the agents will, and do nothing before.
+                Start::Plain
+            }
+        } else if !absent.is_empty() {
+            Start::Waits(Note::new("replication-founding-needs-all").with("absent", absent.join(", ")))
+        } else if let Some(refusal) = &in_the_way {
+            refusal.clone()
+        } else if initial_member.as_ref() == Some(*host) {
+            Start::With {
+                flags: vec![Resource::Flag { path: FOUND_FLAG.into(), content: String::new() }],
+                after: vec![],
+            }
+        } else {
+            Start::With { flags: vec![], after: initial_member.iter().cloned().collect() }
+        };
+        membership.starts.insert((*host).clone(), start);
+    }
+    let unread = reached.iter().find(|(_, facts)| facts.data && facts.furthest().is_none());
+    if let Some((host, _)) = unread.filter(|_| unrecorded && view.recover_with.is_some()) {
+        // It may have what no other host has.
+        let note = Note::new("replication-log-unread").with("host", host);
+        membership.starts.values_mut().for_each(|start| *start = Start::Waits(note.clone()));
+    } else if let Some((host, _)) = view.recover_with.filter(|_| unrecorded).and_then(|named| furthest(named, &reached))
+    {
+        // The databases' own logs decide, whichever of them the operator has named.
+        let found = Resource::Flag { path: FOUND_FLAG.into(), content: String::new() };
+        membership.starts = reached.iter().map(|(host, _)| ((*host).clone(), Start::Plain)).collect();
+        membership.then.insert(host.clone(), vec![found]);
+        membership.remarks.push(Note::new("plan-database-recovers").with("host", host));
+    }
+    membership
+}
+
+/// The host whose data go furthest. A diverged replica comes last, unless the operator has named it.
+fn furthest<'a>(named: &HostName, reached: &[(&'a HostName, &'a ReplicaFacts)]) -> Option<(&'a HostName, u64)> {
+    let with_data = reached.iter().filter(|(_, facts)| facts.data);
+    let logs = with_data.filter_map(|(host, facts)| Some((*host, facts.furthest()?)));
+    let diverged =
+        |host: &HostName| reached.iter().any(|(h, f)| *h == host && f.agent.as_ref().is_some_and(|a| a.has_bad_data()));
+    // Of several the first in the file.
+    logs.rev().max_by_key(|(host, log)| (*host == named || !diverged(host), *log))
+}
+
+/// The host through which schemas and accounts are made: the primary, or the one that will be.
+pub(super) fn spokesman(view: ClusterFacts<'_>) -> Option<HostName> {
+    // While the lead passes on, nobody has it: what is missing is missing all the same, and must not be taken for done.
+    let last = || {
+        let members = Replication.hosts(view.cluster);
+        let record = members.iter().find_map(|h| facts(view, &h.name)?.agent.as_ref()?.record.as_ref());
+        let last = record.map(|r| HostName::from(r.primary.as_str())).filter(|h| view.facts.contains_key(h));
+        last.or_else(|| {
+            record.and_then(|_| members.iter().find(|h| view.facts.contains_key(&h.name))).map(|h| h.name.clone())
+        })
+    };
+    primary(view).or_else(last).or_else(|| {
+        let starts = decide(view).starts;
+        let bootstraps = |start: &Start| matches!(start, Start::With { flags, .. } if !flags.is_empty());
+        // Data of a cluster that was taken back: whoever leads them is known once they are served, and has the passwords of
+        // that cluster.
+        let serves = |start: &Start| matches!(start, Start::Plain);
+        let first = |of: &dyn Fn(&Start) -> bool| starts.iter().find(|(_, s)| of(s)).map(|(host, _)| host.clone());
+        first(&bootstraps).or_else(|| first(&serves))
+    })
+}

@@ -1,0 +1,332 @@
+//! MariaDB with a primary and one synchronous replica, failed over by the agents with a lease in etcd.
+//!
+//! What is here makes the hosts ready and bootstraps the database once; who is the primary, and when its server runs, is the
+//! agents' business (`crates/failover`).
+
+mod gauges;
+pub(crate) mod membership;
+pub(crate) mod replicas;
+mod watching;
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use failover::Settings;
+use minijinja::context;
+use model::{Cluster, DatabaseMode, Host, HostName, OnReplicaLoss, REPLICATION_PORT, Timing};
+use wire::database::replication::ROLE_FILE;
+use wire::reach::Choice;
+use wire::{AGENT_PORT, Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+
+use super::server::{self, DATA, PORT, SOCKET_UNIT, UNIT};
+use super::tables::Tables;
+use super::{settings, time_zone};
+use crate::agent::etcd_access;
+use crate::component::{
+    Agreement, At, COPY_LIMIT, Caller, Capability, ClusterFacts, Component, Engine, Finding, Gauge, Membership, Once,
+    Port, Rollout, Rule, Start, Watch, Words,
+};
+use crate::installed::Package;
+use crate::reach::{ENDPOINT, candidates};
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
+use crate::shared::{agent_config, room};
+use crate::{leftovers, service};
+
+pub struct Replication;
+
+pub(crate) const ID: &str = "replication";
+/// The probe in which a member tells of itself.
+const MEMBER: &str = "member";
+const EMPTIED: Tables = Tables { engines: "engine = 'MEMORY'", note: || Note::new("preflight-tables-emptied") };
+/// Where the agents give copies of the data to each other.
+const COPY_PORT: u16 = 9347;
+/// A week: a replica that was away longer copies everything.
+const LOG_SECONDS: u32 = 7 * 24 * 3600;
+
+/// What the file says of it, where the file asks for it.
+pub(crate) fn settings(cluster: &Cluster) -> Option<&model::Replication> {
+    match cluster.database.as_ref().map(|d| &d.mode) {
+        Some(DatabaseMode::Replication(settings)) => Some(settings),
+        _ => None,
+    }
+}
+
+/// Whether the file asks for it.
+pub(crate) fn chosen(cluster: &Cluster) -> bool {
+    settings(cluster).is_some()
+}
+
+/// The endpoint whose virtual IP the primary holds itself: that of the database, unless a balancer answers there.
+pub(crate) fn address(cluster: &Cluster) -> Option<(&model::Endpoint, &model::Vip)> {
+    held(cluster).find(|(e, _)| !e.former)
+}
+
+/// The same, with the one that the endpoint had before.
+pub(crate) fn held(cluster: &Cluster) -> impl Iterator<Item = (&model::Endpoint, &model::Vip)> {
+    cluster.vips().filter(|(e, _)| chosen(cluster) && e.name == model::DATABASE && e.through.is_none())
+}
+
+/// What its members give: writes, and reads where clients have an address for them. A replica that follows nobody is not
+/// read from, so without a primary there are no reads either.
+fn given(cluster: &Cluster) -> Vec<Capability> {
+    if !chosen(cluster) {
+        return vec![];
+    }
+    let reads = cluster.endpoint(model::DATABASE_READ).map(|_| Capability::Reads);
+    std::iter::once(Capability::Database).chain(reads).collect()
+}
+
+impl Component for Replication {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn words(&self) -> Words {
+        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        if chosen(cluster) { cluster.database_members() } else { vec![] }
+    }
+
+    fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+        // For the gate, which refuses by the packet filter and empties its sets within a transaction.
+        let gate = FactQuery::Kernel {
+            oldest: (4, 10),
+            modules: ["nf_tables", "nft_reject_inet"].map(str::to_owned).to_vec(),
+        };
+        [FactQuery::Replication, server::neighbours(cluster), gate]
+            .into_iter()
+            .chain(settings::query(cluster, host))
+            .chain([FactQuery::TimeZone])
+            .collect()
+    }
+
+    fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![EMPTIED.query()]
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        EMPTIED.finding(at).into_iter().collect()
+    }
+
+    fn pool_mib(&self, cluster: &Cluster) -> Option<u32> {
+        Some(settings(cluster)?.buffer_pool_mib)
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let Some(settings) = settings(at.cluster) else { return vec![] };
+        let file = |path: &str, content: String| {
+            plain_file(path, content, vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }])
+        };
+        let mut resources = vec![
+            // Before the package, whose script would start the server.
+            directory(server::ADDITIONS, "root", "root", 0o755),
+            // Says how the server is started and ended: one that runs has nothing to take up.
+            plain_file(
+                &format!("{}/quorate.conf", server::ADDITIONS),
+                render(include_str!("mariadb.service.j2"), context! { role => ROLE_FILE }),
+                vec![],
+            ),
+            server::reload(false),
+        ];
+        resources.extend(["mariadb-server", "mariadb-backup", "nftables"].map(Resource::package));
+        resources.push(directory(server::CERTIFICATES, "root", "mysql", 0o755));
+        resources.push(server::certificate(at, false));
+        resources.push(file(
+            &format!("{}/90-quorate-replication.cnf", server::OPTIONS),
+            render(
+                include_str!("90-quorate-replication.cnf.j2"),
+                context! {
+                    bind => if at.host.address.is_ipv4() { "0.0.0.0" } else { "::" }, port => PORT,
+                    replication_port => REPLICATION_PORT, reserved => server::RESERVED, max_connections => settings.max_connections,
+                    buffer_pool => settings.buffer_pool_mib, server_id => at.host.server_id(),
+                    log_seconds => LOG_SECONDS, certificates => server::CERTIFICATES,
+                },
+            ),
+        ));
+        resources.extend(settings::files(at));
+        resources.push(Resource::Unit { name: SOCKET_UNIT.to_owned(), enabled: false, active: false });
+        resources.push(Resource::Piloted {
+            unit: UNIT.to_owned(),
+            address: address(at.cluster).map(|(_, vip)| format!("{}/{}", vip.address, vip.prefix)),
+        });
+        resources
+    }
+
+    fn agreement(&self, view: ClusterFacts<'_>) -> Agreement {
+        time_zone::agreement(self, view)
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        server::PACKAGES.to_vec()
+    }
+
+    fn after_everywhere(&self) -> &'static [&'static str] {
+        // Where a balancer was in front of the server, it listens where the server is to listen.
+        &[leftovers::ID]
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        // The agent needs etcd's quorum, which it waits for: its members may be on other hosts.
+        &["names", "identity", "etcd", "agent"]
+    }
+
+    fn before_everywhere(&self) -> &'static [&'static str] {
+        &[service::ID]
+    }
+
+    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+        membership::decide(view)
+    }
+
+    fn start_limit(&self, view: ClusterFacts<'_>, _host: &HostName, start: &Start) -> Option<u64> {
+        (matches!(start, Start::Plain) && membership::led(view)).then_some(COPY_LIMIT)
+    }
+
+    fn bootstraps_alone(&self, flag: &Resource) -> bool {
+        matches!(flag, Resource::Flag { path, .. } if path == Path::new(wire::database::replication::FOUND_FLAG))
+    }
+
+    fn remembers(&self, view: ClusterFacts<'_>) -> Option<bool> {
+        // Who has every write stands in etcd.
+        let remembers = |host: &&Host| match view.fact(&host.name, &FactQuery::Replication) {
+            Some(Fact::Replication(facts)) => {
+                !facts.agent.as_ref().is_some_and(|agent| agent.coordinated && agent.record.is_none())
+            }
+            _ => false,
+        };
+        chosen(view.cluster).then(|| self.hosts(view.cluster).iter().any(remembers))
+    }
+
+    fn once(&self, view: ClusterFacts<'_>) -> Option<Once> {
+        self.hosts(view.cluster).first()?;
+        let through = membership::spokesman(view)?;
+        Some(Once { through, resources: server::application_accounts(view.cluster) })
+    }
+
+    fn data_unit(&self) -> Option<&'static str> {
+        Some(UNIT)
+    }
+
+    fn joins_afterwards(&self) -> bool {
+        true
+    }
+
+    fn rollout(&self) -> Rollout {
+        Rollout::OneByOne
+    }
+
+    fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
+        let Some(settings) = settings(cluster) else { return vec![] };
+        // The agent renews the lease and keeps the server open: a member without it can neither be promoted nor write.
+        let member = |h: &HostName| Rule::All(vec![Rule::up(ID, h), Rule::up("agent", h)]);
+        let members: Vec<Rule> = self.hosts(cluster).iter().map(|h| member(&h.name)).collect();
+        // Writes wait for one acknowledgement, so every acknowledged write is on the primary and on the one synchronous
+        // replica. Which two of three these are changes with every failover, so the loss of any two in one moment counts.
+        // One after another, the third has taken the replica's place in between, and in the end the primary degrades and
+        // goes on alone; unless the file says that it must not.
+        let alone = settings.on_replica_loss == OnReplicaLoss::Degrade;
+        let rule = Rule::Succession { alone, of: members };
+        given(cluster).into_iter().map(|capability| (capability, rule.clone())).collect()
+    }
+
+    fn rests_on(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
+        // Without etcd's quorum the primary cannot renew its lease and closes itself before the lease ends, and nobody
+        // else can take it: losing nothing comes before going on.
+        given(cluster).into_iter().map(|capability| (capability, Capability::Coordination)).collect()
+    }
+
+    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+        // Not stopped: the agent starts a stopped server again, and what undoes the stop would start it in no role.
+        let unit = || UNIT.to_owned();
+        vec![Fault::Kill { unit: unit() }, Fault::Freeze { unit: unit() }, Fault::Fill { directory: DATA.into() }]
+    }
+
+    fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        let mut probes = self.awaits(cluster, host);
+        probes.extend([room::disk(ID, DATA), room::connections(ID)]);
+        probes.extend(server::contents(ID, cluster));
+        // At the former address, too, while it moves: clients are there until names point to the new one.
+        probes.extend(held(cluster).map(|(endpoint, vip)| Probe {
+            component: ENDPOINT.to_owned(),
+            name: format!("holds-{}", endpoint.tag()),
+            kind: ProbeKind::Holds { address: vip.address },
+        }));
+        probes
+    }
+
+    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![Probe { component: ID.to_owned(), name: MEMBER.to_owned(), kind: ProbeKind::Replication }]
+    }
+
+    fn together(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
+        watching::compare(&self.hosts(cluster), reports)
+    }
+
+    fn choices(&self, cluster: &Cluster) -> Vec<Choice> {
+        // A replica lets readers in at the clients' port, so others can tell whether they would get through to it.
+        server::writer(candidates(self.hosts(cluster), &[server::PORT, AGENT_PORT])).into_iter().collect()
+    }
+
+    fn gauges(&self) -> &'static [Gauge] {
+        gauges::ALL
+    }
+
+    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+        let members = self.hosts(cluster).len();
+        if members == 0 { vec![] } else { watching::watches(members) }
+    }
+
+    fn engine(&self) -> Option<Engine> {
+        Some(server::ENGINE)
+    }
+
+    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        let clients = if address(cluster).is_some() { Caller::Clients } else { Caller::Peers };
+        let others = [REPLICATION_PORT, COPY_PORT].map(|port| Port::Tcp(port, Caller::Peers));
+        std::iter::once(Port::Tcp(PORT, clients)).chain(others).collect()
+    }
+
+    fn processes(&self) -> &'static [&'static str] {
+        // Copies of the data are given by the agent; systemd holds the port until the socket unit is off.
+        &["mariadbd", "mysqld", "systemd", "quorate"]
+    }
+}
+
+/// What the agent of a database host is told; `None` elsewhere.
+pub(crate) fn of_agent(at: At<'_>) -> Option<agent_config::Replication> {
+    let chosen = settings(at.cluster)?;
+    let members = Replication.hosts(at.cluster);
+    members.iter().find(|h| h.name == at.host.name)?;
+    let settings = Settings {
+        me: at.host.name.to_string(),
+        hosts: members.iter().map(|h| h.name.to_string()).collect(),
+        timing: match chosen.timing {
+            Timing::Safe => failover::Timing::SAFE,
+            Timing::Fast => failover::Timing::FAST,
+        },
+        on_replica_loss: match chosen.on_replica_loss {
+            OnReplicaLoss::Degrade => failover::OnReplicaLoss::Degrade,
+            OnReplicaLoss::Block => failover::OnReplicaLoss::Block,
+        },
+    };
+    let place = |(_, vip): (&model::Endpoint, &model::Vip)| {
+        let interface = at.interface().unwrap_or("interface-not-found").to_owned();
+        agent_config::Vip { address: vip.address, prefix: vip.prefix, interface }
+    };
+    Some(agent_config::Replication {
+        settings,
+        server_ids: members.iter().map(|h| (h.name.to_string(), h.server_id())).collect(),
+        addresses: members.iter().map(|h| (h.name.to_string(), h.address)).collect(),
+        etcd: etcd_access(at.cluster),
+        vip: address(at.cluster).map(place),
+        former_vips: held(at.cluster).filter(|(e, _)| e.former).map(place).collect(),
+        port: PORT,
+        replication_port: REPLICATION_PORT,
+        copy_port: COPY_PORT,
+        unit: UNIT.to_owned(),
+        data_dir: DATA.into(),
+    })
+}

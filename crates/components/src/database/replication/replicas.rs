@@ -1,0 +1,244 @@
+//! A replicated database as its hosts' agents tell it: who is primary, who is synchronous, and what the loss of a host
+//! would mean at this moment.
+
+use std::collections::BTreeMap;
+
+use model::{Cluster, DatabaseMode, HostName, OnReplicaLoss};
+use wire::database::replication::{MemberState, ROLLED_BACK, RecordSummary, Status};
+use wire::maintenance::Maintained;
+use wire::{Note, code};
+
+use crate::component::{Capability, Losses};
+
+/// A replica that is behind by less, in milliseconds, applies the rest while its lead is won.
+const AT_ONCE_MS: u64 = 2_000;
+
+/// All that was told. A host that is missing did not answer.
+pub struct Replicas<'a> {
+    hosts: Vec<HostName>,
+    /// Whether writes wait where no replica is left.
+    blocks: bool,
+    told: &'a BTreeMap<HostName, Status>,
+    maintained: &'a [Maintained],
+}
+
+impl<'a> Replicas<'a> {
+    /// The database hosts of a cluster, with what their agents told.
+    pub fn new(cluster: &Cluster, told: &'a BTreeMap<HostName, Status>) -> Self {
+        let hosts = cluster.database_members().iter().map(|h| h.name.clone()).collect();
+        let mode = cluster.database.as_ref().map(|d| &d.mode);
+        let blocks = matches!(mode, Some(DatabaseMode::Replication(r)) if r.on_replica_loss == OnReplicaLoss::Block);
+        Self { hosts, blocks, told, maintained: &[] }
+    }
+
+    /// Adds the hosts that are in maintenance or drained. Their agents hand the primary role on as soon as they get it.
+    #[must_use]
+    pub fn with_maintenance(self, maintained: &'a [Maintained]) -> Self {
+        Self { maintained, ..self }
+    }
+
+    fn maintenance_of(&self, host: &HostName) -> Option<&'a Maintained> {
+        self.maintained.iter().find(|entry| entry.host == host.0)
+    }
+
+    /// Whether writes wait where no replica is left; otherwise the primary goes on alone.
+    pub fn blocks(&self) -> bool {
+        self.blocks
+    }
+
+    /// Every database host with what it told, in the order of the file.
+    pub fn all(&self) -> impl Iterator<Item = (&HostName, Option<&'a Status>)> {
+        self.hosts.iter().map(|h| (h, self.told.get(h)))
+    }
+
+    /// The record with the highest epoch that anybody has read; the primary knows first what it changes within its epoch.
+    pub fn record(&self) -> Option<&'a RecordSummary> {
+        let read = self.told.values().filter_map(|s| Some((s.record.as_ref()?, s.state == MemberState::Primary)));
+        read.max_by_key(|(record, primary)| (record.epoch, *primary)).map(|(record, _)| record)
+    }
+
+    /// The host that takes writes.
+    pub fn primary(&self) -> Option<&'a HostName> {
+        self.told.iter().find(|(_, s)| s.state == MemberState::Primary).map(|(host, _)| host)
+    }
+
+    /// Whether a host follows the present primary, receiving and applying.
+    pub fn follows(&self, host: &HostName) -> bool {
+        let primary = self.record().map(|r| &r.primary);
+        self.told.get(host).is_some_and(|s| {
+            s.state == MemberState::Following && s.server.io && s.server.sql && s.server.source.as_ref() == primary
+        })
+    }
+
+    /// Who becomes the primary when this host leaves together with those; `None` where it is not the primary.
+    pub fn heir(&self, host: &HostName, leaving: &[HostName]) -> Result<Option<HostName>, Note> {
+        // Where nobody leads now, the last one may have what no other host has.
+        let last = || self.record().map(|record| HostName::from(record.primary.as_str()));
+        if self.primary().cloned().or_else(last).as_ref() != Some(host) {
+            return Ok(None);
+        }
+        let synchronous = self.record().into_iter().flat_map(|r| &r.sync).map(|h| HostName::from(h.as_str()));
+        let others = synchronous.chain(self.hosts.iter().cloned());
+        let candidates = others.filter(|other| !leaving.contains(other) && self.follows(other));
+        let heir = candidates.min_by_key(|other| self.maintenance_of(other).is_some());
+        heir.map(Some).ok_or_else(|| Note::new("remove-no-heir").with("host", host))
+    }
+
+    /// What would happen if this host died now, given which components work on which hosts. No primary goes on without etcd.
+    pub fn if_lost(&self, host: &HostName, cluster: &Cluster, works: &dyn Fn(&str, &HostName) -> bool) -> Note {
+        if self.record().is_some() && !self.told.values().any(|status| status.coordinated) {
+            return Note::new("db-fate-no-etcd");
+        }
+        let left = |component: &str, other: &HostName| other != host && works(component, other);
+        let rules = crate::capabilities(cluster);
+        let loses = rules.iter().any(|(c, rule)| *c == Capability::Coordination && !rule.holds(Losses::AtOnce, &left));
+        if loses { Note::new("db-fate-loses-etcd") } else { self.fate(host) }
+    }
+
+    /// The same as far as the database's own hosts decide it.
+    fn fate(&self, host: &HostName) -> Note {
+        let Some(record) = self.record() else { return Note::new("db-fate-unknown") };
+        if record.primary == host.0 {
+            return self.succession(host, record);
+        }
+        if !record.sync.contains(&host.0) {
+            return Note::new("db-fate-nothing");
+        }
+        let other = self.hosts.iter().find(|h| **h != *host && h.0 != record.primary && self.follows(h));
+        match other {
+            Some(other) => Note::new("db-fate-replaced").with("other", other),
+            None if self.blocks => Note::new("db-fate-waits"),
+            None => Note::new("db-fate-alone").with("primary", &record.primary),
+        }
+    }
+
+    /// What becomes of the database without its last primary: a synchronous host takes over, but not before it has applied
+    /// what it received.
+    fn succession(&self, last: &HostName, record: &RecordSummary) -> Note {
+        let synchronous = || record.sync.iter().filter_map(|h| self.told.get_key_value(&HostName(h.clone())));
+        if self.primary() != Some(last) {
+            // It is lost already, or shut: there is nobody to follow, and who has everything says so by what it does.
+            let eligible = |s: &Status| s.server.up && s.why.as_deref() != Some("not-eligible");
+            let able =
+                |s: &Status| s.state == MemberState::Promoting || (s.state == MemberState::Following && eligible(s));
+            let heir = synchronous().find(|(_, s)| able(s));
+            return match heir {
+                Some((heir, _)) => Note::new("db-fate-taking-over").with("heir", heir).with("host", last),
+                None => Note::new("db-fate-down").with("host", last),
+            };
+        }
+        let heirs = synchronous().filter(|(h, _)| self.follows(h));
+        let Some((heir, status)) = heirs.min_by_key(|(_, s)| s.server.lag_ms.unwrap_or(u64::MAX)) else {
+            return Note::new("db-fate-down").with("host", last);
+        };
+        match status.server.lag_ms {
+            Some(lag) if lag < AT_ONCE_MS => Note::new("db-fate-takes-over").with("heir", heir),
+            Some(lag) => Note::new("db-fate-takes-over-late").with("heir", heir).with("seconds", lag.div_ceil(1000)),
+            None => Note::new("db-fate-takes-over-applied").with("heir", heir),
+        }
+    }
+
+    /// The primary, and the host it is to hand over to.
+    pub fn switchover(&self, to: Option<&str>) -> Result<(HostName, HostName), Note> {
+        let primary = self.primary().ok_or_else(|| Note::new("db-no-primary"))?;
+        let record = self.record().ok_or_else(|| Note::new("db-no-primary"))?;
+        let to = match to {
+            Some(name) => self.member(name)?,
+            None => {
+                record.sync.first().map(|h| HostName(h.clone())).ok_or_else(|| Note::new(code::DB_NO_SYNCHRONOUS))?
+            }
+        };
+        if to == *primary {
+            return Err(Note::new("db-already-primary").with("host", &to));
+        }
+        if let Some(entry) = self.maintenance_of(&to) {
+            let ends = if entry.quiet { "maintenance exit" } else { "node undrain" };
+            return Err(Note::new(code::DB_SUCCESSOR_RESTS).with("host", &to).with("ends", ends));
+        }
+        let refusal = Note::new(code::DB_DOES_NOT_FOLLOW).with("host", &to).with("primary", primary);
+        let unfit = self.told.get(&to).filter(|status| status.has_bad_data() || !self.follows(&to));
+        if let Some(why) = unfit.and_then(|status| status.trouble.as_ref()) {
+            return Err(refusal.with("cause", "fault").with_note("why", why));
+        }
+        if !self.follows(&to) {
+            return Err(refusal.with("cause", "other"));
+        }
+        Ok((primary.clone(), to))
+    }
+
+    /// Whether a refused switchover may be possible in a moment: after a change of the primary, replicas turn to the new one.
+    pub fn settles(&self, refusal: &Note) -> bool {
+        let named = |host: &HostName| refusal.args.get("host").is_none_or(|name| *name == host.0);
+        let sound = |status: &Status| status.state == MemberState::Following && status.trouble.is_none();
+        [code::DB_DOES_NOT_FOLLOW, code::DB_NO_SYNCHRONOUS].contains(&refusal.code.as_str())
+            && self.told.iter().any(|(host, status)| named(host) && sound(status))
+    }
+
+    /// Why a host is not what it was to become within so many seconds.
+    pub fn not_done(&self, host: &HostName, seconds: u64) -> Note {
+        let lag = self.told.get(host).and_then(|s| s.server.lag_ms).filter(|lag| *lag >= AT_ONCE_MS);
+        let note = match lag.zip(self.primary()) {
+            Some((lag, primary)) => Note::new("db-order-lags").with("lag", lag.div_ceil(1000)).with("primary", primary),
+            None => Note::new("db-order-not-done"),
+        };
+        note.with("host", host).with("seconds", seconds)
+    }
+
+    /// The host that an operator can make primary by force: the one named, or the one with the furthest log that has left
+    /// nothing out.
+    pub fn force(&self, to: Option<&str>) -> Result<HostName, Note> {
+        if let Some(primary) = self.primary() {
+            return Err(Note::new("db-has-primary").with("host", primary));
+        }
+        // Stopped replicas report no position, but a rolled-back primary knows from etcd which of them is ahead.
+        let troubles = || self.told.values().filter_map(|status| status.trouble.as_ref());
+        let is_ahead =
+            |host: &HostName| troubles().any(|n| n.code == ROLLED_BACK && n.args.get("ahead") == Some(&host.0));
+        let chosen = match to {
+            Some(to) => self.told.get_key_value(&self.member(to)?),
+            None => self
+                .told
+                .iter()
+                .filter(|(h, _)| self.hosts.contains(h))
+                .max_by_key(|(host, s)| (!s.has_bad_data(), is_ahead(host), s.furthest())),
+        };
+        let Some((host, status)) = chosen else {
+            return Err(Note::new("db-host-silent").with("host", to.unwrap_or("-")));
+        };
+        // The order would be taken and could not be followed: a lead is won in etcd.
+        if !status.coordinated {
+            return Err(Note::new("db-force-no-etcd").with("host", host));
+        }
+        Ok(host.clone())
+    }
+
+    /// The host whose data may be thrown away and copied again.
+    pub fn reinit(&self, host: &str) -> Result<HostName, Note> {
+        let host = self.member(host)?;
+        let source = self.source().ok_or_else(|| Note::new("db-no-primary"))?;
+        if *source == host || self.record().is_some_and(|r| r.primary == host.0) {
+            return Err(Note::new("db-reinit-primary").with("host", &host));
+        }
+        if self.told.contains_key(&host) { Ok(host) } else { Err(Note::new("db-host-silent").with("host", &host)) }
+    }
+
+    /// The host that others copy from: the primary, or the last one where it is shut until a replica has everything.
+    fn source(&self) -> Option<&'a HostName> {
+        let last = |host: &HostName| self.record().is_some_and(|r| r.primary == host.0);
+        let waits = |s: &Status| s.state == MemberState::Promoting && s.why.as_deref() == Some("synchronous");
+        self.primary().or_else(|| self.told.iter().find(|(h, s)| last(h) && waits(s)).map(|(host, _)| host))
+    }
+
+    fn member(&self, name: &str) -> Result<HostName, Note> {
+        let known = || self.hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ");
+        self.hosts
+            .iter()
+            .find(|h| h.as_str() == name)
+            .cloned()
+            .ok_or_else(|| Note::new("db-no-such-host").with("host", name).with("hosts", known()))
+    }
+}
+
+#[cfg(test)]
+#[path = "replicas_tests.rs"]
+mod tests;

@@ -1,0 +1,225 @@
+use wire::database::replication::Server;
+
+use super::*;
+
+fn told(hosts: &[(&str, MemberState, &str, &str)], sync: &[&str]) -> BTreeMap<HostName, Status> {
+    hosts
+        .iter()
+        .map(|(host, state, source, position)| {
+            let follows = !source.is_empty();
+            let server = Server {
+                up: true,
+                writable: *state == MemberState::Primary,
+                source: follows.then(|| (*source).to_owned()),
+                io: follows,
+                sql: follows,
+                position: (*position).to_owned(),
+                lag_ms: follows.then_some(0),
+                ..Server::default()
+            };
+            let record =
+                RecordSummary { epoch: 7, primary: "a".into(), sync: sync.iter().map(|s| (*s).into()).collect() };
+            let status = Status {
+                host: (*host).into(),
+                state: *state,
+                record: Some(record),
+                server,
+                coordinated: true,
+                ..Status::default()
+            };
+            (HostName::from(*host), status)
+        })
+        .collect()
+}
+
+fn replicas(told: &BTreeMap<HostName, Status>) -> Replicas<'_> {
+    Replicas { hosts: ["a", "b", "c"].map(HostName::from).to_vec(), blocks: false, told, maintained: &[] }
+}
+
+const A: (&str, MemberState, &str, &str) = ("a", MemberState::Primary, "", "0-1-9");
+const B: (&str, MemberState, &str, &str) = ("b", MemberState::Following, "a", "0-1-9");
+const C: (&str, MemberState, &str, &str) = ("c", MemberState::Following, "a", "0-1-8");
+
+#[test]
+fn what_the_loss_of_a_host_would_mean() {
+    let fate = |hosts: &[_], sync: &[&str], host: &str| {
+        let told = told(hosts, sync);
+        replicas(&told).fate(&host.into()).to_string()
+    };
+    assert_eq!(fate(&[A, B, C], &["b"], "a"), "db-fate-takes-over heir=b");
+    assert_eq!(fate(&[A, B, C], &["b"], "b"), "db-fate-replaced other=c");
+    assert_eq!(fate(&[A, B, C], &["b"], "c"), "db-fate-nothing");
+    assert_eq!(fate(&[A, B], &["b"], "b"), "db-fate-alone primary=a");
+    let blocked = told(&[A, B], &["b"]);
+    assert_eq!(Replicas { blocks: true, ..replicas(&blocked) }.fate(&"b".into()).to_string(), "db-fate-waits");
+    assert_eq!(fate(&[A, C], &[], "a"), "db-fate-down host=a");
+    // Named as synchronous, and not there.
+    assert_eq!(fate(&[A, C], &["b"], "a"), "db-fate-down host=a");
+    assert_eq!(fate(&[], &[], "a"), "db-fate-unknown");
+}
+
+#[test]
+fn a_takeover_is_promised_by_what_was_measured() {
+    let fate = |change: &dyn Fn(&mut BTreeMap<HostName, Status>)| {
+        let mut told = told(&[A, B, C], &["b"]);
+        change(&mut told);
+        replicas(&told).fate(&"a".into()).to_string()
+    };
+    let lag = |ms| move |t: &mut BTreeMap<HostName, Status>| t.get_mut(&"b".into()).unwrap().server.lag_ms = ms;
+    assert_eq!(fate(&lag(Some(400))), "db-fate-takes-over heir=b");
+    assert_eq!(fate(&lag(Some(14_200))), "db-fate-takes-over-late heir=b seconds=15");
+    assert_eq!(fate(&lag(None)), "db-fate-takes-over-applied heir=b");
+
+    // The primary has died: the synchronous host has everything, although it follows nobody any more.
+    let dead = |state: MemberState, up: bool| {
+        move |t: &mut BTreeMap<HostName, Status>| {
+            t.remove(&HostName::from("a"));
+            let heir = t.get_mut(&"b".into()).unwrap();
+            (heir.state, heir.server.io, heir.server.up) = (state, false, up);
+        }
+    };
+    assert_eq!(fate(&dead(MemberState::Following, true)), "db-fate-taking-over heir=b host=a");
+    assert_eq!(fate(&dead(MemberState::Promoting, false)), "db-fate-taking-over heir=b host=a");
+    assert_eq!(fate(&dead(MemberState::Following, false)), "db-fate-down host=a");
+    let restarted = |t: &mut BTreeMap<HostName, Status>| {
+        dead(MemberState::Following, true)(t);
+        t.get_mut(&"b".into()).unwrap().why = Some("not-eligible".to_owned());
+    };
+    assert_eq!(fate(&restarted), "db-fate-down host=a");
+}
+
+#[test]
+fn orders_that_would_do_harm_are_refused() {
+    let all = told(&[A, B, C], &["b"]);
+    let all = replicas(&all);
+    let code = |note: Note| note.code;
+    assert_eq!(all.switchover(None), Ok(("a".into(), "b".into())));
+    assert_eq!(all.switchover(Some("c")), Ok(("a".into(), "c".into())));
+    assert_eq!(all.switchover(Some("a")).map_err(code), Err("db-already-primary".into()));
+    assert_eq!(all.switchover(Some("x")).map_err(code), Err("db-no-such-host".into()));
+    assert_eq!(all.force(None).map_err(code), Err("db-has-primary".into()));
+    assert_eq!(all.reinit("a").map_err(code), Err("db-reinit-primary".into()));
+    assert_eq!(all.reinit("b"), Ok("b".into()));
+
+    let alone = told(&[A], &[]);
+    assert_eq!(replicas(&alone).switchover(None).map_err(code), Err("db-no-synchronous".into()));
+    assert_eq!(replicas(&alone).switchover(Some("b")).map_err(code), Err("db-does-not-follow".into()));
+
+    let lost = told(&[B, C], &[]);
+    let lost = replicas(&lost);
+    assert_eq!(lost.force(None), Ok("b".into()));
+    assert_eq!(lost.force(Some("c")), Ok("c".into()));
+    assert_eq!(lost.force(Some("a")).map_err(code), Err("db-host-silent".into()));
+    assert_eq!(lost.reinit("c").map_err(code), Err("db-no-primary".into()));
+
+    // Shut until somebody has everything: a copy is what it waits for.
+    let mut waits = told(&[("a", MemberState::Promoting, "", "0-1-9"), C], &[]);
+    assert_eq!(replicas(&waits).reinit("c").map_err(code), Err("db-no-primary".into()));
+    waits.values_mut().for_each(|s| s.why = Some("synchronous".into()));
+    assert_eq!(replicas(&waits).reinit("c"), Ok("c".into()));
+    assert_eq!(replicas(&waits).reinit("a").map_err(code), Err("db-reinit-primary".into()));
+
+    let mut cut = told(&[B, C], &[]);
+    cut.values_mut().for_each(|s| s.coordinated = false);
+    assert_eq!(replicas(&cut).force(None).map_err(code), Err("db-force-no-etcd".into()), "a lead is won in etcd");
+    assert_eq!(replicas(&cut).force(Some("c")).map_err(code), Err("db-force-no-etcd".into()));
+}
+
+#[test]
+fn a_replica_that_had_a_filter_is_the_last_choice() {
+    let cluster = model::parse(include_str!("../../../../../examples/replication.yaml")).unwrap();
+    let replica = |host: &str, position: &str, trouble| {
+        let mut status = Status { coordinated: true, trouble, ..Status::default() };
+        status.server.position = position.to_owned();
+        (HostName::from(host), status)
+    };
+    let filtered = Some(Note::new(wire::database::replication::WAS_FILTERED));
+    let told = [replica("node2", "0-1-8", None), replica("node3", "0-1-9", filtered)].into();
+    assert_eq!(Replicas::new(&cluster, &told).force(None).unwrap().as_str(), "node2");
+}
+
+#[test]
+fn nobody_takes_over_without_etcds_quorum() {
+    let cluster = model::parse(include_str!("../../../../../examples/replication.yaml")).unwrap();
+    let if_lost = |coordinated, failed: &[&str]| {
+        let record = RecordSummary { epoch: 1, primary: "node1".into(), sync: vec!["node2".into()] };
+        let status = Status { state: MemberState::Primary, coordinated, record: Some(record), ..Status::default() };
+        let told = [("node1".into(), status)].into();
+        let works = |component: &str, host: &HostName| component != "etcd" || !failed.contains(&host.as_str());
+        Replicas::new(&cluster, &told).if_lost(&"node2".into(), &cluster, &works).code
+    };
+    assert_eq!(if_lost(true, &[]), "db-fate-alone");
+    assert_eq!(if_lost(true, &["node3"]), "db-fate-loses-etcd");
+    assert_eq!(if_lost(false, &["node2", "node3"]), "db-fate-no-etcd");
+}
+
+#[test]
+fn a_switchover_that_waits_in_vain_names_the_lag() {
+    let mut told = told(&[A, B, C], &["b"]);
+    assert_eq!(replicas(&told).not_done(&"b".into(), 70).code, "db-order-not-done");
+    told.get_mut(&"b".into()).unwrap().server.lag_ms = Some(80_500);
+    assert_eq!(
+        replicas(&told).not_done(&"b".into(), 70).to_string(),
+        "db-order-lags host=b lag=81 primary=a seconds=70"
+    );
+}
+
+#[test]
+fn the_primarys_own_record_counts() {
+    let mut told = told(&[A, B, C], &["b"]);
+    told.get_mut(&"c".into()).unwrap().record.as_mut().unwrap().sync.clear();
+    assert_eq!(replicas(&told).record().unwrap().sync, ["b"]);
+}
+
+#[test]
+fn a_switchover_waits_for_a_replica_that_turns_to_the_primary() {
+    let mut told = told(&[A, B, C], &["b"]);
+    let settles = |told: &_, to| replicas(told).settles(&replicas(told).switchover(Some(to)).unwrap_err());
+    told.get_mut(&"c".into()).unwrap().server.source = None;
+    assert!(settles(&told, "c") && !settles(&told, "a") && !settles(&told, "x"));
+    told.get_mut(&"c".into()).unwrap().trouble = Some(Note::new("replication-apply-fails"));
+    assert!(!settles(&told, "c"));
+}
+
+#[test]
+fn the_heir_of_a_primary_that_leaves_is_synchronous_if_that_one_stays() {
+    let told = told(&[A, B, C], &["c"]);
+    let heir = |leaving: &[&str]| {
+        let leaving: Vec<_> = leaving.iter().map(|host| HostName::from(*host)).collect();
+        replicas(&told).heir(&leaving[0], &leaving).map_err(|note| note.code)
+    };
+    assert_eq!([heir(&["a"]), heir(&["a", "c"]), heir(&["b"])], [Ok(Some("c".into())), Ok(Some("b".into())), Ok(None)]);
+    assert_eq!(heir(&["a", "b", "c"]), Err("remove-no-heir".to_owned()));
+}
+
+#[test]
+fn planned_switchovers_avoid_hosts_in_maintenance() {
+    let told = told(&[A, B, C], &["b"]);
+    for (quiet, ends) in [(true, "maintenance exit"), (false, "node undrain")] {
+        let maintained = [Maintained { host: "b".into(), since_ms: 0, by: String::new(), quiet }];
+        let replicas = replicas(&told).with_maintenance(&maintained);
+        for to in [None, Some("b")] {
+            assert_eq!(
+                replicas.switchover(to),
+                Err(Note::new("db-successor-rests").with("host", "b").with("ends", ends))
+            );
+        }
+        assert_eq!(replicas.switchover(Some("c")), Ok(("a".into(), "c".into())));
+        assert_eq!(replicas.heir(&"a".into(), &["a".into()]), Ok(Some("c".into())));
+        assert_eq!(replicas.heir(&"a".into(), &["a".into(), "c".into()]), Ok(Some("b".into())));
+    }
+}
+
+#[test]
+fn a_refused_switchover_reports_the_fault_of_the_replica() {
+    use wire::database::replication::{ERRANT, FILTERED, ROWS_DIFFER};
+    for (code, applies) in [(ROWS_DIFFER, false), (ERRANT, true), (FILTERED, false), ("replication-apply-fails", false)]
+    {
+        let mut told = told(&[A, B, C], &["b"]);
+        let replica = told.get_mut(&"c".into()).unwrap();
+        (replica.trouble, replica.server.sql) = (Some(Note::new(code)), applies);
+        let refusal = replicas(&told).switchover(Some("c")).unwrap_err();
+        assert_eq!(refusal.code, "db-does-not-follow");
+        assert_eq!(refusal.inner("why"), Some(Note::new(code)));
+    }
+}

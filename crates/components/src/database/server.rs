@@ -1,0 +1,253 @@
+//! What is the same wherever a MariaDB server runs here: alone, in Galera, or replicated. What asks the server on its host
+//! takes it from here too.
+
+use std::net::{Ipv4Addr, SocketAddr};
+
+use minijinja::context;
+use model::{AccountGrant, Cluster, DatabaseMode, Engines, Host};
+use wire::reach::{Candidate, Choice};
+use wire::resource::Certificate;
+use wire::{FactQuery, Grant, Probe, ProbeKind, Resource, SqlAuth, Touch, UnitEffect};
+
+use super::{mariadb, maxscale, replication};
+use crate::component::{At, Caller, Engine, Port, Steps, VerdictName};
+use crate::installed::Package;
+use crate::shared::files::plain_file;
+use crate::shared::render::render;
+use crate::singleton::fence;
+use crate::{backup, identity, names, platform};
+
+pub use model::{OWN_SCHEMA, SYSTEM_SCHEMAS};
+
+pub const UNIT: &str = "mariadb.service";
+/// Debian's socket activation holds the port that a member must bind itself.
+pub const SOCKET_UNIT: &str = "mariadb.socket";
+pub const DATA: &str = model::places::DATABASE_DATA;
+/// Where it listens on its own host.
+pub const SOCKET: &str = "/run/mysqld/mysqld.sock";
+/// What every server reads first, in this order, unless it is told otherwise.
+pub const OPTION_FILES: [&str; 2] = ["/etc/my.cnf", "/etc/mysql/my.cnf"];
+/// Where its settings are written.
+pub const OPTIONS: &str = "/etc/mysql/mariadb.conf.d";
+/// Where additions to its unit are.
+pub(crate) const ADDITIONS: &str = "/etc/systemd/system/mariadb.service.d";
+/// Settings that say how data are stored: over other data a server does not start with them, or finds no table.
+pub const OF_DATA: [&str; 3] = ["innodb_data_file_path", "innodb_page_size", "lower_case_table_names"];
+/// For the programs that Debian's own unit starts, such as the one that brings the server's own tables to a new version.
+const MAINTENANCE: &str = "# For programs that look after the server on this host, through its socket.\n\
+                           [client]\nuser = root\nskip-ssl\n";
+/// The command that creates the system tables.
+pub const INSTALL_DB: &[&str] = &[
+    "mariadb-install-db",
+    "--user=mysql",
+    "--skip-test-db",
+    "--auth-root-authentication-method=socket",
+    "--force",
+    // Whoever runs this flushes once, at the end.
+    "--loose-debug-no-sync",
+    // To clear the usual buffers takes a quarter of its time.
+    "--innodb-buffer-pool-size=32M",
+    "--innodb-log-buffer-size=2M",
+    "--aria-pagecache-buffer-size=4M",
+    "--key-buffer-size=1M",
+];
+/// The server, what copies its data, and the gate in front of a replicated one.
+pub(crate) const PACKAGES: &[Package] = &[
+    Package {
+        units: &[UNIT],
+        programs: &["mariadb-binlog", "mariadbd", "my_print_defaults"],
+        accounts: "u mysql - \"MariaDB\" /var/lib/mysql\n",
+        directories: "d /var/lib/mysql 0755 mysql mysql -\nd /var/log/mysql 2750 mysql adm -\n\
+                      d /run/mysqld 0755 mysql root -\nL /etc/mysql/my.cnf - - - - /etc/mysql/mariadb.cnf\n",
+        configuration: &["mysql"],
+        written: &[("mysql/debian.cnf", MAINTENANCE)],
+        first: Some(("/var/lib/mysql/mysql", INSTALL_DB)),
+        ..Package::plain("mariadb-server")
+    },
+    Package { programs: &["mariadb", "mariadb-admin", "mariadb-dump"], ..Package::plain("mariadb-client") },
+    Package { programs: &["mariabackup", "mbstream"], ..Package::plain("mariadb-backup") },
+    Package::plain("galera-4"),
+    Package::plain("socat"),
+    fence::PACKAGE,
+];
+pub const PORT: u16 = model::DATABASE_PORT;
+/// Older ones refuse to start with `binlog_expire_logs_seconds`.
+pub const ENGINE: Engine = Engine {
+    package: "mariadb-server",
+    oldest: (10, 6),
+    run: &[(10, 11), (11, 8)],
+    steps: Steps::Any,
+    noted: &["/var/lib/mysql/mysql_upgrade_info", "/var/lib/mysql/mariadb_upgrade_info"],
+};
+/// The operating system's and the database's account of the agent.
+pub const AGENT_ACCOUNT: &str = "quorate";
+/// The account with which Galera members compare their tables.
+pub const CHECKSUM_ACCOUNT: &str = "quorate_checksum";
+/// Where the server's certificate lies.
+pub const CERTIFICATES: &str = "/etc/quorate/mariadb";
+pub const CERTIFICATE: &str = "server";
+
+/// Whether a host has room for the server beside others.
+pub(crate) fn neighbours(cluster: &Cluster) -> FactQuery {
+    FactQuery::OtherServer { from_image: matches!(cluster.engines, Some(Engines::Image { .. })) }
+}
+
+/// The choice of the member that is written.
+pub(crate) fn writer(candidates: Vec<Candidate>) -> Option<Choice> {
+    let (name, verdict) = ("writer".to_owned(), model::DATABASE.to_owned());
+    (candidates.len() > 1).then_some(Choice { name, verdict, address: None, by_ports: false, candidates })
+}
+
+/// Where a server is reached: by clients, unless a balancer stands in front of it, and by its own agent when they have taken
+/// all connections.
+pub(crate) fn server_ports(cluster: &Cluster) -> Vec<Port> {
+    let balanced = !cluster.balancers().is_empty() || maxscale::chosen(cluster);
+    let callers = if balanced { Caller::Peers } else { Caller::Clients };
+    vec![Port::Tcp(PORT, callers), Port::Tcp(model::REPLICATION_PORT, Caller::Host)]
+}
+
+pub(crate) fn units() -> Vec<Resource> {
+    vec![
+        Resource::Unit { name: SOCKET_UNIT.to_owned(), enabled: false, active: false },
+        Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
+    ]
+}
+
+/// `group`: Galera's traffic is encrypted with it too, and goes on to trust what it trusted until the server restarts.
+pub(crate) fn certificate(at: At<'_>, group: bool) -> Resource {
+    let touch = |effect| Touch { unit: UNIT.to_owned(), effect };
+    Resource::Certificate(Certificate {
+        dir: CERTIFICATES.into(),
+        name: CERTIFICATE.to_owned(),
+        owner: "mysql".to_owned(),
+        common_name: common_name(at.cluster, at.host),
+        subjects: {
+            let mut subjects = identity::subjects(at);
+            subjects.push(names::endpoint_name(at.cluster, model::DATABASE));
+            let read = at.cluster.endpoint(model::DATABASE_READ);
+            subjects.extend(read.map(|e| names::endpoint_name(at.cluster, &e.name)));
+            subjects
+        },
+        touches: vec![touch(UnitEffect::Reload)],
+        issued: None,
+        root: String::new(),
+        with_root: true,
+        read_each_time: false,
+        serves_only: false,
+        trusts_servers: false,
+        distrust: if group { vec![touch(UnitEffect::Restart)] } else { vec![] },
+        authority: None,
+    })
+}
+
+fn common_name(cluster: &Cluster, host: &Host) -> String {
+    format!("{}.{}", host.name, cluster.name)
+}
+
+/// The read-only account with which a member computes checksums on all members. It requires the server's certificate,
+/// because the agent's is readable by a process that has no access to application data.
+pub(crate) fn checksum_account(cluster: &Cluster, member: &Host) -> Resource {
+    Resource::SqlAccount {
+        user: CHECKSUM_ACCOUNT.to_owned(),
+        host: member.address.to_string(),
+        auth: SqlAuth::Subject(pki::distinguished_name(&common_name(cluster, member))),
+        grants: vec![Grant { privileges: "SELECT".to_owned(), on: "*.*".to_owned() }],
+        within: None,
+    }
+}
+
+/// How the server takes up new certificates; `group`: those of Galera's traffic, too.
+pub(crate) fn reload(group: bool) -> Resource {
+    let content = render(include_str!("reload.conf.j2"), context! { group => group });
+    plain_file(&format!("{ADDITIONS}/quorate-reload.conf"), content, vec![])
+}
+
+/// The accounts with which the agents look at their servers: known by the operating system's user, or by the host's address
+/// and certificate where clients have left no other connection than the [`reserve`].
+pub(crate) fn agent_accounts(hosts: &[&Host], grants: &[Grant]) -> Vec<Resource> {
+    let account = |host: String, auth| Resource::SqlAccount {
+        user: AGENT_ACCOUNT.to_owned(),
+        host,
+        auth,
+        grants: grants.to_vec(),
+        within: None,
+    };
+    let reserves = hosts.iter().map(|h| account(h.address.to_string(), SqlAuth::Certificate));
+    std::iter::once(account("localhost".to_owned(), SqlAuth::Socket)).chain(reserves).collect()
+}
+
+/// Connections of a server that its clients cannot take, on a port of their own.
+pub(crate) const RESERVED: u32 = 16;
+
+/// By which the agent reaches its server when clients have taken all other connections.
+pub(crate) fn reserve(cluster: &Cluster, host: &Host) -> Option<(SocketAddr, &'static str)> {
+    cluster.database_members().iter().find(|h| h.name == host.name)?;
+    // A replicated database listens everywhere, and its agent needs every right: it gets them on the host itself alone.
+    Some(if replication::chosen(cluster) {
+        (SocketAddr::from((Ipv4Addr::LOCALHOST, model::REPLICATION_PORT)), wire::database::replication::AGENT_ACCOUNT)
+    } else {
+        (SocketAddr::new(host.address, model::REPLICATION_PORT), AGENT_ACCOUNT)
+    })
+}
+
+/// A server's probes as the agent sees them: the first says what the database does, the others what it has left.
+pub(crate) fn of_server(probes: Vec<Probe>) -> Vec<(Option<VerdictName>, Probe)> {
+    let verdict = |place| (place == 0).then_some(model::DATABASE);
+    probes.into_iter().enumerate().map(|(place, probe)| (verdict(place), probe)).collect()
+}
+
+/// What is to be seen in a server beside its work: the file's schemas, and what loads of backups left when they were cut
+/// off.
+pub(crate) fn contents(component: &str, cluster: &Cluster) -> Vec<Probe> {
+    let probe = |name: &str, kind| Probe { component: component.to_owned(), name: name.to_owned(), kind };
+    let names: Vec<_> = cluster.database.iter().flat_map(|d| &d.schemas).map(|s| s.name.clone()).collect();
+    let schemas = (!names.is_empty()).then(|| probe("schemas", ProbeKind::Schemas { names }));
+    let loads = backup::settings(cluster).map(|_| probe("loads", ProbeKind::CutOffLoads));
+    let zone = (cluster.database_members().len() > 1).then(|| probe("time-zone", ProbeKind::TimeZone));
+    schemas.into_iter().chain(loads).chain(zone).collect()
+}
+
+/// How many connections a server accepts from clients; `None` where somebody else keeps it.
+pub(crate) fn max_connections(cluster: &Cluster) -> Option<u32> {
+    match &cluster.database.as_ref()?.mode {
+        DatabaseMode::Galera(settings) => Some(settings.max_connections),
+        DatabaseMode::Replication(settings) => Some(settings.max_connections),
+        DatabaseMode::Single => Some(mariadb::MAX_CONNECTIONS),
+        DatabaseMode::External { .. } => None,
+    }
+}
+
+/// Schemas and accounts of the applications: each owner of a schema reaches nothing else, and further accounts what the
+/// file says.
+pub(crate) fn application_accounts(cluster: &Cluster) -> Vec<Resource> {
+    let Some(database) = &cluster.database else { return vec![] };
+    let within = Some(database.schemas.iter().map(|s| s.name.clone()).collect::<Vec<_>>());
+    let mut resources = Vec::new();
+    for schema in &database.schemas {
+        resources.push(Resource::SqlSchema {
+            name: schema.name.clone(),
+            charset: schema.charset.word().to_owned(),
+            collation: schema.collation.clone(),
+            held: schema.held,
+        });
+        resources.push(Resource::SqlAccount {
+            user: schema.user.clone(),
+            host: "%".to_owned(),
+            auth: SqlAuth::Password { name: schema.user.clone(), value: None },
+            grants: vec![Grant { privileges: "ALL PRIVILEGES".to_owned(), on: format!("{}.*", schema.name) }],
+            within: within.clone(),
+        });
+    }
+    for account in &database.accounts {
+        let grant = |g: &AccountGrant| Grant { privileges: g.privileges.join(", "), on: g.on.clone() };
+        resources.extend(account.hosts.iter().map(|host| Resource::SqlAccount {
+            user: account.user.clone(),
+            host: host.clone(),
+            auth: SqlAuth::Password { name: account.user.clone(), value: None },
+            grants: account.grants.iter().map(grant).collect(),
+            within: within.clone(),
+        }));
+    }
+    resources.extend(platform::installers_account(cluster));
+    resources
+}

@@ -1,0 +1,75 @@
+//! What the keeper of an existing load balancer needs (R517-2): every port of every external endpoint, to all of its hosts.
+
+use std::net::{IpAddr, SocketAddr};
+
+use minijinja::{Value, context};
+use model::{Cluster, Endpoint, EndpointKind, Host};
+use wire::{AGENT_PORT, Note, ProbeKind};
+
+use super::external_balancer::hosts;
+use crate::gateway::proxy;
+use crate::reach;
+use crate::shared::render::render;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Balancer {
+    Haproxy,
+    Nginx,
+    /// Commands of BIG-IP's tmsh.
+    F5,
+}
+
+/// The configuration, which passes TCP on as it is.
+///
+/// # Errors
+/// When the file has no such endpoint, or this balancer would send writes to the wrong server.
+pub fn export(cluster: &Cluster, balancer: Balancer) -> Result<String, Note> {
+    let mut pools = Vec::new();
+    for endpoint in &cluster.endpoints {
+        let EndpointKind::External { address } = &endpoint.kind else { continue };
+        let hosts = hosts(cluster, endpoint);
+        if balancer == Balancer::Nginx && asks_agent(endpoint).is_some() && !hosts.is_empty() {
+            return Err(Note::new("export-needs-checks").with("endpoint", &endpoint.name));
+        }
+        let ports = endpoint.ports.iter().filter(|_| !hosts.is_empty());
+        pools.extend(ports.map(|port| pool(cluster, endpoint, (address.parse().ok(), *port), &hosts)));
+    }
+    if pools.is_empty() {
+        return Err(Note::new("export-nothing"));
+    }
+    let template = match balancer {
+        Balancer::Haproxy => include_str!("haproxy.cfg.j2"),
+        Balancer::Nginx => include_str!("nginx.conf.j2"),
+        Balancer::F5 => include_str!("f5.tmsh.j2"),
+    };
+    Ok(render(template, context! { cluster => cluster.name.as_str(), pools, idle => proxy::idle_s(cluster) }))
+}
+
+/// The agents' page that says which database servers may be used.
+fn asks_agent(endpoint: &Endpoint) -> Option<&'static str> {
+    match endpoint.name.as_str() {
+        model::DATABASE => Some("/primary"),
+        model::DATABASE_READ => Some("/replica"),
+        _ => None,
+    }
+}
+
+fn pool(cluster: &Cluster, endpoint: &Endpoint, (address, port): (Option<IpAddr>, u16), hosts: &[&Host]) -> Value {
+    let agent = asks_agent(endpoint);
+    let behind = if agent.is_some() { model::DATABASE_PORT } else { port };
+    let page = match reach::function(endpoint, cluster, SocketAddr::from(([0, 0, 0, 0], port))) {
+        ProbeKind::Http { path, .. } => Some(path),
+        _ => agent.map(str::to_owned),
+    };
+    // BIG-IP writes a dot between an IPv6 address and its port.
+    let f5 = |address: IpAddr, port| format!("{address}{}{port}", if address.is_ipv4() { ':' } else { '.' });
+    let server = |h: &&Host| {
+        context! { name => h.name.as_str(), address => SocketAddr::new(h.address, behind).to_string(), f5 => f5(h.address, behind) }
+    };
+    context! {
+        name => format!("{}_{}_{port}", cluster.name, endpoint.name), page, agent_port => agent.map(|_| AGENT_PORT),
+        listen => address.map_or_else(|| format!("*:{port}"), |address| SocketAddr::new(address, port).to_string()),
+        f5 => address.map_or_else(|| format!("ADDRESS:{port}"), |address| f5(address, port)),
+        servers => hosts.iter().map(server).collect::<Vec<_>>(),
+    }
+}

@@ -1,0 +1,86 @@
+//! Somebody else's load balancer in front of the cluster's hosts (R517-2): who is behind it, and how it is probed.
+
+use std::net::SocketAddr;
+
+use model::{Capability, Cluster, Endpoint, EndpointKind, Host, Owner, PlatformKind, Role};
+use wire::balancer::{Address, Sign};
+use wire::{Probe, ProbeKind};
+
+use super::{ENDPOINT, Published, published};
+use crate::gateway::{page, proxy};
+use crate::{behind, names};
+
+/// The hosts that it passes connections on to.
+pub fn hosts<'c>(cluster: &'c Cluster, endpoint: &Endpoint) -> Vec<&'c Host> {
+    match behind(endpoint) {
+        Capability::Database | Capability::Reads => cluster.database_members(),
+        Capability::Control if !endpoint.proxied => cluster.with_role(Role::Control),
+        Capability::Artifacts => cluster.with_role(Role::Bootstrap),
+        _ => cluster.gateways(),
+    }
+}
+
+/// A name by which clients come, or else the balancer's own.
+fn site(cluster: &Cluster, endpoint: &Endpoint) -> String {
+    let routes = cluster.routes().filter(|(_, route)| route.endpoint == endpoint.name);
+    let mut names = routes.flat_map(|(_, route)| &route.hosts).chain(&endpoint.names);
+    names.find(|name| !name.starts_with('*')).cloned().unwrap_or_else(|| names::address(cluster, endpoint))
+}
+
+/// What must answer at a port; `None` where that is not known.
+fn sign(cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Option<Sign> {
+    let gateways = hosts(cluster, endpoint).len();
+    let page = |path: &str, tls| Sign::Page {
+        site: site(cluster, endpoint),
+        path: path.to_owned(),
+        tls,
+        cluster: cluster.name.clone(),
+        gateways,
+    };
+    let dce = cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Dce);
+    Some(match behind(endpoint) {
+        _ if endpoint.ports_by == Owner::Platform => Sign::KeptConnection,
+        // DCE's MetalLB takes such an address for itself.
+        _ if gateways == 0 || (dce && endpoint.name == model::PLATFORM && !endpoint.proxied) => return None,
+        Capability::Database | Capability::Reads => Sign::SqlGreeting,
+        _ if proxy::serves(cluster, endpoint) => match proxy::speaks(cluster, endpoint, port) {
+            proxy::Speaks::Tcp => Sign::Connection,
+            speaks => page(proxy::HEALTH, speaks == proxy::Speaks::Https),
+        },
+        Capability::Control if cluster.kubernetes.is_some() => Sign::Connection,
+        _ if endpoint.name == model::PLATFORM => page(page::HEALTH, false),
+        _ => return None,
+    })
+}
+
+pub(crate) fn function(cluster: &Cluster, endpoint: &Endpoint, address: &Address) -> Option<ProbeKind> {
+    Some(ProbeKind::Balancer { address: address.clone(), sign: sign(cluster, endpoint, address.port)?, seldom: false })
+}
+
+/// What agents repeat. Their knock would not do: a balancer accepts connections also without a server.
+pub(crate) fn watched(cluster: &Cluster) -> impl Iterator<Item = Probe> {
+    published(cluster).into_iter().filter_map(|Published { probe, .. }| {
+        let ProbeKind::Balancer { address, sign, .. } = probe.kind else { return None };
+        Some(Probe { kind: ProbeKind::Balancer { address, sign, seldom: true }, ..probe })
+    })
+}
+
+/// Tries every port of an endpoint on each host behind its balancer. Database servers are tried by the agents.
+pub fn doors(cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> {
+    let EndpointKind::External { .. } = endpoint.kind else { return None };
+    sign(cluster, endpoint, *endpoint.ports.first()?).filter(|sign| *sign != Sign::SqlGreeting)?;
+    let addresses = hosts(cluster, endpoint).into_iter().map(|host| host.address);
+    let doors = addresses.flat_map(|at| endpoint.ports.iter().map(move |port| SocketAddr::new(at, *port))).collect();
+    Some(Probe {
+        component: ENDPOINT.to_owned(),
+        name: format!("behind-{}", endpoint.name),
+        kind: ProbeKind::Doors { doors },
+    })
+}
+
+/// The same for the endpoints that a host is behind itself, or for all from the operator's machine.
+pub fn doors_from(cluster: &Cluster, host: Option<&Host>) -> Vec<Probe> {
+    let external = cluster.endpoints.iter().filter(|e| matches!(e.kind, EndpointKind::External { .. }));
+    let tries = |e: &&Endpoint| host.is_none_or(|host| hosts(cluster, e).iter().any(|it| it.name == host.name));
+    external.filter(tries).filter_map(|endpoint| doors(cluster, endpoint)).collect()
+}

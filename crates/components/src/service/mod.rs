@@ -1,0 +1,406 @@
+//! The file's services. Those that it says how to run are run, one host after another and back if a version does not work;
+//! those of others are checked where it says how, and counted on in any case.
+
+mod accounts;
+mod clashes;
+mod container;
+pub(crate) mod image;
+mod prerequisites;
+mod server;
+pub(crate) mod values;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use model::{Cluster, Host, HostName, Route, Run, Runtime, Service, ServicePlace};
+use wire::database::time_zone::{ZONEINFO, needs_file};
+use wire::engines::Image;
+use wire::service::{DIRECTORY, Spec, spec_file};
+use wire::singleton::STANDBY;
+use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
+
+use crate::component::{
+    Agreement, At, Caller, Capability, ClusterFacts, Component, Deployable, Finding, Membership, Port, Rollout, Rule,
+    Severity, Start, VerdictName, Watch, Words, unit_failures,
+};
+use crate::gateway::proxy;
+use crate::installed::Package;
+use crate::shared::cgroups;
+use crate::shared::files::directory;
+use crate::singleton::{fence, keeper};
+use crate::storage::ganesha;
+use crate::storage::mounts::ID as MOUNT;
+use crate::{behind, leftovers, vip};
+use values::Values;
+
+pub use crate::singleton::keeper::served_by;
+pub use clashes::in_file as clash;
+pub use image::own_packages;
+
+pub struct Services;
+
+pub const ID: &str = "service";
+
+/// A service's name in rules, probes, alerts and drills.
+pub fn leaf(name: &str) -> String {
+    format!("{ID}/{name}")
+}
+
+/// Those on a host that have a health check.
+fn checked<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Service> {
+    cluster.services.iter().filter(|service| service.health.is_some() && service.hosts().contains(&host.name))
+}
+
+/// Whether somebody else starts one of those.
+pub(crate) fn theirs(cluster: &Cluster, host: &Host) -> bool {
+    checked(cluster, host).any(|service| service.run.is_none())
+}
+
+/// Whether one of those is this unit.
+pub fn runs(cluster: &Cluster, host: &Host, unit: &str) -> bool {
+    checked(cluster, host).filter_map(server::unit).any(|own| own == unit)
+}
+
+/// The unit that a run starts and restarts for a leaf, if that is a service's.
+pub fn unit(cluster: &Cluster, part: &str) -> Option<String> {
+    let name = part.strip_prefix(ID)?.strip_prefix('/')?;
+    cluster.services.iter().find(|service| service.name == name).and_then(server::enabled)
+}
+
+fn probe(service: &Service, notes: bool) -> Probe {
+    let kind = ProbeKind::Service { name: service.name.clone(), notes };
+    Probe { component: leaf(&service.name), name: format!("serves-{}", service.name), kind }
+}
+
+/// The hosts on which a service that somebody else starts has never worked, and whether it has on any other.
+fn awaited<'r>(service: &Service, reports: &'r BTreeMap<HostName, Vec<ProbeReport>>) -> (Vec<&'r HostName>, bool) {
+    let leaf = leaf(&service.name);
+    let told = reports.iter().filter_map(|(host, reports)| Some((host, reports.iter().find(|r| r.component == leaf)?)));
+    let (not_yet, installed): (Vec<_>, Vec<_>) = told.partition(|(_, report)| report.readings.contains_key(AWAITED));
+    (not_yet.into_iter().map(|(host, _)| host).collect(), !installed.is_empty())
+}
+
+/// Each route of a service with the hosts whose gateway reaches none of its servers, although some work.
+pub fn routes_cut_off<'s, 'r>(
+    service: &'s Service,
+    reports: &'r BTreeMap<HostName, Vec<ProbeReport>>,
+) -> Vec<(&'s Route, Vec<&'r HostName>)> {
+    let leaf = leaf(&service.name);
+    let idle = |r: &ProbeReport| [AWAITED, STANDBY].iter().any(|reading| r.readings.contains_key(*reading));
+    let works = reports.values().flatten().any(|r| r.component == leaf && r.ok && !idle(r));
+    let lacking = |route: usize| {
+        let lacks = |reports: &[ProbeReport]| works && reports.iter().any(|r| proxy::lacks_servers(r, service, route));
+        reports.iter().filter(|(_, reports)| lacks(reports)).map(|(host, _)| host).collect()
+    };
+    service.routes.iter().zip(1..).map(|(route, n)| (route, lacking(n))).collect()
+}
+
+/// A service on this host whose memory is limited.
+fn limited<'c>(cluster: &'c Cluster, host: &'c Host) -> Option<&'c Service> {
+    checked(cluster, host).find(|service| service.run.as_ref().is_some_and(|run| run.memory_mib.is_some()))
+}
+
+/// The time zones that services on this host need a file for, each with the query for it.
+fn zone_files<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = (&'c String, FactQuery)> {
+    let zones = checked(cluster, host).filter_map(|service| service.run.as_ref()?.time_zone.as_ref());
+    zones.filter(|zone| needs_file(zone)).map(|zone| (zone, FactQuery::Exists(format!("{ZONEINFO}/{zone}").into())))
+}
+
+/// Of all services on a host; `of_server` says what each one's server needs.
+fn resources(at: At<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec<Resource> {
+    let At { cluster, host, .. } = at;
+    let mut resources = Vec::new();
+    for service in checked(cluster, host) {
+        let wanted = of_server(Values::new(cluster, host, service));
+        for resource in std::iter::once(directory(DIRECTORY, "root", "root", 0o755)).chain(wanted) {
+            if !resources.contains(&resource) {
+                resources.push(resource);
+            }
+        }
+    }
+    if checked(cluster, host).any(Service::is_export) {
+        resources.push(Resource::Unit { name: ganesha::UNIT.to_owned(), enabled: false, active: false });
+    }
+    let units = checked(cluster, host).filter_map(server::enabled);
+    resources.extend(units.map(|name| Resource::Unit { name, enabled: true, active: true }));
+    // A run that was cut off may have left one running.
+    let beside = checked(cluster, host).filter_map(|service| Values::new(cluster, host, service).beside());
+    resources.extend(beside.filter_map(server::unit_of).map(|name| Resource::Unit {
+        name,
+        enabled: false,
+        active: false,
+    }));
+    resources
+}
+
+impl Component for Services {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn words(&self) -> Words {
+        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        let named: BTreeSet<&HostName> = cluster.services.iter().flat_map(Service::hosts).collect();
+        cluster.hosts.iter().filter(|h| named.contains(&h.name)).collect()
+    }
+
+    fn parts<'c>(&self, cluster: &'c Cluster) -> Vec<(String, Vec<&'c Host>)> {
+        let hosts = |service: &Service| {
+            let named: BTreeSet<&HostName> = service.hosts().iter().collect();
+            cluster.hosts.iter().filter(|h| named.contains(&h.name)).collect()
+        };
+        cluster.services.iter().map(|service| (leaf(&service.name), hosts(service))).collect()
+    }
+
+    fn deployable(&self, cluster: &Cluster, host: &Host) -> Deployable {
+        if checked(cluster, host).next().is_some() { Deployable::Now } else { Deployable::Elsewhere }
+    }
+
+    fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+        let of = |service: &Service| {
+            let spec = FactQuery::File(spec_file(&service.name));
+            match &service.run {
+                Some(run) => {
+                    let own = std::iter::once(spec)
+                        .chain(keeper::queries(service))
+                        .chain(service.is_export().then(ganesha::installed));
+                    own.chain(run.runtime().into_iter().flat_map(container::queries)).collect()
+                }
+                None => {
+                    let of = Values::new(cluster, host, service);
+                    vec![FactQuery::ServiceCheck {
+                        name: service.name.clone(),
+                        check: server::check(of),
+                        published: server::published(of),
+                    }]
+                }
+            }
+        };
+        checked(cluster, host).flat_map(of).collect()
+    }
+
+    fn checks(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+        let limits = limited(cluster, host).into_iter().flat_map(|_| cgroups::queries());
+        limits
+            .chain(zone_files(cluster, host).map(|(_, query)| query))
+            .chain(prerequisites::queries(cluster, host))
+            .collect()
+    }
+
+    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+        let lacks =
+            limited(at.cluster, at.host).and_then(|service| cgroups::lacking(at, &["memory"], &leaf(&service.name)));
+        let zones = zone_files(at.cluster, at.host).filter(|(_, query)| at.fact(query) == Some(&Fact::Exists(false)));
+        let zones =
+            zones.map(|(zone, _)| Note::new("preflight-zone-missing").with("zone", zone).with("host", &at.host.name));
+        lacks
+            .into_iter()
+            .chain(zones)
+            .chain(prerequisites::missing(at))
+            .map(|note| Finding { severity: Severity::Warning, note, of_cluster: false })
+            .collect()
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        resources(at, |of| server::desired(at, of))
+    }
+
+    fn agreement(&self, view: ClusterFacts<'_>) -> Agreement {
+        accounts::agreement(view)
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        vec![ganesha::PACKAGE]
+    }
+
+    fn in_image(&self, at: At<'_>, image: &Image) -> Vec<Resource> {
+        resources(at, |of| image::desired(at, of, image))
+    }
+
+    fn refuses_image(&self, at: At<'_>, image: &Image) -> Option<Note> {
+        image::refusal(at, image)
+    }
+
+    fn in_use(&self, facts: &Facts) -> Vec<String> {
+        let spec = |fact: &Fact| match fact {
+            Fact::File(Some(text)) => serde_json::from_str::<Spec>(text).ok(),
+            _ => None,
+        };
+        facts
+            .answers
+            .values()
+            .filter_map(spec)
+            .flat_map(|spec| spec.files)
+            .map(|path| format!("file:{}", path.display()))
+            .collect()
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        &["names", "agent", MOUNT]
+    }
+
+    fn needs_bundle(&self) -> bool {
+        true
+    }
+
+    fn after_everywhere(&self) -> &'static [&'static str] {
+        // What they connect to can be reached; a service that had the same port is gone.
+        &[vip::ID, leftovers::ID, fence::ID]
+    }
+
+    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+        let cluster = view.cluster;
+        let start = |host: &Host| {
+            let runs = || checked(cluster, host).filter(|service| service.run.is_some());
+            let new = runs().filter_map(server::enabled).all(|unit| !view.came_up(&host.name, &unit));
+            // The first server makes its tables alone. Only earlier hosts are waited for, so no two wait for each other.
+            let earlier = cluster.hosts.iter().take_while(|other| other.name != host.name).map(|other| &other.name);
+            let first = |service: &Service| earlier.clone().find(|other| service.hosts().contains(other)).cloned();
+            let after: Vec<_> = runs().filter(|service| new && service.uses_database()).filter_map(first).collect();
+            let login = values::login(cluster).filter(|_| new && runs().any(Service::uses_database));
+            let obstacle = |at| {
+                clashes::on(at)
+                    .or_else(|| runs().find_map(|s| container::lacking(at, s).or_else(|| keeper::found_running(at, s))))
+            };
+            match view.facts.get(&host.name).and_then(|facts| obstacle(At { cluster, host, facts })) {
+                Some(note) => Start::Refused(note),
+                None if after.is_empty() && login.is_none() => Start::Plain,
+                None => Start::With { flags: login.into_iter().collect(), after },
+            }
+        };
+        let hosts = self.hosts(cluster).into_iter().filter(|host| checked(cluster, host).next().is_some());
+        let held = |host| checked(cluster, host).filter(move |service| keeper::holds(view, host, service));
+        let first =
+            hosts.clone().flat_map(|host| held(host).map(|s| (host.name.clone(), wire::singleton::keeper(&s.name))));
+        let first = first.collect();
+        Membership {
+            starts: hosts.map(|host| (host.name.clone(), start(host))).collect(),
+            first,
+            ..Membership::default()
+        }
+    }
+
+    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        keeper::made_once(before, after)
+    }
+
+    fn start_limit(&self, view: ClusterFacts<'_>, host: &HostName, _start: &Start) -> Option<u64> {
+        // Beside, there and back, the former version with a time of its own.
+        let runs = checked(view.cluster, view.cluster.host(host)?).filter_map(|service| service.run.as_ref());
+        let starts = |run: &Run| 2 + u64::from(run.spare_port.is_some());
+        Some(runs.map(|run| starts(run) * u64::from(run.start_s + run.drain_s + 120)).sum::<u64>() + 300)
+    }
+
+    fn restarts_unnoticed(&self, cluster: &Cluster) -> bool {
+        cluster.services.iter().filter_map(|service| service.run.as_ref()).all(|run| run.spare_port.is_some())
+    }
+
+    fn rollout(&self) -> Rollout {
+        Rollout::OneByOne
+    }
+
+    fn rolls_back(&self) -> bool {
+        true
+    }
+
+    fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
+        let rule = |service: &model::Service| match &service.place {
+            ServicePlace::Hosts { hosts, needs } => {
+                // Each service fails by itself, so each has leaves of its own.
+                let leaf = leaf(&service.name);
+                let serves = |host| match service.uses_storage() {
+                    true => Rule::All(vec![Rule::up(&leaf, host), Rule::up(MOUNT, host)]),
+                    false => Rule::up(&leaf, host),
+                };
+                let mut up: Vec<_> = hosts.iter().map(serves).collect();
+                match (up.len(), *needs) {
+                    (1, _) => up.remove(0),
+                    (_, 1) => Rule::Any(up),
+                    (_, needs) => Rule::AtLeast { k: needs, of: up },
+                }
+            }
+            ServicePlace::External { address } => Rule::Outside(format!("{}: {address}", service.name)),
+        };
+        cluster.services.iter().map(|s| (s.capability, rule(s))).collect()
+    }
+
+    fn rests_on(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
+        let ways =
+            cluster.routes().filter_map(|(s, route)| Some((s.capability, behind(cluster.endpoint(&route.endpoint)?))));
+        let data = cluster.services.iter().filter(|s| s.uses_database()).map(|s| (s.capability, Capability::Database));
+        let files = cluster.services.iter().filter(|s| s.uses_storage()).map(|s| (s.capability, Capability::Storage));
+        let lease = cluster.services.iter().filter(|s| s.runs_once()).map(|s| (s.capability, Capability::Coordination));
+        ways.chain(data).chain(files).chain(lease).collect()
+    }
+
+    fn failures_of(&self, part: &str, cluster: &Cluster, host: &Host) -> Vec<Fault> {
+        let Some(service) = checked(cluster, host).find(|service| leaf(&service.name) == part) else { return vec![] };
+        let mut failures = server::enabled(service).map(|unit| unit_failures(&unit, None)).unwrap_or_default();
+        // Docker's container would go on without its client, and systemd ends a keeper that is frozen.
+        if service.runs_once() || service.run.as_ref().and_then(Run::runtime) == Some(Runtime::Docker) {
+            failures.retain(|fault| !matches!(fault, Fault::Freeze { .. }));
+        }
+        failures
+    }
+
+    fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        checked(cluster, host).map(|service| probe(service, false)).collect()
+    }
+
+    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+        checked(cluster, host).map(|service| (Some(ID), probe(service, true))).collect()
+    }
+
+    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+        // Standbys pass their probes, so counting members does not show that none of them serves.
+        let expression = "max by (component) (quorate_service_active) == 0".to_owned();
+        let watch = Watch { name: "inactive", expression, hold_s: 60, critical: true };
+        cluster.services.iter().any(Service::runs_once).then_some(watch).into_iter().collect()
+    }
+
+    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        // A unit has started only when its check has passed, and another service on the host is not this step's fault.
+        vec![]
+    }
+
+    fn together(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
+        let of = |service: &Service| {
+            let (not_yet, installed) = awaited(service, reports);
+            let note = Note::new("service-not-yet").with("service", &service.name).with("part", leaf(&service.name));
+            not_yet.into_iter().filter(move |_| installed).map(move |host| (host.clone(), note.clone()))
+        };
+        let cut_off = |service: &Service| {
+            let lacking: BTreeSet<_> =
+                routes_cut_off(service, reports).into_iter().flat_map(|(_, hosts)| hosts).collect();
+            let note =
+                Note::new("service-not-reached").with("service", &service.name).with("part", leaf(&service.name));
+            lacking.into_iter().map(|host| (host.clone(), note.clone())).collect::<Vec<_>>()
+        };
+        cluster.services.iter().flat_map(|service| of(service).chain(cut_off(service))).collect()
+    }
+
+    fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+        let nowhere = |service: &&Service| matches!(awaited(service, reports), (hosts, false) if !hosts.is_empty());
+        let awaited =
+            cluster.services.iter().filter(nowhere).map(|s| Note::new("service-awaited").with("service", &s.name));
+        let place =
+            |s: &Service| Some(Note::new("once-runs-on").with("service", &s.name).with("host", served_by(s, reports)?));
+        awaited
+            .chain(cluster.services.iter().filter(|s| s.runs_once()).filter_map(place))
+            .chain(accounts::remarks(cluster, reports))
+            .collect()
+    }
+
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        let of = |service: &Service| {
+            let caller =
+                if service.routes.is_empty() || service.vip.is_some() { Caller::Clients } else { Caller::Peers };
+            let kind = if service.run.is_some() { Port::Tcp } else { Port::Theirs };
+            let volfile = service.is_export().then_some(Port::Tcp(wire::singleton::export::VOLFILE_PORT, Caller::Host));
+            service.all_ports().map(|port| kind(port, caller)).chain(volfile).collect::<Vec<_>>()
+        };
+        checked(cluster, host).flat_map(of).collect()
+    }
+}

@@ -1,0 +1,236 @@
+//! One server of a service: its files and its unit, whichever way it is run.
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+use minijinja::context;
+use model::{Health, Program, Run, Runtime, Service};
+use wire::service::{Check, DIRECTORY, Escape, Piece, RUNTIME, Spec, spec_file};
+use wire::{Resource, Touch, UnitEffect};
+
+use super::container;
+use super::values::{self, Values};
+use crate::agent;
+use crate::component::At;
+use crate::shared::agent_config;
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
+use crate::singleton::keeper;
+use crate::storage::ganesha;
+
+const UNITS: &str = "/etc/systemd/system";
+
+/// `None`: somebody else starts it.
+pub(super) fn unit(service: &Service) -> Option<String> {
+    Some(match &service.run.as_ref()?.program {
+        Program::Unit(unit) => unit.clone(),
+        Program::Image { .. } | Program::Command(_) | Program::Export { .. } => wire::service::unit(&service.name),
+    })
+}
+
+/// The unit that runs on each of its hosts: the server's own, or its keeper.
+pub(super) fn enabled(service: &Service) -> Option<String> {
+    if service.runs_once() { Some(wire::singleton::keeper(&service.name)) } else { unit(service) }
+}
+
+/// The server's, or that of the server at the spare port.
+pub(super) fn unit_of(of: Values<'_>) -> Option<String> {
+    if of.is_beside() { Some(wire::service::unit(&of.name())) } else { unit(of.service) }
+}
+
+pub(super) fn check(of: Values<'_>) -> Check {
+    let address = |port: &u16| SocketAddr::new(of.host.address, of.port(*port));
+    match &of.service.health {
+        Some(Health::Http { port, path }) => {
+            let mut names = of.service.routes.iter().flat_map(|route| &route.hosts);
+            let host = names.find(|name| !name.starts_with('*')).cloned();
+            Check::Http { address: address(port), path: path.clone(), host }
+        }
+        Some(Health::Tcp { port }) => Check::Tcp(address(port)),
+        Some(Health::Nfs { port }) => Check::Nfs(address(port)),
+        Some(Health::Command(run)) => Check::Command(run.clone()),
+        Some(Health::Runs) | None => Check::Runs,
+    }
+}
+
+pub(super) fn published(of: Values<'_>) -> Vec<SocketAddr> {
+    let ports: std::collections::BTreeSet<_> = of.service.routes.iter().map(|route| of.port(route.port)).collect();
+    ports.into_iter().map(|port| SocketAddr::new(of.host.address, port)).collect()
+}
+
+/// Where a file of the service lies on the host. A container's are in a directory of root's, whoever may read them inside.
+pub(super) fn on_host(name: &str, run: &Run, path: &str) -> PathBuf {
+    match run.program {
+        Program::Image { .. } => format!("{DIRECTORY}/{name}/file{}", path.replace('/', "=")).into(),
+        Program::Unit(_) | Program::Command(_) | Program::Export { .. } => path.into(),
+    }
+}
+
+/// All but the units themselves.
+pub(super) fn desired(at: At<'_>, of: Values<'_>) -> Vec<Resource> {
+    let restart: Vec<_> =
+        enabled(of.service).into_iter().map(|unit| Touch { unit, effect: UnitEffect::Restart }).collect();
+    let mut resources = of.service.run.as_ref().map(|run| prerequisites(at, of.service, run)).unwrap_or_default();
+    resources.extend(server(of, &restart));
+    if let Some((run, unit)) = of.service.run.as_ref().filter(|run| run.once).zip(unit(of.service)) {
+        resources.push(keeper::unit(of.service, run, &unit, &restart));
+    }
+    // It is restarted for each replacement, so its files touch nothing that runs.
+    resources.extend(of.beside().into_iter().flat_map(|beside| server(beside, &[])));
+    resources
+}
+
+fn server(of: Values<'_>, restart: &[Touch]) -> Vec<Resource> {
+    let (service, name) = (of.service, &of.name());
+    let files = service.run.iter().flat_map(|run| run.files.keys().map(move |path| on_host(name, run, path)));
+    let spec = Spec {
+        unit: unit_of(of),
+        check: check(of),
+        published: published(of),
+        start_s: service.run.as_ref().map_or(0, |run| run.start_s),
+        database: values::database(of.cluster).filter(|_| service.uses_database()).as_ref().map(values::authority),
+        files: files.collect(),
+        docker: (service.run.as_ref().and_then(Run::runtime) == Some(Runtime::Docker)).then(|| container::name(name)),
+        once: service.runs_once(),
+    };
+    let mut resources = Vec::new();
+    if let (Some(run), Some(unit)) = (&service.run, &spec.unit) {
+        resources.push(directory(&format!("{DIRECTORY}/{name}"), "root", "root", 0o700));
+        resources.extend(self::files(of, run, restart));
+        if let Program::Export { clients } = &run.program {
+            resources.extend(ganesha::files(of, clients, restart));
+        }
+        resources.extend(units(of, run, unit, restart));
+    }
+    resources.push(plain_file(&spec_file(name).to_string_lossy(), agent_config::text(&spec), restart.to_vec()));
+    resources
+}
+
+/// The account of a command that names none.
+pub(super) fn account(service: &Service, run: &Run) -> Option<String> {
+    (matches!(run.program, Program::Command(_)) && run.user.is_none()).then(|| wire::service::account(&service.name))
+}
+
+fn prerequisites(at: At<'_>, service: &Service, run: &Run) -> Vec<Resource> {
+    let mut resources: Vec<_> = run.packages.iter().map(|name| Resource::package(name)).collect();
+    if let Program::Image { reference, archive, runtime, .. } = &run.program {
+        resources.extend(container::packages(at, *runtime));
+        let docker = *runtime == Runtime::Docker;
+        resources.push(Resource::ContainerImage { reference: reference.clone(), archive: archive.clone(), docker });
+    }
+    resources.extend(service.is_export().then(|| ganesha::package(at)).flatten());
+    resources.extend(account(service, run).map(|name| Resource::User { name }));
+    resources
+}
+
+/// Of the variables without secrets, which plans show, and of those with.
+pub(super) fn environment_files(name: &str) -> [String; 2] {
+    ["env", "secrets"].map(|file| format!("{DIRECTORY}/{name}/{file}"))
+}
+
+/// Its own files count as secret: what a host has there may hold secrets, although what is wanted does not.
+fn files(of: Values<'_>, run: &Run, restart: &[Touch]) -> Vec<Resource> {
+    let file = |path: PathBuf, (owner, group, mode): (&str, &str, u32), mut pieces: Vec<Piece>| {
+        // An empty file has a piece too.
+        pieces.push(Piece::Text(String::new()));
+        let (owner, group, secret) = (owner.to_owned(), group.to_owned(), of.service.secret("*"));
+        Resource::SecretFile {
+            path,
+            owner,
+            group,
+            mode,
+            secret,
+            around: None,
+            pieces,
+            touches: restart.to_vec(),
+            value: None,
+        }
+    };
+    let container = run.runtime().is_some();
+    // A runtime takes each line as it stands.
+    let (quote, escape) = if container { ("", Escape::None) } else { ("\"", Escape::Quoted) };
+    let (mut plain, mut secrets) = (String::new(), Vec::new());
+    for (name, value) in &run.env {
+        if value.variables().any(model::Variable::is_secret) {
+            secrets.push(Piece::Text(format!("{name}={quote}")));
+            secrets.extend(of.pieces(value, escape));
+            secrets.push(Piece::Text(format!("{quote}\n")));
+        } else {
+            plain += &format!("{name}={quote}{}{quote}\n", escape.of(&of.text(value)));
+        }
+    }
+    let [shown, hidden] = environment_files(&of.name());
+    let mut resources =
+        vec![plain_file(&shown, plain, restart.to_vec()), file(hidden.into(), ("root", "root", 0o600), secrets)];
+    let account = account(of.service, run);
+    // Outside of containers, both versions read the same files.
+    for (path, text) in run.files.iter().filter(|_| container || !of.is_beside()) {
+        let readers = match (&account, &run.user) {
+            _ if container || !text.variables().any(model::Variable::is_secret) => ("root", "root", 0o644),
+            (Some(group), _) => ("root", group.as_str(), 0o640),
+            (None, user) => (user.as_deref().unwrap_or("root"), "root", 0o600),
+        };
+        resources.push(file(on_host(&of.name(), run, path), readers, of.pieces(text, Escape::None)));
+    }
+    resources
+}
+
+/// One word of a unit's command line, whatever is in it.
+fn word(text: &str) -> String {
+    if !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || "/._-=:,@+".contains(c)) {
+        return text.to_owned();
+    }
+    let escape = |c: char| match c {
+        '%' | '$' => format!("{c}{c}"),
+        c if c.is_ascii_control() || "\"\\;".contains(c) => format!("\\x{:02x}", u32::from(c)),
+        c => c.to_string(),
+    };
+    format!("\"{}\"", text.chars().map(escape).collect::<String>())
+}
+
+fn command(of: Values<'_>, run: &Run) -> Vec<String> {
+    let texts = |words: &[model::Template]| words.iter().map(|word| of.text(word)).collect();
+    match &run.program {
+        Program::Unit(_) => vec![],
+        Program::Command(words) => texts(words),
+        Program::Export { .. } => ganesha::command(of),
+        Program::Image { reference, args, volumes, runtime, .. } => {
+            [container::command(&of.name(), run, *runtime, volumes), vec![reference.clone()], texts(args)].concat()
+        }
+    }
+}
+
+fn units(of: Values<'_>, run: &Run, unit: &str, restart: &[Touch]) -> Vec<Resource> {
+    let (service, name) = (of.service, of.name());
+    let drain = format!("quorate-drain-{name}.service");
+    let (kind, volumes) = match &run.program {
+        Program::Image { volumes, .. } => {
+            ("image", volumes.iter().filter_map(|v| Some(v.split_once(':')?.0.to_owned())).collect())
+        }
+        Program::Unit(_) => ("unit", vec![]),
+        Program::Command(_) | Program::Export { .. } => ("command", vec![]),
+    };
+    let published: Vec<_> = service.routes.iter().map(|route| of.port(route.port)).collect();
+    let values = context! {
+        name => name.as_str(), service => service.name.as_str(), container => container::name(&name), kind, unit, drain => drain.as_str(), volumes, published, program => wire::PROGRAM,
+        agent => agent::UNIT, environment => environment_files(&name).to_vec(), memory => run.memory_mib,
+        command => command(of, run).iter().map(|text| word(text)).collect::<Vec<_>>().join(" "),
+        user => account(service, run).or(run.user.clone()), zone => run.time_zone.as_deref(),
+        privileged_port => service.ports.iter().any(|port| of.port(*port) < 1024), start_s => run.start_s, drain_s => run.drain_s,
+        names => of.names(run), owner => run.user.as_deref().filter(|user| user.bytes().all(|b| b.is_ascii_digit() || b == b':')),
+        mount => run.storage.then_some(wire::storage::MOUNT_UNIT),
+        docker => (run.runtime() == Some(Runtime::Docker)).then_some(container::DOCKER_UNIT),
+        permit => run.once.then(|| wire::singleton::permit(&name).display().to_string()),
+        pid => service.is_export().then_some(wire::singleton::export::PID),
+        beside => of.is_beside().then(|| format!("{RUNTIME}/{name}.json")),
+    };
+    let mut resources =
+        vec![plain_file(&format!("{UNITS}/{drain}"), render(include_str!("drain.service.j2"), values.clone()), vec![])];
+    let mut path = format!("{UNITS}/{unit}");
+    if let Program::Unit(_) = run.program {
+        resources.push(directory(&format!("{path}.d"), "root", "root", 0o755));
+        path += ".d/quorate-service.conf";
+    }
+    resources.push(plain_file(&path, render(include_str!("server.service.j2"), values), restart.to_vec()));
+    resources
+}

@@ -1,0 +1,146 @@
+//! What `{{ name }}` stands for on one host.
+
+use model::{Cluster, DatabaseMode, Host, Part, Run, Service, Template, Variable};
+use wire::service::{Escape, Piece};
+
+use crate::names;
+
+/// Where services find the database: by a name, which outlasts a change of its address (RA16-13).
+pub(super) fn database(cluster: &Cluster) -> Option<(String, u16)> {
+    if let DatabaseMode::External { host, port, .. } = &cluster.database.as_ref()?.mode {
+        return Some((host.clone(), *port));
+    }
+    let endpoint = cluster.endpoint(model::DATABASE)?;
+    Some((name_of(cluster, endpoint), *endpoint.ports.first()?))
+}
+
+/// The login that must succeed before a service starts for the first time. An external database is checked by preflight, and
+/// an external load balancer may be configured only after `apply`.
+pub(super) fn login(cluster: &Cluster) -> Option<wire::Resource> {
+    let endpoint = cluster.endpoint(model::DATABASE)?;
+    if cluster.database_members().is_empty() || matches!(endpoint.kind, model::EndpointKind::External { .. }) {
+        return None;
+    }
+    let (host, port) = database(cluster)?;
+    let user = cluster.database.as_ref()?.schemas.first()?.user.clone();
+    Some(wire::Resource::SqlLogin { host, port, user, password: None })
+}
+
+/// As it stands before a port.
+pub(super) fn authority((host, port): &(String, u16)) -> String {
+    if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
+}
+
+fn name_of(cluster: &Cluster, endpoint: &model::Endpoint) -> String {
+    let address = names::address(cluster, endpoint);
+    let ours = || endpoint.names.first().cloned().unwrap_or_else(|| names::endpoint_name(cluster, &endpoint.name));
+    if address.parse::<std::net::IpAddr>().is_ok() { ours() } else { address }
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct Values<'a> {
+    pub cluster: &'a Cluster,
+    pub host: &'a Host,
+    pub service: &'a Service,
+    /// Its port, if this is the server that runs beside the old version.
+    spare: Option<u16>,
+}
+
+impl<'a> Values<'a> {
+    pub fn new(cluster: &'a Cluster, host: &'a Host, service: &'a Service) -> Self {
+        Self { cluster, host, service, spare: None }
+    }
+
+    /// The same for the server at the spare port.
+    pub fn beside(self) -> Option<Self> {
+        Some(Self { spare: Some(self.service.spare_port()?), ..self })
+    }
+
+    pub fn is_beside(self) -> bool {
+        self.spare.is_some()
+    }
+
+    /// What this server's files, units and container are named after.
+    pub fn name(self) -> String {
+        if self.is_beside() { wire::service::beside(&self.service.name) } else { self.service.name.clone() }
+    }
+
+    /// Where this server listens for one of the service's ports.
+    pub fn port(self, port: u16) -> u16 {
+        self.spare.unwrap_or(port)
+    }
+
+    /// The endpoints' names that it is told, as /etc/hosts has them.
+    pub fn names(self, run: &Run) -> Vec<String> {
+        let endpoints = run.templates().flat_map(Template::variables).filter_map(|variable| match variable {
+            Variable::Endpoint(name) => self.cluster.endpoint(name),
+            Variable::DatabaseHost | Variable::DatabaseUrl(_) => self.cluster.endpoint(model::DATABASE),
+            _ => None,
+        });
+        let told: Vec<_> = endpoints.map(|endpoint| name_of(self.cluster, endpoint)).collect();
+        let line = |(address, names): (_, Vec<String>)| {
+            Some(format!("{address} {}", names.iter().find(|name| told.contains(name))?))
+        };
+        names::named(self.cluster).filter_map(line).collect()
+    }
+
+    /// With the names of its secrets in their places.
+    pub fn pieces(self, template: &Template, escape: Escape) -> Vec<Piece> {
+        let pieces = template.0.iter().flat_map(|part| match part {
+            Part::Text(text) => vec![Piece::Text(text.clone())],
+            Part::Variable(variable) => self.of(variable),
+        });
+        let escaped = |piece| match piece {
+            Piece::Text(text) => Piece::Text(escape.of(&text)),
+            Piece::Secret(name, Escape::None) => Piece::Secret(name, escape),
+            in_url @ Piece::Secret(..) => in_url,
+        };
+        pieces.map(escaped).collect()
+    }
+
+    /// Of one without secrets.
+    pub fn text(self, template: &Template) -> String {
+        let text = |piece| if let Piece::Text(text) = piece { text } else { String::new() };
+        self.pieces(template, Escape::None).into_iter().map(text).collect()
+    }
+
+    /// The account that owns a schema; an external database has one for all.
+    fn user(self, schema: &str) -> String {
+        let user = self.cluster.database.as_ref().and_then(|database| match &database.mode {
+            DatabaseMode::External { user, .. } => Some(user),
+            _ => database.schemas.iter().find(|s| s.name == schema).map(|s| &s.user),
+        });
+        user.cloned().unwrap_or_default()
+    }
+
+    fn of(self, variable: &Variable) -> Vec<Piece> {
+        let Self { cluster, host, service, .. } = self;
+        let database = database(cluster).unwrap_or_default();
+        let text = match variable {
+            Variable::Cluster => cluster.name.clone(),
+            Variable::HostName => host.name.to_string(),
+            Variable::HostAddress => host.address.to_string(),
+            Variable::Peers => {
+                let peers = service.hosts().iter().filter_map(|host| cluster.host(host));
+                peers.map(|host| host.address.to_string()).collect::<Vec<_>>().join(",")
+            }
+            Variable::Port => service.ports.first().map(|port| self.port(*port).to_string()).unwrap_or_default(),
+            Variable::Vip => service.vip.map(|vip| vip.addr().to_string()).unwrap_or_default(),
+            Variable::HeapMib => (service.run.as_ref().and_then(|run| run.memory_mib).unwrap_or(0) * 3 / 4).to_string(),
+            Variable::Endpoint(name) => cluster.endpoint(name).map(|e| name_of(cluster, e)).unwrap_or_default(),
+            Variable::DatabaseHost => database.0,
+            Variable::DatabasePort => database.1.to_string(),
+            Variable::DatabaseUser(schema) => self.user(schema),
+            Variable::DatabasePassword(schema) => return vec![Piece::Secret(self.user(schema), Escape::None)],
+            Variable::Secret(name) => return vec![Piece::Secret(service.secret(name), Escape::None)],
+            Variable::DatabaseUrl(schema) => {
+                return vec![
+                    Piece::Text(format!("{}:", Escape::Url.of(&self.user(schema)))),
+                    Piece::Secret(self.user(schema), Escape::Url),
+                    Piece::Text(format!("@{}/{}", authority(&database), Escape::Url.of(schema))),
+                ];
+            }
+        };
+        vec![Piece::Text(text)]
+    }
+}

@@ -1,0 +1,130 @@
+//! The fence at each brick: it refuses a host that may still run a service whose lease it has lost.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use minijinja::context;
+use model::{Cluster, Host, HostName};
+use serde::{Deserialize, Serialize};
+use wire::singleton::{FENCE, FENCE_UNIT, FENCED};
+use wire::storage::BRICK_UNIT;
+use wire::{Fact, FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+
+use crate::component::{At, Component, Watch, Words};
+use crate::installed::Package;
+use crate::shared::agent_config;
+use crate::shared::files::plain_file;
+use crate::shared::render::render;
+use crate::{agent, etcd, storage};
+
+pub struct Fence;
+
+pub const ID: &str = "fence";
+
+/// What fences and keepers are told. They read it again and again, so a change restarts nothing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Site {
+    pub host: String,
+    pub etcd: agent_config::Access,
+    /// Those that run once.
+    pub services: Vec<String>,
+    pub sets: Vec<wire::singleton::ReplicaSet>,
+    pub addresses: BTreeMap<String, IpAddr>,
+}
+
+pub(crate) fn needed(cluster: &Cluster) -> bool {
+    cluster.services.iter().any(model::Service::runs_once)
+}
+
+pub(crate) fn site(At { cluster, host, .. }: At<'_>) -> String {
+    agent_config::text(&Site {
+        host: host.name.to_string(),
+        etcd: agent::etcd_access(cluster),
+        services: cluster.services.iter().filter(|s| s.runs_once()).map(|s| s.name.clone()).collect(),
+        sets: cluster.glusterfs().map(storage::sets).unwrap_or_default(),
+        addresses: cluster.hosts.iter().map(|host| (host.name.to_string(), host.address)).collect(),
+    })
+}
+
+pub(crate) const PACKAGE: Package = Package { programs: &["nft"], ..Package::plain("nftables") };
+
+fn nft() -> FactQuery {
+    FactQuery::Exists("/usr/sbin/nft".into())
+}
+
+fn probe(name: &str, kind: ProbeKind) -> Vec<Probe> {
+    vec![Probe { component: ID.to_owned(), name: name.to_owned(), kind }]
+}
+
+impl Component for Fence {
+    fn id(&self) -> &'static str {
+        ID
+    }
+
+    fn words(&self) -> Words {
+        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
+    }
+
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        if needed(cluster) { storage::Bricks.hosts(cluster) } else { vec![] }
+    }
+
+    fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![nft()]
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let unit = render(include_str!("fence.service.j2"), context! { program => wire::PROGRAM, brick => BRICK_UNIT });
+        // It restarts for a reload, and the kernel keeps its rules meanwhile.
+        let reload = vec![Touch { unit: FENCE_UNIT.to_owned(), effect: UnitEffect::Reload }];
+        let package = (at.fact(&nft()) != Some(&Fact::Exists(true))).then(|| Resource::package(PACKAGE.name));
+        let own = [
+            plain_file(FENCE, site(at), vec![]),
+            plain_file(&format!("/etc/systemd/system/{FENCE_UNIT}"), unit, reload),
+            Resource::Unit { name: FENCE_UNIT.to_owned(), enabled: true, active: true },
+        ];
+        package.into_iter().chain(own).collect()
+    }
+
+    fn packages(&self) -> Vec<Package> {
+        vec![PACKAGE]
+    }
+
+    fn after(&self) -> &'static [&'static str] {
+        &[agent::ID]
+    }
+
+    fn needs_bundle(&self) -> bool {
+        true
+    }
+
+    fn after_everywhere(&self) -> &'static [&'static str] {
+        &[etcd::ID]
+    }
+
+    fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        probe("follows", ProbeKind::Fence)
+    }
+
+    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        // It has started only if the kernel takes its rules; etcd is not this step's fault.
+        probe("runs", ProbeKind::Unit { unit: FENCE_UNIT.to_owned() })
+    }
+
+    fn together(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
+        let told = reports.values().flatten().filter_map(|report| report.readings.get(FENCED));
+        let mut fenced: Vec<_> = told.flat_map(|all| all.split(' ')).filter_map(|one| one.split_once('/')).collect();
+        fenced.sort_unstable();
+        fenced.dedup();
+        let note =
+            |(service, host): (&str, &str)| (HostName::from(host), Note::new("fence-refuses").with("service", service));
+        // Of a host that is away it is no news.
+        fenced.into_iter().map(note).filter(|(host, _)| reports.contains_key(host)).collect()
+    }
+
+    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+        let expression = format!("quorate_probe_ok{{component=\"{ID}\"}} == 0");
+        let down = Watch { name: "down", expression, hold_s: 60, critical: false };
+        self.hosts(cluster).first().map(|_| down).into_iter().collect()
+    }
+}

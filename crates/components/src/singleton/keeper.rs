@@ -1,0 +1,74 @@
+//! A service that runs once: the keeper on each of its hosts, which alone starts and stops the server there.
+
+use std::collections::BTreeMap;
+
+use minijinja::context;
+use model::{Cluster, Host, HostName, Program, Run, Service};
+use wire::singleton::{STANDBY, keeper, lead, permit};
+use wire::{Fact, FactQuery, Note, ProbeReport, Resource, Touch};
+
+use crate::component::{At, ClusterFacts};
+use crate::service::leaf;
+use crate::shared::files::plain_file;
+use crate::shared::render::render;
+
+/// Seconds beside those for draining: a server has 30 to stop.
+const STOP_S: u32 = 45;
+
+fn packaged(service: &Service) -> Option<&String> {
+    match &service.run {
+        Some(Run { once: true, program: Program::Unit(unit), .. }) => Some(unit),
+        _ => None,
+    }
+}
+
+pub(crate) fn queries(service: &Service) -> impl Iterator<Item = FactQuery> {
+    service.runs_once().then(|| query(service)).into_iter().chain(packaged(service).cloned().map(FactQuery::Unit))
+}
+
+fn query(service: &Service) -> FactQuery {
+    FactQuery::Exists(permit(&service.name))
+}
+
+/// Whether its server may run on this host now.
+pub(crate) fn holds(view: ClusterFacts<'_>, host: &Host, service: &Service) -> bool {
+    service.runs_once() && view.fact(&host.name, &query(service)) == Some(&Fact::Exists(true))
+}
+
+/// The host on which it works, by that host's own word or, where that was not asked, by the others'.
+pub fn served_by(service: &Service, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Option<HostName> {
+    let leaf = leaf(&service.name);
+    let mut told = reports.iter().filter_map(|(host, all)| Some((host, all.iter().find(|r| r.component == leaf)?)));
+    let own = told.clone().find(|(_, report)| report.readings.get(wire::LEADS) == Some(&lead(&service.name)));
+    own.map(|(host, _)| host.clone()).or_else(|| {
+        let named = told.find_map(|(_, report)| report.readings.get(STANDBY).filter(|host| !host.is_empty()))?;
+        Some(HostName::from(named.as_str()))
+            .filter(|host| !reports.contains_key(host) || !service.hosts().contains(host))
+    })
+}
+
+pub(crate) fn unit(service: &Service, run: &Run, server: &str, restart: &[Touch]) -> Resource {
+    let values = context! {
+        name => service.name.as_str(), program => wire::PROGRAM, server, start_s => run.start_s,
+        stop_s => run.drain_s + STOP_S, vip => service.vip.map(|vip| vip.to_string()),
+        mount => wire::storage::MOUNT_UNIT, reloads => service.is_export(),
+    };
+    let unit = render(include_str!("keeper.service.j2"), values);
+    plain_file(&format!("/etc/systemd/system/{}", keeper(&service.name)), unit, restart.to_vec())
+}
+
+/// A package's unit may have run before its keeper came, and no key in etcd tells the bricks of that.
+pub(crate) fn found_running(at: At<'_>, service: &Service) -> Option<Note> {
+    let unit = packaged(service)?;
+    let kept =
+        at.facts.came_up.contains(&keeper(&service.name)) || at.fact(&query(service)) == Some(&Fact::Exists(true));
+    let runs = matches!(at.fact(&FactQuery::Unit(unit.clone())), Some(Fact::Unit(found)) if found.active == "active");
+    (runs && !kept).then(|| Note::new("once-runs-already").with("service", &service.name).with("unit", unit))
+}
+
+/// A host that is away would bring its server back.
+pub(crate) fn made_once(before: &Cluster, after: &Cluster) -> Option<Note> {
+    let ran = |name: &str| before.services.iter().any(|was| was.name == name && was.run.is_some() && !was.runs_once());
+    let service = after.services.iter().find(|service| service.runs_once() && ran(&service.name))?;
+    Some(Note::new("once-was-several").with("service", &service.name))
+}
