@@ -151,7 +151,12 @@ pub fn add(component: &'static dyn Component) -> bool {
 
 /// What must be seen of a database that somebody else keeps before anything is changed on a host that needs it.
 pub fn external_query(cluster: &Cluster, host: &Host) -> Option<wire::FactQuery> {
-    external::query(cluster, host)
+    external::query(cluster, host).map(Into::into)
+}
+
+/// A host's answer to [`external_query`].
+pub fn external_facts(at: At<'_>) -> Option<&external::Answer> {
+    at.fact(&external::query(at.cluster, at.host)?)
 }
 
 /// The events outside the cluster that are looked at all the same, each with the component whose probes see it.

@@ -175,7 +175,8 @@ pub fn of_new(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> BTreeMap<
     let of = |host: &Host| {
         let mut queries = vips::queries(cluster, host);
         queries.retain(|query| addresses && matches!(query, FactQuery::Answers(_)));
-        queries.extend((!ports::new_ones(cluster, host, applied).is_empty()).then(|| ports::query(cluster, host)));
+        queries
+            .extend((!ports::new_ones(cluster, host, applied).is_empty()).then(|| ports::query(cluster, host).into()));
         (!queries.is_empty()).then(|| (host.name.clone(), queries))
     };
     cluster.hosts.iter().filter_map(of).collect()
@@ -215,8 +216,8 @@ pub fn external_refusals(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, s
 pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let mut queries = vips::queries(cluster, host);
     queries.extend(components::external_query(cluster, host));
-    queries.push(ports::query(cluster, host));
-    queries.extend(disks::queries(cluster, host));
+    queries.push(ports::query(cluster, host).into());
+    queries.extend(disks::queries(cluster, host).into_iter().map(Into::into));
     queries.extend(versions::queries(cluster, host));
     queries.extend(components::on(cluster, host).flat_map(|c| c.checks(cluster, host)));
     queries.extend(upgrade::noted(cluster, host));

@@ -9,8 +9,9 @@ use std::path::Path;
 use model::{Cluster, Host, HostName};
 use serde::{Deserialize, Serialize};
 use wire::engines::Image;
+use wire::query::Query;
 use wire::reach::Choice;
-use wire::{Fact, FactQuery, Facts, Fault, Note, Probe, ProbeReport, Resource};
+use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeReport, Resource};
 
 use crate::authorities::OwnAuthorities;
 use crate::installed::Package;
@@ -29,8 +30,8 @@ pub struct At<'a> {
 
 impl<'a> At<'a> {
     /// What the host answered to a query.
-    pub fn fact(&self, query: &FactQuery) -> Option<&'a Fact> {
-        self.facts.answers.get(&query.key())
+    pub fn fact<A>(&self, query: &Query<A>) -> Option<&'a A> {
+        self.facts.get(query)
     }
 
     /// The interface that carries the host's address; what a VIP is put on.
@@ -54,8 +55,8 @@ pub struct ClusterFacts<'a> {
 
 impl<'a> ClusterFacts<'a> {
     /// What a host answered to a query.
-    pub fn fact(&self, host: &HostName, query: &FactQuery) -> Option<&'a Fact> {
-        self.facts.get(host).and_then(|f| f.answers.get(&query.key()))
+    pub fn fact<A>(&self, host: &HostName, query: &Query<A>) -> Option<&'a A> {
+        self.facts.get(host)?.get(query)
     }
 
     /// Whether an engine of ours has come up on a host before, whatever it does now.

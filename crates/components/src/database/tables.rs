@@ -1,7 +1,8 @@
 //! Tables whose rows other hosts will not have: Galera copies those of InnoDB alone, and a restart empties those in memory,
 //! on one host at a time.
 
-use wire::{Fact, FactQuery, Note};
+use wire::Note;
+use wire::query::{self, Output, Query};
 
 use super::server::SYSTEM_SCHEMAS;
 use crate::component::{At, Finding, Severity};
@@ -18,7 +19,7 @@ pub(crate) struct Tables {
 }
 
 impl Tables {
-    pub fn query(self) -> FactQuery {
+    pub fn query(self) -> Query<Output> {
         let statement = format!(
             "SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables WHERE table_type = 'BASE TABLE' \
              AND {} AND table_schema NOT IN ('{}') ORDER BY 1 LIMIT {}",
@@ -27,12 +28,12 @@ impl Tables {
             NAMED + 1
         );
         let run = ["mariadb", "--no-defaults", "--batch", "--skip-column-names", "--execute", &statement];
-        FactQuery::printed(run.map(str::to_owned).to_vec())
+        query::printed(run.map(str::to_owned).to_vec(), None)
     }
 
     pub fn finding(self, at: At<'_>) -> Option<Finding> {
         // Where no server runs yet, there are none.
-        let Fact::Printed(Ok(printed)) = at.fact(&self.query())? else { return None };
+        let printed = at.fact(&self.query())?.as_ref().ok()?;
         let mut tables: Vec<_> = printed.lines().filter(|l| !l.is_empty()).collect();
         if tables.len() > NAMED {
             tables[NAMED] = "…";

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use model::HostName;
 use wire::database::time_zone::{DROP_IN, OFFSETS, SETTING, Zone, ZoneFacts, needs_file};
-use wire::{Fact, FactQuery, Note, ProbeReport, Touch, UnitEffect};
+use wire::{Note, ProbeReport, Touch, UnitEffect, query};
 
 use super::server::{ADDITIONS, UNIT};
 use crate::component::agreement::{differences, differing_readings, most_common};
@@ -26,7 +26,7 @@ fn prevailing<'z>(zones: impl Iterator<Item = &'z Zone>) -> Option<&'z Zone> {
 pub(crate) fn agreement(component: &dyn Component, view: ClusterFacts<'_>) -> Agreement {
     let mut agreement = Agreement::default();
     let members = component.hosts(view.cluster).into_iter().filter_map(|host| {
-        let Fact::TimeZone(zones) = view.fact(&host.name, &FactQuery::TimeZone)? else { return None };
+        let zones = view.fact(&host.name, &query::time_zone())?;
         let existing = view.facts.get(&host.name)?.owned.contains(&format!("unit:{UNIT}"));
         Some(Member { host: &host.name, zones, existing })
     });

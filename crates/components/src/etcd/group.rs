@@ -2,7 +2,7 @@
 
 use model::{Host, HostName};
 use wire::facts::EtcdMember;
-use wire::{EtcdChange, Fact, Note, Resource};
+use wire::{EtcdChange, Note, Resource};
 
 use super::apart::{self, Word};
 use super::instance::Etcd;
@@ -45,11 +45,8 @@ pub(super) enum Case<'a> {
 impl<'a> Group<'a> {
     pub fn of(etcd: Etcd, view: ClusterFacts<'a>) -> Self {
         let members = etcd.members(view.cluster);
-        let words = members.iter().filter_map(|h| match view.fact(&h.name, &etcd.members_query(view.cluster, h)) {
-            Some(Fact::EtcdMembers(Ok(known))) => Some((*h, known.as_slice())),
-            _ => None,
-        });
-        let words: Vec<_> = words.collect();
+        let listed = |host: &Host| view.fact(&host.name, &etcd.members_query(view.cluster, host))?.as_deref().ok();
+        let words: Vec<_> = members.iter().filter_map(|h| Some((*h, listed(h)?))).collect();
         let working = apart::with_quorum(&words);
         let chosen = working.iter().find(|(host, _)| Some(&host.name) == view.recover_with);
         let goes_on = chosen.or(working.first());
@@ -60,13 +57,12 @@ impl<'a> Group<'a> {
             working.first().zip(rival).map(|((one, _), (other, _))| apart::two_clusters(&one.name, &other.name));
         let astray: Vec<_> = words.iter().filter(of_another).map(|(host, _)| &host.name).collect();
         let has_data = |h: &&Host| {
-            matches!(view.fact(&h.name, &etcd.data_query(view.cluster)), Some(Fact::Exists(true)))
+            view.fact(&h.name, &etcd.data_query(view.cluster)) == Some(&true)
                 && !astray.contains(&&h.name)
                 && etcd.damage(view, &h.name).is_none()
         };
-        let is_local_only = |h: &&Host| {
-            etcd.local_only_query().is_some_and(|query| matches!(view.fact(&h.name, &query), Some(Fact::Exists(true))))
-        };
+        let is_local_only =
+            |h: &&Host| etcd.local_only_query().is_some_and(|query| view.fact(&h.name, &query) == Some(&true));
         let (local_only, populated): (Vec<_>, Vec<_>) =
             members.iter().copied().filter(has_data).partition(is_local_only);
         let mut group = Self { etcd, view, members, populated, local_only: None, astray: astray.clone(), split, known };

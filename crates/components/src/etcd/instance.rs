@@ -6,8 +6,10 @@ use std::path::PathBuf;
 
 use model::places::{KUBE_ETCD_DATA, KUBE_ETCD_PORTS};
 use model::{Cluster, Host};
+use wire::facts::EtcdMember;
 use wire::kubernetes::ETCD_CERTIFICATES;
-use wire::{EtcdChange, FactQuery, Note, Resource};
+use wire::query::{self, Query};
+use wire::{EtcdChange, Note, Resource, UnitFacts};
 
 use super::{CERTIFICATES, FLAG, KUBERNETES_UNIT, LOCAL_ONLY, SETTINGS, UNIT};
 use crate::agent_config::Access;
@@ -92,21 +94,21 @@ impl Etcd {
         format!("https://{}", SocketAddr::new(host.address, self.listens(cluster)[1]))
     }
 
-    pub(super) fn unit_query(self) -> FactQuery {
-        FactQuery::Unit(self.unit().to_owned())
+    pub(super) fn unit_query(self) -> Query<UnitFacts> {
+        query::unit(self.unit())
     }
 
-    pub(super) fn data_query(self, cluster: &Cluster) -> FactQuery {
-        FactQuery::Exists(PathBuf::from(self.data_dir(cluster)).join("member"))
+    pub(super) fn data_query(self, cluster: &Cluster) -> Query<bool> {
+        query::exists(PathBuf::from(self.data_dir(cluster)).join("member"))
     }
 
-    pub(super) fn local_only_query(self) -> Option<FactQuery> {
-        self.is_own().then(|| FactQuery::Exists(LOCAL_ONLY.into()))
+    pub(super) fn local_only_query(self) -> Option<Query<bool>> {
+        self.is_own().then(|| query::exists(LOCAL_ONLY))
     }
 
-    pub(super) fn members_query(self, cluster: &Cluster, host: &Host) -> FactQuery {
+    pub(super) fn members_query(self, cluster: &Cluster, host: &Host) -> Query<Result<Vec<EtcdMember>, String>> {
         let Access { ca, certificate, key, .. } = self.access(&[]);
-        FactQuery::EtcdMembers { address: self.client(cluster, host), ca, certificate, key }
+        query::etcd_members(self.client(cluster, host), ca, certificate, key)
     }
 
     pub(super) fn runs(self, active: bool) -> Resource {

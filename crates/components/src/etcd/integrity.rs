@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 
 use minijinja::context;
 use model::{Cluster, HostName};
-use wire::{Fact, FactQuery, Note, Resource};
+use wire::query::{self, Query};
+use wire::{Note, Resource};
 
 use super::ETCD_MEMBERS;
 use super::instance::Etcd;
@@ -56,16 +57,14 @@ impl Etcd {
         format!("{}/{DAMAGE_MARKER}", self.data_dir(cluster))
     }
 
-    pub(super) fn damage_query(self, cluster: &Cluster) -> FactQuery {
-        FactQuery::File(self.damage_marker(cluster).into())
+    pub(super) fn damage_query(self, cluster: &Cluster) -> Query<Option<String>> {
+        query::file(self.damage_marker(cluster))
     }
 
     /// Why a host's member was stopped as damaged, if it was.
     pub(super) fn damage(self, view: ClusterFacts<'_>, host: &HostName) -> Option<Note> {
-        match view.fact(host, &self.damage_query(view.cluster)) {
-            Some(Fact::File(Some(evidence))) => Some(Note::new("etcd-damaged").with("evidence", evidence)),
-            _ => None,
-        }
+        let evidence = view.fact(host, &self.damage_query(view.cluster))?.as_ref()?;
+        Some(Note::new("etcd-damaged").with("evidence", evidence))
     }
 
     /// These files take effect at the member's next start.

@@ -14,7 +14,7 @@ use std::path::Path;
 use model::{Cluster, DatabaseMode, Host, HostName};
 use wire::facts::EtcdMember;
 use wire::kubernetes::Work;
-use wire::{EtcdChange, Fact, Note, Resource};
+use wire::{EtcdChange, Note, Resource};
 
 use super::group::{Case, Group};
 use super::instance::Etcd;
@@ -181,8 +181,7 @@ fn recover(group: &Group<'_>, survivor: &Host) -> Membership {
     let damaged = etcd.damage(view, &survivor.name).is_some();
     let accept = damaged.then(|| group.change(survivor, EtcdChange::AcceptDamaged));
     let before = alone(etcd, view.cluster, survivor, accept, ETCD_ALONE);
-    let runs =
-        matches!(view.fact(&survivor.name, &etcd.unit_query()), Some(Fact::Unit(unit)) if unit.active == "active");
+    let runs = view.fact(&survivor.name, &etcd.unit_query()).is_some_and(|unit| unit.active == "active");
     if runs {
         membership.then.insert(survivor.name.clone(), [before, vec![etcd.runs(true)]].concat());
     } else {

@@ -69,12 +69,12 @@ impl Component for Etcd {
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         let queries = [
-            self.unit_query(),
-            self.data_query(cluster),
-            self.members_query(cluster, host),
-            self.damage_query(cluster),
+            self.unit_query().into(),
+            self.data_query(cluster).into(),
+            self.members_query(cluster, host).into(),
+            self.damage_query(cluster).into(),
         ];
-        queries.into_iter().chain(self.local_only_query()).collect()
+        queries.into_iter().chain(self.local_only_query().map(Into::into)).collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {

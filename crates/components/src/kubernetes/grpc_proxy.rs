@@ -5,7 +5,7 @@ use minijinja::context;
 use model::{Cluster, Host};
 use wire::kubernetes::ETCD_CA;
 use wire::resource::Certificate;
-use wire::{Fact, FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect};
+use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
 use super::balancer::{self, ETCD_BEHIND_PROXY, WORKERS_ETCD};
 use super::{among, delegated, probe, running, touch};
@@ -99,8 +99,8 @@ impl Component for GrpcProxy {
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         let runs = |host: &&Host| {
-            let unit = view.fact(&host.name, &FactQuery::Unit(PACKAGED.to_owned()));
-            !is_member(view.cluster, host) && matches!(unit, Some(Fact::Unit(unit)) if unit.active == "active")
+            let unit = view.fact(&host.name, &query::unit(PACKAGED));
+            !is_member(view.cluster, host) && unit.is_some_and(|unit| unit.active == "active")
         };
         let refused = |host: &Host| (host.name.clone(), Start::Refused(Note::new("kubernetes-proxy-beside-etcd")));
         let starts = self.hosts(view.cluster).into_iter().filter(runs).map(refused).collect();

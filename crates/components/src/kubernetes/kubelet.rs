@@ -10,7 +10,7 @@ use wire::kubernetes::{
     CLIENT_CA, CURRENT, Check, KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, KUBELET_VERSION, PKI, RELEASES, Work, minor,
 };
 use wire::registry::some_of;
-use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect};
+use wire::{FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect, query};
 
 use super::balancer::{self, BALANCER};
 use super::{act, among, image, joining, pki_file_in, probe, roles, running, runtime, seen, touch};
@@ -32,10 +32,7 @@ const RESOLVED: &str = "/run/systemd/resolve/resolv.conf";
 const OWN_RESOLVER: &str = "/etc/quorate/kubernetes/resolv.conf";
 
 fn text<'a>(at: At<'a>, path: &str) -> &'a str {
-    match at.fact(&FactQuery::File(path.into())) {
-        Some(Fact::File(Some(text))) => text,
-        _ => "",
-    }
+    at.fact(&query::file(path)).and_then(Option::as_deref).unwrap_or_default()
 }
 
 /// The first file that names servers which a pod can reach. CoreDNS does not start without one, nor with one on the loopback.

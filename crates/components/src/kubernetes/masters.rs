@@ -55,11 +55,11 @@ impl Component for Masters {
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![skew::installed_etcd()]
+        vec![skew::installed_etcd().into()]
     }
 
     fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![skew::offered_etcd()]
+        vec![skew::offered_etcd().into()]
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {

@@ -19,7 +19,9 @@ mod volumes;
 
 use model::{Cluster, Host, HostName};
 use wire::kubernetes::{NodeFacts, PKI, Work, secret};
-use wire::{Fact, FactQuery, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{Probe, ProbeKind, Resource, Touch, UnitEffect, query};
+
+use crate::component::ClusterFacts;
 
 pub(crate) use addons::Addons;
 pub use balancer::BALANCER;
@@ -30,8 +32,6 @@ pub(crate) use kubelet::Kubelet;
 pub use kubelet::PORT as KUBELET_PORT;
 pub(crate) use masters::Masters;
 pub(crate) use runtime::Runtime;
-
-use crate::component::ClusterFacts;
 
 /// The control plane.
 pub const ID: &str = "kubernetes";
@@ -45,10 +45,7 @@ pub const COMPONENTS: [&str; 8] =
 
 /// Those of these hosts that were reached, with what they have.
 fn seen<'c>(view: ClusterFacts<'c>, hosts: Vec<&'c Host>) -> impl Iterator<Item = (&'c Host, &'c NodeFacts)> {
-    hosts.into_iter().filter_map(move |host| match view.fact(&host.name, &FactQuery::Kubernetes)? {
-        Fact::Kubernetes(facts) => Some((host, &**facts)),
-        _ => None,
-    })
+    hosts.into_iter().filter_map(move |host| Some((host, view.fact(&host.name, &query::kubernetes())?.as_ref())))
 }
 
 fn among(hosts: &[&Host], name: &HostName) -> bool {

@@ -6,7 +6,7 @@ use minijinja::context;
 use model::{Cluster, Engines, Host, Kubernetes, NetworkPlugin};
 use wire::engines::Image;
 use wire::kubernetes::{BRIDGE, FOLDER, KEEPER, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
-use wire::{Fact, FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect};
+use wire::{FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
 use super::{act, configuration, image, mirrors, pki_file, probe, roles, running, seen, skew, touch, volumes};
 use crate::component::{At, ClusterFacts, Component, Finding, Membership, Rollout, Severity, Start};
@@ -60,7 +60,7 @@ fn proxy(cluster: &Cluster, kubernetes: &Kubernetes) -> Option<Proxy> {
 
 /// Where the images of the release that runs on a host have come from.
 fn pulled_from(facts: &Facts) -> Option<&str> {
-    let Fact::Kubernetes(has) = facts.answers.get(&FactQuery::Kubernetes.key())? else { return None };
+    let has = facts.get(&query::kubernetes())?;
     let runs = has.releases.iter().find(|release| Some(&release.version) == has.kubelet.as_ref());
     runs.map(|release| release.repository.as_str())
 }

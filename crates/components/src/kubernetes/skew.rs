@@ -3,7 +3,8 @@
 use model::{Engines, Kubernetes};
 use wire::engines::Image;
 use wire::kubernetes::minor;
-use wire::{Fact, FactQuery, Note};
+use wire::query::{self, Output, Query, Versions};
+use wire::{FactQuery, Note};
 
 use super::{roles, seen};
 use crate::component::{At, ClusterFacts};
@@ -11,23 +12,23 @@ use crate::component::{At, ClusterFacts};
 const ETCD: &str = "etcd-server";
 const CONTAINERD: &str = super::image::CONTAINERD.name;
 
-pub(super) fn installed_etcd() -> FactQuery {
-    FactQuery::printed(vec!["etcd".to_owned(), "--version".to_owned()])
+pub(super) fn installed_etcd() -> Query<Output> {
+    query::printed(vec!["etcd".to_owned(), "--version".to_owned()], None)
 }
 
-pub(super) fn offered_etcd() -> FactQuery {
-    FactQuery::Offered(vec![ETCD.to_owned()])
+pub(super) fn offered_etcd() -> Query<Versions> {
+    query::offered(vec![ETCD.to_owned()])
 }
 
 /// Why the etcd that a master has will not do.
 pub(super) fn etcd(at: At<'_>) -> Option<Note> {
-    let Some(Fact::Printed(Ok(text))) = at.fact(&installed_etcd()) else { return None };
+    let text = at.fact(&installed_etcd())?.as_ref().ok()?;
     too_old(at, text.lines().next()?.rsplit(' ').next()?)
 }
 
 /// The same of the one that it would install.
 pub(super) fn etcd_to_come(at: At<'_>) -> Option<Note> {
-    let Some(Fact::Packages(offered)) = at.fact(&offered_etcd()) else { return None };
+    let offered = at.fact(&offered_etcd())?;
     let decided = etcd(at).is_some() || matches!(at.cluster.engines, Some(Engines::Image { .. }));
     too_old(at, offered.get(ETCD).filter(|_| !decided)?)
 }
@@ -36,13 +37,17 @@ fn numbers(version: &str) -> Vec<u32> {
     version.split(|c: char| !c.is_ascii_digit()).take(3).map_while(|n| n.parse().ok()).collect()
 }
 
-fn installed_containerd() -> FactQuery {
-    FactQuery::printed([CONTAINERD, "--version"].map(str::to_owned).into())
+fn installed_containerd() -> Query<Output> {
+    query::printed([CONTAINERD, "--version"].map(str::to_owned).into(), None)
+}
+
+fn offered_containerd() -> Query<Versions> {
+    query::offered(vec![CONTAINERD.to_owned()])
 }
 
 /// The one that a node has, and the one that it would install.
 pub(super) fn containerds() -> [FactQuery; 2] {
-    [installed_containerd(), FactQuery::Offered(vec![CONTAINERD.to_owned()])]
+    [installed_containerd().into(), offered_containerd().into()]
 }
 
 /// The host's own, unless an image's has taken its place.
@@ -50,7 +55,7 @@ fn containerd_here(at: At<'_>) -> Option<String> {
     if super::image::CONTAINERD.is_taken(&at.facts.owned) {
         return None;
     }
-    let Some(Fact::Printed(Ok(text))) = at.fact(&installed_containerd()) else { return None };
+    let text = at.fact(&installed_containerd())?.as_ref().ok()?;
     // Its name, where it is from, its version.
     Some(text.split(' ').nth(2)?.trim_start_matches('v').to_owned())
 }
@@ -62,10 +67,7 @@ pub(super) fn containerd(at: At<'_>) -> Option<Note> {
 }
 
 fn hosts_containerd(at: At<'_>) -> Option<Note> {
-    let offered = || match containerds().map(|query| at.fact(&query)) {
-        [_, Some(Fact::Packages(offered))] => offered.get(CONTAINERD).cloned(),
-        _ => None,
-    };
+    let offered = || at.fact(&offered_containerd())?.get(CONTAINERD).cloned();
     unfit(at, &containerd_here(at).or_else(offered)?)
 }
 

@@ -4,7 +4,8 @@
 use std::net::IpAddr;
 
 use model::{Cluster, DatabaseMode, Platform, PlatformKind, Role};
-use wire::{Fact, FactQuery, Note};
+use wire::query::{self, Output, Query};
+use wire::{FactQuery, Note};
 
 use super::cloudpods::SCRIPT;
 use super::inspection::platform;
@@ -14,27 +15,27 @@ use crate::component::At;
 /// The size of a manager's root filesystem that grctl wants.
 const GRCTL_ROOT_GIB: u64 = 30;
 
-fn processors() -> FactQuery {
-    FactQuery::File("/sys/devices/system/cpu/online".into())
+fn processors() -> Query<Option<String>> {
+    query::file("/sys/devices/system/cpu/online")
 }
 
-fn overcommit() -> FactQuery {
-    FactQuery::File("/proc/sys/vm/overcommit_memory".into())
+fn overcommit() -> Query<Option<String>> {
+    query::file("/proc/sys/vm/overcommit_memory")
 }
 
-fn root_size() -> FactQuery {
-    FactQuery::printed(["df", "--output=size", "--block-size=1G", "/"].map(str::to_owned).into())
+fn root_size() -> Query<Output> {
+    query::printed(["df", "--output=size", "--block-size=1G", "/"].map(str::to_owned).into(), None)
 }
 
 /// With which Cloudpods opens the disks of virtual machines.
-fn nbd() -> FactQuery {
-    FactQuery::Kernel { oldest: (0, 0), modules: vec!["nbd".to_owned()] }
+fn nbd() -> Query<Option<Note>> {
+    query::kernel((0, 0), vec!["nbd".to_owned()])
 }
 
 pub(super) fn queries(platform: Platform) -> Vec<FactQuery> {
     match platform.kind {
-        PlatformKind::Cloudpods => vec![processors(), nbd()],
-        _ if platform.by_grctl() => vec![processors(), overcommit(), root_size()],
+        PlatformKind::Cloudpods => vec![processors().into(), nbd().into()],
+        _ if platform.by_grctl() => vec![processors().into(), overcommit().into(), root_size().into()],
         _ => vec![],
     }
 }
@@ -48,11 +49,8 @@ fn counted(list: &str) -> Option<u32> {
     list.trim().split(',').map(of_range).sum()
 }
 
-fn text<'a>(at: At<'a>, query: &FactQuery) -> Option<&'a str> {
-    match at.fact(query)? {
-        Fact::File(Some(text)) | Fact::Printed(Ok(text)) => text.split_whitespace().last(),
-        _ => None,
-    }
+fn text<'a>(at: At<'a>, query: &Query<Option<String>>) -> Option<&'a str> {
+    at.fact(query)?.as_ref()?.split_whitespace().last()
 }
 
 /// Where a host has fewer processors or less memory than that.
@@ -97,7 +95,8 @@ fn of_ocboot(at: At<'_>, platform: Platform) -> [Option<Note>; 5] {
         unknown.map(|(debian, newest)| {
             Note::new("platform-cloudpods-debian").with("debian", debian).with("newest", newest)
         }),
-        matches!(at.fact(&nbd()), Some(Fact::Obstacle(Some(_))))
+        at.fact(&nbd())
+            .is_some_and(Option::is_some)
             .then(|| Note::new("platform-cloudpods-nbd").with("release", &at.facts.kernel)),
         // CP-10.
         ["enforcing", "permissive"].contains(&at.facts.selinux.as_str()).then(|| {
@@ -110,7 +109,8 @@ fn of_ocboot(at: At<'_>, platform: Platform) -> [Option<Note>; 5] {
 fn of_grctl(at: At<'_>, control: bool) -> [Option<Note>; 5] {
     let first = at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name);
     let known = ["debian", "ubuntu", "centos", "rhel"].contains(&at.facts.os.as_str());
-    let root = text(at, &root_size()).and_then(|gib| gib.parse::<u64>().ok()).filter(|gib| *gib < GRCTL_ROOT_GIB);
+    let root = at.fact(&root_size()).and_then(|printed| printed.as_ref().ok()?.split_whitespace().last());
+    let root = root.and_then(|gib| gib.parse::<u64>().ok()).filter(|gib| *gib < GRCTL_ROOT_GIB);
     let dockers = matches!(at.host.address, IpAddr::V4(address) if address.octets()[..2] == [172, 30]);
     let works = control || at.host.roles.contains(&Role::Compute);
     let system = format!("{} {}", at.facts.os, at.facts.os_version);
@@ -161,7 +161,7 @@ pub(super) fn of_file(cluster: &Cluster) -> Option<Note> {
 
 #[cfg(test)]
 mod tests {
-    use wire::Facts;
+    use wire::{Fact, Facts};
 
     use super::*;
 
@@ -176,8 +176,8 @@ mod tests {
         let cluster = model::parse(file).unwrap();
         let (os, os_version, hostname) = ("debian".to_owned(), "10".to_owned(), "node1".to_owned());
         let mut facts = Facts { os, os_version, hostname, memory_mib: 8000, ..Facts::default() };
-        answer(&mut facts, &processors(), "0-1,4,6\n");
-        answer(&mut facts, &root_size(), "1G-blocks\n 30\n");
+        answer(&mut facts, processors(), "0-1,4,6\n");
+        answer(&mut facts, root_size(), "1G-blocks\n 30\n");
         wrong(&mut facts);
         let notes = objections(At { cluster: &cluster, host: cluster.with_role(Role::Control)[0], facts: &facts });
         notes
@@ -189,8 +189,14 @@ mod tests {
             .join("; ")
     }
 
-    fn answer(facts: &mut Facts, query: &FactQuery, text: &str) {
-        facts.answers.insert(query.key(), Fact::File(Some(text.to_owned())));
+    fn answer(facts: &mut Facts, query: impl Into<FactQuery>, text: &str) {
+        let (query, text) = (query.into(), text.to_owned());
+        let fact = match query {
+            FactQuery::File(_) => Fact::File(Some(text)),
+            FactQuery::Printed { .. } => Fact::Printed(Ok(text)),
+            _ => Fact::Obstacle(Some(Note::new(&text))),
+        };
+        facts.answers.insert(query.key(), fact);
     }
 
     #[test]
@@ -204,20 +210,20 @@ mod tests {
             (CHART, |f| f.memory_mib = 3900, ""),
             (&newer, |_| (), "platform-cloudpods-kubernetes version=v1.25.0"),
             (CLOUDPODS, |f| (f.memory_mib, f.os_version) = (5581, "12".into()), ""),
-            (CLOUDPODS, |f| answer(f, &processors(), "0-2\n"), "platform-cloudpods-small mib=8000 processors=3"),
+            (CLOUDPODS, |f| answer(f, processors(), "0-2\n"), "platform-cloudpods-small mib=8000 processors=3"),
             (CLOUDPODS, |f| f.memory_mib = 3900, "platform-cloudpods-small mib=3900 processors=4"),
             (CLOUDPODS, |f| f.hostname = "LocalHost.localdomain".into(), "set-hostname node1"),
             (CLOUDPODS, |f| f.hostname = "1a".into(), "set-hostname node1"),
             (CLOUDPODS, |f| f.os_version = "13".into(), "platform-cloudpods-debian debian=13 newest=12"),
             (&old, |f| f.os_version = "12".into(), "platform-cloudpods-debian debian=12 newest=11"),
-            (CLOUDPODS, |f| drop(f.answers.insert(nbd().key(), Fact::Obstacle(Some(Note::new("a"))))), "-nbd"),
+            (CLOUDPODS, |f| answer(f, nbd(), "a"), "-nbd"),
             (CLOUDPODS, |f| f.selinux = "permissive".into(), "platform-cloudpods-selinux"),
             (GRCTL, |_| (), ""),
             (GRCTL, |f| f.memory_mib = 3499, "platform-grctl-small"),
             (GRCTL, |f| f.os_version = "12".into(), "platform-grctl-system system=debian 12"),
             (GRCTL, |f| f.os = "openEuler".into(), "platform-grctl-system"),
-            (GRCTL, |f| answer(f, &root_size(), "1G-blocks\n 20\n"), "platform-grctl-disk gib=20"),
-            (GRCTL, |f| answer(f, &overcommit(), "2\n"), "platform-grctl-overcommit"),
+            (GRCTL, |f| answer(f, root_size(), "1G-blocks\n 20\n"), "platform-grctl-disk gib=20"),
+            (GRCTL, |f| answer(f, overcommit(), "2\n"), "platform-grctl-overcommit"),
             (&dockers, |_| (), "platform-grctl-address"),
             (DCE, |f| f.memory_mib = 1500, ""),
             (DCE, |f| f.memory_mib = 1499, "platform-dce-small"),

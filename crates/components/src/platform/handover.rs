@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use model::{Cluster, DatabaseMode, Endpoint, Firewall, Host, HostName, PlatformKind, Role};
 use secret::Secret;
-use wire::{Fact, FactQuery, Facts, Note};
+use wire::query::{self, Output, Query};
+use wire::{FactQuery, Facts, Note};
 
 use super::{cloudpods, dce, needs, rainbond, rancher};
 use crate::component::At;
@@ -77,7 +78,7 @@ pub(super) fn lacks(cluster: &Cluster) -> Option<Note> {
 /// What a host is asked beside preflight's questions: whether the installer will get from there to the others (CP-11).
 pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let asks = first(cluster).is_ok_and(|first| first.name == host.name);
-    if asks { entered(cluster).map(|to| login(cluster, to)).collect() } else { vec![] }
+    if asks { entered(cluster).map(|to| login(cluster, to).into()).collect() } else { vec![] }
 }
 
 /// The hosts that the installer logs in to. Rancher's servers are started on each host by hand, and Helm needs the API alone.
@@ -91,7 +92,7 @@ fn destination(host: &Host) -> String {
     format!("{}@{}", host.ssh.user, host.address)
 }
 
-fn login(cluster: &Cluster, host: &Host) -> FactQuery {
+fn login(cluster: &Cluster, host: &Host) -> Query<Output> {
     let (port, to) = (host.ssh.port.to_string(), destination(host));
     // ocboot takes any key that ssh finds; the others are given this one.
     let one_key = cluster.platform.is_some_and(|platform| platform.kind != PlatformKind::Cloudpods);
@@ -99,14 +100,13 @@ fn login(cluster: &Cluster, host: &Host) -> FactQuery {
     let file = format!("IdentityFile={KEY}");
     let key = ["-F", "/dev/null", "-o", &file, "-o", "IdentitiesOnly=yes"].into_iter().filter(|_| one_key);
     let rest = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=3", "-p", &port, "--", &to, "true"];
-    FactQuery::printed(["ssh"].into_iter().chain(key).chain(rest).map(str::to_owned).collect())
+    query::printed(["ssh"].into_iter().chain(key).chain(rest).map(str::to_owned).collect(), None)
 }
 
 fn logins_missing(site: Site<'_>, file: &str) -> Option<Note> {
     let first = first(site.cluster).ok()?;
-    let refused = |host: &&Host| {
-        site.at(first).is_some_and(|at| matches!(at.fact(&login(site.cluster, host)), Some(Fact::Printed(Err(_)))))
-    };
+    let refused =
+        |host: &&Host| site.at(first).is_some_and(|at| at.fact(&login(site.cluster, host)).is_some_and(Result::is_err));
     let on = |host: &Host| format!("quorate exec -f {} {} --", word(file), host.name);
     let there = on(first);
     // By Quorate's own way to the hosts: they may take no password, and their keys are known by it. Without `/dev/null` a command

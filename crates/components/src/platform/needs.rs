@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, ETCD_PORTS, Host, Kubernetes, Platform, PlatformKind, Role};
-use wire::{Fact, FactQuery, Note};
+use wire::query::{self, Query};
+use wire::{FactQuery, Note};
 
 use super::inspection::platform;
 use super::{cloudpods, demands, listeners, registry};
@@ -97,37 +98,37 @@ pub(super) fn overlaps(cluster: &Cluster) -> Vec<Note> {
     found.into_iter().map(note).collect()
 }
 
-fn swaps() -> FactQuery {
-    FactQuery::File("/proc/swaps".into())
+fn swaps() -> Query<Option<String>> {
+    query::file("/proc/swaps")
 }
 
-fn forwarding() -> FactQuery {
-    FactQuery::File("/proc/sys/net/ipv4/ip_forward".into())
+fn forwarding() -> Query<Option<String>> {
+    query::file("/proc/sys/net/ipv4/ip_forward")
 }
 
-fn modules() -> FactQuery {
-    FactQuery::Kernel { oldest: (3, 10), modules: MODULES.map(str::to_owned).to_vec() }
+fn modules() -> Query<Option<Note>> {
+    query::kernel((3, 10), MODULES.map(str::to_owned).to_vec())
 }
 
 pub(super) fn queries(cluster: &Cluster) -> Vec<FactQuery> {
     let Some(platform) = platform(cluster) else { return vec![] };
-    let kubernetes = platform.kind.uses_etcd().then(|| [swaps(), forwarding(), modules()]);
+    let kubernetes = platform.kind.uses_etcd().then(|| [swaps().into(), forwarding().into(), modules().into()]);
     kubernetes.into_iter().flatten().chain(demands::queries(platform)).chain(registry::query(cluster)).collect()
 }
 
 pub(crate) fn findings(at: At<'_>) -> Vec<Finding> {
     let mut notes = Vec::new();
     // The first line is the heading.
-    if matches!(at.fact(&swaps()), Some(Fact::File(Some(text))) if text.lines().count() > 1) {
+    if matches!(at.fact(&swaps()), Some(Some(text)) if text.lines().count() > 1) {
         notes.push(Note::new("platform-swap").with("lines", "swapoff --all"));
     }
     // Not Quorate's to set: `destroy` would take it back from under the platform.
-    if matches!(at.fact(&forwarding()), Some(Fact::File(Some(text))) if text.trim() == "0") {
+    if matches!(at.fact(&forwarding()), Some(Some(text)) if text.trim() == "0") {
         let lines =
             "echo 'net.ipv4.ip_forward = 1' > /etc/sysctl.d/80-forward.conf && sysctl -p /etc/sysctl.d/80-forward.conf";
         notes.push(Note::new("platform-forwarding").with("lines", lines));
     }
-    if let Some(Fact::Obstacle(Some(_))) = at.fact(&modules()) {
+    if at.fact(&modules()).is_some_and(Option::is_some) {
         notes.push(Note::new("platform-kernel").with("release", &at.facts.kernel).with("modules", MODULES.join(", ")));
     }
     notes.extend(demands::objections(at));
@@ -172,8 +173,8 @@ fn taken(at: At<'_>) -> Vec<Note> {
 
 #[cfg(test)]
 mod tests {
-    use wire::Facts;
     use wire::facts::Listening;
+    use wire::{Fact, Facts};
 
     use super::*;
 
@@ -192,7 +193,7 @@ mod tests {
             let found = findings(At { cluster: &cluster, host: &cluster.hosts[1], facts: &facts });
             found.into_iter().map(|finding| finding.note.code).collect::<Vec<_>>().join(" ")
         };
-        let file = |query, text: &str| Some((query, Fact::File(Some(text.to_owned()))));
+        let file = |query: Query<_>, text: &str| Some((query.into(), Fact::File(Some(text.to_owned()))));
         assert_eq!(said(file(swaps(), "Filename\n"), &[(22, "sshd")]), "");
         assert_eq!(said(file(swaps(), "Filename\n/swap\n"), &[]), "platform-swap");
         let answers = |page| said(Some((registry::query(&cluster).unwrap(), Fact::Page(page))), &[]);
@@ -202,7 +203,7 @@ mod tests {
         );
         assert_eq!(answers(Err("no connection".to_owned())), "platform-registry-silent");
         assert_eq!(said(file(forwarding(), "0\n"), &[]), "platform-forwarding");
-        assert_eq!(said(Some((modules(), Fact::Obstacle(Some(Note::new("a"))))), &[]), "platform-kernel");
+        assert_eq!(said(Some((modules().into(), Fact::Obstacle(Some(Note::new("a"))))), &[]), "platform-kernel");
         assert_eq!(said(None, &[(6443, "socat")]), "platform-port-taken");
         assert_eq!(said(None, &[(6443, "kube-apiserver"), (KUBELET, "kubelet")]), "", "it is installed");
     }

@@ -1,7 +1,7 @@
 //! The registry outside that Rainbond is given: every node pulls from it, over HTTPS with a certificate that it trusts (R517-11).
 
 use model::{Capability, Cluster, PlatformKind, Service, ServicePlace};
-use wire::{Fact, FactQuery, Note};
+use wire::{FactQuery, Note, query};
 
 use crate::component::At;
 
@@ -27,13 +27,11 @@ pub(crate) fn query(cluster: &Cluster) -> Option<FactQuery> {
 
 pub(super) fn objection(at: At<'_>) -> Option<Note> {
     let url = url(at.cluster)?;
-    let note = match at.fact(&FactQuery::TrustedPage(url.clone()))? {
+    let note = match at.fact(&query::trusted_page(url.clone()))? {
         // 401: it wants a login, which Rainbond has.
-        Fact::Page(Ok((status, _))) if ![200, 401].contains(status) => {
-            Note::new("platform-registry-other").with("status", status)
-        }
-        Fact::Page(Err(error)) => Note::new("platform-registry-silent").with("error", error),
-        _ => return None,
+        Ok((status, _)) if ![200, 401].contains(status) => Note::new("platform-registry-other").with("status", status),
+        Err(error) => Note::new("platform-registry-silent").with("error", error),
+        Ok(_) => return None,
     };
     Some(note.with("url", url))
 }

@@ -4,9 +4,10 @@
 use minijinja::context;
 use model::{Bootstrap, BootstrapDns, Cluster};
 use wire::engines::Image;
+use wire::query::{self, Query};
 use wire::registry::{RECORD, RUNTIME, Service, reverse};
 use wire::service::{Escape, Piece};
-use wire::{Fact, FactQuery, Note, Resource, UnitEffect};
+use wire::{FactQuery, Note, Resource, UnitEffect};
 
 use super::servers::{self, touch};
 use crate::component::At;
@@ -53,20 +54,18 @@ pub(super) fn unit(cluster: &Cluster) -> Option<&'static str> {
     asked(cluster).filter(|dns| dns.server.is_none()).map(|_| UNIT)
 }
 
-fn needed(cluster: &Cluster) -> impl Iterator<Item = (&'static str, FactQuery)> {
+fn needed(cluster: &Cluster) -> impl Iterator<Item = (&'static str, Query<bool>)> {
     let packages = asked(cluster).map(|_| CLIENT).into_iter().chain(unit(cluster).map(|_| SERVER));
-    packages.map(|(package, program)| (package, FactQuery::Exists(program.into())))
+    packages.map(|(package, program)| (package, query::exists(program)))
 }
 
 pub(super) fn queries(cluster: &Cluster) -> impl Iterator<Item = FactQuery> {
-    needed(cluster).map(|(_, query)| query).chain(unit(cluster).map(|_| FactQuery::Unit(USUAL.to_owned())))
+    needed(cluster).map(|(_, query)| query.into()).chain(unit(cluster).map(|_| FactQuery::Unit(USUAL.to_owned())))
 }
 
 fn missing(at: At<'_>) -> Vec<&'static str> {
     needed(at.cluster)
-        .filter(|(package, query)| {
-            at.fact(query) != Some(&Fact::Exists(true)) || installed::is_taken(package, &at.facts.owned)
-        })
+        .filter(|(package, query)| at.fact(query) != Some(&true) || installed::is_taken(package, &at.facts.owned))
         .map(|(package, _)| package)
         .collect()
 }

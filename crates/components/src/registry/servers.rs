@@ -10,7 +10,7 @@ use wire::registry::{
 };
 use wire::resource::Certificate;
 use wire::service::{Escape, Piece};
-use wire::{Fact, FactQuery, Resource, Touch, UnitEffect};
+use wire::{FactQuery, Resource, Touch, UnitEffect, query};
 
 use super::{dns, takes_uploads};
 use crate::component::At;
@@ -44,7 +44,7 @@ pub(super) fn queries() -> impl Iterator<Item = FactQuery> {
 
 /// Keeps a package's own unit from starting at the next boot, unless somebody runs it.
 pub(super) fn unused(at: At<'_>, unit: &str) -> Option<Resource> {
-    let runs = matches!(at.fact(&FactQuery::Unit(unit.to_owned())), Some(Fact::Unit(unit)) if unit.active == "active");
+    let runs = at.fact(&query::unit(unit)).is_some_and(|unit| unit.active == "active");
     (!runs).then(|| Resource::Unit { name: unit.to_owned(), enabled: false, active: false })
 }
 

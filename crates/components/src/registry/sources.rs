@@ -4,8 +4,9 @@ use std::net::IpAddr;
 
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host};
+use wire::query::{self, Query};
 use wire::registry::{AUTHORITY, Check, PUSHED, PUSHED_METRIC, Service};
-use wire::{Fact, FactQuery, Note, Probe, ProbeKind, Resource};
+use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
 use super::{dns, folder, service};
 use crate::component::{At, Component, Finding, Metric, Severity, VerdictName};
@@ -18,12 +19,12 @@ pub const ID: &str = "sources";
 const CONTAINERD: &str = "/etc/containerd/certs.d";
 const KEYRING: &str = "/etc/quorate/bootstrap.asc";
 
-fn apt() -> FactQuery {
-    FactQuery::Exists("/usr/bin/apt-get".into())
+fn apt() -> Query<bool> {
+    query::exists("/usr/bin/apt-get")
 }
 
-fn resolvers() -> FactQuery {
-    FactQuery::File("/etc/resolv.conf".into())
+fn resolvers() -> Query<Option<String>> {
+    query::file("/etc/resolv.conf")
 }
 
 /// The resolvers that the C library asks: the first three (DCE-16).
@@ -34,7 +35,7 @@ pub fn asked(resolv_conf: &str) -> Vec<IpAddr> {
 
 /// Only before a host's first run: afterwards a probe tells whether the name was delegated instead.
 fn unasked(at: At<'_>) -> Option<Finding> {
-    let Fact::File(text) = at.fact(&resolvers()).filter(|_| at.facts.owned.is_empty())? else { return None };
+    let text = at.fact(&resolvers()).filter(|_| at.facts.owned.is_empty())?;
     let pair: Vec<_> = at.cluster.pair().iter().map(|host| host.address.to_string()).collect();
     let asks = text.iter().flat_map(|text| asked(text)).any(|resolver| pair.contains(&resolver.to_string()));
     let note = Note::new("bootstrap-to-be-asked").with("name", service(at.cluster)?.name);
@@ -103,18 +104,18 @@ impl Component for Sources {
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![apt()]
+        vec![apt().into()]
     }
 
     fn checks(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         let replaced = mirrors(cluster).map(|registry| FactQuery::Exists(hosts_toml(registry).into()));
-        replaced.chain(dns::unit(cluster).map(|_| resolvers())).collect()
+        replaced.chain(dns::unit(cluster).map(|_| resolvers().into())).collect()
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
         let replaced = |registry: &String| {
             let path = hosts_toml(registry);
-            let there = at.fact(&FactQuery::Exists(path.clone().into())) == Some(&Fact::Exists(true));
+            let there = at.fact(&query::exists(&path)) == Some(&true);
             let note = Note::new("bootstrap-replaces").with("path", &path).with("registry", registry);
             let theirs = there && !at.facts.owned.contains(&format!("file:{path}"));
             theirs.then_some(Finding { severity: Severity::Warning, note, of_cluster: false })
@@ -142,7 +143,7 @@ impl Component for Sources {
         };
         let file = |path, template| plain_file(path, render(template, values(None)), vec![]);
         let mut resources = Vec::new();
-        if pair.packages && at.fact(&apt()) != Some(&Fact::Exists(false)) {
+        if pair.packages && at.fact(&apt()) != Some(&false) {
             resources.extend([
                 plain_file(KEYRING, signer::keyring(&pair.signer).unwrap_or_default(), vec![]),
                 file("/etc/apt/apt.conf.d/90quorate-bootstrap", include_str!("apt.conf.j2")),

@@ -1,7 +1,8 @@
 //! A server that is a container: podman runs it, or the Docker that a host has.
 
 use model::{Run, Runtime, Service};
-use wire::{Fact, FactQuery, Note, Resource};
+use wire::query::{self, Query};
+use wire::{FactQuery, Note, Resource};
 
 use super::server::{environment_files, on_host};
 use crate::component::At;
@@ -10,27 +11,27 @@ use crate::component::At;
 const PODMAN: [&str; 2] = ["crun", "podman"];
 pub(super) const DOCKER_UNIT: &str = "docker.service";
 
+fn installed(program: &str) -> Query<bool> {
+    query::exists(format!("/usr/bin/{program}"))
+}
+
 pub(super) fn queries(runtime: Runtime) -> Vec<FactQuery> {
     match runtime {
-        Runtime::Podman => PODMAN.map(|program| FactQuery::Exists(format!("/usr/bin/{program}").into())).into(),
+        Runtime::Podman => PODMAN.map(|program| installed(program).into()).into(),
         Runtime::Docker => vec![FactQuery::Unit(DOCKER_UNIT.to_owned())],
     }
 }
 
 /// Those to be installed. A host without a package source may have the programs all the same.
 pub(super) fn packages(at: At<'_>, runtime: Runtime) -> impl Iterator<Item = Resource> {
-    let lacks = move |query: &FactQuery| runtime == Runtime::Podman && at.fact(query) != Some(&Fact::Exists(true));
-    PODMAN
-        .into_iter()
-        .zip(queries(runtime))
-        .filter(move |(_, query)| lacks(query))
-        .map(|(name, _)| Resource::package(name))
+    let lacks = move |name: &&str| runtime == Runtime::Podman && at.fact(&installed(name)) != Some(&true);
+    PODMAN.into_iter().filter(lacks).map(Resource::package)
 }
 
 /// Docker is not installed for anybody: it rewrites the host's packet filter, and platforms want versions of their own.
 pub(super) fn lacking(at: At<'_>, service: &Service) -> Option<Note> {
     service.run.as_ref()?.runtime().filter(|runtime| *runtime == Runtime::Docker)?;
-    let there = matches!(at.fact(&FactQuery::Unit(DOCKER_UNIT.to_owned())), Some(Fact::Unit(unit)) if unit.exists);
+    let there = at.fact(&query::unit(DOCKER_UNIT)).is_some_and(|unit| unit.exists);
     (!there).then(|| Note::new("service-no-docker").with("service", &service.name))
 }
 

@@ -14,6 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use model::{Cluster, Host, HostName, Route, Run, Runtime, Service, ServicePlace};
 use wire::database::time_zone::{ZONEINFO, needs_file};
 use wire::engines::Image;
+use wire::query::{self, Query};
 use wire::service::{DIRECTORY, Spec, spec_file};
 use wire::singleton::STANDBY;
 use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
@@ -100,9 +101,9 @@ fn limited<'c>(cluster: &'c Cluster, host: &'c Host) -> Option<&'c Service> {
 }
 
 /// The time zones that services on this host need a file for, each with the query for it.
-fn zone_files<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = (&'c String, FactQuery)> {
+fn zone_files<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = (&'c String, Query<bool>)> {
     let zones = checked(cluster, host).filter_map(|service| service.run.as_ref()?.time_zone.as_ref());
-    zones.filter(|zone| needs_file(zone)).map(|zone| (zone, FactQuery::Exists(format!("{ZONEINFO}/{zone}").into())))
+    zones.filter(|zone| needs_file(zone)).map(|zone| (zone, query::exists(format!("{ZONEINFO}/{zone}"))))
 }
 
 /// Of all services on a host; `of_server` says what each one's server needs.
@@ -165,7 +166,7 @@ impl Component for Services {
                 Some(run) => {
                     let own = std::iter::once(spec)
                         .chain(keeper::queries(service))
-                        .chain(service.is_export().then(ganesha::installed));
+                        .chain(service.is_export().then(|| ganesha::installed().into()));
                     own.chain(run.runtime().into_iter().flat_map(container::queries)).collect()
                 }
                 None => {
@@ -184,7 +185,7 @@ impl Component for Services {
     fn checks(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         let limits = limited(cluster, host).into_iter().flat_map(|_| cgroups::queries());
         limits
-            .chain(zone_files(cluster, host).map(|(_, query)| query))
+            .chain(zone_files(cluster, host).map(|(_, query)| query.into()))
             .chain(prerequisites::queries(cluster, host))
             .collect()
     }
@@ -192,7 +193,7 @@ impl Component for Services {
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
         let lacks =
             limited(at.cluster, at.host).and_then(|service| cgroups::lacking(at, &["memory"], &leaf(&service.name)));
-        let zones = zone_files(at.cluster, at.host).filter(|(_, query)| at.fact(query) == Some(&Fact::Exists(false)));
+        let zones = zone_files(at.cluster, at.host).filter(|(_, query)| at.fact(query) == Some(&false));
         let zones =
             zones.map(|(zone, _)| Note::new("preflight-zone-missing").with("zone", zone).with("host", &at.host.name));
         lacks

@@ -5,7 +5,8 @@
 use std::path::Path;
 
 use model::{Cluster, Engines, Health, Host, Program, Service, Storage};
-use wire::{Fact, FactQuery, Note};
+use wire::query::{self, Query, Versions};
+use wire::{FactQuery, Note};
 
 use super::checked;
 use super::values::Values;
@@ -16,21 +17,20 @@ fn packages(service: &Service) -> Vec<String> {
     service.run.iter().flat_map(|run| run.packages.clone()).collect()
 }
 
-/// The programs and the unit that must exist on the host, each with the query for it.
-fn programs(cluster: &Cluster, host: &Host, service: &Service) -> Vec<(String, FactQuery)> {
-    let Some(run) = &service.run else { return vec![] };
+/// The paths of the programs, and the unit, that must exist on the host.
+fn programs<'s>(cluster: &Cluster, host: &Host, service: &'s Service) -> (Vec<String>, Option<&'s String>) {
+    let Some(run) = &service.run else { return (vec![], None) };
     let (command, unit) = match &run.program {
         Program::Command(words) => (words.first().map(|word| Values::new(cluster, host, service).text(word)), None),
-        Program::Unit(unit) => (None, Some((unit.clone(), FactQuery::Unit(unit.clone())))),
-        Program::Image { .. } | Program::Export { .. } => return vec![],
+        Program::Unit(unit) => (None, Some(unit)),
+        Program::Image { .. } | Program::Export { .. } => return (vec![], None),
     };
     let health = if let Some(Health::Command(words)) = &service.health { words.first().cloned() } else { None };
     let is_deployed = |path: &String| {
         let mut mounts = cluster.storage.iter().flat_map(Storage::mounts);
         run.files.contains_key(path) || mounts.any(|mount| Path::new(path).starts_with(&mount.path))
     };
-    let paths = command.into_iter().chain(health).filter(|path| path.starts_with('/') && !is_deployed(path));
-    paths.map(|path| (path.clone(), FactQuery::Exists(path.into()))).chain(unit).collect()
+    (command.into_iter().chain(health).filter(|path| path.starts_with('/') && !is_deployed(path)).collect(), unit)
 }
 
 pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
@@ -40,7 +40,9 @@ pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         if !packages.is_empty() {
             queries.extend([FactQuery::Offered(packages.clone()), FactQuery::Packages(packages)]);
         }
-        queries.extend(programs(cluster, host, service).into_iter().map(|(_, query)| query));
+        let (paths, unit) = programs(cluster, host, service);
+        queries.extend(paths.iter().map(|path| FactQuery::Exists(path.into())));
+        queries.extend(unit.cloned().map(FactQuery::Unit));
     }
     queries
 }
@@ -54,25 +56,24 @@ pub(super) fn missing(at: At<'_>) -> Vec<Note> {
         if from_image && !packages.is_empty() {
             continue;
         }
-        let not_in = |query: FactQuery| match at.fact(&query) {
-            Some(Fact::Packages(found)) => packages.iter().filter(|name| !found.contains_key(*name)).cloned().collect(),
-            _ => Vec::new(),
+        let not_in = |query: Query<Versions>| match at.fact(&query) {
+            Some(found) => packages.iter().filter(|name| !found.contains_key(*name)).cloned().collect(),
+            None => Vec::new(),
         };
-        let unknown = not_in(FactQuery::Offered(packages.clone()));
+        let unknown = not_in(query::offered(packages.clone()));
         if !unknown.is_empty() {
             let note = Note::new("service-packages-unknown").with("service", &service.name);
             notes.push(note.with("packages", unknown.join(", ")));
         }
         // The contents of a package are unknown until it is installed.
-        if !not_in(FactQuery::Packages(packages.clone())).is_empty() {
+        if !not_in(query::packages(packages.clone())).is_empty() {
             continue;
         }
-        for (name, query) in programs(at.cluster, at.host, service) {
-            if matches!(at.fact(&query), Some(Fact::Exists(false) | Fact::Unit(wire::UnitFacts { exists: false, .. })))
-            {
-                notes.push(Note::new("service-program-missing").with("service", &service.name).with("program", name));
-            }
-        }
+        let (paths, unit) = programs(at.cluster, at.host, service);
+        let paths = paths.iter().filter(|path| at.fact(&query::exists(path)) == Some(&false));
+        let unit = unit.filter(|unit| at.fact(&query::unit(*unit)).is_some_and(|found| !found.exists));
+        let note = |name| Note::new("service-program-missing").with("service", &service.name).with("program", name);
+        notes.extend(paths.chain(unit).map(note));
     }
     notes
 }

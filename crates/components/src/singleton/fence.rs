@@ -6,9 +6,10 @@ use std::net::IpAddr;
 use minijinja::context;
 use model::{Cluster, Host, HostName};
 use serde::{Deserialize, Serialize};
+use wire::query::{self, Query};
 use wire::singleton::{FENCE, FENCE_UNIT, FENCED};
 use wire::storage::BRICK_UNIT;
-use wire::{Fact, FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
 use crate::component::{At, Component, Watch, Words};
 use crate::installed::Package;
@@ -48,8 +49,8 @@ pub(crate) fn site(At { cluster, host, .. }: At<'_>) -> String {
 
 pub(crate) const PACKAGE: Package = Package { programs: &["nft"], ..Package::plain("nftables") };
 
-fn nft() -> FactQuery {
-    FactQuery::Exists("/usr/sbin/nft".into())
+fn nft() -> Query<bool> {
+    query::exists("/usr/sbin/nft")
 }
 
 fn probe(name: &str, kind: ProbeKind) -> Vec<Probe> {
@@ -70,14 +71,14 @@ impl Component for Fence {
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![nft()]
+        vec![nft().into()]
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let unit = render(include_str!("fence.service.j2"), context! { program => wire::PROGRAM, brick => BRICK_UNIT });
         // It restarts for a reload, and the kernel keeps its rules meanwhile.
         let reload = vec![Touch { unit: FENCE_UNIT.to_owned(), effect: UnitEffect::Reload }];
-        let package = (at.fact(&nft()) != Some(&Fact::Exists(true))).then(|| Resource::package(PACKAGE.name));
+        let package = (at.fact(&nft()) != Some(&true)).then(|| Resource::package(PACKAGE.name));
         let own = [
             plain_file(FENCE, site(at), vec![]),
             plain_file(&format!("/etc/systemd/system/{FENCE_UNIT}"), unit, reload),

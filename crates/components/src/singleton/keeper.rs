@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use minijinja::context;
 use model::{Cluster, Host, HostName, Program, Run, Service};
+use wire::query::{self, Query};
 use wire::singleton::{STANDBY, keeper, lead, permit};
-use wire::{Fact, FactQuery, Note, ProbeReport, Resource, Touch};
+use wire::{FactQuery, Note, ProbeReport, Resource, Touch};
 
 use crate::component::{At, ClusterFacts};
 use crate::service::leaf;
@@ -23,16 +24,20 @@ fn packaged(service: &Service) -> Option<&String> {
 }
 
 pub(crate) fn queries(service: &Service) -> impl Iterator<Item = FactQuery> {
-    service.runs_once().then(|| query(service)).into_iter().chain(packaged(service).cloned().map(FactQuery::Unit))
+    service
+        .runs_once()
+        .then(|| query(service).into())
+        .into_iter()
+        .chain(packaged(service).cloned().map(FactQuery::Unit))
 }
 
-fn query(service: &Service) -> FactQuery {
-    FactQuery::Exists(permit(&service.name))
+fn query(service: &Service) -> Query<bool> {
+    query::exists(permit(&service.name))
 }
 
 /// Whether its server may run on this host now.
 pub(crate) fn holds(view: ClusterFacts<'_>, host: &Host, service: &Service) -> bool {
-    service.runs_once() && view.fact(&host.name, &query(service)) == Some(&Fact::Exists(true))
+    service.runs_once() && view.fact(&host.name, &query(service)) == Some(&true)
 }
 
 /// The host on which it works, by that host's own word or, where that was not asked, by the others'.
@@ -60,9 +65,8 @@ pub(crate) fn unit(service: &Service, run: &Run, server: &str, restart: &[Touch]
 /// A package's unit may have run before its keeper came, and no key in etcd tells the bricks of that.
 pub(crate) fn found_running(at: At<'_>, service: &Service) -> Option<Note> {
     let unit = packaged(service)?;
-    let kept =
-        at.facts.came_up.contains(&keeper(&service.name)) || at.fact(&query(service)) == Some(&Fact::Exists(true));
-    let runs = matches!(at.fact(&FactQuery::Unit(unit.clone())), Some(Fact::Unit(found)) if found.active == "active");
+    let kept = at.facts.came_up.contains(&keeper(&service.name)) || at.fact(&query(service)) == Some(&true);
+    let runs = at.fact(&query::unit(unit)).is_some_and(|found| found.active == "active");
     (runs && !kept).then(|| Note::new("once-runs-already").with("service", &service.name).with("unit", unit))
 }
 

@@ -79,7 +79,12 @@ impl Component for Bricks {
     }
 
     fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        cluster.glusterfs().map(membership::query).into_iter().chain([volume::installed(), volume::fuse()]).collect()
+        cluster
+            .glusterfs()
+            .map(|volume| membership::query(volume).into())
+            .into_iter()
+            .chain(volume::queries())
+            .collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {

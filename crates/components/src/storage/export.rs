@@ -2,9 +2,10 @@
 
 use minijinja::context;
 use model::{Cluster, Host, PlatformKind};
+use wire::query::{self, Query};
 use wire::storage::nfs::{CONFIGURATION, Examination, Export, Locks, STATD};
 use wire::storage::{MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT};
-use wire::{Fact, FactQuery, Note, Resource, Touch, UnitEffect};
+use wire::{FactQuery, Note, Resource, Touch, UnitEffect};
 
 use super::mounts;
 use crate::component::{At, Finding, Severity};
@@ -34,20 +35,20 @@ fn examination(cluster: &Cluster, host: &Host) -> Option<Examination> {
     Some(Examination { export: of(cluster)?, host: host.name.to_string(), partner: partner.map(ToString::to_string) })
 }
 
-fn statd() -> FactQuery {
-    FactQuery::Exists("/usr/sbin/rpc.statd".into())
+fn statd() -> Query<bool> {
+    query::exists("/usr/sbin/rpc.statd")
 }
 
 pub(super) fn queries(cluster: &Cluster, host: &Host) -> Option<[FactQuery; 2]> {
-    Some([FactQuery::Export(examination(cluster, host)?), statd()])
+    Some([FactQuery::Export(examination(cluster, host)?), statd().into()])
 }
 
 pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
     let Some(asked) = examination(at.cluster, at.host) else { return vec![] };
     let finding = |severity, note, of_cluster| Finding { severity, note, of_cluster };
-    let found = match at.fact(&FactQuery::Export(asked.clone())) {
-        Some(Fact::Export(Some(Ok(found)))) => found,
-        Some(Fact::Export(Some(Err(note)))) => return vec![finding(Severity::Error, note.clone(), false)],
+    let found = match at.fact(&query::export(asked.clone())) {
+        Some(Some(Ok(found))) => found,
+        Some(Some(Err(note))) => return vec![finding(Severity::Error, note.clone(), false)],
         _ => return vec![],
     };
     let note = |code: &str| Note::new(code).with("export", asked.export.source());
@@ -84,7 +85,7 @@ pub(super) fn desired(at: At<'_>, export: &Export, path: &str) -> Vec<Resource> 
     let old = export.needs_statd();
     let values = context! { program => wire::PROGRAM, path, watch => MOUNT_WATCH_UNIT, statd => old.then_some(STATD) };
     let unit = render(include_str!("export.service.j2"), values);
-    let package = (old && at.fact(&statd()) != Some(&Fact::Exists(true))).then(|| Resource::package(PACKAGE));
+    let package = (old && at.fact(&statd()) != Some(&true)).then(|| Resource::package(PACKAGE));
     let own = [
         directory(MOUNT_DIR, "root", "root", 0o755),
         mounts::watch(at, MOUNT_DIR),

@@ -4,9 +4,10 @@
 use ipnet::IpNet;
 use minijinja::context;
 use model::Service;
+use wire::query::{self, Query};
 use wire::service::DIRECTORY;
 use wire::singleton::export::{FILES, STATE};
-use wire::{Fact, FactQuery, Resource, Touch, UnitEffect};
+use wire::{Resource, Touch, UnitEffect};
 
 use crate::component::At;
 use crate::installed::Package;
@@ -24,12 +25,12 @@ pub(crate) const PACKAGE: Package = Package {
 pub(crate) const UNIT: &str = "nfs-ganesha.service";
 
 /// A host without a package source may have it all the same.
-pub(crate) fn installed() -> FactQuery {
-    FactQuery::Exists("/etc/ganesha/gluster.conf".into())
+pub(crate) fn installed() -> Query<bool> {
+    query::exists("/etc/ganesha/gluster.conf")
 }
 
 pub(crate) fn package(at: At<'_>) -> Option<Resource> {
-    let has_own = at.fact(&installed()) == Some(&Fact::Exists(true)) && !PACKAGE.is_taken(&at.facts.owned);
+    let has_own = at.fact(&installed()) == Some(&true) && !PACKAGE.is_taken(&at.facts.owned);
     (!has_own).then(|| Resource::package(PACKAGE.name))
 }
 

@@ -4,8 +4,9 @@
 use std::path::PathBuf;
 
 use model::{Cluster, Glusterfs, Host, HostName};
+use wire::query::{self, Query};
 use wire::storage::{CLIENT, Growth, HELD, MOUNT_DIR, MOUNT_UNIT, STOPPED};
-use wire::{Fact, FactQuery, Facts, Note, Resource};
+use wire::{Facts, Note, Resource};
 
 use super::membership::{self, listed};
 use super::mounts::Mounts;
@@ -14,8 +15,8 @@ use crate::component::{At, ClusterFacts, Component, Membership, Start};
 /// Once in a volume file for each replica set.
 const SET: &str = "type cluster/replicate";
 
-pub(super) fn queries() -> [FactQuery; 2] {
-    [format!("{MOUNT_DIR}/{CLIENT}"), HELD.to_owned()].map(|path| FactQuery::File(path.into()))
+pub(super) fn queries() -> [Query<Option<String>>; 2] {
+    [format!("{MOUNT_DIR}/{CLIENT}"), HELD.to_owned()].map(query::file)
 }
 
 /// How far a host's mount has come.
@@ -35,10 +36,7 @@ fn has_unit(facts: &Facts) -> bool {
 }
 
 fn of(at: At<'_>, volume: &Glusterfs) -> Mount {
-    let [file, held] = queries().map(|query| match at.fact(&query) {
-        Some(Fact::File(text)) => text.as_deref(),
-        _ => None,
-    });
+    let [file, held] = queries().map(|query| at.fact(&query)?.as_deref());
     let sets = file.map_or(0, |file| file.matches(SET).count());
     match held {
         Some(STOPPED) => Mount::Held,

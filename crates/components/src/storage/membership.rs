@@ -4,14 +4,15 @@
 //! with the files have noted that, and a brick with files of unknown age never.
 
 use model::{Cluster, Glusterfs, HostName, ReplicaSet};
+use wire::query::{self, Query};
 use wire::storage::{BRICK_DIR, BRICK_UNIT, BrickFacts, DATA, NewBrick, subvolume};
-use wire::{Fact, FactQuery, Note, Resource};
+use wire::{Note, Resource};
 
 use super::{growth, volume};
 use crate::component::{At, ClusterFacts, Membership, Start};
 
-pub(super) fn query(volume: &Glusterfs) -> FactQuery {
-    FactQuery::Brick(volume.directory.clone().into())
+pub(super) fn query(volume: &Glusterfs) -> Query<BrickFacts> {
+    query::brick(&volume.directory)
 }
 
 /// A host of a replica set that was reached.
@@ -40,7 +41,7 @@ fn members<'a>(view: ClusterFacts<'a>, volume: &Glusterfs, number: usize) -> Vec
     let Some(set) = volume.sets.get(number) else { return vec![] };
     let member = |(place, host): (usize, &HostName)| {
         let at = At { cluster: view.cluster, host: view.cluster.host(host)?, facts: view.facts.get(host)? };
-        let Some(Fact::Brick(brick)) = at.fact(&query(volume)) else { return None };
+        let brick = at.fact(&query(volume))?;
         let configured = at.facts.owned.contains(&format!("directory:{BRICK_DIR}"));
         let arbiter = set.arbiter.as_ref() == Some(host);
         Some(Member { at, brick, place, arbiter, configured, has_served: view.came_up(host, BRICK_UNIT) })

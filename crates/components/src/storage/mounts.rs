@@ -118,8 +118,12 @@ impl Component for Mounts {
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         let point = path(cluster, host).map(|path| FactQuery::MountPoint(path.into()));
-        let client = export::queries(cluster, host).unwrap_or_else(|| [volume::installed(), volume::fuse()]);
-        point.into_iter().chain(client).chain(cluster.glusterfs().into_iter().flat_map(|_| growth::queries())).collect()
+        let client = export::queries(cluster, host).unwrap_or_else(volume::queries);
+        point
+            .into_iter()
+            .chain(client)
+            .chain(cluster.glusterfs().into_iter().flat_map(|_| growth::queries().map(Into::into)))
+            .collect()
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {

@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 use minijinja::{Value, context};
 use model::{Cluster, Glusterfs, Host, HostName, ReplicaSet};
 use wire::engines::Image;
+use wire::query::{self, Query};
 use wire::storage::{CERTIFICATE, CLIENT_PROGRAM, INSIDE, PORT, VOLUME, VOLUME_ID, name, subvolume};
-use wire::{Fact, FactQuery, Note, Resource, Touch};
+use wire::{FactQuery, Note, Resource, Touch};
 
 use crate::component::At;
 use crate::identity;
@@ -19,17 +20,21 @@ pub(super) const PACKAGE: Package =
 /// Seconds without an answer after which clients go on without a brick. GlusterFS's own 42 stop all writers for a minute.
 const PING_TIMEOUT: u32 = 5;
 
-pub(super) fn installed() -> FactQuery {
-    FactQuery::Exists(CLIENT_PROGRAM.into())
+fn installed() -> Query<bool> {
+    query::exists(CLIENT_PROGRAM)
 }
 
-pub(super) fn fuse() -> FactQuery {
-    FactQuery::Exists("/dev/fuse".into())
+fn fuse() -> Query<bool> {
+    query::exists("/dev/fuse")
+}
+
+pub(super) fn queries() -> [FactQuery; 2] {
+    [installed().into(), fuse().into()]
 }
 
 /// Why GlusterFS cannot run on a host.
 pub(super) fn lacks(at: At<'_>) -> Option<Note> {
-    (at.fact(&fuse()) == Some(&Fact::Exists(false))).then(|| Note::new("glusterfs-no-fuse"))
+    (at.fact(&fuse()) == Some(&false)).then(|| Note::new("glusterfs-no-fuse"))
 }
 
 /// Has the units run the image's programs, on a host that has none of its own. `remark` ends their files.
@@ -82,7 +87,7 @@ pub(super) fn basics(at: At<'_>, volume: &Glusterfs, dir: &str, touches: Vec<Tou
     let certificate =
         || identity::certificate(at, (dir, CERTIFICATE), "root", format!("{}.{CERTIFICATE}", at.host.name), touches);
     // A host that has it keeps its own, also beside an image: the change would cost every open file.
-    let has_own = at.fact(&installed()) == Some(&Fact::Exists(true)) && !PACKAGE.is_taken(&at.facts.owned);
+    let has_own = at.fact(&installed()) == Some(&true) && !PACKAGE.is_taken(&at.facts.owned);
     let package = (!has_own).then(|| Resource::package(PACKAGE.name));
     let mut resources: Vec<_> = package.into_iter().collect();
     resources.push(directory(dir, "root", "root", 0o755));

@@ -7,8 +7,9 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use minijinja::context;
 use model::{Cluster, Engines, Host, HostName};
 use wire::probe::{CLOCK_AHEAD, STRATUM};
+use wire::query::{self, Query, Versions};
 use wire::service::{Escape, Piece};
-use wire::{Fact, FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
 use crate::component::{At, ClusterFacts, Component, Finding, Membership, Metric, Port, Severity, Start, Watch, Words};
 use crate::installed::{self, Package};
@@ -47,17 +48,17 @@ fn replaced() -> impl Iterator<Item = &'static str> {
     USUAL.into_iter().chain(OTHERS)
 }
 
-fn container() -> FactQuery {
-    FactQuery::Exists("/run/systemd/container".into())
+fn container() -> Query<bool> {
+    query::exists("/run/systemd/container")
 }
 
 /// A container has its machine's clock, which is not its own to set.
 fn is_container(at: At<'_>) -> bool {
-    at.fact(&container()) == Some(&Fact::Exists(true))
+    at.fact(&container()) == Some(&true)
 }
 
-fn rivals() -> FactQuery {
-    FactQuery::Packages(RIVALS.map(str::to_owned).into())
+fn rivals() -> Query<Versions> {
+    query::packages(RIVALS.map(str::to_owned).into())
 }
 
 fn is_source(cluster: &Cluster, host: &Host) -> bool {
@@ -92,7 +93,7 @@ impl Component for Time {
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![container(), rivals()]
+        vec![container().into(), rivals().into()]
     }
 
     fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
@@ -100,7 +101,7 @@ impl Component for Time {
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
-        let runs = |unit: &&str| matches!(at.fact(&FactQuery::Unit((*unit).to_owned())), Some(Fact::Unit(unit)) if unit.active == "active");
+        let runs = |unit: &&str| at.fact(&query::unit(*unit)).is_some_and(|unit| unit.active == "active");
         let replaced = replaced().find(runs).filter(|_| servers(at.cluster).is_empty());
         let replaced = replaced.map(|unit| (Severity::Warning, Note::new("time-replaces").with("unit", unit)));
         let shared = is_container(at).then(|| (Severity::Info, Note::new("time-container")));
@@ -117,7 +118,7 @@ impl Component for Time {
                 Some(engines) => matches!(engines, Engines::Image { .. }),
                 None => installed::is_inside(&view.facts.get(&host.name)?.owned),
             };
-            let Fact::Packages(installed) = view.fact(&host.name, &rivals())? else { return None };
+            let installed = view.fact(&host.name, &rivals())?;
             let note = Note::new("time-rival").with("package", installed.keys().next().filter(|_| !from_image)?);
             Some(Start::Refused(note.with("lines", "apt-get install chrony")))
         };

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use components::backups_in;
 use model::{Cluster, HostName};
-use wire::{Fact, FactQuery, Facts, Note};
+use wire::{Facts, Note, query};
 
 use super::{Check, Severity};
 
@@ -18,11 +18,11 @@ pub(super) fn check(check: &mut Check<'_>) {
         if path.starts_with(CLEARED) {
             check.on(Severity::Warning, host, warn("preflight-backup-cleared"));
         }
-        match facts.answers.get(&FactQuery::Directory(path.to_owned()).key()) {
-            Some(Fact::Directory(wire::DirectoryFacts { exists: false, .. })) => {
+        match facts.get(&query::directory(path)) {
+            Some(directory) if !directory.exists => {
                 check.on(Severity::Warning, host, warn("preflight-backup-missing"));
             }
-            Some(Fact::Directory(wire::DirectoryFacts { own_disk: true, .. })) => {
+            Some(directory) if directory.own_disk => {
                 check.on(Severity::Warning, host, warn("preflight-backup-own-disk"));
             }
             _ => {}
@@ -34,8 +34,7 @@ pub(super) fn check(check: &mut Check<'_>) {
 pub fn no_backups(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Option<Note> {
     cluster.hosts.iter().find_map(|host| {
         let path = backups_in(cluster, host)?;
-        let answer = facts.get(&host.name)?.answers.get(&FactQuery::Directory(path.to_owned()).key());
-        let missing = matches!(answer, Some(Fact::Directory(wire::DirectoryFacts { exists: false, .. })));
+        let missing = !facts.get(&host.name)?.get(&query::directory(path))?.exists;
         missing.then(|| Note::new("plan-backup-missing").with("host", &host.name).with("path", path.display()))
     })
 }

@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 
 use model::{Cluster, Host};
-use wire::{Fact, FactQuery, Note, ProbeKind};
+use wire::query::{self, Query};
+use wire::{Disk, Note, ProbeKind};
 
 use super::{Check, Severity};
 
 /// The directories that the host's components are watched for.
-pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<Query<Option<Disk>>> {
     let probes = crate::health::probes(cluster, host);
     let directories: BTreeSet<_> = probes
         .into_iter()
@@ -17,14 +18,14 @@ pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
             _ => None,
         })
         .collect();
-    directories.into_iter().map(FactQuery::Disk).collect()
+    directories.into_iter().map(query::disk).collect()
 }
 
 pub(super) fn check(check: &mut Check<'_>) {
     for (host, facts) in check.hosts() {
         let mut named = BTreeSet::new();
         for query in queries(check.cluster, host) {
-            let Some(Fact::Disk(Some(disk))) = facts.answers.get(&query.key()) else { continue };
+            let Some(Some(disk)) = facts.get(&query) else { continue };
             // Several engines on one disk are one finding.
             if disk.tight() && named.insert(&disk.mount) {
                 let note = Note::new("preflight-disk-filling").with("mount", disk.mount.display());

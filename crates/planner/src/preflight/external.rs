@@ -3,9 +3,9 @@
 //! Every one of these hosts looks by itself: which account may come from where, and how far away the server is, differ
 //! from host to host.
 
-use components::external_query;
+use components::{At, external_facts};
 use model::{Cluster, DatabaseMode, DatabaseTls, Host, PlatformKind, Schema};
-use wire::{ExternalFacts, ExternalTrouble, Fact, Grant, Note, SchemaFacts};
+use wire::{ExternalFacts, ExternalTrouble, Grant, Note, SchemaFacts};
 
 use super::{Check, Severity};
 use components::external_version::{Family, Server, Support, verdict};
@@ -22,11 +22,10 @@ const MIGRATION_PRIVILEGES: [&str; 9] =
 pub(super) fn check(check: &mut Check<'_>) {
     let cluster = check.cluster;
     for (host, facts) in check.hosts() {
-        let Some(query) = external_query(cluster, host) else { continue };
-        match facts.answers.get(&query.key()) {
-            Some(Fact::External(Ok(seen))) => server(check, host, seen),
-            Some(Fact::External(Err(trouble))) => check.on(Severity::Error, host, described(cluster, trouble)),
-            _ => {}
+        match external_facts(At { cluster, host, facts }) {
+            Some(Ok(seen)) => server(check, host, seen),
+            Some(Err(trouble)) => check.on(Severity::Error, host, described(cluster, trouble)),
+            None => {}
         }
     }
 }

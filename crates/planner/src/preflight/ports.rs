@@ -6,7 +6,8 @@ use std::net::{IpAddr, Ipv4Addr};
 use components::Port;
 use model::{Cluster, Host};
 use wire::facts::Listening;
-use wire::{Fact, FactQuery, Facts, Note};
+use wire::query::{self, Query};
+use wire::{Facts, Note, Refusal};
 
 use super::{Check, Severity};
 
@@ -102,13 +103,12 @@ fn in_the_way(cluster: &Cluster, host: &Host, listening: &Listening) -> bool {
 }
 
 /// What the host's firewall refuses of what the host must let in.
-pub(super) fn query(cluster: &Cluster, host: &Host) -> FactQuery {
-    FactQuery::Firewall(components::openings(cluster, host))
+pub(super) fn query(cluster: &Cluster, host: &Host) -> Query<Option<Refusal>> {
+    query::firewall(components::openings(cluster, host))
 }
 
 fn firewall(check: &mut Check<'_>, host: &Host, facts: &Facts) {
-    let key = query(check.cluster, host).key();
-    let Some(Fact::Firewall(Some(refusal))) = facts.answers.get(&key) else { return };
+    let Some(Some(refusal)) = facts.get(&query(check.cluster, host)) else { return };
     let note = |code: &str| Note::new(code).with("by", &refusal.by).with("what", refusal.what());
     if check.cluster.firewall == model::Firewall::Managed && refusal.manageable {
         check.on(Severity::Info, host, note("preflight-firewall-managed"));

@@ -5,7 +5,8 @@ use std::path::Path;
 
 use model::HostName;
 use wire::engines::{DESCRIPTION, ENGINES, directory, no_room};
-use wire::{Fact, FactQuery, Facts};
+use wire::query::{self, Query};
+use wire::{Disk, FactQuery, Facts};
 
 use super::{Finding, Severity};
 
@@ -19,34 +20,31 @@ pub struct Room<'a> {
 impl Room<'_> {
     /// What every host must answer for [`Self::findings`].
     pub fn queries(self) -> impl Iterator<Item = FactQuery> {
-        disks().chain([self.held()])
+        disks().map(Into::into).chain([self.held().into()])
     }
 
     pub fn findings(self, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
-        let lacking = facts.iter().filter(|(_, f)| f.answers.get(&self.held().key()) != Some(&Fact::Exists(true)));
+        let lacking = facts.iter().filter(|(_, f)| f.get(&self.held()) != Some(&true));
         let finding = |(host, facts): (&HostName, &Facts)| {
-            let free = disks().find_map(|query| match facts.answers.get(&query.key())? {
-                Fact::Disk(Some(disk)) => Some(disk.free),
-                _ => None,
-            });
+            let free = disks().find_map(|query| facts.get(&query)?.as_ref()).map(|disk| disk.free);
             Some(Finding { severity: Severity::Error, host: Some(host.clone()), note: no_room(self.bytes, free?)? })
         };
         lacking.filter_map(finding).collect()
     }
 
-    fn held(self) -> FactQuery {
-        FactQuery::Exists(directory(self.digest).join(DESCRIPTION))
+    fn held(self) -> Query<bool> {
+        query::exists(directory(self.digest).join(DESCRIPTION))
     }
 }
 
 /// Of a directory that is not there yet, the nearest that is tells the disk.
-fn disks() -> impl Iterator<Item = FactQuery> {
-    Path::new(ENGINES).ancestors().map(|path| FactQuery::Disk(path.into()))
+fn disks() -> impl Iterator<Item = Query<Option<Disk>>> {
+    Path::new(ENGINES).ancestors().map(query::disk)
 }
 
 #[cfg(test)]
 mod tests {
-    use wire::Disk;
+    use wire::Fact;
 
     use super::*;
 
@@ -57,7 +55,8 @@ mod tests {
             (FactQuery::Disk(path.into()).key(), Fact::Disk(Some(Disk { free: mib << 20, ..Disk::default() })))
         };
         let found = |opt: u64, held: bool| {
-            let answers = [disk("/", 9000), disk("/opt", opt), (room.held().key(), Fact::Exists(held))].into();
+            let held = (FactQuery::from(room.held()).key(), Fact::Exists(held));
+            let answers = [disk("/", 9000), disk("/opt", opt), held].into();
             let facts = [(HostName::from("a"), Facts { answers, ..Facts::default() })].into();
             room.findings(&facts).iter().map(|f| f.note.to_string()).collect::<String>()
         };

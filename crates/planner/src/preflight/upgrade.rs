@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use components::Steps;
 use model::{Cluster, Host, HostName};
 use wire::engines::Image;
-use wire::{Fact, FactQuery, Facts, Note};
+use wire::{FactQuery, Facts, Note, query};
 
 use super::versions::{numbers, patch};
 use crate::plan::Plan;
@@ -51,9 +51,7 @@ pub fn noted(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
 pub fn outdated(facts: &Facts, version: impl Fn(&str) -> Option<String>) -> Option<Note> {
     components::all().iter().filter_map(|c| c.engine()).find_map(|engine| {
         let noted = engine.noted.iter().filter_map(|file| {
-            let Some(Fact::File(Some(text))) = facts.answers.get(&FactQuery::File(file.into()).key()) else {
-                return None;
-            };
+            let text = facts.get(&query::file(file))?.as_ref()?;
             Some((numbers(text)?, text.trim().to_owned()))
         });
         let (from, was) = noted.max()?;

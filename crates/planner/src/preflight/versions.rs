@@ -6,7 +6,8 @@ use std::collections::BTreeMap;
 use components::{At, Deployable, Engine, installed};
 use model::{Cluster, Engines, Host, HostName};
 use wire::engines::Image;
-use wire::{Fact, FactQuery, Facts, Note, Resource};
+use wire::query::{self, Query, Versions};
+use wire::{FactQuery, Facts, Note, Resource};
 
 use super::{Check, Finding, Severity, image, upgrade};
 use crate::desired::PACKAGE_MANAGER;
@@ -20,8 +21,12 @@ fn engines(cluster: &Cluster, host: &Host) -> Vec<Engine> {
 
 /// The question what a host's package source would install.
 pub fn queries(cluster: &Cluster, host: &Host) -> Option<FactQuery> {
+    query(cluster, host).map(Into::into)
+}
+
+fn query(cluster: &Cluster, host: &Host) -> Option<Query<Versions>> {
     let packages: Vec<_> = engines(cluster, host).iter().map(|e| e.package.to_owned()).collect();
-    (!packages.is_empty()).then_some(FactQuery::Offered(packages))
+    (!packages.is_empty()).then(|| query::offered(packages))
 }
 
 /// What must be known of a host that gets its engines from an image.
@@ -141,8 +146,7 @@ fn behind(check: &mut Check<'_>) {
 
 /// Whether a host has no package manager that Quorate knows.
 fn installs_nothing(facts: &Facts) -> bool {
-    let manager = FactQuery::Exists(PACKAGE_MANAGER.into()).key();
-    matches!(facts.answers.get(&manager), Some(Fact::Exists(false)))
+    facts.get(&query::exists(PACKAGE_MANAGER)) == Some(&false)
 }
 
 /// The hosts that cannot have what the plan brings them: packages without a package manager, or an image that does not run
@@ -168,10 +172,7 @@ pub fn uninstallable(plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Vec<Find
 
 /// The answer to it.
 pub fn offered<'f>(cluster: &Cluster, host: &Host, facts: &'f Facts) -> Option<&'f BTreeMap<String, String>> {
-    match facts.answers.get(&queries(cluster, host)?.key()) {
-        Some(Fact::Packages(packages)) => Some(packages),
-        _ => None,
-    }
+    facts.get(&query(cluster, host)?)
 }
 
 /// Major and minor of a package's version, such as `1:10.11.19-0+deb12u1`.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use model::{Cluster, Host, HostName, Owner, Vip};
-use wire::{Fact, FactQuery, Note};
+use wire::{FactQuery, Note, query};
 
 use super::{Check, Severity};
 
@@ -70,7 +70,7 @@ pub(super) fn addresses(check: &mut Check<'_>) {
         if told.is_empty() && may_be_ours(check, vip.candidates) {
             continue;
         }
-        let query = FactQuery::Answers(vip.address).key();
+        let query = query::answers(vip.address);
         let note = |code: &str| Note::new(code).with("vip", vip.address).with("endpoint", vip.name);
         // A host does not answer itself, so its own interfaces are looked at too.
         let carried = check.hosts().find_map(|(host, facts)| {
@@ -84,10 +84,7 @@ pub(super) fn addresses(check: &mut Check<'_>) {
             }
             continue;
         }
-        let answered = check.hosts().find_map(|(host, facts)| match facts.answers.get(&query) {
-            Some(Fact::Answers(Some(mac))) => Some((host, mac)),
-            _ => None,
-        });
+        let answered = check.hosts().find_map(|(host, facts)| Some((host, facts.get(&query)?.as_ref()?)));
         if let Some((host, mac)) = answered {
             check.on(Severity::Error, host, note("preflight-vip-taken").with("mac", mac));
         }
@@ -98,7 +95,7 @@ pub(super) fn addresses(check: &mut Check<'_>) {
 pub(super) fn vrids(check: &mut Check<'_>) {
     let mut taken: BTreeSet<u8> = check.cluster.vips().map(|(_, v)| v.vrid).collect();
     for (_, facts) in check.hosts() {
-        if let Some(Fact::Vrids(heard)) = facts.answers.get(&FactQuery::Vrids.key()) {
+        if let Some(heard) = facts.get(&query::vrids()) {
             taken.extend(heard);
         }
     }
@@ -111,7 +108,7 @@ pub(super) fn vrids(check: &mut Check<'_>) {
         let network = check.cluster.networks.iter().find(|n| n.name == vip.network);
         let heard = check.hosts().any(|(host, facts)| {
             network.is_some_and(|n| n.cidr.contains(&host.address))
-                && matches!(facts.answers.get(&FactQuery::Vrids.key()), Some(Fact::Vrids(heard)) if heard.contains(&vip.vrid))
+                && facts.get(&query::vrids()).is_some_and(|heard| heard.contains(&vip.vrid))
         });
         if heard {
             let free = (vip.vrid..=u8::MAX).chain(1..vip.vrid).find(|v| !taken.contains(v));

@@ -9,7 +9,8 @@ pub mod version;
 use std::collections::BTreeMap;
 
 use model::{Cluster, DatabaseMode, DatabaseTls, Host, HostName, Role};
-use wire::{ExternalServer, FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
+use wire::query::{self, Query};
+use wire::{ExternalFacts, ExternalServer, ExternalTrouble, Note, Probe, ProbeKind, ProbeReport, Resource};
 
 use crate::component::{ClusterFacts, Component, Once, Words};
 use crate::server::AGENT_ACCOUNT;
@@ -36,12 +37,15 @@ pub(crate) fn server(cluster: &Cluster) -> Option<ExternalServer> {
     }
 }
 
+/// The state of the server as one host sees it, or why the host cannot use it.
+pub type Answer = Result<Box<ExternalFacts>, ExternalTrouble>;
+
 /// What preflight must see of an external database, from each host that needs it.
-pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<FactQuery> {
+pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<Query<Answer>> {
     let server = server(cluster)?;
     let here = External.hosts(cluster).iter().any(|h| h.name == host.name);
     let schemas = || cluster.database.iter().flat_map(|d| &d.schemas).map(|s| s.name.clone()).collect();
-    here.then(|| FactQuery::External { server, schemas: schemas() })
+    here.then(|| query::external(server, schemas()))
 }
 
 /// The password for the probe, as the agent and root may read it.

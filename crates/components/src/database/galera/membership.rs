@@ -7,7 +7,7 @@
 use failover::galera::{Position, candidates};
 use model::{Host, HostName};
 use wire::facts::GaleraPosition;
-use wire::{Fact, FactQuery, Note, Resource};
+use wire::{Note, Resource, query};
 
 use super::{FLAG, LEAD, settings_path};
 use crate::component::{COPY_LIMIT, ClusterFacts, Component, Membership, Start};
@@ -23,10 +23,7 @@ const STUCK_MS: u64 = failover::galera::LASTING.as_millis() as u64;
 const FORM_LIMIT: u64 = 45;
 
 fn position<'a>(view: ClusterFacts<'a>, host: &HostName) -> Option<&'a GaleraPosition> {
-    match view.fact(host, &FactQuery::Galera) {
-        Some(Fact::Galera(position)) => Some(position),
-        _ => None,
-    }
+    view.fact(host, &query::galera())
 }
 
 fn members<'a>(view: ClusterFacts<'a>) -> Vec<&'a Host> {

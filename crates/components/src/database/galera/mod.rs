@@ -11,10 +11,9 @@ use std::net::IpAddr;
 
 use minijinja::context;
 use model::{Charset, Cluster, DatabaseMode, Host, HostName, OWN_SCHEMA};
+use wire::query::{self, Query};
 use wire::reach::Choice;
-use wire::{
-    AGENT_PORT, Fact, FactQuery, Fault, Grant, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect,
-};
+use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
 use super::server::{
     self, CERTIFICATES, DATA, PORT, UNIT, agent_accounts, application_accounts, certificate, of_server, server_ports,
@@ -77,7 +76,7 @@ impl Component for Galera {
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        let own_domain = backup::wants_binlogs(cluster).then(settings_file);
+        let own_domain = backup::wants_binlogs(cluster).then(|| settings_file().into());
         [FactQuery::Galera, server::neighbours(cluster)]
             .into_iter()
             .chain(own_domain)
@@ -87,7 +86,7 @@ impl Component for Galera {
     }
 
     fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![NOT_COPIED.query()]
+        vec![NOT_COPIED.query().into()]
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
@@ -288,10 +287,8 @@ impl Component for Galera {
 fn binlogs(at: At<'_>) -> Option<minijinja::Value> {
     const GROUP: u32 = 100;
     // It stays what it is, or hosts that come and leave would restart the others.
-    let present = match at.fact(&settings_file()) {
-        Some(Fact::File(Some(text))) => text.lines().find_map(|line| line.strip_prefix("gtid_domain_id = ")),
-        _ => None,
-    };
+    let text = at.fact(&settings_file()).and_then(Option::as_ref);
+    let present = text.and_then(|text| text.lines().find_map(|line| line.strip_prefix("gtid_domain_id = ")));
     let own = present.and_then(|number| number.parse().ok()).filter(|own| *own > GROUP);
     let by_address = match at.host.address {
         IpAddr::V4(address) => address.to_bits(),
@@ -301,8 +298,8 @@ fn binlogs(at: At<'_>) -> Option<minijinja::Value> {
     backup::wants_binlogs(at.cluster).then(|| context! { group_domain => GROUP, own_domain => own })
 }
 
-fn settings_file() -> FactQuery {
-    FactQuery::File(settings_path().into())
+fn settings_file() -> Query<Option<String>> {
+    query::file(settings_path())
 }
 
 fn settings_path() -> String {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName};
-use wire::{Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect, query};
 
 use super::{galera, server, settings, time_zone};
 use crate::component::{
@@ -95,8 +95,8 @@ impl Component for Mariadb {
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         // What a group holds is not one server's: its other members would go on without it.
         let of_group = |host: &HostName| {
-            matches!(view.fact(host, &FactQuery::Galera), Some(Fact::Galera(position)) if position.formed)
-                || matches!(view.fact(host, &FactQuery::Replication), Some(Fact::Replication(facts)) if facts.data)
+            view.fact(host, &query::galera()).is_some_and(|position| position.formed)
+                || view.fact(host, &query::replication()).is_some_and(|facts| facts.data)
         };
         let refused = |host: &&Host| {
             let note = || Note::new("mariadb-data-of-group").with("host", &host.name);

@@ -6,17 +6,14 @@
 use model::HostName;
 use wire::database::replication::{FOUND_FLAG, MemberState};
 use wire::facts::ReplicaFacts;
-use wire::{Fact, FactQuery, Note, Resource};
+use wire::{Note, Resource, query};
 
 use super::Replication;
 use crate::component::{ClusterFacts, Component, Membership, Start};
 use crate::database::server::UNIT;
 
 pub(crate) fn facts<'a>(view: ClusterFacts<'a>, host: &HostName) -> Option<&'a ReplicaFacts> {
-    match view.fact(host, &FactQuery::Replication) {
-        Some(Fact::Replication(facts)) => Some(facts),
-        _ => None,
-    }
+    view.fact(host, &query::replication()).map(Box::as_ref)
 }
 
 /// Whether a server here holds data that are not the replicated database's: an agent must not touch them.

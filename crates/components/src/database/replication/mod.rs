@@ -14,9 +14,9 @@ use std::path::Path;
 use failover::Settings;
 use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName, OnReplicaLoss, REPLICATION_PORT, Timing};
-use wire::database::replication::ROLE_FILE;
+use wire::database::replication::{ROLE_FILE, Status};
 use wire::reach::Choice;
-use wire::{AGENT_PORT, Fact, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
 use super::server::{self, DATA, PORT, SOCKET_UNIT, UNIT};
 use super::tables::Tables;
@@ -104,7 +104,7 @@ impl Component for Replication {
     }
 
     fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![EMPTIED.query()]
+        vec![EMPTIED.query().into()]
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
@@ -191,11 +191,9 @@ impl Component for Replication {
 
     fn remembers(&self, view: ClusterFacts<'_>) -> Option<bool> {
         // Who has every write stands in etcd.
-        let remembers = |host: &&Host| match view.fact(&host.name, &FactQuery::Replication) {
-            Some(Fact::Replication(facts)) => {
-                !facts.agent.as_ref().is_some_and(|agent| agent.coordinated && agent.record.is_none())
-            }
-            _ => false,
+        let forgot = |agent: &Status| agent.coordinated && agent.record.is_none();
+        let remembers = |host: &&Host| {
+            membership::facts(view, &host.name).is_some_and(|facts| !facts.agent.as_ref().is_some_and(forgot))
         };
         chosen(view.cluster).then(|| self.hosts(view.cluster).iter().any(remembers))
     }

@@ -3,28 +3,29 @@
 use std::net::IpAddr;
 
 use model::{Cluster, Host, PlatformKind, Role};
+use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::{Check, coredns, is, printed, reached, run, tied};
+use super::{Check, coredns, is, reached, run, tied};
 use crate::component::ClusterFacts;
 
 fn name(cluster: &Cluster) -> Option<&str> {
     coredns::name(cluster).filter(|_| is(cluster, PlatformKind::Dce))
 }
 
-fn query(name: &str) -> FactQuery {
+fn query(name: &str) -> Query<Output> {
     run(&["getent", "ahosts", name])
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, _host: &Host) -> Vec<FactQuery> {
-    name(view.cluster).map(query).into_iter().collect()
+    name(view.cluster).map(|name| query(name).into()).into_iter().collect()
 }
 
 pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
     let (name, pair) = (name(view.cluster)?, view.cluster.with_role(Role::Bootstrap));
     let primary = pair.first()?;
     let wrong = |host: &Host| {
-        let found = printed(view, host, &query(name))?.as_ref().ok();
+        let found = view.fact(&host.name, &query(name))?.as_ref().ok();
         let found = found.and_then(|text| text.split_whitespace().next()?.parse::<IpAddr>().ok());
         let note = match found {
             _ if tied::in_hosts_file(view, host, name).is_some() => Note::new("platform-name-pinned"),

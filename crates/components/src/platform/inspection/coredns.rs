@@ -7,7 +7,7 @@ use model::{Cluster, EndpointKind, Host};
 use serde::Deserialize;
 use wire::{FactQuery, Note};
 
-use super::{Check, kubernetes, printed, reached};
+use super::{Check, kubernetes, reached};
 use crate::component::ClusterFacts;
 
 const SETTINGS: &str = "/api/v1/namespaces/kube-system/configmaps/coredns";
@@ -23,7 +23,7 @@ pub(super) fn name(cluster: &Cluster) -> Option<&str> {
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    name(view.cluster).and_then(|_| kubernetes::get(view, host, SETTINGS)).into_iter().collect()
+    name(view.cluster).and_then(|_| kubernetes::get(view, host, SETTINGS)).map(Into::into).into_iter().collect()
 }
 
 /// A line of the plugin `hosts`, a zone's record or a template's answer. A zone that is forwarded has no address beside it.
@@ -38,7 +38,7 @@ fn pins(line: &str, name: &str) -> bool {
 pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
     let name = name(view.cluster)?;
     let settings = |host: &Host| {
-        let text = printed(view, host, queries(view, host).first()?)?.as_ref().ok()?;
+        let text = view.fact(&host.name, &kubernetes::get(view, host, SETTINGS)?)?.as_ref().ok()?;
         Some((host.name.clone(), serde_json::from_str::<ConfigMap>(text).ok()?))
     };
     let (host, settings) = reached(view).find_map(settings)?;

@@ -1,9 +1,10 @@
 //! The tables of `grctl cluster` in Rainbond 5.1: every service whole, no message, every node running (R51-25).
 
 use model::{Cluster, Host, HostName, Platform};
+use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::{Check, exists, failed, has, is_manager, led_to, plain, printed, reached, run};
+use super::{Check, exists, failed, has, is_manager, led_to, plain, reached, run};
 use crate::component::ClusterFacts;
 
 const PROGRAM: &str = "/usr/local/bin/grctl";
@@ -16,17 +17,17 @@ pub(super) fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     (is_used(cluster) && is_manager(host)).then(|| exists(PROGRAM)).into_iter().collect()
 }
 
-fn query() -> FactQuery {
+fn query() -> Query<Output> {
     run(&[PROGRAM, "cluster"])
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    (has(view, host, PROGRAM) && super::is_installed(view)).then(query).into_iter().collect()
+    (has(view, host, PROGRAM) && super::is_installed(view)).then(|| query().into()).into_iter().collect()
 }
 
 pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
     let of = |host: &Host| {
-        Some(match printed(view, host, &query())? {
+        Some(match view.fact(&host.name, &query())? {
             Ok(text) => Some(rows(view.cluster, &host.name, text))
                 .filter(|rows| !rows.is_empty())
                 .ok_or_else(|| (host.name.clone(), failed("grctl cluster", &plain(text)))),

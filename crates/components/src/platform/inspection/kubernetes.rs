@@ -2,9 +2,10 @@
 
 use model::{Capability, Cluster, Host, PlatformKind};
 use serde::Deserialize;
+use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::{Check, exists, failed, has, is, is_manager, plain, platform, printed, reached, run};
+use super::{Check, exists, failed, has, is, is_manager, plain, platform, reached, run};
 use crate::component::ClusterFacts;
 use crate::platform::cloudpods_chart::{NAMESPACE, WEB};
 use crate::platform::needs::{CONSOLE, is_node};
@@ -83,7 +84,7 @@ fn console() -> String {
 }
 
 /// The service of Cloudpods' console, at whose port nothing listens on a host.
-fn web() -> FactQuery {
+fn web() -> Query<Output> {
     let path = format!("/api/v1/namespaces/{NAMESPACE}/services/{WEB}");
     run(&[KUBECTL[0], "--kubeconfig", ACCESS[0], "get", "--raw", &path])
 }
@@ -91,7 +92,7 @@ fn web() -> FactQuery {
 pub(super) fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     // Quorate's own Kubernetes has its probes.
     if on_our_kubernetes(cluster) {
-        let web = is(cluster, PlatformKind::Cloudpods).then(|| is_manager(host).then(web));
+        let web = is(cluster, PlatformKind::Cloudpods).then(|| is_manager(host).then(|| web().into()));
         return web.unwrap_or_else(|| Some(exists(&console()))).into_iter().collect();
     }
     let brings = platform(cluster).is_some_and(|platform| platform.kind.uses_etcd());
@@ -100,12 +101,12 @@ pub(super) fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
 
 pub(super) fn is_installed(view: ClusterFacts<'_>) -> bool {
     let has_console =
-        |host: &Host| has(view, host, &console()) || printed(view, host, &web()).is_some_and(Result::is_ok);
+        |host: &Host| has(view, host, &console()) || view.fact(&host.name, &web()).is_some_and(Result::is_ok);
     reached(view).any(|host| has_console(host) || ACCESS.iter().any(|path| has(view, host, path)))
 }
 
 /// Asks the API with what a host has for it.
-pub(super) fn get(view: ClusterFacts<'_>, host: &Host, what: &str) -> Option<FactQuery> {
+pub(super) fn get(view: ClusterFacts<'_>, host: &Host, what: &str) -> Option<Query<Output>> {
     let first = |paths: &[&'static str]| match view.cluster.kubernetes {
         Some(_) => is_manager(host).then_some(paths[0]),
         None => paths.iter().copied().find(|path| has(view, host, path)),
@@ -113,18 +114,18 @@ pub(super) fn get(view: ClusterFacts<'_>, host: &Host, what: &str) -> Option<Fac
     Some(run(&[first(&KUBECTL)?, "--kubeconfig", first(&ACCESS)?, "get", "--raw", what]))
 }
 
-fn query(view: ClusterFacts<'_>, host: &Host) -> Option<FactQuery> {
+fn query(view: ClusterFacts<'_>, host: &Host) -> Option<Query<Output>> {
     get(view, host, NODES).filter(|_| view.cluster.kubernetes.is_none())
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    query(view, host).into_iter().collect()
+    query(view, host).map(Into::into).into_iter().collect()
 }
 
 /// What each host that was asked was told.
 fn lists(view: ClusterFacts<'_>) -> impl Iterator<Item = (&Host, Result<Nodes, Note>)> {
     reached(view).filter_map(move |host| {
-        let list = match printed(view, host, &query(view, host)?)? {
+        let list = match view.fact(&host.name, &query(view, host)?)? {
             Ok(text) => serde_json::from_str(text).map_err(|_| failed("kubectl", &plain(text))),
             Err(said) if said.is_empty() => Err(Note::new(SILENT)),
             Err(said) => Err(failed("kubectl", said)),

@@ -13,7 +13,8 @@ mod tied;
 
 use model::{Capability, Cluster, Host, HostName, Platform, PlatformKind, Role};
 use serde::Serialize;
-use wire::{Fact, FactQuery, Note};
+use wire::query::{self, Output, Query};
+use wire::{FactQuery, Note};
 
 use crate::component::ClusterFacts;
 
@@ -108,17 +109,12 @@ fn exists(path: &str) -> FactQuery {
 }
 
 fn has(view: ClusterFacts<'_>, host: &Host, path: &str) -> bool {
-    view.fact(&host.name, &exists(path)) == Some(&Fact::Exists(true))
+    view.fact(&host.name, &query::exists(path)) == Some(&true)
 }
 
 /// A program that gets three seconds: `status` does not wait for a platform that hangs.
-fn run(words: &[&str]) -> FactQuery {
-    FactQuery::printed(["timeout", "3"].iter().chain(words).map(|word| (*word).to_owned()).collect())
-}
-
-fn printed<'f>(view: ClusterFacts<'f>, host: &Host, query: &FactQuery) -> Option<&'f Result<String, String>> {
-    let Fact::Printed(printed) = view.fact(&host.name, query)? else { return None };
-    Some(printed)
+fn run(words: &[&str]) -> Query<Output> {
+    query::printed(["timeout", "3"].iter().chain(words).map(|word| (*word).to_owned()).collect(), None)
 }
 
 /// That a program failed, with its last words.

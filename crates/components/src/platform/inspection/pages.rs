@@ -1,7 +1,7 @@
 //! The pages by which a platform says that it works, at the addresses that its users know (CP-16, DCE-11, DCE-14).
 
 use model::{Capability, Cluster, Host, HostName, PlatformKind, Role};
-use wire::{Fact, FactQuery, Note};
+use wire::{FactQuery, Note, query};
 
 use super::{Check, endpoints, grctl, host_of, in_url, is, platform, witness};
 use crate::component::ClusterFacts;
@@ -70,7 +70,7 @@ pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
 fn looked(view: ClusterFacts<'_>, id: &'static str, pages: Vec<Page>) -> Option<Check> {
     let witness = &witness(view)?.name;
     let wrong = |Page { url, of, says }| {
-        let Fact::Page(answer) = view.fact(witness, &FactQuery::Page(url.clone()))? else { return None };
+        let answer = view.fact(witness, &query::page(url.clone()))?;
         let note = match answer {
             // Who is asked to log in has reached it.
             Ok((..=399 | 401, body)) if body.starts_with(says) => return Some(None),

@@ -3,11 +3,10 @@
 use std::net::SocketAddr;
 
 use model::{Cluster, ETCD_PORTS, Host, PlatformKind, Role};
-use wire::{Fact, FactQuery, Note};
+use wire::query::{self, Output, Query};
+use wire::{FactQuery, Note};
 
-use super::{
-    Check, endpoints, exists, grctl, has, host_of, is, is_manager, led_to, plain, printed, reached, run, with_host,
-};
+use super::{Check, endpoints, exists, grctl, has, host_of, is, is_manager, led_to, plain, reached, run, with_host};
 use crate::component::ClusterFacts;
 use crate::names::HOSTS_FILE;
 
@@ -29,32 +28,27 @@ const LISTS: [(&str, &str); 3] = [
     (CALICO, "etcd_endpoints"),
 ];
 
-fn hosts_file() -> FactQuery {
-    FactQuery::File(HOSTS_FILE.into())
-}
-
 pub(super) fn present(cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
     let lists = LISTS.iter().filter(|_| grctl::is_used(cluster)).map(|(path, _)| FactQuery::File(path.into()));
-    lists.chain([exists(KUBELET), hosts_file()]).collect()
+    lists.chain([exists(KUBELET), FactQuery::File(HOSTS_FILE.into())]).collect()
 }
 
 /// The file may have a key in it, which stays on its host.
-fn api_server() -> FactQuery {
+fn api_server() -> Query<Output> {
     run(&["sed", "-n", "s/^ *server: *//p", KUBELET])
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    has(view, host, KUBELET).then(api_server).into_iter().collect()
+    has(view, host, KUBELET).then(|| api_server().into()).into_iter().collect()
 }
 
-fn text<'f>(view: ClusterFacts<'f>, host: &Host, query: &FactQuery) -> Option<&'f str> {
-    let Fact::File(text) = view.fact(&host.name, query)? else { return None };
-    text.as_deref()
+fn text<'f>(view: ClusterFacts<'f>, host: &Host, path: &str) -> Option<&'f str> {
+    view.fact(&host.name, &query::file(path))?.as_deref()
 }
 
 /// The address that a host's own file gives a name.
 pub(super) fn in_hosts_file<'f>(view: ClusterFacts<'f>, host: &Host, name: &str) -> Option<&'f str> {
-    text(view, host, &hosts_file())?.lines().find_map(|line| {
+    text(view, host, HOSTS_FILE)?.lines().find_map(|line| {
         let mut words = line.split('#').next()?.split_whitespace();
         words.next().filter(|_| words.any(|word| word.eq_ignore_ascii_case(name)))
     })
@@ -103,7 +97,7 @@ fn of_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
         Note::new(code).with("to", &to.name).with("instead", instead.as_deref().unwrap_or("-"))
     };
     let mut found = Vec::new();
-    if let Some(Ok(url)) = printed(view, host, &api_server()) {
+    if let Some(Ok(url)) = view.fact(&host.name, &api_server()) {
         let url = plain(url).replace('"', "");
         let instead = managers.as_ref().map(|managers| with_host(&url, managers));
         found.push(other(view, host, &url).map(|to| tied("platform-kubelet-tied", to, &instead).with("path", KUBELET)));
@@ -117,7 +111,7 @@ fn of_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
         found.extend((!listed.is_empty()).then_some(note));
     }
     for (path, key) in LISTS {
-        let entries = text(view, host, &FactQuery::File(path.into())).and_then(|text| list(text, key));
+        let entries = text(view, host, path).and_then(|text| list(text, key));
         found.extend(entries.map(|entries| of_list(cluster, (path, key), &entries)));
     }
     found
