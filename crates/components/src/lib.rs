@@ -38,16 +38,19 @@ use std::sync::OnceLock;
 
 use model::{Cluster, Endpoint, Host};
 
+use backup::{files, snapshots};
 use database::{arbitrator, balancer, external, galera, mariadb, maxscale, replication};
+use kubernetes::{addons, grpc_proxy, kubelet, masters, runtime};
 use platform::listeners;
-use shared::room;
+use shared::{ids, room};
 use singleton::fence;
 
+pub use agent::CONFIGURATION as AGENT_CONFIGURATION;
 pub use agent::recovery::UNIT as GALERA_RECOVERY_UNIT;
-pub use agent::{CONFIGURATION as AGENT_CONFIGURATION, UNIT as AGENT_UNIT, certificate as agent_certificate};
-pub use backup::{
-    RESTORE_ORPHANS, keepers as backup_keepers, keepers_down as backup_keepers_down, kept_in as backups_in,
-    masters as backup_masters, unsaved as kubernetes_unsaved, without_keepers as without_backups,
+pub use backup::RESTORE_ORPHANS;
+pub use backup::placement::{
+    keepers as backup_keepers, keepers_down as backup_keepers_down, kept_in as backups_in, masters as backup_masters,
+    unsaved as kubernetes_unsaved, without_keepers as without_backups,
 };
 pub use component::{
     Addresses, Agreement, At, COPY_LIMIT, Caller, Capability, ClusterFacts, Component, Deployable, Engine, Finding,
@@ -60,45 +63,48 @@ pub use database::galera::{DONORS as GALERA_DONORS, answers_late};
 pub use database::replication::replicas::Replicas;
 pub use database::server;
 pub use etcd::alarms::{CORRUPT as ETCD_CORRUPT, FULL as ETCD_FULL};
+pub use etcd::instance::{
+    LOCAL_ONLY as ETCD_LOCAL_ONLY, SETTINGS as ETCD_SETTINGS, UNITS as ETCD_UNITS, data_dir as etcd_data,
+};
 pub use etcd::integrity::{DAMAGE_MARKER as ETCD_DAMAGE_MARKER, LocalMember as LocalEtcdMember};
 pub use etcd::{
-    LOCAL_ONLY as ETCD_LOCAL_ONLY, SETTINGS as ETCD_SETTINGS, UNITS as ETCD_UNITS, access as etcd_access,
-    access_of_agent as etcd_access_of_agent, access_of_kubernetes as kube_etcd_access, data_dir as etcd_data,
+    access as etcd_access, access_of_agent as etcd_access_of_agent, access_of_kubernetes as kube_etcd_access,
     environment as etcdctl_environment, own_address as etcd_own_address, own_data as etcd_own_data,
     own_local_only as etcd_own_local_only,
 };
 pub use firewall::openings;
 pub use gateway::certificates::file as gateway_certificate;
-pub use gateway::proxy::{HEALTH as GATEWAY_PAGE, UNIT as GATEWAY_UNIT, configuration as gateway_configuration};
-pub use leftovers::ID as LEFTOVERS;
+pub use gateway::proxy::{HEALTH as GATEWAY_PAGE, configuration as gateway_configuration};
 pub use model::places;
-pub use names::HOSTS_FILE;
-pub use platform::handover::{Handover, Site, prepare as handover, queries as handover_queries};
+pub use platform::handover::{prepare as handover, queries as handover_queries};
+pub use platform::installer::wants_etcd_secret;
 pub use platform::listeners::listener;
-pub use platform::{inspection, installers_login, wants_etcd_secret};
+pub use platform::site::{Handover, Site};
+pub use platform::{inspection, installers_login};
 pub use reach::export::{Balancer, export};
 pub use reach::{Published, external_balancer, gateways_of, published, used_by_hosts};
 pub use requirement::{AFFECTED, Requirement, Scope, Subject, named_services, requirements, scopes};
-pub use service::{
-    ID as SERVICE, clash as service_clash, leaf as service_leaf, own_packages as service_packages, routes_cut_off,
-    runs as service_runs, served_by, unit as service_unit,
-};
+pub use service::{clash as service_clash, own_packages as service_packages, routes_cut_off, unit as service_unit};
+pub use shared::addresses::HOSTS_FILE;
 pub use shared::agent_config;
+pub use shared::credentials::agent_certificate;
 pub use shared::files::{directory, plain_file};
+pub use shared::ids::{FENCE, LEFTOVERS, MOUNT, SERVICE, TIME, VIP, service_leaf};
 pub use shared::render::render;
-pub use singleton::fence::{ID as FENCE, Site as OnceSite};
-pub use storage::{MOUNT, VERDICT as STORAGE_VERDICT, storage_class};
-pub use time::ID as TIME;
-pub use vip::{
-    DROP_IN as VIP_DROP_IN, Held, ID as VIP, SETTINGS as VIP_SETTINGS, UNIT as VIP_UNIT, held_with_inbound_blocked,
-};
+pub use shared::services::runs as service_runs;
+pub use shared::units::{AGENT as AGENT_UNIT, GATEWAY as GATEWAY_UNIT};
+pub use singleton::keeper::served_by;
+pub use singleton::site::Site as OnceSite;
+pub use storage::class::storage_class;
+pub use storage::mounts::VERDICT as STORAGE_VERDICT;
+pub use vip::{DROP_IN as VIP_DROP_IN, Held, SETTINGS as VIP_SETTINGS, UNIT as VIP_UNIT, held_with_inbound_blocked};
 
 /// Numbered for `-j`, so new ones come at the end. Whoever writes a component adds its folder, above, and its line here.
 const OWN: &[&dyn Component] = &[
     &names::Names,
     &kernel::Kernel,
     &identity::Identity,
-    &etcd::Etcd::Own,
+    &etcd::instance::Etcd::Own,
     &galera::Galera,
     &mariadb::Mariadb,
     &agent::Agent,
@@ -110,7 +116,7 @@ const OWN: &[&dyn Component] = &[
     &arbitrator::Arbitrator,
     &maxscale::Maxscale,
     &lvs::Lvs,
-    &storage::Bricks,
+    &storage::bricks::Bricks,
     &storage::Nfs,
     &platform::Platform,
     &platform::Compute,
@@ -121,20 +127,20 @@ const OWN: &[&dyn Component] = &[
     &firewall::Firewall,
     &listeners::Listeners,
     &notify::Notify,
-    &storage::Mounts,
+    &storage::mounts::Mounts,
     &time::Time,
     &fence::Fence,
     &registry::Pair,
     &registry::Sources,
-    &kubernetes::Runtime,
-    &kubernetes::Balancer,
-    &kubernetes::Masters,
-    &kubernetes::Kubelet,
-    &kubernetes::Addons,
-    &etcd::Etcd::OfKubernetes,
-    &backup::Snapshots,
-    &backup::Files,
-    &kubernetes::GrpcProxy,
+    &runtime::Runtime,
+    &crate::kubernetes::balancer::Balancer,
+    &masters::Masters,
+    &kubelet::Kubelet,
+    &addons::Addons,
+    &etcd::instance::Etcd::OfKubernetes,
+    &snapshots::Snapshots,
+    &files::Files,
+    &grpc_proxy::GrpcProxy,
     &watchdog::Watchdog,
 ];
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();
@@ -162,7 +168,7 @@ pub fn external_facts(at: At<'_>) -> Option<&external::Answer> {
 /// The events outside the cluster that are looked at all the same, each with the component whose probes see it.
 pub fn watched_outside(cluster: &Cluster) -> Vec<(String, &'static str)> {
     let storage = outside::storage(cluster).filter(|_| cluster.export().is_some()).map(|event| (event, MOUNT));
-    outside::database(cluster).map(|event| (event, external::ID)).into_iter().chain(storage).collect()
+    outside::database(cluster).map(|event| (event, ids::EXTERNAL)).into_iter().chain(storage).collect()
 }
 
 /// The texts of every component, and those that several share.

@@ -9,6 +9,7 @@ use model::{Cluster, Service};
 use wire::Note;
 
 use crate::component::{Capability, Component, Rule};
+use crate::shared::ids;
 use crate::{all, behind, service};
 
 /// The note argument that replaces `capability` or `capabilities` in human output: a list of [`Subject::id`].
@@ -24,7 +25,7 @@ pub struct Subject {
 impl Subject {
     /// `service/NAME`, or the identifier of the capability.
     pub fn id(&self) -> String {
-        self.service.as_deref().map_or_else(|| self.capability.id().to_owned(), service::leaf)
+        self.service.as_deref().map_or_else(|| self.capability.id().to_owned(), ids::service_leaf)
     }
 
     /// Adds the arguments that identify this subject.
@@ -64,7 +65,7 @@ pub fn requirements(cluster: &Cluster) -> Vec<Requirement> {
     for component in all() {
         for (capability, rule) in component.rules(cluster) {
             let first_leaf = rule.leaves().first().map(|(leaf, _)| (*leaf).to_owned());
-            let service = named_services(cluster).find(|service| Some(service::leaf(&service.name)) == first_leaf);
+            let service = named_services(cluster).find(|service| Some(ids::service_leaf(&service.name)) == first_leaf);
             let subject = Subject { capability, service: service.map(|service| service.name.clone()) };
             let index = found.iter().filter(|r| r.component == component.id() && r.subject == subject).count();
             let stateful = component.data_unit().is_some();

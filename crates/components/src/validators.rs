@@ -8,9 +8,8 @@ use std::path::Path;
 use wire::Resource;
 use wire::kubernetes::{Master, Work};
 
-use crate::database::balancer;
-use crate::gateway::{page, proxy};
-use crate::{kubernetes, registry};
+use crate::gateway::page;
+use crate::shared::units;
 
 /// One check of one configuration.
 #[derive(Clone, Copy, Debug)]
@@ -66,16 +65,16 @@ const fn nginx(unit: &'static str, inputs: Words, command: Words) -> Validator {
 }
 
 pub const ALL: &[Validator] = &[
-    haproxy(balancer::UNIT, &["/etc/haproxy/haproxy.cfg"], &["haproxy", "-c", "-f", "/etc/haproxy/haproxy.cfg"]),
-    haproxy(proxy::UNIT, &["/etc/quorate/gateway/"], &["haproxy", "-c", "-f", "/etc/quorate/gateway/haproxy.cfg"]),
+    haproxy(units::BALANCER, &["/etc/haproxy/haproxy.cfg"], &["haproxy", "-c", "-f", "/etc/haproxy/haproxy.cfg"]),
+    haproxy(units::GATEWAY, &["/etc/quorate/gateway/"], &["haproxy", "-c", "-f", "/etc/quorate/gateway/haproxy.cfg"]),
     haproxy(
-        kubernetes::BALANCER_UNIT,
+        units::KUBE_BALANCER,
         &["/etc/quorate/kubernetes/haproxy.cfg", "/etc/quorate/kubernetes/ca.crt"],
         &["haproxy", "-c", "-f", "/etc/quorate/kubernetes/haproxy.cfg"],
     ),
     nginx(page::UNIT, &[page::CONFIGURATION], &["nginx", "-t"]),
     nginx(
-        registry::WEB_UNIT,
+        units::BOOTSTRAP,
         &["/etc/quorate/bootstrap/nginx.conf", "/etc/quorate/bootstrap/tls/"],
         &["nginx", "-t", "-c", "/etc/quorate/bootstrap/nginx.conf"],
     ),

@@ -5,7 +5,6 @@ pub(crate) mod recovery;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
-use std::path::PathBuf;
 
 use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName};
@@ -15,24 +14,25 @@ use crate::component::{
     Addresses, At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Start, VerdictName, Watch,
     Words, unit_failures,
 };
-use crate::database::galera::{self, group};
+use crate::database::galera::group;
 use crate::database::replication::{self, membership};
-use crate::database::{external, server};
-use crate::platform::listeners;
-use crate::reach::{self, ENDPOINT, external_balancer, published};
+use crate::database::{external, mode, server};
+use crate::platform::installer;
+use crate::reach::{self, external_balancer, published};
+use crate::registry::servers;
 use crate::shared::agent_config::{self, Config};
+use crate::shared::credentials::{self, AGENT_CERTIFICATES, agent_certificate};
 use crate::shared::files::{directory, plain_file};
+use crate::shared::ids::{self, AGENT as ID, ENDPOINT};
 use crate::shared::render::render;
-use crate::{etcd, identity, lvs, notify, registry, service, watchdog};
+use crate::shared::units::AGENT as UNIT;
+use crate::shared::{placement, services};
+use crate::{notify, watchdog};
 
 pub struct Agent;
 
-pub(crate) const ID: &str = "agent";
-pub const UNIT: &str = "quorate-agent.service";
 /// What it is told.
 pub const CONFIGURATION: &str = "/etc/quorate/agent.json";
-/// The agent's own certificate, with which it asks etcd.
-const CERTIFICATES: &str = "/etc/quorate/agent";
 /// Seconds in which the host's systemd must have done something, where it drives a database and has a watchdog. Long after
 /// its lease is over, and longer than a host under load keeps its first process waiting.
 const RESET_S: u32 = 20;
@@ -57,7 +57,7 @@ impl Component for Agent {
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         // Where a server holds data of somebody else, no agent may begin to care for it.
-        if !replication::chosen(view.cluster) {
+        if !mode::is_replicated(view.cluster) {
             return Membership::default();
         }
         let foreign = |host: &HostName| membership::facts(view, host).is_some_and(|f| membership::foreign(f).is_some());
@@ -69,7 +69,7 @@ impl Component for Agent {
             Start::Waits(_) => alone.as_ref() == Some(host),
             _ => false,
         });
-        Membership { starts, when_ready: alone.map(|_| &[etcd::ID][..]), ..Membership::default() }
+        Membership { starts, when_ready: alone.map(|_| &[ids::ETCD][..]), ..Membership::default() }
     }
 
     /// A primary keeps its lease while its agent is restarted.
@@ -81,19 +81,20 @@ impl Component for Agent {
         let restart = || vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
         let file = |path: &str, content: String| plain_file(path, content, restart());
         let recovers = recovery::runs(at.cluster, at.host);
-        let notes = listeners::on(at.cluster, at.host).next().is_some() || service::theirs(at.cluster, at.host);
+        let notes =
+            installer::served_endpoints(at.cluster, at.host).next().is_some() || services::theirs(at.cluster, at.host);
         let mut program = restart();
         program.extend(recovers.then(recovery::touch));
         program.extend(notify::touch(at.cluster, at.host));
         let watchdog = watchdog::config(at.cluster, at.host);
         program.extend(watchdog.is_some().then(watchdog::touch));
         let mut resources = vec![
-            Resource::User { name: server::AGENT_ACCOUNT.to_owned() },
-            directory(CERTIFICATES, "root", server::AGENT_ACCOUNT, 0o750),
-            Resource::Certificate(identity::certificate(
+            Resource::User { name: credentials::AGENT_ACCOUNT.to_owned() },
+            directory(AGENT_CERTIFICATES, "root", credentials::AGENT_ACCOUNT, 0o750),
+            Resource::Certificate(credentials::certificate(
                 at,
-                (CERTIFICATES, "agent"),
-                server::AGENT_ACCOUNT,
+                (AGENT_CERTIFICATES, "agent"),
+                credentials::AGENT_ACCOUNT,
                 format!("agent.{}.{}", at.host.name, at.cluster.name),
                 restart(),
             )),
@@ -106,7 +107,7 @@ impl Component for Agent {
                     context! {
                         replicated => replication::of_agent(at).is_some(), data_dir => server::DATA,
                         reset_s => RESET_S, notes,
-                        witness => registry::witness_settings(at).is_some(),
+                        witness => servers::witness_settings(at).is_some(),
                     },
                 ),
             ),
@@ -128,7 +129,7 @@ impl Component for Agent {
 
     fn after_configuring(&self) -> &'static [&'static str] {
         // It drives the server of a replicated database, which must be there, and not be started by its package.
-        &[replication::ID]
+        &[ids::REPLICATION]
     }
 
     fn rollout(&self) -> Rollout {
@@ -143,11 +144,15 @@ impl Component for Agent {
         // Every host with an agent tries what clients use, under a name of its own: that nobody answers there is not the
         // fault of every agent.
         let mut probes = self.awaits(cluster, host);
-        probes
-            .extend(published(cluster).into_iter().filter(|p| !lvs::blind(cluster, p.endpoint, host)).map(|p| p.probe));
+        probes.extend(
+            published(cluster)
+                .into_iter()
+                .filter(|p| !placement::cannot_probe(cluster, p.endpoint, host))
+                .map(|p| p.probe),
+        );
         probes.extend(external_balancer::doors_from(cluster, Some(host)));
         // A member that refuses writes counts like one without its agent: as a vote, not as a writer.
-        if galera::Galera.hosts(cluster).iter().any(|h| h.name == host.name) {
+        if mode::galera_members(cluster).iter().any(|h| h.name == host.name) {
             probes.push(Probe {
                 component: ID.to_owned(),
                 name: "writable".to_owned(),
@@ -178,7 +183,7 @@ impl Component for Agent {
 
     fn addresses(&self, cluster: &Cluster) -> Addresses {
         // The primary of a replicated database holds its address itself; of others the agents need not know yet.
-        let moves = replication::held(cluster).any(|(endpoint, _)| endpoint.former);
+        let moves = mode::primary_vips(cluster).any(|(endpoint, _)| endpoint.former);
         Addresses { places: true, serves: moves, leads: false }
     }
 
@@ -190,12 +195,6 @@ impl Component for Agent {
         // systemd keeps the socket for the next agent.
         &["quorate", "systemd"]
     }
-}
-
-/// Root, certificate and key by which the agent proves itself to etcd and to the database.
-pub fn certificate() -> (PathBuf, PathBuf, PathBuf) {
-    let file = |name: &str| PathBuf::from(CERTIFICATES).join(name);
-    (file("ca.crt"), file("agent.crt"), file("agent.key"))
 }
 
 /// The agent's configuration: the very probes that `status` uses, each under the verdict that rests on it.
@@ -221,7 +220,7 @@ fn configuration(at: At<'_>) -> String {
         }
     }
     let reach = reach::of_agent(at.cluster, at.host);
-    probes.entry(None).or_default().extend(external_balancer::watched(at.cluster).filter(|_| reach.is_some()));
+    probes.entry(None).or_default().extend(reach::balancer_probes(at.cluster).filter(|_| reach.is_some()));
     // What another host has is a verdict here too: the answer is that this host has none.
     let watched = |c: &&dyn Component| c.hosts(at.cluster).first().map(|host| c.watched(at.cluster, host));
     let elsewhere: Vec<_> = crate::all().iter().filter_map(watched).flatten().map(|(verdict, _)| verdict).collect();
@@ -235,7 +234,7 @@ fn configuration(at: At<'_>) -> String {
     };
     let writer = |h: &&Host| agent_config::Writer { name: h.name.to_string(), address: h.address };
     let reserve = server::reserve(at.cluster, at.host).map(|(address, account)| {
-        let (ca, certificate, key) = certificate();
+        let (ca, certificate, key) = agent_certificate();
         agent_config::Reserve { address, account: account.to_owned(), ca, certificate, key }
     });
     agent_config::text(&Config {
@@ -243,11 +242,11 @@ fn configuration(at: At<'_>) -> String {
         cluster: at.cluster.name.to_string(),
         listen: SocketAddr::new(at.host.address, AGENT_PORT),
         database: of(Some(model::DATABASE)),
-        writers: galera::Galera.hosts(at.cluster).iter().map(writer).collect(),
+        writers: mode::galera_members(at.cluster).iter().map(writer).collect(),
         replication: replication::of_agent(at),
         reach,
         reserve,
-        bootstrap_witness: registry::witness_settings(at),
+        bootstrap_witness: servers::witness_settings(at),
         verdicts: asked
             .into_iter()
             .filter(|verdict| *verdict != model::DATABASE)
@@ -256,11 +255,4 @@ fn configuration(at: At<'_>) -> String {
         others: of(None),
         metrics: components.iter().flat_map(|c| c.metrics().iter().map(|m| metric(c.id(), m))).collect(),
     })
-}
-
-/// The way to etcd with the agent's certificate.
-pub(crate) fn etcd_access(cluster: &Cluster) -> agent_config::Access {
-    let (ca, certificate, key) = certificate();
-    let endpoints = cluster.etcd_members().iter().map(|h| etcd::client(cluster, h)).collect();
-    agent_config::Access { endpoints, ca, certificate, key }
 }

@@ -5,10 +5,11 @@ use minijinja::context;
 use model::{Cluster, Host};
 use wire::{Resource, Touch, UnitEffect};
 
-use super::etcd_access;
-use crate::component::{At, Component};
-use crate::database::galera;
+use crate::component::At;
+use crate::database::galera::group;
+use crate::database::mode;
 use crate::shared::agent_config;
+use crate::shared::credentials::etcd_access;
 use crate::shared::files::plain_file;
 use crate::shared::render::render;
 
@@ -16,7 +17,7 @@ pub const UNIT: &str = "quorate-galera-recover.service";
 
 /// Whether it runs on this host.
 pub fn runs(cluster: &Cluster, host: &Host) -> bool {
-    let member = galera::Galera.hosts(cluster).iter().any(|h| h.name == host.name);
+    let member = mode::galera_members(cluster).iter().any(|h| h.name == host.name);
     member && !cluster.etcd_members().is_empty()
 }
 
@@ -41,9 +42,9 @@ pub fn desired(at: At<'_>) -> Vec<Resource> {
 fn configuration(at: At<'_>) -> String {
     agent_config::text(&agent_config::Recovery {
         host: at.host.name.to_string(),
-        members: galera::Galera.hosts(at.cluster).iter().map(|h| h.name.to_string()).collect(),
+        members: mode::galera_members(at.cluster).iter().map(|h| h.name.to_string()).collect(),
         etcd: etcd_access(at.cluster),
-        flag: galera::FLAG.into(),
-        lead: galera::LEAD.to_owned(),
+        flag: group::FLAG.into(),
+        lead: group::LEAD.to_owned(),
     })
 }

@@ -6,13 +6,12 @@ use std::path::Path;
 use model::{Cluster, Host, HostName};
 use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
 
-use super::snapshots::Snapshots;
-use super::{Backup, FILES, folder, kept_in, none_yet, timer_probe, told, without_timers};
+use super::jobs::{self, FILES, folder, none_yet, timer_probe, told, without_timers};
+use super::placement::{self, kept_in};
 use crate::component::{At, Component, VerdictName};
+use crate::shared::ids::FILES_BACKUP as ID;
 
 pub struct Files;
-
-const ID: &str = "files-backup";
 
 impl Component for Files {
     fn id(&self) -> &'static str {
@@ -24,14 +23,14 @@ impl Component for Files {
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        Backup.queries(cluster, host)
+        jobs::queries(cluster, host)
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let Some(settings) = &at.cluster.files_backup else { return vec![] };
         let mount = at.cluster.storage.as_ref().and_then(|storage| storage.mount_on(&at.host.name));
         let uses: Vec<_> = kept_in(at.cluster, at.host).into_iter().chain(mount.map(Path::new)).collect();
-        let told = (!Snapshots.hosts(at.cluster).contains(&at.host)).then(|| told(at));
+        let told = (!placement::snapshot_hosts(at.cluster).contains(&at.host)).then(|| told(at));
         let when = format!("OnCalendar={}", settings.schedule.on_calendar());
         told.into_iter().flatten().chain(FILES.files(&when, &uses)).chain([FILES.timer()]).collect()
     }

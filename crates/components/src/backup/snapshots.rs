@@ -1,15 +1,15 @@
 //! Snapshots of etcd by masters of Kubernetes that make no backups of a database, to the cluster's place for backups.
 
-use model::{BackupTo, Cluster, Host};
+use model::{Cluster, Host};
 use wire::{FactQuery, Probe, ProbeKind, Resource};
 
-use super::{Backup, Work, every, folder, kept_in, timer_probe, told, without_timers};
+use super::jobs::{self, Work, every, folder, timer_probe, told, without_timers};
+use super::placement::{kept_in, snapshot_hosts};
 use crate::component::{At, Component, VerdictName};
-use crate::kubernetes;
+use crate::shared::ids::{self, KUBE_SNAPSHOTS as ID};
 
 pub struct Snapshots;
 
-pub(crate) const ID: &str = "kube-snapshots";
 /// How often a master looks whether it is its turn.
 const MINUTES: u32 = 5;
 const WORK: Work = Work { unit: "quorate-snapshots", word: "snapshots", what: "a snapshot of etcd", limit: "1h" };
@@ -20,20 +20,11 @@ impl Component for Snapshots {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        let (mut masters, makers) = (cluster.masters(), Backup.hosts(cluster));
-        // Those of the cluster's etcd are taken by the database's hosts.
-        let taken =
-            masters.iter().any(|master| makers.contains(master)) || (cluster.shares_etcd() && !makers.is_empty());
-        masters.retain(|master| match cluster.backups_to().filter(|_| !taken) {
-            Some(BackupTo::Directory { host, .. }) => *host == master.name,
-            Some(BackupTo::S3 { .. }) => true,
-            None => false,
-        });
-        masters
+        snapshot_hosts(cluster)
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        Backup.queries(cluster, host)
+        jobs::queries(cluster, host)
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -53,7 +44,7 @@ impl Component for Snapshots {
 
     fn after_everywhere(&self) -> &'static [&'static str] {
         // The first one is of a whole Kubernetes.
-        &[kubernetes::ADDONS]
+        &[ids::KUBE_ADDONS]
     }
 
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {

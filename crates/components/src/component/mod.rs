@@ -1,6 +1,8 @@
 //! The questions that every component answers.
 
 pub(crate) mod agreement;
+pub(crate) mod authorities;
+pub(crate) mod package;
 mod rule;
 
 use std::collections::BTreeMap;
@@ -13,11 +15,11 @@ use wire::query::Query;
 use wire::reach::Choice;
 use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeReport, Resource};
 
-use crate::authorities::OwnAuthorities;
-use crate::installed::Package;
-use crate::vip;
+use crate::shared::ids;
 
 pub use agreement::Agreement;
+pub use authorities::OwnAuthorities;
+pub use package::Package;
 pub use rule::{Capability, Losses, Rule, quorum, succession};
 
 /// Where a question is asked: one host of a cluster, as observed.
@@ -381,7 +383,7 @@ pub trait Component: Sync {
     /// Components that start only after this one's work on the same host: [`Self::after`], said from the other side. A
     /// virtual IP comes after what answers there.
     fn before(&self) -> &'static [&'static str] {
-        if self.endpoints().is_empty() { &[] } else { &[vip::ID] }
+        if self.endpoints().is_empty() { &[] } else { &[ids::VIP] }
     }
 
     /// Components that start only after this one's work on every host, such as the services that use it.

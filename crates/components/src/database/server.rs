@@ -9,14 +9,14 @@ use wire::reach::{Candidate, Choice};
 use wire::resource::Certificate;
 use wire::{FactQuery, Grant, Probe, ProbeKind, Resource, SqlAuth, Touch, UnitEffect};
 
-use super::{mariadb, maxscale, replication};
-use crate::component::{At, Caller, Engine, Port, Steps, VerdictName};
-use crate::installed::Package;
+use super::{accounts, mode};
+use crate::backup::placement;
+use crate::component::{At, Caller, Engine, Package, Port, Steps, VerdictName};
 use crate::shared::files::plain_file;
 use crate::shared::render::render;
-use crate::singleton::fence;
-use crate::{backup, identity, names, platform};
+use crate::shared::{addresses, credentials, packages};
 
+pub use crate::shared::credentials::AGENT_ACCOUNT;
 pub use model::{OWN_SCHEMA, SYSTEM_SCHEMAS};
 
 pub const UNIT: &str = "mariadb.service";
@@ -68,7 +68,7 @@ pub(crate) const PACKAGES: &[Package] = &[
     Package { programs: &["mariabackup", "mbstream"], ..Package::plain("mariadb-backup") },
     Package::plain("galera-4"),
     Package::plain("socat"),
-    fence::PACKAGE,
+    packages::NFTABLES,
 ];
 pub const PORT: u16 = model::DATABASE_PORT;
 /// Older ones refuse to start with `binlog_expire_logs_seconds`.
@@ -79,13 +79,13 @@ pub const ENGINE: Engine = Engine {
     steps: Steps::Any,
     noted: &["/var/lib/mysql/mysql_upgrade_info", "/var/lib/mysql/mariadb_upgrade_info"],
 };
-/// The operating system's and the database's account of the agent.
-pub const AGENT_ACCOUNT: &str = "quorate";
 /// The account with which Galera members compare their tables.
 pub const CHECKSUM_ACCOUNT: &str = "quorate_checksum";
 /// Where the server's certificate lies.
 pub const CERTIFICATES: &str = "/etc/quorate/mariadb";
 pub const CERTIFICATE: &str = "server";
+/// MariaDB's own limit.
+pub(crate) const MAX_CONNECTIONS: u32 = 151;
 
 /// Whether a host has room for the server beside others.
 pub(crate) fn neighbours(cluster: &Cluster) -> FactQuery {
@@ -101,7 +101,7 @@ pub(crate) fn writer(candidates: Vec<Candidate>) -> Option<Choice> {
 /// Where a server is reached: by clients, unless a balancer stands in front of it, and by its own agent when they have taken
 /// all connections.
 pub(crate) fn server_ports(cluster: &Cluster) -> Vec<Port> {
-    let balanced = !cluster.balancers().is_empty() || maxscale::chosen(cluster);
+    let balanced = !cluster.balancers().is_empty() || mode::uses_maxscale(cluster);
     let callers = if balanced { Caller::Peers } else { Caller::Clients };
     vec![Port::Tcp(PORT, callers), Port::Tcp(model::REPLICATION_PORT, Caller::Host)]
 }
@@ -122,10 +122,10 @@ pub(crate) fn certificate(at: At<'_>, group: bool) -> Resource {
         owner: "mysql".to_owned(),
         common_name: common_name(at.cluster, at.host),
         subjects: {
-            let mut subjects = identity::subjects(at);
-            subjects.push(names::endpoint_name(at.cluster, model::DATABASE));
+            let mut subjects = credentials::subjects(at);
+            subjects.push(addresses::endpoint_name(at.cluster, model::DATABASE));
             let read = at.cluster.endpoint(model::DATABASE_READ);
-            subjects.extend(read.map(|e| names::endpoint_name(at.cluster, &e.name)));
+            subjects.extend(read.map(|e| addresses::endpoint_name(at.cluster, &e.name)));
             subjects
         },
         touches: vec![touch(UnitEffect::Reload)],
@@ -183,7 +183,7 @@ pub(crate) const RESERVED: u32 = 16;
 pub(crate) fn reserve(cluster: &Cluster, host: &Host) -> Option<(SocketAddr, &'static str)> {
     cluster.database_members().iter().find(|h| h.name == host.name)?;
     // A replicated database listens everywhere, and its agent needs every right: it gets them on the host itself alone.
-    Some(if replication::chosen(cluster) {
+    Some(if mode::is_replicated(cluster) {
         (SocketAddr::from((Ipv4Addr::LOCALHOST, model::REPLICATION_PORT)), wire::database::replication::AGENT_ACCOUNT)
     } else {
         (SocketAddr::new(host.address, model::REPLICATION_PORT), AGENT_ACCOUNT)
@@ -202,7 +202,7 @@ pub(crate) fn contents(component: &str, cluster: &Cluster) -> Vec<Probe> {
     let probe = |name: &str, kind| Probe { component: component.to_owned(), name: name.to_owned(), kind };
     let names: Vec<_> = cluster.database.iter().flat_map(|d| &d.schemas).map(|s| s.name.clone()).collect();
     let schemas = (!names.is_empty()).then(|| probe("schemas", ProbeKind::Schemas { names }));
-    let loads = backup::settings(cluster).map(|_| probe("loads", ProbeKind::CutOffLoads));
+    let loads = placement::settings(cluster).map(|_| probe("loads", ProbeKind::CutOffLoads));
     let zone = (cluster.database_members().len() > 1).then(|| probe("time-zone", ProbeKind::TimeZone));
     schemas.into_iter().chain(loads).chain(zone).collect()
 }
@@ -212,7 +212,7 @@ pub(crate) fn max_connections(cluster: &Cluster) -> Option<u32> {
     match &cluster.database.as_ref()?.mode {
         DatabaseMode::Galera(settings) => Some(settings.max_connections),
         DatabaseMode::Replication(settings) => Some(settings.max_connections),
-        DatabaseMode::Single => Some(mariadb::MAX_CONNECTIONS),
+        DatabaseMode::Single => Some(MAX_CONNECTIONS),
         DatabaseMode::External { .. } => None,
     }
 }
@@ -248,6 +248,6 @@ pub(crate) fn application_accounts(cluster: &Cluster) -> Vec<Resource> {
             within: within.clone(),
         }));
     }
-    resources.extend(platform::installers_account(cluster));
+    resources.extend(accounts::installer(cluster));
     resources
 }

@@ -11,6 +11,7 @@ use super::server::{ADDITIONS, UNIT};
 use crate::component::agreement::{differences, differing_readings, most_common};
 use crate::component::{Agreement, ClusterFacts, Component};
 use crate::shared::files::{directory, plain_file};
+use crate::shared::ids;
 
 struct Member<'f> {
     host: &'f HostName,
@@ -80,6 +81,6 @@ fn members_differ(zones: String) -> Note {
 
 /// For every component that runs the server.
 pub(super) fn remarks(reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
-    let servers = crate::all().iter().filter(|component| component.data_unit() == Some(UNIT));
-    servers.filter_map(|component| differing_readings(reports, component.id(), OFFSETS)).map(members_differ).collect()
+    let servers = [ids::GALERA, ids::MARIADB, ids::REPLICATION];
+    servers.into_iter().filter_map(|id| differing_readings(reports, id, OFFSETS)).map(members_differ).collect()
 }

@@ -4,16 +4,41 @@
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 
-use model::places::{KUBE_ETCD_DATA, KUBE_ETCD_PORTS};
+use model::places::{ETCD_DATA, KUBE_ETCD_DATA, KUBE_ETCD_PORTS};
 use model::{Cluster, Host};
 use wire::facts::EtcdMember;
 use wire::kubernetes::ETCD_CERTIFICATES;
 use wire::query::{self, Query};
 use wire::{EtcdChange, Note, Resource, UnitFacts};
 
-use super::{CERTIFICATES, FLAG, KUBERNETES_UNIT, LOCAL_ONLY, SETTINGS, UNIT};
 use crate::agent_config::Access;
-use crate::component::{Membership, Start};
+use crate::component::{Membership, Package, Start};
+use crate::shared::{ids, units};
+
+pub(super) const PACKAGE: &str = "etcd-server";
+pub(super) const CLIENT: &str = "etcd-client";
+pub(crate) const PACKAGES: &[Package] = &[
+    Package {
+        units: &[UNIT, KUBERNETES_UNIT, units::KUBE_ETCD_PROXY],
+        accounts: "u etcd - \"etcd\" /var/lib/etcd\n",
+        directories: "d /var/lib/etcd 0700 etcd etcd -\n",
+        ..Package::plain(PACKAGE)
+    },
+    Package { programs: &["etcdctl", "etcdutl"], ..Package::plain(CLIENT) },
+];
+
+const UNIT: &str = "etcd.service";
+pub(super) const KUBERNETES_UNIT: &str = "quorate-kube-etcd.service";
+/// Of the cluster's own, and of Kubernetes'.
+pub const UNITS: [&str; 2] = [UNIT, KUBERNETES_UNIT];
+/// What it is started with.
+pub const SETTINGS: &str = "/etc/quorate/etcd/etcd.env";
+const CERTIFICATES: &str = "/etc/quorate/etcd";
+const FLAG: &str = "/run/quorate/etcd-bootstrap.env";
+/// While this file is there, the member serves its own host alone, also after a crash or a reboot.
+pub const LOCAL_ONLY: &str = "/var/lib/quorate/etcd-secluded.env";
+/// What only a member without data reads.
+pub(super) const ETCD_MEMBERS: &str = "ETCD_INITIAL_CLUSTER=";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Etcd {
@@ -25,6 +50,10 @@ impl Etcd {
     /// The one in which Kubernetes keeps its data.
     pub(crate) fn under_kubernetes(cluster: &Cluster) -> Self {
         if cluster.shares_etcd() { Self::Own } else { Self::OfKubernetes }
+    }
+
+    pub(crate) fn id(self) -> &'static str {
+        if self.is_own() { ids::ETCD } else { ids::KUBE_ETCD }
     }
 
     pub(super) fn carries_kubernetes(self, cluster: &Cluster) -> bool {
@@ -60,7 +89,7 @@ impl Etcd {
     }
 
     pub(super) fn data_dir(self, cluster: &Cluster) -> &'static str {
-        if self.is_own() { super::data_dir(cluster) } else { KUBE_ETCD_DATA }
+        if self.is_own() { data_dir(cluster) } else { KUBE_ETCD_DATA }
     }
 
     /// For clients, and for peers.
@@ -130,4 +159,9 @@ impl Etcd {
         }
         membership
     }
+}
+
+/// Who leaves the usual port to another etcd leaves it the usual directory too; neither can change later.
+pub fn data_dir(cluster: &Cluster) -> &'static str {
+    ETCD_DATA[usize::from(cluster.etcd.client_port != model::ETCD_PORTS[0])]
 }

@@ -8,10 +8,9 @@ use model::{Cluster, HostName};
 use wire::query::{self, Query};
 use wire::{Note, Resource};
 
-use super::ETCD_MEMBERS;
-use super::instance::Etcd;
+use super::instance::{ETCD_MEMBERS, Etcd};
 use crate::agent_config::Access;
-use crate::component::{ClusterFacts, Component};
+use crate::component::ClusterFacts;
 use crate::shared::files::plain_file;
 use crate::shared::render::render;
 

@@ -17,9 +17,16 @@ use wire::kubernetes::Work;
 use wire::{EtcdChange, Note, Resource};
 
 use super::group::{Case, Group};
-use super::instance::Etcd;
-use super::{ETCD_ALONE, ETCD_EXISTING, ETCD_NEW, LOCAL_ONLY};
-use crate::component::{ClusterFacts, Component, Membership, Start};
+use super::instance::{Etcd, LOCAL_ONLY};
+use crate::component::{ClusterFacts, HostWork, Membership, Start};
+use crate::shared::placement;
+use crate::shared::units::KUBE_ETCD_PROXY as UNIT;
+
+const ETCD_NEW: &str = "ETCD_INITIAL_CLUSTER_STATE=new";
+/// Changes nothing for a member that has data.
+const ETCD_EXISTING: &str = "ETCD_INITIAL_CLUSTER_STATE=existing";
+/// Lets a member go on without the others of its cluster.
+pub(super) const ETCD_ALONE: &str = "ETCD_FORCE_NEW_CLUSTER=true";
 
 /// Decides for every reached member how it starts.
 pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
@@ -240,7 +247,7 @@ pub fn go_back(etcd: Etcd, cluster: &Cluster, host: &HostName, snapshot: &Path) 
     let halt =
         |node: &Host| (node.name.clone(), vec![Resource::Kubernetes(Work::Halt { node: node.name.to_string() })]);
     steps.extend(cluster.nodes().into_iter().filter(|_| etcd.carries_kubernetes(cluster)).map(halt));
-    steps.extend(crate::kubernetes::halt_grpc_proxies(cluster).filter(|_| etcd.carries_kubernetes(cluster)));
+    steps.extend(halt_grpc_proxies(cluster).filter(|_| etcd.carries_kubernetes(cluster)));
     // None of them may go on with what it had beside the one that was restored.
     let others = members.iter().filter(|member| member.name != *host);
     steps.extend(others.map(|member| (member.name.clone(), vec![etcd.runs(false), aside(member, false)])));
@@ -254,4 +261,10 @@ pub fn with_data(etcd: Etcd, view: ClusterFacts<'_>) -> (Vec<HostName>, bool) {
     let group = Group::of(etcd, view);
     // A member lists the others also when it has lost them.
     (group.populated.iter().map(|host| host.name.clone()).collect(), group.known.is_some() && group.agrees())
+}
+
+/// What is done before etcd goes back to a snapshot: its cache and its watches would outlive that.
+pub(crate) fn halt_grpc_proxies(cluster: &Cluster) -> impl Iterator<Item = HostWork> {
+    let stop = Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false };
+    placement::grpc_proxy_hosts(cluster).into_iter().map(move |host| (host.name.clone(), vec![stop.clone()]))
 }

@@ -3,7 +3,7 @@
 pub(crate) mod alarms;
 mod apart;
 mod group;
-mod instance;
+pub(crate) mod instance;
 pub(crate) mod integrity;
 mod membership;
 
@@ -18,44 +18,22 @@ use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Re
 
 use crate::agent_config::Access;
 use crate::component::{
-    At, Caller, Capability, ClusterFacts, Component, Engine, Finding, Membership, Metric, Port, Rollout, Rule,
+    At, Caller, Capability, ClusterFacts, Component, Engine, Finding, Membership, Metric, Package, Port, Rollout, Rule,
     Severity, Snapshots, Start, Steps, VerdictName, Watch, Words, unit_failures,
 };
-use crate::installed::Package;
 use crate::shared::files::{directory, plain_file};
+use crate::shared::ids::{self, ETCD as ID};
 use crate::shared::render::render;
-use crate::shared::room;
-use crate::{agent, identity, service};
+use crate::shared::{credentials, room};
+use instance::{CLIENT, ETCD_MEMBERS, Etcd, KUBERNETES_UNIT, LOCAL_ONLY, PACKAGE, PACKAGES};
+use membership::ETCD_ALONE;
 
-pub use instance::Etcd;
-
-pub(crate) const ID: &str = "etcd";
-const PACKAGE: &str = "etcd-server";
-const CLIENT: &str = "etcd-client";
-pub(crate) const OF_KUBERNETES: &str = "kube-etcd";
-const UNIT: &str = "etcd.service";
-const KUBERNETES_UNIT: &str = "quorate-kube-etcd.service";
-/// Of the cluster's own, and of Kubernetes'.
-pub const UNITS: [&str; 2] = [UNIT, KUBERNETES_UNIT];
-/// What it is started with.
-pub const SETTINGS: &str = "/etc/quorate/etcd/etcd.env";
-const CERTIFICATES: &str = "/etc/quorate/etcd";
-const FLAG: &str = "/run/quorate/etcd-bootstrap.env";
-/// While this file is there, the member serves its own host alone, also after a crash or a reboot.
-pub const LOCAL_ONLY: &str = "/var/lib/quorate/etcd-secluded.env";
-const ETCD_NEW: &str = "ETCD_INITIAL_CLUSTER_STATE=new";
-/// Changes nothing for a member that has data.
-const ETCD_EXISTING: &str = "ETCD_INITIAL_CLUSTER_STATE=existing";
-/// Lets a member go on without the others of its cluster.
-const ETCD_ALONE: &str = "ETCD_FORCE_NEW_CLUSTER=true";
-/// What only a member without data reads.
-const ETCD_MEMBERS: &str = "ETCD_INITIAL_CLUSTER=";
 /// Seconds: a new member gets everything from etcd's leader before it votes.
 const JOIN_LIMIT: u64 = 1000;
 
 impl Component for Etcd {
     fn id(&self) -> &'static str {
-        if self.is_own() { ID } else { OF_KUBERNETES }
+        Etcd::id(*self)
     }
 
     fn words(&self) -> Words {
@@ -101,7 +79,7 @@ impl Component for Etcd {
                 name: "member".to_owned(),
                 owner: "etcd".to_owned(),
                 common_name: format!("{}.{}", at.host.name, at.cluster.name),
-                subjects: identity::subjects(at),
+                subjects: credentials::subjects(at),
                 touches: restart(),
                 issued: None,
                 root: String::new(),
@@ -160,15 +138,7 @@ impl Component for Etcd {
     }
 
     fn packages(&self) -> Vec<Package> {
-        vec![
-            Package {
-                units: &[UNIT, KUBERNETES_UNIT, crate::kubernetes::GRPC_PROXY_UNIT],
-                accounts: "u etcd - \"etcd\" /var/lib/etcd\n",
-                directories: "d /var/lib/etcd 0700 etcd etcd -\n",
-                ..Package::plain(PACKAGE)
-            },
-            Package { programs: &["etcdctl", "etcdutl"], ..Package::plain(CLIENT) },
-        ]
+        PACKAGES.to_vec()
     }
 
     fn after(&self) -> &'static [&'static str] {
@@ -202,7 +172,7 @@ impl Component for Etcd {
         let ports: Vec<_> = [cluster.etcd.client_port, cluster.etcd.peer_port].into_iter().filter(chosen).collect();
         let clash = |host: &Host| {
             // A service is told itself.
-            let others = crate::on(cluster, host).filter(|c| ![ID, service::ID].contains(&c.id()));
+            let others = crate::on(cluster, host).filter(|c| ![ID, ids::SERVICE].contains(&c.id()));
             let taken = others.flat_map(|c| c.ports(cluster, host).into_iter().map(|port| (c.id(), port)));
             let taken =
                 taken.filter_map(|(by, port)| if let Port::Tcp(port, _) = port { Some((by, port)) } else { None });
@@ -312,7 +282,7 @@ impl Component for Etcd {
         let by_agent = |mut probe: Probe| {
             match (&mut probe.kind, self.health(cluster).filter(|_| !self.is_own())) {
                 (ProbeKind::Etcd { ca, certificate, key, .. }, None) => {
-                    (*ca, *certificate, *key) = agent::certificate()
+                    (*ca, *certificate, *key) = credentials::agent_certificate()
                 }
                 // Whoever has one for Kubernetes' etcd reads all its secrets.
                 (kind @ ProbeKind::Etcd { .. }, Some(address)) => {
@@ -384,13 +354,8 @@ pub fn access_of_kubernetes(endpoints: &[SocketAddr]) -> Access {
 
 /// The same with the certificate that the agent of every host has.
 pub fn access_of_agent(endpoints: &[SocketAddr]) -> Access {
-    let (ca, certificate, key) = agent::certificate();
+    let (ca, certificate, key) = credentials::agent_certificate();
     Access { endpoints: endpoints.to_owned(), ca, certificate, key }
-}
-
-/// Who leaves the usual port to another etcd leaves it the usual directory too; neither can change later.
-pub fn data_dir(cluster: &Cluster) -> &'static str {
-    ETCD_DATA[usize::from(cluster.etcd.client_port != model::ETCD_PORTS[0])]
 }
 
 /// Where the member of a host has its data, by the text of its [`SETTINGS`].
@@ -409,8 +374,4 @@ pub fn own_address(settings: &str) -> SocketAddr {
     let urls = settings.lines().find_map(|line| line.strip_prefix("ETCD_LISTEN_CLIENT_URLS="));
     let port = urls.and_then(|urls| urls.rsplit_once(':')?.1.parse().ok());
     (Ipv4Addr::LOCALHOST, port.unwrap_or(model::ETCD_PORTS[0])).into()
-}
-
-pub(crate) fn client(cluster: &Cluster, host: &Host) -> SocketAddr {
-    Etcd::Own.client(cluster, host)
 }

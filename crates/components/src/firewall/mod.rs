@@ -8,10 +8,9 @@ use model::{Cluster, Host};
 use wire::{Opening, Probe, ProbeKind, Resource, Traffic};
 
 use crate::component::{At, Caller, Component, Deployable, Port, Words};
+use crate::shared::ids::FIREWALL as ID;
 
 pub struct Firewall;
-
-pub(crate) const ID: &str = "firewall";
 
 /// What must get through to a host.
 pub fn openings(cluster: &Cluster, host: &Host) -> Vec<Opening> {

@@ -5,9 +5,9 @@ use wire::resource::Certificate;
 use wire::service::{Escape, Piece};
 use wire::{Note, ProbeKind, ProbeReport, Resource, Touch};
 
-use super::proxy::{self, DIRECTORY};
+use super::placement;
 use crate::component::{At, Metric, Watch};
-use crate::names;
+use crate::shared::addresses;
 use crate::shared::files::directory;
 
 pub(super) const LEFT: Metric = Metric {
@@ -18,6 +18,7 @@ pub(super) const LEFT: Metric = Metric {
 
 /// Time enough to order another one.
 const SOON_S: u64 = 14 * 86_400;
+pub(super) const DIRECTORY: &str = "/etc/quorate/gateway";
 
 fn is_given(endpoint: &Endpoint) -> bool {
     endpoint.tls.as_ref().is_some_and(|tls| tls.files.is_some())
@@ -58,7 +59,7 @@ pub(super) fn ending(report: &ProbeReport) -> Option<Note> {
 }
 
 pub(super) fn desired(at: At<'_>, reload: &Touch) -> Vec<Resource> {
-    let secured = proxy::endpoints(at.cluster, at.host).filter(|e| e.tls.is_some() && !e.former);
+    let secured = placement::endpoints(at.cluster, at.host).filter(|e| e.tls.is_some() && !e.former);
     let (given, issued): (Vec<_>, Vec<_>) = secured.partition(|endpoint| is_given(endpoint));
     let mut resources = Vec::new();
     for endpoint in given {
@@ -104,7 +105,7 @@ pub(super) fn desired(at: At<'_>, reload: &Touch) -> Vec<Resource> {
 fn subjects(cluster: &Cluster, endpoints: &[&Endpoint]) -> Vec<String> {
     let mut subjects = Vec::new();
     for endpoint in endpoints {
-        subjects.extend([names::address(cluster, endpoint), names::endpoint_name(cluster, &endpoint.name)]);
+        subjects.extend([addresses::address(cluster, endpoint), addresses::endpoint_name(cluster, &endpoint.name)]);
         subjects.extend(endpoint.names.iter().cloned());
         let routes = cluster.routes().filter(|(_, route)| route.endpoint == endpoint.name);
         subjects.extend(routes.flat_map(|(_, route)| &route.hosts).filter(|name| !name.starts_with('*')).cloned());

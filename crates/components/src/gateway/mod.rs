@@ -2,35 +2,30 @@
 
 pub(crate) mod certificates;
 pub(crate) mod page;
+pub(crate) mod placement;
 pub(crate) mod proxy;
+mod real_server;
 
 use std::collections::BTreeMap;
 
 use model::{Cluster, EndpointKind, Host, HostName};
 use wire::{Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
+use crate::behind;
 use crate::component::{
-    Addresses, At, Caller, Capability, Component, Metric, Port, Rollout, Rule, VerdictName, Watch, Words, unit_failures,
+    Addresses, At, Caller, Capability, Component, Metric, Package, Port, Rollout, Rule, VerdictName, Watch, Words,
+    unit_failures,
 };
-use crate::installed::Package;
-use crate::{behind, lvs, service, vip};
+use crate::shared::ids::{self, GATEWAY as ID};
+use crate::shared::{services, units};
+use placement::{hosts, left_to_platform};
+use proxy::probe;
 
 pub struct Gateway;
 
-pub(crate) const ID: &str = "gateway";
-
 /// The unit that serves, and the other one.
 fn units(cluster: &Cluster) -> [&'static str; 2] {
-    if proxy::chosen(cluster) { [proxy::UNIT, page::UNIT] } else { [page::UNIT, proxy::UNIT] }
-}
-
-/// Whether the distribution's own unit of nginx serves the page on a host.
-pub(crate) fn has_page(cluster: &Cluster, host: &Host) -> bool {
-    !proxy::chosen(cluster) && Gateway.hosts(cluster).iter().any(|gateway| gateway.name == host.name)
-}
-
-fn probe(name: String, kind: ProbeKind) -> Probe {
-    Probe { component: ID.to_owned(), name, kind }
+    if placement::uses_proxy(cluster) { [units::GATEWAY, page::UNIT] } else { [page::UNIT, units::GATEWAY] }
 }
 
 impl Component for Gateway {
@@ -43,19 +38,16 @@ impl Component for Gateway {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        if proxy::chosen(cluster) {
-            return cluster.hosts.iter().filter(|host| proxy::endpoints(cluster, host).next().is_some()).collect();
-        }
-        if left_to_platform(cluster) { vec![] } else { cluster.gateways() }
+        hosts(cluster)
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let [serving, other] = units(at.cluster);
-        let mut resources = if proxy::chosen(at.cluster) { proxy::desired(at) } else { page::desired(at) };
-        resources.extend(lvs::real_server(at));
+        let mut resources = if placement::uses_proxy(at.cluster) { proxy::desired(at) } else { page::desired(at) };
+        resources.extend(real_server::desired(at));
         // It has the ports, and as a leftover it would go only after this one runs.
         let former = Resource::Unit { name: other.to_owned(), enabled: false, active: false };
-        let ours = at.facts.owned.contains(&former.key()) && !service::runs(at.cluster, at.host, other);
+        let ours = at.facts.owned.contains(&former.key()) && !services::runs(at.cluster, at.host, other);
         resources.extend(ours.then_some(former));
         resources.push(Resource::Unit { name: serving.to_owned(), enabled: true, active: true });
         resources
@@ -70,12 +62,12 @@ impl Component for Gateway {
     }
 
     fn before(&self) -> &'static [&'static str] {
-        &[vip::ID]
+        &[ids::VIP]
     }
 
     fn after_replacing(&self) -> &'static [&'static str] {
         // A version that is rolled back keeps its routes.
-        &[service::ID]
+        &[ids::SERVICE]
     }
 
     fn rollout(&self) -> Rollout {
@@ -93,7 +85,7 @@ impl Component for Gateway {
             EndpointKind::Host { host } => Some(Rule::up(ID, host)),
             EndpointKind::External { .. } | EndpointKind::Dns { .. } => any(cluster.gateways()),
         };
-        if !proxy::chosen(cluster) && cluster.endpoint(model::PLATFORM).is_none() {
+        if !placement::uses_proxy(cluster) && cluster.endpoint(model::PLATFORM).is_none() {
             return any(cluster.gateways()).map(|rule| (Capability::Ingress, rule)).into_iter().collect();
         }
         let served =
@@ -106,7 +98,7 @@ impl Component for Gateway {
     }
 
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        if proxy::chosen(cluster) {
+        if placement::uses_proxy(cluster) {
             return proxy::probes(cluster, host);
         }
         page::ports(cluster)
@@ -141,7 +133,7 @@ impl Component for Gateway {
     }
 
     fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
-        let ports = if proxy::chosen(cluster) {
+        let ports = if placement::uses_proxy(cluster) {
             proxy::ports(cluster, host).into_keys().collect()
         } else {
             page::ports(cluster)
@@ -152,8 +144,4 @@ impl Component for Gateway {
     fn processes(&self) -> &'static [&'static str] {
         &["nginx", "haproxy"]
     }
-}
-
-fn left_to_platform(cluster: &Cluster) -> bool {
-    cluster.left_to_platform().any(|endpoint| endpoint.name == model::PLATFORM)
 }

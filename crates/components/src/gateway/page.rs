@@ -6,10 +6,10 @@ use minijinja::context;
 use model::{Cluster, Host};
 use wire::{ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::component::At;
-use crate::installed::Package;
+use crate::component::{At, Package};
 use crate::shared::files::plain_file;
 use crate::shared::render::render;
+use crate::shared::units;
 
 pub(crate) const UNIT: &str = "nginx.service";
 pub(crate) const CONFIGURATION: &str = "/etc/nginx/conf.d/quorate.conf";
@@ -17,7 +17,7 @@ pub(crate) const CONFIGURATION: &str = "/etc/nginx/conf.d/quorate.conf";
 pub(crate) const HEALTH: &str = "/healthz";
 
 pub(crate) const PACKAGE: Package = Package {
-    units: &[UNIT, crate::registry::WEB_UNIT],
+    units: &[UNIT, units::BOOTSTRAP],
     accounts: "u www-data - \"Web server\" /var/www\n",
     directories: "d /var/lib/nginx 0755 root root -\nd /var/log/nginx 0755 www-data root -\n",
     configuration: &["nginx"],

@@ -6,46 +6,26 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 
 use minijinja::{Value, context};
-use model::{Cluster, Endpoint, EndpointKind, Host, Owner, Protocol, Role, Route, Service};
+use model::{Cluster, Endpoint, EndpointKind, Host, Protocol, Route, Service};
 use wire::{AGENT_PORT, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use super::{certificates, probe};
+use super::certificates::{self, DIRECTORY};
+use super::placement;
 use crate::component::At;
-use crate::database::server::AGENT_ACCOUNT;
+use crate::shared::credentials::AGENT_ACCOUNT;
 use crate::shared::files::{directory, plain_file};
+use crate::shared::ids::GATEWAY as ID;
 use crate::shared::render::render;
+use crate::shared::units::GATEWAY as UNIT;
 
-/// Not the database's balancer, which ends its sessions with each reload.
-pub const UNIT: &str = "quorate-gateway.service";
-pub(super) const DIRECTORY: &str = "/etc/quorate/gateway";
 pub(crate) const SOCKET: &str = "/run/haproxy/quorate-gateway.sock";
 /// Names cluster and host. No service would want it.
 pub const HEALTH: &str = "/.quorate/healthz";
 
-pub(super) fn chosen(cluster: &Cluster) -> bool {
-    cluster.endpoints.iter().any(|endpoint| endpoint.proxied)
-}
-
-/// Whether it is what answers at an endpoint.
-pub(crate) fn serves(cluster: &Cluster, endpoint: &Endpoint) -> bool {
-    endpoint.proxied || (endpoint.name == model::PLATFORM && endpoint.ports_by == Owner::Quorate && chosen(cluster))
-}
-
-/// Those that a host answers at.
-pub(crate) fn endpoints<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Endpoint> {
-    let here = |endpoint: &&Endpoint| match &endpoint.kind {
-        _ if endpoint.name == model::PLATFORM || endpoint.lvs.is_some() => host.roles.contains(&Role::Gateway),
-        EndpointKind::Vip(vip) => vip.candidates.contains(&host.name),
-        EndpointKind::Host { host: only } => *only == host.name,
-        EndpointKind::External { .. } | EndpointKind::Dns { .. } => host.roles.contains(&Role::Gateway),
-    };
-    cluster.endpoints.iter().filter(|endpoint| serves(cluster, endpoint)).filter(here)
-}
-
 /// The ports at the host's own address, each with the endpoint that answers there: the first that has no other address,
 /// or else the first.
 pub(super) fn ports<'c>(cluster: &'c Cluster, host: &'c Host) -> BTreeMap<u16, &'c Endpoint> {
-    let mut all: Vec<_> = endpoints(cluster, host).filter(|endpoint| !endpoint.former).collect();
+    let mut all: Vec<_> = placement::endpoints(cluster, host).filter(|endpoint| !endpoint.former).collect();
     all.sort_by_key(|endpoint| matches!(endpoint.kind, EndpointKind::Vip(_)));
     all.into_iter().rev().flat_map(|endpoint| endpoint.ports.iter().map(move |port| (*port, endpoint))).collect()
 }
@@ -89,7 +69,7 @@ pub(super) fn probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let kind = function(cluster, endpoint, SocketAddr::new(host.address, port), Some(host));
         probes.push(probe(format!("http-{port}"), kind));
     }
-    for endpoint in endpoints(cluster, host).filter(|endpoint| !endpoint.former) {
+    for endpoint in placement::endpoints(cluster, host).filter(|endpoint| !endpoint.former) {
         probes.extend(certificates::probe(endpoint).map(|kind| probe(format!("certificate-{}", endpoint.name), kind)));
         if let (EndpointKind::Vip(vip), Some(_)) = (&endpoint.kind, &endpoint.lvs) {
             probes.push(probe(format!("has-{}", endpoint.name), ProbeKind::Has { address: vip.address }));
@@ -194,7 +174,7 @@ pub fn configuration() -> String {
 
 pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
     let (mut frontends, mut backends) = (Vec::new(), BTreeMap::new());
-    for endpoint in endpoints(at.cluster, at.host).filter(|endpoint| !endpoint.former) {
+    for endpoint in placement::endpoints(at.cluster, at.host).filter(|endpoint| !endpoint.former) {
         for port in &endpoint.ports {
             frontends.push(frontend(at, endpoint, *port));
             for (name, service, route) in routes(at.cluster, endpoint, *port) {
@@ -222,4 +202,8 @@ pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
     resources.push(plain_file(&path, content, vec![touch(UnitEffect::Reload)]));
     resources.push(plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, vec![touch(UnitEffect::Restart)]));
     resources
+}
+
+pub(super) fn probe(name: String, kind: ProbeKind) -> Probe {
+    Probe { component: ID.to_owned(), name, kind }
 }

@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 
 use model::{Cluster, Host, HostName};
 use wire::resource::Certificate;
-use wire::{Note, Probe, ProbeKind, ProbeReport, Resource, Touch};
+use wire::{Note, Probe, ProbeKind, ProbeReport, Resource};
 
 use crate::component::{At, Component, Metric, VerdictName, Watch, Words};
+use crate::shared::credentials;
 use crate::shared::files::directory;
+use crate::shared::ids::IDENTITY as ID;
 
 pub struct Identity;
 
@@ -25,7 +27,7 @@ const EXPIRY_WARNING_S: u64 = 30 * 86_400;
 
 impl Component for Identity {
     fn id(&self) -> &'static str {
-        "identity"
+        ID
     }
 
     fn words(&self) -> Words {
@@ -44,7 +46,7 @@ impl Component for Identity {
         let kubernetes = cluster.kubernetes.as_ref().map(|_| wire::kubernetes::PKI);
         let directories = [wire::CONFIG_DIR].into_iter().chain(kubernetes).map(Into::into).collect();
         let kind = ProbeKind::Certificates { directories };
-        vec![Probe { component: self.id().to_owned(), name: "expiry".to_owned(), kind }]
+        vec![Probe { component: ID.to_owned(), name: "expiry".to_owned(), kind }]
     }
 
     fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
@@ -70,7 +72,7 @@ impl Component for Identity {
 
     fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
         let expiring = |(host, reports): (&HostName, &Vec<ProbeReport>)| {
-            let readings = &reports.iter().find(|report| report.component == self.id())?.readings;
+            let readings = &reports.iter().find(|report| report.component == ID)?.readings;
             let left_s: u64 = readings.get(SECONDS_LEFT.reading)?.parse().ok()?;
             let note = Note::new("certificate-expiring").with("host", host).with("path", readings.get("path")?);
             (1..EXPIRY_WARNING_S).contains(&left_s).then_some((left_s, note.with("until", readings.get("until")?)))
@@ -79,50 +81,17 @@ impl Component for Identity {
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let own = certificate(at, (DIR, "host"), "root", format!("{}.{}", at.host.name, at.cluster.name), vec![]);
+        let own = credentials::certificate(
+            at,
+            (DIR, "host"),
+            "root",
+            format!("{}.{}", at.host.name, at.cluster.name),
+            vec![],
+        );
         vec![
             directory(wire::CONFIG_DIR, "root", "root", 0o755),
             directory(DIR, "root", "root", 0o755),
             Resource::Certificate(Certificate { trusts_servers: true, ..own }),
         ]
     }
-}
-
-/// A certificate of this host for a program that reads it when it starts, by its directory and stem.
-pub fn certificate(
-    at: At<'_>,
-    (dir, name): (&str, &str),
-    owner: &str,
-    common_name: String,
-    touches: Vec<Touch>,
-) -> Certificate {
-    Certificate {
-        dir: dir.into(),
-        name: name.to_owned(),
-        owner: owner.to_owned(),
-        common_name,
-        subjects: subjects(at),
-        touches,
-        issued: None,
-        root: String::new(),
-        with_root: false,
-        read_each_time: false,
-        serves_only: false,
-        trusts_servers: false,
-        distrust: vec![],
-        authority: None,
-    }
-}
-
-/// The names and addresses by which others reach the host.
-pub fn subjects(at: At<'_>) -> Vec<String> {
-    let mut subjects = vec![
-        at.host.name.to_string(),
-        format!("{}.{}", at.host.name, at.cluster.name),
-        "localhost".to_owned(),
-        at.host.address.to_string(),
-        "127.0.0.1".to_owned(),
-    ];
-    subjects.extend(at.host.external_address.map(|a| a.to_string()));
-    subjects
 }

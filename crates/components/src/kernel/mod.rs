@@ -5,12 +5,13 @@ use wire::Resource;
 
 use crate::component::{Addresses, At, Component, Words};
 use crate::shared::files::kernel_settings;
+use crate::shared::ids::KERNEL as ID;
 
 pub struct Kernel;
 
 impl Component for Kernel {
     fn id(&self) -> &'static str {
-        "kernel"
+        ID
     }
 
     fn words(&self) -> Words {

@@ -7,14 +7,13 @@ use model::{Cluster, Host, NetworkPlugin};
 use wire::kubernetes::{self, Check, Work};
 use wire::{FactQuery, Probe, ProbeKind};
 
-use super::{act, configuration, delegated, joining, kubelet, probe, roles, seen, volumes};
+use super::nodes::{act, delegated, probe, roles, seen};
+use super::{configuration, joining, volumes};
 use crate::component::{At, ClusterFacts, Component, Finding, Membership, Start, VerdictName, Watch};
-use crate::platform::{self, registry};
-use crate::vip;
+use crate::platform::{installer, needs, registry};
+use crate::shared::ids::{self, KUBE_ADDONS as ID};
 
 pub struct Addons;
-
-pub(super) const ID: &str = "kube-addons";
 
 impl Component for Addons {
     fn id(&self) -> &'static str {
@@ -34,11 +33,11 @@ impl Component for Addons {
     }
 
     fn findings(&self, at: At<'_>) -> Vec<Finding> {
-        if platform::on_our_kubernetes(at.cluster) { platform::findings(at) } else { vec![] }
+        if installer::on_our_kubernetes(at.cluster) { needs::findings(at) } else { vec![] }
     }
 
     fn after_everywhere(&self) -> &'static [&'static str] {
-        &[super::ID, kubelet::ID, vip::ID]
+        &[ids::KUBERNETES, ids::KUBELET, ids::VIP]
     }
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
@@ -55,7 +54,7 @@ impl Component for Addons {
             has.addons.as_ref() == Some(&addons) && nodes.iter().all(|(name, roles)| has.roles.get(name) == Some(roles))
         };
         let (done, ready) = (has.cluster.as_ref().is_some_and(is_so), wanted.plugin != NetworkPlugin::None);
-        let secret = platform::wants_etcd_secret(cluster) && !has.cluster.as_ref().is_some_and(|has| has.etcd_secret);
+        let secret = installer::wants_etcd_secret(cluster) && !has.cluster.as_ref().is_some_and(|has| has.etcd_secret);
         // A look that has failed must not let a replacement go on without the pods.
         let lags = |of: fn(&kubernetes::ApiFacts) -> bool| has.cluster.as_ref().map_or(has.replaced, of);
         // Any master's controllers may be those that act, so all must have the files first.

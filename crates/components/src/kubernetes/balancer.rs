@@ -8,17 +8,17 @@ use model::places::{KUBE_BALANCER_PORT, KUBE_ETCD_PORTS, KUBE_PROXIED_ETCD_PORT}
 use model::{Cluster, Host};
 use wire::{Probe, ProbeKind, Resource, UnitEffect};
 
-use super::{configuration, pki_file_in, probe, roles, running, touch};
-use crate::component::{At, Caller, Component, Port, Rollout};
-use crate::database::balancer;
-use crate::installed::Package;
-use crate::shared::files::{directory, plain_file};
+use super::configuration;
+use super::nodes::{pki_file_in, probe, roles};
+use crate::component::{At, Caller, Component, Package, Port, Rollout};
+use crate::shared::files::{directory, plain_file, running, touch};
+use crate::shared::ids::KUBE_BALANCER as ID;
+use crate::shared::packages;
 use crate::shared::render::render;
+use crate::shared::units::KUBE_BALANCER as UNIT;
 
 pub struct Balancer;
 
-pub(super) const ID: &str = "kube-balancer";
-pub const UNIT: &str = "quorate-kube-balancer.service";
 /// Where every node reaches the API servers that are ready.
 pub const BALANCER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), KUBE_BALANCER_PORT);
 /// Where a worker has Kubernetes' etcd, if the file asks for that (R51-21).
@@ -68,7 +68,7 @@ impl Component for Balancer {
     }
 
     fn packages(&self) -> Vec<Package> {
-        balancer::Balancer.packages()
+        vec![packages::HAPROXY]
     }
 
     fn rollout(&self) -> Rollout {

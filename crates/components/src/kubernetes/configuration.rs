@@ -7,8 +7,8 @@ use model::{Cluster, EndpointKind, Host, Kubernetes, NetworkPlugin};
 use wire::kubernetes::{CLIENT_CA, CLIENT_SIGNER, Master, PKI};
 
 use crate::component::At;
-use crate::etcd::Etcd;
-use crate::identity;
+use crate::etcd::instance::Etcd;
+use crate::shared::credentials;
 use crate::shared::render::render;
 
 /// The API servers' port, which is the endpoint's.
@@ -87,14 +87,14 @@ pub(super) fn master(at: At<'_>, kubernetes: &Kubernetes) -> Master {
         api => api(kubernetes), name => host.name.as_str(), address => host.address.to_string(), port => port(cluster),
     };
     let names = cluster.endpoint(model::CONTROL).into_iter().flat_map(|endpoint| &endpoint.names);
-    let mut subjects = identity::subjects(at);
+    let mut subjects = credentials::subjects(at);
     subjects.extend(place(cluster).into_iter().chain(names.map(|name| name.to_ascii_lowercase())));
     subjects.push(kubernetes.service(1).to_string());
     subjects
         .extend(["", ".default", ".default.svc", ".default.svc.cluster.local"].map(|rest| format!("kubernetes{rest}")));
     subjects.sort();
     subjects.dedup();
-    let mut etcd_subjects = if kubernetes.shares_etcd { vec![] } else { identity::subjects(at) };
+    let mut etcd_subjects = if kubernetes.shares_etcd { vec![] } else { credentials::subjects(at) };
     let common_name = format!("{}.{}", host.name, cluster.name);
     etcd_subjects.sort_by_key(|subject| *subject != common_name);
     Master {

@@ -7,32 +7,26 @@ use wire::kubernetes::ETCD_CA;
 use wire::resource::Certificate;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
-use super::balancer::{self, ETCD_BEHIND_PROXY, WORKERS_ETCD};
-use super::{among, delegated, probe, running, touch};
+use super::balancer::{ETCD_BEHIND_PROXY, WORKERS_ETCD};
+use super::nodes::{among, delegated, probe};
 use crate::component::{
-    At, Caller, ClusterFacts, Component, HostWork, Membership, Port, Rollout, Start, VerdictName, Watch,
+    At, Caller, ClusterFacts, Component, Membership, Package, Port, Rollout, Start, VerdictName, Watch,
 };
-use crate::etcd;
-use crate::installed::Package;
-use crate::shared::files::{directory, plain_file};
+use crate::etcd::instance;
+use crate::shared::files::{directory, plain_file, running, touch};
+use crate::shared::ids::{self, KUBE_ETCD_PROXY as ID};
+use crate::shared::placement;
 use crate::shared::render::render;
+use crate::shared::units::KUBE_ETCD_PROXY as UNIT;
 
 pub struct GrpcProxy;
 
-pub(super) const ID: &str = "kube-etcd-proxy";
-pub const UNIT: &str = "quorate-kube-etcd-proxy.service";
 const FOLDER: &str = "/etc/quorate/kube-etcd-proxy";
-const PACKAGED: &str = etcd::UNITS[0];
+const PACKAGED: &str = instance::UNITS[0];
 
 /// Then the package's own server is the cluster's etcd, at other ports.
 fn is_member(cluster: &Cluster, host: &Host) -> bool {
     among(&cluster.etcd_members(), &host.name)
-}
-
-/// What is done before etcd goes back to a snapshot: its cache and its watches would outlive that.
-pub(crate) fn halt(cluster: &Cluster) -> impl Iterator<Item = HostWork> {
-    let stop = Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false };
-    GrpcProxy.hosts(cluster).into_iter().map(move |host| (host.name.clone(), vec![stop.clone()]))
 }
 
 impl Component for GrpcProxy {
@@ -41,7 +35,7 @@ impl Component for GrpcProxy {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        if cluster.kubernetes.as_ref().is_some_and(|it| it.grpc_proxy) { cluster.workers() } else { vec![] }
+        placement::grpc_proxy_hosts(cluster)
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
@@ -85,12 +79,12 @@ impl Component for GrpcProxy {
     }
 
     fn packages(&self) -> Vec<Package> {
-        etcd::Etcd::OfKubernetes.packages()
+        instance::PACKAGES.to_vec()
     }
 
     fn after(&self) -> &'static [&'static str] {
         // A newer package comes to a member's host with that member's restart.
-        &[balancer::ID, etcd::ID, etcd::OF_KUBERNETES]
+        &[ids::KUBE_BALANCER, ids::ETCD, ids::KUBE_ETCD]
     }
 
     fn needs_bundle(&self) -> bool {

@@ -6,8 +6,8 @@
 
 use wire::engines::{CURRENT, Image, directory};
 
-use super::runtime::UNIT;
-use crate::installed::Package;
+use crate::component::Package;
+use crate::shared::units::CONTAINERD as UNIT;
 
 pub(super) const CONTAINERD: Package = Package {
     units: &[UNIT],

@@ -4,7 +4,8 @@ use model::{EndpointKind, Host};
 use wire::Resource;
 use wire::kubernetes::Work;
 
-use super::{act, configuration, roles, seen};
+use super::configuration;
+use super::nodes::{act, roles, seen};
 use crate::component::ClusterFacts;
 
 /// In a new cluster, the master that bootstraps it.

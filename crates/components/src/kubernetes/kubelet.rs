@@ -13,18 +13,19 @@ use wire::registry::some_of;
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect, query};
 
 use super::balancer::{self, BALANCER};
-use super::{act, among, image, joining, pki_file_in, probe, roles, running, runtime, seen, touch};
+use super::nodes::{act, among, pki_file_in, probe, roles, seen};
+use super::{image, joining, runtime};
 use crate::component::{
     At, Caller, Capability, ClusterFacts, Component, Finding, Membership, Port, Rollout, Rule, Severity, Start,
     VerdictName, unit_failures,
 };
 use crate::installed;
-use crate::shared::files::{directory, plain_file};
+use crate::shared::files::{directory, plain_file, running, touch};
+use crate::shared::ids::{self, KUBELET as ID};
 use crate::shared::render::render;
 
 pub struct Kubelet;
 
-pub(super) const ID: &str = "kubelet";
 pub const PORT: u16 = model::Kubernetes::KUBELET_PORT;
 const HEALTH: u16 = model::places::KUBELET_HEALTH_PORT;
 const RESOLVER: &str = "/etc/resolv.conf";
@@ -106,7 +107,7 @@ impl Component for Kubelet {
     }
 
     fn after(&self) -> &'static [&'static str] {
-        &[runtime::ID, balancer::ID]
+        &[ids::CONTAINERD, ids::KUBE_BALANCER]
     }
 
     fn needs_bundle(&self) -> bool {
@@ -114,7 +115,7 @@ impl Component for Kubelet {
     }
 
     fn after_everywhere(&self) -> &'static [&'static str] {
-        &[super::ID]
+        &[ids::KUBERNETES]
     }
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
@@ -151,7 +152,7 @@ impl Component for Kubelet {
 
     fn takes_along(&self, cluster: &Cluster, host: &HostName, act: &Resource) -> Option<&'static str> {
         let switches = matches!(act, Resource::Kubernetes(Work::Kubelet { .. }));
-        (switches && among(&cluster.masters(), host)).then_some(super::ID)
+        (switches && among(&cluster.masters(), host)).then_some(ids::KUBERNETES)
     }
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
@@ -192,7 +193,7 @@ impl Component for Kubelet {
 
     fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
         // Without these a worker starts no pod, and a master none of its control plane.
-        let counts_for = if self.counted_on(cluster, host) { ID } else { super::ID };
+        let counts_for = if self.counted_on(cluster, host) { ID } else { ids::KUBERNETES };
         let below = runtime::Runtime.probes(cluster, host).into_iter().chain(balancer::Balancer.probes(cluster, host));
         let named = |probe: Probe| Probe {
             component: counts_for.to_owned(),

@@ -6,19 +6,22 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use model::{Cluster, EndpointKind, Host, HostName};
 use wire::kubernetes::{
     AUTHORITIES, Check, ETCD_CA, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, FORMER, FRONT_PROXY_CA, KUBELET, PAUSE, PKI,
-    SIGNING, Work, minor,
+    SIGNING, Work, minor, secret,
 };
 use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, code};
 
-use super::{ID, act, among, balancer, configuration, joining, kubelet, pki_file, probe, running, runtime, seen, skew};
-use crate::authorities::OwnAuthorities;
+use super::authorities::{self, replace};
+use super::nodes::{act, among, pki_file, probe, seen};
+use super::{configuration, joining, skew};
+use crate::backup::placement;
+use crate::component::authorities::OwnAuthorities;
 use crate::component::{
     At, Caller, Capability, ClusterFacts, Component, Finding, Membership, Metric, Port, Rollout, Rule, Severity, Start,
     VerdictName, Watch, Words,
 };
-use crate::etcd::{self, Etcd, OF_KUBERNETES};
-use crate::shared::files::directory;
-use crate::{backup, vip};
+use crate::etcd::instance::Etcd;
+use crate::shared::files::{directory, running};
+use crate::shared::ids::{self, KUBE_ETCD as OF_KUBERNETES, KUBERNETES as ID};
 
 pub struct Masters;
 
@@ -31,6 +34,15 @@ const SIZE: &str = "quorate_kubernetes_etcd_size_bytes";
 const QUOTA: &str = "quorate_kubernetes_etcd_quota_bytes";
 /// Where the member on a master answers without a certificate.
 const MEMBER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), model::places::KUBE_ETCD_PORTS[2]);
+pub(super) const OWN_AUTHORITIES: OwnAuthorities = OwnAuthorities {
+    names: &AUTHORITIES,
+    complete: authorities::complete,
+    certificate: |secrets, stem| Some(authorities::authority(secrets, stem)?.certificate),
+    issue: authorities::issue_for,
+    known_to: replace::known_to,
+    advance: replace::advance,
+    no_password: |name| name.starts_with(&secret("")).then(|| Note::new("kubernetes-secret-stays").with("name", name)),
+};
 
 fn quota() -> Probe {
     probe(ID, "quota", ProbeKind::Kubernetes(Check::Quota { address: MEMBER }))
@@ -70,7 +82,7 @@ impl Component for Masters {
 
     fn findings_in_file(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
         let severity = if cluster.backups_to().is_some() { Severity::Warning } else { Severity::Info };
-        backup::unsaved(cluster).map(|note| (severity, note)).into_iter().collect()
+        placement::unsaved(cluster).map(|note| (severity, note)).into_iter().collect()
     }
 
     fn desired(&self, _at: At<'_>) -> Vec<Resource> {
@@ -83,7 +95,7 @@ impl Component for Masters {
     }
 
     fn after(&self) -> &'static [&'static str] {
-        &[runtime::ID, balancer::ID, OF_KUBERNETES, etcd::ID]
+        &[ids::CONTAINERD, ids::KUBE_BALANCER, OF_KUBERNETES, ids::ETCD]
     }
 
     fn needs_bundle(&self) -> bool {
@@ -92,11 +104,11 @@ impl Component for Masters {
 
     fn after_everywhere(&self) -> &'static [&'static str] {
         // A release that one node cannot get disturbs no master.
-        &[runtime::ID]
+        &[ids::CONTAINERD]
     }
 
     fn after_configuring(&self) -> &'static [&'static str] {
-        &[kubelet::ID]
+        &[ids::KUBELET]
     }
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
@@ -148,7 +160,7 @@ impl Component for Masters {
     }
 
     fn remarks(&self, cluster: &Cluster, _reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
-        backup::unsaved(cluster).into_iter().collect()
+        placement::unsaved(cluster).into_iter().collect()
     }
 
     fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
@@ -156,7 +168,7 @@ impl Component for Masters {
     }
 
     fn authorities(&self) -> Option<OwnAuthorities> {
-        Some(super::authorities::OWN)
+        Some(OWN_AUTHORITIES)
     }
 
     fn drains<'c>(&self, cluster: &'c Cluster, hosts: &[HostName]) -> Vec<&'c Host> {
@@ -179,7 +191,7 @@ impl Component for Masters {
             Rule::All([ID, member].into_iter().chain(with).map(|part| Rule::up(part, host)).collect())
         };
         let any = match &endpoint.kind {
-            EndpointKind::Vip(vip) => vip.candidates.iter().map(|host| serves(host, Some(vip::ID))).collect(),
+            EndpointKind::Vip(vip) => vip.candidates.iter().map(|host| serves(host, Some(ids::VIP))).collect(),
             EndpointKind::Host { host } => vec![serves(host, None)],
             EndpointKind::External { .. } | EndpointKind::Dns { .. } => {
                 cluster.masters().iter().map(|host| serves(&host.name, None)).collect()

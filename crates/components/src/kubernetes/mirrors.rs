@@ -5,7 +5,7 @@ use model::Cluster;
 use wire::{Note, Resource};
 
 use crate::component::Severity;
-use crate::registry::for_containerd;
+use crate::registry::containerd::for_containerd;
 use crate::shared::render::render;
 
 /// Each registry with its mirror, of those that the bootstrap pair serves or of the others.

@@ -8,24 +8,24 @@ use wire::engines::Image;
 use wire::kubernetes::{BRIDGE, FOLDER, KEEPER, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
 use wire::{FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
-use super::{act, configuration, image, mirrors, pki_file, probe, roles, running, seen, skew, touch, volumes};
-use crate::component::{At, ClusterFacts, Component, Finding, Membership, Rollout, Severity, Start};
-use crate::installed::{self, Package};
-use crate::registry;
-use crate::shared::files::{directory, kernel_settings, plain_file};
+use super::nodes::{self, act, pki_file, probe, roles, seen};
+use super::{configuration, image, mirrors, skew, volumes};
+use crate::component::{At, ClusterFacts, Component, Finding, Membership, Package, Rollout, Severity, Start};
+use crate::installed;
+use crate::registry::{containerd, pair};
+use crate::shared::files::{directory, kernel_settings, plain_file, running, touch};
+use crate::shared::ids::CONTAINERD as ID;
 use crate::shared::render::render;
-use crate::shared::{cgroups, room};
-use crate::singleton::fence;
+use crate::shared::units::CONTAINERD as UNIT;
+use crate::shared::{cgroups, packages, room};
 
 pub struct Runtime;
 
-pub(super) const ID: &str = "containerd";
-pub(super) const UNIT: &str = "containerd.service";
 const ADDITIONS: &str = "/etc/systemd/system/containerd.service.d";
 const DATA: &str = model::places::CONTAINERD_DATA;
 
 fn programs(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
-    let of_pair = || Some(format!("https://{}/files/{FOLDER}", registry::service(cluster)?));
+    let of_pair = || Some(format!("https://{}/files/{FOLDER}", pair::service(cluster)?));
     kubernetes.programs.clone().or_else(of_pair).unwrap_or_else(|| Kubernetes::PROGRAMS.to_owned())
 }
 
@@ -174,7 +174,8 @@ impl Component for Runtime {
         if !image::has_runtime(image) {
             return self.desired(at);
         }
-        let packages: Vec<_> = image::PACKAGES.iter().chain([&fence::PACKAGE]).map(|package| package.name).collect();
+        let packages: Vec<_> =
+            image::PACKAGES.iter().chain([&packages::NFTABLES]).map(|package| package.name).collect();
         installed::inside(resources(at, &packages, &image::plugins()), image, &at.facts.links)
     }
 
@@ -239,7 +240,7 @@ impl Component for Runtime {
         }
         let stays = |was: &Host| {
             let same = after.hosts.iter().find(|host| host.name == was.name || host.address == was.address);
-            same.is_none_or(|host| super::among(&after.nodes(), &host.name))
+            same.is_none_or(|host| nodes::among(&after.nodes(), &host.name))
         };
         before
             .nodes()
@@ -250,7 +251,7 @@ impl Component for Runtime {
 
     fn in_use(&self, facts: &Facts) -> Vec<String> {
         let registry = pulled_from(facts).and_then(|repository| repository.split('/').next());
-        registry.map(registry::mirror_keys).unwrap_or_default()
+        registry.map(containerd::mirror_keys).unwrap_or_default()
     }
 
     fn rollout(&self) -> Rollout {

@@ -6,7 +6,7 @@ use wire::kubernetes::minor;
 use wire::query::{self, Output, Query, Versions};
 use wire::{FactQuery, Note};
 
-use super::{roles, seen};
+use super::nodes::{roles, seen};
 use crate::component::{At, ClusterFacts};
 
 const ETCD: &str = "etcd-server";

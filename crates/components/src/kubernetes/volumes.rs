@@ -6,6 +6,8 @@ use wire::Note;
 use wire::kubernetes::{ApiFacts, PROVISIONER, Work};
 use wire::registry::some_of;
 
+use crate::storage::export;
+
 /// Where all nodes have the storage class's volumes.
 pub(super) fn mount(cluster: &Cluster) -> Option<&str> {
     cluster.kubernetes.as_ref()?.storage_class.as_ref()?;
@@ -22,7 +24,7 @@ pub(super) fn unchangeable(before: &Cluster, after: &Cluster) -> Option<Note> {
     if !all_mount(after, was) {
         return Some(Note::new("kubernetes-volumes-stay").with("was", was));
     }
-    let export = |cluster| crate::storage::export_of(cluster).map(|export| export.source());
+    let export = |cluster| export::of(cluster).map(|export| export.source());
     let was = export(before).filter(|was| export(after).as_ref() != Some(was))?;
     Some(Note::new("kubernetes-export-stays").with("was", was))
 }

@@ -4,10 +4,9 @@
 use model::{Cluster, Host};
 
 use crate::component::{Component, Rollout, Words};
+use crate::shared::ids::LEFTOVERS as ID;
 
 pub struct Leftovers;
-
-pub const ID: &str = "leftovers";
 
 impl Component for Leftovers {
     fn id(&self) -> &'static str {

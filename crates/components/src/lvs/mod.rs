@@ -5,41 +5,26 @@ use std::collections::BTreeSet;
 use std::net::SocketAddr;
 
 use minijinja::{Value, context};
-use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Role, Vip};
-use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use model::{Cluster, Endpoint, Host, HostName, Role, Vip};
+use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect};
 
-use crate::component::{At, Capability, ClusterFacts, Component, Membership, Port, Rule, Start, VerdictName, Words};
+use crate::behind;
+use crate::component::{
+    At, Capability, ClusterFacts, Component, Membership, Package, Port, Rule, Start, VerdictName, Words,
+};
 use crate::gateway::proxy::{self, Speaks};
-use crate::gateway::{self};
-use crate::installed::Package;
-use crate::shared::files::{kernel_settings, plain_file};
-use crate::shared::render::render;
-use crate::{behind, vip};
+use crate::shared::files::own_unit;
+use crate::shared::ids::{self, LVS as ID};
+use crate::shared::placement;
 
 pub struct Lvs;
 
-pub(crate) const ID: &str = "lvs";
 const DIRECTOR: &str = "quorate-director.service";
-const REAL_SERVER: &str = "quorate-real-server.service";
 /// At which the kernel of a director hears of the other's connections.
 const SYNC_PORT: u16 = 8848;
 
-fn directed(cluster: &Cluster) -> impl Iterator<Item = (&Endpoint, &Vip, &model::Lvs)> {
-    cluster.vips().filter_map(|(endpoint, vip)| Some((endpoint, vip, endpoint.lvs.as_ref()?)))
-}
-
 fn of_host<'c>(cluster: &'c Cluster, host: &Host) -> impl Iterator<Item = (&'c Endpoint, &'c Vip, &'c model::Lvs)> {
-    directed(cluster).filter(|(_, vip, _)| vip.candidates.contains(&host.name))
-}
-
-/// Whether a host learns nothing by trying an endpoint, and others can: a gateway behind directors answers itself, and a
-/// director passes its own connections on, whoever has the address.
-pub(crate) fn blind(cluster: &Cluster, endpoint: &Endpoint, host: &Host) -> bool {
-    let (EndpointKind::Vip(vip), Some(_)) = (&endpoint.kind, &endpoint.lvs) else { return false };
-    let hops = |host: &Host| {
-        if host.roles.contains(&Role::Gateway) { 0 } else { 2 - u8::from(vip.candidates.contains(&host.name)) }
-    };
-    hops(host) < 2 && cluster.hosts.iter().any(|other| hops(other) > hops(host))
+    placement::lvs_endpoints(cluster).filter(|(_, vip, _)| vip.candidates.contains(&host.name))
 }
 
 /// What a director's keepalived is told.
@@ -67,28 +52,6 @@ pub(crate) fn virtual_servers(cluster: &Cluster, host: &Host) -> Vec<Value> {
     of_host(cluster, host).flat_map(of_endpoint).collect()
 }
 
-fn unit(name: &str, text: String, effect: UnitEffect) -> [Resource; 2] {
-    let touch = Touch { unit: name.to_owned(), effect };
-    let file = plain_file(&format!("/etc/systemd/system/{name}"), text, vec![touch]);
-    [file, Resource::Unit { name: name.to_owned(), enabled: true, active: true }]
-}
-
-/// What a gateway needs behind directors (RA16-18): their addresses, of which it tells nobody. Forwarding stays as it is.
-pub(crate) fn real_server(at: At<'_>) -> Vec<Resource> {
-    let addresses: Vec<_> = directed(at.cluster).map(|(_, vip, _)| vip.address.to_string()).collect();
-    if addresses.is_empty() || !at.host.roles.contains(&Role::Gateway) {
-        return vec![];
-    }
-    let mut resources =
-        kernel_settings("/etc/sysctl.d/91-quorate-real-server.conf", include_str!("91-quorate-real-server.conf"));
-    resources.extend(unit(
-        REAL_SERVER,
-        render(include_str!("real-server.service.j2"), context! { addresses }),
-        UnitEffect::Reload,
-    ));
-    resources
-}
-
 impl Component for Lvs {
     fn id(&self) -> &'static str {
         ID
@@ -99,12 +62,13 @@ impl Component for Lvs {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        let directors: BTreeSet<&HostName> = directed(cluster).flat_map(|(_, vip, _)| &vip.candidates).collect();
+        let directors: BTreeSet<&HostName> =
+            placement::lvs_endpoints(cluster).flat_map(|(_, vip, _)| &vip.candidates).collect();
         cluster.hosts.iter().filter(|h| directors.contains(&h.name)).collect()
     }
 
     fn before(&self) -> &'static [&'static str] {
-        &[vip::ID]
+        &[ids::VIP]
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
@@ -122,7 +86,7 @@ impl Component for Lvs {
     }
 
     fn desired(&self, _at: At<'_>) -> Vec<Resource> {
-        let unit = unit(DIRECTOR, include_str!("director.service").to_owned(), UnitEffect::Reload);
+        let unit = own_unit(DIRECTOR, include_str!("director.service").to_owned(), UnitEffect::Reload);
         std::iter::once(Resource::package("ipvsadm")).chain(unit).collect()
     }
 
@@ -134,13 +98,13 @@ impl Component for Lvs {
         // Which director is needed where is said by the virtual IP; behind it, a gateway that fails its check is left
         // out, so any one will do, unless a sorry server takes the place of too few.
         let rule = |lvs: &model::Lvs| {
-            let of = cluster.gateways().iter().map(|h| Rule::up(gateway::ID, &h.name)).collect();
+            let of = cluster.gateways().iter().map(|h| Rule::up(ids::GATEWAY, &h.name)).collect();
             match lvs.sorry {
                 Some((_, k)) if k > 1 => Rule::AtLeast { k, of },
                 _ => Rule::Any(of),
             }
         };
-        directed(cluster).map(|(endpoint, _, lvs)| (behind(endpoint), rule(lvs))).collect()
+        placement::lvs_endpoints(cluster).map(|(endpoint, _, lvs)| (behind(endpoint), rule(lvs))).collect()
     }
 
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {

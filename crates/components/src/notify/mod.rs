@@ -11,11 +11,11 @@ use wire::{Probe, ProbeKind, Resource, Touch, UnitEffect};
 use crate::component::{At, Caller, Component, Port, VerdictName, Watch, Words};
 use crate::shared::agent_config;
 use crate::shared::files::{directory, plain_file};
+use crate::shared::ids::NOTIFY as ID;
 use crate::shared::render::render;
 
 pub struct Notify;
 
-const ID: &str = "notify";
 const UNIT: &str = "quorate-notify.service";
 /// Not the agent's: it alone reads the secrets.
 const ACCOUNT: &str = "quorate-notify";

@@ -4,14 +4,16 @@
 
 use model::{Cluster, DatabaseMode, Endpoint, EndpointKind, Host, Storage};
 
+use crate::behind;
 use crate::component::{Capability, Component, Deployable, Rule, Words};
-use crate::{behind, registry};
+use crate::registry::dns;
+use crate::shared::ids::OUTSIDE as ID;
 
 pub struct Outside;
 
 impl Component for Outside {
     fn id(&self) -> &'static str {
-        "outside"
+        ID
     }
 
     fn words(&self) -> Words {
@@ -30,7 +32,7 @@ impl Component for Outside {
         let mut found: Vec<(Capability, String)> = Vec::new();
         found.extend(database(cluster).map(|what| (Capability::Database, what)));
         found.extend(storage(cluster).map(|what| (Capability::Storage, what)));
-        for endpoint in cluster.endpoints.iter().filter(|it| !(it.pair && registry::answers_for_its_name(cluster))) {
+        for endpoint in cluster.endpoints.iter().filter(|it| !(it.pair && dns::answers_for_its_name(cluster))) {
             let further = of_endpoint(endpoint).map(|what| (behind(endpoint), what));
             // The endpoint of an external database may say again what the database says.
             found.extend(further.filter(|f| !found.contains(f)));

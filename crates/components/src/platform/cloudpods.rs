@@ -1,16 +1,16 @@
 //! Cloudpods by ocboot (CP-2 to CP-5, CP-12, CP-15): one file that names the first master, the others, and the workers.
 
 use minijinja::context;
-use model::{Cluster, EndpointKind, Host, Owner, Platform, PlatformKind, Role};
+use model::{EndpointKind, Host, Owner, Platform, Role};
 use secret::Secret;
-use wire::{Grant, Note, Resource, SqlAuth};
+use wire::Note;
 
-use super::handover::{Handover, Site, first, makes_room, text, unquoted};
+use super::installer::first;
+use super::site::{Handover, Site, text, unquoted};
 use super::{cloudpods_chart, ranges};
+use crate::database::accounts::INSTALLER as ACCOUNT;
 use crate::shared::render::render;
 
-/// With which the installer makes a schema and an account for each of the platform's services.
-pub(super) const ACCOUNT: &str = "quorate-installer";
 const FILE: &str = "config.yml";
 /// Before it each master was installed by hand.
 const OLDEST: (u32, u32) = (3, 4);
@@ -20,20 +20,6 @@ pub(super) const SCRIPT: (u32, u32) = (3, 11);
 /// Whether ocboot installs k3s, and not Kubernetes 1.15: unasked, it does so after 3.11.7.
 pub(super) fn on_k3s(platform: Platform) -> bool {
     platform.version.is_none_or(|version| (version, platform.patch.unwrap_or(u32::MAX)) > (SCRIPT, 7))
-}
-
-/// The guide gives the installer root (CP-9). This account may do everything inside schemas and hand that on, but has none of
-/// the privileges that write to a read-only server or change replication. ocadm looks for GRANT OPTION among the global ones.
-pub(crate) fn account(cluster: &Cluster) -> Option<Resource> {
-    let wanted = cluster.platform?.kind == PlatformKind::Cloudpods && makes_room(cluster);
-    let grant = |privileges: &str, on: &str| Grant { privileges: privileges.to_owned(), on: on.to_owned() };
-    (wanted && !cluster.database_members().is_empty()).then(|| Resource::SqlAccount {
-        user: ACCOUNT.to_owned(),
-        host: "%".to_owned(),
-        auth: SqlAuth::Password { name: ACCOUNT.to_owned(), value: None },
-        grants: vec![grant("CREATE USER, RELOAD, GRANT OPTION", "*.*"), grant(Grant::HANDS_ON, "%.*")],
-        within: None,
-    })
 }
 
 pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {

@@ -5,8 +5,9 @@ use model::{Cluster, EndpointKind};
 use secret::Secret;
 use wire::Note;
 
-use super::cloudpods::ACCOUNT;
-use super::handover::{Handover, Site, first, text, unquoted};
+use super::installer::first;
+use super::site::{Handover, Site, text, unquoted};
+use crate::database::accounts::INSTALLER as ACCOUNT;
 use crate::shared::render::render;
 
 const FILE: &str = "cloudpods-values.yaml";

@@ -7,9 +7,10 @@ use model::{Cluster, EndpointKind, Host, Role};
 use secret::Secret;
 use wire::Note;
 
-use super::handover::{Handover, Site, first, text, word};
-use super::needs::is_node;
+use super::installer::{first, is_node};
 use super::ranges;
+use super::site::{Handover, Site, text, word};
+use crate::shared::addresses;
 use crate::shared::render::render;
 
 const FILE: &str = "clusterConfig.yaml";
@@ -58,7 +59,7 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
         };
         Secret::new(render(include_str!("dce.yaml.j2"), values))
     };
-    let name = crate::names::known_as(cluster, endpoint);
+    let name = addresses::known_as(cluster, endpoint);
     let mut files = vec![(FILE, file(primary, name.clone(), primary.address.to_string()))];
     let directory = word(&offline.directory);
     let install =

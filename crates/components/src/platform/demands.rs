@@ -8,8 +8,7 @@ use wire::query::{self, Output, Query};
 use wire::{FactQuery, Note};
 
 use super::cloudpods::SCRIPT;
-use super::inspection::platform;
-use super::needs::is_node;
+use super::installer::{is_node, platform};
 use crate::component::At;
 
 /// The size of a manager's root filesystem that grctl wants.

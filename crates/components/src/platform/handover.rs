@@ -2,40 +2,20 @@
 
 use std::collections::BTreeMap;
 
-use model::{Cluster, DatabaseMode, Endpoint, Firewall, Host, HostName, PlatformKind, Role};
+use model::{Cluster, Firewall, Host, PlatformKind};
 use secret::Secret;
 use wire::query::{self, Output, Query};
-use wire::{FactQuery, Facts, Note};
+use wire::{FactQuery, Note};
 
-use super::{cloudpods, dce, needs, rainbond, rancher};
-use crate::component::At;
-
-/// With which installers log in to the other hosts.
-pub(super) const KEY: &str = "/root/.ssh/id_rsa";
-
-/// Everything for the installer.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Handover {
-    /// By name. They may hold passwords; the steps do not.
-    pub files: Vec<(&'static str, Secret)>,
-    /// What the operator does, in order; commands stand in the argument `lines`.
-    pub steps: Vec<Note>,
-}
-
-/// What is known beside the file.
-#[derive(Clone, Copy)]
-pub struct Site<'a> {
-    pub cluster: &'a Cluster,
-    /// By account.
-    pub passwords: &'a BTreeMap<String, Secret>,
-    /// With the answers to [`queries`].
-    pub facts: &'a BTreeMap<HostName, Facts>,
-}
+use super::installer::{self, first};
+use super::site::{Handover, KEY, Site, word};
+use super::{cloudpods, dce, ports, rainbond, rancher};
+use crate::shared::placement;
 
 /// The input of the installer that the file names, or all that keeps it from working. `file` is the path of the cluster
 /// file, for commands that need it.
 pub fn prepare(site: Site<'_>, file: &str) -> Result<Handover, Vec<Note>> {
-    let mut obstacles = needs::overlaps(site.cluster);
+    let mut obstacles = ports::overlaps(site.cluster);
     match for_installer(site) {
         Ok(mut handover) if obstacles.is_empty() => {
             let closed = (site.cluster.firewall == Firewall::Managed).then(|| Note::new("handover-firewall"));
@@ -58,15 +38,10 @@ fn for_installer(site: Site<'_>) -> Result<Handover, Note> {
     }
 }
 
-/// Whether the file is meant for the platform's installer, and does not merely name the platform.
-pub(super) fn makes_room(cluster: &Cluster) -> bool {
-    cluster.left_to_platform().next().is_some() || cluster.kubernetes.is_some()
-}
-
 /// What a file that makes room for an installer lacks for it: better said before anything is deployed.
 pub(super) fn lacks(cluster: &Cluster) -> Option<Note> {
     // Rancher needs no endpoint of its own.
-    if !makes_room(cluster) && cluster.platform?.kind != PlatformKind::Rancher {
+    if !placement::prepares_for_installer(cluster) && cluster.platform?.kind != PlatformKind::Rancher {
         return None;
     }
     let users = cluster.database.iter().flat_map(|d| d.logins()).map(|(user, _)| user).chain(crate::logins(cluster));
@@ -85,7 +60,7 @@ pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
 fn entered(cluster: &Cluster) -> impl Iterator<Item = &Host> {
     let by_ssh =
         cluster.platform.is_some_and(|platform| platform.kind != PlatformKind::Rancher) && cluster.kubernetes.is_none();
-    cluster.hosts.iter().filter(move |host| by_ssh && needs::is_node(cluster, host))
+    cluster.hosts.iter().filter(move |host| by_ssh && installer::is_node(cluster, host))
 }
 
 fn destination(host: &Host) -> String {
@@ -127,75 +102,4 @@ fn logins_missing(site: Site<'_>, file: &str) -> Option<Note> {
     let lines =
         format!("{there} 'test -e {KEY} || ssh-keygen -q -t rsa -N \"\" -f {KEY}' </dev/null\n{}", admitted.join("\n"));
     (!admitted.is_empty()).then(|| Note::new("handover-logins").with("host", &first.name).with("lines", lines))
-}
-
-/// The host on which the installer runs.
-pub(super) fn first(cluster: &Cluster) -> Result<&Host, Note> {
-    let (role, lacks) = match cluster.platform.map(|platform| platform.kind) {
-        Some(PlatformKind::Dce) => (Role::Bootstrap, "handover-dce-hosts"),
-        _ => (Role::Control, "handover-no-platform"),
-    };
-    cluster.hosts.iter().find(|host| host.roles.contains(&role)).ok_or_else(|| Note::new(lacks))
-}
-
-/// How the platform logs in to its database.
-pub(super) struct Login<'a> {
-    pub host: String,
-    pub port: u16,
-    pub user: &'a str,
-    pub password: &'a Secret,
-}
-
-impl<'a> Site<'a> {
-    pub(super) fn at(self, host: &'a Host) -> Option<At<'a>> {
-        Some(At { cluster: self.cluster, host, facts: self.facts.get(&host.name)? })
-    }
-
-    /// The address or name at which clients reach an endpoint.
-    pub(super) fn address(self, endpoint: &Endpoint) -> String {
-        crate::names::address(self.cluster, endpoint)
-    }
-
-    pub(super) fn endpoint(self, name: &str) -> Result<&'a Endpoint, Note> {
-        self.cluster.endpoint(name).ok_or_else(|| Note::new("handover-needs-endpoint").with("endpoint", name))
-    }
-
-    /// With this account of Quorate's database; an external one has one account for everything.
-    pub(super) fn login(self, account: &'a str) -> Result<Login<'a>, Note> {
-        let database = self.cluster.database.as_ref().ok_or_else(|| Note::new("handover-needs-database"))?;
-        let (host, port, user) = if let DatabaseMode::External { host, port, user, .. } = &database.mode {
-            (host.clone(), *port, user.as_str())
-        } else {
-            let endpoint = self.endpoint(model::DATABASE)?;
-            (self.address(endpoint), endpoint.ports.first().copied().unwrap_or(model::DATABASE_PORT), account)
-        };
-        let password = self.passwords.get(user).ok_or_else(|| Note::new("handover-no-password").with("user", user))?;
-        Ok(Login { host, port, user, password })
-    }
-
-    /// With the account that owns a schema.
-    pub(super) fn login_to(self, schema: &str) -> Result<Login<'a>, Note> {
-        let database = self.cluster.database.as_ref().ok_or_else(|| Note::new("handover-needs-database"))?;
-        let found = database.schemas.iter().find(|s| s.name == schema);
-        self.login(&found.ok_or_else(|| Note::new("handover-needs-schema").with("schema", schema))?.user)
-    }
-}
-
-/// ocboot and its chart, grctl and Rancher's image put the password into scripts and YAML as it is.
-pub(super) fn unquoted(login: &Login<'_>) -> Option<Note> {
-    let password = login.password.expose();
-    let is_text = !password.starts_with(['@', '%', ',']) && password.parse::<f64>().is_err();
-    let harmless = is_text && password.chars().all(|c| c.is_ascii_alphanumeric() || "._-+=@%,".contains(c));
-    (!harmless).then(|| Note::new("handover-password").with("user", login.user))
-}
-
-/// A text as YAML reads it back, whatever is in it.
-pub(super) fn text(value: impl ToString) -> String {
-    serde_json::Value::String(value.to_string()).to_string()
-}
-
-/// A text as one word of a shell.
-pub(super) fn word(value: &str) -> String {
-    let plain = !value.is_empty() && value.chars().all(|c| c.is_ascii_alphanumeric() || "._-/:,@=".contains(c));
-    if plain { value.to_owned() } else { format!("'{}'", value.replace('\'', r"'\''")) }
 }

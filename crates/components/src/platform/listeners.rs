@@ -4,41 +4,20 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::Path;
 
-use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner, PlatformKind, Role};
+use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner};
 use wire::{AWAITED, Note, Probe, ProbeKind, ProbeReport};
 
+use super::installer::{served_endpoints, serves};
 use crate::behind;
 use crate::component::{Caller, Capability, Component, Deployable, Port, Rule, VerdictName};
 use crate::gateway::page;
-use crate::reach::ENDPOINT;
+use crate::shared::ids::{ENDPOINT, LISTENERS as ID};
 
 pub struct Listeners;
-
-pub(crate) const ID: &str = "listeners";
 
 /// The name of the probe for one port of an endpoint.
 pub fn listener(endpoint: &Endpoint, port: u16) -> String {
     format!("listens-{}-{port}", endpoint.name)
-}
-
-fn serves(endpoint: &Endpoint, host: &Host) -> bool {
-    match &endpoint.kind {
-        EndpointKind::Vip(vip) => vip.candidates.contains(&host.name),
-        EndpointKind::Host { host: only } => *only == host.name,
-        EndpointKind::External { .. } | EndpointKind::Dns { .. } => host.roles.contains(match behind(endpoint) {
-            Capability::Control => &Role::Control,
-            Capability::Artifacts => &Role::Bootstrap,
-            _ => &Role::Gateway,
-        }),
-    }
-}
-
-/// The endpoints that the platform serves on a host.
-pub(crate) fn on<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Endpoint> {
-    // ocboot starts its keepalived on every master, so each is checked; counted on are those that the file names.
-    let cloudpods = cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Cloudpods);
-    let master = cloudpods && host.roles.contains(&Role::Control);
-    cluster.left_to_platform().filter(move |e| serves(e, host) || (master && e.address_by == Owner::Platform))
 }
 
 fn expected(cluster: &Cluster, host: &Host, notes: bool) -> Vec<Probe> {
@@ -50,7 +29,9 @@ fn expected(cluster: &Cluster, host: &Host, notes: bool) -> Vec<Probe> {
             kind: ProbeKind::Expected { address, seen, notes, ours: Box::new(page::answers(cluster, host, port)) },
         }
     };
-    on(cluster, host).flat_map(|endpoint| endpoint.ports.iter().map(move |port| probe(endpoint, *port))).collect()
+    served_endpoints(cluster, host)
+        .flat_map(|endpoint| endpoint.ports.iter().map(move |port| probe(endpoint, *port)))
+        .collect()
 }
 
 /// Whether the host holds the virtual IPs that the platform moves itself.
@@ -63,7 +44,7 @@ fn holder_probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
         }),
         _ => None,
     };
-    on(cluster, host).filter_map(holds).collect()
+    served_endpoints(cluster, host).filter_map(holds).collect()
 }
 
 impl Component for Listeners {
@@ -72,7 +53,7 @@ impl Component for Listeners {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        cluster.hosts.iter().filter(|host| on(cluster, host).next().is_some()).collect()
+        cluster.hosts.iter().filter(|host| served_endpoints(cluster, host).next().is_some()).collect()
     }
 
     fn deployable(&self, _cluster: &Cluster, _host: &Host) -> Deployable {
@@ -111,7 +92,7 @@ impl Component for Listeners {
     }
 
     fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
-        on(cluster, host)
+        served_endpoints(cluster, host)
             .flat_map(|endpoint| &endpoint.ports)
             .map(|port| Port::Theirs(*port, Caller::Clients))
             .collect()

@@ -9,40 +9,29 @@ mod dce;
 mod demands;
 pub(crate) mod handover;
 pub mod inspection;
+pub(crate) mod installer;
 pub(crate) mod listeners;
-mod needs;
+pub(crate) mod needs;
+mod ports;
 mod rainbond;
 pub(crate) mod rancher;
 mod ranges;
 pub(crate) mod registry;
+pub(crate) mod site;
 
 use model::{Cluster, Host, Owner, PlatformKind, Role};
 use wire::{FactQuery, Note};
 
 use crate::component::{At, Capability, Component, Deployable, Finding, Rule, Severity, Words};
-
-pub(crate) use cloudpods::account as installers_account;
-pub(crate) use needs::findings;
+use crate::database::accounts;
+use crate::shared::ids::{COMPUTE, PLATFORM as ID};
 
 pub struct Platform;
 pub struct Compute;
 
-pub(crate) const ID: &str = "platform";
-const COMPUTE: &str = "compute";
-
 /// The database account that is made for the platform's installer.
 pub fn installers_login(cluster: &Cluster) -> Option<&'static str> {
-    installers_account(cluster).map(|_| cloudpods::ACCOUNT)
-}
-
-/// Whether an installer puts its platform on a Kubernetes of Quorate's, and brings none.
-pub(crate) fn on_our_kubernetes(cluster: &Cluster) -> bool {
-    cluster.kubernetes.is_some() && inspection::platform(cluster).is_some()
-}
-
-/// Whether the platform keeps data of its own in the etcd of Quorate's Kubernetes.
-pub fn wants_etcd_secret(cluster: &Cluster) -> bool {
-    on_our_kubernetes(cluster) && cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Rainbond)
+    accounts::installer(cluster).map(|_| accounts::INSTALLER)
 }
 
 fn deployable(cluster: &Cluster) -> Deployable {

@@ -1,102 +1,18 @@
 //! What a platform's installer wants of the hosts: its ports free, and what Kubernetes asks for.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use model::{Cluster, ETCD_PORTS, Host, Kubernetes, Platform, PlatformKind, Role};
+use model::{Cluster, PlatformKind, Role};
 use wire::query::{self, Query};
 use wire::{FactQuery, Note};
 
-use super::inspection::platform;
-use super::{cloudpods, demands, listeners, registry};
-use crate::component::{At, Deployable, Finding, Port, Severity};
-use crate::{etcd, gateway, service};
+use super::installer::platform;
+use super::ports::{KUBELET, RAINBOND, overlaps, ports, shared};
+use super::{demands, registry};
+use crate::component::{At, Finding, Severity};
 
-const CONTROL_PLANE: [u16; 3] = [Kubernetes::PORT, Kubernetes::CONTROLLERS_PORT, Kubernetes::SCHEDULER_PORT];
-/// The scheduler and the controller manager of Kubernetes 1.15, which ocboot installed before k3s.
-const OLD_CONTROL_PLANE: [u16; 2] = [10251, 10252];
-const KUBELET: u16 = Kubernetes::KUBELET_PORT;
-const WEB: [u16; 2] = [80, 443];
-/// Rainbond's.
-pub(super) const CONSOLE: u16 = 7070;
-/// Its WebSocket, console and API (R517-2).
-const RAINBOND: [u16; 3] = [6060, CONSOLE, 8443];
-/// Of its gateway's own: a node that has one of them in use is no gateway to its operator.
-const RAINBOND_GATEWAY: [u16; 3] = [10254, 18080, 18081];
-/// What the script of 5.1 wants free on a manager besides.
-const GRCTL: [u16; 4] = [53, 3306, 8888, 9999];
-/// For people and agents, among the servers, for Prometheus (RA16-12, RA16-14).
-pub(super) const RANCHER: [u16; 3] = [8080, 9345, 9108];
 /// Without them containers have no files and no network.
 const MODULES: [&str; 2] = ["overlay", "br_netfilter"];
-
-/// Whether the installer makes a host a node of its Kubernetes.
-pub(super) fn is_node(cluster: &Cluster, host: &Host) -> bool {
-    let roles: &[Role] = match cluster.platform {
-        Some(Platform { kind: PlatformKind::Cloudpods, .. }) => &[Role::Control, Role::Compute],
-        Some(platform) if platform.by_grctl() => &[Role::Control, Role::Gateway, Role::Compute],
-        _ => &[Role::Control, Role::Gateway, Role::Compute, Role::Build],
-    };
-    roles.iter().any(|role| host.roles.contains(role))
-}
-
-/// The ports that the platform listens at on a host.
-fn ports(cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
-    let (control, gateway) = (host.roles.contains(&Role::Control), host.roles.contains(&Role::Gateway));
-    let kubernetes = [(is_node(cluster, host), &[KUBELET][..]), (control, &CONTROL_PLANE), (control, &ETCD_PORTS)];
-    let table: Vec<(bool, &[u16])> = match platform(cluster).map(|platform| platform.kind) {
-        // kube-proxy leads to its pods.
-        Some(PlatformKind::Cloudpods) if cluster.kubernetes.is_some() => vec![],
-        Some(PlatformKind::Cloudpods) => {
-            let old = !cluster.platform.is_some_and(cloudpods::on_k3s);
-            [&kubernetes[..], &[(control, &WEB[..]), (control && old, &OLD_CONTROL_PLANE)]].concat()
-        }
-        Some(PlatformKind::Rainbond) if cluster.kubernetes.is_some() => {
-            vec![(gateway, &WEB[..]), (gateway, &RAINBOND_GATEWAY), (gateway, &RAINBOND)]
-        }
-        Some(PlatformKind::Rainbond) => {
-            let grctl = control && cluster.platform.is_some_and(Platform::by_grctl);
-            let own =
-                [(gateway, &WEB[..]), (gateway, &RAINBOND_GATEWAY), (gateway || control, &RAINBOND), (grctl, &GRCTL)];
-            [&kubernetes[..], &own].concat()
-        }
-        Some(PlatformKind::Dce) => kubernetes.into(),
-        Some(PlatformKind::Rancher) => vec![(control, &RANCHER)],
-        Some(PlatformKind::Kubernetes) | None => vec![],
-    };
-    let own = table.into_iter().filter(|(here, _)| *here).flat_map(|(_, ports)| ports);
-    own.chain(listeners::on(cluster, host).flat_map(|endpoint| &endpoint.ports)).copied().collect()
-}
-
-/// Quorate's own components on a host, each with a port that the platform wants there.
-fn shared(cluster: &Cluster, host: &Host) -> Vec<(&'static str, u16)> {
-    let theirs = ports(cluster, host);
-    let ours = crate::on(cluster, host).filter(|c| c.deployable(cluster, host) == Deployable::Now);
-    // A service may be the platform's own server.
-    let ours = ours.filter(|c| c.id() != service::ID);
-    let ours = ours.flat_map(|c| c.ports(cluster, host).into_iter().map(move |port| (c.id(), port)));
-    ours.filter_map(|(id, port)| match port {
-        Port::Tcp(port, _) if theirs.contains(&port) => Some((id, port)),
-        _ => None,
-    })
-    .collect()
-}
-
-/// Where Quorate's own components are in the installer's way, by the file alone.
-pub(super) fn overlaps(cluster: &Cluster) -> Vec<Note> {
-    let mut found: BTreeMap<&str, BTreeSet<u16>> = BTreeMap::new();
-    for (id, port) in cluster.hosts.iter().flat_map(|host| shared(cluster, host)) {
-        found.entry(id).or_default().insert(port);
-    }
-    let note = |(id, ports): (&str, BTreeSet<u16>)| {
-        let note = match id {
-            etcd::ID => Note::new("platform-ports-etcd"),
-            gateway::ID => Note::new("platform-ports-gateway"),
-            _ => Note::new("platform-ports-shared").with("component", id),
-        };
-        note.with("ports", ports.iter().map(u16::to_string).collect::<Vec<_>>().join(", "))
-    };
-    found.into_iter().map(note).collect()
-}
 
 fn swaps() -> Query<Option<String>> {
     query::file("/proc/swaps")

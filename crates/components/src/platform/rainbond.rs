@@ -8,10 +8,11 @@ use secret::Secret;
 use wire::Note;
 use wire::storage::nfs::Export;
 
-use super::handover::{Handover, KEY, Login, Site, first, text, unquoted, word};
-use super::needs::is_node;
+use super::installer::{first, is_node};
 use super::ranges;
+use super::site::{Handover, KEY, Login, Site, text, unquoted, word};
 use crate::shared::render::render;
+use crate::storage::{class, export};
 
 const GRDATA: &str = "/grdata";
 const PASSWORD: &str = "database-password";
@@ -35,18 +36,18 @@ fn storage(site: Site<'_>) -> Result<Export, Note> {
         return Err(Note::new("handover-needs-storage"));
     };
     let guides = || Export { server: address.clone(), path: "/".to_owned(), version: "3".to_owned(), options: vec![] };
-    Ok(crate::storage::export_of(site.cluster).unwrap_or_else(guides))
+    Ok(export::of(site.cluster).unwrap_or_else(guides))
 }
 
 /// Whether the export's path in the steps is the file's, or the guide's.
 fn path(site: Site<'_>) -> &'static str {
     let external = matches!(site.cluster.storage, Some(Storage::External { .. }));
-    if external && crate::storage::export_of(site.cluster).is_none() { "guessed" } else { "known" }
+    if external && export::of(site.cluster).is_none() { "guessed" } else { "known" }
 }
 
 /// What the platform mounts it with.
 fn options(export: &Export) -> String {
-    crate::storage::mount_options(export).join(",")
+    class::options(export).join(",")
 }
 
 /// The line that grctl adds to /etc/fstab before it runs `mount -a`. Where Quorate has mounted its directory, that must do
@@ -63,7 +64,7 @@ fn fstab(site: Site<'_>) -> Result<String, Note> {
         let hosts: Vec<_> = lacking.iter().map(|host| host.name.as_str()).collect();
         return Err(Note::new("handover-grctl-mounts").with("hosts", hosts.join(", ")));
     }
-    let export = crate::storage::for_containers(site.cluster).map_or_else(|| storage(site), Ok)?;
+    let export = class::for_containers(site.cluster).map_or_else(|| storage(site), Ok)?;
     Ok(format!("{} {GRDATA} nfs {} 0 0", export.source(), options(&export)))
 }
 
@@ -137,7 +138,7 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
 
 /// The step that makes a storage class over an NFS export.
 fn provisioner(site: Site<'_>) -> Result<Note, Note> {
-    let storage = crate::storage::for_containers(site.cluster).map_or_else(|| storage(site), Ok)?;
+    let storage = class::for_containers(site.cluster).map_or_else(|| storage(site), Ok)?;
     let lines = format!(
         "helm repo add {PROVISIONER} https://kubernetes-sigs.github.io/{PROVISIONER}\n\
          helm install nfs {PROVISIONER}/{PROVISIONER} -n kube-system \\\n  --set-literal {} --set-literal {} --set {}",

@@ -6,8 +6,8 @@ use model::{Cluster, Platform, PlatformKind, Program, Role, Service};
 use secret::Secret;
 use wire::Note;
 
-use super::handover::{Handover, Site, unquoted, word};
-use super::needs::RANCHER;
+use super::installer::RANCHER;
+use super::site::{Handover, Site, unquoted, word};
 
 const IMAGE: &str = "rancher/server";
 const FILE: &str = "rancher.env";

@@ -6,9 +6,10 @@ use model::{Capability, Cluster, Endpoint, EndpointKind, Host, Owner, PlatformKi
 use wire::balancer::{Address, Sign};
 use wire::{Probe, ProbeKind};
 
-use super::{ENDPOINT, Published, published};
-use crate::gateway::{page, proxy};
-use crate::{behind, names};
+use crate::behind;
+use crate::gateway::{page, placement, proxy};
+use crate::shared::addresses;
+use crate::shared::ids::ENDPOINT;
 
 /// The hosts that it passes connections on to.
 pub fn hosts<'c>(cluster: &'c Cluster, endpoint: &Endpoint) -> Vec<&'c Host> {
@@ -24,7 +25,7 @@ pub fn hosts<'c>(cluster: &'c Cluster, endpoint: &Endpoint) -> Vec<&'c Host> {
 fn site(cluster: &Cluster, endpoint: &Endpoint) -> String {
     let routes = cluster.routes().filter(|(_, route)| route.endpoint == endpoint.name);
     let mut names = routes.flat_map(|(_, route)| &route.hosts).chain(&endpoint.names);
-    names.find(|name| !name.starts_with('*')).cloned().unwrap_or_else(|| names::address(cluster, endpoint))
+    names.find(|name| !name.starts_with('*')).cloned().unwrap_or_else(|| addresses::address(cluster, endpoint))
 }
 
 /// What must answer at a port; `None` where that is not known.
@@ -43,7 +44,7 @@ fn sign(cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Option<Sign> {
         // DCE's MetalLB takes such an address for itself.
         _ if gateways == 0 || (dce && endpoint.name == model::PLATFORM && !endpoint.proxied) => return None,
         Capability::Database | Capability::Reads => Sign::SqlGreeting,
-        _ if proxy::serves(cluster, endpoint) => match proxy::speaks(cluster, endpoint, port) {
+        _ if placement::serves(cluster, endpoint) => match proxy::speaks(cluster, endpoint, port) {
             proxy::Speaks::Tcp => Sign::Connection,
             speaks => page(proxy::HEALTH, speaks == proxy::Speaks::Https),
         },
@@ -55,14 +56,6 @@ fn sign(cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Option<Sign> {
 
 pub(crate) fn function(cluster: &Cluster, endpoint: &Endpoint, address: &Address) -> Option<ProbeKind> {
     Some(ProbeKind::Balancer { address: address.clone(), sign: sign(cluster, endpoint, address.port)?, seldom: false })
-}
-
-/// What agents repeat. Their knock would not do: a balancer accepts connections also without a server.
-pub(crate) fn watched(cluster: &Cluster) -> impl Iterator<Item = Probe> {
-    published(cluster).into_iter().filter_map(|Published { probe, .. }| {
-        let ProbeKind::Balancer { address, sign, .. } = probe.kind else { return None };
-        Some(Probe { kind: ProbeKind::Balancer { address, sign, seldom: true }, ..probe })
-    })
 }
 
 /// Tries every port of an endpoint on each host behind its balancer. Database servers are tried by the agents.

@@ -7,19 +7,18 @@ use std::net::SocketAddr;
 
 use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner, Role};
 use wire::balancer::Address;
-use wire::reach::{Candidate, Choice};
+use wire::reach::Choice;
 use wire::{AGENT_PORT, Probe, ProbeKind};
 
 use crate::component::Capability;
-use crate::gateway::{page, proxy};
+use crate::gateway::{page, placement, proxy};
 use crate::shared::agent_config::{Place, Reach, Witness};
-use crate::{all, behind, lvs};
+use crate::shared::ids::ENDPOINT;
+use crate::{all, behind};
 
 /// So many agents tell each other what they reach, where there are no more candidates: a word each second to every host
 /// of a large cluster would cost more than it tells.
 const WITNESSES: usize = 5;
-/// Under which the probes of published ports are reported.
-pub(crate) const ENDPOINT: &str = "endpoint";
 
 /// A port that clients use, and how one sees that what they come for is there.
 #[derive(Clone, Debug, PartialEq)]
@@ -59,7 +58,7 @@ fn place<'c>(cluster: &Cluster, endpoint: &'c Endpoint, port: u16) -> Option<Pub
 pub(crate) fn function(endpoint: &Endpoint, cluster: &Cluster, address: SocketAddr) -> ProbeKind {
     match behind(endpoint) {
         Capability::Database | Capability::Reads => ProbeKind::SqlGreeting { address },
-        _ if proxy::serves(cluster, endpoint) => proxy::function(cluster, endpoint, address, None),
+        _ if placement::serves(cluster, endpoint) => proxy::function(cluster, endpoint, address, None),
         _ if endpoint.name != model::PLATFORM || endpoint.ports_by == Owner::Platform => ProbeKind::Listens { address },
         _ => ProbeKind::Http { address, path: page::HEALTH.to_owned(), contains: cluster.name.clone() },
     }
@@ -81,14 +80,8 @@ pub fn used_by_hosts(cluster: &Cluster, endpoint: &Endpoint) -> bool {
 
 /// The hosts whose gateway answers at an endpoint.
 pub fn gateways_of<'c>(cluster: &'c Cluster, endpoint: &'c Endpoint) -> impl Iterator<Item = &'c HostName> {
-    let answers = |host: &&Host| proxy::endpoints(cluster, host).any(|e| e.name == endpoint.name);
+    let answers = |host: &&Host| placement::endpoints(cluster, host).any(|e| e.name == endpoint.name);
     cluster.hosts.iter().filter(answers).map(|host| &host.name)
-}
-
-/// Candidates with the ports at which others try each of them.
-pub(crate) fn candidates<'c>(hosts: impl IntoIterator<Item = &'c Host>, ports: &[u16]) -> Vec<Candidate> {
-    let doors = |h: &Host| ports.iter().map(|port| SocketAddr::new(h.address, *port)).collect();
-    hosts.into_iter().map(|h| Candidate { host: h.name.to_string(), doors: doors(h) }).collect()
 }
 
 fn choices(cluster: &Cluster) -> Vec<Choice> {
@@ -117,8 +110,19 @@ pub(crate) fn of_agent(cluster: &Cluster, host: &Host) -> Option<Reach> {
     let witnesses = witnesses.iter().filter_map(witness).collect();
     let published = published
         .into_iter()
-        .filter(|p| !lvs::blind(cluster, p.endpoint, host) && !matches!(p.probe.kind, ProbeKind::Balancer { .. }))
+        .filter(|p| {
+            !crate::shared::placement::cannot_probe(cluster, p.endpoint, host)
+                && !matches!(p.probe.kind, ProbeKind::Balancer { .. })
+        })
         .filter_map(|p| Some(Place { name: p.probe.name, address: p.address.literal()? }))
         .collect();
     Some(Reach { witnesses, choices, published })
+}
+
+/// What agents repeat. Their knock would not do: a balancer accepts connections also without a server.
+pub(crate) fn balancer_probes(cluster: &Cluster) -> impl Iterator<Item = Probe> {
+    published(cluster).into_iter().filter_map(|Published { probe, .. }| {
+        let ProbeKind::Balancer { address, sign, .. } = probe.kind else { return None };
+        Some(Probe { kind: ProbeKind::Balancer { address, sign, seldom: true }, ..probe })
+    })
 }

@@ -9,10 +9,9 @@ use wire::registry::{RECORD, RUNTIME, Service, reverse};
 use wire::service::{Escape, Piece};
 use wire::{FactQuery, Note, Resource, UnitEffect};
 
-use super::servers::{self, touch};
-use crate::component::At;
-use crate::installed::{self, Package};
-use crate::shared::files::plain_file;
+use super::pair;
+use crate::component::{At, Package, package};
+use crate::shared::files::{own_unit, plain_file, touch};
 use crate::shared::render::render;
 
 const UNIT: &str = "quorate-bootstrap-dns.service";
@@ -65,7 +64,7 @@ pub(super) fn queries(cluster: &Cluster) -> impl Iterator<Item = FactQuery> {
 
 fn missing(at: At<'_>) -> Vec<&'static str> {
     needed(at.cluster)
-        .filter(|(package, query)| at.fact(query) != Some(&true) || installed::is_taken(package, &at.facts.owned))
+        .filter(|(package, query)| at.fact(query) != Some(&true) || package::is_taken(package, &at.facts.owned))
         .map(|(package, _)| package)
         .collect()
 }
@@ -114,7 +113,12 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
         plain_file("/etc/bind/quorate.zone", text(include_str!("forward.zone.j2")), restart()),
         plain_file("/etc/bind/quorate-reverse.zone", text(include_str!("reverse.zone.j2")), restart()),
     ]);
-    resources.extend(servers::unused(at, USUAL));
-    resources.extend(servers::unit(UNIT, text(include_str!("dns.service.j2"))));
+    resources.extend(pair::unused(at, USUAL));
+    resources.extend(own_unit(UNIT, text(include_str!("dns.service.j2")), UnitEffect::Restart));
     resources
+}
+
+/// Whether the pair has DNS servers of its own.
+pub(crate) fn answers_for_its_name(cluster: &Cluster) -> bool {
+    unit(cluster).is_some()
 }

@@ -1,8 +1,10 @@
 //! The bootstrap pair: on each of two equal hosts a registry and nginx serve one generation of images, charts, files and
 //! packages, and a keeper sees that it is the newest and whole. What they serve comes by `quorate bootstrap push`, not by a plan.
 
-mod dns;
-mod servers;
+pub(crate) mod containerd;
+pub(crate) mod dns;
+pub(crate) mod pair;
+pub(crate) mod servers;
 mod sources;
 
 use std::collections::BTreeMap;
@@ -10,24 +12,23 @@ use std::net::IpAddr;
 
 use model::{Cluster, EndpointKind, Host, HostName};
 use wire::engines::Image;
-use wire::registry::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NAMELESS, ON_STANDBY, SERVED, Service, some_of};
+use wire::registry::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NAMELESS, ON_STANDBY, SERVED, some_of};
 use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, code};
 
 use crate::component::{
-    Addresses, At, Caller, Capability, ClusterFacts, Component, Membership, Metric, Port, Rollout, Rule, Start,
-    VerdictName, Watch, Words, unit_failures,
+    Addresses, At, Caller, Capability, ClusterFacts, Component, Membership, Metric, Package, Port, Rollout, Rule,
+    Start, VerdictName, Watch, Words, unit_failures,
 };
 use crate::gateway::page;
-use crate::installed::Package;
-use crate::{agent, names, vip};
+use crate::shared::ids;
+use crate::shared::units::BOOTSTRAP as WEB_UNIT;
+use pair::takes_uploads;
 
-pub(crate) use servers::{WEB_UNIT, witness_settings};
-pub use sources::{ID as SOURCES, Sources, asked, by_name};
-pub(crate) use sources::{for_containerd, mirror_keys};
+pub use crate::shared::ids::{BOOTSTRAP as ID, SOURCES};
+pub use pair::{folder, service};
+pub use sources::{Sources, asked, by_name};
 
 pub struct Pair;
-
-pub const ID: &str = "bootstrap";
 
 const STANDBY: Metric = Metric {
     name: "quorate_bootstrap_standby_seconds",
@@ -36,21 +37,6 @@ const STANDBY: Metric = Metric {
 };
 /// The guide wants the primary back at once (DCE-1).
 const STANDBY_LIMIT_S: u64 = 3600;
-
-/// The name and port at which the pair is asked.
-pub fn service(cluster: &Cluster) -> Option<Service> {
-    let endpoint = cluster.pair_endpoint()?;
-    Some(Service { name: names::known_as(cluster, endpoint), port: *endpoint.ports.first()? })
-}
-
-fn takes_uploads(cluster: &Cluster) -> bool {
-    cluster.bootstrap.as_ref().is_some_and(|pair| pair.uploads)
-}
-
-/// Under which registry's name images lie at the pair: a repository has no colon.
-pub fn folder(registry: &str) -> String {
-    registry.replace(':', "-")
-}
 
 fn probe(name: &str, kind: ProbeKind) -> Probe {
     Probe { component: ID.to_owned(), name: name.to_owned(), kind }
@@ -94,11 +80,6 @@ pub fn remarks(cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>
             .map(|address| Note::new("bootstrap-nameless").with("address", address).with("hosts", some_of(&hosts))),
     );
     notes
-}
-
-/// Whether the pair has DNS servers of its own.
-pub(crate) fn answers_for_its_name(cluster: &Cluster) -> bool {
-    dns::unit(cluster).is_some()
 }
 
 /// The DNS servers on which the keepers point the name, and its TTL in seconds.
@@ -216,16 +197,16 @@ impl Component for Pair {
     }
 
     fn after(&self) -> &'static [&'static str] {
-        &["kernel", agent::ID]
+        &["kernel", ids::AGENT]
     }
 
     fn before(&self) -> &'static [&'static str] {
-        &[vip::ID]
+        &[ids::VIP]
     }
 
     fn after_everywhere(&self) -> &'static [&'static str] {
         // A host that restarts for a new second one waits until that serves, and must not hold up that one's agent.
-        &[agent::ID]
+        &[ids::AGENT]
     }
 
     fn rollout(&self) -> Rollout {

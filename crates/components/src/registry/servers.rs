@@ -10,18 +10,17 @@ use wire::registry::{
 };
 use wire::resource::Certificate;
 use wire::service::{Escape, Piece};
-use wire::{FactQuery, Resource, Touch, UnitEffect, query};
+use wire::{FactQuery, Resource, UnitEffect};
 
-use super::{dns, takes_uploads};
-use crate::component::At;
-use crate::gateway::{self, page};
-use crate::installed::Package;
-use crate::shared::agent_config;
-use crate::shared::files::{directory, kernel_settings, plain_file};
+use super::dns;
+use super::pair::{self, takes_uploads, unused};
+use crate::component::{At, Package};
+use crate::gateway::{page, placement};
+use crate::shared::files::{directory, kernel_settings, own_unit, plain_file, touch};
 use crate::shared::render::render;
-use crate::{identity, names};
+use crate::shared::units::BOOTSTRAP as WEB_UNIT;
+use crate::shared::{addresses, agent_config, credentials};
 
-pub(crate) const WEB_UNIT: &str = "quorate-bootstrap.service";
 const REGISTRY_UNIT: &str = "quorate-bootstrap-registry.service";
 pub(super) const KEEPER_UNIT: &str = "quorate-bootstrap-keeper.service";
 /// The package's own, which would take pushes at port 5000.
@@ -42,22 +41,6 @@ pub(super) fn queries() -> impl Iterator<Item = FactQuery> {
     [page::UNIT, USUAL_REGISTRY].into_iter().map(|unit| FactQuery::Unit(unit.to_owned()))
 }
 
-/// Keeps a package's own unit from starting at the next boot, unless somebody runs it.
-pub(super) fn unused(at: At<'_>, unit: &str) -> Option<Resource> {
-    let runs = at.fact(&query::unit(unit)).is_some_and(|unit| unit.active == "active");
-    (!runs).then(|| Resource::Unit { name: unit.to_owned(), enabled: false, active: false })
-}
-
-pub(super) fn touch(unit: &str, effect: UnitEffect) -> Vec<Touch> {
-    vec![Touch { unit: unit.to_owned(), effect }]
-}
-
-/// A unit of Quorate's own, with its file.
-pub(super) fn unit(name: &str, text: String) -> [Resource; 2] {
-    let file = plain_file(&format!("/etc/systemd/system/{name}"), text, touch(name, UnitEffect::Restart));
-    [file, Resource::Unit { name: name.to_owned(), enabled: true, active: true }]
-}
-
 pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
     let vips = at.cluster.vips().filter(|(endpoint, _)| endpoint.pair).map(|(_, vip)| vip.address);
     let addresses = std::iter::once(at.host.address).chain(vips);
@@ -71,7 +54,7 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
     let reload = || touch(WEB_UNIT, UnitEffect::Reload);
     let certificates = format!("{CONFIGURATION}/tls");
     let name = format!("bootstrap.{}.{}", at.host.name, at.cluster.name);
-    let certificate = identity::certificate(at, (&certificates, "server"), "root", name, reload());
+    let certificate = credentials::certificate(at, (&certificates, "server"), "root", name, reload());
     let mut resources = vec![
         Resource::package(page::PACKAGE.name),
         Resource::package(REGISTRY.name),
@@ -102,11 +85,11 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
     if at.cluster.vips().any(|(endpoint, vip)| endpoint.pair && vip.address.is_ipv6()) {
         resources.extend(kernel_settings("/etc/sysctl.d/92-quorate-bootstrap.conf", include_str!("ipv6.conf")));
     }
-    resources.extend(unused(at, page::UNIT).filter(|_| !gateway::has_page(at.cluster, at.host)));
+    resources.extend(unused(at, page::UNIT).filter(|_| !placement::has_page(at.cluster, at.host)));
     resources.extend(unused(at, USUAL_REGISTRY));
-    resources.extend(unit(KEEPER_UNIT, text(include_str!("keeper.service.j2"))));
-    resources.extend(unit(REGISTRY_UNIT, text(include_str!("registry.service.j2"))));
-    resources.extend(unit(WEB_UNIT, text(include_str!("web.service.j2"))));
+    resources.extend(own_unit(KEEPER_UNIT, text(include_str!("keeper.service.j2")), UnitEffect::Restart));
+    resources.extend(own_unit(REGISTRY_UNIT, text(include_str!("registry.service.j2")), UnitEffect::Restart));
+    resources.extend(own_unit(WEB_UNIT, text(include_str!("web.service.j2")), UnitEffect::Restart));
     resources
 }
 
@@ -115,7 +98,8 @@ fn subjects(at: At<'_>, service: &Service) -> Vec<String> {
     let mut subjects: Vec<_> = at.cluster.pair().iter().map(|host| host.address.to_string()).collect();
     subjects.push(service.name.clone());
     if let Some(endpoint) = at.cluster.pair_endpoint() {
-        subjects.extend([names::address(at.cluster, endpoint), names::endpoint_name(at.cluster, &endpoint.name)]);
+        subjects
+            .extend([addresses::address(at.cluster, endpoint), addresses::endpoint_name(at.cluster, &endpoint.name)]);
         subjects.extend(endpoint.names.iter().cloned());
     }
     subjects.sort_unstable();
@@ -154,5 +138,5 @@ fn witnesses(cluster: &model::Cluster) -> impl Iterator<Item = &model::Host> {
 pub(crate) fn witness_settings(At { cluster, host, .. }: At<'_>) -> Option<WitnessSettings> {
     let pair: Vec<_> = cluster.pair().iter().map(|member| member.address).collect();
     let polls = takes_uploads(cluster) && pair.len() > 1 && witnesses(cluster).any(|other| other.name == host.name);
-    super::service(cluster).filter(|_| polls).map(|service| WitnessSettings { service, pair })
+    pair::service(cluster).filter(|_| polls).map(|service| WitnessSettings { service, pair })
 }

@@ -8,15 +8,16 @@ use wire::query::{self, Query};
 use wire::registry::{AUTHORITY, Check, PUSHED, PUSHED_METRIC, Service};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
-use super::{dns, folder, service};
+use super::containerd::{for_containerd, hosts_toml};
+use super::dns;
+use super::pair::{folder, service};
 use crate::component::{At, Component, Finding, Metric, Severity, VerdictName};
 use crate::shared::files::{directory, plain_file};
+use crate::shared::ids::SOURCES as ID;
 use crate::shared::render::render;
 
 pub struct Sources;
 
-pub const ID: &str = "sources";
-const CONTAINERD: &str = "/etc/containerd/certs.d";
 const KEYRING: &str = "/etc/quorate/bootstrap.asc";
 
 fn apt() -> Query<bool> {
@@ -75,23 +76,8 @@ fn authority_in(certificates: &str, service: &Service) -> [Resource; 2] {
     [directory(&place, "root", "root", 0o755), linked]
 }
 
-fn hosts_toml(registry: &str) -> String {
-    format!("{CONTAINERD}/{registry}/hosts.toml")
-}
-
 fn mirrors(cluster: &Cluster) -> impl Iterator<Item = &String> {
     cluster.bootstrap.iter().flat_map(|pair| &pair.mirrors)
-}
-
-/// What containerd is told of a registry.
-pub(crate) fn for_containerd(registry: &str, text: String) -> [Resource; 2] {
-    let place = format!("{CONTAINERD}/{registry}");
-    [directory(&place, "root", "root", 0o755), plain_file(&hosts_toml(registry), text, vec![])]
-}
-
-/// The keys of what leads containerd from a registry to the pair.
-pub(crate) fn mirror_keys(registry: &str) -> Vec<String> {
-    for_containerd(registry, String::new()).iter().map(Resource::key).collect()
 }
 
 impl Component for Sources {

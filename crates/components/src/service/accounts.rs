@@ -7,10 +7,11 @@ use model::{Cluster, HostName, Service};
 use wire::service::{ACCOUNT, AccountId};
 use wire::{Facts, Note, ProbeReport, Resource, Touch, UnitEffect};
 
-use super::{ID, leaf, server};
+use super::server;
 use crate::component::agreement::{differences, differing_readings, most_common};
-use crate::component::{Agreement, ClusterFacts, Component};
-use crate::identity::Identity;
+use crate::component::{Agreement, ClusterFacts};
+use crate::shared::ids::{self, SERVICE as ID, service_leaf as leaf};
+use crate::shared::services;
 
 /// Neither useradd nor systemd allocates from this range, and it fits a container with 65536 ids.
 const RANGE: Range<u32> = 60_706..61_184;
@@ -59,12 +60,12 @@ pub(super) fn agreement(view: ClusterFacts<'_>) -> Agreement {
             }
             let current = id_on(facts);
             let id = chosen.or(current).unwrap_or(if taken.is_some() { free } else { common });
-            let unit = server::enabled(service).filter(|_| current.is_some_and(|current| current != id));
+            let unit = services::enabled(service).filter(|_| current.is_some_and(|current| current != id));
             let touches = Vec::from_iter(unit.map(|unit| Touch { unit, effect: UnitEffect::Restart }));
             let account = Resource::ServiceUser { name: name.clone(), id, touches };
             if current.is_none() && !RANGE.contains(&id.uid) {
                 // Before a package or another component allocates the same number.
-                agreement.resources.push((Identity.id(), host.clone(), account.clone()));
+                agreement.resources.push((ids::IDENTITY, host.clone(), account.clone()));
             }
             agreement.resources.push((ID, host.clone(), account));
             planned.push((host, id.to_string()));

@@ -5,9 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use model::{Cluster, Host};
 use wire::{Facts, Fault, Note, Resource};
 
-use super::{ID, checked, server};
+use super::paths;
 use crate::component::{At, Port};
 use crate::platform::rancher;
+use crate::shared::ids::SERVICE as ID;
+use crate::shared::services::{self, checked};
 
 /// What the file alone tells of that: the first one, with its host.
 pub fn in_file(cluster: &Cluster) -> Option<(&Host, Note)> {
@@ -48,9 +50,9 @@ pub(super) fn on(at: At<'_>) -> Option<Note> {
         let files = service
             .run
             .iter()
-            .flat_map(|run| run.files.keys().map(move |path| server::on_host(&service.name, run, path)));
+            .flat_map(|run| run.files.keys().map(move |path| paths::on_host(&service.name, run, path)));
         let ports = service.all_ports().map(|port| format!("tcp/{port}"));
-        let mut wanted = ports.chain(server::unit(service)).chain(files.map(|path| path.display().to_string()));
+        let mut wanted = ports.chain(services::unit(service)).chain(files.map(|path| path.display().to_string()));
         wanted.find_map(|what| {
             let other = taken.insert(what.clone(), service.name.clone())?;
             Some(Note::new("service-clash").with("service", &service.name).with("other", other).with("what", what))

@@ -4,7 +4,7 @@ use model::{Run, Runtime, Service};
 use wire::query::{self, Query};
 use wire::{FactQuery, Note, Resource};
 
-use super::server::{environment_files, on_host};
+use super::paths::{environment_files, on_host};
 use crate::component::At;
 
 /// Each from a package of its name. Only crun leaves containers in the unit's control group.

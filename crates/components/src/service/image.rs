@@ -8,11 +8,12 @@ use model::{Cluster, Part, Program, Service};
 use wire::engines::{Image, OF_SERVICES, directory, library_path};
 use wire::{Note, Resource};
 
+use super::server;
 use super::values::Values;
-use super::{checked, server};
 use crate::component::At;
 use crate::installed;
 use crate::shared::files;
+use crate::shared::services::checked;
 use crate::storage::ganesha;
 
 /// Where a host that has no CA bundle yet most likely gets one.

@@ -5,6 +5,7 @@ mod accounts;
 mod clashes;
 mod container;
 pub(crate) mod image;
+mod paths;
 mod prerequisites;
 mod server;
 pub(crate) mod values;
@@ -19,52 +20,29 @@ use wire::service::{DIRECTORY, Spec, spec_file};
 use wire::singleton::STANDBY;
 use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
+use crate::behind;
 use crate::component::{
-    Agreement, At, Caller, Capability, ClusterFacts, Component, Deployable, Finding, Membership, Port, Rollout, Rule,
-    Severity, Start, VerdictName, Watch, Words, unit_failures,
+    Agreement, At, Caller, Capability, ClusterFacts, Component, Deployable, Finding, Membership, Package, Port,
+    Rollout, Rule, Severity, Start, VerdictName, Watch, Words, unit_failures,
 };
 use crate::gateway::proxy;
-use crate::installed::Package;
 use crate::shared::cgroups;
 use crate::shared::files::directory;
-use crate::singleton::{fence, keeper};
+use crate::shared::ids::{self, MOUNT, SERVICE as ID, service_leaf as leaf};
+use crate::shared::services::{self, checked};
+use crate::singleton::keeper;
 use crate::storage::ganesha;
-use crate::storage::mounts::ID as MOUNT;
-use crate::{behind, leftovers, vip};
 use values::Values;
 
-pub use crate::singleton::keeper::served_by;
 pub use clashes::in_file as clash;
 pub use image::own_packages;
 
 pub struct Services;
 
-pub const ID: &str = "service";
-
-/// A service's name in rules, probes, alerts and drills.
-pub fn leaf(name: &str) -> String {
-    format!("{ID}/{name}")
-}
-
-/// Those on a host that have a health check.
-fn checked<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Service> {
-    cluster.services.iter().filter(|service| service.health.is_some() && service.hosts().contains(&host.name))
-}
-
-/// Whether somebody else starts one of those.
-pub(crate) fn theirs(cluster: &Cluster, host: &Host) -> bool {
-    checked(cluster, host).any(|service| service.run.is_none())
-}
-
-/// Whether one of those is this unit.
-pub fn runs(cluster: &Cluster, host: &Host, unit: &str) -> bool {
-    checked(cluster, host).filter_map(server::unit).any(|own| own == unit)
-}
-
 /// The unit that a run starts and restarts for a leaf, if that is a service's.
 pub fn unit(cluster: &Cluster, part: &str) -> Option<String> {
     let name = part.strip_prefix(ID)?.strip_prefix('/')?;
-    cluster.services.iter().find(|service| service.name == name).and_then(server::enabled)
+    cluster.services.iter().find(|service| service.name == name).and_then(services::enabled)
 }
 
 fn probe(service: &Service, notes: bool) -> Probe {
@@ -121,7 +99,7 @@ fn resources(at: At<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec
     if checked(cluster, host).any(Service::is_export) {
         resources.push(Resource::Unit { name: ganesha::UNIT.to_owned(), enabled: false, active: false });
     }
-    let units = checked(cluster, host).filter_map(server::enabled);
+    let units = checked(cluster, host).filter_map(services::enabled);
     resources.extend(units.map(|name| Resource::Unit { name, enabled: true, active: true }));
     // A run that was cut off may have left one running.
     let beside = checked(cluster, host).filter_map(|service| Values::new(cluster, host, service).beside());
@@ -248,14 +226,14 @@ impl Component for Services {
 
     fn after_everywhere(&self) -> &'static [&'static str] {
         // What they connect to can be reached; a service that had the same port is gone.
-        &[vip::ID, leftovers::ID, fence::ID]
+        &[ids::VIP, ids::LEFTOVERS, ids::FENCE]
     }
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
         let cluster = view.cluster;
         let start = |host: &Host| {
             let runs = || checked(cluster, host).filter(|service| service.run.is_some());
-            let new = runs().filter_map(server::enabled).all(|unit| !view.came_up(&host.name, &unit));
+            let new = runs().filter_map(services::enabled).all(|unit| !view.came_up(&host.name, &unit));
             // The first server makes its tables alone. Only earlier hosts are waited for, so no two wait for each other.
             let earlier = cluster.hosts.iter().take_while(|other| other.name != host.name).map(|other| &other.name);
             let first = |service: &Service| earlier.clone().find(|other| service.hosts().contains(other)).cloned();
@@ -338,7 +316,7 @@ impl Component for Services {
 
     fn failures_of(&self, part: &str, cluster: &Cluster, host: &Host) -> Vec<Fault> {
         let Some(service) = checked(cluster, host).find(|service| leaf(&service.name) == part) else { return vec![] };
-        let mut failures = server::enabled(service).map(|unit| unit_failures(&unit, None)).unwrap_or_default();
+        let mut failures = services::enabled(service).map(|unit| unit_failures(&unit, None)).unwrap_or_default();
         // Docker's container would go on without its client, and systemd ends a keeper that is frozen.
         if service.runs_once() || service.run.as_ref().and_then(Run::runtime) == Some(Runtime::Docker) {
             failures.retain(|fault| !matches!(fault, Fault::Freeze { .. }));
@@ -386,8 +364,9 @@ impl Component for Services {
         let nowhere = |service: &&Service| matches!(awaited(service, reports), (hosts, false) if !hosts.is_empty());
         let awaited =
             cluster.services.iter().filter(nowhere).map(|s| Note::new("service-awaited").with("service", &s.name));
-        let place =
-            |s: &Service| Some(Note::new("once-runs-on").with("service", &s.name).with("host", served_by(s, reports)?));
+        let place = |s: &Service| {
+            Some(Note::new("once-runs-on").with("service", &s.name).with("host", keeper::served_by(s, reports)?))
+        };
         awaited
             .chain(cluster.services.iter().filter(|s| s.runs_once()).filter_map(place))
             .chain(accounts::remarks(cluster, reports))

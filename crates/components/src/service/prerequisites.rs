@@ -8,10 +8,10 @@ use model::{Cluster, Engines, Health, Host, Program, Service, Storage};
 use wire::query::{self, Query, Versions};
 use wire::{FactQuery, Note};
 
-use super::checked;
 use super::values::Values;
 use crate::component::At;
 use crate::installed;
+use crate::shared::services::checked;
 
 fn packages(service: &Service) -> Vec<String> {
     service.run.iter().flat_map(|run| run.packages.clone()).collect()

@@ -9,33 +9,20 @@ use wire::service::{Check, DIRECTORY, Escape, Piece, RUNTIME, Spec, spec_file};
 use wire::{Resource, Touch, UnitEffect};
 
 use super::container;
+use super::paths::{environment_files, on_host};
 use super::values::{self, Values};
-use crate::agent;
 use crate::component::At;
-use crate::shared::agent_config;
 use crate::shared::files::{directory, plain_file};
 use crate::shared::render::render;
+use crate::shared::{agent_config, services, units};
 use crate::singleton::keeper;
 use crate::storage::ganesha;
 
 const UNITS: &str = "/etc/systemd/system";
 
-/// `None`: somebody else starts it.
-pub(super) fn unit(service: &Service) -> Option<String> {
-    Some(match &service.run.as_ref()?.program {
-        Program::Unit(unit) => unit.clone(),
-        Program::Image { .. } | Program::Command(_) | Program::Export { .. } => wire::service::unit(&service.name),
-    })
-}
-
-/// The unit that runs on each of its hosts: the server's own, or its keeper.
-pub(super) fn enabled(service: &Service) -> Option<String> {
-    if service.runs_once() { Some(wire::singleton::keeper(&service.name)) } else { unit(service) }
-}
-
 /// The server's, or that of the server at the spare port.
 pub(super) fn unit_of(of: Values<'_>) -> Option<String> {
-    if of.is_beside() { Some(wire::service::unit(&of.name())) } else { unit(of.service) }
+    if of.is_beside() { Some(wire::service::unit(&of.name())) } else { services::unit(of.service) }
 }
 
 pub(super) fn check(of: Values<'_>) -> Check {
@@ -58,21 +45,13 @@ pub(super) fn published(of: Values<'_>) -> Vec<SocketAddr> {
     ports.into_iter().map(|port| SocketAddr::new(of.host.address, port)).collect()
 }
 
-/// Where a file of the service lies on the host. A container's are in a directory of root's, whoever may read them inside.
-pub(super) fn on_host(name: &str, run: &Run, path: &str) -> PathBuf {
-    match run.program {
-        Program::Image { .. } => format!("{DIRECTORY}/{name}/file{}", path.replace('/', "=")).into(),
-        Program::Unit(_) | Program::Command(_) | Program::Export { .. } => path.into(),
-    }
-}
-
 /// All but the units themselves.
 pub(super) fn desired(at: At<'_>, of: Values<'_>) -> Vec<Resource> {
     let restart: Vec<_> =
-        enabled(of.service).into_iter().map(|unit| Touch { unit, effect: UnitEffect::Restart }).collect();
+        services::enabled(of.service).into_iter().map(|unit| Touch { unit, effect: UnitEffect::Restart }).collect();
     let mut resources = of.service.run.as_ref().map(|run| prerequisites(at, of.service, run)).unwrap_or_default();
     resources.extend(server(of, &restart));
-    if let Some((run, unit)) = of.service.run.as_ref().filter(|run| run.once).zip(unit(of.service)) {
+    if let Some((run, unit)) = of.service.run.as_ref().filter(|run| run.once).zip(services::unit(of.service)) {
         resources.push(keeper::unit(of.service, run, &unit, &restart));
     }
     // It is restarted for each replacement, so its files touch nothing that runs.
@@ -98,7 +77,7 @@ fn server(of: Values<'_>, restart: &[Touch]) -> Vec<Resource> {
         resources.push(directory(&format!("{DIRECTORY}/{name}"), "root", "root", 0o700));
         resources.extend(self::files(of, run, restart));
         if let Program::Export { clients } = &run.program {
-            resources.extend(ganesha::files(of, clients, restart));
+            resources.extend(ganesha::files(of.cluster, of.host, service, clients, restart));
         }
         resources.extend(units(of, run, unit, restart));
     }
@@ -121,11 +100,6 @@ fn prerequisites(at: At<'_>, service: &Service, run: &Run) -> Vec<Resource> {
     resources.extend(service.is_export().then(|| ganesha::package(at)).flatten());
     resources.extend(account(service, run).map(|name| Resource::User { name }));
     resources
-}
-
-/// Of the variables without secrets, which plans show, and of those with.
-pub(super) fn environment_files(name: &str) -> [String; 2] {
-    ["env", "secrets"].map(|file| format!("{DIRECTORY}/{name}/{file}"))
 }
 
 /// Its own files count as secret: what a host has there may hold secrets, although what is wanted does not.
@@ -193,7 +167,7 @@ fn command(of: Values<'_>, run: &Run) -> Vec<String> {
     match &run.program {
         Program::Unit(_) => vec![],
         Program::Command(words) => texts(words),
-        Program::Export { .. } => ganesha::command(of),
+        Program::Export { .. } => ganesha::command(of.cluster, of.host, of.service),
         Program::Image { reference, args, volumes, runtime, .. } => {
             [container::command(&of.name(), run, *runtime, volumes), vec![reference.clone()], texts(args)].concat()
         }
@@ -213,7 +187,7 @@ fn units(of: Values<'_>, run: &Run, unit: &str, restart: &[Touch]) -> Vec<Resour
     let published: Vec<_> = service.routes.iter().map(|route| of.port(route.port)).collect();
     let values = context! {
         name => name.as_str(), service => service.name.as_str(), container => container::name(&name), kind, unit, drain => drain.as_str(), volumes, published, program => wire::PROGRAM,
-        agent => agent::UNIT, environment => environment_files(&name).to_vec(), memory => run.memory_mib,
+        agent => units::AGENT, environment => environment_files(&name).to_vec(), memory => run.memory_mib,
         command => command(of, run).iter().map(|text| word(text)).collect::<Vec<_>>().join(" "),
         user => account(service, run).or(run.user.clone()), zone => run.time_zone.as_deref(),
         privileged_port => service.ports.iter().any(|port| of.port(*port) < 1024), start_s => run.start_s, drain_s => run.drain_s,

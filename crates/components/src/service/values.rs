@@ -3,7 +3,7 @@
 use model::{Cluster, DatabaseMode, Host, Part, Run, Service, Template, Variable};
 use wire::service::{Escape, Piece};
 
-use crate::names;
+use crate::shared::addresses;
 
 /// Where services find the database: by a name, which outlasts a change of its address (RA16-13).
 pub(super) fn database(cluster: &Cluster) -> Option<(String, u16)> {
@@ -32,8 +32,8 @@ pub(super) fn authority((host, port): &(String, u16)) -> String {
 }
 
 fn name_of(cluster: &Cluster, endpoint: &model::Endpoint) -> String {
-    let address = names::address(cluster, endpoint);
-    let ours = || endpoint.names.first().cloned().unwrap_or_else(|| names::endpoint_name(cluster, &endpoint.name));
+    let address = addresses::address(cluster, endpoint);
+    let ours = || endpoint.names.first().cloned().unwrap_or_else(|| addresses::endpoint_name(cluster, &endpoint.name));
     if address.parse::<std::net::IpAddr>().is_ok() { ours() } else { address }
 }
 
@@ -81,7 +81,7 @@ impl<'a> Values<'a> {
         let line = |(address, names): (_, Vec<String>)| {
             Some(format!("{address} {}", names.iter().find(|name| told.contains(name))?))
         };
-        names::named(self.cluster).filter_map(line).collect()
+        addresses::named(self.cluster).filter_map(line).collect()
     }
 
     /// With the names of its secrets in their places.

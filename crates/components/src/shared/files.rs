@@ -1,6 +1,6 @@
 //! Files and directories as most components want them.
 
-use wire::{Resource, Touch};
+use wire::{Resource, Touch, UnitEffect};
 
 /// A file that everybody may read and root alone may change.
 pub fn plain_file(path: &str, content: String, touches: Vec<Touch>) -> Resource {
@@ -25,4 +25,17 @@ pub(crate) fn kernel_settings(path: &str, settings: &str) -> Vec<Resource> {
 /// A directory resource.
 pub fn directory(path: &str, owner: &str, group: &str, mode: u32) -> Resource {
     Resource::Directory { path: path.into(), owner: owner.to_owned(), group: group.to_owned(), mode }
+}
+
+pub(crate) fn running(unit: &str) -> Resource {
+    Resource::Unit { name: unit.to_owned(), enabled: true, active: true }
+}
+
+pub(crate) fn touch(unit: &str, effect: UnitEffect) -> Vec<Touch> {
+    vec![Touch { unit: unit.to_owned(), effect }]
+}
+
+/// A running unit of Quorate's own, with its file. `effect` follows a change of the file.
+pub(crate) fn own_unit(name: &str, text: String, effect: UnitEffect) -> [Resource; 2] {
+    [plain_file(&format!("/etc/systemd/system/{name}"), text, touch(name, effect)), running(name)]
 }

@@ -1,53 +1,22 @@
 //! The fence at each brick: it refuses a host that may still run a service whose lease it has lost.
 
 use std::collections::BTreeMap;
-use std::net::IpAddr;
 
 use minijinja::context;
 use model::{Cluster, Host, HostName};
-use serde::{Deserialize, Serialize};
 use wire::query::{self, Query};
 use wire::singleton::{FENCE, FENCE_UNIT, FENCED};
 use wire::storage::BRICK_UNIT;
 use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
-use crate::component::{At, Component, Watch, Words};
-use crate::installed::Package;
-use crate::shared::agent_config;
+use super::site;
+use crate::component::{At, Component, Package, Watch, Words};
 use crate::shared::files::plain_file;
+use crate::shared::ids::{self, FENCE as ID};
 use crate::shared::render::render;
-use crate::{agent, etcd, storage};
+use crate::shared::{packages, placement};
 
 pub struct Fence;
-
-pub const ID: &str = "fence";
-
-/// What fences and keepers are told. They read it again and again, so a change restarts nothing.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Site {
-    pub host: String,
-    pub etcd: agent_config::Access,
-    /// Those that run once.
-    pub services: Vec<String>,
-    pub sets: Vec<wire::singleton::ReplicaSet>,
-    pub addresses: BTreeMap<String, IpAddr>,
-}
-
-pub(crate) fn needed(cluster: &Cluster) -> bool {
-    cluster.services.iter().any(model::Service::runs_once)
-}
-
-pub(crate) fn site(At { cluster, host, .. }: At<'_>) -> String {
-    agent_config::text(&Site {
-        host: host.name.to_string(),
-        etcd: agent::etcd_access(cluster),
-        services: cluster.services.iter().filter(|s| s.runs_once()).map(|s| s.name.clone()).collect(),
-        sets: cluster.glusterfs().map(storage::sets).unwrap_or_default(),
-        addresses: cluster.hosts.iter().map(|host| (host.name.to_string(), host.address)).collect(),
-    })
-}
-
-pub(crate) const PACKAGE: Package = Package { programs: &["nft"], ..Package::plain("nftables") };
 
 fn nft() -> Query<bool> {
     query::exists("/usr/sbin/nft")
@@ -67,7 +36,7 @@ impl Component for Fence {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        if needed(cluster) { storage::Bricks.hosts(cluster) } else { vec![] }
+        if site::has_singletons(cluster) { placement::brick_hosts(cluster) } else { vec![] }
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
@@ -78,9 +47,9 @@ impl Component for Fence {
         let unit = render(include_str!("fence.service.j2"), context! { program => wire::PROGRAM, brick => BRICK_UNIT });
         // It restarts for a reload, and the kernel keeps its rules meanwhile.
         let reload = vec![Touch { unit: FENCE_UNIT.to_owned(), effect: UnitEffect::Reload }];
-        let package = (at.fact(&nft()) != Some(&true)).then(|| Resource::package(PACKAGE.name));
+        let package = (at.fact(&nft()) != Some(&true)).then(|| Resource::package(packages::NFTABLES.name));
         let own = [
-            plain_file(FENCE, site(at), vec![]),
+            plain_file(FENCE, site::configuration(at), vec![]),
             plain_file(&format!("/etc/systemd/system/{FENCE_UNIT}"), unit, reload),
             Resource::Unit { name: FENCE_UNIT.to_owned(), enabled: true, active: true },
         ];
@@ -88,11 +57,11 @@ impl Component for Fence {
     }
 
     fn packages(&self) -> Vec<Package> {
-        vec![PACKAGE]
+        vec![packages::NFTABLES]
     }
 
     fn after(&self) -> &'static [&'static str] {
-        &[agent::ID]
+        &[ids::AGENT]
     }
 
     fn needs_bundle(&self) -> bool {
@@ -100,7 +69,7 @@ impl Component for Fence {
     }
 
     fn after_everywhere(&self) -> &'static [&'static str] {
-        &[etcd::ID]
+        &[ids::ETCD]
     }
 
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {

@@ -9,8 +9,8 @@ use wire::singleton::{STANDBY, keeper, lead, permit};
 use wire::{FactQuery, Note, ProbeReport, Resource, Touch};
 
 use crate::component::{At, ClusterFacts};
-use crate::service::leaf;
 use crate::shared::files::plain_file;
+use crate::shared::ids::service_leaf as leaf;
 use crate::shared::render::render;
 
 /// Seconds beside those for draining: a server has 30 to stop.

@@ -2,3 +2,4 @@
 
 pub(crate) mod fence;
 pub(crate) mod keeper;
+pub(crate) mod site;

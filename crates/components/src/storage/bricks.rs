@@ -13,20 +13,17 @@ use wire::storage::{
 use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
 use super::membership;
-use super::mounts::ID as MOUNT;
 use super::volume::{self, Client};
 use crate::component::{
-    At, Caller, Capability, ClusterFacts, Component, Membership, Metric, Port, Rollout, Rule, Watch, Words,
+    At, Caller, Capability, ClusterFacts, Component, Membership, Metric, Package, Port, Rollout, Rule, Watch, Words,
     unit_failures,
 };
-use crate::installed::Package;
 use crate::shared::files::plain_file;
+use crate::shared::ids::{GLUSTERFS as ID, MOUNT};
 use crate::shared::render::render;
-use crate::shared::room;
+use crate::shared::{placement, room};
 
 pub struct Bricks;
-
-pub(super) const ID: &str = "glusterfs";
 
 const METRICS: &[Metric] = &[
     Metric {
@@ -75,7 +72,7 @@ impl Component for Bricks {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        cluster.glusterfs().map(|volume| volume::hosts(cluster, volume.bricks())).unwrap_or_default()
+        placement::brick_hosts(cluster)
     }
 
     fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
@@ -178,7 +175,7 @@ impl Component for Bricks {
         // with either one; the price is that a cut between them leaves both sides writing.
         let writable = |set: &ReplicaSet| {
             let up = set.bricks().map(|host| Rule::up(ID, host)).collect();
-            (Capability::Storage, if volume::quorum(set) == 1 { Rule::Any(up) } else { Rule::majority(up) })
+            (Capability::Storage, if placement::brick_quorum(set) == 1 { Rule::Any(up) } else { Rule::majority(up) })
         };
         cluster.glusterfs().iter().flat_map(|volume| &volume.sets).map(writable).collect()
     }

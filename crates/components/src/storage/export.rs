@@ -7,7 +7,7 @@ use wire::storage::nfs::{CONFIGURATION, Examination, Export, Locks, STATD};
 use wire::storage::{MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT};
 use wire::{FactQuery, Note, Resource, Touch, UnitEffect};
 
-use super::mounts;
+use super::watcher;
 use crate::component::{At, Finding, Severity};
 use crate::shared::agent_config;
 use crate::shared::files::{directory, plain_file};
@@ -88,10 +88,10 @@ pub(super) fn desired(at: At<'_>, export: &Export, path: &str) -> Vec<Resource> 
     let package = (old && at.fact(&statd()) != Some(&true)).then(|| Resource::package(PACKAGE));
     let own = [
         directory(MOUNT_DIR, "root", "root", 0o755),
-        mounts::watch(at, MOUNT_DIR),
+        watcher::configuration(at, MOUNT_DIR),
         plain_file(CONFIGURATION, agent_config::text(export), restart()),
         Resource::MountPoint { path: path.into() },
-        mounts::watcher(Some(MOUNT_UNIT)),
+        watcher::unit(Some(MOUNT_UNIT)),
         plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, restart()),
     ];
     package.into_iter().chain(own).collect()

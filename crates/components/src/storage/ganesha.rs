@@ -3,15 +3,13 @@
 
 use ipnet::IpNet;
 use minijinja::context;
-use model::Service;
+use model::{Cluster, Host, Service};
 use wire::query::{self, Query};
 use wire::service::DIRECTORY;
 use wire::singleton::export::{FILES, STATE};
 use wire::{Resource, Touch, UnitEffect};
 
-use crate::component::At;
-use crate::installed::Package;
-use crate::service::values::Values;
+use crate::component::{At, Package};
 use crate::shared::files::plain_file;
 use crate::shared::render::render;
 
@@ -34,31 +32,39 @@ pub(crate) fn package(at: At<'_>) -> Option<Resource> {
     (!has_own).then(|| Resource::package(PACKAGE.name))
 }
 
-fn path(of: Values<'_>, name: &str) -> String {
-    format!("{DIRECTORY}/{}/{name}", of.service.name)
+fn path(service: &Service, name: &str) -> String {
+    format!("{DIRECTORY}/{}/{name}", service.name)
 }
 
-fn mount(of: Values<'_>) -> &str {
-    of.cluster.storage.as_ref().and_then(|storage| storage.mount_on(&of.host.name)).unwrap_or_default()
+fn mount<'c>(cluster: &'c Cluster, host: &Host) -> &'c str {
+    cluster.storage.as_ref().and_then(|storage| storage.mount_on(&host.name)).unwrap_or_default()
 }
 
-pub(crate) fn command(of: Values<'_>) -> Vec<String> {
-    [wire::PROGRAM, "storage", "serve-export", &path(of, "ganesha.conf"), mount(of)].map(str::to_owned).into()
+pub(crate) fn command(cluster: &Cluster, host: &Host, service: &Service) -> Vec<String> {
+    [wire::PROGRAM, "storage", "serve-export", &path(service, "ganesha.conf"), mount(cluster, host)]
+        .map(str::to_owned)
+        .into()
 }
 
-pub(crate) fn files(of: Values<'_>, clients: &[IpNet], restart: &[Touch]) -> [Resource; 2] {
-    let bricks = of.cluster.glusterfs().into_iter().flat_map(|volume| volume.bricks());
-    let bricks: Vec<_> = bricks.filter_map(|host| Some(of.cluster.host(host)?.address.to_string())).collect();
+pub(crate) fn files(
+    cluster: &Cluster,
+    host: &Host,
+    service: &Service,
+    clients: &[IpNet],
+    restart: &[Touch],
+) -> [Resource; 2] {
+    let bricks = cluster.glusterfs().into_iter().flat_map(|volume| volume.bricks());
+    let bricks: Vec<_> = bricks.filter_map(|host| Some(cluster.host(host)?.address.to_string())).collect();
     let client =
         |net: &IpNet| if net.prefix_len() == net.max_prefix_len() { net.addr().to_string() } else { net.to_string() };
     let values = context! {
-        cluster => of.cluster.name.as_str(), state => format!("{}/{STATE}", mount(of)), files => FILES, bricks,
-        volume => wire::storage::VOLUME, export => path(of, "export.conf"),
+        cluster => cluster.name.as_str(), state => format!("{}/{STATE}", mount(cluster, host)), files => FILES, bricks,
+        volume => wire::storage::VOLUME, export => path(service, "export.conf"),
         clients => clients.iter().map(client).collect::<Vec<_>>(),
     };
     let reload = restart.iter().map(|touch| Touch { unit: touch.unit.clone(), effect: UnitEffect::Reload }).collect();
     [
-        plain_file(&path(of, "export.conf"), render(include_str!("export.conf.j2"), values.clone()), reload),
-        plain_file(&path(of, "ganesha.conf"), render(include_str!("ganesha.conf.j2"), values), restart.to_vec()),
+        plain_file(&path(service, "export.conf"), render(include_str!("export.conf.j2"), values.clone()), reload),
+        plain_file(&path(service, "ganesha.conf"), render(include_str!("ganesha.conf.j2"), values), restart.to_vec()),
     ]
 }

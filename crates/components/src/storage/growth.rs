@@ -8,9 +8,9 @@ use wire::query::{self, Query};
 use wire::storage::{CLIENT, Growth, HELD, MOUNT_DIR, MOUNT_UNIT, STOPPED};
 use wire::{Facts, Note, Resource};
 
-use super::membership::{self, listed};
-use super::mounts::Mounts;
-use crate::component::{At, ClusterFacts, Component, Membership, Start};
+use super::volume::listed;
+use crate::component::{At, ClusterFacts, Membership, Start};
+use crate::shared::placement;
 
 /// Once in a volume file for each replica set.
 const SET: &str = "type cluster/replicate";
@@ -63,14 +63,14 @@ pub(super) fn known(at: At<'_>, volume: &Glusterfs) -> Glusterfs {
 fn mounts<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<(&'c Host, Mount)> {
     let cluster = view.cluster;
     let seen = |host| Some((host, of(At { cluster, host, facts: view.facts.get(&host.name)? }, volume)));
-    Mounts.hosts(cluster).into_iter().filter_map(seen).collect()
+    placement::mount_hosts(cluster).into_iter().filter_map(seen).collect()
 }
 
 /// The hosts with a mount or a brick that were not reached, and are waited for.
 fn unproved<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<&'c HostName> {
     // One that runs with all sets has started when all of them were ready.
     let begun = mounts(view, volume).iter().any(|(_, mount)| *mount == Mount::Current);
-    let with_mount = Mounts.hosts(view.cluster);
+    let with_mount = placement::mount_hosts(view.cluster);
     let concerned = |host: &&Host| with_mount.contains(host) || volume.bricks().any(|brick| *brick == host.name);
     let names = view.cluster.hosts.iter().filter(concerned).map(|host| &host.name);
     names.filter(|name| !begun && !view.facts.contains_key(name)).collect()
@@ -86,11 +86,11 @@ pub(super) fn of_brick(view: ClusterFacts<'_>, volume: &Glusterfs, sets: usize, 
     mark.into_iter().chain(quiet.then_some(Growth::Place { directory, place })).map(Resource::Growth).collect()
 }
 
-/// `before`: the file that was applied last.
-pub(super) fn decide(view: ClusterFacts<'_>, before: Option<&Cluster>, membership: &mut Membership) {
+/// `before`: the file that was applied last. `has_grown`: a brick has yet to be told of additional replica sets.
+pub(super) fn decide(view: ClusterFacts<'_>, before: Option<&Cluster>, has_grown: bool, membership: &mut Membership) {
     let cluster = view.cluster;
     let Some(volume) = cluster.glusterfs() else { return };
-    let (hosts, mounts) = (Mounts.hosts(cluster), mounts(view, volume));
+    let (hosts, mounts) = (placement::mount_hosts(cluster), mounts(view, volume));
     let absent: Vec<_> = cluster.hosts.iter().map(|h| &h.name).filter(|name| !view.facts.contains_key(name)).collect();
     let begins = before.and_then(Cluster::glusterfs).is_some_and(|was| was.sets.len() < volume.sets.len());
     let needs_all = Note::new("growth-needs-all").with("absent", listed(absent.iter().copied()));
@@ -101,7 +101,7 @@ pub(super) fn decide(view: ClusterFacts<'_>, before: Option<&Cluster>, membershi
     let is_former = |mount: &Mount| matches!(mount, Mount::Former(_));
     let former: Vec<_> = mounts.iter().filter(|(_, mount)| is_former(mount)).map(|(host, _)| &host.name).collect();
     let any = |wanted| mounts.iter().any(|(_, mount)| *mount == wanted);
-    if former.is_empty() && !any(Mount::Held) && !membership::has_grown(view, volume) {
+    if former.is_empty() && !any(Mount::Held) && !has_grown {
         return;
     }
     // A mount that the file no longer has goes last in a run, and the new ones would wait for it.

@@ -8,7 +8,8 @@ use wire::query::{self, Query};
 use wire::storage::{BRICK_DIR, BRICK_UNIT, BrickFacts, DATA, NewBrick, subvolume};
 use wire::{Note, Resource};
 
-use super::{growth, volume};
+use super::growth;
+use super::volume::{self, listed};
 use crate::component::{At, ClusterFacts, Membership, Start};
 
 pub(super) fn query(volume: &Glusterfs) -> Query<BrickFacts> {
@@ -78,10 +79,6 @@ pub(super) fn decide(view: ClusterFacts<'_>) -> Membership {
         }
     }
     membership
-}
-
-pub(super) fn listed<'h>(hosts: impl Iterator<Item = &'h HostName>) -> String {
-    hosts.map(HostName::as_str).collect::<Vec<_>>().join(", ")
 }
 
 /// What a brick's directory says of it.

@@ -3,29 +3,22 @@
 //!
 //! There is no glusterd. What it would write is written here, and what it would start are units.
 
-mod bricks;
-mod class;
-mod export;
+pub(crate) mod bricks;
+pub(crate) mod class;
+pub(crate) mod export;
 pub(crate) mod ganesha;
 mod growth;
 mod membership;
 pub(crate) mod mounts;
 mod volume;
+mod watcher;
 
 use model::{Cluster, Host, Role, Storage};
 
 use crate::component::{Capability, Component, Deployable, Rule};
-
-pub use bricks::Bricks;
-pub use class::storage_class;
-pub(crate) use class::{for_containers, options as mount_options};
-pub(crate) use export::of as export_of;
-pub use mounts::{ID as MOUNT, Mounts, VERDICT};
-pub(crate) use volume::sets;
+use crate::shared::ids::NFS;
 
 pub struct Nfs;
-
-const NFS: &str = "nfs";
 
 impl Component for Nfs {
     fn id(&self) -> &'static str {

@@ -1,37 +1,32 @@
 //! The shared storage as the programs of a host see it: one mount, and a watcher that writes through it.
 
 use minijinja::context;
-use model::{Cluster, Glusterfs, Host, HostName, Storage};
+use model::{Cluster, Glusterfs, Host};
 use wire::engines::Image;
-use wire::storage::{
-    BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT, MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, NAMES, NAMES_MARKER,
-    SOURCE, WATCH,
-};
-use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::storage::{BRICK_UNIT, CLIENT, MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, NAMES, NAMES_MARKER, SOURCE};
+use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect};
 
 use super::volume::{self, Client};
-use super::{bricks, export, growth};
+use super::{export, growth, watcher};
 use crate::component::{
     At, Capability, ClusterFacts, Component, Finding, Membership, Metric, Rollout, Rule, Severity, Start, VerdictName,
     Watch, unit_failures,
 };
-use crate::names::HOSTS_FILE;
-use crate::shared::files::plain_file;
+use crate::shared::addresses::HOSTS_FILE;
+use crate::shared::files::{plain_file, touch};
+use crate::shared::ids::{self, MOUNT as ID};
 use crate::shared::render::render;
-use crate::shared::{agent_config, room};
-use crate::singleton::fence;
+use crate::shared::{placement, room};
+use crate::singleton::site;
 
 pub struct Mounts;
 
-pub const ID: &str = "mount";
 /// Whether a shared file can be written on a host.
 pub const VERDICT: VerdictName = "storage";
 
 /// That more mounts than these all fail by themselves changes no figure, and would make the fault tree of a large cluster too
 /// large to calculate. `status` sees it all the same.
 const COUNTED: usize = 8;
-/// So many mounts together write no more than once in this time to see that they can.
-const WRITE_MS: u64 = 50;
 
 const UNREACHED: Metric = Metric {
     name: "quorate_storage_unreached_bricks",
@@ -41,40 +36,6 @@ const UNREACHED: Metric = Metric {
 
 fn path<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c str> {
     cluster.storage.as_ref()?.mount_on(&host.name)
-}
-
-fn names(cluster: &Cluster) -> impl Iterator<Item = &HostName> {
-    cluster.storage.iter().flat_map(Storage::mounts).flat_map(|mount| &mount.hosts)
-}
-
-fn touch(unit: &str, effect: UnitEffect) -> Vec<Touch> {
-    vec![Touch { unit: unit.to_owned(), effect }]
-}
-
-/// What the watcher with this directory is told.
-pub(super) fn watch(at: At<'_>, dir: &str) -> Resource {
-    let volume = at.cluster.glusterfs();
-    let bricks = || volume.into_iter().flat_map(|volume| volume.bricks());
-    let arbiters = volume.iter().flat_map(|volume| &volume.sets).filter_map(|set| set.arbiter.as_ref());
-    let watch = wire::storage::Watch {
-        host: at.host.name.to_string(),
-        bricks: bricks().map(HostName::to_string).collect(),
-        sets: volume.filter(|volume| volume.sets.len() > 1).map(volume::sets).unwrap_or_default(),
-        directory: volume.map(|volume| volume.directory.clone()).unwrap_or_default().into(),
-        every_ms: (names(at.cluster).count() as u64 * WRITE_MS).max(1000),
-        addresses: bricks().filter_map(|host| Some(at.cluster.host(host)?.address)).collect(),
-        arbiters: arbiters.filter_map(|arbiter| bricks().position(|host| host == arbiter)).collect(),
-    };
-    // The brick watcher of an earlier release keeps running after an upgrade, and would detect no rollback.
-    let touches = if dir == BRICK_DIR { touch(BRICK_WATCH_UNIT, UnitEffect::Reload) } else { vec![] };
-    plain_file(&format!("{dir}/{WATCH}"), agent_config::text(&watch), touches)
-}
-
-/// `part_of`: the unit with which it ends and starts.
-pub(super) fn watcher(part_of: Option<&str>) -> Resource {
-    let unit =
-        render(include_str!("watch.service.j2"), context! { program => wire::PROGRAM, what => "mount", part_of });
-    plain_file(&format!("/etc/systemd/system/{MOUNT_WATCH_UNIT}"), unit, touch(MOUNT_WATCH_UNIT, UnitEffect::Reload))
 }
 
 fn of_volume(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
@@ -94,10 +55,12 @@ fn of_volume(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
         // Made later, so taken back sooner: the watcher would put the block back from it.
         plain_file(&format!("{MOUNT_DIR}/{NAMES}"), names, touch(MOUNT_UNIT, UnitEffect::Reload)),
         Resource::MountPoint { path: path.into() },
-        watcher(None),
+        watcher::unit(None),
         plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, touch(MOUNT_UNIT, UnitEffect::Restart)),
     ]);
-    resources.extend(fence::needed(at.cluster).then(|| plain_file(wire::singleton::SITE, fence::site(at), vec![])));
+    resources.extend(
+        site::has_singletons(at.cluster).then(|| plain_file(wire::singleton::SITE, site::configuration(at), vec![])),
+    );
     resources
 }
 
@@ -113,7 +76,7 @@ impl Component for Mounts {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        volume::hosts(cluster, names(cluster))
+        placement::mount_hosts(cluster)
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
@@ -155,7 +118,7 @@ impl Component for Mounts {
     }
 
     fn after_everywhere(&self) -> &'static [&'static str] {
-        &[bricks::ID]
+        &[ids::GLUSTERFS]
     }
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
@@ -166,8 +129,9 @@ impl Component for Mounts {
             .filter_map(|host| Some(At { cluster, host, facts: view.facts.get(&host.name)? }));
         let mut membership = Membership::default();
         let before = view.facts.values().filter_map(|facts| facts.state.as_ref()).max_by_key(|state| state.generation);
-        let before =
-            before.filter(|_| names(cluster).next().is_some()).and_then(|state| model::parse(&state.file).ok());
+        let before = before
+            .filter(|_| placement::mount_host_names(cluster).next().is_some())
+            .and_then(|state| model::parse(&state.file).ok());
         let same = before.as_ref().is_some_and(|before| export::of(before) == export::of(cluster));
         let mut moved = Vec::new();
         for at in reached {
@@ -187,7 +151,8 @@ impl Component for Mounts {
         let source = |cluster: &Cluster| export::of(cluster).map(|export| export.source());
         let former = before.as_ref().and_then(source).filter(|former| Some(former) != source(cluster).as_ref());
         membership.remarks.extend(former.map(|former| Note::new("plan-export-left").with("export", former)));
-        growth::decide(view, before.as_ref(), &mut membership);
+        let has_grown = cluster.glusterfs().is_some_and(|volume| super::membership::has_grown(view, volume));
+        growth::decide(view, before.as_ref(), has_grown, &mut membership);
         membership
     }
 

@@ -1,19 +1,18 @@
 //! What bricks and mounts have in common: the package, the certificate, and the volume files of GlusterFS.
 
-use std::collections::BTreeSet;
-
 use minijinja::{Value, context};
-use model::{Cluster, Glusterfs, Host, HostName, ReplicaSet};
+use model::{Cluster, Glusterfs, HostName, ReplicaSet};
 use wire::engines::Image;
 use wire::query::{self, Query};
 use wire::storage::{CERTIFICATE, CLIENT_PROGRAM, INSIDE, PORT, VOLUME, VOLUME_ID, name, subvolume};
 use wire::{FactQuery, Note, Resource, Touch};
 
-use crate::component::At;
-use crate::identity;
-use crate::installed::{self, Package};
+use super::watcher;
+use crate::component::{At, Package};
+use crate::installed;
 use crate::shared::files::directory;
 use crate::shared::render::render;
+use crate::shared::{credentials, placement};
 
 pub(super) const PACKAGE: Package =
     Package { directories: "d /var/log/glusterfs 0755 root root\n", ..Package::plain(wire::storage::PACKAGE) };
@@ -56,43 +55,23 @@ pub(super) fn in_image(resources: Vec<Resource>, image: &Image, remark: &str) ->
     resources
 }
 
-/// The hosts of these names, in the order of the file.
-pub(super) fn hosts<'c>(cluster: &'c Cluster, names: impl Iterator<Item = &'c HostName>) -> Vec<&'c Host> {
-    let names: BTreeSet<_> = names.collect();
-    cluster.hosts.iter().filter(|host| names.contains(&host.name)).collect()
-}
-
 /// Where a host has its brick: its replica set, and its place in the volume.
 pub(super) fn place<'v>(volume: &'v Glusterfs, host: &HostName) -> Option<(&'v ReplicaSet, usize)> {
     let place = volume.bricks().position(|brick| brick == host)?;
     Some((volume.sets.get(place / volume.sets.first()?.bricks().count())?, place))
 }
 
-/// How many bricks of a set must take a write.
-pub(super) fn quorum(set: &ReplicaSet) -> usize {
-    wire::storage::quorum(set.bricks().count())
-}
-
-/// The replica sets as hosts are told of them.
-pub(crate) fn sets(volume: &Glusterfs) -> Vec<wire::singleton::ReplicaSet> {
-    let told = |set: &ReplicaSet| wire::singleton::ReplicaSet {
-        bricks: set.bricks().map(HostName::to_string).collect(),
-        quorum: quorum(set),
-    };
-    volume.sets.iter().map(told).collect()
-}
-
 /// What bricks and mounts both need, in their directory.
 pub(super) fn basics(at: At<'_>, volume: &Glusterfs, dir: &str, touches: Vec<Touch>) -> Vec<Resource> {
     let certificate =
-        || identity::certificate(at, (dir, CERTIFICATE), "root", format!("{}.{CERTIFICATE}", at.host.name), touches);
+        || credentials::certificate(at, (dir, CERTIFICATE), "root", format!("{}.{CERTIFICATE}", at.host.name), touches);
     // A host that has it keeps its own, also beside an image: the change would cost every open file.
     let has_own = at.fact(&installed()) == Some(&true) && !PACKAGE.is_taken(&at.facts.owned);
     let package = (!has_own).then(|| Resource::package(PACKAGE.name));
     let mut resources: Vec<_> = package.into_iter().collect();
     resources.push(directory(dir, "root", "root", 0o755));
     resources.extend(volume.tls.then(certificate).map(Resource::Certificate));
-    resources.push(super::mounts::watch(at, dir));
+    resources.push(watcher::configuration(at, dir));
     resources
 }
 
@@ -135,7 +114,7 @@ pub(super) fn client(at: At<'_>, volume: &Glusterfs, dir: &str, kind: Client) ->
         let places = number * set.bricks().count()..;
         let wanted = |(place, _): &(usize, &HostName)| alone.is_none_or(|alone| alone == *place);
         let bricks: Vec<_> = places.zip(set.bricks()).filter(wanted).filter_map(brick).collect();
-        context! { name => replicate(number), bricks, arbiter => set.arbiter.is_some(), quorum => quorum(set) }
+        context! { name => replicate(number), bricks, arbiter => set.arbiter.is_some(), quorum => placement::brick_quorum(set) }
     };
     let (heal, join) = (kind == Client::Heal, kind == Client::Join);
     let whole = matches!(kind, Client::Files | Client::Mount);
@@ -151,4 +130,8 @@ pub(super) fn client(at: At<'_>, volume: &Glusterfs, dir: &str, kind: Client) ->
 pub(super) fn names(cluster: &Cluster, volume: &Glusterfs) -> String {
     let line = |(place, host)| Some(format!("{} {}\n", cluster.host(host)?.address, name(place)));
     volume.bricks().enumerate().filter_map(line).collect()
+}
+
+pub(super) fn listed<'h>(hosts: impl Iterator<Item = &'h HostName>) -> String {
+    hosts.map(HostName::as_str).collect::<Vec<_>>().join(", ")
 }

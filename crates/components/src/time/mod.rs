@@ -11,15 +11,17 @@ use wire::query::{self, Query, Versions};
 use wire::service::{Escape, Piece};
 use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
-use crate::component::{At, ClusterFacts, Component, Finding, Membership, Metric, Port, Severity, Start, Watch, Words};
-use crate::installed::{self, Package};
+use crate::component::{
+    At, ClusterFacts, Component, Finding, Membership, Metric, Package, Port, Severity, Start, Watch, Words,
+};
+use crate::installed;
 use crate::shared::files::{directory, plain_file};
+use crate::shared::ids::{self, TIME as ID};
 use crate::shared::render::render;
+use crate::shared::units::TIME as UNIT;
 
 pub struct Time;
 
-pub const ID: &str = "time";
-pub(crate) const UNIT: &str = "quorate-time.service";
 const PORT: u16 = 123;
 /// AppArmor lets chronyd read nothing elsewhere.
 const DIRECTORY: &str = "/etc/chrony";
@@ -136,7 +138,7 @@ impl Component for Time {
     }
 
     fn after(&self) -> &'static [&'static str] {
-        &[crate::firewall::ID]
+        &[ids::FIREWALL]
     }
 
     fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {

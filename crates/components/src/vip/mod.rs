@@ -11,18 +11,18 @@ use wire::reach::Choice;
 use wire::{AGENT_PORT, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{
-    Addresses, At, Capability, Component, Deployable, Engine, Port, Rollout, Rule, Steps, Watch, Words, unit_failures,
+    Addresses, At, Capability, Component, Deployable, Engine, Package, Port, Rollout, Rule, Steps, Watch, Words,
+    unit_failures,
 };
-use crate::database::{balancer, maxscale, replication};
-use crate::installed::Package;
-use crate::platform::{self, listeners};
-use crate::reach::{ENDPOINT, Published, candidates, published};
+use crate::database::mode;
+use crate::reach::{Published, published};
+use crate::shared::addresses::candidates;
+use crate::shared::ids::{self, ENDPOINT, VIP as ID};
 use crate::shared::render::render;
-use crate::{behind, gateway, kubernetes, leftovers, lvs, registry};
+use crate::{behind, lvs};
 
 pub struct Vip;
 
-pub const ID: &str = "vip";
 pub const UNIT: &str = "keepalived.service";
 pub const DROP_IN: &str = "/etc/systemd/system/keepalived.service.d/quorate.conf";
 pub const SETTINGS: &str = "/etc/keepalived/keepalived.conf";
@@ -30,14 +30,14 @@ pub const SETTINGS: &str = "/etc/keepalived/keepalived.conf";
 /// The component that answers at an endpoint's address.
 fn service(cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
     match (endpoint.through, behind(endpoint)) {
-        _ if endpoint.ports_by == Owner::Platform => listeners::ID,
-        _ if endpoint.pair => registry::ID,
-        (Some(Through::Lvs), _) => lvs::ID,
-        _ if endpoint.proxied => gateway::ID,
-        (Some(Through::Maxscale), _) => maxscale::ID,
-        (Some(Through::Haproxy), _) => balancer::ID,
-        (None, Capability::Control) if cluster.kubernetes.is_some() => kubernetes::ID,
-        (None, _) => crate::owner(endpoint).map_or(gateway::ID, |(component, _)| component),
+        _ if endpoint.ports_by == Owner::Platform => ids::LISTENERS,
+        _ if endpoint.pair => ids::BOOTSTRAP,
+        (Some(Through::Lvs), _) => ids::LVS,
+        _ if endpoint.proxied => ids::GATEWAY,
+        (Some(Through::Maxscale), _) => ids::MAXSCALE,
+        (Some(Through::Haproxy), _) => ids::BALANCER,
+        (None, Capability::Control) if cluster.kubernetes.is_some() => ids::KUBERNETES,
+        (None, _) => crate::owner(endpoint).map_or(ids::GATEWAY, |(component, _)| component),
     }
 }
 
@@ -45,7 +45,7 @@ fn service(cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
 /// is one.
 fn verdict(cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
     match service(cluster, endpoint) {
-        maxscale::ID => balancer::ID,
+        ids::MAXSCALE => ids::BALANCER,
         other => other,
     }
 }
@@ -53,7 +53,7 @@ fn verdict(cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
 /// The virtual IPs that keepalived moves: not that of a replicated database which its primary holds itself, nor the
 /// platform's own.
 fn moved(cluster: &Cluster) -> impl Iterator<Item = (&Endpoint, &model::Vip)> {
-    let held = replication::address(cluster).map(|(e, _)| e.name.as_str());
+    let held = mode::primary_vip(cluster).map(|(e, _)| e.name.as_str());
     cluster.vips().filter(move |(e, _)| held != Some(e.name.as_str()) && e.address_by == Owner::Quorate)
 }
 
@@ -115,6 +115,11 @@ fn alone(address: IpAddr) -> String {
     IpNet::from(address).to_string()
 }
 
+pub(crate) fn hosts(cluster: &Cluster) -> Vec<&Host> {
+    let candidates: BTreeSet<&HostName> = moved(cluster).flat_map(|(_, v)| &v.candidates).collect();
+    cluster.hosts.iter().filter(|h| candidates.contains(&h.name)).collect()
+}
+
 impl Component for Vip {
     fn id(&self) -> &'static str {
         ID
@@ -125,13 +130,12 @@ impl Component for Vip {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        let candidates: BTreeSet<&HostName> = moved(cluster).flat_map(|(_, v)| &v.candidates).collect();
-        cluster.hosts.iter().filter(|h| candidates.contains(&h.name)).collect()
+        hosts(cluster)
     }
 
     fn deployable(&self, cluster: &Cluster, host: &Host) -> Deployable {
         // Of the platform's own servers the agent has no verdict yet, and an address must not stay with a dead one.
-        let judged = |e: &Endpoint| service(cluster, e) != platform::ID;
+        let judged = |e: &Endpoint| service(cluster, e) != ids::PLATFORM;
         if of_host(cluster, host).iter().all(|(e, _)| judged(e)) { Deployable::Now } else { Deployable::Later }
     }
 
@@ -209,7 +213,7 @@ impl Component for Vip {
 
     fn after_everywhere(&self) -> &'static [&'static str] {
         // A host that is no candidate any more must have let go of the address.
-        &[leftovers::ID]
+        &[ids::LEFTOVERS]
     }
 
     fn engine(&self) -> Option<Engine> {

@@ -11,15 +11,16 @@ use wire::{NOT_INSTALLED, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, 
 
 use crate::component::{Component, VerdictName, Watch, Words};
 use crate::database::balancer;
-use crate::gateway::{self, page, proxy};
-use crate::shared::agent_config;
+use crate::gateway::{page, placement, proxy};
+use crate::registry::pair;
 use crate::shared::files::plain_file;
+use crate::shared::ids::WATCHDOG as ID;
 use crate::shared::render::render;
-use crate::{kubernetes, registry, vip};
+use crate::shared::{agent_config, units};
+use crate::{kubernetes, vip};
 
 pub struct Watchdog;
 
-const ID: &str = "watchdog";
 const UNIT: &str = "quorate-watchdog.service";
 
 fn endpoint_vips(cluster: &Cluster) -> impl Iterator<Item = &Vip> {
@@ -28,19 +29,19 @@ fn endpoint_vips(cluster: &Cluster) -> impl Iterator<Item = &Vip> {
 
 /// `None` if the host needs no watchdog.
 pub(crate) fn config(cluster: &Cluster, host: &Host) -> Option<Config> {
-    let runs = |component: &dyn Component| component.hosts(cluster).iter().any(|other| other.name == host.name);
-    if !runs(&Watchdog) {
+    let here = |hosts: Vec<&Host>| hosts.iter().any(|other| other.name == host.name);
+    if !here(Watchdog.hosts(cluster)) {
         return None;
     }
     let port = |port: u16| Wakeup::Tcp(SocketAddr::new(host.address, port));
-    let has_page = gateway::has_page(cluster, host);
+    let has_page = placement::has_page(cluster, host);
     let units = [
-        (vip::UNIT, runs(&vip::Vip).then_some(Wakeup::Timer)),
-        (balancer::UNIT, runs(&balancer::Balancer).then(|| Wakeup::Unix(balancer::SOCKET.into()))),
-        (proxy::UNIT, (runs(&gateway::Gateway) && !has_page).then(|| Wakeup::Unix(proxy::SOCKET.into()))),
+        (vip::UNIT, here(vip::hosts(cluster)).then_some(Wakeup::Timer)),
+        (units::BALANCER, here(balancer::Balancer.hosts(cluster)).then(|| Wakeup::Unix(balancer::SOCKET.into()))),
+        (units::GATEWAY, (here(placement::hosts(cluster)) && !has_page).then(|| Wakeup::Unix(proxy::SOCKET.into()))),
         (page::UNIT, page::ports(cluster).first().copied().filter(|_| has_page).map(port)),
-        (registry::WEB_UNIT, registry::service(cluster).filter(|_| runs(&registry::Pair)).map(|it| port(it.port))),
-        (kubernetes::BALANCER_UNIT, runs(&kubernetes::Balancer).then_some(Wakeup::Tcp(kubernetes::BALANCER))),
+        (units::BOOTSTRAP, pair::service(cluster).filter(|_| here(cluster.pair())).map(|it| port(it.port))),
+        (units::KUBE_BALANCER, here(cluster.nodes()).then_some(Wakeup::Tcp(kubernetes::BALANCER))),
     ];
     let units: BTreeMap<_, _> =
         units.into_iter().filter_map(|(unit, wakeup)| Some((unit.to_owned(), wakeup?))).collect();
@@ -79,10 +80,8 @@ impl Component for Watchdog {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        let proxies: [&dyn Component; 4] =
-            [&balancer::Balancer, &gateway::Gateway, &registry::Pair, &kubernetes::Balancer];
-        let mut names: BTreeSet<HostName> =
-            proxies.iter().flat_map(|proxy| proxy.hosts(cluster)).map(|host| host.name.clone()).collect();
+        let proxies = [balancer::Balancer.hosts(cluster), placement::hosts(cluster), cluster.pair(), cluster.nodes()];
+        let mut names: BTreeSet<HostName> = proxies.iter().flatten().map(|host| host.name.clone()).collect();
         names.extend(endpoint_vips(cluster).flat_map(|vip| vip.candidates.iter().cloned()));
         for service in cluster.services.iter().filter(|service| service.vip.is_some()) {
             names.extend(service.hosts().iter().cloned());

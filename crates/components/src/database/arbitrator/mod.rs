@@ -12,16 +12,16 @@ use minijinja::context;
 use model::{Cluster, Host};
 use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use super::galera::{self, group};
-use crate::component::{At, Caller, Component, Port, Rollout, Words, unit_failures};
-use crate::identity;
-use crate::installed::Package;
+use super::galera::group;
+use super::mode;
+use crate::component::{At, Caller, Component, Package, Port, Rollout, Words, unit_failures};
+use crate::shared::credentials;
 use crate::shared::files::{directory, plain_file};
+use crate::shared::ids::{self, ARBITRATOR as ID};
 use crate::shared::render::render;
 
 pub struct Arbitrator;
 
-pub(crate) const ID: &str = "arbitrator";
 const UNIT: &str = "quorate-arbitrator.service";
 /// Ends a group that only the arbitrator is left in.
 const ALONE: &str = "quorate-arbitrator-alone";
@@ -69,7 +69,7 @@ impl Component for Arbitrator {
             Resource::package("galera-arbitrator-4"),
             Resource::User { name: ACCOUNT.to_owned() },
             directory(CERTIFICATES, "root", ACCOUNT, 0o755),
-            Resource::Certificate(identity::certificate(
+            Resource::Certificate(credentials::certificate(
                 at,
                 (CERTIFICATES, CERTIFICATE),
                 ACCOUNT,
@@ -99,7 +99,7 @@ impl Component for Arbitrator {
     fn after_everywhere(&self) -> &'static [&'static str] {
         // A saved view comes back only when nobody is connected that it does not list: a bootstrap would have to wait until
         // the arbitrator gives up.
-        &[galera::ID]
+        &[ids::GALERA]
     }
 
     fn rollout(&self) -> Rollout {
@@ -111,7 +111,7 @@ impl Component for Arbitrator {
     }
 
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        let members = galera::Galera.hosts(cluster);
+        let members = mode::galera_members(cluster);
         let agents = members.iter().map(|h| SocketAddr::new(h.address, AGENT_PORT)).collect();
         vec![Probe {
             component: ID.to_owned(),

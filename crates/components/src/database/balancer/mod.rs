@@ -9,19 +9,18 @@ use minijinja::context;
 use model::{Cluster, Endpoint, Host, Vip};
 use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use super::{replication, server};
+use super::{mode, server};
 use crate::component::{
-    Addresses, At, Caller, Capability, Component, Engine, Port, Rollout, Rule, Steps, VerdictName, Words, unit_failures,
+    Addresses, At, Caller, Capability, Component, Engine, Package, Port, Rollout, Rule, Steps, VerdictName, Words,
+    unit_failures,
 };
-use crate::gateway::proxy;
-use crate::installed::Package;
+use crate::shared::ids::{self, BALANCER as ID};
 use crate::shared::render::render;
-use crate::{kubernetes, service};
+use crate::shared::units::BALANCER as UNIT;
+use crate::shared::{credentials, packages};
 
 pub struct Balancer;
 
-pub(crate) const ID: &str = "balancer";
-pub(crate) const UNIT: &str = "haproxy.service";
 pub(crate) const SOCKET: &str = "/run/haproxy/quorate.sock";
 
 impl Component for Balancer {
@@ -38,7 +37,7 @@ impl Component for Balancer {
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let reads = replication::settings(at.cluster)
+        let reads = mode::replication(at.cluster)
             .filter(|_| !binds(at.cluster, at.host, model::DATABASE_READ).is_empty())
             .map(|settings| {
                 let binds = binds(at.cluster, at.host, model::DATABASE_READ);
@@ -57,14 +56,14 @@ impl Component for Balancer {
         vec![
             Resource::package("haproxy"),
             // The agent reads HAProxy's own view over its socket.
-            Resource::User { name: server::AGENT_ACCOUNT.to_owned() },
+            Resource::User { name: credentials::AGENT_ACCOUNT.to_owned() },
             Resource::File {
                 path: "/etc/haproxy/haproxy.cfg".into(),
                 content: render(
                     include_str!("haproxy.cfg.j2"),
                     context! {
                         servers, binds, own, reads, max_connections, of_server, agent_port => AGENT_PORT, socket => SOCKET,
-                        backend => model::DATABASE, group => server::AGENT_ACCOUNT,
+                        backend => model::DATABASE, group => credentials::AGENT_ACCOUNT,
                     },
                 ),
                 owner: "root".to_owned(),
@@ -78,14 +77,7 @@ impl Component for Balancer {
     }
 
     fn packages(&self) -> Vec<Package> {
-        vec![Package {
-            units: &[UNIT, proxy::UNIT, kubernetes::BALANCER_UNIT],
-            accounts: "u haproxy - \"HAProxy\" /var/lib/haproxy\n",
-            directories: "d /var/lib/haproxy 0755 root root -\nd /var/lib/haproxy/dev 0755 root root -\n\
-                          d /run/haproxy 2775 haproxy haproxy -\n",
-            configuration: &["haproxy"],
-            ..Package::plain("haproxy")
-        }]
+        vec![packages::HAPROXY]
     }
 
     fn after(&self) -> &'static [&'static str] {
@@ -94,7 +86,7 @@ impl Component for Balancer {
     }
 
     fn before_everywhere(&self) -> &'static [&'static str] {
-        &[service::ID]
+        &[ids::SERVICE]
     }
 
     fn rollout(&self) -> Rollout {

@@ -8,41 +8,26 @@ pub mod version;
 
 use std::collections::BTreeMap;
 
-use model::{Cluster, DatabaseMode, DatabaseTls, Host, HostName, Role};
+use model::{Cluster, Host, HostName, Role};
 use wire::query::{self, Query};
-use wire::{ExternalFacts, ExternalServer, ExternalTrouble, Note, Probe, ProbeKind, ProbeReport, Resource};
+use wire::{ExternalFacts, ExternalTrouble, Note, Probe, ProbeKind, ProbeReport, Resource};
 
+use super::mode;
 use crate::component::{ClusterFacts, Component, Once, Words};
-use crate::server::AGENT_ACCOUNT;
-use crate::service;
+use crate::shared::credentials::AGENT_ACCOUNT;
+use crate::shared::ids::{self, EXTERNAL as ID};
 
 pub struct External;
 
-pub(crate) const ID: &str = "external";
 /// Read by the probe, as root and as the agent.
 const PASSWORD_FILE: &str = "/etc/quorate/external-database.password";
-
-/// The server and its account, without the password; `None` where Quorate keeps the database itself.
-pub(crate) fn server(cluster: &Cluster) -> Option<ExternalServer> {
-    match cluster.database.as_ref().map(|d| &d.mode) {
-        Some(DatabaseMode::External { host, port, user, tls, .. }) => {
-            let tls = match tls {
-                DatabaseTls::Preferred => None,
-                DatabaseTls::Required => Some(true),
-                DatabaseTls::Disabled => Some(false),
-            };
-            Some(ExternalServer { host: host.clone(), port: *port, user: user.clone(), tls, password: None })
-        }
-        _ => None,
-    }
-}
 
 /// The state of the server as one host sees it, or why the host cannot use it.
 pub type Answer = Result<Box<ExternalFacts>, ExternalTrouble>;
 
 /// What preflight must see of an external database, from each host that needs it.
 pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<Query<Answer>> {
-    let server = server(cluster)?;
+    let server = mode::external(cluster)?;
     let here = External.hosts(cluster).iter().any(|h| h.name == host.name);
     let schemas = || cluster.database.iter().flat_map(|d| &d.schemas).map(|s| s.name.clone()).collect();
     here.then(|| query::external(server, schemas()))
@@ -50,7 +35,7 @@ pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<Query<Answer>> {
 
 /// The password for the probe, as the agent and root may read it.
 pub(crate) fn password_file(cluster: &Cluster, host: &Host) -> Option<Resource> {
-    let server = server(cluster)?;
+    let server = mode::external(cluster)?;
     External.hosts(cluster).iter().any(|h| h.name == host.name).then(|| Resource::SecretFile {
         path: PASSWORD_FILE.into(),
         owner: "root".to_owned(),
@@ -75,7 +60,7 @@ impl Component for External {
 
     /// The hosts that need it: the control plane's, or all where there is none.
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        if server(cluster).is_none() {
+        if mode::external(cluster).is_none() {
             return vec![];
         }
         let control = cluster.with_role(Role::Control);
@@ -83,11 +68,11 @@ impl Component for External {
     }
 
     fn before_everywhere(&self) -> &'static [&'static str] {
-        &[service::ID]
+        &[ids::SERVICE]
     }
 
     fn once(&self, view: ClusterFacts<'_>) -> Option<Once> {
-        let server = server(view.cluster)?;
+        let server = mode::external(view.cluster)?;
         let database = view.cluster.database.as_ref()?;
         let through = self.hosts(view.cluster).into_iter().find(|h| view.facts.contains_key(&h.name))?;
         let resources = database.schemas.iter().map(|schema| Resource::ExternalSchema {
@@ -102,7 +87,7 @@ impl Component for External {
     fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
         let mut own = reports.values().flatten().filter(|report| report.component == ID);
         let plain = own.any(|report| report.readings.get("encrypted").is_some_and(|value| value == "no"));
-        let server = server(cluster).filter(|server| plain && server.tls.is_none());
+        let server = mode::external(cluster).filter(|server| plain && server.tls.is_none());
         server
             .map(|server| Note::new("preflight-external-plain").with("database", server.place()))
             .into_iter()
@@ -112,6 +97,6 @@ impl Component for External {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let kind = |server| ProbeKind::External { server, password_file: PASSWORD_FILE.into() };
         let probe = |server| Probe { component: ID.to_owned(), name: "writable".to_owned(), kind: kind(server) };
-        server(cluster).map(probe).into_iter().collect()
+        mode::external(cluster).map(probe).into_iter().collect()
     }
 }

@@ -3,7 +3,7 @@
 
 use model::{Cluster, Host};
 
-use crate::database::galera;
+use crate::database::{mode, server};
 
 /// Where votes are counted.
 pub const GROUP_PORT: u16 = 4567;
@@ -16,6 +16,12 @@ pub(crate) const TIMES: &str = "evs.keepalive_period=PT0.3S;evs.inactive_check_p
     evs.inactive_timeout=PT3S;evs.install_timeout=PT3S;evs.join_retrans_period=PT0.2S;gmcast.time_wait=PT1S;\
     pc.announce_timeout=PT1S";
 
+/// The server's settings as a member.
+const SETTINGS: &str = "90-quorate-galera.cnf";
+/// Tells one start of the unit something, and what tells it to lead.
+pub(crate) const FLAG: &str = "/run/quorate/galera-bootstrap.env";
+pub(crate) const LEAD: &str = "_WSREP_NEW_CLUSTER=--wsrep-new-cluster\n";
+
 /// Traffic is encrypted, and only holders of the cluster's certificates get in.
 pub(crate) fn encryption(certificates: &str, name: &str) -> String {
     format!(
@@ -27,11 +33,15 @@ pub(crate) fn encryption(certificates: &str, name: &str) -> String {
 /// Everybody with a vote: the members with the data, and the arbitrator where there is one. By address: a file whose hosts
 /// stand in another order changes nothing.
 pub(crate) fn votes(cluster: &Cluster) -> Vec<&Host> {
-    if galera::settings(cluster).is_none() {
+    if mode::galera(cluster).is_none() {
         return vec![];
     }
     let mut votes = cluster.database_members();
     votes.extend(cluster.arbitrator());
     votes.sort_by_key(|h| h.address);
     votes
+}
+
+pub(super) fn settings_path() -> String {
+    format!("{}/{SETTINGS}", server::OPTIONS)
 }

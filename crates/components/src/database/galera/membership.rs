@@ -9,9 +9,9 @@ use model::{Host, HostName};
 use wire::facts::GaleraPosition;
 use wire::{Note, Resource, query};
 
-use super::{FLAG, LEAD, settings_path};
-use crate::component::{COPY_LIMIT, ClusterFacts, Component, Membership, Start};
-use crate::database::galera;
+use super::group::{FLAG, LEAD, settings_path};
+use crate::component::{COPY_LIMIT, ClusterFacts, Membership, Start};
+use crate::database::mode;
 use crate::database::server::UNIT;
 
 /// Milliseconds after which a member that waits for its peers, all of them reachable, is stuck: their recorded views
@@ -27,7 +27,7 @@ fn position<'a>(view: ClusterFacts<'a>, host: &HostName) -> Option<&'a GaleraPos
 }
 
 fn members<'a>(view: ClusterFacts<'a>) -> Vec<&'a Host> {
-    galera::Galera.hosts(view.cluster)
+    mode::galera_members(view.cluster)
 }
 
 /// Decides for every reached member how it starts.

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use minijinja::context;
-use model::{Charset, Cluster, DatabaseMode, Host, HostName, OWN_SCHEMA};
+use model::{Charset, Cluster, Host, HostName, OWN_SCHEMA};
 use wire::query::{self, Query};
 use wire::reach::Choice;
 use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
@@ -20,46 +20,33 @@ use super::server::{
     units, writer,
 };
 use super::tables::Tables;
-use super::{arbitrator, maxscale, settings, time_zone};
+use super::{accounts, mode, settings, time_zone};
+use crate::backup::placement;
 use crate::component::{
-    Agreement, At, Caller, Capability, ClusterFacts, Component, Engine, Finding, Gauge, Membership, Once, Port,
-    Rollout, Rule, Start, Steps, VerdictName, Watch, Words, unit_failures,
+    Agreement, At, Caller, Capability, ClusterFacts, Component, Engine, Finding, Gauge, Membership, Once, Package,
+    Port, Rollout, Rule, Start, Steps, VerdictName, Watch, Words, unit_failures,
 };
-use crate::installed::Package;
-use crate::reach::candidates;
+use crate::shared::addresses::candidates;
 use crate::shared::files::{directory, plain_file};
+use crate::shared::ids::{self, GALERA as ID};
 use crate::shared::render::render;
 use crate::shared::room;
-use crate::{backup, service};
+use group::{FLAG, LEAD, settings_path};
+use watching::MEMBER;
 
 pub struct Galera;
 
-pub(crate) const ID: &str = "galera";
 /// In which the members agree on one writer.
 const WRITER_TABLE: &str = "writer";
-/// The probe in which a member tells of itself and its group.
-const MEMBER: &str = "member";
 const NOT_COPIED: Tables = Tables { engines: "engine <> 'InnoDB'", note: || Note::new("preflight-tables-not-copied") };
-/// The server's settings as a member.
-const SETTINGS: &str = "90-quorate-galera.cnf";
-/// Tells one start of the unit something, and what tells it to lead.
-pub(crate) const FLAG: &str = "/run/quorate/galera-bootstrap.env";
 /// The environment file that names the preferred donors for the next start.
 pub const DONORS: &str = "/run/quorate/galera-donors.env";
-pub(crate) const LEAD: &str = "_WSREP_NEW_CLUSTER=--wsrep-new-cluster\n";
-
-pub(crate) fn settings(cluster: &Cluster) -> Option<&model::Galera> {
-    match cluster.database.as_ref().map(|d| &d.mode) {
-        Some(DatabaseMode::Galera(settings)) => Some(settings),
-        _ => None,
-    }
-}
 
 /// Whether a host's server, once it goes on after it stood still or hears the others again, answers reads for a moment
 /// as it was before; `unit`: what stood still alone, and not the whole host. A Galera member does until it notices that the group went on without it, and nothing shuts it
 /// meanwhile, as the door of a replicated database does; `wsrep_sync_wait` makes a session's reads wait for the group.
 pub fn answers_late(cluster: &Cluster, host: &HostName, unit: Option<&str>) -> bool {
-    unit.is_none_or(|u| u == UNIT) && Galera.hosts(cluster).iter().any(|h| h.name == *host)
+    unit.is_none_or(|u| u == UNIT) && mode::galera_members(cluster).iter().any(|h| h.name == *host)
 }
 
 impl Component for Galera {
@@ -72,11 +59,11 @@ impl Component for Galera {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        if settings(cluster).is_some() { cluster.database_members() } else { vec![] }
+        mode::galera_members(cluster)
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        let own_domain = backup::wants_binlogs(cluster).then(|| settings_file().into());
+        let own_domain = placement::wants_binlogs(cluster).then(|| settings_file().into());
         [FactQuery::Galera, server::neighbours(cluster)]
             .into_iter()
             .chain(own_domain)
@@ -94,11 +81,11 @@ impl Component for Galera {
     }
 
     fn pool_mib(&self, cluster: &Cluster) -> Option<u32> {
-        Some(settings(cluster)?.buffer_pool_mib)
+        Some(mode::galera(cluster)?.buffer_pool_mib)
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let Some(settings) = settings(at.cluster) else { return vec![] };
+        let Some(settings) = mode::galera(at.cluster) else { return vec![] };
         let restart = || vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
         let votes: Vec<_> = group::votes(at.cluster).iter().map(|h| h.address.to_string()).collect();
         let mut resources = packages();
@@ -162,7 +149,7 @@ impl Component for Galera {
     }
 
     fn before_everywhere(&self) -> &'static [&'static str] {
-        &[service::ID]
+        &[ids::SERVICE]
     }
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
@@ -192,7 +179,7 @@ impl Component for Galera {
             vec![Grant { privileges: "SELECT, UPDATE".to_owned(), on: format!("{OWN_SCHEMA}.{WRITER_TABLE}") }];
         resources.extend(agent_accounts(&self.hosts(view.cluster), &grants));
         resources.extend(self.hosts(view.cluster).into_iter().map(|host| server::checksum_account(view.cluster, host)));
-        resources.extend(maxscale::account(view.cluster));
+        resources.extend(accounts::maxscale(view.cluster));
         resources.extend(application_accounts(view.cluster));
         Some(Once { through, resources })
     }
@@ -215,15 +202,15 @@ impl Component for Galera {
             return vec![];
         }
         let mut of: Vec<Rule> = members.iter().map(|h| Rule::up(ID, &h.name)).collect();
-        of.extend(cluster.arbitrator().map(|h| Rule::up(arbitrator::ID, &h.name)));
+        of.extend(cluster.arbitrator().map(|h| Rule::up(ids::ARBITRATOR, &h.name)));
         let quorum = Rule::Quorum { recounts: true, of };
         // MaxScale looks at the members itself, and any member of the quorum takes writes.
-        if maxscale::chosen(cluster) {
+        if mode::uses_maxscale(cluster) {
             return vec![(Capability::Database, quorum)];
         }
         // HAProxy sends writes where an agent says so: a member without its agent counts as a vote, not as a writer.
         let writer = Rule::Any(
-            members.iter().map(|h| Rule::All(vec![Rule::up(ID, &h.name), Rule::up("agent", &h.name)])).collect(),
+            members.iter().map(|h| Rule::All(vec![Rule::up(ID, &h.name), Rule::up(ids::AGENT, &h.name)])).collect(),
         );
         vec![(Capability::Database, Rule::All(vec![quorum, writer]))]
     }
@@ -253,7 +240,7 @@ impl Component for Galera {
 
     fn choices(&self, cluster: &Cluster) -> Vec<Choice> {
         // MaxScale looks at the members itself. HAProxy on other hosts asks the agent and passes clients on to the server.
-        let members = if maxscale::chosen(cluster) { vec![] } else { self.hosts(cluster) };
+        let members = if mode::uses_maxscale(cluster) { vec![] } else { self.hosts(cluster) };
         writer(candidates(members, &[PORT, AGENT_PORT])).into_iter().collect()
     }
 
@@ -295,22 +282,13 @@ fn binlogs(at: At<'_>) -> Option<minijinja::Value> {
         IpAddr::V6(address) => address.to_bits() as u32,
     };
     let own = own.unwrap_or(by_address.saturating_add(2 * GROUP));
-    backup::wants_binlogs(at.cluster).then(|| context! { group_domain => GROUP, own_domain => own })
+    placement::wants_binlogs(at.cluster).then(|| context! { group_domain => GROUP, own_domain => own })
 }
 
 fn settings_file() -> Query<Option<String>> {
     query::file(settings_path())
 }
 
-fn settings_path() -> String {
-    format!("{}/{SETTINGS}", server::OPTIONS)
-}
-
 pub(crate) fn packages() -> Vec<Resource> {
     ["mariadb-server", "mariadb-backup", "galera-4", "socat"].map(Resource::package).to_vec()
-}
-
-/// The host through which database-wide state is made, for a database without a group.
-pub(crate) fn only_member(cluster: &Cluster) -> Option<HostName> {
-    cluster.database_members().first().map(|h| h.name.clone())
 }

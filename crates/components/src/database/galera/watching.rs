@@ -11,12 +11,13 @@ use model::{Host, HostName};
 use wire::{Note, ProbeReport};
 
 use crate::component::Watch;
-use crate::database::galera;
-use crate::shared::room;
+use crate::shared::{ids, room};
 
 /// How many beats a member may be behind the most advanced one: the writer beats once a second, and the hosts are not
 /// asked in one moment.
 const BEATS: u64 = 5;
+/// The probe in which a member tells of itself and its group.
+pub(super) const MEMBER: &str = "member";
 
 /// Members that are not of one group, or do not get what the writer writes.
 pub fn compare(members: &[&Host], reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
@@ -41,7 +42,7 @@ fn strangers(members: &[&Host], seen: &Reports<'_>) -> Vec<(HostName, Note)> {
 
 /// What a member says of itself; the engine has other probes beside it, such as of its disk.
 fn is_member(report: &ProbeReport) -> bool {
-    report.component == galera::ID && report.name == galera::MEMBER
+    report.component == ids::GALERA && report.name == MEMBER
 }
 
 type Reports<'a> = [(&'a HostName, &'a ProbeReport)];
@@ -99,7 +100,7 @@ pub fn watches(votes: usize, members: usize) -> Vec<Watch> {
         // What no agent exports raises no alarm of its own: so many must be heard, with a canary each.
         watch("unwatched", 30, format!("(count(quorate_canary_age_milliseconds) or vector(0)) < {members}")),
     ];
-    [own, room::disk_watches(galera::ID), room::connection_watches()].concat()
+    [own, room::disk_watches(ids::GALERA), room::connection_watches()].concat()
 }
 
 #[cfg(test)]

@@ -6,22 +6,19 @@ use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName};
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect, query};
 
-use super::{galera, server, settings, time_zone};
+use super::server::{self, MAX_CONNECTIONS};
+use super::{settings, time_zone};
+use crate::backup::placement;
 use crate::component::{
-    Agreement, At, Capability, ClusterFacts, Component, Engine, Membership, Once, Port, Rollout, Rule, Start,
+    Agreement, At, Capability, ClusterFacts, Component, Engine, Membership, Once, Package, Port, Rollout, Rule, Start,
     VerdictName, Watch, Words, unit_failures,
 };
-use crate::installed::Package;
 use crate::shared::files::directory;
+use crate::shared::ids::{self, MARIADB as ID};
 use crate::shared::render::render;
 use crate::shared::room;
-use crate::{backup, service};
 
 pub struct Mariadb;
-
-pub(crate) const ID: &str = "mariadb";
-/// MariaDB's own limit.
-pub(crate) const MAX_CONNECTIONS: u32 = 151;
 
 impl Component for Mariadb {
     fn id(&self) -> &'static str {
@@ -61,7 +58,7 @@ impl Component for Mariadb {
                 include_str!("90-quorate.cnf.j2"),
                 context! {
                     address => at.host.address.to_string(), port => server::PORT,
-                    binlogs => backup::wants_binlogs(at.cluster), max_connections => MAX_CONNECTIONS,
+                    binlogs => placement::wants_binlogs(at.cluster), max_connections => MAX_CONNECTIONS,
                     extra_port => model::REPLICATION_PORT, reserved => server::RESERVED,
                 },
             ),
@@ -89,7 +86,7 @@ impl Component for Mariadb {
     }
 
     fn before_everywhere(&self) -> &'static [&'static str] {
-        &[service::ID]
+        &[ids::SERVICE]
     }
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
@@ -115,8 +112,7 @@ impl Component for Mariadb {
     }
 
     fn once(&self, view: ClusterFacts<'_>) -> Option<Once> {
-        self.hosts(view.cluster).first()?;
-        let through = galera::only_member(view.cluster)?;
+        let through = self.hosts(view.cluster).first()?.name.clone();
         view.facts.contains_key(&through).then(|| {
             let mut resources = server::agent_accounts(&self.hosts(view.cluster), &[]);
             resources.extend(server::application_accounts(view.cluster));
@@ -142,7 +138,7 @@ impl Component for Mariadb {
         let asked = !cluster.balancers().is_empty();
         let rule = |h: &&Host| {
             let up = Rule::up(ID, &h.name);
-            if asked { Rule::All(vec![up, Rule::up("agent", &h.name)]) } else { up }
+            if asked { Rule::All(vec![up, Rule::up(ids::AGENT, &h.name)]) } else { up }
         };
         hosts.first().map(|h| vec![(Capability::Database, rule(h))]).unwrap_or_default()
     }

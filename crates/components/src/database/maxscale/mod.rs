@@ -6,34 +6,21 @@
 use std::net::{IpAddr, SocketAddr};
 
 use minijinja::context;
-use model::{Cluster, Endpoint, EndpointKind, Host, Through};
+use model::{Cluster, Endpoint, EndpointKind, Host};
 use wire::resource::SECRET;
-use wire::{Fault, Grant, Probe, ProbeKind, Resource, SqlAuth, Touch, UnitEffect};
+use wire::{Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use super::{balancer, server};
+use super::accounts::MAXSCALE as ACCOUNT;
+use super::{mode, server};
 use crate::component::{At, Caller, Capability, Component, Port, Rollout, Rule, VerdictName, Words, unit_failures};
+use crate::shared::ids::{self, MAXSCALE as ID};
 use crate::shared::render::render;
-use crate::{service, vip};
 
 pub struct Maxscale;
 
-pub(crate) const ID: &str = "maxscale";
 const UNIT: &str = "maxscale.service";
 /// The operating system's account, made by the package.
 const GROUP: &str = "maxscale";
-/// The database's account, for its monitor and to know who may log in.
-pub(crate) const ACCOUNT: &str = "quorate-maxscale";
-/// What it must read to let clients log in as the members would.
-const LOGINS: [&str; 7] = ["user", "db", "tables_priv", "columns_priv", "procs_priv", "proxies_priv", "roles_mapping"];
-
-/// Whether connections to the database go through it.
-pub(crate) fn chosen(cluster: &Cluster) -> bool {
-    endpoint(cluster).is_some()
-}
-
-fn endpoint(cluster: &Cluster) -> Option<&Endpoint> {
-    cluster.endpoint(model::DATABASE).filter(|e| e.through == Some(Through::Maxscale))
-}
 
 /// Where an instance listens; the same on every host that runs one behind a virtual IP.
 fn address(cluster: &Cluster, endpoint: &Endpoint) -> Option<IpAddr> {
@@ -42,20 +29,6 @@ fn address(cluster: &Cluster, endpoint: &Endpoint) -> Option<IpAddr> {
         EndpointKind::Host { host } => cluster.host(host).map(|h| h.address),
         EndpointKind::External { .. } | EndpointKind::Dns { .. } => None,
     }
-}
-
-/// Its account in the database, where it is used.
-pub(crate) fn account(cluster: &Cluster) -> Option<Resource> {
-    let grant = |privileges: &str, on: String| Grant { privileges: privileges.to_owned(), on };
-    let mut grants = vec![grant("REPLICATION CLIENT, SHOW DATABASES", "*.*".to_owned())];
-    grants.extend(LOGINS.map(|table| grant("SELECT", format!("mysql.{table}"))));
-    chosen(cluster).then(|| Resource::SqlAccount {
-        user: ACCOUNT.to_owned(),
-        host: "%".to_owned(),
-        auth: SqlAuth::Password { name: ACCOUNT.to_owned(), value: None },
-        grants,
-        within: None,
-    })
 }
 
 /// Whether it runs; for the virtual IP in front of it.
@@ -75,7 +48,7 @@ impl Component for Maxscale {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        match endpoint(cluster).map(|e| &e.kind) {
+        match mode::maxscale_endpoint(cluster).map(|e| &e.kind) {
             Some(EndpointKind::Vip(vip)) => vip.candidates.iter().filter_map(|c| cluster.host(c)).collect(),
             Some(EndpointKind::Host { host }) => cluster.host(host).into_iter().collect(),
             Some(EndpointKind::External { .. } | EndpointKind::Dns { .. }) | None => vec![],
@@ -83,7 +56,7 @@ impl Component for Maxscale {
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let Some(endpoint) = endpoint(at.cluster) else { return vec![] };
+        let Some(endpoint) = mode::maxscale_endpoint(at.cluster) else { return vec![] };
         let members = at.cluster.database_members();
         let server = |h: &&Host| context! { name => h.name.as_str(), address => h.address.to_string() };
         let servers: Vec<_> = members.iter().map(server).collect();
@@ -119,11 +92,11 @@ impl Component for Maxscale {
     }
 
     fn before_everywhere(&self) -> &'static [&'static str] {
-        &[service::ID]
+        &[ids::SERVICE]
     }
 
     fn before(&self) -> &'static [&'static str] {
-        &[vip::ID]
+        &[ids::VIP]
     }
 
     fn rollout(&self) -> Rollout {
@@ -135,7 +108,7 @@ impl Component for Maxscale {
     }
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        match endpoint(cluster).map(|e| &e.kind) {
+        match mode::maxscale_endpoint(cluster).map(|e| &e.kind) {
             Some(EndpointKind::Host { host }) => vec![(Capability::Database, Rule::up(ID, host))],
             // With a virtual IP in front, the virtual IP says where an instance is needed.
             _ => vec![],
@@ -147,17 +120,18 @@ impl Component for Maxscale {
     }
 
     fn logins(&self, cluster: &Cluster) -> Vec<&'static str> {
-        chosen(cluster).then_some(ACCOUNT).into_iter().collect()
+        mode::uses_maxscale(cluster).then_some(ACCOUNT).into_iter().collect()
     }
 
     fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
-        alive(cluster, host).into_iter().map(|probe| (Some(balancer::ID), probe)).collect()
+        alive(cluster, host).into_iter().map(|probe| (Some(ids::BALANCER), probe)).collect()
     }
 
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let mut probes = alive(cluster, host);
         // At a virtual IP the instance that holds it answers, whoever asks: that is the endpoint's own probe.
-        if let Some(endpoint) = endpoint(cluster).filter(|e| matches!(e.kind, EndpointKind::Host { .. })) {
+        if let Some(endpoint) = mode::maxscale_endpoint(cluster).filter(|e| matches!(e.kind, EndpointKind::Host { .. }))
+        {
             probes.extend(endpoint.ports.iter().map(|port| Probe {
                 component: ID.to_owned(),
                 name: format!("greets-{port}"),
@@ -172,7 +146,7 @@ impl Component for Maxscale {
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        let ports = endpoint(cluster).map(|e| e.ports.clone()).unwrap_or_default();
+        let ports = mode::maxscale_endpoint(cluster).map(|e| e.ports.clone()).unwrap_or_default();
         ports.into_iter().map(|port| Port::Tcp(port, Caller::Clients)).collect()
     }
 

@@ -8,8 +8,8 @@ use wire::database::replication::{FOUND_FLAG, MemberState};
 use wire::facts::ReplicaFacts;
 use wire::{Note, Resource, query};
 
-use super::Replication;
-use crate::component::{ClusterFacts, Component, Membership, Start};
+use crate::component::{ClusterFacts, Membership, Start};
+use crate::database::mode;
 use crate::database::server::UNIT;
 
 pub(crate) fn facts<'a>(view: ClusterFacts<'a>, host: &HostName) -> Option<&'a ReplicaFacts> {
@@ -28,7 +28,7 @@ fn refusal(host: &HostName, schemas: &[String]) -> Start {
 
 /// The host that has the lead, by its own agent's word.
 pub(super) fn primary(view: ClusterFacts<'_>) -> Option<HostName> {
-    let members = Replication.hosts(view.cluster);
+    let members = mode::replication_members(view.cluster);
     let leads = |f: &ReplicaFacts| f.agent.as_ref().is_some_and(|a| a.state == MemberState::Primary);
     members.iter().find(|h| facts(view, &h.name).is_some_and(leads)).map(|h| h.name.clone())
 }
@@ -40,7 +40,7 @@ pub(super) fn led(view: ClusterFacts<'_>) -> bool {
 }
 
 fn reached(view: ClusterFacts<'_>) -> Vec<(&HostName, &ReplicaFacts)> {
-    Replication.hosts(view.cluster).into_iter().filter_map(|h| Some((&h.name, facts(view, &h.name)?))).collect()
+    mode::replication_members(view.cluster).into_iter().filter_map(|h| Some((&h.name, facts(view, &h.name)?))).collect()
 }
 
 /// The host whose server has served alone until now, by an earlier file: its data are to be everybody's.
@@ -56,7 +56,7 @@ pub(crate) fn serves_alone(view: ClusterFacts<'_>) -> Option<HostName> {
 
 /// Decides for every reached member how it starts.
 pub(crate) fn decide(view: ClusterFacts<'_>) -> Membership {
-    let (members, reached) = (Replication.hosts(view.cluster), reached(view));
+    let (members, reached) = (mode::replication_members(view.cluster), reached(view));
     let agents = || reached.iter().filter_map(|(_, f)| f.agent.as_ref());
     let recorded = agents().any(|a| a.record.is_some());
     let unrecorded = !recorded && agents().any(|a| a.coordinated);
@@ -131,7 +131,7 @@ fn furthest<'a>(named: &HostName, reached: &[(&'a HostName, &'a ReplicaFacts)]) 
 pub(super) fn spokesman(view: ClusterFacts<'_>) -> Option<HostName> {
     // While the lead passes on, nobody has it: what is missing is missing all the same, and must not be taken for done.
     let last = || {
-        let members = Replication.hosts(view.cluster);
+        let members = mode::replication_members(view.cluster);
         let record = members.iter().find_map(|h| facts(view, &h.name)?.agent.as_ref()?.record.as_ref());
         let last = record.map(|r| HostName::from(r.primary.as_str())).filter(|h| view.facts.contains_key(h));
         last.or_else(|| {

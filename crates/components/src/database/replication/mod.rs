@@ -13,64 +13,38 @@ use std::path::Path;
 
 use failover::Settings;
 use minijinja::context;
-use model::{Cluster, DatabaseMode, Host, HostName, OnReplicaLoss, REPLICATION_PORT, Timing};
+use model::{Cluster, Host, HostName, OnReplicaLoss, REPLICATION_PORT, Timing};
 use wire::database::replication::{ROLE_FILE, Status};
 use wire::reach::Choice;
 use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
 use super::server::{self, DATA, PORT, SOCKET_UNIT, UNIT};
 use super::tables::Tables;
-use super::{settings, time_zone};
-use crate::agent::etcd_access;
+use super::{mode, settings, time_zone};
 use crate::component::{
     Agreement, At, COPY_LIMIT, Caller, Capability, ClusterFacts, Component, Engine, Finding, Gauge, Membership, Once,
-    Port, Rollout, Rule, Start, Watch, Words,
+    Package, Port, Rollout, Rule, Start, Watch, Words,
 };
-use crate::installed::Package;
-use crate::reach::{ENDPOINT, candidates};
+use crate::shared::addresses::candidates;
+use crate::shared::credentials::etcd_access;
 use crate::shared::files::{directory, plain_file};
+use crate::shared::ids::{self, ENDPOINT, REPLICATION as ID};
 use crate::shared::render::render;
 use crate::shared::{agent_config, room};
-use crate::{leftovers, service};
+use watching::MEMBER;
 
 pub struct Replication;
 
-pub(crate) const ID: &str = "replication";
-/// The probe in which a member tells of itself.
-const MEMBER: &str = "member";
 const EMPTIED: Tables = Tables { engines: "engine = 'MEMORY'", note: || Note::new("preflight-tables-emptied") };
 /// Where the agents give copies of the data to each other.
 const COPY_PORT: u16 = 9347;
 /// A week: a replica that was away longer copies everything.
 const LOG_SECONDS: u32 = 7 * 24 * 3600;
 
-/// What the file says of it, where the file asks for it.
-pub(crate) fn settings(cluster: &Cluster) -> Option<&model::Replication> {
-    match cluster.database.as_ref().map(|d| &d.mode) {
-        Some(DatabaseMode::Replication(settings)) => Some(settings),
-        _ => None,
-    }
-}
-
-/// Whether the file asks for it.
-pub(crate) fn chosen(cluster: &Cluster) -> bool {
-    settings(cluster).is_some()
-}
-
-/// The endpoint whose virtual IP the primary holds itself: that of the database, unless a balancer answers there.
-pub(crate) fn address(cluster: &Cluster) -> Option<(&model::Endpoint, &model::Vip)> {
-    held(cluster).find(|(e, _)| !e.former)
-}
-
-/// The same, with the one that the endpoint had before.
-pub(crate) fn held(cluster: &Cluster) -> impl Iterator<Item = (&model::Endpoint, &model::Vip)> {
-    cluster.vips().filter(|(e, _)| chosen(cluster) && e.name == model::DATABASE && e.through.is_none())
-}
-
 /// What its members give: writes, and reads where clients have an address for them. A replica that follows nobody is not
 /// read from, so without a primary there are no reads either.
 fn given(cluster: &Cluster) -> Vec<Capability> {
-    if !chosen(cluster) {
+    if !mode::is_replicated(cluster) {
         return vec![];
     }
     let reads = cluster.endpoint(model::DATABASE_READ).map(|_| Capability::Reads);
@@ -87,7 +61,7 @@ impl Component for Replication {
     }
 
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        if chosen(cluster) { cluster.database_members() } else { vec![] }
+        mode::replication_members(cluster)
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
@@ -112,11 +86,11 @@ impl Component for Replication {
     }
 
     fn pool_mib(&self, cluster: &Cluster) -> Option<u32> {
-        Some(settings(cluster)?.buffer_pool_mib)
+        Some(mode::replication(cluster)?.buffer_pool_mib)
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let Some(settings) = settings(at.cluster) else { return vec![] };
+        let Some(settings) = mode::replication(at.cluster) else { return vec![] };
         let file = |path: &str, content: String| {
             plain_file(path, content, vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }])
         };
@@ -150,7 +124,7 @@ impl Component for Replication {
         resources.push(Resource::Unit { name: SOCKET_UNIT.to_owned(), enabled: false, active: false });
         resources.push(Resource::Piloted {
             unit: UNIT.to_owned(),
-            address: address(at.cluster).map(|(_, vip)| format!("{}/{}", vip.address, vip.prefix)),
+            address: mode::primary_vip(at.cluster).map(|(_, vip)| format!("{}/{}", vip.address, vip.prefix)),
         });
         resources
     }
@@ -165,7 +139,7 @@ impl Component for Replication {
 
     fn after_everywhere(&self) -> &'static [&'static str] {
         // Where a balancer was in front of the server, it listens where the server is to listen.
-        &[leftovers::ID]
+        &[ids::LEFTOVERS]
     }
 
     fn after(&self) -> &'static [&'static str] {
@@ -174,7 +148,7 @@ impl Component for Replication {
     }
 
     fn before_everywhere(&self) -> &'static [&'static str] {
-        &[service::ID]
+        &[ids::SERVICE]
     }
 
     fn membership(&self, view: ClusterFacts<'_>) -> Membership {
@@ -195,7 +169,7 @@ impl Component for Replication {
         let remembers = |host: &&Host| {
             membership::facts(view, &host.name).is_some_and(|facts| !facts.agent.as_ref().is_some_and(forgot))
         };
-        chosen(view.cluster).then(|| self.hosts(view.cluster).iter().any(remembers))
+        mode::is_replicated(view.cluster).then(|| self.hosts(view.cluster).iter().any(remembers))
     }
 
     fn once(&self, view: ClusterFacts<'_>) -> Option<Once> {
@@ -217,9 +191,9 @@ impl Component for Replication {
     }
 
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        let Some(settings) = settings(cluster) else { return vec![] };
+        let Some(settings) = mode::replication(cluster) else { return vec![] };
         // The agent renews the lease and keeps the server open: a member without it can neither be promoted nor write.
-        let member = |h: &HostName| Rule::All(vec![Rule::up(ID, h), Rule::up("agent", h)]);
+        let member = |h: &HostName| Rule::All(vec![Rule::up(ID, h), Rule::up(ids::AGENT, h)]);
         let members: Vec<Rule> = self.hosts(cluster).iter().map(|h| member(&h.name)).collect();
         // Writes wait for one acknowledgement, so every acknowledged write is on the primary and on the one synchronous
         // replica. Which two of three these are changes with every failover, so the loss of any two in one moment counts.
@@ -247,7 +221,7 @@ impl Component for Replication {
         probes.extend([room::disk(ID, DATA), room::connections(ID)]);
         probes.extend(server::contents(ID, cluster));
         // At the former address, too, while it moves: clients are there until names point to the new one.
-        probes.extend(held(cluster).map(|(endpoint, vip)| Probe {
+        probes.extend(mode::primary_vips(cluster).map(|(endpoint, vip)| Probe {
             component: ENDPOINT.to_owned(),
             name: format!("holds-{}", endpoint.tag()),
             kind: ProbeKind::Holds { address: vip.address },
@@ -282,7 +256,7 @@ impl Component for Replication {
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        let clients = if address(cluster).is_some() { Caller::Clients } else { Caller::Peers };
+        let clients = if mode::primary_vip(cluster).is_some() { Caller::Clients } else { Caller::Peers };
         let others = [REPLICATION_PORT, COPY_PORT].map(|port| Port::Tcp(port, Caller::Peers));
         std::iter::once(Port::Tcp(PORT, clients)).chain(others).collect()
     }
@@ -295,8 +269,8 @@ impl Component for Replication {
 
 /// What the agent of a database host is told; `None` elsewhere.
 pub(crate) fn of_agent(at: At<'_>) -> Option<agent_config::Replication> {
-    let chosen = settings(at.cluster)?;
-    let members = Replication.hosts(at.cluster);
+    let chosen = mode::replication(at.cluster)?;
+    let members = mode::replication_members(at.cluster);
     members.iter().find(|h| h.name == at.host.name)?;
     let settings = Settings {
         me: at.host.name.to_string(),
@@ -319,8 +293,8 @@ pub(crate) fn of_agent(at: At<'_>) -> Option<agent_config::Replication> {
         server_ids: members.iter().map(|h| (h.name.to_string(), h.server_id())).collect(),
         addresses: members.iter().map(|h| (h.name.to_string(), h.address)).collect(),
         etcd: etcd_access(at.cluster),
-        vip: address(at.cluster).map(place),
-        former_vips: held(at.cluster).filter(|(e, _)| e.former).map(place).collect(),
+        vip: mode::primary_vip(at.cluster).map(place),
+        former_vips: mode::primary_vips(at.cluster).filter(|(e, _)| e.former).map(place).collect(),
         port: PORT,
         replication_port: REPLICATION_PORT,
         copy_port: COPY_PORT,

@@ -6,14 +6,16 @@ use model::{Host, HostName};
 use wire::{Note, ProbeReport};
 
 use crate::component::Watch;
-use crate::database::replication;
-use crate::shared::room;
+use crate::shared::{ids, room};
+
+/// The probe in which a member tells of itself.
+pub(super) const MEMBER: &str = "member";
 
 /// Two hosts that both say they are the primary: the older of them is about to learn of the newer, and must have shut its
 /// door; anything else is worth waking somebody.
 pub(super) fn compare(members: &[&Host], reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
     let primary = |host: &HostName| {
-        let of = reports.get(host)?.iter().find(|r| r.component == replication::ID && r.name == replication::MEMBER)?;
+        let of = reports.get(host)?.iter().find(|r| r.component == ids::REPLICATION && r.name == MEMBER)?;
         (of.readings.get("role").map(String::as_str) == Some("primary")).then(|| host.clone())
     };
     let primaries: Vec<HostName> = members.iter().filter_map(|h| primary(&h.name)).collect();
@@ -44,5 +46,5 @@ pub(super) fn watches(members: usize) -> Vec<Watch> {
             critical: false,
         },
     ];
-    [own, room::disk_watches(replication::ID), room::connection_watches()].concat()
+    [own, room::disk_watches(ids::REPLICATION), room::connection_watches()].concat()
 }

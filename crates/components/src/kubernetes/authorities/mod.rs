@@ -16,18 +16,7 @@ use wire::resource::{Certificate, Issued};
 use wire::state::ClusterSecrets;
 use wire::{Note, Resource};
 
-use crate::authorities::OwnAuthorities;
 use crate::component::HostWork;
-
-pub(super) const OWN: OwnAuthorities = OwnAuthorities {
-    names: &AUTHORITIES,
-    complete,
-    certificate: |secrets, stem| Some(authority(secrets, stem)?.certificate),
-    issue: issue_for,
-    known_to: replace::known_to,
-    advance: replace::advance,
-    no_password: |name| name.starts_with(&secret("")).then(|| Note::new("kubernetes-secret-stays").with("name", name)),
-};
 
 /// What goes with a snapshot: the files of [`WITH_SNAPSHOTS`], by their names.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -152,7 +141,7 @@ fn not_issued(error: Error) -> Note {
 }
 
 /// A kubelet's first certificate, and those of its etcd's members.
-fn issue_for(resource: &mut Resource, secrets: &ClusterSecrets, now: OffsetDateTime) -> Result<(), Note> {
+pub(super) fn issue_for(resource: &mut Resource, secrets: &ClusterSecrets, now: OffsetDateTime) -> Result<(), Note> {
     match resource {
         Resource::Kubernetes(Work::Enrol { node, issued }) => {
             let user = format!("system:node:{node}");

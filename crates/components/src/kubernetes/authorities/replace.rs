@@ -9,9 +9,8 @@ use wire::kubernetes::{AUTHORITIES, CA, CLIENT_CA, FORMER, SIGNING, secret};
 use wire::state::ClusterSecrets;
 
 use super::{another, authority, keep};
-use crate::authorities::Phase;
-use crate::component::Component;
-use crate::kubernetes::GrpcProxy;
+use crate::component::authorities::Phase;
+use crate::shared::placement;
 
 fn next_key(stem: &str) -> String {
     secret(&format!("{stem}.next.key"))
@@ -21,7 +20,7 @@ fn next_key(stem: &str) -> String {
 pub fn known_to(cluster: &Cluster, hosts: &[HostName]) -> &'static [&'static str] {
     let among = |some: Vec<&model::Host>| some.iter().any(|host| hosts.contains(&host.name));
     // With the grpc-proxy's key one reads every token in etcd, as a master does.
-    match (among(cluster.masters()) || among(GrpcProxy.hosts(cluster)), among(cluster.nodes())) {
+    match (among(cluster.masters()) || among(placement::grpc_proxy_hosts(cluster)), among(cluster.nodes())) {
         (true, _) => &AUTHORITIES,
         (false, true) => &[CLIENT_CA],
         (false, false) => &[],
@@ -73,7 +72,7 @@ fn advance_signing(secrets: &mut ClusterSecrets, phase: Phase) -> Result<(), Err
 }
 
 /// Their part in the step that follows `phase`.
-pub(super) fn advance(
+pub(crate) fn advance(
     cluster: &str,
     secrets: &mut ClusterSecrets,
     phase: Phase,

@@ -6,7 +6,8 @@ use model::{Cluster, Host, PlatformKind, Role};
 use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::{Check, coredns, is, reached, run, tied};
+use super::check::{Check, is, reached, run};
+use super::{coredns, tied};
 use crate::component::ClusterFacts;
 
 fn name(cluster: &Cluster) -> Option<&str> {

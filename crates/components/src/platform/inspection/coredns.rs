@@ -7,7 +7,8 @@ use model::{Cluster, EndpointKind, Host};
 use serde::Deserialize;
 use wire::{FactQuery, Note};
 
-use super::{Check, kubernetes, reached};
+use super::check::{Check, reached};
+use super::kubernetes;
 use crate::component::ClusterFacts;
 
 const SETTINGS: &str = "/api/v1/namespaces/kube-system/configmaps/coredns";

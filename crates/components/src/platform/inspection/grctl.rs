@@ -4,7 +4,7 @@ use model::{Cluster, Host, HostName, Platform};
 use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::{Check, exists, failed, has, is_manager, led_to, plain, reached, run};
+use super::check::{Check, exists, failed, has, is_manager, led_to, plain, reached, run};
 use crate::component::ClusterFacts;
 
 const PROGRAM: &str = "/usr/local/bin/grctl";
@@ -22,7 +22,7 @@ fn query() -> Query<Output> {
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    (has(view, host, PROGRAM) && super::is_installed(view)).then(|| query().into()).into_iter().collect()
+    (has(view, host, PROGRAM) && super::kubernetes::is_installed(view)).then(|| query().into()).into_iter().collect()
 }
 
 pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {

@@ -5,11 +5,10 @@ use serde::Deserialize;
 use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::{Check, exists, failed, has, is, is_manager, plain, platform, reached, run};
+use super::check::{Check, exists, failed, has, is, is_manager, plain, reached, run};
 use crate::component::ClusterFacts;
 use crate::platform::cloudpods_chart::{NAMESPACE, WEB};
-use crate::platform::needs::{CONSOLE, is_node};
-use crate::platform::on_our_kubernetes;
+use crate::platform::installer::{CONSOLE, is_node, on_our_kubernetes, platform};
 
 /// Of kubeadm and kubespray, k3s, Rainbond 5.1, RKE.
 const ACCESS: [&str; 4] = [

@@ -3,10 +3,12 @@
 use model::{Capability, Cluster, Host, HostName, PlatformKind, Role};
 use wire::{FactQuery, Note, query};
 
-use super::{Check, endpoints, grctl, host_of, in_url, is, platform, witness};
+use super::check::{Check, endpoints, host_of, in_url, is, witness};
+use super::grctl;
 use crate::component::ClusterFacts;
 use crate::platform::dce;
-use crate::platform::needs::{CONSOLE, RANCHER};
+use crate::platform::installer::{CONSOLE, RANCHER, platform};
+use crate::shared::addresses;
 
 /// A page, and the host that serves it if it is one host's.
 struct Page {
@@ -53,7 +55,7 @@ fn of_sources(cluster: &Cluster) -> Vec<Page> {
     };
     let each =
         cluster.with_role(Role::Bootstrap).into_iter().map(|host| (in_url(host.address), Some(host.name.clone())));
-    each.chain([(crate::names::known_as(cluster, endpoint), None)]).flat_map(three).collect()
+    each.chain([(addresses::known_as(cluster, endpoint), None)]).flat_map(three).collect()
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
@@ -91,11 +93,11 @@ pub(super) fn check(view: ClusterFacts<'_>, installed: bool) -> Option<Check> {
 
 pub(super) fn of_bootstrap(view: ClusterFacts<'_>) -> Option<Check> {
     let check = looked(view, "sources", of_sources(view.cluster))?;
-    let name = crate::names::known_as(view.cluster, view.cluster.endpoint(model::BOOTSTRAP)?);
+    let name = addresses::known_as(view.cluster, view.cluster.endpoint(model::BOOTSTRAP)?);
     let by_name = |(_, note): &(HostName, Note)| note.args.get("url").is_some_and(|url| host_of(url) == name);
     let outage = (Capability::Artifacts, Note::new("platform-sources-down").with("name", &name));
     // A server that does not know a page has answered all the same.
     let serves = |note: &Note| note.args.get("status").is_some_and(|status| status.starts_with('4'));
     let outage = check.notes.iter().filter(|(_, note)| !serves(note)).any(by_name).then_some(outage);
-    (check.healthy > 0 || super::is_installed(view)).then_some(Check { outage, ..check })
+    (check.healthy > 0 || super::kubernetes::is_installed(view)).then_some(Check { outage, ..check })
 }

@@ -7,9 +7,9 @@ use secret::Secret;
 use wire::Note;
 use wire::database::external::{ExternalServer, Rows, Statement};
 
-use super::{Check, endpoints, is, led_to, plain, with_host};
-use crate::database::external;
-use crate::platform::handover::Site;
+use super::check::{Check, endpoints, is, led_to, plain, with_host};
+use crate::database::mode;
+use crate::platform::site::Site;
 
 const COLUMNS: [&str; 3] = ["url", "wsurl", "tcpdomain"];
 
@@ -28,7 +28,7 @@ pub fn listing(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Optio
     let site = Site { cluster, passwords, facts: &facts };
     let login = site.login_to("console").ok().filter(|_| is(cluster, PlatformKind::Rainbond))?;
     let (user, password) = (login.user.to_owned(), Some(login.password.clone()));
-    let tls = external::server(cluster).and_then(|server| server.tls);
+    let tls = mode::external(cluster).and_then(|server| server.tls);
     Some(Statement {
         server: ExternalServer { host: login.host, port: login.port, user, tls, password },
         text: format!("SELECT region_name, {} FROM console.region_info ORDER BY region_name", COLUMNS.join(", ")),

@@ -6,9 +6,10 @@ use model::{Cluster, ETCD_PORTS, Host, PlatformKind, Role};
 use wire::query::{self, Output, Query};
 use wire::{FactQuery, Note};
 
-use super::{Check, endpoints, exists, grctl, has, host_of, is, is_manager, led_to, plain, reached, run, with_host};
+use super::check::{Check, endpoints, exists, has, host_of, is, is_manager, led_to, plain, reached, run, with_host};
+use super::grctl;
 use crate::component::ClusterFacts;
-use crate::names::HOSTS_FILE;
+use crate::shared::addresses::HOSTS_FILE;
 
 const KUBELET: &str = wire::kubernetes::KUBELET_CONFIG;
 /// By which Rainbond's hosts find its API, its images and its builders' sources.

@@ -1,0 +1,142 @@
+//! The timers, configuration and probes that all kinds of backup share.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use minijinja::context;
+use model::{BackupTo, Cluster, Host, HostName};
+use wire::backup::{BackupConfig, BackupTarget, CONFIG, CREDENTIALS, Keep};
+use wire::{FactQuery, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+
+use super::placement::{self, kept_in, masters, settings};
+use crate::component::{At, VerdictName};
+use crate::shared::credentials;
+use crate::shared::files::{directory, plain_file};
+use crate::shared::render::render;
+
+const DIRECTORY: &str = "/etc/quorate/backup";
+pub(super) const TAKE: &str = "quorate-backup";
+pub(super) const SHIP: &str = "quorate-binlogs";
+pub(super) const FILES: Work =
+    Work { unit: "quorate-backup-files", word: "files", what: "a backup of the shared files", limit: "24h" };
+
+/// One of the things that a timer starts.
+pub(super) struct Work {
+    pub unit: &'static str,
+    /// The subcommand.
+    pub word: &'static str,
+    pub what: &'static str,
+    /// After which systemd ends it.
+    pub limit: &'static str,
+}
+
+impl Work {
+    pub fn timer(&self) -> Resource {
+        Resource::Unit { name: format!("{}.timer", self.unit), enabled: true, active: true }
+    }
+
+    /// `uses`: the directories of others that it reads or writes.
+    pub fn files(&self, when: &str, uses: &[&Path]) -> [Resource; 2] {
+        let description = format!("Quorate: {}", self.what);
+        // What is hidden from the service is no place for its backups.
+        let below = |roots: &[&str]| uses.iter().any(|path| roots.iter().any(|root| path.starts_with(root)));
+        let service = context! {
+            description => &description, program => wire::PROGRAM, work => self.word, limit => self.limit,
+            homes => below(&["/home", "/root"]), temporary => below(&["/var/tmp"]),
+        };
+        // Shipping comes again in a few minutes by itself.
+        let persistent = if self.unit == SHIP { "no" } else { "yes" };
+        let timer = context! { description => &description, when => when, persistent => persistent };
+        let path = |kind: &str| format!("/etc/systemd/system/{}.{kind}", self.unit);
+        let restart = Touch { unit: format!("{}.timer", self.unit), effect: UnitEffect::Restart };
+        [
+            plain_file(&path("service"), render(include_str!("quorate-backup.service.j2"), service), vec![]),
+            plain_file(&path("timer"), render(include_str!("quorate-backup.timer.j2"), timer), vec![restart]),
+        ]
+    }
+}
+
+/// When a timer goes off each so many minutes. The calendar knows only what divides an hour or a day; the rest is counted
+/// from one time to the next.
+pub(super) fn every(minutes: u32) -> String {
+    match minutes {
+        m if 60 % m == 0 && m < 60 => format!("OnCalendar=*-*-* *:00/{m}:00 UTC"),
+        m if m % 60 == 0 && 1440 % m == 0 && m < 1440 => format!("OnCalendar=*-*-* 00/{}:00:00 UTC", m / 60),
+        m => format!("OnActiveSec={m}min\nOnUnitActiveSec={m}min"),
+    }
+}
+
+pub(crate) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+    kept_in(cluster, host).map(|path| FactQuery::Directory(path.to_owned())).into_iter().collect()
+}
+
+/// What a host must know to reach the place.
+pub(super) fn told(at: At<'_>) -> [Resource; 3] {
+    [
+        directory(DIRECTORY, "root", "root", 0o700),
+        // A directory that backups go to is the operator's: its mount, its owner. Only what is below it is ours.
+        Resource::BackupCredentials { path: CREDENTIALS.into(), credentials: None },
+        plain_file(CONFIG, configuration(at).unwrap_or_default(), vec![]),
+    ]
+}
+
+fn configuration(at: At<'_>) -> Option<String> {
+    let (cluster, settings) = (at.cluster, settings(at.cluster));
+    let of_kubernetes = || cluster.kubernetes.as_ref()?.backup.as_ref().map(|it| (it.daily, it.weekly));
+    let of_files = cluster.files_backup.as_ref().map(|it| (it.daily, it.weekly));
+    let (daily, weekly) = settings.map(|it| (it.daily, it.weekly)).or_else(of_kubernetes).or(of_files)?;
+    let makers =
+        if settings.is_some() { placement::database_hosts(cluster) } else { placement::snapshot_hosts(cluster) };
+    let config = BackupConfig {
+        cluster: at.cluster.name.clone(),
+        host: at.host.name.to_string(),
+        target: match cluster.backups_to()? {
+            BackupTo::Directory { path, .. } => BackupTarget::Directory { path: path.clone() },
+            BackupTo::S3 { endpoint, bucket, prefix, region, proxy, .. } => BackupTarget::S3 {
+                endpoint: endpoint.clone(),
+                bucket: bucket.clone(),
+                prefix: prefix.clone(),
+                region: region.clone(),
+                proxy: proxy.clone(),
+            },
+        },
+        keep: Keep { daily, weekly },
+        interval_s: settings.map_or(0, |it| it.schedule.interval_s()),
+        etcd: credentials::etcd_access(cluster).endpoints,
+        masters: masters(at.cluster).iter().map(|h| h.name.to_string()).collect(),
+        shared_etcd: cluster.shares_etcd(),
+        files: cluster.files_makers().iter().map(ToString::to_string).collect(),
+        makers: makers.iter().map(|h| h.name.to_string()).collect(),
+    };
+    let text = serde_json::to_string_pretty(&config);
+    Some(text.map_or_else(|error| error.to_string(), |text| text + "\n"))
+}
+
+/// The cluster's own in the directory.
+pub(super) fn folder(cluster: &Cluster) -> Option<PathBuf> {
+    match cluster.backups_to()? {
+        BackupTo::Directory { path, .. } => Some(path.join(&cluster.name)),
+        BackupTo::S3 { .. } => None,
+    }
+}
+
+pub(super) fn timer_probe(component: &str, unit: &str) -> Probe {
+    let unit = format!("{unit}.timer");
+    Probe { component: component.to_owned(), name: unit.clone(), kind: ProbeKind::Unit { unit } }
+}
+
+/// Agents start before the timers are deployed, and would raise false alerts. They detect a stopped timer by the age of
+/// its last result instead.
+pub(super) fn without_timers(probes: Vec<Probe>) -> Vec<(Option<VerdictName>, Probe)> {
+    probes
+        .into_iter()
+        .filter(|probe| !matches!(probe.kind, ProbeKind::Unit { .. }))
+        .map(|probe| (None, probe))
+        .collect()
+}
+
+/// Until the first backup is due, a probe has nothing to object to, and lacks this reading.
+pub(super) fn none_yet(reports: &BTreeMap<HostName, Vec<ProbeReport>>, component: &str, reading: &str) -> bool {
+    let own: Vec<_> = reports.values().flatten().filter(|report| report.component == component).collect();
+    !own.is_empty() && own.iter().all(|report| report.ok && !report.readings.contains_key(reading))
+}

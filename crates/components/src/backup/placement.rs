@@ -1,0 +1,84 @@
+//! Where backups are stored, and which hosts create them.
+
+use std::path::Path;
+
+use model::{Backup as Settings, BackupTo, Cluster, Host};
+use wire::Note;
+
+/// What the file asks for.
+pub(crate) fn settings(cluster: &Cluster) -> Option<&Settings> {
+    cluster.database.as_ref()?.backup.as_ref()
+}
+
+/// Whether the servers must write binary logs although nobody replicates from them.
+pub(crate) fn wants_binlogs(cluster: &Cluster) -> bool {
+    settings(cluster).is_some()
+}
+
+/// The directory that backups go to, on the host that has it.
+pub fn kept_in<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c Path> {
+    match cluster.backups_to()? {
+        BackupTo::Directory { host: of, path } if *of == host.name => Some(path),
+        _ => None,
+    }
+}
+
+/// The hosts that back up the database.
+pub(crate) fn database_hosts(cluster: &Cluster) -> Vec<&Host> {
+    match settings(cluster).map(|s| &s.to) {
+        Some(BackupTo::Directory { host, .. }) => cluster.host(host).into_iter().collect(),
+        Some(BackupTo::S3 { .. }) => cluster.database_members(),
+        None => vec![],
+    }
+}
+
+/// The control plane nodes that take snapshots of etcd.
+pub(crate) fn snapshot_hosts(cluster: &Cluster) -> Vec<&Host> {
+    let (mut masters, makers) = (cluster.masters(), database_hosts(cluster));
+    // Those of the cluster's etcd are taken by the database's hosts.
+    let taken = masters.iter().any(|master| makers.contains(master)) || (cluster.shares_etcd() && !makers.is_empty());
+    masters.retain(|master| match cluster.backups_to().filter(|_| !taken) {
+        Some(BackupTo::Directory { host, .. }) => *host == master.name,
+        Some(BackupTo::S3 { .. }) => true,
+        None => false,
+    });
+    masters
+}
+
+/// The hosts that reach the place of backups and snapshots.
+pub fn keepers(cluster: &Cluster) -> Vec<&Host> {
+    [database_hosts(cluster), snapshot_hosts(cluster)].concat()
+}
+
+/// Those of them that reach Kubernetes' etcd, and have its authorities.
+pub fn masters(cluster: &Cluster) -> Vec<&Host> {
+    let masters = cluster.masters();
+    keepers(cluster).into_iter().filter(|host| masters.iter().any(|master| master.name == host.name)).collect()
+}
+
+/// Why Kubernetes, or a part of it, is in no backups.
+pub fn unsaved(cluster: &Cluster) -> Option<Note> {
+    let why = match cluster.backups_to() {
+        None => "none",
+        Some(_) if cluster.shares_etcd() => "shared",
+        Some(_) => "apart",
+    };
+    let lacks = cluster.kubernetes.is_some() && masters(cluster).is_empty();
+    lacks.then(|| Note::new("preflight-kubernetes-unsaved").with("why", why))
+}
+
+/// Why no host has any backups.
+pub fn without_keepers(cluster: &Cluster) -> Note {
+    unsaved(cluster).unwrap_or_else(|| Note::new("backup-not-asked-for"))
+}
+
+/// What it means that these hosts, which are all that have them, are down.
+pub fn keepers_down(cluster: &Cluster, hosts: &str) -> Note {
+    match cluster.database.as_ref().and_then(|database| database.backup.as_ref()).map(|backup| &backup.to) {
+        None => Note::new("kubernetes-snapshots-down").with("hosts", hosts),
+        Some(BackupTo::Directory { path, .. }) => {
+            Note::new("backup-host-down").with("host", hosts).with("path", path.display())
+        }
+        Some(BackupTo::S3 { .. }) => Note::new("backup-hosts-down").with("hosts", hosts),
+    }
+}

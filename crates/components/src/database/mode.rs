@@ -1,0 +1,64 @@
+//! The kind of database that the cluster file selects, and its members.
+
+use model::{Cluster, DatabaseMode, DatabaseTls, Endpoint, Host, Through};
+use wire::ExternalServer;
+
+pub(crate) fn galera(cluster: &Cluster) -> Option<&model::Galera> {
+    match cluster.database.as_ref().map(|d| &d.mode) {
+        Some(DatabaseMode::Galera(settings)) => Some(settings),
+        _ => None,
+    }
+}
+
+pub(crate) fn galera_members(cluster: &Cluster) -> Vec<&Host> {
+    if galera(cluster).is_some() { cluster.database_members() } else { vec![] }
+}
+
+pub(crate) fn replication(cluster: &Cluster) -> Option<&model::Replication> {
+    match cluster.database.as_ref().map(|d| &d.mode) {
+        Some(DatabaseMode::Replication(settings)) => Some(settings),
+        _ => None,
+    }
+}
+
+pub(crate) fn is_replicated(cluster: &Cluster) -> bool {
+    replication(cluster).is_some()
+}
+
+pub(crate) fn replication_members(cluster: &Cluster) -> Vec<&Host> {
+    if is_replicated(cluster) { cluster.database_members() } else { vec![] }
+}
+
+/// The endpoint whose virtual IP the primary holds itself: that of the database, unless a balancer answers there.
+pub(crate) fn primary_vip(cluster: &Cluster) -> Option<(&model::Endpoint, &model::Vip)> {
+    primary_vips(cluster).find(|(e, _)| !e.former)
+}
+
+/// The same, with the one that the endpoint had before.
+pub(crate) fn primary_vips(cluster: &Cluster) -> impl Iterator<Item = (&model::Endpoint, &model::Vip)> {
+    cluster.vips().filter(|(e, _)| is_replicated(cluster) && e.name == model::DATABASE && e.through.is_none())
+}
+
+/// Whether connections to the database go through MaxScale.
+pub(crate) fn uses_maxscale(cluster: &Cluster) -> bool {
+    maxscale_endpoint(cluster).is_some()
+}
+
+pub(super) fn maxscale_endpoint(cluster: &Cluster) -> Option<&Endpoint> {
+    cluster.endpoint(model::DATABASE).filter(|e| e.through == Some(Through::Maxscale))
+}
+
+/// The external server and its account, without the password; `None` where Quorate keeps the database itself.
+pub(crate) fn external(cluster: &Cluster) -> Option<ExternalServer> {
+    match cluster.database.as_ref().map(|d| &d.mode) {
+        Some(DatabaseMode::External { host, port, user, tls, .. }) => {
+            let tls = match tls {
+                DatabaseTls::Preferred => None,
+                DatabaseTls::Required => Some(true),
+                DatabaseTls::Disabled => Some(false),
+            };
+            Some(ExternalServer { host: host.clone(), port: *port, user: user.clone(), tls, password: None })
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,39 @@
+//! Which hosts are gateways, and which endpoints they serve.
+
+use model::{Cluster, Endpoint, EndpointKind, Host, Owner, Role};
+
+pub(super) fn uses_proxy(cluster: &Cluster) -> bool {
+    cluster.endpoints.iter().any(|endpoint| endpoint.proxied)
+}
+
+/// Whether it is what answers at an endpoint.
+pub(crate) fn serves(cluster: &Cluster, endpoint: &Endpoint) -> bool {
+    endpoint.proxied || (endpoint.name == model::PLATFORM && endpoint.ports_by == Owner::Quorate && uses_proxy(cluster))
+}
+
+/// Those that a host answers at.
+pub(crate) fn endpoints<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Endpoint> {
+    let here = |endpoint: &&Endpoint| match &endpoint.kind {
+        _ if endpoint.name == model::PLATFORM || endpoint.lvs.is_some() => host.roles.contains(&Role::Gateway),
+        EndpointKind::Vip(vip) => vip.candidates.contains(&host.name),
+        EndpointKind::Host { host: only } => *only == host.name,
+        EndpointKind::External { .. } | EndpointKind::Dns { .. } => host.roles.contains(&Role::Gateway),
+    };
+    cluster.endpoints.iter().filter(|endpoint| serves(cluster, endpoint)).filter(here)
+}
+
+pub(crate) fn hosts(cluster: &Cluster) -> Vec<&Host> {
+    if uses_proxy(cluster) {
+        return cluster.hosts.iter().filter(|host| endpoints(cluster, host).next().is_some()).collect();
+    }
+    if left_to_platform(cluster) { vec![] } else { cluster.gateways() }
+}
+
+/// Whether the distribution's own unit of nginx serves the page on a host.
+pub(crate) fn has_page(cluster: &Cluster, host: &Host) -> bool {
+    !uses_proxy(cluster) && hosts(cluster).iter().any(|gateway| gateway.name == host.name)
+}
+
+pub(super) fn left_to_platform(cluster: &Cluster) -> bool {
+    cluster.left_to_platform().any(|endpoint| endpoint.name == model::PLATFORM)
+}

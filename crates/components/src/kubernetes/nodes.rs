@@ -1,0 +1,59 @@
+//! Node facts, roles, and the resources and probes that the Kubernetes components share.
+
+use model::{Cluster, Host, HostName};
+use wire::kubernetes::{NodeFacts, PKI, Work, secret};
+use wire::{Probe, ProbeKind, Resource, Touch, query};
+
+use crate::component::ClusterFacts;
+
+/// Those of these hosts that were reached, with what they have.
+pub(super) fn seen<'c>(
+    view: ClusterFacts<'c>,
+    hosts: Vec<&'c Host>,
+) -> impl Iterator<Item = (&'c Host, &'c NodeFacts)> {
+    hosts.into_iter().filter_map(move |host| Some((host, view.fact(&host.name, &query::kubernetes())?.as_ref())))
+}
+
+pub(super) fn among(hosts: &[&Host], name: &HostName) -> bool {
+    hosts.iter().any(|host| host.name == *name)
+}
+
+pub(super) fn roles(cluster: &Cluster, host: &Host) -> wire::kubernetes::Roles {
+    wire::kubernetes::Roles {
+        master: among(&cluster.masters(), &host.name),
+        worker: among(&cluster.workers(), &host.name),
+    }
+}
+
+pub(super) fn act(work: Work) -> Resource {
+    Resource::Kubernetes(work)
+}
+
+pub(super) fn probe(component: &str, name: &str, kind: ProbeKind) -> Probe {
+    Probe { component: component.to_owned(), name: name.to_owned(), kind }
+}
+
+/// The agent's view of a probe that the node daemon runs for it.
+pub(super) fn delegated(probe: Probe) -> Probe {
+    let path = format!("/run/quorate-{}-{}.json", probe.component, probe.name).into();
+    Probe { kind: ProbeKind::Delegated { path, kind: Box::new(probe.kind) }, ..probe }
+}
+
+/// A certificate or a key of an authority.
+pub(super) fn pki_file(name: &str) -> Resource {
+    pki_file_in(PKI, name, vec![])
+}
+
+pub(super) fn pki_file_in(directory: &str, name: &str, touches: Vec<Touch>) -> Resource {
+    Resource::SecretFile {
+        path: format!("{directory}/{name}").into(),
+        owner: "root".to_owned(),
+        group: "root".to_owned(),
+        mode: if name.ends_with("key") { 0o600 } else { 0o644 },
+        secret: secret(name),
+        around: None,
+        pieces: vec![],
+        touches,
+        value: None,
+    }
+}

@@ -1,0 +1,118 @@
+//! The result of an inspection, and the helpers that all inspections share.
+
+use model::{Capability, Cluster, Host, HostName, PlatformKind, Role};
+use serde::Serialize;
+use wire::query::{self, Output, Query};
+use wire::{FactQuery, Note};
+
+use crate::component::ClusterFacts;
+use crate::shared::addresses;
+
+/// One thing that was looked at.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Check {
+    /// Its words are `check-<id>`.
+    pub check: &'static str,
+    /// Of so many things that were looked at, so many are as they should be. None of none: it could not be looked at.
+    pub healthy: usize,
+    pub total: usize,
+    /// What is wrong, with the host where it is.
+    pub notes: Vec<(HostName, Note)>,
+    /// What serves nobody although it accepts connections, and why.
+    #[serde(skip)]
+    pub outage: Option<(Capability, Note)>,
+}
+
+impl Check {
+    /// Of each thing what is wrong with it; `None` where there was none.
+    pub fn of(check: &'static str, things: impl IntoIterator<Item = Option<(HostName, Note)>>) -> Option<Self> {
+        let things: Vec<_> = things.into_iter().collect();
+        let (total, notes): (_, Vec<_>) = (things.len(), things.into_iter().flatten().collect());
+        (total > 0).then(|| Self { check, healthy: total - notes.len(), total, notes, outage: None })
+    }
+}
+
+pub(super) fn is(cluster: &Cluster, kind: PlatformKind) -> bool {
+    cluster.platform.is_some_and(|platform| platform.kind == kind)
+}
+
+/// The hosts that answered.
+pub(super) fn reached<'c>(view: ClusterFacts<'c>) -> impl Iterator<Item = &'c Host> {
+    view.cluster.hosts.iter().filter(move |host| view.facts.contains_key(&host.name))
+}
+
+/// The host that looks where one is enough.
+pub(super) fn witness<'c>(view: ClusterFacts<'c>) -> Option<&'c Host> {
+    reached(view).min_by_key(|host| !is_manager(host))
+}
+
+pub(super) fn is_manager(host: &Host) -> bool {
+    host.roles.contains(&Role::Control)
+}
+
+pub(super) fn exists(path: &str) -> FactQuery {
+    FactQuery::Exists(path.into())
+}
+
+pub(super) fn has(view: ClusterFacts<'_>, host: &Host, path: &str) -> bool {
+    view.fact(&host.name, &query::exists(path)) == Some(&true)
+}
+
+/// A program that gets three seconds: `status` does not wait for a platform that hangs.
+pub(super) fn run(words: &[&str]) -> Query<Output> {
+    query::printed(["timeout", "3"].iter().chain(words).map(|word| (*word).to_owned()).collect(), None)
+}
+
+/// That a program failed, with its last words.
+pub(super) fn failed(program: &str, said: &str) -> Note {
+    if said.is_empty() {
+        Note::new("platform-program-late")
+    } else {
+        Note::new("platform-program-fails").with("said", said)
+    }
+    .with("program", program)
+}
+
+/// Somebody else's text, fit for a terminal.
+pub(super) fn plain(text: &str) -> String {
+    text.trim().chars().filter(|c| !c.is_control()).take(200).collect()
+}
+
+/// The host of a URL, or of an address with or without a port.
+pub(super) fn host_of(url: &str) -> &str {
+    let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
+    let place = rest.split('/').next().unwrap_or(rest);
+    match place.strip_prefix('[') {
+        Some(inside) => inside.split(']').next().unwrap_or(inside),
+        None if place.matches(':').count() > 1 => place,
+        None => place.split(':').next().unwrap_or(place),
+    }
+}
+
+/// The host of the cluster that a URL leads to.
+pub(super) fn led_to<'c>(cluster: &'c Cluster, url: &str) -> Option<&'c Host> {
+    let named = host_of(url);
+    let address = named.parse().ok();
+    cluster.hosts.iter().find(|host| {
+        let by_address =
+            address.is_some_and(|address| host.address == address || host.external_address == Some(address));
+        by_address || named == host.name.as_str() || named == format!("{}.{}", host.name, cluster.name)
+    })
+}
+
+/// A name or address as it stands in a URL.
+pub(super) fn in_url(host: impl ToString) -> String {
+    let host = host.to_string();
+    if host.contains(':') { format!("[{host}]") } else { host }
+}
+
+/// The same URL, or bare address, with another host.
+pub(super) fn with_host(url: &str, host: &str) -> String {
+    if url.contains("://") { url.replacen(&in_url(host_of(url)), &in_url(host), 1) } else { host.to_owned() }
+}
+
+/// Where clients reach the managers, and where the gateways.
+pub(super) fn endpoints(cluster: &Cluster) -> (Option<String>, Option<String>) {
+    let address = |name| cluster.endpoint(name).map(|endpoint| addresses::address(cluster, endpoint));
+    (address(model::CONTROL).or_else(|| address(model::PLATFORM)), address(model::PLATFORM))
+}

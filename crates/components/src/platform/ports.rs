@@ -1,0 +1,82 @@
+//! The ports that a platform listens on, and their conflicts with Quorate's components.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use model::{Cluster, ETCD_PORTS, Host, Kubernetes, Platform, PlatformKind, Role};
+use wire::Note;
+
+use super::cloudpods;
+use super::installer::{self, CONSOLE, RANCHER, is_node, platform};
+use crate::component::{Deployable, Port};
+use crate::shared::ids;
+
+const CONTROL_PLANE: [u16; 3] = [Kubernetes::PORT, Kubernetes::CONTROLLERS_PORT, Kubernetes::SCHEDULER_PORT];
+/// The scheduler and the controller manager of Kubernetes 1.15, which ocboot installed before k3s.
+const OLD_CONTROL_PLANE: [u16; 2] = [10251, 10252];
+pub(super) const KUBELET: u16 = Kubernetes::KUBELET_PORT;
+const WEB: [u16; 2] = [80, 443];
+/// Its WebSocket, console and API (R517-2).
+pub(super) const RAINBOND: [u16; 3] = [6060, CONSOLE, 8443];
+/// Of its gateway's own: a node that has one of them in use is no gateway to its operator.
+const RAINBOND_GATEWAY: [u16; 3] = [10254, 18080, 18081];
+/// What the script of 5.1 wants free on a manager besides.
+const GRCTL: [u16; 4] = [53, 3306, 8888, 9999];
+
+/// The ports that the platform listens at on a host.
+pub(super) fn ports(cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
+    let (control, gateway) = (host.roles.contains(&Role::Control), host.roles.contains(&Role::Gateway));
+    let kubernetes = [(is_node(cluster, host), &[KUBELET][..]), (control, &CONTROL_PLANE), (control, &ETCD_PORTS)];
+    let table: Vec<(bool, &[u16])> = match platform(cluster).map(|platform| platform.kind) {
+        // kube-proxy leads to its pods.
+        Some(PlatformKind::Cloudpods) if cluster.kubernetes.is_some() => vec![],
+        Some(PlatformKind::Cloudpods) => {
+            let old = !cluster.platform.is_some_and(cloudpods::on_k3s);
+            [&kubernetes[..], &[(control, &WEB[..]), (control && old, &OLD_CONTROL_PLANE)]].concat()
+        }
+        Some(PlatformKind::Rainbond) if cluster.kubernetes.is_some() => {
+            vec![(gateway, &WEB[..]), (gateway, &RAINBOND_GATEWAY), (gateway, &RAINBOND)]
+        }
+        Some(PlatformKind::Rainbond) => {
+            let grctl = control && cluster.platform.is_some_and(Platform::by_grctl);
+            let own =
+                [(gateway, &WEB[..]), (gateway, &RAINBOND_GATEWAY), (gateway || control, &RAINBOND), (grctl, &GRCTL)];
+            [&kubernetes[..], &own].concat()
+        }
+        Some(PlatformKind::Dce) => kubernetes.into(),
+        Some(PlatformKind::Rancher) => vec![(control, &RANCHER)],
+        Some(PlatformKind::Kubernetes) | None => vec![],
+    };
+    let own = table.into_iter().filter(|(here, _)| *here).flat_map(|(_, ports)| ports);
+    own.chain(installer::served_endpoints(cluster, host).flat_map(|endpoint| &endpoint.ports)).copied().collect()
+}
+
+/// Quorate's own components on a host, each with a port that the platform wants there.
+pub(super) fn shared(cluster: &Cluster, host: &Host) -> Vec<(&'static str, u16)> {
+    let theirs = ports(cluster, host);
+    let ours = crate::on(cluster, host).filter(|c| c.deployable(cluster, host) == Deployable::Now);
+    // A service may be the platform's own server.
+    let ours = ours.filter(|c| c.id() != ids::SERVICE);
+    let ours = ours.flat_map(|c| c.ports(cluster, host).into_iter().map(move |port| (c.id(), port)));
+    ours.filter_map(|(id, port)| match port {
+        Port::Tcp(port, _) if theirs.contains(&port) => Some((id, port)),
+        _ => None,
+    })
+    .collect()
+}
+
+/// Where Quorate's own components are in the installer's way, by the file alone.
+pub(super) fn overlaps(cluster: &Cluster) -> Vec<Note> {
+    let mut found: BTreeMap<&str, BTreeSet<u16>> = BTreeMap::new();
+    for (id, port) in cluster.hosts.iter().flat_map(|host| shared(cluster, host)) {
+        found.entry(id).or_default().insert(port);
+    }
+    let note = |(id, ports): (&str, BTreeSet<u16>)| {
+        let note = match id {
+            ids::ETCD => Note::new("platform-ports-etcd"),
+            ids::GATEWAY => Note::new("platform-ports-gateway"),
+            _ => Note::new("platform-ports-shared").with("component", id),
+        };
+        note.with("ports", ports.iter().map(u16::to_string).collect::<Vec<_>>().join(", "))
+    };
+    found.into_iter().map(note).collect()
+}

@@ -1,0 +1,29 @@
+//! The bootstrap pair's name and settings, for its servers and its clients.
+
+use model::Cluster;
+use wire::registry::Service;
+use wire::{Resource, query};
+
+use crate::component::At;
+use crate::shared::addresses;
+
+/// The name and port at which the pair is asked.
+pub fn service(cluster: &Cluster) -> Option<Service> {
+    let endpoint = cluster.pair_endpoint()?;
+    Some(Service { name: addresses::known_as(cluster, endpoint), port: *endpoint.ports.first()? })
+}
+
+pub(super) fn takes_uploads(cluster: &Cluster) -> bool {
+    cluster.bootstrap.as_ref().is_some_and(|pair| pair.uploads)
+}
+
+/// Under which registry's name images lie at the pair: a repository has no colon.
+pub fn folder(registry: &str) -> String {
+    registry.replace(':', "-")
+}
+
+/// Keeps a package's own unit from starting at the next boot, unless somebody runs it.
+pub(super) fn unused(at: At<'_>, unit: &str) -> Option<Resource> {
+    let runs = at.fact(&query::unit(unit)).is_some_and(|unit| unit.active == "active");
+    (!runs).then(|| Resource::Unit { name: unit.to_owned(), enabled: false, active: false })
+}

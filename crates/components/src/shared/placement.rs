@@ -1,0 +1,61 @@
+//! Placement decisions that components of several subjects need.
+
+use std::collections::BTreeSet;
+
+use model::{Cluster, Endpoint, EndpointKind, Glusterfs, Host, HostName, ReplicaSet, Role, Storage, Vip};
+
+pub(crate) fn lvs_endpoints(cluster: &Cluster) -> impl Iterator<Item = (&Endpoint, &Vip, &model::Lvs)> {
+    cluster.vips().filter_map(|(endpoint, vip)| Some((endpoint, vip, endpoint.lvs.as_ref()?)))
+}
+
+/// Whether a host learns nothing by trying an endpoint, and others can: a gateway behind directors answers itself, and a
+/// director passes its own connections on, whoever has the address.
+pub(crate) fn cannot_probe(cluster: &Cluster, endpoint: &Endpoint, host: &Host) -> bool {
+    let (EndpointKind::Vip(vip), Some(_)) = (&endpoint.kind, &endpoint.lvs) else { return false };
+    let hops = |host: &Host| {
+        if host.roles.contains(&Role::Gateway) { 0 } else { 2 - u8::from(vip.candidates.contains(&host.name)) }
+    };
+    hops(host) < 2 && cluster.hosts.iter().any(|other| hops(other) > hops(host))
+}
+
+/// The workers that run etcd's grpc-proxy.
+pub(crate) fn grpc_proxy_hosts(cluster: &Cluster) -> Vec<&Host> {
+    if cluster.kubernetes.as_ref().is_some_and(|it| it.grpc_proxy) { cluster.workers() } else { vec![] }
+}
+
+/// The hosts of these names, in the order of the file.
+fn named_hosts<'c>(cluster: &'c Cluster, names: impl Iterator<Item = &'c HostName>) -> Vec<&'c Host> {
+    let names: BTreeSet<_> = names.collect();
+    cluster.hosts.iter().filter(|host| names.contains(&host.name)).collect()
+}
+
+pub(crate) fn brick_hosts(cluster: &Cluster) -> Vec<&Host> {
+    cluster.glusterfs().map(|volume| named_hosts(cluster, volume.bricks())).unwrap_or_default()
+}
+
+pub(crate) fn mount_host_names(cluster: &Cluster) -> impl Iterator<Item = &HostName> {
+    cluster.storage.iter().flat_map(Storage::mounts).flat_map(|mount| &mount.hosts)
+}
+
+pub(crate) fn mount_hosts(cluster: &Cluster) -> Vec<&Host> {
+    named_hosts(cluster, mount_host_names(cluster))
+}
+
+/// How many bricks of a set must take a write.
+pub(crate) fn brick_quorum(set: &ReplicaSet) -> usize {
+    wire::storage::quorum(set.bricks().count())
+}
+
+/// The replica sets as hosts are told of them.
+pub(crate) fn replica_sets(volume: &Glusterfs) -> Vec<wire::singleton::ReplicaSet> {
+    let told = |set: &ReplicaSet| wire::singleton::ReplicaSet {
+        bricks: set.bricks().map(HostName::to_string).collect(),
+        quorum: brick_quorum(set),
+    };
+    volume.sets.iter().map(told).collect()
+}
+
+/// Whether the file is meant for the platform's installer, and does not merely name the platform.
+pub(crate) fn prepares_for_installer(cluster: &Cluster) -> bool {
+    cluster.left_to_platform().next().is_some() || cluster.kubernetes.is_some()
+}

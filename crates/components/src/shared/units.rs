@@ -1,0 +1,11 @@
+//! The systemd units that a component other than their owner refers to.
+
+pub const AGENT: &str = "quorate-agent.service";
+pub const TIME: &str = "quorate-time.service";
+pub const BALANCER: &str = "haproxy.service";
+/// Not the database's balancer, which ends its sessions with each reload.
+pub const GATEWAY: &str = "quorate-gateway.service";
+pub const BOOTSTRAP: &str = "quorate-bootstrap.service";
+pub const CONTAINERD: &str = "containerd.service";
+pub const KUBE_BALANCER: &str = "quorate-kube-balancer.service";
+pub const KUBE_ETCD_PROXY: &str = "quorate-kube-etcd-proxy.service";

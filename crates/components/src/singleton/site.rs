@@ -1,0 +1,35 @@
+//! The configuration that fences and lease holders read.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use model::Cluster;
+use serde::{Deserialize, Serialize};
+
+use crate::component::At;
+use crate::shared::{agent_config, credentials, placement};
+
+/// What fences and keepers are told. They read it again and again, so a change restarts nothing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Site {
+    pub host: String,
+    pub etcd: agent_config::Access,
+    /// Those that run once.
+    pub services: Vec<String>,
+    pub sets: Vec<wire::singleton::ReplicaSet>,
+    pub addresses: BTreeMap<String, IpAddr>,
+}
+
+pub(crate) fn has_singletons(cluster: &Cluster) -> bool {
+    cluster.services.iter().any(model::Service::runs_once)
+}
+
+pub(crate) fn configuration(At { cluster, host, .. }: At<'_>) -> String {
+    agent_config::text(&Site {
+        host: host.name.to_string(),
+        etcd: credentials::etcd_access(cluster),
+        services: cluster.services.iter().filter(|s| s.runs_once()).map(|s| s.name.clone()).collect(),
+        sets: cluster.glusterfs().map(placement::replica_sets).unwrap_or_default(),
+        addresses: cluster.hosts.iter().map(|host| (host.name.to_string(), host.address)).collect(),
+    })
+}

@@ -1,0 +1,40 @@
+//! The watcher that runs alongside each brick and each mount.
+
+use minijinja::context;
+use model::HostName;
+use wire::storage::{BRICK_DIR, BRICK_WATCH_UNIT, MOUNT_WATCH_UNIT, WATCH};
+use wire::{Resource, UnitEffect};
+
+use crate::component::At;
+use crate::shared::files::{plain_file, touch};
+use crate::shared::render::render;
+use crate::shared::{agent_config, placement};
+
+/// So many mounts together write no more than once in this time to see that they can.
+const WRITE_MS: u64 = 50;
+
+/// What the watcher with this directory is told.
+pub(super) fn configuration(at: At<'_>, dir: &str) -> Resource {
+    let volume = at.cluster.glusterfs();
+    let bricks = || volume.into_iter().flat_map(|volume| volume.bricks());
+    let arbiters = volume.iter().flat_map(|volume| &volume.sets).filter_map(|set| set.arbiter.as_ref());
+    let watch = wire::storage::Watch {
+        host: at.host.name.to_string(),
+        bricks: bricks().map(HostName::to_string).collect(),
+        sets: volume.filter(|volume| volume.sets.len() > 1).map(placement::replica_sets).unwrap_or_default(),
+        directory: volume.map(|volume| volume.directory.clone()).unwrap_or_default().into(),
+        every_ms: (placement::mount_host_names(at.cluster).count() as u64 * WRITE_MS).max(1000),
+        addresses: bricks().filter_map(|host| Some(at.cluster.host(host)?.address)).collect(),
+        arbiters: arbiters.filter_map(|arbiter| bricks().position(|host| host == arbiter)).collect(),
+    };
+    // The brick watcher of an earlier release keeps running after an upgrade, and would detect no rollback.
+    let touches = if dir == BRICK_DIR { touch(BRICK_WATCH_UNIT, UnitEffect::Reload) } else { vec![] };
+    plain_file(&format!("{dir}/{WATCH}"), agent_config::text(&watch), touches)
+}
+
+/// `part_of`: the unit with which it ends and starts.
+pub(super) fn unit(part_of: Option<&str>) -> Resource {
+    let unit =
+        render(include_str!("watch.service.j2"), context! { program => wire::PROGRAM, what => "mount", part_of });
+    plain_file(&format!("/etc/systemd/system/{MOUNT_WATCH_UNIT}"), unit, touch(MOUNT_WATCH_UNIT, UnitEffect::Reload))
+}
